@@ -4,9 +4,6 @@ settings:
   autoInstallPeers: true
   excludeLinksFromLockfile: false
 
-patchedDependencies:
-  cbor-x: f476206eced609cf80ec21d9d57f16e38f47d748e4ea246f11f46eec3477c9e2
-
 importers:
 
   .:
@@ -355,7 +352,7 @@ importers:
         version: link:../testkit
       cbor-x:
         specifier: 1.6.9
-        version: 1.6.9(patch_hash=f476206eced609cf80ec21d9d57f16e38f47d748e4ea246f11f46eec3477c9e2)
+        version: 1.6.9
       valibot:
         specifier: 1.2.0
         version: 1.2.0(typescript@6.0.3)
@@ -4514,7 +4511,7 @@ snapshots:
       node-gyp-build-optional-packages: 5.1.1
     optional: true
 
-  cbor-x@1.6.9(patch_hash=f476206eced609cf80ec21d9d57f16e38f47d748e4ea246f11f46eec3477c9e2):
+  cbor-x@1.6.9:
     optionalDependencies:
       cbor-extract: 2.2.3
 

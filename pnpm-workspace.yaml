@@ -12,5 +12,3 @@ allowBuilds:
   cbor-extract: false
 pmOnFail: ignore
 nodeVersion: 24.21.0
-patchedDependencies:
-  cbor-x: patches/cbor-x.patch

@@ -7,7 +7,7 @@ import {
   isPlainObject,
   NodosumError,
 } from '@nodosum/kernel'
-import { bigintBytesMax, forbiddenKeys, type PayloadLimits } from '../wire/cbor-structure.ts'
+import { bigintBytesMax, isForbiddenKey, type PayloadLimits } from '../wire/payload-limits.ts'
 
 /**
  * Refuses values that would not arrive unchanged: anything except plain data, too many levels, too
@@ -138,7 +138,7 @@ class PlainWalk {
   #visitObject(value: Record<string, unknown>): void {
     for (const key of Object.keys(value)) {
       this.#trail.push(key)
-      if (forbiddenKeys.has(key)) throw this.refusal('has a forbidden key: rename it')
+      if (isForbiddenKey(key)) throw this.refusal('has a forbidden key: rename it')
       this.#grow(key.length)
       this.visit(value[key])
       this.#trail.pop()

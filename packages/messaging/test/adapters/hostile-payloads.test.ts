@@ -1,5 +1,5 @@
 import { isNodosumError } from '@nodosum/kernel'
-import { Encoder } from 'cbor-x/index-no-eval'
+import { Decoder, Encoder } from 'cbor-x/index-no-eval'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { PayloadCodec } from '../../src/adapters/cbor-payload.ts'
@@ -138,6 +138,7 @@ const cbor = fc.letrec((again) => {
   return { value }
 }).value as fc.Arbitrary<number[]>
 
+const cborX = new Decoder({ useRecords: false, mapsAsObjects: true })
 const objectKeys = Object.getOwnPropertyNames(Object.prototype).sort().join()
 const arrayKeys = Object.getOwnPropertyNames(Array.prototype).sort().join()
 
@@ -150,6 +151,8 @@ function decodesWell(bytes: Uint8Array): boolean {
     expect(result.code).toBe('ERR_NODOSUM_PAYLOAD_INVALID')
     return false
   }
+  // A second opinion. That decoder drops a byte order mark at the start of long texts.
+  if (!Buffer.from(bytes).includes('\uFEFF')) expect(result.value).toEqual(cborX.decode(bytes))
   checkPlain(result.value, 'decoded', { ...limits, bytesMax: limits.bytesMax * 2 })
   return true
 }
@@ -165,6 +168,28 @@ describe('the decoder', () => {
     )
     // The generator is not so wild that nothing passes.
     expect(values).toBeGreaterThan(1_000)
+  })
+
+  it('reads every float of 16 bits, and integers and floats of each size', () => {
+    const all = Array.from({ length: 65_536 }, (_, bits) => Uint8Array.of(...head(7, bits, 2)))
+    const others = ['fa3fc00000', 'fbc029000000000000', '3affffffff', '1b0000000000000001']
+    for (const hex of [...others, '3bffffffffffffffff', 'c240', 'c34101', 'c120', 'c1f93e00']) {
+      all.push(Buffer.from(hex, 'hex'))
+    }
+    const differing = all.filter((bytes) => {
+      const [ours, theirs] = [codec.decode(bytes, true), cborX.decode(bytes)]
+      return !Object.is(ours?.valueOf(), theirs.valueOf())
+    })
+    expect(differing).toEqual([])
+  })
+
+  it('tells apart more keys than it remembers', () => {
+    const keys = Array.from({ length: 20_000 }, (_, at) => `${at % 2 ? 'é' : 'Ã©'}${at >> 1}`)
+    const ascii = keys.map((_, at) => at.toString(36).padStart(3, 'a'))
+    for (const key of [...keys, ...ascii, ...ascii, '', 'k'.repeat(33)]) {
+      const decoded = codec.decode(Uint8Array.of(0xa1, ...text(key), 1), true)
+      if (Object.keys(decoded as object)[0] !== key) expect.unreachable(`${key} is another key`)
+    }
   })
 
   it('makes of payloads with bytes changed plain data within the limits, or a coded error', () => {
