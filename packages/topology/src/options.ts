@@ -108,7 +108,7 @@ export const topologyOptions: OptionTable<TopologyOptions> = defineOptions({
       min: 0.05,
       max: 1,
       description:
-        'A node that forwards for others and whose event loop is busy for more than this share of the time takes no further relayed connections, but refuses them with OVERLOAD. A node that is so busy also connects directly beyond `fullMeshMax`.',
+        'A node that forwards for others and whose event loop is busy for more than this share of the time takes no further relayed connections, but refuses them with OVERLOAD. A node that is so busy also opens direct connections beyond `fullMeshMax`, and after 10 s it replaces the relayed ones that carry messages.',
     }),
   }),
 })

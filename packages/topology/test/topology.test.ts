@@ -1,5 +1,6 @@
-import type { NodosumError } from '@nodosum/kernel'
+import { type NodosumError, parseNodeId } from '@nodosum/kernel'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { Overlay } from '../src/core/overlay.ts'
 import { TestNetwork, type TestNode, type TestNodeOptions } from './nodes.ts'
 
 let network: TestNetwork
@@ -150,6 +151,29 @@ describe('a cluster with more nodes than make a full mesh', () => {
     const relayed = nodes.flatMap(({ topology }) => topology.relayed())
     expect(relayed.length).toBeGreaterThan(0)
     expect(sum()).toBeLessThan((names.length * (names.length - 1)) / 2)
+  })
+
+  it('reaches a member that is cut from all its neighbours, through a relay that dials it', async () => {
+    const ids = names.map((name) => parseNodeId(name))
+    const overlay = new Overlay(options.fullMeshMax)
+    overlay.update(ids.map((nodeId) => ({ nodeId, state: 'alive', ability: 'relays' })))
+    const [target, ...others] = ids as [TestNode['id'], ...TestNode['id'][]]
+    const beside = overlay.neighboursOf(target)
+    const bridge = others.find((id) => !beside.has(id)) as TestNode['id']
+    const origin = [...overlay.neighboursOf(bridge)].find((id) => !beside.has(id))
+    // Only the bridge reaches the two, and its first choice is a neighbour of the target.
+    for (const end of [target, origin as string]) {
+      for (const id of ids) if (id !== bridge && id !== end) network.cut(end, id)
+    }
+    const nodes = new Map<unknown, TestNode>()
+    for (const id of ids) {
+      nodes.set(id, await network.start(id, { options, isRelay: id === bridge || beside.has(id) }))
+    }
+    // While the cluster was small, nobody had a reason to connect.
+    expect(nodes.get(bridge)?.sessions.get(target)).toBeNull()
+    await nodes.get(origin)?.sessions.ensure(target)
+    expect(nodes.get(origin)?.topology.relayed()).toMatchObject([{ peer: target, via: [bridge] }])
+    expect(nodes.get(bridge)?.topology.snapshot()).toMatchObject({ forwarding: 1, forwarded: 2 })
   })
 
   it('gives a node that stays busy direct connections with those it talks to, and no others', async () => {

@@ -35,8 +35,8 @@ export interface RelayedShared {
   readonly scheduler: Scheduler
   /** How many attempts there were. */
   attempts: number
-  /** An attempt has come to a node; the first one is the node that dials. */
-  readonly onVisit: (attempt: number, node: NodeId) => void
+  /** An attempt has come to a node; the first one is the node that dials, and comes from nowhere. */
+  readonly onVisit: (attempt: number, node: NodeId, from?: NodeId) => void
   /** The ends at those who were dialed, by attempt. */
   readonly accepted: Map<number, RelayedEnd>
 }

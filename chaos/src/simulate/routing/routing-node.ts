@@ -106,7 +106,7 @@ export class RoutingNode {
     })
     network.start(id, (head, bytes, end) => {
       if (this.#sessions.get(end.peer) !== end) return bytes.reset(0)
-      bytes.onFirst = (chunk) => world.relayed.onVisit(attemptOf(chunk) ?? 0, id)
+      bytes.onFirst = (chunk) => world.relayed.onVisit(attemptOf(chunk) ?? 0, id, end.peer)
       this.topology.arrived({ head, bytes, early: [] }, this.#linkOf(end))
     })
     void this.topology.transport.listen(() => undefined)

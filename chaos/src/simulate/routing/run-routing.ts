@@ -129,7 +129,7 @@ class RoutingRun {
       scheduler: this.scheduler,
       attempts: 0,
       accepted: new Map(),
-      onVisit: (attempt, node) => this.#visited(attempt, node),
+      onVisit: (attempt, node, from) => this.#visited(attempt, node, from),
     }
     this.#world = {
       network: this.#network,
@@ -335,8 +335,10 @@ class RoutingRun {
     return [from, this.#random.pick(others) as NodeId]
   }
 
-  #visited(attempt: number, node: NodeId): void {
-    const visits = this.#visits.get(attempt) ?? []
+  #visited(attempt: number, node: NodeId, from?: NodeId): void {
+    const before = this.#visits.get(attempt) ?? []
+    // After a dead end, a relay takes another way.
+    const visits = from === undefined ? [] : before.slice(0, before.indexOf(from) + 1)
     this.#visits.set(attempt, visits)
     this.trace.number(this.scheduler.nowMs())
     this.trace.text(node)

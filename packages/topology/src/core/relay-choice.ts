@@ -60,7 +60,7 @@ export class RelayChoice {
   towards(target: NodeId, most: number, passed: readonly NodeId[] = []): readonly NodeId[] {
     const { overlay, isLinked, rttMs, random } = this.#parts
     const steps = overlay.stepsTo(target)
-    const ranked = this.#willing(target, passed).map((nodeId) => {
+    const ranked = this.#willing(this.#candidates(target), target, passed).map((nodeId) => {
       const rtt = rttMs(nodeId)
       const distance = rtt === undefined ? Number.MAX_VALUE : Math.round(Math.log2(rtt + 1))
       const unlinked = isLinked(nodeId) ? 0 : 1
@@ -75,15 +75,28 @@ export class RelayChoice {
     return [...ranked, ...further].slice(0, most).map(({ nodeId }) => nodeId)
   }
 
-  /** Whether there is anybody to ask. */
-  hasAny(target: NodeId): boolean {
-    return this.#willing(target, []).length > 0
+  /**
+   * The members to ask when the direct way is cut. In a large cluster the best ones all lead to the same few
+   * neighbours of the target, and the cut may have hit those too. So the further ones are any members.
+   */
+  aroundCut(target: NodeId, most: number): readonly NodeId[] {
+    const { self, overlay, random } = this.#parts
+    const best = this.towards(target, most)
+    if (!overlay.isSparse || this.needsGateways(self, target)) return best
+    const first = best.slice(0, linkedFirst)
+    const others = this.#willing(this.#everybody(), target, first)
+    return [...first, ...random.shuffle(others)].slice(0, most)
   }
 
-  #willing(target: NodeId, passed: readonly NodeId[]): readonly NodeId[] {
+  /** Whether there is anybody to ask. */
+  hasAny(target: NodeId): boolean {
+    return this.#willing(this.#candidates(target), target, []).length > 0
+  }
+
+  #willing(among: Iterable<NodeId>, target: NodeId, passed: readonly NodeId[]): NodeId[] {
     const { self, overlay } = this.#parts
     if (!overlay.hasWay(target)) return []
-    return [...this.#candidates(target)].filter((node) => {
+    return [...among].filter((node) => {
       const member = overlay.get(node)
       const isWilling = member?.ability === 'relays' && member.state === 'alive'
       if (!isWilling || node === target || node === self || passed.includes(node)) return false
@@ -97,7 +110,11 @@ export class RelayChoice {
     if (!overlay.mayConnect(self, target)) {
       return [self, target].flatMap((node) => [...overlay.gatewaysOf(node)])
     }
-    if (!overlay.isSparse) return [...overlay.members()].map(({ nodeId }) => nodeId)
+    if (!overlay.isSparse) return this.#everybody()
     return new Set([...overlay.neighboursOf(self), ...overlay.neighboursOf(target)])
+  }
+
+  #everybody(): readonly NodeId[] {
+    return [...this.#parts.overlay.members()].map(({ nodeId }) => nodeId)
   }
 }

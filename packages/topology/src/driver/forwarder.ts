@@ -14,7 +14,17 @@ export interface JoinedEvents {
   /** The first bytes have come back from the second stream. */
   readonly answered: () => void
   readonly over: () => void
+  /**
+   * After `over`, if the second stream was reset before it answered. True takes the first stream back, for
+   * another way; else that is reset too.
+   *
+   * @param said all that has come from the first stream
+   */
+  readonly unanswered?: (code: number, said: readonly Uint8Array[]) => boolean
 }
+
+/** A connection opens with the first message of TLS. Whoever says more before an answer gets no second way. */
+const openingBytesMax = 16_384
 
 /** While bytes are held up, this is the shortest time until the next look. */
 const lookMs = 10
@@ -83,6 +93,8 @@ export class Forwarder {
     for (const direction of directions) this.#directions.add(direction)
     let open = directions.length
     let isAnswered = false
+    let said: Uint8Array[] | null = []
+    let saidBytes = 0
     const ended = (count: number): void => {
       if (open === 0) return
       open -= Math.min(open, count)
@@ -98,23 +110,34 @@ export class Forwarder {
         direction.goOn()
       }
       from.onEnd = () => {
+        said = null
         to.end()
         ended(1)
       }
       from.onData = (chunk) => {
         if (from === other && !isAnswered) {
           isAnswered = true
+          said = null
           events.answered()
         }
+        saidBytes += chunk.length
+        if (saidBytes > openingBytesMax) said = null
+        said?.push(chunk)
         this.#forward(direction, chunk)
       }
     }
     // Last: it is called at once for a stream that is gone already.
-    for (const { from, to } of directions) {
-      from.onReset = (code) => {
-        ended(directions.length)
-        to.reset(code)
-      }
+    one.onReset = (code) => {
+      said = null
+      ended(directions.length)
+      other.reset(code)
+    }
+    other.onReset = (code) => {
+      ended(directions.length)
+      one.onData = null
+      one.onEnd = null
+      one.resume()
+      if (said === null || events.unanswered?.(code, said) !== true) one.reset(code)
     }
   }
 

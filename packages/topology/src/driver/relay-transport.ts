@@ -124,9 +124,10 @@ export class RelayTransport implements Transport {
 
   /** Where there is a direct way as well, nobody is asked that has just refused because of its load. */
   #willing(peer: NodeId): readonly NodeId[] {
-    const relays = this.#parts.choice.towards(peer, this.#parts.options.relaysTried)
-    if (!this.#parts.isFar(peer)) return relays
-    const nowMs = this.#parts.scheduler.nowMs()
+    const { choice, isFar, options, scheduler } = this.#parts
+    if (!isFar(peer)) return choice.aroundCut(peer, options.relaysTried)
+    const relays = choice.towards(peer, options.relaysTried)
+    const nowMs = scheduler.nowMs()
     return relays.filter((relay) => (this.#busy.get(relay) ?? nowMs) <= nowMs)
   }
 

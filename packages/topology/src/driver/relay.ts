@@ -9,7 +9,7 @@ import {
 import type { RelayChoice } from '../core/relay-choice.ts'
 import type { TopologyOptions } from '../options.ts'
 import type { Link, Links, Tunnel } from '../ports.ts'
-import { answers, type Refusal } from '../wire/answers.ts'
+import { answers, isDeadEnd, type Refusal } from '../wire/answers.ts'
 import { decodeRoute, encodeRoute, type Route, relaysMax } from '../wire/route.ts'
 import { Forwarder } from './forwarder.ts'
 import type { LinkUses } from './link-uses.ts'
@@ -94,11 +94,19 @@ export class Relay {
     const route = decodeRoute(tunnel.head)
     const next = route?.ahead[0]
     if (route === null) this.#refuse(tunnel, 'noRoute')
-    else if (next !== undefined) void this.#forward(tunnel, from, next, route)
-    else if (!this.#parts.accept(tunnel, from, route.passed)) this.#refuse(tunnel, 'connections')
+    else if (next !== undefined) {
+      void this.#forward(tunnel, from, next, route, route.passed.length + 1 >= relaysMax)
+    } else if (!this.#parts.accept(tunnel, from, route.passed)) this.#refuse(tunnel, 'connections')
   }
 
-  async #forward(tunnel: Tunnel, from: Link, next: NodeId, route: Route): Promise<void> {
+  /** @param isLast whether only the next member itself is left to try */
+  async #forward(
+    tunnel: Tunnel,
+    from: Link,
+    next: NodeId,
+    route: Route,
+    isLast: boolean,
+  ): Promise<void> {
     const { uses, doubt, options, scheduler, logger } = this.#parts
     const refusal = this.#refusal(from, next, route)
     if (refusal !== null) return this.#refuse(tunnel, refusal)
@@ -108,7 +116,7 @@ export class Relay {
     this.#opening += 1
     try {
       const passed = [...route.passed, from.peer]
-      const link = await this.#linkTowards(next, passed, gone.signal)
+      const link = await this.#linkTowards(next, passed, isLast, gone.signal)
       if (gone.signal.aborted) return
       if (link === null) return this.#refuse(tunnel, 'noRoute')
       const ahead = link.peer === next ? route.ahead.slice(1) : route.ahead
@@ -121,6 +129,13 @@ export class Relay {
         over: () => {
           silence.cancel()
           for (const end of ends) end()
+        },
+        // All ways near the target lead to its few neighbours. If a cut hits those, this node may still reach it.
+        unanswered: (code, said) => {
+          if (link.peer === next || !isDeadEnd(code)) return false
+          const again = { ...tunnel, early: [...tunnel.early, ...said] }
+          void this.#forward(again, from, next, route, true)
+          return true
         },
       })
       const fields = { event: 'relay.forwarding', peer_id: from.peer, next_id: link.peer }
@@ -138,12 +153,13 @@ export class Relay {
   async #linkTowards(
     next: NodeId,
     passed: readonly NodeId[],
+    isLast: boolean,
     signal: AbortSignal,
   ): Promise<Link | null> {
     const { links, newLinks, choice, isCutFrom } = this.#parts
     const linked = links.get(next)
     if (linked !== null) return linked
-    for (const member of choice.onward(next, passed, passed.length >= relaysMax)) {
+    for (const member of choice.onward(next, passed, isLast)) {
       if (signal.aborted) return null
       // A node that looks for a relay to a member itself need not try.
       if (member === next && isCutFrom(next)) continue

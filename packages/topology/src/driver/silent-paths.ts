@@ -3,20 +3,17 @@ import {
   type Logger,
   type NodeId,
   newAbortController,
-  type Scheduler,
   type TimerHandle,
 } from '@nodosum/kernel'
-import type { Knock } from './is-silent.ts'
+import { type IsSilentParts, isSilent } from './is-silent.ts'
 
-export interface SilentPathsParts {
+export interface SilentPathsParts extends IsSilentParts {
   /** Members that owe an answer for longer than this. */
   readonly unanswered: (
     forMs: number,
   ) => Iterable<{ readonly peer: NodeId; readonly isRelayed: boolean }>
-  readonly knock: Knock
   /** Pings the connections of a member, and replaces those that stay silent. */
   readonly probe: (peer: NodeId) => void
-  readonly scheduler: Scheduler
   readonly logger: Logger
 }
 
@@ -65,11 +62,11 @@ export class SilentPaths {
   }
 
   async #ask(peer: NodeId): Promise<void> {
-    const { knock, probe, logger } = this.#parts
+    const { probe, logger } = this.#parts
     this.#asked.add(peer)
     try {
-      const answer = await knock(peer, this.#closed.signal)
-      if (answer === 'silent' && !this.#closed.signal.aborted) probe(peer)
+      const { signal } = this.#closed
+      if ((await isSilent(peer, signal, this.#parts)) && !signal.aborted) probe(peer)
     } catch (error) {
       const fields = { event: 'task.failed', task: 'knock', peer_id: peer, ...errorFields(error) }
       logger.error(fields, `cannot ask the host of ${peer}`)

@@ -46,6 +46,11 @@ export const answers: Readonly<Record<Refusal, Answer>> = {
 
 const byCode = new Map(Object.values(answers).map((answer) => [answer.code, answer]))
 
+/** Whether a reset says that a way leads nowhere, and not that somebody on it is at a limit. */
+export function isDeadEnd(code: number): boolean {
+  return (byCode.get(code)?.error ?? 'ERR_NODOSUM_NO_ROUTE') === 'ERR_NODOSUM_NO_ROUTE'
+}
+
 /** The coded error of a reset; other codes mean that the connection broke on its way. */
 export function errorOfReset(code: number): NodosumError {
   const answer = byCode.get(code)

@@ -44,6 +44,15 @@ describe('the members that are asked to relay', () => {
     expect(choice.towards(parseNodeId('nobody'), 9)).toEqual([])
   })
 
+  it('are any members after the first three, where the direct way is cut in a large cluster', () => {
+    const members = Array.from({ length: 100 }, (_, at) => ({ nodeId: parseNodeId(`shop-${at}`) }))
+    const choice = choosing({}, [...members, { nodeId: parseNodeId('no'), ability: 'reached' }])
+    const rounds = Array.from({ length: 300 }, () => choice.aroundCut(target, 8))
+    for (const round of rounds) expect(new Set(round).size).toBe(8)
+    expect(new Set(rounds.flat())).toEqual(new Set(members.map(({ nodeId }) => nodeId)))
+    expect(new Set(rounds.flatMap((round) => round.slice(0, 3))).size).toBeLessThan(25)
+  })
+
   it('lead on, hop by hop, in a cluster in which few are connected', () => {
     const members = Array.from({ length: 1_000 }, (_, at) => parseNodeId(`shop-${at}`))
     const overlay = new Overlay(48)

@@ -136,3 +136,36 @@ describe('a forwarded connection', () => {
     expect(forwarder.refusal()).toBeNull()
   })
 })
+
+describe('a connection whose way on is reset', () => {
+  function reset(before: (one: PlayedStream, other: PlayedStream) => void) {
+    const forwarder = new Forwarder({ limits, scheduler: simulatedScheduler(), busyMs: () => 0 })
+    const [one, other] = [new PlayedStream(), new PlayedStream()]
+    const unanswered = vi.fn(() => true)
+    forwarder.join(one, other, { answered: () => undefined, over: () => undefined, unanswered })
+    one.onData?.(Uint8Array.of(1))
+    before(one, other)
+    other.onReset?.(77)
+    return { forwarder, one, unanswered }
+  }
+
+  it('is given back with all that it has said, and keeps what comes next', () => {
+    const { forwarder, one, unanswered } = reset((first, other) => {
+      other.takesMore = false
+      first.onData?.(Uint8Array.of(2))
+    })
+    expect(unanswered.mock.calls).toEqual([[77, [Uint8Array.of(1), Uint8Array.of(2)]]])
+    expect(one).toMatchObject({ resetWith: null, onData: null, isPaused: false })
+    expect(forwarder.active).toBe(0)
+  })
+
+  it.each<[string, (one: PlayedStream, other: PlayedStream) => void]>([
+    ['was answered', (_, other) => other.onData?.(Uint8Array.of(9))],
+    ['has said much', (one) => one.onData?.(new Uint8Array(16_384))],
+    ['has ended', (one) => one.onEnd?.()],
+  ])('is reset too if it %s', (_, before) => {
+    const { one, unanswered } = reset(before)
+    expect(unanswered).not.toHaveBeenCalled()
+    expect(one.resetWith).toBe(77)
+  })
+})

@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import { type AddressInfo, connect, createServer } from 'node:net'
 import { parseNodeId } from '@nodosum/kernel'
 import { systemScheduler } from '@nodosum/kernel/node'
+import { simulatedScheduler } from '@nodosum/testkit'
 import { expect, it } from 'vitest'
 import { isSilent, type Knock } from '../../src/driver/is-silent.ts'
 import { topologyOptions } from '../../src/options.ts'
@@ -29,4 +30,20 @@ it('is not who has answered while this process was busy', async () => {
   })
   expect(await asked).toBe(false)
   server.close()
+})
+
+it.each([
+  [undefined, true],
+  [400, false],
+])('with a round trip of %s ms, an answer after 400 ms is too late: %s', async (rtt, isLate) => {
+  const scheduler = simulatedScheduler()
+  const knock: Knock = (_, signal) =>
+    new Promise((resolve) => {
+      scheduler.after(400, () => resolve('open'))
+      signal.addEventListener('abort', () => resolve('silent'))
+    })
+  const parts = { knock, rttMs: () => rtt, options: topologyOptions.defaults(), scheduler }
+  const asked = isSilent(parseNodeId('b'), new AbortController().signal, parts)
+  while (scheduler.runNext(1_000));
+  expect(await asked).toBe(isLate)
 })

@@ -20,7 +20,7 @@ function dialing(isFar: boolean) {
       },
     },
     newLinks: { open: async () => ({ openTunnel: () => ({}), connection: {} }) },
-    choice: { towards: () => [parseNodeId('b')] },
+    choice: { towards: () => [parseNodeId('b')], aroundCut: () => [parseNodeId('b')] },
     uses: new LinkUses(),
     times: new DialTimes(),
     isFar: () => isFar,

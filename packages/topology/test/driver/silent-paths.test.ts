@@ -1,6 +1,7 @@
 import { type NodeId, parseNodeId, silentLogger } from '@nodosum/kernel'
 import { expect, it } from 'vitest'
 import { SilentPaths } from '../../src/driver/silent-paths.ts'
+import { topologyOptions } from '../../src/options.ts'
 
 it('asks no host when this process was busy: what has arrived is not read yet', () => {
   const asked: NodeId[] = []
@@ -21,11 +22,12 @@ it('asks no host when this process was busy: what has arrived is not read yet', 
       nowMs: () => nowMs,
       wallMs: () => nowMs,
       immediate: () => ({ cancel: () => {} }),
-      after: (_delayMs, callback) => {
-        look = callback
+      after: (delayMs, callback) => {
+        if (delayMs === 1_000) look = callback
         return { cancel: () => {} }
       },
     },
+    options: topologyOptions.defaults(),
     logger: silentLogger,
   })
   nowMs = 2_000
