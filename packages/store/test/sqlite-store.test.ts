@@ -36,6 +36,22 @@ describe('a store in a file', () => {
     await store.close()
   })
 
+  it('tells of many deliveries at once which one was known already', async () => {
+    const store = await openSqliteStore(join(scratch(), 'messages.db'))
+    const ids = Array.from({ length: 43 }, (_, at) => `m${at}`)
+    const positions = await Promise.all(ids.map((id) => store.append(message(id))))
+    const settle = (position: number) => store.settle(position, { kind: 'delivered' })
+    await settle(positions[11] as number)
+    const wasNew = await Promise.all(positions.slice(0, 26).map(settle))
+    expect(wasNew).toEqual(Array.from({ length: 26 }, (_, at) => at !== 11))
+    expect(store.figures.pending).toBe(17)
+    const left = await store.due(all)
+    expect(left.map(({ id, payload }) => `${id}: ${Buffer.from(payload)}`)).toEqual(
+      ids.slice(26).map((id) => `${id}: payload of ${id}`),
+    )
+    await store.close()
+  })
+
   it('has everything that it confirmed before its process was killed', async () => {
     const directory = scratch()
     const path = join(directory, 'messages.db')

@@ -20,7 +20,7 @@ import type { MessagingOptions } from '../options.ts'
 import type { MessageStore } from '../ports.ts'
 import { Lease } from './lease.ts'
 import type { RelayedMessage } from './store-relay.ts'
-import { callIn, type MessageToKeep, type StoredCall } from './stored-call.ts'
+import { callIn, envelopeOf, type MessageToKeep, type StoredCall } from './stored-call.ts'
 import { StoredKeys } from './stored-keys.ts'
 
 /** How often messages on disk are looked for while there are some that nobody delivers. */
@@ -47,6 +47,8 @@ const failureMs = 1
 
 /** A disk that is full or fails is tried again after this time. */
 const settleAgainMs = 1_000
+
+const delivered: Settlement = { kind: 'delivered' }
 
 /** What happened to stored messages since the node started. */
 interface OutboxCounters {
@@ -147,7 +149,7 @@ export class Outbox {
     const kept = {
       id,
       application,
-      envelope: JSON.stringify(call),
+      envelope: envelopeOf(call),
       payload,
       acceptedMs: nowMs,
       expiresMs: fromMs + expiresInMs,
@@ -230,7 +232,7 @@ export class Outbox {
       await this.#settle(message, { kind: 'postponed', dueMs, attempts, failures })
       return false
     }
-    await this.#settle(message, { kind: 'delivered' })
+    await this.#settle(message, delivered)
     return true
   }
 
@@ -360,12 +362,16 @@ export class Outbox {
         const reason = 'ERR_NODOSUM_DELIVERY_UNKNOWN'
         await this.#bury(message, { kind: 'dead', diedMs: nowMs, reason, failures })
       } else {
-        const delivery = this.#deliver(message, call).then(() => null, failureOf)
-        const failure = await this.#lease.during(message, delivery)
+        let failure: DeliveryFailure | null = null
+        try {
+          await this.#lease.during(message, this.#deliver(message, call))
+        } catch (error) {
+          failure = { ...failureOf(error), atMs: this.#nowMs() }
+        }
         if (failure === null) {
           this.#counters.delivered += 1
-          await this.#settle(message, { kind: 'delivered' })
-        } else await this.#failed(message, call, { ...failure, atMs: this.#nowMs() })
+          await this.#settle(message, delivered)
+        } else await this.#failed(message, call, failure)
       }
     } catch (error) {
       // It stays on disk, and is delivered again after the next start.

@@ -129,15 +129,23 @@ class EncryptedStore implements MessageStore {
     return opened.filter((message) => message !== null)
   }
 
-  async settle(position: number, settlement: Settlement): Promise<boolean> {
+  settle(position: number, settlement: Settlement): Promise<boolean> {
     if (
       settlement.kind === 'delivered' ||
       this.#keys === null ||
       settlement.failures.length === 0
     ) {
-      return await this.#store.settle(position, settlement)
+      return this.#store.settle(position, settlement)
     }
-    const key = await this.#keys.current()
+    return this.#settleSealed(position, settlement, this.#keys)
+  }
+
+  async #settleSealed(
+    position: number,
+    settlement: Exclude<Settlement, { readonly kind: 'delivered' }>,
+    keys: PayloadKeys,
+  ): Promise<boolean> {
+    const key = await keys.current()
     const failures = settlement.failures.map((failure): FailedDelivery => {
       // Its key was missing when it was read.
       if (originOf(failure.message) !== null) return failure

@@ -18,6 +18,8 @@ export const formatId = 0x4e_6f_64_6f
 const columns =
   'position, id, application, envelope, payload, accepted_ms, expires_ms, due_ms, attempts, failures, checksum'
 
+const newRow = "(?, ?, ?, ?, ?, ?, ?, ?, ?, '[]', ?)"
+
 /** What a filter leaves out is null. */
 const filter =
   'died_ms IS NOT NULL AND id = coalesce(?, id) AND application = coalesce(?, application) ' +
@@ -87,8 +89,7 @@ export const statements: Readonly<Record<StatementName, string>> = {
   count:
     'SELECT count(*) - count(died_ms) AS pending, count(died_ms) AS dead, coalesce(max(position), 0) AS last FROM messages',
   // Only an append whose answer was lost finds its position taken: by itself.
-  append: `INSERT INTO messages (${columns}) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, '[]', ?)
-    ON CONFLICT (position) DO NOTHING`,
+  append: `INSERT INTO messages (${columns}) VALUES ${newRow} ON CONFLICT (position) DO NOTHING`,
   due: `UPDATE messages SET due_ms = ?, attempts = attempts + 1 WHERE position IN (
       SELECT position FROM (
         SELECT position, length(payload) AS bytes,
@@ -127,6 +128,16 @@ export const statements: Readonly<Record<StatementName, string>> = {
   // A few for each that comes: so they never pile up, and nobody waits for many.
   forgetKeys: `DELETE FROM keys WHERE rowid IN (
     SELECT rowid FROM keys WHERE handled_ms <= ? ORDER BY handled_ms LIMIT 4)`,
+}
+
+/** What nearly all messages need, for eight in a row. A statement costs about as much as a row. */
+export const eightfold: Readonly<Partial<Record<StatementName, string>>> = {
+  append: `INSERT INTO messages (${columns}) VALUES ${eight(newRow)} ON CONFLICT (position) DO NOTHING`,
+  delivered: `DELETE FROM messages WHERE position IN (${eight('?')}) AND died_ms IS NULL`,
+}
+
+function eight(text: string): string {
+  return Array.from({ length: 8 }, () => text).join(', ')
 }
 
 /**
@@ -175,9 +186,25 @@ export function appendOperation(position: number, message: MessageToStore): Oper
   const { id, application, envelope, acceptedMs, expiresMs, dueMs, attempts } = message
   // Its caller may change it before the next transaction begins.
   const payload = Buffer.from(message.payload)
-  const times = [acceptedMs, expiresMs, dueMs].map(Math.round)
+  const [accepted, expires, due] = [
+    Math.round(acceptedMs),
+    Math.round(expiresMs),
+    Math.round(dueMs),
+  ]
   const sum = checksum(envelope, payload)
-  return ['append', position, id, application, envelope, payload, ...times, attempts, sum]
+  return [
+    'append',
+    position,
+    id,
+    application,
+    envelope,
+    payload,
+    accepted,
+    expires,
+    due,
+    attempts,
+    sum,
+  ]
 }
 
 export function filterValues(given: DeadLetterFilter): SqlValue[] {

@@ -5,6 +5,7 @@ import { storeFailed } from '@nodosum/kernel/node'
 import { type StoreOptions, storeOptions } from '../options.ts'
 import {
   creation,
+  eightfold,
   formatId,
   formatVersion,
   type StatementName,
@@ -76,6 +77,7 @@ async function openThread(path: string, options: StoreOptions, nowMs: number): P
   const thread = await SqliteThread.open({
     path,
     statements: { ...statements, limit: `PRAGMA max_page_count = ${pages}` },
+    eightfold,
     measure: usedBytes,
   })
   try {

@@ -20,7 +20,7 @@ import {
 } from './message-table.ts'
 import { storeError } from './sqlite-errors.ts'
 import type { SqliteThread } from './sqlite-thread.ts'
-import type { SqliteResult, SqlValue } from './sqlite-worker.ts'
+import type { Operation, SqliteResult, SqlValue } from './sqlite-worker.ts'
 
 type Rows = readonly Readonly<Record<string, SqlValue>>[]
 
@@ -91,20 +91,20 @@ export class SqliteStore implements MessageStore {
     this.#thread.countTables(tables)
   }
 
-  async append(message: MessageToStore): Promise<number> {
+  append(message: MessageToStore): Promise<number> {
     const { waitingBytesMax } = this.#options
     if (this.#thread.waitingBytes >= waitingBytesMax) {
       const text = `${this.#path} takes no more messages at a time (layers.store.waitingBytesMax is ${waitingBytesMax})`
       const details = { option: 'layers.store.waitingBytesMax', limit: waitingBytesMax }
-      throw new NodosumError('ERR_NODOSUM_LIMIT_PENDING', text, { details })
+      return Promise.reject(new NodosumError('ERR_NODOSUM_LIMIT_PENDING', text, { details }))
     }
     this.#last += 1
     const position = this.#last
-    const [name, ...values] = appendOperation(position, message)
-    const added = (await this.#run(name as 'append', values, message.payload.length)) as number
-    // None, if a thread wrote it before it ended: then the next thread has counted it.
-    this.#pending += added
-    return position
+    return this.#ask(appendOperation(position, message), message.payload.length, (added) => {
+      // None, if a thread wrote it before it ended: then the next thread has counted it.
+      this.#pending += added as number
+      return position
+    })
   }
 
   async due(wanted: {
@@ -125,12 +125,20 @@ export class SqliteStore implements MessageStore {
     return messages.sort((one, other) => one.position - other.position)
   }
 
-  async settle(position: number, settlement: Settlement): Promise<boolean> {
-    if (settlement.kind === 'delivered') {
-      const changed = (await this.#run('delivered', [position])) as number
-      this.#pending -= changed
-      return changed > 0
-    }
+  settle(position: number, settlement: Settlement): Promise<boolean> {
+    if (settlement.kind !== 'delivered') return this.#keepFailures(position, settlement)
+    return this.#ask(['delivered', position], 0, this.#deleted)
+  }
+
+  readonly #deleted = (changed: SqliteResult): boolean => {
+    this.#pending -= changed as number
+    return changed !== 0
+  }
+
+  async #keepFailures(
+    position: number,
+    settlement: Exclude<Settlement, { readonly kind: 'delivered' }>,
+  ): Promise<boolean> {
     const failures = JSON.stringify(settlement.failures)
     if (settlement.kind === 'postponed') {
       const { dueMs, attempts } = settlement
@@ -216,23 +224,44 @@ export class SqliteStore implements MessageStore {
     return changed
   }
 
-  async #run(
-    statement: StatementName,
-    values: readonly SqlValue[],
-    payloadBytes = 0,
+  #run(statement: StatementName, values: readonly SqlValue[]): Promise<SqliteResult> {
+    return this.#ask([statement, ...values], 0, (result) => result)
+  }
+
+  /** Each message passes here twice. So it is no async function, and reads the result without another promise. */
+  #ask<Result>(
+    operation: Operation,
+    payloadBytes: number,
+    read: (result: SqliteResult) => Result,
+  ): Promise<Result> {
+    if (this.#isClosed) return Promise.reject(closed(this.#path))
+    const thread = this.#thread
+    if (thread.isLost) {
+      return this.#replaced().then(() => this.#ask(operation, payloadBytes, read))
+    }
+    return thread.run(operation, payloadBytes).then(read, (error: unknown) => {
+      // Whoever sends would not know whether the message is stored. The same position takes it only once.
+      const isInDoubt = operation[0] === 'append' && thread.isLost && !this.#isClosed
+      if (!isInDoubt) throw storeError(this.#path, error)
+      return this.#askNext(thread, operation, payloadBytes).then(read)
+    })
+  }
+
+  #replaced(): Promise<void> {
+    return this.#restart().catch((error: unknown) => {
+      throw storeError(this.#path, error)
+    })
+  }
+
+  /** Asks the thread that follows a lost one, and no further one. */
+  async #askNext(
+    lost: SqliteThread,
+    operation: Operation,
+    payloadBytes: number,
   ): Promise<SqliteResult> {
-    if (this.#isClosed) throw closed(this.#path)
     try {
-      if (this.#thread.isLost) await this.#restart()
-      const thread = this.#thread
-      try {
-        return await thread.run([statement, ...values], payloadBytes)
-      } catch (error) {
-        // Whoever sends would not know whether the message is stored. The same position takes it only once.
-        if (statement !== 'append' || !thread.isLost || this.#isClosed) throw error
-        if (this.#thread === thread) await this.#restart()
-        return await this.#thread.run([statement, ...values], payloadBytes)
-      }
+      if (this.#thread === lost) await this.#restart()
+      return await this.#thread.run(operation, payloadBytes)
     } catch (error) {
       throw storeError(this.#path, error)
     }
