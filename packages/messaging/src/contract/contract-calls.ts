@@ -8,7 +8,7 @@ import { copiedOptions, copiedTarget, copyOf } from '../driver/copied-options.ts
 import type { Environment } from '../driver/environment.ts'
 import { declaredCause } from '../driver/failure.ts'
 import type { Lane } from '../driver/lane.ts'
-import type { RequestContract } from '../driver/request-call.ts'
+import type { RequestContract, Waiting } from '../driver/request-call.ts'
 import type { StreamCall } from '../driver/stream-call.ts'
 import { ContractError } from './contract-error.ts'
 import type { ErrorSchemas } from './definitions.ts'
@@ -24,12 +24,6 @@ import type {
 
 /** Any ready member, chosen anew for each attempt. */
 const anyNode: Target = { kind: 'any', key: null }
-
-/** How long to wait for a schema that answers later. */
-interface Waiting {
-  readonly timeoutMs: () => number
-  readonly signal: AbortSignal | undefined
-}
 
 /**
  * The calls by contract of one node.
@@ -54,21 +48,21 @@ export function contractCalls(
   ): unknown {
     const verdict = judge(schema, value, root)
     if (!(verdict instanceof Promise)) return accepted(method, root, verdict)
-    return inTime(verdict, root, waiting).then((later) => accepted(method, root, later))
+    return acceptedInTime(method, root, verdict, waiting)
   }
 
-  async function inTime(
-    verdict: Promise<Verdict>,
+  async function acceptedInTime(
+    method: MethodName,
     root: string,
-    { timeoutMs, signal }: Waiting,
-  ): Promise<Verdict> {
-    const ms = timeoutMs()
+    verdict: Promise<Verdict>,
+    { leftMs, signal }: Waiting,
+  ): Promise<unknown> {
     try {
-      return await waits.during(verdict, ms, signal)
+      return accepted(method, root, await waits.during(verdict, leftMs, signal))
     } catch (error) {
       if (!isNodosumError(error, 'ERR_NODOSUM_NOT_CONNECTED')) throw error
-      const issues = [`${root}: its schema did not answer within ${Math.round(ms)} ms`]
-      return { value: undefined, issues }
+      const issue = `${root}: its schema did not answer within ${Math.round(leftMs)} ms`
+      throw payloadInvalid(method, root, [issue])
     }
   }
 
@@ -99,7 +93,7 @@ export function contractCalls(
     const schema = Object.hasOwn(method.errors, code) ? method.errors[code] : undefined
     if (schema === undefined) return error
     try {
-      const waiting = { timeoutMs: () => leftMs, signal: undefined }
+      const waiting = { leftMs, signal: undefined }
       const value = codec.decode(data.bytes, data.cbor)
       const checked = await check(method, schema, value, `${code} data`, waiting)
       const origin = { application: method.application, method: method.name, node }
@@ -109,17 +103,13 @@ export function contractCalls(
     }
   }
 
-  function contractOf(method: RequestMethod): RequestContract {
-    let contract = contracts.get(method)
-    if (contract === undefined) {
-      contract = {
-        idempotent: method.idempotent,
-        read: (reply, timeoutMs, signal) =>
-          check(method, method.output, reply, 'reply', { timeoutMs, signal }),
-        explain: (error, leftMs) => explain(method, error, leftMs),
-      }
-      contracts.set(method, contract)
+  function newContract(method: RequestMethod): RequestContract {
+    const contract: RequestContract = {
+      idempotent: method.idempotent,
+      read: (reply, waiting) => check(method, method.output, reply, 'reply', waiting),
+      explain: (error, leftMs) => explain(method, error, leftMs),
     }
+    contracts.set(method, contract)
     return contract
   }
 
@@ -130,7 +120,7 @@ export function contractCalls(
 
   function sendWaiting(lane: Lane, options: TypedBroadcastOptions | undefined): Waiting {
     return {
-      timeoutMs: () => options?.timeoutMs ?? lane.policy.settings.sendTimeoutMs,
+      leftMs: options?.timeoutMs ?? lane.policy.settings.sendTimeoutMs,
       signal: options?.signal,
     }
   }
@@ -143,15 +133,12 @@ export function contractCalls(
     checkContractCall('request', method, options)
     const its = application(method.application)
     const to = options?.to ?? anyNode
-    const contract = contractOf(method)
+    const contract = contracts.get(method) ?? newContract(method)
     const { name } = method
-    const timeoutMs = (): number => options?.timeoutMs ?? its.policy.settings.requestTimeoutMs
-    const checked = check(method, method.input, input, 'input', {
-      timeoutMs,
-      signal: options?.signal,
-    })
+    const leftMs = options?.timeoutMs ?? its.policy.settings.requestTimeoutMs
+    const checked = check(method, method.input, input, 'input', { leftMs, signal: options?.signal })
     if (!(checked instanceof Promise)) return its.request(to, input, options, name, contract)
-    const endMs = scheduler.nowMs() + timeoutMs()
+    const endMs = scheduler.nowMs() + leftMs
     const [target, copy] = [copiedTarget(to), copiedOptions(options)]
     return codec.capture(input, 'input', checked).then((payload) => {
       const left = { ...copy, timeoutMs: Math.max(1, endMs - scheduler.nowMs()) }
@@ -194,8 +181,8 @@ export function contractCalls(
     checkContractCall('stream', method, options)
     const its = application(method.application)
     const kept = copiedOptions(options) ?? {}
-    const timeoutMs = (): number => kept.timeoutMs ?? its.policy.settings.requestTimeoutMs
-    const waiting = { timeoutMs, signal: kept.signal }
+    const leftMs = kept.timeoutMs ?? its.policy.settings.requestTimeoutMs
+    const waiting = { leftMs, signal: kept.signal }
     const checked = (async () => check(method, method.input, input, 'input', waiting))()
     const payload = codec.capture(input, 'input', checked)
     // Whoever asks for the first item is told.
@@ -206,7 +193,7 @@ export function contractCalls(
       options: kept,
       payload,
       check: async (item) => check(method, method.item, item, 'item', waiting),
-      explain: (error) => explain(method, error, timeoutMs()),
+      explain: (error) => explain(method, error, leftMs),
     })
   }
 

@@ -92,6 +92,17 @@ describe('a header block', () => {
     expect(received(sent(envelope)).failed).toBe(true)
   })
 
+  it('whose last entry reaches into the payload is refused', () => {
+    const block = sent({ key: 'tea' })
+    const payload = [1, 2, 3]
+    expect(received(Uint8Array.of(...block, ...payload))).toMatchObject({
+      failed: false,
+      remaining: 3,
+    })
+    const [length = 0, ...entries] = block
+    expect(received(Uint8Array.of(length - 1, ...entries, ...payload)).failed).toBe(true)
+  })
+
   it('sets no prototype, whatever a header is called', () => {
     const block = new ByteWriter()
     block.varint(9)
