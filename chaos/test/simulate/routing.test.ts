@@ -32,10 +32,18 @@ describe('ways between simulated nodes', () => {
     for (const what of all) expect.soft(total[what] ?? 0, what).toBeGreaterThan(0)
   })
 
-  it.each([7, 13, 120, 268])('are found behind two cuts at once, seed %i', async (seed) => {
+  it.each([7, 13, 120, 268, 320, 352])('are found behind two cuts at once, seed %i', async (seed) => {
     const scenario = routingScenarios.get('routing')
     if (scenario === undefined) throw new Error('there is no such scenario')
     expect((await runRouting(scenario, seed)).violations).toEqual([])
+  })
+
+  it('are not looked for by everybody when a process has died', async () => {
+    const scenario = routingScenarios.get('routing-deaths')
+    if (scenario === undefined) throw new Error('there is no such scenario')
+    const { metrics } = await runRouting(scenario, 1)
+    // Relays that look for relays themselves make over 10,000.
+    expect(metrics['attempts through others']).toBeLessThan(1_000)
   })
 
   it('are the same with the same seed', async () => {

@@ -138,7 +138,8 @@ export class Topology {
       ...parts,
       isFar,
       mayConnect: (peer) => this.mayConnect(peer),
-      hasRelays: (peer) => choice.hasAny(peer),
+      // Else each relay that is asked for a dead process would look for relays itself, and so on.
+      hasRelays: (peer) => !newLinks.isWanted(peer) && choice.hasAny(peer),
       times,
     })
     this.#relay = new Relay({
