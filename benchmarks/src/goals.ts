@@ -20,6 +20,8 @@ const goals: readonly Goal[] = [
   { of: 'h2-request-64', to: 'ws-request-64', atLeast: 1.8 },
   { of: 'h2-contract-64', to: 'h2-request-64', atLeast: 0.7 },
   { of: 'quic-contract-64', to: 'quic-request-64', atLeast: 0.7 },
+  // JetStream acknowledges before it syncs, unless it is told otherwise.
+  { of: 'h2-stored-64', to: 'jetstream-stored-64', atLeast: 3 },
   // Both have a message on disk before they say so.
   { of: 'h2-stored-64', to: 'jetstream-synced-stored-64', atLeast: 3 },
   { of: 'h2-stored-64', to: 'store-stored-64', atLeast: 1 / 1.5 },
