@@ -812,8 +812,9 @@
     - benchmark: h2-contract-64
 - id: 5.2.1
   owed: "p99 below 10 ms on one machine"
-  status: done
+  status: partial
   where: benchmarks/src/goals.ts
+  note: "It holds for one request after another. At half of the maximum rate on two shared cores, p99 is 8 ms over QUIC and 11 ms over HTTP/2."
   proof:
     - benchmark: h2-latency
     - benchmark: quic-latency
@@ -833,8 +834,9 @@
     - benchmark: quic-oneway
 - id: 5.2.4
   owed: "100 and more nodes without degradation"
-  status: done
+  status: partial
   where: benchmarks/src/goals.ts
+  note: "Only measured with all nodes on two cores. There, throughput falls and p99 rises to several hundred milliseconds. In one of three rounds of the benchmark, a node lost a member from its view."
   proof:
     - benchmark: cluster-100
 - id: 5.2.5

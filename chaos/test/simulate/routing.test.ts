@@ -32,11 +32,14 @@ describe('ways between simulated nodes', () => {
     for (const what of all) expect.soft(total[what] ?? 0, what).toBeGreaterThan(0)
   })
 
-  it.each([7, 13, 120, 268, 320, 352])('are found behind two cuts at once, seed %i', async (seed) => {
-    const scenario = routingScenarios.get('routing')
-    if (scenario === undefined) throw new Error('there is no such scenario')
-    expect((await runRouting(scenario, seed)).violations).toEqual([])
-  })
+  it.each([7, 13, 120, 268, 320, 352])(
+    'are found behind two cuts at once, seed %i',
+    async (seed) => {
+      const scenario = routingScenarios.get('routing')
+      if (scenario === undefined) throw new Error('there is no such scenario')
+      expect((await runRouting(scenario, seed)).violations).toEqual([])
+    },
+  )
 
   it('are not looked for by everybody when a process has died', async () => {
     const scenario = routingScenarios.get('routing-deaths')

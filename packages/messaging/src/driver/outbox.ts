@@ -20,7 +20,7 @@ import type { MessagingOptions } from '../options.ts'
 import type { MessageStore } from '../ports.ts'
 import { Lease } from './lease.ts'
 import type { RelayedMessage } from './store-relay.ts'
-import { callIn, envelopeOf, type MessageToKeep, type StoredCall } from './stored-call.ts'
+import { callIn, type MessageToKeep, type StoredCall } from './stored-call.ts'
 import { StoredKeys } from './stored-keys.ts'
 
 /** How often messages on disk are looked for while there are some that nobody delivers. */
@@ -149,7 +149,7 @@ export class Outbox {
     const kept = {
       id,
       application,
-      envelope: envelopeOf(call),
+      envelope: JSON.stringify(call),
       payload,
       acceptedMs: nowMs,
       expiresMs: fromMs + expiresInMs,

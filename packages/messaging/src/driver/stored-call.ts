@@ -57,24 +57,3 @@ export function callIn(envelope: string): StoredCall {
   }
   return lastCall
 }
-
-/** The envelope of a call, as its store keeps it. */
-export function envelopeOf(call: StoredCall): string {
-  return lastCall !== null && isAlike(call, lastCall) ? lastText : JSON.stringify(call)
-}
-
-/** Rules and headers are objects of their own, so calls with them are never alike. */
-function isAlike(one: StoredCall, other: StoredCall): boolean {
-  return (
-    one.to === other.to &&
-    one.lane === other.lane &&
-    one.class === other.class &&
-    one.method === other.method &&
-    one.cbor === other.cbor &&
-    one.deliveriesMax === other.deliveriesMax &&
-    one.notBeforeMs === other.notBeforeMs &&
-    one.headers === other.headers &&
-    one.correlationId === other.correlationId &&
-    one.idempotencyKey === other.idempotencyKey
-  )
-}

@@ -183,6 +183,13 @@ describe('the decoder', () => {
     expect(differing).toEqual([])
   })
 
+  it('answers with a code when a key cannot be set, as under a frozen prototype', () => {
+    Object.defineProperty(Object.prototype, 'fixed', { value: 1, configurable: true })
+    const result = outcome(() => codec.decode(Uint8Array.of(0xa1, ...text('fixed'), 2), true))
+    Reflect.deleteProperty(Object.prototype, 'fixed')
+    expect(result).toMatchObject({ code: 'ERR_NODOSUM_PAYLOAD_INVALID' })
+  })
+
   it('tells apart more keys than it remembers', () => {
     const keys = Array.from({ length: 20_000 }, (_, at) => `${at % 2 ? 'é' : 'Ã©'}${at >> 1}`)
     const ascii = keys.map((_, at) => at.toString(36).padStart(3, 'a'))

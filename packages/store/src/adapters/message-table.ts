@@ -186,25 +186,9 @@ export function appendOperation(position: number, message: MessageToStore): Oper
   const { id, application, envelope, acceptedMs, expiresMs, dueMs, attempts } = message
   // Its caller may change it before the next transaction begins.
   const payload = Buffer.from(message.payload)
-  const [accepted, expires, due] = [
-    Math.round(acceptedMs),
-    Math.round(expiresMs),
-    Math.round(dueMs),
-  ]
+  const times = [acceptedMs, expiresMs, dueMs].map(Math.round)
   const sum = checksum(envelope, payload)
-  return [
-    'append',
-    position,
-    id,
-    application,
-    envelope,
-    payload,
-    accepted,
-    expires,
-    due,
-    attempts,
-    sum,
-  ]
+  return ['append', position, id, application, envelope, payload, ...times, attempts, sum]
 }
 
 export function filterValues(given: DeadLetterFilter): SqlValue[] {

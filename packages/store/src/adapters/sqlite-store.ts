@@ -233,35 +233,25 @@ export class SqliteStore implements MessageStore {
     operation: Operation,
     payloadBytes: number,
     read: (result: SqliteResult) => Result,
+    isRepeat = false,
   ): Promise<Result> {
     if (this.#isClosed) return Promise.reject(closed(this.#path))
     const thread = this.#thread
     if (thread.isLost) {
-      return this.#replaced().then(() => this.#ask(operation, payloadBytes, read))
+      return this.#replace(thread).then(() => this.#ask(operation, payloadBytes, read, isRepeat))
     }
     return thread.run(operation, payloadBytes).then(read, (error: unknown) => {
       // Whoever sends would not know whether the message is stored. The same position takes it only once.
       const isInDoubt = operation[0] === 'append' && thread.isLost && !this.#isClosed
-      if (!isInDoubt) throw storeError(this.#path, error)
-      return this.#askNext(thread, operation, payloadBytes).then(read)
+      if (!isInDoubt || isRepeat) throw storeError(this.#path, error)
+      return this.#replace(thread).then(() => this.#ask(operation, payloadBytes, read, true))
     })
   }
 
-  #replaced(): Promise<void> {
-    return this.#restart().catch((error: unknown) => {
-      throw storeError(this.#path, error)
-    })
-  }
-
-  /** Asks the thread that follows a lost one, and no further one. */
-  async #askNext(
-    lost: SqliteThread,
-    operation: Operation,
-    payloadBytes: number,
-  ): Promise<SqliteResult> {
+  /** Resolves when another thread has taken the place of a lost one. */
+  async #replace(lost: SqliteThread): Promise<void> {
     try {
       if (this.#thread === lost) await this.#restart()
-      return await this.#thread.run(operation, payloadBytes)
     } catch (error) {
       throw storeError(this.#path, error)
     }

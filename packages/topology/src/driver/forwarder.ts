@@ -18,9 +18,9 @@ export interface JoinedEvents {
    * After `over`, if the second stream was reset before it answered. True takes the first stream back, for
    * another way; else that is reset too.
    *
-   * @param said all that has come from the first stream
+   * @param opening all that has come from the first stream
    */
-  readonly unanswered?: (code: number, said: readonly Uint8Array[]) => boolean
+  readonly unanswered?: (code: number, opening: readonly Uint8Array[]) => boolean
 }
 
 /** A connection opens with the first message of TLS. Whoever says more before an answer gets no second way. */
@@ -93,8 +93,8 @@ export class Forwarder {
     for (const direction of directions) this.#directions.add(direction)
     let open = directions.length
     let isAnswered = false
-    let said: Uint8Array[] | null = []
-    let saidBytes = 0
+    let opening: Uint8Array[] | null = []
+    let openingBytes = 0
     const ended = (count: number): void => {
       if (open === 0) return
       open -= Math.min(open, count)
@@ -110,25 +110,25 @@ export class Forwarder {
         direction.goOn()
       }
       from.onEnd = () => {
-        said = null
+        opening = null
         to.end()
         ended(1)
       }
       from.onData = (chunk) => {
         if (from === other && !isAnswered) {
           isAnswered = true
-          said = null
+          opening = null
           events.answered()
         }
-        saidBytes += chunk.length
-        if (saidBytes > openingBytesMax) said = null
-        said?.push(chunk)
+        openingBytes += chunk.length
+        if (openingBytes > openingBytesMax) opening = null
+        opening?.push(chunk)
         this.#forward(direction, chunk)
       }
     }
     // Last: it is called at once for a stream that is gone already.
     one.onReset = (code) => {
-      said = null
+      opening = null
       ended(directions.length)
       other.reset(code)
     }
@@ -137,7 +137,7 @@ export class Forwarder {
       one.onData = null
       one.onEnd = null
       one.resume()
-      if (said === null || events.unanswered?.(code, said) !== true) one.reset(code)
+      if (opening === null || events.unanswered?.(code, opening) !== true) one.reset(code)
     }
   }
 

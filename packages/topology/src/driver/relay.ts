@@ -131,9 +131,9 @@ export class Relay {
           for (const end of ends) end()
         },
         // All ways near the target lead to its few neighbours. If a cut hits those, this node may still reach it.
-        unanswered: (code, said) => {
+        unanswered: (code, opening) => {
           if (link.peer === next || !isDeadEnd(code)) return false
-          const again = { ...tunnel, early: [...tunnel.early, ...said] }
+          const again = { ...tunnel, early: [...tunnel.early, ...opening] }
           void this.#forward(again, from, next, route, true)
           return true
         },
