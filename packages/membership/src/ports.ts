@@ -12,7 +12,10 @@ export interface PacketPort {
 export interface Detour {
   /** False when there is no connection to this node, or its buffer is full. */
   send(bytes: Uint8Array, to: NodeId): boolean
-  /** Opens a connection to a member, unless the last attempt was a moment ago. */
+  /**
+   * UDP may not pass to this member. Opens a connection to it, unless one works or the last attempt was a
+   * moment ago.
+   */
   open(to: NodeId): void
   /**
    * Opens a connection to an address, and returns which node is there.

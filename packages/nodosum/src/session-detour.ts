@@ -86,11 +86,9 @@ export class SessionDetour implements Detour {
   send(bytes: Uint8Array, to: NodeId): boolean {
     const { sessions, messaging, treatAsPresent } = this.#parts
     const session = sessions.get(to)
-    // A session without a connection would store the packet until it is old. QUIC uses UDP too.
+    // A session without a connection would store the packet until it is old.
     if (session === null || session.attached === null) return false
     if (session.isUnanswered(unansweredMs)) return false
-    // QUIC uses UDP too. If that is dead as well, HTTP/2 has to replace it.
-    if (session.attached.connection.kind === 'quic') this.open(to)
     const release = treatAsPresent(to)
     try {
       return messaging.application(gossipApplication).trySend(to, bytes) === 'accepted'
@@ -101,14 +99,16 @@ export class SessionDetour implements Detour {
 
   open(to: NodeId): void {
     const { scheduler, sessions, probe, logger } = this.#parts
+    const session = sessions.get(to)
     // It may have fallen silent just after the last probe, and membership would not wait for the next one.
-    if (sessions.get(to)?.isUnanswered(unansweredMs) === true) return probe(to)
+    if (session?.isUnanswered(unansweredMs) === true) return probe(to)
+    if (session?.attached?.connection.kind === 'h2') return
     const nowMs = scheduler.nowMs()
     if (nowMs - (this.#opened.get(to) ?? Number.NEGATIVE_INFINITY) < openAgainMs) return
     if (!this.#bucket.tryTake(nowMs)) return
     this.#opened.setNewest(to, nowMs)
     // If QUIC is dead, HTTP/2 replaces it. If it answers, UDP passes.
-    if (sessions.get(to) !== null) return probe(to)
+    if (session !== null) return probe(to)
     sessions.ensure(to).catch((error: unknown) => {
       const fields = { event: 'detour.failed', peer_id: to, ...errorFields(error) }
       logger.debug(fields, `no connection to ${to}, so no gossip over TCP`)

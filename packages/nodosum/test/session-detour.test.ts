@@ -44,14 +44,16 @@ it.each([
   expect(sent).toEqual(isSent ? ['b'] : [])
 })
 
-it('a detour over QUIC looks whether that still answers, because it uses UDP too', () => {
+it('a detour over QUIC looks whether that still answers, but only when UDP is in doubt', () => {
   for (const [kind, expected] of [
     ['h2', []],
     ['quic', ['b']],
   ] as const) {
     const { detour, probed } = detourOver({ kind, isUnanswered: false })
     detour.send(Uint8Array.of(1), peer)
-    detour.send(Uint8Array.of(2), peer)
+    expect(probed).toEqual([])
+    detour.open(peer)
+    detour.open(peer)
     expect(probed).toEqual(expected)
   }
 })

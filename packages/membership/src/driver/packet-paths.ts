@@ -123,18 +123,13 @@ export class PacketPaths {
     const nowMs = scheduler.nowMs()
     if (alias !== undefined) this.#sendByConnection(content, alias, 0)
     else if (member === undefined) this.#sendToUnknown(to, nowMs)
-    else if (this.#evidence.needsConnection(member.bootId, nowMs)) {
-      const isUnheard = this.#evidence.isUnheard(member.bootId)
-      const isSent = this.#sendByConnection(content, member.nodeId, isUnheard ? unheardFlag : 0)
-      if (isSent) this.#evidence.told(member.bootId, isUnheard)
-      else if (this.#evidence.isWorthDialing(member.bootId, nowMs)) detour.open(member.nodeId)
-    }
+    else this.#sendToMember(content, member, nowMs)
   }
 
   /** A member changed. */
   memberChanged(member: Member): void {
     this.#byAddress = null
-    if (member.state === 'suspect' || member.state === 'failed') this.#evidence.doubt(member.bootId)
+    if (member.state === 'suspect' || member.state === 'failed') this.#evidence.suspected(member.bootId)
   }
 
   /** Members that get gossip over a connection, because UDP is blocked. */
@@ -202,6 +197,17 @@ export class PacketPaths {
     if (warning === null) return
     const remote = `${from.host}:${from.port}`
     logger.warn({ event: 'packet.refused', remote, reason }, warning)
+  }
+
+  /** The packet has left by UDP. It takes a connection too, unless UDP is known to work. */
+  #sendToMember(content: Uint8Array, { nodeId, bootId }: Member, nowMs: number): void {
+    const evidence = this.#evidence
+    evidence.sentByUdp(bootId)
+    if (!evidence.needsConnection(bootId, nowMs)) return
+    const isUnheard = evidence.isUnheard(bootId)
+    const isSent = this.#sendByConnection(content, nodeId, isUnheard ? unheardFlag : 0)
+    if (isSent) evidence.told(bootId, isUnheard)
+    if (evidence.isWorthDialing(bootId, nowMs)) this.#parts.detour?.open(nodeId)
   }
 
   #sendByConnection(content: Uint8Array, to: NodeId, flags: number): boolean {

@@ -3,6 +3,12 @@ import { BoundedMap, type TableSizes } from '@nodosum/kernel'
 /** After this many packets in a row that came only on a connection, UDP counts as blocked. */
 const missedNeeded = 3
 
+/**
+ * A suspect has to leave this many packets of this node unanswered before UDP is doubted. Everybody hears of a
+ * suspicion. If everybody then dialed a member that is only slow, the handshakes would make it fail.
+ */
+const unansweredNeeded = 3
+
 /** A packet that was sent both ways may arrive this much earlier on the connection. */
 const twinWithinMs = 2_000
 
@@ -22,7 +28,9 @@ interface Evidence {
   /** What this node last reported to the peer. */
   toldUnheard: boolean
   /** Whether it became suspect since the last packet by UDP. */
-  isDoubted: boolean
+  wasSuspect: boolean
+  /** Packets that were sent to it since its last one by UDP. */
+  unanswered: number
 }
 
 /**
@@ -42,8 +50,14 @@ export class PathEvidence {
     const peer = this.#of(bootId)
     peer.udpMs = nowMs
     peer.missed = 0
-    peer.isDoubted = false
+    peer.wasSuspect = false
+    peer.unanswered = 0
     this.#peers.setNewest(bootId, peer)
+  }
+
+  /** A packet was sent to this process by UDP. */
+  sentByUdp(bootId: string): void {
+    this.#of(bootId).unanswered += 1
   }
 
   /** @param isUnheard whether the peer reports that it gets no UDP from this node */
@@ -53,9 +67,9 @@ export class PathEvidence {
     peer.unheardMs = isUnheard ? nowMs : Number.NEGATIVE_INFINITY
   }
 
-  /** The peer does not answer. Perhaps only UDP is blocked. */
-  doubt(bootId: string): void {
-    this.#of(bootId).isDoubted = true
+  /** The peer does not answer somebody. Perhaps only UDP is blocked. */
+  suspected(bootId: string): void {
+    this.#of(bootId).wasSuspect = true
   }
 
   /** Whether packets should also go over a connection, if there is one. */
@@ -69,7 +83,7 @@ export class PathEvidence {
   /** Whether a connection should be opened for gossip. */
   isWorthDialing(bootId: string, nowMs: number): boolean {
     const peer = this.#peers.get(bootId)
-    return peer !== undefined && (peer.isDoubted || this.isBlocked(bootId, nowMs))
+    return peer !== undefined && (isDoubted(peer) || this.isBlocked(bootId, nowMs))
   }
 
   /** Whether UDP is blocked in at least one direction. */
@@ -82,7 +96,7 @@ export class PathEvidence {
   /** Whether to report to the peer that its UDP packets do not arrive. */
   isUnheard(bootId: string): boolean {
     const peer = this.#peers.get(bootId)
-    return peer !== undefined && (peer.isDoubted || peer.missed >= missedNeeded)
+    return peer !== undefined && (isDoubted(peer) || peer.missed >= missedNeeded)
   }
 
   /** The report was sent over a connection. */
@@ -98,10 +112,15 @@ export class PathEvidence {
         missed: 0,
         unheardMs: Number.NEGATIVE_INFINITY,
         toldUnheard: false,
-        isDoubted: false,
+        wasSuspect: false,
+        unanswered: 0,
       }
       this.#peers.setNewest(bootId, peer)
     }
     return peer
   }
+}
+
+function isDoubted({ wasSuspect, unanswered }: Evidence): boolean {
+  return wasSuspect && unanswered >= unansweredNeeded
 }

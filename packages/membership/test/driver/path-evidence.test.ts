@@ -45,15 +45,28 @@ describe('the evidence about UDP to a peer', () => {
     expect(evidence.needsConnection('b', 0)).toBe(false)
   })
 
-  it('asks for a connection only to suspected peers', () => {
+  it('asks for a connection only to a suspect that has left three packets unanswered', () => {
     const evidence = new PathEvidence()
     expect([evidence.needsConnection('b', 0), evidence.isWorthDialing('b', 0)]).toEqual([
       true,
       false,
     ])
-    evidence.doubt('b')
+    evidence.suspected('b')
+    for (let sent = 0; sent < 3; sent++) {
+      expect([evidence.isWorthDialing('b', 0), evidence.isUnheard('b')]).toEqual([false, false])
+      evidence.sentByUdp('b')
+    }
     expect([evidence.isWorthDialing('b', 0), evidence.isUnheard('b')]).toEqual([true, true])
     evidence.cameByUdp('b', 1)
+    evidence.suspected('b')
     expect(evidence.isWorthDialing('b', 1)).toBe(false)
+  })
+
+  it('counts the pings before a suspicion, so that who has probed dials at once', () => {
+    const evidence = new PathEvidence()
+    for (let sent = 0; sent < 4; sent++) evidence.sentByUdp('b')
+    expect(evidence.isWorthDialing('b', 0)).toBe(false)
+    evidence.suspected('b')
+    expect(evidence.isWorthDialing('b', 0)).toBe(true)
   })
 })
