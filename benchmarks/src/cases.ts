@@ -56,6 +56,7 @@ const locks: Readonly<Record<string, Measure>> = {
 }
 
 const messages = { oneway, 'oneway-64k': oneway64k }
+const bare = { ...messages, 'request-64': requests(64), latency }
 const products = { oneway, 'request-1': requests(1, 'ms'), 'request-64': requests(64), latency }
 const ours = {
   ...products,
@@ -138,9 +139,9 @@ export const cases: readonly Case[] = [
   ...transportCases('h2'),
   ...transportCases('quic'),
   ...casesOf('transport-quic-1350', messages, { subject: 'transport-quic?packetBytes=1350' }),
-  ...casesOf('limit-h2', messages),
-  ...casesOf('limit-tls', messages),
-  ...casesOf('limit-quic', messages),
+  ...casesOf('limit-h2', bare),
+  ...casesOf('limit-tls', bare),
+  ...casesOf('limit-quic', bare),
   ...casesOf('limit-quic-1350', messages),
   ...casesOf('shipped-quic', messages, { isPeer: true }),
   ...peers.flatMap((peer) => casesOf(peer, products, { isPeer: true })),
@@ -204,6 +205,8 @@ const comparisons: Readonly<Record<string, readonly string[]>> = {
   'h2-scraped': ['h2'],
   'h2-watched': ['h2'],
   'h2-traced': ['h2'],
+  'limit-h2': ['nats-tls', 'ws'],
+  'limit-quic': ['nats-tls'],
   'streams-h2': ['limit-h2'],
   'streams-quic': ['limit-quic'],
   'transport-h2': ['limit-h2', 'limit-tls'],

@@ -62,7 +62,7 @@ export type Answer =
 const nodeId = process.argv[2] ?? ''
 const bytes = 128
 const greetingsInFlight = 4
-/** All processes of a large cluster dial at once, on a few cores. */
+/** All processes of a large cluster share a few cores. */
 const greetingTimeoutMs = 60_000
 const done = { answer: 'done' } as const
 let node: Node | undefined

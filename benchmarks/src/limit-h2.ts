@@ -2,9 +2,10 @@
 import { once } from 'node:events'
 import { connect, createSecureServer } from 'node:http2'
 import type { AddressInfo } from 'node:net'
+import { answerRequests, requesterOf } from './bare-requests.ts'
 import { tlsOptionsOf } from './credentials.ts'
 import { laneOf } from './duplex-lane.ts'
-import { clientOf, serveLanes } from './messages.ts'
+import { serveLanes } from './messages.ts'
 import type { Subject } from './subject.ts'
 
 /** The fastest that were found. */
@@ -13,18 +14,22 @@ const connectionWindowBytes = 64 << 20
 
 export const limitH2: Subject = {
   serve: (directory, onMessage) =>
-    serveLanes(onMessage, async (onLane) => {
-      const options = await tlsOptionsOf(directory, 'receiver')
-      const server = createSecureServer({ ...options, settings })
-      server.on('session', (session) => session.setLocalWindowSize(connectionWindowBytes))
-      server.on('stream', (stream) => {
-        stream.respond({ ':status': 200 })
-        onLane(laneOf(stream))
-      })
-      await once(server.listen(0, '127.0.0.1'), 'listening')
-      const { port } = server.address() as AddressInfo
-      return { port, close: async () => void server.close() }
-    }),
+    serveLanes(
+      onMessage,
+      async (onLane) => {
+        const options = await tlsOptionsOf(directory, 'receiver')
+        const server = createSecureServer({ ...options, settings })
+        server.on('session', (session) => session.setLocalWindowSize(connectionWindowBytes))
+        server.on('stream', (stream) => {
+          stream.respond({ ':status': 200 })
+          onLane(laneOf(stream))
+        })
+        await once(server.listen(0, '127.0.0.1'), 'listening')
+        const { port } = server.address() as AddressInfo
+        return { port, close: async () => void server.close() }
+      },
+      answerRequests,
+    ),
 
   async connect(directory, port) {
     const options = await tlsOptionsOf(directory, 'sender')
@@ -33,6 +38,6 @@ export const limitH2: Subject = {
     session.setLocalWindowSize(connectionWindowBytes)
     const stream = session.request({ ':method': 'POST', ':path': '/' }, { endStream: false })
     await once(stream, 'response')
-    return clientOf(laneOf(stream), async () => session.destroy())
+    return requesterOf(laneOf(stream), async () => session.destroy())
   },
 }

@@ -10,7 +10,7 @@ export interface Lane {
 }
 
 const slabBytes = 65_536
-const headBytes = 4
+export const headBytes = 4
 
 /** Writes messages into slabs; a slab leaves when it is full, or at the end of the turn. */
 export class MessageWriter {
@@ -108,12 +108,13 @@ export function readMessages(lane: Lane, onMessage: (body: Uint8Array) => void):
   }
 }
 
-/** The receiving process; `listen` hands over each lane. */
+/** The receiving process; `listen` hands over each lane, and `read` takes it. */
 export async function serveLanes(
   onMessage: () => void,
   listen: (onLane: (lane: Lane) => void) => Promise<{ port: number; close(): Promise<void> }>,
+  read: (lane: Lane, onMessage: () => void) => void = readMessages,
 ): Promise<Server> {
-  const { port, close } = await listen((lane) => readMessages(lane, onMessage))
+  const { port, close } = await listen((lane) => read(lane, onMessage))
   return { address: port, close }
 }
 

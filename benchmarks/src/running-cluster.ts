@@ -1,6 +1,6 @@
 /** A cluster with a process for each node. */
 import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { generateGossipKey } from 'nodosum'
 import { freePort } from '../../tools/check/src/free-ports.ts'
@@ -18,7 +18,7 @@ interface Wanted {
   readonly transport: Start['transport']
   /** As JavaScript, as users get it. Needs `buildPackages()` before. */
   readonly isBuilt: boolean
-  /** Average time before a node contacts the next one. Without it, all connect as fast as they can. */
+  /** Average time before a node contacts the next one. Without it, they connect as fast as the cores allow. */
   readonly greetingPauseMs?: number
 }
 
@@ -27,6 +27,12 @@ interface StartTimes {
   readonly viewsCompleteS: number
   readonly allConnectedS: number
 }
+
+/**
+ * So many nodes connect to the others at the same time, which keeps all cores busy. If 100 do on two cores, each
+ * gets 2 % of one, and some answer so late that they are declared failed.
+ */
+const greetersMax = 2 * availableParallelism()
 
 export class RunningCluster {
   /** By node id: `node-1`, `node-2`, … */
@@ -77,8 +83,18 @@ export class RunningCluster {
       await member.ask({ order: 'see', members: this.members.size }, 'done')
     })
     const viewsCompleteS = (performance.now() - startedMs) / 1_000
-    const greeting = { order: 'greet', pauseMs: greetingPauseMs } as const
-    await this.all((member) => member.ask(greeting, 'done', greetingPauseMs * this.members.size))
+    await this.#greet(greetingPauseMs)
     return { viewsCompleteS, allConnectedS: (performance.now() - startedMs) / 1_000 }
+  }
+
+  async #greet(pauseMs: number): Promise<void> {
+    const waiting = [...this.members.values()]
+    const { length } = waiting
+    const greeter = async (): Promise<void> => {
+      for (let member = waiting.pop(); member !== undefined; member = waiting.pop()) {
+        await member.ask({ order: 'greet', pauseMs }, 'done', pauseMs * length)
+      }
+    }
+    await Promise.all(Array.from({ length: pauseMs > 0 ? length : greetersMax }, greeter))
   }
 }
