@@ -8,7 +8,7 @@ export interface Case {
   readonly group: string
   /** What users would pick instead: left out by `--peers none`. */
   readonly isPeer: boolean
-  /** Left out by `--brief`. */
+  /** Left out by `--brief`, and measured in fewer rounds. */
   readonly isLong?: boolean
   readonly unit:
     | 'msg/s'
@@ -154,6 +154,10 @@ export const tableCases: ReadonlySet<string> = new Set([
   ...['h2', 'quic', ...peers].flatMap((subject) =>
     Object.keys(products).map((work) => `${subject}-${work}`),
   ),
+  ...['limit-h2', 'limit-quic'].flatMap((subject) =>
+    ['oneway', 'request-64', 'latency'].map((work) => `${subject}-${work}`),
+  ),
+  ...['h2', 'quic'].map((subject) => `${subject}-contract-64`),
   ...['h2', 'quic', 'store', ...storePeers].map((subject) => `${subject}-stored-64`),
   ...['h2', 'etcd'].map((subject) => `${subject}-lock-64`),
   ...clusterCases.map(({ name }) => name),

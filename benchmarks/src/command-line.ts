@@ -13,7 +13,7 @@ Measures every case, unless told otherwise. Each runs in processes of its own on
   --judge            Only the cases with a goal. Fails when a goal is missed.
   --peers none       Leaves out other products.
   --baseline COMMIT  Also measures the packages of an earlier commit. --judge takes ${firstRelease} by itself.
-  --rounds N         Rounds that count. The median is reported. Default: 5.
+  --rounds N         Rounds that count. The median is reported. Default: 5. Large clusters take at most 3.
   --brief            Only shows that every case runs.
   --profile          Adds a round that profiles both processes, into .nodosum/profiles.
   --json             Prints the results as JSON.

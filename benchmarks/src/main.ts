@@ -26,6 +26,9 @@ import { saveMeasurements, saveReport, summaryOf } from './report.ts'
 import type { CaseResult } from './statistics.ts'
 
 const root = join(import.meta.dirname, '../..')
+/** A round with 100 processes takes minutes. */
+const longRoundsMax = 3
+
 function readFlags(): Flags {
   try {
     return flagsOf(process.argv.slice(2))
@@ -99,8 +102,9 @@ if (chosen.some(({ work }) => work.kind === 'cluster')) buildPackages()
 const results: CaseResult[] = []
 const groups = Map.groupBy(chosen, ({ group, subject }) => (flags.brief ? subject : group))
 for (const group of groups.values()) {
+  const roundsMax = group.some(({ isLong }) => isLong) ? longRoundsMax : flags.rounds
   const options = {
-    rounds: flags.brief ? 1 : flags.rounds,
+    rounds: flags.brief ? 1 : Math.min(flags.rounds, roundsMax),
     isBrief: flags.brief,
     profiles: flags.profile ? join(root, '.nodosum/profiles') : null,
     progress,

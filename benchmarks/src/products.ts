@@ -16,6 +16,8 @@ const names: Readonly<Record<string, string>> = {
   'jetstream-synced': 'NATS JetStream, mTLS, every write synced',
   etcd: 'etcd, unencrypted, over HTTP',
   store: 'the store of Nodosum alone',
+  'limit-h2': 'bare HTTP/2, mTLS',
+  'limit-quic': 'bare QUIC, mTLS',
 }
 
 /** A product with its results by work, such as `request-64`. */
@@ -32,6 +34,7 @@ export function productsOf(cases: readonly CaseResult[]): Product[] {
         'oneway',
         'request-1',
         'request-64',
+        'contract-64',
         'latency',
         'stored-64',
         'lock-64',

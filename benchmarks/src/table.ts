@@ -36,6 +36,7 @@ const columns: readonly Column[] = [
     work: 'latency',
     cell: (result) => times(result, 'p50Ms', 'p90Ms', 'p99Ms', 'p999Ms'),
   },
+  { head: 'typed calls/s, 64 in flight', work: 'contract-64', cell: figureOf },
   { head: 'stored messages/s, 64 in flight', work: 'stored-64', cell: figureOf },
   { head: 'locks/s of 64 callers', work: 'lock-64', cell: figureOf },
 ]
@@ -73,10 +74,10 @@ function inMs(value: number | undefined): string {
 function clustersOf(cases: readonly CaseResult[]): string {
   return cases
     .filter((one) => one.case.startsWith('cluster-'))
-    .map(({ case: name, median, meta }) => {
+    .map(({ case: name, median, meta, rounds }) => {
       const of = (key: string): string => (meta[key] ?? Number.NaN).toFixed(1)
       return (
-        `- **${name.slice('cluster-'.length)} nodes**: every view complete after ${of('viewsCompleteS')} s, ` +
+        `- **${name.slice('cluster-'.length)} nodes** (${rounds.length} rounds): every view complete after ${of('viewsCompleteS')} s, ` +
         `all connected to all after ${of('allConnectedS')} s; at rest ${of('restingMiB')} MiB and ` +
         `${of('restingCorePercent')} % of a core each; ${median.toLocaleString('en')} messages/s in all; ` +
         `a request costs ${of('requestCpuUs')} µs of processor time at both ends together.`
