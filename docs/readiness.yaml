@@ -814,7 +814,7 @@
   owed: "p99 below 10 ms on one machine"
   status: partial
   where: benchmarks/src/goals.ts
-  note: "It holds for one request after another. At half of the maximum rate on two shared cores, p99 is 8 ms over QUIC and 11 ms over HTTP/2."
+  note: "It holds for one request after another. At half of the maximum rate on two shared cores, p99 is 8 ms over QUIC and 17 ms over HTTP/2. Bare HTTP/2 has 7 ms there."
   proof:
     - benchmark: h2-latency
     - benchmark: quic-latency
@@ -836,7 +836,7 @@
   owed: "100 and more nodes without degradation"
   status: partial
   where: benchmarks/src/goals.ts
-  note: "Only measured with all nodes on two cores. There, throughput falls and p99 rises to several hundred milliseconds. In one of three rounds of the benchmark, a node lost a member from its view."
+  note: "Only measured with all nodes on two cores. There, throughput falls and p99 rises to several hundred milliseconds. A hundred connected processes fill both cores at rest, and some rounds of the benchmark fail."
   proof:
     - benchmark: cluster-100
 - id: 5.2.5

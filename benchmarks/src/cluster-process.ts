@@ -1,5 +1,6 @@
 /** One node of a measured cluster: `cluster-process.ts <node id>`. */
 import { setTimeout as sleep } from 'node:timers/promises'
+import { inspect } from 'node:util'
 import { createNode, metricsText, type Node } from 'nodosum'
 import { Arrivals } from './arrivals.ts'
 import { obeyOrders } from './child.ts'
@@ -86,6 +87,11 @@ async function start({ identity, gossipKey, transport, port, firstPort }: Start)
     .application('benchmark')
     .onMessage(arrivals.one)
     .onRequest((payload) => payload)
+  // Else the round would only say that a receiver has waited in vain.
+  const off = node.on('undelivered', (message) => {
+    off()
+    process.stderr.write(`${nodeId} could not deliver: ${inspect(message)}\n`)
+  })
 }
 
 const othersOf = (self: Node): string[] =>

@@ -129,7 +129,8 @@ export class PacketPaths {
   /** A member changed. */
   memberChanged(member: Member): void {
     this.#byAddress = null
-    if (member.state === 'suspect' || member.state === 'failed') this.#evidence.suspected(member.bootId)
+    if (member.state === 'suspect' || member.state === 'failed')
+      this.#evidence.suspected(member.bootId)
   }
 
   /** Members that get gossip over a connection, because UDP is blocked. */
