@@ -774,8 +774,9 @@
     - test: "chaos/test/simulate/stack.test.ts > keeps its promises: %s"
 - id: 5.1.1
   owed: "benchmark: throughput with 2, 3, 10, 50 and 100 nodes"
-  status: done
+  status: partial
   where: benchmarks/src/cluster.ts
+  note: "With 100 nodes on two cores some rounds fail, so the table has figures for up to 50."
   proof:
     - benchmark: cluster-2
     - benchmark: cluster-3

@@ -1,6 +1,6 @@
 /**
  * Requests with the least work that they can take: no ids, deadlines, acknowledgements or limits. Replies come
- * in the order of their requests. So no library on the same transport can be much faster.
+ * in the order of their requests.
  */
 import { clientOf, headBytes, type Lane, readMessages } from './messages.ts'
 import type { Client } from './subject.ts'
@@ -30,7 +30,10 @@ export function requesterOf(lane: Lane, close: () => Promise<void>): Client {
   }
 }
 
-/** What one callback and its promises have written leaves together, as soon as they have returned. */
+/**
+ * What one callback and its promises have written leaves together, as soon as they have returned. `MessageWriter`
+ * waits for the end of the turn and takes a new slab for each batch, which suits floods only.
+ */
 function promptWriter(lane: Lane): (body: Uint8Array) => void {
   let slab = Buffer.allocUnsafeSlow(slabBytes)
   let [start, end] = [0, 0]

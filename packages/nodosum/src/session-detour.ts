@@ -102,6 +102,7 @@ export class SessionDetour implements Detour {
     const session = sessions.get(to)
     // It may have fallen silent just after the last probe, and membership would not wait for the next one.
     if (session?.isUnanswered(unansweredMs) === true) return probe(to)
+    // HTTP/2 needs no UDP.
     if (session?.attached?.connection.kind === 'h2') return
     const nowMs = scheduler.nowMs()
     if (nowMs - (this.#opened.get(to) ?? Number.NEGATIVE_INFINITY) < openAgainMs) return
