@@ -70,7 +70,9 @@ export function auditDeliveries(
     }
     if (journal.isClosed) {
       judgeFires(journal, copies, startedBy, problems)
-      if (history.isChapter !== true) judgeCounters(journal, taken.length, problems)
+      if (history.isChapter !== true) {
+        judgeCounters(journal, taken.length, copies.filter(mayHaveWaited).length, problems)
+      }
     }
     judgeUnknown(journal, history, problems)
     if (history.isOrderly) judgeOrderly(journal, copies, problems)
@@ -203,8 +205,25 @@ function judgeFires(
   }
 }
 
-/** The product's own counters have to agree with the journal. */
-function judgeCounters(journal: DeliveryJournal, accepted: number, problems: Problems): void {
+/**
+ * A request ends with `NOT_CONNECTED` in two ways: it found no session, or it still waited in its lane when
+ * the session ended. Only in the second case does it count as accepted, and then as rejected.
+ */
+function mayHaveWaited({ way, outcome }: Copy): boolean {
+  return (way === 'request' || way === 'again') && outcome === 'ERR_NODOSUM_NOT_CONNECTED'
+}
+
+/**
+ * The product's own counters have to agree with the journal.
+ *
+ * @param waitedMax how many more requests may have been accepted, and rejected without being sent
+ */
+function judgeCounters(
+  journal: DeliveryJournal,
+  accepted: number,
+  waitedMax: number,
+  problems: Problems,
+): void {
   const { counters } = journal
   const name = `${journal.node}.${journal.pid}`
   if (counters === null) return problems.add('the journal has no counters', name)
@@ -214,7 +233,8 @@ function judgeCounters(journal: DeliveryJournal, accepted: number, problems: Pro
     problems.add(`accepted ${counters.accepted}, but the outcomes are ${sum}`, name)
   }
   if (inFlight !== 0) problems.add(`${inFlight} in flight after closing`, name)
-  if (counters.accepted !== accepted) {
+  const waited = counters.accepted - accepted
+  if (waited < 0 || waited > Math.min(waitedMax, rejected)) {
     problems.add(`counted ${counters.accepted} as accepted, its journal has ${accepted}`, name)
   }
 }

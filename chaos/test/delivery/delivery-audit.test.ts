@@ -136,6 +136,17 @@ describe('the audit of deliveries', () => {
     expect(problemsOf(change).join('\n')).toContain(words)
   })
 
+  it('lets a request without a session count as refused, or as accepted and rejected', () => {
+    const unsent = replaced('ERR_NODOSUM_OVERLOAD', 'ERR_NODOSUM_NOT_CONNECTED')
+    const counted = (counters: string) => (lines: string[]) =>
+      replaced('"accepted":6,"delivered":5,"rejected":1', counters)(unsent(lines))
+    const problems = (counters: string) => problemsOf({ sender: counted(counters) }).join()
+    expect(problems('"accepted":5,"delivered":5,"rejected":0')).toBe('')
+    expect(problems('"accepted":6,"delivered":5,"rejected":1')).toBe('')
+    expect(problems('"accepted":6,"delivered":6,"rejected":0')).toContain('its journal has 5')
+    expect(problems('"accepted":7,"delivered":5,"rejected":2')).toContain('its journal has 5')
+  })
+
   it('excuses what a killed receiver had: told as unknown, one by one', () => {
     const history = { killed: new Set(['b']), kills: 1, started: 2, isOrderly: false }
     const told = withLine('U m1 b ERR_NODOSUM_DELIVERY_UNKNOWN')

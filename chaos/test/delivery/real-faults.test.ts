@@ -29,6 +29,19 @@ describe('three processes that send to each other', () => {
     },
     150_000,
   )
+
+  // Over TCP a node notices a kill at once. Between slow turns, its next requests then wait in their lane.
+  it('count the requests that never left for a killed process', async () => {
+    const { problems } = await runDelivery({
+      fault: { ...deliveryFaults.kill, everyone: { transport: 'h2', turnMs: 20 } },
+      nodes: 3,
+      messages: 500,
+      strikes: 2,
+      secondsMax: 60,
+      keep: false,
+    })
+    expect(problems).toEqual([])
+  }, 150_000)
 })
 
 describe('processes without a fault', () => {
