@@ -1,5 +1,6 @@
 import { type ApplicationId, ByteReader, type ErrorCode, isNodosumError } from '@nodosum/kernel'
 import { runHandler } from '../adapters/current-handler.ts'
+import { payloadView } from '../adapters/payload-view.ts'
 import { type CallEntry, CallTable } from '../core/call-table.ts'
 import { isThenable } from '../core/thenable.ts'
 import type { IncomingLane } from '../ports.ts'
@@ -90,7 +91,7 @@ export class InboundMessages {
       const why = `not the owner of ${key}`
       return this.#turnAway(sequence, envelope, end - at, 'ERR_NODOSUM_NOT_OWNER', why)
     }
-    let payload: unknown = bytes.subarray(at, end)
+    let payload: unknown = payloadView(bytes, at, end)
     if ((bits & envelopeBit.cbor) !== 0) {
       try {
         payload = this.#channel.environment.codec.decode(payload as Uint8Array, true)

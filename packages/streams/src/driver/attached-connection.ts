@@ -11,6 +11,9 @@ const laneRefusedCode = 0x4c41_4e45
 /** Resets a byte stream on which no lane has started in time: "HALF". */
 const halfOpenCode = 0x4841_4c46
 
+/** Bytes in one direction between two flushes that count as bulk. HTTP/2 hands on up to 16 KiB at once. */
+const bulkBytes = 12_288
+
 /** What a connection needs of its session. */
 export interface ConnectionHost {
   /** Bytes have arrived. */
@@ -38,6 +41,8 @@ export class AttachedConnection {
   /** Whom the certificate names. */
   readonly uri: string
   readonly state: ConnectionState
+  /** Whether the last flush wrote much, or much had arrived before it. */
+  carriesBulk = false
   readonly #core: SessionCore
   readonly #host: ConnectionHost
   /** The byte streams that this end sends on, by the numbers of their lanes. */
@@ -45,6 +50,8 @@ export class AttachedConnection {
   /** The byte streams that the peer has opened, and since when no lane has started on them. */
   readonly #incoming = new Map<ByteStream, { reader: StreamReader; sinceMs: number | null }>()
   #writtenBytes = 0
+  /** Since the last flush that wrote something. */
+  #readBytes = 0
   #isOver = false
 
   constructor(established: Established, core: SessionCore, host: ConnectionHost) {
@@ -96,17 +103,6 @@ export class AttachedConnection {
     }
   }
 
-  /** Ends the byte stream of a closed lane. */
-  end(stream: number): void {
-    const bytes = this.#outgoing.get(stream)
-    if (bytes === undefined) return
-    this.#outgoing.delete(stream)
-    bytes.onWritable = null
-    // The other direction must be read until it ends.
-    bytes.onData = () => undefined
-    bytes.end()
-  }
-
   /** Resets byte streams on which no lane has started in time, and those of refused lanes. */
   sweep(nowMs: number, halfOpenMs: number): Reaped[] {
     const reaped: Reaped[] = []
@@ -121,6 +117,21 @@ export class AttachedConnection {
       }
     }
     return reaped
+  }
+
+  /**
+   * Writes all that the session may send now.
+   *
+   * @throws the error of the connection when it cannot open a stream
+   */
+  flush(): void {
+    const core = this.#core
+    const before = this.#writtenBytes
+    for (let next = core.poll(); next !== null; next = core.poll()) this.write(next)
+    for (const stream of core.lifecycle.takeEnded()) this.#end(stream)
+    if (this.#writtenBytes === before) return
+    this.carriesBulk = Math.max(this.#writtenBytes - before, this.#readBytes) >= bulkBytes
+    this.#readBytes = 0
   }
 
   /** @throws the error of the connection when it cannot open a stream */
@@ -151,6 +162,17 @@ export class AttachedConnection {
     this.connection.onStream = null
     this.connection.onClosed = null
     await this.connection.close({ reason })
+  }
+
+  /** Ends the byte stream of a closed lane. */
+  #end(stream: number): void {
+    const bytes = this.#outgoing.get(stream)
+    if (bytes === undefined) return
+    this.#outgoing.delete(stream)
+    bytes.onWritable = null
+    // The other direction must be read until it ends.
+    bytes.onData = () => undefined
+    bytes.end()
   }
 
   #own(stream: number, bytes: ByteStream): void {
@@ -189,6 +211,7 @@ export class AttachedConnection {
 
   #read(bytes: ByteStream, reader: StreamReader, early: readonly Uint8Array[]): void {
     bytes.onData = (chunk) => {
+      this.#readBytes += chunk.length
       reader.push(chunk)
       if (reader.isRefused) this.#giveUp(bytes, laneRefusedCode)
       else if (reader.tunnelHead !== null) this.#handOver(bytes, reader, reader.tunnelHead)

@@ -18,9 +18,10 @@ export class FlushQueue {
     this.#scheduler = scheduler
   }
 
-  add(session: { flush(): void }): void {
+  /** @param isBulk the session waits for the end of the turn: few large writes move more than many small ones */
+  add(session: { flush(): void }, isBulk = false): void {
     this.#sessions.push(session)
-    if (this.#isPrompt) {
+    if (this.#isPrompt && !isBulk) {
       this.#isPrompt = false
       this.#scheduler.soon?.(this.#flush)
     }

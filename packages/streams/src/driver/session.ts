@@ -97,7 +97,7 @@ export class Session implements ConnectionHost {
       peerWindowBytes: established.peer.windowBytes,
       laneCounts: parts.laneCounts,
       nextSerial: parts.nextSerial,
-      onDirty: () => parts.flushes.add(this),
+      onDirty: () => parts.flushes.add(this, this.#attached?.carriesBulk),
     })
     this.#timer = new SessionTimer(parts.scheduler, (nowMs) => {
       this.#core.advance(nowMs)
@@ -396,8 +396,7 @@ export class Session implements ConnectionHost {
     if (attached !== null) {
       if (attached.state.peerHasResumed) this.#settle(attached)
       try {
-        for (let next = core.poll(); next !== null; next = core.poll()) attached.write(next)
-        for (const stream of core.lifecycle.takeEnded()) attached.end(stream)
+        attached.flush()
       } catch (error) {
         attached.close(error instanceof NodosumError ? error.code : 'ERR_NODOSUM_CONNECTION_LOST')
       }

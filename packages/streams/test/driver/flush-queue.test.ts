@@ -1,6 +1,7 @@
 import type { Scheduler } from '@nodosum/kernel'
 import { describe, expect, it } from 'vitest'
 import { FlushQueue } from '../../src/driver/flush-queue.ts'
+import { connected, settle, type TestNode, type TestWorld, until, write } from '../nodes.ts'
 
 /** One turn of the event loop, callback by callback. */
 function turn() {
@@ -56,5 +57,30 @@ describe('what is written', () => {
     queue.arrived()
     callback('answer')
     expect(sent).toEqual(['question', 'answer answer', 'answer'])
+  })
+})
+
+describe('a session', () => {
+  /** Whether what is written now leaves before the end of the turn. */
+  async function isPrompt(world: TestWorld, { session }: TestNode): Promise<boolean> {
+    const soon: (() => void)[] = []
+    Object.assign(world.scheduler, { soon: (run: () => void) => soon.push(run) })
+    write(session, session.control, 'hello')
+    Object.assign(world.scheduler, { soon: undefined })
+    await settle()
+    return soon.length > 0
+  }
+
+  it('that moves bulk flushes at the end of the turn at both ends, until it is quiet again', async () => {
+    const { world, a, b } = await connected()
+    const lane = a.session.openLane('messages', 'x', 'y')
+    await settle()
+    expect([await isPrompt(world, a), await isPrompt(world, b)]).toEqual([true, true])
+    // Enough for the receiver to acknowledge at once.
+    for (let count = 0; count < 70; count++) write(a.session, lane, 'x'.repeat(1_000))
+    await until(() => b.lanes[0]?.bodies.length === 70)
+    await settle()
+    expect([await isPrompt(world, a), await isPrompt(world, b)]).toEqual([false, false])
+    expect([await isPrompt(world, a), await isPrompt(world, b)]).toEqual([true, true])
   })
 })
