@@ -4,6 +4,10 @@ export class Arrivals {
   #total = Number.POSITIVE_INFINITY
   #reached: () => void = () => undefined
 
+  get count(): number {
+    return this.#count
+  }
+
   readonly one = (): void => {
     this.#count += 1
     if (this.#count === this.#total) this.#reached()

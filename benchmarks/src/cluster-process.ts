@@ -1,6 +1,5 @@
 /** One node of a measured cluster: `cluster-process.ts <node id>`. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { inspect } from 'node:util'
 import { createNode, metricsText, type Node } from 'nodosum'
 import { Arrivals } from './arrivals.ts'
 import { obeyOrders } from './child.ts'
@@ -34,6 +33,8 @@ export type Order =
   | { readonly order: 'send'; readonly ms: number }
   /** Answers when so many messages have arrived since the start. */
   | { readonly order: 'expect'; readonly total: number }
+  /** Tells what has become of the messages. */
+  | { readonly order: 'account' }
   /** Requests to this node, 64 in flight. */
   | { readonly order: 'request'; readonly to: string; readonly ms: number }
   /** Requests and messages to all others in turn, by the clock: so many in all of `ms`. */
@@ -57,6 +58,14 @@ export type Answer =
       readonly counts: ReadonlyMap<string, number>
     }
   | { readonly answer: 'received'; readonly atNs: bigint }
+  | {
+      readonly answer: 'account'
+      readonly arrived: number
+      readonly sent: number
+      readonly delivered: number
+      /** Reported as undelivered, by error code. */
+      readonly dropped: Readonly<Record<string, number>>
+    }
   | { readonly answer: 'requested'; readonly count: number }
   | { readonly answer: 'scraped'; readonly ms: number }
 
@@ -87,11 +96,6 @@ async function start({ identity, gossipKey, transport, port, firstPort }: Start)
     .application('benchmark')
     .onMessage(arrivals.one)
     .onRequest((payload) => payload)
-  // Else the round would only say that a receiver has waited in vain.
-  const off = node.on('undelivered', (message) => {
-    off()
-    process.stderr.write(`${nodeId} could not deliver: ${inspect(message)}\n`)
-  })
 }
 
 const othersOf = (self: Node): string[] =>
@@ -195,6 +199,11 @@ async function obey(order: Order): Promise<Answer | null> {
     }
     case 'expect':
       return { answer: 'received', atNs: await arrivals.all(order.total) }
+    case 'account': {
+      const { messages } = node.metrics().applications.benchmark ?? {}
+      const { sent = 0, delivered = 0, dropped = {} } = messages ?? {}
+      return { answer: 'account', arrived: arrivals.count, sent, delivered, dropped }
+    }
     case 'request': {
       const request = (): Promise<unknown> => application.request(order.to, payload)
       const close = async (): Promise<void> => undefined

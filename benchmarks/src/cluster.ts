@@ -73,9 +73,23 @@ async function sendToAll(
   }
   const arrivals = await all((member, id) =>
     member.ask({ order: 'expect', total: totals.get(id) ?? 0 }, 'received'),
-  )
+  ).catch(async (cause: unknown) => {
+    throw new Error(`${cause}. ${await accountOf(all)}`, { cause })
+  })
   const startedNs = Math.min(...sent.map((one) => Number(one.startedNs)))
   const endedNs = Math.max(...arrivals.map(({ atNs }) => Number(atNs)))
   const count = [...totals.values()].reduce((sum, one) => sum + one, 0)
   return { seconds: (endedNs - startedNs) / 1e9, count, cpuUs: (await used()) - before }
+}
+
+/** What has become of all messages. More delivered than arrived would be a silent loss. */
+async function accountOf(all: ForAll): Promise<string> {
+  const accounts = await all((member) => member.ask({ order: 'account' }, 'account'))
+  const sums = new Map<string, number>()
+  for (const { sent, arrived, delivered, dropped } of accounts) {
+    for (const [what, count] of Object.entries({ sent, arrived, delivered, ...dropped })) {
+      sums.set(what, (sums.get(what) ?? 0) + count)
+    }
+  }
+  return `Messages: ${[...sums].map(([what, count]) => `${count} ${what}`).join(', ')}`
 }
