@@ -32,7 +32,7 @@ describe('ways between simulated nodes', () => {
     for (const what of all) expect.soft(total[what] ?? 0, what).toBeGreaterThan(0)
   })
 
-  it.each([7, 13, 120, 268, 320, 352])(
+  it.each([7, 13, 120, 268, 320, 352, 434])(
     'are found behind two cuts at once, seed %i',
     async (seed) => {
       const scenario = routingScenarios.get('routing')

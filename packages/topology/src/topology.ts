@@ -130,7 +130,8 @@ export class Topology {
     const times = new DialTimes()
     const staysFar = (peer: NodeId): boolean => !newLinks.isWanted(peer) && this.#isFar(peer)
     // A relayed connection costs its ends more than a direct one, and the cluster three times as much.
-    const isFar = (peer: NodeId): boolean => !load.isHigh(scheduler.nowMs()) && staysFar(peer)
+    const isFar = (peer: NodeId): boolean =>
+      !this.#dialer.isDetoured(peer) && !load.isHigh(scheduler.nowMs()) && staysFar(peer)
     const transport = new RelayTransport({ ...parts, uses, times, isFar, doubt, choice, newLinks })
     this.#transport = transport
     this.#kept = new KeptLinks({ ...parts, newLinks })

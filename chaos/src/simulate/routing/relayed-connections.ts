@@ -108,15 +108,7 @@ export class RelayedConnections implements OverStreams {
   }
 
   #end(bytes: ByteStream, remote: HostPort, attempt: number | null): RelayedEnd {
-    const end: RelayedEnd = new RelayedEnd({
-      bytes,
-      remote,
-      attempt,
-      shared: this.#shared,
-      over: () => this.#ends.delete(end),
-    })
-    this.#ends.add(end)
-    return end
+    return new RelayedEnd({ bytes, remote, attempt, shared: this.#shared, living: this.#ends })
   }
 }
 
@@ -130,7 +122,7 @@ export class RelayedEnd {
   onClosed: (() => void) | null = null
   readonly #bytes: ByteStream
   readonly #shared: RelayedShared
-  readonly #over: () => void
+  readonly #living: Set<RelayedEnd>
   readonly #resolveClosed: (reason: CloseReason) => void
   #timer: TimerHandle
   #heardMs: number
@@ -142,14 +134,15 @@ export class RelayedEnd {
     readonly remote: HostPort
     readonly attempt: number | null
     readonly shared: RelayedShared
-    readonly over: () => void
+    /** Holds this end until it is closed. A stream that was reset before closes it at once. */
+    readonly living: Set<RelayedEnd>
   }) {
     const { scheduler } = parts.shared
     this.remote = parts.remote
     this.attempt = parts.attempt
     this.#bytes = parts.bytes
     this.#shared = parts.shared
-    this.#over = parts.over
+    this.#living = parts.living.add(this)
     const { promise, resolve } = Promise.withResolvers<CloseReason>()
     this.closed = promise
     this.#resolveClosed = resolve
@@ -223,7 +216,7 @@ export class RelayedEnd {
     if (this.attempt !== null && this.#shared.accepted.get(this.attempt) === this) {
       this.#shared.accepted.delete(this.attempt)
     }
-    this.#over()
+    this.#living.delete(this)
     if (!wasOpen) this.onFailed?.(code)
     this.#resolveClosed({ code, reason: '', remote: true, error: null })
     this.onClosed?.()

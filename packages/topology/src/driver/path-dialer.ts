@@ -33,7 +33,7 @@ export interface PathDialerParts extends IsSilentParts {
   readonly relayed: Dial
   /** Whether this node may have a direct connection with a member at all. */
   readonly mayConnect: (peer: NodeId) => boolean
-  /** Whether a member is reached through others by choice, and directly only if that fails. */
+  /** Whether a member is reached through others by choice, and directly only if that fails. No detoured one is. */
   readonly isFar: (peer: NodeId) => boolean
   /** Whether anybody may relay to this member. */
   readonly hasRelays: (peer: NodeId) => boolean
@@ -45,7 +45,7 @@ export class PathDialer {
   readonly #parts: PathDialerParts
   /** Members without a direct way, or to which this node is looking for a relay. */
   readonly #detoured = new BoundedMap<NodeId, true>(detouredMax)
-  /** All dials that wait for their turn share one timer. */
+  /** All dials that wait for their turn, or for relays, share one timer. */
   #nextLook: Promise<void> | null = null
 
   constructor(parts: PathDialerParts) {
@@ -65,40 +65,44 @@ export class PathDialer {
     this.#detoured.delete(peer)
   }
 
-  /**
-   * The direct way goes first. Others join when it failed or the member is silent, and go first the next
-   * time.
-   *
-   * @throws what the direct way failed with
-   */
-  async dial(peer: NodeId, options: { readonly signal: AbortSignal }): Promise<Connection> {
-    const { direct, relayed, mayConnect, times, scheduler } = this.#parts
-    if (!mayConnect(peer)) return relayed(peer, options)
+  /** @throws what the direct way failed with */
+  async dial(peer: NodeId, { signal }: { readonly signal: AbortSignal }): Promise<Connection> {
+    const { relayed, mayConnect, isFar, times, options, scheduler } = this.#parts
+    if (!mayConnect(peer)) return relayed(peer, { signal })
+    if (!isFar(peer)) return this.#dialNear(peer, signal)
+    // Several relays come first. If they do not get through, the member is dialed like any other.
+    const ways: Way[] = [
+      (until) => relayed(peer, { signal: until }),
+      (until) => this.#dialNear(peer, until),
+    ]
+    const nextAfterMs = times.patience(3 * options.relayAfterMs, scheduler.nowMs())
+    try {
+      return await inTurn(ways, { nextAfterMs, signal, scheduler })
+    } catch (error) {
+      throw (error as AggregateError).errors.at(-1)
+    }
+  }
+
+  /** The direct way goes first. Others join when it failed or the member is silent, and go first the next time. */
+  async #dialNear(peer: NodeId, signal: AbortSignal): Promise<Connection> {
+    const { direct, hasRelays, times, scheduler } = this.#parts
     const { relayAfterMs } = this.#parts.options
     const failure = Promise.withResolvers<unknown>()
-    const directly = (signal: AbortSignal): Promise<Connection> => {
+    const directly: Way = (until) => {
       const startMs = scheduler.nowMs()
-      const dialed = direct(peer, { signal })
+      const dialed = direct(peer, { signal: until })
       dialed.then(() => times.took(scheduler.nowMs() - startMs, scheduler.nowMs()), failure.resolve)
       return dialed
     }
-    const isFar = this.#parts.isFar(peer)
-    const isDetoured = isFar || this.#detoured.has(peer)
-    const ask = (signal: AbortSignal): Promise<Connection> =>
-      isFar ? relayed(peer, { signal }) : this.#detour(peer, signal)
-    const askOn = (signal: AbortSignal): Promise<Connection> =>
-      this.#askOn(ask, signal, failure.promise)
-    const ways = isDetoured
+    const isDetoured = this.#detoured.has(peer) && hasRelays(peer)
+    const ask: Way = (until) => this.#detour(peer, until)
+    const askOn: Way = (until) => this.#askOn(ask, until, failure.promise)
+    const ways: Way[] = isDetoured
       ? [ask, directly, askOn]
-      : [directly, (signal: AbortSignal) => this.#whenSilent(peer, askOn, signal, failure.promise)]
-    // The direct way to a far member is the last one: several relays come first.
-    const nextAfterMs = isFar
-      ? times.patience(3 * relayAfterMs, scheduler.nowMs())
-      : isDetoured
-        ? relayAfterMs
-        : relayAfterMs / 2
+      : [directly, (until) => this.#whenSilent(peer, askOn, until, failure.promise)]
+    const nextAfterMs = isDetoured ? relayAfterMs : relayAfterMs / 2
     try {
-      return await inTurn(ways, { nextAfterMs, signal: options.signal, scheduler })
+      return await inTurn(ways, { nextAfterMs, signal, scheduler })
     } catch (error) {
       const { errors } = error as AggregateError
       throw isDetoured ? failureOf(errors[1], errors[2]) : failureOf(errors[0], errors[1])
@@ -117,12 +121,18 @@ export class PathDialer {
       await this.#look()
     }
     if (signal.aborted) throw notNeeded
-    if (!this.#parts.hasRelays(peer)) throw await failure
+    const { hasRelays } = this.#parts
+    const hadRelays = hasRelays(peer)
     const hasFailed = failure.then(() => false)
+    // The direct way may take seconds to fail. Meanwhile the view can change, and bring relays.
+    while (!hasRelays(peer)) {
+      if (!(await Promise.race([hasFailed, this.#look().then(() => true)]))) throw await failure
+      if (signal.aborted) throw notNeeded
+    }
     // Whoever answers has much to do, and another way would not make it faster.
     if (!(await Promise.race([hasFailed, isSilent(peer, signal, this.#parts)]))) {
       const error = await failure
-      if (!mayDetour(error)) throw error
+      if (!hadRelays || !mayDetour(error)) throw error
     }
     return askOn(signal)
   }

@@ -134,6 +134,59 @@ describe('a dial', () => {
     expect(dialer.isDetoured(peer)).toBe(false)
   })
 
+  it('looks for a way around a cut as soon as a far member is silent', async () => {
+    const { calls, relayed, dialer, start, pass } = dialing({ isFar: true })
+    const dialed = start()
+    relayed.fail('ERR_NODOSUM_NO_ROUTE')
+    await pass(400)
+    expect(calls).toEqual(['relayed', 'direct', 'knock', 'relayed'])
+    expect(dialer.isDetoured(peer)).toBe(true)
+    const connection = relayed.open()
+    expect(await dialed).toBe(connection)
+  })
+
+  it('asks relays that appear while the direct way gives no answer', async () => {
+    const given = { hasRelays: false }
+    const { calls, relayed, start, pass } = dialing(given)
+    const dialed = start()
+    await pass(2_000)
+    expect(calls).toEqual(['direct'])
+    given.hasRelays = true
+    await pass(250)
+    expect(calls).toEqual(['direct', 'knock', 'relayed'])
+    const connection = relayed.open()
+    expect(await dialed).toBe(connection)
+  })
+
+  it('asks no late relays for a member that is only busy', async () => {
+    const given = { hasRelays: false, knock: 'open' as const }
+    const { calls, direct, start, pass } = dialing(given)
+    const dialed = start().catch((error: unknown) => error)
+    await pass(1_000)
+    given.hasRelays = true
+    await pass(1_000)
+    const error = direct.fail('ERR_NODOSUM_CONNECT_TIMEOUT')
+    await pass(10)
+    expect(calls).toEqual(['direct', 'knock'])
+    expect(await dialed).toBe(error)
+  })
+
+  it('goes directly to a detoured member that is wanted as a relay', async () => {
+    const given = { hasRelays: true }
+    const { calls, direct, relayed, start, pass } = dialing(given)
+    const first = start()
+    await pass(500)
+    relayed.open()
+    await first
+    given.hasRelays = false
+    calls.length = 0
+    const again = start()
+    await pass(1_000)
+    expect(calls).toEqual(['direct'])
+    direct.open()
+    await again
+  })
+
   it('asks others again for as long as the direct way gives no answer', async () => {
     const { calls, direct, relayed, start, pass } = dialing()
     const dialed = start()
