@@ -103,6 +103,17 @@ export class AttachedConnection {
     }
   }
 
+  /** Ends the byte stream of a closed lane. */
+  end(stream: number): void {
+    const bytes = this.#outgoing.get(stream)
+    if (bytes === undefined) return
+    this.#outgoing.delete(stream)
+    bytes.onWritable = null
+    // The other direction must be read until it ends.
+    bytes.onData = () => undefined
+    bytes.end()
+  }
+
   /** Resets byte streams on which no lane has started in time, and those of refused lanes. */
   sweep(nowMs: number, halfOpenMs: number): Reaped[] {
     const reaped: Reaped[] = []
@@ -128,7 +139,7 @@ export class AttachedConnection {
     const core = this.#core
     const before = this.#writtenBytes
     for (let next = core.poll(); next !== null; next = core.poll()) this.write(next)
-    for (const stream of core.lifecycle.takeEnded()) this.#end(stream)
+    for (const stream of core.lifecycle.takeEnded()) this.end(stream)
     if (this.#writtenBytes === before) return
     this.carriesBulk = Math.max(this.#writtenBytes - before, this.#readBytes) >= bulkBytes
     this.#readBytes = 0
@@ -162,17 +173,6 @@ export class AttachedConnection {
     this.connection.onStream = null
     this.connection.onClosed = null
     await this.connection.close({ reason })
-  }
-
-  /** Ends the byte stream of a closed lane. */
-  #end(stream: number): void {
-    const bytes = this.#outgoing.get(stream)
-    if (bytes === undefined) return
-    this.#outgoing.delete(stream)
-    bytes.onWritable = null
-    // The other direction must be read until it ends.
-    bytes.onData = () => undefined
-    bytes.end()
   }
 
   #own(stream: number, bytes: ByteStream): void {
