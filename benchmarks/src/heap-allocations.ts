@@ -15,7 +15,7 @@ const subjects: Readonly<Record<string, Subject>> = {
 }
 
 const work = { kind: 'oneway', ms: 1_000, bytes: 128 } as const
-const samplingInterval = 16_384
+const samplingInterval = 4_096
 
 interface Profile {
   readonly samples: readonly { readonly size: number }[]

@@ -25,7 +25,8 @@ describe('the bytes of the heap that a message takes', () => {
   }, 60_000)
 
   it('are little more for a handler: no string, promise or closure', async () => {
-    // Its context, and what Node takes to run it in a clean asynchronous context.
-    expect(await bytesPerMessage('messaging')).toBeLessThanOrEqual(frames + 128)
+    // About 124 for its context, and for running it in a clean asynchronous context. The smallest
+    // string would add 24, and sampling errs by a few.
+    expect(await bytesPerMessage('messaging')).toBeLessThanOrEqual(frames + 138)
   }, 60_000)
 })
