@@ -22,4 +22,9 @@ export class Attachment {
   yieldsTo(other: Attachment): boolean {
     return other.number === this.number ? other.dialer < this.dialer : other.number > this.number
   }
+
+  /** Converts to the number, because users of the deprecated `Carriage` compare and print it as one. */
+  [Symbol.toPrimitive](): number {
+    return this.number
+  }
 }

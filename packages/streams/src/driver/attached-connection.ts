@@ -1,3 +1,4 @@
+import type { NodeId } from '@nodosum/kernel'
 import type { Attachment } from '../core/attachment.ts'
 import type { SessionCore } from '../core/session-core.ts'
 import type { ConnectionState, Reaped, Write } from '../core/session-types.ts'
@@ -71,6 +72,16 @@ export class AttachedConnection {
     controlBytes.onEnd = () => this.close('the control stream ended')
     connection.onStream = (bytes) => this.#accept(bytes)
     connection.onClosed = (reason) => this.#over(reason)
+  }
+
+  /** @deprecated Use `attachment.dialer`. */
+  get dialer(): NodeId {
+    return this.attachment.dialer
+  }
+
+  /** @deprecated Use `state`. */
+  get attached(): ConnectionState {
+    return this.state
   }
 
   /** Bytes that the connection has accepted and not sent. */

@@ -173,6 +173,11 @@ export class SessionTable {
     if (entry !== undefined && entry.bootId !== bootId) entry.reportedBootId = bootId
   }
 
+  /** @deprecated Use `peerRestarted`. */
+  rumourOfRestart(peer: NodeId, bootId: BootId): void {
+    this.peerRestarted(peer, bootId)
+  }
+
   /** Membership has declared the peer failed, or takes that back. */
   peerFailed(peer: NodeId, hasFailed: boolean): void {
     const entry = this.#peers.get(peer)

@@ -155,6 +155,11 @@ export class Session implements ConnectionHost {
     return this.#attached
   }
 
+  /** @deprecated Use `attached`. */
+  get carriage(): AttachedConnection | null {
+    return this.#attached
+  }
+
   /**
    * Whether the peer has owed an acknowledgement for this time, and has been silent. What is sent now
    * may arrive much later, over another connection.
@@ -404,6 +409,11 @@ export class Session implements ConnectionHost {
     if (core.ending !== null) return this.#endAs(core.ending)
     if (this.needsConnection) this.#parts.onDetached(this, 0)
     this.#timer.arm(core.nextDeadlineMs())
+  }
+
+  /** @deprecated Use `flush`. */
+  writable(): void {
+    this.flush()
   }
 
   received(): void {
