@@ -26,6 +26,7 @@ const packageOf = {
   promtool: 'prometheus',
   ps: 'procps',
   script: 'bsdutils',
+  strace: 'strace',
   'systemd-analyze': 'systemd',
   tcpdump: 'tcpdump',
   unshare: 'util-linux',
@@ -116,6 +117,16 @@ export function requireNamespaces(kind: keyof typeof probes): void {
   if (status === 0) return
   throw new MissingFromSystem(
     `no permission for namespaces (${kind}); in a container: --privileged (${stderr.trim()})`,
+  )
+}
+
+/** @throws {MissingFromSystem} when this process may not trace its children */
+export function requireTracing(): void {
+  requirePrograms('strace')
+  const { status, stderr } = spawnSync('strace', ['--trace=none', 'true'], { encoding: 'utf8' })
+  if (status === 0) return
+  throw new MissingFromSystem(
+    `no permission for ptrace; in a container: --cap-add SYS_PTRACE (${stderr.trim()})`,
   )
 }
 
