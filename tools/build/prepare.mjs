@@ -9,7 +9,8 @@ if (process.env.npm_package_resolved !== undefined) {
   if (isFromNpm) {
     const { devDependencies } = JSON.parse(readFileSync('package.json', 'utf8'))
     rmSync('node_modules', { recursive: true, force: true })
-    const needed = ['.', './packages/*', './apps/dashboard'].flatMap((each) => ['--filter', each])
+    // The package also holds the apps: the command, its demo and the dashboard.
+    const needed = ['.', './packages/*', './apps/*'].flatMap((each) => ['--filter', each])
     const install = ['pnpm', 'install', '--frozen-lockfile', '--ignore-scripts', ...needed]
     run('npm', 'exec', '--yes', `--package=pnpm@${devDependencies.pnpm}`, '--', ...install)
   }
