@@ -357,7 +357,7 @@ export class RunningNode implements Node {
     this.#probes.drains()
     // It goes on in any case: a full disk is a reason to drain.
     if (this.#draining === null) this.#layers.audit.note(ownRecord('node.drain', this.id))
-    this.#draining ??= this.#drain(options)
+    this.#draining ??= inRootContext(() => this.#drain(options))
     return this.#draining
   }
 
@@ -371,7 +371,7 @@ export class RunningNode implements Node {
 
   #close(reason: CloseReason): Promise<void> {
     this.#probes.ended(reason.error)
-    this.#closing ??= this.#shutDown(reason)
+    this.#closing ??= inRootContext(() => this.#shutDown(reason))
     return this.#closing
   }
 

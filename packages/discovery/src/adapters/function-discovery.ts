@@ -1,3 +1,4 @@
+import { inRootContext } from '@nodosum/kernel/node'
 import type { Discovery, HostPort } from '../discovery.ts'
 import { type DiscoveryOptions, discoveryOptions } from '../options.ts'
 import { abortable } from './abortable.ts'
@@ -83,7 +84,7 @@ class AskedFunction {
   async #call(signal: AbortSignal): Promise<readonly unknown[] | Problem> {
     this.#calls += 1
     try {
-      const answer: unknown = await this.#find(signal)
+      const answer: unknown = await inRootContext(this.#find, signal)
       if (Array.isArray(answer)) return answer
       return { reason: 'malformed', text: 'it did not return an array' }
     } catch (error) {

@@ -1,5 +1,6 @@
 import type { SecretSource } from '../contracts/secret-source.ts'
 import { NodosumError } from '../core/nodosum-error.ts'
+import { inRootContext } from './root-context.ts'
 
 /** How long a source may take. */
 const readMs = 30_000
@@ -23,7 +24,7 @@ export async function readSecret(secret: string | SecretSource, where: string): 
     const aborted = new Promise<never>((_, reject) => {
       late.signal.addEventListener('abort', () => reject(late.signal.reason as Error))
     })
-    const text = await Promise.race([secret.read(late.signal), aborted])
+    const text = await Promise.race([inRootContext(() => secret.read(late.signal)), aborted])
     if (typeof text !== 'string') throw new Error('its source returned no text')
     if (text.trim() === '') throw new Error('its source returned an empty text')
     if (text.length > charactersMax) throw new Error('its source returned more than 1 MiB')

@@ -6,6 +6,7 @@ import {
   newAbortController,
   type Scheduler,
 } from '@nodosum/kernel'
+import { inRootContext } from '@nodosum/kernel/node'
 import type { Lease, Locks } from './locks.ts'
 
 /** What the function of a singleton gets. */
@@ -38,7 +39,8 @@ export class Singleton {
     this.#name = name
     this.#run = run
     this.#parts = parts
-    this.#done = this.#take()
+    // It outlives the call that creates it, so it must not keep that call's AsyncLocalStorage stores.
+    this.#done = inRootContext(() => this.#take())
   }
 
   /** Ends its turn, and resolves when the function has ended and the next node may begin. */
@@ -68,7 +70,7 @@ export class Singleton {
   async #turn(lease: Lease): Promise<void> {
     const { logger } = this.#parts
     const end = newAbortController()
-    const stop = (): void => end.abort()
+    const stop = (): void => inRootContext(() => end.abort())
     const over = new Promise<void>((resolve) => {
       end.signal.addEventListener('abort', () => resolve(), { once: true })
     })
@@ -76,7 +78,7 @@ export class Singleton {
     lease.signal.addEventListener('abort', stop, { once: true })
     this.#stopping.signal.addEventListener('abort', stop, { once: true })
     try {
-      await this.#run({ signal: end.signal, token: lease.token })
+      await inRootContext(this.#run, { signal: end.signal, token: lease.token })
       await over
     } catch (error) {
       const fields = { event: 'singleton.failed', singleton: this.#name, ...errorFields(error) }

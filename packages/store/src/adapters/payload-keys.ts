@@ -1,5 +1,6 @@
 import { createSecretKey, hkdfSync, type KeyObject, randomBytes } from 'node:crypto'
 import { BoundedMap, type KeyProvider, NodosumError, type TableSizes } from '@nodosum/kernel'
+import { inRootContext } from '@nodosum/kernel/node'
 
 /** How often the current key is asked for. */
 const currentForMs = 60_000
@@ -160,7 +161,8 @@ async function inTime<Answer>(ask: () => Answer | PromiseLike<Answer>): Promise<
     late.reject(new Error(`no answer within ${answerMs / 1_000} s`))
   }, answerMs)
   try {
-    return await Promise.race([ask(), late.promise])
+    // The answer serves all senders, so the provider must not see the context of the first one.
+    return await Promise.race([inRootContext(ask), late.promise])
   } finally {
     clearTimeout(timer)
   }
