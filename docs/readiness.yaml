@@ -691,7 +691,7 @@
   owed: "all traffic encrypted, gossip too"
   status: done
   where: packages/security/src/adapters/packet-seal.ts
-  note: "There is no way to talk without TLS 1.3 or an encrypted packet. All traffic of a cluster under load was recorded and searched."
+  note: "Nodes have no unencrypted mode: all traffic uses TLS 1.3 or encrypted packets."
   proof:
     - test: "chaos/test/captured-traffic.test.ts > a record of all traffic of a cluster under load has no payload, no name and no key"
     - test: "chaos/test/captured-traffic.test.ts > such a record has what is sent without encryption"
@@ -712,7 +712,7 @@
   owed: "secret providers: file, environment, exec, Vault; interface for KMS"
   status: done
   where: packages/nodosum/src/secrets/secret-sources.ts
-  note: "Vault was tested against a stand-in that answers as its documentation says. The interface for a KMS is payloadKeys."
+  note: "The Vault tests use a mock of its documented API, not a real server. The interface for a KMS is payloadKeys."
   proof:
     - test: "packages/nodosum/test/secret-sources.test.ts > come from a file, a command, the environment and a function of the user"
     - test: "packages/nodosum/test/secret-sources.test.ts > that cannot be had stop the start, with the reason and without what a command wrote"
@@ -777,7 +777,7 @@
   owed: "benchmark: throughput with 2, 3, 10, 50 and 100 nodes"
   status: partial
   where: benchmarks/src/cluster.ts
-  note: "With 100 nodes on two cores some rounds fail, so the table has figures for up to 50."
+  note: "Missing: results for 100 nodes. The case cluster-100 does not pass reliably on two cores."
   proof:
     - benchmark: cluster-2
     - benchmark: cluster-3
@@ -816,7 +816,7 @@
   owed: "p99 below 10 ms on one machine"
   status: partial
   where: benchmarks/src/goals.ts
-  note: "It holds for one request after another. At half of the maximum rate on two shared cores, p99 is 8 ms over QUIC and 17 ms over HTTP/2. Bare HTTP/2 has 7 ms there."
+  note: "Met for sequential requests, and over QUIC at half of the maximum rate. Not met over HTTP/2 at that rate. The figures are in benchmarks/README.md."
   proof:
     - benchmark: h2-latency
     - benchmark: quic-latency
@@ -838,7 +838,7 @@
   owed: "100 and more nodes without degradation"
   status: partial
   where: benchmarks/src/goals.ts
-  note: "Only measured with all nodes on two cores. There, throughput falls and p99 rises to several hundred milliseconds. A hundred connected processes fill both cores at rest, and some rounds of the benchmark fail."
+  note: "Not met with all nodes on two cores: throughput falls, and p99 rises to several hundred milliseconds. Not measured on more cores or machines."
   proof:
     - benchmark: cluster-100
 - id: 5.2.5
@@ -1029,7 +1029,7 @@
   owed: "escalation; chaos tests run the commands of all runbooks"
   status: done
   where: docs/test/runbooks.test.ts
-  note: "Each runs while its fault is there. Only the one for connections that do not last runs without it."
+  note: "The commands of each runbook run while its fault is injected, except those of NodosumConnectionChurn."
   proof:
     - test: "docs/test/runbooks.test.ts > handlers do not answer"
     - test: "docs/test/runbooks.test.ts > a process is killed, with messages that it had not confirmed"
@@ -1213,6 +1213,7 @@
 - id: 7.4.1
   owed: "load: soak at 70 %, with the slope of memory"
   status: done
+  note: "Verified for one hour, which detects leaks of 15 MiB an hour. Slower leaks need the 24-hour run, which is not verified."
   where: chaos/src/soak
   proof:
     - test: "chaos/test/load/real-load.test.ts > %s"
@@ -1505,7 +1506,7 @@
   owed: "dependency scanning and SBOM"
   status: partial
   where: .github/workflows/security.yml
-  note: "Each release gets SBOMs. Vulnerable dependencies are looked for by a workflow and Dependabot, which have not run on GitHub yet."
+  note: "Each release gets SBOMs. A workflow and Dependabot are configured to scan dependencies; neither is verified on GitHub."
   proof:
     - test: "tools/check/test/make-sboms.test.ts > is valid CycloneDX"
     - test: "tools/check/test/make-sboms.test.ts > lists what users install, and no tools of developers"
@@ -1514,7 +1515,7 @@
   owed: "static analysis"
   status: partial
   where: .github/workflows/security.yml
-  note: "Linters and rules of the project run with each check. CodeQL is set up and has not run on GitHub yet."
+  note: "Linters and rules of the project run with each check. CodeQL is configured but not verified on GitHub."
   proof:
     - check: "oxlint"
     - check: "purity of core/ and wire/"
