@@ -1,10 +1,10 @@
 /** Nodes with votes, registers and locks on simulated time, in a network that can be cut. */
-import { type NodeId, seededRandom, silentLogger } from '@nodosum/kernel'
+import { isNodosumError, type NodeId, seededRandom, silentLogger } from '@nodosum/kernel'
 import { type SimulatedScheduler, settle, simulatedScheduler } from '@nodosum/testkit'
 import { readMessage, type VoterRequest } from '../src/adapters/messages.ts'
 import type { Vote } from '../src/core/voter.ts'
 import { ElectionService } from '../src/driver/election-service.ts'
-import { Locks } from '../src/driver/locks.ts'
+import { type Lease, Locks } from '../src/driver/locks.ts'
 import { Registers } from '../src/driver/registers.ts'
 import { Singleton, type Turn } from '../src/driver/singleton.ts'
 import { VoterService } from '../src/driver/voter-service.ts'
@@ -128,6 +128,18 @@ export class QuorumCluster {
   /** Lets time pass until the work is done. */
   settle<Value>(work: Promise<Value>): Promise<Value> {
     return settle(this.scheduler, work, 120_000)
+  }
+
+  /** Resolves with null if the lock is not granted in time. */
+  async tryLock(locks: Locks, name: string, timeoutMs: number): Promise<Lease | null> {
+    const timeout = new AbortController()
+    this.scheduler.after(timeoutMs, () => timeout.abort())
+    try {
+      return await this.settle(locks.acquire(name, timeout.signal))
+    } catch (error) {
+      if (isNodosumError(error, 'ERR_NODOSUM_CANCELLED')) return null
+      throw error
+    }
   }
 
   pass(ms: number): Promise<void> {

@@ -49,7 +49,12 @@ const request: z.ZodType<VoterRequest> = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('keys'), epoch: count, from: count }),
 ])
 const answer: z.ZodType<Answer> = z.discriminatedUnion('kind', [
-  z.object({ kind: z.literal('promised'), accepted: ballot, ...versioned }),
+  z.object({
+    kind: z.literal('promised'),
+    accepted: ballot,
+    ageMs: count.optional(),
+    ...versioned,
+  }),
   z.object({ kind: z.literal('accepted') }),
   z.object({ kind: z.literal('outbid'), by: ballot }),
   z.object({ kind: z.literal('outdated') }),

@@ -1,10 +1,13 @@
 import { type Ballot, isAbove, isSame, noBallot } from './ballot.ts'
 import type { Electorate } from './electorate.ts'
 import type { Footing } from './rounds.ts'
-import type { Answer, Question, Versioned } from './voter.ts'
+import { type Answer, isSameWrite, type Question, type Versioned } from './voter.ts'
 
-/** Says what a register becomes; undefined leaves it as it is. */
-export type Change = (current: Versioned) => Uint8Array | null | undefined
+/**
+ * Returns the next value of a register; undefined leaves it as it is. For a lease, `ageMs` is a lower
+ * bound on the time since `current` was written.
+ */
+export type Change = (current: Versioned, ageMs?: number) => Uint8Array | null | undefined
 
 export type Outcome =
   /** The register was this at some moment since the attempt began. */
@@ -97,7 +100,8 @@ export class Attempt {
     const latest = promises.reduce((a, b) => (isAbove(b.accepted, a.accepted) ? b : a))
     const { version, value, writers } = latest
     const current = { version, value, writers }
-    const wanted = change(current)
+    const ages = promises.map((one) => (isSameWrite(one, latest) ? (one.ageMs ?? 0) : 0))
+    const wanted = change(current, Math.max(...ages))
     if (wanted === undefined && promises.every((one) => isSame(one.accepted, latest.accepted))) {
       return this.#done({ now: current, isChanged: false }, ballot)
     }

@@ -20,6 +20,17 @@ export interface LeaseRecord {
   readonly sinceMs: number
 }
 
+const keyPrefix = 'lock/'
+
+/** Returns the name of the register that stores a lock. */
+export function lockKey(name: string): string {
+  return keyPrefix + name
+}
+
+export function isLockKey(key: string): boolean {
+  return key.startsWith(keyPrefix)
+}
+
 const version = 1
 const textBytesMax = 256
 

@@ -61,7 +61,7 @@ export class Operation {
       ballot,
       electorate,
       footing,
-      change: (current) => this.#changed(current, ballot),
+      change: (current, ageMs) => this.#changed(current, ballot, ageMs),
     })
     this.#asked = this.#attempt.question
     return this.#asked
@@ -94,11 +94,11 @@ export class Operation {
     return { kind: this.#doubts.length === 0 ? 'noQuorum' : 'unknown' }
   }
 
-  #changed(current: Versioned, ballot: Ballot): Uint8Array | null | undefined {
+  #changed(current: Versioned, ballot: Ballot, ageMs?: number): Uint8Array | null | undefined {
     const made = this.#madeIn(current)
     this.#isLost = made === undefined
     if (made !== null) return undefined
-    const wanted = this.#parts.change(current)
+    const wanted = this.#parts.change(current, ageMs)
     if (wanted === undefined) return undefined
     this.#doubts.push(ballot)
     this.#doubtedFrom = Math.min(this.#doubtedFrom, current.version + 1)

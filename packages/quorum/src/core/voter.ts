@@ -1,4 +1,4 @@
-import { type Ballot, isAbove, noBallot } from './ballot.ts'
+import { type Ballot, isAbove, isSame, noBallot } from './ballot.ts'
 import { type Electorate, electorateKey } from './electorate.ts'
 
 /** A process that has changed a register, with the latest version that it made. */
@@ -13,6 +13,16 @@ export interface Versioned {
   readonly value: Uint8Array | null
   /** Who made this version and the ones before it, the latest first. */
   readonly writers: readonly Writer[]
+}
+
+/**
+ * Compares two values by origin. The version alone is not enough: a write that reached only a minority
+ * and the write that replaced it have the same one.
+ */
+export function isSameWrite(one: Versioned, other: Versioned): boolean {
+  const [writer = noBallot] = one.writers
+  const [otherWriter = noBallot] = other.writers
+  return one.version === other.version && isSame(writer, otherWriter)
 }
 
 /** What one voter knows of a register. */
@@ -39,7 +49,12 @@ export type Question =
 
 /** What a voter answers to a question. */
 export type Answer =
-  | ({ readonly kind: 'promised'; readonly accepted: Ballot } & Versioned)
+  | ({
+      readonly kind: 'promised'
+      readonly accepted: Ballot
+      /** For a lease: how long the voter has stored this renewal. Older releases omit it. */
+      readonly ageMs?: number | undefined
+    } & Versioned)
   | { readonly kind: 'accepted' }
   /** A later attempt was there first. */
   | { readonly kind: 'outbid'; readonly by: Ballot }

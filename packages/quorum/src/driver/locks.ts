@@ -1,5 +1,6 @@
 import {
   type AbortSignal,
+  BoundedMap,
   errorFields,
   isNodosumError,
   type Logger,
@@ -10,8 +11,9 @@ import {
   type Scheduler,
   type TimerHandle,
 } from '@nodosum/kernel'
-import { decodeLease, encodeLease, type LeaseRecord } from '../core/lease-record.ts'
-import { Patience } from '../core/patience.ts'
+import type { Change } from '../core/attempt.ts'
+import { LeaseExpiry } from '../core/lease-expiry.ts'
+import { decodeLease, encodeLease, type LeaseRecord, lockKey } from '../core/lease-record.ts'
 import type { Versioned } from '../core/voter.ts'
 import type { QuorumOptions } from '../options.ts'
 import type { Registers } from './registers.ts'
@@ -55,12 +57,17 @@ export interface LocksParts {
 /** A lease is renewed so many times before it is over. */
 const renewalsPerLease = 3
 
+/** Contended locks whose expiry is tracked between calls. An evicted one is learned again from the voters. */
+const expiriesMax = 1_024
+
 /** Locks with leases, on registers. */
 export class Locks {
   readonly #parts: LocksParts
   readonly #held = new Map<string, HeldLease>()
   /** Whoever waits for a lock, by its name. */
   readonly #waiting = new Map<string, Set<() => void>>()
+  /** Outlives a call, so that callers with short timeouts do not each start the wait again. */
+  readonly #expiries = new BoundedMap<string, LeaseExpiry>(expiriesMax)
   readonly #closed = newAbortController()
   #claims = 0
 
@@ -89,7 +96,7 @@ export class Locks {
     const { self, process, options, scheduler } = this.#parts
     this.#claims += 1
     const claim = `${process}.${this.#claims}`
-    const patience = new Patience()
+    const expiry = this.#expiries.get(name) ?? new LeaseExpiry()
     for (;;) {
       this.#checkGoesOn(name, signal)
       // It is here, so the voters have nothing to tell.
@@ -99,9 +106,10 @@ export class Locks {
       }
       let waitMs = 0
       const startMs = scheduler.nowMs()
-      const take = ({ version, value }: Versioned): Uint8Array | undefined => {
+      const take: Change = (current, ageMs = 0) => {
+        const { version, value } = current
         const lease = value === null ? null : decodeLease(value)
-        waitMs = lease === null ? 0 : patience.waitMs(lease, version, scheduler.nowMs())
+        waitMs = lease === null ? 0 : expiry.waitMs(lease, current, ageMs, scheduler.nowMs())
         // Taken by a call before, whose end was not known: renewed, because its time runs since then.
         if (lease?.claim === claim) return value as Uint8Array
         if (waitMs > 0) return undefined
@@ -116,6 +124,7 @@ export class Locks {
       const taken = await this.#change(name, take)
       const record = taken?.value == null ? null : decodeLease(taken.value)
       if (record?.claim === claim) {
+        this.#expiries.delete(name)
         const lease = new HeldLease(name, record, startMs, this.#parts, () => {
           if (this.#held.get(name) === lease) this.#held.delete(name)
         })
@@ -124,6 +133,7 @@ export class Locks {
         await lease.release()
         continue
       }
+      this.#expiries.setNewest(name, expiry)
       await this.#pause(name, Math.min(waitMs, options.waitMaxMs), signal)
     }
   }
@@ -136,12 +146,9 @@ export class Locks {
   }
 
   /** Null when it is not known what the register is: the next look tells. */
-  async #change(
-    name: string,
-    take: (current: Versioned) => Uint8Array | undefined,
-  ): Promise<Versioned | null> {
+  async #change(name: string, take: Change): Promise<Versioned | null> {
     try {
-      return (await this.#parts.registers.change(keyOf(name), take)).now
+      return (await this.#parts.registers.change(lockKey(name), take)).now
     } catch (error) {
       if (isNodosumError(error, 'ERR_NODOSUM_QUORUM_UNKNOWN')) return null
       throw error
@@ -173,13 +180,10 @@ export class Locks {
       const timer = scheduler.after(longestMs * (0.5 + random.float() / 2), end)
       waiting.add(end)
       signal?.addEventListener('abort', end, { once: true })
+      // The caller may have cancelled while the voters were being asked.
+      if (signal?.aborted === true) end()
     })
   }
-}
-
-/** The name of the register of a lock. */
-function keyOf(name: string): string {
-  return `lock/${name}`
 }
 
 class HeldLease implements Lease {
@@ -231,7 +235,7 @@ class HeldLease implements Lease {
     try {
       const free = ({ value }: Versioned): null | undefined =>
         this.#isOwn(value) ? null : undefined
-      await registers.change(keyOf(this.name), free)
+      await registers.change(lockKey(this.name), free)
       onReleased(this.name)
     } catch (error) {
       const fields = { event: 'lock.kept', lock: this.name, ...errorFields(error) }
@@ -260,7 +264,7 @@ class HeldLease implements Lease {
     try {
       const same = ({ value }: Versioned): Uint8Array | undefined =>
         this.#isOwn(value) ? (value as Uint8Array) : undefined
-      const { now } = await registers.change(keyOf(this.name), same)
+      const { now } = await registers.change(lockKey(this.name), same)
       if (this.signal.aborted) return
       if (!this.#isOwn(now.value)) return this.#isLostBecause('somebody else has it')
       this.#end.cancel()

@@ -1,3 +1,4 @@
+import type { Clock } from '@nodosum/kernel'
 import {
   type Acquaintance,
   type KeysPage,
@@ -5,6 +6,7 @@ import {
   type VoterRequest,
 } from '../adapters/messages.ts'
 import { Electorate } from '../core/electorate.ts'
+import { LeaseAges } from '../core/lease-ages.ts'
 import { type Answer, type Question, Voter } from '../core/voter.ts'
 import type { QuorumOptions } from '../options.ts'
 import type { VoterDisk } from '../ports.ts'
@@ -20,6 +22,8 @@ export interface VoterServiceParts {
   /** Sends a request to a node. Rejects when it cannot be reached. */
   readonly ask: (node: string, request: VoterRequest) => Promise<unknown>
   readonly options: QuorumOptions
+  /** Measures the age of leases. Without it, each node must watch a dead holder's lock for a whole lease. */
+  readonly scheduler?: Clock | undefined
 }
 
 /** So many names of registers fit in a message. */
@@ -31,12 +35,14 @@ export class VoterService {
   /** Called when others vote than before. */
   onElectorate: () => void = () => undefined
   readonly #parts: VoterServiceParts
+  readonly #ages: LeaseAges
   #noted: Promise<void> = Promise.resolve()
   #failure: Error | null = null
 
   private constructor(parts: VoterServiceParts, voter: Voter) {
     this.#parts = parts
     this.voter = voter
+    this.#ages = new LeaseAges(this.#nowMs())
   }
 
   /** @throws what the disk throws */
@@ -59,9 +65,15 @@ export class VoterService {
   /** Answers this node. */
   async vote(question: Question): Promise<Answer> {
     if (this.#failure !== null) throw this.#failure
+    const { key } = question
+    const before = this.voter.votes.get(key)
     const { answer, vote } = this.voter.answer(question)
-    if (vote !== null) await this.#parts.disk.writeVote(question.key, vote)
-    return answer
+    if (vote === null) return answer
+    const nowMs = this.#nowMs()
+    if (answer.kind === 'accepted') this.#ages.accepted(key, before, vote, nowMs)
+    const ageMs = this.#ages.ageMs(key, vote, nowMs)
+    await this.#parts.disk.writeVote(key, vote)
+    return answer.kind === 'promised' && ageMs !== undefined ? { ...answer, ageMs } : answer
   }
 
   /** Answers another node. */
@@ -97,6 +109,10 @@ export class VoterService {
 
   close(): Promise<void> {
     return this.#parts.disk.close()
+  }
+
+  #nowMs(): number {
+    return this.#parts.scheduler?.nowMs() ?? 0
   }
 
   #note(): Promise<void> {

@@ -1,0 +1,29 @@
+import { isLockKey } from './lease-record.ts'
+import { isSameWrite, type Versioned } from './voter.ts'
+
+/**
+ * Tracks how long a voter has stored each lease renewal, by its monotonic clock. With that age, a caller
+ * that has only just arrived need not watch the lock for a whole lease. At most one entry per register.
+ */
+export class LeaseAges {
+  readonly #startedMs: number
+  readonly #acceptedMs = new Map<string, number>()
+
+  /** @param startedMs when the votes were read from disk; they are at least that old */
+  constructor(startedMs: number) {
+    this.#startedMs = startedMs
+  }
+
+  accepted(key: string, before: Versioned | undefined, next: Versioned, nowMs: number): void {
+    if (!isLockKey(key)) return
+    if (next.value === null) this.#acceptedMs.delete(key)
+    // Readers write the same renewal back, which must not extend the lease.
+    else if (before === undefined || !isSameWrite(before, next)) this.#acceptedMs.set(key, nowMs)
+  }
+
+  /** Undefined unless the register holds a lease. */
+  ageMs(key: string, { value }: Versioned, nowMs: number): number | undefined {
+    if (value === null || !isLockKey(key)) return undefined
+    return Math.floor(nowMs - (this.#acceptedMs.get(key) ?? this.#startedMs))
+  }
+}

@@ -1,0 +1,26 @@
+import type { LeaseRecord } from './lease-record.ts'
+import type { Versioned } from './voter.ts'
+
+/** Clocks of two machines run at slightly different speeds. */
+export const driftFactor = 1.1
+
+/**
+ * Decides when another holder's lease has expired, without comparing clocks: its last renewal must be
+ * older than the lease. The holder counts from before it sent that renewal, so it stops first.
+ */
+export class LeaseExpiry {
+  #seen: Versioned | null = null
+  #sinceMs = 0
+
+  /**
+   * Returns the time until the lease expires; 0 once it has.
+   *
+   * @param ageMs how long a voter has had this renewal; 0 if no voter reported it
+   */
+  waitMs(lease: LeaseRecord, current: Versioned, ageMs: number, nowMs: number): number {
+    const isKnown = this.#seen !== null && this.#seen.version === current.version
+    this.#seen = current
+    this.#sinceMs = Math.min(isKnown ? this.#sinceMs : nowMs, nowMs - ageMs)
+    return Math.max(0, this.#sinceMs + lease.leaseMs * driftFactor - nowMs)
+  }
+}
