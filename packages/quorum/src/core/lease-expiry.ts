@@ -1,5 +1,5 @@
 import type { LeaseRecord } from './lease-record.ts'
-import type { Versioned } from './voter.ts'
+import { isSameWrite, type Versioned } from './voter.ts'
 
 /** Clocks of two machines run at slightly different speeds. */
 export const driftFactor = 1.1
@@ -18,7 +18,7 @@ export class LeaseExpiry {
    * @param ageMs how long a voter has had this renewal; 0 if no voter reported it
    */
   waitMs(lease: LeaseRecord, current: Versioned, ageMs: number, nowMs: number): number {
-    const isKnown = this.#seen !== null && this.#seen.version === current.version
+    const isKnown = this.#seen !== null && isSameWrite(this.#seen, current)
     this.#seen = current
     this.#sinceMs = Math.min(isKnown ? this.#sinceMs : nowMs, nowMs - ageMs)
     return Math.max(0, this.#sinceMs + lease.leaseMs * driftFactor - nowMs)
