@@ -40,7 +40,10 @@ export interface FailedDelivery {
 
 /** A message as its store has it. */
 export interface StoredMessage extends MessageToStore {
-  /** Where it is in the store; later ones have a higher position. No other message gets the same. */
+  /**
+   * Where it is in the store; later ones have a higher position. After a failover or a restore, a database
+   * can assign the same position to another message, so only `id` identifies a message.
+   */
   readonly position: number
   /** The oldest first. */
   readonly failures: readonly FailedDelivery[]
@@ -56,9 +59,23 @@ export interface DeadLetter extends Omit<StoredMessage, 'payload' | 'dueMs'> {
   readonly missingKey?: string | undefined
 }
 
-/** How a delivery ended. */
-export type Settlement =
-  /** The handler has finished: the message goes. */
+/** The claim under which a message is settled. */
+interface Claim {
+  /** The id of the message. Another message at the same position stays untouched. */
+  readonly id: string
+  /** `attempts` of the message when it was claimed. */
+  readonly attempts: number
+  /** The latest end of the lease that the claimant has asked for. */
+  readonly untilMs: number
+}
+
+/**
+ * How a delivery ended. A store that is shared, or whose positions can repeat, checks `claim`: `delivered` needs
+ * the same id; the other kinds also need the same attempts, and a due time that is not after `untilMs`.
+ */
+export type Settlement = {
+  readonly claim?: Claim | undefined
+} /** The handler has finished: the message goes. */ & (
   | { readonly kind: 'delivered' }
   /** It is due again later. Also renews the lease of a message that is being delivered. */
   | {
@@ -74,6 +91,7 @@ export type Settlement =
       readonly reason: string
       readonly failures: readonly FailedDelivery[]
     }
+)
 
 /** Which dead letters are meant: those that fit everything that is given. */
 export interface DeadLetterFilter {
@@ -157,21 +175,33 @@ export interface MessageStore {
     readonly limit: number
     readonly bytesMax: number
   }): Promise<readonly StoredMessage[]>
-  /** False if the message was no longer pending. */
+  /** False if the message was no longer pending, or `settlement.claim` no longer holds. */
   settle(position: number, settlement: Settlement): Promise<boolean>
   /** Dead letters after a position, in the order in which they were accepted. */
   deadLetters(
     filter: DeadLetterFilter,
     page: { readonly after: number; readonly limit: number },
   ): Promise<readonly DeadLetter[]>
-  /** The payload of a dead letter; null if there is none at this position. */
-  payloadOf(position: number): Promise<Uint8Array | null>
-  /** Makes a dead letter due, as if it was new. False if there is none at this position. */
-  revive(position: number, dueMs: number, expiresMs: number): Promise<boolean>
+  /**
+   * The payload of a dead letter; null if there is none at this position.
+   *
+   * @param id of the expected letter. A store whose positions can repeat ignores any other
+   */
+  payloadOf(position: number, id?: string): Promise<Uint8Array | null>
+  /**
+   * Makes a dead letter due, as if it was new. False if there is none at this position.
+   *
+   * @param id as for `payloadOf`
+   */
+  revive(position: number, dueMs: number, expiresMs: number, id?: string): Promise<boolean>
   /** Deletes dead letters for good. Resolves with their number. */
   purge(filter: DeadLetterFilter): Promise<number>
-  /** Deletes the dead letters at these positions. Resolves with their number. */
-  remove(positions: readonly number[]): Promise<number>
+  /**
+   * Deletes the dead letters at these positions. Resolves with their number.
+   *
+   * @param ids of the expected letters, as for `payloadOf`
+   */
+  remove(positions: readonly number[], ids?: readonly string[]): Promise<number>
   /** Copies everything into a new file, while work goes on. */
   backUp(path: string): Promise<void>
   /** Ends when everything asked for before is on disk. */

@@ -55,7 +55,10 @@ export class DeadLetterRetention {
       const limit = Math.min(removedAtOnce, this.#store.figures.dead - deadLettersMax)
       const oldest = limit > 0 ? await this.#store.deadLetters({}, { after: 0, limit }) : []
       if (oldest.length === 0) break
-      removed += await this.#store.remove(oldest.map(({ position }) => position))
+      removed += await this.#store.remove(
+        oldest.map(({ position }) => position),
+        oldest.map(({ id }) => id),
+      )
     }
     this.#tell(removed, 'layers.messaging.deadLettersMax')
   }

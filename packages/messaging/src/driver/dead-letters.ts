@@ -196,7 +196,7 @@ export class DeadLetters {
       }
       const nowMs = scheduler.wallMs()
       const results = await Promise.all(
-        letters.map(({ position }) => store.revive(position, nowMs, nowMs + expiresInMs())),
+        letters.map(({ position, id }) => store.revive(position, nowMs, nowMs + expiresInMs(), id)),
       )
       count += results.filter(Boolean).length
       revived()
@@ -234,7 +234,7 @@ export class DeadLetters {
 
   /** Null if it is no dead letter any more. */
   async #open(store: MessageStore, letter: StoredLetter): Promise<OpenedLetter | null> {
-    const bytes = await store.payloadOf(letter.position)
+    const bytes = await store.payloadOf(letter.position, letter.id)
     if (bytes === null) return null
     return { ...shown(letter), payload: this.#decoded(bytes, letter) }
   }
@@ -281,7 +281,11 @@ async function purged(store: MessageStore, query: DeadLetterQuery): Promise<numb
     limit: pageMax,
     method,
   })) {
-    if (letters.length > 0) count += await store.remove(letters.map(({ position }) => position))
+    if (letters.length > 0)
+      count += await store.remove(
+        letters.map(({ position }) => position),
+        letters.map(({ id }) => id),
+      )
   }
   return count
 }

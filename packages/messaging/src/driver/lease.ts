@@ -1,4 +1,4 @@
-import type { Scheduler, StoredMessage } from '@nodosum/kernel'
+import type { Scheduler, Settlement, StoredMessage } from '@nodosum/kernel'
 import type { MessageStore } from '../ports.ts'
 
 /** Later than every Date, so that a message which is being delivered differs from all that wait. */
@@ -17,6 +17,8 @@ export class Lease {
   readonly #nowMs: () => number
   readonly #failed: (error: unknown) => void
   readonly #held = new Set<StoredMessage>()
+  /** The latest lease end that a renewal may have written. */
+  readonly #renewedUntilMs = new WeakMap<StoredMessage, number>()
   #hasTimer = false
 
   /** @param nowMs milliseconds since 1970 @param failed is told when a renewal fails */
@@ -39,6 +41,13 @@ export class Lease {
     return this.isShared ? nowMs + this.#durationMs : neverMs
   }
 
+  /** Settles a message under this node's claim. False if it is gone, or another claim has replaced this one. */
+  settle(message: StoredMessage, settlement: Settlement): Promise<boolean> {
+    const { position, id, attempts, dueMs } = message
+    const claim = { id, attempts, untilMs: this.#renewedUntilMs.get(message) ?? dueMs }
+    return this.#store.settle(position, { ...settlement, claim })
+  }
+
   /** Renews the lease of a message for as long as this takes. */
   during<Result>(message: StoredMessage, work: Promise<Result>): Promise<Result> {
     if (!this.isShared) return work
@@ -53,11 +62,18 @@ export class Lease {
     this.#scheduler.after(this.#durationMs / renewals, () => {
       this.#hasTimer = false
       const dueMs = this.untilMs(this.#nowMs())
-      for (const { position, attempts, failures } of this.#held) {
-        const settlement = { kind: 'postponed', dueMs, attempts, failures } as const
-        this.#store.settle(position, settlement).catch(this.#failed)
-      }
+      for (const message of this.#held) this.#renew(message, dueMs).catch(this.#failed)
       this.#renewLater()
     })
+  }
+
+  async #renew(message: StoredMessage, dueMs: number): Promise<void> {
+    const { attempts, failures } = message
+    const renewal = this.settle(message, { kind: 'postponed', dueMs, attempts, failures })
+    // Before the result is known: a write can take effect although its response is lost.
+    this.#renewedUntilMs.set(message, dueMs)
+    if (await renewal) return
+    this.#held.delete(message)
+    this.#renewedUntilMs.delete(message)
   }
 }

@@ -398,8 +398,8 @@ export class Outbox {
     message: StoredMessage,
     settlement: Settlement & { readonly kind: 'dead' },
   ): Promise<void> {
+    if (!(await this.#settle(message, settlement))) return
     this.#counters.deadLettered += 1
-    await this.#settle(message, settlement)
     const { application, id, attempts } = message
     const { reason } = settlement
     this.#logger.warn(
@@ -408,13 +408,17 @@ export class Outbox {
     )
   }
 
-  /** Tries until the disk takes it: what is known of a message must not get lost. */
-  async #settle({ position }: StoredMessage, settlement: Settlement): Promise<void> {
-    for (;;) {
+  /**
+   * Tries until the disk takes it: what is known of a message must not get lost. False if this node had
+   * certainly lost its claim.
+   */
+  async #settle(message: StoredMessage, settlement: Settlement): Promise<boolean> {
+    for (let isRetry = false; ; isRetry = true) {
       try {
-        await this.#store.settle(position, settlement)
+        const isSettled = await this.#lease.settle(message, settlement)
         this.#problem = null
-        return
+        // A write that failed may have taken effect.
+        return isSettled || isRetry
       } catch (error) {
         if (this.#isClosed) throw error
         this.#report(error)

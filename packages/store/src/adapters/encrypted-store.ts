@@ -69,9 +69,10 @@ class EncryptedStore implements MessageStore {
   readonly #missing = new BoundedMap<string, { readonly why: string; readonly atMs: number }>(
     missingMax,
   )
-  readonly #letters = new BoundedMap<number, DeadLetter>(lettersMax)
+  /** By id, because positions can repeat. */
+  readonly #letters = new BoundedMap<string, DeadLetter>(lettersMax)
   /** What the disk did not take: at most one batch, because the next one waits for it. */
-  readonly #late = new Map<number, Settlement>()
+  readonly #late = new Map<StoredMessage, Settlement>()
   #lookedMs = 0
 
   constructor(store: MessageStore, keys: KeyProvider | null, sender: string) {
@@ -119,9 +120,9 @@ class EncryptedStore implements MessageStore {
 
   async due(wanted: Parameters<MessageStore['due']>[0]): Promise<readonly StoredMessage[]> {
     this.#lookedMs = wanted.nowMs
-    for (const [position, settlement] of this.#late) {
-      await this.#store.settle(position, settlement)
-      this.#late.delete(position)
+    for (const [message, settlement] of this.#late) {
+      await this.#store.settle(message.position, settlement)
+      this.#late.delete(message)
     }
     const taken = await this.#store.due(wanted)
     if (!taken.some(isEncrypted)) return taken
@@ -163,12 +164,14 @@ class EncryptedStore implements MessageStore {
     return await Promise.all(letters.map((letter) => this.#openedLetter(letter)))
   }
 
-  async payloadOf(position: number): Promise<Uint8Array | null> {
-    const payload = await this.#store.payloadOf(position)
+  async payloadOf(position: number, id?: string): Promise<Uint8Array | null> {
+    const cached = id === undefined ? undefined : this.#letters.get(id)
+    const letter = cached?.position === position ? cached : await this.#letterAt(position)
+    if (letter === undefined || letter.id !== (id ?? letter.id)) return null
+    const payload = await this.#store.payloadOf(position, letter.id)
     if (payload === null) return null
-    const letter = this.#letters.get(position) ?? (await this.#letterAt(position))
-    const found = letter === undefined ? null : await this.#find(letter.envelope)
-    if (letter === undefined || found === null) return payload
+    const found = await this.#find(letter.envelope)
+    if (found === null) return payload
     const { key, origin } = found
     if (typeof key === 'string') throw missing([[origin.keyId, key]])
     try {
@@ -199,16 +202,16 @@ class EncryptedStore implements MessageStore {
     return await this.#fingerprint(known, application, key)
   }
 
-  revive(position: number, dueMs: number, expiresMs: number): Promise<boolean> {
-    return this.#store.revive(position, dueMs, expiresMs)
+  revive(position: number, dueMs: number, expiresMs: number, id?: string): Promise<boolean> {
+    return this.#store.revive(position, dueMs, expiresMs, id)
   }
 
   purge(filter: DeadLetterFilter): Promise<number> {
     return this.#store.purge(filter)
   }
 
-  remove(positions: readonly number[]): Promise<number> {
-    return this.#store.remove(positions)
+  remove(positions: readonly number[], ids?: readonly string[]): Promise<number> {
+    return this.#store.remove(positions, ids)
   }
 
   /** As encrypted as the store itself. */
@@ -242,7 +245,7 @@ class EncryptedStore implements MessageStore {
       // This was no attempt to deliver it.
       const attempts = message.attempts - 1
       const again = { dueMs: nowMs + lookAgainMs, attempts, failures: message.failures }
-      await this.#putBack(message.position, { kind: 'postponed', ...again })
+      await this.#putBack(message, { kind: 'postponed', ...again })
       return null
     }
     try {
@@ -256,7 +259,7 @@ class EncryptedStore implements MessageStore {
     } catch {
       const code = 'ERR_NODOSUM_STORE_CORRUPT'
       const text = 'the encrypted message was changed, or belongs to another one'
-      await this.#putBack(message.position, {
+      await this.#putBack(message, {
         kind: 'dead',
         diedMs: nowMs,
         reason: code,
@@ -267,11 +270,13 @@ class EncryptedStore implements MessageStore {
   }
 
   /** The other messages of the batch are delivered, whatever the disk says. */
-  async #putBack(position: number, settlement: Settlement): Promise<void> {
+  async #putBack(message: StoredMessage, outcome: Settlement): Promise<void> {
+    const { position, id, attempts, dueMs } = message
+    const settlement = { ...outcome, claim: { id, attempts, untilMs: dueMs } }
     try {
       await this.#store.settle(position, settlement)
     } catch {
-      this.#late.set(position, settlement)
+      this.#late.set(message, settlement)
     }
   }
 
@@ -279,7 +284,7 @@ class EncryptedStore implements MessageStore {
     const failures = await this.#openedFailures(letter)
     const found = await this.#find(letter.envelope)
     if (found === null) return { ...letter, failures }
-    this.#letters.setNewest(letter.position, letter)
+    this.#letters.setNewest(letter.id, letter)
     const { key, origin } = found
     const payloadBytes = Math.max(0, letter.payloadBytes - sealBytes)
     const rest = { ...letter, payloadBytes, failures }

@@ -55,6 +55,17 @@ const optionsKnown: CallOptions = new Map([
   ],
 ])
 
+/**
+ * Matches one row under a claim, with four parameters from `$first` on. A failover or a restore rewinds the
+ * sequence, so the position alone can name a newer message. Another claim raises `attempts` and `due_ms`.
+ */
+function claimed(first: number): string {
+  return `position = $${first} AND id = coalesce($${first + 1}, id)
+    AND attempts = coalesce($${first + 2}, attempts) AND due_ms <= coalesce($${first + 3}, due_ms)`
+}
+
+const revived = 'id, application, envelope, payload, accepted_ms, failures'
+
 const sql = {
   version: `SELECT substring(obj_description(oid, 'pg_namespace') FROM 'version ([0-9]+)') AS version
     FROM pg_namespace WHERE nspname = 'nodosum'`,
@@ -71,25 +82,37 @@ const sql = {
       WHERE total = bytes OR total <= $3)
     UPDATE nodosum.messages AS m SET due_ms = $4, attempts = attempts + 1
     FROM few WHERE m.position = few.position RETURNING m.*`,
-  delivered: 'DELETE FROM nodosum.messages WHERE position = $1 RETURNING position',
+  delivered: `DELETE FROM nodosum.messages WHERE position = $1 AND id = coalesce($2, id)
+    RETURNING position`,
   postponed: `UPDATE nodosum.messages SET due_ms = $1, attempts = $2, failures = $3
-    WHERE position = $4 RETURNING position`,
-  dead: `WITH gone AS (DELETE FROM nodosum.messages WHERE position = $1 RETURNING *)
+    WHERE ${claimed(4)} RETURNING position`,
+  // A restore without the sequence leaves dead letters at positions that new messages get again.
+  dead: `WITH gone AS (DELETE FROM nodosum.messages WHERE ${claimed(1)} RETURNING *)
     INSERT INTO nodosum.dead_letters (position, ${columns}, attempts, died_ms, reason, failures)
-    SELECT position, ${columns}, attempts, $2::bigint, $3::text, $4::text FROM gone RETURNING position`,
+    SELECT CASE WHEN EXISTS (SELECT FROM nodosum.dead_letters WHERE position = gone.position)
+        THEN (SELECT max(position) + 1 FROM nodosum.dead_letters) ELSE position END,
+      ${columns}, attempts, $5::bigint, $6::text, $7::text FROM gone RETURNING position`,
   list: `SELECT position, id, application, envelope, octet_length(payload) AS payload_bytes, accepted_ms,
       expires_ms, attempts, failures, died_ms, reason
     FROM nodosum.dead_letters WHERE ${filter} AND position > $5 ORDER BY position LIMIT $6`,
-  payload: 'SELECT payload FROM nodosum.dead_letters WHERE position = $1',
-  revive: `WITH gone AS (DELETE FROM nodosum.dead_letters WHERE position = $1 RETURNING *)
-    INSERT INTO nodosum.messages (position, id, application, envelope, payload, accepted_ms, failures,
-      expires_ms, due_ms, attempts) OVERRIDING SYSTEM VALUE
-    SELECT position, id, application, envelope, payload, accepted_ms, failures, $2::bigint, $3::bigint, 0
-    FROM gone RETURNING position`,
+  payload: 'SELECT payload FROM nodosum.dead_letters WHERE position = $1 AND id = coalesce($2, id)',
+  // It keeps its position if that is free, because encrypted failures are bound to it.
+  revive: `WITH gone AS (
+      DELETE FROM nodosum.dead_letters AS letter WHERE position = $1 AND id = coalesce($2, id)
+      RETURNING position, ${revived}, $3::bigint AS expires_ms, $4::bigint AS due_ms,
+        EXISTS (SELECT FROM nodosum.messages WHERE position = letter.position) AS is_taken),
+    kept AS (INSERT INTO nodosum.messages (position, ${revived}, expires_ms, due_ms, attempts)
+      OVERRIDING SYSTEM VALUE
+      SELECT position, ${revived}, expires_ms, due_ms, 0 FROM gone WHERE NOT is_taken),
+    moved AS (INSERT INTO nodosum.messages (${revived}, expires_ms, due_ms, attempts)
+      SELECT ${revived}, expires_ms, due_ms, 0 FROM gone WHERE is_taken)
+    SELECT position FROM gone`,
   purge: `WITH gone AS (DELETE FROM nodosum.dead_letters WHERE ${filter} RETURNING 1)
     SELECT count(*) AS count FROM gone`,
   remove: `DELETE FROM nodosum.dead_letters
-    WHERE position IN (SELECT json_array_elements_text($1::text::json)::bigint) RETURNING position`,
+    WHERE position IN (SELECT json_array_elements_text($1::text::json)::bigint)
+      AND coalesce(id = ANY (nullif(ARRAY(SELECT json_array_elements_text($2::text::json)), '{}')), true)
+    RETURNING position`,
   firstTime: `INSERT INTO nodosum.handled (application, id, handled_ms) VALUES ($1, $2, $3)
     ON CONFLICT DO NOTHING RETURNING 1 AS first`,
   fingerprint: `SELECT fingerprint FROM nodosum.keys
@@ -206,17 +229,20 @@ class PostgresStore implements MessageStore {
   }
 
   async settle(position: number, settlement: Settlement): Promise<boolean> {
+    const { claim } = settlement
+    const id = claim?.id ?? null
+    const row = [position, id, claim?.attempts ?? null, claim ? Math.round(claim.untilMs) : null]
     if (settlement.kind === 'postponed') {
       const { dueMs, attempts, failures } = settlement
-      const values = [Math.round(dueMs), attempts, JSON.stringify(failures), position]
+      const values = [Math.round(dueMs), attempts, JSON.stringify(failures), ...row]
       return (await this.#run('postponed', values)).length > 0
     }
     let changed: number
     if (settlement.kind === 'delivered') {
-      changed = (await this.#run('delivered', [position])).length
+      changed = (await this.#run('delivered', [position, id])).length
     } else {
       const { diedMs, reason, failures } = settlement
-      const values = [position, Math.round(diedMs), reason, JSON.stringify(failures)]
+      const values = [...row, Math.round(diedMs), reason, JSON.stringify(failures)]
       changed = (await this.#run('dead', values)).length
       this.#figures.dead += changed
     }
@@ -231,13 +257,13 @@ class PostgresStore implements MessageStore {
     return (await this.#run('list', [...valuesOf(query), after, limit])).map(deadLetterOf)
   }
 
-  async payloadOf(position: number): Promise<Uint8Array | null> {
-    const [row] = await this.#run('payload', [position])
+  async payloadOf(position: number, id?: string): Promise<Uint8Array | null> {
+    const [row] = await this.#run('payload', [position, id ?? null])
     return row === undefined ? null : (row.payload as Uint8Array)
   }
 
-  async revive(position: number, dueMs: number, expiresMs: number): Promise<boolean> {
-    const values = [position, Math.round(expiresMs), Math.round(dueMs)]
+  async revive(position: number, dueMs: number, expiresMs: number, id?: string): Promise<boolean> {
+    const values = [position, id ?? null, Math.round(expiresMs), Math.round(dueMs)]
     const changed = (await this.#run('revive', values)).length
     this.#figures.pending += changed
     this.#figures.dead -= changed
@@ -251,8 +277,8 @@ class PostgresStore implements MessageStore {
     return count
   }
 
-  async remove(positions: readonly number[]): Promise<number> {
-    const { length } = await this.#run('remove', [JSON.stringify(positions)])
+  async remove(positions: readonly number[], ids: readonly string[] = []): Promise<number> {
+    const { length } = await this.#run('remove', [JSON.stringify(positions), JSON.stringify(ids)])
     this.#figures.dead -= length
     return length
   }
