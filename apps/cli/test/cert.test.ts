@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createNode, generateGossipKey } from 'nodosum'
@@ -73,4 +73,17 @@ test('says what a certificate is for, and why nodes refuse it', async () => {
   const none = await cert('inspect', 'certs/shop-1.key')
   expect(none.code).toBe(78)
   expect(none.stderr).toContain('no certificate in PEM form')
+})
+
+test('inspects every CA of a bundle, and issues with the one that belongs to the key', async () => {
+  await Promise.all(['old', 'new'].map((directory) => cert('init', '--directory', directory)))
+  const read = (file: string) => readFileSync(join(folder, file), 'utf8')
+  writeFileSync(join(folder, 'new/ca.crt'), `# old\n${read('old/ca.crt')}${read('new/ca.crt')}`)
+  expect((await cert('issue', 'shop-1', '--cluster', 'shop', '--directory', 'new')).code).toBe(0)
+  expect((await cert('inspect', 'new/shop-1.crt')).stdout).toContain('nodes accept it')
+  const { stdout } = await cert('inspect', 'new/ca.crt')
+  expect(stdout.match(/^new.*/gm)).toEqual([
+    'new/ca.crt (1 of 2): nodes accept it',
+    'new/ca.crt (2 of 2): nodes accept it',
+  ])
 })

@@ -1,4 +1,5 @@
 import { open } from 'node:fs/promises'
+import { isDeepStrictEqual } from 'node:util'
 import {
   type ClusterName,
   errorFields,
@@ -12,7 +13,7 @@ import {
   nodeNamedBy,
   parseSpiffeId,
   type RevocationList,
-  readRevocationList,
+  readRevocationLists,
   revocationListBytesMax,
   serialNumberOf,
 } from '@nodosum/security'
@@ -48,7 +49,7 @@ export class RevocationSources {
   readonly #given: RevokedConfig
   readonly #files: FileWatch
   readonly #fetched = new Map<string, FetchedFile>()
-  readonly #lists = new Map<string, RevocationList>()
+  readonly #lists = new Map<string, ReadonlyMap<string, RevocationList>>()
   readonly #problems = new Map<string, string>()
   #denied: readonly Denied[]
   #timer: TimerHandle | null = null
@@ -70,18 +71,20 @@ export class RevocationSources {
     return this.#denied
   }
 
-  /** The newest list of each source. */
-  get lists(): ReadonlyMap<string, RevocationList> {
-    return this.#lists
+  /** The lists in force, each with its source. */
+  get lists(): readonly (readonly [source: string, list: RevocationList])[] {
+    return [...this.#lists].flatMap(([source, lists]) =>
+      [...lists.values()].map((list) => [source, list] as const),
+    )
   }
 
   /** What could not be read, and lists that are out of date. They count all the same. */
   get problems(): readonly string[] {
     const wallMs = this.#parts.scheduler.wallMs()
-    const late = [...this.#lists].flatMap(([source, { nextUpdateMs }]) => {
+    const late = this.lists.flatMap(([source, { issuer, nextUpdateMs }]) => {
       if (nextUpdateMs === null || nextUpdateMs > wallMs) return []
       const since = new Date(nextUpdateMs).toISOString()
-      return [`revoked.crl (${source}) is out of date since ${since}`]
+      return [`revoked.crl (${source}) is out of date since ${since}, in the list of ${issuer}`]
     })
     return [...this.#problems.values(), ...late]
   }
@@ -166,18 +169,11 @@ export class RevocationSources {
       const bytes =
         fetched === undefined ? await contentOf(source) : await fetched.read(this.#closing.signal)
       if (bytes === null) return
-      const list = readRevocationList(bytes, this.#parts.authorities())
       const known = this.#lists.get(source)
-      // Not every server says that nothing has changed.
-      const isSame =
-        known?.thisUpdateMs === list.thisUpdateMs &&
-        known.serialNumbers.size === list.serialNumbers.size
-      if (isSame) return
-      // Somebody could show an old list, which is signed as well.
-      if (known !== undefined && known.thisUpdateMs > list.thisUpdateMs) {
-        throw new Error('it is older than the list before')
-      }
-      this.#lists.set(source, list)
+      const lists = readRevocationLists(bytes, this.#parts.authorities(), known)
+      // Not every server reports that nothing has changed.
+      if (isDeepStrictEqual(lists, known)) return
+      this.#lists.set(source, lists)
       this.#isChanged = true
     } catch (error) {
       fetched?.forget()

@@ -52,7 +52,10 @@ export class Revocations {
   #changed(): void {
     const { logger, audit } = this.#parts
     const { denied, lists } = this.#sources
-    const count = [...denied, ...lists.values()].reduce((sum, one) => sum + sizeOf(one), 0)
+    const count = [...denied, ...lists.map(([, list]) => list)].reduce(
+      (sum, one) => sum + sizeOf(one),
+      0,
+    )
     const what = `${count} certificates, names and nodes are revoked`
     logger.info({ event: 'revocation.changed', count }, what)
     // Whoever is revoked is refused, whether or not it can be written down.
@@ -71,7 +74,8 @@ export class Revocations {
   }
 
   /** `CERT_REVOKED` if the node, its name or one of its certificates is revoked; else null. */
-  refusalOf({ nodeId, uri, certificates = [] }: PeerIdentity): NodosumError | null {
+  refusalOf(peer: PeerIdentity): NodosumError | null {
+    const { nodeId, uri, certificates = [], configuredIssuers = [] } = peer
     const { denied, lists } = this.#sources
     const named = nodeId === null ? null : this.refusalOfNode(nodeId)
     if (named !== null) return named
@@ -81,7 +85,7 @@ export class Revocations {
       if (found !== undefined) return revokedNumber(uri, found.serialNumber, by)
     }
     for (const [source, { issuer, serialNumbers }] of lists) {
-      const found = certificates.find(
+      const found = [...certificates, ...configuredIssuers].find(
         (one) => one.issuer === issuer && serialNumbers.has(one.serialNumber),
       )
       if (found !== undefined) return revokedNumber(uri, found.serialNumber, source)

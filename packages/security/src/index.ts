@@ -42,6 +42,7 @@ export {
 export {
   type RevocationList,
   readRevocationList,
+  readRevocationLists,
   revocationListBytesMax,
 } from './adapters/revocation-list.ts'
 export {

@@ -118,12 +118,23 @@ function addInspect(group: Command): void {
       const [pem, caPem] = [await textOf(file), ca === undefined ? undefined : await textOf(ca)]
       const { inspectCertificate } = await import('@nodosum/security')
       const { parseClusterName } = await import('@nodosum/kernel')
-      const report = await withMistakes(() => {
+      const [report, ...further] = await withMistakes(() => {
         const cluster = flags.cluster === undefined ? undefined : parseClusterName(flags.cluster)
-        return inspectCertificate(pem, { caPem, cluster, wallMs: Date.now() })
+        const inspect = (text: string): CertificateReport =>
+          inspectCertificate(text, { caPem, cluster, wallMs: Date.now() })
+        const first = inspect(pem)
+        // After a node's certificate comes its chain. In a CA bundle each certificate counts by itself.
+        const others = first.isAuthority ? pem.split(/(?=-----BEGIN CERTIFICATE-----)/) : []
+        const blocks = others.filter((text) => text.startsWith('-----BEGIN CERTIFICATE-----'))
+        return [first, ...blocks.slice(1).map(inspect)] as const
       })
-      show(flags, { file, ca: ca ?? null, ...report }, () => render(file, ca, report))
-      if (report.refusal !== null) process.exitCode = exitCodes.failed
+      const reports = [report, ...further]
+      const nameOf = (index: number): string =>
+        further.length === 0 ? file : `${file} (${index + 1} of ${reports.length})`
+      show(flags, { file, ca: ca ?? null, ...report, ...(further.length > 0 && { further }) }, () =>
+        reports.map((each, index) => render(nameOf(index), ca, each)).join('\n\n'),
+      )
+      if (reports.some(({ refusal }) => refusal !== null)) process.exitCode = exitCodes.failed
     })
 }
 

@@ -86,6 +86,8 @@ export interface PeerIdentity {
   readonly notAfterMs: number
   /** All that the peer presented, its own first. Absent where certificates have no numbers. */
   readonly certificates?: readonly CertificateNumber[]
+  /** Intermediate CAs of its chain that the peer did not present, because this node has them. Absent if none. */
+  readonly configuredIssuers?: readonly CertificateNumber[]
 }
 
 /**

@@ -2,7 +2,7 @@ import { createPrivateKey, createPublicKey, generateKeyPairSync } from 'node:cry
 import { type ClusterName, type NodeId, NodosumError } from '@nodosum/kernel'
 import { isTrustDomain, nodeUri, parseSpiffeId, roleUri } from '../core/spiffe-id.ts'
 import type { IssuingKey } from './certificate-issuer.ts'
-import { readPemCertificates, readPemPrivateKey } from './pem.ts'
+import { readPemCertificates, readPemPrivateKey, toPem } from './pem.ts'
 
 /** A certificate and its private key, as PEM. */
 export interface IssuedCertificate {
@@ -71,7 +71,7 @@ export async function issueNodeCertificate(
   const uri =
     'node' in of ? nodeUri(trustDomain, cluster, of.node) : roleUri(trustDomain, cluster, of.role)
   if (parseSpiffeId(uri) === undefined) throw invalid(`${uri} is no SPIFFE id`)
-  const { issuer, notAfterMs } = issuerOf(authority, wallMs)
+  const { issuer, issuerPem, notAfterMs } = issuerOf(authority, wallMs)
   const { issueLeaf } = await import('./certificate-issuer.ts')
   const key = newKey()
   const certificatePem = await issueLeaf({
@@ -79,7 +79,7 @@ export async function issueNodeCertificate(
     uri,
     key,
     issuer,
-    issuerPem: authority.certificatePem,
+    issuerPem,
     notBeforeMs: wallMs - earlierMs,
     notAfterMs: Math.min(wallMs + days * dayMs, notAfterMs),
   })
@@ -89,13 +89,16 @@ export async function issueNodeCertificate(
 function issuerOf(
   { certificatePem, keyPem }: IssuedCertificate,
   wallMs: number,
-): { readonly issuer: IssuingKey; readonly notAfterMs: number } {
+): { readonly issuer: IssuingKey; readonly issuerPem: string; readonly notAfterMs: number } {
   const certificates = readPemCertificates(certificatePem)
   if (typeof certificates === 'string') throw invalid(`the certificate of the CA ${certificates}`)
   const privateKey = readPemPrivateKey(keyPem)
   if (typeof privateKey === 'string') throw invalid(`the key of the CA ${privateKey}`)
+  // During a rotation the file has several CAs, or several certificates of one key.
   const [certificate] = certificates
-  if (certificate?.x509.checkPrivateKey(privateKey) !== true) {
+    .filter(({ x509 }) => x509.checkPrivateKey(privateKey))
+    .sort((a, b) => b.notAfterMs - a.notAfterMs)
+  if (certificate === undefined) {
     throw invalid('the key of the CA does not belong to its certificate')
   }
   if (!certificate.fields.isAuthority) throw invalid(`${certificate.label} is no CA`)
@@ -106,7 +109,7 @@ function issuerOf(
     )
   }
   const issuer = { privateKey, publicKey: createPublicKey(privateKey) }
-  return { issuer, notAfterMs: certificate.notAfterMs }
+  return { issuer, issuerPem: toPem(certificate), notAfterMs: certificate.notAfterMs }
 }
 
 /** @throws if the text is no P-256 key */

@@ -1,11 +1,11 @@
-import { type ClusterName, NodosumError } from '@nodosum/kernel'
+import { type CertificateNumber, type ClusterName, NodosumError } from '@nodosum/kernel'
 import { Callers } from '../core/callers.ts'
 import { checkLeaf, type LeafDemands, type Refusal } from '../core/leaf-policy.ts'
 import { serialNumberOf } from '../core/revocation-fields.ts'
 import { isTrustDomain } from '../core/spiffe-id.ts'
 import type { IdentityMatch, PeerIdentity } from '../ports.ts'
 import { chainLengthMax, chainRefusal, trustedAuthorities } from './certificate-chain.ts'
-import { type ParsedCertificate, parseCertificate } from './parsed-certificate.ts'
+import { isSignedWith, type ParsedCertificate, parseCertificate } from './parsed-certificate.ts'
 import { readPemCertificates } from './pem.ts'
 
 /** What a peer must show. */
@@ -69,11 +69,35 @@ export function createPeerVerifier(options: PeerVerifierOptions): PeerVerifier {
     const name = checkLeaf(leaf.fields, demands)
     if ('problem' in name) throw refused(name)
     const { fingerprint, notAfterMs } = leaf
-    const certificates = [leaf, ...presented].map(({ issuer, x509 }) => {
-      return { issuer, serialNumber: serialNumberOf(x509.serialNumber) }
-    })
-    return { nodeId: name.nodeId, uri: name.uri, fingerprint, notAfterMs, certificates }
+    const certificates = [leaf, ...presented].map(numberOf)
+    const configuredIssuers = findOmittedIssuers([leaf, ...presented], authorities).map(numberOf)
+    const peer = { nodeId: name.nodeId, uri: name.uri, fingerprint, notAfterMs, certificates }
+    return configuredIssuers.length === 0 ? peer : { ...peer, configuredIssuers }
   }
+}
+
+function numberOf({ issuer, x509 }: ParsedCertificate): CertificateNumber {
+  return { issuer, serialNumber: serialNumberOf(x509.serialNumber) }
+}
+
+/** A peer must not escape the revocation of an intermediate by leaving it out of its chain. */
+function findOmittedIssuers(
+  presented: readonly ParsedCertificate[],
+  authorities: readonly ParsedCertificate[],
+): ParsedCertificate[] {
+  const chain = [...presented]
+  // The loop also visits the issuers that it appends.
+  for (const { issuer, x509 } of chain) {
+    const issuers = authorities.filter(
+      (authority) =>
+        !authority.selfSigned &&
+        authority.subject === issuer &&
+        !chain.some(({ fingerprint }) => fingerprint === authority.fingerprint) &&
+        isSignedWith(x509, authority.publicKey),
+    )
+    chain.push(...issuers)
+  }
+  return chain.slice(presented.length)
 }
 
 const noCertificate: Refusal = {

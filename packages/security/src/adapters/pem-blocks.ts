@@ -7,6 +7,9 @@ export interface PemBlock {
   readonly isCut: boolean
 }
 
+/** The content of an intact block. `Buffer.from` would skip other characters, and stop at padding. */
+export const base64Form: RegExp = /^[A-Za-z0-9+/]+={0,2}$/
+
 const begin = /-----BEGIN ([A-Z0-9 ]{1,64})-----/g
 // Variables and YAML often have "\n" as two characters. Base64 has no backslash.
 const space = /\s+|\\[nrt]/g

@@ -5,9 +5,7 @@ import {
   type ParsedCertificate,
   parseCertificate,
 } from './parsed-certificate.ts'
-import { pemBlockOf, pemBlocks, pemLabels } from './pem-blocks.ts'
-
-const form = /^[A-Za-z0-9+/]+={0,2}$/
+import { base64Form, pemBlockOf, pemBlocks, pemLabels } from './pem-blocks.ts'
 
 /** The certificates of a PEM text in their order, or what is wrong with it. */
 export function readPemCertificates(text: string): ParsedCertificate[] | string {
@@ -19,7 +17,7 @@ export function readPemCertificates(text: string): ParsedCertificate[] | string 
     if (base64.length > certificateBytesMax * 2) {
       return `is damaged: certificate ${position} is larger than ${certificateBytesMax} bytes`
     }
-    if (!form.test(base64)) {
+    if (!base64Form.test(base64)) {
       return `is damaged: certificate ${position} is not base64 between its markers`
     }
     const certificate = parseCertificate(Buffer.from(base64, 'base64'))

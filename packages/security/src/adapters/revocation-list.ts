@@ -1,10 +1,12 @@
-import { type KeyObject, verify } from 'node:crypto'
+import { hash, type KeyObject, verify } from 'node:crypto'
 import { NodosumError } from '@nodosum/kernel'
-import { type RevocationFields, readRevocationFields } from '../core/revocation-fields.ts'
+import { shown } from '../core/leaf-policy.ts'
+import type { RevocationFields } from '../core/revocation-fields.ts'
+import type { ParsedCertificate } from './parsed-certificate.ts'
 import { readPemCertificates } from './pem.ts'
-import { pemBlocks } from './pem-blocks.ts'
+import { parseRevocationBundle, revocationListsMax } from './revocation-bundle.ts'
 
-/** Maximum size of a revocation list, in bytes: about 100,000 certificates. */
+/** Maximum size of a file with revocation lists, in bytes: about 100,000 certificates. */
 export const revocationListBytesMax = 4_194_304
 
 /** A signed list of the certificates that a CA has withdrawn. */
@@ -31,59 +33,116 @@ const hashes: ReadonlyMap<string, string | null> = new Map([
 ])
 
 /**
- * Reads a revocation list in PEM or DER, and checks its signature.
+ * Reads every revocation list of a file in PEM or DER, and checks their signatures. A CA has one
+ * series of lists for each distribution point. Lists of one series in the same file are merged.
+ *
+ * @param caPem the CAs that may have signed them
+ * @param previous the last result for the same source. A list of it that the file lacks is carried
+ *   over while its CA is in `caPem`, so that a shortened file does not undo a revocation.
+ * @returns the lists, by an opaque key of their series
+ * @throws ERR_NODOSUM_CONFIG_INVALID any list is damaged, of an unsupported kind, not signed by one
+ *   of the CAs, or older than its predecessor in `previous`
+ */
+export function readRevocationLists(
+  bytes: Uint8Array,
+  caPem: string,
+  previous: ReadonlyMap<string, RevocationList> = new Map(),
+): ReadonlyMap<string, RevocationList> {
+  if (bytes.length > revocationListBytesMax) {
+    throw invalid(`it is larger than ${revocationListBytesMax} bytes`)
+  }
+  const parsed = parseRevocationBundle(bytes)
+  if (typeof parsed === 'string') throw invalid(`it ${parsed}`)
+  const certificates = readPemCertificates(caPem)
+  if (typeof certificates === 'string')
+    throw invalid(`it cannot be checked: the CA ${certificates}`)
+  const authorities = certificates.filter(({ fields }) => fields.isAuthority)
+  const lists = new Map<string, RevocationList>()
+  for (const [index, fields] of parsed.entries()) {
+    const name = parsed.length === 1 ? 'it' : `list ${index + 1} of ${parsed.length}`
+    const { signer, list } = verifyList(fields, authorities, name)
+    const series = seriesPrefix(signer) + fields.scope
+    const other = lists.get(series)
+    lists.set(series, other === undefined ? list : merge(other, list))
+  }
+  const trusted = authorities.map(seriesPrefix)
+  for (const [series, known] of previous) {
+    const next = lists.get(series)
+    if (next === undefined) {
+      const isTrusted = trusted.some((prefix) => series.startsWith(prefix))
+      if (isTrusted && lists.size < 2 * revocationListsMax) lists.set(series, known)
+    } else if (next.thisUpdateMs < known.thisUpdateMs) {
+      // An old list has a valid signature too, so an attacker could replay it.
+      throw invalid(`the list of ${shown(known.issuer)} is older than the list before`)
+    }
+  }
+  return lists
+}
+
+/**
+ * Reads the revocation list of one CA in PEM or DER, and checks its signature. Several lists of that
+ * CA are merged.
  *
  * @param caPem the CAs that may have signed it
- * @throws ERR_NODOSUM_CONFIG_INVALID it is damaged, of an unsupported kind, or signed by somebody else
+ * @throws ERR_NODOSUM_CONFIG_INVALID as `readRevocationLists`, and if the file has lists of several CAs
  */
 export function readRevocationList(bytes: Uint8Array, caPem: string): RevocationList {
-  if (bytes.length > revocationListBytesMax) {
-    throw invalid(`is larger than ${revocationListBytesMax} bytes`)
-  }
-  const fields = readRevocationFields(derOf(bytes))
-  if (fields === undefined) throw invalid('is no well-formed revocation list in PEM or DER')
+  const lists = [...readRevocationLists(bytes, caPem).values()]
+  const { size } = new Set(lists.map(({ issuer }) => issuer))
+  if (size > 1) throw invalid(`it has lists of ${size} CAs; read it with readRevocationLists`)
+  return lists.reduce(merge)
+}
+
+/** @param name the subject of error messages */
+function verifyList(
+  fields: RevocationFields,
+  authorities: readonly ParsedCertificate[],
+  name: string,
+): { readonly signer: ParsedCertificate; readonly list: RevocationList } {
   const { notUnderstood, serialNumbers, thisUpdate, nextUpdate } = fields
   const thisUpdateMs = Date.parse(thisUpdate)
   const nextUpdateMs = nextUpdate === null ? null : Date.parse(nextUpdate)
   if (Number.isNaN(thisUpdateMs) || Number.isNaN(nextUpdateMs)) {
-    throw invalid('is no well-formed revocation list: its dates do not exist')
+    throw invalid(`${name} is not a well-formed revocation list: its dates do not exist`)
   }
   if (notUnderstood.length > 0) {
     const which = notUnderstood.join(', ')
-    throw invalid(`has extensions that are not supported (${which}); use a complete, direct list`)
+    throw invalid(
+      `${name} has extensions that are not supported (${which}); use a complete, direct list`,
+    )
   }
-  const authorities = readPemCertificates(caPem)
-  if (typeof authorities === 'string') throw invalid(`cannot be checked: the CA ${authorities}`)
-  const signer = authorities.find(
-    (one) => one.fields.isAuthority && isSignedBy(fields, one.publicKey),
-  )
+  const signer = authorities.find(({ publicKey }) => isSignedBy(fields, publicKey))
   if (signer === undefined) {
-    throw invalid('is not signed by a CA of this node, with SHA-256 or stronger')
+    throw invalid(`${name} is not signed by a CA of this node, with SHA-256 or stronger`)
   }
-  return { issuer: signer.subject, serialNumbers, thisUpdateMs, nextUpdateMs }
+  return { signer, list: { issuer: signer.subject, serialNumbers, thisUpdateMs, nextUpdateMs } }
 }
 
-function derOf(bytes: Uint8Array): Uint8Array {
-  // DER begins with the tag of a sequence, which is also the digit 0.
-  const text = bytes[0] === 0x30 ? '' : Buffer.from(bytes).toString('latin1')
-  const [block] = pemBlocks(text, /^(X509 )?CRL$/)
-  return block === undefined || block.isCut ? bytes : Buffer.from(block.base64, 'base64')
+/** A CA is identified by its key: a renewed certificate continues its series, a namesake does not. */
+function seriesPrefix({ publicKey }: ParsedCertificate): string {
+  return `${hash('sha256', publicKey.export({ type: 'spki', format: 'der' }))} `
+}
+
+/** The serial numbers of both lists, with the dates of the newer one. */
+function merge(first: RevocationList, second: RevocationList): RevocationList {
+  const newer = second.thisUpdateMs > first.thisUpdateMs ? second : first
+  return { ...newer, serialNumbers: new Set([...first.serialNumbers, ...second.serialNumbers]) }
 }
 
 function isSignedBy(
   { signatureAlgorithm, signed, signature }: RevocationFields,
   key: KeyObject,
 ): boolean {
-  const hash = hashes.get(signatureAlgorithm)
-  if (hash === undefined) return false
+  const digest = hashes.get(signatureAlgorithm)
+  if (digest === undefined) return false
   try {
-    return verify(hash, signed, key, signature)
+    return verify(digest, signed, key, signature)
   } catch {
     // A key of another kind.
     return false
   }
 }
 
-function invalid(problem: string): NodosumError {
-  return new NodosumError('ERR_NODOSUM_CONFIG_INVALID', `it ${problem}`)
+function invalid(message: string): NodosumError {
+  return new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
 }

@@ -20,6 +20,8 @@ export interface RevocationFields {
   readonly nextUpdate: string | null
   /** As `serialNumberOf` writes them. */
   readonly serialNumbers: ReadonlySet<string>
+  /** The issuing distribution point in hexadecimal. Empty if the list covers all certificates of its CA. */
+  readonly scope: string
   /** Extensions without which the list may be misread, and that are not supported. */
   readonly notUnderstood: readonly string[]
 }
@@ -65,6 +67,7 @@ export function readRevocationFields(der: Uint8Array): RevocationFields | undefi
   const notUnderstood = [...extensions]
     .filter(([id, { critical, value }]) => critical && !isUnderstood(id, value))
     .map(([id]) => id)
+  const point = extensions.get(distributionPointExtension)?.value
   return {
     signatureAlgorithm,
     signature: signature.subarray(1),
@@ -72,6 +75,7 @@ export function readRevocationFields(der: Uint8Array): RevocationFields | undefi
     thisUpdate,
     nextUpdate,
     serialNumbers,
+    scope: point === undefined ? '' : hexOf(point, 0, point.length),
     notUnderstood,
   }
 }

@@ -1,6 +1,6 @@
-import { expect, it } from 'vitest'
-import { readRevocationList } from '../../src/index.ts'
-import { dayMs, extension, issue, issueRevocationList, nowMs } from '../certificates.ts'
+import { describe, expect, it } from 'vitest'
+import { readRevocationList, readRevocationLists } from '../../src/index.ts'
+import { dayMs, extension, issue, issueRevocationList, nowMs, pemOf } from '../certificates.ts'
 
 it('a list of the CA is read, as DER and as PEM', async () => {
   const ca = await issue({ ca: true })
@@ -52,4 +52,107 @@ it('a list for some certificates is read; one that tells only changes, or of oth
   await expect(read(point, indirect)).rejects.toThrow('2.5.29.28')
   const delta = [0x02, 1, 7]
   await expect(read('2.5.29.27', delta)).rejects.toThrow('use a complete, direct list')
+})
+
+describe('a file with several lists', async () => {
+  const root = await issue({ ca: true, subject: 'CN=Root' })
+  const issuing = await issue({ ca: true, subject: 'CN=Issuing', issuer: root })
+  const caPem = root.pem + issuing.pem
+  const listOf = async (...plan: Parameters<typeof issueRevocationList>) =>
+    (await issueRevocationList(...plan)).der
+  const [firstDer, secondDer] = [await listOf(root, ['0a']), await listOf(issuing, ['0b'])]
+  const [first, second] = [pemOf('X509 CRL', firstDer), pemOf('X509 CRL', secondDer)]
+  const join = (...parts: readonly (string | Uint8Array)[]) =>
+    Buffer.concat(parts.map((part) => Buffer.from(part)))
+  const revokedIn = (...given: Parameters<typeof readRevocationLists>) =>
+    [...readRevocationLists(...given).values()].map(
+      ({ issuer, serialNumbers }) => `${issuer} ${[...serialNumbers]}`,
+    )
+  const utf16 = (text: string) => Buffer.from(`\uFEFF${text}`, 'utf16le')
+
+  it.each(
+    Object.entries({
+      PEM: join(first, second),
+      'PEM without a line break between the blocks': join(first.trim(), second),
+      'PEM with CRLF and byte-order marks': join(
+        `\uFEFF${first}\uFEFF${second}`.replaceAll('\n', '\r\n'),
+      ),
+      'UTF-16': utf16(first + second),
+      'UTF-16, then UTF-8': join(utf16(first), second),
+      'PEM among text and certificates': join('0: root\n', first, issuing.pem, '-----\n', second),
+      DER: join(firstDer, secondDer),
+      'DER with line breaks': join(firstDer, '\n', secondDer, '\r\n'),
+      'DER, then PEM': join(firstDer, second),
+    }),
+  )('is read whole: %s', (_, bytes) => {
+    expect(revokedIn(bytes, caPem)).toEqual(['CN=Root A', 'CN=Issuing B'])
+  })
+
+  it.each(
+    Object.entries({
+      'a damaged BEGIN': join(first, second.slice(2)),
+      'a missing BEGIN': join(first, second.replace(/.*\n/, '')),
+      'a missing END': join(first.replace(/-----END.*/, ''), second),
+      'no markers between two lists': join((first + second).replace(/-----END.*\n.*\n/, '')),
+      'a missing line': join(first, second.replace(/\n.*/, '')),
+      'an empty block': join(first, pemOf('X509 CRL', new Uint8Array())),
+      'PKCS #7': join(first, pemOf('PKCS7', root.der)),
+      'DER after PEM': join(first, secondDer),
+      'a list of an unknown CA': join(
+        first,
+        pemOf('CRL', await listOf(await issue({ ca: true }), [])),
+      ),
+      'too many lists': join(first.repeat(257)),
+    }),
+  )('is rejected for %s', (_, bytes) => {
+    expect(() => readRevocationLists(bytes, caPem)).toThrow(
+      expect.objectContaining({ code: 'ERR_NODOSUM_CONFIG_INVALID' }),
+    )
+  })
+
+  it('is rejected wherever its last list is cut off', () => {
+    for (let length = '-----B'.length; length < second.trim().length; length++) {
+      expect(() => readRevocationLists(join(first, second.slice(0, length)), caPem)).toThrow(
+        'damaged',
+      )
+    }
+    for (let length = 1; length < secondDer.length; length++) {
+      const bytes = join(firstDer, secondDer.subarray(0, length))
+      expect(() => readRevocationLists(bytes, caPem)).toThrow('damaged')
+    }
+  })
+
+  it('may have 256 lists', () => {
+    expect(revokedIn(join(first.repeat(255), second), caPem)).toEqual(['CN=Root A', 'CN=Issuing B'])
+  })
+
+  it('revokes what any list of one CA names, and is as recent as the newest', async () => {
+    const older = await listOf(root, ['0c'], { thisUpdateMs: nowMs - 2 * dayMs })
+    for (const bytes of [join(older, firstDer), join(firstDer, older)]) {
+      expect(readRevocationList(bytes, caPem)).toMatchObject({
+        serialNumbers: new Set(['A', 'C']),
+        nextUpdateMs: nowMs + dayMs,
+      })
+    }
+  })
+
+  it('is rejected by readRevocationList if they are of several CAs', () => {
+    expect(() => readRevocationList(join(first, second), caPem)).toThrow('readRevocationLists')
+  })
+
+  it('cannot replace any list by an older one, also among the partitions of one CA', async () => {
+    const extensions = [extension('2.5.29.28', true, Uint8Array.of(0x30, 3, 0x81, 1, 0xff))]
+    const partition = (daysAgo: number) =>
+      listOf(root, [], { extensions, thisUpdateMs: nowMs - daysAgo * dayMs })
+    const previous = readRevocationLists(join(firstDer, await partition(2)), caPem)
+    expect(readRevocationLists(join(await partition(1), firstDer), caPem, previous).size).toBe(2)
+    const replayed = join(firstDer, await partition(3))
+    expect(() => readRevocationLists(replayed, caPem, previous)).toThrow('older')
+  })
+
+  it('keeps a list that it no longer has, until its CA is not trusted', () => {
+    const previous = readRevocationLists(join(first, second), caPem)
+    expect(revokedIn(join(first), caPem, previous)).toEqual(['CN=Root A', 'CN=Issuing B'])
+    expect(revokedIn(join(first), root.pem, previous)).toEqual(['CN=Root A'])
+  })
 })

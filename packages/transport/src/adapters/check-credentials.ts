@@ -19,9 +19,18 @@ export function checkCredentials(protocol: string, credentials: TransportCredent
   }
   const certificate = parsed('certificate', () => new X509Certificate(credentials.certificatePem))
   const key = parsed('private key', () => createPrivateKey(credentials.keyPem))
+  parsed('certificate chain', () => parseEach(credentials.certificatePem))
   parsed('CA', () => new X509Certificate(credentials.caPem))
+  parsed('CA', () => parseEach(credentials.caPem))
   if (certificate.checkPrivateKey(key)) return
   throw unusable(protocol, 'the private key does not belong to the certificate')
+}
+
+/** `X509Certificate` reads the first certificate only, and TLS engines stop silently at a damaged one. */
+function parseEach(pem: string): X509Certificate[] {
+  const begin = '-----BEGIN CERTIFICATE-----'
+  const [, ...blocks] = pem.split(begin)
+  return blocks.map((block) => new X509Certificate(begin + block))
 }
 
 function unusable(protocol: string, why: string): NodosumError {

@@ -1,0 +1,50 @@
+import { DerReader, derTags } from '../core/der-reader.ts'
+import { type RevocationFields, readRevocationFields } from '../core/revocation-fields.ts'
+import { base64Form, pemBlocks } from './pem-blocks.ts'
+
+/** Maximum revocation lists in one file. Each costs up to one signature check for each CA. */
+export const revocationListsMax = 256
+
+/** PKCS #7 can hold lists too. It is not supported, and must not be ignored. */
+const listLabel = /CRL|PKCS7|CMS/
+const completeBlock = /-----BEGIN ([A-Z0-9 ]{1,64})-----[^-]*-----END \1-----/g
+const strayMarker = /-----(BEGIN|END)|(BEGIN|END) (X509 )?CRL-|-----B[EGI]*\s*$/
+const objectIdTag = String.fromCharCode(derTags.objectId)
+
+/**
+ * Parses every revocation list of a file: DER lists one after another, PEM blocks, or both in that
+ * order. Text and certificates between PEM blocks are ignored, but nothing that may be a list is.
+ *
+ * @returns the lists in their order, or the problem, which continues "it …"
+ */
+export function parseRevocationBundle(bytes: Uint8Array): RevocationFields[] | string {
+  const lists: RevocationFields[] = []
+  let rest = bytes
+  while (lists.length <= revocationListsMax) {
+    const { whole } = new DerReader(rest).next(derTags.sequence)
+    const fields = readRevocationFields(whole)
+    if (fields === undefined) break
+    lists.push(fields)
+    rest = rest.subarray(whole.length)
+    while (rest[0] === 0x0a || rest[0] === 0x0d) rest = rest.subarray(1)
+  }
+  // PEM is ASCII, so this also reads UTF-16, and files that were joined from both encodings.
+  const text = Buffer.from(rest).toString('latin1').replaceAll('\0', '')
+  for (const { base64, isCut } of pemBlocks(text, listLabel)) {
+    if (lists.length > revocationListsMax) break
+    const isIntact = !isCut && base64Form.test(base64)
+    const fields = isIntact ? readRevocationFields(Buffer.from(base64, 'base64')) : undefined
+    if (fields === undefined) return `is damaged: list ${lists.length + 1} is not well-formed`
+    lists.push(fields)
+  }
+  if (lists.length > revocationListsMax) return `has more than ${revocationListsMax} lists`
+  if (lists.length === 0) return 'is not a well-formed revocation list in PEM or DER'
+  const between = text.replace(completeBlock, '\n')
+  if (strayMarker.test(between)) return 'is damaged: a PEM block is incomplete'
+  // Text cannot follow DER by itself, and every list in DER has object ids.
+  const isDerOnly = rest.length < bytes.length && between === text
+  if (isDerOnly ? text.trim() !== '' : between.includes(objectIdTag)) {
+    return 'is damaged: it has binary data that is not a well-formed list in DER, or DER after PEM'
+  }
+  return lists
+}
