@@ -4,6 +4,8 @@
  */
 import { NodosumError, utf8DecodeRange } from '@nodosum/kernel'
 import { bigintBytesMax, isForbiddenKey, type PayloadLimits } from '../wire/payload-limits.ts'
+import { asBuffer } from './payload-view.ts'
+import { wtf8Decode } from './wtf8.ts'
 
 const major = { unsigned: 0, negative: 1, bytes: 2, text: 3, array: 4, map: 5, tag: 6, simple: 7 }
 const tag = { date: 1, positiveBigint: 2, negativeBigint: 3 }
@@ -95,11 +97,10 @@ class CborDecoder {
     const start = this.#take(length)
     const short = length <= shortTextMax ? utf8DecodeRange(bytes, start, this.#at) : undefined
     if (short !== undefined) return short
-    // What is no UTF-8 becomes U+FFFD: cbor-x writes half a surrogate pair as it is.
-    this.#buffer ??= Buffer.isBuffer(bytes)
-      ? bytes
-      : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-    return this.#buffer.toString(undefined, start, this.#at)
+    this.#buffer ??= asBuffer(bytes)
+    const text = this.#buffer.toString(undefined, start, this.#at)
+    // Node decodes half a surrogate pair as U+FFFD.
+    return text.includes('\uFFFD') ? wtf8Decode(this.#buffer.subarray(start, this.#at)) : text
   }
 
   #array(count: number, levels: number): unknown[] {
@@ -166,7 +167,9 @@ class CborDecoder {
     if (kind === major.simple) seconds = this.#simple(head)
     else if (kind <= major.negative) seconds = this.#integer(head)
     if (typeof seconds !== 'number') throw invalid('has a date that is no number')
-    return new Date(Math.round(seconds * 1_000))
+    // Multiplying the whole number would round twice, and change some far dates by a millisecond.
+    const whole = Math.floor(seconds)
+    return new Date(whole * 1_000 + Math.round((seconds - whole) * 1_000))
   }
 
   #bigint(): bigint {
@@ -176,7 +179,7 @@ class CborDecoder {
     if (length > bigintBytesMax) {
       throw invalid(`has a big integer of ${length} bytes, over the limit of ${bigintBytesMax}`)
     }
-    return BigInt(`0x0${Buffer.from(this.#view(length)).toString('hex')}`)
+    return BigInt(`0x0${this.#view(length).toString('hex')}`)
   }
 
   #simple(head: number): boolean | number | null | undefined {
@@ -223,8 +226,9 @@ class CborDecoder {
     return number
   }
 
-  #view(length: number): Uint8Array {
-    return this.#bytes.subarray(this.#take(length), this.#at)
+  #view(length: number): Buffer {
+    this.#buffer ??= asBuffer(this.#bytes)
+    return this.#buffer.subarray(this.#take(length), this.#at)
   }
 
   /** Passes over bytes, and returns where they begin. */

@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer'
 
-type ViewClass = new (memory: ArrayBufferLike, offset: number, length: number) => Uint8Array
+type ViewClass = new (memory: ArrayBufferLike, offset: number, length: number) => Buffer
 
 /** The class of which `subarray` makes its Buffers. V8 inlines the call only because this is constant. */
 const BufferView = Reflect.get(Buffer, Symbol.species) as ViewClass
@@ -13,17 +13,24 @@ let memory = lastChunk.buffer
 let offset = 0
 
 /**
- * The same as `chunk.subarray(start, end)` for a range inside the chunk. `subarray` of a Buffer asks V8's
- * runtime for the memory each time. This asks once for all payloads of a chunk.
+ * A Buffer that views a range inside the chunk, whatever the class of the chunk. `subarray` of a Buffer
+ * asks V8's runtime for the memory each time. This asks once for all payloads of a chunk.
  */
-export function payloadView(chunk: Uint8Array, start: number, end: number): Uint8Array {
+export function payloadView(chunk: Uint8Array, start: number, end: number): Buffer {
   if (chunk !== lastChunk) {
-    if (!Buffer.isBuffer(chunk) || chunk.buffer.byteLength > memoryBytesMax) {
-      return chunk.subarray(start, end)
+    if (chunk.buffer.byteLength > memoryBytesMax) {
+      return new BufferView(chunk.buffer, chunk.byteOffset + start, end - start)
     }
     lastChunk = chunk
     memory = chunk.buffer
     offset = chunk.byteOffset
   }
   return new BufferView(memory, offset + start, end - start)
+}
+
+/** The same memory as a Buffer. Transports and stores return either class. */
+export function asBuffer(bytes: Uint8Array): Buffer {
+  return Buffer.isBuffer(bytes)
+    ? bytes
+    : new BufferView(bytes.buffer, bytes.byteOffset, bytes.length)
 }

@@ -9,20 +9,28 @@ import {
 } from '@nodosum/kernel'
 import { bigintBytesMax, isForbiddenKey, type PayloadLimits } from '../wire/payload-limits.ts'
 
+/** A value that can be encoded. */
+export interface PlainData {
+  /** The value itself, or a copy where other realms have made a part of it. */
+  readonly value: unknown
+  /** It contains -0 or half a surrogate pair. */
+  readonly needsExactEncoding: boolean
+}
+
 /**
  * Refuses values that would not arrive unchanged: anything except plain data, too many levels, too
  * many values, and cycles.
  *
  * @param root the name of the value in error messages, such as `payload`
- * @returns the value to encode: the same, or a copy where other realms have made a part of it
  * @throws `PAYLOAD_INVALID` with the path inside the value and the remedy, `MESSAGE_TOO_LARGE` for
  *   more text and bytes than a message holds
  */
-export function checkPlain(value: unknown, root: string, limits: PayloadLimits): unknown {
+export function checkPlain(value: unknown, root: string, limits: PayloadLimits): PlainData {
   const walk = new PlainWalk(root, limits)
   try {
     walk.visit(value)
-    return walk.hasForeign ? ofThisRealm(value) : value
+    const { hasForeign, needsExactEncoding } = walk
+    return { value: hasForeign ? ofThisRealm(value) : value, needsExactEncoding }
   } catch (cause) {
     if (isNodosumError(cause)) throw cause
     // A getter or a proxy has thrown.
@@ -50,6 +58,7 @@ const timeOf = Date.prototype.getTime
 class PlainWalk {
   /** Whether another realm has made a part of it. */
   hasForeign = false
+  needsExactEncoding = false
   readonly #root: string
   readonly #limits: PayloadLimits
   readonly #trail: (string | number)[] = []
@@ -72,7 +81,11 @@ class PlainWalk {
     }
     switch (typeof value) {
       case 'string':
+        if (!value.isWellFormed()) this.needsExactEncoding = true
         return this.#grow(value.length)
+      case 'number':
+        if (Object.is(value, -0)) this.needsExactEncoding = true
+        return
       case 'object':
         if (value !== null) this.#enter(value)
         return
@@ -139,6 +152,10 @@ class PlainWalk {
     for (const key of Object.keys(value)) {
       this.#trail.push(key)
       if (isForbiddenKey(key)) throw this.refusal('has a forbidden key: rename it')
+      // Earlier releases do not decode such a key.
+      if (!key.isWellFormed()) {
+        throw this.refusal('has half a surrogate pair in its key: use key.toWellFormed()')
+      }
       this.#grow(key.length)
       this.visit(value[key])
       this.#trail.pop()

@@ -32,6 +32,11 @@ export function copiedTarget(to: Target): Target {
 /** With inherited properties, such as defaults that somebody's options are made from. */
 export function copyOf<Type extends object>(value: Type): Type {
   const copy = {} as Type
-  for (const name in value) copy[name] = value[name]
+  for (const name in value) {
+    // A header or a tag may have this name, and an assignment would drop it.
+    if (name === '__proto__') {
+      Object.defineProperty(copy, name, { value: value[name], enumerable: true })
+    } else copy[name] = value[name]
+  }
   return copy
 }

@@ -19,7 +19,10 @@ export function checkRule(call: string, { kind, key, tags, canary }: RuleLike): 
   if (kind !== 'any' && kind !== 'nearest' && kind !== 'owner') {
     throw invalid(`${call}: to.kind takes 'any', 'nearest' or 'owner'`)
   }
-  if (kind === 'owner') checkKey(call, 'the key of ownerOf', key)
+  if (kind === 'owner') {
+    checkKey(call, 'the key of ownerOf', key)
+    checkWellFormed(call, 'the key of ownerOf', key as string)
+  }
   if (tags !== undefined) checkTags(call, 'tags', tags)
   if (canary === undefined) return
   if (typeof canary !== 'object' || canary === null) {
@@ -46,6 +49,12 @@ function checkKey(call: string, what: string, key: unknown): void {
   throw invalid(`${call}: ${what} has to be a string of at most ${keyBytesMax} bytes, not ${got}`)
 }
 
+/** The receiver would read U+FFFD in its place, and find another owner. */
+function checkWellFormed(call: string, what: string, text: string): void {
+  if (text.isWellFormed()) return
+  throw invalid(`${call}: ${what} has half a surrogate pair: use toWellFormed()`)
+}
+
 function checkTags(call: string, where: string, tags: unknown): void {
   if (typeof tags !== 'object' || tags === null || Array.isArray(tags)) {
     const example = "an object such as { zone: 'a' }"
@@ -64,6 +73,7 @@ function checkTags(call: string, where: string, tags: unknown): void {
     if (utf8Bytes(name) > tagBytesMax || utf8Bytes(value) > tagBytesMax) {
       throw invalid(`${call}: ${where} has a tag over the limit of ${tagBytesMax} bytes`)
     }
+    checkWellFormed(call, `a tag of ${where}`, `${name}=${value}`)
   }
 }
 

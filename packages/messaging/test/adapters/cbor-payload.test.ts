@@ -32,8 +32,15 @@ const plain = fc.letrec((again) => ({
     { maxDepth: 4 },
     fc.constantFrom(null, true, false, undefined),
     fc.string({ unit: 'grapheme' }),
-    // CBOR's integer 0 has no sign: -0 arrives as 0.
-    fc.double({ noNaN: true }).map((number) => number + 0),
+    fc.string({
+      unit: fc.constantFrom('a', 'ä', '\uD83D', '\uDE00', '\uFFFD', '\0'),
+      size: 'medium',
+    }),
+    fc.double(),
+    fc.constant(-0),
+    fc.date(),
+    fc.bigInt(),
+    fc.uint8Array().map((bytes) => Buffer.from(bytes)),
     fc.maxSafeInteger(),
     fc.array(again('value'), { maxLength: 5 }),
     fc.dictionary(fc.stringMatching(/^[a-z]{1,8}$/), again('value'), {
@@ -47,7 +54,6 @@ describe('payloads', () => {
   it('arrive as they were sent', () => {
     fc.assert(
       fc.property(plain, (payload) => {
-        fc.pre(!JSON.stringify(payload)?.includes('constructor'))
         expect(roundTrip(payload)).toEqual(payload)
       }),
     )
@@ -82,8 +88,13 @@ describe('payloads', () => {
     }
   })
 
+  it('keep far dates to the millisecond', () => {
+    const dates = Array.from({ length: 1_000 }, (_, ms) => new Date(4_450_000_000_000_000 + ms))
+    expect(roundTrip(dates)).toEqual(dates)
+  })
+
   it('of bytes pass untouched', () => {
-    const bytes = Uint8Array.of(0xff, 0, 1)
+    const bytes = Buffer.of(0xff, 0, 1)
     expect(codec.encode(bytes)).toEqual({ bytes, cbor: false })
     expect(roundTrip(bytes)).toBe(bytes)
   })

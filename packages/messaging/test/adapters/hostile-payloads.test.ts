@@ -139,6 +139,10 @@ const cbor = fc.letrec((again) => {
 }).value as fc.Arbitrary<number[]>
 
 const cborX = new Decoder({ useRecords: false, mapsAsObjects: true })
+// cbor-x reads some far dates a millisecond off. cbor-payload.test.ts checks that ours are exact.
+expect.addEqualityTesters([
+  (a, b) => (a instanceof Date && b instanceof Date && Math.abs(+a - +b) === 1) || undefined,
+])
 const objectKeys = Object.getOwnPropertyNames(Object.prototype).sort().join()
 const arrayKeys = Object.getOwnPropertyNames(Array.prototype).sort().join()
 
@@ -151,8 +155,12 @@ function decodesWell(bytes: Uint8Array): boolean {
     expect(result.code).toBe('ERR_NODOSUM_PAYLOAD_INVALID')
     return false
   }
-  // A second opinion. That decoder drops a byte order mark at the start of long texts.
-  if (!Buffer.from(bytes).includes('\uFEFF')) expect(result.value).toEqual(cborX.decode(bytes))
+  // A second opinion. That decoder drops a byte order mark at the start of long texts, and does not
+  // read half a surrogate pair.
+  const buffer = Buffer.from(bytes)
+  if (!/\xEF\xBB\xBF|\xED[\xA0-\xBF]/.test(buffer.toString('latin1'))) {
+    expect(result.value).toEqual(cborX.decode(buffer))
+  }
   checkPlain(result.value, 'decoded', { ...limits, bytesMax: limits.bytesMax * 2 })
   return true
 }

@@ -15,11 +15,10 @@ describe('the view of a payload', () => {
     [3, 9],
     [0, 40],
     [40, 40],
-  ])('from %i to %i is what subarray gives, whichever chunk came before', (start, end) => {
+  ])('from %i to %i is a Buffer of that range, whichever chunk came before', (start, end) => {
     for (const chunk of chunks.flatMap((first) => chunks.flatMap((second) => [first, second]))) {
       const view = payloadView(chunk, start, end)
-      expect(view).toStrictEqual(chunk.subarray(start, end))
-      expect(Buffer.isBuffer(view)).toBe(Buffer.isBuffer(chunk))
+      expect(view).toStrictEqual(Buffer.from(chunk.subarray(start, end)))
       expect(view.buffer).toBe(chunk.buffer)
       expect(view.byteOffset).toBe(chunk.byteOffset + start)
     }

@@ -43,7 +43,7 @@ describe('send', () => {
     await a.orders.send('b', Uint8Array.of(7), { confirm: 'received' })
     expect(seen).toMatchObject([
       { payload: { sku: 'tea' }, from: 'a', application: 'orders', lane: 'audit', key: null },
-      { payload: Uint8Array.of(7), lane: 'default', deadlineMs: null },
+      { payload: Buffer.of(7), lane: 'default', deadlineMs: null },
     ])
     expect(new Set(seen.map((one) => (one as { id: string }).id)).size).toBe(2)
   })

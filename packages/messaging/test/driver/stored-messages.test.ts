@@ -77,7 +77,7 @@ describe('a message that is delivered at least once', () => {
     await sender.orders.send('receiver', payload, atLeastOnce)
     payload.fill('x')
     await eventually(cluster, () => sender.service.stored?.pending === 0)
-    expect(seen).toEqual(['116,101,97'])
+    expect(seen).toEqual(['tea'])
   })
 
   it('runs its handler once, although the session ends before the sender hears of it', async () => {
