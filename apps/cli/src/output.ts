@@ -47,7 +47,9 @@ export function show<Data>(
 /** Columns that are as wide as their longest cell. Cells may be coloured. */
 export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const all = [head.map((title) => paint('dim', title)), ...rows]
-  const widths = head.map((_, column) => Math.max(...all.map((row) => widthOf(row[column]))))
+  const widths = head.map((_, column) =>
+    all.reduce((widest, row) => Math.max(widest, widthOf(row[column])), 0),
+  )
   return all
     .map((row) =>
       row

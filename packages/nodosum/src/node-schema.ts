@@ -395,6 +395,12 @@ function checkTags(tags: Readonly<Record<string, string>>, context: z.Refinement
     if (Buffer.byteLength(value) > valueBytes) {
       refuse(`the value of a tag must have at most ${valueBytes} bytes`, [name])
     }
+    if (!`${name}=${value}`.isWellFormed()) {
+      refuse(
+        'a tag must not have half a surrogate pair, which other members would read as U+FFFD',
+        [name],
+      )
+    }
   }
 }
 

@@ -241,9 +241,10 @@ export class DeadLetters {
 
   #decoded(bytes: Uint8Array, letter: StoredLetter): unknown {
     try {
-      return this.#parts.codec.decode(bytes, callOf(letter).cbor)
+      // A copy, because a store in memory returns the bytes that it will deliver.
+      return this.#parts.codec.decode(Buffer.from(bytes), callOf(letter).cbor)
     } catch {
-      return bytes
+      return Buffer.from(bytes)
     }
   }
 }

@@ -1,5 +1,5 @@
 import { inspect } from 'node:util'
-import { isBytes, isNodosumError, NodosumError } from '@nodosum/kernel'
+import { isBytes, isNodosumError, isPlainArray, isPlainObject, NodosumError } from '@nodosum/kernel'
 
 /** A send or request of a user's module. A call to a list of nodes has one entry per node. */
 export interface RecordedSend {
@@ -156,16 +156,33 @@ export function brief(payload: unknown): string {
   return text.length > 120 ? `${text.slice(0, 120)}…` : text
 }
 
+/** The highest `payloadDepthMax`. */
+const depthMax = 128
+
 /** A text that is equal for equal payloads, also after encoding. */
 export function keyOf(payload: unknown): string {
   if (isBytes(payload)) return `bytes ${Buffer.from(payload).toString('hex')}`
-  return inspect(payload, {
+  return inspect(asDelivered(payload), {
     depth: null,
     sorted: true,
     breakLength: Number.POSITIVE_INFINITY,
     maxArrayLength: null,
     maxStringLength: null,
   })
+}
+
+/** A payload as its handler gets it: with a Buffer for all bytes, and without holes in arrays. */
+export function asDelivered(value: unknown, outer: readonly unknown[] = []): unknown {
+  if (isBytes(value)) return Buffer.from(value)
+  // A call with a cycle is recorded too, before it is rejected.
+  if (typeof value !== 'object' || outer.includes(value) || outer.length > depthMax) return value
+  const trail = [...outer, value]
+  if (isPlainArray(value)) return Array.from(value, (item) => asDelivered(item, trail))
+  if (!isPlainObject(value)) return value
+  const names = Object.keys(value)
+  // A getter that throws is the call's to report.
+  if (names.some((name) => Object.getOwnPropertyDescriptor(value, name)?.get)) return value
+  return Object.fromEntries(names.map((name) => [name, asDelivered(value[name], trail)]))
 }
 
 function isAccepted(outcome: string): boolean {

@@ -71,6 +71,8 @@ describe('a delivery book', () => {
     const pages = book()
     send(pages, 'b', Buffer.from('tea'))
     deliver(pages, 'b', new Uint8Array(Buffer.from('tea')))
+    send(pages, 'b', { nested: [Uint8Array.of(1)] })
+    deliver(pages, 'b', { nested: [Buffer.of(1)] })
     send(pages, 'b', { b: 1, a: [1, { c: null }] })
     deliver(pages, 'b', { a: [1, { c: null }], b: 1 })
     expect(pages.account()).toMatchObject({ lost: [], duplicated: [] })
