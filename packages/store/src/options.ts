@@ -16,7 +16,7 @@ export const storeOptions: OptionTable<StoreOptions> = defineOptions({
       min: 1_048_576,
       max: 1_099_511_627_776,
       description:
-        'Size of the file with messages that wait to be handled and with dead letters. At the limit, new messages are refused with STORE_FULL until others are handled or purged. Beside it the disk needs room for a log of about 64 MiB.',
+        'Bytes in use for pending messages, dead letters and idempotency keys. At the limit, new messages are rejected with STORE_FULL until others are handled or purged. Delivery continues and records failures, so plan disk space for twice the limit, plus about 128 MiB for the write-ahead log and the reserve.',
     }),
     waitingBytesMax: bytes({
       default: 67_108_864,

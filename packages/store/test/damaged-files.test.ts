@@ -99,7 +99,11 @@ describe('a damaged file', () => {
     expect(text).toContain(`${1_000 - missing} messages could be read`)
     expect(readFileSync(aside)).toEqual(damaged)
     expect(statSync(aside).mode & 0o777).toBe(0o600)
-    expect(readdirSync(join(path, '..')).sort()).toEqual(['messages.db', 'messages.db.damaged-5'])
+    expect(readdirSync(join(path, '..')).sort()).toEqual([
+      'messages.db',
+      'messages.db-reserve',
+      'messages.db.damaged-5',
+    ])
     expect(await opened(path)).toMatchObject({ missing, code: undefined })
   })
 

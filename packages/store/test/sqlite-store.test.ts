@@ -213,7 +213,7 @@ describe('a store in a file', () => {
       database.close()
       await expect(openSqliteStore(path)).rejects.toMatchObject({ code })
     }
-    expect(readdirSync(directory)).toEqual(['messages.db'])
+    expect(readdirSync(directory)).toEqual(['messages.db', 'messages.db-reserve'])
   })
 
   it('of the first release gets a table of keys when it is needed, which that release leaves alone', async () => {

@@ -25,6 +25,12 @@ const filter =
   'died_ms IS NOT NULL AND id = coalesce(?, id) AND application = coalesce(?, application) ' +
   'AND reason = coalesce(?, reason) AND died_ms < coalesce(?, died_ms + 1)'
 
+/** Bytes in use; what was deleted leaves room in the file. */
+export const usedBytes =
+  'SELECT (p.page_count - f.freelist_count) * s.page_size FROM pragma_page_count p, pragma_freelist_count f, pragma_page_size s'
+
+const insert = `INSERT INTO messages (${columns}) VALUES ${newRow} ON CONFLICT (position) DO NOTHING`
+
 export type StatementName =
   | 'patience'
   | 'lock'
@@ -42,6 +48,8 @@ export type StatementName =
   | 'release'
   | 'count'
   | 'append'
+  | 'appendIfFits'
+  | 'appendAlways'
   | 'due'
   | 'delivered'
   | 'postponed'
@@ -84,12 +92,16 @@ export const statements: Readonly<Record<StatementName, string>> = {
   setId: `PRAGMA application_id = ${formatId}`,
   setVersion: `PRAGMA user_version = ${formatVersion}`,
   // What the last process had taken is due again, and what never was to wait. The clock may have been set back.
-  release: `UPDATE messages SET due_ms = ? WHERE died_ms IS NULL AND due_ms > ?
-    AND (attempts > 0 OR due_ms = accepted_ms)`,
+  release: `UPDATE messages SET due_ms = ? WHERE position IN (
+    SELECT position FROM messages INDEXED BY due WHERE died_ms IS NULL AND due_ms > ? AND position <= ?
+      AND (attempts > 0 OR due_ms = accepted_ms) LIMIT ?)`,
   count:
     'SELECT count(*) - count(died_ms) AS pending, count(died_ms) AS dead, coalesce(max(position), 0) AS last FROM messages',
+  append: insert,
+  // The size limit is not max_page_count, which would also reject the updates that empty the store.
+  appendIfFits: `INSERT INTO messages (${columns}) SELECT ${newRow.slice(1, -1)} WHERE (${usedBytes}) <= ?`,
   // Only an append whose answer was lost finds its position taken: by itself.
-  append: `INSERT INTO messages (${columns}) VALUES ${newRow} ON CONFLICT (position) DO NOTHING`,
+  appendAlways: insert,
   due: `UPDATE messages SET due_ms = ?, attempts = attempts + 1 WHERE position IN (
       SELECT position FROM (
         SELECT position, length(payload) AS bytes,
@@ -110,11 +122,13 @@ export const statements: Readonly<Record<StatementName, string>> = {
   payload: 'SELECT payload FROM messages WHERE position = ? AND died_ms IS NOT NULL',
   revive: `UPDATE messages SET due_ms = ?, expires_ms = ?, attempts = 0, died_ms = NULL, reason = NULL
     WHERE position = ? AND died_ms IS NOT NULL`,
-  purge: `DELETE FROM messages WHERE ${filter}`,
+  purge: deleteSome('messages', filter),
   // Every minute, so it reads no row that stays.
-  purgeOld: 'DELETE FROM messages WHERE died_ms < ?',
-  remove:
-    'DELETE FROM messages WHERE died_ms IS NOT NULL AND position IN (SELECT value FROM json_each(?))',
+  purgeOld: deleteSome('messages', 'died_ms < ?'),
+  remove: deleteSome(
+    'messages',
+    'died_ms IS NOT NULL AND position IN (SELECT value FROM json_each(?))',
+  ),
   // Files of the first release get it when it is needed. That release leaves it alone.
   createKeys: `CREATE TABLE IF NOT EXISTS keys (
     application TEXT NOT NULL, key TEXT NOT NULL, fingerprint TEXT NOT NULL, handled_ms INTEGER NOT NULL,
@@ -125,9 +139,15 @@ export const statements: Readonly<Record<StatementName, string>> = {
     ON CONFLICT (application, key) DO UPDATE
     SET fingerprint = excluded.fingerprint, handled_ms = excluded.handled_ms WHERE handled_ms <= ?
     RETURNING key`,
-  // A few for each that comes: so they never pile up, and nobody waits for many.
-  forgetKeys: `DELETE FROM keys WHERE rowid IN (
-    SELECT rowid FROM keys WHERE handled_ms <= ? ORDER BY handled_ms LIMIT 4)`,
+  forgetKeys: deleteSome('keys', 'handled_ms <= ? ORDER BY handled_ms'),
+}
+
+/** The statements that a nearly full disk rejects, so that the others still have space. */
+export const needReserve: readonly StatementName[] = ['append', 'appendIfFits', 'recordKey']
+
+/** The last parameter of the statement limits the number of rows. */
+function deleteSome(table: string, condition: string): string {
+  return `DELETE FROM ${table} WHERE rowid IN (SELECT rowid FROM ${table} WHERE ${condition} LIMIT ?)`
 }
 
 /** What nearly all messages need, for eight in a row. A statement costs about as much as a row. */
@@ -175,10 +195,6 @@ export const salvaging: Readonly<Record<string, string>> = {
   copyKeys: `INSERT OR IGNORE INTO main.keys SELECT * FROM damaged.keys NOT INDEXED
     WHERE rowid BETWEEN ? AND ? AND typeof(handled_ms) = 'integer'`,
 }
-
-/** Bytes in use; what was deleted leaves room in the file. */
-export const usedBytes =
-  'SELECT (p.page_count - f.freelist_count) * s.page_size FROM pragma_page_count p, pragma_freelist_count f, pragma_page_size s'
 
 type Row = Readonly<Record<string, SqlValue>>
 

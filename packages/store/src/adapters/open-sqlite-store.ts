@@ -8,18 +8,18 @@ import {
   eightfold,
   formatId,
   formatVersion,
+  needReserve,
   type StatementName,
   statements,
   usedBytes,
 } from './message-table.ts'
+import { changeAllRows } from './row-batches.ts'
 import { salvage } from './salvage.ts'
-import { isCorrupt, storeError } from './sqlite-errors.ts'
+import { isCorrupt, isFull, storeError } from './sqlite-errors.ts'
 import { type OpenedFile, type OpenedTable, SqliteStore } from './sqlite-store.ts'
 import { SqliteError, SqliteThread } from './sqlite-thread.ts'
 import type { SqlValue } from './sqlite-worker.ts'
 import { mendedLog } from './write-ahead-log.ts'
-
-const pageBytes = 4_096
 
 /** SQLite would leave out what comes after the damage, and say nothing. */
 class DamagedLog extends SqliteError {
@@ -67,21 +67,31 @@ async function open(
   nowMs: number,
   problem: NodosumError | null,
 ): Promise<SqliteStore> {
-  const opened = await openThread(path, options, nowMs)
-  const reopen = (): Promise<OpenedFile> => openThread(path, options, Date.now())
+  const opened = await openThread(path, nowMs)
+  const reopen = (): Promise<OpenedFile> => openThread(path, Date.now())
   return new SqliteStore({ path, options, problem, opened, reopen })
 }
 
-async function openThread(path: string, options: StoreOptions, nowMs: number): Promise<OpenedFile> {
-  const pages = Math.floor(options.bytesMax / pageBytes)
+async function openThread(path: string, nowMs: number): Promise<OpenedFile> {
   const thread = await SqliteThread.open({
     path,
-    statements: { ...statements, limit: `PRAGMA max_page_count = ${pages}` },
+    statements,
+    needReserve,
     eightfold,
     measure: usedBytes,
   })
   try {
-    return { thread, table: await prepare(thread, path, nowMs) }
+    const table = await prepare(thread, path)
+    const values = [Math.round(nowMs), Math.round(nowMs), table.last]
+    const releaseClaims = (): Promise<number> =>
+      changeAllRows(async (limit) => (await thread.run(['release', ...values, limit])) as number)
+    try {
+      await releaseClaims()
+      return { thread, table, releaseClaims: null }
+    } catch (error) {
+      if (!isFull(error)) throw error
+      return { thread, table, releaseClaims }
+    }
   } catch (error) {
     await thread.close(error as Error)
     throw error
@@ -89,8 +99,8 @@ async function openThread(path: string, options: StoreOptions, nowMs: number): P
 }
 
 /** Takes the file for this process, checks it and creates what is missing. */
-async function prepare(thread: SqliteThread, path: string, nowMs: number): Promise<OpenedTable> {
-  const ask = async (name: StatementName | 'limit'): Promise<SqlValue | undefined> => {
+async function prepare(thread: SqliteThread, path: string): Promise<OpenedTable> {
+  const ask = async (name: StatementName): Promise<SqlValue | undefined> => {
     const rows = await thread.runAlone(name)
     return Array.isArray(rows) ? Object.values<SqlValue>(rows[0] ?? {})[0] : undefined
   }
@@ -99,7 +109,6 @@ async function prepare(thread: SqliteThread, path: string, nowMs: number): Promi
   await ask('log')
   await ask('sync')
   await ask('checkpoint')
-  await ask('limit')
   const [id, version] = [await ask('id'), await ask('version')]
   if (version !== 0 && id !== formatId) {
     const message = `${path} belongs to another program: give the node its own directory`
@@ -119,7 +128,6 @@ async function prepare(thread: SqliteThread, path: string, nowMs: number): Promi
   if (version === 0) {
     for (const name of creation) await thread.run([name])
   }
-  await thread.run(['release', Math.round(nowMs), Math.round(nowMs)])
   const [counts] = (await thread.run(['count'])) as unknown as readonly OpenedTable[]
   return counts as OpenedTable
 }

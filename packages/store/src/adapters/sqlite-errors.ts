@@ -27,11 +27,7 @@ export function storeError(path: string, error: unknown): NodosumError {
 
 function explained(error: unknown, message: string): [ErrorCode, string] {
   const number = error instanceof SqliteError ? error.number : 0
-  if (number === full) {
-    const words =
-      'takes no more messages: its disk is full, or it has reached layers.store.bytesMax'
-    return ['ERR_NODOSUM_STORE_FULL', words]
-  }
+  if (number === full) return ['ERR_NODOSUM_STORE_FULL', 'cannot grow: its disk is full']
   if (isCorrupt(error)) {
     return ['ERR_NODOSUM_STORE_CORRUPT', `is damaged: ${message}. The next start puts it aside`]
   }

@@ -1,6 +1,7 @@
 import type {
   DeadLetter,
   DeadLetterFilter,
+  FailedDelivery,
   HandledKey,
   MessageStore,
   MessageToStore,
@@ -9,8 +10,9 @@ import type {
   StoreFigures,
   TableSizes,
 } from '@nodosum/kernel'
-import { NodosumError } from '@nodosum/kernel'
+import { isNodosumError, NodosumError } from '@nodosum/kernel'
 import type { StoreOptions } from '../options.ts'
+import { type FailedSettlement, minimalHistory, shortenHistory } from './failure-history.ts'
 import {
   appendOperation,
   deadLetterOf,
@@ -18,6 +20,7 @@ import {
   messageOf,
   type StatementName,
 } from './message-table.ts'
+import { changeAllRows, runWithinSpace } from './row-batches.ts'
 import { storeError } from './sqlite-errors.ts'
 import type { SqliteThread } from './sqlite-thread.ts'
 import type { Operation, SqliteResult, SqlValue } from './sqlite-worker.ts'
@@ -36,10 +39,25 @@ export interface OpenedTable {
 export interface OpenedFile {
   readonly thread: SqliteThread
   readonly table: OpenedTable
+  /** Makes due what the previous process had claimed. Null once done; a full disk may have prevented it. */
+  readonly releaseClaims: (() => Promise<unknown>) | null
 }
 
 /** After a thread that could not be started, the next one is tried no sooner. */
 const startAgainMs = 1_000
+
+/**
+ * `bytesMax` rejects only new messages, because delivering the stored ones writes too. These multiples of it bound
+ * that growth: above the first, failure histories are shortened; above the second, idempotency keys are rejected.
+ */
+const fullHistoryShare = 1.25
+const keysShare = 1.5
+
+/** A row can leave up to half of its page unused. */
+const pageWasteFactor = 2
+
+/** Expired keys that each new key deletes: they never pile up, and no call waits for many. */
+const keysForgottenPerKey = 4
 
 /** Messages in a file of SQLite, which belongs to one process at a time. */
 export class SqliteStore implements MessageStore {
@@ -47,6 +65,7 @@ export class SqliteStore implements MessageStore {
   readonly problem: NodosumError | null
   readonly leaseMs = null
   #thread: SqliteThread
+  #releaseClaims: OpenedFile['releaseClaims']
   readonly #reopen: () => Promise<OpenedFile>
   /** The start of another thread, while it goes on and for a moment after it has failed. */
   #starting: Promise<void> | null = null
@@ -56,6 +75,8 @@ export class SqliteStore implements MessageStore {
   #last: number
   #pending: number
   #dead: number
+  /** Failure histories on their way to the disk. */
+  #waitingHistoryBytes = 0
   #isClosed = false
   #keys: Promise<unknown> | null = null
 
@@ -66,7 +87,8 @@ export class SqliteStore implements MessageStore {
     readonly opened: OpenedFile
     readonly reopen: () => Promise<OpenedFile>
   }) {
-    const { thread, table } = file.opened
+    const { thread, table, releaseClaims } = file.opened
+    this.#releaseClaims = releaseClaims
     this.#thread = thread
     this.#reopen = file.reopen
     this.#path = file.path
@@ -91,8 +113,8 @@ export class SqliteStore implements MessageStore {
     this.#thread.countTables(tables)
   }
 
-  append(message: MessageToStore): Promise<number> {
-    const { waitingBytesMax } = this.#options
+  append(message: MessageToStore & { readonly isReplacement?: boolean }): Promise<number> {
+    const { bytesMax, waitingBytesMax } = this.#options
     if (this.#thread.waitingBytes >= waitingBytesMax) {
       const text = `${this.#path} takes no more messages at a time (layers.store.waitingBytesMax is ${waitingBytesMax})`
       const details = { option: 'layers.store.waitingBytesMax', limit: waitingBytesMax }
@@ -100,7 +122,16 @@ export class SqliteStore implements MessageStore {
     }
     this.#last += 1
     const position = this.#last
-    return this.#ask(appendOperation(position, message), message.payload.length, (added) => {
+    const bytes = message.payload.length + message.envelope.length
+    let operation = appendOperation(position, message)
+    if (message.isReplacement === true) operation = unlimited(operation)
+    else if (this.#projectedBytes(bytes) > bytesMax) {
+      // Near the limit only the thread knows whether the message fits.
+      operation = ['appendIfFits', ...operation.slice(1), bytesMax - bytes]
+    }
+    return this.#ask(operation, bytes, (added, [statement]) => {
+      if (added === 0 && statement === 'appendIfFits')
+        throw this.#full(`a message of ${bytes} bytes`)
       // None, if a thread wrote it before it ended: then the next thread has counted it.
       this.#pending += added as number
       return position
@@ -115,9 +146,12 @@ export class SqliteStore implements MessageStore {
   }): Promise<readonly StoredMessage[]> {
     const { nowMs, untilMs, limit, bytesMax } = wanted
     const times = [Math.round(untilMs), Math.round(nowMs)]
-    const rows = (await this.#run('due', [...times, limit, bytesMax])) as Rows
+    if (this.#releaseClaims !== null) await this.#finishOpening()
+    const [rows] = await runWithinSpace(limit, (most) =>
+      this.#run('due', [...times, most, bytesMax]),
+    )
     const messages: StoredMessage[] = []
-    for (const row of rows) {
+    for (const row of rows as Rows) {
       const message = messageOf(row)
       if (message !== null) messages.push(message)
       else await this.#putAside(row.position as number, nowMs)
@@ -135,11 +169,33 @@ export class SqliteStore implements MessageStore {
     return changed !== 0
   }
 
-  async #keepFailures(
+  async #keepFailures(position: number, settlement: FailedSettlement): Promise<boolean> {
+    const failures = JSON.stringify(this.#historyOf(settlement))
+    this.#waitingHistoryBytes += failures.length
+    try {
+      return await this.#writeFailures(position, settlement, failures)
+    } catch (error) {
+      if (!isNodosumError(error, 'ERR_NODOSUM_STORE_FULL')) throw error
+      const minimal = JSON.stringify(minimalHistory(settlement))
+      return await this.#writeFailures(position, settlement, minimal)
+    } finally {
+      this.#waitingHistoryBytes -= failures.length
+    }
+  }
+
+  #historyOf(settlement: FailedSettlement): readonly FailedDelivery[] {
+    if (this.#thread.isDiskLow) return minimalHistory(settlement)
+    const { failures, kind } = settlement
+    const bytes = this.#thread.measured + this.#waitingHistoryBytes
+    const isOverLimit = bytes > this.#options.bytesMax * fullHistoryShare
+    return isOverLimit ? shortenHistory(failures, kind === 'dead') : failures
+  }
+
+  async #writeFailures(
     position: number,
-    settlement: Exclude<Settlement, { readonly kind: 'delivered' }>,
+    settlement: FailedSettlement,
+    failures: string,
   ): Promise<boolean> {
-    const failures = JSON.stringify(settlement.failures)
     if (settlement.kind === 'postponed') {
       const { dueMs, attempts } = settlement
       const values = [Math.round(dueMs), attempts, failures, position]
@@ -165,11 +221,23 @@ export class SqliteStore implements MessageStore {
   ): Promise<string | null> {
     await this.#haveKeys()
     const [nowMs, sinceMs] = [Math.round(times.nowMs), Math.round(times.sinceMs)]
+    if (this.#thread.measured > this.#options.bytesMax * keysShare) {
+      const known = await this.fingerprintOf(application, key, sinceMs)
+      if (known === null) throw this.#full('an idempotency key')
+      return known
+    }
     const [rows] = await Promise.all([
       this.#run('recordKey', [application, key, fingerprint, nowMs, sinceMs]),
-      this.#run('forgetKeys', [sinceMs]),
+      this.#run('forgetKeys', [sinceMs, keysForgottenPerKey]),
     ])
     return (rows as Rows).length > 0 ? null : await this.fingerprintOf(application, key, sinceMs)
+  }
+
+  async forgetKeys(untilMs: number): Promise<void> {
+    await this.#haveKeys()
+    await changeAllRows(
+      async (limit) => (await this.#run('forgetKeys', [Math.round(untilMs), limit])) as number,
+    )
   }
 
   async deadLetters(
@@ -218,10 +286,33 @@ export class SqliteStore implements MessageStore {
     await this.#thread.close(closed(this.#path))
   }
 
-  async #delete(statement: StatementName, values: readonly SqlValue[]): Promise<number> {
-    const changed = (await this.#run(statement, values)) as number
-    this.#dead -= changed
-    return changed
+  #delete(statement: StatementName, values: readonly SqlValue[]): Promise<number> {
+    return changeAllRows(async (limit) => {
+      const changed = (await this.#run(statement, [...values, limit])) as number
+      this.#dead -= changed
+      return changed
+    })
+  }
+
+  /** An upper estimate of the bytes in use after all waiting statements and a row of this size. */
+  #projectedBytes(rowBytes: number): number {
+    return this.#thread.measured + pageWasteFactor * (this.#thread.waitingBytes + rowBytes)
+  }
+
+  #full(rejected: string): NodosumError {
+    const [path, limit, option] = [this.#path, this.#options.bytesMax, 'layers.store.bytesMax']
+    const text = `${path} is full and cannot store ${rejected}: ${this.#thread.measured} bytes are in use, and ${option} is ${limit}`
+    return new NodosumError('ERR_NODOSUM_STORE_FULL', text, { details: { path, option, limit } })
+  }
+
+  async #finishOpening(): Promise<void> {
+    try {
+      if (this.#thread.isLost && !this.#isClosed) await this.#restart()
+      await this.#releaseClaims?.()
+      this.#releaseClaims = null
+    } catch (error) {
+      throw storeError(this.#path, error)
+    }
   }
 
   #run(statement: StatementName, values: readonly SqlValue[]): Promise<SqliteResult> {
@@ -232,7 +323,7 @@ export class SqliteStore implements MessageStore {
   #ask<Result>(
     operation: Operation,
     payloadBytes: number,
-    read: (result: SqliteResult) => Result,
+    read: (result: SqliteResult, operation: Operation) => Result,
     isRepeat = false,
   ): Promise<Result> {
     if (this.#isClosed) return Promise.reject(closed(this.#path))
@@ -240,12 +331,17 @@ export class SqliteStore implements MessageStore {
     if (thread.isLost) {
       return this.#replace(thread).then(() => this.#ask(operation, payloadBytes, read, isRepeat))
     }
-    return thread.run(operation, payloadBytes).then(read, (error: unknown) => {
-      // Whoever sends would not know whether the message is stored. The same position takes it only once.
-      const isInDoubt = operation[0] === 'append' && thread.isLost && !this.#isClosed
-      if (!isInDoubt || isRepeat) throw storeError(this.#path, error)
-      return this.#replace(thread).then(() => this.#ask(operation, payloadBytes, read, true))
-    })
+    return thread.run(operation, payloadBytes).then(
+      (result) => read(result, operation),
+      (error: unknown) => {
+        // Whoever sends would not know whether the message is stored. The same position takes it only once.
+        const isInDoubt = operation[0].startsWith('append') && thread.isLost && !this.#isClosed
+        if (!isInDoubt || isRepeat) throw storeError(this.#path, error)
+        return this.#replace(thread).then(() =>
+          this.#ask(unlimited(operation), payloadBytes, read, true),
+        )
+      },
+    )
   }
 
   /** Resolves when another thread has taken the place of a lost one. */
@@ -260,10 +356,11 @@ export class SqliteStore implements MessageStore {
   /** Opens the file again. What nobody has confirmed to be delivered is due again. */
   #restart(): Promise<void> {
     this.#starting ??= this.#reopen().then(
-      ({ thread, table }) => {
+      ({ thread, table, releaseClaims }) => {
         this.#starting = null
         if (this.#isClosed) return thread.close(closed(this.#path))
         this.#thread = thread
+        this.#releaseClaims = releaseClaims
         this.#restarts += 1
         this.#pending = table.pending
         this.#dead = table.dead
@@ -301,6 +398,11 @@ export class SqliteStore implements MessageStore {
       failures,
     })
   }
+}
+
+/** The same append without the checks of size and disk space. */
+function unlimited([statement, ...values]: Operation): Operation {
+  return ['appendAlways', ...(statement === 'appendIfFits' ? values.slice(0, -1) : values)]
 }
 
 function closed(path: string): NodosumError {

@@ -1,5 +1,6 @@
 import { Worker } from 'node:worker_threads'
 import { BoundedQueue, type TableSizes } from '@nodosum/kernel'
+import { openDiskReserve } from './disk-reserve.ts'
 import {
   type Operation,
   type SqliteFailure,
@@ -52,6 +53,8 @@ export class SqliteThread {
   #working: readonly Waiting[] = []
   /** What the last reply has measured. */
   measured = 0
+  /** Whether the disk was nearly full at the last reply. Known only with `needReserve`. */
+  isDiskLow = false
   #waitingBytes = 0
   #isStarting = false
   #backup: PromiseWithResolvers<void> | null = null
@@ -68,7 +71,7 @@ export class SqliteThread {
 
   /** @throws `SqliteError` */
   static async open(workerData: SqliteWorkerData): Promise<SqliteThread> {
-    const worker = new Worker(`(${serveSqlite})()`, {
+    const worker = new Worker(`(${serveSqlite})(${openDiskReserve})`, {
       eval: true,
       workerData,
       // Node 22 calls its SQLite experimental, on the standard error of its user.
@@ -194,6 +197,7 @@ export class SqliteThread {
     }
     if (reply.kind !== 'run') return
     this.measured = reply.measured
+    this.isDiskLow = reply.isDiskLow
     const done = this.#working
     // Before anybody is told, because they may ask for more.
     for (const { bytes } of done) this.#waitingBytes -= bytes

@@ -1,3 +1,5 @@
+import type { openDiskReserve } from './disk-reserve.ts'
+
 /** What the thread is started with. */
 export interface SqliteWorkerData {
   readonly path: string
@@ -7,6 +9,8 @@ export interface SqliteWorkerData {
   readonly eightfold?: Readonly<Record<string, string | undefined>>
   /** A query for one number, which each reply has. */
   readonly measure: string
+  /** Statements that add data. They commit only while enough disk space is reserved to delete it again. */
+  readonly needReserve?: readonly string[]
 }
 
 export type SqlValue = null | number | string | Uint8Array
@@ -46,7 +50,12 @@ export type SqliteResult =
 
 export type SqliteReply =
   | { readonly kind: 'opened'; readonly failure: SqliteFailure | null }
-  | { readonly kind: 'run'; readonly results: readonly SqliteResult[]; readonly measured: number }
+  | {
+      readonly kind: 'run'
+      readonly results: readonly SqliteResult[]
+      readonly measured: number
+      readonly isDiskLow: boolean
+    }
   | { readonly kind: 'backUp'; readonly failure: SqliteFailure | null }
   | { readonly kind: 'closed' }
 
@@ -57,12 +66,13 @@ export type SqliteReply =
  * The thread gets the text of this function, because a bundle has no file for it. So it uses nothing
  * from outside, and has no inner function with a name, for which a bundler may call one of its own.
  */
-export function serveSqlite(): void {
+export function serveSqlite(openReserve: typeof openDiskReserve): void {
   const { parentPort, workerData } = process.getBuiltinModule('node:worker_threads')
   const { backup, DatabaseSync } = process.getBuiltinModule('node:sqlite')
   const { closeSync, openSync } = process.getBuiltinModule('node:fs')
   const port = parentPort as NonNullable<typeof parentPort>
-  const { path, statements, eightfold = {}, measure } = workerData as SqliteWorkerData
+  const { path, statements, eightfold = {}, measure, needReserve } = workerData as SqliteWorkerData
+  const sqliteFull = 13
   const prepared = new Map<
     string,
     { readonly statement: import('node:sqlite').StatementSync; readonly hasRows: boolean }
@@ -84,11 +94,13 @@ export function serveSqlite(): void {
     port.postMessage({ kind: 'opened', failure: { number: errcode, message } })
     return
   }
+  const reserve = needReserve === undefined ? null : openReserve(database, path)
   port.postMessage({ kind: 'opened', failure: null })
 
   port.on('message', (request: SqliteRequest) => {
     if (request.kind === 'close') {
-      database.close()
+      if (reserve === null) database.close()
+      else reserve.close()
       port.postMessage({ kind: 'closed' })
       port.close()
       return
@@ -119,9 +131,22 @@ export function serveSqlite(): void {
     for (let at = 0; at < values.length; at += 2 + (values[at + 1] as number)) starts.push(at)
     const results: SqliteResult[] = []
     // When one fails, the others are tried again in halves: what can be done is done.
-    const ranges: [from: number, to: number][] = [[0, starts.length]]
+    const ranges: [from: number, to: number, isRetry?: boolean][] = [[0, starts.length]]
     for (let range = ranges.pop(); range !== undefined; range = ranges.pop()) {
-      const [from, to] = range
+      const [from, to, isRetry = false] = range
+      // The largest payload among the statements that add data.
+      let addedRowBytes: number | null = null
+      for (let index = from; index < to; index += 1) {
+        const start = starts[index] as number
+        if (!needReserve?.includes(values[start] as string)) continue
+        for (let at = start + 1; at < (starts[index + 1] ?? values.length); at += 1) {
+          const value = values[at]
+          addedRowBytes = Math.max(
+            addedRowBytes ?? 0,
+            value instanceof Uint8Array ? value.length : 0,
+          )
+        }
+      }
       try {
         if (isTransaction) database.exec('BEGIN')
         for (let index = from; index < to; index += 1) {
@@ -157,16 +182,22 @@ export function serveSqlite(): void {
             ? (known.statement.all(...parameters) as Record<string, SqlValue>[])
             : Number(known.statement.run(...parameters).changes)
         }
+        if (isTransaction) reserve?.ensure(addedRowBytes)
         if (isTransaction) database.exec('COMMIT')
       } catch (error) {
         // Some errors have rolled back already.
         if (database.isTransaction) database.exec('ROLLBACK')
+        const { errcode = 0, message } = error as Error & { errcode?: number }
+        if (reserve !== null && errcode === sqliteFull && !isRetry) {
+          reserve.reclaim(addedRowBytes !== null)
+          ranges.push([from, to, true])
+          continue
+        }
         if (to - from > 1) {
           const middle = (from + to) >> 1
           ranges.push([middle, to], [from, middle])
           continue
         }
-        const { errcode = 0, message } = error as Error & { errcode?: number }
         results[from] = { failure: { number: errcode, message } }
       }
     }
@@ -175,6 +206,6 @@ export function serveSqlite(): void {
       measuring ??= database.prepare(measure)
       measured = Object.values(measuring.get() ?? {})[0] as number
     }
-    port.postMessage({ kind: 'run', results, measured })
+    port.postMessage({ kind: 'run', results, measured, isDiskLow: reserve?.isDiskLow() ?? false })
   })
 }

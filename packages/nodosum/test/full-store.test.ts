@@ -1,0 +1,68 @@
+import { join } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { z } from 'zod'
+import { contract, message, type Node, type NodeOptions } from '../src/index.ts'
+import { scratch, startNode, until } from './start-nodes.ts'
+
+const mail = contract('mail', {
+  send: message({ payload: z.string(), guarantee: 'at-least-once' }),
+})
+const text = 'x'.repeat(1_000)
+const store = { bytesMax: 1_048_576 }
+
+/** Starts nodes of one cluster, each with a small store. */
+function cluster(): (nodeId: string, options?: Partial<NodeOptions>) => Promise<Node> {
+  const directory = scratch()
+  return (nodeId, options) =>
+    startNode({
+      nodeId,
+      profile: 'development',
+      developmentDirectory: join(directory, 'development'),
+      dataDirectory: join(directory, nodeId),
+      layers: { store },
+      ...options,
+    })
+}
+
+/** Sends until the store is full, and returns how many messages it accepted. */
+async function fill(send: () => Promise<unknown>): Promise<number> {
+  for (let accepted = 0; ; ) {
+    const results = await Promise.allSettled(Array.from({ length: 100 }, send))
+    const rejected = results.filter((result) => result.status === 'rejected')
+    accepted += results.length - rejected.length
+    if (rejected.length === 0) continue
+    expect(rejected[0]?.reason).toMatchObject({ code: 'ERR_NODOSUM_STORE_FULL' })
+    return accepted
+  }
+}
+
+const storeStatus = (node: Node): string | undefined =>
+  node.health().checks.find(({ name }) => name === 'store')?.status
+
+describe('a node whose store is full', () => {
+  it('restarts, delivers everything when a worker returns, and accepts messages again', async () => {
+    const start = cluster()
+    const first = await start('web')
+    const accepted = await fill(() => first.send(mail.send, text))
+    await until(() => (first.metrics().stored?.failed ?? 0) >= accepted)
+    expect(storeStatus(first)).toBe('degraded')
+    await first.close()
+    const web = await start('web')
+    const handled = new Set<string | null>()
+    const worker = mail.implement({ send: (_, { messageId }) => void handled.add(messageId) })
+    await start('worker', { applications: [worker] })
+    await until(() => web.metrics().stored?.pending === 0)
+    expect(handled.size).toBe(accepted)
+    expect(storeStatus(web)).toBe('ok')
+    await web.send(mail.send, text)
+  })
+
+  it('hands its messages over when it drains', async () => {
+    const start = cluster()
+    const heir = await start('heir', { layers: {} })
+    const web = await start('web')
+    const accepted = await fill(() => web.send(mail.send, text))
+    expect(await web.drain()).toMatchObject({ complete: true, stored: 0 })
+    expect(heir.metrics().stored?.pending).toBe(accepted)
+  })
+})

@@ -1,0 +1,161 @@
+import type { DatabaseSync, StatementSync } from 'node:sqlite'
+
+/**
+ * Disk space that a database holds back in the file `<path>-reserve`.
+ *
+ * SQLite needs free space even to delete a row: the change goes to the write-ahead log, and the log can be reused
+ * only after a checkpoint, which may grow the database. So the reserve always covers that growth. Beyond it there
+ * is headroom for a full disk: one share for the log, another for rows that grow when they are updated.
+ */
+export interface DiskReserve {
+  /**
+   * Reserves space for the open transaction.
+   *
+   * @param addedRowBytes its largest new row; null if it adds none, and so may use the headroom
+   * @throws an error with the `errcode` of SQLite for a full disk
+   */
+  ensure(addedRowBytes: number | null): void
+  /** Checkpoints the log after the disk was full. @param addsRows whether the failed transaction did */
+  reclaim(addsRows: boolean): void
+  /** Whether the disk has been full and still has little free space. */
+  isDiskLow(): boolean
+  /** Closes the database. The headroom stays on disk, so that the next process can start on a full disk. */
+  close(): void
+}
+
+/** Runs in the worker thread from its source text, under the same restrictions as `serveSqlite`. */
+export function openDiskReserve(database: DatabaseSync, path: string): DiskReserve {
+  const fs = process.getBuiltinModule('node:fs')
+  const { randomBytes } = process.getBuiltinModule('node:crypto')
+  const sqliteFull = 13
+  const shareMinBytes = 524_288
+  // Claims and retries lengthen rows by a few bytes, and leave the pages of the index less full.
+  const updateGrowthRatio = 1 / 16
+  const chunkBytes = 262_144
+  const reservePath = `${path}-reserve`
+  let pageCount: StatementSync | undefined
+  let pageBytes = 0
+  let filler: Uint8Array | undefined
+  let databaseBytes = 0
+  let largestRowBytes = 0
+  let wasFull = false
+  const disk = {
+    sizeOf(file: string): number {
+      return fs.statSync(file, { throwIfNoEntry: false })?.size ?? 0
+    },
+    freeBytes(): number {
+      const { bavail, bsize } = fs.statfsSync(path)
+      return bavail * bsize
+    },
+    /** An update writes a second copy of its row, to the log and then to the database. */
+    logShare(rowBytes: number): number {
+      return shareMinBytes + rowBytes
+    },
+    updateShare(rowBytes: number): number {
+      return shareMinBytes + rowBytes + Math.ceil(databaseBytes * updateGrowthRatio)
+    },
+    headroom(rowBytes: number): number {
+      return disk.logShare(rowBytes) + disk.updateShare(rowBytes)
+    },
+    isLow(): boolean {
+      try {
+        return wasFull && disk.freeBytes() < 2 * disk.headroom(largestRowBytes)
+      } catch {
+        return true
+      }
+    },
+    /** By how much the next checkpoint will grow the database. */
+    growthBytes(): number {
+      pageCount ??= database.prepare('PRAGMA page_count')
+      pageBytes ||= database.prepare('PRAGMA page_size').get()?.page_size as number
+      databaseBytes = (pageCount.get()?.page_count as number) * pageBytes
+      return Math.max(0, databaseBytes - disk.sizeOf(path))
+    },
+    /** The file never shrinks, so after it has grown into the headroom, its free pages must count instead. */
+    hasFreePages(rowBytes: number): boolean {
+      const pages = database.prepare('PRAGMA freelist_count').get()?.freelist_count as number
+      return pages * pageBytes >= disk.updateShare(rowBytes)
+    },
+    shrinkTo(wantedBytes: number): void {
+      const bytes = Math.max(0, wantedBytes)
+      if (disk.sizeOf(reservePath) > bytes) fs.truncateSync(reservePath, bytes)
+      reservedBytes = Math.min(reservedBytes, bytes)
+    },
+    /** Takes back as much of the headroom as the disk has, after the log has freed its space. */
+    refill(): void {
+      disk.growTo(Math.min(disk.headroom(largestRowBytes), reservedBytes + disk.freeBytes()))
+    },
+    /** Returns false if the disk is too full. */
+    growTo(bytes: number): boolean {
+      const before = reservedBytes
+      if (bytes <= before) return true
+      // Rejected writes must not fill the disk again and again.
+      if (wasFull && disk.freeBytes() < bytes - before) return false
+      // A file system that compresses would not allocate zeros.
+      filler ??= randomBytes(chunkBytes)
+      try {
+        while (reservedBytes < bytes) {
+          const chunk = wasFull ? filler.subarray(0, bytes - reservedBytes) : filler
+          fs.appendFileSync(reservePath, chunk, { mode: 0o600 })
+          reservedBytes += chunk.length
+        }
+        return true
+      } catch (error) {
+        disk.shrinkTo(before)
+        const { code } = error as NodeJS.ErrnoException
+        if (code !== 'ENOSPC' && code !== 'EDQUOT') throw error
+        wasFull = true
+        return false
+      }
+    },
+  }
+  let reservedBytes = disk.sizeOf(reservePath)
+  return {
+    ensure(addedRowBytes) {
+      const growthBytes = disk.growthBytes()
+      const rowBytes = Math.max(largestRowBytes, addedRowBytes ?? 0)
+      const usesHeadroom = addedRowBytes === null || (disk.isLow() && disk.hasFreePages(rowBytes))
+      if (usesHeadroom && growthBytes === 0) return
+      if (!(usesHeadroom && disk.isLow()) && disk.growTo(growthBytes + disk.headroom(rowBytes))) {
+        largestRowBytes = rowBytes
+      } else if (!usesHeadroom || !disk.growTo(growthBytes)) {
+        throw Object.assign(new Error('disk is full'), { errcode: sqliteFull })
+      }
+    },
+    reclaim(addsRows) {
+      wasFull = true
+      try {
+        const logBytes = disk.sizeOf(`${path}-wal`)
+        const logShare = disk.logShare(largestRowBytes)
+        const keptBytes = Math.min(
+          reservedBytes - disk.growthBytes(),
+          disk.headroom(largestRowBytes),
+        )
+        const usesHeadroom = !addsRows || disk.hasFreePages(largestRowBytes)
+        disk.shrinkTo(keptBytes - (usesHeadroom ? Math.max(0, logShare - logBytes) : 0))
+        // A small log keeps its space, because another program may take whatever is freed.
+        const isLogLarge = logBytes > 4 * logShare
+        database.exec(`PRAGMA wal_checkpoint(${isLogLarge ? 'TRUNCATE' : 'RESTART'})`)
+        if (isLogLarge) disk.refill()
+      } catch {
+        // The statement that is retried next reports the full disk.
+      }
+    },
+    isDiskLow() {
+      return disk.isLow()
+    },
+    close() {
+      try {
+        // Without a transaction, the files may belong to another process.
+        if (pageCount === undefined) return
+        disk.shrinkTo(Math.min(reservedBytes - disk.growthBytes(), disk.headroom(largestRowBytes)))
+        database.close()
+        if (wasFull) disk.refill()
+      } catch {
+        // The next process adjusts the reserve.
+      } finally {
+        if (database.isOpen) database.close()
+      }
+    },
+  }
+}
