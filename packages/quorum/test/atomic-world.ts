@@ -252,7 +252,8 @@ export class AtomicWorld {
       throw new NodosumError(`ERR_NODOSUM_${code}`, 'too few voters')
     }
     apply()
-    return { now, changedTo: value === undefined ? null : now.version + 1 }
+    const changedTo = value === undefined ? null : now.version + 1
+    return { now: this.#registers.get(key) ?? now, changedTo }
   }
 
   #idsIn(value: Uint8Array | null): string[] {

@@ -68,18 +68,16 @@ export class Decisions {
 
   /** @param edit returns whether it has changed something. It may run several times */
   async #change(id: string, edit: (log: DecisionLog) => boolean): Promise<TransactionState> {
-    let state: TransactionState = 'aborted'
-    await this.#registers.change(registerOf(id), ({ value }) => {
+    const { now } = await this.#registers.change(registerOf(id), ({ value }) => {
       const log = new DecisionLog(value)
-      const isChanged = edit(log)
-      state = log.stateOf(id)
-      if (!isChanged) return undefined
+      if (!edit(log)) return undefined
       const bytes = log.encode(this.#clock.wallMs())
-      if (bytes.length <= this.#bytesMax || state !== 'open') return bytes
+      if (bytes.length <= this.#bytesMax || log.stateOf(id) !== 'open') return bytes
       const message = `too many all-or-nothing broadcasts are unfinished (layers.quorum.valueBytesMax is ${this.#bytesMax})`
       throw new NodosumError('ERR_NODOSUM_LIMIT_PENDING', message)
     })
-    return state
+    // The last run of `edit` may have lost: a retry that finds an earlier attempt decided does not run it again.
+    return new DecisionLog(now.value).stateOf(id)
   }
 }
 
