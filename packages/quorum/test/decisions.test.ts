@@ -1,9 +1,9 @@
-import { simulatedScheduler } from '@nodosum/testkit'
+import { settle, simulatedScheduler } from '@nodosum/testkit'
 import { describe, expect, it } from 'vitest'
 import type { Change } from '../src/core/attempt.ts'
 import { transactionId } from '../src/core/transaction-id.ts'
 import type { Versioned } from '../src/core/voter.ts'
-import { decisionsKeptMs } from '../src/driver/atomic-coordinator.ts'
+import { AtomicCoordinator, decisionsKeptMs } from '../src/driver/atomic-coordinator.ts'
 import { Decisions } from '../src/driver/decisions.ts'
 
 const bootId = 'ab'.repeat(16)
@@ -37,7 +37,11 @@ describe('a decision whose first attempt wins after a later one has seen the opp
     const clock = simulatedScheduler()
     const registers = new MemoryRegisters()
     const decisions = new Decisions(registers, clock, 4_096)
-    const id = transactionId(bootId, 1, clock.wallMs() + decisionsKeptMs)
+    const id = transactionId(
+      { origin: bootId, overflow: null },
+      1,
+      clock.wallMs() + decisionsKeptMs,
+    )
     await decisions.open(id, 1_000)
     return { registers, decisions, id }
   }
@@ -54,5 +58,51 @@ describe('a decision whose first attempt wins after a later one has seen the opp
     registers.interfere = () => decisions.commit(id)
     expect(await decisions.stateOf(id, true)).toBe('aborted')
     expect(await decisions.commit(id)).toBe(false)
+  })
+})
+
+describe('decisions that await a member which never returns', () => {
+  /** Four decisions fit into a register. */
+  function coordinators() {
+    const scheduler = simulatedScheduler()
+    const registers = new MemoryRegisters()
+    const decisions = new Decisions(registers, scheduler, 256)
+    const ids: string[] = []
+    const start = (process: string) => {
+      const coordinator = new AtomicCoordinator<null>({
+        decisions,
+        process,
+        prepare: async (_, { id }) => void ids.push(id),
+        conclude: () =>
+          new Promise((_resolve, reject) =>
+            scheduler.after(5_000, () => reject(new Error('gone'))),
+          ),
+        scheduler,
+      })
+      const broadcast = () => coordinator.broadcast([{ nodeId: 'gone', bootId }], null, 5_000)
+      return (count: number) =>
+        settle(scheduler, Promise.all(Array.from({ length: count }, broadcast)))
+    }
+    return { start, registers, decisions, ids }
+  }
+
+  it('block no broadcast, also of a new process, and all stay known', async () => {
+    const { start, registers, decisions, ids } = coordinators()
+    for (let process = 0; process < 10; process += 1) {
+      const broadcast = start(String(process).repeat(32))
+      for (let round = 0; round < 4; round += 1) await broadcast(25)
+    }
+    expect(new Set(ids).size).toBe(1_000)
+    const states = await Promise.all(ids.map((id) => decisions.stateOf(id, true)))
+    expect(new Set(states)).toEqual(new Set(['committed']))
+    // Registers are never removed, so they must not be wasted.
+    expect(registers.values.size).toBeLessThan(400)
+  })
+
+  it('keep the id format of earlier releases while the base registers have capacity', async () => {
+    const { start, ids } = coordinators()
+    const broadcast = start(bootId)
+    for (let round = 0; round < 8; round += 1) await broadcast(25)
+    expect(ids.filter((id) => id.split('-').length !== 3)).toEqual([])
   })
 })

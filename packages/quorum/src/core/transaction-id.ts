@@ -1,27 +1,69 @@
 /**
- * The id of an all-or-nothing broadcast: `bootId-count-keptUntil`, the last two in base 36. Who has the id knows
- * which register to ask, and until when that register can answer.
+ * The id of an atomic broadcast: `origin-count-keptUntil`, and `-register` for an overflow register; the numbers are
+ * in base 36. The id determines which register to ask, and until when that register can answer.
  */
 import { hashText } from '@nodosum/kernel'
 
-/** All transactions of all nodes share these registers, because registers are never removed. */
-const registersMax = 64
+/** All transactions of all nodes share these registers while they have capacity, because registers are never removed. */
+const baseRegisters = 64
 
-const pattern = /^([0-9a-f]{32})-[0-9a-z]{1,11}-([0-9a-z]{1,10})$/
+/** Including overflow registers: over a million decisions at the default size of a register. */
+const registersMax = 16_384
 
-/** @param keptUntilMs milliseconds since 1970 */
-export function transactionId(bootId: string, count: number, keptUntilMs: number): string {
-  return `${bootId}-${count.toString(36)}-${Math.round(keptUntilMs).toString(36)}`
+/** Full registers in a row before overflow registers are used, which earlier releases cannot read. */
+const baseProbes = 32
+
+/** Full registers in a row after which twice as many are used. */
+const probesPerDoubling = 4
+
+/** Full registers in a row after which a transaction fails. The last ones are chosen among all. */
+export const probesMax = 96
+
+const pattern = /^([0-9a-f]{32})-[0-9a-z]{1,11}-([0-9a-z]{1,10})(?:-([0-9a-z]{1,3}))?$/
+
+/** The register in which a coordinator opens transactions. */
+export interface Placement {
+  /** Starts the ids. Its hash selects a base register. */
+  readonly origin: string
+  /** Null for a base register. */
+  readonly overflow: number | null
 }
 
-/** Null for what is no id of a transaction. */
+/**
+ * Chooses a register pseudo-randomly, among more of them the more were full.
+ *
+ * @param bootId of the coordinator
+ * @param moves how often it has changed its register
+ * @param probes registers that it has just found full
+ */
+export function nextPlacement(bootId: string, moves: number, probes: number): Placement {
+  const hash = hashText(`${bootId} ${moves}`)
+  // The rest of the boot id and the count keep ids unique.
+  const origin = hash.toString(16).padStart(8, '0') + bootId.slice(8)
+  if (probes < baseProbes) return { origin, overflow: null }
+  const doublings = 1 + Math.floor((probes - baseProbes) / probesPerDoubling)
+  const registers = Math.min(registersMax, baseRegisters * 2 ** doublings)
+  return { origin, overflow: baseRegisters + (hash % (registers - baseRegisters)) }
+}
+
+/** @param keptUntilMs milliseconds since 1970 */
+export function transactionId(
+  { origin, overflow }: Placement,
+  count: number,
+  keptUntilMs: number,
+): string {
+  const id = `${origin}-${count.toString(36)}-${Math.round(keptUntilMs).toString(36)}`
+  return overflow === null ? id : `${id}-${overflow.toString(36)}`
+}
+
+/** Null for a value that is not a transaction id. */
 export function readTransactionId(
   id: unknown,
 ): { readonly register: string; readonly keptUntilMs: number } | null {
-  const [, bootId, until] = (typeof id === 'string' && pattern.exec(id)) || []
-  if (bootId === undefined || until === undefined) return null
-  return {
-    register: `tx/${hashText(bootId) % registersMax}`,
-    keptUntilMs: Number.parseInt(until, 36),
-  }
+  const [, origin, until, overflow] = (typeof id === 'string' && pattern.exec(id)) || []
+  if (origin === undefined || until === undefined) return null
+  const index =
+    overflow === undefined ? hashText(origin) % baseRegisters : Number.parseInt(overflow, 36)
+  if (index >= registersMax) return null
+  return { register: `tx/${index}`, keptUntilMs: Number.parseInt(until, 36) }
 }

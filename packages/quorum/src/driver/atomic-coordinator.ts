@@ -1,5 +1,5 @@
 import { type ErrorCode, isNodosumError, NodosumError, type Scheduler } from '@nodosum/kernel'
-import { transactionId } from '../core/transaction-id.ts'
+import { nextPlacement, type Placement, probesMax, transactionId } from '../core/transaction-id.ts'
 import type { Decisions } from './decisions.ts'
 
 /** A process that is to get the message. Another process of the same node is not meant. */
@@ -62,9 +62,14 @@ const nothingChanged: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
 export class AtomicCoordinator<Message> {
   readonly #parts: AtomicCoordinatorParts<Message>
   #count = 0
+  #placement: Placement
+  #moves = 0
+  /** One call searches for a register with capacity, and the others wait for it. */
+  #search: Promise<unknown> = Promise.resolve()
 
   constructor(parts: AtomicCoordinatorParts<Message>) {
     this.#parts = parts
+    this.#placement = { origin: parts.process, overflow: null }
   }
 
   /** @throws `TX_ABORTED` when nobody gets it; `TX_IN_DOUBT`; `TX_PARTICIPANT_LOST` */
@@ -73,12 +78,9 @@ export class AtomicCoordinator<Message> {
     message: Message,
     deadlineMs: number,
   ): Promise<Committed> {
-    const { process, scheduler } = this.#parts
-    this.#count += 1
-    const id = transactionId(process, this.#count, scheduler.wallMs() + decisionsKeptMs)
-    const endMs = scheduler.nowMs() + deadlineMs
+    const endMs = this.#parts.scheduler.nowMs() + deadlineMs
+    const id = await this.#open(deadlineMs, endMs)
     try {
-      await this.#open(id, deadlineMs)
       await this.#prepare(id, members, message, endMs)
       await this.#commit(id, endMs)
     } catch (error) {
@@ -88,11 +90,46 @@ export class AtomicCoordinator<Message> {
     return await this.#conclude(id, members, endMs)
   }
 
-  /** Before anybody hears of it: members take a transaction that the register does not know for an aborted one. */
-  async #open(id: string, deadlineMs: number): Promise<void> {
+  /**
+   * Opens a transaction and returns its id. This comes first, because members treat an unknown id as aborted.
+   * For the same reason a decision with an awaited member cannot be evicted, so a full register is left for another.
+   *
+   * @throws `TX_ABORTED`
+   */
+  async #open(deadlineMs: number, endMs: number): Promise<string> {
+    for (;;) {
+      await this.#search
+      const placement = this.#placement
+      const id = await this.#tryOpen(deadlineMs, endMs)
+      if (id !== null) return id
+      if (placement !== this.#placement) continue
+      const search = this.#openElsewhere(deadlineMs, endMs)
+      this.#search = search.catch(() => undefined)
+      return await search
+    }
+  }
+
+  async #openElsewhere(deadlineMs: number, endMs: number): Promise<string> {
+    for (let probes = 1; ; probes += 1) {
+      this.#moves += 1
+      this.#placement = nextPlacement(this.#parts.process, this.#moves, probes)
+      // The last probe has no time left, so it throws if its register is full.
+      const id = await this.#tryOpen(deadlineMs, probes < probesMax ? endMs : 0)
+      if (id !== null) return id
+    }
+  }
+
+  /** Null if the current register is full and there is time until `endMs` to try another. */
+  async #tryOpen(deadlineMs: number, endMs: number): Promise<string | null> {
+    const { decisions, scheduler } = this.#parts
+    this.#count += 1
+    const id = transactionId(this.#placement, this.#count, scheduler.wallMs() + decisionsKeptMs)
     try {
-      await this.#parts.decisions.open(id, deadlineMs)
+      await decisions.open(id, deadlineMs)
+      return id
     } catch (error) {
+      if (!isRegisterFull(error)) this.#abort(id, [])
+      else if (scheduler.nowMs() < endMs) return null
       throw aborted(error, null)
     }
   }
@@ -184,6 +221,10 @@ export class AtomicCoordinator<Message> {
   #pause(ms: number): Promise<void> {
     return new Promise((resolve) => void this.#parts.scheduler.after(ms, resolve))
   }
+}
+
+function isRegisterFull(error: unknown): boolean {
+  return isNodosumError(error, 'ERR_NODOSUM_LIMIT_PENDING') && 'register' in error.details
 }
 
 /** @param nodeId who refused; null when it was nobody of the members */

@@ -22,7 +22,7 @@ export class Decisions {
     this.#bytesMax = bytesMax
   }
 
-  /** @throws `LIMIT_PENDING` when the register is full of others */
+  /** @throws `LIMIT_PENDING` with `details.register` when the register is full of others */
   async open(id: string, deadlineMs: number): Promise<void> {
     const untilMs = this.#clock.wallMs() + deadlineMs + openMarginMs
     await this.#change(id, (log) => {
@@ -68,13 +68,14 @@ export class Decisions {
 
   /** @param edit returns whether it has changed something. It may run several times */
   async #change(id: string, edit: (log: DecisionLog) => boolean): Promise<TransactionState> {
-    const { now } = await this.#registers.change(registerOf(id), ({ value }) => {
+    const register = registerOf(id)
+    const { now } = await this.#registers.change(register, ({ value }) => {
       const log = new DecisionLog(value)
       if (!edit(log)) return undefined
       const bytes = log.encode(this.#clock.wallMs())
       if (bytes.length <= this.#bytesMax || log.stateOf(id) !== 'open') return bytes
-      const message = `too many all-or-nothing broadcasts are unfinished (layers.quorum.valueBytesMax is ${this.#bytesMax})`
-      throw new NodosumError('ERR_NODOSUM_LIMIT_PENDING', message)
+      const message = `too many atomic broadcasts are undecided or await a member (layers.quorum.valueBytesMax is ${this.#bytesMax})`
+      throw new NodosumError('ERR_NODOSUM_LIMIT_PENDING', message, { details: { register } })
     })
     // The last run of `edit` may have lost: a retry that finds an earlier attempt decided does not run it again.
     return new DecisionLog(now.value).stateOf(id)
