@@ -48,7 +48,7 @@ export const quorumOptions: OptionTable<QuorumOptions> = defineOptions({
       min: 16,
       max: 10_000_000,
       description:
-        'Maximum locks and registers that a voter keeps, released ones included, because their tokens must go on growing. Further names are refused with LIMIT_REGISTERS.',
+        'Maximum locks and registers that a voter keeps, released ones included, because their tokens must go on growing. Further names are rejected with LIMIT_REGISTERS. Existing names and changes of the voters keep working at the limit.',
     }),
     valueBytesMax: bytes({
       default: 4_096,
@@ -61,7 +61,7 @@ export const quorumOptions: OptionTable<QuorumOptions> = defineOptions({
       min: 16,
       max: 1_048_576,
       description:
-        'Maximum unfinished operations of this node on registers and locks. Further ones are refused with LIMIT_PENDING.',
+        'Maximum unfinished operations of this node on registers and locks. Further ones are rejected with LIMIT_PENDING, except lock renewals, releases and changes of the voters.',
     }),
   }),
 })

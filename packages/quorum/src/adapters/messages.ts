@@ -43,7 +43,7 @@ const versioned = {
 }
 const asked = { key: name, ballot, epoch: count }
 const request: z.ZodType<VoterRequest> = z.discriminatedUnion('kind', [
-  z.object({ kind: z.literal('prepare'), ...asked }),
+  z.object({ kind: z.literal('prepare'), ...asked, isExisting: z.boolean().optional() }),
   z.object({ kind: z.literal('accept'), ...asked, ...versioned }),
   z.object({ kind: z.literal(['compare', 'nominate']), electorate }),
   z.object({ kind: z.literal('keys'), epoch: count, from: count }),

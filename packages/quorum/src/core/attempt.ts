@@ -45,6 +45,8 @@ export interface AttemptParts {
   readonly change: Change
   /** Goes on from there, with its ballot. */
   readonly footing?: Footing | null
+  /** Whether some voter is known to have a value for the register. */
+  readonly isExisting?: boolean
 }
 
 /**
@@ -65,10 +67,10 @@ export class Attempt {
 
   constructor(parts: AttemptParts) {
     this.#parts = parts
-    const { key, ballot, electorate, footing } = parts
+    const { key, ballot, electorate, footing, isExisting } = parts
     this.question = footing
       ? this.#proposal(footing.now, parts.change(footing.now))
-      : { kind: 'prepare', key, ballot, epoch: electorate.epoch }
+      : { kind: 'prepare', key, ballot, epoch: electorate.epoch, ...(isExisting && { isExisting }) }
   }
 
   /** The latest attempt that came first at some voter; null if no voter has refused this one. */

@@ -20,6 +20,8 @@ export interface OperationParts {
   readonly key: string
   readonly rounds: Rounds
   readonly change: Change
+  /** Whether some voter is known to have a value for the register. */
+  readonly isExisting?: boolean
 }
 
 /**
@@ -38,9 +40,11 @@ export class Operation {
   #isLost = false
   /** Whether this attempt goes on from where an earlier operation has left the register. */
   #isFooted = false
+  #isExisting: boolean
 
   constructor(parts: OperationParts) {
     this.#parts = parts
+    this.#isExisting = parts.isExisting ?? false
   }
 
   /** Everybody to ask. */
@@ -61,6 +65,7 @@ export class Operation {
       ballot,
       electorate,
       footing,
+      isExisting: this.#isExisting,
       change: (current, ageMs) => this.#changed(current, ballot, ageMs),
     })
     this.#asked = this.#attempt.question
@@ -78,6 +83,7 @@ export class Operation {
   /** @param ballot that of the question */
   answered(voter: string, ballot: Ballot, answer: Answer): Step | null {
     if (this.#ballot === null || !isSame(ballot, this.#ballot)) return null
+    if (answer.kind === 'promised' && answer.writers.length > 0) this.#isExisting = true
     const step = this.#attempt?.answered(voter, answer) ?? null
     if (step === null) return null
     if (step.kind === 'prepare' || step.kind === 'accept') {

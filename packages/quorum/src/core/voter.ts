@@ -43,7 +43,11 @@ interface Asked {
 /** What a voter is asked, in the two rounds of a change. */
 export type Question =
   /** First: take nothing older than this attempt, and tell what there is. */
-  | (Asked & { readonly kind: 'prepare' })
+  | (Asked & {
+      readonly kind: 'prepare'
+      /** The register has a value on some voter, so a full voter must serve it too. */
+      readonly isExisting?: boolean | undefined
+    })
   /** Then: take this value. */
   | (Asked & Versioned & { readonly kind: 'accept' })
 
@@ -144,10 +148,10 @@ export class Voter {
     if (!this.isSeated && !isFirst) return refused({ kind: 'unseated' })
     const vote = this.#votes.get(key) ?? noVote
     if (isAbove(vote.promised, ballot)) return refused({ kind: 'outbid', by: vote.promised })
-    if (!this.#votes.has(key) && key !== electorateKey && this.registers >= this.#registersMax) {
-      return refused({ kind: 'full' })
-    }
     if (question.kind === 'prepare') {
+      // Only new names are limited. Each needs a slot on a majority first, which bounds the rest.
+      const isNew = !this.#votes.has(key) && key !== electorateKey && question.isExisting !== true
+      if (isNew && this.registers >= this.#registersMax) return refused({ kind: 'full' })
       const { promised: _, ...known } = vote
       return this.#voted(key, { ...vote, promised: ballot }, { kind: 'promised', ...known })
     }

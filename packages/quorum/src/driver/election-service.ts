@@ -27,6 +27,7 @@ export interface ElectionServiceParts {
   readonly logger: Logger
 }
 
+const maintenance = { isMaintenance: true }
 /** Registers that are read at once. */
 const readsMax = 16
 /** Nodes that are asked whether there are voters already, before the first ones agree. */
@@ -153,11 +154,11 @@ export class ElectionService {
       case 'read':
         for (let at = 0; at < errand.keys.length; at += readsMax) {
           const some = errand.keys.slice(at, at + readsMax)
-          await Promise.all(some.map((key) => registers.change(key, () => undefined)))
+          await Promise.all(some.map((key) => registers.change(key, () => undefined, maintenance)))
         }
         return null
       case 'change': {
-        const { now } = await registers.change(electorateKey, errand.change)
+        const { now } = await registers.change(electorateKey, errand.change, maintenance)
         const electorate = now.value && decodeElectorate(now.version, now.value)
         if (!electorate) return null
         await voters.learn(electorate)

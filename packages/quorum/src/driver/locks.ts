@@ -235,7 +235,7 @@ class HeldLease implements Lease {
     try {
       const free = ({ value }: Versioned): null | undefined =>
         this.#isOwn(value) ? null : undefined
-      await registers.change(lockKey(this.name), free)
+      await registers.change(lockKey(this.name), free, { isMaintenance: true })
       onReleased(this.name)
     } catch (error) {
       const fields = { event: 'lock.kept', lock: this.name, ...errorFields(error) }
@@ -264,7 +264,7 @@ class HeldLease implements Lease {
     try {
       const same = ({ value }: Versioned): Uint8Array | undefined =>
         this.#isOwn(value) ? (value as Uint8Array) : undefined
-      const { now } = await registers.change(lockKey(this.name), same)
+      const { now } = await registers.change(lockKey(this.name), same, { isMaintenance: true })
       if (this.signal.aborted) return
       if (!this.#isOwn(now.value)) return this.#isLostBecause('somebody else has it')
       this.#end.cancel()

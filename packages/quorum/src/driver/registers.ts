@@ -34,6 +34,15 @@ export interface Changed {
   readonly changedTo: number | null
 }
 
+/** Options of `Registers.change`. */
+export interface ChangeOptions {
+  /**
+   * Marks work on an existing register that keeps a lock or the voter set alive. `pendingMax` and
+   * `registersMax` do not apply to it, so the caller must bound it.
+   */
+  readonly isMaintenance?: boolean
+}
+
 /** The first pause before another attempt, and the longest one. */
 const pauseMs = { baseMs: 10, maxMs: 200 }
 
@@ -66,15 +75,15 @@ export class Registers {
    * @throws `NO_QUORUM` when nothing has changed; `QUORUM_UNKNOWN` when the change may have taken effect;
    *   `LIMIT_REGISTERS`; `LIMIT_PENDING`
    */
-  async change(key: string, change: Change): Promise<Changed> {
+  async change(key: string, change: Change, options: ChangeOptions = {}): Promise<Changed> {
     const { pendingMax } = this.#parts.options
-    if (this.#pending >= pendingMax) {
+    if (this.#pending >= pendingMax && options.isMaintenance !== true) {
       const message = `${pendingMax} operations on locks and registers are unfinished (layers.quorum.pendingMax)`
       throw new NodosumError('ERR_NODOSUM_LIMIT_PENDING', message)
     }
     this.#pending += 1
     try {
-      const result = await this.#run(key, change)
+      const result = await this.#run(key, change, options)
       if (result.kind !== 'done') throw this.#errorOf(result, key)
       return { now: result.now, changedTo: result.changedTo }
     } finally {
@@ -82,9 +91,14 @@ export class Registers {
     }
   }
 
-  #run(key: string, change: Change): Promise<Result> {
+  #run(key: string, change: Change, { isMaintenance = false }: ChangeOptions): Promise<Result> {
     const { voters, ask, options, scheduler, random } = this.#parts
-    const operation = new Operation({ key, rounds: this.#rounds, change })
+    const operation = new Operation({
+      key,
+      rounds: this.#rounds,
+      change,
+      isExisting: isMaintenance,
+    })
     return new Promise((resolve, reject) => {
       let attempts = 0
       let next: TimerHandle | null = null

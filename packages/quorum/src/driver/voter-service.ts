@@ -133,8 +133,10 @@ export class VoterService {
       throw new Error(`${this.#parts.self} does not vote in epoch ${epoch}`)
     }
     // Registers are never removed, so they keep their places.
-    const keys = [...this.voter.votes.keys()].slice(from, from + keysPerPage)
-    const next = from + keys.length
+    const page = [...this.voter.votes].slice(from, from + keysPerPage)
+    // A name that was only read has no value to hand over.
+    const keys = page.filter(([, { writers }]) => writers.length > 0).map(([key]) => key)
+    const next = from + page.length
     return { keys, next: next < this.voter.votes.size ? next : null }
   }
 }
