@@ -103,7 +103,7 @@ export class TestCluster implements AsyncDisposable {
   /** Starts all nodes. `createTestCluster` calls it. */
   async begin(): Promise<void> {
     // Time would pass while they load.
-    await Promise.all([preloadTracing(), loadStore()])
+    await Promise.all([preloadTracing(), loadStore(), import('@nodosum/quorum')])
     const { size } = this.#members
     const join = size === 1 ? { alone: true } : { expect: size }
     await this.run(Promise.all([...this.#members.values()].map((one) => this.#start(one, join))))
