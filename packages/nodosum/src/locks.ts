@@ -23,7 +23,8 @@ export interface Register {
    * Sets the value if the register still has this version. `isSet` says whether; version and value are
    * those of the register then. With `undefined` the value is removed.
    *
-   * @throws `NO_QUORUM` when nothing has changed; `QUORUM_UNKNOWN` when it may have: read it again
+   * @throws `NO_QUORUM` when nothing has changed; `QUORUM_UNKNOWN` when it may have: read it again;
+   *   `MESSAGE_TOO_LARGE` above `layers.quorum.valueBytesMax`
    */
   compareAndSet(
     version: number,

@@ -1,5 +1,5 @@
 import type { BootId, Logger, NodeId, Random, Scheduler, TableSizes } from '@nodosum/kernel'
-import { type MessagingService, PayloadCodec } from '@nodosum/messaging'
+import type { MessagingService } from '@nodosum/messaging'
 import type {
   ElectionService,
   FrozenMember,
@@ -15,6 +15,7 @@ import { GatheredRequests } from './gathered-requests.ts'
 import { quorumApplication } from './internal-applications.ts'
 import type { QuorumSnapshot, Register, SingletonHandle } from './locks.ts'
 import type { NodeConfig } from './node-options.ts'
+import { RegisterCodec, voteLimitsOf } from './register-codec.ts'
 import { memoryDisk, openVoterDisk } from './voter-disk.ts'
 
 export interface QuorumParts {
@@ -32,12 +33,6 @@ export interface QuorumParts {
   readonly logger: Logger
 }
 
-/** Most bytes of values that leave as one request, roughly. */
-const togetherBytes = 262_144
-
-/** Most levels and values of what a register has. */
-const valueLimits = { depthMax: 32, itemsMax: 10_000 }
-
 /** Registers, locks and singletons of a node. */
 export class Quorum {
   readonly atomic: AtomicBroadcasts
@@ -46,7 +41,7 @@ export class Quorum {
   readonly #locks: Locks
   readonly #voters: VoterService
   readonly #elections: ElectionService
-  readonly #codec: PayloadCodec
+  readonly #codec: RegisterCodec
   readonly #newSingleton: (name: string, run: (turn: Turn) => unknown) => Singleton
   readonly #singletons = new Set<Singleton>()
 
@@ -68,8 +63,7 @@ export class Quorum {
     this.#voters = layer.voters
     this.#elections = layer.elections
     this.#newSingleton = layer.newSingleton
-    const bytesMax = parts.config.layers.quorum.valueBytesMax
-    this.#codec = new PayloadCodec({ ...valueLimits, bytesMax })
+    this.#codec = new RegisterCodec(voteLimitsOf(parts.config.layers).valueBytesMax)
   }
 
   /** @throws what `openVoterDisk` throws */
@@ -81,11 +75,12 @@ export class Quorum {
     const common = { options, scheduler, random, logger }
     const application = messaging.application(quorumApplication)
     const { timeoutMs } = options
+    const { votesPerMessage, keysPerMessage } = voteLimitsOf(config.layers)
     const send = async (node: string, requests: readonly VoterRequest[]) =>
       (await application.request(node, requests, { timeoutMs })) as readonly unknown[]
     const gathered = new GatheredRequests<VoterRequest>({
       send,
-      togetherMax: Math.ceil(togetherBytes / options.valueBytesMax),
+      togetherMax: votesPerMessage,
       scheduler,
     })
     // Alone, because it may be refused, and others with it.
@@ -101,6 +96,7 @@ export class Quorum {
       voters: parts.voters,
       process: bootId,
       disk,
+      keysPerMessage,
       ask,
     })
     const registers = new layer.Registers({
@@ -149,8 +145,7 @@ export class Quorum {
 
   register(name: string): Register {
     const key = `register/${name}`
-    const read = (bytes: Uint8Array | null): unknown =>
-      bytes === null ? undefined : this.#codec.decode(bytes.subarray(1), bytes[0] === 1)
+    const read = (bytes: Uint8Array | null): unknown => this.#codec.decode(bytes)
     return {
       name,
       get: async () => {
@@ -158,8 +153,7 @@ export class Quorum {
         return { version: now.version, value: read(now.value) }
       },
       compareAndSet: async (version, value) => {
-        const { bytes, cbor } = this.#codec.encode(value, 'value')
-        const next = value === undefined ? null : Uint8Array.of(cbor ? 1 : 0, ...bytes)
+        const next = this.#codec.encode(value)
         const { now, changedTo } = await this.#registers.change(key, (current) =>
           current.version === version ? next : undefined,
         )

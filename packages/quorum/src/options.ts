@@ -54,7 +54,8 @@ export const quorumOptions: OptionTable<QuorumOptions> = defineOptions({
       default: 4_096,
       min: 256,
       max: 1_048_576,
-      description: 'Maximum size of the value of a register. A larger one is refused.',
+      description:
+        'Maximum encoded size of a register value; the same on all nodes. A value must also be 2,048 bytes below layers.streams.messageBytesMax. A larger one is rejected with MESSAGE_TOO_LARGE.',
     }),
     pendingMax: integer({
       default: 16_384,

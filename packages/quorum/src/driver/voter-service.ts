@@ -22,12 +22,13 @@ export interface VoterServiceParts {
   /** Sends a request to a node. Rejects when it cannot be reached. */
   readonly ask: (node: string, request: VoterRequest) => Promise<unknown>
   readonly options: QuorumOptions
+  /** Register names that fit in one response of `ask`. At most 1,000 are sent. */
+  readonly keysPerMessage?: number | undefined
   /** Measures the age of leases. Without it, each node must watch a dead holder's lock for a whole lease. */
   readonly scheduler?: Clock | undefined
 }
 
-/** So many names of registers fit in a message. */
-const keysPerPage = 1_000
+const keysPerPageMax = 1_000
 
 /** What this node knows of the voters, and its own vote if it has one. */
 export class VoterService {
@@ -133,7 +134,8 @@ export class VoterService {
       throw new Error(`${this.#parts.self} does not vote in epoch ${epoch}`)
     }
     // Registers are never removed, so they keep their places.
-    const page = [...this.voter.votes].slice(from, from + keysPerPage)
+    const size = Math.min(this.#parts.keysPerMessage ?? keysPerPageMax, keysPerPageMax)
+    const page = [...this.voter.votes].slice(from, from + size)
     // A name that was only read has no value to hand over.
     const keys = page.filter(([, { writers }]) => writers.length > 0).map(([key]) => key)
     const next = from + page.length

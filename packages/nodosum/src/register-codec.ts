@@ -1,0 +1,81 @@
+import { isNodosumError, NodosumError } from '@nodosum/kernel'
+import { type EncodedPayload, PayloadCodec } from '@nodosum/messaging'
+import type { NodeConfig } from './node-options.ts'
+
+/** Upper bounds for what a vote carries besides its value: the name, ballots and 16 writers. */
+const voteOverhead = { bytes: 2_048, items: 128 }
+/** Upper bound for the UTF-8 name of a register, with its prefix. */
+const keyBytesMax = 512
+/** Larger batches would delay the votes behind them. */
+const batchBytesMax = 262_144
+/** The smallest `valueBytesMax`. */
+const valueBytesMin = 256
+const shapeLimits = { depthMax: 32, itemsMax: 10_000 }
+
+/** Sizes at which the traffic between voters fits the node's limits for one message. */
+export interface VoteLimits {
+  readonly valueBytesMax: number
+  readonly votesPerMessage: number
+  readonly keysPerMessage: number
+}
+
+export function voteLimitsOf({ quorum, streams, messaging }: NodeConfig['layers']): VoteLimits {
+  const { messageBytesMax } = streams
+  const fittingBytes = Math.max(valueBytesMin, messageBytesMax - voteOverhead.bytes)
+  const valueBytesMax = Math.min(quorum.valueBytesMax, fittingBytes)
+  const count = (...bounds: number[]): number => Math.max(1, Math.floor(Math.min(...bounds)))
+  return {
+    valueBytesMax,
+    votesPerMessage: count(
+      batchBytesMax / valueBytesMax,
+      messageBytesMax / (valueBytesMax + voteOverhead.bytes),
+      messaging.payloadItemsMax / voteOverhead.items,
+    ),
+    keysPerMessage: count(messageBytesMax / keyBytesMax, messaging.payloadItemsMax / 2),
+  }
+}
+
+/** Converts register values to their stored form: a byte that is 1 for CBOR and 0 for bytes, then the value. */
+export class RegisterCodec {
+  readonly #bytesMax: number
+  readonly #encoder: PayloadCodec
+  /** Has no size limit: a value that cannot be read cannot be replaced either. */
+  readonly #decoder = new PayloadCodec({ ...shapeLimits, bytesMax: Number.MAX_SAFE_INTEGER })
+
+  constructor(bytesMax: number) {
+    this.#bytesMax = bytesMax
+    this.#encoder = new PayloadCodec({ ...shapeLimits, bytesMax })
+  }
+
+  /** @throws `MESSAGE_TOO_LARGE`; `PAYLOAD_INVALID` */
+  encode(value: unknown): Uint8Array | null {
+    if (value === undefined) return null
+    const { bytes, cbor } = this.#encodePayload(value)
+    if (bytes.length > this.#bytesMax) throw this.#tooLarge()
+    const stored = new Uint8Array(1 + bytes.length)
+    stored[0] = cbor ? 1 : 0
+    stored.set(bytes, 1)
+    return stored
+  }
+
+  decode(stored: Uint8Array | null): unknown {
+    if (stored === null) return undefined
+    // A copy, because the bytes may be this node's own vote.
+    return this.#decoder.decode(Buffer.from(stored.subarray(1)), stored[0] === 1)
+  }
+
+  #encodePayload(value: unknown): EncodedPayload {
+    try {
+      return this.#encoder.encode(value, 'value')
+    } catch (error) {
+      // The payload codec names only the limit of messages.
+      throw isNodosumError(error, 'ERR_NODOSUM_MESSAGE_TOO_LARGE') ? this.#tooLarge() : error
+    }
+  }
+
+  #tooLarge(): NodosumError {
+    const bytesMax = this.#bytesMax
+    const message = `the encoded register value exceeds ${bytesMax} bytes: store less, or raise layers.quorum.valueBytesMax on every node and keep layers.streams.messageBytesMax ${voteOverhead.bytes} bytes above it`
+    return new NodosumError('ERR_NODOSUM_MESSAGE_TOO_LARGE', message, { details: { bytesMax } })
+  }
+}
