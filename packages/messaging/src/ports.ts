@@ -129,6 +129,10 @@ export interface Directory {
   absence?(node: NodeId): NodosumError | null
   /** The same for all members that run the application but get nothing. */
   absences?(application: ApplicationId): readonly NodosumError[]
+  /** Members that run the application and count as failed, but whose processes may return. */
+  unreachable?(application: ApplicationId): readonly NodeId[]
+  /** The process of a member; undefined when it is not known. */
+  bootId?(node: NodeId): string | undefined
   /** The tags of a member; undefined when it is not known. */
   tags(node: NodeId): Readonly<Record<string, string>> | undefined
   /** The estimated round trip in milliseconds, 0 to itself; undefined before one was measured. */

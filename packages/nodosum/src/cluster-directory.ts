@@ -18,6 +18,8 @@ export class ClusterDirectory implements Directory {
   readonly #rttMs: (node: NodeId) => number | undefined
   readonly absence: (node: NodeId) => NodosumError | null
   #candidates = new Map<string, readonly NodeId[]>()
+  #unreachable = new Map<string, readonly NodeId[]>()
+  #bootIds: Map<string, string> | null = null
   #present: Set<string> | null = null
   #tags: Map<string, Readonly<Record<string, string>>> | null = null
   readonly #treatedAsPresent = new Map<NodeId, number>()
@@ -43,6 +45,8 @@ export class ClusterDirectory implements Directory {
   /** The members have changed, or whether one is trusted. */
   changed(): void {
     this.#candidates = new Map()
+    this.#unreachable = new Map()
+    this.#bootIds = null
     this.#present = null
     this.#tags = null
   }
@@ -60,6 +64,24 @@ export class ClusterDirectory implements Directory {
       this.#candidates.set(application, found)
     }
     return found
+  }
+
+  unreachable(application: ApplicationId): readonly NodeId[] {
+    let found = this.#unreachable.get(application)
+    if (found === undefined) {
+      found = this.#members()
+        .filter(
+          ({ state, applications }) => state === 'failed' && applications.includes(application),
+        )
+        .map(({ nodeId }) => nodeId as NodeId)
+      this.#unreachable.set(application, found)
+    }
+    return found
+  }
+
+  bootId(node: NodeId): string | undefined {
+    this.#bootIds ??= new Map(this.#members().map(({ nodeId, bootId }) => [nodeId, bootId]))
+    return this.#bootIds.get(node)
   }
 
   absences(application: ApplicationId): readonly NodosumError[] {

@@ -65,7 +65,7 @@ function forwardSessionEvents(layers: Listeners): void {
 
 function forwardMemberEvents(layers: Listeners): void {
   const { nodeId, config, membership, directory, processes } = layers
-  const { pool, relays, sessions, trust, exchange, open } = layers
+  const { pool, relays, sessions, messaging, trust, exchange, open } = layers
   const aheadMax = Math.min(config.connectAheadMax, config.layers.topology.fullMeshMax)
   /** Of each pair, the node with the lower id opens the session in advance. */
   const openAhead = (member: Member): void => {
@@ -102,6 +102,7 @@ function forwardMemberEvents(layers: Listeners): void {
       sessions.peerRestarted(member.nodeId, member.bootId as BootId)
     }
     if (kind === 'restarted' || kind === 'alive') openAhead(member)
+    if (kind === 'alive' || kind === 'joined') messaging.memberReturned(member.nodeId)
   })
   // Not for each joined member: if many start at once, the first ones look like a small cluster.
   membership.onView(({ members }) => {

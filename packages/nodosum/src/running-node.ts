@@ -196,7 +196,12 @@ export class RunningNode implements Node {
     }
     if (event === 'away') {
       const back = listener as (absence: Absence) => void
-      return this.#layers.membership.onAway((durationMs) => inRootContext(back, { durationMs }))
+      const report = (durationMs: number): void => inRootContext(back, { durationMs })
+      const { membership, messaging } = this.#layers
+      const removers = [membership.onAway(report), messaging.onMissedBroadcasts(report)]
+      return () => {
+        for (const remove of removers) remove()
+      }
     }
     const heard = listener as (message: Undelivered) => void
     this.#undelivered.add(heard)

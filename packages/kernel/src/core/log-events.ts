@@ -138,6 +138,10 @@ export const logEvents = {
     meaning:
       'Dead letters were deleted, because they were too old or too many; `count` says how many.',
   },
+  'message.missed': {
+    levels: ['warn'],
+    meaning: 'This node may have missed broadcasts of `peer_id`. It emits `away`.',
+  },
   'message.replayed': {
     levels: ['info'],
     meaning: 'Dead letters are delivered again; `count` says how many.',

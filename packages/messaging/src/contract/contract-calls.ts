@@ -163,13 +163,14 @@ export function contractCalls(
   function broadcast(
     method: MessageMethod,
     payload: unknown,
-    options?: TypedBroadcastOptions,
+    given?: TypedBroadcastOptions,
   ): Promise<ReadonlyMap<string, Outcome>> {
+    const options = withGuarantee(method, given)
     checkContractCall('broadcast', method, options)
     const lane = laneOf(method, options?.lane)
     const waiting = sendWaiting(lane, options)
-    return checkThenSend(method, payload, options, waiting, (checked, given) =>
-      lane.broadcast(checked, given, method.name),
+    return checkThenSend(method, payload, options, waiting, (checked, kept) =>
+      lane.broadcast(checked, kept, method.name),
     )
   }
 
@@ -206,13 +207,14 @@ export function contractCalls(
 }
 
 /** A contract can say how its messages are sent. */
-function withGuarantee(
+function withGuarantee<Options extends TypedSendOptions | TypedBroadcastOptions>(
   method: MessageMethod | undefined,
-  options: TypedSendOptions | undefined,
-): TypedSendOptions | undefined {
-  const guarantee = method?.guarantee
-  if (guarantee === undefined) return options
-  return options === undefined ? { guarantee } : { guarantee, ...copyOf(options) }
+  options: Options | undefined,
+): Options | undefined {
+  if (method?.guarantee === undefined) return options
+  // An explicit `guarantee: undefined` must not switch it off.
+  const guarantee = options?.guarantee ?? method.guarantee
+  return { ...(options && copyOf(options)), guarantee } as Options
 }
 
 /** The value that a schema made. @throws `PAYLOAD_INVALID` */

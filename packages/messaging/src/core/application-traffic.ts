@@ -21,7 +21,7 @@ export interface MessageSnapshot {
   readonly expired: number
   /** Accepted messages whose receiver was lost before it confirmed them. */
   readonly unknown: number
-  /** Accepted messages that did not end as delivered, by error code. */
+  /** Accepted messages and broadcast copies that did not end as delivered, by error code. */
   readonly dropped: Readonly<Record<string, number>>
   readonly payloadBytes: HistogramSnapshot
   /** From acceptance until this node knows that the handler has started. One message a lane at a time. */

@@ -207,7 +207,8 @@ export class LaneLedger {
       this.#endedAhead -= 1
       return
     }
-    this.#counters.delivered += 1
+    // A gap notice is not a message of the application.
+    if (message.confirmation?.isQuiet !== true) this.#counters.delivered += 1
     message.confirmation?.confirmed()
   }
 

@@ -78,16 +78,11 @@ function isWithin(value: number, min: number, max: number): boolean {
 /** Longest time that a stored message is delivered. */
 const expiresInMsMost = 31_536_000_000
 
-const broadcastKnown: CallOptions = new Map([
+const messageKnown: CallOptions = new Map([
   ['confirm', callChoice('accepted', 'received', 'handled')],
   ['timeoutMs', callDuration(1)],
   ['signal', callSignal],
-  ['includeSelf', callFlag],
   ...beside,
-])
-const sendKnown: CallOptions = new Map([
-  ...[...broadcastKnown].filter(([name]) => name !== 'includeSelf'),
-  ['idempotencyKey', callKey],
   ['guarantee', { takes: "'at-least-once'", accepts: (value) => value === 'at-least-once' }],
   [
     'expiresInMs',
@@ -117,6 +112,8 @@ const sendKnown: CallOptions = new Map([
     },
   ],
 ])
+const sendKnown: CallOptions = new Map([...messageKnown, ['idempotencyKey', callKey]])
+const broadcastKnown: CallOptions = new Map([...messageKnown, ['includeSelf', callFlag]])
 const laneKnown: CallOptions = new Map([['class', callChoice('interactive', 'bulk', 'scheduled')]])
 const requestKnown: CallOptions = new Map([
   ['timeoutMs', callDuration(1)],
@@ -181,7 +178,17 @@ export function checkRequest(to: unknown, options: RequestOptions | undefined): 
 
 /** @throws `CONFIG_INVALID` for an option that is wrong */
 export function checkBroadcast(options: BroadcastOptions | undefined): void {
-  if (options !== undefined) checkCallOptions(calls.broadcast, options, broadcastKnown)
+  if (options === undefined) return
+  checkCallOptions(calls.broadcast, options, broadcastKnown)
+  checkBroadcastGuarantee(calls.broadcast, options)
+}
+
+/** A durable broadcast may wait for its first deliveries, unless they can only start later. */
+function checkBroadcastGuarantee(call: string, options: BroadcastOptions): void {
+  const { guarantee, transaction, notBefore } = options
+  if (guarantee === undefined || transaction !== undefined || notBefore !== undefined) {
+    checkGuarantee(call, options)
+  }
 }
 
 type ContractCallName = 'request' | 'send' | 'broadcast' | 'broadcastAtomic' | 'stream'
@@ -253,6 +260,7 @@ export function checkContractCall(
   if (options === undefined) return
   checkCallOptions(call, options, known)
   if (name === 'send') checkGuarantee(call, options)
+  if (name === 'broadcast') checkBroadcastGuarantee(call, options)
   const { to, idempotencyKey } = options as { to?: unknown; idempotencyKey?: string }
   if (to === undefined) return
   checkKey(call, to, { idempotencyKey })

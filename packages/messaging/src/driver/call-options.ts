@@ -68,12 +68,8 @@ export interface SendOptions {
   readonly idempotencyKey?: string | undefined
 }
 
-/** As for `send`, without the guarantees that need one receiver. */
-export interface BroadcastOptions
-  extends Omit<
-    SendOptions,
-    'guarantee' | 'expiresInMs' | 'deliveriesMax' | 'notBefore' | 'transaction' | 'idempotencyKey'
-  > {
+/** As for `send`. With `guarantee`, one copy is stored for each receiver, and `confirm` is allowed. */
+export interface BroadcastOptions extends Omit<SendOptions, 'idempotencyKey'> {
   /** Also sends to this node, if it runs the application. Default: false. */
   readonly includeSelf?: boolean | undefined
 }

@@ -1,9 +1,11 @@
 import type { BootId, Logger, NodeId, Random, Scheduler, Tracing } from '@nodosum/kernel'
 import type { PayloadCodec } from '../adapters/cbor-payload.ts'
+import type { BroadcastBudget } from '../core/broadcast-budget.ts'
 import type { HandledMessages } from '../core/handled-messages.ts'
 import type { MemoryBudget } from '../core/memory-budget.ts'
 import type { MessagingOptions } from '../options.ts'
 import type { AccessRules, Directory } from '../ports.ts'
+import type { GapListeners } from './gap-listeners.ts'
 import type { HandlerTurn } from './handler-turn.ts'
 import type { KeyedCalls } from './keyed-calls.ts'
 import type { Keeper } from './stored-call.ts'
@@ -23,6 +25,8 @@ export interface Environment {
   readonly messageBytesMax: number
   readonly codec: PayloadCodec
   readonly memory: MemoryBudget
+  readonly broadcasts: BroadcastBudget
+  readonly gaps: GapListeners
   readonly turn: HandlerTurn
   readonly waits: Waits
   readonly handled: HandledMessages

@@ -5,6 +5,7 @@ import { type CallEntry, CallTable } from '../core/call-table.ts'
 import { isThenable } from '../core/thenable.ts'
 import type { IncomingLane } from '../ports.ts'
 import { decodeHeaders, type Envelope, envelopeBit, plainEnvelope } from '../wire/envelope.ts'
+import { decodeGapNotice } from '../wire/gap-notice.ts'
 import { type Failure, messageFrame } from '../wire/message-frames.ts'
 import { AccessGate } from './access-gate.ts'
 import { ownsKey } from './admission.ts'
@@ -36,6 +37,7 @@ export class InboundMessages {
   #startedSequence = 0
   #confirmedSequence = 0
   #undecodable = 0
+  #hasBroadcasts = false
   #isClosed = false
 
   constructor(channel: PeerChannel, lane: IncomingLane, handlers: Handlers) {
@@ -57,7 +59,8 @@ export class InboundMessages {
     }
     const bits = bytes[start] as number
     this.#started(sequence)
-    this.#handlers.traffic.messages.received += 1
+    const isNotice = (bits & envelopeBit.gap) !== 0
+    if (!isNotice) this.#handlers.traffic.messages.received += 1
     let at = start + 1
     let envelope = plainEnvelope
     if ((bits & envelopeBit.headers) !== 0) {
@@ -67,6 +70,10 @@ export class InboundMessages {
         return this.#refuse(sequence, refusal('ERR_NODOSUM_DECODE_FAILED', 'headers'))
       }
       at = reader.offset
+    }
+    if (isNotice) return this.#gapNotice(bytes.subarray(at, end))
+    if ((bits & envelopeBit.broadcast) !== 0 && envelope.storedId === null) {
+      this.#hasBroadcasts = true
     }
     const { access } = this.#channel.environment
     if (access !== null) {
@@ -134,8 +141,23 @@ export class InboundMessages {
 
   closed(): void {
     this.#isClosed = true
+    // The backlog of a paused lane ends with its session, and the sender may be gone for good.
+    if (this.#hasBroadcasts && this.#holds.isPaused) this.#missedBroadcasts(0)
     this.#holds.close()
     for (const { context } of this.#running.all()) context.abort()
+  }
+
+  #gapNotice(bytes: Uint8Array): void {
+    const notice = decodeGapNotice(bytes)
+    if (notice === null) return this.#channel.broken('a gap notice does not decode')
+    const isForThisProcess = ['', this.#channel.environment.bootId].includes(notice.bootId)
+    if (isForThisProcess) this.#missedBroadcasts(notice.durationMs)
+  }
+
+  #missedBroadcasts(durationMs: number): void {
+    const { application, isRunning, draining } = this.#handlers
+    if (!isRunning || draining) return
+    this.#channel.environment.gaps.report(application, this.#channel.session.peer, durationMs)
   }
 
   #started(sequence: number): void {

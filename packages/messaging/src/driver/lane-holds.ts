@@ -29,6 +29,10 @@ export class LaneHolds {
     this.#handlers = handlers
   }
 
+  get isPaused(): boolean {
+    return this.#reasons !== 0
+  }
+
   /** A handler is about to be called. */
   begin(): void {
     this.#handlers.environment.turn.begin()

@@ -3,6 +3,7 @@ import { inRootContext } from '@nodosum/kernel/node'
 import { OldestRequests, type PendingRequest } from '../core/oldest-requests.ts'
 import type { AccessRules, Session, Sessions } from '../ports.ts'
 import type { Environment } from './environment.ts'
+import { messageIdPrefix } from './message-id.ts'
 import { type LinkEvents, PeerLink } from './peer-link.ts'
 
 /** The links of this node: one for each session. */
@@ -12,6 +13,7 @@ export class PeerLinks {
   readonly #events: LinkEvents
   readonly #links = new Map<Session, PeerLink>()
   #closed: NodosumError | null = null
+  #droppedCopies = 0
 
   constructor(environment: Environment, sessions: Sessions, events: LinkEvents) {
     this.environment = environment
@@ -57,6 +59,14 @@ export class PeerLinks {
     return new NodosumError('ERR_NODOSUM_PEER_UNKNOWN', message)
   }
 
+  /** Reports a broadcast copy that never reached a session. */
+  reportDropped(application: string, to: NodeId, code: string): void {
+    // No lane has the serial number 0, so the id is unique.
+    const messageId =
+      messageIdPrefix(this.environment.bootId, { serial: 0 }) + ++this.#droppedCopies
+    this.#events.undelivered({ application, messageId, to, code })
+  }
+
   /** From now on nothing new leaves this node. Replies and confirmations still do. */
   close(error: NodosumError): void {
     this.#closed = error
@@ -83,14 +93,14 @@ export class PeerLinks {
 
   /** Messages and requests of this node without an outcome. */
   get inFlight(): number {
-    let sum = 0
+    let sum = this.environment.broadcasts.copies
     for (const link of this.#links.values()) sum += link.inFlight
     return sum
   }
 
   /** Messages of this node whose handlers are not known to have started. */
   get notStarted(): number {
-    let sum = 0
+    let sum = this.environment.broadcasts.copies
     for (const link of this.#links.values()) sum += link.notStarted
     return sum
   }

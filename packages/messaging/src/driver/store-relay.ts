@@ -31,9 +31,10 @@ export function checkTakeover(
   senders: readonly Sender[],
 ): void {
   if (rules.isDryRun) return
-  const { method } = callIn(envelope)
+  const { method, isBroadcast } = callIn(envelope)
+  const verb = isBroadcast ? 'broadcast' : 'send'
   for (const sender of senders) {
-    const { refusal } = rules.judge({ application, method, verb: 'send', ...sender })
+    const { refusal } = rules.judge({ application, method, verb, ...sender })
     if (refusal !== null) throw Object.assign(new Error(refusal), { retryable: true })
   }
 }

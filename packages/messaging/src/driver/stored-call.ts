@@ -19,6 +19,8 @@ export interface StoredCall {
   readonly headers?: Readonly<Record<string, string>> | undefined
   readonly correlationId?: string | undefined
   readonly idempotencyKey?: string | undefined
+  /** A copy of a broadcast, which access rules authorize by that verb. */
+  readonly isBroadcast?: true | undefined
 }
 
 /** A message to be delivered at least once. */
@@ -33,6 +35,8 @@ export interface MessageToKeep {
 
 /** Takes messages that are to be delivered at least once. */
 export interface Keeper {
+  /** Opens the store. @throws `CONFIG_INVALID` for a node without one */
+  open(): Promise<void>
   /** Resolves with the id of the message when it is on disk. */
   keep(message: MessageToKeep): Promise<string>
   /** Records in a transaction that a message is handled. False if it was before. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { MessageContext } from '../../src/index.ts'
-import { failure, settle, TestCluster, until } from '../cluster.ts'
+import { failure, TestCluster } from '../cluster.ts'
 
 function twoNodes(options: object = {}) {
   const cluster = new TestCluster()
@@ -84,8 +84,8 @@ describe('headers', () => {
     await a.orders.send('b', payload, { confirm: 'handled' })
     const large = failure(a.orders.send('b', payload, { headers: { a: 'b' }, confirm: 'handled' }))
     expect(await large).toMatchObject({ code: 'ERR_NODOSUM_MESSAGE_TOO_LARGE' })
-    const outcomes = await a.orders.broadcast(payload, { headers: { a: 'b' } })
-    expect(outcomes.get('b')).toMatchObject({ code: 'ERR_NODOSUM_MESSAGE_TOO_LARGE' })
+    const broadcast = failure(a.orders.broadcast(payload, { headers: { a: 'b' } }))
+    expect(await broadcast).toMatchObject({ code: 'ERR_NODOSUM_MESSAGE_TOO_LARGE' })
   })
 })
 
@@ -104,31 +104,5 @@ describe('a broadcast', () => {
     expect(a.counts.accepted).toBe(0)
     a.orders.configure({ broadcastMax: 4 })
     expect((await a.orders.broadcast(1, { confirm: 'received' })).size).toBe(4)
-  })
-
-  it('waits for nobody’s room, also with a confirmation', async () => {
-    const cluster = new TestCluster()
-    const [a, b, c] = [cluster.node('a'), cluster.node('b'), cluster.node('c')]
-    for (const node of [b, c]) node.orders.onMessage(() => undefined)
-    await a.orders.broadcast(0, { confirm: 'received' })
-    cluster.wire.holds = true
-    cluster.wire.roomBytes = 50
-    while (a.orders.trySend('b', new Uint8Array(10)) === 'accepted');
-    const waiting = failure(a.orders.send('b', 'waits for room'))
-    let outcomes: ReadonlyMap<string, unknown> | undefined
-    void a.orders.broadcast(new Uint8Array(10), { confirm: 'handled' }).then((all) => {
-      outcomes = all
-    })
-    await settle()
-    cluster.wire.holds = false
-    cluster.end(a, c).wake()
-    await until(() => outcomes !== undefined)
-    expect(outcomes?.get('b')).toMatchObject({
-      status: 'refused',
-      code: 'ERR_NODOSUM_BACKPRESSURE',
-    })
-    expect(outcomes?.get('c')).toEqual({ status: 'delivered' })
-    cluster.scheduler.runFor(5_000)
-    await waiting
   })
 })

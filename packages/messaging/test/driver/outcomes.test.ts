@@ -219,23 +219,6 @@ describe('broadcast', () => {
     expect(a.counts).toMatchObject({ accepted: 5, delivered: 5 })
   })
 
-  it('waits for nobody: a full buffer is that node’s outcome', async () => {
-    const { cluster, a, b } = twoNodes()
-    const c = cluster.node('c')
-    for (const node of [b, c]) node.orders.onMessage(() => undefined)
-    await a.orders.broadcast(0, { confirm: 'received' })
-    cluster.wire.holds = true
-    cluster.wire.roomBytes = 50
-    while (a.orders.trySend('b', new Uint8Array(10)) === 'accepted');
-    const outcomes = await a.orders.broadcast(new Uint8Array(10))
-    expect(outcomes.get('b')).toMatchObject({
-      status: 'refused',
-      code: 'ERR_NODOSUM_BACKPRESSURE',
-      error: { code: 'ERR_NODOSUM_BACKPRESSURE' },
-    })
-    expect(outcomes.get('c')).toEqual({ status: 'accepted' })
-  })
-
   it('tells refused, rejected, unknown and handled with an error apart', async () => {
     const { cluster, a, b } = twoNodes()
     const [c, d] = [cluster.node('c'), cluster.node('d')]

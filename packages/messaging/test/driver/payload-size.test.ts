@@ -29,14 +29,7 @@ const ways: readonly [string, string, (a: TestNode, bytes: number) => Promise<un
     'the message to b',
     ({ orders }, n) => orders.send('b', new Uint8Array(n), { confirm: 'handled' }),
   ],
-  [
-    'broadcast',
-    'the message to b',
-    async ({ orders }, n) => {
-      const outcome = (await orders.broadcast(new Uint8Array(n))).get('b')
-      if (outcome !== undefined && 'error' in outcome) throw outcome.error
-    },
-  ],
+  ['broadcast', 'the broadcast', ({ orders }, n) => orders.broadcast(new Uint8Array(n))],
   ['request', 'the request to b', ({ orders }, n) => orders.request('b', new Uint8Array(n))],
   ['a reply', 'b: the reply', ({ orders }, n) => orders.request('b', { replyBytes: n })],
 ]

@@ -47,7 +47,7 @@ describe('why there is no session travels along', () => {
     [
       'broadcast',
       async ({ orders }) => {
-        const outcome = (await orders.broadcast(1)).get('b')
+        const outcome = (await orders.broadcast(1, { timeoutMs })).get('b')
         return outcome !== undefined && 'error' in outcome ? outcome.error : outcome
       },
     ],

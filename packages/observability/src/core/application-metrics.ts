@@ -14,8 +14,10 @@ import {
  * its first value, so the first failures after a start would be missing.
  */
 const droppedFromStart = {
+  backpressure: 0,
   delivery_unknown: 0,
   no_handler: 0,
+  not_connected: 0,
   not_owner: 0,
   payload_invalid: 0,
   peer_draining: 0,
@@ -55,7 +57,7 @@ export const applicationMetrics: readonly Metric[] = [
   {
     name: 'nodosum_messages_dropped_total',
     type: 'counter',
-    help: 'Accepted messages that were not delivered, by error code.',
+    help: 'Accepted messages and broadcast copies that were not delivered, by error code.',
     labels: ['application', 'reason'],
     samples: each(({ messages }) =>
       by('reason', { ...droppedFromStart, ...byReason(messages.dropped) }),

@@ -1,0 +1,50 @@
+/** Approximate memory of one queued copy, without its payload. */
+export const copyOverheadBytes = 512
+
+/** The payload of one broadcast. All queued copies share it, so it is counted once. */
+export interface SharedPayload {
+  readonly bytes: number
+  copies: number
+}
+
+/**
+ * Memory of the broadcast copies that are queued on this node. It is separate from `MemoryBudget`:
+ * a stalled receiver must not cause `MEMORY_PRESSURE` for calls to healthy ones.
+ */
+export class BroadcastBudget {
+  readonly maxBytes: number
+  #bytes = 0
+  #copies = 0
+
+  constructor(maxBytes: number) {
+    this.maxBytes = maxBytes
+  }
+
+  get bytes(): number {
+    return this.#bytes
+  }
+
+  get copies(): number {
+    return this.#copies
+  }
+
+  /** Whether a queue of this size should slow down the callers that fill it. */
+  isHigh(queueBytes: number): boolean {
+    return queueBytes >= this.maxBytes / 8 || (queueBytes > 0 && this.#bytes >= this.maxBytes / 2)
+  }
+
+  /** An empty queue always takes a copy, so that stalled receivers cannot shut out a healthy one. */
+  isFull(queueBytes: number): boolean {
+    return queueBytes >= this.maxBytes / 2 || (queueBytes > 0 && this.#bytes >= this.maxBytes)
+  }
+
+  take(payload: SharedPayload): void {
+    this.#copies += 1
+    this.#bytes += copyOverheadBytes + (payload.copies++ === 0 ? payload.bytes : 0)
+  }
+
+  give(payload: SharedPayload): void {
+    this.#copies -= 1
+    this.#bytes -= copyOverheadBytes + (--payload.copies === 0 ? payload.bytes : 0)
+  }
+}

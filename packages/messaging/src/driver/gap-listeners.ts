@@ -1,0 +1,33 @@
+import { errorFields, type Logger, type NodeId } from '@nodosum/kernel'
+import { inRootContext } from '@nodosum/kernel/node'
+
+/** The listeners that this node calls when it has missed broadcasts. */
+export class GapListeners {
+  readonly #listeners = new Set<(durationMs: number) => void>()
+  readonly #logger: Logger
+
+  constructor(logger: Logger) {
+    this.#logger = logger
+  }
+
+  /** @returns a function that removes the listener */
+  add(listener: (durationMs: number) => void): () => void {
+    this.#listeners.add(listener)
+    return () => void this.#listeners.delete(listener)
+  }
+
+  report(application: string, from: NodeId, durationMs: number): void {
+    this.#logger.warn(
+      { event: 'message.missed', application, peer_id: from },
+      `this node may have missed broadcasts of ${application} from ${from}`,
+    )
+    for (const listener of [...this.#listeners]) {
+      try {
+        inRootContext(listener, durationMs)
+      } catch (error) {
+        const fields = { event: 'task.failed', task: 'away', ...errorFields(error) }
+        this.#logger.error(fields, 'a listener for missed broadcasts failed')
+      }
+    }
+  }
+}

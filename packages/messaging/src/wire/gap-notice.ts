@@ -1,0 +1,31 @@
+import { ByteReader, ByteWriter } from '@nodosum/kernel'
+
+/**
+ * The method name of a gap notice. No contract can declare it, so a release that does not know the
+ * envelope bit refuses the notice with `NO_HANDLER` instead of passing it to a handler.
+ */
+export const gapMethod = 'nodosum.gap'
+
+const bootIdBytesMax = 64
+
+/** Informs a process that it has missed broadcasts on the lane that carries the notice. */
+export interface GapNotice {
+  /** The process that missed them; empty if the sender does not know it. */
+  readonly bootId: string
+  /** Time between the first and the last missed broadcast. */
+  readonly durationMs: number
+}
+
+export function encodeGapNotice({ bootId, durationMs }: GapNotice): Uint8Array {
+  const writer = new ByteWriter()
+  writer.text(bootId)
+  writer.varint(Math.round(durationMs))
+  return writer.finish()
+}
+
+/** Returns null for a malformed notice. Trailing bytes are reserved for later releases. */
+export function decodeGapNotice(bytes: Uint8Array): GapNotice | null {
+  const reader = new ByteReader(bytes)
+  const notice = { bootId: reader.text(bootIdBytesMax), durationMs: reader.varint() }
+  return reader.failed ? null : notice
+}
