@@ -12,6 +12,8 @@ interface Expected {
   readonly started: number
   /** Told to `undelivered`. */
   readonly undelivered: number
+  /** Broadcast copies that were refused, which `undelivered` reports too: for sure, and at most. */
+  readonly refusedCopies: readonly [min: number, max: number]
 }
 
 /** Nobody misbehaves here, whatever breaks and however much there is to do. */
@@ -54,7 +56,7 @@ export function checkCounters(checker: StackChecker, process: StackProcess, node
 const remoteError = 'ERR_NODOSUM_REMOTE_ERROR'
 
 function checkMessages(
-  { taken, maybe, started, undelivered }: Expected,
+  { taken, maybe, started, undelivered, refusedCopies: [min, max] }: Expected,
   counters: ApplicationMetrics,
   violated: (words: string) => void,
 ): void {
@@ -63,24 +65,29 @@ function checkMessages(
     violated(`${taken} to ${taken + maybe} were taken`)
   }
   if (delivered > started) violated(`${started} handlers have started`)
-  if (rejected + expired + unknown !== undelivered) {
+  const refused = undelivered - rejected - expired - unknown
+  const dropped = Object.values(counters.messages.dropped).reduce((sum, count) => sum + count, 0)
+  if (refused < min || refused > max || dropped !== undelivered) {
     violated(`${undelivered} were told as undelivered`)
   }
 }
 
 function expectedOf(process: StackProcess, calls: readonly Call[], application: string): Expected {
-  let [taken, maybe, started] = [0, 0, 0]
+  let [taken, maybe, started, refused, mayBeRefused] = [0, 0, 0, 0, 0]
   for (const call of calls) {
     for (const copy of countedOf(call)) {
       if (copy.hasStarted) started += 1
       if (copy.hasStarted || copy.taken === 'yes') taken += 1
       else if (copy.taken === 'maybe') maybe += 1
+      else if (call.way === 'broadcast') refused += 1
     }
+    if (call.answer === null && call.way === 'broadcast') mayBeRefused += copiesMax
     // Nobody has been told yet which copies there are.
     if (call.answer === null && call.way !== 'try') maybe += copiesMax
   }
   const told = [...process.undelivered.values()].filter((one) => one.application === application)
-  return { taken, maybe, started, undelivered: told.length }
+  const refusedCopies = [refused, refused + mayBeRefused] as const
+  return { taken, maybe, started, undelivered: told.length, refusedCopies }
 }
 
 /** A broadcast reaches every node. */
@@ -110,7 +117,13 @@ export function checkConservation(checker: StackChecker, process: StackProcess):
   for (const application of messageApplications) {
     const missing = process.calls
       .filter((call) => call.application === application)
-      .flatMap((call) => countedOf(call).map((copy) => ({ ...copy, id: call.job.id })))
+      .flatMap((call) =>
+        countedOf(call).map((copy) => {
+          // A refused copy of a broadcast must be reported too.
+          const isRefusedCopy = call.way === 'broadcast' && copy.taken === 'no'
+          return { ...copy, taken: isRefusedCopy ? 'yes' : copy.taken, id: call.job.id }
+        }),
+      )
       .filter(({ hasStarted, taken }) => !hasStarted && taken !== 'no')
     const told = [...process.undelivered]
       .filter(
