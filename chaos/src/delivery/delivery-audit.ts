@@ -194,8 +194,12 @@ function judgeFires(
     missing.set(to, [...(missing.get(to) ?? []), key])
   }
   const told = new Map<string, number>()
+  const refused = refusedCopies(journal)
   for (const [messageId, { to }] of journal.undelivered) {
-    if (!startedIds.has(messageId)) told.set(to, (told.get(to) ?? 0) + 1)
+    // The report of a refused copy does not account for an accepted message.
+    const left = wasNeverSent(messageId) ? (refused.get(to) ?? 0) : 0
+    if (left > 0) refused.set(to, left - 1)
+    else if (!startedIds.has(messageId)) told.set(to, (told.get(to) ?? 0) + 1)
   }
   for (const [to, keys] of missing) {
     const silent = keys.length - (told.get(to) ?? 0)
@@ -203,6 +207,21 @@ function judgeFires(
       problems.add(`lost silently: ${silent} of ${journal.node} to ${to}, such as`, keys[0] ?? '')
     }
   }
+}
+
+/** Refused copies of broadcasts, by receiver. */
+function refusedCopies(journal: DeliveryJournal): Map<string, number> {
+  const broadcasts = new Set(journal.intents.filter(({ to }) => to === null).map(({ id }) => id))
+  const counts = new Map<string, number>()
+  for (const key of journal.refused.keys()) {
+    if (broadcasts.has(idOf(key))) counts.set(nodeOf(key), (counts.get(nodeOf(key)) ?? 0) + 1)
+  }
+  return counts
+}
+
+/** The id of a broadcast copy that never reached a session has 0 in place of its lane. */
+function wasNeverSent(messageId: string): boolean {
+  return messageId.split('.')[1] === '0'
 }
 
 /**

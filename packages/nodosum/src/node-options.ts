@@ -63,7 +63,7 @@ export interface NodeOptions {
    */
   readonly join?:
     | {
-        /** Forms a cluster when this many nodes see each other: the number that you start with. */
+        /** Forms a cluster when this many nodes see each other. Use a majority of your nodes. */
         readonly expect?: number | undefined
         /** Forms a cluster alone if it finds no other node. Excludes `expect`. */
         readonly alone?: boolean | undefined
@@ -134,7 +134,10 @@ export interface NodeOptions {
    * than half of them have to be there.
    */
   readonly voters?: readonly string[] | undefined
-  /** Survives restarts: keeps gossip keys, known addresses, and a random node id. */
+  /**
+   * Directory for durable state: the only copy of this node's stored messages, dead letters and
+   * votes, and also its gossip keys, known addresses and random node id.
+   */
   readonly dataDirectory?: string | undefined
   /** Directory that nodes in profile development share. Default: one per user and cluster. */
   readonly developmentDirectory?: string | undefined

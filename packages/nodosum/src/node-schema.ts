@@ -300,7 +300,7 @@ const table = defineOptions({
         .string()
         .optional()
         .describe(
-          'Directory for what survives a restart: gossip keys, known addresses, the number of starts, and a random node id.',
+          'Directory for durable state: the only copy of the stored messages, dead letters and votes of this node, and also its gossip keys, known addresses and random node id.',
         ),
       developmentDirectory: z
         .string()

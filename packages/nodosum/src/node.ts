@@ -104,7 +104,7 @@ export interface DrainReport {
   readonly stored: number
 }
 
-/** A time in which the other members did without this node. */
+/** A period in which this node counted as failed, or missed broadcasts. */
 export interface Absence {
   readonly durationMs: number
 }
@@ -164,7 +164,8 @@ export interface Node extends TypedCalls {
    */
   on(event: 'member', listener: (change: MemberChange) => void): () => void
   /**
-   * Calls the listener for each message of this node that was accepted and not delivered.
+   * Calls the listener for each message of this node that was accepted and not delivered, and for each
+   * copy of a broadcast that was dropped.
    *
    * @returns a function that removes the listener
    */
@@ -173,7 +174,8 @@ export interface Node extends TypedCalls {
    * Calls the listener when this node is back after it was away: its process stood still, the machine was
    * asleep, or it was cut off, so that the others declared it failed. It has missed broadcasts, and keys
    * had other owners, so flush your caches. While the others hold this node back, it misses more: then
-   * the event comes a second time when that ends.
+   * the event comes a second time when that ends. It also comes when a sender has dropped broadcasts for
+   * this node.
    *
    * @returns a function that removes the listener
    */
@@ -193,7 +195,7 @@ export interface Node extends TypedCalls {
    */
   reloadCertificates(identity?: IdentityOptions): Promise<void>
   /**
-   * Changes options of the running node: `identity`, `revoked`, `tags`, `configVersion`, `logLevel` of the
+   * Changes options of the running node: `identity`, `access`, `revoked`, `tags`, `configVersion`, `logLevel` of the
    * default logger, and the options of `layers.messaging` that the reference calls hot. You can
    * pass the whole configuration: unchanged options are ignored. Applies all changes or none.
    *

@@ -1,7 +1,7 @@
 import type { MessageSnapshot } from '../core/application-traffic.ts'
 import type { PolicySnapshot } from './application-policy.ts'
 
-/** An accepted message that did not end as delivered. */
+/** An accepted message, or a copy of a broadcast, that did not end as delivered. */
 export interface Undelivered {
   readonly application: string
   readonly messageId: string

@@ -66,7 +66,7 @@ function waiting(dead: readonly string[], facts: ClusterFacts): Conclusion | nul
   return found(
     'missing founders',
     'no cluster exists yet, and neither join.expect nor join.alone is set, so no node may form one',
-    'set join.expect on all nodes to the number that you start with',
+    'set join.expect on all nodes to more than half of their number',
   )
 }
 
