@@ -166,18 +166,32 @@ describe('calls that are wrong', () => {
   it('answers 503 to a call beyond the limit, and goes on when others have ended', async () => {
     const handler = api(['read'])
     const open = await Promise.all(Array.from({ length: 64 }, () => handler(at('/api/v1/live'))))
-    expect(await statusOf(handler, at('/livez'))).toBe(503)
+    expect(await statusOf(handler, at('/api/v1/members'))).toBe(503)
     await open[0]?.body?.cancel()
-    expect(await statusOf(handler, at('/livez'))).toBe(200)
+    expect(await statusOf(handler, at('/api/v1/members'))).toBe(200)
     for (const { body } of open.slice(1)) await body?.cancel()
+  })
+
+  it('answers probes and drains while open dashboards hold every other slot', async () => {
+    const handler = api(['read', 'operate'])
+    const open = await Promise.all(Array.from({ length: 64 }, () => handler(at('/api/v1/live'))))
+    for (const path of ['/livez', '/readyz', '/healthz', '/metrics']) {
+      expect(await statusOf(handler, at(path))).toBe(200)
+    }
+    for (const path of ['/debug/drain', '/api/v1/members/b/drain']) {
+      expect(await statusOf(handler, at(path, { method: 'POST' }))).toBe(202)
+    }
+    const unread = await Promise.all(Array.from({ length: 64 }, () => handler(at('/livez'))))
+    expect(await statusOf(handler, at('/livez'))).toBe(503)
+    for (const { body } of [...open, ...unread]) await body?.cancel()
   })
 
   it('counts an answer until somebody has read it', async () => {
     const handler = api(['read'])
     const slow = await Promise.all(Array.from({ length: 64 }, () => handler(at('/api/v1/members'))))
-    expect(await statusOf(handler, at('/livez'))).toBe(503)
+    expect(await statusOf(handler, at('/api/v1/members'))).toBe(503)
     for (const answer of slow) await answer.json()
-    expect(await statusOf(handler, at('/livez'))).toBe(200)
+    expect(await statusOf(handler, at('/api/v1/members'))).toBe(200)
   })
 })
 

@@ -26,6 +26,9 @@ import { voterRoutes } from './routes/voter-routes.ts'
 /** Calls that are answered at the same time; an open page holds one. */
 const callsMax = 64
 
+/** These have as many slots of their own, so that open pages cannot fail a probe or block the operator's remedy. */
+const essentialPaths = /\/(?:livez|readyz|healthz|metrics|drain|purge|replay)$/
+
 const denied = 'ERR_NODOSUM_ACCESS_DENIED'
 
 /** A handler as Fetch has it: in your own server, or behind ours. */
@@ -106,9 +109,13 @@ export function httpApi(parts: HttpApiParts): CallHandler {
     if (problem.code === denied) audit.note(recordOf(context, 'deny', problem.message))
     return problemResponse(problem)
   })
-  return limited(async (request, call) =>
-    app.fetch(request, { names: call?.names ?? [], address: call?.address ?? null }),
-  )
+  const handle: CallHandler = async (request, call) =>
+    app.fetch(request, { names: call?.names ?? [], address: call?.address ?? null })
+  const [handleEssential, handleOther] = [limited(handle), limited(handle)]
+  return async (request, call) =>
+    essentialPaths.test(new URL(request.url).pathname)
+      ? await handleEssential(request, call)
+      : await handleOther(request, call)
 }
 
 interface Caller {
