@@ -1,4 +1,4 @@
-import { type FileHandle, mkdir, open, readdir, rename, stat, unlink } from 'node:fs/promises'
+import { type FileHandle, mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { type AuditLine, parseAuditLine } from '../core/audit-line.ts'
 import { type AuditHead, emptyHead } from './audit-chain.ts'
@@ -219,5 +219,6 @@ export async function deleteOld(
   if (count === 0) return
   const next = files[count]
   await told((next === undefined ? firstLine : Number(next.slice(-digits))) - 1)
-  for (const file of files.slice(0, count)) await unlink(file)
+  // On a full disk, writing that record has deleted them already.
+  for (const file of files.slice(0, count)) await rm(file, { force: true })
 }

@@ -94,6 +94,8 @@ export class AuditLog implements Audit {
   #problem: { readonly error: NodosumError; readonly sinceMs: number } | null = null
   #working: Promise<void> | null = null
   #timers: { minute?: TimerHandle; hour?: TimerHandle; retry?: TimerHandle } = {}
+  /** Not in the queue, which is probably full by then. */
+  #unrecordedRemoval: AuditRecord | null = null
   #isDeleting = false
   #closed = false
 
@@ -208,7 +210,13 @@ export class AuditLog implements Audit {
 
   async #writeAll(): Promise<void> {
     try {
-      while (this.#hasWork) await this.#writeSome(await this.#openFile())
+      while (this.#hasWork) {
+        try {
+          await this.#writeSome(await this.#openFile())
+        } catch (error) {
+          if (!isDiskFull(error) || !(await this.#freeSpace())) throw error
+        }
+      }
     } catch (error) {
       await this.#failed(error)
     }
@@ -260,16 +268,15 @@ export class AuditLog implements Audit {
     const told = this.#untold
     const hasGap = this.#problem !== null || told > 0
     if (hasGap) add(this.#gap(told))
+    const removal = this.#unrecordedRemoval
+    if (removal !== null) add({ ...removal, count: 1, wallMs: this.#parts.scheduler.wallMs() })
     for (const waiting of this.#waiting) {
       if (batch.length === batchMax || file.size + text.length >= options.maxBytes) break
       batch.push(waiting)
       add(waiting.entry)
     }
-    await file.append(
-      text,
-      head,
-      batch.some(({ settle }) => settle !== null),
-    )
+    await file.append(text, head, removal !== null || batch.some(({ settle }) => settle !== null))
+    this.#unrecordedRemoval = null
     this.#written += head.line - (this.#head?.line ?? 0)
     this.#head = head
     if (hasGap) this.#recovered(told)
@@ -304,12 +311,7 @@ export class AuditLog implements Audit {
       logger.error({ event: 'audit.failed', ...errorFields(error) }, error.message)
     }
     this.#problem = { error, sinceMs: this.#problem?.sinceMs ?? scheduler.wallMs() }
-    const file = this.#file
-    this.#file = null
-    if (file !== null) {
-      if (!(await file.takeBack())) this.#head = null
-      await file.close().catch(() => undefined)
-    }
+    await this.#abandonFile()
     for (const { entry, settle } of this.#waiting.clear()) {
       const isLater = settle === null || !options.required
       if (isLater) this.#waiting.offer({ entry, settle: null })
@@ -318,6 +320,43 @@ export class AuditLog implements Audit {
     if (this.#closed) return
     this.#timers.retry?.cancel()
     this.#timers.retry = scheduler.after(retryMs, () => this.#work())
+  }
+
+  /** Closes the file after a failed write. */
+  async #abandonFile(): Promise<void> {
+    const file = this.#file
+    this.#file = null
+    if (file === null) return
+    if (!(await file.takeBack())) this.#head = null
+    await file.close().catch(() => undefined)
+  }
+
+  /**
+   * Deletes the files that are due for it, and records that afterwards: on a full disk, the record cannot come
+   * first. Returns whether there were any.
+   */
+  async #freeSpace(): Promise<boolean> {
+    // Without the lock, the files may belong to another process. The record needs the open file's first line.
+    if (this.#lock === null || this.#file === null) return false
+    const rule = this.#retentionRule()
+    await this.#abandonFile()
+    let hasDeleted = false
+    await deleteOld(this.#parts.options.file, rule, async (lastLine) => {
+      this.#unrecordedRemoval = this.#removal(lastLine)
+      hasDeleted = true
+    })
+    return hasDeleted
+  }
+
+  #retentionRule(): Parameters<typeof deleteOld>[1] {
+    const { options, scheduler } = this.#parts
+    const { keepFiles, keepDays } = options
+    const beforeMs = keepDays === undefined ? null : scheduler.wallMs() - keepDays * dayMs
+    return { keepFiles, beforeMs, firstLine: this.#file?.firstLine ?? (this.#head?.line ?? 0) + 1 }
+  }
+
+  #removal(lastLine: number): AuditRecord {
+    return this.#own('audit.remove', `lines 1 to ${lastLine}`, 'older than is kept')
   }
 
   async #locked(): Promise<AuditLock | null> {
@@ -333,13 +372,11 @@ export class AuditLog implements Audit {
   async #deleteOld(): Promise<void> {
     if (this.#isDeleting) return
     this.#isDeleting = true
-    const { options, scheduler, logger } = this.#parts
-    const { file: path, keepFiles, keepDays } = options
-    const beforeMs = keepDays === undefined ? null : scheduler.wallMs() - keepDays * dayMs
-    const firstLine = this.#file?.firstLine ?? (this.#head?.line ?? 0) + 1
+    const { options, logger } = this.#parts
+    const path = options.file
     try {
-      await deleteOld(path, { keepFiles, beforeMs, firstLine }, (lastLine) =>
-        this.written(this.#own('audit.remove', `lines 1 to ${lastLine}`, 'older than is kept')),
+      await deleteOld(path, this.#retentionRule(), (lastLine) =>
+        this.written(this.#removal(lastLine)),
       )
     } catch (error) {
       const fields = { event: 'audit.failed', ...errorFields(error) }
@@ -372,6 +409,11 @@ export class AuditLog implements Audit {
     const fields = { event: 'audit.head', line, hash }
     this.#parts.logger.info(fields, `the audit log has ${line} lines, and the last one is ${hash}`)
   }
+}
+
+function isDiskFull(error: unknown): boolean {
+  const { code } = error as NodeJS.ErrnoException
+  return code === 'ENOSPC' || code === 'EDQUOT'
 }
 
 function failed(file: string, why: string, cause?: unknown): NodosumError {

@@ -133,7 +133,7 @@ class ChainCheck {
     if (problem !== null) return
     if (line.line === this.#wanted?.line) this.#hasWanted = line.hash === this.#wanted.hash
     const removed = line.action === 'audit.remove' ? /^lines 1 to (\d+)$/.exec(line.what) : null
-    if (removed !== null) this.#removed = Number(removed[1])
+    if (removed !== null) this.#removed = Math.max(this.#removed, Number(removed[1]))
   }
 
   end(): AuditVerdict {

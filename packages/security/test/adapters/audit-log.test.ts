@@ -161,6 +161,15 @@ describe('the audit log', () => {
     })
   })
 
+  it.each(['restart', 'age'])(
+    'deletes old files that fill the disk although it is required: by %s',
+    async (remedy) => {
+      const { file } = await place()
+      const { output } = startWithOwnMounts('audit-fills-disk.ts', dirname(file), remedy)
+      expect(JSON.parse(await output)).toEqual({ refused: 'ERR_NODOSUM_AUDIT_FAILED', faults: [] })
+    },
+  )
+
   it('cuts texts that are too long', async () => {
     const { open, text, verify } = await place()
     const log = await open()
