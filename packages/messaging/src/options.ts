@@ -277,7 +277,7 @@ export const messagingOptions: OptionTable<MessagingOptions> = defineOptions({
       min: 65_536,
       max: 68_719_476_736,
       description:
-        'Memory for unfinished work: waiting sends, requests without a reply, and requests and messages at their handlers. From three quarters on, messages give way: waiting sends are refused with MEMORY_PRESSURE and lanes push back. At the limit, requests are refused as well. Queued broadcast copies have a separate budget of this size, and one lane to one node may use half of it.',
+        'Memory for unfinished work: waiting sends, requests without a reply, and requests and messages at their handlers. From three quarters on, messages give way: waiting sends are refused with MEMORY_PRESSURE and each lane handles one message at a time. At the limit, requests are refused as well. Queued broadcast copies have a separate budget of this size, and one lane to one node may use half of it.',
     }),
     handlerTurnMs: duration({
       default: 20,

@@ -20,6 +20,7 @@ export class LaneHolds {
   readonly #peer: string
   readonly #handlers: Handlers
   #reasons = 0
+  #runningHandlers = 0
   #rateTimer: TimerHandle | null = null
   #over = false
 
@@ -55,6 +56,7 @@ export class LaneHolds {
   /** A handler has returned a promise. */
   started(bytes: number): void {
     const { memory } = this.#handlers.environment
+    this.#runningHandlers += 1
     this.#handlers.messageStarted()
     memory.take(bytes + contextBytes)
     if (this.#handlers.messagesAreFull) {
@@ -69,8 +71,15 @@ export class LaneHolds {
 
   /** That promise has settled. */
   finished(bytes: number): void {
+    const { memory } = this.#handlers.environment
+    this.#runningHandlers -= 1
     this.#handlers.messageFinished()
-    this.#handlers.environment.memory.give(bytes + contextBytes)
+    memory.give(bytes + contextBytes)
+    if (this.#runningHandlers > 0 || (this.#reasons & hold.memory) === 0) return
+    // The memory may belong to sends that wait for a peer whose lanes are paused for the same reason. One
+    // message at a time keeps both nodes going.
+    memory.forget(this.#memoryHasRoom)
+    this.#release(hold.memory)
   }
 
   /** The lane is over. */

@@ -209,6 +209,22 @@ describe('when memory is short', () => {
     expect(a.service.memory.heldBytes).toBe(0)
   })
 
+  it('messages are still handled while the node’s outgoing calls hold the memory', async () => {
+    const { cluster, a, b } = twoNodes(options)
+    const handled: unknown[] = []
+    b.orders.onMessage(async (payload) => void handled.push(payload))
+    const stalled = cluster.node('c', options)
+    stalled.orders.onRequest(() => new Promise(() => undefined))
+    void failure(b.orders.request('c', new Uint8Array(50_000)))
+    await settle()
+    expect(b.service.memory.sheds).toBe('bulk')
+    const startMs = cluster.scheduler.nowMs()
+    for (let each = 0; each < 8; each++) await a.orders.send('b', each)
+    await until(() => handled.length === 8)
+    expect(cluster.scheduler.nowMs()).toBe(startMs)
+    expect(b.service.memory.sheds).toBe('bulk')
+  })
+
   it('the node’s own business goes on', async () => {
     const { a, b } = twoNodes({ ...options, memoryBytesMax: 65_536 })
     const { opened, open } = gate()
