@@ -20,6 +20,7 @@ import {
   loadIdentity,
   parseGossipKey,
 } from '@nodosum/security'
+import { startEpochRecord } from './development-epochs.ts'
 import type { IdentityOptions, NodeConfig } from './node-options.ts'
 import { hasSources, readGossipKeys, readIdentity } from './secrets/read-secrets.ts'
 
@@ -52,6 +53,7 @@ async function developmentCredentials(
 ): Promise<Credentials> {
   const directory = developmentDirectoryOf(config, cluster)
   const nodeId = await resolveNodeId(config, null, random)
+  await startEpochRecord(directory)
   const identity = await developmentIdentity({ directory, cluster, nodeId, wallMs: Date.now() })
   const key = await developmentGossipKey(directory)
   return {

@@ -3,6 +3,7 @@ import { systemRandom, systemScheduler } from '@nodosum/kernel/node'
 import type { MessagingService } from '@nodosum/messaging'
 import type { Identity } from '@nodosum/security'
 import { type Credentials, findCredentials, reloadedIdentity } from './credentials.ts'
+import { isFirstDevelopmentEpoch } from './development-epochs.ts'
 import { type Network, type NetworkParts, openNetwork } from './network.ts'
 import type { IdentityOptions, LogLevel, NodeConfig } from './node-options.ts'
 import type { Partition } from './partition.ts'
@@ -19,6 +20,8 @@ export interface NodePorts {
     readonly given: IdentityOptions | undefined
   }): Promise<Identity>
   openNetwork(parts: NetworkParts): Promise<Network>
+  /** Records an epoch of the voters. True only if the cluster provably had no other. */
+  isFirstEpoch(epoch: number, credentials: Credentials): Promise<boolean>
   /** Absent if the user passed a logger. */
   setLogLevel?(level: LogLevel): void
   /** Called with the messaging service before it is used. */
@@ -31,6 +34,8 @@ export function systemPorts(partition?: Partition): NodePorts {
     random: systemRandom(),
     findCredentials,
     reloadIdentity: reloadedIdentity,
+    isFirstEpoch: async (epoch, { developmentDirectory }) =>
+      developmentDirectory !== null && (await isFirstDevelopmentEpoch(developmentDirectory, epoch)),
     openNetwork: (parts) => openNetwork({ ...parts, partition }),
   }
 }

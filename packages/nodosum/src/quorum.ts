@@ -26,6 +26,9 @@ export interface QuorumParts {
   readonly messaging: MessagingService
   /** The other members that are there. */
   readonly others: () => readonly string[]
+  readonly hasJoined: () => boolean
+  /** Records an epoch of the voters. True only if the cluster provably had no other. */
+  readonly isFirstEpoch: (epoch: number) => Promise<boolean>
   /** The ready members that run an application. */
   readonly running: (application: string) => readonly FrozenMember[]
   readonly scheduler: Scheduler
@@ -97,6 +100,7 @@ export class Quorum {
       process: bootId,
       disk,
       keysPerMessage,
+      isFirstEpoch: parts.isFirstEpoch,
       ask,
     })
     const registers = new layer.Registers({
@@ -108,7 +112,14 @@ export class Quorum {
           ? voters.vote(question)
           : layer.readMessage.answer(await gathered.ask(node, question)),
     })
-    const elections = new layer.ElectionService({ ...common, voters, registers, ask, others })
+    const elections = new layer.ElectionService({
+      ...common,
+      voters,
+      registers,
+      ask,
+      others,
+      hasJoined: parts.hasJoined,
+    })
     const locks = new layer.Locks({
       ...common,
       self,
@@ -166,6 +177,10 @@ export class Quorum {
   /** @throws what `ElectionService.change` throws */
   changeVoters(names: readonly string[]): Promise<void> {
     return this.#elections.change(names)
+  }
+
+  memberAppeared(member: string): void {
+    this.#elections.memberAppeared(member)
   }
 
   snapshot(): QuorumSnapshot {

@@ -494,6 +494,8 @@ async function wire(
               .members()
               .slice(1)
               .map((member) => member.nodeId),
+          hasJoined: () => membership.waitsFor === null,
+          isFirstEpoch: (epoch) => ports.isFirstEpoch(epoch, credentials),
           running: (application) => {
             const ready = new Set<string>(directory.candidates(application as ApplicationId))
             return membership.members().filter(({ nodeId: member }) => ready.has(member))
@@ -502,7 +504,13 @@ async function wire(
           random,
           logger,
         })
-  if (quorum !== null) undo.add(() => quorum.close())
+  if (quorum !== null) {
+    undo.add(() => quorum.close())
+    membership.onChange(({ kind, member }) => {
+      const hasAppeared = kind === 'joined' || kind === 'alive' || kind === 'restarted'
+      if (hasAppeared && member.nodeId !== nodeId) quorum.memberAppeared(member.nodeId)
+    })
+  }
   // Some may wait for what the voters have decided.
   if (mayHaveMessages(config)) await messaging.openOutbox()
 

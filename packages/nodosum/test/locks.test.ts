@@ -192,6 +192,30 @@ describe('nodes with voters', () => {
   })
 })
 
+describe('a lone voter that returns with an empty disk', () => {
+  it('waits for the lease of the last holder, and continues its tokens', async () => {
+    const directory = scratch()
+    const start = (nodeId: string, discovery?: () => string[]): Promise<Node> =>
+      startNode({
+        nodeId,
+        profile: 'development',
+        developmentDirectory: join(directory, 'dev'),
+        dataDirectory: join(directory, nodeId),
+        voters: ['a'],
+        layers: { quorum: { leaseMs: 2_000, timeoutMs: 8_000 } },
+        discovery,
+      })
+    const voter = await start('a')
+    const first = await (await start('holder')).lock('report')
+    await voter.close()
+    rmSync(join(directory, 'a'), { recursive: true })
+    // The new voter does not discover the holder.
+    const second = await (await start('a', () => [])).lock('report')
+    expect(first.signal.aborted).toBe(true)
+    expect(second.token).toBeGreaterThan(first.token)
+  })
+})
+
 describe('a node without voters', () => {
   it('says what locks need', async () => {
     const [node] = (await startDevelopment('alone')) as [Node]

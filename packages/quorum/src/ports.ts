@@ -5,6 +5,8 @@ import type { Vote } from './core/voter.ts'
 export interface VoterFacts {
   readonly diskId: string
   readonly electorate: ElectorateFacts
+  /** True once no lease from before the founding of these voters can be running. */
+  readonly isGraceOver?: boolean
 }
 
 /** Where a voter keeps its votes. Writes take effect in their order. */

@@ -1,5 +1,11 @@
 /** Nodes with votes, registers and locks on simulated time, in a network that can be cut. */
-import { isNodosumError, type NodeId, seededRandom, silentLogger } from '@nodosum/kernel'
+import {
+  isNodosumError,
+  type NodeId,
+  type Scheduler,
+  seededRandom,
+  silentLogger,
+} from '@nodosum/kernel'
 import { type SimulatedScheduler, settle, simulatedScheduler } from '@nodosum/testkit'
 import { readMessage, type VoterRequest } from '../src/adapters/messages.ts'
 import type { Vote } from '../src/core/voter.ts'
@@ -39,12 +45,30 @@ export function hasSettled({ voters: { voter, electorate } }: TestNode): boolean
   return voter.isSeated && electorate.facts.former === null
 }
 
+interface StartOptions {
+  /** The option `voters` of this process. */
+  readonly voters?: readonly string[]
+  readonly hasJoined?: () => boolean
+  readonly clockOffsetMs?: number
+}
+
+function withClockOffset(scheduler: Scheduler, offsetMs: number): Scheduler {
+  return {
+    nowMs: () => scheduler.nowMs(),
+    wallMs: () => scheduler.wallMs() + offsetMs,
+    after: (...parameters) => scheduler.after(...parameters),
+    immediate: (...parameters) => scheduler.immediate(...parameters),
+  }
+}
+
 export class QuorumCluster {
   readonly scheduler: SimulatedScheduler = simulatedScheduler()
   readonly #random = seededRandom(5)
   readonly #names: readonly string[]
   readonly #options: QuorumOptions
   readonly #nodes = new Map<string, TestNode>()
+  /** The latest process of each node. Earlier ones send nothing. */
+  readonly #processes = new Map<string, string>()
   readonly #disks = new Map<string, MemoryDisk>()
   /** Nodes that hear only others of the same side. */
   #sides = new Map<string, number>()
@@ -56,19 +80,23 @@ export class QuorumCluster {
   }
 
   /** Starts a process of a node, also in place of a former one. */
-  async start(name: string): Promise<TestNode> {
-    const { scheduler } = this
+  async start(name: string, options: StartOptions = {}): Promise<TestNode> {
+    const { voters: first = this.#names, hasJoined, clockOffsetMs = 0 } = options
+    const scheduler = withClockOffset(this.scheduler, clockOffsetMs)
     this.#starts += 1
     const process = `${name}.${this.#starts}`
     const disk = this.#disks.get(name) ?? new MemoryDisk()
     this.#disks.set(name, disk)
     const common = { scheduler, random: this.#random, logger: silentLogger, options: this.#options }
-    const ask = (voter: string, request: VoterRequest): Promise<unknown> =>
-      this.#carry(name, voter, () => this.#nodes.get(voter)?.voters.answer(request))
+    this.#processes.set(name, process)
+    const ask = async (voter: string, request: VoterRequest): Promise<unknown> => {
+      if (this.#processes.get(name) !== process) throw new Error(`${process} has ended`)
+      return await this.#carry(name, voter, () => this.#nodes.get(voter)?.voters.answer(request))
+    }
     const voters = await VoterService.open({
       ...common,
       self: name,
-      voters: this.#names,
+      voters: first,
       process,
       disk,
       ask,
@@ -87,7 +115,7 @@ export class QuorumCluster {
       }
     }
     const others = (): string[] => [...this.#nodes.keys()].filter((other) => other !== name)
-    const elections = new ElectionService({ ...common, voters, registers, ask, others })
+    const elections = new ElectionService({ ...common, voters, registers, ask, others, hasJoined })
     const self = name as NodeId
     const locks = new Locks({ ...common, self, process, registers, onReleased })
     const node: TestNode = {
@@ -123,6 +151,9 @@ export class QuorumCluster {
 
   heal(): void {
     this.#sides.clear()
+    for (const { id, elections } of this.#nodes.values()) {
+      for (const other of this.#nodes.keys()) if (other !== id) elections.memberAppeared(other)
+    }
   }
 
   /** Lets time pass until the work is done. */

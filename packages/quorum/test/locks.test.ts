@@ -88,6 +88,8 @@ describe('a lock', () => {
 
 it('goes from caller to caller of one node without a crowd at the voters', async () => {
   const [a] = nodes
+  // New voters delay their first lock.
+  await acquire(a, 'first')
   const startMs = cluster.scheduler.nowMs()
   let inside = 0
   const work = async (): Promise<void> => {

@@ -82,8 +82,11 @@ describe('the list of voters', () => {
   it('is changed to the end by the others when whoever began it is gone', async () => {
     const [a, b, c] = nodes
     const d = await cluster.start('d')
+    const { epoch } = a.voters.electorate
     void a.elections.change(['b', 'c', 'd']).catch(() => undefined)
-    await cluster.until(() => [a, b, c, d].some(({ voters }) => voters.electorate.epoch === 2))
+    await cluster.until(() =>
+      [a, b, c, d].some(({ voters }) => voters.electorate.epoch === epoch + 1),
+    )
     cluster.split([b, c, d])
     a.elections.close()
     await cluster.until(() => [b, c, d].every(hasSettled))

@@ -108,6 +108,10 @@ export const logEvents = {
     levels: ['warn'],
     meaning: 'This node still waits for a cluster; the message says for whom.',
   },
+  'lock.delayed': {
+    levels: ['info'],
+    meaning: 'The voters started with empty disks, and grant no lock until one lease has passed.',
+  },
   'lock.kept': {
     levels: ['warn'],
     meaning: 'A lock could not be released, and is free when its lease ends.',
@@ -232,6 +236,15 @@ export const logEvents = {
   },
   'voter.waits': { levels: ['debug'], meaning: 'Too few voters answer to agree on who votes.' },
   'voters.changed': { levels: ['info'], meaning: 'Other nodes than before vote on locks.' },
+  'voters.conflict': {
+    levels: ['error'],
+    meaning:
+      'Two voter sets were founded separately. This node left the newer one, whose registers are lost.',
+  },
+  'voters.reset': {
+    levels: ['warn'],
+    meaning: 'The voters lost their disks and started anew, with empty registers.',
+  },
 } as const
 
 /** A value of the field `event`. */

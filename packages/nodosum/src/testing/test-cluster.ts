@@ -87,6 +87,7 @@ export class TestCluster implements AsyncDisposable {
       typeof nodes === 'number'
         ? Array.from({ length: nodes }, (_, index) => `node-${index + 1}`)
         : nodes
+    const voterEpoch = {}
     for (const [index, id] of ids.entries()) {
       const member = new TestMember({
         id: parseNodeId(id),
@@ -95,6 +96,7 @@ export class TestCluster implements AsyncDisposable {
         random: random.stream(`node ${id}`),
         network: this.#network,
         book: this.#book,
+        voterEpoch,
       })
       this.#members.set(id, member)
     }

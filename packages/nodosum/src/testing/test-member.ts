@@ -31,6 +31,8 @@ export interface TestMemberParts {
   readonly random: Random
   readonly network: MemoryNetwork
   readonly book: DeliveryBook
+  /** Holds the first epoch of the cluster's voters. Shared by all members. */
+  readonly voterEpoch: { first?: number }
 }
 
 interface Running {
@@ -153,6 +155,10 @@ export class TestMember {
       findCredentials: async ({ cluster }) =>
         testCredentials(this.id, cluster as ClusterName, scheduler.wallMs()),
       reloadIdentity: async ({ cluster }) => testIdentity(this.id, cluster, scheduler.wallMs()),
+      isFirstEpoch: async (epoch) => {
+        this.#parts.voterEpoch.first ??= epoch
+        return this.#parts.voterEpoch.first === epoch
+      },
       // All nodes share one event loop, so a delay says nothing about one of them.
       watch: (messaging) => watchMessaging(messaging, this.id, this.#book),
     }

@@ -28,14 +28,23 @@ function following(
   { version, writers }: Versioned,
   value: Uint8Array | null,
   by: Ballot,
+  versionMin = 0,
 ): Versioned {
-  const next = version + 1
+  const next = Math.max(version + 1, versionMin)
   const others = writers.filter((writer) => writer.by !== by.by)
   return {
     version: next,
     value,
     writers: [{ ...by, version: next }, ...others].slice(0, writersMax),
   }
+}
+
+type Promised = Extract<Answer, { kind: 'promised' }>
+
+function isLater(one: Promised, other: Promised): boolean {
+  if (!isSame(one.accepted, other.accepted)) return isAbove(one.accepted, other.accepted)
+  // Only reports of an unwritten lock differ here. One voter whose grace period is over is proof enough.
+  return one.version === other.version ? one.value === null : one.version > other.version
 }
 
 export interface AttemptParts {
@@ -47,6 +56,8 @@ export interface AttemptParts {
   readonly footing?: Footing | null
   /** Whether some voter is known to have a value for the register. */
   readonly isExisting?: boolean
+  /** The lowest version that a change gets. */
+  readonly versionMin?: number | undefined
 }
 
 /**
@@ -94,12 +105,12 @@ export class Attempt {
     if (this.#next !== null) {
       return this.#done(this.#next, { ...ballot, step: ballot.step + 1 })
     }
-    return this.#promised([...this.#answers.values()] as Extract<Answer, { kind: 'promised' }>[])
+    return this.#promised([...this.#answers.values()] as Promised[])
   }
 
-  #promised(promises: readonly Extract<Answer, { kind: 'promised' }>[]): Outcome | Question {
+  #promised(promises: readonly Promised[]): Outcome | Question {
     const { ballot, change } = this.#parts
-    const latest = promises.reduce((a, b) => (isAbove(b.accepted, a.accepted) ? b : a))
+    const latest = promises.reduce((a, b) => (isLater(b, a) ? b : a))
     const { version, value, writers } = latest
     const current = { version, value, writers }
     const ages = promises.map((one) => (isSameWrite(one, latest) ? (one.ageMs ?? 0) : 0))
@@ -117,9 +128,9 @@ export class Attempt {
   }
 
   #proposal(current: Versioned, wanted: Uint8Array | null | undefined): Question {
-    const { key, ballot, electorate } = this.#parts
+    const { key, ballot, electorate, versionMin } = this.#parts
     const isChanged = wanted !== undefined
-    const now = isChanged ? following(current, wanted, ballot) : current
+    const now = isChanged ? following(current, wanted, ballot, versionMin) : current
     this.#next = { now, isChanged }
     this.#answers = new Map()
     this.#refusals.clear()

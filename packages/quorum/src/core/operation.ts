@@ -22,6 +22,8 @@ export interface OperationParts {
   readonly change: Change
   /** Whether some voter is known to have a value for the register. */
   readonly isExisting?: boolean
+  /** The lowest version that a change gets. */
+  readonly versionMin?: number | undefined
 }
 
 /**
@@ -54,7 +56,7 @@ export class Operation {
 
   /** Begins the next attempt. The question goes to all `names`. */
   begin(electorate: Electorate): Question {
-    const { key, rounds } = this.#parts
+    const { key, rounds, versionMin } = this.#parts
     const footing = rounds.take(key, electorate.epoch)
     const ballot = footing?.ballot ?? rounds.next()
     this.#isFooted = footing !== null
@@ -65,6 +67,7 @@ export class Operation {
       ballot,
       electorate,
       footing,
+      versionMin,
       isExisting: this.#isExisting,
       change: (current, ageMs) => this.#changed(current, ballot, ageMs),
     })
@@ -135,7 +138,9 @@ export class Operation {
     if (outcome.kind === 'full') return this.#doubts.length === 0 ? outcome : { kind: 'unknown' }
     if (this.#isLost) return { kind: 'unknown' }
     const { now, footing } = outcome
-    this.#parts.rounds.leave(this.#parts.key, footing)
+    // The voters end a grace period without a write, so the next operation must ask them again.
+    const isGraceLease = now.value !== null && now.writers.length === 0
+    if (!isGraceLease) this.#parts.rounds.leave(this.#parts.key, footing)
     return { kind: 'done', now, changedTo: this.#madeIn(now) ?? null }
   }
 }

@@ -83,7 +83,7 @@ export interface VoterState {
   readonly votes: Iterable<readonly [key: string, vote: Vote]>
 }
 
-const noVote: Vote = {
+export const noVote: Vote = {
   version: 0,
   value: null,
   writers: [],
@@ -94,17 +94,21 @@ const noVote: Vote = {
 /** One vote on registers, after CASPaxos: no leader and no log. */
 export class Voter {
   readonly name: string
-  readonly diskId: string
+  #diskId: string
   readonly #registersMax: number
   readonly #votes: Map<string, Vote>
   #electorate: Electorate
 
   constructor(name: string, { diskId, electorate, votes }: VoterState, registersMax: number) {
     this.name = name
-    this.diskId = diskId
+    this.#diskId = diskId
     this.#electorate = electorate
-    this.#votes = new Map(votes)
+    this.#votes = new Map([...votes].filter(([, { promised }]) => !isSame(promised, noBallot)))
     this.#registersMax = registersMax
+  }
+
+  get diskId(): string {
+    return this.#diskId
   }
 
   get electorate(): Electorate {
@@ -138,6 +142,17 @@ export class Voter {
     if (electorate.epoch <= this.#electorate.epoch) return false
     this.#electorate = electorate
     return true
+  }
+
+  /** Forgets all votes. Like a voter that has lost its disk, it must continue with a new disk id. */
+  discardVotes(diskId: string): void {
+    this.#diskId = diskId
+    this.#votes.clear()
+  }
+
+  /** Continues in another history, whose epoch may be lower. */
+  switchTo(electorate: Electorate): void {
+    this.#electorate = electorate
   }
 
   answer(question: Question): Decision {

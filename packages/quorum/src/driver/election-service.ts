@@ -9,7 +9,9 @@ import {
 import { readMessage, type VoterRequest } from '../adapters/messages.ts'
 import { type Election, type Errand, elections, nextNames } from '../core/election.ts'
 import { decodeElectorate, type Electorate, electorateKey } from '../core/electorate.ts'
+import { foundingEpoch, historyOf } from '../core/voter-history.ts'
 import type { QuorumOptions } from '../options.ts'
+import { HistoryWatch } from './history-watch.ts'
 import type { Registers } from './registers.ts'
 import type { VoterService } from './voter-service.ts'
 
@@ -21,6 +23,8 @@ export interface ElectionServiceParts {
   readonly ask: (node: string, request: VoterRequest) => Promise<unknown>
   /** Nodes that may know who votes, beside those that did when this one last heard of it. */
   readonly others: () => readonly string[]
+  /** False while `others` may be incomplete. The first voters are not founded before it is true. */
+  readonly hasJoined?: (() => boolean) | undefined
   readonly options: QuorumOptions
   readonly scheduler: Scheduler
   readonly random: Random
@@ -36,6 +40,8 @@ const othersMax = 7
 /** Changes who votes: when somebody wants that, and when a voter has lost its disk. */
 export class ElectionService {
   readonly #parts: ElectionServiceParts
+  readonly #watch: HistoryWatch
+  #epoch: number
   #wasReady: boolean
   /** False until enough voters have said who votes now: this node may have been away. */
   #isInformed = false
@@ -45,6 +51,8 @@ export class ElectionService {
 
   constructor(parts: ElectionServiceParts) {
     this.#parts = parts
+    this.#watch = new HistoryWatch(parts)
+    this.#epoch = parts.voters.electorate.epoch
     this.#wasReady = parts.voters.voter.isReady
     parts.voters.onElectorate = () => this.#changed()
     this.#plan()
@@ -84,7 +92,13 @@ export class ElectionService {
     }
   }
 
+  /** Call it when a member joins or is reachable again. It may know voters that this node has never met. */
+  memberAppeared(member: string): void {
+    if (this.#parts.hasJoined?.() !== false) this.#watch.check(member)
+  }
+
   close(): void {
+    this.#watch.close()
     this.#isClosed = true
     this.#next?.cancel()
   }
@@ -99,7 +113,32 @@ export class ElectionService {
       logger.info({ event: 'voter.ready', epoch }, 'this node votes on locks and registers')
     }
     this.#wasReady = voter.isReady
+    const before = this.#epoch
+    this.#epoch = epoch
+    if (historyOf(before) !== historyOf(epoch)) this.#enteredHistory(before)
     this.#plan()
+  }
+
+  #enteredHistory(before: number): void {
+    const { voters, logger } = this.#parts
+    const { epoch } = voters.electorate
+    const lostEpoch = before > 0 ? before : voters.lostEpoch
+    if (lostEpoch > epoch && before > 0) {
+      const message =
+        'this node followed voters that were founded while older ones were out of reach; it now follows the older ones. Registers written in between are lost, and locks may have had two holders: check the options voters and join'
+      logger.error({ event: 'voters.conflict', epoch }, message)
+    } else if (lostEpoch > 0 && historyOf(lostEpoch) < historyOf(epoch)) {
+      const message = 'the voters have lost their disks and started anew: all registers are empty'
+      logger.warn({ event: 'voters.reset', epoch }, message)
+    }
+    // Members that did not respond before the founding get another chance.
+    for (const member of this.#sampleOthers()) this.#watch.check(member)
+    this.#watch.schedule()
+  }
+
+  #sampleOthers(): readonly string[] {
+    const { others, random } = this.#parts
+    return random.shuffle([...others()]).slice(0, othersMax)
   }
 
   /** Sees to what is due, until nothing is. */
@@ -118,9 +157,11 @@ export class ElectionService {
 
   async #attend(): Promise<void> {
     if (this.#isHolding) return
-    const { voters, logger } = this.#parts
+    const { voters, hasJoined, logger } = this.#parts
+    const mayFound = hasJoined?.() !== false
     try {
       if (!this.#isInformed) await this.#inform()
+      if (voters.electorate.epoch === 0 && !mayFound) return
       for (;;) {
         const { epoch } = voters.electorate
         const election = elections.due(voters.voter)
@@ -145,7 +186,7 @@ export class ElectionService {
   }
 
   async #run(errand: Errand): Promise<unknown> {
-    const { registers, voters } = this.#parts
+    const { registers, voters, scheduler } = this.#parts
     switch (errand.kind) {
       case 'disks':
         return await this.#nominate(errand.names)
@@ -158,7 +199,10 @@ export class ElectionService {
         }
         return null
       case 'change': {
-        const { now } = await registers.change(electorateKey, errand.change, maintenance)
+        const isFounding = voters.electorate.epoch === 0
+        const versionMin = isFounding ? foundingEpoch(scheduler.wallMs(), voters.lostEpoch) : 0
+        const options = { ...maintenance, versionMin }
+        const { now } = await registers.change(electorateKey, errand.change, options)
         const electorate = now.value && decodeElectorate(now.version, now.value)
         if (!electorate) return null
         await voters.learn(electorate)
@@ -172,9 +216,8 @@ export class ElectionService {
 
   /** The first voters do not begin before they have asked some others whether there are voters already. */
   async #inform(): Promise<void> {
-    const { voters, others, random } = this.#parts
-    const some = random.shuffle([...others()]).slice(0, othersMax)
-    const names = [...new Set([...voters.electorate.names, ...some])]
+    const { voters } = this.#parts
+    const names = [...new Set([...voters.electorate.names, ...this.#sampleOthers()])]
     const isEnough = (told: ReadonlyMap<string, unknown>): boolean =>
       voters.electorate.epoch > 0 && voters.electorate.isQuorum(told)
     this.#isInformed = isEnough(

@@ -14,6 +14,7 @@ import {
 import type { Change } from '../core/attempt.ts'
 import { LeaseExpiry } from '../core/lease-expiry.ts'
 import { decodeLease, encodeLease, type LeaseRecord, lockKey } from '../core/lease-record.ts'
+import { graceClaim } from '../core/lock-grace.ts'
 import type { Versioned } from '../core/voter.ts'
 import type { QuorumOptions } from '../options.ts'
 import type { Registers } from './registers.ts'
@@ -70,6 +71,7 @@ export class Locks {
   readonly #expiries = new BoundedMap<string, LeaseExpiry>(expiriesMax)
   readonly #closed = newAbortController()
   #claims = 0
+  #hasLoggedGrace = false
 
   constructor(parts: LocksParts) {
     this.#parts = parts
@@ -133,6 +135,7 @@ export class Locks {
         await lease.release()
         continue
       }
+      if (record?.claim === graceClaim) this.#logGrace(name, waitMs)
       this.#expiries.setNewest(name, expiry)
       await this.#pause(name, Math.min(waitMs, options.waitMaxMs), signal)
     }
@@ -153,6 +156,13 @@ export class Locks {
       if (isNodosumError(error, 'ERR_NODOSUM_QUORUM_UNKNOWN')) return null
       throw error
     }
+  }
+
+  #logGrace(name: string, waitMs: number): void {
+    if (this.#hasLoggedGrace) return
+    this.#hasLoggedGrace = true
+    const message = `lock ${name} is delayed by ${Math.ceil(waitMs)} ms: the voters started with empty disks, so an earlier holder may still have it`
+    this.#parts.logger.info({ event: 'lock.delayed', lock: name }, message)
   }
 
   #checkGoesOn(name: string, signal: AbortSignal | undefined): void {

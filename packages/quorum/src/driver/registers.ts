@@ -41,6 +41,8 @@ export interface ChangeOptions {
    * `registersMax` do not apply to it, so the caller must bound it.
    */
   readonly isMaintenance?: boolean
+  /** A change gets at least this version, instead of the next one. */
+  readonly versionMin?: number
 }
 
 /** The first pause before another attempt, and the longest one. */
@@ -91,13 +93,18 @@ export class Registers {
     }
   }
 
-  #run(key: string, change: Change, { isMaintenance = false }: ChangeOptions): Promise<Result> {
+  #run(
+    key: string,
+    change: Change,
+    { isMaintenance = false, versionMin }: ChangeOptions,
+  ): Promise<Result> {
     const { voters, ask, options, scheduler, random } = this.#parts
     const operation = new Operation({
       key,
       rounds: this.#rounds,
       change,
       isExisting: isMaintenance,
+      versionMin,
     })
     return new Promise((resolve, reject) => {
       let attempts = 0

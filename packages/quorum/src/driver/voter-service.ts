@@ -7,9 +7,13 @@ import {
 } from '../adapters/messages.ts'
 import { Electorate } from '../core/electorate.ts'
 import { LeaseAges } from '../core/lease-ages.ts'
-import { type Answer, type Question, Voter } from '../core/voter.ts'
+import { isLockKey } from '../core/lease-record.ts'
+import { LockGrace } from '../core/lock-grace.ts'
+import { type Answer, noVote, type Question, Voter } from '../core/voter.ts'
+import { historyOf, mayShare, reactionTo } from '../core/voter-history.ts'
 import type { QuorumOptions } from '../options.ts'
 import type { VoterDisk } from '../ports.ts'
+import { findLiveVoters } from './find-live-voters.ts'
 
 /** What a voter needs of its surroundings. */
 export interface VoterServiceParts {
@@ -24,9 +28,20 @@ export interface VoterServiceParts {
   readonly options: QuorumOptions
   /** Register names that fit in one response of `ask`. At most 1,000 are sent. */
   readonly keysPerMessage?: number | undefined
-  /** Measures the age of leases. Without it, each node must watch a dead holder's lock for a whole lease. */
+  /**
+   * Measures the age of leases. Without it, each node must watch a dead holder's lock for a whole lease, and
+   * new voters do not wait for the leases that were granted before their disks were lost.
+   */
   readonly scheduler?: Clock | undefined
+  /**
+   * Records an epoch outside the voters' disks, and resolves with whether it is the only one ever recorded.
+   * Then no earlier holder can exist, and the first locks are granted without waiting for one lease.
+   */
+  readonly isFirstEpoch?: ((epoch: number) => Promise<boolean>) | undefined
 }
+
+/** Sent in place of this node's voter set, to ask for the peer's without changing it. */
+const noElectorate = Electorate.first([])
 
 const keysPerPageMax = 1_000
 
@@ -35,15 +50,24 @@ export class VoterService {
   readonly voter: Voter
   /** Called when others vote than before. */
   onElectorate: () => void = () => undefined
+  /** Lock registers of a history that this voter has left, with the versions that they must exceed. */
+  readonly abandonedTokens: Map<string, number> = new Map()
   readonly #parts: VoterServiceParts
   readonly #ages: LeaseAges
   #noted: Promise<void> = Promise.resolve()
   #failure: Error | null = null
+  #grace: LockGrace
+  #graceChecked: Promise<void> = Promise.resolve()
+  #isGraceOverOnDisk = false
+  #lostEpoch = 0
+  #verifying: Promise<void> | null = null
+  #discards = 0
 
   private constructor(parts: VoterServiceParts, voter: Voter) {
     this.#parts = parts
     this.voter = voter
     this.#ages = new LeaseAges(this.#nowMs())
+    this.#grace = new LockGrace(parts.options.leaseMs, this.#nowMs())
   }
 
   /** @throws what the disk throws */
@@ -55,6 +79,9 @@ export class VoterService {
     const electorate = isFirst ? Electorate.first(voters) : new Electorate(facts.electorate)
     const voter = new Voter(self, { diskId, electorate, votes }, options.registersMax)
     const service = new VoterService(parts, voter)
+    if (!isFirst) service.#startGrace()
+    if (facts?.isGraceOver === true) service.#grace.end()
+    service.#isGraceOverOnDisk = facts?.isGraceOver === true
     if (facts === null && electorate.names.includes(self)) await service.#note()
     return service
   }
@@ -63,18 +90,29 @@ export class VoterService {
     return this.voter.electorate
   }
 
+  /** The highest epoch that other nodes remembered while this voter had an empty disk; 0 if there was none. */
+  get lostEpoch(): number {
+    return this.#lostEpoch
+  }
+
   /** Answers this node. */
   async vote(question: Question): Promise<Answer> {
     if (this.#failure !== null) throw this.#failure
-    const { key } = question
+    const { key, epoch } = question
     const before = this.voter.votes.get(key)
     const { answer, vote } = this.voter.answer(question)
     if (vote === null) return answer
     const nowMs = this.#nowMs()
     if (answer.kind === 'accepted') this.#ages.accepted(key, before, vote, nowMs)
     const ageMs = this.#ages.ageMs(key, vote, nowMs)
+    this.#noteGraceOver()
     await this.#parts.disk.writeVote(key, vote)
-    return answer.kind === 'promised' && ageMs !== undefined ? { ...answer, ageMs } : answer
+    if (answer.kind !== 'promised') return answer
+    if (vote.writers.length === 0 && isLockKey(key) && historyOf(epoch) > 0) {
+      await this.#graceChecked
+      return { ...answer, ...this.#grace.unwrittenLock(epoch, this.#nowMs()) }
+    }
+    return ageMs === undefined ? answer : { ...answer, ageMs }
   }
 
   /** Answers another node. */
@@ -82,34 +120,130 @@ export class VoterService {
     const request = readMessage.request(payload)
     if (request.kind === 'prepare' || request.kind === 'accept') return await this.vote(request)
     if (request.kind === 'keys') return await this.#keys(request.epoch, request.from)
-    await this.learn(new Electorate(request.electorate))
+    const reported = new Electorate(request.electorate)
+    await this.#react(reported, false)
     if (request.kind === 'nominate') await this.#note()
     const { diskId, electorate } = this.voter
+    if (!mayShare(electorate, reported)) {
+      throw new Error(`${this.#parts.self} follows voters that were founded separately`)
+    }
     return { diskId, electorate: electorate.facts } satisfies Acquaintance
   }
 
   /** Tells another node who votes, and hears the same from it. Resolves with the disk of that node. */
   async compareWith(node: string, kind: 'compare' | 'nominate' = 'compare'): Promise<string> {
-    const request = { kind, electorate: this.electorate.facts }
-    const { diskId, electorate } = readMessage.acquaintance(await this.#parts.ask(node, request))
-    await this.learn(new Electorate(electorate))
-    return diskId
+    // Which voter sets a peer may be sent depends on the one that it has.
+    const asksFirst = historyOf(this.electorate.epoch) > 0
+    const peer = await this.#exchange(node, kind, asksFirst ? noElectorate : this.electorate)
+    const theirs = new Electorate(peer.electorate)
+    await this.#react(theirs, theirs.diskOf(node) === peer.diskId)
+    if (theirs.epoch > 0 && theirs.epoch < this.electorate.epoch) await this.#verifying
+    const ours = this.electorate
+    if (!asksFirst || ours.epoch === theirs.epoch || !mayShare(ours, theirs)) return peer.diskId
+    return (await this.#exchange(node, kind, ours)).diskId
   }
 
   /** Resolves when it is on disk. */
   async learn(electorate: Electorate): Promise<void> {
-    const { self } = this.#parts
-    const wasAsked = this.electorate.names.includes(self)
-    if (this.voter.learn(electorate)) {
-      // Whoever never votes needs no disk.
-      if (wasAsked || electorate.names.includes(self)) void this.#note().catch(() => undefined)
-      this.onElectorate()
+    const before = this.electorate
+    if (before.epoch === 0 && electorate.epoch > 0) this.#switchTo(electorate)
+    else if (
+      historyOf(electorate.epoch) === historyOf(before.epoch) &&
+      this.voter.learn(electorate)
+    ) {
+      this.#changedFrom(before)
     }
     await this.#noted
   }
 
-  close(): Promise<void> {
-    return this.#parts.disk.close()
+  async close(): Promise<void> {
+    this.#noteGraceOver()
+    await this.#noted.catch(() => undefined)
+    await this.#parts.disk.close()
+  }
+
+  async #exchange(
+    node: string,
+    kind: 'compare' | 'nominate',
+    { facts }: Electorate,
+  ): Promise<Acquaintance> {
+    return readMessage.acquaintance(await this.#parts.ask(node, { kind, electorate: facts }))
+  }
+
+  async #react(reported: Electorate, isFromItsVoter: boolean): Promise<void> {
+    const reaction = reactionTo(this.voter, reported, isFromItsVoter)
+    if (reaction === 'learn') return await this.learn(reported)
+    if (reaction === 'remember') this.#lostEpoch = Math.max(this.#lostEpoch, reported.epoch)
+    if (reaction === 'switch') this.#switchTo(reported)
+    if (reaction === 'verify') this.#verifying ??= this.#verify(reported)
+    await this.#noted
+  }
+
+  async #verify(older: Electorate): Promise<void> {
+    const live = await findLiveVoters(older, (node) =>
+      this.#exchange(node, 'compare', noElectorate),
+    )
+    this.#verifying = null
+    if (live !== null && historyOf(live.epoch) < historyOf(this.electorate.epoch))
+      this.#switchTo(live)
+  }
+
+  /** Enters a history: the first that this node learns, or one that takes precedence over its own. */
+  #switchTo(electorate: Electorate): void {
+    const { voter } = this
+    const before = this.electorate
+    const isOwnFounding = before.epoch === 0 && electorate.diskOf(voter.name) === voter.diskId
+    if (!isOwnFounding && voter.votes.size > 0) this.#discardVotes()
+    voter.switchTo(electorate)
+    this.#startGrace()
+    this.#changedFrom(before)
+  }
+
+  /** Ballots of two histories are not comparable, so no vote may cross from one to the other. */
+  #discardVotes(): void {
+    const { disk, process } = this.#parts
+    const votes = [...this.voter.votes]
+    this.#discards += 1
+    this.voter.discardVotes(`${process}.${this.#discards}`)
+    // The new disk id is written first: after a crash, what is left of the votes has no weight.
+    void this.#note().catch(() => undefined)
+    for (const [key, { version, writers }] of votes) {
+      if (isLockKey(key) && writers.length > 0) this.abandonedTokens.set(key, version)
+      disk.writeVote(key, noVote).catch((error: unknown) => {
+        this.#failure = error as Error
+      })
+    }
+  }
+
+  #changedFrom(before: Electorate): void {
+    // A node that never votes needs no disk.
+    const needsDisk = [...before.names, ...this.electorate.names].includes(this.#parts.self)
+    if (needsDisk) void this.#note().catch(() => undefined)
+    this.onElectorate()
+  }
+
+  #startGrace(): void {
+    const { options, scheduler, isFirstEpoch } = this.#parts
+    const grace = new LockGrace(options.leaseMs, this.#nowMs())
+    this.#grace = grace
+    this.#isGraceOverOnDisk = false
+    if (scheduler === undefined) grace.end()
+    if (isFirstEpoch === undefined || !this.voter.isSeated) return
+    this.#graceChecked = isFirstEpoch(this.electorate.epoch).then(
+      (isFirst) => {
+        if (isFirst && this.#lostEpoch === 0) grace.end()
+      },
+      // Without the proof, the grace period runs in full.
+      () => undefined,
+    )
+  }
+
+  /** Spares the next process on this disk another grace period. */
+  #noteGraceOver(): void {
+    if (this.#isGraceOverOnDisk || historyOf(this.electorate.epoch) === 0) return
+    if (!this.voter.isSeated || !this.#grace.isOver(this.#nowMs())) return
+    this.#isGraceOverOnDisk = true
+    void this.#note().catch(() => undefined)
   }
 
   #nowMs(): number {
@@ -119,7 +253,7 @@ export class VoterService {
   #note(): Promise<void> {
     const { diskId, electorate } = this.voter
     this.#noted = this.#parts.disk
-      .writeFacts({ diskId, electorate: electorate.facts })
+      .writeFacts({ diskId, electorate: electorate.facts, isGraceOver: this.#isGraceOverOnDisk })
       .catch((error: unknown) => {
         // It would forget after a restart whom it must not answer any more.
         this.#failure = error as Error

@@ -1,0 +1,24 @@
+import type { Acquaintance } from '../adapters/messages.ts'
+import { Electorate } from '../core/electorate.ts'
+import { historyOf } from '../core/voter-history.ts'
+
+/**
+ * Follows a voter set to the latest one of its history. Returns that one if a majority of its voters
+ * responds with their listed disks, and null otherwise.
+ */
+export async function findLiveVoters(
+  electorate: Electorate,
+  fetch: (node: string) => Promise<Acquaintance>,
+): Promise<Electorate | null> {
+  const live = new Set<string>()
+  let latest = electorate
+  const check = async (name: string): Promise<void> => {
+    const { diskId, electorate: facts } = await fetch(name)
+    if (historyOf(facts.epoch) !== historyOf(electorate.epoch)) return
+    if (diskId === electorate.diskOf(name)) live.add(name)
+    if (facts.epoch > latest.epoch) latest = new Electorate(facts)
+  }
+  await Promise.allSettled(electorate.names.map(check))
+  if (latest !== electorate) return await findLiveVoters(latest, fetch)
+  return electorate.isQuorum(live) ? electorate : null
+}
