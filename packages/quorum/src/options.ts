@@ -35,7 +35,7 @@ export const quorumOptions: OptionTable<QuorumOptions> = defineOptions({
       min: 500,
       max: 600_000,
       description:
-        'How long a lock stays with a node that has died or is cut off. The holder renews it three times as often.',
+        'How long a lock stays with a node that has died or is cut off. The holder renews it three times as often. Voters that all start with empty disks delay their first locks by this time, so no node may have a longer lease than they do.',
     }),
     waitMaxMs: duration({
       default: 1_000,

@@ -22,7 +22,7 @@ import type { Registers } from './registers.ts'
 /** A lock that this node has. */
 export interface Lease {
   readonly name: string
-  /** Grows with each holder. Whoever checks it refuses a holder that does not know yet that it is none. */
+  /** The fencing token: a safe integer that grows with each holder. Store it in 64 bits. */
   readonly token: number
   /**
    * Aborts when the lock is lost, before anybody else can have it; unless this process stands still at
