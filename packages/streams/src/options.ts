@@ -22,6 +22,7 @@ export interface StreamsOptions {
   readonly helloTimeoutMs: number
   readonly acknowledgeWithinMs: number
   readonly retentionMs: number
+  readonly refusalGraceMs: number
   readonly detachedMaxMs: number
   readonly redialMaxMs: number
   readonly pooledBuffersMax: number
@@ -155,7 +156,14 @@ export const streamsOptions: OptionTable<StreamsOptions> = defineOptions({
       min: 0,
       max: 86_400_000,
       description:
-        'How long a session without a connection is kept after membership has declared its peer failed. Then it ends, and the outcome of unacknowledged messages is unknown. It ends at once if the process of the peer is known to have ended.',
+        'How long a session without a connection is kept after membership has declared its peer failed. Then it ends, and the outcome of unacknowledged messages is unknown. It ends at once if the peer has left the cluster and closed its port, or another process answers for it.',
+    }),
+    refusalGraceMs: duration({
+      default: 4_000,
+      min: 0,
+      max: 86_400_000,
+      description:
+        'How long calls wait for a failed peer whose port refuses connections, counted from the start of its silence. Then their outcome is unknown. The session is kept for `retentionMs` and still delivers its messages if the same process returns. Set it above the restart time of your proxies.',
     }),
     detachedMaxMs: duration({
       default: 600_000,

@@ -16,6 +16,9 @@ export interface Connection
   readonly peer: Pick<PeerIdentity, 'nodeId' | 'uri'>
 }
 
+/** The result of a TCP probe: accepted, refused by the host, or unanswered. */
+export type PortAnswer = 'open' | 'refused' | 'silent'
+
 /** Opens a connection to a member, or rejects with a coded error. */
 export type Dial = (nodeId: NodeId, options: { signal: AbortSignal }) => Promise<Connection>
 

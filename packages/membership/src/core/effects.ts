@@ -55,8 +55,8 @@ export type Effect =
    */
   | { readonly kind: 'removed'; readonly by: NodeId | null }
   /**
-   * The process of a member that failed or left has ended, so it will never answer again. Only a check of
-   * its port tells.
+   * The port of a member that failed or left refuses connections. Its process has probably ended, but a
+   * proxy in front of it may only be restarting.
    */
   | { readonly kind: 'ended'; readonly nodeId: NodeId; readonly bootId: BootId }
   /** A member refuses this node. */

@@ -43,8 +43,8 @@ const nackShare = 0.8
  * suspects that this node watches. A probe pings several times and asks other members to ping, before
  * it makes the member a suspect.
  *
- * A process whose host refuses connections is gone, not slow. If all who probe it are refused, it is
- * declared failed at once.
+ * A process whose port refuses connections is unreachable, not slow. If all who probe it are refused,
+ * it is declared failed at once.
  */
 export class FailureDetector {
   readonly coordinates: Coordinates

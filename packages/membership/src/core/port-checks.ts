@@ -58,8 +58,8 @@ export class PortChecks {
   }
 
   /**
-   * A member has failed or left, or a connection to it broke afterwards. A partition looks the same to
-   * everybody else, but only the host of a process that has ended refuses connections to its port.
+   * A member has failed or left, or a connection to it broke afterwards. Behind a partition its port is
+   * silent. A refusal means that its process has ended, or that a proxy in front of it is down.
    */
   confirmEnd(entry: Entry): void {
     if (!entry.isPortReachable || !isGone(entry.state)) return

@@ -17,6 +17,7 @@ import type { MembershipCounters } from '../core/counters.ts'
 import type { Effect, Formation, MembershipView, PacketAddress, Refusal } from '../core/effects.ts'
 import type { HeldBack, Member, MemberAddress, MemberChange } from '../core/member.ts'
 import { MembershipCore } from '../core/membership-core.ts'
+import type { PortAnswer } from '../core/port-checks.ts'
 import type { UserEvent } from '../core/user-events.ts'
 import type { MembershipOptions } from '../options.ts'
 import type {
@@ -77,7 +78,10 @@ export interface MembershipServiceOptions {
 export class MembershipService {
   /** Called when this node cannot go on: another process has its id, or a member has removed it. */
   onConflict: ((error: NodosumError) => void) | null = null
-  /** Called when the process of a member that failed or left is known to have ended. */
+  /**
+   * Called when the port of a member that failed or left refuses connections. Its process has probably
+   * ended, but a proxy in front of it may only be restarting.
+   */
   onEnded: ((nodeId: NodeId, bootId: BootId) => void) | null = null
   /** Called with the sender's address when a packet is sealed with a key that this node lacks. */
   onUnknownKey: ((from: PacketAddress) => void) | null = null
@@ -291,6 +295,13 @@ export class MembershipService {
     return heldBack ? heldBackError(nodeId, heldBack, this.#settings.scheduler) : null
   }
 
+  /** Probes the TCP port of a member. `silent` if it has none. Never rejects. */
+  async probePort(nodeId: NodeId): Promise<PortAnswer> {
+    const [address] = this.#core.member(nodeId)?.addresses ?? []
+    if (address === undefined || address.tcpPort === 0) return 'silent'
+    return await this.#probeAddress({ host: address.host, port: address.tcpPort })
+  }
+
   /** Members that hold this node back: why, and until when on the clock of the scheduler. */
   get holders(): ReadonlyMap<NodeId, HeldBack> {
     return this.#core.holders(this.#nowMs)
@@ -465,10 +476,14 @@ export class MembershipService {
     else this.onConflict?.(error)
   }
 
+  async #probeAddress(address: PacketAddress): Promise<PortAnswer> {
+    const asked = this.#settings.checkPort?.(address, this.#abort.signal)
+    return (await asked?.catch(() => null)) ?? 'silent'
+  }
+
   #checkPort({ check, address }: Effect & { kind: 'checkPort' }): void {
     this.#supervisor.run('port check', async () => {
-      const asked = this.#settings.checkPort?.(address, this.#abort.signal)
-      const answer = (await asked?.catch(() => null)) ?? 'silent'
+      const answer = await this.#probeAddress(address)
       if (this.#closed) return
       this.#core.portChecked(this.#nowMs, check, answer)
       this.#perform()

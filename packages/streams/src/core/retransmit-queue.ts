@@ -99,6 +99,17 @@ export class RetransmitQueue {
     return true
   }
 
+  /** The frames that were not sent over the current connection, in order, each from its header on. */
+  waitingFrames(): Uint8Array[] {
+    const frames: Uint8Array[] = []
+    for (const { bytes } of this.#segments.slice(this.#next)) {
+      for (let at = 0; at < bytes.length; at += frameBytesAt(bytes, at)) {
+        frames.push(bytes.subarray(at))
+      }
+    }
+    return frames
+  }
+
   clear(): void {
     this.#segments = []
     this.#first = 0

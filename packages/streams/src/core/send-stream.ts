@@ -4,6 +4,8 @@ import {
   frameFlag,
   frameFlagsOffset,
   frameHeaderBytesMax,
+  frameType,
+  frameTypeOffset,
   writeFrameHeader,
 } from '../wire/frame.ts'
 import type { LaneRefusal } from '../wire/lane-end.ts'
@@ -220,6 +222,24 @@ export class SendStream {
     this.#at = at + bodyLength
     if (afterLarge) this.#takeKept()
     return at
+  }
+
+  /**
+   * Makes the peer skip these messages, so that they can be sent elsewhere without being handled twice.
+   * Their frames stay, because sequences have no gaps.
+   *
+   * @param numbers of messages after `lastSent`; others are ignored
+   */
+  withdraw(numbers: ReadonlySet<number>): void {
+    if (this.#isClosed || numbers.size === 0) return
+    this.#cut()
+    let number = this.#number + 1
+    for (const frame of this.#segments.waitingFrames().reverse()) {
+      const endsMessage = ((frame[frameFlagsOffset] as number) & frameFlag.more) === 0
+      if (endsMessage) number -= 1
+      if (number <= this.#lastSent) return
+      if (numbers.has(number)) frame[frameTypeOffset] = frameType.withdrawn
+    }
   }
 
   /** The next segment that may be sent, or null. */

@@ -14,6 +14,13 @@ export interface SessionHandler {
   lane(lane: ReceiveStream): void
   /** True when nothing is pending: no unconfirmed message, no running handler. */
   idle(): boolean
+  /**
+   * The session has no connection and the port of the peer refuses new ones. Work that another node can
+   * do should move there. The session stays, and delivers what it holds if the same process returns.
+   */
+  unreachable?(reason: NodosumError): void
+  /** The peer has been unreachable for `refusalGraceMs`: callers should stop waiting. The session stays. */
+  graceExpired?(reason: NodosumError): void
   /** @param unknown frames that may or may not have arrived */
   closed(reason: NodosumError, unknown: readonly UnknownOutcome[]): void
 }

@@ -43,11 +43,12 @@ export class Redialer {
     entry.redials += 1
     entry.redial = this.#scheduler.after(graceMs + pauseMs, () => {
       entry.redial = null
-      this.#dial(session, entry)
+      this.dial(session, entry)
     })
   }
 
-  #dial(session: Session, entry: PeerEntry): void {
+  /** Dials at once. */
+  dial(session: Session, entry: PeerEntry): void {
     if (entry.session !== session || !session.needsConnection) return
     // When it fails, the table asks again.
     this.#ensure(session.peer).catch((error: unknown) => {

@@ -16,7 +16,7 @@ import { type BudgetsSnapshot, NodeBudgets } from '../core/byte-budget.ts'
 import { LaneCounts, type LaneCountsSnapshot } from '../core/lane-counts.ts'
 import { SlabPool } from '../core/slab-pool.ts'
 import { firstWindowBytes, type StreamsOptions } from '../options.ts'
-import type { Connection, Dial, Refuses } from '../ports.ts'
+import type { Connection, Dial, PortAnswer, Refuses } from '../ports.ts'
 import { type Hello, sessionIdBytes, sessionIdFromBytes } from '../wire/hello.ts'
 import type { AttachedConnection, Tunnel } from './attached-connection.ts'
 import { FlushQueue } from './flush-queue.ts'
@@ -48,6 +48,9 @@ import type { SessionSnapshot } from './session-snapshot.ts'
 /** Resets a tunnel that nobody takes: "TUNN". */
 const tunnelRefusedCode = 0x5455_4e4e
 
+/** Aborts a dial that is replaced by a new one, so that its callers keep waiting. */
+const dialAgain = new NodosumError('ERR_NODOSUM_CANCELLED', 'a new dial replaces this one')
+
 /** All sessions of one node, one for each peer. */
 export class SessionTable {
   /** Called for each new session. Set its `handler` before returning. */
@@ -60,6 +63,10 @@ export class SessionTable {
   onHeard: ((peer: NodeId) => void) | null = null
   /** Called for each tunnel that a peer opens. Without it they are reset. */
   onTunnel: ((session: Session, tunnel: Tunnel) => void) | null = null
+  /** Probes the TCP port of a peer, so that a session dials as soon as a refused port opens. Must not reject. */
+  probePort: ((peer: NodeId) => Promise<PortAnswer>) | null = null
+  /** Called before a dial that must not be held back by the backoff after earlier failures. */
+  onRedial: ((peer: NodeId) => void) | null = null
   readonly #self: Self
   readonly #dial: Dial
   readonly #refuses: Refuses
@@ -105,6 +112,8 @@ export class SessionTable {
       nextSerial: () => ++this.#lanesOpened,
       onHeard: (peer) => this.onHeard?.(peer),
       onDetached: (session, stoodMs) => this.#detached(session, stoodMs),
+      redial: (session) => this.#redial(session),
+      probePort: async (peer) => (await this.probePort?.(peer)) ?? 'silent',
       onClosed: (session) => this.#ended(session),
       onTunnel: (session, tunnel) => {
         if (this.onTunnel === null) tunnel.bytes.reset(tunnelRefusedCode)
@@ -182,8 +191,10 @@ export class SessionTable {
   peerFailed(peer: NodeId, hasFailed: boolean): void {
     const entry = this.#peers.get(peer)
     if (entry === undefined) return
+    const hasReturned = !hasFailed && entry.failedMs !== null
     entry.failedMs = hasFailed ? (entry.failedMs ?? this.#parts.scheduler.nowMs()) : null
     entry.session?.peerFailed(entry.failedMs)
+    if (hasReturned) currentSession(entry)?.peerAlive()
   }
 
   /** A process of the peer has told the cluster that it closes. */
@@ -192,7 +203,16 @@ export class SessionTable {
     if (session?.peerBootId === bootId) session.peerLeft()
   }
 
-  /** Membership knows that a process of the peer has ended. */
+  /**
+   * The port of a peer that has failed or left refuses connections. The session of a process that has
+   * left ends. Any other tells its handler, and resumes if the same process returns.
+   */
+  peerRefused(peer: NodeId, bootId: BootId): void {
+    const session = this.#peers.get(peer)?.session
+    if (session?.peerBootId === bootId) session.peerRefused()
+  }
+
+  /** A process of the peer has certainly ended. A refused port does not prove that: see `peerRefused`. */
   peerEnded(peer: NodeId, bootId: BootId): void {
     const session = this.#peers.get(peer)?.session
     if (session?.peerBootId === bootId) session.peerEnded()
@@ -246,7 +266,7 @@ export class SessionTable {
     if (this.#closed) return void connection.close({ reason: 'shutting down' })
     let accepted: { readonly peer: NodeId; readonly entry: PeerEntry } | null = null
     const decide = (hello: Hello) => {
-      const refusal = this.#refuses(hello.nodeId, hello.bootId)
+      const refusal = this.#refusalOf(hello.nodeId, hello.bootId)
       if (refusal !== null) return refusalOf(refusal)
       const entry = this.#peers.take(hello.nodeId)
       if (entry === null) return refusalOf(tooManySessions(this.#parts.options.sessionsMax))
@@ -294,7 +314,25 @@ export class SessionTable {
     this.#peers.clear()
   }
 
+  /** Quarantine keeps new work from a peer. Messages that were accepted before it still need their session. */
+  #refusalOf(peer: NodeId, bootId: BootId | null): NodosumError | null {
+    const refusal = this.#refuses(peer, bootId)
+    if (refusal?.code !== 'ERR_NODOSUM_PEER_QUARANTINED') return refusal
+    const session = this.get(peer)
+    const resumes = session !== null && (bootId === null || bootId === session.peerBootId)
+    return resumes ? null : refusal
+  }
+
   // Dialing
+
+  /** A dial in flight may wait for seconds on one transport, after the other one was refused. */
+  #redial(session: Session): void {
+    const entry = this.#peers.get(session.peer)
+    if (entry?.session !== session || !session.needsConnection) return
+    this.onRedial?.(session.peer)
+    if (entry.dial === null) this.#redialer.dial(session, entry)
+    else entry.dialAbort?.abort(dialAgain)
+  }
 
   #dialing(peer: NodeId, entry: PeerEntry, work: Promise<Session>): Promise<Session> {
     entry.redial?.cancel()
@@ -309,15 +347,19 @@ export class SessionTable {
   }
 
   async #connect(peer: NodeId, entry: PeerEntry): Promise<Session> {
-    const refusal = this.#refuses(peer, null)
+    const refusal = this.#refusalOf(peer, null)
     if (refusal !== null) throw refusal
-    entry.dialAbort = new AbortController()
+    const abort = new AbortController()
+    entry.dialAbort = abort
     let connection: Connection | null = null
     try {
-      connection = await this.#dial(peer, entry.dialAbort)
+      connection = await this.#dial(peer, abort)
     } catch (error) {
       if (this.#closed) throw shutDown()
-      if (!entry.answering && attachedSession(entry) === null) throw error
+      if (!entry.answering && attachedSession(entry) === null) {
+        if (abort.signal.reason === dialAgain) return await this.#connect(peer, entry)
+        throw error
+      }
     }
     if (this.#closed) {
       void connection?.close()

@@ -4,6 +4,7 @@ import {
   NodosumError,
   type Scheduler,
   type TableSizes,
+  type TimerHandle,
 } from '@nodosum/kernel'
 import { inRootContext } from '@nodosum/kernel/node'
 import type { BudgetsSnapshot, NodeBudgets, SessionBudgets } from '../core/byte-budget.ts'
@@ -13,13 +14,14 @@ import { SessionCore } from '../core/session-core.ts'
 import type { Reaped, SessionEnding, SessionHandler } from '../core/session-types.ts'
 import type { SlabPool } from '../core/slab-pool.ts'
 import { type StreamsOptions, sessionLimits } from '../options.ts'
-import type { ByteStream, ConnectionCloseReason } from '../ports.ts'
+import type { ByteStream, ConnectionCloseReason, PortAnswer } from '../ports.ts'
 import { connectionFrame, frameType } from '../wire/frame.ts'
 import { encodeGoodbye, helloFeatures } from '../wire/hello.ts'
 import type { LaneClass, LaneKind } from '../wire/open.ts'
 import { AttachedConnection, type ConnectionHost, type Tunnel } from './attached-connection.ts'
 import type { FlushQueue } from './flush-queue.ts'
 import type { Established } from './handshake.ts'
+import { PortWatch } from './port-watch.ts'
 import { type SessionSnapshot, sessionSnapshot } from './session-snapshot.ts'
 import { SessionTimer } from './session-timer.ts'
 
@@ -28,6 +30,9 @@ const notInUse = 'not in use'
 
 /** `onHeard` is called this often at most. */
 const heardEveryMs = 100
+
+/** A session dials once more, whatever the backoff, this long before it expires: time for a TCP fallback. */
+const lastDialMs = 2_000
 
 /** What the sessions of a node share. */
 export interface SessionParts {
@@ -42,6 +47,9 @@ export interface SessionParts {
   readonly onHeard: (peer: NodeId) => void
   /** The session needs a connection. The last one lasted `stoodMs`. */
   readonly onDetached: (session: Session, stoodMs: number) => void
+  /** The session needs a connection now, whatever earlier dials have shown. */
+  readonly redial: (session: Session) => void
+  readonly probePort: (peer: NodeId) => Promise<PortAnswer>
   readonly onClosed: (session: Session) => void
   /** The peer has opened a tunnel. Whoever does not want it resets its bytes. */
   readonly onTunnel: (session: Session, tunnel: Tunnel) => void
@@ -64,6 +72,12 @@ export class Session implements ConnectionHost {
   #heardMs = Number.NEGATIVE_INFINITY
   /** Since when frames wait for their acknowledgement; null while none does. */
   #waitsSinceMs: number | null = null
+  #detachedMs = 0
+  /** When the port of the peer refused a connection; null after any later sign of life. */
+  #refusedMs: number | null = null
+  /** The timer of the grace period, kept after it has fired; null unless the peer is unreachable. */
+  #grace: TimerHandle | null = null
+  #lastDial: TimerHandle | null = null
   #closed: NodosumError | null = null
   /** The process of the peer has said that it closes. */
   #hasPeerLeft = false
@@ -75,6 +89,7 @@ export class Session implements ConnectionHost {
   readonly #self: NodeId
   readonly #parts: SessionParts
   readonly #timer: SessionTimer
+  readonly #portWatch: PortWatch
 
   constructor(options: {
     established: Pick<Established, 'session' | 'peer'>
@@ -99,6 +114,11 @@ export class Session implements ConnectionHost {
       nextSerial: parts.nextSerial,
       onDirty: () => parts.flushes.add(this, this.#attached?.carriesBulk),
     })
+    this.#portWatch = new PortWatch(
+      parts.scheduler,
+      async () => (this.needsConnection ? await parts.probePort(this.peer) : 'silent'),
+      () => parts.redial(this),
+    )
     this.#timer = new SessionTimer(parts.scheduler, (nowMs) => {
       this.#core.advance(nowMs)
       this.flush()
@@ -165,14 +185,18 @@ export class Session implements ConnectionHost {
    * may arrive much later, over another connection.
    */
   isUnanswered(forMs: number): boolean {
-    if (this.#waitsSinceMs === null || this.#core.bufferedBytes === 0) return false
-    const sinceMs = Math.max(this.#waitsSinceMs, this.#heardMs, this.#attachedMs)
-    return this.#parts.scheduler.nowMs() - sinceMs > forMs
+    const sinceMs = this.#unansweredSinceMs
+    return sinceMs !== null && this.#parts.scheduler.nowMs() - sinceMs > forMs
   }
 
   /** Whether the process of the peer has ended, or there is no connection with it. */
   get isPeerAway(): boolean {
     return this.#core.isPeerAway
+  }
+
+  /** Whether there is no connection and the port of the peer refuses new ones. */
+  get isUnreachable(): boolean {
+    return this.#grace !== null
   }
 
   /** Asks the process of the peer for a sign of life. False if the connection ends before the answer. */
@@ -329,6 +353,9 @@ export class Session implements ConnectionHost {
     this.#older = this.#attached
     this.#lastDialer = established.attachment.dialer
     this.#isResting = false
+    this.peerAlive()
+    this.#portWatch.stop()
+    this.#lastDial?.cancel()
     this.#attachedMs = this.#parts.scheduler.nowMs()
     this.#uri ??= established.connection.peer.uri
     this.#attached = new AttachedConnection(established, this.#core, this)
@@ -339,7 +366,24 @@ export class Session implements ConnectionHost {
   /** Membership has declared the peer failed at this time, or takes that back with null. */
   peerFailed(sinceMs: number | null): void {
     this.#core.peerFailed(sinceMs)
-    this.#timer.arm(this.#core.nextDeadlineMs())
+    this.#armExpiry()
+  }
+
+  /**
+   * The port of the peer refuses connections. That confirms the end of a process that has announced it.
+   * Otherwise a proxy may be restarting, so the session stays.
+   */
+  peerRefused(): void {
+    if (this.#hasPeerLeft) return this.peerEnded()
+    this.#refusedMs ??= this.#parts.scheduler.nowMs()
+    this.#checkUnreachable()
+  }
+
+  /** The process of the peer has given a sign of life. */
+  peerAlive(): void {
+    this.#refusedMs = null
+    this.#grace?.cancel()
+    this.#grace = null
   }
 
   /** The process of the peer has ended. So does the session, once it has no connection. */
@@ -351,6 +395,7 @@ export class Session implements ConnectionHost {
   /** The process of the peer has told the cluster that it closes. GOODBYE may not arrive. */
   peerLeft(): void {
     this.#hasPeerLeft = true
+    if (this.#refusedMs !== null) this.peerEnded()
   }
 
   /** Asks the peer, which dialed, for another connection. */
@@ -420,6 +465,7 @@ export class Session implements ConnectionHost {
     const nowMs = this.#parts.scheduler.nowMs()
     if (nowMs - this.#heardMs >= heardEveryMs) {
       this.#heardMs = nowMs
+      if (this.#attached !== null) this.#refusedMs = null
       this.#parts.onHeard(this.peer)
     }
     if (this.#closed !== null) return
@@ -440,10 +486,42 @@ export class Session implements ConnectionHost {
     if (this.#attached !== connection) return
     this.#attached = null
     const nowMs = this.#parts.scheduler.nowMs()
+    this.#detachedMs = nowMs
     this.#core.detach(nowMs, connection.state)
-    this.#timer.arm(this.#core.nextDeadlineMs())
+    this.#armExpiry()
     this.#isResting = reason.reason === notInUse && this.isIdle
     if (this.needsConnection) this.#parts.onDetached(this, nowMs - this.#attachedMs)
+    if (this.needsConnection) this.#portWatch.start(false)
+    this.#checkUnreachable()
+  }
+
+  #armExpiry(): void {
+    const deadlineMs = this.#core.nextDeadlineMs()
+    this.#timer.arm(deadlineMs)
+    this.#lastDial?.cancel()
+    if (this.#attached !== null || this.#closed !== null || deadlineMs === null) return
+    const { scheduler, redial } = this.#parts
+    const inMs = deadlineMs - lastDialMs - scheduler.nowMs()
+    if (inMs > 0) this.#lastDial = scheduler.after(inMs, () => redial(this))
+  }
+
+  #checkUnreachable(): void {
+    if (this.#refusedMs === null || this.#attached !== null) return
+    if (this.#grace !== null || this.#closed !== null) return
+    const { scheduler, options } = this.#parts
+    const sinceMs = this.#unansweredSinceMs ?? Math.min(this.#refusedMs, this.#detachedMs)
+    const graceMs = Math.max(0, sinceMs + options.refusalGraceMs - scheduler.nowMs())
+    const why = `the port of ${this.peer} refuses connections`
+    const reason = new NodosumError('ERR_NODOSUM_CONNECTION_LOST', why)
+    this.#grace = scheduler.after(graceMs, () => this.handler?.graceExpired?.(reason))
+    this.#portWatch.start(true)
+    this.handler?.unreachable?.(reason)
+  }
+
+  /** Since when the peer has owed an acknowledgement and been silent; null while it owes none. */
+  get #unansweredSinceMs(): number | null {
+    if (this.#waitsSinceMs === null || this.#core.bufferedBytes === 0) return null
+    return Math.max(this.#waitsSinceMs, this.#heardMs, this.#attachedMs)
   }
 
   async #askForSign(): Promise<boolean> {
@@ -487,6 +565,9 @@ export class Session implements ConnectionHost {
   async #finish(error: NodosumError, code: string, message: string): Promise<void> {
     this.#closed = error
     this.#timer.cancel()
+    this.#lastDial?.cancel()
+    this.#grace?.cancel()
+    this.#portWatch.stop()
     const [attached, older] = [this.#attached, this.#older]
     this.#attached = null
     this.#older = null

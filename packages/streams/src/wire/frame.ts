@@ -18,6 +18,9 @@ export const frameLengthMin = 4
 /** Bytes that a header takes at most: 4 + 1 + 1 and two varints of up to 8 bytes. */
 export const frameHeaderBytesMax = 22
 
+/** Where in a frame its type is. */
+export const frameTypeOffset = 4
+
 /** Where in a frame its flags are. */
 export const frameFlagsOffset = 5
 
@@ -42,6 +45,8 @@ export const frameType = {
   tunnel: 0x8d,
   goodbye: 0x07,
   renew: 0x08,
+  /** On a lane: a message that its sender has withdrawn. Every version skips it. */
+  withdrawn: 0x0e,
 } as const
 
 export const frameFlag = {

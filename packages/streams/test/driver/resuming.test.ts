@@ -186,6 +186,24 @@ describe('a session that loses its connection', () => {
     expect(world.scheduler.nowMs() - cutMs).toBeLessThan(100)
   })
 
+  it('dials once more before it expires, whatever the backoff of the dialer', async () => {
+    const { world, a, b } = await connected()
+    a.dialFails = new NodosumError('ERR_NODOSUM_NOT_CONNECTED', 'backing off')
+    b.dialFails = a.dialFails
+    a.table.onRedial = () => {
+      a.dialFails = null
+    }
+    const { session } = a
+    a.connection.cut()
+    await untilLater(world, () => session.attached === null)
+    a.table.peerFailed(parseNodeId('b'), true)
+    for (let second = 0; second < 65; second++) {
+      world.scheduler.runFor(1_000)
+      await settle()
+    }
+    expect([a.endings, session.attached !== null]).toEqual([[], true])
+  })
+
   it('says whether the peer closed in order, also when its GOODBYE did not arrive', async () => {
     for (const isOrderly of [true, false]) {
       const { world, a, b } = await connected()

@@ -248,6 +248,12 @@ export class ConnectionPool {
     this.#dialer.forget(peer)
   }
 
+  /** Allows the next dial to a peer at once, and shortens its wait for the preferred transport. */
+  resetBackoff(peer: NodeId): void {
+    this.#breakers.forget(peer)
+    this.#dialer.fellSilent()
+  }
+
   /**
    * New connections present these credentials; those that there are get replaced within
    * `replaceWithinMs`.

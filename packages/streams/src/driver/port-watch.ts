@@ -1,0 +1,49 @@
+import type { Scheduler, TimerHandle } from '@nodosum/kernel'
+import type { PortAnswer } from '../ports.ts'
+
+/** Most proxies are back within seconds, so the first probes are frequent. */
+const probes = { fastCount: 30, fastIntervalMs: 200, slowIntervalMs: 1_000 }
+
+/**
+ * Probes the port of a peer for as long as it refuses connections, and reports when it opens. Dials back
+ * off for seconds, while a refused probe costs the peer nothing. Any other answer ends the watch, so an
+ * overloaded peer gets one probe at most.
+ */
+export class PortWatch {
+  readonly #scheduler: Scheduler
+  readonly #probe: () => Promise<PortAnswer>
+  readonly #onReopened: () => void
+  /** Null while it is stopped. */
+  #timer: TimerHandle | null = null
+
+  /** @param probe must not reject */
+  constructor(scheduler: Scheduler, probe: () => Promise<PortAnswer>, onReopened: () => void) {
+    this.#scheduler = scheduler
+    this.#probe = probe
+    this.#onReopened = onReopened
+  }
+
+  /** @param wasRefused the port is already known to refuse connections */
+  start(wasRefused: boolean): void {
+    this.stop()
+    this.#schedule(wasRefused ? 1 : 0)
+  }
+
+  stop(): void {
+    this.#timer?.cancel()
+    this.#timer = null
+  }
+
+  #schedule(refusals: number): void {
+    const delayMs = refusals < probes.fastCount ? probes.fastIntervalMs : probes.slowIntervalMs
+    const timer = this.#scheduler.after(delayMs, () => {
+      void this.#probe().then((answer) => {
+        if (this.#timer !== timer) return
+        this.#timer = null
+        if (answer === 'refused') this.#schedule(refusals + 1)
+        else if (answer === 'open' && refusals > 0) this.#onReopened()
+      })
+    })
+    this.#timer = timer
+  }
+}
