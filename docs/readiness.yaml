@@ -178,6 +178,7 @@
     - test: "packages/messaging/test/driver/stored-messages.test.ts > becomes a dead letter when its time is over"
     - test: "packages/store/test/sqlite-store.test.ts > has everything that it confirmed before its process was killed"
     - test: "packages/nodosum/test/synced-messages.test.ts > is synced to disk before send resolves, also after a restart"
+    - test: "packages/nodosum/test/full-store.test.ts > restarts, delivers everything when a worker returns, and accepts messages again"
 - id: 2.1.3
   owed: "FIFO per (sender incarnation, stream, receiver incarnation), kept over reconnects"
   status: done
