@@ -52,6 +52,8 @@ export function discoveryOf(
 export class WatchedDiscovery implements Discovery {
   /** Null before the first answer. */
   last: Pick<Found, 'reason' | 'detail'> | null = null
+  /** Whether any lookup has produced a result. Until then, being alone says nothing about the cluster. */
+  hasAnswered = false
   readonly announce: Discovery['announce']
   readonly withdraw: Discovery['withdraw']
   readonly #discovery: Discovery
@@ -80,6 +82,8 @@ export class WatchedDiscovery implements Discovery {
     const found = { ...answer, detail }
     const before = this.last
     this.last = { reason, detail }
+    // The DNS name of a service may not exist before its first node is ready.
+    if (!isTrouble(reason) || reason === 'notFound') this.hasAnswered = true
     this.#warnOfMistakes(answer.mistakes)
     if (before?.reason === reason && before.detail === detail) return found
     // Warns once for each reason, since details may contain counts. The first node finds nobody: no

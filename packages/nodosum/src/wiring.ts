@@ -494,7 +494,9 @@ async function wire(
               .members()
               .slice(1)
               .map((member) => member.nodeId),
-          hasJoined: () => membership.waitsFor === null,
+          hasJoined: () =>
+            membership.waitsFor === null &&
+            (discovery.hasAnswered || membership.members().length > 1),
           isFirstEpoch: (epoch) => ports.isFirstEpoch(epoch, credentials),
           running: (application) => {
             const ready = new Set<string>(directory.candidates(application as ApplicationId))

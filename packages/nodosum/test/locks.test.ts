@@ -214,6 +214,21 @@ describe('a lone voter that returns with an empty disk', () => {
     expect(first.signal.aborted).toBe(true)
     expect(second.token).toBeGreaterThan(first.token)
   })
+
+  it('grants nothing while it is alone because its discovery fails', async () => {
+    let isDown = true
+    const node = await startNode({
+      nodeId: 'a',
+      profile: 'development',
+      developmentDirectory: scratch(),
+      voters: ['a'],
+      discovery: () => (isDown ? Promise.reject(new Error('the registry is down')) : []),
+      layers: { quorum: { attemptMs: 50, timeoutMs: 1_000 } },
+    })
+    await expect(node.lock('report')).rejects.toMatchObject({ code: 'ERR_NODOSUM_NO_QUORUM' })
+    isDown = false
+    await until(() => node.metrics().quorum?.vote?.isReady === true)
+  })
 })
 
 describe('a node without voters', () => {
