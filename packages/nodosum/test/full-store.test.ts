@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { openSqliteStore } from '@nodosum/store'
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
 import { contract, message, type Node, type NodeOptions } from '../src/index.ts'
@@ -8,6 +9,7 @@ const mail = contract('mail', {
   send: message({ payload: z.string(), guarantee: 'at-least-once' }),
 })
 const text = 'x'.repeat(1_000)
+const full = { code: 'ERR_NODOSUM_STORE_FULL' }
 const store = { bytesMax: 1_048_576 }
 
 /** Starts nodes of one cluster, each with a small store. */
@@ -31,7 +33,7 @@ async function fill(send: () => Promise<unknown>): Promise<number> {
     const rejected = results.filter((result) => result.status === 'rejected')
     accepted += results.length - rejected.length
     if (rejected.length === 0) continue
-    expect(rejected[0]?.reason).toMatchObject({ code: 'ERR_NODOSUM_STORE_FULL' })
+    expect(rejected[0]?.reason).toMatchObject(full)
     return accepted
   }
 }
@@ -64,5 +66,36 @@ describe('a node whose store is full', () => {
     const accepted = await fill(() => web.send(mail.send, text))
     expect(await web.drain()).toMatchObject({ complete: true, stored: 0 })
     expect(heir.metrics().stored?.pending).toBe(accepted)
+  })
+
+  it('is healthy again as soon as its dead letters are purged', async () => {
+    const web = await cluster()('web')
+    await fill(() => web.send(mail.send, text, { expiresInMs: 1 }))
+    await until(() => web.metrics().stored?.pending === 0)
+    await expect(web.send(mail.send, text)).rejects.toMatchObject(full)
+    expect(storeStatus(web)).toBe('degraded')
+    await web.deadLetters.purge({})
+    expect(storeStatus(web)).toBe('ok')
+    await web.send(mail.send, text)
+  })
+
+  it('deletes the expired idempotency keys that fill it, although no new key arrives', async () => {
+    const directory = scratch()
+    const file = await openSqliteStore(join(directory, 'messages.db'))
+    const times = { nowMs: Date.now(), sinceMs: 0 }
+    await Promise.all(
+      Array.from({ length: 3_000 }, (_, index) =>
+        file.recordKey(
+          { application: 'mail', key: `${index}`.padEnd(200), fingerprint: '' },
+          times,
+        ),
+      ),
+    )
+    expect(file.figures.bytes).toBeGreaterThan(store.bytesMax)
+    await file.close()
+    const layers = { store, messaging: { idempotencyWindowMs: 1_000 } }
+    const web = await cluster()('web', { dataDirectory: directory, layers })
+    await until(() => storeStatus(web) === 'ok')
+    await web.send(mail.send, text)
   })
 })

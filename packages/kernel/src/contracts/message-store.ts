@@ -28,6 +28,8 @@ export interface MessageToStore {
   readonly dueMs: number
   /** Deliveries that have begun; 1 if whoever stores it also delivers it, without asking `due`. */
   readonly attempts: number
+  /** It replaces a stored message, which can be deleted only afterwards. A size limit must not reject it. */
+  readonly isReplacement?: boolean | undefined
 }
 
 /** One delivery that did not succeed. */
@@ -117,7 +119,7 @@ export interface StoreFigures {
   readonly pending: number
   readonly dead: number
   readonly bytes: number
-  /** From here on new messages are refused. */
+  /** From here on new messages are rejected. All other calls must still work, so `bytes` can exceed it. */
   readonly bytesMax: number
   /** How often what has the file open had ended by itself, and was started again. */
   readonly restarts?: number | undefined
@@ -163,6 +165,8 @@ export interface MessageStore {
     times: { readonly nowMs: number; readonly sinceMs: number },
     transaction?: SqlClient,
   ): Promise<string | null>
+  /** Deletes the keys recorded up to this time. For stores in which keys count towards `bytesMax`. */
+  forgetKeys?(untilMs: number): Promise<void>
   /**
    * Takes messages that are due, roughly the oldest first, and counts one more attempt for each. They are
    * due again at `untilMs`, or when the process that took them has ended, if the store can know that.

@@ -5,7 +5,7 @@ import type { MessageStore } from '../ports.ts'
 const lookEveryMs = 60_000
 const removedAtOnce = 1_000
 
-/** Deletes the dead letters that are too old or too many, and says so in the log. */
+/** Deletes dead letters that are too old or too many, and the expired idempotency keys of a store that fills up. */
 export class DeadLetterRetention {
   readonly #store: MessageStore
   readonly #options: MessagingOptions
@@ -40,12 +40,18 @@ export class DeadLetterRetention {
   #look(): void {
     this.#working = this.#tidy().catch((error: unknown) => {
       const fields = { event: 'store.failed', ...errorFields(error) }
-      this.#logger.error(fields, 'old dead letters could not be deleted')
+      this.#logger.error(fields, 'cannot delete old dead letters or idempotency keys')
     })
-    this.#timer = this.#scheduler.after(lookEveryMs, () => this.#look())
+    const delayMs = Math.min(lookEveryMs, this.#options.idempotencyWindowMs)
+    this.#timer = this.#scheduler.after(delayMs, () => this.#look())
   }
 
   async #tidy(): Promise<void> {
+    const { bytes, bytesMax } = this.#store.figures
+    // Otherwise only new keys displace expired ones, and none may arrive.
+    if (bytes > bytesMax / 2) {
+      await this.#store.forgetKeys?.(this.#scheduler.wallMs() - this.#options.idempotencyWindowMs)
+    }
     if (this.#store.figures.dead === 0) return
     const { deadLettersKeptMs, deadLettersMax } = this.#options
     const beforeMs = this.#scheduler.wallMs() - deadLettersKeptMs

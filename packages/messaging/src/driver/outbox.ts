@@ -100,6 +100,8 @@ export class Outbox {
   #isClosed = false
   #isLeaving = false
   #problem: NodosumError | null = null
+  /** The size of the store when the problem occurred. */
+  #problemBytes = 0
 
   constructor(
     store: MessageStore,
@@ -130,6 +132,9 @@ export class Outbox {
   snapshot(): StoredSnapshot {
     const { figures } = this.#store
     const { pending, dead, bytes, bytesMax, restarts = 0 } = figures
+    // Purging dead letters and deleting keys free space without a write of the outbox.
+    if (this.#problem?.code === 'ERR_NODOSUM_STORE_FULL' && bytes < this.#problemBytes)
+      this.#problem = null
     const [delivering, problem] = [this.#delivering, this.#problem ?? figures.problem ?? null]
     return { pending, dead, bytes, bytesMax, restarts, ...this.#counters, delivering, problem }
   }
@@ -155,6 +160,7 @@ export class Outbox {
       expiresMs: fromMs + expiresInMs,
       dueMs: isTaken ? this.#lease.untilMs(nowMs) : fromMs,
       attempts: isTaken ? 1 : 0,
+      isReplacement: message.isReplacement,
       failures: [],
       position: 0,
     }
@@ -169,7 +175,7 @@ export class Outbox {
       }
       return id
     } catch (error) {
-      if (isNodosumError(error)) this.#problem = error
+      this.#noteProblem(error)
       if (isTaken) this.#ended(payload)
       throw error
     }
@@ -439,9 +445,15 @@ export class Outbox {
     this.#lookLater()
   }
 
+  #noteProblem(error: unknown): void {
+    if (!isNodosumError(error)) return
+    this.#problem = error
+    this.#problemBytes = this.#store.figures.bytes
+  }
+
   #report(error: unknown): void {
     if (this.#isClosed && isNodosumError(error, 'ERR_NODOSUM_SHUT_DOWN')) return
-    if (isNodosumError(error)) this.#problem = error
+    this.#noteProblem(error)
     this.#logger.error(
       { event: 'store.failed', ...errorFields(error) },
       'stored messages wait, because their store fails',

@@ -29,6 +29,8 @@ export interface MessageToKeep {
   readonly call: StoredCall
   readonly payload: Uint8Array
   readonly expiresInMs: number
+  /** See `MessageToStore.isReplacement`. */
+  readonly isReplacement?: boolean | undefined
   /** Stores it, if it is committed. */
   readonly transaction?: SqlClient | undefined
 }

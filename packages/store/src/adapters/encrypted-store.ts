@@ -202,6 +202,10 @@ class EncryptedStore implements MessageStore {
     return await this.#fingerprint(known, application, key)
   }
 
+  async forgetKeys(untilMs: number): Promise<void> {
+    await this.#store.forgetKeys?.(untilMs)
+  }
+
   revive(position: number, dueMs: number, expiresMs: number, id?: string): Promise<boolean> {
     return this.#store.revive(position, dueMs, expiresMs, id)
   }

@@ -113,7 +113,7 @@ export class SqliteStore implements MessageStore {
     this.#thread.countTables(tables)
   }
 
-  append(message: MessageToStore & { readonly isReplacement?: boolean }): Promise<number> {
+  append(message: MessageToStore): Promise<number> {
     const { bytesMax, waitingBytesMax } = this.#options
     if (this.#thread.waitingBytes >= waitingBytesMax) {
       const text = `${this.#path} takes no more messages at a time (layers.store.waitingBytesMax is ${waitingBytesMax})`
