@@ -156,9 +156,9 @@ describe.each([{ present: ['a', 'b', 'c'] }, { present: ['b', 'c', 'd'] }])(
       const { cluster, a, b } = await startApart(() => true)
       await cluster.until(() => hasSettled(a))
       const facts = { ...b.voters.electorate.facts, epoch: 3 }
-      await expect(a.voters.answer({ kind: 'compare', electorate: facts })).rejects.toThrow(
-        'founded separately',
-      )
+      await expect(a.voters.answer({ kind: 'compare', electorate: facts })).resolves.toMatchObject({
+        electorate: { epoch: 0 },
+      })
     })
   },
 )

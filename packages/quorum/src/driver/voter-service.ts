@@ -40,7 +40,7 @@ export interface VoterServiceParts {
   readonly isFirstEpoch?: ((epoch: number) => Promise<boolean>) | undefined
 }
 
-/** Sent in place of this node's voter set, to ask for the peer's without changing it. */
+/** Sent in place of this node's voter set, so that the peer keeps its own. */
 const noElectorate = Electorate.first([])
 
 const keysPerPageMax = 1_000
@@ -124,10 +124,8 @@ export class VoterService {
     await this.#react(reported, false)
     if (request.kind === 'nominate') await this.#note()
     const { diskId, electorate } = this.voter
-    if (!mayShare(electorate, reported)) {
-      throw new Error(`${this.#parts.self} follows voters that were founded separately`)
-    }
-    return { diskId, electorate: electorate.facts } satisfies Acquaintance
+    const { facts } = mayShare(electorate, reported) ? electorate : noElectorate
+    return { diskId, electorate: facts } satisfies Acquaintance
   }
 
   /** Tells another node who votes, and hears the same from it. Resolves with the disk of that node. */
