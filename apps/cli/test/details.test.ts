@@ -58,8 +58,9 @@ test('which request has no reply, where it is, and for how long', async () => {
 })
 
 test('who has a lock', async () => {
-  await cluster.nodes[1]?.lock('invoices')
-  expect(await until(['locks'], /^shop-2 +invoices +1 +\d+ m?s$/m)).not.toMatch(/^shop-[13]/m)
+  const lease = await cluster.nodes[1]?.lock('invoices')
+  const row = new RegExp(`^shop-2 +invoices +${lease?.token} +\\d+ m?s$`, 'm')
+  expect(await until(['locks'], row)).not.toMatch(/^shop-[13]/m)
 })
 
 test('who decides on locks, and from now on another one', async () => {

@@ -205,6 +205,8 @@ export class Quorum {
   countTables(tables: TableSizes): void {
     const { pendingMax, registersMax } = this.#parts.config.layers.quorum
     this.#registers.countTables(tables)
+    this.#locks.countTables(tables)
+    this.#elections.countTables(tables)
     this.atomic.countTables(tables)
     tables.add('quorum_operations', { size: this.#registers.pending, max: pendingMax })
     tables.add('registers', { size: this.#voters.voter.registers, max: registersMax })

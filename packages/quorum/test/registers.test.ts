@@ -90,13 +90,14 @@ describe('registers', () => {
   it('are kept when one voter after the other loses its disk', async () => {
     for (let at = 0; at < 300; at++)
       await cluster.settle(write(nodes[0] as TestNode, `${at}`, `k${at}`))
+    let fresh = nodes[0] as TestNode
     for (const name of names) {
       cluster.loseDisk(name)
-      const fresh = await cluster.start(name)
+      fresh = await cluster.start(name)
       expect(fresh.voters.voter.isSeated).toBe(false)
       await cluster.until(() => hasSettled(fresh))
     }
-    for (const at of [0, 150, 299]) expect(await read(nodes[1] as TestNode, `k${at}`)).toBe(`${at}`)
+    for (const at of [0, 150, 299]) expect(await read(fresh, `k${at}`)).toBe(`${at}`)
   })
 
   it('are refused with the limit when there are too many, and those there are still change', async () => {

@@ -4,6 +4,7 @@ import {
   NodosumError,
   type Random,
   type Scheduler,
+  type TableSizes,
   type TimerHandle,
 } from '@nodosum/kernel'
 import { readMessage, type VoterRequest } from '../adapters/messages.ts'
@@ -95,6 +96,10 @@ export class ElectionService {
   /** Call it when a member joins or is reachable again. It may know voters that this node has never met. */
   memberAppeared(member: string): void {
     if (this.#parts.hasJoined?.() !== false) this.#watch.check(member)
+  }
+
+  countTables(tables: TableSizes): void {
+    this.#watch.countTables(tables)
   }
 
   close(): void {

@@ -3,6 +3,7 @@ import {
   errorFields,
   type Logger,
   type Scheduler,
+  type TableSizes,
   type TimerHandle,
 } from '@nodosum/kernel'
 import type { Versioned } from '../core/voter.ts'
@@ -57,6 +58,10 @@ export class HistoryWatch {
         this.schedule(options.attemptMs)
       })
     })
+  }
+
+  countTables(tables: TableSizes): void {
+    tables.add('voter_checks', this.#unchecked)
   }
 
   close(): void {

@@ -9,6 +9,7 @@ import {
   newAbortController,
   type Random,
   type Scheduler,
+  type TableSizes,
   type TimerHandle,
 } from '@nodosum/kernel'
 import type { Change } from '../core/attempt.ts'
@@ -80,6 +81,10 @@ export class Locks {
   /** The locks that this node has. */
   held(): readonly HeldLock[] {
     return [...this.#held.values()].map(({ name, token, sinceMs }) => ({ name, token, sinceMs }))
+  }
+
+  countTables(tables: TableSizes): void {
+    tables.add('lease_expiries', this.#expiries)
   }
 
   /** Somebody has released a lock. One of those who wait here looks; the next one when that one is done. */
