@@ -23,7 +23,12 @@ async function delivering() {
   const store = await postgresStore({ query }).open()
   onTestFinished(() => store.close())
   const scheduler = simulatedScheduler()
-  const lease = new Lease(store, scheduler, () => scheduler.nowMs(), expect.unreachable)
+  const lease = new Lease(
+    store,
+    scheduler,
+    () => scheduler.nowMs(),
+    (error) => expect.unreachable(String(error)),
+  )
   const claim = async (nowMs: number) => {
     const [claimed] = await store.due({ nowMs, untilMs: nowMs + 30_000, limit: 1, bytesMax: 99 })
     return claimed ?? expect.unreachable('nothing is due')
