@@ -1,0 +1,161 @@
+import { execFileSync } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { checkReleases } from '../src/released-api/check-releases.ts'
+import { compileApi } from '../src/released-api/declared-api.ts'
+import { findRemovals } from '../src/released-api/find-removals.ts'
+import { plantedTree } from './planted-tree.ts'
+
+const manifest = (name: string, entries: Readonly<Record<string, string>>): string => {
+  const exports = Object.entries(entries).map(([entry, file]) => [
+    entry,
+    { 'nodosum-source': file },
+  ])
+  return JSON.stringify({ name, exports: Object.fromEntries(exports) })
+}
+
+const released = {
+  'packages/tea/package.json': manifest('@nodosum/tea', {
+    '.': './src/index.ts',
+    './cups': './src/cups.ts',
+  }),
+  'packages/tea/src/cups.ts': 'export const cupsMax = 4',
+  'packages/tea/src/index.ts': `
+    export { Pot, brew, defaults } from './tea.ts'
+    export type { Brewed, Handlers, Kettle, Outcome, Shelf } from './tea.ts'`,
+  'packages/tea/src/tea.ts': `
+    interface Leaf { age: number; origin: { country: string; garden: string } }
+    interface Box<Item> { item: Item; nested: Box<Item[]>; label: string }
+    interface Options { minutes?: number; lid?: boolean; onDone?(report: { cups: number }): void }
+    class Vessel { rinse(): void {} }
+    export class Pot extends Vessel {
+      static largest = 2
+      size = 1
+      protected heat = 0
+      private stains = 0
+      #lid = true
+      constructor(parts: { spout: string }) { super() }
+      leaves(): Promise<ReadonlyMap<string, readonly Leaf[]>> { throw new Error() }
+      on(event: 'full', listener: () => void): void
+      on(event: 'empty', listener: () => void): void
+      on(event: string, listener: () => void): void {}
+      [Symbol.dispose](): void {}
+    }
+    export class Kettle { boil(): void {} }
+    export interface Shelf { box: Box<{ grams: number }> | null; byName: Record<string, { row: number }> }
+    export type Outcome = { kind: 'poured'; ml: number } | { kind: 'spilled'; code: 'HOT' | 'FULL' }
+    export type Brewed<Kind> = Kind extends 'green' ? { celsius: number } : { milk: boolean }
+    export type Handlers<Names> = { [Name in keyof Names]: (context: { from: string }) => void }
+    export const defaults = { strength: 3 }
+    export function brew(pot: Pot, options?: Omit<Options, 'lid'>): void {}`,
+}
+
+const root = '/checkout'
+const releasedApi = compileApi(root, new Map(Object.entries(released)))
+
+/** The removals after each text was replaced, wherever it occurs, and these files were added. */
+function removalsAfter(
+  replacements: Readonly<Record<string, string>>,
+  added: Readonly<Record<string, string>> = {},
+): string[] {
+  let files = Object.entries(released)
+  for (const [before, after] of Object.entries(replacements)) {
+    expect(files.some(([, text]) => text.includes(before))).toBe(true)
+    files = files.map(([path, text]) => [path, text.replaceAll(before, after)])
+  }
+  const current = compileApi(root, new Map([...files, ...Object.entries(added)]))
+  return findRemovals(releasedApi, current).map((line) => line.replace('@nodosum/tea: ', ''))
+}
+
+describe('the comparison with a released API', () => {
+  it.each([
+    ['"./cups"', '"./mugs"', 'the entry @nodosum/tea/cups'],
+    ['cupsMax', 'mugsMax', '@nodosum/tea/cups: cupsMax'],
+    ['Pot, brew,', 'Pot,', 'brew'],
+    ['export function brew', 'function steep', 'brew'],
+    ['Outcome, ', '', 'Outcome'],
+    ['{ Pot,', '{ type Pot,', 'Pot, as a value'],
+    ['static largest = 2', '', 'Pot.largest'],
+    ['size = 1', 'private size = 1', 'Pot.size'],
+    ['size = 1', 'protected size = 1', 'Pot.size, as a public member'],
+    ['size = 1', "size = 'large'", 'Pot.size, as number'],
+    ['protected heat = 0', '', 'Pot.heat'],
+    ['rinse(): void {}', '', 'Pot.rinse'],
+    ['[Symbol.dispose](): void {}', '', 'Pot.[dispose]'],
+    ['constructor(', 'private constructor(', 'Pot.constructor()'],
+    ['spout: string', 'handle: string', 'Pot.constructor(parts).spout'],
+    ["on(event: 'empty', listener: () => void): void", '', 'Pot.on(event), as "empty"'],
+    ['; garden: string', '', 'Pot.leaves()<0><1><0>.origin.garden'],
+    ['boil(): void {}', '', 'Kettle.boil'],
+    ['boil(): void {}', 'boil = true', 'Kettle.boil, as () => void'],
+    ['; label: string', '', 'Shelf.box.label'],
+    ['grams', 'ounces', 'Shelf.box<0>.grams'],
+    ['row: number', 'column: number', 'Shelf.byName[key].row'],
+    ['; ml: number', '', 'Outcome.ml'],
+    [" | 'FULL'", '', 'Outcome.code, as "FULL"'],
+    ["kind: 'poured'", "kind: 'served'", 'Outcome.kind, as "poured"'],
+    ['milk', 'lemon', 'Brewed.milk'],
+    ['from: string', 'sender: string', 'Handlers[key](context).from'],
+    ['strength', 'power', 'defaults.strength'],
+    [", options?: Omit<Options, 'lid'>", '', 'brew(options)'],
+    ['minutes?: number; ', '', 'brew(options).minutes'],
+    ['cups: number', 'mugs: number', 'brew(options).onDone(report).cups'],
+  ])('reports that %j became %j', (before, after, removal) => {
+    expect(removalsAfter({ [before]: after })).toEqual([removal])
+  })
+
+  it.each(
+    Object.entries({
+      'no change': {},
+      additions: { 'age: number': 'age: number; smell: string', "'HOT'": "'HOT' | 'COLD'" },
+      'other private members': { 'private stains = 0': '', '#lid': '#cover' },
+      'other names for unexported types and for parameters': { Leaf: 'Herb', 'pot: ': 'jug: ' },
+      'another value of a limit': { 'cupsMax = 4': 'cupsMax = 8' },
+      'a getter in place of a field': { 'size = 1': 'get size(): number { return 1 }' },
+      'a parameter that asks for less than a class': { 'pot: Pot': 'pot: { size: number }' },
+      'a variant that is split': {
+        "code: 'HOT' | 'FULL' }": "code: 'HOT' } | { kind: 'spilled'; code: 'FULL' }",
+      },
+    }),
+  )('accepts %s', (_, replacements) => {
+    expect(removalsAfter(replacements)).toEqual([])
+  })
+
+  it('follows code that moves to another package and keeps its old name as an alias', () => {
+    const moved = (source: string) => ({
+      'packages/pots/package.json': manifest('@nodosum/pots', { '.': './src/index.ts' }),
+      'packages/pots/src/index.ts': source.replaceAll('Pot', 'Teapot'),
+      'packages/tea/src/tea.ts': `
+        import { Teapot } from '@nodosum/pots'
+        export * from '@nodosum/pots'
+        export const Pot: typeof Teapot = Teapot
+        export type Pot = Teapot`,
+    })
+    const source = released['packages/tea/src/tea.ts']
+    expect(removalsAfter({}, moved(source))).toEqual([])
+    expect(removalsAfter({}, moved(source.replace('size = 1', '')))).toEqual(['Pot.size'])
+  })
+})
+
+it('the API check compares the working tree with a commit, and rejects unused exceptions', () => {
+  const tree = plantedTree(released)
+  const git = (...args: string[]) =>
+    execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@localhost', ...args], {
+      cwd: tree.root,
+      env: { PATH: process.env.PATH },
+    })
+  git('init', '--quiet', '--initial-branch=main')
+  git('add', '--all')
+  git('commit', '--quiet', '--message=release')
+  const removal = '@nodosum/tea/cups: cupsMax'
+  const [strict, lenient] = [{}, { [removal]: 'a reason' }].map(
+    (exceptions) => () => checkReleases(tree, [{ commit: 'main', exceptions }]),
+  )
+  expect(strict?.()).toEqual([])
+  expect(lenient?.()).toEqual([`unused exception for main: ${removal}`])
+  writeFileSync(join(tree.root, 'packages/tea/src/cups.ts'), 'export const mugsMax = 4')
+  expect(strict?.()).toEqual([`gone since main: ${removal}`])
+  expect(lenient?.()).toEqual([])
+  expect(() => checkReleases(tree, [{ commit: 'abcdef0', exceptions: {} }])).toThrow('--unshallow')
+})
