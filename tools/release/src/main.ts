@@ -2,7 +2,7 @@
  * `npm run release:rehearse`: publishes all packages to a registry on this machine, installs them into empty
  * folders outside the workspace, and does there what users do. Then single packages change.
  *
- * `--built` takes the built files as they are. Any other word chooses the cases whose names contain it.
+ * `--built` takes the built files as they are, and leaves out the slowest cases. Any other word chooses the cases whose names contain it.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -41,22 +41,25 @@ await copy.publish(registry.url)
 const manifests = copy.manifests
 say(`${manifests.size} packages are published to ${registry.url}`)
 
-const newProject = (name: string, manager: Manager): Project =>
-  new Project(join(scratch, 'projects', `${name}-${manager}`), manager, registry.url)
+const newProject = (name: string, manager: Manager, url = registry.url): Project =>
+  new Project(join(scratch, 'projects', `${name}-${manager}`), manager, url)
+/** The all-in-one package needs none of the published ones, and npm has cached the usual registry. */
+const newPlainProject = (name: string, manager: Manager): Project =>
+  newProject(name, manager, registry.upstreamUrl)
 const everything = newProject('everything', 'npm')
 const packages = [...manifests.values()]
 /** How many programs of a page have run. */
 const ran = new Map<string, number>()
 const pages = pagesOf(new SourceTree(root))
 const cases = [
+  // They build and take longest, so they start first.
+  ...allInOneCases(copy.folder, newPlainProject, isBuilt),
   ...toolCases(pages, newProject),
   ...facadeCases(root, newProject),
   ...commandCases(newProject),
   importCase(packages, everything),
   ...pageCases(pages, newProject, ran),
   ...manifestCases(packages, registry),
-  // They build, which is what `--built` spares.
-  ...(isBuilt ? [] : allInOneCases(copy.folder, newProject)),
   ...(isBuilt ? [] : imageCases(root, { scratch, registry: registry.url }, newProject)),
 ].filter(({ name }) => words.length === 0 || words.some((word) => name.includes(word)))
 let failed = await runCases(cases)

@@ -14,6 +14,8 @@ interface Verdaccio {
 export interface Registry {
   /** Ends with a slash. */
   readonly url: string
+  /** The registry that this machine uses otherwise. */
+  readonly upstreamUrl: string
   /** Where it keeps the tarball of a package, as it was published. */
   tarballOf(name: string, version: string): string
   close(): Promise<void>
@@ -42,6 +44,7 @@ export async function startRegistry(folder: string): Promise<Registry> {
   const { port } = server.address() as AddressInfo
   return {
     url: `http://127.0.0.1:${port}/`,
+    upstreamUrl: others,
     tarballOf: (name, version) =>
       join(storage, name, `${name.replace(/^.*\//, '')}-${version}.tgz`),
     close: () =>

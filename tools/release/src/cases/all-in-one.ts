@@ -5,25 +5,34 @@ import { outputOf } from '../outside.ts'
 import type { Manager, Project } from '../project.ts'
 
 const program = `
+import { createRequire } from 'node:module'
 import { createNode } from 'nodosum'
+import { diagnose } from 'nodosum/diagnosis'
 import { createTestCluster } from 'nodosum/testing'
 
-const node = await createNode({ cluster: 'shop', profile: 'development' })
-console.log('members:', node.members().length, typeof createTestCluster)
+const node = await createNode({ cluster: 'shop', profile: 'development', dataDirectory: 'data' })
+const { promise: stored, resolve } = Promise.withResolvers()
+await node.application('jobs').onMessage(resolve).send(node.id, 'tea', { guarantee: 'at-least-once' })
+const isSame = createRequire(import.meta.url)('nodosum').createNode === createNode
+console.log('members:', node.members().length, await stored, isSame, typeof createTestCluster, typeof diagnose)
 await node.close()
 `
 
 const yarn = ['exec', '--yes', '--package=yarn@1.22.22', '--', 'yarn', 'add']
 
-/** @param workspace a clone with a commit */
+/**
+ * @param workspace a clone with a commit
+ * @param isBrief installs the tarball with npm only
+ */
 export function allInOneCases(
   workspace: string,
   newProject: (name: string, manager: Manager) => Project,
+  isBrief: boolean,
 ): Case[] {
   const runs = async (project: Project): Promise<void> => {
     project.write('app.mts', program)
     const output = await project.run('node', 'app.mts')
-    if (output !== 'members: 1 function\n') throw new Error(`it printed:\n${output}`)
+    if (output !== 'members: 1 tea true function function\n') throw new Error(`it printed:\n${output}`)
     await project.bin('nodosum', 'config', 'validate', 'app.mts')
   }
   return [
@@ -36,16 +45,17 @@ export function allInOneCases(
       },
     },
     {
-      name: 'all in one tarball, with npm, pnpm and Yarn',
+      name: `all in one tarball, with ${isBrief ? 'npm' : 'npm, pnpm and Yarn'}`,
       run: async () => {
         const pack = ['run', '--silent', 'pack:all-in-one']
         const printed = await outputOf('npm', pack, { cwd: workspace })
         const tarball = `file:${join(workspace, printed.trim().split('\n').at(-1) ?? '')}`
-        for (const manager of ['npm', 'pnpm'] as const) {
+        for (const manager of isBrief ? (['npm'] as const) : (['npm', 'pnpm'] as const)) {
           const project = newProject('tarball', manager)
           await project.install(tarball)
           await runs(project)
         }
+        if (isBrief) return
         const project = newProject('tarball-of-yarn', 'npm')
         await project.run('npm', ...yarn, tarball)
         await runs(project)
