@@ -18,6 +18,7 @@ import {
   type Connection,
   type ConnectionCloseReason,
   chooseAttachment,
+  type IncomingLane,
   type LaneClass,
   type OutgoingLane,
   type Session,
@@ -193,6 +194,7 @@ it('two processes talk over connections of a user', async () => {
 /** Two connected tables, and the control frames that the second one has received. */
 async function connectedPair(onAttached: SessionTable['onAttached'] = null) {
   const received: number[] = []
+  const incoming: IncomingLane[] = []
   const create = (name: string): SessionTable => {
     const random = seededRandom(name)
     const table = new SessionTable({
@@ -216,7 +218,7 @@ async function connectedPair(onAttached: SessionTable['onAttached'] = null) {
     table.onSession = (session) => {
       session.handler = {
         control: (type) => received.push(type),
-        lane: () => undefined,
+        lane: (lane) => void incoming.push(lane),
         idle: () => true,
         closed: () => undefined,
       }
@@ -227,7 +229,7 @@ async function connectedPair(onAttached: SessionTable['onAttached'] = null) {
   const one: SessionTable = create('shop-1')
   const two: SessionTable = create('shop-2')
   one.onAttached = onAttached
-  return { table: one, session: await one.ensure(parseNodeId('shop-2')), received }
+  return { table: one, session: await one.ensure(parseNodeId('shop-2')), received, incoming }
 }
 
 it('chooseAttachment prefers the higher number, then the lower dialer', () => {
@@ -279,4 +281,20 @@ it('SessionTable.rumourOfRestart hides the session until a handshake identifies 
   table.rumourOfRestart(session.peer, newBootId(seededRandom('another process')))
   expect([table.get(session.peer), session.closed]).toEqual([null, false])
   expect(await table.ensure(session.peer)).toBe(session)
+})
+
+it('a connection has its number, and a buffer counts its pieces', async () => {
+  const { session } = await connectedPair()
+  expect(session.carriage?.attached.number).toBe(1)
+  const lane = session.openLane('messages', 'orders', 'default')
+  lane.frame(0x90, 0, 1)
+  expect(lane.next()?.slab?.pieces).toBe(1)
+})
+
+it('IncomingLane.creditLimit is the offset up to which the sender may send', async () => {
+  const { session, incoming } = await connectedPair()
+  session.openLane('messages', 'orders', 'default')
+  await expect.poll(() => incoming.length).toBe(1)
+  expect(incoming[0]?.creditLimit).toBeGreaterThan(0)
+  expect(incoming[0]?.creditLimit).toBe(incoming[0]?.grantedBytes)
 })

@@ -99,6 +99,16 @@ export class ReceiveStream {
     return (this.decoder?.heldBytes ?? 0) + this.#assembledBytes
   }
 
+  /** The credit limit that the next acknowledgement grants. */
+  get #nextLimit(): number {
+    return this.handedOnBytes + (this.#window?.bytes ?? 0)
+  }
+
+  /** @deprecated Use `grantedBytes`, the limit that the sender knows, or `creditBytes`. */
+  get creditLimit(): number {
+    return this.#nextLimit
+  }
+
   /** How many more bytes the sender may send. */
   get creditBytes(): number {
     return Math.max(0, this.grantedBytes - this.handedOnBytes)
@@ -159,8 +169,7 @@ export class ReceiveStream {
     this.unacknowledgedBytes = 0
     this.isAsked = false
     this.isListed = false
-    const limit = this.handedOnBytes + (this.#window?.bytes ?? 0)
-    this.grantedBytes = Math.max(this.grantedBytes, limit)
+    this.grantedBytes = Math.max(this.grantedBytes, this.#nextLimit)
   }
 
   /** The session is over. */

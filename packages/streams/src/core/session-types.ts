@@ -67,6 +67,8 @@ export interface SessionCoreOptions {
 
 /** Bytes to write to one stream of the connection. */
 export interface Write {
+  /** @deprecated Omit it: it has no effect. */
+  readonly kind?: 'write'
   readonly stream: number
   readonly bytes: Uint8Array
   /** Follows `bytes` directly, so that the body of a large frame is not copied. */

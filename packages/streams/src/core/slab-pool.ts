@@ -4,14 +4,23 @@ export const slabBytes = 65_536
 export const firstSlabBytes = 4_096
 
 /** A buffer that many frames are written into, one after another. */
-export interface Slab {
+export class Slab {
   readonly bytes: Uint8Array
   /** Unacknowledged segments that lie in it. */
-  segments: number
+  segments = 0
   /** No more frames are written into it. */
-  isDone: boolean
+  isDone = false
   /** An old connection may still read it, so it is not used again. */
-  isShared: boolean
+  isShared = false
+
+  constructor(bytes: Uint8Array) {
+    this.bytes = bytes
+  }
+
+  /** @deprecated Use `segments`. */
+  get pieces(): number {
+    return this.segments
+  }
 }
 
 export type Allocate = (bytes: number) => Uint8Array
@@ -37,7 +46,7 @@ export class SlabPool {
   take(bytesMin: number): Slab {
     const free = bytesMin > slabBytes ? undefined : this.#free.pop()
     const bytes = free ?? this.#allocate(bytesMin)
-    return { bytes, segments: 0, isDone: false, isShared: false }
+    return new Slab(bytes)
   }
 
   /** Takes a slab back, unless something in it is still needed. */

@@ -79,9 +79,9 @@ export class AttachedConnection {
     return this.attachment.dialer
   }
 
-  /** @deprecated Use `state`. */
-  get attached(): ConnectionState {
-    return this.state
+  /** @deprecated Use `state` and `attachment.number`. */
+  get attached(): ConnectionState & { readonly number: number } {
+    return Object.assign(this.state, { number: this.attachment.number })
   }
 
   /** Bytes that the connection has accepted and not sent. */

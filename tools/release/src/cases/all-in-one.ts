@@ -32,7 +32,8 @@ export function allInOneCases(
   const runs = async (project: Project): Promise<void> => {
     project.write('app.mts', program)
     const output = await project.run('node', 'app.mts')
-    if (output !== 'members: 1 tea true function function\n') throw new Error(`it printed:\n${output}`)
+    if (output !== 'members: 1 tea true function function\n')
+      throw new Error(`it printed:\n${output}`)
     await project.bin('nodosum', 'config', 'validate', 'app.mts')
   }
   return [
