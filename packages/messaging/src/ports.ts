@@ -59,6 +59,13 @@ export interface IncomingLane {
 export interface Session {
   readonly peer: NodeId
   readonly peerBootId: BootId
+  /**
+   * The peer's `messageBytesMax`, and the bytes that it accepts beyond that for messages that wrap
+   * another message. Without it, the peer is assumed to have the limit of this node and no reserve.
+   */
+  readonly peerMessageLimit?:
+    | { readonly bytesMax: number; readonly reserveBytes: number }
+    | undefined
   /** Whom the certificate of the peer names; null or empty for a session of a node with itself. */
   readonly uri: string | null
   readonly closed: boolean

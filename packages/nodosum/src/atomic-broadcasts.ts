@@ -177,9 +177,9 @@ export class AtomicBroadcasts {
   }
 
   /** @throws why this node must not or cannot handle it */
-  #check({ application, method }: AtomicMessage, sender: Sender): void {
+  #check({ application, method, payload: bytes, cbor }: AtomicMessage, sender: Sender): void {
     const { messaging, config } = this.#parts
-    messaging.checkLeftMessage(application, { method, ...sender })
+    messaging.checkLeftMessage(application, { method, ...sender, payload: { bytes, cbor } })
     if (config.dataDirectory !== undefined || config.store !== undefined) return
     const message = 'it has no place for the message: set its option dataDirectory, or store'
     throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)

@@ -1,6 +1,7 @@
 import { bytes, defineOptions, duration, integer, type OptionTable } from '@nodosum/kernel/options'
 import { z } from 'zod'
 import type { SessionLimits } from './core/session-types.ts'
+import type { MessageLimit } from './wire/hello.ts'
 
 /** See `streamsOptions` for defaults, ranges and meanings. */
 export interface StreamsOptions {
@@ -37,7 +38,8 @@ export const streamsOptions: OptionTable<StreamsOptions> = defineOptions({
       default: 1_048_576,
       min: 1_024,
       max: 16_777_216,
-      description: 'Largest body of one message. A longer one is refused before it is sent.',
+      description:
+        'Largest body of one message. A longer one is refused before it is sent. Between two nodes the lower of their limits applies.',
       source: 'NATS max_payload is 1 MiB as well',
     }),
     laneBufferBytesMax: bytes({
@@ -206,10 +208,18 @@ export function firstWindowBytes({ laneWindowBytes }: StreamsOptions): number {
   return Math.min(laneWindowBytesMin, laneWindowBytes)
 }
 
+/** Enough for a stored message that is handed off with the largest headers, escaped as JSON. */
+const reserveBytes = 262_144
+
+/** The largest message that this node receives, which HELLO tells the peer. */
+export function messageLimitOf({ messageBytesMax }: StreamsOptions): MessageLimit {
+  return { bytesMax: messageBytesMax, reserveBytes }
+}
+
 /** The options of one session. */
 export function sessionLimits(options: StreamsOptions): SessionLimits {
   return {
-    messageBytesMax: options.messageBytesMax,
+    messageBytesMax: options.messageBytesMax + reserveBytes,
     laneBufferBytesMax: options.laneBufferBytesMax,
     laneWindowBytesMin: firstWindowBytes(options),
     laneWindowBytes: options.laneWindowBytes,

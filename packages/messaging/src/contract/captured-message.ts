@@ -2,6 +2,7 @@ import { isNodosumError } from '@nodosum/kernel'
 import type { EncodedPayload } from '../adapters/cbor-payload.ts'
 import { judge } from '../adapters/standard-schema.ts'
 import { checkContractCall } from '../driver/call-checks.ts'
+import { checkAtomicSize } from '../driver/deputy-check.ts'
 import type { Environment } from '../driver/environment.ts'
 import { payloadInvalid } from './implement.ts'
 import type { MessageMethod } from './method.ts'
@@ -17,10 +18,10 @@ export interface AtomicBroadcastOptions {
 /**
  * The payload of `node.broadcastAtomic` as it is at the call, when its schema has taken it.
  *
- * @throws `CONFIG_INVALID`; `PAYLOAD_INVALID`, also when the schema takes longer than `deadlineMs`
+ * @throws `CONFIG_INVALID`, `MESSAGE_TOO_LARGE`; `PAYLOAD_INVALID`, also when the schema takes longer than `deadlineMs`
  */
 export async function capturedMessage(
-  { codec, waits }: Environment,
+  { codec, waits, messageBytesMax }: Environment,
   method: MessageMethod,
   payload: unknown,
   options: AtomicBroadcastOptions & { readonly deadlineMs: number },
@@ -29,6 +30,7 @@ export async function capturedMessage(
   const { deadlineMs } = options
   const verdict = Promise.resolve(judge(method.payload, payload, 'payload'))
   const captured = codec.take(payload, 'payload')
+  checkAtomicSize(captured, messageBytesMax)
   const { issues } = await waits.during(verdict, deadlineMs, undefined).catch((error: unknown) => {
     if (!isNodosumError(error, 'ERR_NODOSUM_NOT_CONNECTED')) throw error
     return { issues: [`payload: its schema did not answer within ${deadlineMs} ms`] }

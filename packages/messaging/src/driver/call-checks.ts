@@ -16,9 +16,10 @@ import {
   headersMax,
   headerValueBytesMax,
   idempotencyKeyBytesMax,
-  utf8Bytes,
+  isHeaderText,
 } from '../wire/envelope.ts'
 import type { BroadcastOptions, LaneOptions, RequestOptions, SendOptions } from './call-options.ts'
+import { copyOf } from './copied-options.ts'
 import { checkRule, isRuleLike } from './rule-checks.ts'
 
 const calls = {
@@ -37,27 +38,28 @@ const callAttempts: CallOption = {
 
 const headerName = /^[A-Za-z0-9._-]+$/
 
+const wellFormed = 'without half a surrogate pair (see toWellFormed)'
+
 const callHeaders: CallOption = {
   takes:
     `an object of at most ${headersMax} texts, with names of 1 to ${headerNameBytesMax} characters ` +
-    `of A-Z a-z 0-9 . _ - and values of at most ${headerValueBytesMax} bytes`,
+    `of A-Z a-z 0-9 . _ - and values of at most ${headerValueBytesMax} bytes, ${wellFormed}`,
   accepts: (value) => {
-    if (typeof value !== 'object' || value === null || Array.isArray(value)) return false
-    const entries = Object.entries(value)
+    // The entries of a Map or of Headers are not properties, and would be dropped.
+    if (typeof value !== 'object' || value === null || Symbol.iterator in value) return false
+    const entries = Object.entries(copyOf(value))
     return entries.length <= headersMax && entries.every(isHeader)
   },
 }
 
 const callCorrelation: CallOption = {
-  takes: `a string of 1 to ${correlationBytesMax} bytes`,
-  accepts: (value) =>
-    typeof value === 'string' && value !== '' && utf8Bytes(value) <= correlationBytesMax,
+  takes: `a string of 1 to ${correlationBytesMax} bytes, ${wellFormed}`,
+  accepts: (value) => value !== '' && isHeaderText(value, correlationBytesMax),
 }
 
 const callKey: CallOption = {
-  takes: `a string of 1 to ${idempotencyKeyBytesMax} bytes`,
-  accepts: (value) =>
-    typeof value === 'string' && value !== '' && utf8Bytes(value) <= idempotencyKeyBytesMax,
+  takes: `a string of 1 to ${idempotencyKeyBytesMax} bytes, ${wellFormed}`,
+  accepts: (value) => value !== '' && isHeaderText(value, idempotencyKeyBytesMax),
 }
 
 /** What every call can say beside its payload. */
@@ -68,7 +70,7 @@ const beside: CallOptions = new Map([
 
 function isHeader([name, value]: [string, unknown]): boolean {
   if (!headerName.test(name) || name.length > headerNameBytesMax) return false
-  return typeof value === 'string' && utf8Bytes(value) <= headerValueBytesMax
+  return isHeaderText(value, headerValueBytesMax)
 }
 
 function isWithin(value: number, min: number, max: number): boolean {

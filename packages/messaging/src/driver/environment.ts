@@ -24,6 +24,8 @@ export interface Environment {
   /** The largest body of a frame. */
   readonly messageBytesMax: number
   readonly codec: PayloadCodec
+  /** For internal applications: the limits on the payloads of users do not apply to them. */
+  readonly controlCodec: PayloadCodec
   readonly memory: MemoryBudget
   readonly broadcasts: BroadcastBudget
   readonly gaps: GapListeners

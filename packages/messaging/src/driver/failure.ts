@@ -14,7 +14,7 @@ import {
   envelopeBytesMax,
   type Failure,
   type FailureData,
-  failureBytesMax,
+  failureTextBytes,
 } from '../wire/message-frames.ts'
 
 /** A failure that is ready to be sent. No handler has failed now: it did not start, or it has failed before. */
@@ -164,10 +164,9 @@ export function declaredFailure(
   const { code, message, data } = error
   const root = `${code} data`
   const withData = (encoded: EncodedPayload): Failure => {
-    const size = encoded.bytes.length + failureBytesMax
-    if (size > bytesMax) throw tooLarge(`the data of ${code}`, size, 0, bytesMax)
     const described = { code: '', name: 'ContractError', message, remoteCode: code }
-    return { ...described, retryable: false, retryAfterMs: 0, data: encoded }
+    const failure = { ...described, retryable: false, retryAfterMs: 0, data: encoded }
+    return withinLimit(failure, { bytesMax, where: 'here' })
   }
   try {
     if (!(data instanceof Promise)) return withData(codec.encode(data, root))
@@ -175,6 +174,19 @@ export function declaredFailure(
   } catch (unfit) {
     return handlerFailure(unfit)
   }
+}
+
+/** The failure itself, or `MESSAGE_TOO_LARGE` in place of a declared error whose data does not fit. */
+export function withinLimit(
+  failure: Failure,
+  { bytesMax, where }: { readonly bytesMax: number; readonly where: string },
+): Failure {
+  if (failure.data === undefined || failure.code !== '') return failure
+  const { length } = failure.data.bytes
+  const textBytes = failureTextBytes(failure)
+  if (!isTooLarge(length, textBytes, bytesMax)) return failure
+  const what = `the data of ${failure.remoteCode}`
+  return handlerFailure(tooLarge(what, length, textBytes, bytesMax, where))
 }
 
 /** Reads a text of a foreign object, whose getters may throw. */
@@ -230,17 +242,21 @@ export function isTooLarge(payloadBytes: number, headerBytes: number, bytesMax: 
   return payloadBytes + headerBytes + envelopeBytesMax > bytesMax
 }
 
-/** @param what whose payload it is, such as `the message to b` */
+/**
+ * @param what whose payload it is, such as `the message to b`
+ * @param where the node that has the limit: `here` or `on b`
+ */
 export function tooLarge(
   what: string,
   payloadBytes: number,
   headerBytes: number,
   bytesMax: number,
+  where = 'here',
 ): NodosumError {
   const limit = Math.max(0, bytesMax - envelopeBytesMax - headerBytes)
   const message =
     `${what} has ${payloadBytes} bytes, over the limit of ${limit}: send it in parts, or raise ` +
-    `layers.streams.messageBytesMax, which is ${bytesMax} here, on every node`
+    `layers.streams.messageBytesMax, which is ${bytesMax} ${where}, on every node`
   const details = { bytes: payloadBytes, bytesMax: limit }
   return new NodosumError('ERR_NODOSUM_MESSAGE_TOO_LARGE', message, { details })
 }

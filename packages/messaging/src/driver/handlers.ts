@@ -1,4 +1,5 @@
 import { type ApplicationId, errorFields, NodosumError } from '@nodosum/kernel'
+import type { PayloadCodec } from '../adapters/cbor-payload.ts'
 import type { Implementation } from '../contract/implement.ts'
 import type { TypedCalls } from '../contract/typed-calls.ts'
 import { ApplicationTraffic } from '../core/application-traffic.ts'
@@ -19,6 +20,7 @@ export class Handlers {
   readonly application: ApplicationId
   readonly environment: Environment
   readonly policy: ApplicationPolicy
+  readonly codec: PayloadCodec
   readonly traffic: ApplicationTraffic = new ApplicationTraffic()
   /** What handlers call other nodes with. */
   readonly node: TypedCalls
@@ -40,6 +42,7 @@ export class Handlers {
     this.application = policy.application
     this.environment = environment
     this.policy = policy
+    this.codec = policy.isControl ? environment.controlCodec : environment.codec
     this.node = node
     this.requests = new RequestPlaces(policy, environment)
     this.importance = policy.isControl

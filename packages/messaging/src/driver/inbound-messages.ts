@@ -101,7 +101,7 @@ export class InboundMessages {
     let payload: unknown = payloadView(bytes, at, end)
     if ((bits & envelopeBit.cbor) !== 0) {
       try {
-        payload = this.#channel.environment.codec.decode(payload as Uint8Array, true)
+        payload = this.#handlers.codec.decode(payload as Uint8Array, true)
         this.#undecodable = 0
       } catch (error) {
         return this.#undecoded(sequence, envelope, end - at, error)

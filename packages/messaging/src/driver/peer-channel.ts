@@ -2,6 +2,7 @@ import { NodosumError, varintLength, writeVarint } from '@nodosum/kernel'
 import type { Session } from '../ports.ts'
 import { encodeFailure, type Failure, messageFrame } from '../wire/message-frames.ts'
 import type { Environment } from './environment.ts'
+import { type SizeLimit, sizeLimitOf } from './size-limit.ts'
 
 /** The session with one process of a peer, as the ends of its lanes use it. */
 export class PeerChannel {
@@ -12,6 +13,11 @@ export class PeerChannel {
   constructor(session: Session, environment: Environment) {
     this.session = session
     this.environment = environment
+  }
+
+  /** The largest frame of an application to this peer. */
+  sizeLimit({ isControl }: { readonly isControl: boolean }): SizeLimit {
+    return sizeLimitOf(this.session, this.environment.messageBytesMax, isControl)
   }
 
   /** Answers a request. This and the other frames are dropped once the session is over. */

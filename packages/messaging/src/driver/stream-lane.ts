@@ -16,18 +16,11 @@ import { decodeHeaders, envelopeBit, plainEnvelope } from '../wire/envelope.ts'
 import { decodeFailure, type Failure, messageFrame, writeFailure } from '../wire/message-frames.ts'
 import { AccessGate } from './access-gate.ts'
 import { admissionProblem } from './admission.ts'
-import {
-  errorOf,
-  isTooLarge,
-  laneError,
-  limitReached,
-  neverSent,
-  refusal,
-  tooLarge,
-} from './failure.ts'
+import { errorOf, laneError, limitReached, neverSent, refusal, tooLarge } from './failure.ts'
 import { HandlerContext, originOf } from './handler-context.ts'
 import type { Handlers } from './handlers.ts'
 import type { PeerChannel } from './peer-channel.ts'
+import { fitsFrame, type SizeLimit } from './size-limit.ts'
 import { StreamConsumer } from './stream-consumer.ts'
 import { StreamProducer } from './stream-producer.ts'
 import { runTraced, tellRefusal } from './traced.ts'
@@ -42,6 +35,7 @@ export class StreamLane {
   readonly #channel: PeerChannel
   readonly #handlers: Handlers
   readonly #gate: AccessGate
+  readonly #limit: SizeLimit
   /** @throws `LIMIT_STREAMS`, or what ended the session */
   readonly #openLane: () => OutgoingLane
   /** What this end asked for, by the sequence with which it asked. */
@@ -58,6 +52,7 @@ export class StreamLane {
     this.#channel = channel
     this.#handlers = handlers
     this.#gate = new AccessGate(channel.session, handlers, 'stream')
+    this.#limit = channel.sizeLimit(handlers.policy)
     this.#openLane = openLane
     this.#consumers = new BoundedMap(streamsPerPeerMax)
     this.#producers = new BoundedMap(streamsPerPeerMax)
@@ -93,14 +88,15 @@ export class StreamLane {
     isNested: boolean,
   ): StreamConsumer {
     const { session, environment } = this.#channel
-    const { options, messageBytesMax: bytesMax, codec } = environment
+    const { options, codec } = environment
+    const { bytesMax, where } = this.#limit
     const { peer } = session
     if (session.closed) {
       throw new NodosumError('ERR_NODOSUM_NOT_CONNECTED', `no session to ${peer}`)
     }
     const headerLength = headers?.length ?? 0
-    if (isTooLarge(payload.bytes.length, headerLength, bytesMax)) {
-      throw tooLarge(`the request to ${peer}`, payload.bytes.length, headerLength, bytesMax)
+    if (!fitsFrame(payload.bytes.length, headers, bytesMax)) {
+      throw tooLarge(`the request to ${peer}`, payload.bytes.length, headerLength, bytesMax, where)
     }
     if (this.#consumers.isFull) {
       const limit = messagingLimit('streamsPerPeerMax', this.#consumers.max)
@@ -321,6 +317,7 @@ export class StreamLane {
     return new StreamProducer(
       {
         handlers,
+        limit: this.#limit,
         item: (payload) => this.#item(call, payload),
         end: (failure) => this.#end(call, failure),
         finished: () => {

@@ -2,16 +2,19 @@ import { isError, isNodosumError, type TimerHandle } from '@nodosum/kernel'
 import { inRootContext } from '@nodosum/kernel/node'
 import { type EncodedPayload, ownPayload } from '../adapters/cbor-payload.ts'
 import type { Failure } from '../wire/message-frames.ts'
-import { declaredFailure, isTooLarge, refusal, tooLarge } from './failure.ts'
+import { declaredFailure, isTooLarge, refusal, tooLarge, withinLimit } from './failure.ts'
 import type { StreamHandler } from './handler.ts'
 import type { HandlerContext } from './handler-context.ts'
 import type { Handlers } from './handlers.ts'
+import type { SizeLimit } from './size-limit.ts'
 import type { StreamWindow } from './stream-consumer.ts'
 import { tracedFailure } from './traced.ts'
 
 /** What a producer needs of the lane on which its items leave. */
 export interface ProducerHost {
   readonly handlers: Handlers
+  /** Of items, and of the data of a declared error. */
+  readonly limit: SizeLimit
   /** False when the lane has no room; `resume` is called when it may have some again. */
   item(payload: EncodedPayload): boolean
   /** The last word. */
@@ -123,11 +126,12 @@ export class StreamProducer {
   }
 
   async #send(item: unknown): Promise<void> {
-    const { codec, messageBytesMax: bytesMax } = this.#host.handlers.environment
+    const { codec } = this.#host.handlers
+    const { bytesMax, where } = this.#host.limit
     const checked = this.#handler.check(item, codec)
     const encoded = codec.encode(checked instanceof Promise ? await checked : checked, 'item')
     const { length } = encoded.bytes
-    if (isTooLarge(length, 0, bytesMax)) throw tooLarge('the item', length, 0, bytesMax)
+    if (isTooLarge(length, 0, bytesMax)) throw tooLarge('the item', length, 0, bytesMax, where)
     let payload = encoded
     while (!this.#isOver && !this.#host.item(payload)) {
       payload = ownPayload(payload)
@@ -165,7 +169,7 @@ export class StreamProducer {
     this.#log(told)
     const failure = await declaredFailure(told, codec, bytesMax)
     if (this.#isOver) return
-    this.#end(failure)
+    this.#end(withinLimit(failure, this.#host.limit))
     try {
       await this.#iterator?.return?.()
     } catch (late) {

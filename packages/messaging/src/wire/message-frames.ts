@@ -1,4 +1,4 @@
-import { type ByteReader, ByteWriter } from '@nodosum/kernel'
+import { type ByteReader, ByteWriter, utf8Encode } from '@nodosum/kernel'
 
 /** Frame types of messaging. A receiver that does not know a type with the top bit ends the session. */
 export const messageFrame = {
@@ -68,8 +68,10 @@ const textBytesMax = 4_096
 /** Longest message of a failure, in UTF-16 units. */
 const failureTextMax = 1_000
 
-/** What a failure takes at most without its data, so that this has the rest of a frame. */
-export const failureBytesMax: number = 3 * (failureTextMax + 3 * 64) + 64
+/** Bytes of the message and the code of a declared error. Its data has the rest of a frame. */
+export function failureTextBytes({ message, remoteCode }: Failure): number {
+  return utf8Encode(cut(message, failureTextMax) + cut(remoteCode, 64)).length
+}
 
 /** Bits of a failure, after its texts. */
 const failureBit = { retryable: 0x01, data: 0x02, cbor: 0x04 } as const

@@ -8,6 +8,15 @@ export interface PayloadLimits {
   readonly bytesMax: number
 }
 
+/** The limits of internal applications. Their messages may wrap a payload of the largest size. */
+export function controlLimits({ depthMax, itemsMax, bytesMax }: PayloadLimits): PayloadLimits {
+  return {
+    depthMax: Math.max(depthMax, 16),
+    itemsMax: Math.max(itemsMax, 10_000),
+    bytesMax: bytesMax + 262_144,
+  }
+}
+
 /** Largest big integer; a decoder takes time that grows with the square of its length. */
 export const bigintBytesMax = 1_024
 

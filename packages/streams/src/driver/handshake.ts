@@ -43,7 +43,7 @@ export interface Offer {
 /** A connection after its handshake. */
 export interface Established {
   readonly connection: Connection
-  readonly peer: Pick<Hello, 'nodeId' | 'bootId' | 'windowBytes' | 'features'>
+  readonly peer: Pick<Hello, 'nodeId' | 'bootId' | 'windowBytes' | 'features' | 'messageLimit'>
   readonly attachment: Attachment
   /** The session that both ends agreed on. */
   readonly session: string
@@ -68,6 +68,7 @@ export interface HandshakeOptions {
   readonly timeoutMs: number
   /** The receive window of each new lane. */
   readonly windowBytes: number
+  readonly messageLimit?: Hello['messageLimit']
 }
 
 /** Answers a process that asks something instead of beginning a session. */
@@ -290,7 +291,7 @@ class Exchange {
   }
 }
 
-function helloOf({ self, windowBytes }: HandshakeOptions, offer: Offer): Uint8Array {
+function helloOf({ self, windowBytes, messageLimit }: HandshakeOptions, offer: Offer): Uint8Array {
   return encodeHello({
     versionMin: protocolVersions.min,
     versionMax: protocolVersions.max,
@@ -299,6 +300,7 @@ function helloOf({ self, windowBytes }: HandshakeOptions, offer: Offer): Uint8Ar
     nodeId: self.nodeId,
     bootId: self.bootId,
     windowBytes,
+    messageLimit,
     ...offer,
   })
 }

@@ -1,6 +1,6 @@
 import type { NodeId, Scheduler } from '@nodosum/kernel'
 import { Attachment } from '../core/attachment.ts'
-import { firstWindowBytes } from '../options.ts'
+import { firstWindowBytes, messageLimitOf } from '../options.ts'
 import type { ByteStream, Connection, ConnectionCloseReason } from '../ports.ts'
 import type { Established, Self } from './handshake.ts'
 import { Session, type SessionParts } from './session.ts'
@@ -22,7 +22,12 @@ export function localSession(
   const open = (side: 0 | 1): [Session, Established] => {
     const established: Established = {
       connection: connections[side],
-      peer: { ...self, features: 0, windowBytes: firstWindowBytes(options) },
+      peer: {
+        ...self,
+        features: 0,
+        windowBytes: firstWindowBytes(options),
+        messageLimit: messageLimitOf(options),
+      },
       attachment: new Attachment(1, self.nodeId),
       session: id,
       controlBytes: controls[side],

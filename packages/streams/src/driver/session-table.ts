@@ -15,7 +15,7 @@ import { Attachment } from '../core/attachment.ts'
 import { type BudgetsSnapshot, NodeBudgets } from '../core/byte-budget.ts'
 import { LaneCounts, type LaneCountsSnapshot } from '../core/lane-counts.ts'
 import { SlabPool } from '../core/slab-pool.ts'
-import { firstWindowBytes, type StreamsOptions } from '../options.ts'
+import { firstWindowBytes, messageLimitOf, type StreamsOptions } from '../options.ts'
 import type { Connection, Dial, PortAnswer, Refuses } from '../ports.ts'
 import { type Hello, sessionIdBytes, sessionIdFromBytes } from '../wire/hello.ts'
 import type { AttachedConnection, Tunnel } from './attached-connection.ts'
@@ -491,6 +491,7 @@ export class SessionTable {
       scheduler: this.#parts.scheduler,
       timeoutMs,
       windowBytes,
+      messageLimit: messageLimitOf(this.#parts.options),
     }
   }
 

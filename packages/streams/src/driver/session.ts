@@ -59,6 +59,8 @@ export interface SessionParts {
 export class Session implements ConnectionHost {
   readonly peer: NodeId
   readonly peerBootId: BootId
+  /** The largest message that the peer receives. Undefined for an earlier release. */
+  readonly peerMessageLimit: Established['peer']['messageLimit']
   #id: string
   #attached: AttachedConnection | null = null
   /** The connection before, until both ends have left it. */
@@ -83,6 +85,8 @@ export class Session implements ConnectionHost {
   #hasPeerLeft = false
   /** The question that waits for a sign of life. */
   #sign: Promise<boolean> | null = null
+  /** The largest control frame since the buffer was last empty. */
+  #largestControlBytes = 0
   readonly #takesTunnels: boolean
   readonly #budgets: SessionBudgets
   readonly #core: SessionCore
@@ -100,6 +104,7 @@ export class Session implements ConnectionHost {
     this.#id = established.session
     this.peer = established.peer.nodeId
     this.peerBootId = established.peer.bootId
+    this.peerMessageLimit = established.peer.messageLimit
     this.#takesTunnels = (established.peer.features & helloFeatures.tunnels) !== 0
     this.#self = options.self
     this.#parts = parts
@@ -335,10 +340,15 @@ export class Session implements ConnectionHost {
 
   /**
    * Starts a control frame, as `frame` of a lane does. The session ends when the peer does not read
-   * `controlBufferBytesMax` of them.
+   * `controlBufferBytesMax` of them. The largest does not count, because one reply may exceed that.
    */
   controlFrame(type: number, bodyLength: number): number {
-    if (!this.control.hasRoom(bodyLength)) {
+    const { control } = this
+    if (bodyLength > this.#largestControlBytes || control.bufferedBytes === 0) {
+      this.#largestControlBytes = bodyLength
+    }
+    const othersBytes = control.bufferedBytes + bodyLength - this.#largestControlBytes
+    if (!control.hasRoom(bodyLength) && othersBytes > this.#parts.options.controlBufferBytesMax) {
       // The caller still fills in the frame, so the session ends after this turn.
       this.#parts.scheduler.immediate(() => {
         this.end(new NodosumError('ERR_NODOSUM_OVERLOAD', `${this.peer} does not read its replies`))

@@ -22,6 +22,14 @@ export const helloFeatures = {
   tunnels: 1,
 } as const
 
+/** The largest message that a node receives. */
+export interface MessageLimit {
+  /** Its option `messageBytesMax`. */
+  readonly bytesMax: number
+  /** Bytes that it accepts beyond that, for messages that wrap another message. */
+  readonly reserveBytes: number
+}
+
 /** First on every connection, from both ends. */
 export interface Hello {
   readonly versionMin: number
@@ -41,6 +49,8 @@ export interface Hello {
   readonly resumes: boolean
   /** Bytes that may be sent on each lane before the first acknowledgement. */
   readonly windowBytes: number
+  /** Earlier releases do not send it. */
+  readonly messageLimit?: MessageLimit | undefined
 }
 
 /** The answer to a HELLO that is not accepted. */
@@ -54,6 +64,7 @@ export interface Reject {
 
 const nameBytesMax = 64
 const resumesBit = 1
+const messageLimitBit = 2
 
 export function encodeHello(hello: Hello): Uint8Array {
   const writer = new ByteWriter()
@@ -66,8 +77,13 @@ export function encodeHello(hello: Hello): Uint8Array {
   writer.text(hello.expected)
   writer.varint(hello.attachment)
   writer.bytes(sessionIdToBytes(hello.session))
-  writer.varint(hello.resumes ? resumesBit : 0)
+  const limitBit = hello.messageLimit === undefined ? 0 : messageLimitBit
+  writer.varint((hello.resumes ? resumesBit : 0) | limitBit)
   writer.varint(hello.windowBytes)
+  if (hello.messageLimit !== undefined) {
+    writer.varint(hello.messageLimit.bytesMax)
+    writer.varint(hello.messageLimit.reserveBytes)
+  }
   return writer.finish()
 }
 
@@ -83,14 +99,18 @@ export function decodeHello(bytes: Uint8Array): Hello | null {
   const expected = reader.text(nameBytesMax)
   const attachment = reader.varint()
   const session = sessionIdFromBytes(reader.bytes(sessionIdBytes))
-  const resumes = (reader.varint() & resumesBit) !== 0
+  const bits = reader.varint()
+  const resumes = (bits & resumesBit) !== 0
   const windowBytes = reader.varint()
+  const limit = (bits & messageLimitBit) !== 0 && {
+    messageLimit: { bytesMax: reader.varint(), reserveBytes: reader.varint() },
+  }
   if (reader.failed || !isClusterName(cluster) || !isNodeId(nodeId)) return null
   if (versionMin > versionMax || attachment < 1) return null
   if (expected !== '' && !isNodeId(expected)) return null
   const bootId = bootIdFromBytes(bootBytes)
   const names = { cluster, nodeId, bootId, expected, attachment }
-  return { versionMin, versionMax, features, ...names, session, resumes, windowBytes }
+  return { versionMin, versionMax, features, ...names, session, resumes, windowBytes, ...limit }
 }
 
 export function encodeReject(reject: Reject): Uint8Array {

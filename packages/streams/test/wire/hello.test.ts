@@ -35,6 +35,13 @@ describe('HELLO', () => {
     expect(decodeHello(encodeHello(open))).toEqual(open)
   })
 
+  it('carries the message limit after the fields that earlier releases read', () => {
+    const withLimit = { ...hello, messageLimit: { bytesMax: 1_048_576, reserveBytes: 262_144 } }
+    const bytes = Buffer.from(encodeHello(withLimit))
+    expect(decodeHello(bytes)).toEqual(withLimit)
+    expect(bytes.subarray(encodeHello(hello).length).toString('hex')).toBe('808040808010')
+  })
+
   it('may have more fields after those of version 1', () => {
     const longer = Buffer.concat([encodeHello(hello), Buffer.from('more')])
     expect(decodeHello(longer)).toEqual(hello)
