@@ -342,6 +342,47 @@ describe('a payload of the largest size', () => {
     expect(isDeepStrictEqual(value, payload)).toBe(true)
   })
 
+  it('is the reply to many requests at once', async () => {
+    const { cluster, from } = await inMemory('b')
+    const allStarted = Promise.withResolvers<void>()
+    let started = 0
+    const reply = noise.subarray(0, mebibyte - 64)
+    cluster
+      .node('b')
+      .application('plain')
+      .onRequest(async () => {
+        if (++started === 24) allStarted.resolve()
+        await allStarted.promise
+        return reply
+      })
+    const ask = async () =>
+      reply.equals((await from.application('plain').request('b', 1)) as Buffer)
+    const replies = Promise.all(Array.from({ length: 24 }, ask))
+    expect(await cluster.run(replies)).not.toContain(false)
+  })
+
+  it('that waits for a paused caller frees its handler slot at the deadline', async () => {
+    const { cluster, from } = await inMemory('b')
+    const b = cluster.node('b')
+    const allStarted = Promise.withResolvers<void>()
+    let started = 0
+    b.application('plain').onRequest(async () => {
+      started += 1
+      await allStarted.promise
+      return largest
+    })
+    const running = () => b.metrics().applications.plain?.requestsRunning
+    const ask = () => from.application('plain').request('b', 1, { timeoutMs: 1_000 })
+    void Promise.allSettled(Array.from({ length: 24 }, ask))
+    await cluster.until('all handlers run', () => started === 24)
+    cluster.pause('a')
+    allStarted.resolve()
+    await cluster.advance(500)
+    expect(running()).toBeGreaterThan(0)
+    await cluster.advance(600)
+    expect(running()).toBe(0)
+  })
+
   it('is sent again by a retry, which has more headers', async () => {
     const { cluster, from } = await inMemory('b')
     cluster

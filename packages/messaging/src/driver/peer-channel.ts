@@ -3,16 +3,19 @@ import type { Session } from '../ports.ts'
 import { encodeFailure, type Failure, messageFrame } from '../wire/message-frames.ts'
 import type { Environment } from './environment.ts'
 import { type SizeLimit, sizeLimitOf } from './size-limit.ts'
+import { WaitingReplies } from './waiting-replies.ts'
 
 /** The session with one process of a peer, as the ends of its lanes use it. */
 export class PeerChannel {
   readonly session: Session
   readonly environment: Environment
+  readonly replies: WaitingReplies
   #atEnd: (() => void)[] = []
 
   constructor(session: Session, environment: Environment) {
     this.session = session
     this.environment = environment
+    this.replies = new WaitingReplies(session, environment.scheduler)
   }
 
   /** The largest frame of an application to this peer. */

@@ -1,0 +1,66 @@
+import type { Scheduler } from '@nodosum/kernel'
+import type { Session } from '../ports.ts'
+
+/** Left free for confirmations and refusals, which cannot wait. */
+const spareBytes = 262_144
+
+/** A reply whose handler has finished. One of `send` and `drop` is called, once. */
+export interface WaitingReply {
+  readonly bytes: number
+  /** Time until the deadline of its request. */
+  readonly leftMs: number
+  /** Aborts when the caller cancels or the session ends. */
+  readonly signal: AbortSignal
+  send(): void
+  drop(): void
+}
+
+/**
+ * Replies that wait for capacity in the control buffer of a session. Many handlers can finish at once
+ * with large replies, and an overflow would end the session. Each reply keeps the slot of its handler,
+ * so `handlerConcurrencyMax` bounds their number.
+ */
+export class WaitingReplies {
+  readonly #session: Session
+  readonly #scheduler: Scheduler
+  /** In order of arrival, each with the function that removes it. */
+  readonly #waiting = new Map<WaitingReply, () => void>()
+
+  constructor(session: Session, scheduler: Scheduler) {
+    this.#session = session
+    this.#scheduler = scheduler
+  }
+
+  /** Whether a reply of this size can be sent now. */
+  hasCapacity(bytes: number): boolean {
+    const session = this.#session
+    return !session.controlIsLate || session.control.hasRoom(bytes + spareBytes)
+  }
+
+  /** Call it after `hasCapacity` has returned false. */
+  add(reply: WaitingReply): void {
+    const { signal } = reply
+    if (signal.aborted) return reply.drop()
+    const drop = (): void => {
+      remove()
+      reply.drop()
+    }
+    const timer = this.#scheduler.after(Math.max(0, reply.leftMs), drop)
+    const remove = (): void => {
+      this.#waiting.delete(reply)
+      timer.cancel()
+      signal.removeEventListener('abort', drop)
+    }
+    signal.addEventListener('abort', drop)
+    this.#waiting.set(reply, remove)
+    this.#session.control.onRoom = () => this.#sendWaiting()
+  }
+
+  #sendWaiting(): void {
+    for (const [reply, remove] of this.#waiting) {
+      if (!this.hasCapacity(reply.bytes)) return
+      remove()
+      reply.send()
+    }
+  }
+}
