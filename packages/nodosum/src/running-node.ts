@@ -291,6 +291,11 @@ export class RunningNode implements Node {
       const message = `${call} takes a name of 1 to ${nameMax} characters, not ${described(name)}`
       throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
     }
+    // A voter's disk would store it under another name.
+    if (!name.isWellFormed()) {
+      const message = `${call}: the name has half a surrogate pair: use toWellFormed()`
+      throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
+    }
     return this.#withVoters(call)
   }
 

@@ -75,6 +75,8 @@ function shapes(depthMax: number, itemsMax: number): Case[] {
   ]
 }
 
+const detached = new Uint8Array(1)
+structuredClone(detached.buffer, { transfer: [detached.buffer] })
 const texts = ['', '\0', 'a\0b', '\uFEFFa', '\uFFFD', halfEmoji, `\uDE00${halfEmoji}😀`]
 const values: readonly Case[] = [
   ...[0, 2, 200_000].flatMap((length) => {
@@ -100,6 +102,7 @@ const values: readonly Case[] = [
     'a larger big integer': 2n ** 8_192n,
     'half a pair in a key': { [halfEmoji]: 1 },
     'the key __proto__': JSON.parse('{"__proto__":1}'),
+    'detached bytes': detached,
     'another typed array': new Uint8ClampedArray(1),
   }).map(([name, value]) => ({ name, value, rejected: 'PAYLOAD_INVALID' })),
 ]
@@ -399,6 +402,14 @@ describe('a payload of the largest size', () => {
 })
 
 describe('delivered bytes', () => {
+  it('match the Uint8Array that was sent, in the assertions of a test cluster', async () => {
+    const { cluster, from } = await inMemory('b')
+    const payload = { bytes: Uint8Array.of(1) }
+    await cluster.run(from.send(mirror.note, payload))
+    await cluster.expectDelivered('mirror', { payload })
+    await cluster.expectNothingLost()
+  })
+
   it.each(['a', 'b'] as const)(
     'share no memory with the sender or later calls: to %s',
     async (to) => {
@@ -450,5 +461,21 @@ describe('a key', () => {
     for (const path of pathsOf((idempotencyKey) => ({ idempotencyKey }))) {
       await check(await inMemory('b'), [path], () => keys(255))
     }
+  })
+
+  it('for idempotency may have a NUL in PostgreSQL', async () => {
+    const { pool } = await server()
+    await createPostgresTables(pool)
+    const setup = await overSockets(() => ({ store: postgresStore(pool) }))
+    const stored = pathsOf((idempotencyKey) => ({ idempotencyKey })).slice(-1)
+    await check(setup, stored, () => ['a\0b', 'a\0c'].map((value) => ({ name: value, value })))
+  })
+
+  it('of a register has at most 128 characters, and no half surrogate pair', async () => {
+    const { from, run } = await inMemory('b')
+    const set = async (name: string) => (await from.register(name).compareAndSet(0, 1)).isSet
+    const names = ['€'.repeat(127), '€'.repeat(128), '€'.repeat(129), halfEmoji]
+    const outcomes = await run(Promise.all(names.map((name) => set(name).catch(causeOf))))
+    expect(outcomes).toEqual([true, true, 'CONFIG_INVALID', 'CONFIG_INVALID'])
   })
 })

@@ -161,7 +161,7 @@ const depthMax = 128
 
 /** A text that is equal for equal payloads, also after encoding. */
 export function keyOf(payload: unknown): string {
-  if (isBytes(payload)) return `bytes ${Buffer.from(payload).toString('hex')}`
+  if (isBytes(payload)) return `bytes ${copyOf(payload).toString('hex')}`
   return inspect(asDelivered(payload), {
     depth: null,
     sorted: true,
@@ -173,7 +173,7 @@ export function keyOf(payload: unknown): string {
 
 /** A payload as its handler gets it: with a Buffer for all bytes, and without holes in arrays. */
 export function asDelivered(value: unknown, outer: readonly unknown[] = []): unknown {
-  if (isBytes(value)) return Buffer.from(value)
+  if (isBytes(value)) return copyOf(value)
   // A call with a cycle is recorded too, before it is rejected.
   if (typeof value !== 'object' || outer.includes(value) || outer.length > depthMax) return value
   const trail = [...outer, value]
@@ -183,6 +183,11 @@ export function asDelivered(value: unknown, outer: readonly unknown[] = []): unk
   // A getter that throws is the call's to report.
   if (names.some((name) => Object.getOwnPropertyDescriptor(value, name)?.get)) return value
   return Object.fromEntries(names.map((name) => [name, asDelivered(value[name], trail)]))
+}
+
+/** Detached bytes cannot be copied. Their call reports that. */
+function copyOf(bytes: Uint8Array): Buffer {
+  return bytes.length === 0 ? Buffer.alloc(0) : Buffer.from(bytes)
 }
 
 function isAccepted(outcome: string): boolean {

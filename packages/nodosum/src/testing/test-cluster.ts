@@ -8,6 +8,7 @@ import type { NodeOptions } from '../node-options.ts'
 import { preloadTracing } from '../tracer-watch.ts'
 import { type ClusterTime, realTime, virtualTime } from './cluster-time.ts'
 import {
+  asDelivered,
   brief,
   type DeliveryAccount,
   DeliveryBook,
@@ -382,7 +383,8 @@ export class TestCluster implements AsyncDisposable {
 function fits(delivery: RecordedDelivery, match: DeliveryMatch): boolean {
   const { from = delivery.from, to = delivery.to, lane = delivery.lane } = match
   if (delivery.from !== from || delivery.to !== to || delivery.lane !== lane) return false
-  if ('payload' in match && !isDeepStrictEqual(match.payload, delivery.payload)) return false
+  if ('payload' in match && !isDeepStrictEqual(asDelivered(match.payload), delivery.payload))
+    return false
   return match.where?.(delivery) ?? true
 }
 

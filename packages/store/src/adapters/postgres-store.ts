@@ -295,7 +295,7 @@ class PostgresStore implements MessageStore {
     sinceMs: number,
     transaction?: SqlClient,
   ): Promise<string | null> {
-    const values = [application, key, Math.round(sinceMs)]
+    const values = [application, keyColumn(key), Math.round(sinceMs)]
     const [row] = await this.#run('fingerprint', values, transaction)
     return row === undefined ? null : (row.fingerprint as string)
   }
@@ -307,7 +307,7 @@ class PostgresStore implements MessageStore {
   ): Promise<string | null> {
     if (transaction !== undefined) checkClient('context.firstTime(transaction)', transaction)
     const [nowMs, sinceMs] = [Math.round(times.nowMs), Math.round(times.sinceMs)]
-    const values = [application, key, fingerprint, nowMs, sinceMs]
+    const values = [application, keyColumn(key), fingerprint, nowMs, sinceMs]
     const rows = await this.#run('recordKey', values, transaction)
     if (rows.length > 0) return null
     // Written by a transaction that has ended, or by this one.
@@ -416,4 +416,9 @@ function deadLetterOf(row: SqlRow): DeadLetter {
     diedMs: Number(row.died_ms),
     reason: row.reason as string,
   }
+}
+
+/** PostgreSQL has no NUL in text. The replacement is longer than any key, so it equals none. */
+function keyColumn(key: string): string {
+  return key.includes('\0') ? Buffer.from(key).toString('hex').padStart(512, '-') : key
 }
