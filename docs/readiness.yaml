@@ -742,6 +742,8 @@
   where: packages/streams/src/wire/frame-decoder.ts
   proof:
     - test: "packages/streams/test/wire/frames.test.ts > that are too long or too short are refused before their body has come"
+    - test: "packages/nodosum/test/payloads.test.ts > with the highest limits"
+    - test: "packages/nodosum/test/payloads.test.ts > when the receiver has a limit of %i bytes"
     - test: "packages/messaging/test/driver/sending.test.ts > when it is too large, or has no plain form"
     - test: "packages/messaging/test/adapters/hostile-payloads.test.ts > refuses too much of it, before it is encoded: %s"
     - test: "packages/messaging/test/adapters/hostile-payloads.test.ts > is refused for each limit, and taken at it"

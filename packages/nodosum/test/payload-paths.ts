@@ -148,6 +148,16 @@ async function deadLetterOf(route: Route, value: unknown, extras?: Extras): Prom
   }
 }
 
+async function broadcast(
+  { from }: Route,
+  value: unknown,
+  { to, ...given }: Extras & Pick<SendOptions, 'guarantee'> & { to: string },
+): Promise<void> {
+  const options = { includeSelf: to === from.id, ...given }
+  const outcome = (await from.broadcast(mirror.note, value, options)).get(to)
+  if (outcome !== undefined && 'error' in outcome) throw outcome.error
+}
+
 /** Paths that also carry headers. */
 export const callPaths: readonly Path[] = [
   toHandler('message', call, ({ from }, value, options) => from.send(mirror.note, value, options)),
@@ -157,11 +167,7 @@ export const callPaths: readonly Path[] = [
   toHandler('input of a stream', call, ({ from }, value, options) =>
     lastOf(from.stream(mirror.open, value, options)),
   ),
-  toHandler('broadcast', call, async ({ from }, value, { to, ...extras }) => {
-    const options = { includeSelf: to === from.id, ...extras }
-    const outcome = (await from.broadcast(mirror.note, value, options)).get(to)
-    if (outcome !== undefined && 'error' in outcome) throw outcome.error
-  }),
+  toHandler('broadcast', call, broadcast),
 ]
 
 export const answerPaths: readonly Path[] = [
@@ -201,6 +207,12 @@ export const storedPaths: readonly Path[] = [
     },
   },
 ]
+
+export const storedBroadcastPath: Path = toHandler(
+  'stored broadcast',
+  call,
+  (route, value, options) => broadcast(route, value, { guarantee, ...options }),
+)
 
 /** Needs voters and stores. */
 export const atomicPath: Path = toHandler('atomic broadcast', frame + 256, ({ from, to }, value) =>

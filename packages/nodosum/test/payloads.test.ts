@@ -17,6 +17,7 @@ import {
   type Path,
   Receiver,
   type Route,
+  storedBroadcastPath,
   storedPaths,
   transactionPath,
 } from './payload-paths.ts'
@@ -24,7 +25,7 @@ import { scratch, seeEachOther, startNode, until } from './start-nodes.ts'
 
 const mebibyte = 1_048_576
 const livePaths = [...callPaths, ...answerPaths]
-const allPaths = [...livePaths, ...storedPaths, atomicPath]
+const allPaths = [...livePaths, ...storedPaths, storedBroadcastPath, atomicPath]
 const noise = randomBytes(16 * mebibyte + 1)
 const halfEmoji = '😀'.slice(0, 1)
 

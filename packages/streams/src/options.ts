@@ -105,7 +105,7 @@ export const streamsOptions: OptionTable<StreamsOptions> = defineOptions({
       min: 1_048_576,
       max: 268_435_456,
       description:
-        'How many bytes of replies and confirmations a peer may leave unacknowledged. Above half of it, new requests of that peer are answered with OVERLOAD. At the limit its session ends.',
+        'How many bytes of replies and confirmations a peer may leave unacknowledged. Above half of it, new requests of that peer are answered with OVERLOAD, and replies that do not fit wait. At the limit, not counting the largest reply, its session ends.',
     }),
     lanesPerSessionMax: integer({
       default: 256,
