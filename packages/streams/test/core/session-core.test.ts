@@ -168,7 +168,8 @@ describe('the core of a session', () => {
 
   it('refuses parts of a message that are too long, too short or too many', () => {
     for (const [length, parts] of [
-      [300_001, [10]],
+      // One byte more than the limit and its reserve.
+      [300_000 + 262_144 + 1, [10]],
       [20, [10, 11]],
       [20, [10, 9]],
     ] as const) {
@@ -183,7 +184,7 @@ describe('the core of a session', () => {
         laneClass: 'bulk',
       })
       reader.push(frame(frameType.open, 0, 1, 1, body))
-      const size = length > 127 ? [0xe1, 0xa7, 0x12] : [length]
+      const size = length > 127 ? [0xe1, 0xa7, 0x22] : [length]
       for (const [index, bytes] of parts.entries()) {
         const head = index === 0 ? size : []
         const part = Uint8Array.from([...head, ...new Array<number>(bytes).fill(1)])
