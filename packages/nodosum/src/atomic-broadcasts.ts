@@ -94,6 +94,7 @@ export class AtomicBroadcasts {
         const refusal = layer.readAtomic.refusal(reply)
         if (refusal !== null) throw new NodosumError(refusal.code, refusal.message)
       },
+      verify: (members, id) => this.#verifySharedStore(members, id),
       conclude: async (node, { id, isCommitted, leftMs }) =>
         layer.readAtomic.conclusion(await ask(node, { kind: 'conclude', id, isCommitted }, leftMs)),
       scheduler,
@@ -102,7 +103,7 @@ export class AtomicBroadcasts {
     this.#participant = new layer.AtomicParticipant<AtomicMessage>({
       decisions,
       hold: (held) => this.#hold(held),
-      wasHeld: async (id) => (await messaging.openOutbox()).keys.has(atomicApplication, id),
+      wasHeld: (id) => this.#wasHeld(id),
       release: (held) => this.#release(held),
       limits: { messagesMax, bytesMax: heldBytesMax },
       scheduler,
@@ -190,10 +191,37 @@ export class AtomicBroadcasts {
     const outbox = await messaging.openOutbox()
     const { bytes, cbor } = this.#codec.encode(held)
     const call = { ...this.#toItself(cbor, null), deliveriesMax: heldDeliveriesMax }
-    const mark = { application: atomicApplication, key: held.id, fingerprint: 'held' }
-    await outbox.keys.once(mark, () =>
-      outbox.keep({ application: atomicApplication, call, payload: bytes, expiresInMs: heldMs }),
+    const pinned = { application: atomicApplication, isPinned: true }
+    await outbox.keys.once({ ...pinned, key: held.id, fingerprint: 'held' }, () =>
+      outbox.keep({ ...pinned, call, payload: bytes, expiresInMs: heldMs }),
     )
+  }
+
+  async #wasHeld(id: string): Promise<boolean> {
+    const { keys } = await this.#parts.messaging.openOutbox()
+    if (await keys.has(atomicApplication, id, this.#parts.self)) return true
+    // Before its restart, this node may have run a release that does not pin its marks.
+    return await keys.has(atomicApplication, id)
+  }
+
+  /**
+   * Members of a release without pinned keys use one key between them in a shared store, so only one of them
+   * would handle the message.
+   *
+   * @throws `VERSION_INCOMPATIBLE` if there may be two such members
+   */
+  async #verifySharedStore(members: readonly FrozenMember[], id: string): Promise<void> {
+    const { messaging } = this.#parts
+    if (!messaging.isStoreShared) return
+    const { keys } = await messaging.openOutbox()
+    if (!(await keys.has(atomicApplication, id))) return
+    const unpinned: string[] = []
+    for (const { nodeId } of members) {
+      if (!(await keys.has(atomicApplication, id, nodeId))) unpinned.push(nodeId)
+    }
+    if (unpinned.length < 2) return
+    const message = `at most one member on a shared store may run an earlier release; update ${unpinned.sort().join(', ')}`
+    throw new NodosumError('ERR_NODOSUM_VERSION_INCOMPATIBLE', message)
   }
 
   async #release({ id, message }: HeldMessage<AtomicMessage>): Promise<void> {
@@ -202,7 +230,8 @@ export class AtomicBroadcasts {
     const { deliveriesMax, expiresInMs } = config.layers.messaging
     // If this process dies before it has forgotten the held message, the next one does the same again.
     const call = { ...this.#toItself(cbor, method), deliveriesMax, idempotencyKey: id }
-    await (await messaging.openOutbox()).keep({ application, call, payload, expiresInMs })
+    const outbox = await messaging.openOutbox()
+    await outbox.keep({ application, call, payload, expiresInMs, isPinned: true })
   }
 
   #toItself(cbor: boolean, method: string | null) {

@@ -53,6 +53,18 @@ describe('the store in PostgreSQL', () => {
     for (const store of stores) await store.close()
   })
 
+  it('leaves a pinned message to its node until it has expired', async () => {
+    const store = await postgresStore(await emptied()).open()
+    for (const id of ['pin-a.1', 'pin-b.1', 'free']) await store.append(message(id))
+    const claimedByA = async (nowMs: number): Promise<string[]> => {
+      const wanted = { nowMs, untilMs: 999_999, limit: 9, bytesMax: 999, pinnedPrefix: 'pin-a.' }
+      return (await store.due(wanted)).map(({ id }) => id)
+    }
+    expect(await claimedByA(1_000)).toEqual(['pin-a.1', 'free'])
+    expect(await claimedByA(message('').expiresMs)).toEqual(['pin-b.1'])
+    await store.close()
+  })
+
   it('remembers in a transaction what was handled, once', async () => {
     const pool = await emptied()
     const store = await postgresStore(pool).open()

@@ -172,12 +172,15 @@ export interface MessageStore {
    * due again at `untilMs`, or when the process that took them has ended, if the store can know that.
    *
    * @param bytesMax of all payloads; a single one may be larger
+   * @param pinnedPrefix a shared store leaves a message whose id starts with `pin-`, but not with this prefix, to
+   *   the node that it is pinned to, until it has expired
    */
   due(wanted: {
     readonly nowMs: number
     readonly untilMs: number
     readonly limit: number
     readonly bytesMax: number
+    readonly pinnedPrefix?: string | undefined
   }): Promise<readonly StoredMessage[]>
   /** False if the message was no longer pending, or `settlement.claim` no longer holds. */
   settle(position: number, settlement: Settlement): Promise<boolean>

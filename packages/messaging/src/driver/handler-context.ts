@@ -2,6 +2,7 @@ import type { HandlerTrace, SqlClient } from '@nodosum/kernel'
 import { inRootContext } from '@nodosum/kernel/node'
 import type { PayloadCodec } from '../adapters/cbor-payload.ts'
 import type { TypedCalls } from '../contract/typed-calls.ts'
+import { isPinnedId } from '../core/pinned-id.ts'
 import type { IncomingLane, Session } from '../ports.ts'
 import type { Envelope } from '../wire/envelope.ts'
 import { HandlerCalls } from './handler-calls.ts'
@@ -163,11 +164,12 @@ export class HandlerContext implements MessageContext {
   firstTime(transaction: SqlClient): Promise<boolean> {
     const { application } = this
     const { keeper } = this.#origin
-    const { idempotencyKey: key, fingerprint } = this.#envelope
+    const { idempotencyKey: key, fingerprint, storedId } = this.#envelope
     if (key === null || fingerprint === undefined) {
       return keeper.firstTime(transaction, application, this.messageId)
     }
-    return keeper.firstTimeOfKey(transaction, { application, key, fingerprint })
+    const isPinned = isPinnedId(storedId)
+    return keeper.firstTimeOfKey(transaction, { application, key, fingerprint, isPinned })
   }
 
   /** What came with an idempotency key. Only few have it, so it is no field of its own. */

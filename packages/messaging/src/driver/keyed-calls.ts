@@ -2,6 +2,7 @@ import type { Scheduler, TableSizes } from '@nodosum/kernel'
 import type { EncodedPayload, PayloadCodec } from '../adapters/cbor-payload.ts'
 import { fingerprintOf } from '../adapters/fingerprint.ts'
 import { messagingLimit } from '../core/limit.ts'
+import { isPinnedId } from '../core/pinned-id.ts'
 import { RememberedCalls } from '../core/remembered-calls.ts'
 import { isThenable } from '../core/thenable.ts'
 import type { MessagingOptions } from '../options.ts'
@@ -71,7 +72,7 @@ export class KeyedCalls {
       const fingerprint = fingerprintOf(`${kind} ${method}`, payload, codec)
       context.identify(fingerprint)
       const run = (): unknown => handler(payload, context)
-      const handled = { application, key, fingerprint }
+      const handled = { application, key, fingerprint, isPinned: isPinnedId(storedId) }
       return this.#handle({
         ...{ kind, ...handled, isStored, context },
         run: isStored ? () => keeper.onceForKey(handled, run) : run,

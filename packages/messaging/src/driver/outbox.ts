@@ -2,7 +2,6 @@ import {
   type ErrorCode,
   errorFields,
   type FailedDelivery,
-  type HandledKey,
   isNodosumError,
   type Logger,
   NodosumError,
@@ -15,12 +14,13 @@ import {
   type StoreFigures,
   type TimerHandle,
 } from '@nodosum/kernel'
+import { pinnedPrefixOf } from '../core/pinned-id.ts'
 import { afterFailure, type DeliveryFailure } from '../core/redelivery.ts'
 import type { MessagingOptions } from '../options.ts'
 import type { MessageStore } from '../ports.ts'
 import { Lease } from './lease.ts'
 import type { RelayedMessage } from './store-relay.ts'
-import { callIn, type MessageToKeep, type StoredCall } from './stored-call.ts'
+import { callIn, type MessageToKeep, type ScopedKey, type StoredCall } from './stored-call.ts'
 import { StoredKeys } from './stored-keys.ts'
 
 /** How often messages on disk are looked for while there are some that nobody delivers. */
@@ -80,6 +80,7 @@ export class Outbox {
   readonly #logger: Logger
   /** The beginning of all ids. New for each outbox, so that a restored store never repeats one. */
   readonly #origin: string
+  readonly #pinnedPrefix: string
   /** From monotonic time to that of the disk. The clock of the machine may jump meanwhile. */
   readonly #aheadMs: number
   readonly #startedMs: number
@@ -106,6 +107,7 @@ export class Outbox {
   constructor(
     store: MessageStore,
     parts: {
+      readonly self: string
       readonly deliver: (message: StoredMessage, call: StoredCall) => Promise<unknown>
       readonly options: MessagingOptions
       readonly scheduler: Scheduler
@@ -121,11 +123,14 @@ export class Outbox {
     this.#random = random
     this.#logger = parts.logger
     this.#origin = newBootId(random)
+    this.#pinnedPrefix = pinnedPrefixOf(parts.self)
     this.#aheadMs = scheduler.wallMs() - scheduler.nowMs()
     this.#startedMs = scheduler.wallMs()
     const nowMs = (): number => this.#nowMs()
     this.#lease = new Lease(store, scheduler, nowMs, (error) => this.#report(error))
-    this.keys = new StoredKeys(store, this.#options, nowMs, (error) => this.#report(error))
+    this.keys = new StoredKeys(store, parts.self, this.#options, nowMs, (error) =>
+      this.#report(error),
+    )
     void this.#look()
   }
 
@@ -145,7 +150,8 @@ export class Outbox {
       throw noTransactions('send(…, { transaction })')
     }
     this.#count += 1
-    const id = `${this.#origin}.${this.#count}`
+    const pin = message.isPinned === true && this.#lease.isShared ? this.#pinnedPrefix : ''
+    const id = `${pin}${this.#origin}.${this.#count}`
     const nowMs = this.#nowMs()
     const fromMs = Math.max(nowMs, call.notBeforeMs ?? 0)
     // Whoever has room delivers it at once. Else it waits on disk, like those before it.
@@ -250,7 +256,7 @@ export class Outbox {
   }
 
   /** The same for what came with an idempotency key. @throws `IDEMPOTENCY_KEY_REUSED` */
-  async firstTimeOfKey(transaction: SqlClient, handled: HandledKey): Promise<boolean> {
+  async firstTimeOfKey(transaction: SqlClient, handled: ScopedKey): Promise<boolean> {
     if (this.#store.firstTime !== undefined) return await this.keys.firstTime(transaction, handled)
     throw noTransactions('context.firstTime(transaction)')
   }
@@ -304,7 +310,8 @@ export class Outbox {
     const untilMs = this.#lease.untilMs(nowMs)
     try {
       const bytesMax = deliveringBytesMax - this.#deliveringBytes
-      const due = await this.#store.due({ nowMs, untilMs, limit, bytesMax })
+      const pinnedPrefix = this.#pinnedPrefix
+      const due = await this.#store.due({ nowMs, untilMs, limit, bytesMax, pinnedPrefix })
       for (const { payload } of due) this.#began(payload)
       for (const message of due) void this.#attempt(message)
       if (due.length === 0) return false

@@ -33,6 +33,14 @@ export interface MessageToKeep {
   readonly isReplacement?: boolean | undefined
   /** Stores it, if it is committed. */
   readonly transaction?: SqlClient | undefined
+  /** In a shared store only this node delivers it, and its idempotency key counts for this node alone. */
+  readonly isPinned?: boolean | undefined
+}
+
+/** An idempotency key, and the nodes for which it counts. */
+export interface ScopedKey extends HandledKey {
+  /** Only for this node. Otherwise for all nodes that share its store. */
+  readonly isPinned: boolean
 }
 
 /** Takes messages that are to be delivered at least once. */
@@ -44,12 +52,12 @@ export interface Keeper {
   /** Records in a transaction that a message is handled. False if it was before. */
   firstTime(transaction: SqlClient, application: string, id: string): Promise<boolean>
   /** The same for what came with an idempotency key. @throws `IDEMPOTENCY_KEY_REUSED` */
-  firstTimeOfKey(transaction: SqlClient, handled: HandledKey): Promise<boolean>
+  firstTimeOfKey(transaction: SqlClient, handled: ScopedKey): Promise<boolean>
   /**
    * Runs the handler of a stored message, unless the disk knows that it has finished for this key, and
    * records that it has.
    */
-  onceForKey(handled: HandledKey, run: () => unknown): Promise<void>
+  onceForKey(handled: ScopedKey, run: () => unknown): Promise<void>
 }
 
 let lastText = ''

@@ -25,6 +25,8 @@ export interface AtomicCoordinatorParts<Message> {
     transaction: { readonly id: string; readonly leftMs: number },
     message: Message,
   ) => Promise<void>
+  /** Runs between the last vote and the commit. A rejection aborts the transaction. */
+  readonly verify?: (members: readonly FrozenMember[], id: string) => Promise<void>
   /** Tells a member the decision. Rejects within `leftMs`. */
   readonly conclude: (
     nodeId: string,
@@ -141,7 +143,7 @@ export class AtomicCoordinator<Message> {
     message: Message,
     endMs: number,
   ): Promise<void> {
-    const { prepare, scheduler } = this.#parts
+    const { prepare, verify, scheduler } = this.#parts
     const leftMs = Math.max(1, endMs - scheduler.nowMs())
     const votes = members.map((member) =>
       prepare(member, { id, leftMs }, message).catch((error: unknown) => {
@@ -149,6 +151,9 @@ export class AtomicCoordinator<Message> {
       }),
     )
     await Promise.all(votes)
+    await verify?.(members, id).catch((error: unknown) => {
+      throw aborted(error, null)
+    })
   }
 
   /** Resolves when it is committed. From the first doubt on, only the register can say that it is aborted. */

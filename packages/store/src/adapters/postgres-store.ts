@@ -76,11 +76,12 @@ const sql = {
     VALUES ($1, $2, $3, $4, $5, $6, $7, $8) RETURNING position`,
   due: `WITH due AS MATERIALIZED (
       SELECT position, octet_length(payload) AS bytes FROM nodosum.messages
-      WHERE due_ms <= $1 ORDER BY position LIMIT $2 FOR UPDATE SKIP LOCKED),
+      WHERE due_ms <= $1 AND (id NOT LIKE 'pin-%' OR starts_with(id, $2) OR expires_ms <= $3)
+      ORDER BY position LIMIT $4 FOR UPDATE SKIP LOCKED),
     few AS (SELECT position FROM (
       SELECT position, bytes, sum(bytes) OVER (ORDER BY position) AS total FROM due) AS sums
-      WHERE total = bytes OR total <= $3)
-    UPDATE nodosum.messages AS m SET due_ms = $4, attempts = attempts + 1
+      WHERE total = bytes OR total <= $5)
+    UPDATE nodosum.messages AS m SET due_ms = $6, attempts = attempts + 1
     FROM few WHERE m.position = few.position RETURNING m.*`,
   delivered: `DELETE FROM nodosum.messages WHERE position = $1 AND id = coalesce($2, id)
     RETURNING position`,
@@ -215,15 +216,10 @@ class PostgresStore implements MessageStore {
     }
   }
 
-  async due(wanted: {
-    readonly nowMs: number
-    readonly untilMs: number
-    readonly limit: number
-    readonly bytesMax: number
-  }): Promise<readonly StoredMessage[]> {
-    const { limit, bytesMax } = wanted
+  async due(wanted: Parameters<MessageStore['due']>[0]): Promise<readonly StoredMessage[]> {
+    const { limit, bytesMax, pinnedPrefix = '' } = wanted
     const [nowMs, untilMs] = [Math.round(wanted.nowMs), Math.round(wanted.untilMs)]
-    const rows = await this.#run('due', [nowMs, limit, bytesMax, untilMs])
+    const rows = await this.#run('due', [nowMs, pinnedPrefix, nowMs, limit, bytesMax, untilMs])
     this.#lookAfter()
     return rows.map(messageOf).sort((one, other) => one.position - other.position)
   }
