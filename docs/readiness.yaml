@@ -226,6 +226,8 @@
   proof:
     - test: "packages/quorum/test/atomic.test.ts > stays one when any process dies at any step, or the voters at any change"
     - test: "packages/nodosum/test/atomic-broadcasts.test.ts > is handled by nobody when one member cannot store it, and says which"
+    - test: "packages/nodosum/test/atomic-postgres.test.ts > is handled by every member, with firstTime true once at each and the same key at all"
+    - test: "packages/quorum/test/decisions.test.ts > block no broadcast, also of a new process, and all stay known"
     - test: "chaos/test/atomic.test.ts > reach all nodes or none, although their senders, members and voters are killed"
 - id: 2.2.2
   owed: "retry policy: exponential backoff, full jitter, budget, per call or application"
