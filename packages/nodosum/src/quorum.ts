@@ -106,6 +106,7 @@ export class Quorum {
     const registers = new layer.Registers({
       ...common,
       voters,
+      others,
       process: bootId,
       ask: async (node, question) =>
         node === self

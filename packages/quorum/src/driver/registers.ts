@@ -22,6 +22,8 @@ export interface RegistersParts {
   readonly process: string
   /** Asks a voter. Rejects when it cannot be reached. */
   readonly ask: (voter: string, question: Question) => Promise<Answer>
+  /** The other members. When the voters do not respond, one of them may know their successors. */
+  readonly others?: (() => readonly string[]) | undefined
   readonly options: QuorumOptions
   readonly scheduler: Scheduler
   readonly random: Random
@@ -139,9 +141,10 @@ export class Registers {
       }
       const put = (question: Question): void => {
         next?.cancel()
-        next = scheduler.after(options.attemptMs, () =>
-          guarded(() => put(operation.repeat(voters.electorate))),
-        )
+        next = scheduler.after(options.attemptMs, () => {
+          this.#lookUpVoters()
+          guarded(() => put(operation.repeat(voters.electorate)))
+        })
         for (const voter of operation.names) {
           ask(voter, question).then(
             (answer) => {
@@ -163,6 +166,15 @@ export class Registers {
       leave = this.#turns.take(key, begin)
       if (isOver) leave()
     })
+  }
+
+  /** Asks one member at a time who votes: all voters may have been replaced while this node was idle. */
+  #lookUpVoters(): void {
+    const { others, voters, random } = this.#parts
+    if (this.#comparing.size > 0) return
+    const candidates = others?.().filter((node) => !voters.electorate.names.includes(node)) ?? []
+    const member = random.pick(candidates)
+    if (member !== undefined) this.#compareWith(member)
   }
 
   #compareWith(voter: string): void {
