@@ -410,6 +410,7 @@
   proof:
     - test: "packages/streams/test/driver/resuming.test.ts > goes on over another one: nothing is lost, repeated or out of order"
     - test: "packages/nodosum/test/broken-connections.test.ts > each end once, and the books balance, whatever the order of events"
+    - test: "packages/nodosum/test/proxy-restarts.test.ts > the quarantine after repeated restarts does not keep a session from resuming"
     - test: "chaos/test/replaced-connections.test.ts > loses, repeats and reorders nothing over %s"
     - test: "chaos/test/simulate/sessions.test.ts > keep their promises: %s"
     - test: "packages/nodosum/test/forgotten-connection.test.ts > says that it knows nothing of its connections, and their sessions end at once"

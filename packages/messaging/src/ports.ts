@@ -29,6 +29,8 @@ export interface OutgoingLane {
   readonly sequence: number
   /** Frames with a higher sequence have never left this process. Without it, any frame may have. */
   readonly lastSent?: number
+  /** Makes the peer skip these messages, whose sequences are above `lastSent`. */
+  withdraw?(sequences: ReadonlySet<number>): void
   onRoom: (() => void) | null
   hasRoom(bodyLength: number): boolean
   frame(type: number, flags: number, bodyLength: number): number
@@ -71,6 +73,8 @@ export interface Session {
   readonly closed: boolean
   /** Whether that process has ended, or there is no connection with it. */
   readonly isPeerAway?: boolean
+  /** Whether there is no connection and the port of the peer refuses new ones. The session may resume. */
+  readonly isUnreachable?: boolean
   /** Asks that process for a sign of life. False if its connection ends before the answer. */
   isPeerAlive?(): Promise<boolean>
   readonly control: OutgoingLane
@@ -80,6 +84,10 @@ export interface Session {
     control(type: number, bytes: Uint8Array, start: number, end: number): void
     lane(lane: IncomingLane): void
     idle(): boolean
+    /** The session has become unreachable. */
+    unreachable?(reason: NodosumError): void
+    /** It has been unreachable for so long that callers should stop waiting. It may still resume. */
+    graceExpired?(reason: NodosumError): void
     /** @param unknown frames of which nobody knows whether they arrived, by stream and sequences */
     closed(reason: NodosumError, unknown: readonly UnknownOutcome[]): void
   } | null

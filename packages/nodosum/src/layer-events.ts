@@ -75,7 +75,12 @@ function forwardMemberEvents(layers: Listeners): void {
     if (membership.size <= aheadMax) open(peer)
   }
 
-  membership.onEnded = (peer, boot) => sessions.peerEnded(peer, boot)
+  membership.onEnded = (peer, boot) => sessions.peerRefused(peer, boot)
+  sessions.probePort = (peer) => membership.probePort(peer)
+  sessions.onRedial = (peer) => {
+    pool.resetBackoff(peer)
+    relays?.pool.resetBackoff(peer)
+  }
   // The keys changed while this node or the sender was away.
   membership.onUnknownKey = ({ host, port }) => {
     const isThere = (member: Member): boolean =>
@@ -91,9 +96,6 @@ function forwardMemberEvents(layers: Listeners): void {
     // A session with a connection continues, but the peer must answer a ping.
     if (kind === 'failed') pool.probe(member.nodeId)
     if (member.state !== 'alive') relays?.topology.leaving(member.nodeId)
-    const hasGone = member.state === 'failed' || member.state === 'left'
-    sessions.peerFailed(member.nodeId, hasGone)
-    if (kind === 'left') sessions.peerLeft(member.nodeId, member.bootId as BootId)
     if (kind === 'joined' || kind === 'restarted') {
       // Failed dials to the previous process say nothing about the new one.
       pool.forget(member.nodeId)
@@ -101,6 +103,9 @@ function forwardMemberEvents(layers: Listeners): void {
       relays?.topology.forget(member.nodeId)
       sessions.peerRestarted(member.nodeId, member.bootId as BootId)
     }
+    // After `peerRestarted`, so that a new process is not taken for a sign of life of the old one.
+    sessions.peerFailed(member.nodeId, member.state === 'failed' || member.state === 'left')
+    if (kind === 'left') sessions.peerLeft(member.nodeId, member.bootId as BootId)
     if (kind === 'restarted' || kind === 'alive') openAhead(member)
     if (kind === 'alive' || kind === 'joined') messaging.memberReturned(member.nodeId)
   })

@@ -148,6 +148,13 @@ export class LaneLedger {
     return this.#tracked.get(sequence)?.confirmation?.isQuiet === true
   }
 
+  /** Fails the deliveries of stored messages, so that they are sent again. The messages stay in flight. */
+  failStored(error: NodosumError): void {
+    for (const { confirmation, hasEnded } of this.#tracked.all()) {
+      if (!hasEnded && confirmation?.isQuiet === true) confirmation.failed(error)
+    }
+  }
+
   /** The receiver refused one message. False for a message that is not in flight or has started. */
   reject(sequence: number, error: NodosumError): boolean {
     if (sequence <= this.settled || sequence > this.accepted) return false

@@ -32,11 +32,12 @@ export class PeerLinks {
     this.#links.set(session, new PeerLink(session, this.environment, this.#events))
   }
 
-  /** The link to a peer with which there is a session; else null. */
+  /** The link to a peer with which there is a session, unless the peer is unreachable; else null. */
   get(peer: NodeId): PeerLink | null {
     if (this.#closed !== null) return null
     const session = this.#sessions.get(peer)
-    return session === null || session.closed ? null : (this.#links.get(session) ?? null)
+    if (session === null || session.closed || session.isUnreachable === true) return null
+    return this.#links.get(session) ?? null
   }
 
   /** The link to a peer, over a new session if there is none. */

@@ -24,6 +24,7 @@ import { fitsFrame, type SizeLimit } from './size-limit.ts'
 import { StreamConsumer } from './stream-consumer.ts'
 import { StreamProducer } from './stream-producer.ts'
 import { runTraced, tellRefusal } from './traced.ts'
+import { notSent, withdraw } from './withdrawal.ts'
 
 /**
  * The streaming replies of one application over one session, in both directions. Each end sends on
@@ -187,6 +188,25 @@ export class StreamLane {
       const denied = this.#gate.refusal(rules, producer.method)
       if (denied !== null) producer.stop(refusal('ERR_NODOSUM_ACL_DENIED', denied))
     }
+  }
+
+  /** Streams whose request has not left can be opened on another node. */
+  failOver(reason: NodosumError): void {
+    if (this.#lane === null) return
+    for (const sequence of withdraw(this.#lane, [...this.#consumers.keys()])) {
+      const consumer = this.#consumers.get(sequence)
+      this.#consumers.delete(sequence)
+      this.#answered('rejected')
+      consumer?.ended(notSent(reason))
+    }
+  }
+
+  /** Ends all streams, and queues the frames that end them at the peer if the session resumes. */
+  abandon(reason: NodosumError): void {
+    for (const sequence of this.#consumers.keys()) this.#numbers(messageFrame.stop, sequence)
+    const failure = refusal('ERR_NODOSUM_DELIVERY_UNKNOWN', 'the consumer was unreachable')
+    for (const producer of this.#producers.values()) producer.stop(failure)
+    this.#endAll(this.#unansweredBy('connection', reason), 'unknown')
   }
 
   /** The session is over. */
