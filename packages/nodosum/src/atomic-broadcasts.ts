@@ -231,7 +231,14 @@ export class AtomicBroadcasts {
     // If this process dies before it has forgotten the held message, the next one does the same again.
     const call = { ...this.#toItself(cbor, method), deliveriesMax, idempotencyKey: id }
     const outbox = await messaging.openOutbox()
-    await outbox.keep({ application, call, payload, expiresInMs, isPinned: true })
+    await outbox.keep({
+      application,
+      call,
+      payload,
+      expiresInMs,
+      isPinned: true,
+      isReplacement: true,
+    })
   }
 
   #toItself(cbor: boolean, method: string | null) {

@@ -98,4 +98,15 @@ describe('a node whose store is full', () => {
     await until(() => storeStatus(web) === 'ok')
     await web.send(mail.send, text)
   })
+
+  it('handles an atomic broadcast that it has voted for', async () => {
+    const prices = contract('prices', { changed: message({ payload: z.string() }) })
+    const lengths: number[] = []
+    const application = prices.implement({ changed: ({ length }) => void lengths.push(length) })
+    const web = await cluster()('web', { voters: ['web'], applications: [application] })
+    // The held message fits, but not together with the message that replaces it.
+    await web.broadcastAtomic(prices.changed, 'x'.repeat(600_000), { deadlineMs: 15_000 })
+    await until(() => lengths.length > 0)
+    expect(lengths).toEqual([600_000])
+  })
 })
