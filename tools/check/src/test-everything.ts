@@ -44,7 +44,7 @@ async function unitTests(): Promise<{ passed: number; failed: number }> {
  */
 const onTheFloor: Readonly<Record<string, readonly string[]>> = {
   membership: ['adapters', 'driver'],
-  nodosum: ['calls', 'cluster', 'create-node', 'ending', 'testing'],
+  nodosum: ['callback-contexts', 'calls', 'cluster', 'create-node', 'ending', 'testing'],
   testkit: [],
   transport: ['adapters'],
 }
