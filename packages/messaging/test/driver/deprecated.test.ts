@@ -18,7 +18,7 @@ it('an application and its lanes have their host and their application id', asyn
   const cluster = new TestCluster()
   const [a, b] = [cluster.node('a'), cluster.node('b')]
   b.orders.onRequest((text) => text)
-  for (const lane of [a.orders]) {
+  for (const lane of [a.orders, a.orders.lane('bulk')]) {
     // Both are protected, which only TypeScript enforces.
     const host: ApplicationHost = Reflect.get(lane, 'host')
     const nodes = host.candidates(Reflect.get(lane, 'applicationId'))

@@ -5,7 +5,6 @@ export interface Release {
   readonly exceptions: Readonly<Record<string, string>>
 }
 
-const notExtensible = 'Protected, in a class that users cannot extend. `Application` has it.'
 const changedType = 'The release 6894512 declares an object here, and the member cannot be both.'
 
 /** Each release adds its commit. */
@@ -13,8 +12,6 @@ export const releases: readonly Release[] = [
   {
     commit: 'a5193f6',
     exceptions: {
-      '@nodosum/messaging: Lane.applicationId': notExtensible,
-      '@nodosum/messaging: Lane.host': notExtensible,
       '@nodosum/streams: SessionTable.constructor(rules)':
         'A hook with which tests planted faults in the protocol. No entry exported its type or its default.',
       '@nodosum/messaging: Application.policy.quotas.admit().limit, as string': changedType,
