@@ -21,6 +21,14 @@ function referenceOf(module: string, index = "export * from './tea.ts'\n") {
 }
 
 describe('the reference of the API', () => {
+  it('marks what is deprecated, and names its replacement', () => {
+    const { page, problems } = referenceOf(
+      '/** @deprecated Use `cupsMax`. */\nexport const cups = 4\n',
+    )
+    expect(page).toContain('**Deprecated.** Use `cupsMax`.')
+    expect(problems).toEqual([])
+  })
+
   it('shows a class as its users see it', () => {
     const { blocks } = referenceOf(`interface Leaf { readonly age: number }
 

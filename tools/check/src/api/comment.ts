@@ -12,6 +12,7 @@ export function commentOf(node: ts.Node): string {
     if (ts.isJSDocParameterTag(tag)) return `- \`${tag.name.getText()}\`: ${text}`
     if (ts.isJSDocReturnTag(tag)) return sentence(`Returns ${text}`)
     if (ts.isJSDocThrowsTag(tag)) return sentence(`Throws ${text}`)
+    if (ts.isJSDocDeprecatedTag(tag)) return sentence(`**Deprecated.** ${text}`.trim())
     throw new Error(`${node.getSourceFile().fileName}: nothing shows @${tag.tagName.text}`)
   })
   const lists = tags.filter((tag) => tag.startsWith('- ')).join('\n')
