@@ -642,6 +642,8 @@
     - test: "packages/nodosum/test/revocation.test.ts > is refused through a relay, by the node that knows of it, and not by the relay"
     - test: "packages/nodosum/test/revocation.test.ts > is learned from a list of the CA in a file; a forged or an older list changes nothing"
     - test: "packages/security/test/adapters/revocation-list.test.ts > a changed byte anywhere is noticed"
+    - test: "packages/security/test/adapters/revocation-list.test.ts > is read whole: %s"
+    - test: "packages/nodosum/test/revocation-bundles.test.ts > keeps out the nodes that any list revokes, directly or through their CA: %s, %s"
 - id: 4.2.1
   owed: "cluster key authenticates gossip, with replay protection"
   status: done
@@ -1545,6 +1547,7 @@
   proof:
     - doc: "docs/policies.md"
     - check: "changesets"
+    - test: "tools/check/test/released-api.test.ts > the API check compares the working tree with a commit, and rejects unused exceptions"
 - id: 9.3.2
   owed: "changelog"
   status: done

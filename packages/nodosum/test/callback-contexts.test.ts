@@ -25,6 +25,8 @@ it('singletons, abort listeners and suppliers of options see no store of the req
       discovery: async () => record('discovery', []),
       dataDirectory: scratch(),
       voters: ['a'],
+      // A new voter grants nothing for one lease.
+      layers: { quorum: { leaseMs: 2_000 } },
       payloadKeys: { current: () => record('payload key', payloadKey), byId: () => null },
     }),
   )
