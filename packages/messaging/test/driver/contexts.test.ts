@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { MessageContext } from '../../src/index.ts'
-import { failure, TestCluster } from '../cluster.ts'
+import { failure, TestCluster, until } from '../cluster.ts'
 
 function twoNodes(options: object = {}) {
   const cluster = new TestCluster()
