@@ -106,7 +106,7 @@ describe('the comparison with a released API', () => {
   })
 
   it.each(
-    Object.entries({
+    Object.entries<Readonly<Record<string, string>>>({
       'no change': {},
       additions: { 'age: number': 'age: number; smell: string', "'HOT'": "'HOT' | 'COLD'" },
       'other private members': { 'private stains = 0': '', '#lid': '#cover' },
@@ -149,13 +149,12 @@ it('the API check compares the working tree with a commit, and rejects unused ex
   git('add', '--all')
   git('commit', '--quiet', '--message=release')
   const removal = '@nodosum/tea/cups: cupsMax'
-  const [strict, lenient] = [{}, { [removal]: 'a reason' }].map(
-    (exceptions) => () => checkReleases(tree, [{ commit: 'main', exceptions }]),
-  )
-  expect(strict?.()).toEqual([])
-  expect(lenient?.()).toEqual([`unused exception for main: ${removal}`])
+  const strict = () => checkReleases(tree, [{ commit: 'main', exceptions: {} }])
+  const lenient = () => checkReleases(tree, [{ commit: 'main', exceptions: { [removal]: 'why' } }])
+  expect(strict()).toEqual([])
+  expect(lenient()).toEqual([`unused exception for main: ${removal}`])
   writeFileSync(join(tree.root, 'packages/tea/src/cups.ts'), 'export const mugsMax = 4')
-  expect(strict?.()).toEqual([`gone since main: ${removal}`])
-  expect(lenient?.()).toEqual([])
+  expect(strict()).toEqual([`gone since main: ${removal}`])
+  expect(lenient()).toEqual([])
   expect(() => checkReleases(tree, [{ commit: 'abcdef0', exceptions: {} }])).toThrow('--unshallow')
 })
