@@ -281,12 +281,23 @@ export class Session implements ConnectionHost {
     if (problem !== null) {
       throw new NodosumError('ERR_NODOSUM_LIMIT_STREAMS', `lanes to ${this.peer}: ${problem}`)
     }
-    const connection = this.#attached?.connection
-    // The byte stream outlives the call that needs the lane.
-    const bytes = connection && inRootContext(() => connection.openStream())
+    const bytes = this.#openByteStream()
     const lane = this.#core.openLane(kind, application, name, laneClass)
     if (bytes !== undefined) this.#attached?.carry(lane.stream, bytes)
     return lane
+  }
+
+  /** Undefined without a connection, or while it is closing: the lane then starts on the next one. */
+  #openByteStream(): ByteStream | undefined {
+    const connection = this.#attached?.connection
+    try {
+      // The byte stream outlives the call that needs the lane.
+      return connection && inRootContext(() => connection.openStream())
+    } catch (error) {
+      if (error instanceof NodosumError && error.code === 'ERR_NODOSUM_CONNECTION_LOST')
+        return undefined
+      throw error
+    }
   }
 
   /** Whether the peer understands tunnels. */

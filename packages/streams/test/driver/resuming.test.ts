@@ -46,6 +46,14 @@ describe('a session that loses its connection', () => {
     }
   })
 
+  it('opens a lane while the connection is closing, and sends over the next one', async () => {
+    const { world, a, b } = await connected()
+    a.connection.refusesStreams = new NodosumError('ERR_NODOSUM_CONNECTION_LOST', 'closing')
+    write(a.session, a.session.openLane('messages', 'x', 'y'), '1')
+    await untilLater(world, () => b.lanes[0]?.bodies.length === 1)
+    expect([a.endings, b.endings]).toEqual([[], []])
+  })
+
   it('takes messages meanwhile, up to its limit', async () => {
     const { world, a, b } = await connected({ streams: { laneBufferBytesMax: 65_536 } })
     const lane = a.session.openLane('messages', 'x', 'y')
