@@ -166,6 +166,7 @@
     - test: "packages/messaging/test/driver/outcomes.test.ts > holds at every step of a run with cuts, refusals and failures"
     - test: "chaos/test/delivery/real-faults.test.ts > lose nothing, double nothing and leave nothing untold: %s"
     - test: "chaos/test/delivery/delivery-audit.test.ts > sees that %s"
+    - test: "chaos/test/guarantees/setups.test.ts > cover every pair of values, except exactly those that cannot exist"
     - test: "packages/messaging/test/driver/quotas.test.ts > wait, in their order, and none is lost"
     - test: "packages/nodosum/test/deaths.test.ts > messages that it had not handled are reported within seconds"
 - id: 2.1.2

@@ -5,6 +5,8 @@ import { type ChildOptions, fromSource } from './child.ts'
 
 /** The first release. Every later one must work with its programs, data and protocol. */
 export const firstRelease = 'a5193f6'
+/** The latest release. Its nodes and those of the workspace must work in one cluster. */
+export const lastRelease = '6894512'
 export const workspace: string = join(import.meta.dirname, '../..')
 /** Builds are kept until somebody deletes them; each takes 10 MB beside pnpm's store. */
 const releases = join(workspace, '.nodosum/releases')

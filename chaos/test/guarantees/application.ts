@@ -1,0 +1,98 @@
+/** The application that every node runs. Its handlers record each run in a journal. */
+import type * as nodosum from 'nodosum'
+import { z } from 'zod'
+
+const Job = z.object({
+  id: z.string(),
+  /** The handler throws in so many runs before it succeeds. */
+  failures: z.number().optional(),
+  /** The handler waits while the journal blocks this name. */
+  gate: z.string().optional(),
+  padding: z.string().optional(),
+})
+type Job = z.infer<typeof Job>
+
+/** Each release has its own `contract`, so each node builds the contracts with its library. */
+export function contractsOf({ contract, message, request, streaming }: typeof nodosum) {
+  const methods = () => ({
+    ask: request({ input: Job, output: z.number() }),
+    echo: request({ input: z.unknown(), output: z.unknown() }),
+    tell: message({ payload: Job }),
+    enqueue: message({ payload: Job, guarantee: 'at-least-once' }),
+    show: message({ payload: z.object({ id: z.string(), value: z.unknown() }) }),
+    repeat: streaming({
+      input: z.object({ id: z.string(), items: z.array(z.unknown()) }),
+      item: z.unknown(),
+    }),
+  })
+  return {
+    shop: contract('shop', methods()),
+    /** With access rules, only nodes named `auditor-*` may call it. */
+    vault: contract('vault', methods()),
+  }
+}
+
+/** One run of a handler. */
+export interface Run {
+  readonly node: string
+  /** Differs between two starts of one node. */
+  readonly process: symbol
+  /** Position among all runs of the cluster. */
+  readonly order: number
+  readonly value: unknown
+  isFinished: boolean
+}
+
+/** Records what the handlers of all nodes did, so that the product is not its own witness. */
+export class Journal {
+  readonly #runs = new Map<string, Run[]>()
+  readonly #gates = new Map<string, Promise<void>>()
+  #count = 0
+
+  runs(id: string): readonly Run[] {
+    return this.#runs.get(id) ?? []
+  }
+
+  /** The nodes on which a handler has finished with this id, sorted, with repeats. */
+  finishedOn(id: string): readonly string[] {
+    return this.runs(id)
+      .flatMap(({ node, isFinished }) => (isFinished ? [node] : []))
+      .sort()
+  }
+
+  /** Blocks the handlers of jobs with this gate on one node. Returns the function that unblocks them. */
+  block(gate: string, node: string): () => void {
+    const { promise, resolve } = Promise.withResolvers<void>()
+    this.#gates.set(`${gate} ${node}`, promise)
+    return resolve
+  }
+
+  /** The handlers of one process. After `isDead`, none of them finishes. */
+  implement(library: typeof nodosum, node: string, isDead: () => boolean) {
+    const process = Symbol(node)
+    const handle = async ({ id, failures = 0, gate }: Job, value?: unknown): Promise<number> => {
+      if (isDead()) throw new Error('the process is dead')
+      const run: Run = { node, process, order: this.#count++, value, isFinished: false }
+      const runs = [...this.runs(id), run]
+      this.#runs.set(id, runs)
+      await this.#gates.get(`${gate} ${node}`)
+      if (isDead()) throw new Error('the process is dead')
+      if (runs.length <= failures) throw new Error('planned failure')
+      run.isFinished = true
+      return run.order
+    }
+    const { shop, vault } = contractsOf(library)
+    const handlers: Parameters<typeof shop.implement>[0] = {
+      ask: (job) => handle(job),
+      echo: (value) => value,
+      tell: async (job) => void (await handle(job)),
+      enqueue: async (job) => void (await handle(job)),
+      show: async ({ id, value }) => void (await handle({ id }, value)),
+      async *repeat({ id, items }) {
+        await handle({ id })
+        yield* items
+      },
+    }
+    return [shop.implement(handlers), vault.implement(handlers)]
+  }
+}

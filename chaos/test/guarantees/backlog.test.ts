@@ -1,0 +1,3 @@
+import { describeHistory } from './describe-history.ts'
+
+describeHistory('backlog')

@@ -1,0 +1,269 @@
+import { randomBytes } from 'node:crypto'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { isNodosumError, type Node, type NodeOptions, type Undelivered } from 'nodosum'
+import pg from 'pg'
+import { freePort } from '../../../tools/check/src/free-ports.ts'
+import { issueCredentials } from '../../src/issue-credentials.ts'
+import { memberOptions } from '../../src/member-options.ts'
+import { Journal } from './application.ts'
+import { timeoutSignal, until } from './clock.ts'
+import { type Library, releasedLibrary, workspaceLibrary } from './libraries.ts'
+import { NetworkSwitch } from './network-switch.ts'
+import type { Setup } from './setups.ts'
+
+export const leaseMs = 1_200
+export const connectAheadMax = 3
+const nodeCounts = { '1 node': 1, '3 nodes': 3, 'above connectAheadMax': 4 } as const
+const guestsMax = 8
+const host = '127.0.0.1'
+
+/** Timeouts are long, so that a busy machine fails no call. Buffers are small, so that they fill quickly. */
+const layers: NodeOptions['layers'] = {
+  membership: {
+    probePeriodMs: 10_000,
+    probeTimeoutMs: 5_000,
+    watchPeriodMs: 20_000,
+    suspicionMinMs: 30_000,
+    gossipPeriodMs: 50,
+    joinRetryMs: 100,
+    duplicateTimeoutMs: 300,
+    viewQuietMs: 50,
+  },
+  pool: { pingMs: 60_000, sweepMs: 5_000 },
+  h2: { closeTimeoutMs: 200 },
+  quic: { closeTimeoutMs: 200 },
+  streams: { messageBytesMax: 131_072, laneBufferBytesMax: 262_144, laneWindowBytes: 262_144 },
+  messaging: {
+    sendTimeoutMs: 20_000,
+    requestTimeoutMs: 20_000,
+    handlerConcurrencyMax: 64,
+    drainNoticeMs: 50,
+    flushTimeoutMs: 200,
+    redeliveryMaxMs: 500,
+  },
+  quorum: { leaseMs, timeoutMs: 5_000, waitMaxMs: 200 },
+}
+
+/** One start of a node, and the events that it has emitted. */
+export interface Process {
+  readonly node: Node
+  readonly library: Library
+  readonly undelivered: Undelivered[]
+  readonly network: NetworkSwitch
+  awayCount: number
+  /** False from the moment at which it begins to drain, or is killed. */
+  isUp: boolean
+  isDead: boolean
+}
+
+/**
+ * The nodes of one set-up, with real certificates, sockets and stores. They share this process: a
+ * process for each start of a node would take several times as long.
+ */
+export class Cluster {
+  readonly setup: Setup
+  readonly journal = new Journal()
+  readonly directory = mkdtempSync(join(tmpdir(), 'nodosum-guarantees-'))
+  /** Null unless the store is PostgreSQL. */
+  readonly database: pg.Pool | null
+  /** The latest process in each position. The first one sends, the last one receives. */
+  readonly processes: Process[] = []
+  voters: readonly string[]
+  readonly #started: Process[] = []
+  readonly #ports = new Map<string, number>()
+  readonly #payloadKey = randomBytes(32)
+  readonly #size: number
+  #guests = 0
+
+  constructor(setup: Setup, database: pg.PoolConfig | null) {
+    this.setup = setup
+    this.database = database && new pg.Pool(database)
+    // `end` resolves before the connections have closed, and the server may stop first.
+    this.database?.on('error', () => undefined)
+    this.#size = nodeCounts[setup.size]
+    this.voters = this.#firstNames().slice(0, 3)
+  }
+
+  get sender(): Process {
+    return this.processes[0] as Process
+  }
+
+  get receiver(): Process {
+    return this.setup.path === 'same node' ? this.sender : (this.processes.at(-1) as Process)
+  }
+
+  async start(): Promise<void> {
+    const names = this.#firstNames()
+    const later = names.map(newNameOf)
+    const guests = Array.from({ length: guestsMax }, (_, index) => `guest-${index + 1}`)
+    // All now: TLS checks dates by the real clock, so one issued after hours of idling is not valid yet.
+    await issueCredentials(this.directory, [...names, ...later, ...guests])
+    if (this.database !== null) {
+      await this.#libraryAt(this.#size - 1).store.createPostgresTables(this.database)
+      await workspaceLibrary.store.createPostgresTables(this.database)
+    }
+    await Promise.all(names.map((name, position) => this.startAt(position, name)))
+    await this.settle()
+  }
+
+  /** Starts a node in a position, in place of the process that was there. */
+  async startAt(position: number, name: string): Promise<void> {
+    const library = this.#libraryAt(position)
+    // The second node is the only gateway of its cohort, so it relays between the first and the rest.
+    const cohorts = { cohort: position === 0 ? 'east' : 'west', gateway: position <= 1 }
+    // A node that joined through the other cohort would keep that direct connection.
+    const discovery = () => this.#seeds((other) => position === 1 || other.startsWith('node-2'))
+    const more = this.setup.path === 'relayed' ? { ...cohorts, discovery } : {}
+    this.processes[position] = await this.#start(name, library, more)
+  }
+
+  /** Starts a further node that is not a voter and runs no application. Access rules deny its calls. */
+  async startGuest(): Promise<Process> {
+    const name = `guest-${++this.#guests}`
+    return await this.#start(name, workspaceLibrary, { applications: [] })
+  }
+
+  /** Drains and closes a node, as SIGTERM does. */
+  async stop(process: Process): Promise<void> {
+    process.isUp = false
+    await process.node.drain()
+    await process.node.close()
+  }
+
+  /** Stands in for SIGKILL: no further packet leaves the node, and none of its handlers finishes. */
+  async kill(process: Process): Promise<void> {
+    process.isUp = false
+    process.isDead = true
+    process.network.disconnect()
+    const { node } = process
+    // In the last release, `close` can reject while a connection is closing.
+    await until('its TCP connections have ended', () =>
+      node.metrics().connections.connections.every(({ kind }) => kind === 'quic'),
+    )
+    await node.close()
+  }
+
+  /** Kills every node, and starts all of them again under their names. */
+  async crashAndRestart(disks: 'kept' | 'empty'): Promise<void> {
+    await Promise.all(this.processes.map((process) => this.kill(process)))
+    const names = this.processes.map(({ node }) => node.id)
+    if (disks === 'empty') rmSync(join(this.directory, 'data'), { recursive: true, force: true })
+    await Promise.all(names.map((name, position) => this.startAt(position, name)))
+  }
+
+  /** Waits until all nodes see each other, all voters have their votes, and locks are granted. */
+  async settle(): Promise<void> {
+    await this.converge()
+    await until('all voters have their votes', () =>
+      this.processes.every(({ node }) => node.metrics().quorum?.vote?.isReady !== false),
+    )
+    const lease = await lockEventually(this.sender.node, 'settled')
+    await lease.release()
+  }
+
+  /** Waits until every node sees the latest process of every other one, with its applications. */
+  async converge(): Promise<void> {
+    const nodes = this.processes.map(({ node }) => node)
+    const sees = (node: Node, other: Node): boolean =>
+      node.application('shop').nodes().includes(other.id) &&
+      node.members().some(({ bootId, state }) => bootId === other.bootId && state === 'alive')
+    await until('all nodes see each other', () =>
+      nodes.every((node) => nodes.every((other) => sees(node, other))),
+    )
+  }
+
+  dataDirectoryOf(name: string): string {
+    return join(this.directory, 'data', name)
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.#started.map((process) => this.kill(process)))
+    await this.database?.end()
+    rmSync(this.directory, { recursive: true, force: true })
+  }
+
+  #seeds(isSeed: (name: string) => boolean): string[] {
+    return [...this.#ports].flatMap(([name, port]) => (isSeed(name) ? [`${host}:${port}`] : []))
+  }
+
+  #firstNames(): string[] {
+    return Array.from({ length: this.#size }, (_, position) => `node-${position + 1}`)
+  }
+
+  /** In a mixed cluster, the sender and the second node run the workspace. */
+  #libraryAt(position: number): Library {
+    const isReleased = this.setup.history === 'mixed releases' && position >= 2
+    return isReleased ? releasedLibrary() : workspaceLibrary
+  }
+
+  async #start(name: string, library: Library, more: Partial<NodeOptions>): Promise<Process> {
+    const port = this.#ports.get(name) ?? (await freePort())
+    this.#ports.set(name, port)
+    const network = new NetworkSwitch()
+    let process: Process | undefined
+    const applications = this.journal.implement(library.nodosum, name, () => !!process?.isDead)
+    const options = { ...this.#optionsOf(name, port, library), applications, ...more }
+    const node = await network.connect(() => library.nodosum.createNode(options))
+    const started: Process = {
+      node,
+      library,
+      network,
+      undelivered: [],
+      awayCount: 0,
+      isUp: true,
+      isDead: false,
+    }
+    process = started
+    node.on('undelivered', (message) => started.undelivered.push(message))
+    node.on('away', () => started.awayCount++)
+    this.#started.push(started)
+    return started
+  }
+
+  #optionsOf(nodeId: string, port: number, library: Library): NodeOptions {
+    const { path, size, store, access, encryption } = this.setup
+    const key = { id: 'only', secret: this.#payloadKey }
+    return {
+      ...memberOptions({ nodeId, host, port }, this.directory),
+      discovery: () => this.#seeds(() => true),
+      join: this.#size === 1 ? { alone: true } : { expect: this.#size },
+      transport: path === 'QUIC' ? 'quic' : 'h2',
+      voters: this.voters,
+      layers,
+      ...(size === 'above connectAheadMax' && { connectAheadMax }),
+      ...(store !== 'no store' && { dataDirectory: this.dataDirectoryOf(nodeId) }),
+      ...(this.database !== null && { store: library.store.postgresStore(this.database) }),
+      ...(access === 'rules' && { access: { join: ['node-*', 'guest-*'], rules } }),
+      ...(encryption === 'encrypted' && {
+        payloadKeys: { current: async () => key, byId: async () => key.secret },
+      }),
+    }
+  }
+}
+
+const rules = [
+  { application: 'shop', from: ['node-*'] },
+  { application: 'vault', from: ['auditor-*'] },
+]
+
+/** The name of the node that replaces this one. */
+export function newNameOf(name: string): string {
+  return `${name}-new`
+}
+
+/** Takes a lock, and tries again while the voters refuse or the timeout of an attempt expires. */
+export async function lockEventually(node: Node, name: string, attemptMs = 5_000) {
+  let lease: Awaited<ReturnType<Node['lock']>> | undefined
+  await until(`${node.id} has the lock ${name}`, async () => {
+    try {
+      lease = await node.lock(name, { signal: timeoutSignal(attemptMs) })
+    } catch (error) {
+      const isRefused = isNodosumError(error, 'ERR_NODOSUM_NO_QUORUM')
+      if (!isRefused && !isNodosumError(error, 'ERR_NODOSUM_CANCELLED')) throw error
+    }
+    return lease !== undefined
+  })
+  return lease as NonNullable<typeof lease>
+}

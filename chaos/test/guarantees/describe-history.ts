@@ -1,0 +1,54 @@
+import { describe, it } from 'vitest'
+import { onePostgres } from '../../../packages/store/test/postgres-server.ts'
+import { requireAbilities } from '../../../tools/check/src/system-programs.ts'
+import { useVirtualClock } from './clock.ts'
+import { Cluster } from './cluster.ts'
+import { type Guarantee, guarantees } from './guarantees.ts'
+import { appliesTo, knownFailures } from './known-failures.ts'
+import { SetupRun } from './run-setup.ts'
+import { nameOf, type Setup, setups } from './setups.ts'
+import { assertVerdict } from './verdict.ts'
+
+/** The first test of a set-up runs all of it. Each failing guarantee waits for its timeout. */
+const timeout = 600_000
+
+/** Declares the tests of all set-ups with this history. */
+export function describeHistory(history: Setup['history']): void {
+  const postgres = onePostgres()
+  let databases = 0
+
+  async function createDatabase() {
+    const { pool, directory } = await postgres()
+    const database = `setup_${++databases}`
+    await pool.query(`CREATE DATABASE ${database}`)
+    return { host: directory, user: 'app', database, max: 20 }
+  }
+
+  async function run(setup: Setup) {
+    if (setup.path === 'QUIC') requireAbilities('binding of QUIC')
+    const database = setup.store === 'PostgreSQL' ? await createDatabase() : null
+    using _clock = useVirtualClock()
+    const cluster = new Cluster(setup, database)
+    try {
+      return await new SetupRun(cluster).run()
+    } finally {
+      await cluster.close()
+    }
+  }
+
+  for (const setup of setups.filter((one) => one.history === history)) {
+    describe(nameOf(setup), { timeout }, () => {
+      let running: ReturnType<typeof run> | undefined
+      const failures = () => (running ??= run(setup))
+
+      it('is the set-up that it claims to be', async () => void (await failures()))
+
+      for (const { name, rejection } of guarantees as readonly Guarantee[]) {
+        const known = knownFailures.find((one) => one.guarantee === name && appliesTo(one, setup))
+        const code = rejection?.(setup)?.code
+        const prefix = known ? 'known failure: ' : code ? `rejected with ${code}: ` : ''
+        it(prefix + name, async () => assertVerdict((await failures()).get(name) ?? [], known))
+      }
+    })
+  }
+}

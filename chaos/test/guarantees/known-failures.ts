@@ -1,0 +1,26 @@
+import type { GuaranteeName } from './guarantees.ts'
+import type { Setup } from './setups.ts'
+
+export interface KnownFailure {
+  readonly guarantee: GuaranteeName
+  /** It fails in every set-up with these values. */
+  readonly where: Partial<Setup>
+  readonly cause: string
+  /** Matches the message of the failure, so that the entry hides no other one. */
+  readonly symptom: RegExp
+}
+
+/** Guarantees that are broken today. An entry that passes fails the suite: remove it. Never add one for a regression. */
+export const knownFailures: readonly KnownFailure[] = [
+  {
+    guarantee:
+      'the stored messages of a drained node are delivered by others, unless rules deny that node',
+    where: { store: 'PostgreSQL', access: 'rules' },
+    cause: 'access rules authorize the node that claims a row of the shared table, not its sender',
+    symptom: /runs of the denied call/,
+  },
+]
+
+export function appliesTo({ where }: KnownFailure, setup: Setup): boolean {
+  return Object.entries(where).every(([name, value]) => setup[name as keyof Setup] === value)
+}

@@ -1,0 +1,75 @@
+/** Shows that a running cluster is what its set-up claims. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect } from 'vitest'
+import { until } from './clock.ts'
+import { type Cluster, connectAheadMax } from './cluster.ts'
+import { shop, vault } from './guarantees.ts'
+import { codeOf } from './scene.ts'
+
+export async function proveSetup(cluster: Cluster): Promise<void> {
+  proveSize(cluster)
+  // While its relay restarts, a node may connect directly. That history proves its path beforehand.
+  const { history, path } = cluster.setup
+  if (history !== 'rolling restart' || path !== 'relayed') await provePath(cluster)
+  await proveAccess(cluster)
+  await proveStore(cluster)
+}
+
+function proveSize({ sender, setup }: Cluster): void {
+  const { length } = sender.node.application('shop').nodes()
+  if (setup.size === 'above connectAheadMax') expect(length).toBeGreaterThan(connectAheadMax)
+  else expect(length).toBe(Number.parseInt(setup.size, 10))
+}
+
+export async function provePath({
+  sender: { node },
+  receiver,
+  setup,
+  journal,
+}: Cluster): Promise<void> {
+  const to = receiver.node.id
+  await node.request(shop.ask, { id: 'path' }, { to })
+  expect(journal.finishedOn('path')[0] === node.id).toBe(setup.path === 'same node')
+  const expected = { QUIC: 'quic', 'HTTP/2': 'h2', relayed: 'relayed', 'same node': '' }[setup.path]
+  await until(`the only connection to ${to} is "${expected}"`, () => {
+    const { connections, relays } = node.metrics()
+    const direct = connections.connections.filter(({ peer }) => peer === to).map(({ kind }) => kind)
+    const relayed = relays.relayed.filter(({ peer }) => peer === to).map(() => 'relayed')
+    return [...new Set([...direct, ...relayed])].join() === expected
+  })
+}
+
+async function proveAccess({ sender, receiver, setup }: Cluster): Promise<void> {
+  const reply = sender.node.request(vault.echo, 'allowed', { to: receiver.node.id })
+  expect(await reply.catch(codeOf)).toBe(
+    setup.access === 'rules' ? 'ERR_NODOSUM_ACL_DENIED' : 'allowed',
+  )
+}
+
+/** Stores a message that is not due yet, and searches the bytes at rest for it. */
+async function proveStore(cluster: Cluster): Promise<void> {
+  const { sender, setup } = cluster
+  if (setup.store === 'no store')
+    return expect(existsSync(join(cluster.directory, 'data'))).toBe(false)
+  const secret = 'a secret at rest'
+  const notBefore = new Date(Date.now() + 86_400_000)
+  const messageId = await sender.node.send(
+    shop.enqueue,
+    { id: secret },
+    { to: sender.node.id, notBefore },
+  )
+  const bytes = await bytesAtRest(cluster)
+  expect(bytes.includes(messageId), 'the store has the message').toBe(true)
+  expect(bytes.includes(secret), 'its payload is readable').toBe(setup.encryption === 'plain')
+}
+
+async function bytesAtRest(cluster: Cluster): Promise<Buffer> {
+  if (cluster.database !== null) {
+    const { rows } = await cluster.database.query('SELECT id, payload FROM nodosum.messages')
+    return Buffer.concat(rows.flatMap(({ id, payload }) => [Buffer.from(id), payload]))
+  }
+  const directory = cluster.dataDirectoryOf(cluster.sender.node.id)
+  const files = readdirSync(directory).filter((name) => /^messages\.db(-wal)?$/.test(name))
+  return Buffer.concat(files.map((name) => readFileSync(join(directory, name))))
+}

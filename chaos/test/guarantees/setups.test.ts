@@ -1,0 +1,53 @@
+import { readdirSync } from 'node:fs'
+import { describe, expect, it } from 'vitest'
+import { appliesTo, type KnownFailure, knownFailures } from './known-failures.ts'
+import { dimensions, impossiblePairs, setups, type Value } from './setups.ts'
+import { assertVerdict } from './verdict.ts'
+
+describe('the set-ups of the guarantee suite', () => {
+  it('cover every pair of values, except exactly those that cannot exist', () => {
+    const lists: readonly (readonly Value[])[] = Object.values(dimensions)
+    const pairs = lists.flatMap((list, index) => {
+      const later = lists.slice(index + 1).flat()
+      return list.flatMap((first) => later.map((second) => [first, second]))
+    })
+    const uncovered = pairs.filter(
+      (pair) =>
+        !setups.some((setup) => pair.every((value) => Object.values(setup).includes(value))),
+    )
+    const impossible = impossiblePairs.map(([first, second]) => [first, second])
+    expect(uncovered.sort()).toEqual(impossible.sort())
+  })
+
+  it('each have a test file for their history', () => {
+    const files = dimensions.history.map((history) => `${history.replace(' ', '-')}.test.ts`)
+    expect(readdirSync(import.meta.dirname)).toEqual(expect.arrayContaining(files))
+  })
+})
+
+describe('a known failure', () => {
+  const known: KnownFailure = {
+    guarantee: 'a broadcast reaches every member once',
+    where: {},
+    cause: 'the cause',
+    symptom: /timed out/,
+  }
+
+  it('fails the suite when its guarantee holds', () => {
+    expect(() => assertVerdict([], known)).toThrow('remove its known failure')
+  })
+
+  it('excuses only its own symptom', () => {
+    assertVerdict([new Error('timed out')], known)
+    expect(() => assertVerdict([new Error('timed out'), new Error('twice')], known)).toThrow(
+      'twice',
+    )
+    expect(() => assertVerdict([new Error('timed out')], undefined)).toThrow('timed out')
+  })
+
+  it('applies to at least one set-up', () => {
+    expect(knownFailures.filter((one) => !setups.some((setup) => appliesTo(one, setup)))).toEqual(
+      [],
+    )
+  })
+})

@@ -1,0 +1,78 @@
+/** The set-ups in which every guarantee runs. `setups.test.ts` proves that they cover every pair. */
+
+export const dimensions = {
+  history: ['fresh', 'idle', 'backlog', 'rolling restart', 'new names', 'mixed releases'],
+  path: ['QUIC', 'HTTP/2', 'relayed', 'same node'],
+  size: ['1 node', '3 nodes', 'above connectAheadMax'],
+  store: ['no store', 'SQLite', 'PostgreSQL'],
+  access: ['no rules', 'rules'],
+  encryption: ['plain', 'encrypted'],
+} as const
+
+export type Dimension = keyof typeof dimensions
+export type Setup = { readonly [Name in Dimension]: (typeof dimensions)[Name][number] }
+export type Value = Setup[Dimension]
+
+export const impossiblePairs: readonly (readonly [Value, Value, reason: string])[] = [
+  ['QUIC', '1 node', 'a single node has no connection'],
+  ['HTTP/2', '1 node', 'a single node has no connection'],
+  ['relayed', '1 node', 'a relayed path needs three nodes'],
+  ['mixed releases', '1 node', 'a single node runs one release'],
+]
+
+type Row = readonly [
+  Setup['history'],
+  Setup['path'],
+  Setup['size'],
+  Setup['store'],
+  Setup['access'],
+  Setup['encryption'],
+]
+
+const rows: readonly Row[] = [
+  ['fresh', 'QUIC', 'above connectAheadMax', 'PostgreSQL', 'no rules', 'plain'],
+  ['fresh', 'HTTP/2', '3 nodes', 'SQLite', 'rules', 'encrypted'],
+  ['fresh', 'relayed', '3 nodes', 'no store', 'rules', 'plain'],
+  ['fresh', 'same node', '1 node', 'SQLite', 'no rules', 'plain'],
+
+  ['idle', 'QUIC', '3 nodes', 'SQLite', 'rules', 'plain'],
+  ['idle', 'HTTP/2', 'above connectAheadMax', 'no store', 'no rules', 'plain'],
+  ['idle', 'relayed', '3 nodes', 'PostgreSQL', 'no rules', 'encrypted'],
+  ['idle', 'same node', '1 node', 'SQLite', 'rules', 'encrypted'],
+
+  ['backlog', 'QUIC', '3 nodes', 'no store', 'no rules', 'encrypted'],
+  ['backlog', 'HTTP/2', '3 nodes', 'PostgreSQL', 'rules', 'plain'],
+  ['backlog', 'relayed', 'above connectAheadMax', 'SQLite', 'rules', 'encrypted'],
+  ['backlog', 'same node', '1 node', 'PostgreSQL', 'no rules', 'encrypted'],
+
+  ['rolling restart', 'QUIC', '3 nodes', 'PostgreSQL', 'rules', 'encrypted'],
+  ['rolling restart', 'HTTP/2', 'above connectAheadMax', 'SQLite', 'no rules', 'plain'],
+  ['rolling restart', 'relayed', '3 nodes', 'no store', 'no rules', 'plain'],
+  ['rolling restart', 'same node', '1 node', 'SQLite', 'rules', 'plain'],
+
+  ['new names', 'QUIC', '3 nodes', 'SQLite', 'no rules', 'encrypted'],
+  ['new names', 'HTTP/2', '3 nodes', 'PostgreSQL', 'no rules', 'plain'],
+  ['new names', 'relayed', '3 nodes', 'SQLite', 'rules', 'plain'],
+  ['new names', 'same node', '1 node', 'no store', 'rules', 'plain'],
+  ['new names', 'same node', 'above connectAheadMax', 'no store', 'no rules', 'plain'],
+
+  ['mixed releases', 'QUIC', 'above connectAheadMax', 'SQLite', 'rules', 'plain'],
+  ['mixed releases', 'HTTP/2', '3 nodes', 'no store', 'rules', 'plain'],
+  ['mixed releases', 'relayed', '3 nodes', 'SQLite', 'no rules', 'encrypted'],
+  ['mixed releases', 'same node', '3 nodes', 'PostgreSQL', 'no rules', 'plain'],
+]
+
+export const setups: readonly Setup[] = rows.map(
+  ([history, path, size, store, access, encryption]) => ({
+    history,
+    path,
+    size,
+    store,
+    access,
+    encryption,
+  }),
+)
+
+export function nameOf(setup: Setup): string {
+  return Object.values(setup).join(', ')
+}
