@@ -7,12 +7,12 @@
 "@nodosum/discovery": { packed: 70, built: 130, installed: 7800 }
 "@nodosum/kernel": { packed: 175, built: 400, installed: 7600 }
 "@nodosum/membership": { packed: 220, built: 440, installed: 8400 }
-"@nodosum/messaging": { packed: 420, built: 1070, installed: 9100 }
+"@nodosum/messaging": { packed: 470, built: 1175, installed: 9100 }
 "@nodosum/observability": { packed: 138, built: 540, installed: 8100 }
-"@nodosum/quorum": { packed: 83, built: 176, installed: 7700 }
+"@nodosum/quorum": { packed: 107, built: 223, installed: 7700 }
 "@nodosum/security": { packed: 145, built: 310, installed: 10600 }
-"@nodosum/store": { packed: 90, built: 195, installed: 7900 }
-"@nodosum/streams": { packed: 160, built: 380, installed: 8200 }
+"@nodosum/store": { packed: 115, built: 228, installed: 7900 }
+"@nodosum/streams": { packed: 184, built: 430, installed: 8200 }
 "@nodosum/testkit": { packed: 110, built: 230, installed: 8000 }
 "@nodosum/topology": { packed: 73, built: 145, installed: 7900 }
 "@nodosum/transport": { packed: 200, built: 470, installed: 8300 }

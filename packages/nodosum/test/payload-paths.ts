@@ -1,20 +1,33 @@
 import { randomUUID } from 'node:crypto'
 import { z } from 'zod'
 import {
+  type Contract,
   contract,
   type Implementation,
   isNodosumError,
+  type MessageDefinition,
   message,
   type Node,
+  type RequestDefinition,
   request,
   type SendOptions,
+  type StreamingDefinition,
   streaming,
 } from '../src/index.ts'
 
 const any = z.unknown()
+type NoErrors = Record<never, never>
 
 /** All method names have the same length, so that they take the same space in a frame. */
-export const mirror = contract('mirror', {
+export const mirror: Contract<{
+  readonly note: MessageDefinition<z.ZodUnknown>
+  readonly take: RequestDefinition<z.ZodUnknown, z.ZodNull, NoErrors>
+  readonly give: RequestDefinition<z.ZodNull, z.ZodUnknown, NoErrors>
+  readonly fail: RequestDefinition<z.ZodNull, z.ZodNull, { readonly NO: z.ZodUnknown }>
+  readonly open: StreamingDefinition<z.ZodUnknown, z.ZodNull, NoErrors>
+  readonly flow: StreamingDefinition<z.ZodNull, z.ZodUnknown, NoErrors>
+  readonly stop: StreamingDefinition<z.ZodNull, z.ZodNull, { readonly NO: z.ZodUnknown }>
+}> = contract('mirror', {
   note: message({ payload: any }),
   take: request({ input: any, output: z.null() }),
   give: request({ input: z.null(), output: any }),
