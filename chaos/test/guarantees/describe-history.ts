@@ -5,7 +5,7 @@ import { useVirtualClock } from './clock.ts'
 import { Cluster } from './cluster.ts'
 import { type Guarantee, guarantees } from './guarantees.ts'
 import { appliesTo, knownFailures } from './known-failures.ts'
-import { SetupRun } from './run-setup.ts'
+import { type History, SetupRun } from './run-setup.ts'
 import { nameOf, type Setup, setups } from './setups.ts'
 import { assertVerdict } from './verdict.ts'
 
@@ -13,7 +13,7 @@ import { assertVerdict } from './verdict.ts'
 const timeout = 600_000
 
 /** Declares the tests of all set-ups with this history. */
-export function describeHistory(history: Setup['history']): void {
+export function describeHistory(historyName: Setup['history'], history: History): void {
   const postgres = onePostgres()
   let databases = 0
 
@@ -30,13 +30,13 @@ export function describeHistory(history: Setup['history']): void {
     using _clock = useVirtualClock()
     const cluster = new Cluster(setup, database)
     try {
-      return await new SetupRun(cluster).run()
+      return await new SetupRun(cluster).run(history)
     } finally {
       await cluster.close()
     }
   }
 
-  for (const setup of setups.filter((one) => one.history === history)) {
+  for (const setup of setups.filter((one) => one.history === historyName)) {
     describe(nameOf(setup), { timeout }, () => {
       let running: ReturnType<typeof run> | undefined
       const failures = () => (running ??= run(setup))

@@ -1,3 +1,15 @@
+import { expect } from 'vitest'
 import { describeHistory } from './describe-history.ts'
+import { shop } from './guarantees.ts'
+import { workspaceLibrary } from './libraries.ts'
 
-describeHistory('mixed releases')
+describeHistory('mixed releases', async (cluster, checks) => {
+  const errors = await Promise.all(
+    cluster.processes.map(({ node }) =>
+      node.request(shop.echo, null, { to: 'absent', timeoutMs: 1 }).catch((error) => error),
+    ),
+  )
+  expect(cluster.sender.library).toBe(workspaceLibrary)
+  expect((errors.at(-1) as Error).stack).toContain('/releases/6894512')
+  await checks.once()
+})

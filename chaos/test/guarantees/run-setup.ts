@@ -2,9 +2,18 @@ import { expect } from 'vitest'
 import { delay } from './clock.ts'
 import type { Cluster } from './cluster.ts'
 import { type Guarantee, guarantees } from './guarantees.ts'
-import { histories } from './histories.ts'
 import { proveSetup } from './proofs.ts'
 import { codeOf, Scene } from './scene.ts'
+
+export interface Checks {
+  /** Starts all guarantees in one turn of the event loop, so that each finds the cluster as it is now. */
+  once(): Promise<void>
+  /** Checks each guarantee again and again until the restarts are over. */
+  during(restarts: Promise<void>): Promise<void>
+}
+
+/** Runs the checks before, during or after what happens to a cluster, and asserts that it has happened. */
+export type History = (cluster: Cluster, checks: Checks) => Promise<void>
 
 const all: readonly Guarantee[] = guarantees
 /** Pause between two checks of one guarantee during restarts. */
@@ -24,11 +33,11 @@ export class SetupRun {
    * @returns the failures of each guarantee, by its name
    * @throws if the cluster does not start, or is not what its set-up claims
    */
-  async run(): Promise<ReadonlyMap<string, readonly unknown[]>> {
+  async run(history: History): Promise<ReadonlyMap<string, readonly unknown[]>> {
     const cluster = this.#cluster
     const shared = all.filter(({ isDisruptive }) => !isDisruptive)
     await cluster.start()
-    await histories[cluster.setup.history](cluster, {
+    await history(cluster, {
       once: async () => void (await Promise.all(shared.map((one) => this.#check(one, false)))),
       during: (restarts) => this.#checkDuring(shared, restarts),
     })
