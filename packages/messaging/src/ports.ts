@@ -146,6 +146,8 @@ export interface Directory {
   absences?(application: ApplicationId): readonly NodosumError[]
   /** Members that run the application and count as failed, but whose processes may return. */
   unreachable?(application: ApplicationId): readonly NodeId[]
+  /** Those of `unreachable` that are still expected back. A durable broadcast stores copies for them. */
+  recentlyFailed?(application: ApplicationId): readonly NodeId[]
   /** The process of a member; undefined when it is not known. */
   bootId?(node: NodeId): string | undefined
   /** The tags of a member; undefined when it is not known. */

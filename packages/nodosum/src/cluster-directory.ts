@@ -13,6 +13,7 @@ const absencesMax = 3
 export class ClusterDirectory implements Directory {
   readonly self: NodeId
   readonly #members: () => readonly Member[]
+  readonly #missing: () => readonly string[]
   readonly #isRefused: (node: NodeId) => boolean
   readonly #announce: (applications: readonly ApplicationId[]) => void
   readonly #rttMs: (node: NodeId) => number | undefined
@@ -27,6 +28,8 @@ export class ClusterDirectory implements Directory {
   constructor(options: {
     self: NodeId
     members: () => readonly Member[]
+    /** The members that do not respond and are still expected back. */
+    missing: () => readonly string[]
     /** This node refuses the certificate of the member, so nothing can be sent to it. */
     isRefused: (node: NodeId) => boolean
     announce: (applications: readonly ApplicationId[]) => void
@@ -36,6 +39,7 @@ export class ClusterDirectory implements Directory {
   }) {
     this.self = options.self
     this.#members = options.members
+    this.#missing = options.missing
     this.#isRefused = options.isRefused
     this.#announce = options.announce
     this.#rttMs = options.rttMs
@@ -77,6 +81,14 @@ export class ClusterDirectory implements Directory {
       this.#unreachable.set(application, found)
     }
     return found
+  }
+
+  recentlyFailed(application: ApplicationId): readonly NodeId[] {
+    const failed = this.unreachable(application)
+    if (failed.length === 0) return failed
+    const missing = new Set(this.#missing())
+    // A quarantined member is running.
+    return failed.filter((node) => missing.has(node) || this.absence(node) !== null)
   }
 
   bootId(node: NodeId): string | undefined {

@@ -4,7 +4,7 @@ import { filesExhausted } from '@nodosum/kernel'
 import type { HeldBack } from '@nodosum/membership'
 import type { EventLoopWatch } from './event-loop.ts'
 import { isInternal } from './internal-applications.ts'
-import { type Member, wallTime } from './member.ts'
+import { type Member, missedForMs, wallTime } from './member.ts'
 import type { ConfigurationMetrics } from './shared-configuration.ts'
 import type { Layers } from './wiring.ts'
 
@@ -48,9 +48,6 @@ const crowdedShare = 2 / 3
 
 /** Members that are listed with a problem. `members()` and `metrics()` have all. */
 const listedMax = 10
-
-/** A member that failed longer ago than this is not missed any more: perhaps its name never returns. */
-const missedForMs = 300_000
 
 const order = ['ok', 'degraded', 'draining', 'fail'] as const
 

@@ -107,7 +107,7 @@ function forwardMemberEvents(layers: Listeners): void {
     sessions.peerFailed(member.nodeId, member.state === 'failed' || member.state === 'left')
     if (kind === 'left') sessions.peerLeft(member.nodeId, member.bootId as BootId)
     if (kind === 'restarted' || kind === 'alive') openAhead(member)
-    if (kind === 'alive' || kind === 'joined') messaging.memberReturned(member.nodeId)
+    if (member.state === 'alive') messaging.memberAppeared(member.nodeId)
   })
   // Not for each joined member: if many start at once, the first ones look like a small cluster.
   membership.onView(({ members }) => {

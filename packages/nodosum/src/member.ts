@@ -45,6 +45,9 @@ export const reservedTags = 'nodosum.'
 /** The cohort of a member. Targets select by it. */
 export const cohortTag = 'nodosum.cohort'
 
+/** A member that failed longer ago than this is no longer expected back: its name may never return. */
+export const missedForMs = 300_000
+
 /** Member records never change, so each is converted once. */
 const shown = new WeakMap<KnownMember, Member>()
 

@@ -39,7 +39,7 @@ import { KeyRotation, keptKeys } from './gossip-keys.ts'
 import { encryptedStoreApplication, isInternal, storeApplication } from './internal-applications.ts'
 import { KeyExchange } from './key-exchange.ts'
 import { forwardEvents } from './layer-events.ts'
-import { shownMember } from './member.ts'
+import { missedForMs, shownMember } from './member.ts'
 import { mayHaveMessages, storeOf } from './message-store.ts'
 import type { Network } from './network.ts'
 import { listenOf } from './node-config.ts'
@@ -301,6 +301,7 @@ async function wire(
         ...shownMember(one, scheduler),
         applications: one.applications,
       })),
+    missing: () => (node.membership?.missing(missedForMs) ?? []).map((one) => one.nodeId),
     isRefused: (peer) => trust.refuses(peer),
     announce: (applications) => node.membership?.setApplications(applications),
     rttMs: (peer) => node.membership?.rttMs(peer),

@@ -1,3 +1,4 @@
+import { memoryStore } from '@nodosum/testkit'
 import { expect, it, onTestFinished } from 'vitest'
 import { z } from 'zod'
 import { contract, message } from '../src/index.ts'
@@ -72,6 +73,7 @@ it('a new process is not informed of what its predecessor missed', async () => {
   await broadcast('before the failure is known')
   await cluster.converge()
   await broadcast('after')
+  await cluster.advance(1_000)
   const restarted = await cluster.restart('b')
   restarted.on('away', () => events.push('away b'))
   await cluster.converge()
@@ -79,4 +81,33 @@ it('a new process is not informed of what its predecessor missed', async () => {
   await cluster.advance(60_000)
   expect(received('b')).toBeGreaterThan(0)
   expect(events).not.toContain('away b')
+})
+
+it('a node that has just restarted gets each later broadcast, or `away`', async () => {
+  let gaps = 0
+  for (const seed of [1, 2, 3]) {
+    const { cluster } = await start({ nodes: ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'], seed })
+    await cluster.kill('h')
+    await cluster.converge()
+    let isAway = false
+    const restarted = await cluster.restart('h')
+    restarted.on('away', () => (isAway = true))
+    const calls = cluster.nodes.map((node) => node.broadcast(cache.changed, node.id))
+    await cluster.run(Promise.all(calls))
+    await cluster.advance(5_000)
+    const hasMissed = cluster.deliveries.filter(({ to }) => to === 'h').length < 7
+    expect(isAway).toBe(hasMissed)
+    if (hasMissed) gaps += 1
+  }
+  expect(gaps, 'runs in which a sender did not know the new process yet').toBeGreaterThan(0)
+})
+
+it('an at-least-once broadcast reaches a member that counted as failed at the call', async () => {
+  const { cluster, received } = await start({ options: () => ({ store: memoryStore() }) })
+  const a = cluster.node('a')
+  cluster.pause('b')
+  await cluster.until('b has failed', () => a.members().some(({ state }) => state === 'failed'))
+  await cluster.run(a.broadcast(cache.changed, 'tea', { guarantee: 'at-least-once' }))
+  cluster.resume('b')
+  await cluster.until('b has its copy', () => received('b') === 1)
 })

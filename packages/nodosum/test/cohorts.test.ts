@@ -112,6 +112,7 @@ it('a member of the own cohort is nearer than any other, also before it was meas
   const directory = new ClusterDirectory({
     self: parseNodeId('self'),
     members: () => members,
+    missing: () => [],
     isRefused: () => false,
     announce: () => undefined,
     rttMs: (node) => rtts[node],

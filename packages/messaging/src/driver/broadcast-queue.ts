@@ -41,14 +41,17 @@ export class BroadcastQueue {
   #isStalled = false
   #graceUsedMs = 0
   #graceSinceMs: number | null = null
+  /** The process that the latest broadcast was sent to, or that was informed of missing it. */
+  #knownBootId: string | null = null
   #behindAtMs = Number.NEGATIVE_INFINITY
 
-  constructor(lane: PeerLane, handlers: Handlers, links: PeerLinks) {
+  /** @param lastCallMs returns the time of the lane's latest broadcast */
+  constructor(lane: PeerLane, handlers: Handlers, links: PeerLinks, lastCallMs: () => number) {
     this.lane = lane
     this.#handlers = handlers
     this.#links = links
     this.#gaps = new GapNotifier(lane, links)
-    lane.onBroadcastsLost = (bootId) => this.#gaps.missed(this.#nowMs(), bootId)
+    lane.onBroadcastsLost = (bootId) => this.#gaps.missed(lastCallMs(), bootId)
   }
 
   /** Whether the caller should wait: for a session, or because the queue is filling. */
@@ -139,9 +142,21 @@ export class BroadcastQueue {
     })
   }
 
-  /** Records a broadcast that skipped this receiver, because it is not a member at the moment. */
-  skipped(): void {
-    this.#gaps.missed(this.#nowMs(), this.#bootId())
+  /** Records a broadcast that skipped this receiver, because it counted as failed or was not known yet. */
+  skipped(calledMs: number): void {
+    this.#gaps.missed(calledMs, this.#bootId())
+  }
+
+  /** Records that the current process of the receiver gets a copy of the latest broadcast. */
+  addressed(): void {
+    this.#knownBootId = this.#bootId()
+  }
+
+  /** The receiver runs the application. If this is a new process, the latest broadcast has skipped it. */
+  appeared(lastCallMs: number): void {
+    if (this.#knownBootId === this.#bootId()) return
+    this.addressed()
+    this.skipped(lastCallMs)
   }
 
   /** The receiver is a member again. */

@@ -1,4 +1,4 @@
-import { isNodosumError, NodosumError } from '@nodosum/kernel'
+import { type ErrorCode, isNodosumError, NodosumError } from '@nodosum/kernel'
 import { waitingFor } from '../adapters/current-handler.ts'
 import { outcomeOf } from './broadcast-queue.ts'
 import type { BroadcastOptions, Outcome } from './call-options.ts'
@@ -19,17 +19,21 @@ export class DurableBroadcasts {
   /**
    * Resolves when every copy is stored and, with `confirm`, when its handler has run once.
    *
+   * @param absent further receivers, whose confirmations are not awaited
    * @param enqueue stores the copy for one node, and resolves with its id
    * @throws the first failure to store a copy, with all such nodes in `details.failed`
    */
   async send(
-    nodes: readonly string[],
+    present: readonly string[],
+    absent: readonly string[],
     enqueue: (node: string) => Promise<string>,
     { confirm = 'accepted', timeoutMs, signal }: BroadcastOptions & { readonly timeoutMs: number },
   ): Promise<ReadonlyMap<string, Outcome>> {
+    const nodes = [...present, ...absent].sort()
     const copies = nodes.map(async (node): Promise<[string, Outcome]> => {
       const id = await enqueue(node)
       if (confirm === 'accepted') return [node, { status: 'accepted' }]
+      if (absent.includes(node)) return [node, unconfirmed(node, 'ERR_NODOSUM_DELIVERY_UNKNOWN')]
       return [node, await this.#confirmed(id, node, timeoutMs, signal)]
     })
     this.#callers += 1
@@ -66,10 +70,14 @@ export class DurableBroadcasts {
       return await this.#waits.during(promise, timeoutMs, signal)
     } catch {
       const code = signal?.aborted ? 'ERR_NODOSUM_CANCELLED' : 'ERR_NODOSUM_DELIVERY_UNKNOWN'
-      const message = `${node} has not confirmed its copy yet; it is stored, and delivery continues`
-      return outcomeOf(new NodosumError(code, message))
+      return unconfirmed(node, code)
     } finally {
       this.#confirmations.delete(id)
     }
   }
+}
+
+function unconfirmed(node: string, code: ErrorCode): Outcome {
+  const message = `${node} has not confirmed its copy yet; it is stored, and delivery continues`
+  return outcomeOf(new NodosumError(code, message))
 }

@@ -1,13 +1,22 @@
-import { errorFields, type Logger, type NodeId } from '@nodosum/kernel'
+import { type Clock, errorFields, type Logger, type NodeId } from '@nodosum/kernel'
 import { inRootContext } from '@nodosum/kernel/node'
 
 /** The listeners that this node calls when it has missed broadcasts. */
 export class GapListeners {
   readonly #listeners = new Set<(durationMs: number) => void>()
   readonly #logger: Logger
+  readonly #clock: Clock
+  readonly #startedMs: number
 
-  constructor(logger: Logger) {
+  constructor(logger: Logger, clock: Clock) {
     this.#logger = logger
+    this.#clock = clock
+    this.#startedMs = clock.nowMs()
+  }
+
+  /** Whether this node was running when a broadcast of this age was made. */
+  wasRunning(ageMs: number): boolean {
+    return this.#clock.nowMs() - this.#startedMs >= ageMs
   }
 
   /** @returns a function that removes the listener */

@@ -49,9 +49,8 @@ export class GapNotifier {
    * @param bootId the process that missed it
    */
   missed(calledMs: number, bootId: string): void {
-    const { scheduler } = this.#links.environment
-    if (this.#gap?.bootId === bootId) this.#gap.lastMs = scheduler.nowMs()
-    else this.#gap = { bootId, firstMs: calledMs, lastMs: scheduler.nowMs() }
+    if (this.#gap?.bootId === bootId) this.#gap.lastMs = Math.max(this.#gap.lastMs, calledMs)
+    else this.#gap = { bootId, firstMs: calledMs, lastMs: calledMs }
     if (this.#links.environment.directory.isPresent(this.#lane.peer)) this.resume()
   }
 
@@ -81,10 +80,12 @@ export class GapNotifier {
 
   /** Resolves with false if the notice must be sent again. */
   async #send({ bootId, firstMs, lastMs }: Gap): Promise<boolean> {
-    const current = this.#links.environment.directory.bootId?.(this.#lane.peer) ?? bootId
-    // A process that started later has nothing to flush.
+    const { directory, scheduler } = this.#links.environment
+    const current = directory.bootId?.(this.#lane.peer) ?? bootId
+    // That process has ended.
     if (bootId !== '' && current !== bootId) return true
-    const bytes = encodeGapNotice({ bootId, durationMs: lastMs - firstMs })
+    const nowMs = scheduler.nowMs()
+    const bytes = encodeGapNotice({ bootId, durationMs: nowMs - firstMs, ageMs: nowMs - lastMs })
     const headers = encodeHeaders({ method: gapMethod })
     try {
       await new Promise<string>((resolve, reject) =>

@@ -72,9 +72,8 @@ export class InboundMessages {
       at = reader.offset
     }
     if (isNotice) return this.#gapNotice(bytes.subarray(at, end))
-    if ((bits & envelopeBit.broadcast) !== 0 && envelope.storedId === null) {
-      this.#hasBroadcasts = true
-    }
+    const isBroadcast = (bits & envelopeBit.broadcast) !== 0 && envelope.storedId === null
+    if (isBroadcast) this.#hasBroadcasts = true
     const { access } = this.#channel.environment
     if (access !== null) {
       const gate = (bits & envelopeBit.broadcast) === 0 ? this.#gates.send : this.#gates.broadcast
@@ -104,6 +103,7 @@ export class InboundMessages {
         payload = this.#handlers.codec.decode(payload as Uint8Array, true)
         this.#undecodable = 0
       } catch (error) {
+        if (isBroadcast) this.#missedBroadcasts(0)
         return this.#undecoded(sequence, envelope, end - at, error)
       }
     }
@@ -123,6 +123,7 @@ export class InboundMessages {
         result = runTraced(tracing, arrival, as, run, payload, context)
       }
     } catch (error) {
+      if (isBroadcast) this.#checkRejected(error)
       if (error instanceof ReadyFailure) this.#refuse(sequence, error.failure)
       else this.#threw(sequence, confirm, context, error)
       return this.#holds.returned(end - start)
@@ -131,6 +132,7 @@ export class InboundMessages {
     if (isThenable(result)) {
       this.#wait(sequence, confirm, context, result, end - start)
       if (as !== null) result.then(as.end, as.end)
+      if (isBroadcast) result.then(undefined, this.#checkRejected)
     } else if (confirm) this.#channel.mark(messageFrame.handled, this.#lane.stream, sequence)
   }
 
@@ -150,8 +152,14 @@ export class InboundMessages {
   #gapNotice(bytes: Uint8Array): void {
     const notice = decodeGapNotice(bytes)
     if (notice === null) return this.#channel.broken('a gap notice does not decode')
-    const isForThisProcess = ['', this.#channel.environment.bootId].includes(notice.bootId)
-    if (isForThisProcess) this.#missedBroadcasts(notice.durationMs)
+    const { bootId, gaps } = this.#channel.environment
+    const isForThisProcess = notice.bootId === '' || notice.bootId === bootId
+    if (isForThisProcess && gaps.wasRunning(notice.ageMs)) this.#missedBroadcasts(notice.durationMs)
+  }
+
+  /** A broadcast that fails its schema, as during a rollout, has not reached the handler. */
+  readonly #checkRejected = (error: unknown): void => {
+    if (error instanceof ReadyFailure) this.#missedBroadcasts(0)
   }
 
   #missedBroadcasts(durationMs: number): void {

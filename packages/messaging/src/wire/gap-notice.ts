@@ -12,20 +12,27 @@ const bootIdBytesMax = 64
 export interface GapNotice {
   /** The process that missed them; empty if the sender does not know it. */
   readonly bootId: string
-  /** Time between the first and the last missed broadcast. */
+  /** Time since the first missed broadcast. */
   readonly durationMs: number
+  /** Time since the last one. A process that started after it has missed nothing. */
+  readonly ageMs: number
 }
 
-export function encodeGapNotice({ bootId, durationMs }: GapNotice): Uint8Array {
+export function encodeGapNotice({ bootId, durationMs, ageMs }: GapNotice): Uint8Array {
   const writer = new ByteWriter()
   writer.text(bootId)
   writer.varint(Math.round(durationMs))
+  writer.varint(Math.floor(ageMs))
   return writer.finish()
 }
 
 /** Returns null for a malformed notice. Trailing bytes are reserved for later releases. */
 export function decodeGapNotice(bytes: Uint8Array): GapNotice | null {
   const reader = new ByteReader(bytes)
-  const notice = { bootId: reader.text(bootIdBytesMax), durationMs: reader.varint() }
+  const notice = {
+    bootId: reader.text(bootIdBytesMax),
+    durationMs: reader.varint(),
+    ageMs: reader.varint(),
+  }
   return reader.failed ? null : notice
 }

@@ -169,6 +169,30 @@ describe('a missed broadcast', () => {
     expect(a.undelivered).toMatchObject([{ to: 'b', code: 'ERR_NODOSUM_DELIVERY_UNKNOWN' }])
   })
 
+  it.each([
+    ['at once', z.number()],
+    ['later', z.number().refine(async () => true)],
+  ])('is noticed by a receiver whose schema rejects it %s', async (_when, payload) => {
+    const cluster = new TestCluster()
+    const [a, b] = [cluster.node('a'), cluster.node('b')]
+    const older = contract('cache', { changed: message({ payload: z.string() }) })
+    const newer = contract('cache', { changed: message({ payload }) })
+    b.service.implement(newer.implement({ changed: () => undefined }))
+    let gaps = 0
+    b.service.onMissedBroadcasts(() => (gaps += 1))
+    await a.service.calls.broadcast(older.changed, 'tea', { confirm: 'handled' })
+    expect(gaps).toBe(1)
+  })
+
+  it('is not announced for a call that was cancelled before it began', async () => {
+    const { cluster, a, atB } = threeNodes()
+    const options = { confirm: 'handled', signal: AbortSignal.abort() } as const
+    const outcomes = await a.orders.broadcast(1, options)
+    expect(outcomes.get('b')).toMatchObject({ code: 'ERR_NODOSUM_CANCELLED' })
+    await advance(cluster, 200)
+    expect([atB, a.undelivered]).toEqual([[], []])
+  })
+
   it('is not announced when a session ends with nothing in flight', async () => {
     const { cluster, a, b, atB } = threeNodes()
     await a.orders.broadcast(0, { confirm: 'received' })
