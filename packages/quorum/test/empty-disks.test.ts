@@ -162,3 +162,21 @@ describe.each([{ present: ['a', 'b', 'c'] }, { present: ['b', 'c', 'd'] }])(
     })
   },
 )
+
+it('a caller that skips the prepare phase cannot prolong the delay of new voters', async () => {
+  const cluster = new QuorumCluster(['a'], { leaseMs })
+  const [{ voters }] = (await cluster.startAll()) as [TestNode]
+  const asked = { key: 'lock/report', epoch: voters.electorate.epoch }
+  const ballot = { round: 1, by: 'an earlier release', step: 0 }
+  const promised = await cluster.settle(voters.vote({ kind: 'prepare', ballot, ...asked }))
+  if (promised.kind !== 'promised') throw new Error(`the voter responded with ${promised.kind}`)
+  expect(promised.value).not.toBeNull()
+  // Such a caller polls a lock by writing back what it has read, with the next step of its ballot.
+  const poll = (step: number) =>
+    cluster.settle(
+      voters.vote({ ...promised, ...asked, kind: 'accept', ballot: { ...ballot, step } }),
+    )
+  expect(await poll(1)).toEqual({ kind: 'accepted' })
+  await cluster.pass(leaseMs * 1.1)
+  expect(await poll(2)).toMatchObject({ kind: 'outbid' })
+})

@@ -119,9 +119,9 @@ export class Attempts implements Avoided {
     }
   }
 
-  /** A process ended while it had the request. The next one that gets it is the last. */
-  get isAfterDeath(): boolean {
-    return this.#unanswered.some(({ isPeerAway }) => isPeerAway)
+  /** Whether another process ended while it had the request, so that `next` is the last to get it. */
+  isAfterDeath(next: Session): boolean {
+    return this.#unanswered.some((one) => one.isPeerAway && one.peerBootId !== next.peerBootId)
   }
 
   /** What the caller is told. */

@@ -5,11 +5,12 @@ import {
   readMessage,
   type VoterRequest,
 } from '../adapters/messages.ts'
+import { isSame } from '../core/ballot.ts'
 import { Electorate } from '../core/electorate.ts'
 import { LeaseAges } from '../core/lease-ages.ts'
 import { isLockKey } from '../core/lease-record.ts'
 import { LockGrace } from '../core/lock-grace.ts'
-import { type Answer, noVote, type Question, Voter } from '../core/voter.ts'
+import { type Answer, noVote, type Question, type Vote, Voter } from '../core/voter.ts'
 import { historyOf, mayShare, reactionTo } from '../core/voter-history.ts'
 import type { QuorumOptions } from '../options.ts'
 import type { VoterDisk } from '../ports.ts'
@@ -100,6 +101,7 @@ export class VoterService {
     if (this.#failure !== null) throw this.#failure
     const { key, epoch } = question
     const before = this.voter.votes.get(key)
+    if (this.#prolongsGrace(question, before)) return { kind: 'outbid', by: question.ballot }
     const { answer, vote } = this.voter.answer(question)
     if (vote === null) return answer
     const nowMs = this.#nowMs()
@@ -234,6 +236,17 @@ export class VoterService {
       // Without the proof, the grace period runs in full.
       () => undefined,
     )
+  }
+
+  /**
+   * A caller of an earlier release polls a lock without the prepare phase, by writing back what it has
+   * read. It must prepare again to see that the grace period is over.
+   */
+  #prolongsGrace(question: Question, vote: Vote | undefined): boolean {
+    if (question.kind !== 'accept' || question.value === null) return false
+    if (question.writers.length > 0 || !isLockKey(question.key)) return false
+    const isPrepared = vote !== undefined && isSame(vote.promised, question.ballot)
+    return !isPrepared && this.#grace.isOver(this.#nowMs())
   }
 
   /** Spares the next process on this disk another grace period. */
