@@ -12,6 +12,22 @@ export interface Decision {
 /** Time that a transaction waits for one of another process. */
 const busyTimeoutMs = 5_000
 
+const sqliteBusy = 5
+
+/** SQLite ignores the busy timeout for this switch, and all processes make it at the same time. */
+function enableWriteAheadLog(database: DatabaseSync): void {
+  const deadlineMs = performance.now() + busyTimeoutMs
+  for (;;) {
+    try {
+      return database.exec('PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL')
+    } catch (error) {
+      const isBusy = (error as { errcode?: number }).errcode === sqliteBusy
+      if (!isBusy || performance.now() > deadlineMs) throw error
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10)
+    }
+  }
+}
+
 /**
  * The database that all processes share. It guarantees that stock never goes below zero, and that
  * each order has one outcome, even if two processes believe that they own it. SQLite stands in for
@@ -24,7 +40,7 @@ export class ShopDatabase {
   constructor(file: string) {
     this.#database = new DatabaseSync(file)
     this.#database.exec(`PRAGMA busy_timeout = ${busyTimeoutMs}`)
-    this.#database.exec('PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL')
+    enableWriteAheadLog(this.#database)
     this.#database.exec(tables)
     const prepared = Object.entries(sql).map(([name, text]) => [name, this.#database.prepare(text)])
     this.#statements = Object.fromEntries(prepared) as Record<keyof typeof sql, StatementSync>
