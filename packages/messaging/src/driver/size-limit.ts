@@ -40,7 +40,11 @@ export function fitsFrame(
   bytesMax: number,
 ): boolean {
   if (!isTooLarge(payloadBytes, headers === null ? 0 : headers.length, bytesMax)) return true
-  if (headers === null || payloadBytes + headers.length + framingBytesMax > bytesMax) return false
+  return headers !== null && fitsAsRetry(payloadBytes, headers, bytesMax)
+}
+
+function fitsAsRetry(payloadBytes: number, headers: Uint8Array, bytesMax: number): boolean {
+  if (payloadBytes + headers.length + framingBytesMax > bytesMax) return false
   const { attempt, storedId } = decodeHeaders(new ByteReader(headers))
   return attempt > 1 || storedId !== null
 }
