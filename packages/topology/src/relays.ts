@@ -195,6 +195,7 @@ export class Relays<Pool extends RelayPool = RelayPool> {
         (topology.routeOf(connection) !== null ||
           (topology.isSpare(session.peer) && !topology.isUsed(connection))) &&
         !session.isUnanswered(unansweredMs),
+      mayBackOffPings: () => !topology.isUsed(connection) && use.isIdle(),
       retire: async () => !topology.isUsed(connection) && (await use.retire()),
     }
   }

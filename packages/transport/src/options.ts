@@ -1,6 +1,7 @@
 import { NodosumError } from '@nodosum/kernel'
 import { bytes, defineOptions, duration, integer, type OptionTable } from '@nodosum/kernel/options'
 import { z } from 'zod'
+import { defaultPingMs } from './core/connection-health.ts'
 
 /** Limits and timeouts of the connection pool. `poolOptions` has their meanings, ranges and defaults. */
 export interface PoolSettings {
@@ -183,11 +184,11 @@ export const poolOptions: OptionTable<PoolSettings> = defineOptions({
       source: 'gRPC: a channel goes idle after 30 minutes',
     }),
     pingMs: duration({
-      default: 5_000,
+      default: defaultPingMs,
       min: 100,
       max: 600_000,
       description:
-        'Interval between pings. The accepting end pings only while it receives nothing. Relayed connections, and connections to non-neighbours in a large cluster, are pinged only once a minute unless a reply is pending.',
+        'Interval between pings. With the default, pings back off while a connection is idle and resume when it is used; any other value also applies to idle connections. The accepting end pings only while it receives nothing. Relayed connections, and connections to non-neighbours in a large cluster, are pinged only once a minute unless a reply is pending.',
     }),
     stallTimeoutMs: duration({
       default: 5_000,

@@ -24,6 +24,8 @@ export interface ConnectionUse {
   isSpare?(): boolean
   /** True if one ping a minute is enough: no reply is pending and the node has many such connections. */
   needsFewPings?(): boolean
+  /** True if no work waits on the connection, so that its pings may back off while it has no traffic. */
+  mayBackOffPings?(): boolean
   owed(): OwedBytes
   /**
    * Asks both ends to stop using the connection, and closes it if neither has work in flight. Resolves to

@@ -225,6 +225,7 @@ export class FakeUse implements ConnectionUse {
   isBusy = false
   isNeeded = true
   isQuiet = false
+  allowsBackoff = false
   waitingBytes = 0
   movedBytes = 0
   /** Whether the peer still needs the connection. */
@@ -257,6 +258,10 @@ export class FakeUse implements ConnectionUse {
 
   needsFewPings(): boolean {
     return this.isQuiet
+  }
+
+  mayBackOffPings(): boolean {
+    return this.allowsBackoff && !this.isBusy
   }
 
   owed(): { waitingBytes: number; movedBytes: number } {

@@ -15,6 +15,7 @@ export function useOf(
     peer: session.peer,
     activity: () => (isInUse() ? session.activity : 0),
     isIdle: () => !isInUse() || session.isIdle,
+    mayBackOffPings: () => session.isIdle,
     // Session flow control guarantees that the peer will read all of these bytes.
     owed: () => ({
       waitingBytes: isInUse() ? attached.waitingBytes : 0,

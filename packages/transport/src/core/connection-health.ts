@@ -30,6 +30,12 @@ const smoothing = 1 / 8
 /** Maximum time for which pings are postponed. */
 const postponedMsMax = 60_000
 
+/** The default of the option `pingMs`. */
+export const defaultPingMs = 5_000
+
+/** Interval between pings on an idle connection. The transport's own keep-alive preserves NAT mappings. */
+const idlePingMs = 60_000
+
 /**
  * Detects stalls of one connection. Time in which this process was suspended or overloaded is not counted, so
  * that a local delay is not mistaken for a stalled peer.
@@ -41,6 +47,11 @@ export class ConnectionHealth {
   #pingedMs: number
   /** True at the accepting end, which skips its own pings while the dialer's pings arrive. */
   readonly #isPinged: boolean
+  readonly #idlePingMs: number
+  /** Whether the connection has been in use since the last interval began. */
+  #wasUsed = true
+  /** When the next ping would be due without backoff; null unless pings are backed off. */
+  #skippedPingMs: number | null = null
   #isPingOut = false
   #receivedBytes = 0
   #movedBytes = 0
@@ -59,6 +70,8 @@ export class ConnectionHealth {
   ) {
     this.#settings = settings
     this.#isPinged = role === 'acceptor'
+    // An interval that the operator chose also applies to idle connections.
+    this.#idlePingMs = settings.pingMs === defaultPingMs ? idlePingMs : settings.pingMs
     this.#checkedMs = nowMs
     this.#nextPingMs = nowMs
     this.#pingedMs = nowMs
@@ -89,10 +102,16 @@ export class ConnectionHealth {
     if (nowMs - this.#pingedMs < postponedMsMax) this.#nextPingMs = nowMs + 1
   }
 
+  /** Records traffic or pending work. It ends the backoff, so a ping that was skipped is due at once. */
+  used(): void {
+    this.#wasUsed = true
+    if (this.#skippedPingMs !== null) this.#nextPingMs = this.#skippedPingMs
+  }
+
   pinged(nowMs: number): void {
     this.#pingedMs = nowMs
     this.#isPingOut = true
-    this.#nextPingMs = nowMs + this.#settings.pingMs
+    this.#startInterval(nowMs)
   }
 
   answered(rttMs: number): void {
@@ -118,8 +137,10 @@ export class ConnectionHealth {
     this.#nextPingMs += nowMs - this.#checkedMs - sinceMs
     this.#checkedMs = nowMs
     const isSilent = this.#isPingOut && reading.receivedBytes === this.#receivedBytes
-    if (this.#isPinged && reading.receivedBytes !== this.#receivedBytes) {
-      this.#nextPingMs = nowMs + this.#settings.pingMs + 2 * sweepMs
+    // After a backoff, the bytes may have arrived long ago and prove nothing about the path.
+    const isResuming = this.#wasUsed && this.#skippedPingMs !== null
+    if (this.#isPinged && !isResuming && reading.receivedBytes !== this.#receivedBytes) {
+      this.#startInterval(nowMs + 2 * sweepMs)
     }
     const isStuck = reading.waitingBytes > 0 && reading.movedBytes === this.#movedBytes
     this.#receivedBytes = reading.receivedBytes
@@ -128,5 +149,13 @@ export class ConnectionHealth {
     this.#stuckMs = isStuck ? this.#stuckMs + sinceMs : 0
     if (this.#silentMs >= stallTimeoutMs) return 'silent'
     return this.#stuckMs >= stallTimeoutMs ? 'stuck' : 'ok'
+  }
+
+  /** Schedules the next ping, and backs off if the previous interval passed without use. */
+  #startInterval(fromMs: number): void {
+    const dueMs = fromMs + this.#settings.pingMs
+    this.#skippedPingMs = this.#wasUsed ? null : dueMs
+    this.#nextPingMs = this.#wasUsed ? dueMs : fromMs + this.#idlePingMs
+    this.#wasUsed = false
   }
 }

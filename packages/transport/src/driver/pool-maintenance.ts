@@ -1,4 +1,10 @@
-import { type Logger, NodosumError, type Scheduler, type TimerHandle } from '@nodosum/kernel'
+import {
+  afterCoarse,
+  type Logger,
+  NodosumError,
+  type Scheduler,
+  type TimerHandle,
+} from '@nodosum/kernel'
 import type { HealthStatus } from '../core/connection-health.ts'
 import {
   newReplacement,
@@ -40,7 +46,8 @@ export class PoolMaintenance {
 
   /** Schedules sweeps for as long as there are connections. */
   start(): void {
-    this.#timer ??= this.#dependencies.scheduler.after(this.#dependencies.settings.sweepMs, () => {
+    const { scheduler, settings } = this.#dependencies
+    this.#timer ??= afterCoarse(scheduler, settings.sweepMs, () => {
       this.#timer = null
       this.#sweep()
     })
@@ -61,8 +68,10 @@ export class PoolMaintenance {
     if (pooled.state === 'waiting' || pooled.state === 'closing') return
     const nowMs = this.#dependencies.scheduler.nowMs()
     const { health, use } = pooled
+    const wasUsed = pooled.noticeUse(nowMs)
+    if (wasUsed || use?.mayBackOffPings?.() !== true) health.used()
     if (health.isPingDue(nowMs) && use?.needsFewPings?.() === true) health.postpone(nowMs)
-    const isBusy = pooled.noticeUse(nowMs) && !pooled.isIdle
+    const isBusy = wasUsed && !pooled.isIdle
     if (isBusy || health.isListening(nowMs)) pooled.traffic = pooled.readTraffic()
     const verdict = this.#checkHealth(pooled, nowMs)
     if (verdict !== 'ok') this.#dependencies.abandon(pooled, this.#reportStall(pooled, verdict))

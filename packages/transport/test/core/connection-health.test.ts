@@ -108,3 +108,14 @@ describe('the acceptor', () => {
     expect(asked).toEqual({ dialer: 30, acceptor: 0 })
   })
 })
+
+it('the accepting end pings at its first use after a backoff, whatever arrived meanwhile', () => {
+  const health = new ConnectionHealth({ ...settings, pingMs: 5_000 }, 0, 'acceptor')
+  const observe = (second: number, receivedBytes: number) =>
+    health.observe(second * 1_000, { receivedBytes, waitingBytes: 0, movedBytes: 0 })
+  for (let second = 1; second <= 30; second++) observe(second, Math.min(second, 10))
+  expect(health.isPingDue(30_000)).toBe(false)
+  health.used()
+  observe(31, 500)
+  expect(health.isPingDue(31_000)).toBe(true)
+})

@@ -68,6 +68,40 @@ describe('the health of a connection', () => {
   })
 })
 
+describe('an idle connection', () => {
+  async function idleFor(ms: number, options: Parameters<typeof poolWorld>[0] = {}) {
+    const world = poolWorld(options)
+    const { connection, use } = await world.connected('a')
+    use.allowsBackoff = true
+    await pass(world, ms)
+    return { world, connection, use }
+  }
+
+  it('is pinged once a minute', async () => {
+    const { world, connection } = await idleFor(10_000)
+    const before = connection.pings
+    await pass(world, 120_000)
+    expect(connection.pings - before).toBe(2)
+  })
+
+  it('keeps a ping interval that the operator chose', async () => {
+    const { connection } = await idleFor(60_000, { pingMs: 6_000 })
+    expect(connection.pings).toBe(10)
+  })
+
+  it.each(['traffic', 'pending work'])(
+    'is abandoned within stallTimeoutMs and one sweep of its first %s on a dead path',
+    async (kind) => {
+      const { world, connection, use } = await idleFor(30_000)
+      connection.answersPings = false
+      if (kind === 'traffic') use.activityCount += 1
+      else use.isBusy = true
+      await pass(world, 6_100)
+      expect(use.abandonedWith).toMatchObject([{ details: { verdict: 'silent' } }])
+    },
+  )
+})
+
 describe('a connection to a peer that is reported as failed', () => {
   const a = parseNodeId('a')
 
