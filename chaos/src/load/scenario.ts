@@ -13,11 +13,8 @@ export interface LoadReport {
   readonly findings: readonly Finding[]
   /** Measurements to print and save. */
   readonly measured: Readonly<Record<string, unknown>>
-}
-
-export interface LoadScenario {
-  readonly summary: string
-  run(run: LoadRun): Promise<LoadReport>
+  /** Printed instead of the measurements. */
+  readonly text?: string
 }
 
 /** Builds a finding: a guarantee and whether it held. */
