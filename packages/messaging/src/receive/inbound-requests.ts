@@ -5,7 +5,13 @@ import type { IncomingLane } from '../ports.ts'
 import { type CallEntry, CallTable } from '../send/call-table.ts'
 import { isTooLarge, type SizeLimit, tooLarge } from '../send/size-limit.ts'
 import type { Environment } from '../service/environment.ts'
-import { declaredFailure, handlerFailure, refusal, withinLimit } from '../service/failure.ts'
+import {
+  declaredFailure,
+  expiredInBuffers,
+  handlerFailure,
+  refusal,
+  withinLimit,
+} from '../service/failure.ts'
 import { isThenable } from '../service/thenable.ts'
 import type { PeerChannel } from '../session/peer-channel.ts'
 import { runTraced, traceRejection } from '../stats/tracing.ts'
@@ -198,6 +204,8 @@ export class InboundRequests {
   readonly #admitted = new CallTable<InboundRequest>()
   /** The sequence number of the last received request. */
   #arrived = 0
+  /** When the last received request was sent, on this node's clock. Infinity if unknown. */
+  #sentMs = Number.POSITIVE_INFINITY
   /** Sequences of requests that were cancelled before they arrived. Holds at most `admittedMax`. */
   readonly #cancelledAhead = new Set<number>()
 
@@ -219,7 +227,7 @@ export class InboundRequests {
   frame(type: number, sequence: number, bytes: Uint8Array, start: number, end: number): void {
     const { handlers } = this
     const reader = new ByteReader(bytes, start, end)
-    const deadlineMs = reader.varint()
+    const timeoutMs = reader.varint()
     const bits = reader.u8()
     if (type !== messageFrame.request || reader.failed) {
       return this.channel.broken(`unexpected frame type ${type} on a request lane`)
@@ -228,10 +236,22 @@ export class InboundRequests {
     const envelope = hasHeaders ? decodeHeaders(reader) : plainEnvelope
     if (reader.failed) return this.channel.broken('malformed request headers')
     handlers.traffic.requests.received += 1
-    this.#arrived = sequence
-    if (this.#cancelledAhead.size > 0 && this.#cancelledAhead.delete(sequence)) return
     const { memory, scheduler } = this.deps
     const nowMs = scheduler.nowMs()
+    if (envelope.timestamp !== null) {
+      this.#sentMs = this.channel.clock.received(envelope.timestamp, nowMs)
+    } else if ((bits & envelopeBit.sameTimestamp) === 0 || sequence !== this.#arrived + 1) {
+      // After a gap in the sequence, the request with the timestamp may have been withdrawn.
+      this.#sentMs = Number.POSITIVE_INFINITY
+    }
+    this.#arrived = sequence
+    if (this.#cancelledAhead.size > 0 && this.#cancelledAhead.delete(sequence)) return
+    // Internal requests, such as the release of a lock, are useful even when they are late.
+    const isDelayed = nowMs > this.#sentMs && !handlers.policy.isControl
+    const deadlineMs = isDelayed ? timeoutMs - Math.floor(nowMs - this.#sentMs) : timeoutMs
+    if (isDelayed && deadlineMs <= 0) {
+      return this.reject(sequence, envelope.method, end - start, expiredInBuffers(timeoutMs))
+    }
     let handler = handlers.requestHandler(envelope.method) as RequestHandler
     const rejection = this.#admission.admit(envelope, handler !== null, end - start, nowMs)
     if (rejection !== null) return this.reject(sequence, envelope.method, end - start, rejection)

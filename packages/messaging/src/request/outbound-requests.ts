@@ -9,17 +9,19 @@ import {
 import type { EncodedPayload, PayloadCodec } from '@nodosum/kernel/codec'
 import type { LaneRefusal, OutgoingLane, Session } from '../ports.ts'
 import type { Handlers } from '../receive/handlers.ts'
+import { CallCost } from '../routing/node-load.ts'
 import type { DeliveryCounters } from '../send/delivery-ledger.ts'
 import { messageIdPrefix } from '../send/message-id.ts'
-import { fitsFrame, type SizeLimit, tooLarge } from '../send/size-limit.ts'
+import { fitsFrame, fitsTimestamp, type SizeLimit, tooLarge } from '../send/size-limit.ts'
 import { type TimedCall, TimedCalls } from '../send/timed-calls.ts'
 import { isWithdrawable, notSent, withdraw } from '../send/withdrawal.ts'
 import type { Environment } from '../service/environment.ts'
 import { errorOf, laneError, limitReached, neverSent } from '../service/failure.ts'
 import { messagingLimit } from '../service/limit.ts'
 import type { PeerChannel } from '../session/peer-channel.ts'
+import { timestampIntervalMs } from '../session/session-clock.ts'
 import type { OldestRequests } from '../stats/oldest-requests.ts'
-import { envelopeBit } from '../wire/envelope.ts'
+import { envelopeBit, withTimestamp } from '../wire/envelope.ts'
 import { decodeFailure, type Failure, messageFrame } from '../wire/message-frames.ts'
 
 /** One attempt of a request. Once it is sent, exactly one of `answered` and `failed` is called. */
@@ -45,6 +47,7 @@ type OutboundRequestsDependencies = Pick<Environment, 'bootId' | 'options' | 'sc
 export class OutboundRequests {
   readonly lane: OutgoingLane
   readonly notStarted = 0
+  readonly cost: CallCost = new CallCost()
   readonly #channel: PeerChannel
   readonly #clock: Clock
   readonly #idPrefix: string
@@ -53,6 +56,10 @@ export class OutboundRequests {
   readonly #limit: SizeLimit
   readonly #pending: TimedCalls<Attempt>
   readonly #pendingMax: number
+  /** When the next request gets a timestamp. */
+  #timestampDueMs = Number.NEGATIVE_INFINITY
+  /** The next response is reported to the session's clock. Once per timestamp is enough. */
+  #isSampling = false
 
   constructor(
     channel: PeerChannel,
@@ -110,21 +117,31 @@ export class OutboundRequests {
   request(
     attempt: Attempt,
     payload: EncodedPayload,
-    headers: Uint8Array | null,
+    given: Uint8Array | null,
     nowMs: number,
   ): NodosumError | null {
     const { lane } = this
     const { bytes, cbor } = payload
+    const sharesTimestamp = nowMs < this.#timestampDueMs
+    const hasTimestamp =
+      !sharesTimestamp && fitsTimestamp(bytes.length, given, this.#limit.bytesMax)
+    const headers = hasTimestamp
+      ? withTimestamp(given, this.#channel.clock.timestamp(nowMs))
+      : given
     const deadline = Math.max(1, Math.ceil(attempt.timeoutMs))
     const headerLength = headers === null ? 0 : headers.length
     const length = varintLength(deadline) + 1 + headerLength + bytes.length
     if (
       lane.closed ||
-      !fitsFrame(bytes.length, headers, this.#limit.bytesMax) ||
+      !fitsFrame(bytes.length, given, this.#limit.bytesMax) ||
       this.#pending.size >= this.#pendingMax ||
       !lane.hasRoom(length)
     ) {
-      return this.#refusal(bytes.length, headers)
+      return this.#refusal(bytes.length, given)
+    }
+    if (hasTimestamp) {
+      this.#timestampDueMs = nowMs + timestampIntervalMs
+      this.#isSampling = true
     }
     let at = lane.frame(messageFrame.request, 0, length)
     const { buffer } = lane
@@ -132,6 +149,7 @@ export class OutboundRequests {
     buffer[at++] =
       (cbor ? envelopeBit.cbor : 0) |
       (headers === null ? 0 : envelopeBit.headers) |
+      (sharesTimestamp ? envelopeBit.sameTimestamp : 0) |
       (attempt.isNested ? envelopeBit.nested : 0)
     if (headers !== null) {
       buffer.set(headers, at)
@@ -163,6 +181,7 @@ export class OutboundRequests {
     // Ignore a late reply to a cancelled or timed-out request.
     const attempt = this.#pending.take(sequence)
     if (attempt === null) return
+    if (this.#isSampling) this.#sample(attempt)
     this.#counters.delivered += 1
     let reply: unknown
     try {
@@ -176,10 +195,16 @@ export class OutboundRequests {
   #failed(sequence: number, failure: Failure): void {
     const attempt = this.#pending.take(sequence)
     if (attempt === null) return
+    this.#sample(attempt)
     const error = errorOf(failure, this.#channel.session.peer)
     if (error.code === 'ERR_NODOSUM_REMOTE_ERROR') this.#counters.delivered += 1
     else this.#counters.rejected += 1
     attempt.failed(error)
+  }
+
+  #sample({ untilMs, timeoutMs }: Attempt): void {
+    this.#isSampling = false
+    this.#channel.clock.answered(untilMs - timeoutMs, this.#clock.nowMs())
   }
 
   /** Cancels an attempt that the caller has aborted. */

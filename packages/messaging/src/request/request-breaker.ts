@@ -46,6 +46,9 @@ const bucketMs = 1_000
 const bucketRequests = 100
 const buckets = 10
 
+/** A node counts as overloaded for this long after its last `OVERLOAD` and its last reply. */
+const overloadMs = 5_000
+
 /** Rolling counts of a breaker's recent requests. Every state change starts a new window. */
 export class BreakerWindow {
   asked = 0
@@ -104,6 +107,8 @@ export class RequestBreaker {
   /** True while the trial request of a half-open breaker is in flight. */
   #isProbing = false
   #lastError: NodosumError | null = null
+  #repliedMs = Number.NEGATIVE_INFINITY
+  #overloadedMs = Number.NEGATIVE_INFINITY
 
   constructor(options: {
     peer: string
@@ -144,9 +149,11 @@ export class RequestBreaker {
     return this.#window
   }
 
-  /** @param error the request's error; null when it succeeded */
+  /** @param error the request's error; null when it succeeded, undefined if it says nothing about the node */
   ended(window: BreakerWindow, error: unknown, nowMs: number): void {
     const code = isNodosumError(error) ? error.code : ''
+    if (error === null) this.#repliedMs = nowMs
+    else if (code === 'ERR_NODOSUM_OVERLOAD') this.#overloadedMs = nowMs
     const isUnanswered = unanswered.has(code)
     const isAnswered = error === null || answered.has(code)
     // Other errors, such as a cancellation by the caller, reveal nothing about the node.
@@ -157,7 +164,10 @@ export class RequestBreaker {
       this.#lastError = error as NodosumError
       const { breakerErrorShare: share, breakerRequestsMin: least } = this.#settings
       const isOverThreshold = window.asked >= least && window.unanswered / window.asked > share
-      if (isOverThreshold || this.#isProbing) this.#open()
+      // A node that both replies and sheds load is overloaded, not broken. Its peers usually are as well, so
+      // opening their breakers would leave the whole cluster idle.
+      const isOverloaded = nowMs - Math.min(this.#repliedMs, this.#overloadedMs) < overloadMs
+      if ((isOverThreshold && !isOverloaded) || this.#isProbing) this.#open()
     } else if (this.#isProbing) {
       this.#isProbing = false
       if (!isAnswered) return

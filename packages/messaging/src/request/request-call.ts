@@ -47,6 +47,9 @@ export interface RequestCall {
 /** An idempotent request divides its timeout among this many attempts. */
 const idempotentAttempts = 3
 
+/** A timeout that fires later than this shows that the caller's own event loop was blocked. */
+const timerLagMaxMs = 250
+
 /** Estimated memory overhead of a pending request, excluding its payload. */
 const pendingBytes = 1_024
 
@@ -241,7 +244,17 @@ class Request implements Attempt, Waiting {
       if (options?.signal?.aborted) throw cancelled('request')
       const avoided = this.#attempts ?? policy.avoided
       const last = this.#attempts?.last
-      choice = chooseNode(to, application, links, this.#deps, avoided, this.#draw, last)
+      const { requestLoad } = links
+      choice = chooseNode(
+        to,
+        application,
+        links,
+        this.#deps,
+        avoided,
+        this.#draw,
+        requestLoad,
+        last,
+      )
       this.#node = choice.node
       this.#breaker = policy.breaker(choice.node)
       this.#window = this.#breaker?.begin(nowMs) ?? null
@@ -287,11 +300,20 @@ class Request implements Attempt, Waiting {
     options?.signal?.addEventListener('abort', this, { once: true })
   }
 
-  /** Reports the attempt's outcome to the circuit breaker and removes the abort listener. */
+  /** Reports the attempt's outcome to the circuit breaker and to routing, and removes the abort listener. */
   #attemptEnded(error: unknown, nowMs: number): void {
-    if (this.#window !== null) this.#breaker?.ended(this.#window, error, nowMs)
+    const lane = this.#lane
+    // If this node's event loop was blocked, the reply may have arrived in time and still be unread.
+    const wasBlocked = lane !== null && error !== null && nowMs > this.untilMs + timerLagMaxMs
+    if (this.#window !== null)
+      this.#breaker?.ended(this.#window, wasBlocked ? undefined : error, nowMs)
     this.#window = null
-    if (this.#lane !== null) this.#options?.signal?.removeEventListener('abort', this)
+    if (lane === null) return
+    this.#options?.signal?.removeEventListener('abort', this)
+    if (typeof this.#to === 'string' || isNodosumError(error, 'ERR_NODOSUM_CANCELLED')) return
+    // An overloaded node rejects quickly, but would not have replied within the timeout.
+    const isOverloaded = isNodosumError(error, 'ERR_NODOSUM_OVERLOAD')
+    lane.cost.record(isOverloaded ? this.timeoutMs : nowMs - this.#sentMs, error !== null, nowMs)
   }
 
   /** Releases the request's resources and records its stats. @param error undefined after a reply */

@@ -9,6 +9,7 @@ import type { Directory } from '../ports.ts'
 import type { Environment } from '../service/environment.ts'
 import type { PeerLinks } from '../session/peer-links.ts'
 import { findNearest } from './nearest.ts'
+import { type NodeLoad, pickLeastLoaded } from './node-load.ts'
 import { rendezvousOwner, shareOf } from './rendezvous.ts'
 import {
   type Avoided,
@@ -28,6 +29,8 @@ export interface Choice {
   readonly group: Group | null
 }
 
+type LoadOf = (node: NodeId, application: ApplicationId) => NodeLoad
+
 export type RoutingDependencies = Pick<Environment, 'directory' | 'random'>
 
 /** Draws a random number from 0 to 1, once per call. It decides whether the call goes to the canary. */
@@ -39,6 +42,7 @@ export function canaryDraw(to: Target, { random }: RoutingDependencies): number 
  * Chooses the node for the next attempt of a call.
  *
  * @param draw the call's result of `canaryDraw`
+ * @param loadOf returns a node's load for this kind of call
  * @param last the error of the previous attempt, if any
  * @throws `NO_TARGET`, `last`, or the reason the named nodes are unavailable
  */
@@ -49,9 +53,10 @@ export function chooseNode(
   deps: RoutingDependencies,
   avoided: Avoided,
   draw: number,
+  loadOf: LoadOf,
   last?: unknown,
 ): Choice {
-  if (isRule(to)) return chooseByRule(to, application, deps, avoided, draw)
+  if (isRule(to)) return chooseByRule(to, application, deps, avoided, draw, loadOf)
   // Fast path: the id of a known member is already valid, so skip parsing it.
   if (typeof to === 'string' && avoided.busy.size === 0 && links.problem(to as NodeId) === null) {
     return { node: to as NodeId, group: null }
@@ -74,6 +79,7 @@ export function chooseByRule(
   { directory, random }: RoutingDependencies,
   avoided: Avoided,
   draw: number,
+  loadOf: LoadOf,
 ): Choice {
   const all = directory.candidates(application)
   const membersOf = (group: Group | null): readonly NodeId[] =>
@@ -93,7 +99,9 @@ export function chooseByRule(
     return { node: owner, group }
   }
   const pick = (some: readonly NodeId[]): NodeId | undefined =>
-    rule.kind === 'nearest' ? findNearest(some, (node) => directory.rttMs(node)) : random.pick(some)
+    rule.kind === 'nearest'
+      ? findNearest(some, (node) => directory.rttMs(node))
+      : pickLeastLoaded(some, (node) => loadOf(node, application), random)
   const node = pickPreferred(members, pick, avoided)
   if (node === undefined || avoided.busy.has(node)) throw noTarget(rule, application, directory)
   return { node, group: null }

@@ -1,6 +1,7 @@
 import { fullJitter, isNodosumError, type NodeId, NodosumError } from '@nodosum/kernel'
 import type { Session } from '../ports.ts'
 import { chooseNode, type RoutingDependencies } from '../routing/choose-node.ts'
+import { noLoad } from '../routing/node-load.ts'
 import type { Avoided, Target } from '../routing/target.ts'
 import type { ApplicationPolicy } from '../service/application-policy.ts'
 import type { Environment } from '../service/environment.ts'
@@ -219,7 +220,7 @@ export class Attempts implements Avoided {
     if (node !== null) this.busy.add(node)
     const { to, policy, draw } = this.#call
     try {
-      chooseNode(to, policy.application, this.#links, this.#deps, this, draw)
+      chooseNode(to, policy.application, this.#links, this.#deps, this, draw, () => noLoad)
       return true
     } catch {
       return false

@@ -23,6 +23,7 @@ import type { StoredCall } from '../durable/stored-call.ts'
 import type { LaneClass } from '../ports.ts'
 import type { Handlers } from '../receive/handlers.ts'
 import { canaryDraw, chooseByRule } from '../routing/choose-node.ts'
+import { type NodeLoad, noLoad } from '../routing/node-load.ts'
 import { isRule, keyOf, type MessageIds, type Target, targetWithKey } from '../routing/target.ts'
 import type { ApplicationPolicy } from '../service/application-policy.ts'
 import { checkBroadcast, checkNode, checkSend } from '../service/call-checks.ts'
@@ -224,7 +225,15 @@ export class Lane {
       const { application, policy } = this.handlers
       // Messages also avoid nodes whose request circuit breaker is open.
       const draw = canaryDraw(to, environment)
-      const { node, group } = chooseByRule(to, application, environment, policy.avoided, draw)
+      const { avoided } = policy
+      const { node, group } = chooseByRule(
+        to,
+        application,
+        environment,
+        avoided,
+        draw,
+        this.#loadOf,
+      )
       const headers = encodeHeaders({ key: keyOf(to), group, ...extra })
       return this.#peer(node).send(encoded, headers, settings)
     }
@@ -454,6 +463,8 @@ export class Lane {
     const details = { nodes, nodesMax: broadcastMax, option: limit.option, limit: limit.value }
     throw new NodosumError('ERR_NODOSUM_LIMIT_FAN_OUT', withLimit(text, limit), { details })
   }
+
+  readonly #loadOf = (node: NodeId): NodeLoad => this.#peers.get(node)?.load ?? noLoad
 
   #checkedPeer(to: unknown): PeerLane {
     checkNode('trySend(to, payload)', to)

@@ -8,6 +8,7 @@ import {
 import type { EncodedPayload } from '@nodosum/kernel/codec'
 import type { LaneRefusal, OutgoingLane } from '../ports.ts'
 import type { Handlers } from '../receive/handlers.ts'
+import { CallCost } from '../routing/node-load.ts'
 import type { Environment } from '../service/environment.ts'
 import { errorOf, laneError } from '../service/failure.ts'
 import type { PeerChannel } from '../session/peer-channel.ts'
@@ -24,6 +25,8 @@ type OutboundMessagesDependencies = Pick<Environment, 'bootId' | 'options' | 'sc
 /** The outgoing messages of one lane within one session. */
 export class OutboundMessages {
   readonly lane: OutgoingLane
+  /** Samples the time until a message's handler starts. */
+  readonly cost: CallCost = new CallCost()
   /** Called when the peer rejects the lane, so that queued sends can be failed. */
   onRefused: ((error: NodosumError) => void) | null = null
   /** Called if the lane ends while it has broadcasts whose handlers may not have started. */
@@ -148,6 +151,7 @@ export class OutboundMessages {
       const failure = decodeFailure(reader)
       if (failure === null) return 'is malformed'
       const error = errorOf(failure, this.#channel.session.peer)
+      this.cost.record(0, true, this.#clock.nowMs())
       if (type === messageFrame.handled) {
         if (!this.#ledger.handle(sequence, error)) return null
       } else if (type !== messageFrame.refused) return 'is not valid for a message lane'
@@ -188,6 +192,7 @@ export class OutboundMessages {
   #timedStarted(): void {
     const nowMs = this.#clock.nowMs()
     this.#traffic.latencyMs.add(nowMs - this.#timedMs)
+    this.cost.record(nowMs - this.#timedMs, false, nowMs)
     this.#timed = 0
   }
 

@@ -12,6 +12,7 @@ import { type EncodedPayload, toOwnedPayload } from '@nodosum/kernel/codec'
 import { deliveryMsMax } from '../durable/stored-call.ts'
 import type { LaneClass } from '../ports.ts'
 import type { Importance, MemoryBudget } from '../receive/memory-budget.ts'
+import type { NodeLoad } from '../routing/node-load.ts'
 import type { Environment } from '../service/environment.ts'
 import { limitReached, notConnected, reasonOf } from '../service/failure.ts'
 import { messagingLimit } from '../service/limit.ts'
@@ -152,6 +153,13 @@ export class PeerLane {
   get waiting(): number {
     this.#dropEnded()
     return this.#waiting.size
+  }
+
+  /** Counts queued sends, messages that have not started, and handlers whose confirmation is awaited. */
+  get load(): NodeLoad {
+    const out = this.#out
+    if (out === null) return { pending: this.waiting, costMs: 0 }
+    return { pending: this.waiting + out.inFlight, costMs: out.cost.ms(this.#scheduler.nowMs()) }
   }
 
   get hasSession(): boolean {

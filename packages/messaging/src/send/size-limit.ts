@@ -1,6 +1,6 @@
 import { ByteReader, NodosumError } from '@nodosum/kernel'
 import type { Session } from '../ports.ts'
-import { decodeHeaders } from '../wire/envelope.ts'
+import { decodeHeaders, timestampBytesMax } from '../wire/envelope.ts'
 import { envelopeBytesMax } from '../wire/message-frames.ts'
 
 /** The maximum size of a frame body sent to a peer. */
@@ -47,6 +47,15 @@ function fitsAsRetry(payloadBytes: number, headers: Uint8Array, bytesMax: number
   if (payloadBytes + headers.length + framingBytesMax > bytesMax) return false
   const { attempt, storedId } = decodeHeaders(new ByteReader(headers))
   return attempt > 1 || storedId !== null
+}
+
+/** Whether a call leaves space for a timestamp. A call of nearly the maximum size is sent without one. */
+export function fitsTimestamp(
+  payloadBytes: number,
+  headers: Uint8Array | null,
+  bytesMax: number,
+): boolean {
+  return !isTooLarge(payloadBytes, (headers?.length ?? 0) + timestampBytesMax, bytesMax)
 }
 
 /** Whether a payload and its headers exceed one frame. */

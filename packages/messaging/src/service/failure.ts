@@ -251,3 +251,9 @@ export function neverSent(
   if (reason.code !== 'ERR_NODOSUM_CONNECTION_LOST') return null
   return notConnected('the session ended before the request was sent', reason)
 }
+
+/** The rejection of a request or stream whose deadline passed before the receiver could read it. */
+export function expiredInBuffers(timeoutMs: number): Failure {
+  const message = `the call's timeout of ${timeoutMs} ms passed before the node could read it`
+  return refusal('ERR_NODOSUM_OVERLOAD', message)
+}

@@ -3,11 +3,13 @@ import type { Session } from '../ports.ts'
 import { ReplyQueue } from '../receive/reply-queue.ts'
 import { type SizeLimit, sizeLimitOf } from '../send/size-limit.ts'
 import { encodeFailure, type Failure, messageFrame } from '../wire/message-frames.ts'
+import { SessionClock } from './session-clock.ts'
 
 /** Sends control frames on one session, on behalf of its lanes. */
 export class PeerChannel {
   readonly session: Session
   readonly replies: ReplyQueue
+  readonly clock: SessionClock = new SessionClock()
   readonly #scheduler: Scheduler
   readonly #messageBytesMax: number
   #atEnd: (() => void)[] = []

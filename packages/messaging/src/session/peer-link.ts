@@ -17,6 +17,7 @@ import type { Handlers } from '../receive/handlers.ts'
 import { InboundMessages } from '../receive/inbound-messages.ts'
 import { InboundRequests } from '../receive/inbound-requests.ts'
 import { OutboundRequests } from '../request/outbound-requests.ts'
+import { type NodeLoad, noLoad } from '../routing/node-load.ts'
 import { OutboundMessages } from '../send/outbound-messages.ts'
 import type { Environment } from '../service/environment.ts'
 import type { Undelivered } from '../stats/application-snapshot.ts'
@@ -112,6 +113,16 @@ export class PeerLink {
     let sum = 0
     for (const sender of this.#senders.values()) sum += sender.notStarted
     return sum
+  }
+
+  requestLoad(application: ApplicationId, nowMs: number): NodeLoad {
+    const lane = this.#requests.get(application)
+    return lane === undefined ? noLoad : { pending: lane.inFlight, costMs: lane.cost.ms(nowMs) }
+  }
+
+  streamLoad(application: ApplicationId, nowMs: number): NodeLoad {
+    const lane = this.#streams.get(application)
+    return lane === undefined ? noLoad : { pending: lane.consumed, costMs: lane.cost.ms(nowMs) }
   }
 
   /** Adds an application's pending requests on this session to `oldest`. */

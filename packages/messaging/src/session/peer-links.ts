@@ -1,6 +1,7 @@
-import { type NodeId, NodosumError, type TableSizes } from '@nodosum/kernel'
+import { type ApplicationId, type NodeId, NodosumError, type TableSizes } from '@nodosum/kernel'
 import { inRootContext } from '@nodosum/kernel/node'
 import type { AccessRules, Session, Sessions } from '../ports.ts'
+import type { NodeLoad } from '../routing/node-load.ts'
 import { messageIdPrefix } from '../send/message-id.ts'
 import type { Environment } from '../service/environment.ts'
 import { OldestRequests, type PendingRequest } from '../stats/oldest-requests.ts'
@@ -12,6 +13,8 @@ export class PeerLinks {
   readonly #sessions: Sessions
   readonly #events: LinkEvents
   readonly #links = new Map<Session, PeerLink>()
+  /** The number of calls that are waiting for a session, by peer. */
+  readonly #opening = new Map<NodeId, number>()
   #closed: NodosumError | null = null
   #droppedCopies = 0
 
@@ -42,12 +45,36 @@ export class PeerLinks {
 
   /** Returns the link to a peer, opening a session if needed. */
   async open(peer: NodeId): Promise<PeerLink> {
-    // The session outlives this call, so it must not retain the caller's async context.
-    const link = this.#links.get(await inRootContext(() => this.#sessions.ensure(peer)))
+    let link: PeerLink | undefined
+    this.#countOpening(peer, 1)
+    try {
+      // The session outlives this call, so it must not retain the caller's async context.
+      link = this.#links.get(await inRootContext(() => this.#sessions.ensure(peer)))
+    } finally {
+      this.#countOpening(peer, -1)
+    }
     if (this.#closed !== null) throw this.#closed
     if (link !== undefined) return link
     const message = `the session to ${peer} closed right after opening`
     throw new NodosumError('ERR_NODOSUM_CONNECTION_LOST', message)
+  }
+
+  #countOpening(peer: NodeId, change: number): void {
+    const count = (this.#opening.get(peer) ?? 0) + change
+    if (count === 0) this.#opening.delete(peer)
+    else this.#opening.set(peer, count)
+  }
+
+  readonly requestLoad = (peer: NodeId, application: ApplicationId): NodeLoad =>
+    this.get(peer)?.requestLoad(application, this.#environment.scheduler.nowMs()) ??
+    this.#openingLoad(peer)
+
+  readonly streamLoad = (peer: NodeId, application: ApplicationId): NodeLoad =>
+    this.get(peer)?.streamLoad(application, this.#environment.scheduler.nowMs()) ??
+    this.#openingLoad(peer)
+
+  #openingLoad(peer: NodeId): NodeLoad {
+    return { pending: this.#opening.get(peer) ?? 0, costMs: 0 }
   }
 
   /** Returns an error if nothing can be sent to the node; otherwise null. */

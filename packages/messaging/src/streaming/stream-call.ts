@@ -160,7 +160,16 @@ export class StreamCall implements AsyncIterableIterator<unknown> {
       let sentMs: number | null = null
       try {
         if (this.#isOver || this.#reason !== null) throw this.#reason ?? cancelled('stream')
-        const choice = chooseNode(to, policy.application, this.#links, deps, attempts, draw)
+        const links = this.#links
+        const choice = chooseNode(
+          to,
+          policy.application,
+          links,
+          deps,
+          attempts,
+          draw,
+          links.streamLoad,
+        )
         node = choice.node
         const lane = await this.#lane(node, endMs)
         const { method, options } = this.#call
@@ -175,6 +184,7 @@ export class StreamCall implements AsyncIterableIterator<unknown> {
         sentMs = deps.scheduler.nowMs()
         this.#consumer = consumer
         await consumer.answered()
+        lane.answered(sentMs, consumer.refusal !== null)
         if (consumer.refusal === null || !isSafeToRetry(consumer.refusal)) return consumer
         throw consumer.refusal
       } catch (error) {

@@ -15,14 +15,22 @@ import { CallingHandler } from '../receive/calling-handler.ts'
 import type { StreamHandler } from '../receive/handler.ts'
 import { HandlerContext, originOf } from '../receive/handler-context.ts'
 import type { Handlers } from '../receive/handlers.ts'
-import { fitsFrame, type SizeLimit, tooLarge } from '../send/size-limit.ts'
+import { CallCost } from '../routing/node-load.ts'
+import { fitsFrame, fitsTimestamp, type SizeLimit, tooLarge } from '../send/size-limit.ts'
 import { notSent, withdraw } from '../send/withdrawal.ts'
 import type { Environment } from '../service/environment.ts'
-import { errorOf, laneError, limitReached, neverSent, refusal } from '../service/failure.ts'
+import {
+  errorOf,
+  expiredInBuffers,
+  laneError,
+  limitReached,
+  neverSent,
+  refusal,
+} from '../service/failure.ts'
 import { messagingLimit } from '../service/limit.ts'
 import type { PeerChannel } from '../session/peer-channel.ts'
 import { runTraced, traceRejection } from '../stats/tracing.ts'
-import { decodeHeaders, envelopeBit, plainEnvelope } from '../wire/envelope.ts'
+import { decodeHeaders, envelopeBit, plainEnvelope, withTimestamp } from '../wire/envelope.ts'
 import { decodeFailure, type Failure, messageFrame, writeFailure } from '../wire/message-frames.ts'
 import type { ConsumerHost } from './stream-consumer.ts'
 import { StreamConsumer } from './stream-consumer.ts'
@@ -42,6 +50,7 @@ type StreamLaneDependencies = AdmissionDependencies &
  */
 export class StreamLane {
   readonly notStarted = 0
+  readonly cost: CallCost = new CallCost()
   readonly #channel: PeerChannel
   readonly #handlers: Handlers
   readonly #deps: StreamLaneDependencies
@@ -82,6 +91,11 @@ export class StreamLane {
     return this.#unanswered
   }
 
+  /** The number of requested streams that have not ended. */
+  get consumed(): number {
+    return this.#consumers.size
+  }
+
   /** Whether no stream is open in either direction. */
   get isIdle(): boolean {
     return this.#consumers.size === 0 && this.#producers.size === 0
@@ -102,21 +116,24 @@ export class StreamLane {
    */
   open(
     payload: EncodedPayload,
-    headers: Uint8Array | null,
+    given: Uint8Array | null,
     deadlineMs: number | null,
     isNested: boolean,
   ): StreamConsumer {
-    const { session } = this.#channel
-    const { options, codec } = this.#deps
+    const { session, clock } = this.#channel
+    const { options, codec, scheduler } = this.#deps
     const { bytesMax, where } = this.#limit
     const { peer } = session
     if (session.closed) {
       throw new NodosumError('ERR_NODOSUM_NOT_CONNECTED', `no session to ${peer}`)
     }
-    const headerLength = headers?.length ?? 0
-    if (!fitsFrame(payload.bytes.length, headers, bytesMax)) {
-      throw tooLarge(`the request to ${peer}`, payload.bytes.length, headerLength, bytesMax, where)
+    const givenLength = given?.length ?? 0
+    if (!fitsFrame(payload.bytes.length, given, bytesMax)) {
+      throw tooLarge(`the request to ${peer}`, payload.bytes.length, givenLength, bytesMax, where)
     }
+    const hasTimestamp = fitsTimestamp(payload.bytes.length, given, bytesMax)
+    const headers = hasTimestamp ? withTimestamp(given, clock.timestamp(scheduler.nowMs())) : given
+    const headerLength = headers?.length ?? 0
     if (this.#consumers.isFull) {
       const limit = messagingLimit('streamsPerPeerMax', this.#consumers.max)
       const message = `too many streams from ${peer} are open`
@@ -155,6 +172,13 @@ export class StreamLane {
     const consumer = new StreamConsumer(host, codec, window)
     this.#consumers.set(sequence, consumer)
     return consumer
+  }
+
+  /** Records the time from a stream's request to its first item, its end or its rejection. */
+  answered(sentMs: number, hasFailed: boolean): void {
+    const nowMs = this.#deps.scheduler.nowMs()
+    this.cost.record(nowMs - sentMs, hasFailed, nowMs)
+    this.#channel.clock.answered(sentMs, nowMs)
   }
 
   /** Binds the peer's lane. Returns false if the peer has already opened one. */
@@ -266,7 +290,7 @@ export class StreamLane {
 
   #onOpen(sequence: number, reader: ByteReader): void {
     const incoming = this.#incoming as IncomingLane
-    const deadline = reader.varint()
+    const timeoutMs = reader.varint()
     const window = { items: reader.varint(), bytes: reader.varint() }
     const bits = reader.u8()
     const envelope = (bits & envelopeBit.headers) === 0 ? plainEnvelope : decodeHeaders(reader)
@@ -285,6 +309,10 @@ export class StreamLane {
     }
     const handler = handlers.streamHandler(envelope.method) as StreamHandler
     const nowMs = scheduler.nowMs()
+    const { timestamp } = envelope
+    const sentMs = timestamp === null ? nowMs : this.#channel.clock.received(timestamp, nowMs)
+    const deadlineMs = timeoutMs === 0 ? null : timeoutMs - Math.max(0, Math.floor(nowMs - sentMs))
+    if (deadlineMs !== null && deadlineMs <= 0) return refuse(expiredInBuffers(timeoutMs))
     const rejection = this.#admission.admit(envelope, handler !== null, reader.remaining, nowMs)
     if (rejection !== null) return refuse(rejection)
     if (!handlers.streamStarted()) {
@@ -294,7 +322,7 @@ export class StreamLane {
       return refuse(refusal('ERR_NODOSUM_LIMIT_STREAMS', message, { limit }))
     }
     const origin = originOf(session, incoming, handlers.node, this.#deps)
-    const context = new HandlerContext(origin, sequence, envelope, deadline === 0 ? null : deadline)
+    const context = new HandlerContext(origin, sequence, envelope, deadlineMs)
     const producer = new StreamProducer(
       this.#hostOf(sequence),
       handler,
