@@ -9,6 +9,8 @@ export interface Finding {
   readonly isKept: boolean
 }
 
+export const falseDeathsCheck = 'reachable nodes that were declared dead'
+
 /** Membership guarantees for clusters of real processes. */
 export const promises = {
   /** A killed node is declared dead everywhere. */
@@ -147,7 +149,7 @@ function falseDeaths({ deaths, actions }: ViewTimeline): Finding {
   const example = first === undefined ? '' : `, such as ${first.by} of ${first.of}`
   const count = `${wrong.length}${isLossy ? `, ${bad.length} not refuted in time` : ''}`
   return {
-    what: 'reachable nodes that were declared dead',
+    what: falseDeathsCheck,
     measured: `${count}${example}`,
     limit: isLossy ? `each refuted within ${seconds(promises.takenBackWithinMs)}` : '0',
     isKept: bad.length === 0,

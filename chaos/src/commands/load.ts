@@ -1,4 +1,5 @@
 import { Command, InvalidArgumentError, Option } from 'commander'
+import { type Finding, falseDeathsCheck } from '../cluster/view-audit.ts'
 import { type GoodputOptions, goodputDefaults } from '../load/goodput/goodput.ts'
 import { type LoadScenarioName, loadScenarios } from '../load/scenarios.ts'
 import { saveRecord } from '../save-record.ts'
@@ -22,6 +23,12 @@ function parseLoads(text: string): number[] {
   const loads = text.split(',').map(Number)
   if (loads.every((load) => Number.isFinite(load) && load > 0)) return loads
   throw new InvalidArgumentError('Expected positive numbers, separated by commas.')
+}
+
+/** One line for a round: its false deaths, and the other checks that failed. */
+function summarize(findings: readonly Finding[]): string {
+  const shown = findings.filter(({ what, isKept }) => !isKept || what === falseDeathsCheck)
+  return shown.map(({ what, measured }) => `${what}: ${measured}`).join('; ') || 'ok'
 }
 
 export const load: Command = new Command('load')
@@ -68,6 +75,7 @@ export const load: Command = new Command('load')
     // Exit handlers remove the cgroups and resume stopped processes; a signal alone would skip them.
     process.once('SIGINT', () => process.exit(130)).once('SIGTERM', () => process.exit(143))
     const run = { isBrief, forMs: isBrief ? briefMs : minutes * 60_000 }
+    const summaries: string[] = []
     for (let round = 1; round <= rounds; round += 1) {
       if (rounds > 1) console.log(`Round ${round} of ${rounds}`)
       const report = await loadScenarios[scenario].run({ ...run, goodput, log: console.log })
@@ -75,5 +83,7 @@ export const load: Command = new Command('load')
       console.log(text)
       printFindings(findings)
       if (save !== undefined) saveRecord(save, { scenario, ...run, findings, measured })
+      summaries.push(`round ${round}: ${summarize(findings)}`)
     }
+    if (rounds > 1) console.log(summaries.join('\n'))
   })

@@ -42,6 +42,8 @@ type Process = Child<GoodputOrder>
 
 const program = join(import.meta.dirname, 'goodput-process.ts')
 const host = '127.0.0.1'
+/** The matrix starts a hundred processes from source. Tests use the same cache. */
+const env = { NODE_COMPILE_CACHE: join(import.meta.dirname, '../../../../.nodosum/compile-cache') }
 
 /**
  * Starts a caller and the servers of a cell, measures their capacity, and runs the steps.
@@ -116,7 +118,7 @@ async function startCluster(
       servers: ids.slice(1),
       transport,
     }
-    started.push(new Child(program, [JSON.stringify(settings)]))
+    started.push(new Child(program, [JSON.stringify(settings)], { env }))
   }
   await Promise.all(started.map(({ ready }) => ready))
   const [caller, ...servers] = started
