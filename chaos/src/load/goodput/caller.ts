@@ -123,7 +123,7 @@ export class Caller {
       case 'confirmed':
         return this.#node.send(workload.message, deadline(), { confirm: 'handled', timeoutMs })
       case 'stream':
-        return Array.fromAsync(this.#node.stream(workload.stream, deadline(), { timeoutMs }))
+        return drain(this.#node.stream(workload.stream, deadline(), { timeoutMs }))
     }
   }
 
@@ -132,6 +132,10 @@ export class Caller {
       this.#servers.flatMap((to) => Array.from({ length: concurrency }, () => loop(to))),
     )
   }
+}
+
+async function drain(stream: AsyncIterable<unknown>): Promise<void> {
+  for await (const _ of stream);
 }
 
 function deadline(): number {
