@@ -42,7 +42,7 @@ export class SessionClock {
   /** Returns the latest time, on this node's clock, at which a request with this timestamp was sent. */
   received({ sentMs, answeredSentMs, answeredMs }: Timestamp, nowMs: number): number {
     let offsetMs = this.#offsetMs + (nowMs - this.#updatedMs) * driftMax
-    if (answeredSentMs >= this.#sampleSentMs) {
+    if (answeredSentMs >= this.#sampleSentMs && sentMs > answeredSentMs) {
       // A response arrives after its request. Without this lower bound, a peer whose clock stopped for a while,
       // as in a suspended VM, would appear to send nothing but expired requests.
       offsetMs = Math.max(offsetMs, this.#sampleArrivedMs - answeredMs)

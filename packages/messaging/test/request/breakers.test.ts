@@ -79,6 +79,38 @@ describe('the circuit breaker of a node', () => {
     expect(a.service.snapshot().busy?.breakers).toEqual([])
   })
 
+  it('stays closed while the node both replies and sheds load, and opens once it stops replying', async () => {
+    const { cluster, a, b } = nodes({ handlerConcurrencyMax: 12, requestQueueMax: 0 })
+    b.orders.onRequest((payload, { signal }) =>
+      payload === 'hang' ? new Promise((resolve) => (signal.onabort = () => resolve(0))) : 'answer',
+    )
+    await a.orders.request('b', 1)
+    await unanswered(cluster, a, 13)
+    expect(a.counts.requests.failed).toEqual({
+      ERR_NODOSUM_OVERLOAD: 1,
+      ERR_NODOSUM_REQUEST_TIMEOUT: 12,
+    })
+    expect(a.counts.breakers).toEqual([])
+    await pass(cluster, 5_000)
+    await unanswered(cluster, a, 13)
+    expect(a.counts.breakers).toMatchObject([{ state: 'open' }])
+  })
+
+  it("does not open on timeouts during which the caller's own event loop was blocked", async () => {
+    const { cluster, a, b } = nodes()
+    b.orders.onRequest(() => new Promise(() => undefined))
+    const errors = Array.from({ length: 20 }, () => failure(a.orders.request('b', 0)))
+    await settle()
+    const { scheduler } = cluster
+    const nowMs = scheduler.nowMs.bind(scheduler)
+    scheduler.nowMs = () => nowMs() + 1_000
+    scheduler.runFor(100)
+    for (const error of errors) {
+      expect(await error).toMatchObject({ code: 'ERR_NODOSUM_REQUEST_TIMEOUT' })
+    }
+    expect(a.counts.breakers).toEqual([])
+  })
+
   it('does not open on handler errors, rejections or cancellations', async () => {
     const { a, b } = nodes()
     b.orders.onRequest(() => {

@@ -1,6 +1,6 @@
 import { ByteReader, utf8Encode } from '@nodosum/kernel'
 import { expect, it } from 'vitest'
-import { encodeHeaders } from '../../src/wire/envelope.ts'
+import { encodeHeaders, withTimestamp } from '../../src/wire/envelope.ts'
 import { decodeFailure, encodeFailure } from '../../src/wire/message-frames.ts'
 import { TestCluster, until } from '../cluster.ts'
 import { shop, shopHandlers } from '../contracts/shop.ts'
@@ -26,6 +26,11 @@ it.each<[string, Uint8Array | null, string]>([
     '0e0103746561020772657365727665',
   ],
   ['headers with an idempotency key', encodeHeaders({ idempotencyKey: 'tea' }), '050d03746561'],
+  [
+    'headers with a key and a timestamp',
+    withTimestamp(encodeHeaders({ key: 'tea' }), { sentMs: 300, answeredSentMs: 1, answeredMs: 2 }),
+    '0b01037465610e04ac020102',
+  ],
   [
     'a failure',
     encodeFailure(subject, failure),

@@ -8,8 +8,8 @@ export interface TargetOptions extends MessagingTargetOptions {
 }
 
 /**
- * Targets any ready member that runs the application, possibly a different one on each attempt. Unresponsive
- * members are used only as a last resort.
+ * Targets a lightly loaded member that runs the application, possibly a different one on each attempt.
+ * Unresponsive members are used only as a last resort.
  */
 export function anyNode(options?: TargetOptions): TargetRule {
   return { kind: 'any', key: null, ...withCohortTag(options) }
