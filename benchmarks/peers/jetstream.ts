@@ -25,7 +25,8 @@ export function natsJetstream(isSynced: boolean): Subject {
         ...['--addr', '127.0.0.1', '--port', String(port)],
         ...['--jetstream', '--store_dir', files, ...tlsArguments],
       ])
-      const connection = await openNats(directory, 'receiver', broker.port, 'tls')
+      const address = `127.0.0.1:${broker.port}`
+      const connection = await openNats(directory, 'receiver', address, 'tls')
       const manager = await jetstreamManager(connection)
       await manager.streams.add({
         name: stream,
@@ -41,11 +42,15 @@ export function natsJetstream(isSynced: boolean): Subject {
           message.ack()
         },
       })
-      return { address: broker.port, close: () => connection.close().finally(broker.stop) }
+      return {
+        address,
+        brokerPid: broker.pid,
+        close: () => connection.close().finally(broker.stop),
+      }
     },
 
-    async connect(directory, port) {
-      const connection = await openNats(directory, 'sender', port, 'tls')
+    async connect(directory, address) {
+      const connection = await openNats(directory, 'sender', address, 'tls')
       const client = jetstream(connection)
       return {
         store: (payload) => client.publish(stream, payload),

@@ -14,37 +14,44 @@ type Security = 'tls' | 'plain'
 export async function openNats(
   directory: string,
   nodeId: string,
-  port: unknown,
+  address: unknown,
   security: Security,
 ): Promise<NatsConnection> {
   const tls = security === 'tls' ? await tlsOptionsOf(directory, nodeId) : undefined
   return connect({
-    servers: `127.0.0.1:${port}`,
+    servers: String(address),
     // According to its documentation, this greatly improves request performance.
     noAsyncTraces: true,
     ...(tls === undefined ? {} : { tls }),
   })
 }
 
-export function nats(security: Security): Subject {
+/** @param host the address of the broker, which runs beside the receiver */
+export function nats(security: Security, host = '127.0.0.1'): Subject {
   return {
     async serve(directory, onMessage) {
       const tlsArguments = security === 'tls' ? await tlsArgumentsIn(directory) : []
-      const broker = await startBroker('nats-server', (port) => [
-        ...['--addr', '127.0.0.1', '--port', String(port)],
-        ...tlsArguments,
-      ])
-      const connection = await openNats(directory, 'receiver', broker.port, security)
+      const broker = await startBroker(
+        'nats-server',
+        (port) => [...['--addr', host, '--port', String(port)], ...tlsArguments],
+        host,
+      )
+      const address = `${host}:${broker.port}`
+      const connection = await openNats(directory, 'receiver', address, security)
       connection.subscribe('messages', { callback: onMessage })
       connection.subscribe('requests', {
         callback: (_error, message) => void message.respond(message.data),
       })
       await connection.flush()
-      return { address: broker.port, close: () => connection.close().finally(broker.stop) }
+      return {
+        address,
+        brokerPid: broker.pid,
+        close: () => connection.close().finally(broker.stop),
+      }
     },
 
-    async connect(directory, port) {
-      const connection = await openNats(directory, 'sender', port, security)
+    async connect(directory, address) {
+      const connection = await openNats(directory, 'sender', address, security)
       let published = 0
       let flushed = Promise.resolve()
       return {

@@ -1,3 +1,6 @@
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import type { LinkKind } from './link.ts'
 import type { Work } from './subject.ts'
 
 /** A case: `<subject>-<work>`, in its own pair of processes. */
@@ -10,10 +13,15 @@ export interface Case {
   readonly isPeer: boolean
   /** Omitted by `--brief`, and measured in fewer rounds. */
   readonly isLong?: boolean
+  /** Omitted by `--brief`, because another case runs the same code. */
+  readonly isVariant?: boolean
+  /** The link between the two processes. Without it, they use loopback. */
+  readonly link?: LinkKind
   readonly unit:
     | 'msg/s'
     | 'MB/s'
     | 'ms'
+    | 'ms/s'
     | 'req/s'
     | 'locks/s'
     | 'connections/s'
@@ -43,6 +51,15 @@ const contract: Measure = {
   unit: 'req/s',
   work: { kind: 'contract', ms: roundMs, bytes: 128, inFlight: 64 },
 }
+/** The object of `contract`, without the contract. */
+const object: Measure = {
+  unit: 'req/s',
+  work: { kind: 'object', ms: roundMs, bytes: 128, inFlight: 64 },
+}
+const requests16k: Measure = {
+  unit: 'req/s',
+  work: { kind: 'request', ms: roundMs, bytes: 16_384, inFlight: 64 },
+}
 /** Reports the 99th percentile; the other percentiles are in `meta`. */
 const latency: Measure = { unit: 'ms', work: { kind: 'latency', ms: 10_000, bytes: 128 } }
 
@@ -60,6 +77,7 @@ const bare = { ...messages, 'request-64': requests(64), latency }
 const products = { oneway, 'request-1': requests(1, 'ms'), 'request-64': requests(64), latency }
 const ours = {
   ...products,
+  'object-64': object,
   'contract-64': contract,
   'oneway-alone': alone(false),
   'request-alone': alone(true),
@@ -73,7 +91,7 @@ function casesOf(
   return Object.entries(measures).map(([work, measure]) => ({
     name: `${subject}-${work}`,
     subject,
-    group: work === 'contract-64' ? 'request-64' : work,
+    group: work === 'contract-64' ? 'object-64' : work,
     isPeer: false,
     ...measure,
     ...more,
@@ -119,6 +137,52 @@ const clusterCases = Object.entries(clusterSizes).map(
   }),
 )
 
+const overLink = { oneway, 'request-64': requests(64), 'request-16k': requests16k }
+const typedOverLink = { ...overLink, 'contract-64': contract }
+
+/** The cases `<subject>-mtu1500-<work>`. */
+function casesOverLink(
+  subject: string,
+  measures: Readonly<Record<string, Measure>>,
+  more: Partial<Case> = {},
+): Case[] {
+  const name = `${subject}-mtu1500${more.link === 'no-offload' ? '-no-offload' : ''}`
+  return casesOf(name, measures, { subject, link: 'offload', ...more }).map((one) => ({
+    ...one,
+    group: `mtu1500-${one.group}`,
+  }))
+}
+
+export const linkCases: readonly Case[] = [
+  ...casesOverLink('auto', typedOverLink),
+  ...casesOverLink('h2', overLink, { isVariant: true }),
+  ...casesOverLink('h2', overLink, { isVariant: true, link: 'no-offload' }),
+  ...casesOverLink('quic', typedOverLink, { isVariant: true }),
+  ...casesOverLink('nats-tls', overLink, { isPeer: true }),
+]
+
+/** The cost of a node at rest and at start. `entry` is the URL of another version's build. */
+function restCases(prefix: string, entry?: string): Case[] {
+  const idle = (name: string, hasAdmin: boolean): Case => ({
+    name: prefix + name,
+    subject: 'idle',
+    group: 'idle',
+    isPeer: false,
+    isVariant: !hasAdmin,
+    unit: 'ms/s',
+    work: { kind: 'idle', ms: 5_000, peers: 10, hasAdmin, entry },
+  })
+  const start: Case = {
+    name: `${prefix}start`,
+    subject: 'start',
+    group: 'start',
+    isPeer: false,
+    unit: 'ms',
+    work: { kind: 'start', entry },
+  }
+  return [idle('idle', false), idle('idle-admin', true), start]
+}
+
 /** Products that are measured only with durable messages. */
 const storePeers = ['jetstream', 'jetstream-synced']
 
@@ -130,6 +194,8 @@ export const cases: readonly Case[] = [
   ...casesOf('h2-scraped', { oneway, 'request-64': requests(64) }),
   ...casesOf('h2-watched', { oneway, 'request-64': requests(64) }),
   ...casesOf('h2-traced', { 'request-64': requests(64), oneway }),
+  ...linkCases,
+  ...restCases(''),
   ...clusterCases,
   ...casesOf('streams-quic', messages),
   ...casesOf('streams-h2', messages),
@@ -149,7 +215,7 @@ export const cases: readonly Case[] = [
   ...casesOf('etcd', locks, { isPeer: true }),
 ]
 
-/** The cases in the chart and the table. */
+/** The cases in the chart and the table of loopback results. */
 export const tableCases: ReadonlySet<string> = new Set([
   ...['h2', 'quic', ...peers].flatMap((subject) =>
     Object.keys(products).map((work) => `${subject}-${work}`),
@@ -157,7 +223,6 @@ export const tableCases: ReadonlySet<string> = new Set([
   ...['limit-h2', 'limit-quic'].flatMap((subject) =>
     ['oneway', 'request-64', 'latency'].map((work) => `${subject}-${work}`),
   ),
-  ...['h2', 'quic'].map((subject) => `${subject}-contract-64`),
   ...['h2', 'quic', 'store', ...storePeers].map((subject) => `${subject}-stored-64`),
   ...['h2', 'etcd'].map((subject) => `${subject}-lock-64`),
   ...clusterCases.map(({ name }) => name),
@@ -176,13 +241,25 @@ export function serverOf(subject: string): Server | null {
   return subject === 'etcd' ? { command: 'etcd', debian: 'etcd-server' } : null
 }
 
-/** The cases of the whole messaging layer, with the packages of another version. */
-export function baselineCases(entry: string): Case[] {
-  return ['quic', 'h2'].flatMap((subject) =>
-    casesOf(`baseline-${subject}`, ours, {
-      subject: `${subject}?entry=${encodeURIComponent(entry)}`,
-    }),
-  )
+/**
+ * Adds the cases of another version. Each follows its counterpart, so that their rounds are close in time.
+ *
+ * @param release the directory in which that version is built
+ */
+export function casesWithBaseline(release: string): Case[] {
+  const facade = join(release, 'packages/nodosum')
+  // Pairs run the sources of both versions.
+  const entry = encodeURIComponent(join(facade, 'src/index.ts'))
+  const baselines = [
+    ...['quic', 'h2'].flatMap((subject) =>
+      casesOf(`baseline-${subject}`, ours, { subject: `${subject}?entry=${entry}` }),
+    ),
+    ...restCases('baseline-', pathToFileURL(join(facade, 'dist/index.js')).href),
+  ]
+  return cases.flatMap((one) => [
+    one,
+    ...baselines.filter(({ name }) => name === `baseline-${one.name}`),
+  ])
 }
 
 /** The subjects that each subject is compared with, in every workload that both support. */
@@ -206,6 +283,9 @@ const comparisons: Readonly<Record<string, readonly string[]>> = {
     'jetstream-synced',
     'store',
   ],
+  'auto-mtu1500': ['h2-mtu1500', 'nats-tls-mtu1500'],
+  'h2-mtu1500': ['nats-tls-mtu1500'],
+  'quic-mtu1500': ['h2-mtu1500', 'nats-tls-mtu1500'],
   'h2-scraped': ['h2'],
   'h2-watched': ['h2'],
   'h2-traced': ['h2'],
@@ -222,20 +302,26 @@ const comparisons: Readonly<Record<string, readonly string[]>> = {
 
 /** The names of the cases to compare a case with. Some may not exist. */
 export function comparedWith(name: string): string[] {
+  if (restCases('').some((one) => one.name === name)) return [`baseline-${name}`]
   const subject = Object.keys(comparisons).find((one) => worksOf(one).includes(name)) ?? ''
   const same = (comparisons[subject] ?? []).map((other) => name.replace(subject, other))
-  return name.includes('contract') ? [...same, name.replace('contract', 'request')] : same
+  return name.includes('contract') ? [...same, name.replace('contract', 'object')] : same
 }
 
 function worksOf(subject: string): string[] {
-  return Object.keys({ ...ours, ...messages, ...stored, ...locks }).map(
+  return Object.keys({ ...ours, ...overLink, ...messages, ...stored, ...locks }).map(
     (work) => `${subject}-${work}`,
   )
 }
 
+/** Scales the duration of a workload, if it has one. */
+export function shortened(work: Work, share: number): Work {
+  return 'ms' in work ? { ...work, ms: work.ms * share } : work
+}
+
 /** Shrinks a workload for a smoke test. */
 export function brief(work: Work): Work {
-  return work.kind === 'own'
-    ? { ...work, count: Math.ceil(work.count / 50) }
-    : { ...work, ms: work.ms / 20 }
+  if (work.kind === 'own') return { ...work, count: Math.ceil(work.count / 50) }
+  if (work.kind === 'idle') return { ...work, ms: 20, peers: 1 }
+  return shortened(work, 1 / 20)
 }

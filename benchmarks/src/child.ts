@@ -11,6 +11,13 @@ interface Failure {
   readonly message: string
 }
 
+interface ChildOptions {
+  /** A command that runs Node.js in its place, such as `ip netns exec NAME`. */
+  readonly prefix?: readonly string[] | undefined
+  /** Variables in addition to the inherited ones. */
+  readonly env?: Readonly<Record<string, string>>
+}
+
 /** A benchmark child process, which receives commands and responds to them. */
 export class Child<
   Command extends { readonly command: string },
@@ -20,16 +27,29 @@ export class Child<
   readonly #process: ChildProcess
 
   /** @param script a file in this folder; a JavaScript file loads the built packages, as users do */
-  constructor(name: string, script: string, args: readonly string[]) {
+  constructor(
+    name: string,
+    script: string,
+    args: readonly string[],
+    { prefix = [], env }: ChildOptions = {},
+  ) {
     this.#name = name
+    const flags = script.endsWith('.ts') ? ['-C', 'nodosum-source'] : []
+    const [execPath, ...execArgv] = [...prefix, process.execPath, ...flags]
     this.#process = fork(join(import.meta.dirname, script), args, {
-      execArgv: script.endsWith('.ts') ? ['-C', 'nodosum-source'] : [],
+      execPath,
+      execArgv,
+      env: { ...process.env, ...env },
       // Timestamps are bigints.
       serialization: 'advanced',
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     })
     // There is one listener per pending response.
     this.#process.setMaxListeners(0)
+  }
+
+  get pid(): number {
+    return this.#process.pid ?? Number.NaN
   }
 
   /** @param longerMs the expected duration of this command, added to the timeout */

@@ -1,10 +1,18 @@
-/** One node of a measured cluster: `cluster-process.ts <node id>`. */
+/** One node of a measured cluster: `cluster-process.ts <node id> <module>`. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { createNode, metricsText, type Node } from 'nodosum'
+import type { Node } from 'nodosum'
 import { Arrivals } from './arrivals.ts'
 import { handleCommands } from './child.ts'
 import { runWork } from './run-work.ts'
 import { median } from './statistics.ts'
+
+/** Differences from the usual node of a measured cluster. */
+export interface Variant {
+  readonly profile: 'small' | 'medium'
+  readonly hasAdmin: boolean
+  /** The URL of another version of `nodosum`. */
+  readonly entry?: string | undefined
+}
 
 export interface Start {
   readonly identity: { readonly certificate: string; readonly key: string; readonly ca: string }
@@ -13,6 +21,7 @@ export interface Start {
   readonly port: number
   /** The port of the first node, which forms the cluster. */
   readonly firstPort: number
+  readonly variant?: Variant | undefined
 }
 
 interface Pace {
@@ -72,7 +81,8 @@ export type Reply =
   | { readonly reply: 'requested'; readonly count: number }
   | { readonly reply: 'scraped'; readonly ms: number }
 
-const nodeId = process.argv[2] ?? ''
+const [nodeId = '', entry = ''] = process.argv.slice(2)
+const { createNode, metricsText }: typeof import('nodosum') = await import(entry)
 const bytes = 128
 const connectsInFlight = 4
 /** All processes of a large cluster share a few cores. */
@@ -81,19 +91,27 @@ const done = { reply: 'done' } as const
 let node: Node | undefined
 const arrivals = new Arrivals()
 
-async function start({ identity, gossipKey, transport, port, firstPort }: Start): Promise<void> {
+async function start({
+  identity,
+  gossipKey,
+  transport,
+  port,
+  firstPort,
+  variant,
+}: Start): Promise<void> {
   node = await createNode({
     cluster: 'benchmark',
     nodeId,
     transport,
-    // This profile is for up to 100 nodes, and also works for small clusters.
-    profile: 'medium',
+    // `medium` is for up to 100 nodes, and also works for small clusters.
+    profile: variant?.profile ?? 'medium',
     listen: { host: '127.0.0.1', port },
     discovery: { seeds: [`127.0.0.1:${firstPort}`] },
     join: { alone: port === firstPort },
     identity,
     gossipKeys: [gossipKey],
     logLevel: 'error',
+    ...(variant?.hasAdmin === true ? { admin: { port: 0 } } : {}),
   })
   node
     .application('benchmark')

@@ -1,33 +1,36 @@
 /** The command line of `npm run bench`. */
 import { parseArgs } from 'node:util'
-import { firstRelease } from '../../chaos/src/releases.ts'
+import { goalBaseline } from './goals.ts'
 
 export const help: string = `npm run bench -- [options]
 
 Runs every case by default, each in separate processes on this machine.
 
   --case NAME        Only this case and what it is compared with. May be repeated.
-  --table            Only the cases of the table in benchmarks/README.md.
+  --headline         Only the cases at MTU 1,500, and those of the goals for messaging, idling and start-up.
+  --table            Only the cases of the loopback table in benchmarks/README.md.
   --capacity         Only the cases behind \`nodosum capacity\`; updates its constants. With --case,
                      only that one is replaced.
-  --judge            Only the cases with a goal. Fails when a goal is missed.
+  --judge            Checks the goals, and fails when a floor is missed. Alone, it runs the cases of all goals.
   --peers none       Omits other products.
-  --baseline COMMIT  Also measures the packages of an earlier commit. --judge defaults to ${firstRelease}.
-  --rounds N         Measured rounds; the median is reported. Default: 5, at most 3 for large clusters.
+  --baseline COMMIT  Also measures the packages of an earlier commit. The goals default to ${goalBaseline}.
+  --rounds N         Measured rounds; the median is reported. Default: 5, at most 3 for large clusters,
+                     and up to 40 short ones with --judge or --headline.
   --brief            Smoke test: only checks that every case runs.
   --profile          Adds a round that profiles both processes, into .nodosum/profiles.
   --json             Prints the results as JSON.
-  --save             Writes the results to benchmarks/results, and the chart and the table.
+  --save             With --headline or --table: writes benchmarks/results and the pages that show them.
 `
 
 export interface Flags {
   readonly case: readonly string[]
+  readonly headline: boolean
   readonly table: boolean
   readonly capacity: boolean
   readonly judge: boolean
   readonly peers: 'all' | 'none'
   readonly baseline?: string | undefined
-  readonly rounds: number
+  readonly rounds: number | undefined
   readonly brief: boolean
   readonly profile: boolean
   readonly json: boolean
@@ -41,12 +44,13 @@ export function flagsOf(args: readonly string[]): Flags {
     args: [...args],
     options: {
       case: { type: 'string', multiple: true, default: [] },
+      headline: { type: 'boolean', default: false },
       table: { type: 'boolean', default: false },
       capacity: { type: 'boolean', default: false },
       judge: { type: 'boolean', default: false },
       peers: { type: 'string', default: 'all' },
       baseline: { type: 'string' },
-      rounds: { type: 'string', default: '5' },
+      rounds: { type: 'string' },
       brief: { type: 'boolean', default: false },
       profile: { type: 'boolean', default: false },
       json: { type: 'boolean', default: false },
@@ -55,8 +59,13 @@ export function flagsOf(args: readonly string[]): Flags {
     },
   })
   const { peers } = values
-  const rounds = Number(values.rounds)
-  if (!Number.isInteger(rounds) || rounds < 1) throw new Error('--rounds must be at least 1')
+  const rounds = values.rounds === undefined ? undefined : Number(values.rounds)
+  if (rounds !== undefined && (!Number.isInteger(rounds) || rounds < 1)) {
+    throw new Error('--rounds must be at least 1')
+  }
+  if (values.save && (values.brief || values.headline === values.table)) {
+    throw new Error('--save needs either --headline or --table, without --brief')
+  }
   if (peers !== 'all' && peers !== 'none') throw new Error('--peers must be all or none')
   return { ...values, rounds, peers }
 }

@@ -14,6 +14,15 @@ export function credentialsOf(directory: string, nodeId: string): Promise<Identi
   })
 }
 
+/** The same certificate, as the `identity` option of `createNode`. */
+export async function identityOf(
+  directory: string,
+  nodeId: string,
+): Promise<{ readonly certificate: string; readonly key: string; readonly ca: string }> {
+  const { certificatePem, keyPem, caPem } = await credentialsOf(directory, nodeId)
+  return { certificate: certificatePem, key: keyPem, ca: caPem }
+}
+
 interface TlsOptions {
   readonly cert: string
   readonly key: string

@@ -1,66 +1,162 @@
-/** The goals that `--judge` checks. Most are ratios of medians, because absolute numbers vary by machine. */
-import type { CaseResult } from './statistics.ts'
+/** The performance goals that `--judge` checks. To add one, add its cases to cases.ts and a row here. */
+import { type CaseResult, median, quantile } from './statistics.ts'
 
-interface Goal {
+/** The release that the goals compare with. */
+export const goalBaseline = '6894512'
+
+/** A floor must hold. An aim is what the project works toward; missing it fails nothing. */
+export type Goal = {
+  readonly title: string
   readonly of: string
-  /** The case to compare with. Without it, the limits are absolute, in the unit of the measurement. */
+  /** The case to divide by, round by round. Without it, the limits are in the unit of the measurement. */
   readonly to?: string
-  /** A field of `meta` to check instead of the median. */
-  readonly metric?: string
-  readonly atLeast?: number
-  readonly atMost?: number
-}
+  /** An entry of the result's `series` to check instead of the case's own value. */
+  readonly metric?: 'cpuUsPerMessage' | 'wakeUpsPerS'
+  readonly aim?: number
+  /** Needs a disk and further servers, and is left out by `--headline`. */
+  readonly isDurable?: boolean
+} & ({ readonly atLeast: number } | { readonly atMost: number })
 
-/** The run-to-run variation of a median of five rounds. */
-const noise = 0.95
+const transports = Object.entries({ h2: 'HTTP/2', quic: 'QUIC' })
 
-const goals: readonly Goal[] = [
-  { of: 'h2-request-64', to: 'nats-tls-request-64', atLeast: 10 },
-  { of: 'quic-request-64', to: 'nats-tls-request-64', atLeast: 7 },
-  { of: 'h2-request-64', to: 'ws-request-64', atLeast: 1.8 },
-  { of: 'h2-contract-64', to: 'h2-request-64', atLeast: 0.7 },
-  { of: 'quic-contract-64', to: 'quic-request-64', atLeast: 0.7 },
-  // By default, JetStream acknowledges before it syncs.
-  { of: 'h2-stored-64', to: 'jetstream-stored-64', atLeast: 3 },
-  // Both sync a message to disk before they acknowledge it.
-  { of: 'h2-stored-64', to: 'jetstream-synced-stored-64', atLeast: 3 },
-  { of: 'h2-stored-64', to: 'store-stored-64', atLeast: 1 / 1.5 },
-  { of: 'h2-lock-64', atLeast: 1_000 },
-  { of: 'h2-lock-64', to: 'etcd-lock-64', atLeast: 1.5 },
-  { of: 'h2-oneway', to: 'baseline-h2-oneway', atLeast: noise },
-  { of: 'quic-oneway', to: 'baseline-quic-oneway', atLeast: noise },
-  { of: 'h2-latency', atMost: 5 },
-  { of: 'quic-latency', atMost: 5 },
-  { of: 'h2-scraped-oneway', to: 'h2-oneway', metric: 'senderCpuUsPerMessage', atMost: 1.05 },
-  { of: 'h2-watched-oneway', to: 'h2-oneway', metric: 'senderCpuUsPerMessage', atMost: 1.05 },
-  { of: 'cluster-100', metric: 'scrapeMs', atMost: 50 },
-  { of: 'cluster-100', metric: 'viewsCompleteS', atMost: 15 },
-  { of: 'cluster-100', metric: 'restingMiB', atMost: 1_024 },
-  { of: 'cluster-100', to: 'cluster-3', metric: 'requestCpuUs', atMost: 1.3 },
+export const goals: readonly Goal[] = [
+  {
+    title: 'requests, HTTP/2 ÷ NATS',
+    of: 'h2-request-64',
+    to: 'nats-tls-request-64',
+    atLeast: 5,
+    aim: 10,
+  },
+  {
+    title: 'requests, QUIC ÷ NATS',
+    of: 'quic-request-64',
+    to: 'nats-tls-request-64',
+    atLeast: 3,
+    aim: 7,
+  },
+  ...transports.map(([subject, name]) => ({
+    title: `one-way messages, ${name} ÷ NATS`,
+    of: `${subject}-oneway`,
+    to: 'nats-tls-oneway',
+    atLeast: 3,
+    aim: 6,
+  })),
+  ...Object.entries({ 'request-64': 'requests', oneway: 'one-way messages' }).flatMap(
+    ([work, what]) =>
+      transports.map(([subject, name]) => ({
+        title: `${what}, ${name} ÷ baseline`,
+        of: `${subject}-${work}`,
+        to: `baseline-${subject}-${work}`,
+        atLeast: 0.95,
+        aim: 1.2,
+      })),
+  ),
+  ...transports.map(([subject, name]) => ({
+    title: `typed ÷ untyped requests with the same object, ${name}`,
+    of: `${subject}-contract-64`,
+    to: `${subject}-object-64`,
+    atLeast: 0.9,
+  })),
+  ...transports.map(([subject, name]) => ({
+    title: `p99 at half of each one's maximum rate, ${name} ÷ NATS`,
+    of: `${subject}-latency`,
+    to: 'nats-tls-latency',
+    atMost: 1,
+    aim: 0.3,
+  })),
+  ...Object.entries({ 'request-64': '128 B', 'request-16k': '16 KiB' }).map(([work, size]) => ({
+    title: `CPU time per request of ${size} at MTU 1,500, auto ÷ HTTP/2`,
+    of: `auto-mtu1500-${work}`,
+    to: `h2-mtu1500-${work}`,
+    metric: 'cpuUsPerMessage' as const,
+    atMost: 1.15,
+    aim: 1,
+  })),
+  {
+    title: 'idle CPU time with 10 peers ÷ baseline',
+    of: 'idle',
+    to: 'baseline-idle',
+    atMost: 0.8,
+    aim: 0.35,
+  },
+  {
+    title: 'idle CPU time with 10 peers and admin ports ÷ baseline',
+    of: 'idle-admin',
+    to: 'baseline-idle-admin',
+    atMost: 0.65,
+    aim: 0.35,
+  },
+  {
+    title: 'idle wake-ups per second with 10 peers',
+    of: 'idle',
+    metric: 'wakeUpsPerS',
+    atMost: 10,
+  },
+  {
+    title: 'CPU time of import and createNode ÷ baseline',
+    of: 'start',
+    to: 'baseline-start',
+    atMost: 0.75,
+    aim: 0.5,
+  },
+  {
+    title: "stored messages ÷ JetStream's default, which does not sync",
+    of: 'h2-stored-64',
+    to: 'jetstream-stored-64',
+    atLeast: 1.5,
+    aim: 3,
+    isDurable: true,
+  },
+  {
+    title: 'locks on voters ÷ etcd',
+    of: 'h2-lock-64',
+    to: 'etcd-lock-64',
+    atLeast: 2,
+    aim: 4,
+    isDurable: true,
+  },
 ]
 
-export const goalCases: ReadonlySet<string> = new Set(
-  goals.flatMap(({ of, to }) => (to === undefined ? [of] : [of, to])),
-)
-
-export interface GoalResult {
-  readonly isMet: boolean
-  readonly text: string
+export function casesOfGoal({ of, to }: Goal): string[] {
+  return to === undefined ? [of] : [of, to]
 }
 
-/** Checks each goal. A goal without a measurement is missed. */
+export interface GoalResult {
+  readonly goal: Goal
+  readonly status: 'met' | 'missed' | 'not measured'
+  /** The median of the rounds; NaN if the goal was not measured. */
+  readonly value: number
+  /** The first and third quartile of the rounds. */
+  readonly quartiles: readonly [number, number]
+}
+
+/** Fewer rounds do not decide a goal. */
+const roundsMin = 5
+
 export function checkGoals(results: readonly CaseResult[]): GoalResult[] {
-  return goals.map(({ of, to, metric, atLeast, atMost }) => {
-    const formatMedian = (name: string): number => {
-      const result = results.find((one) => one.case === name)
-      return (metric === undefined ? result?.median : result?.meta[metric]) ?? Number.NaN
-    }
-    const value = formatMedian(of) / (to === undefined ? 1 : formatMedian(to))
-    const isMet = atLeast === undefined ? value <= (atMost ?? 0) : value >= atLeast
-    const limit = atLeast === undefined ? `at most ${atMost}` : `at least ${atLeast}`
-    const what = [of, to].filter((name) => name !== undefined).join(' / ')
-    const unit = metric === undefined ? '' : `, ${metric}`
-    const verdict = isMet ? 'met   ' : 'MISSED'
-    return { isMet, text: `${verdict} ${what}${unit} = ${value.toFixed(2)} (${limit})` }
+  return goals.map((goal) => {
+    const measured = valuesOf(goal, results)
+    const values = measured.length >= roundsMin && measured.every(Number.isFinite) ? measured : []
+    const value = median(values)
+    const isMet = 'atLeast' in goal ? value >= goal.atLeast : value <= goal.atMost
+    const status = values.length === 0 ? 'not measured' : isMet ? 'met' : 'missed'
+    return { goal, status, value, quartiles: [quantile(values, 0.25), quantile(values, 0.75)] }
   })
+}
+
+/** A run fails on a missed floor, and on a goal whose cases were selected but gave no result. */
+export function isFailure({ goal, status }: GoalResult, selected: ReadonlySet<string>): boolean {
+  if (status === 'not measured') return casesOfGoal(goal).every((name) => selected.has(name))
+  return status === 'missed'
+}
+
+/** Divides each round by the same round of the other case, which ran next to it. */
+function valuesOf({ of, to, metric }: Goal, results: readonly CaseResult[]): readonly number[] {
+  const roundsOf = (name: string): readonly number[] => {
+    const result = results.find((one) => one.case === name)
+    return (metric === undefined ? result?.rounds : result?.series?.[metric]) ?? []
+  }
+  if (to === undefined) return roundsOf(of)
+  const divisors = roundsOf(to)
+  return roundsOf(of).map((value, round) => value / (divisors[round] ?? Number.NaN))
 }

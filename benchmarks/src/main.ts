@@ -1,33 +1,33 @@
 /** `npm run bench`; see `--help`. */
 import { join } from 'node:path'
 import { capacityCases } from '../../apps/cli/src/capacity/constants.ts'
-import { firstRelease } from '../../chaos/src/releases.ts'
+import { buildRelease } from '../../chaos/src/releases.ts'
 import {
-  baselineCases,
   brief,
   type Case,
+  casesWithBaseline,
   comparedWith,
+  linkCases,
   serverOf,
   tableCases,
   cases as workspaceCases,
 } from './cases.ts'
 import { type Flags, flagsOf, help } from './command-line.ts'
-import { checkGoals, goalCases } from './goals.ts'
+import { goalLines } from './goal-table.ts'
+import { casesOfGoal, checkGoals, goalBaseline, goals, isFailure } from './goals.ts'
+import { measureIdle } from './idle.ts'
+import { linkProblem } from './link.ts'
 import { machine } from './machine.ts'
 import { measure } from './measure.ts'
-import {
-  buildPackages,
-  canSyncWrites,
-  entryOfCommit,
-  installPeers,
-  isInstalled,
-} from './prepare.ts'
-import { saveMeasurements, saveReport, summaryOf } from './report.ts'
+import { buildPackages, canSyncWrites, installPeers, isInstalled } from './prepare.ts'
+import { canReadUsage } from './process-usage.ts'
+import { saveHeadline, saveMeasurements, saveTable, summaryOf } from './report.ts'
+import { scheduleOf } from './schedule.ts'
 import type { CaseResult } from './statistics.ts'
 
 const root = join(import.meta.dirname, '../..')
-/** A round with 100 processes takes minutes. */
-const longRoundsMax = 3
+/** These workloads run the built packages. */
+const builtKinds = ['cluster', 'idle', 'start']
 
 function readFlags(): Flags {
   try {
@@ -47,21 +47,26 @@ if (flags.help) {
   process.stdout.write(help)
   process.exit()
 }
-const baseline = flags.baseline ?? (flags.judge ? firstRelease : undefined)
-const cases = [
-  ...workspaceCases,
-  ...(baseline === undefined ? [] : baselineCases(entryOfCommit(baseline))),
-]
+// Exit handlers remove the network namespaces, and do not run when a signal ends the process.
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1))
+const isPaired = flags.judge || flags.headline
+const baseline = flags.baseline ?? (isPaired ? goalBaseline : undefined)
+const cases = baseline === undefined ? workspaceCases : casesWithBaseline(buildRelease(baseline))
 const names = cases.map(({ name }) => name)
 const unknown = flags.case.find((name) => !names.includes(name))
 if (unknown !== undefined) fail(`Unknown case: ${unknown}. Choose from ${names.join(', ')}`)
 
-const asked = new Set([
+const headlineCases = [
+  ...linkCases.map(({ name }) => name),
+  ...goals.filter(({ isDurable }) => isDurable !== true).flatMap(casesOfGoal),
+]
+const selected = [
   ...flags.case.flatMap((name) => [name, ...comparedWith(name).filter(isOther)]),
+  ...(flags.headline ? headlineCases : []),
   ...(flags.table ? tableCases : []),
-  ...(flags.judge ? goalCases : []),
   ...(flags.capacity && flags.case.length === 0 ? capacityCases : []),
-])
+]
+const asked = new Set(flags.judge && selected.length === 0 ? goals.flatMap(casesOfGoal) : selected)
 
 /** Selecting a case also runs its comparisons with other products and versions, but not with other layers. */
 function isOther(name: string): boolean {
@@ -77,10 +82,11 @@ function failed(name: string, error: unknown): void {
   process.exitCode = 1
 }
 
-function isChosen({ name, subject, isPeer, isLong }: Case): boolean {
+function isChosen({ name, subject, isPeer, isLong, isVariant }: Case): boolean {
   if (flags.case.includes(name)) return true
   if (asked.size > 0 && !asked.has(name)) return false
-  if ((isPeer && flags.peers === 'none') || (isLong === true && flags.brief)) return false
+  if (isPeer && flags.peers === 'none') return false
+  if (flags.brief && (isLong === true || isVariant === true)) return false
   const server = serverOf(subject)
   if (server !== null && !isInstalled(server.command)) {
     const { command, debian } = server
@@ -91,35 +97,51 @@ function isChosen({ name, subject, isPeer, isLong }: Case): boolean {
     progress(`skipped ${name}: chattr +S does not work in the temporary directory`)
     return false
   }
+  if (subject === 'idle' && !canReadUsage) {
+    progress(`skipped ${name}: it reads /proc, which only Linux has`)
+    return false
+  }
   return true
 }
 
-const chosen = cases
-  .filter(isChosen)
-  .map((one) => (flags.brief ? { ...one, work: brief(one.work) } : one))
+/** Drops the cases that need a link if this process cannot create one. They never fall back to loopback. */
+function withoutUnavailableLinks(wanted: readonly Case[]): readonly Case[] {
+  const linked = wanted.filter(({ link }) => link !== undefined)
+  const problem = linked.length === 0 ? null : linkProblem()
+  if (problem === null) return wanted
+  for (const { name } of linked) {
+    if (asked.has(name)) failed(name, `not measured: ${problem}`)
+    else progress(`skipped ${name}: ${problem}`)
+  }
+  return wanted.filter(({ link }) => link === undefined)
+}
+
+const chosen = withoutUnavailableLinks(cases.filter(isChosen)).map((one) =>
+  flags.brief ? { ...one, work: brief(one.work) } : one,
+)
 if (chosen.some(({ isPeer }) => isPeer)) installPeers()
-if (chosen.some(({ work }) => work.kind === 'cluster')) buildPackages()
+if (chosen.some(({ work }) => builtKinds.includes(work.kind))) buildPackages()
 const results: CaseResult[] = []
 const groups = Map.groupBy(chosen, ({ group, subject }) => (flags.brief ? subject : group))
 for (const group of groups.values()) {
-  const roundsMax = group.some(({ isLong }) => isLong) ? longRoundsMax : flags.rounds
   const options = {
-    rounds: flags.brief ? 1 : Math.min(flags.rounds, roundsMax),
+    schedule: scheduleOf(group, { isBrief: flags.brief, isPaired, rounds: flags.rounds }),
     isBrief: flags.brief,
     profiles: flags.profile ? join(root, '.nodosum/profiles') : null,
     progress,
     failed,
   }
-  results.push(...(await measure(group, options)))
+  const isIdle = group.some(({ work }) => work.kind === 'idle')
+  results.push(...(await (isIdle ? measureIdle : measure)(group, options)))
 }
 
-const report = { machine: machine(), cases: results }
+const report = { machine: machine(), baseline, cases: results }
 if (flags.json) process.stdout.write(`${JSON.stringify(report, null, 2)}\n`)
 else process.stdout.write(`\n${summaryOf(results)}\n`)
-if (flags.save) progress(`\nwrote ${saveReport(report)}`)
+if (flags.save) progress(`\nwrote ${(flags.headline ? saveHeadline : saveTable)(report)}`)
 if (flags.capacity) progress(`\nwrote ${saveMeasurements(report)}`)
 if (flags.judge) {
   const goalResults = checkGoals(results)
-  progress(`\n${goalResults.map(({ text }) => text).join('\n')}`)
-  if (goalResults.some(({ isMet }) => !isMet)) process.exitCode = 1
+  progress(`\n${goalLines(goalResults)}`)
+  if (goalResults.some((result) => isFailure(result, asked))) process.exitCode = 1
 }

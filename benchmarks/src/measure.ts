@@ -1,15 +1,17 @@
 /** Runs compared cases in interleaved rounds, so that machine noise affects all of them equally. */
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { brief, type Case } from './cases.ts'
+import { brief, type Case, shortened } from './cases.ts'
 import { clusterRound } from './cluster.ts'
 import { Pair, type Round } from './pair.ts'
 import { topFunctions } from './profile.ts'
+import type { Schedule } from './schedule.ts'
+import { startRound } from './start.ts'
 import { type CaseResult, resultOf, valueOfRound } from './statistics.ts'
 import type { Work } from './subject.ts'
 
 export interface MeasureOptions {
-  readonly rounds: number
+  readonly schedule: Schedule
   /** Smoke test: only checks that the cases run. */
   readonly isBrief: boolean
   /** The folder for the CPU profiles of an extra round. */
@@ -19,10 +21,14 @@ export interface MeasureOptions {
 }
 
 const functionsShown = 25
+/** `auto` starts on QUIC. A link that has not moved to HTTP/2 after this much load is measured as it is. */
+const moveMsMax = 12_000
+/** Gossip uses UDP whichever transport carries the messages. */
+const gossipPercentMax = 2
 
 interface Running {
   readonly one: Case
-  /** Null for clusters, which restart in each round. */
+  /** Null for workloads that start new processes in each round. */
   pair: Pair | null
   readonly done: Round[]
   hasFailed: boolean
@@ -31,63 +37,79 @@ interface Running {
 /** A failed case is reported and has no result; the others continue. */
 export async function measure(
   cases: readonly Case[],
-  { rounds, isBrief, profiles, progress, failed }: MeasureOptions,
+  options: MeasureOptions,
 ): Promise<CaseResult[]> {
+  const running = cases.map((one): Running => ({ one, pair: null, done: [], hasFailed: false }))
+  const { starts } = options.schedule
+  for (let start = 1; start <= starts; start++) {
+    await runRounds(running, start === starts ? options : { ...options, profiles: null })
+  }
+  return running.filter(({ hasFailed }) => !hasFailed).map(({ one, done }) => resultOf(one, done))
+}
+
+/** Starts the processes of all cases, runs their rounds, and stops them. */
+async function runRounds(
+  running: readonly Running[],
+  { schedule, isBrief, profiles, progress, failed }: MeasureOptions,
+): Promise<void> {
   const pairs = new Map<string, Pair>()
-  const running: Running[] = []
-  const attempt = async (run: Running, step: () => Promise<void>): Promise<void> => {
-    if (run.hasFailed) return
-    try {
-      await step()
-    } catch (error) {
-      run.hasFailed = true
-      failed(run.one.name, error)
+  const forEach = async (
+    runs: readonly Running[],
+    step: (run: Running) => Promise<void>,
+  ): Promise<void> => {
+    for (const run of runs.filter(({ hasFailed }) => !hasFailed)) {
+      try {
+        await step(run)
+      } catch (error) {
+        run.hasFailed = true
+        failed(run.one.name, error)
+      }
     }
   }
   try {
-    for (const one of cases) {
-      const run: Running = { one, pair: null, done: [], hasFailed: false }
-      running.push(run)
-      if (one.work.kind === 'cluster') continue
+    await forEach(running, async (run) => {
+      const { name, subject, link, work } = run.one
+      if (work.kind === 'cluster' || work.kind === 'start') return
       // Process start-up dominates a brief run, so there the cases of a subject share their processes.
-      const key = isBrief ? one.subject : one.name
-      await attempt(run, async () => {
-        run.pair = pairs.get(key) ?? (await Pair.start(one.subject))
-        pairs.set(key, run.pair)
-        await warmUp(run.pair, one.work, isBrief)
+      const key = isBrief ? `${subject} ${link}` : name
+      run.pair = pairs.get(key) ?? (await Pair.start(subject, link))
+      pairs.set(key, run.pair)
+      await run.pair.round(brief(withoutPauses(work)))
+      if (!isBrief) await warmUp(run.pair, run.one)
+    })
+    for (let at = 0; at < schedule.rounds; at++) {
+      // The order alternates, so that no case always inherits the garbage collection of the same neighbour.
+      await forEach(at % 2 === 0 ? running : running.toReversed(), async (run) => {
+        const { one, done } = run
+        const result = await roundOf(run, shortened(one.work, schedule.length))
+        done.push(result)
+        const value = Number(valueOfRound(one, result).toPrecision(4)).toLocaleString('en')
+        const round = `${done.length}/${schedule.starts * schedule.rounds}`
+        progress(`round ${round}  ${one.name.padEnd(34)} ${value} ${one.unit}`)
       })
-    }
-    for (let at = 1; at <= rounds; at++) {
-      for (const run of running) {
-        await attempt(run, async () => {
-          const { one, done } = run
-          const result = await roundOf(run)
-          done.push(result)
-          const value = Number(valueOfRound(one, result).toPrecision(4)).toLocaleString('en')
-          progress(`round ${at}/${rounds}  ${one.name.padEnd(28)} ${value} ${one.unit}`)
-        })
-      }
     }
     if (profiles !== null) {
       mkdirSync(profiles, { recursive: true })
-      for (const run of running) {
-        await attempt(run, async () => {
-          const files = await run.pair?.profile(run.one.work, join(profiles, run.one.name))
-          for (const file of files ?? []) progress(`\n${topFunctions(file, functionsShown)}`)
-        })
-      }
+      await forEach(running, async ({ one, pair }) => {
+        const files = await pair?.profile(one.work, join(profiles, one.name))
+        for (const file of files ?? []) progress(`\n${topFunctions(file, functionsShown)}`)
+      })
     }
-    return running.filter(({ hasFailed }) => !hasFailed).map(({ one, done }) => resultOf(one, done))
   } finally {
     await Promise.all([...pairs.values()].map((pair) => pair.close()))
   }
 }
 
-/** Warms up the JIT and the flow-control windows. */
-async function warmUp(pair: Pair, measured: Work, isBrief: boolean): Promise<void> {
+/** Warms up the JIT and the flow-control windows, and lets `auto` choose its transport. */
+async function warmUp(pair: Pair, { subject, work: measured }: Case): Promise<void> {
   const work = withoutPauses(measured)
-  await pair.round(brief(work))
-  if (!isBrief && work.kind !== 'latency') await pair.round(work)
+  if (work.kind === 'latency') return
+  const deadlineMs = performance.now() + moveMsMax
+  while (subject === 'auto' && performance.now() < deadlineMs) {
+    const { udpPercent = 0 } = (await pair.round(work)).more
+    if (udpPercent < gossipPercentMax) break
+  }
+  await pair.round(work)
 }
 
 /** Sending one at a time makes too few calls for the JIT to optimise them. */
@@ -97,8 +119,9 @@ function withoutPauses(work: Work): Work {
   return isRequest ? { kind: 'request', ms, bytes, inFlight: 64 } : { kind: 'oneway', ms, bytes }
 }
 
-function roundOf({ one: { name, work }, pair }: Running): Promise<Round> {
+function roundOf({ one: { name }, pair }: Running, work: Work): Promise<Round> {
   if (work.kind === 'cluster') return clusterRound(work)
+  if (work.kind === 'start') return startRound(work)
   if (pair === null) throw new Error(`${name} has no processes`)
   return pair.round(work)
 }

@@ -1,8 +1,9 @@
-/** One process of a pair: `pair-process.ts <subject> <receiver|sender> <directory>`. */
+/** One process of a pair: `pair-process.ts <subject> <receiver|sender> <directory> [address on a link]`. */
 import { writeFileSync } from 'node:fs'
 import { Session } from 'node:inspector/promises'
 import { Arrivals } from './arrivals.ts'
 import { handleCommands } from './child.ts'
+import { canReadUsage, cpuUsOf } from './process-usage.ts'
 import { runWork, type Sent } from './run-work.ts'
 import type { Client, Work } from './subject.ts'
 import { subjectNamed } from './subjects.ts'
@@ -28,8 +29,8 @@ export type Reply =
   | { readonly reply: 'profiling' }
   | { readonly reply: 'profiled' }
 
-const [name = '', role = '', directory = ''] = process.argv.slice(2)
-const subject = await subjectNamed(name)
+const [name = '', role = '', directory = '', host] = process.argv.slice(2)
+const subject = await subjectNamed(name, host)
 const inspector = new Session()
 let client: Client | undefined
 const arrivals = new Arrivals()
@@ -47,7 +48,9 @@ async function handle(command: Command): Promise<Reply | null> {
       return { reply: 'received', atNs: await arrivals.all(command.total) }
     case 'usage': {
       const { user, system } = process.cpuUsage()
-      return { reply: 'usage', cpuUs: user + system }
+      const brokerPid = server?.brokerPid
+      const brokerUs = brokerPid !== undefined && canReadUsage ? cpuUsOf(brokerPid) : 0
+      return { reply: 'usage', cpuUs: user + system + brokerUs }
     }
     case 'profile':
       inspector.connect()

@@ -1,7 +1,9 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import type { Network } from '../../chaos/src/network-namespaces.ts'
 import { Child } from './child.ts'
+import { type LinkKind, openLink, packetStats, sentPackets } from './link.ts'
 import { loopbackBytes } from './loopback-bytes.ts'
 import type { Command, Reply } from './pair-process.ts'
 import type { Sent } from './run-work.ts'
@@ -12,30 +14,39 @@ export interface Round extends Omit<Sent, 'startedNs' | 'endedNs'> {
   readonly seconds: number
   /** CPU time of the sending process, or of all nodes of a cluster. */
   readonly cpuUs: number
-  /** Absent for clusters. */
+  /** Includes a NATS server. Absent for clusters. */
   readonly receiverCpuUs?: number
-  /** Bytes on the loopback interface, from all processes of the machine. */
+  /** Bytes on the loopback interface, from all processes of the machine. Absent on a link. */
   readonly wireBytes?: number
 }
+
+/** Saves each process the stripping of types, which takes longer than a round. */
+const env = { NODE_COMPILE_CACHE: join(import.meta.dirname, '../../.nodosum/compile-cache') }
 
 /** Two processes that run one subject. */
 export class Pair {
   readonly #directory = mkdtempSync(join(tmpdir(), 'nodosum-benchmark-'))
   readonly #receiver: Child<Command, Reply>
   readonly #sender: Child<Command, Reply>
+  readonly #network: Network | null
   /** Both ends are in the sending process. */
   #isInside = false
   #sentInAll = 0
 
-  private constructor(subject: string) {
-    const start = (role: string): Child<Command, Reply> =>
-      new Child(subject, 'pair-process.ts', [subject, role, this.#directory])
-    this.#receiver = start('receiver')
-    this.#sender = start('sender')
+  private constructor(subject: string, network: Network | null) {
+    const start = (role: string, side: number): Child<Command, Reply> => {
+      const host = network === null ? [] : [network.hostOf(side, 0)]
+      const args = [subject, role, this.#directory, ...host]
+      return new Child(subject, 'pair-process.ts', args, { prefix: network?.enter(side), env })
+    }
+    this.#network = network
+    this.#receiver = start('receiver', 0)
+    this.#sender = start('sender', 1)
   }
 
-  static async start(subject: string): Promise<Pair> {
-    const pair = new Pair(subject)
+  /** @param link joins the processes; without it, they use loopback */
+  static async start(subject: string, link?: LinkKind): Promise<Pair> {
+    const pair = new Pair(subject, link === undefined ? null : openLink(link))
     try {
       const [{ address }] = await Promise.all([
         pair.#receiver.reply('ready'),
@@ -54,6 +65,7 @@ export class Pair {
   async round(work: Work): Promise<Round> {
     const before = await this.#cpuUsage()
     const bytesBefore = loopbackBytes()
+    const packetsBefore = this.#network === null ? null : sentPackets(this.#sender.pid)
     const sent = await this.#sender.request({ command: 'run', work }, 'sent')
     const { startedNs, endedNs, count, more, value } = sent
     let lastNs = endedNs
@@ -71,8 +83,14 @@ export class Pair {
       count,
       cpuUs: after.sender - before.sender,
       receiverCpuUs: after.receiver - before.receiver,
-      wireBytes,
-      more,
+      ...(packetsBefore === null
+        ? { wireBytes, more }
+        : {
+            more: {
+              ...more,
+              ...packetStats(packetsBefore, sentPackets(this.#sender.pid), count),
+            },
+          }),
       ...(value === undefined ? {} : { value }),
     }
   }
@@ -103,6 +121,7 @@ export class Pair {
     await Promise.all(
       [this.#sender, this.#receiver].map((child) => child.close({ command: 'close' })),
     )
+    this.#network?.remove()
     rmSync(this.#directory, { recursive: true, force: true })
   }
 }

@@ -3,7 +3,6 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdtempSync, rmdirSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { buildRelease } from '../../chaos/src/releases.ts'
 
 const root = join(import.meta.dirname, '../..')
 
@@ -32,9 +31,4 @@ export function canSyncWrites(): boolean {
 export function buildPackages(): void {
   const build = ['exec', 'tsup', '--no-dts', '--silent']
   run(root, 'pnpm', ['--filter', '@nodosum/benchmarks...', ...build])
-}
-
-/** The index file of `nodosum` at an earlier commit. Its sources run without a build, like the current ones. */
-export function entryOfCommit(revision: string): string {
-  return join(buildRelease(revision), 'packages/nodosum/src/index.ts')
 }

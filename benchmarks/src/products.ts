@@ -34,7 +34,6 @@ export function productsOf(cases: readonly CaseResult[]): Product[] {
         'oneway',
         'request-1',
         'request-64',
-        'contract-64',
         'latency',
         'stored-64',
         'lock-64',

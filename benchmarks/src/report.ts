@@ -1,22 +1,22 @@
 /** The output of a run: the terminal summary, the results file, the chart and the table. */
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { comparedWith } from './cases.ts'
 import { chartOf } from './chart.ts'
+import { headlinePage, headlineSummary } from './headline.ts'
 import type { CaseResult, Report } from './statistics.ts'
 import { resultsPage } from './table.ts'
 
 const folder = join(import.meta.dirname, '..')
 const results = join(folder, 'results')
 const measurements = join(folder, '../apps/cli/src/capacity/measurements.json')
-const marks = { start: '<!-- results: npm run bench -- --save -->', end: '<!-- end of results -->' }
 
 /** One line per case, then the ratios between compared cases. */
 export function summaryOf(cases: readonly CaseResult[]): string {
   const lines = cases.map(({ case: name, unit, min, median, max, meta }) => {
     const [low, middle, high] = [min, median, max].map((value) => value.toLocaleString('en'))
     const more = Object.entries(meta).map(([key, value]) => `${key} ${value.toLocaleString('en')}`)
-    return `${name.padEnd(28)} ${middle} ${unit} (${low} to ${high})\n    ${more.join(', ')}`
+    return `${name.padEnd(34)} ${middle} ${unit} (${low} to ${high})\n    ${more.join(', ')}`
   })
   for (const ours of cases) {
     for (const theirs of cases.filter((other) => comparedWith(ours.case).includes(other.case))) {
@@ -28,16 +28,26 @@ export function summaryOf(cases: readonly CaseResult[]): string {
 }
 
 /**
- * Replaces the saved results and the pages that show them.
+ * Replaces the saved loopback results, their chart and their table.
  *
  * @returns the path of the results file
  */
-export function saveReport(report: Report): string {
-  rmSync(results, { recursive: true, force: true })
-  mkdirSync(results)
-  const file = join(results, `${report.machine.date.slice(0, 10)}.json`)
-  writeFileSync(file, `${JSON.stringify(report, null, 2)}\n`)
-  writePages(report)
+export function saveTable(report: Report): string {
+  const file = saveResults('loopback', report)
+  writeFileSync(join(results, 'chart.svg'), chartOf(report.cases))
+  replaceSection('README.md', '--table', resultsPage(report))
+  return file
+}
+
+/**
+ * Replaces the saved results of `--headline`, and the sections of both READMEs that show them.
+ *
+ * @returns the path of the results file
+ */
+export function saveHeadline(report: Report): string {
+  const file = saveResults('headline', report)
+  replaceSection('README.md', '--headline', headlinePage(report))
+  replaceSection('../README.md', '--headline', headlineSummary(report))
   return file
 }
 
@@ -61,11 +71,19 @@ export function saveMeasurements({ machine, cases }: Report): string {
   return measurements
 }
 
-function writePages(report: Report): void {
-  writeFileSync(join(results, 'chart.svg'), chartOf(report.cases))
-  const readme = join(folder, 'README.md')
-  const text = readFileSync(readme, 'utf8')
-  const [before = '', rest = ''] = text.split(marks.start)
-  const [, after = ''] = rest.split(marks.end)
-  writeFileSync(readme, `${before}${marks.start}\n\n${resultsPage(report)}\n\n${marks.end}${after}`)
+function saveResults(name: string, report: Report): string {
+  const file = join(results, `${name}.json`)
+  writeFileSync(file, `${JSON.stringify(report, null, 2)}\n`)
+  return file
+}
+
+/** Replaces the text between the two comments that mark the results of a flag. */
+function replaceSection(page: string, flag: string, section: string): void {
+  const file = join(folder, page)
+  const text = readFileSync(file, 'utf8')
+  const mark = `<!-- results: npm run bench -- ${flag} --save -->`
+  const start = text.indexOf(mark)
+  const end = text.indexOf('<!-- end of results -->', start)
+  if (start === -1 || end === -1) throw new Error(`${file} has no section marked ${mark}`)
+  writeFileSync(file, `${text.slice(0, start)}${mark}\n\n${section}\n\n${text.slice(end)}`)
 }

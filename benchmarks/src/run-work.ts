@@ -20,15 +20,17 @@ const messagesPerClockRead = 64
 const alonePeriodMs = 1
 
 export async function runWork(client: Client, work: Work): Promise<Sent> {
-  if (work.kind === 'cluster') throw new Error('a cluster workload does not run in a pair')
+  if (work.kind === 'cluster' || work.kind === 'idle' || work.kind === 'start') {
+    throw new Error(`the workload "${work.kind}" does not run in a pair`)
+  }
   if (work.kind === 'oneway') return sendMessages(client, work.ms, work.bytes)
   if (work.kind === 'own') {
     const startedNs = process.hrtime.bigint()
     const { value, more } = await offered(client, 'own')(work.count)
     return { startedNs, endedNs: process.hrtime.bigint(), count: work.count, value, more }
   }
-  if (work.kind === 'contract') {
-    const call = offered(client, 'call')
+  if (work.kind === 'contract' || work.kind === 'object') {
+    const call = offered(client, work.kind === 'contract' ? 'call' : 'requestObject')
     return keepInFlight(work, () => call(work.bytes))
   }
   if (work.kind === 'lock') {
@@ -151,7 +153,7 @@ function percentilesMs(histogram: Histogram) {
   return { p50Ms: at(50), p90Ms: at(90), p99Ms: at(99), p999Ms: at(99.9) }
 }
 
-function offered<Name extends 'send' | 'store' | 'request' | 'call' | 'lock' | 'own'>(
+function offered<Name extends Exclude<keyof Client, 'close'>>(
   client: Client,
   name: Name,
 ): NonNullable<Client[Name]> {

@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import { generateGossipKey } from 'nodosum'
 import { freePort } from '../../tools/check/src/free-ports.ts'
 import { Child } from './child.ts'
-import type { Command, Reply, Start } from './cluster-process.ts'
-import { credentialsOf } from './credentials.ts'
+import type { Command, Reply, Start, Variant } from './cluster-process.ts'
+import { identityOf } from './credentials.ts'
 
 export type Member = Child<Command, Reply>
 export type ForAll = <Result>(
@@ -20,6 +20,7 @@ interface ClusterOptions {
   readonly isBuilt: boolean
   /** Average time before a node contacts the next one. Without it, they connect as fast as the cores allow. */
   readonly connectPauseMs?: number
+  readonly variant?: Variant
 }
 
 /** Seconds since all processes started. */
@@ -40,10 +41,11 @@ export class RunningCluster {
   startTimes: StartTimes = { viewsCompleteS: Number.NaN, allConnectedS: Number.NaN }
   readonly #directory = mkdtempSync(join(tmpdir(), 'nodosum-benchmark-'))
 
-  private constructor({ nodes, isBuilt }: ClusterOptions) {
+  private constructor({ nodes, isBuilt, variant }: ClusterOptions) {
     const script = isBuilt ? '../dist/cluster-process.js' : 'cluster-process.ts'
     const ids = Array.from({ length: nodes }, (_, at) => `node-${at + 1}`)
-    this.members = new Map(ids.map((id) => [id, new Child(id, script, [id])]))
+    const entry = variant?.entry ?? 'nodosum'
+    this.members = new Map(ids.map((id) => [id, new Child(id, script, [id, entry])]))
   }
 
   /** Resolves when all nodes are connected to all others. */
@@ -67,15 +69,14 @@ export class RunningCluster {
     rmSync(this.#directory, { recursive: true, force: true })
   }
 
-  async #connect({ transport, connectPauseMs = 0 }: ClusterOptions): Promise<StartTimes> {
+  async #connect({ transport, connectPauseMs = 0, variant }: ClusterOptions): Promise<StartTimes> {
     const gossipKey = generateGossipKey()
     const firstPort = await freePort()
     const starts = new Map<string, Command>()
     for (const id of this.members.keys()) {
-      const { certificatePem, keyPem, caPem } = await credentialsOf(this.#directory, id)
-      const identity = { certificate: certificatePem, key: keyPem, ca: caPem }
+      const identity = await identityOf(this.#directory, id)
       const port = starts.size === 0 ? firstPort : 0
-      starts.set(id, { command: 'start', identity, gossipKey, transport, port, firstPort })
+      starts.set(id, { command: 'start', identity, gossipKey, transport, port, firstPort, variant })
     }
     const startedMs = performance.now()
     await this.all(async (member, id) => {

@@ -4,9 +4,9 @@
 export type Work =
   /** One-way messages, sent as fast as they are accepted. */
   | { readonly kind: 'oneway'; readonly ms: number; readonly bytes: number }
-  /** Requests with a fixed number in flight; `contract` uses typed requests. */
+  /** Requests with a fixed number in flight; `object` sends an object instead of bytes, and `contract` validates it. */
   | {
-      readonly kind: 'request' | 'contract'
+      readonly kind: 'request' | 'object' | 'contract'
       readonly ms: number
       readonly bytes: number
       readonly inFlight: number
@@ -31,6 +31,16 @@ export type Work =
   | { readonly kind: 'latency'; readonly ms: number; readonly bytes: number }
   /** A cluster of `nodes` processes, from start to shutdown. */
   | { readonly kind: 'cluster'; readonly ms: number; readonly nodes: number }
+  /** An idle cluster of `peers` + 1 processes. `entry` is the URL of another version of `nodosum`. */
+  | {
+      readonly kind: 'idle'
+      readonly ms: number
+      readonly peers: number
+      readonly hasAdmin: boolean
+      readonly entry?: string | undefined
+    }
+  /** `import` and `createNode` in a new process. */
+  | { readonly kind: 'start'; readonly entry?: string | undefined }
   /** A subject-specific measurement over `count` items. */
   | { readonly kind: 'own'; readonly count: number }
 
@@ -38,6 +48,8 @@ export type Work =
 export interface Server {
   /** The address for the sender, or null if both ends are in the sending process. */
   readonly address: unknown
+  /** The broker's process, whose CPU time counts as the receiver's. */
+  readonly brokerPid?: number | undefined
   close(): Promise<void>
 }
 
@@ -48,7 +60,9 @@ export interface Client {
   request?(payload: Buffer): Promise<unknown>
   /** Sends a durable message. Resolves when it is acknowledged. */
   store?(payload: Buffer): Promise<unknown>
-  /** Sends a request whose payload and reply are validated by a schema. */
+  /** Sends a request with an object of this encoded size. */
+  requestObject?(bytes: number): Promise<unknown>
+  /** Sends the same object through a contract, which validates the payload and the reply. */
   call?(bytes: number): Promise<unknown>
   /** Acquires and releases a lock. */
   lock?(name: string): Promise<unknown>

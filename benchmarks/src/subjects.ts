@@ -4,14 +4,18 @@ import type { Subject } from './subject.ts'
 /** The query part of a subject name, such as `transport-quic?packetBytes=1350`. */
 type Settings = Readonly<Record<string, string>>
 
-const subjects: Readonly<Record<string, (settings: Settings) => Promise<Subject>>> = {
+type Load = (settings: Settings, host?: string) => Promise<Subject>
+
+const subjects: Readonly<Record<string, Load>> = {
   // The whole messaging layer; `entry` is the index file of another version of it.
-  quic: async ({ entry }) => (await import('./whole-node.ts')).nodesOver('quic', { entry }),
+  auto: async (_, host) => (await import('./whole-node.ts')).nodesOver('auto', { host }),
+  quic: async ({ entry }, host) =>
+    (await import('./whole-node.ts')).nodesOver('quic', { entry, host }),
   'h2-scraped': async () =>
     (await import('./whole-node.ts')).nodesOver('h2', { monitor: 'prometheus' }),
   'h2-watched': async () =>
     (await import('./whole-node.ts')).nodesOver('h2', { monitor: 'dashboard' }),
-  h2: async ({ entry }) => (await import('./whole-node.ts')).nodesOver('h2', { entry }),
+  h2: async ({ entry }, host) => (await import('./whole-node.ts')).nodesOver('h2', { entry, host }),
   'h2-traced': async () => {
     const { NodeTracerProvider } = await import('@opentelemetry/sdk-trace-node')
     new NodeTracerProvider().register()
@@ -56,7 +60,7 @@ const subjects: Readonly<Record<string, (settings: Settings) => Promise<Subject>
 
   // Competing products.
   'shipped-quic': async () => (await import('./shipped-quic.ts')).shippedQuic,
-  'nats-tls': async () => (await peer('nats')).nats('tls'),
+  'nats-tls': async (_, host) => (await peer('nats')).nats('tls', host),
   nats: async () => (await peer('nats')).nats('plain'),
   jetstream: async () => (await peer('jetstream')).natsJetstream(false),
   'jetstream-synced': async () => (await peer('jetstream')).natsJetstream(true),
@@ -76,9 +80,10 @@ const quic = () => import('./quic-node.ts')
 /** Peers are not part of the workspace; a computed path keeps the compiler from following the import. */
 const peer = (name: string) => import(new URL(`../peers/${name}.ts`, import.meta.url).href)
 
-export function subjectNamed(name: string): Promise<Subject> {
+/** @param host this process's address on a link; without it, subjects use loopback */
+export function subjectNamed(name: string, host?: string): Promise<Subject> {
   const [id = '', settings = ''] = name.split('?')
   const load = subjects[id]
   if (load === undefined) throw new Error(`Unknown subject: ${id}`)
-  return load(Object.fromEntries(new URLSearchParams(settings)))
+  return load(Object.fromEntries(new URLSearchParams(settings)), host)
 }

@@ -1,20 +1,34 @@
-/** Renders the README's results: the method, the table and the cluster measurements. */
+/** Renders the README's loopback results: the method, the table and the cluster measurements. */
+import type { Machine } from './machine.ts'
 import { productsOf } from './products.ts'
 import type { CaseResult, Report } from './statistics.ts'
 
 export function resultsPage({ machine, cases }: Report): string {
-  const { date, commit, node, cpu, cores, memoryGiB } = machine
   const rounds = Math.max(...cases.map((one) => one.rounds.length))
   return [
     '![Requests and messages per second, by product](results/chart.svg)',
-    `Messages of 128 bytes between two processes on one machine; a broker, if any, is a third process. \
-Medians of ${rounds} interleaved rounds, on ${date.slice(0, 10)}, commit ${commit.slice(0, 7)}, \
-Node ${node.slice(1)}, ${cores} cores of ${cpu}, ${memoryGiB} GiB.`,
+    `Messages of 128 bytes between two processes on loopback; a broker, if any, is a third process. \
+Medians of ${rounds} interleaved rounds, ${runText(machine)}.`,
     tableOf(cases),
     clustersOf(cases),
   ]
     .filter((part) => part !== '')
     .join('\n\n')
+}
+
+/** The date, the commit and the machine of a run. */
+export function runText({ date, commit, node, cpu, cores, memoryGiB }: Machine): string {
+  return `on ${date.slice(0, 10)}, commit ${commit.slice(0, 7)}, Node ${node.slice(1)}, \
+${cores} cores of ${cpu}, ${memoryGiB} GiB`
+}
+
+/** A table whose first column has labels, and whose other columns are aligned right. */
+export function markdownTable(
+  heads: readonly string[],
+  rows: readonly (readonly string[])[],
+): string {
+  const alignments = heads.map((_, at) => (at === 0 ? '---' : '---:'))
+  return [heads, alignments, ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n')
 }
 
 interface Column {
@@ -36,7 +50,6 @@ const columns: readonly Column[] = [
     work: 'latency',
     cell: (result) => times(result, 'p50Ms', 'p90Ms', 'p99Ms', 'p999Ms'),
   },
-  { head: 'typed calls/s, 64 in flight', work: 'contract-64', cell: formatMedian },
   { head: 'stored messages/s, 64 in flight', work: 'stored-64', cell: formatMedian },
   { head: 'locks/s, 64 callers', work: 'lock-64', cell: formatMedian },
 ]
@@ -44,18 +57,16 @@ const columns: readonly Column[] = [
 /** The columns for which there are results. */
 function tableOf(cases: readonly CaseResult[]): string {
   const shown = columns.filter(({ work }) => cases.some((one) => one.case.endsWith(`-${work}`)))
-  const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`
-  return [
-    `| ${line(shown.map(({ head }) => head))}`,
-    line(['---', ...shown.map(() => '---:')]),
-    ...productsOf(cases).map(({ name, isOurs, results }) => {
+  return markdownTable(
+    ['', ...shown.map(({ head }) => head)],
+    productsOf(cases).map(({ name, isOurs, results }) => {
       const cells = shown.map(({ work, cell }) => {
         const result = results.get(work)
         return result === undefined ? '' : cell(result)
       })
-      return line([isOurs ? `**${name}**` : name, ...cells])
+      return [isOurs ? `**${name}**` : name, ...cells]
     }),
-  ].join('\n')
+  )
 }
 
 function formatMedian({ median }: CaseResult): string {
@@ -78,8 +89,8 @@ function clustersOf(cases: readonly CaseResult[]): string {
       const of = (key: string): string => (meta[key] ?? Number.NaN).toFixed(1)
       return (
         `- **${name.slice('cluster-'.length)} nodes** (${rounds.length} rounds): every view complete after ${of('viewsCompleteS')} s, ` +
-        `full mesh after ${of('allConnectedS')} s; idle: ${of('restingMiB')} MiB and ` +
-        `${of('restingCorePercent')} % of a core each; ${median.toLocaleString('en')} messages/s in total; ` +
+        `full mesh after ${of('allConnectedS')} s; ${of('restingMiB')} MiB each when idle; ` +
+        `${median.toLocaleString('en')} messages/s in total; ` +
         `a request costs ${of('requestCpuUs')} µs of CPU time at both ends together.`
       )
     })

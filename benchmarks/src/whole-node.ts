@@ -4,9 +4,10 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Node, NodeOptions } from 'nodosum'
 import { z } from 'zod'
+import { identityOf } from './credentials.ts'
 import type { Subject } from './subject.ts'
 
-type Transport = 'quic' | 'h2'
+type Transport = 'auto' | 'quic' | 'h2'
 type Nodosum = typeof import('nodosum')
 
 const Note = z.object({ id: z.number(), sku: z.string(), text: z.string() })
@@ -19,27 +20,57 @@ const scrapeEveryMs = 1_000
 /** The monitoring load on both nodes during the run: Prometheus or an open dashboard. */
 export type Monitor = 'prometheus' | 'dashboard'
 
-/** @param entry the package's index file; without it, the workspace's own */
+interface NodeSettings {
+  /** The package's index file; without it, the workspace's own. */
+  readonly entry?: string | undefined
+  readonly monitor?: Monitor
+  /** This process's address on a link; without it, the nodes use loopback. */
+  readonly host?: string | undefined
+}
+
+/** The receiver's address. Nodes on loopback find each other through their directory instead. */
+interface Invitation {
+  readonly seed: string
+  readonly gossipKey: string
+}
+
+/** Each end of a link has a network namespace to itself, so the port is free. */
+const linkPort = 6969
+
 export function nodesOver(
   transport: Transport,
-  { entry, monitor }: { readonly entry?: string | undefined; readonly monitor?: Monitor } = {},
+  { entry, monitor, host }: NodeSettings = {},
 ): Subject {
   const load = async (): Promise<Nodosum> =>
     entry === undefined ? import('nodosum') : import(pathToFileURL(entry).href)
   const contractOf = ({ contract, request }: Nodosum) =>
     contract('benchmark-notes', { echo: request({ input: Note, output: Note }) })
-  const optionsOf = (directory: string, nodeId: string): NodeOptions => ({
+  const optionsOf = async (
+    directory: string,
+    nodeId: string,
+    { seed, gossipKey }: Invitation,
+  ): Promise<NodeOptions> => ({
     cluster: 'benchmark',
     nodeId,
     transport,
-    profile: 'development',
-    developmentDirectory: directory,
     dataDirectory: join(directory, nodeId),
     join: { alone: nodeId === 'receiver' },
-    // Open-loop load continues during the receiver's GC pauses. At 100,000 requests per second, the default
-    // queue of 1,024 fills in 10 ms.
-    layers: { messaging: { requestQueueMax: 65_536 } },
     ...(monitor === 'dashboard' ? { admin: { port: 0 } } : {}),
+    ...(host === undefined
+      ? {
+          profile: 'development',
+          developmentDirectory: directory,
+          // Open-loop load continues during the receiver's GC pauses. At 100,000 requests per second, the
+          // default queue of 1,024 fills in 10 ms.
+          layers: { messaging: { requestQueueMax: 65_536 } },
+        }
+      : {
+          listen: { host, port: linkPort },
+          discovery: { seeds: [seed] },
+          identity: await identityOf(directory, nodeId),
+          gossipKeys: [gossipKey],
+          logLevel: 'error',
+        }),
   })
 
   /** Starts monitoring and returns a function that stops it. */
@@ -56,8 +87,9 @@ export function nodesOver(
   return {
     async serve(directory, onMessage) {
       const nodosum = await load()
+      const invitation = { seed: `${host}:${linkPort}`, gossipKey: nodosum.generateGossipKey() }
       const node: Node = await nodosum.createNode({
-        ...optionsOf(directory, 'receiver'),
+        ...(await optionsOf(directory, 'receiver', invitation)),
         applications: [contractOf(nodosum).implement({ echo: (note) => note })],
       })
       node
@@ -66,7 +98,7 @@ export function nodesOver(
         .onRequest((payload) => payload)
       const stopMonitoring = startMonitoring(nodosum, node)
       return {
-        address: node.id,
+        address: invitation,
         close: () => {
           stopMonitoring()
           return node.close()
@@ -76,12 +108,20 @@ export function nodesOver(
 
     async connect(directory, address) {
       const nodosum = await load()
-      const node = await nodosum.createNode(optionsOf(directory, 'sender'))
+      const node = await nodosum.createNode(
+        await optionsOf(directory, 'sender', address as Invitation),
+      )
       const stopMonitoring = startMonitoring(nodosum, node)
       const application = node.application('benchmark')
       const notes = contractOf(nodosum)
-      const to = String(address)
+      const to = 'receiver'
       let text = ''
+      const noteOf = (bytes: number): z.infer<typeof Note> => {
+        const length = bytes - noteBytes
+        // Build a flat string, like real payloads: `repeat` returns a rope that V8 has to flatten.
+        if (text.length !== length) text = Buffer.alloc(length, 'x').toString()
+        return { id: 1, sku: 'tea', text }
+      }
       return {
         send: (payload) =>
           application.trySend(to, payload) === 'accepted'
@@ -89,12 +129,8 @@ export function nodesOver(
             : application.send(to, payload),
         request: (payload) => application.request(to, payload),
         store: (payload) => application.send(to, payload, { guarantee: 'at-least-once' }),
-        call: (bytes) => {
-          const length = bytes - noteBytes
-          // Build a flat string, like real payloads: `repeat` returns a rope that V8 has to flatten.
-          if (text.length !== length) text = Buffer.alloc(length, 'x').toString()
-          return node.request(notes.echo, { id: 1, sku: 'tea', text }, { to })
-        },
+        requestObject: (bytes) => application.request(to, noteOf(bytes)),
+        call: (bytes) => node.request(notes.echo, noteOf(bytes), { to }),
         close: () => {
           stopMonitoring()
           return node.close()

@@ -1,57 +1,115 @@
 import { describe, expect, it } from 'vitest'
-import { cases, comparedWith, tableCases } from '../src/cases.ts'
+import { casesWithBaseline, comparedWith, tableCases } from '../src/cases.ts'
 import { chartOf } from '../src/chart.ts'
-import { checkGoals, goalCases } from '../src/goals.ts'
+import { goalLines } from '../src/goal-table.ts'
+import { casesOfGoal, checkGoals, type GoalResult, goals, isFailure } from '../src/goals.ts'
+import { headlinePage, headlineSummary } from '../src/headline.ts'
 import { runWork } from '../src/run-work.ts'
-import type { CaseResult } from '../src/statistics.ts'
+import { scheduleOf } from '../src/schedule.ts'
+import { type CaseResult, median } from '../src/statistics.ts'
 import { resultsPage } from '../src/table.ts'
 
-function result(name: string, median: number): CaseResult {
-  return { case: name, unit: '', rounds: [median], min: median, median, max: median, meta: {} }
+const machine = {
+  date: '2026-12-18T10:00:00Z',
+  commit: 'abcdef012345',
+  isClean: true,
+  node: 'v24.21.0',
+  platform: 'linux-x64',
+  cpu: 'a processor',
+  cores: 2,
+  memoryGiB: 24,
+}
+
+/** A single value stands for five equal rounds. */
+function result(name: string, values: number | readonly number[]): CaseResult {
+  const rounds = typeof values === 'number' ? Array.from({ length: 5 }, () => values) : values
+  const [min, max] = [Math.min(...rounds), Math.max(...rounds)]
+  return { case: name, unit: '', rounds, min, median: median(rounds), max, meta: {} }
 }
 
 describe('goals', () => {
-  const isMet = (results: readonly CaseResult[], text: string) =>
-    checkGoals(results).find((one) => one.text.includes(text))?.isMet
-
-  it('check a ratio against its limit', () => {
-    const nats = result('nats-tls-request-64', 100)
-    const text = 'h2-request-64 / nats-tls-request-64'
-    expect(isMet([result('h2-request-64', 1_000), nats], text)).toBe(true)
-    expect(isMet([result('h2-request-64', 999), nats], text)).toBe(false)
-  })
-
-  it('are missed when a case was not measured', () => {
-    expect(checkGoals([]).map((one) => one.isMet)).not.toContain(true)
-  })
-
-  it('name cases that exist', () => {
-    const names = new Set(cases.map(({ name }) => name))
-    const missing = [...goalCases, ...tableCases].filter(
-      (name) => !names.has(name) && !name.startsWith('baseline-'),
+  const checked = (title: string, ...results: readonly CaseResult[]): GoalResult =>
+    checkGoals(results).find(({ goal }) => goal.title.startsWith(title)) as GoalResult
+  const againstNats = (ours: number | number[], theirs: number | number[] = 100): GoalResult =>
+    checked(
+      'requests, HTTP/2 ÷ NATS',
+      result('h2-request-64', ours),
+      result('nats-tls-request-64', theirs),
     )
-    expect(missing).toEqual([])
+
+  it('fail below their floor, and only report the distance to their aim', () => {
+    expect(isFailure(againstNats(499), new Set())).toBe(true)
+    expect(isFailure(againstNats(500), new Set())).toBe(false)
+    expect(goalLines([againstNats(499)])).toMatch(/^MISSED .* = 4\.99 /)
+    expect(goalLines([againstNats(800)])).toMatch(/^met .*aim 10: needs 25 % more$/)
+    expect(goalLines([againstNats(1_000)])).toMatch(/aim 10: reached$/)
+  })
+
+  it('compare CPU time, not throughput, where the goal is a cost', () => {
+    const withCpu = (name: string, us: number): CaseResult => ({
+      ...result(name, 1_000),
+      series: { cpuUsPerMessage: result(name, us).rounds },
+    })
+    const autoAt = (us: number): GoalResult =>
+      checked(
+        'CPU time per request of 128 B',
+        withCpu('auto-mtu1500-request-64', us),
+        withCpu('h2-mtu1500-request-64', 100),
+      )
+    expect(autoAt(116).status).toBe('missed')
+    expect(goalLines([autoAt(110)])).toMatch(/^met .*aim 1: needs 9 % less$/)
+  })
+
+  it('pair the rounds, so that a slowdown in the middle of a round does not decide', () => {
+    // The ratio of the medians is 3.
+    const { value } = againstNats([600, 600, 300, 300, 300], [100, 100, 100, 50, 50])
+    expect(value).toBe(6)
+  })
+
+  it('are not measured without both cases, or with fewer than five rounds', () => {
+    expect(new Set(checkGoals([]).map(({ status }) => status))).toEqual(new Set(['not measured']))
+    expect(againstNats(1_000, []).status).toBe('not measured')
+    expect(againstNats([1_000, 1_000, 1_000, 1_000]).status).toBe('not measured')
+  })
+
+  it('fail without a measurement only if their cases were selected', () => {
+    const unmeasured = againstNats(1_000, [])
+    expect(isFailure(unmeasured, new Set(casesOfGoal(unmeasured.goal)))).toBe(true)
+    expect(isFailure(unmeasured, new Set(['h2-request-64']))).toBe(false)
+  })
+
+  it('name cases that exist, and whose rounds are interleaved at least five times', () => {
+    const cases = casesWithBaseline('/release')
+    const names = new Set(cases.map(({ name }) => name))
+    const named = [...goals.flatMap(casesOfGoal), ...tableCases]
+    expect(named.filter((name) => !names.has(name))).toEqual([])
+    for (const goal of goals) {
+      const compared = cases.filter(({ name }) => casesOfGoal(goal).includes(name))
+      expect(new Set(compared.map(({ group }) => group)).size, goal.title).toBe(1)
+      const { starts, rounds } = scheduleOf(compared, { isBrief: false, isPaired: true })
+      expect(starts * rounds, goal.title).toBeGreaterThanOrEqual(5)
+    }
   })
 })
 
-it('a typed request is compared with an untyped one and with an earlier version', () => {
+it('the headline shows results from the link, and never substitutes those from loopback', () => {
+  const loopback = [result('h2-request-64', 400_000), result('quic-request-64', 400_000)]
+  const cases = [...loopback, result('auto-mtu1500-request-64', 123_000)]
+  for (const render of [headlineSummary, headlinePage]) {
+    expect(render({ machine, cases })).toContain('123,000')
+    expect(render({ machine, cases })).not.toContain('400,000')
+    expect(render({ machine, cases: loopback })).toContain('Not measured')
+  }
+})
+
+it('a typed request is compared with an untyped one of the same object and with an earlier version', () => {
   expect(comparedWith('h2-contract-64')).toEqual(
-    expect.arrayContaining(['h2-request-64', 'baseline-h2-contract-64']),
+    expect.arrayContaining(['h2-object-64', 'baseline-h2-contract-64']),
   )
 })
 
 it('chart and table show each product that was measured, and no other', () => {
   const results = [result('h2-request-64', 400_000), result('redis-request-64', 59_000)]
-  const machine = {
-    date: '2026-12-18T10:00:00Z',
-    commit: 'abcdef012345',
-    isClean: true,
-    node: 'v24.21.0',
-    platform: 'linux-x64',
-    cpu: 'a processor',
-    cores: 2,
-    memoryGiB: 24,
-  }
   const page = resultsPage({ machine, cases: results })
   for (const text of [chartOf(results), page]) {
     expect(text).toContain('Nodosum, HTTP/2')

@@ -1,0 +1,51 @@
+/** The number and the length of the rounds in which a group of cases is measured. */
+import type { Case } from './cases.ts'
+
+export interface Schedule {
+  /** How often the processes are started. The JIT makes some processes faster than others for their whole life. */
+  readonly starts: number
+  /** Rounds after each start. */
+  readonly rounds: number
+  /** The length of a round, as a share of the workload's `ms`. */
+  readonly length: number
+}
+
+const standard: Schedule = { starts: 1, rounds: 5, length: 1 }
+/** A round with 100 processes takes minutes. */
+const longRoundsMax = 3
+
+/** Short rounds are close in time, so a change in the machine's speed affects both sides of a ratio. */
+const short: Schedule = { starts: 2, rounds: 8, length: 0.2 }
+/** For floors that leave a margin of a few percent. */
+const precise: Schedule = { ...short, starts: 5 }
+
+const pairedSchedules: Readonly<Record<string, Schedule>> = {
+  oneway: precise,
+  'request-64': precise,
+  'object-64': { ...short, starts: 3 },
+  latency: { starts: 1, rounds: 7, length: 0.2 },
+  idle: { ...standard, rounds: 7 },
+  start: { ...standard, rounds: 21 },
+}
+
+interface Choice {
+  readonly isBrief: boolean
+  /** Whether the run is for the goals or the headline. */
+  readonly isPaired: boolean
+  /** Overrides the number of rounds; the processes then start once. */
+  readonly rounds?: number | undefined
+}
+
+export function scheduleOf(
+  group: readonly Case[],
+  { isBrief, isPaired, rounds }: Choice,
+): Schedule {
+  if (isBrief) return { ...standard, rounds: 1 }
+  if (group.some(({ isLong }) => isLong)) {
+    return { ...standard, rounds: Math.min(rounds ?? standard.rounds, longRoundsMax) }
+  }
+  const [first] = group
+  const paired = first?.link === undefined ? pairedSchedules[first?.group ?? ''] : short
+  const schedule = (isPaired ? paired : undefined) ?? standard
+  return rounds === undefined ? schedule : { ...schedule, starts: 1, rounds }
+}
