@@ -1020,7 +1020,11 @@
   requirement: "load: twice the peak"
   status: done
   where: chaos/src/load
-  tests: [chaos/test/load/real-load.test.ts, chaos/test/load/judgement.test.ts]
+  tests:
+    - chaos/test/load/real-load.test.ts
+    - chaos/test/load/judgement.test.ts
+    - chaos/test/load/goodput.test.ts
+    - chaos/test/load/cpu-quota.test.ts
 - id: 7.4.3
   requirement: "load: growth from 0 to 100 nodes"
   status: done
