@@ -685,33 +685,33 @@
   requirement: "benchmark: requests and responses"
   status: done
   where: benchmarks/src/run-work.ts
-  benchmarks: [h2-request-64, quic-request-64, h2-contract-64]
+  benchmarks: [h2-request-64, quic-request-64, h2-contract-64, auto-mtu1500-request-64]
 - id: 5.2.1
   requirement: p99 below 10 ms on one machine
   status: partial
-  where: benchmarks/src/goals.ts
+  where: benchmarks/src/run-work.ts
   note: Met for sequential requests, and over QUIC at half of the maximum rate. Not met over HTTP/2 at that rate. See benchmarks/README.md.
   benchmarks: [h2-latency, quic-latency]
 - id: 5.2.2
   requirement: p99 below 100 ms between nodes
   status: done
-  where: benchmarks/src/goals.ts
+  where: benchmarks/src/run-work.ts
   benchmarks: [h2-latency, quic-latency]
 - id: 5.2.3
   requirement: more than 10,000 messages per second per node
   status: done
-  where: benchmarks/src/goals.ts
+  where: benchmarks/src/run-work.ts
   benchmarks: [h2-oneway, quic-oneway]
 - id: 5.2.4
   requirement: 100 or more nodes without degradation
   status: partial
-  where: benchmarks/src/goals.ts
+  where: benchmarks/src/cluster.ts
   note: "Not met with all nodes on two cores: throughput falls, and p99 rises to several hundred milliseconds. Not measured on more cores or machines."
   benchmarks: [cluster-100]
 - id: 5.2.5
   requirement: less than 1 GB for an idle node in a cluster of 100
   status: done
-  where: benchmarks/src/goals.ts
+  where: benchmarks/src/cluster.ts
   benchmarks: [cluster-100]
 - id: 5.3.1
   requirement: no string building on the hot path

@@ -323,5 +323,5 @@ export function shortened(work: Work, share: number): Work {
 export function brief(work: Work): Work {
   if (work.kind === 'own') return { ...work, count: Math.ceil(work.count / 50) }
   if (work.kind === 'idle') return { ...work, ms: 20, peers: 1 }
-  return shortened(work, 1 / 20)
+  return 'ms' in work ? { ...work, ms: Math.min(work.ms, roundMs) / 20 } : work
 }

@@ -9,7 +9,7 @@ const panels = [
 const size = { width: 880, row: 26, bar: 16, top: 40, labels: 200, panel: 340, metric: 80 }
 
 const style = `text { font: 13px system-ui, sans-serif; fill: #1f2328 }
-  .title { font-usage: 600 }
+  .title { font-weight: 600 }
   .ours { fill: #0969da }
   .theirs { fill: #9aa4af }
   @media (prefers-color-scheme: dark) {

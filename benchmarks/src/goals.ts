@@ -17,8 +17,6 @@ export type Goal = {
   readonly isDurable?: boolean
 } & ({ readonly atLeast: number } | { readonly atMost: number })
 
-const transports = Object.entries({ h2: 'HTTP/2', quic: 'QUIC' })
-
 export const goals: readonly Goal[] = [
   {
     title: 'requests, HTTP/2 ÷ NATS',
@@ -34,44 +32,90 @@ export const goals: readonly Goal[] = [
     atLeast: 3,
     aim: 7,
   },
-  ...transports.map(([subject, name]) => ({
-    title: `one-way messages, ${name} ÷ NATS`,
-    of: `${subject}-oneway`,
+  {
+    title: 'one-way messages, HTTP/2 ÷ NATS',
+    of: 'h2-oneway',
     to: 'nats-tls-oneway',
     atLeast: 3,
     aim: 6,
-  })),
-  ...Object.entries({ 'request-64': 'requests', oneway: 'one-way messages' }).flatMap(
-    ([work, what]) =>
-      transports.map(([subject, name]) => ({
-        title: `${what}, ${name} ÷ baseline`,
-        of: `${subject}-${work}`,
-        to: `baseline-${subject}-${work}`,
-        atLeast: 0.95,
-        aim: 1.2,
-      })),
-  ),
-  ...transports.map(([subject, name]) => ({
-    title: `typed ÷ untyped requests with the same object, ${name}`,
-    of: `${subject}-contract-64`,
-    to: `${subject}-object-64`,
+  },
+  {
+    title: 'one-way messages, QUIC ÷ NATS',
+    of: 'quic-oneway',
+    to: 'nats-tls-oneway',
+    atLeast: 3,
+    aim: 6,
+  },
+  {
+    title: 'requests, HTTP/2 ÷ baseline',
+    of: 'h2-request-64',
+    to: 'baseline-h2-request-64',
+    atLeast: 0.95,
+    aim: 1.2,
+  },
+  {
+    title: 'requests, QUIC ÷ baseline',
+    of: 'quic-request-64',
+    to: 'baseline-quic-request-64',
+    atLeast: 0.95,
+    aim: 1.2,
+  },
+  {
+    title: 'one-way messages, HTTP/2 ÷ baseline',
+    of: 'h2-oneway',
+    to: 'baseline-h2-oneway',
+    atLeast: 0.95,
+    aim: 1.2,
+  },
+  {
+    title: 'one-way messages, QUIC ÷ baseline',
+    of: 'quic-oneway',
+    to: 'baseline-quic-oneway',
+    atLeast: 0.95,
+    aim: 1.2,
+  },
+  {
+    title: 'typed ÷ untyped requests with the same object, HTTP/2',
+    of: 'h2-contract-64',
+    to: 'h2-object-64',
     atLeast: 0.9,
-  })),
-  ...transports.map(([subject, name]) => ({
-    title: `p99 at half of each one's maximum rate, ${name} ÷ NATS`,
-    of: `${subject}-latency`,
+  },
+  {
+    title: 'typed ÷ untyped requests with the same object, QUIC',
+    of: 'quic-contract-64',
+    to: 'quic-object-64',
+    atLeast: 0.9,
+  },
+  {
+    title: "p99 at half of each one's maximum rate, HTTP/2 ÷ NATS",
+    of: 'h2-latency',
     to: 'nats-tls-latency',
     atMost: 1,
     aim: 0.3,
-  })),
-  ...Object.entries({ 'request-64': '128 B', 'request-16k': '16 KiB' }).map(([work, size]) => ({
-    title: `CPU time per request of ${size} at MTU 1,500, auto ÷ HTTP/2`,
-    of: `auto-mtu1500-${work}`,
-    to: `h2-mtu1500-${work}`,
-    metric: 'cpuUsPerMessage' as const,
+  },
+  {
+    title: "p99 at half of each one's maximum rate, QUIC ÷ NATS",
+    of: 'quic-latency',
+    to: 'nats-tls-latency',
+    atMost: 1,
+    aim: 0.3,
+  },
+  {
+    title: 'CPU time per request of 128 B at MTU 1,500, auto ÷ HTTP/2',
+    of: 'auto-mtu1500-request-64',
+    to: 'h2-mtu1500-request-64',
+    metric: 'cpuUsPerMessage',
     atMost: 1.15,
     aim: 1,
-  })),
+  },
+  {
+    title: 'CPU time per request of 16 KiB at MTU 1,500, auto ÷ HTTP/2',
+    of: 'auto-mtu1500-request-16k',
+    to: 'h2-mtu1500-request-16k',
+    metric: 'cpuUsPerMessage',
+    atMost: 1.15,
+    aim: 1,
+  },
   {
     title: 'idle CPU time with 10 peers ÷ baseline',
     of: 'idle',

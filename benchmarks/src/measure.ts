@@ -74,7 +74,7 @@ async function runRounds(
       const key = isBrief ? `${subject} ${link}` : name
       run.pair = pairs.get(key) ?? (await Pair.start(subject, link))
       pairs.set(key, run.pair)
-      await run.pair.round(brief(withoutPauses(work)))
+      await run.pair.round(brief(warmUpWork(work)))
       if (!isBrief) await warmUp(run.pair, run.one)
     })
     for (let at = 0; at < schedule.rounds; at++) {
@@ -102,8 +102,7 @@ async function runRounds(
 
 /** Warms up the JIT and the flow-control windows, and lets `auto` choose its transport. */
 async function warmUp(pair: Pair, { subject, work: measured }: Case): Promise<void> {
-  const work = withoutPauses(measured)
-  if (work.kind === 'latency') return
+  const work = warmUpWork(measured)
   const deadlineMs = performance.now() + moveMsMax
   while (subject === 'auto' && performance.now() < deadlineMs) {
     const { udpPercent = 0 } = (await pair.round(work)).more
@@ -112,8 +111,10 @@ async function warmUp(pair: Pair, { subject, work: measured }: Case): Promise<vo
   await pair.round(work)
 }
 
-/** Sending one at a time makes too few calls for the JIT to optimise them. */
-function withoutPauses(work: Work): Work {
+/** Sending one at a time makes too few calls for the JIT to optimise them, and open-loop rounds are long. */
+function warmUpWork(work: Work): Work {
+  if (work.kind === 'latency')
+    return { kind: 'request', ms: 1_000, bytes: work.bytes, inFlight: 64 }
   if (work.kind !== 'alone') return work
   const { ms, bytes, isRequest } = work
   return isRequest ? { kind: 'request', ms, bytes, inFlight: 64 } : { kind: 'oneway', ms, bytes }
