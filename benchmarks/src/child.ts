@@ -89,6 +89,16 @@ export class Child<
     })
   }
 
+  /** Calls the listener for every response of this kind. */
+  on<Kind extends Reply['reply']>(
+    kind: Kind,
+    listener: (reply: Extract<Reply, { reply: Kind }>) => void,
+  ): void {
+    this.#process.on('message', (message: Reply) => {
+      if (message.reply === kind) listener(message as Extract<Reply, { reply: Kind }>)
+    })
+  }
+
   async close(command: Command): Promise<void> {
     const child = this.#process
     if (child.exitCode !== null || child.signalCode !== null) return

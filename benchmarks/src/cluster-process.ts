@@ -78,6 +78,8 @@ export type Reply =
       /** Reported as undelivered, by error code. */
       readonly dropped: Readonly<Record<string, number>>
     }
+  /** Sent without a command, whenever this node declares a member failed. */
+  | { readonly reply: 'declared-failed'; readonly nodeId: string }
   | { readonly reply: 'requested'; readonly count: number }
   | { readonly reply: 'scraped'; readonly ms: number }
 
@@ -112,6 +114,10 @@ async function start({
     gossipKeys: [gossipKey],
     logLevel: 'error',
     ...(variant?.hasAdmin === true ? { admin: { port: 0 } } : {}),
+  })
+  node.on('member', ({ kind, member }) => {
+    if (kind !== 'failed' || !process.connected) return
+    process.send?.({ reply: 'declared-failed', nodeId: member.nodeId } satisfies Reply)
   })
   node
     .application('benchmark')

@@ -12,18 +12,27 @@ import type { Work } from './subject.ts'
  * Call `buildPackages()` first. Messages are sent for `ms`. Before that, the processes idle for five times as
  * long, which equals the ping interval.
  */
-export async function clusterRound({
-  nodes,
-  ms,
-}: Extract<Work, { readonly kind: 'cluster' }>): Promise<Round> {
-  await using cluster = await RunningCluster.start({ nodes, isBuilt: true, transport: 'auto' })
+export async function clusterRound(
+  { nodes, ms }: Extract<Work, { readonly kind: 'cluster' }>,
+  onFalseDeath?: (nodeId: string) => void,
+): Promise<Round> {
+  let falseDeaths = 0
+  await using cluster = await RunningCluster.start({
+    nodes,
+    isBuilt: true,
+    transport: 'auto',
+    onFalseDeath: (nodeId) => {
+      falseDeaths += 1
+      onFalseDeath?.(nodeId)
+    },
+  })
   const { members, all, startTimes } = cluster
   const resting = await rest(all, ms * 5)
   const scraped = await members.get('node-1')?.request({ command: 'scrape' }, 'scraped')
   const scrapeMs = scraped?.ms ?? Number.NaN
   const requestCpuUs = await costOfRequests(members, ms)
   const { seconds, count, cpuUs } = await sendToAll(all, ms)
-  const more = { ...startTimes, ...resting, scrapeMs, requestCpuUs }
+  const more = { ...startTimes, ...resting, scrapeMs, requestCpuUs, falseDeaths }
   return { seconds, count, cpuUs, value: count / seconds, more }
 }
 

@@ -21,6 +21,8 @@ interface ClusterOptions {
   /** Average time before a node contacts the next one. Without it, they connect as fast as the cores allow. */
   readonly connectPauseMs?: number
   readonly variant?: Variant
+  /** Called for each node that declares another one failed, until the cluster stops. */
+  readonly onFalseDeath?: (nodeId: string) => void
 }
 
 /** Seconds since all processes started. */
@@ -40,12 +42,18 @@ export class RunningCluster {
   readonly members: ReadonlyMap<string, Member>
   startTimes: StartTimes = { viewsCompleteS: Number.NaN, allConnectedS: Number.NaN }
   readonly #directory = mkdtempSync(join(tmpdir(), 'nodosum-benchmark-'))
+  #isStopping = false
 
-  private constructor({ nodes, isBuilt, variant }: ClusterOptions) {
+  private constructor({ nodes, isBuilt, variant, onFalseDeath }: ClusterOptions) {
     const script = isBuilt ? '../dist/cluster-process.js' : 'cluster-process.ts'
     const ids = Array.from({ length: nodes }, (_, at) => `node-${at + 1}`)
     const entry = variant?.entry ?? 'nodosum'
     this.members = new Map(ids.map((id) => [id, new Child(id, script, [id, entry])]))
+    for (const member of this.members.values()) {
+      member.on('declared-failed', ({ nodeId }) => {
+        if (!this.#isStopping) onFalseDeath?.(nodeId)
+      })
+    }
   }
 
   /** Resolves when all nodes are connected to all others. */
@@ -65,6 +73,7 @@ export class RunningCluster {
     Promise.all([...this.members].map(([id, member]) => request(member, id)))
 
   async [Symbol.asyncDispose](): Promise<void> {
+    this.#isStopping = true
     await this.all((member) => member.close({ command: 'close' }))
     rmSync(this.#directory, { recursive: true, force: true })
   }
