@@ -27,6 +27,8 @@ export class SessionCore implements ReaderHost {
   handler: SessionHandler | null = null
   /** Called on the dialer when the peer asks for a new connection. */
   onRenewal: (() => void) | null = null
+  /** Called with the body of each PATH frame. */
+  onPathReport: ((body: Uint8Array) => void) | null = null
   /** Why the session must end; null while it is open. */
   ending: SessionEnding | null = null
   readonly control: SendStream
@@ -100,6 +102,11 @@ export class SessionCore implements ReaderHost {
     for (const stream of this.#outgoing.values()) sum += stream.sequence
     for (const stream of this.#incoming.values()) sum += stream.sequence
     return sum
+  }
+
+  get hasPausedLane(): boolean {
+    for (const stream of this.#incoming.values()) if (stream.isPaused) return true
+    return false
   }
 
   get lanes(): number {
@@ -200,6 +207,12 @@ export class SessionCore implements ReaderHost {
   askForRenewal(): void {
     if (this.connection === null) return
     this.#urgent.push(connectionFrame(frameType.renew, new Uint8Array(0)))
+    this.wake()
+  }
+
+  reportPath(body: Uint8Array): void {
+    if (this.connection === null) return
+    this.#urgent.push(connectionFrame(frameType.path, body))
     this.wake()
   }
 
@@ -323,6 +336,7 @@ export class SessionCore implements ReaderHost {
       } else if (this.#schedule.isHolding) this.wake()
     } else if (type === frameType.resume) this.#resumed(bytes, start, end)
     else if (type === frameType.renew) this.onRenewal?.()
+    else if (type === frameType.path) this.onPathReport?.(bytes.subarray(start, end))
     else if (type === frameType.goodbye) {
       const goodbye = decodeGoodbye(bytes.subarray(start, end))
       if (goodbye === null) this.broken('GOODBYE is invalid')

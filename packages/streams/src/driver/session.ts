@@ -76,6 +76,9 @@ export class Session implements ConnectionHost {
   #wasClosedIdle = false
   #attachedMs = 0
   #receivedMs = Number.NEGATIVE_INFINITY
+  /** When data last arrived. Unlike `#receivedMs`, it is updated for every chunk. */
+  #lastChunkMs = Number.NEGATIVE_INFINITY
+  #longestSilenceMs = 0
   /** When this end began waiting for an acknowledgement; null if everything is acknowledged. */
   #waitsSinceMs: number | null = null
   #detachedMs = 0
@@ -158,6 +161,20 @@ export class Session implements ConnectionHost {
 
   set onRenewal(callback: (() => void) | null) {
     this.#core.onRenewal = callback
+  }
+
+  /** Called with each report that the peer sends with `reportPath`. Do not retain the bytes. */
+  get onPathReport(): ((report: Uint8Array) => void) | null {
+    return this.#core.onPathReport
+  }
+
+  set onPathReport(callback: ((report: Uint8Array) => void) | null) {
+    this.#core.onPathReport = callback
+  }
+
+  /** Whether a receiver has paused a lane, whose messages then stay unacknowledged. */
+  get hasPausedLane(): boolean {
+    return this.#core.hasPausedLane
   }
 
   get closed(): boolean {
@@ -420,6 +437,21 @@ export class Session implements ConnectionHost {
     this.#core.askForRenewal()
   }
 
+  /** Sends measurements of the active connection to the peer. They are not resent on the next connection. */
+  reportPath(report: Uint8Array): void {
+    this.#core.reportPath(report)
+  }
+
+  /**
+   * Returns the longest time, since the previous call, that an acknowledgement was overdue while nothing
+   * arrived. A silence counts when it ends. Those under 100 ms may be missed.
+   */
+  takeSilenceMs(): number {
+    const silenceMs = this.#longestSilenceMs - this.#shared.options.acknowledgeWithinMs
+    this.#longestSilenceMs = 0
+    return Math.max(0, silenceMs)
+  }
+
   /** Closes a connection unless this end still uses it. Returns true if it was closed. */
   retire(connection: AttachedConnection): boolean {
     if (connection === this.#attached && !this.isIdle) return false
@@ -482,9 +514,12 @@ export class Session implements ConnectionHost {
     const nowMs = this.#shared.scheduler.nowMs()
     if (nowMs - this.#receivedMs >= heardIntervalMs) {
       this.#receivedMs = nowMs
+      const sinceMs = Math.max(this.#waitsSinceMs ?? nowMs, this.#lastChunkMs, this.#attachedMs)
+      this.#longestSilenceMs = Math.max(this.#longestSilenceMs, nowMs - sinceMs)
       if (this.#attached !== null) this.#refusedMs = null
       this.#shared.onHeard(this.peer)
     }
+    this.#lastChunkMs = nowMs
     if (this.#closed !== null) return
     this.#shared.flushes.arrived()
     const core = this.#core

@@ -45,6 +45,8 @@ export const frameType = {
   renew: 0x08,
   /** A lane message that its sender has withdrawn. Receivers of every version skip it. */
   withdrawn: 0x0e,
+  /** Measurements of the connection, for choosing its transport. Earlier releases skip it. */
+  path: 0x0f,
 } as const
 
 export const frameFlag = {
