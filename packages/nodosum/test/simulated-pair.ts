@@ -86,7 +86,10 @@ export class SimulatedNode {
     }
     sessions.onAttached = (session, attached) => {
       session.onRenewal = () => this.pool.replacementAsked(attached.connection)
-      this.pool.takeIntoUse(attached.connection, useOf(session, attached, sessions, open))
+      this.pool.takeIntoUse(
+        attached.connection,
+        useOf(session, attached, { sessions, open, watch: (connection) => connection }),
+      )
     }
     void this.pool.listen((connection) => sessions.accept(connection))
   }

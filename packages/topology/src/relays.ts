@@ -189,6 +189,7 @@ export class Relays<Pool extends RelayPool = RelayPool> {
     return {
       ...use,
       isIdle: () => !topology.isUsed(connection) && !topology.isKept(session.peer) && use.isIdle(),
+      carriesRelayed: () => topology.isUsed(connection),
       isSpare: () => topology.isSpare(session.peer) && !hasUserTraffic(),
       // Relayed connections need few pings: the underlying links are pinged, and losing one closes them.
       needsFewPings: () =>

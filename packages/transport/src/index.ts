@@ -36,4 +36,4 @@ export {
   poolOptions,
   streamLimits,
 } from './options.ts'
-export type { ConnectionUse, OwedBytes } from './ports.ts'
+export type { ConnectionUse, OwedBytes, PathUse } from './ports.ts'

@@ -9,6 +9,16 @@ export interface OwedBytes {
   readonly movedBytes: number
 }
 
+/** The session's part in choosing between QUIC and HTTP/2. A `Session` of `@nodosum/streams` satisfies it. */
+export interface PathUse {
+  /** Sends the bytes to the peer, which passes them to `pathReported` of its pool. */
+  reportPath(report: Uint8Array): void
+  /** The longest time, since the previous call, that an acknowledgement was overdue while nothing arrived. */
+  takeSilenceMs(): number
+  /** Whether this end is withholding acknowledgements because its handlers are behind. */
+  readonly hasPausedLane: boolean
+}
+
 /** The callbacks that the layer above passes to `takeIntoUse` for one connection. */
 export interface ConnectionUse {
   /** The peer's id, as verified by the layer above. */
@@ -41,4 +51,8 @@ export interface ConnectionUse {
    * to true on success; otherwise the caller still owns `connection`.
    */
   moveTo(connection: Connection): Promise<boolean>
+  /** Lets the pool move the session between QUIC and HTTP/2. Without it, the session keeps its transport. */
+  readonly path?: PathUse
+  /** Whether the connection carries relayed connections, which end with it. */
+  carriesRelayed?(): boolean
 }

@@ -223,6 +223,15 @@ const events = {
     levels: ['warn'],
     meaning: 'The connection to a node fell back to another transport.',
   },
+  'transport.move_failed': {
+    levels: ['debug'],
+    meaning: 'A session could not move to the other transport, and stays on its connection.',
+  },
+  'transport.moved': {
+    levels: ['info'],
+    meaning:
+      'A busy session moved to HTTP/2 to save CPU time, or back to QUIC because of packet loss.',
+  },
   'transport.unavailable': {
     levels: ['info', 'warn'],
     meaning: 'QUIC failed to load; `info` unless QUIC was requested.',

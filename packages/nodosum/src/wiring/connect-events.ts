@@ -14,7 +14,7 @@ export function connectEvents(
   { trust }: NodeSecurity,
   pool: ConnectionPool,
   membership: MembershipService,
-  { sessions, relays, open }: Sessions,
+  { sessions, relays, open, watch }: Sessions,
   { messaging, directory }: Messaging,
   peerSecurity: PeerSecurity,
 ): void {
@@ -28,7 +28,8 @@ export function connectEvents(
     relays?.topology.attached({ peer: session.peer, connection })
     const from = relays?.topology.routeOf(connection) == null ? pool : relays.pool
     session.onRenewal = () => from.replacementAsked(connection)
-    const use = useOf(session, attached, sessions, open)
+    session.onPathReport = (report) => from.pathReported(connection, report)
+    const use = useOf(session, attached, { sessions, open, watch })
     const shared = relays?.shareConnection(use, session, connection, () => hasUserTraffic(session))
     from.takeIntoUse(connection, shared ?? use)
     // Only one side needs to compare gossip keys.

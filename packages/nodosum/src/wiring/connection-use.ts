@@ -1,14 +1,13 @@
-import type { NodeId } from '@nodosum/kernel'
-import type { AttachedConnection, Session, SessionTable } from '@nodosum/streams'
+import type { AttachedConnection, Session } from '@nodosum/streams'
 import type { ConnectionUse } from '@nodosum/transport'
 import { isInternal } from './internal-applications.ts'
+import type { Sessions } from './sessions.ts'
 
 /** Adapts a session to the interface through which the pool monitors and replaces its connection. */
 export function useOf(
   session: Session,
   attached: AttachedConnection,
-  sessions: SessionTable,
-  open: (peer: NodeId) => void,
+  { sessions, open, watch }: Pick<Sessions, 'sessions' | 'open' | 'watch'>,
 ): ConnectionUse {
   const isInUse = (): boolean => session.attached === attached
   return {
@@ -27,7 +26,8 @@ export function useOf(
       session.abandon(attached, error)
       open(session.peer)
     },
-    moveTo: (connection) => sessions.moveTo(session, connection),
+    moveTo: (connection) => sessions.moveTo(session, watch(connection, session.peer)),
+    path: session,
   }
 }
 

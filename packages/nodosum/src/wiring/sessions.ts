@@ -16,6 +16,8 @@ export interface Sessions {
   readonly relays: Relays<ConnectionPool> | null
   /** Opens a session in the background. */
   readonly open: (peer: NodeId) => void
+  /** Has membership probe the peer if the connection breaks. Returns the connection. */
+  readonly watch: (connection: Connection, peer: NodeId) => Connection
   readonly accept: (connection: Connection) => void
   /** Cleanup steps that run right after the sessions have closed. */
   readonly afterSessions: Cleanup
@@ -117,5 +119,5 @@ export async function openSessions(
     tableOwners.add(relays.pool).add(relays.topology)
     await relays.pool.listen((connection) => hooks.accept(connection))
   }
-  return { sessions, relays, open, accept, afterSessions }
+  return { sessions, relays, open, watch, accept, afterSessions }
 }

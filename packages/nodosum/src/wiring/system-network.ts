@@ -136,6 +136,7 @@ async function open(parts: NetworkParts, cleanup: Cleanup): Promise<Network> {
     transports: 'connect' in quic ? [quic, h2] : [h2],
     dialsOver: config.transport === 'auto' ? undefined : [config.transport],
     addressesOf: parts.addressesOf,
+    socketDrops: () => udp.stats().droppedBySystem ?? 0,
     expectIdentity,
     scheduler,
     random,

@@ -44,12 +44,12 @@ export class ConnectionMeter {
     this.sentPackets += packets
   }
 
-  /** Returns statistics that are at most one second old. */
+  /** Returns the current loss count, and path statistics that are at most one second old. */
   reading(nowMs: number): EngineReading {
-    if (nowMs - this.#readMs < betweenReadingsMs) return this.#reading
+    const { lost } = this.#engine.stats()
+    if (nowMs - this.#readMs < betweenReadingsMs) return { ...this.#reading, lostPackets: lost }
     this.#readMs = nowMs
     const path = this.#engine.pathStats()[0]
-    const { lost } = this.#engine.stats()
     this.#reading = {
       rttMs: path?.rtt ?? 0,
       congestionWindowBytes: path?.cwnd ?? 0,

@@ -38,7 +38,9 @@ export function transportHealth(state: TransportState): HealthCheck {
     .map(({ peer, lastError }) => `${peer} (${lastError})`)
   if (unreachable.length > 0) problems.push(`not reachable: ${unreachable.join(', ')}`)
   const fellBack = state.connections
-    .filter(({ kind, role }) => role === 'dialer' && kind !== state.dialsFirst)
+    .filter(
+      ({ kind, role, isChosen }) => role === 'dialer' && kind !== state.dialsFirst && !isChosen,
+    )
     .map(({ peer }) => peer ?? 'a peer')
   if (transport === 'auto' && quicProblem === null && fellBack.length > 0) {
     problems.push(`QUIC did not answer, so HTTP/2 is used: ${fellBack.join(', ')}; is UDP blocked?`)

@@ -33,6 +33,8 @@ export interface PoolMaintenanceDependencies {
   /** Closes the connection if neither end has work in flight. */
   readonly retire: (pooled: PooledConnection) => void
   readonly replace: (pooled: PooledConnection) => void
+  /** Called for a connection that has had traffic since the previous sweep. */
+  readonly used: (pooled: PooledConnection, nowMs: number) => void
 }
 
 /** Periodically checks every connection for stalls, idleness and age. */
@@ -76,6 +78,7 @@ export class PoolMaintenance {
     const verdict = this.#checkHealth(pooled, nowMs)
     if (verdict !== 'ok') this.#dependencies.abandon(pooled, this.#reportStall(pooled, verdict))
     else if (pooled.state === 'active') this.#checkLifetime(pooled, nowMs)
+    if (wasUsed && pooled.state === 'active') this.#dependencies.used(pooled, nowMs)
   }
 
   #checkHealth(pooled: PooledConnection, nowMs: number): HealthStatus {

@@ -29,6 +29,12 @@ export interface PoolCounters {
   /** Times this node asked the dialer to replace a connection. */
   replacementsAsked: number
   credentialsReloaded: number
+  /** Busy sessions that this node moved from QUIC to HTTP/2. Only the dialer counts a move. */
+  movedToH2: number
+  /** Sessions that this node moved from HTTP/2 to QUIC because of packet loss. */
+  movedToQuic: number
+  /** Moves that failed, so that the session stayed on its transport. */
+  movesFailed: number
 }
 
 /** The state of a pool at one moment. */
@@ -70,5 +76,8 @@ export function newPoolCounters(): PoolCounters {
     replacementsPostponed: 0,
     replacementsAsked: 0,
     credentialsReloaded: 0,
+    movedToH2: 0,
+    movedToQuic: 0,
+    movesFailed: 0,
   }
 }

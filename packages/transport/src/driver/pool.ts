@@ -26,6 +26,7 @@ import type { ConnectionUse } from '../ports.ts'
 import { AcceptGate } from './accept-gate.ts'
 import { DialBreaker } from './dial-breaker.ts'
 import { FailureProbes } from './failure-probes.ts'
+import { PathMonitor } from './path-monitor.ts'
 import { PeerDialer } from './peer-dialer.ts'
 import { cancelled, poolFull, refusalText, shutDown } from './pool-errors.ts'
 import { PoolMaintenance } from './pool-maintenance.ts'
@@ -33,6 +34,7 @@ import { newPoolCounters, type PoolSnapshot } from './pool-snapshot.ts'
 import { PooledConnection, type PooledState } from './pooled-connection.ts'
 import { Replacer } from './replacer.ts'
 import { type DialPurpose, SharedDials } from './shared-dials.ts'
+import { TransportMover } from './transport-mover.ts'
 
 /** Dependencies and options of a {@link ConnectionPool}. */
 export interface PoolDependencies {
@@ -46,6 +48,8 @@ export interface PoolDependencies {
   readonly addressesOf: (peer: NodeId) => readonly PeerAddress[]
   /** Whether certificates carry node ids. If true, a certificate must name the peer that was dialed. */
   readonly expectIdentity: boolean
+  /** Total datagrams that the UDP socket has dropped, which must not count as packet loss on a path. */
+  readonly socketDrops?: () => number
   readonly scheduler: Scheduler
   readonly random: Random
   readonly logger: Logger
@@ -76,6 +80,8 @@ export class ConnectionPool {
   readonly #maintenance: PoolMaintenance
   readonly #probes: FailureProbes
   readonly #replacer: Replacer
+  readonly #mover: TransportMover
+  readonly #paths: PathMonitor
   readonly #counters = newPoolCounters()
   readonly #errors = new ErrorCounts()
   readonly #lifetimeMs = new Histogram(lifetimeBoundsMs)
@@ -128,6 +134,20 @@ export class ConnectionPool {
       counters: this.#counters,
       dial: (peer, signal) => this.#dial(peer, signal, 'replacement'),
     })
+    this.#mover = new TransportMover({
+      ...dependencies,
+      settings,
+      counters: this.#counters,
+      hasCapacity: () => this.#closing === null && this.size < settings.connectionsMax,
+      open: (dial) => this.#openForMove(dial),
+    })
+    this.#paths = new PathMonitor({
+      kinds: dialsOver ?? transports.map(({ kind }) => kind),
+      sweepMs: settings.sweepMs,
+      scheduler,
+      socketDrops: dependencies.socketDrops ?? (() => 0),
+      move: (pooled, isOverloaded) => void this.#mover.move(pooled, isOverloaded),
+    })
     this.#gate = new AcceptGate({
       settings,
       scheduler,
@@ -147,6 +167,7 @@ export class ConnectionPool {
       abandon,
       retire: (pooled) => void this.#retire(pooled, 'closedIdle'),
       replace: (pooled) => void this.#replacer.replace(pooled),
+      used: (pooled, nowMs) => this.#paths.check(pooled, nowMs),
     })
   }
 
@@ -206,6 +227,13 @@ export class ConnectionPool {
     pooled.state = 'active'
     pooled.noticeUse(this.#dependencies.scheduler.nowMs())
     this.#breakers.get(use.peer)?.succeeded()
+    this.#paths.add(pooled)
+  }
+
+  /** Handles a report that the peer's pool has sent through `ConnectionUse.path`. */
+  pathReported(connection: object, report: Uint8Array): void {
+    const pooled = this.#connections.get(connection)
+    if (pooled !== undefined) this.#paths.received(pooled, report)
   }
 
   /**
@@ -253,6 +281,7 @@ export class ConnectionPool {
   forget(peer: NodeId): void {
     this.#breakers.delete(peer)
     this.#dialer.forget(peer)
+    this.#mover.forget(peer)
   }
 
   /** Clears the peer's dial backoff, and briefly shortens the delay before a fallback transport is tried. */
@@ -307,6 +336,7 @@ export class ConnectionPool {
     this.#gate.countTables(tables)
     tables.add('connection_breakers', this.#breakers)
     this.#dialer.countTables(tables)
+    this.#mover.countTables(tables)
     for (const transport of this.#dependencies.transports) transport.countTables?.(tables)
   }
 
@@ -324,6 +354,7 @@ export class ConnectionPool {
     await Promise.all(all.map(({ connection }) => connection.close({ reason: 'shutting down' })))
     this.#maintenance.stop()
     this.#probes.stop()
+    this.#paths.stop()
     this.#breakers.clear()
   }
 
@@ -349,6 +380,21 @@ export class ConnectionPool {
     const connection = await this.#dialer.connect(peer, routes, signal)
     this.#dialedWith.set(connection, credentials)
     return connection
+  }
+
+  /** Adds the connection without a dialed peer, so that its failure does not open the peer's breaker. */
+  async #openForMove(dial: () => Promise<Connection>): Promise<PooledConnection> {
+    const credentials = this.#credentials
+    this.#reserved += 1
+    const connection = await dial().finally(() => {
+      this.#reserved -= 1
+    })
+    if (this.#closing !== null) {
+      await connection.close({ reason: 'shutting down' })
+      throw shutDown()
+    }
+    this.#dialedWith.set(connection, credentials)
+    return this.#add(connection, 'open', null)
   }
 
   /** Reserves a slot for one connection, evicting the least recently used idle connection if necessary. */

@@ -22,6 +22,8 @@ export interface PooledConnectionSnapshot {
   /** The peer's id; null until it is known from the certificate or the layer above. */
   readonly peer: NodeId | null
   readonly kind: Connection['kind']
+  /** True if this node dialed the transport to suit the link's load and loss, not as a fallback. */
+  readonly isChosen?: boolean
   readonly role: Connection['role']
   readonly remote: HostPort
   readonly state: PooledState
@@ -51,6 +53,7 @@ export class PooledConnection {
   replacement: Replacement | null = null
   /** True when the accepting peer has asked for a replacement. */
   isAsked = false
+  isChosen = false
   lastUsedMs: number
   /** Cached traffic counters. A sweep refreshes them while the connection is busy or being pinged. */
   traffic: ConnectionTraffic
@@ -89,6 +92,11 @@ export class PooledConnection {
     return this.state === 'active' && this.use?.isIdle() === true
   }
 
+  /** Whether the session can change its transport now. A move would break the relayed connections it carries. */
+  get isMovable(): boolean {
+    return this.state === 'active' && this.use?.carriesRelayed?.() !== true
+  }
+
   /** Whether this is an accepted connection that is not in use yet. */
   get isHalfOpen(): boolean {
     return this.connection.role === 'acceptor' && this.use === null
@@ -112,6 +120,7 @@ export class PooledConnection {
     return {
       peer: this.peer,
       kind: connection.kind,
+      isChosen: this.isChosen,
       role: connection.role,
       remote: connection.remote,
       state: this.state,

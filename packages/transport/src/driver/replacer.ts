@@ -26,9 +26,8 @@ export class Replacer {
   async replace(pooled: PooledConnection): Promise<void> {
     const { use, replacement } = pooled
     if (use === null || replacement === null) return
-    const { counters, logger, random, scheduler, settings } = this.#dependencies
-    pooled.state = 'replacing'
-    if (await this.#migrate(pooled, use)) {
+    const { counters, logger, random, scheduler, settings, dial } = this.#dependencies
+    if (await migrate(pooled, use, (signal) => dial(use.peer, signal))) {
       counters.replaced += 1
       const fields = { event: 'connection.replaced', peer_id: use.peer, reason: replacement.reason }
       logger.info(fields, `the connection to ${use.peer} was replaced`)
@@ -36,21 +35,25 @@ export class Replacer {
     }
     counters.replacementsPostponed += 1
     pooled.replacement = postponed(replacement, scheduler.nowMs(), settings, random)
-    if (pooled.state === 'replacing') pooled.state = 'active'
   }
+}
 
-  async #migrate(pooled: PooledConnection, use: ConnectionUse): Promise<boolean> {
-    const gone = new AbortController()
-    void pooled.connection.closed.then(() => gone.abort())
-    let next: Connection
-    try {
-      next = await this.#dependencies.dial(use.peer, gone.signal)
-    } catch {
-      // Already logged and counted as a failed dial; the old connection still works.
-      return false
-    }
-    const isMoved = await use.moveTo(next)
-    if (!isMoved) void next.close({ reason: 'not used' })
-    return isMoved
-  }
+/**
+ * Dials a connection and moves the session to it. Resolves to false if the old connection stays in use.
+ *
+ * @param dial reports its own failures; its signal aborts when the old connection closes
+ */
+export async function migrate(
+  pooled: PooledConnection,
+  use: ConnectionUse,
+  dial: (signal: AbortSignal) => Promise<Connection>,
+): Promise<boolean> {
+  pooled.state = 'replacing'
+  const gone = new AbortController()
+  void pooled.connection.closed.then(() => gone.abort())
+  const next = await dial(gone.signal).catch(() => null)
+  if (next !== null && (await use.moveTo(next))) return true
+  void next?.close({ reason: 'not used' })
+  if (pooled.state === 'replacing') pooled.state = 'active'
+  return false
 }

@@ -1,0 +1,190 @@
+import type { ConnectionStats, Scheduler, TimerHandle } from '@nodosum/kernel'
+import type { TransportKind } from '../core/dial-plan.ts'
+import { MovePacer } from '../core/move-limits.ts'
+import {
+  H2Choice,
+  overloadLagMs,
+  QuicChoice,
+  type TransportChoice,
+} from '../core/transport-choice.ts'
+import type { PathUse } from '../ports.ts'
+import { decodePathReport, encodePathReport, type PathSample } from '../wire/path-report.ts'
+import type { PooledConnection } from './pooled-connection.ts'
+
+export interface PathMonitorDependencies {
+  /** The transports that this node dials. Without both QUIC and HTTP/2, it monitors nothing. */
+  readonly kinds: readonly TransportKind[]
+  readonly sweepMs: number
+  readonly scheduler: Scheduler
+  /** Total datagrams that this node's UDP socket has dropped. */
+  readonly socketDrops: () => number
+  /** Called on the dialer when the acceptor asks for the other transport. */
+  readonly move: (pooled: PooledConnection, isOverloaded: boolean) => void
+}
+
+/** The interval of the timer whose lateness measures the lag of the event loop. */
+const tickMs = 50
+const reportIntervalMs = 500
+
+/** An empty report asks the peer to start sampling. */
+const startReport = new Uint8Array(0)
+
+/** The sampling state of one connection. */
+class SampledPath {
+  readonly pooled: PooledConnection
+  readonly use: PathUse
+  readonly choice: TransportChoice
+  watchUntilMs = 0
+  askedMs = 0
+  wasPaused = false
+  #stats: ConnectionStats
+  #sampledMs: number
+
+  constructor(pooled: PooledConnection, use: PathUse, nowMs: number) {
+    this.pooled = pooled
+    this.use = use
+    this.choice = pooled.connection.kind === 'quic' ? new QuicChoice() : new H2Choice()
+    this.#stats = pooled.connection.stats()
+    this.#sampledMs = nowMs
+  }
+
+  /** Returns the measurements since the previous call. */
+  sample(nowMs: number, node: Pick<PathSample, 'lagMs' | 'socketDrops'>): PathSample {
+    const stats = this.pooled.connection.stats()
+    const roundTripMs = this.pooled.health.pings.minRttMs ?? stats.rttMs
+    const sample = {
+      ...node,
+      elapsedMs: nowMs - this.#sampledMs,
+      sentBytes: stats.sentBytes - this.#stats.sentBytes,
+      sentPackets: stats.sentPackets - this.#stats.sentPackets,
+      lostPackets: stats.lostPackets - this.#stats.lostPackets,
+      silenceMs: Math.max(0, this.use.takeSilenceMs() - 1.5 * roundTripMs),
+      wasPaused: this.wasPaused,
+    }
+    this.#stats = stats
+    this.#sampledMs = nowMs
+    this.wasPaused = false
+    return sample
+  }
+}
+
+const unmeasured = { lagMs: 0, socketDrops: 0 }
+
+/**
+ * Samples the connections that might do better on the other transport, and exchanges the samples with their
+ * peers. The acceptor decides and the dialer moves, so each end can pace its own handshakes. No timer runs
+ * unless a connection is busy or has stalled.
+ */
+export class PathMonitor {
+  readonly #dependencies: PathMonitorDependencies
+  readonly #paths = new WeakMap<PooledConnection, SampledPath>()
+  readonly #watched = new Set<SampledPath>()
+  readonly #pacer: MovePacer
+  #timer: TimerHandle | null = null
+  #tickedMs = 0
+  #reportedMs = 0
+  #lagMs = 0
+  #wasOverloaded = false
+  /** The socket's drop count at the last report; null if no QUIC connection was watched then. */
+  #socketDrops: number | null = null
+
+  constructor(dependencies: PathMonitorDependencies) {
+    this.#dependencies = dependencies
+    this.#pacer = new MovePacer(dependencies.scheduler.nowMs())
+  }
+
+  /** Adds a connection that has been taken into use. */
+  add(pooled: PooledConnection): void {
+    const { kinds, scheduler } = this.#dependencies
+    const use = pooled.use?.path
+    if (use === undefined || !kinds.includes('quic') || !kinds.includes('h2')) return
+    this.#paths.set(pooled, new SampledPath(pooled, use, scheduler.nowMs()))
+  }
+
+  /** Checks whether to start watching a connection. Call it from a sweep that has seen traffic on it. */
+  check(pooled: PooledConnection, nowMs: number): void {
+    const path = this.#paths.get(pooled)
+    if (path === undefined || this.#watched.has(path)) return
+    // Earlier sweeps saw no traffic, so all of it belongs to the last interval.
+    const sample = { ...path.sample(nowMs, unmeasured), elapsedMs: this.#dependencies.sweepMs }
+    if (!path.choice.isRelevant(sample)) return
+    this.#watch(path, nowMs)
+    path.use.reportPath(startReport)
+  }
+
+  /** Handles a report of the peer. */
+  received(pooled: PooledConnection, bytes: Uint8Array): void {
+    const path = this.#paths.get(pooled)
+    if (path === undefined || pooled.state === 'closing') return
+    const nowMs = this.#dependencies.scheduler.nowMs()
+    if (bytes.length === 0) return this.#watch(path, nowMs)
+    const report = decodePathReport(bytes)
+    if (report === null) return
+    if (path.choice.isRelevant(report)) this.#watch(path, nowMs)
+    if (pooled.connection.role === 'acceptor') path.choice.observe('peer', report, nowMs)
+    else if (report.asksToMove) this.#dependencies.move(pooled, this.#wasOverloaded)
+  }
+
+  stop(): void {
+    this.#timer?.cancel()
+    this.#timer = null
+    this.#watched.clear()
+    this.#socketDrops = null
+    this.#lagMs = 0
+    this.#wasOverloaded = false
+  }
+
+  #watch(path: SampledPath, nowMs: number): void {
+    path.watchUntilMs = nowMs + path.choice.watchMs
+    if (this.#watched.has(path)) return
+    this.#watched.add(path)
+    // Discard what happened while the event loop and the socket were not measured.
+    path.sample(nowMs, unmeasured)
+    if (path.pooled.connection.kind === 'quic') {
+      this.#socketDrops ??= this.#dependencies.socketDrops()
+    }
+    if (this.#timer !== null) return
+    this.#tickedMs = nowMs
+    this.#reportedMs = nowMs
+    this.#timer = this.#dependencies.scheduler.after(tickMs, this.#tick)
+  }
+
+  readonly #tick = (): void => {
+    const { scheduler } = this.#dependencies
+    const nowMs = scheduler.nowMs()
+    this.#timer = scheduler.after(tickMs, this.#tick)
+    this.#lagMs = Math.max(this.#lagMs, nowMs - this.#tickedMs - tickMs)
+    this.#tickedMs = nowMs
+    for (const path of this.#watched) {
+      if (path.pooled.state === 'closing' || nowMs > path.watchUntilMs) this.#watched.delete(path)
+      else path.wasPaused ||= path.use.hasPausedLane
+    }
+    if (this.#watched.size === 0) this.stop()
+    else if (nowMs - this.#reportedMs >= reportIntervalMs) this.#report(nowMs)
+  }
+
+  #report(nowMs: number): void {
+    const node = { lagMs: this.#lagMs, socketDrops: this.#takeSocketDrops() }
+    this.#wasOverloaded = node.lagMs >= overloadLagMs
+    this.#reportedMs = nowMs
+    this.#lagMs = 0
+    // Take turns, so that dialers that decline to move do not use up the pacer's allowance.
+    for (const path of [...this.#watched].sort((a, b) => a.askedMs - b.askedMs)) {
+      const { choice, pooled, use } = path
+      const sample = path.sample(nowMs, node)
+      if (choice.isRelevant(sample)) this.#watch(path, nowMs)
+      if (pooled.connection.role === 'acceptor') choice.observe('self', sample, nowMs)
+      const asksToMove =
+        choice.shouldMove && pooled.isMovable && this.#pacer.tryTake(nowMs, this.#wasOverloaded)
+      if (asksToMove) path.askedMs = nowMs
+      use.reportPath(encodePathReport({ ...sample, asksToMove }))
+    }
+  }
+
+  #takeSocketDrops(): number {
+    const before = this.#socketDrops
+    const hasQuic = [...this.#watched].some(({ pooled }) => pooled.connection.kind === 'quic')
+    this.#socketDrops = hasQuic ? this.#dependencies.socketDrops() : null
+    return before === null || this.#socketDrops === null ? 0 : this.#socketDrops - before
+  }
+}
