@@ -37,6 +37,8 @@ const unansweredMs = 500
 interface RelayedPoolSettings {
   readonly transports: readonly Transport[]
   readonly addressesOf: (peer: NodeId) => ClusterMember['addresses']
+  /** `mayProbe` is false for members behind gateways, whose hosts this node must not contact. */
+  readonly relayed: { readonly mayProbe: (peer: NodeId) => boolean }
   /** Derives this pool's options from those of the direct pool. */
   readonly tune: <T extends Record<'backoffBaseMs' | 'backoffMaxMs' | 'probeTimeoutMs', number>>(
     direct: T,
@@ -127,6 +129,7 @@ export class Relays<Pool extends RelayPool = RelayPool> {
         const [at] = members.get(peer)?.addresses ?? []
         return at === undefined ? [] : [{ ...at, tcpPort: at.tcpPort || at.udpPort }]
       },
+      relayed: { mayProbe: (peer) => this.topology.mayConnect(peer) },
       tune: (own) => ({
         ...own,
         backoffMaxMs: Math.max(own.backoffBaseMs, Math.min(own.backoffMaxMs, relayedBackoffMaxMs)),

@@ -37,6 +37,8 @@ export interface PoolSettings {
 /** The options that a caller may set. */
 export type PoolOptions = Partial<PoolSettings>
 
+export const stallTimeoutMsDefault = 5_000
+
 /** All limits and timeouts of the connection pool. */
 export const poolOptions: OptionTable<PoolSettings> = defineOptions({
   name: 'pool',
@@ -191,18 +193,18 @@ export const poolOptions: OptionTable<PoolSettings> = defineOptions({
         'Interval between pings. With the default, pings back off while a connection is idle and resume when it is used; any other value also applies to idle connections. The accepting end pings only while it receives nothing. Relayed connections, and connections to non-neighbours in a large cluster, are pinged only once a minute unless a reply is pending.',
     }),
     stallTimeoutMs: duration({
-      default: 5_000,
+      default: stallTimeoutMsDefault,
       min: 500,
       max: 600_000,
       description:
-        'If a ping stays unanswered or pending data makes no progress for this long, the connection is considered stalled. It is then closed and dialed again.',
+        'If a ping stays unanswered or pending data makes no progress for this long, the connection is considered stalled. It is then closed and dialed again. A peer whose process is only busy or paused gets up to six times as long, unless this option is below its default.',
     }),
     probeTimeoutMs: duration({
       default: 1_000,
       min: 100,
       max: 60_000,
       description:
-        'Timeout for probing the connections to a peer that is reported as failed or whose host does not respond. Each connection is pinged, and closed if it receives nothing within this time.',
+        'Timeout for probing the connections to a peer that is reported as failed or whose host does not respond. Each connection is pinged, and closed if it receives nothing within this time. Time in which the process of the peer is busy or paused does not count.',
     }),
     connectionAgeMaxMs: duration({
       default: 86_400_000,

@@ -49,6 +49,10 @@ const events = {
     levels: ['debug'],
     meaning: 'The packet size for a peer changed.',
   },
+  'connection.peer_busy': {
+    levels: ['info'],
+    meaning: 'A silent connection stays open, because the process of its peer is busy or paused.',
+  },
   'connection.refused': {
     levels: ['warn'],
     meaning: 'A connection was rejected because of its certificate or a limit.',

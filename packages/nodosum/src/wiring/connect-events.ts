@@ -47,6 +47,8 @@ export function connectEvents(
   }
 
   membership.onEnded = (peer, boot) => sessions.peerRefused(peer, boot)
+  pool.isSuspected = (peer) => ['suspect', 'failed'].includes(membership.get(peer)?.state ?? '')
+  if (relays !== null) relays.pool.isSuspected = pool.isSuspected
   sessions.probePort = (peer) => membership.probePort(peer)
   sessions.onRedial = (peer) => {
     pool.resetBackoff(peer)

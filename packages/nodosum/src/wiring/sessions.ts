@@ -3,7 +3,7 @@ import type { MembershipService } from '@nodosum/membership'
 import type { NodeSecurity } from '@nodosum/security'
 import { SessionTable } from '@nodosum/streams'
 import { Relays } from '@nodosum/topology'
-import { type Connection, ConnectionPool, refusalCodes } from '@nodosum/transport'
+import { type Connection, ConnectionPool, refusalCodes, watchTcpPort } from '@nodosum/transport'
 import { PeerQuestions } from '../diagnosis/peer-question.ts'
 import type { Base } from './base.ts'
 import type { Cleanup } from './cleanup.ts'
@@ -110,7 +110,8 @@ export async function openSessions(
       checkPort: network.checkPort,
       createPool: ({ tune, ...relayed }) => {
         const options = tune(config.layers.pool)
-        return new ConnectionPool({ ...runtime, ...relayed, self: nodeId, expectIdentity, options })
+        const own = { self: nodeId, expectIdentity, options, watchPort: watchTcpPort }
+        return new ConnectionPool({ ...runtime, ...relayed, ...own })
       },
       options: config.layers.topology,
     })

@@ -17,6 +17,7 @@ import {
   type PoolDependencies,
   type Transport,
   type UdpPort,
+  watchTcpPort,
 } from '@nodosum/transport'
 import { createH2OverStreams, createH2Transport, type H2OverStreams } from '@nodosum/transport-h2'
 import type { NodeConfig } from '../config/node-options.ts'
@@ -137,6 +138,7 @@ async function open(parts: NetworkParts, cleanup: Cleanup): Promise<Network> {
     dialsOver: config.transport === 'auto' ? undefined : [config.transport],
     addressesOf: parts.addressesOf,
     socketDrops: () => udp.stats().droppedBySystem ?? 0,
+    watchPort: watchTcpPort,
     expectIdentity,
     scheduler,
     random,

@@ -14,6 +14,7 @@ import {
   replacementStep,
 } from '../core/replacement.ts'
 import type { PoolSettings } from '../options.ts'
+import type { Stall } from './failure-probes.ts'
 import type { PoolCounters } from './pool-snapshot.ts'
 import type { PooledConnection } from './pooled-connection.ts'
 
@@ -28,8 +29,8 @@ export interface PoolMaintenanceDependencies {
   readonly counters: PoolCounters
   /** Number of credential reloads so far. */
   readonly credentials: () => number
-  /** Closes the connection immediately and opens another. */
-  readonly abandon: (pooled: PooledConnection, error: NodosumError) => void
+  /** Closes the connection and opens another, unless its peer is only busy. */
+  readonly stalled: (pooled: PooledConnection, stall: Stall) => void
   /** Closes the connection if neither end has work in flight. */
   readonly retire: (pooled: PooledConnection) => void
   readonly replace: (pooled: PooledConnection) => void
@@ -76,8 +77,10 @@ export class PoolMaintenance {
     const isBusy = wasUsed && !pooled.isIdle
     if (isBusy || health.isListening(nowMs)) pooled.traffic = pooled.readTraffic()
     const verdict = this.#checkHealth(pooled, nowMs)
-    if (verdict !== 'ok') this.#dependencies.abandon(pooled, this.#reportStall(pooled, verdict))
-    else if (pooled.state === 'active') this.#checkLifetime(pooled, nowMs)
+    if (verdict !== 'ok') {
+      const report = (): NodosumError => this.#reportStall(pooled, verdict)
+      this.#dependencies.stalled(pooled, { verdict, report })
+    } else if (pooled.state === 'active') this.#checkLifetime(pooled, nowMs)
     if (wasUsed && pooled.state === 'active') this.#dependencies.used(pooled, nowMs)
   }
 

@@ -24,6 +24,10 @@ export interface PoolCounters {
   /** Idle connections evicted to stay within `connectionsMax`. */
   closedForRoom: number
   stalled: number
+  /** Times a silent connection was kept open because its peer's process was busy or paused. */
+  keptForBusyPeer: number
+  /** Times a dial was held back because its peer's process was busy or paused. */
+  dialsHeld: number
   replaced: number
   replacementsPostponed: number
   /** Times this node asked the dialer to replace a connection. */
@@ -72,6 +76,8 @@ export function newPoolCounters(): PoolCounters {
     closedIdle: 0,
     closedForRoom: 0,
     stalled: 0,
+    keptForBusyPeer: 0,
+    dialsHeld: 0,
     replaced: 0,
     replacementsPostponed: 0,
     replacementsAsked: 0,

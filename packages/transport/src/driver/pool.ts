@@ -19,12 +19,14 @@ import { PeerBreakers } from '@nodosum/kernel/breaker'
 import type { RefusedBy } from '../core/admission.ts'
 import type { DialRoute, PeerAddress } from '../core/dial-plan.ts'
 import { leastRecentlyUsed } from '../core/least-recently-used.ts'
+import type { WatchPort } from '../core/port-state.ts'
 import { refusalCodes } from '../core/refusal-codes.ts'
 import { sourceOf } from '../core/source-address.ts'
 import { type PoolOptions, type PoolSettings, parsePoolOptions } from '../options.ts'
 import type { ConnectionUse } from '../ports.ts'
 import { AcceptGate } from './accept-gate.ts'
 import { DialBreaker } from './dial-breaker.ts'
+import { DialHolds } from './dial-holds.ts'
 import { FailureProbes } from './failure-probes.ts'
 import { PathMonitor } from './path-monitor.ts'
 import { PeerDialer } from './peer-dialer.ts'
@@ -32,6 +34,7 @@ import { cancelled, poolFull, refusalText, shutDown } from './pool-errors.ts'
 import { PoolMaintenance } from './pool-maintenance.ts'
 import { newPoolCounters, type PoolSnapshot } from './pool-snapshot.ts'
 import { PooledConnection, type PooledState } from './pooled-connection.ts'
+import { ProcessWatch } from './process-watch.ts'
 import { Replacer } from './replacer.ts'
 import { type DialPurpose, SharedDials } from './shared-dials.ts'
 import { TransportMover } from './transport-mover.ts'
@@ -50,6 +53,13 @@ export interface PoolDependencies {
   readonly expectIdentity: boolean
   /** Total datagrams that the UDP socket has dropped, which must not count as packet loss on a path. */
   readonly socketDrops?: () => number
+  /**
+   * Probes a peer's TCP port; pass `watchTcpPort`. With it, the pool keeps its connections to a busy or paused
+   * process and holds back new dials. Without it, every silent connection counts as broken.
+   */
+  readonly watchPort?: WatchPort | undefined
+  /** Set for a pool of relayed connections. `mayProbe` returns whether a peer's host may be contacted. */
+  readonly relayed?: { readonly mayProbe: (peer: NodeId) => boolean } | undefined
   readonly scheduler: Scheduler
   readonly random: Random
   readonly logger: Logger
@@ -70,12 +80,18 @@ const evictionAttemptsMax = 8
  * overrides that choice.
  */
 export class ConnectionPool {
+  /**
+   * Returns whether the rest of the cluster gets no response from a peer either. If it does get responses, a
+   * silent connection is broken, whatever the TCP probe shows.
+   */
+  isSuspected: ((peer: NodeId) => boolean) | null = null
   readonly #dependencies: PoolDependencies
   readonly #settings: PoolSettings
   readonly #connections = new Map<object, PooledConnection>()
   readonly #breakers: PeerBreakers<DialBreaker>
   readonly #dialer: PeerDialer
   readonly #dials: SharedDials
+  readonly #holds: DialHolds
   readonly #gate: AcceptGate
   readonly #maintenance: PoolMaintenance
   readonly #probes: FailureProbes
@@ -156,7 +172,14 @@ export class ConnectionPool {
     })
     const abandon = (pooled: PooledConnection, error: NodosumError): void =>
       this.#abandon(pooled, error)
-    this.#probes = new FailureProbes({ settings, scheduler, logger, abandon })
+    const watching = {
+      settings,
+      scheduler,
+      counters: this.#counters,
+      watch: (peer: NodeId) => this.#watch(peer),
+    }
+    this.#probes = new FailureProbes({ ...watching, logger, abandon })
+    this.#holds = new DialHolds({ ...watching, random })
     this.#maintenance = new PoolMaintenance({
       settings,
       scheduler,
@@ -164,7 +187,7 @@ export class ConnectionPool {
       counters: this.#counters,
       connections: () => this.#connections.values(),
       credentials: () => this.#credentials,
-      abandon,
+      stalled: (pooled, stall) => this.#probes.confirm(pooled, stall),
       retire: (pooled) => void this.#retire(pooled, 'closedIdle'),
       replace: (pooled) => void this.#replacer.replace(pooled),
       used: (pooled, nowMs) => this.#paths.check(pooled, nowMs),
@@ -249,7 +272,7 @@ export class ConnectionPool {
 
   /**
    * Pings the connections to a peer that is reported as failed or unreachable. Closes each connection that
-   * receives nothing within `probeTimeoutMs`.
+   * receives nothing within `probeTimeoutMs`, unless the peer's process is only busy.
    */
   probe(peer: NodeId): void {
     for (const pooled of this.#connections.values()) {
@@ -282,6 +305,7 @@ export class ConnectionPool {
     this.#breakers.delete(peer)
     this.#dialer.forget(peer)
     this.#mover.forget(peer)
+    this.#holds.release(peer)
   }
 
   /** Clears the peer's dial backoff, and briefly shortens the delay before a fallback transport is tried. */
@@ -333,6 +357,7 @@ export class ConnectionPool {
     const { connectionsMax, dialsMax, dialQueueMax } = this.#settings
     tables.add('connections', { size: this.size, max: connectionsMax })
     tables.add('dials', { size: this.#dials.pending, max: dialsMax + dialQueueMax })
+    this.#holds.countTables(tables)
     this.#gate.countTables(tables)
     tables.add('connection_breakers', this.#breakers)
     this.#dialer.countTables(tables)
@@ -349,6 +374,7 @@ export class ConnectionPool {
   async #close(): Promise<void> {
     this.#maintenance.stop()
     this.#gate.close()
+    this.#holds.close()
     await Promise.all([this.#stopListening(), this.#dials.close()])
     const all = [...this.#connections.values()]
     await Promise.all(all.map(({ connection }) => connection.close({ reason: 'shutting down' })))
@@ -365,6 +391,40 @@ export class ConnectionPool {
   }
 
   #dial(peer: NodeId, signal: AbortSignal | undefined, purpose: DialPurpose): Promise<Connection> {
+    if (!this.#mayBeBusy(peer)) return this.#dialNow(peer, signal, purpose)
+    return this.#holds.wait(peer, signal).then(() => this.#dialNow(peer, signal, purpose))
+  }
+
+  /** Whether a new dial should first check that the peer's process is responsive. */
+  #mayBeBusy(peer: NodeId): boolean {
+    if (this.#dependencies.watchPort === undefined || this.#closing !== null) return false
+    if (this.#holds.has(peer)) return true
+    // A dial that joins another one, or fails because of the backoff, costs the peer nothing.
+    if (this.#dials.has(peer) || (this.#breakers.get(peer)?.snapshot().retryInMs ?? 0) > 0)
+      return false
+    return this.isSuspected?.(peer) === true
+  }
+
+  #watch(peer: NodeId): ProcessWatch | null {
+    const { watchPort, relayed, addressesOf } = this.#dependencies
+    if (watchPort === undefined) return null
+    const [first] = relayed?.mayProbe(peer) === false ? [] : addressesOf(peer)
+    const address = first?.tcpPort ? { host: first.host, port: first.tcpPort } : undefined
+    if (address === undefined && relayed === undefined) return null
+    return new ProcessWatch({
+      settings: this.#settings,
+      watchPort,
+      address,
+      isSuspected: () => this.isSuspected?.(peer) ?? true,
+      isRelayed: relayed !== undefined,
+    })
+  }
+
+  #dialNow(
+    peer: NodeId,
+    signal: AbortSignal | undefined,
+    purpose: DialPurpose,
+  ): Promise<Connection> {
     if (this.#closing !== null) return Promise.reject(shutDown())
     const routes = this.#dialer.routes(peer)
     if ('code' in routes) return Promise.reject(routes)

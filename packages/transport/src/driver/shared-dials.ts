@@ -120,6 +120,10 @@ export class SharedDials {
     return this.#queue.waiting
   }
 
+  has(peer: NodeId): boolean {
+    return this.#attempts.has(peer)
+  }
+
   isWaiting(peer: NodeId): boolean {
     return this.#attempts.get(peer)?.state === 'waiting'
   }

@@ -178,6 +178,8 @@ describe('under random events in random order, the pool', () => {
     const never = Object.entries(counters).filter(([, count]) => count === 0)
     expect(never).toEqual([
       ['fellBack', 0],
+      ['keptForBusyPeer', 0],
+      ['dialsHeld', 0],
       ['credentialsReloaded', 0],
     ])
   }, 30_000)
