@@ -47,11 +47,16 @@ async function offer(
 
 const request = (caller: TestNode) => caller.orders.request(anyNode, 1, { timeoutMs: 1_500 })
 
+async function firstItem(items: AsyncIterable<unknown>) {
+  for await (const item of items) return item
+  return undefined
+}
+
 const kinds: Record<string, (caller: TestNode) => Promise<unknown>> = {
   requests: request,
   messages: (caller) => caller.orders.send(anyNode, 1),
   'confirmed messages': (caller) => caller.orders.send(anyNode, 1, { confirm: 'handled' }),
-  streams: (caller) => Array.fromAsync(caller.service.calls.stream(shop.count, { from: 1, to: 1 })),
+  streams: (caller) => firstItem(caller.service.calls.stream(shop.count, { from: 1, to: 1 })),
 }
 
 describe('anyNode()', () => {
