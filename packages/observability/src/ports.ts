@@ -36,7 +36,10 @@ export interface ConnectionStats {
   readonly dials: readonly unknown[]
   readonly breakers: readonly { readonly peer: string; readonly state: string }[]
   readonly counters: Counts<'dialed' | 'dialFailed' | 'dialCancelled' | 'opened' | 'closed'> &
-    Counts<'refusedConnectionLimit' | 'refusedSourceLimit' | 'refusedHalfOpenLimit' | 'refusedRate'>
+    Counts<
+      'refusedConnectionLimit' | 'refusedSourceLimit' | 'refusedHalfOpenLimit' | 'refusedRate'
+    > &
+    Partial<Counts<'movedToH2' | 'movedToQuic' | 'movesFailed'>>
   readonly errors: Readonly<Record<string, number>>
   readonly lifetimeMs: HistogramSnapshot
 }

@@ -46,6 +46,7 @@ export class FakeConnection implements Connection {
   pings = 0
   receivedBytes = 0
   sentPackets = 0
+  lostPackets = 0
   readonly #end = Promise.withResolvers<CloseReason>()
   readonly #onGone: () => void
 
@@ -83,7 +84,7 @@ export class FakeConnection implements Connection {
       sentBytes: 0,
       sentPackets: this.sentPackets,
       receivedBytes: this.receivedBytes,
-      lostPackets: 0,
+      lostPackets: this.lostPackets,
       congestionWindowBytes: 0,
       bufferedBytes: 0,
       streams: 0,
@@ -314,6 +315,8 @@ export function poolWorld(
   options: PoolOptions = {},
   parts: {
     kinds?: readonly Kind[]
+    dialsOver?: readonly Kind[] | undefined
+    socketDrops?: () => number
     addresses?: readonly PeerAddress[]
     expectIdentity?: boolean
     seed?: string
@@ -331,6 +334,8 @@ export function poolWorld(
   }
   const pool = new ConnectionPool({
     transports,
+    dialsOver: parts.dialsOver,
+    socketDrops: parts.socketDrops ?? (() => 0),
     addressesOf: () => parts.addresses ?? twoAddresses,
     expectIdentity: parts.expectIdentity ?? false,
     scheduler,

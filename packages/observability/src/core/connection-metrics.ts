@@ -35,6 +35,17 @@ export const connectionMetrics: readonly Metric[] = [
     },
   },
   {
+    name: 'nodosum_transport_moves_total',
+    type: 'counter',
+    help: 'Sessions that this node moved to another transport: h2 (the link is busy), quic (it loses packets), failed (the session stayed).',
+    labels: ['outcome'],
+    samples: ({ snapshot }) => {
+      if (snapshot.connections === undefined) return []
+      const { movedToH2 = 0, movedToQuic = 0, movesFailed = 0 } = snapshot.connections.counters
+      return by('outcome', { h2: movedToH2, quic: movedToQuic, failed: movesFailed })
+    },
+  },
+  {
     name: 'nodosum_connection_duration_seconds',
     type: 'histogram',
     help: 'Lifetime of closed connections.',

@@ -181,6 +181,9 @@ describe('under random events in random order, the pool', () => {
       ['keptForBusyPeer', 0],
       ['dialsHeld', 0],
       ['credentialsReloaded', 0],
+      ['movedToH2', 0],
+      ['movedToQuic', 0],
+      ['movesFailed', 0],
     ])
   }, 30_000)
 })
