@@ -47,7 +47,7 @@ export class Caller {
     const { main, second } = this.#cell
     const secondCalls = second?.perMainCall ?? 0
     // Enough to keep a server busy, and too few to queue for long.
-    const concurrency = Math.max(3 * poolSize(main), Math.ceil(16 / main.ms))
+    const concurrency = Math.max(3 * poolSize(main), Math.ceil(64 / main.ms))
     const startMs = performance.now()
     const rates = new Map<string, number>()
     const answers = new Map<string, number>()
