@@ -119,7 +119,7 @@
   requirement: every timeout is a documented option
   status: partial
   where: packages/nodosum/src/config/node-schema.ts
-  note: "The timeouts for joining, probing, dialing, replacing, sending, draining and closing are options. These are fixed: 1 s for a UDP response before TCP is tried; 1 s for a TCP connect; 5 s for a gossip key comparison; 5 s until a missing membership event counts as lost; 10 s for a QUIC Retry token."
+  note: "The timeouts for joining, probing, dialing, replacing, sending, draining and closing are options. These are fixed: 1 s for a UDP response before TCP is tried; 1 s for a TCP connect; 5 s for a gossip key comparison; 5 s until a missing membership event counts as lost; 10 s for a QUIC Retry token; the hold times between transport moves."
   docs: [docs/options.md]
 - id: 1.4.2
   requirement: every buffer, queue and window size is a documented option
@@ -371,6 +371,8 @@
   tests:
     - packages/transport/test/driver/pool-health.test.ts
     - packages/transport/test/core/connection-health.test.ts
+    - packages/transport/test/driver/pool-moves.test.ts
+    - packages/nodosum/test/transport-moves.test.ts
     - packages/transport-quic/test/conformance.test.ts
     - packages/transport-quic/test/driver/forged-packets.test.ts
 

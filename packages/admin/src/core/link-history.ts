@@ -56,7 +56,11 @@ export class LinkHistory {
       this.#links.set(peer, seen)
       if (rttMs !== null) seen.rttMs.push(rttMs)
       if (seen.rttMs.length > minutesMax) seen.rttMs.shift()
-      if (sentPackets === null || lostPackets === null) continue
+      if (sentPackets === null || lostPackets === null) {
+        // The link may have moved to HTTP/2, so the loss of its QUIC connection no longer applies.
+        seen.lost = null
+        continue
+      }
       const sent = sentPackets - seen.sentPackets
       const lost = lostPackets - seen.lostPackets
       // Counters restart at 0 on a new connection.
