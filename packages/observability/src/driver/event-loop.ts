@@ -1,4 +1,5 @@
 import {
+  afterCoarse,
   type HealthCheck,
   Histogram,
   type HistogramSnapshot,
@@ -71,7 +72,7 @@ export class EventLoopWatch {
 
   #arm(): void {
     this.#dueMs = this.#scheduler.nowMs() + intervalMs
-    this.#timer = this.#scheduler.after(intervalMs, () => this.#tick())
+    this.#timer = afterCoarse(this.#scheduler, intervalMs, () => this.#tick())
   }
 
   #tick(): void {

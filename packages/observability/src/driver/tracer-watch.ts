@@ -1,4 +1,5 @@
 import {
+  afterCoarse,
   errorFields,
   type Logger,
   type Scheduler,
@@ -42,7 +43,7 @@ export class TracerWatch {
       this.#dependencies.use(provider === undefined ? null : await this.#load())
     }
     if (this.#isClosed) return
-    this.#timer = this.#dependencies.scheduler.after(pollIntervalMs, () => void this.start())
+    this.#timer = afterCoarse(this.#dependencies.scheduler, pollIntervalMs, () => void this.start())
   }
 
   close(): void {
