@@ -63,6 +63,8 @@ export interface AdminNode {
   /** All known members, this node first. */
   members(): readonly AdminMember[]
   figures(): NodeStats
+  /** Returns `figures().applications` at a lower cost. Called once a second. */
+  applicationStats?(): NodeStats['applications']
   /** Returns the detailed state of one part of the node, as JSON-serializable data. */
   details(part: DetailPart): unknown
   /** Drains the node. Resolves when in-flight work has finished. */

@@ -122,7 +122,23 @@ describe('the cluster report', () => {
     expect(cluster.node('a').asked).toEqual(['b', 'c', 'c', 'c', 'c'])
   })
 
-  it('pushes one report a second when idle, alternating between two peers', async () => {
+  it('pushes a report every five seconds when idle, and at once after a change', async () => {
+    const node = three().node('a')
+    node.process = { ...node.process, busy: 0 }
+    await cluster.pass(5)
+    node.asked = []
+    await cluster.pass(20)
+    expect(node.asked).toHaveLength(4)
+    node.asked = []
+    node.answers(1)
+    await cluster.pass(2)
+    expect(node.asked.toSorted()).toEqual(['b', 'c'])
+    node.process = { ...node.process, heapBytes: 900e6 }
+    await cluster.pass(2)
+    expect(node.asked).toHaveLength(4)
+  })
+
+  it('pushes one report a second when busy, alternating between two peers', async () => {
     cluster = new FakeCluster(['a', 'b', 'c', 'd'])
     await cluster.pass(5)
     expect(cluster.node('a').asked).toEqual(['b', 'c', 'b', 'c'])

@@ -1,38 +1,35 @@
-import { monitorEventLoopDelay, performance } from 'node:perf_hooks'
+import { performance } from 'node:perf_hooks'
 import { getHeapStatistics } from 'node:v8'
 import type { ProcessStats } from '../ports.ts'
+import { BlockMeter } from './block-meter.ts'
 
-/** Sampling interval for event loop delay. It can be coarse, because shorter delays are harmless. */
-const resolutionMs = 100
+/** Below this utilization, the event loop counts as quiet. */
+const quietRatio = 0.02
 
 /** Measures the event loop and the memory of this process. */
 export class ProcessMeter {
-  readonly #delays = monitorEventLoopDelay({ resolution: resolutionMs })
+  readonly #blocks = new BlockMeter()
   #before = performance.eventLoopUtilization()
-
-  constructor() {
-    this.#delays.enable()
-  }
 
   /** Returns the measurements since the previous call. */
   read(): ProcessStats {
     const now = performance.eventLoopUtilization()
     const { utilization } = performance.eventLoopUtilization(now, this.#before)
     this.#before = now
-    const longestMs = this.#delays.max / 1e6
-    this.#delays.reset()
     const { used_heap_size, heap_size_limit } = getHeapStatistics()
     return {
       busy: utilization,
-      // Subtract the sampling interval, which every value includes. An empty histogram reports 0.
-      blockedMs: Math.max(0, longestMs - resolutionMs),
+      blockedMs: this.#blocks.read(utilization < quietRatio),
       heapBytes: used_heap_size,
       heapBytesMax: heap_size_limit,
-      rssBytes: process.memoryUsage.rss(),
+      // Read on demand: it takes a file read, and only reports include it.
+      get rssBytes() {
+        return process.memoryUsage.rss()
+      },
     }
   }
 
   close(): void {
-    this.#delays.disable()
+    this.#blocks.close()
   }
 }

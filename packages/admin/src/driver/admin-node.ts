@@ -23,7 +23,7 @@ export interface AdminNodeDependencies
   readonly dataDirectory?: string | undefined
   /** Whether a message store may exist, even if not open yet. If false, queries never create one. */
   mayHaveMessages(): boolean
-  /** Called once a second. */
+  /** Called for each report: once a second, and less often while the node is idle and unwatched. */
   status(): Pick<
     NodeStats,
     'status' | 'checks' | 'version' | 'configurationHash' | 'certificateEndsAtMs'
@@ -52,6 +52,7 @@ export function createAdminNode(node: AdminNodeDependencies): AdminNode {
     gossipKeys,
     changeVoters,
     figures: () => readStats(node),
+    applicationStats: () => applicationReports(userApplications(messaging)),
     details: (part) => readDetails(node, part),
     ask: (peer, request, options) => channel.request(peer, request, options),
     answer: (handler) => void channel.onRequest((request, { from }) => handler(request, from)),
@@ -87,7 +88,6 @@ function readStats(node: AdminNodeDependencies): NodeStats {
   const { buffered } = sessions.budgets
   const applications = userApplications(messaging)
   const left = countUnfinished(applications.map(([, one]) => one))
-  const reports = applications.map(([name, one]) => [name, applicationReport(one)] as const)
   return {
     ...status,
     drain: drainState === null ? null : { left, isOver: drainState === 'drained' },
@@ -96,10 +96,16 @@ function readStats(node: AdminNodeDependencies): NodeStats {
     bufferedBytes: buffered.bytes,
     bufferedBytesMax: buffered.bytesMax,
     latencyBoundsMs,
-    applications: Object.fromEntries(reports),
+    applications: applicationReports(applications),
     links: linkStats(links, sessions.snapshots(0)),
     slowest: slowestRequests(nodeId, applications, clock.wallMs() - clock.nowMs()),
   }
+}
+
+function applicationReports(
+  applications: readonly [string, ApplicationSnapshot][],
+): NodeStats['applications'] {
+  return Object.fromEntries(applications.map(([name, one]) => [name, applicationReport(one)]))
 }
 
 function readDetails(node: AdminNodeDependencies, part: DetailPart): unknown {

@@ -8,7 +8,7 @@ const replicasMax = 2
 
 const reportsMax = 128
 
-/** Timeout for pushing a report to a peer. It equals the interval between two reports. */
+/** Timeout for pushing a report to a peer. It equals the shortest interval between two reports. */
 const pushTimeoutMs = 1_000
 
 /** Errors after which retrying is pointless. */

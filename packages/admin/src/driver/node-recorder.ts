@@ -4,6 +4,7 @@ import { eventText } from '../core/event-text.ts'
 import { LinkHistory } from '../core/link-history.ts'
 import type { LinkReport, NodeReport, OfferedAction } from '../core/node-report.ts'
 import type { ReportRequest, ReportResponse } from '../core/peer-protocol.ts'
+import { PushSchedule } from '../core/push-schedule.ts'
 import { SampleRing } from '../core/sample-ring.ts'
 import { packSamples } from '../core/sample-transfer.ts'
 import { sampleColumns, sampleOf, type Totals, totalsOf } from '../core/samples.ts'
@@ -14,7 +15,7 @@ const linksEveryS = 60
 const statsCacheMs = 100
 
 /** Maximum age of a failed node's last report for it to count as the node's last response. */
-const detectionMs = 10_000
+const detectionMs = 15_000
 
 export interface NodeRecorderDependencies {
   readonly source: AdminSource
@@ -32,10 +33,13 @@ export class NodeRecorder {
   actions: readonly OfferedAction[] = []
   readonly #deps: NodeRecorderDependencies
   readonly #links = new LinkHistory()
+  readonly #pushes = new PushSchedule()
   readonly #startedAtMs: number
   #samples: SampleRing | null = null
   #totals: Totals = { answered: 0, failed: 0, resent: 0, unknown: 0, latency: [] }
   #processStats: ProcessStats
+  /** Lateness of the last sample. It includes a suspension of the idle process, which is no long turn. */
+  #pausedMs = 0
   #cachedStats: { readonly stats: NodeStats; readonly takenMs: number } | null = null
   #timer: TimerHandle | null = null
 
@@ -89,6 +93,10 @@ export class NodeRecorder {
     return Math.floor(this.#deps.scheduler.wallMs() / 1_000) - 1
   }
 
+  get #blockedMs(): number {
+    return Math.max(this.#processStats.blockedMs, this.#pausedMs)
+  }
+
   #report(node: AdminNode): NodeReport {
     const { nodeId, bootId } = this.#deps.source
     const stats = this.#readStats(node)
@@ -107,7 +115,14 @@ export class NodeRecorder {
       checks: stats.checks,
       drain: stats.drain,
       sees: Object.fromEntries(node.members().map((member) => [member.nodeId, member.state])),
-      room: { ...this.#processStats, heldBytes, heldBytesMax, bufferedBytes, bufferedBytesMax },
+      room: {
+        ...this.#processStats,
+        blockedMs: this.#blockedMs,
+        heldBytes,
+        heldBytesMax,
+        bufferedBytes,
+        bufferedBytesMax,
+      },
       latencyBoundsMs: stats.latencyBoundsMs,
       applications: stats.applications,
       slowest: stats.slowest,
@@ -133,24 +148,33 @@ export class NodeRecorder {
   #sampleNext(): void {
     // Add 5 ms, because timers may fire early relative to the wall clock.
     const waitMs = 1_005 - (this.#deps.scheduler.wallMs() % 1_000)
+    const dueMs = this.#deps.scheduler.nowMs() + waitMs
     this.#timer = this.#deps.scheduler.after(waitMs, () => {
+      this.#pausedMs = this.#deps.scheduler.nowMs() - dueMs
       this.#sample()
       this.#sampleNext()
     })
   }
 
+  /** Records one second of history. Builds a full report only if the peers' copy needs an update. */
   #sample(): void {
     this.#processStats = this.#deps.readProcess()
     const { node } = this.#deps.source
     if (node === null) return
     this.#cachedStats = null
-    const stats = this.#readStats(node)
-    const totals = totalsOf(stats.applications)
-    this.#samples ??= new SampleRing(sampleColumns.length + stats.latencyBoundsMs.length + 1)
-    const row = sampleOf(this.#totals, totals, this.#processStats)
+    const applications = node.applicationStats?.() ?? this.#readStats(node).applications
+    const totals = totalsOf(applications)
+    this.#samples ??= new SampleRing(
+      sampleColumns.length + this.#readStats(node).latencyBoundsMs.length + 1,
+    )
+    const { busy, heapBytes, heapBytesMax } = this.#processStats
+    const gauges = { busy, blockedMs: this.#blockedMs, heapBytes, heapBytesMax }
+    const row = sampleOf(this.#totals, totals, gauges)
     this.#samples.set(this.#lastSecond, row.slice(0, this.#samples.columns))
     this.#totals = totals
-    if (this.#lastSecond % linksEveryS === 0) this.#links.note(stats.links)
-    this.lastReports.push(node, this.#report(node))
+    if (this.#lastSecond % linksEveryS === 0) this.#links.note(this.#readStats(node).links)
+    if (this.#pushes.isDue({ ...gauges, applications, lastEvent: this.events.last })) {
+      this.lastReports.push(node, this.#report(node))
+    }
   }
 }
