@@ -120,7 +120,7 @@ export { type ErrorDetail, isNodosumError, NodosumError } from './core/nodosum-e
 export { paceCollections } from './core/pace-collections.ts'
 export { type Random, seededRandom, WordRandom, type WordSource } from './core/random.ts'
 export { RepeatedLines } from './core/repeated-lines.ts'
-export { afterCoarse, SharedTimer } from './core/shared-timer.ts'
+export { afterCoarse, withSharedTimer } from './core/shared-timer.ts'
 export { staggeredRace } from './core/staggered-race.ts'
 export { Supervisor } from './core/supervisor.ts'
 export { type TableSize, TableSizes } from './core/table-sizes.ts'

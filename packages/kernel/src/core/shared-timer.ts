@@ -5,20 +5,36 @@ const tickMs = 1_000
 /** A callback may run this much too late, so that the drift of a few ticks does not make it a whole tick early. */
 const driftMsMax = 50
 
+/** From this delay on, a second more or less does not matter. */
+const longDelayMs = 5_000
+
 /**
- * Like `timers.after`, for periodic housekeeping. A delay of whole seconds uses the scheduler's shared timer if
- * it has one, and may then end up to a second early.
+ * Like `timers.after`, for periodic housekeeping. A delay of whole seconds, or of at least five, uses the
+ * scheduler's shared timer if it has one, and may then end up to a second early.
  */
 export function afterCoarse(timers: Timers, delayMs: number, run: () => void): TimerHandle {
-  const isWholeTicks = delayMs >= tickMs && delayMs % tickMs === 0
-  return (isWholeTicks ? timers.coarse?.(delayMs, run) : undefined) ?? timers.after(delayMs, run)
+  const isShared = delayMs >= longDelayMs || (delayMs > 0 && delayMs % tickMs === 0)
+  return (isShared ? timers.coarse?.(delayMs, run) : undefined) ?? timers.after(delayMs, run)
+}
+
+/** Adds `coarse` to a real or simulated scheduler. */
+export function withSharedTimer(scheduler: Scheduler): Scheduler {
+  const shared = new SharedTimer(scheduler)
+  return {
+    nowMs: scheduler.nowMs.bind(scheduler),
+    wallMs: scheduler.wallMs.bind(scheduler),
+    after: scheduler.after.bind(scheduler),
+    immediate: scheduler.immediate.bind(scheduler),
+    soon: scheduler.soon?.bind(scheduler),
+    coarse: (delayMs, run) => shared.after(delayMs, run),
+  }
 }
 
 /**
- * Implements `Timers.coarse` on any scheduler, with one timer that ticks every second while callbacks wait.
- * Each callback runs at the last tick before its deadline, so one that reschedules itself keeps its period.
+ * One timer that ticks every second while callbacks wait. Each callback runs at the last tick before its
+ * deadline, so one that reschedules itself keeps its period.
  */
-export class SharedTimer {
+class SharedTimer {
   readonly #scheduler: Scheduler
   readonly #waiting = new Set<{ readonly deadlineMs: number; readonly run: () => void }>()
   #timer: TimerHandle | null = null

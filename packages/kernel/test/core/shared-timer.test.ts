@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { afterCoarse, type Scheduler, SharedTimer } from '../../src/index.ts'
+import { afterCoarse, type Scheduler, withSharedTimer } from '../../src/index.ts'
 
 /** A scheduler with a shared timer, whose timers all fire 2 ms late. */
 function createWorld() {
@@ -16,8 +16,7 @@ function createWorld() {
       return { cancel: () => void timers.delete(timer) }
     },
   }
-  const shared = new SharedTimer(plain)
-  const scheduler: Scheduler = { ...plain, coarse: (delayMs, run) => shared.after(delayMs, run) }
+  const scheduler = withSharedTimer(plain)
   const runUntil = (endMs: number): void => {
     for (;;) {
       const [next] = [...timers].sort((a, b) => a.atMs - b.atMs)
@@ -47,7 +46,7 @@ it('runs callbacks of different phases and periods in one wake-up a second', () 
   expect([first, second, slow]).toEqual([wakeUps, wakeUps, [3_006, 6_012]])
 })
 
-it('keeps the exact delay if it is not whole seconds, or if the scheduler has no shared timer', () => {
+it('keeps the exact delay if it is short and not whole seconds, or if the scheduler has no shared timer', () => {
   const { plain, scheduler, runUntil, repeat } = createWorld()
   repeat(scheduler, 1_000)
   runUntil(400)

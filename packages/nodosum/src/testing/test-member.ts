@@ -6,6 +6,7 @@ import {
   type Random,
   type Scheduler,
   type StoreSource,
+  withSharedTimer,
 } from '@nodosum/kernel'
 import { memoryStore, SimulatedHost } from '@nodosum/testkit'
 import type { Node } from '../api/node.ts'
@@ -71,7 +72,7 @@ export class TestMember {
     const process = host.start(() => undefined)
     let silence = (): void => undefined
     const ports: NodePorts = {
-      scheduler: process.scheduler,
+      scheduler: withSharedTimer(process.scheduler),
       random: process.random,
       findCredentials: async ({ cluster }) =>
         testCredentials(this.id, cluster as ClusterName, process.scheduler),

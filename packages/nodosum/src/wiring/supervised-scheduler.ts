@@ -1,13 +1,12 @@
-import { type Scheduler, SharedTimer, type Supervisor } from '@nodosum/kernel'
+import { afterCoarse, type Scheduler, type Supervisor } from '@nodosum/kernel'
 
 /** Logs and counts exceptions from timers, so that they cannot crash the process. */
 export function supervisedScheduler(scheduler: Scheduler, supervisor: Supervisor): Scheduler {
-  const shared = new SharedTimer(scheduler)
   return {
     nowMs: () => scheduler.nowMs(),
     wallMs: () => scheduler.wallMs(),
     after: (delayMs, run) => scheduler.after(delayMs, supervisor.guard('timer', run)),
-    coarse: (delayMs, run) => shared.after(delayMs, supervisor.guard('timer', run)),
+    coarse: (delayMs, run) => afterCoarse(scheduler, delayMs, supervisor.guard('timer', run)),
     soon: scheduler.soon && ((run) => scheduler.soon?.(supervisor.guard('turn', run))),
     immediate: (run) => scheduler.immediate(supervisor.guard('turn', run)),
   }

@@ -1,4 +1,10 @@
-import { type Logger, NodosumError, type Scheduler, type TimerHandle } from '@nodosum/kernel'
+import {
+  afterCoarse,
+  type Logger,
+  NodosumError,
+  type Scheduler,
+  type TimerHandle,
+} from '@nodosum/kernel'
 import type { Reaped } from '../core/session-types.ts'
 import type { StreamsOptions } from '../options.ts'
 import type { Session } from './session.ts'
@@ -45,7 +51,7 @@ export class LaneReaper {
 
   add(session: Session): void {
     this.#sessions.set(session, null)
-    this.#timer ??= this.#scheduler.after(this.#periodMs, this.#sweep)
+    this.#timer ??= afterCoarse(this.#scheduler, this.#periodMs, this.#sweep)
   }
 
   remove(session: Session): void {
@@ -65,7 +71,7 @@ export class LaneReaper {
       else if (nowMs - unhandledMs >= this.#leakAfterMs) this.#end(session)
     }
     if (this.#sessions.size > 0) {
-      this.#timer = this.#scheduler.after(this.#periodMs, this.#sweep)
+      this.#timer = afterCoarse(this.#scheduler, this.#periodMs, this.#sweep)
     }
   }
 

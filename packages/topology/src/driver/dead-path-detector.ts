@@ -1,4 +1,5 @@
 import {
+  afterCoarse,
   errorFields,
   type Logger,
   type NodeId,
@@ -34,7 +35,7 @@ export class DeadPathDetector {
 
   constructor(deps: DeadPathDetectorDependencies) {
     this.#deps = deps
-    this.#timer = deps.scheduler.after(pollIntervalMs, this.#poll)
+    this.#timer = afterCoarse(deps.scheduler, pollIntervalMs, this.#poll)
     this.#dueMs = deps.scheduler.nowMs() + pollIntervalMs
   }
 
@@ -50,7 +51,7 @@ export class DeadPathDetector {
 
   readonly #poll = (): void => {
     const { scheduler, unanswered, probe } = this.#deps
-    this.#timer = scheduler.after(pollIntervalMs, this.#poll)
+    this.#timer = afterCoarse(scheduler, pollIntervalMs, this.#poll)
     const nowMs = scheduler.nowMs()
     const isLate = nowMs > this.#dueMs + lateMsMax
     this.#dueMs = nowMs + pollIntervalMs

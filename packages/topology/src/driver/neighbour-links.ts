@@ -1,4 +1,10 @@
-import { type NodeId, newAbortController, type Scheduler, type TimerHandle } from '@nodosum/kernel'
+import {
+  afterCoarse,
+  type NodeId,
+  newAbortController,
+  type Scheduler,
+  type TimerHandle,
+} from '@nodosum/kernel'
 import type { Links } from '../ports.ts'
 import type { LinkOpener } from './link-opener.ts'
 
@@ -34,7 +40,8 @@ export class NeighbourLinks {
     if (this.#closed.signal.aborted) return
     // The node with the lower id dials first. If that fails, the other node dials at its next poll.
     for (const peer of fresh) if (self < peer) this.#open(peer)
-    if (neighbours.size > 0) this.#timer ??= this.#deps.scheduler.after(pollIntervalMs, this.#poll)
+    if (neighbours.size > 0)
+      this.#timer ??= afterCoarse(this.#deps.scheduler, pollIntervalMs, this.#poll)
   }
 
   close(): void {
@@ -46,7 +53,7 @@ export class NeighbourLinks {
     this.#timer = null
     for (const peer of this.#neighbours) if (this.#deps.links.get(peer) === null) this.#open(peer)
     if (this.#neighbours.size > 0)
-      this.#timer = this.#deps.scheduler.after(pollIntervalMs, this.#poll)
+      this.#timer = afterCoarse(this.#deps.scheduler, pollIntervalMs, this.#poll)
   }
 
   #open(peer: NodeId): void {

@@ -1,4 +1,4 @@
-import type { Scheduler, TimerHandle } from '@nodosum/kernel'
+import { afterCoarse, type Scheduler, type TimerHandle } from '@nodosum/kernel'
 
 export interface KeepAliveOptions {
   readonly scheduler: Scheduler
@@ -25,12 +25,14 @@ export class KeepAlive {
   #timer: TimerHandle
   #seenBytes: number
   #quietMs = 0
+  #polledMs: number
 
   constructor(options: KeepAliveOptions) {
     this.#options = options
     this.#intervalMs = Math.min(options.keepAliveMs, options.idleTimeoutMs / pollsPerIdleTimeout)
     this.#seenBytes = options.receivedBytes()
-    this.#timer = options.scheduler.after(this.#intervalMs, this.#poll)
+    this.#polledMs = options.scheduler.nowMs()
+    this.#timer = afterCoarse(options.scheduler, this.#intervalMs, this.#poll)
   }
 
   stop(): void {
@@ -40,13 +42,18 @@ export class KeepAlive {
   readonly #poll = (): void => {
     const { scheduler, idleTimeoutMs, receivedBytes, onQuiet, onSilent } = this.#options
     const bytes = receivedBytes()
-    this.#quietMs = bytes === this.#seenBytes ? this.#quietMs + this.#intervalMs : 0
+    const nowMs = scheduler.nowMs()
+    const waitedMs = Math.min(this.#intervalMs, Math.ceil(nowMs - this.#polledMs))
+    this.#polledMs = nowMs
+    this.#quietMs = bytes === this.#seenBytes ? this.#quietMs + waitedMs : 0
     this.#seenBytes = bytes
     if (this.#quietMs >= idleTimeoutMs) {
       onSilent()
       return
     }
-    this.#timer = scheduler.after(this.#intervalMs, this.#poll)
+    // Earlier polls may have been early. Do not wait a whole interval for the rest of the timeout.
+    const delayMs = Math.min(this.#intervalMs, idleTimeoutMs - this.#quietMs)
+    this.#timer = afterCoarse(scheduler, delayMs, this.#poll)
     if (this.#quietMs > 0) onQuiet()
   }
 }

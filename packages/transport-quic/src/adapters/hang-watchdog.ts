@@ -1,6 +1,6 @@
 /** A worker thread that kills the process when the main thread hangs, for example inside the QUIC engine. */
 import { Worker } from 'node:worker_threads'
-import { NodosumError, type Scheduler, type TimerHandle } from '@nodosum/kernel'
+import { afterCoarse, NodosumError, type Scheduler, type TimerHandle } from '@nodosum/kernel'
 import { type HangWatchdogData, watchMainThread } from './hang-watchdog-worker.ts'
 
 /** A running watchdog. */
@@ -30,7 +30,7 @@ export async function startHangWatchdog(
   let timer: TimerHandle
   const beat = (): void => {
     Atomics.add(count, 0, 1)
-    timer = scheduler.after(pollIntervalMs, beat)
+    timer = afterCoarse(scheduler, pollIntervalMs, beat)
   }
   beat()
   return {

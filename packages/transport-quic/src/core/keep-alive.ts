@@ -7,9 +7,14 @@ const dialerShare = 0.9
  */
 const pingsPerIdleTimeout = 3
 
+/** Long intervals are counted in whole seconds, so that their polls can use the shared timer. */
+const longPauseMs = 5_000
+const longPauseStepMs = 1_000
+
 /** Decides when to ping an idle connection. */
 export class KeepAlive {
   readonly #pauseMs: number
+  readonly #stepMs: number
   #arrivedMs: number
   #deadlineMs: number
 
@@ -20,6 +25,7 @@ export class KeepAlive {
   ) {
     const pauseMs = Math.min(times.keepAliveMs, times.idleTimeoutMs / pingsPerIdleTimeout)
     this.#pauseMs = role === 'dialer' ? pauseMs * dialerShare : pauseMs
+    this.#stepMs = this.#pauseMs >= longPauseMs ? longPauseStepMs : 1
     this.#arrivedMs = nowMs
     this.#deadlineMs = nowMs + this.#pauseMs
   }
@@ -40,8 +46,10 @@ export class KeepAlive {
    * @param hasHeardPeer whether the engine has accepted a packet since the last poll
    */
   poll(nowMs: number, hasHeardPeer: boolean): boolean {
-    const isDue = !hasHeardPeer || nowMs >= this.#arrivedMs + this.#pauseMs
-    this.#deadlineMs = (isDue ? nowMs : this.#arrivedMs) + this.#pauseMs
+    const leftMs = this.#arrivedMs + this.#pauseMs - nowMs
+    const isDue = !hasHeardPeer || leftMs < this.#stepMs
+    const waitMs = isDue ? this.#pauseMs : leftMs
+    this.#deadlineMs = nowMs + waitMs - (waitMs % this.#stepMs)
     return isDue
   }
 }

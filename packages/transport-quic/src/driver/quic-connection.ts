@@ -1,4 +1,5 @@
 import {
+  afterCoarse,
   type ConnectionTraffic,
   checkCloseCode,
   cutCloseReason,
@@ -10,6 +11,7 @@ import {
   type NodosumError,
   type Scheduler,
   type TableSizes,
+  type TimerHandle,
 } from '@nodosum/kernel'
 import type {
   ByteStream,
@@ -114,6 +116,7 @@ export class QuicConnection implements Connection, Timed {
   #peer: PeerIdentity | null = null
   /** Null during the handshake. */
   #keepAlive: KeepAlive | null = null
+  #keepAliveTimer: TimerHandle | null = null
   /** True when a datagram has arrived since the last turn. */
   #hasReceived = false
   #negotiatedIdleMs: number
@@ -296,7 +299,6 @@ export class QuicConnection implements Connection, Timed {
       const { connectTimeoutMs } = this.#shared.settings
       return this.#terminate(handshakeTimedOut(this.#peerLabel, connectTimeoutMs))
     }
-    this.#runKeepAlive(nowMs)
     this.#schedule()
   }
 
@@ -349,7 +351,7 @@ export class QuicConnection implements Connection, Timed {
     const engineMs = this.#engine.timeout()
     // The engine rounds down, so add a millisecond to keep the timer from firing early.
     const timeoutMs = engineMs === null ? Number.POSITIVE_INFINITY : engineMs + 1
-    const own = this.#keepAlive?.deadlineMs ?? this.#handshakeDeadlineMs
+    const own = this.#keepAlive === null ? this.#handshakeDeadlineMs : Number.POSITIVE_INFINITY
     const nextMs = Math.min(own, this.#flow.deadlineMs, this.#ending.deadlineMs)
     timers.update(this, Math.min(scheduler.nowMs() + timeoutMs + timers.slackMs, nextMs))
   }
@@ -378,15 +380,29 @@ export class QuicConnection implements Connection, Timed {
     if (peerIdleMs > 0) this.#negotiatedIdleMs = Math.min(peerIdleMs, settings.idleTimeoutMs)
     this.#state = 'open'
     this.#keepAlive = new KeepAlive(settings, this.role, nowMs)
+    this.#scheduleKeepAlive(this.#keepAlive, nowMs)
     this.#flow.open()
     this.#streams.deliver(opened, this as QuicConnection)
   }
 
+  #scheduleKeepAlive(keepAlive: KeepAlive, nowMs: number): void {
+    const delayMs = Math.round(keepAlive.deadlineMs - nowMs)
+    this.#keepAliveTimer = afterCoarse(this.#shared.scheduler, delayMs, () => {
+      try {
+        this.#runKeepAlive(keepAlive)
+      } catch (error) {
+        this.failed(error)
+      }
+    })
+  }
+
   /** Pings an idle connection and checks whether the peer still reads half-closed streams. */
-  #runKeepAlive(nowMs: number): void {
-    if (this.#keepAlive === null || nowMs < this.#keepAlive.deadlineMs) return
-    if (this.#keepAlive.poll(nowMs, this.#meter.hasHeardPeer())) this.#engine.sendAckEliciting()
+  #runKeepAlive(keepAlive: KeepAlive): void {
+    const nowMs = this.#shared.scheduler.nowMs()
+    if (keepAlive.poll(nowMs, this.#meter.hasHeardPeer())) this.#engine.sendAckEliciting()
+    this.#scheduleKeepAlive(keepAlive, nowMs)
     this.#streams.probeHalfClosed()
+    this.#schedule()
   }
 
   #closeGracefully(end: LocalClose): Promise<void> {
@@ -460,6 +476,7 @@ export class QuicConnection implements Connection, Timed {
   #finish(reason: CloseReason): void {
     this.#state = 'closed'
     this.deadlineMs = Number.POSITIVE_INFINITY
+    this.#keepAliveTimer?.cancel()
     this.#pings.close(lostBeforeAnswer(this.#peerLabel))
     this.#streams.destroyAll(reason.code)
     this.#shared.closed(this, reason)
