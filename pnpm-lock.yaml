@@ -14,9 +14,6 @@ importers:
       '@opentelemetry/api':
         specifier: ^1.3.0
         version: 1.10.0
-      '@peculiar/x509':
-        specifier: 2.2.0
-        version: 2.2.0
       '@standard-schema/spec':
         specifier: 1.1.0
         version: 1.1.0
@@ -41,9 +38,6 @@ importers:
       pprof-format:
         specifier: ^2.4.0
         version: 2.4.0
-      reflect-metadata:
-        specifier: 0.2.2
-        version: 0.2.2
       slice-ansi:
         specifier: 10.0.1
         version: 10.0.1
@@ -559,12 +553,6 @@ importers:
       '@nodosum/kernel':
         specifier: workspace:^
         version: link:../kernel
-      '@peculiar/x509':
-        specifier: 2.2.0
-        version: 2.2.0
-      reflect-metadata:
-        specifier: 0.2.2
-        version: 0.2.2
       zod:
         specifier: 4.6.7
         version: 4.6.7
@@ -572,6 +560,12 @@ importers:
       '@nodosum/testkit':
         specifier: workspace:^
         version: link:../testkit
+      '@peculiar/x509':
+        specifier: 2.2.0
+        version: 2.2.0
+      reflect-metadata:
+        specifier: 0.2.2
+        version: 0.2.2
 
   packages/store:
     dependencies:

@@ -48,7 +48,7 @@ describe('the SBOM of each package', () => {
   it('lists production dependencies, and no devDependencies', () => {
     const parts = partsOf('nodosum').join('\n')
     expect(parts).toContain('pkg:npm/%40nodosum/kernel@')
-    expect(parts).toContain('pkg:npm/%40peculiar/x509@')
+    expect(parts).toContain('pkg:npm/%40hono/node-server@')
     expect(parts).not.toContain('pkg:npm/express@')
     expect(partsOf('%40nodosum/testkit').join('\n')).not.toContain('%40matrixai')
   })

@@ -5,7 +5,7 @@ import { configInvalid } from '../core/config-invalid.ts'
 import { nodeUri } from '../core/spiffe-id.ts'
 import { securityOptions } from '../options.ts'
 import type { Identity } from '../ports.ts'
-import type { IssuingKey } from './certificate-issuer.ts'
+import { type IssuingKey, issueAuthority, issueLeaf } from './certificate-issuer.ts'
 import { withFileLock } from './file-lock.ts'
 import { generateGossipKey, parseGossipKey } from './gossip-key.ts'
 import { issuingKeyOf, newKey, privatePem } from './issue-certificates.ts'
@@ -54,12 +54,11 @@ const lockFile = 'lock'
 export async function developmentIdentity(options: DevelopmentIdentityOptions): Promise<Identity> {
   const { directory, cluster, nodeId, wallMs } = options
   const uri = nodeUri(developmentTrustDomain, cluster, nodeId)
-  const issuer = await import('./certificate-issuer.ts')
   const authority = await withDirectoryLock(directory, options.lockWaitMs, () =>
-    loadOrCreateAuthority(directory, wallMs, issuer.issueAuthority),
+    loadOrCreateAuthority(directory, wallMs),
   )
   const key = newKey()
-  const certificate = await issuer.issueLeaf({
+  const certificate = issueLeaf({
     commonName: nodeId,
     uri,
     key,
@@ -121,7 +120,6 @@ async function withDirectoryLock<T>(
 async function loadOrCreateAuthority(
   directory: string,
   wallMs: number,
-  issueAuthority: typeof import('./certificate-issuer.ts').issueAuthority,
 ): Promise<{ certificatePem: string; key: IssuingKey }> {
   const certificatePath = join(directory, authorityFile)
   const keyPath = join(directory, authorityKeyFile)
@@ -136,7 +134,7 @@ async function loadOrCreateAuthority(
     if (left >= authorityRenewDays * dayMs) return { certificatePem, key }
   }
   if (keyPem === undefined) await writeFileAtomic(keyPath, privatePem(key), { mode: 0o600 })
-  const made = await issueAuthority({
+  const made = issueAuthority({
     commonName: authorityName,
     key,
     notBeforeMs: wallMs - dayMs,

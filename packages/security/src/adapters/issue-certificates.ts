@@ -2,7 +2,7 @@ import { createPrivateKey, createPublicKey, generateKeyPairSync } from 'node:cry
 import type { ClusterName, NodeId, NodosumError } from '@nodosum/kernel'
 import { configInvalid } from '../core/config-invalid.ts'
 import { isTrustDomain, nodeUri, parseSpiffeId, roleUri } from '../core/spiffe-id.ts'
-import type { IssuingKey } from './certificate-issuer.ts'
+import { type IssuingKey, issueAuthority, issueLeaf } from './certificate-issuer.ts'
 import { readPemPrivateKey, requireCertificates, toPem } from './pem.ts'
 
 /** A certificate and its private key, as PEM. */
@@ -43,9 +43,8 @@ const backdateMs = 3_600_000
 /** Creates a CA that can issue only leaf certificates. */
 export async function createAuthority(options: AuthorityOptions): Promise<IssuedCertificate> {
   const { name, days, wallMs } = options
-  const { issueAuthority } = await import('./certificate-issuer.ts')
   const key = newKey()
-  const certificatePem = await issueAuthority({
+  const certificatePem = issueAuthority({
     commonName: name,
     key,
     notBeforeMs: wallMs - backdateMs,
@@ -73,9 +72,8 @@ export async function issueNodeCertificate(
     'node' in of ? nodeUri(trustDomain, cluster, of.node) : roleUri(trustDomain, cluster, of.role)
   if (parseSpiffeId(uri) === undefined) throw invalid(`${uri} is not a valid SPIFFE id`)
   const { issuer, issuerPem, notAfterMs } = issuerOf(authority, wallMs)
-  const { issueLeaf } = await import('./certificate-issuer.ts')
   const key = newKey()
-  const certificatePem = await issueLeaf({
+  const certificatePem = issueLeaf({
     commonName: name,
     uri,
     key,

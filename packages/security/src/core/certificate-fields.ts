@@ -32,15 +32,15 @@ export const extensionsMax = 64
 /** Maximum number of names or usages in one extension. */
 export const listItemsMax = 1_024
 
-const keyUsageExtension = '2.5.29.15'
-const alternativeNamesExtension = '2.5.29.17'
-const basicConstraintsExtension = '2.5.29.19'
+export const keyUsageExtension = '2.5.29.15'
+export const alternativeNamesExtension = '2.5.29.17'
+export const basicConstraintsExtension = '2.5.29.19'
 const nameConstraintsExtension = '2.5.29.30'
 const policiesExtension = '2.5.29.32'
 /** The CRL extension that defines which certificates the list covers. */
 export const distributionPointExtension = '2.5.29.28'
-const extendedUsageExtension = '2.5.29.37'
-const uriNameTag = 0x86
+export const extendedUsageExtension = '2.5.29.37'
+export const uriNameTag = 0x86
 
 // The policies extension counts as supported because any policy is accepted, as RFC 5280 permits.
 const supportedExtensions: ReadonlySet<string> = new Set([

@@ -7,14 +7,19 @@ export interface DerElement {
   readonly whole: Uint8Array
 }
 
-/** The ASN.1 tags that this package reads. */
+/** The ASN.1 tags that this package reads and writes. */
 export const derTags = {
   boolean: 0x01,
   integer: 0x02,
   bitString: 0x03,
   octetString: 0x04,
   objectId: 0x06,
+  utf8String: 0x0c,
+  printableString: 0x13,
+  utcTime: 0x17,
+  generalizedTime: 0x18,
   sequence: 0x30,
+  set: 0x31,
 } as const
 
 const nothing = new Uint8Array(0)
