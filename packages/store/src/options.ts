@@ -1,5 +1,12 @@
-import { bytes, defineOptions, duration, integer, type OptionTable } from '@nodosum/kernel/options'
-import { z } from 'zod'
+import {
+  bytes,
+  defineOptions,
+  duration,
+  integer,
+  type OptionTable,
+  lazyZod as z,
+} from '@nodosum/kernel/options'
+import type { ZodDefault, ZodNumber } from 'zod'
 
 /** Options of a SQLite store. See `storeOptions` for defaults, ranges and descriptions. */
 export interface StoreOptions {
@@ -40,7 +47,7 @@ export interface OutboxOptions {
 }
 
 /** The schemas of the outbox options, for use in an option table. */
-export const outboxFields: Readonly<Record<keyof OutboxOptions, z.ZodDefault<z.ZodNumber>>> = {
+export const outboxFields: Readonly<Record<keyof OutboxOptions, ZodDefault<ZodNumber>>> = {
   expiresInMs: duration({
     default: 604_800_000,
     min: 1,

@@ -1,6 +1,13 @@
 import { NodosumError } from '@nodosum/kernel'
-import { bytes, defineOptions, duration, integer, type OptionTable } from '@nodosum/kernel/options'
-import { z } from 'zod'
+import {
+  bytes,
+  defineOptions,
+  duration,
+  integer,
+  type OptionTable,
+  lazyZod as z,
+} from '@nodosum/kernel/options'
+import type { ZodDefault, ZodNumber } from 'zod'
 import { defaultPingMs } from './core/connection-health.ts'
 
 /** Limits and timeouts of the connection pool. `poolOptions` has their meanings, ranges and defaults. */
@@ -263,7 +270,7 @@ export const streamLimits: Readonly<
     | 'streamBufferBytes'
     | 'streamBufferBytesMax'
     | 'closeTimeoutMs',
-    z.ZodDefault<z.ZodNumber>
+    ZodDefault<ZodNumber>
   >
 > = {
   streamWindowBytes: bytes({

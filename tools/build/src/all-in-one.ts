@@ -5,7 +5,7 @@
 import { cpSync, readdirSync, readFileSync } from 'node:fs'
 import { build, type Options } from 'tsup'
 import { buildPage } from '../../../apps/dashboard/src/build-page.ts'
-import { requiredBuiltins, thirdParties } from './third-parties.ts'
+import { ownCommonJs, requiredBuiltins, thirdParties } from './third-parties.ts'
 
 interface Manifest {
   readonly name: string
@@ -21,7 +21,7 @@ const shared = {
   esbuildOptions: (options) => {
     options.conditions = ['nodosum-source']
   },
-  esbuildPlugins: [requiredBuiltins, thirdParties(['cbor-x', 'opossum'])],
+  esbuildPlugins: [ownCommonJs, requiredBuiltins, thirdParties(['cbor-x', 'opossum'])],
 } satisfies Options
 
 await build({

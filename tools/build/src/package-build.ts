@@ -1,6 +1,6 @@
 /** The tsup options shared by all published packages. */
 import type { Options } from 'tsup'
-import { requiredBuiltins, thirdParties } from './third-parties.ts'
+import { ownCommonJs, requiredBuiltins, thirdParties } from './third-parties.ts'
 
 interface PackageBuild {
   /** Entry points: output name in `dist` to source file. */
@@ -27,6 +27,6 @@ export function packageBuild({ entry, bundled = [], optional = [] }: PackageBuil
     esbuildOptions: (options) => {
       options.external = [...(options.external ?? []), ...optional]
     },
-    esbuildPlugins: [requiredBuiltins, thirdParties(bundled)],
+    esbuildPlugins: [ownCommonJs, requiredBuiltins, thirdParties(bundled)],
   }
 }

@@ -1,7 +1,7 @@
 /** esbuild plugins for bundled libraries. */
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import type { Plugin } from 'esbuild'
 
 /** Bundled CommonJS has no `require` inside an ES module, in our build or in a user's bundle. */
@@ -14,6 +14,23 @@ export const requiredBuiltins: Plugin = {
     build.onLoad({ filter: /.*/, namespace: 'builtin' }, ({ path }) => ({
       contents: `module.exports = process.getBuiltinModule('${path}')`,
     }))
+  },
+}
+
+/**
+ * Copies our own `.cjs` files next to the output. Bundling them would rename their `require`, and the bundlers
+ * of users would no longer find the module that it loads.
+ */
+export const ownCommonJs: Plugin = {
+  name: 'own CommonJS files',
+  setup(build) {
+    const { outdir = 'dist' } = build.initialOptions
+    build.onResolve({ filter: /^\..*\.cjs$/ }, ({ path, resolveDir }) => {
+      if (/node_modules[\\/]\.pnpm/.test(resolveDir)) return undefined
+      mkdirSync(outdir, { recursive: true })
+      copyFileSync(join(resolveDir, path), join(outdir, basename(path)))
+      return { path: `./${basename(path)}`, external: true }
+    })
   },
 }
 

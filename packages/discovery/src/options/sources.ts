@@ -1,5 +1,5 @@
-import { integer } from '@nodosum/kernel/options'
-import { z } from 'zod'
+import { integer, lazyZod as z } from '@nodosum/kernel/options'
+import type { ZodOptional, ZodString, ZodType } from 'zod'
 
 /** Returns the addresses of other nodes. Called on every discovery lookup. */
 export type FindSeeds = (
@@ -83,8 +83,7 @@ const servers = z
   .optional()
   .describe('Name servers, as ip or ip:port. Default: the name servers of the system.')
 
-const file = (what: string): z.ZodOptional<z.ZodString> =>
-  z.string().min(1).optional().describe(what)
+const file = (what: string): ZodOptional<ZodString> => z.string().min(1).optional().describe(what)
 
 const dns = z.strictObject({
   name: z
@@ -136,35 +135,35 @@ const consul = z.strictObject({
 })
 
 /** Schema of the `sources` of `openDiscovery`, which is the `discovery` option of `createNode`. */
-export const discoverySources: z.ZodType<
-  DiscoverySources | FindSeeds,
-  DiscoverySources | FindSeeds
-> = z.union([
-  z
-    .strictObject({
-      seeds: z
-        .array(z.string())
-        .max(64)
-        .optional()
-        .describe('Addresses of some nodes, as host:port. The list may contain this node.'),
-      dns: z
-        .union([z.string().min(1).max(253), dns])
-        .optional()
-        .describe('A name whose A and AAAA records, or SRV records, list the nodes.'),
-      kubernetes: kubernetes.optional().describe('A headless Service, found by its DNS records.'),
-      consul: consul
-        .optional()
-        .describe(
-          'The instances of a service in Consul, including those with failing health checks.',
-        ),
-      file: file('Path of a file with one host:port per line, or with a JSON array of them.'),
-    })
-    .refine((sources) => Object.values(sources).some((source) => source !== undefined), {
-      error: 'has no source; set seeds, dns, kubernetes, consul or file, or pass a function',
-    })
-    .meta({ 'x-nodosum-type': '{ seeds: ["10.0.0.1:6969"] } (or dns, kubernetes, consul, file)' }),
-  // Not z.function(), which would wrap the function.
-  z
-    .custom<FindSeeds>((value) => typeof value === 'function')
-    .meta({ 'x-nodosum-type': 'function' }),
-]) as unknown as z.ZodType<DiscoverySources | FindSeeds, DiscoverySources | FindSeeds>
+export const discoverySources: ZodType<DiscoverySources | FindSeeds, DiscoverySources | FindSeeds> =
+  z.union([
+    z
+      .strictObject({
+        seeds: z
+          .array(z.string())
+          .max(64)
+          .optional()
+          .describe('Addresses of some nodes, as host:port. The list may contain this node.'),
+        dns: z
+          .union([z.string().min(1).max(253), dns])
+          .optional()
+          .describe('A name whose A and AAAA records, or SRV records, list the nodes.'),
+        kubernetes: kubernetes.optional().describe('A headless Service, found by its DNS records.'),
+        consul: consul
+          .optional()
+          .describe(
+            'The instances of a service in Consul, including those with failing health checks.',
+          ),
+        file: file('Path of a file with one host:port per line, or with a JSON array of them.'),
+      })
+      .refine((sources) => Object.values(sources).some((source) => source !== undefined), {
+        error: 'has no source; set seeds, dns, kubernetes, consul or file, or pass a function',
+      })
+      .meta({
+        'x-nodosum-type': '{ seeds: ["10.0.0.1:6969"] } (or dns, kubernetes, consul, file)',
+      }),
+    // Not z.function(), which would wrap the function.
+    z
+      .custom<FindSeeds>((value) => typeof value === 'function')
+      .meta({ 'x-nodosum-type': 'function' }),
+  ]) as unknown as ZodType<DiscoverySources | FindSeeds, DiscoverySources | FindSeeds>

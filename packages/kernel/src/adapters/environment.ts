@@ -38,18 +38,21 @@ const injectedPort = /^NODOSUM_([A-Z0-9]+_)*PORT(_.*)?$/
  * underscores separate levels, and one separates camelCase words. `NODOSUM_GOSSIP_KEYS_FILE` names a file
  * that contains the value. Lists are separated by commas or spaces, and objects are JSON. Empty variables are
  * ignored.
+ *
+ * @param schema the JSON Schema of the options, or a function that returns it if a variable is set
  */
 export function withEnvironment(
   given: Readonly<Record<string, unknown>>,
   environment: Environment,
   schema: unknown,
 ): Overrides {
-  const root = schema as SchemaNode
+  let root: SchemaNode | undefined
   const options = { ...given }
   const variables = new Map<string, string>()
   const problems: string[] = []
   for (const [name, text] of Object.entries(environment).toSorted(byName)) {
     if (!name.startsWith(prefix) || cliVariables.has(name) || !text) continue
+    root ??= (typeof schema === 'function' ? schema() : schema) as SchemaNode
     const found = lookUp(root, name)
     if (found === null) {
       if (!isInjected(name, text)) problems.push(unknownVariable(name, root))

@@ -1,10 +1,11 @@
-import { z } from 'zod'
+import type { z } from 'zod'
 import { NodosumError } from '../core/nodosum-error.ts'
 import { freezeParsed } from './freeze-parsed.ts'
+import { LazySchema, rejected } from './lazy-schema.ts'
+import loadZod from './load-zod.cjs'
 import { describeProblems } from './option-problems.ts'
 import { type OptionReference, referenceOf } from './option-reference.ts'
 import type { SchemaNode } from './schema-node.ts'
-import { assertStrict } from './strictness.ts'
 
 /** Maximum number of problems listed in one error. */
 export const problemsMax = 100
@@ -52,13 +53,18 @@ export function defineOptions<S extends z.ZodObject>(definition: {
   readonly schema: S
 }): OptionTable<z.output<S>, z.input<S>> {
   const { name, schema } = definition
-  assertStrict(schema)
+  const recipe = LazySchema.recipeOf(schema)
 
   const jsonSchema = (): Record<string, unknown> =>
-    z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }) as Record<string, unknown>
+    loadZod().toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }) as Record<
+      string,
+      unknown
+    >
 
   const parse = (input: unknown, context: { readonly path?: string } = {}): z.output<S> => {
     const given = input === undefined ? {} : input
+    const output = LazySchema.isLazy(schema) ? recipe.parse(given) : rejected
+    if (output !== rejected) return freezeParsed(output as z.output<S>, given)
     const result = schema.safeParse(given)
     if (result.success) return freezeParsed(result.data, given)
     const node = jsonSchema() as SchemaNode

@@ -20,6 +20,7 @@ import {
   integer,
   type OptionTable,
   secretSource,
+  lazyZod as z,
 } from '@nodosum/kernel/options'
 import { membershipOptions } from '@nodosum/membership'
 import { type Implementation, isImplementation, messagingOptions } from '@nodosum/messaging'
@@ -30,13 +31,13 @@ import { streamsOptions } from '@nodosum/streams'
 import { topologyOptions } from '@nodosum/topology'
 import { poolOptions } from '@nodosum/transport'
 import { h2Options } from '@nodosum/transport-h2'
-import { z } from 'zod'
+import type { RefinementCtx, ZodType } from 'zod'
 import { reservedTags } from '../api/member.ts'
 import { isInternal, mayHaveRules } from '../wiring/internal-applications.ts'
 import type { Admit, NodeConfig, NodeOptions } from './node-options.ts'
 import { withProfileDefaults } from './profile-defaults.ts'
 
-const name = (what: string, check: (value: unknown) => boolean): z.ZodType<string, string> =>
+const name = (what: string, check: (value: unknown) => boolean): ZodType<string, string> =>
   z.string().refine(check, { error: `${what}: 1 to 64 characters of A-Z a-z 0-9 . _ -` })
 
 const cohortName = name('cohort name', isClusterName)
@@ -336,10 +337,7 @@ export const nodeOptions: OptionTable<NodeConfig, NodeOptions> = {
 }
 
 /** Rejects a contract that is implemented more than once on this node. */
-function checkApplications(
-  applications: readonly Implementation[],
-  context: z.RefinementCtx,
-): void {
+function checkApplications(applications: readonly Implementation[], context: RefinementCtx): void {
   const seen = new Set<string>()
   for (const [index, { application }] of applications.entries()) {
     if (seen.has(application)) {
@@ -353,7 +351,7 @@ function checkApplications(
 /** Peers reject member records beyond these limits. */
 const tagLimits = { count: 32, nameBytes: 64, valueBytes: 256 } as const
 
-function checkTags(tags: Readonly<Record<string, string>>, context: z.RefinementCtx): void {
+function checkTags(tags: Readonly<Record<string, string>>, context: RefinementCtx): void {
   const entries = Object.entries(tags)
   const reject = (message: string, path: string[]): void => {
     context.addIssue({ code: 'custom', message, path })
@@ -399,7 +397,7 @@ const loopback: ReadonlySet<string> = new Set(['127.0.0.1', '::1'])
 /** Rejects conflicting options, and options that the profile would ignore. */
 function checkCombination(
   options: Omit<NodeOptions, 'admin' | 'audit' | 'revoked' | 'layers'>,
-  context: z.RefinementCtx,
+  context: RefinementCtx,
 ): void {
   const reject = (message: string, ...path: (string | number)[]): void => {
     context.addIssue({ code: 'custom', message, path })
@@ -436,7 +434,7 @@ function checkCohort(
     const value = tags?.[cohort.tag]
     if (value === undefined) {
       reject(`this node has no tag "${cohort.tag}"; add it to tags`, 'cohort', 'tag')
-    } else if (!cohortName.safeParse(value).success) {
+    } else if (!isClusterName(value)) {
       reject(`is a cohort name: 1 to 64 characters of A-Z a-z 0-9 . _ -`, 'tags', cohort.tag)
     }
   }

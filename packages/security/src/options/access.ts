@@ -1,5 +1,6 @@
 import { isApplicationId } from '@nodosum/kernel'
-import { z } from 'zod'
+import { lazyZod as z } from '@nodosum/kernel/options'
+import type { ZodType } from 'zod'
 import { type AccessRule, accessVerbs } from '../core/access-rules.ts'
 import { callerProblem, isUriPattern } from '../core/callers.ts'
 
@@ -63,7 +64,7 @@ const ruleSchema = (isReserved: (application: string) => boolean) =>
 
 export const accessSchema = (
   isReserved: (application: string) => boolean,
-): z.ZodType<Required<Omit<AccessOptions, 'join'>> & AccessOptions> =>
+): ZodType<Required<Omit<AccessOptions, 'join'>> & AccessOptions> =>
   z.strictObject({
     rules: z
       .array(ruleSchema(isReserved))

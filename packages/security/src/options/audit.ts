@@ -1,11 +1,11 @@
-import { bytes, flag, integer } from '@nodosum/kernel/options'
-import { z } from 'zod'
+import { bytes, flag, integer, lazyZod as z } from '@nodosum/kernel/options'
+import type { ZodType } from 'zod'
 import type { AuditLogOptions } from '../adapters/audit-log.ts'
 
 /** The settings of the audit log. Only `file` is required. */
 export type AuditOptions = Pick<AuditLogOptions, 'file'> & Partial<AuditLogOptions>
 
-export const auditOptions: z.ZodType<AuditLogOptions> = z.strictObject({
+export const auditOptions: ZodType<AuditLogOptions> = z.strictObject({
   file: z
     .string()
     .min(1)

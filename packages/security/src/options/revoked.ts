@@ -1,6 +1,6 @@
 import { isNodeId } from '@nodosum/kernel'
-import { defineOptions, duration, type OptionTable } from '@nodosum/kernel/options'
-import { z } from 'zod'
+import { defineOptions, duration, type OptionTable, lazyZod as z } from '@nodosum/kernel/options'
+import type { ZodType } from 'zod'
 
 /** Maximum number of entries in a manual revocation list. For more, use a CRL. */
 const entriesMax = 10_000
@@ -35,7 +35,7 @@ const entries = {
     .describe('Revoked certificate URIs, such as spiffe://example.com/nodosum/shop/shop-3.'),
 }
 
-export const revokedOptions: z.ZodType<RevokedConfig, RevokedOptions> = z.strictObject({
+export const revokedOptions: ZodType<RevokedConfig, RevokedOptions> = z.strictObject({
   ...entries,
   file: z
     .string()

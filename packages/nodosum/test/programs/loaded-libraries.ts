@@ -1,0 +1,41 @@
+/**
+ * `loaded-libraries.ts <options as JSON>` starts a node, sends a request, and prints the libraries
+ * that were loaded. Then it passes an invalid option with and without free file descriptors.
+ */
+import { closeSync, openSync } from 'node:fs'
+import { registerHooks } from 'node:module'
+
+const loaded = new Set<string>()
+const hooks = registerHooks({
+  load: (url, context, next) => {
+    const [, name] = /^.*\/node_modules\/((?:@[^/]+\/)?[^/]+)\//.exec(url) ?? []
+    // The QUIC binding's package differs by platform.
+    if (name !== undefined && !name.startsWith('@matrixai/')) loaded.add(name)
+    return next(url, context)
+  },
+})
+const { createNode, nodeOptions } = await import('../../src/index.ts')
+const node = await createNode(JSON.parse(process.argv[2] ?? '{}'), { env: { PORT: '80' } })
+await node
+  .application('echo')
+  .onRequest((payload) => payload)
+  .request(node.id, 'tea')
+await node.close()
+hooks.deregister()
+
+function errorCode(): unknown {
+  try {
+    return nodeOptions.parse({ cluster: 7 })
+  } catch (error) {
+    return (error as { code?: string }).code
+  }
+}
+
+const descriptors: number[] = []
+try {
+  for (;;) descriptors.push(openSync('/dev/null', 'r'))
+} catch {
+  errorCode()
+}
+for (const descriptor of descriptors) closeSync(descriptor)
+process.stdout.write(JSON.stringify({ libraries: [...loaded].sort(), afterShortage: errorCode() }))

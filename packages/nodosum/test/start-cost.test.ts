@@ -1,0 +1,38 @@
+import { execFile } from 'node:child_process'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { expect, it } from 'vitest'
+import { requirePrograms } from '../../../tools/check/src/system-programs.ts'
+import { generateGossipKey, type NodeOptions } from '../src/index.ts'
+import { certificateFor, cluster, scratch } from './start-nodes.ts'
+
+const profiles: Readonly<Record<string, () => Promise<Partial<NodeOptions>>>> = {
+  development: async () => ({ profile: 'development', developmentDirectory: scratch() }),
+  production: async () => ({
+    identity: await certificateFor('shop-1', scratch()),
+    gossipKeys: [generateGossipKey()],
+    listen: { host: '127.0.0.1', port: 0 },
+    join: { alone: true },
+    tags: { zone: 'a' },
+    cohort: { tag: 'zone' },
+    access: { rules: [{ application: 'other', from: [] }] },
+    dataDirectory: scratch(),
+  }),
+}
+
+it.each(Object.entries(profiles))(
+  'a %s node starts without zod or another large library, and can still load zod after EMFILE',
+  async (_, optionsOf) => {
+    requirePrograms('prlimit')
+    const { stdout } = await promisify(execFile)('prlimit', [
+      '--nofile=256',
+      process.execPath,
+      '--conditions=nodosum-source',
+      join(import.meta.dirname, 'programs/loaded-libraries.ts'),
+      JSON.stringify({ cluster, ...(await optionsOf()) }),
+    ])
+    const { libraries, afterShortage } = JSON.parse(stdout)
+    expect(libraries).toEqual(['cbor-x', 'opossum', 'p-queue'])
+    expect(afterShortage).toBe('ERR_NODOSUM_CONFIG_INVALID')
+  },
+)
