@@ -163,6 +163,10 @@ const events = {
     levels: ['warn'],
     meaning: "This node and a peer cannot connect, because one rejects the other's certificate.",
   },
+  'request.shed': {
+    levels: ['warn'],
+    meaning: 'A method is overloaded, and rejects calls that it would answer too late.',
+  },
   'revocation.changed': { levels: ['info'], meaning: 'The revocation lists changed.' },
   'revocation.not_read': {
     levels: ['warn'],

@@ -1,36 +1,27 @@
-import { BoundedQueue, type Clock, type TableSizes } from '@nodosum/kernel'
+import { BoundedQueue, type TableSizes } from '@nodosum/kernel'
 import type { ApplicationPolicy } from '../service/application-policy.ts'
+import type { Environment } from '../service/environment.ts'
 import { refusal } from '../service/failure.ts'
 import { messagingLimit } from '../service/limit.ts'
 import type { Failure } from '../wire/message-frames.ts'
 import { CallingHandler, type Slots } from './calling-handler.ts'
-import type { HandlerTimeSlice } from './handler-time-slice.ts'
+import { HandlerPacer } from './handler-pacer.ts'
+import { MethodQueue, type QueuedRequest, queueBound } from './method-queue.ts'
+import type { Shedding } from './shedding.ts'
 
-/** A request that can be queued until a slot is free. */
-export interface QueuedRequest {
-  /** Whether the caller is itself a handler awaiting this request. */
-  readonly isNested: boolean
-  /** Whether the request was cancelled or has timed out. */
-  readonly isAbandoned: boolean
-  /**
-   * @param caller tracks the handler's outgoing calls; null if they need no tracking
-   * @returns whether the handler replies asynchronously
-   */
-  start(caller: CallingHandler | null): boolean
-  /** Discards the queued request without a response. */
-  drop(): void
-  /** Rejects the queued request with a failure. */
-  refuse(failure: Failure): void
-}
-
-/** Minimum interval between sweeps of a full queue for cancelled requests. */
+/** Minimum interval between sweeps of the queues. Long queues are swept less often. */
 const sweepMs = 10
-
-/** Upper limit of `requestQueueMax`. A queue allocates memory only for its current entries. */
-const queueBound = 65_536
+const sweepMsPerRequest = 0.05
 
 /** Maximum number of running handlers per slot. They share it by lending it to nested calls. */
 const handlersPerSlot = 16
+
+/** Requests start in arrival order until one has waited this long. Then methods take turns. */
+const arrivalOrderMs = 50
+
+/** The part of the slots and of the queue that a method leaves to others called within `neighbourMs`. */
+const reservedShare = 1 / 16
+const neighbourMs = 5_000
 
 /**
  * Once this fraction of the slots is in use, handlers' outgoing calls are marked as nested. Below it, their
@@ -38,89 +29,162 @@ const handlersPerSlot = 16
  */
 export const trackingThreshold: number = 1 / 16
 
+type LimiterDependencies = Pick<Environment, 'loop' | 'scheduler' | 'turn'>
+
 /**
- * Limits an application to `handlerConcurrencyMax` concurrent request handlers.
+ * Decides when each request handler of an application starts, and rejects the requests that would be answered
+ * too late. At most `handlerConcurrencyMax` run at once. Each method has its own queue, so that a slow method
+ * does not delay a fast one.
  *
  * A handler may await a call that also needs a slot in this application, directly or through another one.
  * Queuing such nested calls behind their callers would deadlock, so a handler lends its slot while it awaits
  * a call. Only nested calls may borrow a slot, and they have priority.
  */
 export class ConcurrencyLimiter implements Slots {
-  readonly #policy: ApplicationPolicy
-  readonly #turn: HandlerTimeSlice
-  readonly #clock: Clock
-  readonly #queue = new BoundedQueue<QueuedRequest>(queueBound)
-  readonly #nested = new BoundedQueue<QueuedRequest>(queueBound)
-  /** Requests that have a slot and start one microtask later, after the previous handler has replied. */
-  readonly #starting = new BoundedQueue<QueuedRequest>(queueBound * handlersPerSlot)
-  #isReplying = false
   /** Handlers that have started and not finished. */
   running = 0
+  readonly #policy: ApplicationPolicy
+  readonly #shedding: Shedding
+  readonly #deps: LimiterDependencies
+  /** By method. Only methods with a handler get here, so the contract bounds both. */
+  readonly #queues = new Map<string | null, MethodQueue>()
+  readonly #nestedQueues = new Map<string | null, MethodQueue>()
+  /** The queues that are not empty. */
+  readonly #backlog = new Set<MethodQueue>()
+  /** Requests that have a slot and start one microtask later, after the previous handler has replied. */
+  readonly #starting = new BoundedQueue<QueuedRequest>(queueBound * handlersPerSlot)
+  /** The request whose handler is on the call stack. */
+  #current: QueuedRequest | null = null
+  #queued = 0
+  #nested = 0
+  #arrivals = 0
+  #virtualMs = 0
+  #isReplying = false
   #lent = 0
   #isStarting = false
   #sweptMs = Number.NEGATIVE_INFINITY
 
-  constructor(policy: ApplicationPolicy, turn: HandlerTimeSlice, clock: Clock) {
+  constructor(policy: ApplicationPolicy, shedding: Shedding, deps: LimiterDependencies) {
+    this.#shedding = shedding
     this.#policy = policy
-    this.#turn = turn
-    this.#clock = clock
+    this.#deps = deps
   }
 
   /** Requests queued for a slot. */
   get waiting(): number {
-    return this.#queue.size + this.#nested.size
+    return this.#queued + this.#nested
   }
 
   countTables(tables: TableSizes): void {
-    const { requestQueueMax: max } = this.#policy.settings
-    tables.add('waiting_requests', { size: this.#queue.size, max })
-    tables.add('waiting_requests', { size: this.#nested.size, max })
+    const { requestQueueMax, handlerConcurrencyMax } = this.#policy.settings
+    const max = requestQueueMax + (this.#deps.loop.isAvailable ? handlerConcurrencyMax : 0)
+    tables.add('waiting_requests', { size: this.#queued, max })
+    tables.add('waiting_requests', { size: this.#nested, max })
     tables.add('starting_requests', this.#starting)
   }
 
-  /** Starts or queues a request. Returns a failure if it is rejected, otherwise null. */
+  /** Starts or queues a request that has just arrived. Returns a failure if it is rejected, otherwise null. */
   admit(request: QueuedRequest): Failure | null {
-    if (this.#isNext(request) && !this.#turn.isOver) {
-      this.#start(request)
+    const nowMs = request.sinceMs
+    const queue = this.#queueOf(request)
+    queue.calledMs = nowMs
+    const isNext =
+      this.#backlog.size === 0 &&
+      !this.#deps.turn.isOver &&
+      this.#hasSlot(queue, nowMs) &&
+      this.#canStart(queue, request)
+    // After a backlog, a request may have spent most of its time in the socket.
+    const isChecked = !isNext || queue.estimate.hadBacklog(nowMs)
+    if (isChecked && !this.#policy.isControl && !queue.accepts(request, nowMs)) {
+      return this.#tooLateFailure(queue, request, nowMs)
+    }
+    if (isNext) {
+      this.#start(queue, request, nowMs)
       return null
     }
     if (request.isNested && this.#isNestingExhausted) return this.#nestingFailure()
-    const { requestQueueMax } = this.#policy.settings
-    const queue = request.isNested ? this.#nested : this.#queue
-    if (queue.size >= requestQueueMax) this.#sweep(queue)
-    if (queue.size >= requestQueueMax) return this.#queueFullFailure()
-    queue.offer(request)
+    if (this.#isFull(queue, nowMs)) this.#sweep(nowMs)
+    if (this.#isFull(queue, nowMs)) return this.#queueFullFailure()
+    // A method saves up no time while it has no requests.
+    if (queue.size === 0) queue.virtualMs = Math.max(queue.virtualMs, this.#virtualMs)
+    request.rank = this.#arrivals++
+    queue.offer(request, nowMs)
+    this.#counted(queue, 1)
     this.#startWaiting()
     return null
   }
 
-  finished(): void {
+  finished(request: QueuedRequest): void {
     this.running -= 1
-    this.#startWaiting()
+    const { queue } = request
+    if (queue !== null) {
+      if (!request.isTracked) queue.untracked -= 1
+      const isAsync = request !== this.#current
+      const { loop, scheduler } = this.#deps
+      // A synchronous handler on a node without a backlog needs no clock read.
+      const isTimed = isAsync || loop.isSampling || queue.estimate.hadBacklog(request.sinceMs)
+      const nowMs = isTimed ? scheduler.nowMs() : request.sinceMs
+      if (isTimed) queue.measure(request, nowMs, isAsync)
+      queue.pacer.finished(request.sinceMs, nowMs)
+    }
+    if (this.#backlog.size > 0) this.#startWaiting()
   }
 
   lend(): void {
     this.#lent += 1
     // Start nested requests later, because the handler that lends its slot is still on the call stack.
-    if (this.#nested.size > 0) this.#turn.whenNext(this.#startWaiting)
+    if (this.#nested > 0) this.#deps.turn.whenNext(this.#startWaiting)
   }
 
   reclaim(): void {
     this.#lent -= 1
   }
 
-  #start(request: QueuedRequest): void {
+  #queueOf({ method, isNested }: QueuedRequest): MethodQueue {
+    const { isControl } = this.#policy
+    const queues = isNested ? this.#nestedQueues : this.#queues
+    const key = isControl ? null : method
+    let queue = queues.get(key)
+    if (queue === undefined) {
+      const pacer = new HandlerPacer(this.#deps.loop, this.#deps.scheduler, isControl)
+      queue = new MethodQueue(isNested, pacer, this)
+      queues.set(key, queue)
+    }
+    return queue
+  }
+
+  #counted(queue: MethodQueue, change: number): void {
+    if (queue.isNested) this.#nested += change
+    else this.#queued += change
+    if (queue.size === 0) this.#backlog.delete(queue)
+    else this.#backlog.add(queue)
+  }
+
+  #start(queue: MethodQueue, request: QueuedRequest, nowMs: number): void {
     this.running += 1
+    queue.pacer.started()
+    request.queue = queue
+    request.sinceMs = nowMs
+    request.rank = queue.pacer.running
     if (this.#isReplying) this.#starting.offer(request)
     else this.#run(request)
   }
 
   #run(request: QueuedRequest): void {
     const { handlerConcurrencyMax } = this.#policy.settings
-    const isTracked = request.isNested || this.running >= handlerConcurrencyMax * trackingThreshold
-    this.#turn.begin()
-    const repliesLater = request.start(isTracked ? new CallingHandler(this) : null)
-    this.#turn.returned()
+    const { turn } = this.#deps
+    const queue = request.queue as MethodQueue
+    const isTracked =
+      request.isNested ||
+      this.running >= handlerConcurrencyMax * trackingThreshold ||
+      queue.isLimited
+    if (!isTracked) queue.untracked += 1
+    const outer = this.#current
+    this.#current = request
+    turn.begin()
+    const repliesLater = request.start(isTracked ? new CallingHandler(queue) : null)
+    turn.returned()
+    this.#current = outer
     if (!repliesLater) return
     this.#isReplying = true
     queueMicrotask(this.#runStarting)
@@ -131,11 +195,12 @@ export class ConcurrencyLimiter implements Slots {
    * Otherwise the next handler could overwrite a reply object that both use.
    */
   readonly #runStarting = (): void => {
+    const { turn } = this.#deps
     this.#isReplying = false
     while (!this.#isReplying && this.#starting.size > 0) {
-      if (this.#turn.isOver) {
+      if (turn.isOver) {
         this.#isReplying = true
-        return this.#turn.whenNext(this.#runStarting)
+        return turn.whenNext(this.#runStarting)
       }
       this.#run(this.#starting.poll() as QueuedRequest)
     }
@@ -145,53 +210,108 @@ export class ConcurrencyLimiter implements Slots {
     // A request that finishes synchronously re-enters this function. Loop instead of recursing.
     if (this.#isStarting) return
     this.#isStarting = true
-    for (;;) {
-      if (this.#turn.isOver) {
-        if (this.waiting > 0) this.#turn.whenNext(this.#startWaiting)
+    const { turn, scheduler } = this.#deps
+    while (this.#backlog.size > 0) {
+      const nowMs = scheduler.nowMs()
+      const queue = turn.isOver ? undefined : this.#nextQueue(nowMs)
+      if (queue === undefined) {
+        if (turn.isOver) turn.whenNext(this.#startWaiting)
+        this.#sweep(nowMs)
         break
       }
-      const next = this.#next()
-      if (next === undefined) break
-      if (next.isAbandoned) next.drop()
-      else this.#start(next)
+      const request = queue.head as QueuedRequest
+      queue.poll(nowMs)
+      this.#counted(queue, -1)
+      if (!this.#isWanted(queue, request, 0, nowMs)) this.#discard(queue, request, nowMs)
+      // Reject nested requests at the nesting limit, or their callers could deadlock.
+      else if (queue.isNested && this.#isNestingExhausted) request.refuse(this.#nestingFailure())
+      else {
+        this.#virtualMs = queue.virtualMs
+        queue.virtualMs += queue.estimate.serviceMs
+        this.#start(queue, request, nowMs)
+      }
     }
     this.#isStarting = false
   }
 
-  /** Whether a new request may start ahead of the queued ones. */
-  #isNext({ isNested }: QueuedRequest): boolean {
-    if (this.#nested.size > 0) return false
-    const { handlerConcurrencyMax } = this.#policy.settings
-    if (isNested)
-      return this.running - this.#lent < handlerConcurrencyMax && !this.#isNestingExhausted
-    // Requests start in arrival order.
-    return this.running < handlerConcurrencyMax && this.#queue.size === 0
-  }
-
-  /** Dequeues the next request that may start, if any. */
-  #next(): QueuedRequest | undefined {
-    const { handlerConcurrencyMax } = this.#policy.settings
-    if (this.#nested.size > 0 && this.running - this.#lent < handlerConcurrencyMax) {
-      if (!this.#isNestingExhausted) return this.#nested.poll()
-      // The nesting limit is reached. Reject queued nested requests, or their callers could deadlock.
-      for (const request of this.#nested.clear()) request.refuse(this.#nestingFailure())
+  /** Returns the queue whose first request starts next, if any may start. */
+  #nextQueue(nowMs: number): MethodQueue | undefined {
+    let next: MethodQueue | undefined
+    for (const queue of this.#backlog) {
+      const head = queue.head as QueuedRequest
+      const isRefused = queue.isNested && this.#isNestingExhausted
+      if (!isRefused && !this.#hasSlot(queue, nowMs)) continue
+      if (!isRefused && !this.#canStart(queue, head)) {
+        if (!queue.hasCpuTime) queue.pacer.whenOpen(this.#startWaiting, head.timeoutMs)
+      } else if (next === undefined || precedes(queue, next, nowMs)) next = queue
     }
-    return this.running < handlerConcurrencyMax ? this.#queue.poll() : undefined
+    return next
   }
 
-  /** Removes cancelled and timed-out requests. Otherwise they would fill the queue if handlers hang. */
-  #sweep(queue: BoundedQueue<QueuedRequest>): void {
-    const nowMs = this.#clock.nowMs()
-    if (nowMs - this.#sweptMs < sweepMs) return
+  #canStart(queue: MethodQueue, request: QueuedRequest): boolean {
+    return this.#policy.isControl || queue.canStart(request)
+  }
+
+  #hasSlot(queue: MethodQueue, nowMs: number): boolean {
+    const { handlerConcurrencyMax: max } = this.#policy.settings
+    if (queue.isNested) return this.running - this.#lent < max && !this.#isNestingExhausted
+    return this.running < max && this.#isWithinShare(queue, queue.pacer.running, max, nowMs)
+  }
+
+  #isFull(queue: MethodQueue, nowMs: number): boolean {
+    const { requestQueueMax, handlerConcurrencyMax } = this.#policy.settings
+    // A request that is held back although a slot is free waits in that slot.
+    const isHeld = queue.pacer.running > 0 || !queue.hasCpuTime
+    const freeSlots =
+      isHeld && this.#deps.loop.isAvailable ? handlerConcurrencyMax - this.running : 0
+    const max = Math.min(queueBound, requestQueueMax + Math.max(0, freeSlots))
+    if (queue.isNested) return this.#nested >= max
+    return this.#queued >= max || !this.#isWithinShare(queue, queue.size, max, nowMs)
+  }
+
+  /** Whether a method that has `used` of `max` may take one more, and still leave some to other methods. */
+  #isWithinShare(queue: MethodQueue, used: number, max: number, nowMs: number): boolean {
+    if (used < max - Math.floor(max * reservedShare)) return true
+    for (const other of this.#queues.values()) {
+      if (other !== queue && nowMs - other.calledMs < neighbourMs) return false
+    }
+    return true
+  }
+
+  #isWanted(queue: MethodQueue, request: QueuedRequest, position: number, nowMs: number): boolean {
+    if (isAbandoned(request, nowMs)) return false
+    return this.#policy.isControl || queue.isInTime(request, position, nowMs)
+  }
+
+  #discard(queue: MethodQueue, request: QueuedRequest, nowMs: number): void {
+    if (isAbandoned(request, nowMs)) request.drop()
+    else request.refuse(this.#tooLateFailure(queue, request, nowMs))
+  }
+
+  /**
+   * Removes cancelled and timed-out requests, which would fill the queue if handlers hang. Also rejects those
+   * that were queued before the wait was known, while their callers can still try another node.
+   */
+  #sweep(nowMs: number): void {
+    if (nowMs - this.#sweptMs < Math.max(sweepMs, this.waiting * sweepMsPerRequest)) return
     this.#sweptMs = nowMs
-    for (const request of queue.clear()) {
-      if (request.isAbandoned) request.drop()
-      else queue.offer(request)
+    for (const queue of this.#backlog) {
+      const removed = queue.filter((each, at) => this.#isWanted(queue, each, at, nowMs), nowMs)
+      this.#counted(queue, -removed.length)
+      for (const request of removed) this.#discard(queue, request, nowMs)
     }
   }
 
   get #isNestingExhausted(): boolean {
     return this.running >= this.#policy.settings.handlerConcurrencyMax * handlersPerSlot
+  }
+
+  #tooLateFailure(queue: MethodQueue, request: QueuedRequest, nowMs: number): Failure {
+    queue.shed(nowMs)
+    const reason =
+      `cannot reply within ${Math.round(request.untilMs - nowMs)} ms: ${queue.size} requests are waiting, ` +
+      `and a handler takes ${Math.ceil(queue.estimate.serviceMs)} ms`
+    return this.#shedding.reject(request.method, reason, nowMs)
   }
 
   #queueFullFailure(): Failure {
@@ -209,4 +329,17 @@ export class ConcurrencyLimiter implements Slots {
       `(${handlersPerSlot} per slot), most of them awaiting other calls`
     return refusal('ERR_NODOSUM_OVERLOAD', message, { limit })
   }
+}
+
+function isAbandoned({ isCancelled, untilMs }: QueuedRequest, nowMs: number): boolean {
+  return isCancelled || nowMs > untilMs
+}
+
+/** Whether the first request of `queue` starts before that of `other`. Neither may be empty. */
+function precedes(queue: MethodQueue, other: MethodQueue, nowMs: number): boolean {
+  if (queue.isNested !== other.isNested) return queue.isNested
+  const [own, rival] = [queue.head as QueuedRequest, other.head as QueuedRequest]
+  const isBacklog = nowMs - Math.min(own.sinceMs, rival.sinceMs) > arrivalOrderMs
+  if (isBacklog && queue.virtualMs !== other.virtualMs) return queue.virtualMs < other.virtualMs
+  return own.rank < rival.rank
 }

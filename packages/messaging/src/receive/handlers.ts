@@ -12,14 +12,17 @@ import { CallingHandler } from './calling-handler.ts'
 import { ConcurrencyLimiter, trackingThreshold } from './concurrency-limiter.ts'
 import type { MessageHandler, MethodHandler, RequestHandler, StreamHandler } from './handler.ts'
 import type { MessageContext } from './handler-context.ts'
+import { HandlerPacer } from './handler-pacer.ts'
 import type { Importance } from './memory-budget.ts'
+import { Shedding } from './shedding.ts'
+import { StreamPacing } from './stream-pacing.ts'
 
 /** Maximum number of methods listed in a `NO_HANDLER` error, so that its message is not truncated. */
 const namesMax = 10
 
 type HandlersDependencies = Pick<
   Environment,
-  'codec' | 'controlCodec' | 'logger' | 'options' | 'scheduler' | 'turn'
+  'codec' | 'controlCodec' | 'logger' | 'loop' | 'options' | 'scheduler' | 'turn'
 >
 
 /** Holds one application's handlers on this node, and counts how many are running. */
@@ -30,6 +33,7 @@ export class Handlers {
   readonly traffic: ApplicationTraffic = new ApplicationTraffic()
   /** The typed calls behind `context.node`. */
   readonly node: TypedCalls
+  readonly shedding: Shedding
   readonly requests: ConcurrencyLimiter
   /** The priority of messages and requests under memory pressure. */
   readonly importance: { readonly messages: Importance; readonly requests: Importance }
@@ -43,6 +47,9 @@ export class Handlers {
   readonly #deps: HandlersDependencies
   #streams = 0
   #messages = 0
+  /** By method, for messages and streams. Only methods with a handler get here, so the contract bounds it. */
+  readonly #pacers = new Map<string | null, HandlerPacer>()
+  readonly #streamPacing = new Map<string | null, StreamPacing>()
   readonly #paused = new Set<() => void>()
 
   constructor(policy: ApplicationPolicy, deps: HandlersDependencies, node: TypedCalls) {
@@ -51,7 +58,8 @@ export class Handlers {
     this.policy = policy
     this.codec = policy.isControl ? deps.controlCodec : deps.codec
     this.node = node
-    this.requests = new ConcurrencyLimiter(policy, deps.turn, deps.scheduler)
+    this.shedding = new Shedding(policy.application, deps.logger)
+    this.requests = new ConcurrencyLimiter(policy, this.shedding, deps)
     this.importance = policy.isControl
       ? { messages: 'control', requests: 'control' }
       : { messages: 'bulk', requests: 'interactive' }
@@ -98,6 +106,25 @@ export class Handlers {
   streamHandler(method: string | null): StreamHandler | null {
     const found = method === null ? undefined : this.#methods.get(method)
     return found?.kind === 'streaming' ? found : null
+  }
+
+  /** Returns the pacer of a message or streaming method. */
+  pacer(method: string | null): HandlerPacer {
+    let pacer = this.#pacers.get(method)
+    if (pacer === undefined) {
+      pacer = new HandlerPacer(this.#deps.loop, this.#deps.scheduler, this.policy.isControl)
+      this.#pacers.set(method, pacer)
+    }
+    return pacer
+  }
+
+  streamPacing(method: string | null): StreamPacing {
+    let pacing = this.#streamPacing.get(method)
+    if (pacing === undefined) {
+      pacing = new StreamPacing(this.pacer(method))
+      this.#streamPacing.set(method, pacing)
+    }
+    return pacing
   }
 
   /** Builds the `NO_HANDLER` message for the sender. */

@@ -14,6 +14,7 @@ import { type Failure, messageFrame } from '../wire/message-frames.ts'
 import { Admission, type AdmissionDependencies } from './admission.ts'
 import type { MessageHandler } from './handler.ts'
 import { HandlerContext, type Origin, originOf } from './handler-context.ts'
+import { untimed } from './handler-pacer.ts'
 import type { Handlers } from './handlers.ts'
 import { LanePauses, type LanePausesDependencies } from './lane-pauses.ts'
 
@@ -27,7 +28,10 @@ interface Running extends CallEntry {
 
 type InboundMessagesDependencies = AdmissionDependencies &
   LanePausesDependencies &
-  Pick<Environment, 'bootId' | 'codec' | 'gaps' | 'handled' | 'outbox' | 'keyed' | 'tracing'>
+  Pick<
+    Environment,
+    'bootId' | 'codec' | 'gaps' | 'handled' | 'outbox' | 'keyed' | 'loop' | 'tracing'
+  >
 
 /** Runs the handlers of one incoming lane in the order of its messages. */
 export class InboundMessages {
@@ -103,6 +107,8 @@ export class InboundMessages {
     const caller = this.#handlers.trackMessageHandler((bits & envelopeBit.nested) !== 0)
     const isOrdinary = envelope.storedId === null && envelope.idempotencyKey === null
     const run = isOrdinary ? handler : this.#once(envelope, handler)
+    const pacer = this.#deps.loop.isSampling ? this.#handlers.pacer(envelope.method) : null
+    const startedMs = pacer === null ? untimed : pacer.startTime()
     this.#deps.turn.begin()
     let result: unknown
     try {
@@ -121,10 +127,13 @@ export class InboundMessages {
     }
     this.#pauses.returned(end - start)
     if (isThenable(result)) {
-      this.#wait(sequence, confirm, context, result, end - start)
+      this.#wait(sequence, confirm, context, result, end - start, startedMs)
       if (caller !== null) result.then(caller.end, caller.end)
       if (isBroadcast) result.then(undefined, this.#checkRejected)
-    } else if (confirm) this.#channel.mark(messageFrame.handled, this.#lane.stream, sequence)
+    } else {
+      pacer?.returned(startedMs)
+      if (confirm) this.#channel.mark(messageFrame.handled, this.#lane.stream, sequence)
+    }
   }
 
   /** Whether no handler is running and every started message has been confirmed. */
@@ -209,11 +218,14 @@ export class InboundMessages {
     context: HandlerContext,
     result: PromiseLike<unknown>,
     bytes: number,
+    startedMs: number,
   ): void {
+    const pacer = this.#handlers.pacer(context.method)
     this.#running.add({ sequence, next: null, context })
-    this.#pauses.started(bytes)
+    this.#pauses.started(bytes, pacer)
     const finished = (): void => {
       this.#running.take(sequence)
+      pacer.finished(startedMs)
       this.#pauses.finished(bytes)
     }
     result.then(

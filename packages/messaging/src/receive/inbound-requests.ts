@@ -19,10 +19,10 @@ import { decodeHeaders, envelopeBit, plainEnvelope } from '../wire/envelope.ts'
 import { type Failure, messageFrame } from '../wire/message-frames.ts'
 import { Admission, type AdmissionDependencies } from './admission.ts'
 import type { CallingHandler } from './calling-handler.ts'
-import type { QueuedRequest } from './concurrency-limiter.ts'
 import type { RequestHandler } from './handler.ts'
 import { HandlerContext, type Origin, originOf } from './handler-context.ts'
 import type { Handlers } from './handlers.ts'
+import type { MethodQueue, QueuedRequest } from './method-queue.ts'
 
 /** Estimated memory overhead of a request, excluding its payload. */
 const contextBytes = 512
@@ -33,6 +33,14 @@ const admittedMax = 131_072
 type InboundRequestsDependencies = AdmissionDependencies &
   Pick<Environment, 'codec' | 'outbox' | 'keyed' | 'messageBytesMax' | 'scheduler' | 'tracing'>
 
+interface Arrival {
+  readonly sequence: number
+  readonly heldBytes: number
+  readonly timeoutMs: number
+  readonly nowMs: number
+  readonly untilMs: number
+}
+
 /** A queued or running request. It gets exactly one response. */
 class InboundRequest implements QueuedRequest, CallEntry {
   next: this | null = null
@@ -40,7 +48,11 @@ class InboundRequest implements QueuedRequest, CallEntry {
   readonly context: HandlerContext
   /** Bytes charged to the memory budget. */
   readonly heldBytes: number
-  readonly #untilMs: number
+  readonly timeoutMs: number
+  readonly untilMs: number
+  sinceMs: number
+  rank = 0
+  queue: MethodQueue | null = null
   readonly #lane: InboundRequests
   readonly #handler: RequestHandler
   readonly #body: Uint8Array
@@ -55,21 +67,30 @@ class InboundRequest implements QueuedRequest, CallEntry {
     context: HandlerContext,
     body: Uint8Array,
     bits: number,
-    arrival: { readonly sequence: number; readonly heldBytes: number; readonly untilMs: number },
+    arrival: Arrival,
   ) {
     this.sequence = arrival.sequence
     this.context = context
     this.heldBytes = arrival.heldBytes
-    this.#untilMs = arrival.untilMs
+    this.timeoutMs = arrival.timeoutMs
+    this.untilMs = arrival.untilMs
+    this.sinceMs = arrival.nowMs
     this.#lane = lane
     this.#handler = handler
     this.#body = body
     this.#bits = bits
   }
 
-  get isAbandoned(): boolean {
-    const { scheduler } = this.#lane.deps
-    return this.context.aborted || scheduler.nowMs() > this.#untilMs
+  get method(): string | null {
+    return this.context.method
+  }
+
+  get isCancelled(): boolean {
+    return this.context.aborted
+  }
+
+  get isTracked(): boolean {
+    return this.#caller !== null
   }
 
   get isNested(): boolean {
@@ -112,7 +133,7 @@ class InboundRequest implements QueuedRequest, CallEntry {
     const { context } = this
     const { handlers, deps } = this.#lane
     if (handlers.policy.isControl) return runHandler(this.#caller, this.#handler, payload, context)
-    const arrivedMs = this.#untilMs - (context.deadlineMs ?? 0)
+    const arrivedMs = this.untilMs - (context.deadlineMs ?? 0)
     const waitedMs = deps.scheduler.nowMs() - arrivedMs
     const arrival = { kind: 'request', payloadBytes: this.#body.length, waitedMs } as const
     return runTraced(tracing, arrival, this.#caller, this.#handler, payload, context)
@@ -173,7 +194,7 @@ class InboundRequest implements QueuedRequest, CallEntry {
     const { channel, deps } = this.#lane
     channel.replies.add({
       bytes,
-      leftMs: this.#untilMs - deps.scheduler.nowMs(),
+      leftMs: this.untilMs - deps.scheduler.nowMs(),
       signal: this.context.signal,
       send: () => {
         write()
@@ -186,7 +207,7 @@ class InboundRequest implements QueuedRequest, CallEntry {
   #finish(): void {
     this.#caller?.end()
     this.#lane.release(this)
-    this.#lane.handlers.requests.finished()
+    this.#lane.handlers.requests.finished(this)
   }
 }
 
@@ -264,7 +285,13 @@ export class InboundRequests {
       new HandlerContext(this.#origin, sequence, envelope, deadlineMs),
       reader.rest(),
       bits,
-      { sequence, heldBytes: end - start + contextBytes, untilMs: nowMs + deadlineMs },
+      {
+        sequence,
+        heldBytes: end - start + contextBytes,
+        timeoutMs,
+        nowMs,
+        untilMs: nowMs + deadlineMs,
+      },
     )
     memory.take(request.heldBytes)
     this.#admitted.add(request)

@@ -1,10 +1,11 @@
 import type { TimerHandle } from '@nodosum/kernel'
 import type { IncomingLane } from '../ports.ts'
 import type { Environment } from '../service/environment.ts'
+import type { HandlerPacer } from './handler-pacer.ts'
 import type { Handlers } from './handlers.ts'
 
 /** Bit flags for the reasons a message lane is paused. The lane resumes when all are cleared. */
-const pauseReason = { handlers: 1, turn: 2, rate: 4, memory: 8 } as const
+const pauseReason = { handlers: 1, turn: 2, rate: 4, memory: 8, pace: 16 } as const
 
 /** Maximum interval between rate limit checks while a lane is paused. */
 const ratePollMs = 1_000
@@ -26,6 +27,8 @@ export class LanePauses {
   #reasons = 0
   #runningHandlers = 0
   #rateTimer: TimerHandle | null = null
+  /** The pacer for which the lane is paused. */
+  #pacer: HandlerPacer | null = null
   #isClosed = false
 
   constructor(lane: IncomingLane, peer: string, handlers: Handlers, deps: LanePausesDependencies) {
@@ -54,7 +57,7 @@ export class LanePauses {
   }
 
   /** Call when a handler has returned a promise. */
-  started(bytes: number): void {
+  started(bytes: number, pacer: HandlerPacer): void {
     const { memory } = this.#deps
     this.#runningHandlers += 1
     this.#handlers.messageStarted()
@@ -62,6 +65,12 @@ export class LanePauses {
     if (this.#handlers.messagesAreFull) {
       this.#pause(pauseReason.handlers)
       this.#handlers.whenMessageSlotFree(this.#onSlotFree)
+    }
+    pacer.started()
+    if (!pacer.isOpen()) {
+      this.#pacer = pacer
+      this.#pause(pauseReason.pace)
+      pacer.whenOpen(this.#onPacerOpen)
     }
     if (memory.isShortFor(this.#handlers.importance.messages)) {
       this.#pause(pauseReason.memory)
@@ -86,6 +95,7 @@ export class LanePauses {
     this.#isClosed = true
     this.#rateTimer?.cancel()
     this.#handlers.forget(this.#onSlotFree)
+    this.#pacer?.forget(this.#onPacerOpen)
     this.#deps.turn.forget(this.#nextTurn)
     this.#deps.memory.forget(this.#onMemoryFree)
   }
@@ -115,6 +125,10 @@ export class LanePauses {
   }
 
   readonly #onSlotFree = (): void => this.#release(pauseReason.handlers)
+  readonly #onPacerOpen = (): void => {
+    if (this.#pacer?.isOpen() === false) this.#pacer.whenOpen(this.#onPacerOpen)
+    else this.#release(pauseReason.pace)
+  }
   readonly #nextTurn = (): void => this.#release(pauseReason.turn)
   readonly #onMemoryFree = (): void => this.#release(pauseReason.memory)
 }

@@ -5,6 +5,7 @@ import type { GapListeners } from '../broadcast/gap-listeners.ts'
 import type { OutboxPort } from '../durable/stored-call.ts'
 import type { MessagingOptions } from '../options.ts'
 import type { AccessRules, Directory } from '../ports.ts'
+import type { EventLoopMonitor } from '../receive/event-loop-monitor.ts'
 import type { HandledMessages } from '../receive/handled-messages.ts'
 import type { HandlerTimeSlice } from '../receive/handler-time-slice.ts'
 import type { IdempotentCalls } from '../receive/idempotent-calls.ts'
@@ -30,6 +31,7 @@ export interface Environment {
   readonly broadcasts: BroadcastBudget
   readonly gaps: GapListeners
   readonly turn: HandlerTimeSlice
+  readonly loop: EventLoopMonitor
   readonly waits: Waits
   readonly handled: HandledMessages
   /** Deduplicates calls with idempotency keys. */

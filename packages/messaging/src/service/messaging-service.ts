@@ -30,6 +30,7 @@ import { type CallOutbox, DurableMessages } from '../durable/durable-messages.ts
 import { storedSizeError } from '../durable/stored-size.ts'
 import { applicationDefaults, type MessagingOptions } from '../options.ts'
 import type { AccessRules, Directory, MessageStore, Session, Sessions } from '../ports.ts'
+import { EventLoopMonitor } from '../receive/event-loop-monitor.ts'
 import { HandledMessages, handledMin } from '../receive/handled-messages.ts'
 import { HandlerTimeSlice } from '../receive/handler-time-slice.ts'
 import { Handlers } from '../receive/handlers.ts'
@@ -125,6 +126,7 @@ export class MessagingService {
       broadcasts: new BroadcastBudget(memoryBytesMax),
       gaps: new GapListeners(logger, scheduler),
       turn: new HandlerTimeSlice(scheduler, handlerTurnMs),
+      loop: new EventLoopMonitor(scheduler, handlerTurnMs),
       waits: new Waits(scheduler),
       handled: new HandledMessages(),
       keyed: new IdempotentCalls(calls),

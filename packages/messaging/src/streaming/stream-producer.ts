@@ -4,6 +4,7 @@ import { inRootContext } from '@nodosum/kernel/node'
 import type { StreamHandler } from '../receive/handler.ts'
 import type { HandlerContext } from '../receive/handler-context.ts'
 import type { Handlers } from '../receive/handlers.ts'
+import type { StreamPacing } from '../receive/stream-pacing.ts'
 import { isTooLarge, type SizeLimit, tooLarge } from '../send/size-limit.ts'
 import type { Environment } from '../service/environment.ts'
 import { declaredFailure, refusal, withinLimit } from '../service/failure.ts'
@@ -26,7 +27,7 @@ export interface ProducerHost {
 
 export type StreamProducerDependencies = Pick<
   Environment,
-  'codec' | 'messageBytesMax' | 'scheduler'
+  'codec' | 'messageBytesMax' | 'scheduler' | 'turn'
 >
 
 /** The sending end of one streaming reply. Pulls from the handler only as fast as the consumer reads. */
@@ -35,6 +36,9 @@ export class StreamProducer {
   readonly #handler: StreamHandler
   readonly #context: HandlerContext
   readonly #deps: StreamProducerDependencies
+  readonly #pacing: StreamPacing
+  /** When the running step began, or null between steps. */
+  #stepStartedMs: number | null = null
   #limits: StreamWindow
   #sentItems = 0
   #sentBytes = 0
@@ -54,6 +58,7 @@ export class StreamProducer {
     this.#deps = deps
     this.#handler = handler
     this.#context = context
+    this.#pacing = host.handlers.streamPacing(context.method)
     this.#limits = window
   }
 
@@ -72,8 +77,11 @@ export class StreamProducer {
     try {
       await this.#produce(body, cbor)
     } catch (error) {
+      this.#endStep()
       await this.#threw(error)
     }
+    this.#endStep()
+    this.#pacing.ended(this.#sentItems + 1, !this.#context.aborted)
     this.#deadline?.cancel()
     this.#host.finished()
   }
@@ -116,18 +124,63 @@ export class StreamProducer {
       this.#end(refusal('ERR_NODOSUM_PAYLOAD_INVALID', (error as Error).message))
     }
     if (this.#isOver) return
+    // Opening is part of the first step.
+    if (!this.#beginStep()) await this.#waitForStep()
+    if (this.#isOver) return
     const iterator = await this.#handler.open(payload, this.#context)
     this.#iterator = iterator
     if (this.#isOver) return void (await iterator.return?.())
     for (;;) {
       await this.#waitForCredit()
+      if (this.#stepStartedMs === null && !this.#beginStep()) await this.#waitForStep()
       if (this.#isOver) return
       const step = await iterator.next()
+      this.#endStep()
       if (this.#isOver) return
       if (step.done === true) return this.#end(null)
       await this.#send(step.value)
       if (this.#isOver) return
     }
+  }
+
+  /** Begins a step, unless handlers have used up this turn of the event loop or the method's share of it. */
+  #beginStep(): boolean {
+    const { turn } = this.#deps
+    const { pacer } = this.#pacing
+    if (this.#isOver || turn.isOver || !pacer.isOpen()) return false
+    turn.begin()
+    pacer.started()
+    this.#stepStartedMs = pacer.startTime()
+    return true
+  }
+
+  #endStep(): void {
+    if (this.#stepStartedMs === null) return
+    const { turn } = this.#deps
+    const startedMs = this.#stepStartedMs
+    this.#stepStartedMs = null
+    // A generator that never waits would otherwise produce its whole window in one turn.
+    turn.begin()
+    turn.returned()
+    this.#pacing.pacer.finished(startedMs)
+  }
+
+  /** Waits until a step has begun, or the stream is over. */
+  async #waitForStep(): Promise<void> {
+    const { turn } = this.#deps
+    const { pacer } = this.#pacing
+    const wait = (): void => {
+      if (turn.isOver) turn.whenNext(retry)
+      else pacer.whenOpen(retry, this.#context.deadlineMs ?? undefined)
+    }
+    const retry = (): void => (this.#beginStep() ? this.resume() : wait())
+    if (this.#isOver) return
+    this.#pacing.waiting += 1
+    wait()
+    while (!this.#isOver && this.#stepStartedMs === null) await this.#waitForCapacity()
+    this.#pacing.waiting -= 1
+    turn.forget(retry)
+    pacer.forget(retry)
   }
 
   async #send(item: unknown): Promise<void> {

@@ -5,6 +5,7 @@ export function supervisedScheduler(scheduler: Scheduler, supervisor: Supervisor
   return {
     nowMs: () => scheduler.nowMs(),
     wallMs: () => scheduler.wallMs(),
+    idleMs: scheduler.idleMs?.bind(scheduler),
     after: (delayMs, run) => scheduler.after(delayMs, supervisor.guard('timer', run)),
     coarse: (delayMs, run) => afterCoarse(scheduler, delayMs, supervisor.guard('timer', run)),
     soon: scheduler.soon && ((run) => scheduler.soon?.(supervisor.guard('turn', run))),

@@ -1,0 +1,107 @@
+import type { Scheduler } from '@nodosum/kernel'
+
+/** Interval between samples. It is also the shortest time for which a handler is held back. */
+const sampleIntervalMs = 10
+
+/** An interval with less busy time than this had only short turns, which harm no other work. */
+const blockedMinMs = 15
+
+/** The state of the event loop since the previous sample. */
+export interface LoopSample {
+  readonly elapsedMs: number
+  /** Time spent in long turns. */
+  readonly blockedMs: number
+  /** The CPU time that each user may spend on new handlers. */
+  readonly shareMs: number
+  /** The most CPU time that a user may save up. */
+  readonly shareMaxMs: number
+}
+
+/** A group of handlers that competes for the event loop. */
+export interface LoopUser {
+  /** The relative likelihood that its handlers caused blocked time that no handler claimed. */
+  readonly weight: number
+  /** Whether it has spent its share of CPU time. */
+  readonly isExhausted: boolean
+  /**
+   * @param unclaimedMs its part of the blocked time that no handler claimed
+   * @returns whether it needs further samples
+   */
+  sampled(sample: LoopSample, unclaimedMs: number): boolean
+  /** Starts the handlers that may start now. */
+  resume(): void
+}
+
+/**
+ * Measures how long the event loop is blocked, and divides its time evenly among the methods of all
+ * applications. It samples only while some method has several async handlers running.
+ */
+export class EventLoopMonitor {
+  /** False if the scheduler cannot tell idle from busy time, as on virtual time. Nothing is paced then. */
+  readonly isAvailable: boolean
+  /** The CPU time that async handlers may be started for between two samples. */
+  readonly budgetMs: number
+  isSampling = false
+  readonly #scheduler: Scheduler
+  /** Holds at most three users per method. */
+  readonly #users = new Set<LoopUser>()
+  #sampledMs = 0
+  #sampledIdleMs = 0
+  #claimedMs = 0
+
+  constructor(scheduler: Scheduler, handlerTurnMs: number) {
+    this.#scheduler = scheduler
+    this.isAvailable = scheduler.idleMs !== undefined
+    this.budgetMs = 2 * Math.max(handlerTurnMs, sampleIntervalMs)
+  }
+
+  /** Samples for a user until its `sampled` returns false. */
+  add(user: LoopUser): void {
+    this.#users.add(user)
+    if (this.isSampling) return
+    this.isSampling = true
+    this.#beginInterval(this.#scheduler.nowMs())
+  }
+
+  /**
+   * Returns the blocked time to charge to a handler that has just finished: the time since the previous one
+   * finished. Node.js does not report the CPU time of a promise chain, but most handlers compute last.
+   */
+  claim(startedMs: number, nowMs: number): number {
+    const busyMs = this.#busyMs(nowMs)
+    const ownMs = Math.max(0, Math.min(busyMs - this.#claimedMs, nowMs - startedMs))
+    this.#claimedMs += ownMs
+    return busyMs < blockedMinMs ? 0 : ownMs
+  }
+
+  #busyMs(nowMs: number): number {
+    return nowMs - this.#sampledMs - ((this.#scheduler.idleMs?.() ?? 0) - this.#sampledIdleMs)
+  }
+
+  #beginInterval(nowMs: number): void {
+    this.#sampledMs = nowMs
+    this.#sampledIdleMs = this.#scheduler.idleMs?.() ?? 0
+    this.#claimedMs = 0
+    this.#scheduler.after(sampleIntervalMs, this.#sample)
+  }
+
+  readonly #sample = (): void => {
+    const nowMs = this.#scheduler.nowMs()
+    const elapsedMs = nowMs - this.#sampledMs
+    const busyMs = this.#busyMs(nowMs)
+    const blockedMs = busyMs < blockedMinMs ? 0 : busyMs
+    const unclaimedMs = Math.max(0, blockedMs - this.#claimedMs)
+    const users = [...this.#users]
+    const weights = users.reduce((sum, { weight }) => sum + weight, 0)
+    const rivals = Math.max(1, users.filter(({ isExhausted }) => isExhausted).length)
+    const shares = { shareMs: elapsedMs / rivals, shareMaxMs: this.budgetMs / rivals }
+    const sample = { elapsedMs, blockedMs, ...shares }
+    for (const user of users) {
+      const partMs = weights === 0 ? 0 : (unclaimedMs * user.weight) / weights
+      if (!user.sampled(sample, partMs)) this.#users.delete(user)
+    }
+    this.isSampling = this.#users.size > 0
+    if (this.isSampling) this.#beginInterval(nowMs)
+    for (const user of users) user.resume()
+  }
+}

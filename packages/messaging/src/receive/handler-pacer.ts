@@ -1,0 +1,223 @@
+import type { Clock } from '@nodosum/kernel'
+import type { EventLoopMonitor, LoopSample, LoopUser } from './event-loop-monitor.ts'
+import { HandlerCost } from './handler-cost.ts'
+
+/** The event loop is sampled from this many running handlers on. */
+const crowd = 4
+
+/** Sampling continues this long after the last sign of a crowd. */
+const lingerMs = 250
+
+/** The number of handlers that may start together before their cost is known. */
+const initialWindow = 16
+
+/** Time in which the window doubles while the event loop is idle: from 16 to 256 takes 0.9 s. */
+const doublingMaxMs = 225
+
+/** Handlers faster than this lose little by a new slow start, so every burst of them begins with one. */
+const restartLatencyMs = 50
+
+/** The window does not grow after a turn of this many budgets, and is halved after a stall. */
+const longTurnBudgets = 5
+const stallBudgets = 12
+
+/**
+ * When this much CPU work has started and none of it has finished, the handlers may be waiting for one event
+ * and resume together. Further starts are slowed but not stopped, because that event may be a barrier.
+ */
+const unfinishedMaxMs = 1_000
+const unfinishedSlowdown = 8
+
+/** Of handlers cheaper than `cheapMs`, only every `cheapStride`th is timed. */
+const cheapMs = 0.05
+const cheapStride = 16
+
+/** Stands for the start time of a handler that is not timed. */
+export const untimed = -1
+
+/**
+ * Paces the starts of one method's async handlers. The code after an `await` cannot be deferred, so handlers
+ * that resume together block the event loop, and the only remedy is not to start them together.
+ *
+ * A token bucket of CPU time spaces the starts by their measured cost. Until the cost is known, a window with
+ * slow start, as in TCP, limits how many run. Handlers that only wait cost nothing, and open the window.
+ */
+export class HandlerPacer implements LoopUser {
+  running = 0
+  readonly #monitor: EventLoopMonitor
+  readonly #clock: Clock
+  readonly #isEnabled: boolean
+  readonly #cost = new HandlerCost()
+  /** Holds one callback per lane, limiter or stream. */
+  readonly #waiting = new Set<() => void>()
+  #window: number
+  #doublingMs = doublingMaxMs
+  #creditMs: number
+  #unfinishedMs = 0
+  #recentStarts = 0
+  #untimedStarts = 0
+  #untimedFinishes = 0
+  #latencyMs = 0
+  #isSampled = false
+  #wasWindowFull = false
+  #sinceCrowdedMs = 0
+  #sinceExhaustedMs = Number.POSITIVE_INFINITY
+  #sinceBlockedMs = Number.POSITIVE_INFINITY
+  #sinceLongTurnMs = Number.POSITIVE_INFINITY
+
+  /** @param isExempt true for an internal application, whose handlers are never held back */
+  constructor(monitor: EventLoopMonitor, clock: Clock, isExempt: boolean) {
+    this.#monitor = monitor
+    this.#clock = clock
+    this.#isEnabled = monitor.isAvailable && !isExempt
+    this.#window = this.#isEnabled ? initialWindow : Number.POSITIVE_INFINITY
+    this.#creditMs = monitor.budgetMs
+  }
+
+  get weight(): number {
+    return Math.min(this.running, this.#recentStarts)
+  }
+
+  get isExhausted(): boolean {
+    return this.#creditMs <= 0
+  }
+
+  /** The time for which one handler blocks the event loop. */
+  get costMs(): number {
+    return this.#cost.meanMs
+  }
+
+  /** Whether CPU time has recently limited the starts. */
+  get isCpuBound(): boolean {
+    return this.#sinceExhaustedMs < lingerMs
+  }
+
+  /** Whether only the window limits the starts, so that throughput is still rising. */
+  get isInSlowStart(): boolean {
+    return this.#wasWindowFull && !this.isCpuBound
+  }
+
+  /** Whether another handler may start. @param exempt running handlers that do not count */
+  isOpen(exempt = 0): boolean {
+    return this.running - exempt < this.#window && this.#creditMs > 0
+  }
+
+  /**
+   * Calls `resume` once, when another handler may be able to start.
+   *
+   * @param timeoutMs the timeout of the waiting call. Slow start takes at most a fifth of it.
+   */
+  whenOpen(resume: () => void, timeoutMs: number = Number.POSITIVE_INFINITY): void {
+    this.#doublingMs = Math.min(this.#doublingMs, timeoutMs / 20)
+    if (this.running >= this.#window) this.#wasWindowFull = true
+    this.#waiting.add(resume)
+    this.#crowded()
+  }
+
+  forget(resume: () => void): void {
+    this.#waiting.delete(resume)
+  }
+
+  /** Returns the start time to pass to `finished` or `returned`. Reads the clock only under load. */
+  startTime(): number {
+    if (!this.#monitor.isSampling) return untimed
+    const isCheap = this.#cost.meanMs < cheapMs && this.#latencyMs < 1 && !this.#wasWindowFull
+    if (isCheap && this.#isSampled && ++this.#untimedStarts % cheapStride !== 0) return untimed
+    return this.#clock.nowMs()
+  }
+
+  /** Call after a synchronous handler, so that its time is not charged to async ones. */
+  returned(startedMs: number): void {
+    if (startedMs !== untimed) this.#monitor.claim(startedMs, this.#clock.nowMs())
+  }
+
+  started(): void {
+    this.running += 1
+    if (this.running >= crowd) this.#crowded()
+    if (!this.#isSampled) return
+    this.#recentStarts += 1
+    this.#creditMs -= this.#priceMs
+    this.#unfinishedMs += this.#cost.meanMs
+  }
+
+  /** @param nowMs the current time, if the caller has read it */
+  finished(startedMs: number, nowMs?: number): void {
+    if (this.running >= crowd) this.#crowded()
+    this.running -= 1
+    if (!this.#monitor.isSampling) return
+    this.#unfinishedMs = 0
+    if (startedMs !== untimed) this.#measure(startedMs, nowMs ?? this.#clock.nowMs())
+    else if (this.#isSampled) this.#untimedFinishes += 1
+    if (this.#waiting.size > 0) this.resume()
+  }
+
+  sampled({ elapsedMs, blockedMs, shareMs, shareMaxMs }: LoopSample, unclaimedMs: number): boolean {
+    const { budgetMs } = this.#monitor
+    const isLongTurn = blockedMs > longTurnBudgets * budgetMs
+    this.#sinceCrowdedMs += elapsedMs
+    this.#sinceExhaustedMs = this.isExhausted ? 0 : this.#sinceExhaustedMs + elapsedMs
+    this.#sinceBlockedMs = blockedMs > 0 ? 0 : this.#sinceBlockedMs + elapsedMs
+    this.#sinceLongTurnMs = isLongTurn ? 0 : this.#sinceLongTurnMs + elapsedMs
+    this.#recentStarts *= 0.5 ** (Math.min(elapsedMs, lingerMs) / lingerMs)
+    this.#cost.sampled(unclaimedMs, this.running, elapsedMs)
+    // The cap makes a long turn earn less time than it took, so that work in flight cannot accumulate.
+    this.#creditMs = Math.min(shareMaxMs, Math.max(this.#creditMs, -this.#priceMs) + shareMs)
+    this.#wasWindowFull = this.#waiting.size > 0 && this.running >= this.#window
+    if (blockedMs > stallBudgets * budgetMs && unclaimedMs > budgetMs) {
+      this.#window = Math.max(initialWindow, Math.min(this.#window, this.running) / 2)
+    } else if (this.#wasWindowFull && !isLongTurn) {
+      // Blocked time counts a little, or a busy neighbour would keep long polls from ever starting.
+      const growthMs = Math.min(elapsedMs - 0.75 * blockedMs, this.#doublingMs)
+      this.#window *= 2 ** (growthMs / this.#doublingMs)
+    }
+    if (this.#waiting.size > 0 || this.isExhausted) this.#sinceCrowdedMs = 0
+    if (this.#sinceCrowdedMs >= lingerMs) this.#rest()
+    return this.#isSampled
+  }
+
+  resume(): void {
+    // A callback that must go on waiting registers again, and so moves behind the others.
+    let left = this.#waiting.size
+    for (const resume of this.#waiting) {
+      if (left-- === 0 || this.isExhausted) return
+      this.#waiting.delete(resume)
+      resume()
+      if (!this.isOpen()) return
+    }
+  }
+
+  get #priceMs(): number {
+    return this.#cost.meanMs * (this.#unfinishedMs > unfinishedMaxMs ? unfinishedSlowdown : 1)
+  }
+
+  #crowded(): void {
+    this.#sinceCrowdedMs = 0
+    if (this.#isSampled || !this.#isEnabled) return
+    this.#isSampled = true
+    this.#monitor.add(this)
+  }
+
+  #measure(startedMs: number, nowMs: number): void {
+    const claimedMs = this.#monitor.claim(startedMs, nowMs)
+    if (!this.#isSampled) return
+    this.#latencyMs = nowMs - startedMs
+    this.#cost.finished(1 + this.#untimedFinishes, claimedMs)
+    this.#untimedFinishes = 0
+    if (!this.#wasWindowFull || this.#window > initialWindow * (this.running + initialWindow))
+      return
+    const isHarmless = claimedMs === 0 && this.#sinceBlockedMs > this.#latencyMs
+    if (isHarmless) this.#window += initialWindow - 1
+    else if (this.#sinceLongTurnMs > this.#latencyMs) this.#window += 1
+  }
+
+  #rest(): void {
+    this.#isSampled = false
+    this.#creditMs = this.#monitor.budgetMs
+    this.#doublingMs = doublingMaxMs
+    this.#sinceExhaustedMs = Number.POSITIVE_INFINITY
+    this.#sinceBlockedMs = Number.POSITIVE_INFINITY
+    this.#sinceLongTurnMs = Number.POSITIVE_INFINITY
+    // The next burst may have other payloads, and so another cost.
+    if (this.#latencyMs < restartLatencyMs) this.#window = this.running + initialWindow
+  }
+}

@@ -1,0 +1,95 @@
+/** Handlers faster than this are not waiting in any queue. */
+const negligibleMs = 1
+
+/** Weight of a new sample. */
+const smoothing = 1 / 8
+
+/** Latency ratios, between about fourfold different concurrencies, that prove and disprove a queue. */
+const queueingRatio = 1.75
+const flatRatio = 1.25
+
+/** The part of its timeout that a request may spend in a handler that is queueing. */
+const timeoutShare = 1 / 3
+
+/** A level is outdated after this many latencies, plus `freshMs`. */
+const freshLatencies = 20
+const freshMs = 1_000
+
+/** The mean latency of the handlers that started at about the same concurrency. */
+interface Level {
+  samples: number
+  concurrency: number
+  latencyMs: number
+  updatedMs: number
+}
+
+/**
+ * Detects a queue inside a method's handlers, such as that of a connection pool, and derives a concurrency
+ * limit that keeps it short. As in gradient limiters, the evidence is latency that rises with concurrency.
+ *
+ * It compares levels of concurrency that occur anyway, so it needs no minimum latency and no probing phase.
+ * A handler that is slow at every level is not limited.
+ */
+export class LatencyGradient {
+  /** By the binary logarithm of the concurrency, so at most 21. */
+  readonly #levels: (Level | undefined)[] = []
+  /** Handlers finished per millisecond while they queue, by Little's law. Infinity if they do not. */
+  #throughput = Number.POSITIVE_INFINITY
+  #unloadedMs = 0
+
+  get isLimiting(): boolean {
+    return this.#throughput !== Number.POSITIVE_INFINITY
+  }
+
+  /** Whether a request may start beside `running` others. */
+  allows(running: number, timeoutMs: number): boolean {
+    if (!this.isLimiting || running < 2) return true
+    const targetMs = Math.max(timeoutShare * timeoutMs, flatRatio * this.#unloadedMs)
+    return running < this.#throughput * targetMs
+  }
+
+  /** @param concurrency the handlers that were running when this one started, including itself */
+  record(concurrency: number, latencyMs: number, nowMs: number): void {
+    if (latencyMs < negligibleMs && !this.isLimiting) return
+    const index = 31 - Math.clz32(concurrency)
+    this.#levels[index] ??= { samples: 0, concurrency, latencyMs, updatedMs: nowMs }
+    const level = this.#levels[index]
+    const outdatedMs = nowMs - freshMs - freshLatencies * latencyMs
+    level.samples = level.updatedMs < outdatedMs ? 1 : level.samples + 1
+    const weight = Math.max(smoothing, 1 / level.samples)
+    level.concurrency += (concurrency - level.concurrency) * weight
+    level.latencyMs += (latencyMs - level.latencyMs) * weight
+    level.updatedMs = nowMs
+    if (level.samples > 1) this.#compare(index, level, outdatedMs)
+  }
+
+  #compare(index: number, level: Level, outdatedMs: number): void {
+    let other: Level | undefined
+    let unloadedMs = level.latencyMs
+    for (let at = 0; at < this.#levels.length; at++) {
+      const each = this.#levels[at]
+      if (each === undefined) continue
+      unloadedMs = Math.min(unloadedMs, each.latencyMs)
+      if (Math.abs(at - index) < 2 || each.samples < 2 || each.updatedMs < outdatedMs) continue
+      if (other === undefined || each.updatedMs >= other.updatedMs) other = each
+    }
+    this.#unloadedMs = unloadedMs
+    const wasQueueing = this.isLimiting
+    const throughput = level.concurrency / level.latencyMs
+    if (other === undefined) {
+      // Without a comparison, only latency that is back to normal ends the limit.
+      const isOver = !wasQueueing || (index < 2 && level.latencyMs < flatRatio * unloadedMs)
+      this.#throughput = isOver ? Number.POSITIVE_INFINITY : throughput
+    } else if (other.concurrency < level.concurrency) {
+      const ratio = wasQueueing ? flatRatio : queueingRatio
+      const isQueueing = level.latencyMs > ratio * other.latencyMs
+      this.#throughput = isQueueing ? throughput : Number.POSITIVE_INFINITY
+    } else if (wasQueueing) {
+      // Fewer handlers may not fill the pool, so their throughput says little about its capacity.
+      const hasHelped = other.latencyMs > flatRatio * level.latencyMs
+      this.#throughput = hasHelped
+        ? Math.max(throughput, other.concurrency / other.latencyMs)
+        : Number.POSITIVE_INFINITY
+    }
+  }
+}

@@ -1,0 +1,172 @@
+import { BoundedQueue } from '@nodosum/kernel'
+import type { Failure } from '../wire/message-frames.ts'
+import type { CallingHandler, Slots } from './calling-handler.ts'
+import type { HandlerPacer } from './handler-pacer.ts'
+import { LatencyGradient } from './latency-gradient.ts'
+import { WaitEstimate } from './wait-estimate.ts'
+
+/** A request that can be queued until its handler may start. */
+export interface QueuedRequest {
+  readonly method: string | null
+  /** Whether the caller is itself a handler awaiting this request. */
+  readonly isNested: boolean
+  readonly isCancelled: boolean
+  /** The time that the caller allowed for this attempt. */
+  readonly timeoutMs: number
+  /** The deadline, on this node's clock. */
+  readonly untilMs: number
+  /** When it arrived, until its handler starts. Then, when that started. */
+  sinceMs: number
+  /** Its rank in arrival order, until its handler starts. Then, how many of its method's were running. */
+  rank: number
+  /** Set when its handler starts. */
+  queue: MethodQueue | null
+  /** Whether the calls of its handler are marked as nested. */
+  readonly isTracked: boolean
+  /**
+   * @param caller tracks the handler's outgoing calls; null if they need no tracking
+   * @returns whether the handler replies asynchronously
+   */
+  start(caller: CallingHandler | null): boolean
+  /** Discards the queued request without a response. */
+  drop(): void
+  /** Rejects the queued request with a failure. */
+  refuse(failure: Failure): void
+}
+
+/** Upper limit of `requestQueueMax`. A queue allocates memory only for its current entries. */
+export const queueBound = 65_536
+
+/**
+ * The part of its timeout within which a request's reply must be expected. A burst may use nearly all of it.
+ * As in CoDel, a standing queue gets less, because it adds latency and no throughput.
+ */
+const burstShare = 0.95
+const standingShare = 0.5
+
+/** Throughput is not extrapolated during slow start, unless that lasts longer than this. */
+const slowStartMaxMs = 2_000
+
+/** The queued and running requests of one method, and the prediction of when each is answered. */
+export class MethodQueue implements Slots {
+  readonly isNested: boolean
+  readonly pacer: HandlerPacer
+  readonly estimate: WaitEstimate = new WaitEstimate()
+  /** The handler time that this method has received, for fair queuing. */
+  virtualMs = 0
+  /** When a request last arrived. */
+  calledMs: number = Number.NEGATIVE_INFINITY
+  /** Running handlers whose calls are not marked as nested, so that they may be awaiting this queue. */
+  untracked = 0
+  readonly #requests = new BoundedQueue<QueuedRequest>(queueBound)
+  readonly #gradient = new LatencyGradient()
+  readonly #slots: Slots
+  #lent = 0
+  #shedMs = Number.NEGATIVE_INFINITY
+
+  constructor(isNested: boolean, pacer: HandlerPacer, slots: Slots) {
+    this.isNested = isNested
+    this.pacer = pacer
+    this.#slots = slots
+  }
+
+  get size(): number {
+    return this.#requests.size
+  }
+
+  get head(): QueuedRequest | undefined {
+    return this.#requests.peek()
+  }
+
+  lend(): void {
+    this.#lent += 1
+    this.#slots.lend()
+  }
+
+  reclaim(): void {
+    this.#lent -= 1
+    this.#slots.reclaim()
+  }
+
+  /** Whether its handlers queue for a resource, so that fewer of them may run than there are slots. */
+  get isLimited(): boolean {
+    return this.#gradient.isLimiting
+  }
+
+  /** Whether the event loop has time for another handler. */
+  get hasCpuTime(): boolean {
+    return this.pacer.isOpen(this.#recursive)
+  }
+
+  /** Whether a handler could start without delaying the event loop or queueing inside the handler. */
+  canStart({ timeoutMs }: QueuedRequest): boolean {
+    const running = this.pacer.running - this.#recursive - this.untracked
+    return this.hasCpuTime && this.#gradient.allows(running, timeoutMs)
+  }
+
+  offer(request: QueuedRequest, nowMs: number): void {
+    if (this.size === 0 && this.estimate.queueFilled(nowMs)) this.#shedMs = Number.NEGATIVE_INFINITY
+    this.#requests.offer(request)
+  }
+
+  poll(nowMs: number): void {
+    this.#requests.poll()
+    if (this.size === 0) this.estimate.queueEmptied(nowMs)
+  }
+
+  /** Removes the requests for which `isKept` returns false, and returns them. */
+  filter(
+    isKept: (request: QueuedRequest, position: number) => boolean,
+    nowMs: number,
+  ): QueuedRequest[] {
+    const removed: QueuedRequest[] = []
+    for (const request of this.#requests.clear()) {
+      if (isKept(request, this.size)) this.#requests.offer(request)
+      else removed.push(request)
+    }
+    if (this.size === 0 && removed.length > 0) this.estimate.queueEmptied(nowMs)
+    return removed
+  }
+
+  /** Records the duration of a handler. @param isAsync false if it ran alone, so that it cannot have queued */
+  measure({ sinceMs, rank }: QueuedRequest, nowMs: number, isAsync: boolean): void {
+    this.estimate.finished(nowMs - sinceMs, nowMs, this.size > 0)
+    if (isAsync) this.#gradient.record(rank, nowMs - sinceMs, nowMs)
+  }
+
+  shed(nowMs: number): void {
+    this.#shedMs = nowMs
+  }
+
+  /** Whether a new request would be answered in time at the end of the queue. */
+  accepts(request: QueuedRequest, nowMs: number): boolean {
+    const { timeoutMs } = request
+    const isStanding =
+      nowMs - this.#shedMs < timeoutMs && this.estimate.backlogAgeMs(nowMs) > timeoutMs
+    const reserveMs = timeoutMs * (1 - (isStanding ? standingShare : burstShare))
+    return this.isInTime(request, this.size, nowMs, this.size === 0 ? 0 : reserveMs)
+  }
+
+  /** Whether a request would be answered `reserveMs` before its deadline, behind `position` queued ones. */
+  isInTime(request: QueuedRequest, position: number, nowMs: number, reserveMs = 0): boolean {
+    const { timeoutMs, untilMs } = request
+    const { estimate } = this
+    if (position === 0) return estimate.neededMs(timeoutMs) <= untilMs - nowMs
+    if (!estimate.isWarm(timeoutMs, nowMs)) return true
+    if (this.pacer.isInSlowStart && estimate.backlogAgeMs(nowMs) < slowStartMaxMs) return true
+    const waitMs = position * this.#intervalMs
+    return waitMs === 0 || waitMs + estimate.neededMs(timeoutMs) + reserveMs <= untilMs - nowMs
+  }
+
+  get #intervalMs(): number {
+    const { intervalMs, serviceMs } = this.estimate
+    const { running, isCpuBound } = this.pacer
+    // Handlers that started together reply together, so the measured interval is too long between batches.
+    return running < 2 || isCpuBound ? intervalMs : Math.min(intervalMs, serviceMs / running)
+  }
+
+  /** Handlers that may be awaiting the queued requests. Counting them against a limit could deadlock. */
+  get #recursive(): number {
+    return this.isNested ? this.#lent : 0
+  }
+}

@@ -1,0 +1,31 @@
+import type { Logger } from '@nodosum/kernel'
+import { refusal } from '../service/failure.ts'
+import type { Failure } from '../wire/message-frames.ts'
+
+/** Minimum interval between log entries of one application. */
+const logIntervalMs = 10_000
+
+/** Builds, counts and logs an application's rejections of calls that it would answer too late. */
+export class Shedding {
+  count = 0
+  readonly #application: string
+  readonly #logger: Logger
+  #loggedMs = Number.NEGATIVE_INFINITY
+
+  constructor(application: string, logger: Logger) {
+    this.#application = application
+    this.#logger = logger
+  }
+
+  reject(method: string | null, reason: string, nowMs: number): Failure {
+    const application = this.#application
+    const name = method === null ? application : `${application}.${method}`
+    const message = `${name} is overloaded and ${reason}; add nodes or lower the call rate`
+    this.count += 1
+    if (nowMs - this.#loggedMs >= logIntervalMs) {
+      this.#loggedMs = nowMs
+      this.#logger.warn({ event: 'request.shed', application, method, count: this.count }, message)
+    }
+    return refusal('ERR_NODOSUM_OVERLOAD', message)
+  }
+}
