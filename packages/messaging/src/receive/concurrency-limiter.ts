@@ -29,6 +29,7 @@ const neighbourMs = 5_000
  */
 export const trackingThreshold: number = 1 / 16
 
+type LimiterPolicy = Pick<ApplicationPolicy, 'application' | 'isControl' | 'settings'>
 type LimiterDependencies = Pick<Environment, 'loop' | 'scheduler' | 'turn'>
 
 /**
@@ -43,7 +44,7 @@ type LimiterDependencies = Pick<Environment, 'loop' | 'scheduler' | 'turn'>
 export class ConcurrencyLimiter implements Slots {
   /** Handlers that have started and not finished. */
   running = 0
-  readonly #policy: ApplicationPolicy
+  readonly #policy: LimiterPolicy
   readonly #shedding: Shedding
   readonly #deps: LimiterDependencies
   /** By method. Only methods with a handler get here, so the contract bounds both. */
@@ -64,7 +65,7 @@ export class ConcurrencyLimiter implements Slots {
   #isStarting = false
   #sweptMs = Number.NEGATIVE_INFINITY
 
-  constructor(policy: ApplicationPolicy, shedding: Shedding, deps: LimiterDependencies) {
+  constructor(policy: LimiterPolicy, shedding: Shedding, deps: LimiterDependencies) {
     this.#shedding = shedding
     this.#policy = policy
     this.#deps = deps
