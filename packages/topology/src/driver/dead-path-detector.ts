@@ -21,6 +21,8 @@ export interface DeadPathDetectorDependencies extends HostProbeDependencies {
 const pollIntervalMs = 1_000
 /** If a poll is later than this, the event loop was blocked and received data may still be unread. */
 const lateMsMax = 50
+/** Interval between probes of a host that responds. Each probe is more work for its busy process. */
+const reprobeMs = 10_000
 
 /**
  * Detects a broken network path early. A host responds to a TCP probe even when its process is busy. If both
@@ -29,6 +31,8 @@ const lateMsMax = 50
 export class DeadPathDetector {
   readonly #deps: DeadPathDetectorDependencies
   readonly #probing = new Set<NodeId>()
+  /** When the host last responded, for each member that was unresponsive in the last poll. */
+  readonly #respondedMs = new Map<NodeId, number>()
   readonly #closed = newAbortController()
   #timer: TimerHandle
   #dueMs: number
@@ -41,7 +45,8 @@ export class DeadPathDetector {
 
   /** Probes the host of a directly connected member that has become unresponsive. */
   reportUnresponsive(peer: NodeId): void {
-    if (!this.#probing.has(peer) && !this.#closed.signal.aborted) void this.#probeHost(peer)
+    if (this.#probing.has(peer) || this.#respondedMs.has(peer)) return
+    if (!this.#closed.signal.aborted) void this.#probeHost(peer)
   }
 
   close(): void {
@@ -55,7 +60,12 @@ export class DeadPathDetector {
     const nowMs = scheduler.nowMs()
     const isLate = nowMs > this.#dueMs + lateMsMax
     this.#dueMs = nowMs + pollIntervalMs
-    for (const { peer, isRelayed } of unanswered(pollIntervalMs / 2)) {
+    const members = [...unanswered(pollIntervalMs / 2)]
+    for (const [known, atMs] of this.#respondedMs) {
+      const isCurrent = nowMs - atMs < reprobeMs && members.some(({ peer }) => peer === known)
+      if (!isCurrent) this.#respondedMs.delete(known)
+    }
+    for (const { peer, isRelayed } of members) {
       // For a relayed connection, ping the peer: a TCP probe of its host would not test the relayed route.
       if (isRelayed) probe(peer)
       else if (!isLate) this.reportUnresponsive(peer)
@@ -63,11 +73,13 @@ export class DeadPathDetector {
   }
 
   async #probeHost(peer: NodeId): Promise<void> {
-    const { probe, logger } = this.#deps
+    const { probe, scheduler, logger } = this.#deps
     this.#probing.add(peer)
     try {
       const { signal } = this.#closed
-      if ((await isHostSilent(peer, signal, this.#deps)) && !signal.aborted) probe(peer)
+      const isSilent = await isHostSilent(peer, signal, this.#deps)
+      if (!isSilent) this.#respondedMs.set(peer, scheduler.nowMs())
+      else if (!signal.aborted) probe(peer)
     } catch (error) {
       const fields = { event: 'task.failed', task: 'knock', peer_id: peer, ...errorFields(error) }
       logger.error(fields, `TCP probe of ${peer} failed`)

@@ -1,4 +1,5 @@
 import { type NodeId, parseNodeId, silentLogger } from '@nodosum/kernel'
+import { simulatedScheduler } from '@nodosum/testkit'
 import { expect, it } from 'vitest'
 import { DeadPathDetector } from '../../src/driver/dead-path-detector.ts'
 import { topologyOptions } from '../../src/options.ts'
@@ -38,5 +39,36 @@ it('probes no host after the event loop was blocked, because received data is st
   expect(asked).toEqual(['peer'])
   // Relayed connections have no host to probe, and their ping already tolerates a busy process.
   expect(probed).toEqual(['far', 'far'])
+  paths.close()
+})
+
+it('probes the host of a busy member every 10 s, and at once when the member stalls again', async () => {
+  const scheduler = simulatedScheduler()
+  let isUnanswered = true
+  let probes = 0
+  const paths = new DeadPathDetector({
+    unanswered: () => (isUnanswered ? [{ peer: parseNodeId('peer'), isRelayed: false }] : []),
+    knock: async () => {
+      probes += 1
+      return 'open'
+    },
+    probe: () => expect.unreachable('the host responds'),
+    scheduler,
+    options: topologyOptions.defaults(),
+    logger: silentLogger,
+  })
+  const pass = async (seconds: number): Promise<void> => {
+    for (let second = 0; second < seconds; second++) {
+      scheduler.runFor(1_000)
+      await new Promise((resolve) => setImmediate(resolve))
+    }
+  }
+  await pass(15)
+  expect(probes).toBe(2)
+  isUnanswered = false
+  await pass(1)
+  isUnanswered = true
+  await pass(1)
+  expect(probes).toBe(3)
   paths.close()
 })
