@@ -83,6 +83,7 @@ describe('a stalled node', () => {
     expect(stopped.stalls).toBeGreaterThan(blocked.stalls)
     expect(verdicts).not.toContain('failed')
     expect(accusations(stopped.changes)).toEqual([])
+    expect(a.metrics().connections.counters.stalled).toBe(0)
   })
 
   it('stalled for 5 s, may be declared dead, rejoins as the same process, and suspects no peer', async () => {
@@ -99,5 +100,6 @@ describe('a stalled node', () => {
     expect(accusations(sight.changes)).toEqual([])
     expect(sight.stalls).toBeGreaterThan(0)
     expect(bootId()).toBe(before)
+    expect(a.metrics().connections.counters.stalled).toBe(0)
   })
 })

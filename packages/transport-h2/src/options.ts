@@ -91,7 +91,7 @@ export const h2Options: OptionTable<H2Settings> = defineOptions({
         'Maximum unauthenticated connections from one source, so that one source cannot use up halfOpenMax.',
     }),
     acceptsPerSecond: integer({
-      default: 200,
+      default: 60,
       min: 1,
       max: 100_000,
       unit: '1/s',
@@ -100,7 +100,7 @@ export const h2Options: OptionTable<H2Settings> = defineOptions({
       source: 'same as transport-quic',
     }),
     acceptBurst: integer({
-      default: 400,
+      default: 200,
       min: 1,
       max: 100_000,
       description: 'Maximum burst of incoming handshakes after an idle period.',

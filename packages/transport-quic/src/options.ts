@@ -128,16 +128,16 @@ export const quicOptions: OptionTable<QuicSettings> = defineOptions({
       description: 'Maximum incoming handshakes in progress. Further ones are ignored and counted.',
     }),
     acceptsPerSecond: integer({
-      default: 200,
+      default: 60,
       min: 1,
       max: 100_000,
       unit: '1/s',
       description:
         'Average number of incoming handshakes per second. Those above the rate are ignored and counted.',
-      source: 'a handshake costs 0.4 ms: 200 a second take 4 % of a core',
+      source: 'a first contact costs 8 ms of CPU time, so 60 per second use half a core',
     }),
     acceptBurst: integer({
-      default: 400,
+      default: 200,
       min: 1,
       max: 100_000,
       description: 'Maximum burst of incoming handshakes after an idle period.',
@@ -156,7 +156,7 @@ export const quicOptions: OptionTable<QuicSettings> = defineOptions({
       max: 100_000,
       unit: '1/s',
       description:
-        'Maximum QUIC Retry packets per second, which validate the address of a dialer. Used only without gossip keys. Handshakes above the rate are ignored and counted; dialers resend them.',
+        'Maximum QUIC Retry packets per second, which validate the address of a dialer. Applies only without gossip keys. Handshakes above the rate are ignored and counted; dialers resend them.',
     }),
     hangWatchdog: flag({
       default: false,

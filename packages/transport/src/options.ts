@@ -84,22 +84,22 @@ export const poolOptions: OptionTable<PoolSettings> = defineOptions({
       description: 'Maximum queued dials. Further ones fail with LIMIT_CONNECTIONS.',
     }),
     dialsPerSecond: integer({
-      default: 100,
+      default: 30,
       min: 1,
       max: 100_000,
       unit: '1/s',
       description: 'Average number of dials per second. Dials above the rate are delayed.',
       source:
-        'a handshake costs 0.4 ms of CPU time over both ends, so 100 per second use 4 % of a core',
+        'a first contact costs 8 ms of CPU time at each end, so 30 per second use a quarter of a core',
     }),
     dialBurst: integer({
-      default: 200,
+      default: 100,
       min: 1,
       max: 100_000,
       description: 'Maximum burst of dials after an idle period.',
     }),
     acceptsPerSecond: integer({
-      default: 200,
+      default: 60,
       min: 1,
       max: 100_000,
       unit: '1/s',
@@ -108,17 +108,18 @@ export const poolOptions: OptionTable<PoolSettings> = defineOptions({
       source: 'same as the QUIC transport, which limits handshakes before they use CPU time',
     }),
     acceptBurst: integer({
-      default: 400,
+      default: 200,
       min: 1,
       max: 100_000,
       description: 'Maximum burst of accepted connections after an idle period.',
     }),
     acceptQueueMax: integer({
-      default: 256,
+      default: 128,
       min: 1,
       max: 65_536,
       description:
         'Maximum number of incoming connections queued by the rate limit. Further ones are closed with RATE_LIMITED.',
+      source: 'a full queue drains in 2 s, well before its dialers time out',
     }),
     addressesMax: integer({
       default: 4,
@@ -155,7 +156,7 @@ export const poolOptions: OptionTable<PoolSettings> = defineOptions({
       min: 1,
       max: 60_000,
       description:
-        'Base of the exponential backoff after a failed dial. The delay is random between 0 and a bound that starts here and doubles with each failure (full jitter).',
+        'Base of the exponential backoff after a failed dial. The delay is random between 0 and a bound that starts here and doubles with each failure (full jitter). It is eight times as high if the peer responded but was too slow to complete the handshake.',
       source: 'AWS: exponential backoff and jitter',
     }),
     backoffMaxMs: duration({

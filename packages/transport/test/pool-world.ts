@@ -20,6 +20,7 @@ import {
   type Listener,
   type PeerAddress,
   type PeerIdentity,
+  type PoolDependencies,
   type PoolOptions,
   type Transport,
   type TransportCredentials,
@@ -320,6 +321,8 @@ export function poolWorld(
     addresses?: readonly PeerAddress[]
     expectIdentity?: boolean
     seed?: string
+    watchPort?: PoolDependencies['watchPort']
+    relayed?: PoolDependencies['relayed']
   } = {},
 ): PoolWorld {
   const scheduler = simulatedScheduler()
@@ -338,6 +341,8 @@ export function poolWorld(
     socketDrops: parts.socketDrops ?? (() => 0),
     addressesOf: () => parts.addresses ?? twoAddresses,
     expectIdentity: parts.expectIdentity ?? false,
+    watchPort: parts.watchPort,
+    relayed: parts.relayed,
     scheduler,
     random,
     logger,

@@ -6,6 +6,7 @@ import { NodosumError } from '@nodosum/kernel'
 import { type HostPort, listenFailed, type TransportCredentials } from '@nodosum/transport'
 import type { LinkEvents, Network } from '../ports.ts'
 import { tlsOptionsOf } from './credentials.ts'
+import { awaitFirstBytes, screen } from './first-bytes.ts'
 import {
   createTlsContext,
   secureAsDialer,
@@ -75,7 +76,10 @@ class TlsListener {
     this.#tls.on('tlsClientError', (error, socket) => {
       this.#handshaking.get(keyOf(socket))?.failed(error)
     })
-    this.#server = createServer({ noDelay: true }, (raw) => this.#accept(raw))
+    this.#server = createServer({ noDelay: true }, (raw) => {
+      raw.on('error', () => {})
+      screen(raw, () => this.#accept(raw))
+    })
     // Ignore accept errors such as EMFILE, because the next connection may succeed.
     this.#server.on('error', () => {})
   }
@@ -109,7 +113,7 @@ class TlsListener {
 
   #accept(raw: Socket): void {
     const { remoteAddress, remotePort } = raw
-    if (remoteAddress === undefined || remotePort === undefined) {
+    if (remoteAddress === undefined || remotePort === undefined || !this.#server.listening) {
       raw.destroy()
       return
     }
@@ -117,7 +121,6 @@ class TlsListener {
     const events = this.#onIncoming(remote)
     if (events === null) {
       // Reject with a TCP reset, because a graceful close would leave socket state on this host.
-      raw.on('error', () => {})
       raw.resetAndDestroy()
       return
     }
@@ -125,7 +128,7 @@ class TlsListener {
     const key = keyOf(raw)
     this.#handshaking.set(key, link)
     raw.once('close', () => this.#handshaking.delete(key))
-    this.#tls.emit('connection', raw)
+    awaitFirstBytes(raw, () => this.#tls.emit('connection', raw))
   }
 }
 

@@ -1,7 +1,12 @@
 import { TokenBucket } from '@nodosum/kernel'
-import type { HostPort, UdpPort } from '@nodosum/transport'
+import { HandshakeLoad, type HostPort, type UdpPort } from '@nodosum/transport'
 import type { Engine, EngineConnection } from '../ports.ts'
-import { connectionIdBytes, type LongHeader, readInitialFields } from '../wire/long-header.ts'
+import {
+  connectionIdBytes,
+  type InitialFields,
+  type LongHeader,
+  readInitialFields,
+} from '../wire/long-header.ts'
 import type { EndpointCounters } from './endpoint-counters.ts'
 import { Outlet, type OutletOptions } from './outlet.ts'
 import { type ConnectionShared, QuicConnection } from './quic-connection.ts'
@@ -12,8 +17,7 @@ export interface AcceptorDependencies {
   readonly shared: ConnectionShared
   readonly udp: UdpPort
   readonly handshakes: OutletOptions['handshakes']
-  /** Validates dialers' addresses; null when sealed handshakes make that unnecessary. */
-  readonly retry: RetryGate | null
+  readonly retry: RetryGate
   readonly counters: EndpointCounters
   readonly engine: () => Engine
   readonly connections: () => number
@@ -34,12 +38,15 @@ export class Acceptor {
   readonly #dependencies: AcceptorDependencies
   readonly #rate: TokenBucket
   readonly #retryRate: TokenBucket
+  readonly #load: HandshakeLoad
   #halfOpen = 0
+  #burstUntilMs = Number.NEGATIVE_INFINITY
 
   constructor(dependencies: AcceptorDependencies) {
     const { acceptsPerSecond, acceptBurst, retriesPerSecond } = dependencies.shared.settings
     const nowMs = dependencies.shared.scheduler.nowMs()
     this.#dependencies = dependencies
+    this.#load = new HandshakeLoad(dependencies.shared.scheduler)
     this.#rate = new TokenBucket({ ratePerSecond: acceptsPerSecond, burst: acceptBurst, nowMs })
     this.#retryRate = new TokenBucket({
       ratePerSecond: retriesPerSecond,
@@ -50,28 +57,39 @@ export class Acceptor {
 
   /** Returns the new connection, or undefined when the packet is dropped or answered with a Retry. */
   accept(packet: OpeningPacket): QuicConnection | undefined {
-    const { retry, shared } = this.#dependencies
     if (!this.#hasCapacity()) return undefined
-    if (retry === null) {
-      if (!this.#isWithinRate()) return undefined
-      const { bytes, header } = packet
-      const id = shared.randomBytes(connectionIdBytes)
-      return this.#open(packet, id, [routeOf(bytes, header.idOffset, header.idLength)])
-    }
-    return this.#acceptOnReturn(retry, packet)
+    const { bytes, header } = packet
+    const fields = readInitialFields(bytes, header)
+    if (fields === undefined) return undefined
+    if (fields.token.length > 0 || this.#needsRetry()) return this.#acceptOnReturn(packet, fields)
+    if (!this.#mayStart()) return undefined
+    const id = this.#dependencies.shared.randomBytes(connectionIdBytes)
+    return this.#open(packet, id, [routeOf(bytes, header.idOffset, header.idLength)])
   }
 
   /** Records that an accepted connection finished or failed its handshake. */
   settled(): void {
     this.#halfOpen -= 1
+    this.#load.ended()
   }
 
-  #acceptOnReturn(retry: RetryGate, packet: OpeningPacket): QuicConnection | undefined {
-    const { udp, counters, engine, shared } = this.#dependencies
-    const fields = readInitialFields(packet.bytes, packet.header)
-    if (fields === undefined) return undefined
+  /**
+   * Without a seal, a Retry validates the dialer's address. With one, it is needed only in a burst, which may
+   * be the backlog of a pause: dialers that have timed out do not answer, and so cost no handshake.
+   */
+  #needsRetry(): boolean {
+    const { handshakes, shared } = this.#dependencies
+    if (handshakes === null) return true
     const nowMs = shared.scheduler.nowMs()
-    if (fields.token.length === 0 && !this.#retryRate.tryTake(nowMs)) {
+    // Outlast the burst, so that a retransmitted first packet is treated like the original.
+    if (this.#load.isBurst) this.#burstUntilMs = nowMs + shared.settings.connectTimeoutMs
+    return nowMs < this.#burstUntilMs
+  }
+
+  #acceptOnReturn(packet: OpeningPacket, fields: InitialFields): QuicConnection | undefined {
+    const { udp, handshakes, retry, counters, engine, shared } = this.#dependencies
+    const nowMs = shared.scheduler.nowMs()
+    if (handshakes === null && fields.token.length === 0 && !this.#retryRate.tryTake(nowMs)) {
       counters.refusedRetryRate += 1
       return undefined
     }
@@ -82,10 +100,12 @@ export class Acceptor {
         return undefined
       case 'retry':
         counters.retries += 1
-        udp.send(decision.packet, packet.from)
+        new Outlet({ udp, handshakes, remote: packet.from, recipient: packet.sender }).send(
+          decision.packet,
+        )
         return undefined
       case 'admit': {
-        if (!this.#isWithinRate()) return undefined
+        if (!this.#mayStart()) return undefined
         decision.commit()
         const { originalId } = decision
         return this.#open(packet, fields.destinationId, [], originalId)
@@ -107,8 +127,12 @@ export class Acceptor {
     return true
   }
 
-  #isWithinRate(): boolean {
+  #mayStart(): boolean {
     const { counters, shared } = this.#dependencies
+    if (this.#load.isOverloaded) {
+      counters.refusedBusy += 1
+      return false
+    }
     if (this.#rate.tryTake(shared.scheduler.nowMs())) return true
     counters.refusedAcceptRate += 1
     return false
@@ -132,6 +156,7 @@ export class Acceptor {
     }
     counters.accepted += 1
     this.#halfOpen += 1
+    this.#load.started()
     return new QuicConnection(shared, {
       role: 'acceptor',
       engine: made,

@@ -7,6 +7,8 @@ export class EndpointCounters {
   refusedConnectionLimit = 0
   refusedHalfOpenLimit = 0
   refusedAcceptRate = 0
+  /** Handshakes dropped because the process could not keep up with those in progress. */
+  refusedBusy = 0
   /** Handshakes dropped without a Retry because of the Retry rate limit. */
   refusedRetryRate = 0
   /** Datagrams that reached the endpoint. */
@@ -19,7 +21,7 @@ export class EndpointCounters {
   droppedUnknown = 0
   /** Datagrams that match a connection but come from an address other than its peer's. */
   droppedForeignPath = 0
-  /** Retry packets sent to validate a dialer's address. */
+  /** Retry packets sent to validate a dialer's address, or to check that it is still waiting. */
   retries = 0
   /** Retry tokens that were forged, modified, issued for another address, expired or reused. */
   droppedToken = 0

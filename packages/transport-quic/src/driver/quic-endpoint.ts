@@ -17,6 +17,7 @@ import {
   type TransportSnapshot,
   type UdpPort,
 } from '@nodosum/transport'
+import { CatchUp } from '../core/catch-up.ts'
 import { layerCodes } from '../core/close-codes.ts'
 import type { Engine, EngineConnection, RetryTokens, SealedHandshakes } from '../ports.ts'
 import { connectionIdBytes } from '../wire/long-header.ts'
@@ -59,6 +60,7 @@ export class QuicEndpoint extends BaseEndpoint<QuicConnection> implements Transp
   readonly #acceptor: Acceptor
   readonly #router: PacketRouter
   protected readonly counters: EndpointCounters = new EndpointCounters()
+  readonly #catchUp = new CatchUp()
   #dirty: QuicConnection[] = []
   #immediate: TimerHandle | null = null
   #onConnection: ((connection: Connection) => void) | null = null
@@ -188,7 +190,7 @@ export class QuicEndpoint extends BaseEndpoint<QuicConnection> implements Transp
       shared,
       udp,
       handshakes,
-      retry: handshakes === null ? new RetryGate(retryTokens, shared.randomBytes) : null,
+      retry: new RetryGate(retryTokens, shared.randomBytes),
       counters: this.counters,
       engine: () => this.#engine,
       connections: () => this.live.size,
@@ -248,10 +250,15 @@ export class QuicEndpoint extends BaseEndpoint<QuicConnection> implements Transp
   }
 
   readonly #turn = (): void => {
-    this.#immediate = null
+    const { scheduler } = this.#options
     const dirty = this.#dirty
+    const nowMs = scheduler.nowMs()
+    if (this.#catchUp.defers(nowMs, this.counters.packets, dirty.length)) {
+      this.#immediate = scheduler.immediate(this.#turn)
+      return
+    }
+    this.#immediate = null
     this.#dirty = []
-    const nowMs = this.#options.scheduler.nowMs()
     for (const connection of dirty) {
       connection.isScheduled = false
       connection.turn(nowMs)

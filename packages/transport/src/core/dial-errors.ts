@@ -1,4 +1,4 @@
-import { type ErrorCode, isNodosumError } from '@nodosum/kernel'
+import { type ErrorCode, isNodosumError, NodosumError } from '@nodosum/kernel'
 
 const localFailureCodes: readonly ErrorCode[] = [
   'ERR_NODOSUM_CANCELLED',
@@ -12,6 +12,13 @@ export function isLocalFailure(error: unknown): boolean {
   return (
     isNodosumError(error) && localFailureCodes.includes(error.code) && error.details.remote !== true
   )
+}
+
+/** Marks the timeout of a dial to which the peer had responded. Other errors are returned unchanged. */
+export function markPeerSlow(error: unknown): unknown {
+  if (!isNodosumError(error, 'ERR_NODOSUM_CONNECT_TIMEOUT')) return error
+  const details = { ...error.details, isPeerSlow: true }
+  return new NodosumError(error.code, error.message, { cause: error.cause, details })
 }
 
 /**

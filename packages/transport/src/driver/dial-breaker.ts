@@ -8,6 +8,9 @@ interface BackoffSettings {
   readonly backoffMaxMs: number
 }
 
+/** Extra doublings of the backoff for a slow peer, which all members are probably dialing at once. */
+const slowPeerDoublings = 3
+
 /** The state of one peer's dial breaker. */
 export interface BreakerSnapshot {
   readonly peer: string
@@ -92,7 +95,9 @@ export class DialBreaker {
   /** Records the failure and returns the backoff delay before the next dial. */
   #recordFailure(error: unknown): number {
     const { backoffBaseMs, backoffMaxMs } = this.#settings
-    const backoff = { baseMs: backoffBaseMs, maxMs: backoffMaxMs, attempt: this.#failures }
+    const isPeerSlow = isNodosumError(error) && error.details.isPeerSlow === true
+    const attempt = this.#failures + (isPeerSlow ? slowPeerDoublings : 0)
+    const backoff = { baseMs: backoffBaseMs, maxMs: backoffMaxMs, attempt }
     this.#failures += 1
     this.#lastError = isNodosumError(error)
       ? error

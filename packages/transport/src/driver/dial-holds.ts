@@ -25,6 +25,8 @@ interface Hold {
   readonly watch: ProcessWatch
   readonly waiters: Set<(error: NodosumError | null) => void>
   timer: TimerHandle | null
+  /** Time for which this node has listened. After a late poll, the host's response may still be unread. */
+  ageMs: number
   busyMs: number
 }
 
@@ -95,7 +97,7 @@ export class DialHolds {
     if (this.#holds.size >= this.#dependencies.settings.dialQueueMax) return null
     const watch = this.#dependencies.watch(peer)
     if (watch === null) return null
-    const hold: Hold = { peer, watch, waiters: new Set(), timer: null, busyMs: 0 }
+    const hold: Hold = { peer, watch, waiters: new Set(), timer: null, ageMs: 0, busyMs: 0 }
     this.#holds.set(peer, hold)
     watch.onChange = () => {
       if (!watch.isBusy) this.#endWithJitter(hold)
@@ -109,10 +111,13 @@ export class DialHolds {
     const intervalMs = settings.probeTimeoutMs / pollsPerProbe
     const sinceMs = scheduler.nowMs()
     hold.timer = scheduler.after(intervalMs, () => {
-      hold.watch.advance(listenedMs(intervalMs, scheduler.nowMs() - sinceMs))
-      if (!hold.watch.isBusy) return this.#end(hold, null)
-      if (hold.busyMs === 0) counters.dialsHeld += 1
-      hold.busyMs += intervalMs
+      const elapsedMs = listenedMs(intervalMs, scheduler.nowMs() - sinceMs)
+      hold.watch.advance(elapsedMs)
+      hold.ageMs += elapsedMs
+      if (hold.watch.isBusy) {
+        if (hold.busyMs === 0) counters.dialsHeld += 1
+        hold.busyMs += intervalMs
+      } else if (hold.ageMs >= intervalMs / 2) return this.#end(hold, null)
       this.#poll(hold)
     })
   }

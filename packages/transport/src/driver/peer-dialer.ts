@@ -9,6 +9,7 @@ import type {
   TableSizes,
   Transport,
 } from '@nodosum/kernel'
+import { markPeerSlow } from '../core/dial-errors.ts'
 import { type DialRoute, type PeerAddress, planDial } from '../core/dial-plan.ts'
 import { FallbackMemory } from '../core/fallback-memory.ts'
 import type { PoolSettings } from '../options.ts'
@@ -83,6 +84,7 @@ export class PeerDialer {
     counters.dialed += 1
     const startedMs = scheduler.nowMs()
     const share = startedMs < this.#shortDelayUntilMs ? afterStall.share : 1
+    let hasResponded = false
     try {
       const connection = await raceDial({
         routes: this.#memory.order(peer, routes, scheduler.nowMs()),
@@ -92,7 +94,11 @@ export class PeerDialer {
           share * settings.fallbackAfterMs,
           fallbackDelayFactor * this.#averageDialMs,
         ),
-        connect: (kind, address, until, onPeerHeard) => {
+        connect: (kind, address, until, onProgress) => {
+          const onPeerHeard = (): void => {
+            hasResponded = true
+            onProgress()
+          }
           const transport = transports.find((one) => one.kind === kind) as Transport
           const options: ConnectOptions = { signal: until, onPeerHeard, peer }
           return transport.connect(address, expectIdentity ? { ...options, expect: peer } : options)
@@ -108,7 +114,7 @@ export class PeerDialer {
       counters.dialFailed += 1
       if (signal.aborted) counters.dialCancelled += 1
       else errors.add(error)
-      throw error
+      throw hasResponded ? markPeerSlow(error) : error
     }
   }
 

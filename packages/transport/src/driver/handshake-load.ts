@@ -1,0 +1,62 @@
+import type { Scheduler, TimerHandle } from '@nodosum/kernel'
+
+/** Incoming handshakes that may always be in progress. With 5 % of a core they complete within 2 s. */
+const alwaysAdmitted = 8
+
+const sampleMs = 50
+/** A sample that is later than this counts as event loop lag. */
+const punctualMs = 25
+/** With this much accumulated lag, further handshakes would only make all of them time out. */
+const lagLimitMs = 500
+
+/**
+ * Limits incoming handshakes while the process cannot keep up with them. A fixed rate cannot do that, because
+ * it does not know how much CPU time the process gets. The event loop is sampled only during a burst.
+ */
+export class HandshakeLoad {
+  readonly #scheduler: Scheduler
+  #inProgress = 0
+  #timer: TimerHandle | null = null
+  #dueMs = 0
+  /** Grows by the lateness of each late sample, and shrinks while samples are punctual. */
+  #lagMs = 0
+
+  constructor(scheduler: Scheduler) {
+    this.#scheduler = scheduler
+  }
+
+  /** Whether many handshakes are in progress. */
+  get isBurst(): boolean {
+    return this.#inProgress >= alwaysAdmitted
+  }
+
+  /** Whether a new handshake should be rejected. */
+  get isOverloaded(): boolean {
+    if (!this.isBurst) return false
+    return this.#lagMs + Math.max(0, this.#scheduler.nowMs() - this.#dueMs) >= lagLimitMs
+  }
+
+  started(): void {
+    this.#inProgress += 1
+    if (this.#inProgress === alwaysAdmitted) this.#sample()
+  }
+
+  /** Records that a handshake has completed or failed. Call it once for each `started`. */
+  ended(): void {
+    this.#inProgress -= 1
+    if (this.isBurst) return
+    this.#timer?.cancel()
+    this.#timer = null
+    this.#lagMs = 0
+  }
+
+  #sample(): void {
+    this.#dueMs = this.#scheduler.nowMs() + sampleMs
+    this.#timer = this.#scheduler.after(sampleMs, () => {
+      const lateMs = this.#scheduler.nowMs() - this.#dueMs
+      const changeMs = lateMs > punctualMs ? lateMs : -sampleMs
+      this.#lagMs = Math.min(Math.max(0, this.#lagMs + changeMs), 2 * lagLimitMs)
+      this.#sample()
+    })
+  }
+}
