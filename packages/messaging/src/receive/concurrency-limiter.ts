@@ -205,6 +205,7 @@ export class ConcurrencyLimiter implements Slots {
       }
       this.#run(this.#starting.poll() as QueuedRequest)
     }
+    if (this.#backlog.size > 0) this.#startWaiting()
   }
 
   readonly #startWaiting = (): void => {
@@ -212,9 +213,10 @@ export class ConcurrencyLimiter implements Slots {
     if (this.#isStarting) return
     this.#isStarting = true
     const { turn, scheduler } = this.#deps
+    let nowMs = scheduler.nowMs()
     while (this.#backlog.size > 0) {
-      const nowMs = scheduler.nowMs()
-      const queue = turn.isOver ? undefined : this.#nextQueue(nowMs)
+      // While a reply is pending, `#runStarting` continues. Choosing ahead would defeat fair queuing.
+      const queue = turn.isOver || this.#isReplying ? undefined : this.#nextQueue(nowMs)
       if (queue === undefined) {
         if (turn.isOver) turn.whenNext(this.#startWaiting)
         this.#sweep(nowMs)
@@ -226,13 +228,22 @@ export class ConcurrencyLimiter implements Slots {
       if (!this.#isWanted(queue, request, 0, nowMs)) this.#discard(queue, request, nowMs)
       // Reject nested requests at the nesting limit, or their callers could deadlock.
       else if (queue.isNested && this.#isNestingExhausted) request.refuse(this.#nestingFailure())
-      else {
-        this.#virtualMs = queue.virtualMs
-        queue.virtualMs += queue.estimate.serviceMs
-        this.#start(queue, request, nowMs)
-      }
+      else nowMs = this.#startQueued(queue, request, nowMs)
     }
     this.#isStarting = false
+  }
+
+  /** Starts a request, and charges its method for what is scarce: slots or CPU time. Returns the new time. */
+  #startQueued(queue: MethodQueue, request: QueuedRequest, nowMs: number): number {
+    const { turn, scheduler } = this.#deps
+    const isLastSlot = this.running + 1 >= this.#policy.settings.handlerConcurrencyMax
+    this.#virtualMs = queue.virtualMs
+    queue.estimate.started()
+    this.#start(queue, request, nowMs)
+    const returnedMs = scheduler.nowMs()
+    turn.returnedAt(returnedMs)
+    queue.virtualMs += isLastSlot ? queue.estimate.serviceMs : returnedMs - nowMs
+    return returnedMs
   }
 
   /** Returns the queue whose first request starts next, if any may start. */
@@ -262,7 +273,7 @@ export class ConcurrencyLimiter implements Slots {
   #isFull(queue: MethodQueue, nowMs: number): boolean {
     const { requestQueueMax, handlerConcurrencyMax } = this.#policy.settings
     // A request that is held back although a slot is free waits in that slot.
-    const isHeld = queue.pacer.running > 0 || !queue.hasCpuTime
+    const isHeld = this.#isReplying || queue.pacer.running > 0 || !queue.hasCpuTime
     const freeSlots =
       isHeld && this.#deps.loop.isAvailable ? handlerConcurrencyMax - this.running : 0
     const max = Math.min(queueBound, requestQueueMax + Math.max(0, freeSlots))

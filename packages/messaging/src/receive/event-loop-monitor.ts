@@ -9,8 +9,8 @@ const blockedMinMs = 15
 /** The state of the event loop since the previous sample. */
 export interface LoopSample {
   readonly elapsedMs: number
-  /** Time spent in long turns. */
-  readonly blockedMs: number
+  /** Time spent in long turns that no handler claimed. */
+  readonly unclaimedMs: number
   /** The CPU time that each user may spend on new handlers. */
   readonly shareMs: number
   /** The most CPU time that a user may save up. */
@@ -24,10 +24,10 @@ export interface LoopUser {
   /** Whether it has spent its share of CPU time. */
   readonly isExhausted: boolean
   /**
-   * @param unclaimedMs its part of the blocked time that no handler claimed
+   * @param presumedMs its part of the unclaimed time
    * @returns whether it needs further samples
    */
-  sampled(sample: LoopSample, unclaimedMs: number): boolean
+  sampled(sample: LoopSample, presumedMs: number): boolean
   /** Starts the handlers that may start now. */
   resume(): void
 }
@@ -48,6 +48,7 @@ export class EventLoopMonitor {
   #sampledMs = 0
   #sampledIdleMs = 0
   #claimedMs = 0
+  #disputedMs = 0
 
   constructor(scheduler: Scheduler, handlerTurnMs: number) {
     this.#scheduler = scheduler
@@ -74,6 +75,16 @@ export class EventLoopMonitor {
     return busyMs < blockedMinMs ? 0 : ownMs
   }
 
+  /**
+   * Returns the part of a claim that stands. An unusually large claim may be the work of another method's
+   * handlers that have computed and not yet finished, so its excess is treated as unclaimed.
+   */
+  confirm(claimedMs: number, usualMs: number): number {
+    const confirmedMs = this.#users.size > 1 ? Math.min(claimedMs, 2 * usualMs) : claimedMs
+    this.#disputedMs += claimedMs - confirmedMs
+    return confirmedMs
+  }
+
   #busyMs(nowMs: number): number {
     return nowMs - this.#sampledMs - ((this.#scheduler.idleMs?.() ?? 0) - this.#sampledIdleMs)
   }
@@ -82,6 +93,7 @@ export class EventLoopMonitor {
     this.#sampledMs = nowMs
     this.#sampledIdleMs = this.#scheduler.idleMs?.() ?? 0
     this.#claimedMs = 0
+    this.#disputedMs = 0
     this.#scheduler.after(sampleIntervalMs, this.#sample)
   }
 
@@ -90,12 +102,12 @@ export class EventLoopMonitor {
     const elapsedMs = nowMs - this.#sampledMs
     const busyMs = this.#busyMs(nowMs)
     const blockedMs = busyMs < blockedMinMs ? 0 : busyMs
-    const unclaimedMs = Math.max(0, blockedMs - this.#claimedMs)
+    const unclaimedMs = Math.max(0, blockedMs - this.#claimedMs) + this.#disputedMs
     const users = [...this.#users]
     const weights = users.reduce((sum, { weight }) => sum + weight, 0)
     const rivals = Math.max(1, users.filter(({ isExhausted }) => isExhausted).length)
     const shares = { shareMs: elapsedMs / rivals, shareMaxMs: this.budgetMs / rivals }
-    const sample = { elapsedMs, blockedMs, ...shares }
+    const sample = { elapsedMs, unclaimedMs, ...shares }
     for (const user of users) {
       const partMs = weights === 0 ? 0 : (unclaimedMs * user.weight) / weights
       if (!user.sampled(sample, partMs)) this.#users.delete(user)

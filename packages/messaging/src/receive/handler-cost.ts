@@ -14,6 +14,8 @@ const outlierMs = 100
 /** Estimates how long one async handler of a method blocks the event loop. */
 export class HandlerCost {
   meanMs = 0
+  /** The part of `meanMs` that is only presumed. */
+  presumedMeanMs = 0
   #handlers = 0
   #claimedMs = 0
   /** Blocked time that is only presumed to be these handlers'. */
@@ -51,6 +53,7 @@ export class HandlerCost {
 
   #update(): void {
     const handlers = Math.max(1, this.#handlers)
-    this.meanMs = this.#claimedMs / handlers + this.#presumedMs / Math.max(handlers, this.#running)
+    this.presumedMeanMs = this.#presumedMs / Math.max(handlers, this.#running)
+    this.meanMs = this.#claimedMs / handlers + this.presumedMeanMs
   }
 }

@@ -8,7 +8,7 @@ const crowd = 4
 /** Sampling continues this long after the last sign of a crowd. */
 const lingerMs = 250
 
-/** The number of handlers that may start together before their cost is known. */
+/** The window of a slow start. The very first begins at `crowd`, and doubles with each sample up to this. */
 const initialWindow = 16
 
 /** Time in which the window doubles while the event loop is idle: from 16 to 256 takes 0.9 s. */
@@ -32,6 +32,12 @@ const unfinishedSlowdown = 8
 const cheapMs = 0.05
 const cheapStride = 16
 
+/** The part of the recent starts that is remembered from one sample to the next. */
+const startsKept = 0.25
+
+/** Calls up to this long are equally suspect of blocking, because any call may wait for a long turn. */
+const shortCallMs = 250
+
 /** Stands for the start time of a handler that is not timed. */
 export const untimed = -1
 
@@ -53,6 +59,10 @@ export class HandlerPacer implements LoopUser {
   #window: number
   #doublingMs = doublingMaxMs
   #creditMs: number
+  #shareMaxMs = 0
+  /** The blocked time claimed since the last sample, and by the last handler. */
+  #claimedMs = 0
+  #lastClaimMs = 0
   #unfinishedMs = 0
   #recentStarts = 0
   #untimedStarts = 0
@@ -60,6 +70,7 @@ export class HandlerPacer implements LoopUser {
   #latencyMs = 0
   #isSampled = false
   #wasWindowFull = false
+  #sinceFinishedMs = 0
   #sinceCrowdedMs = 0
   #sinceExhaustedMs = Number.POSITIVE_INFINITY
   #sinceBlockedMs = Number.POSITIVE_INFINITY
@@ -70,12 +81,16 @@ export class HandlerPacer implements LoopUser {
     this.#monitor = monitor
     this.#clock = clock
     this.#isEnabled = monitor.isAvailable && !isExempt
-    this.#window = this.#isEnabled ? initialWindow : Number.POSITIVE_INFINITY
+    this.#window = this.#isEnabled ? crowd : Number.POSITIVE_INFINITY
     this.#creditMs = monitor.budgetMs
   }
 
   get weight(): number {
-    return Math.min(this.running, this.#recentStarts)
+    // Among the methods that have just started handlers, this converges on one with few and short calls:
+    // an expensive method cannot have many, and a long call is mostly waiting.
+    const latencyMs = Math.max(shortCallMs, this.#latencyMs, this.#sinceFinishedMs)
+    const presumedMs = this.#cost.presumedMeanMs + cheapMs
+    return (Math.min(1, this.#recentStarts) * presumedMs) / latencyMs ** 2
   }
 
   get isExhausted(): boolean {
@@ -99,7 +114,7 @@ export class HandlerPacer implements LoopUser {
 
   /** Whether another handler may start. @param exempt running handlers that do not count */
   isOpen(exempt = 0): boolean {
-    return this.running - exempt < this.#window && this.#creditMs > 0
+    return this.running - exempt < this.#window && this.#hasCredit
   }
 
   /**
@@ -146,29 +161,43 @@ export class HandlerPacer implements LoopUser {
     this.running -= 1
     if (!this.#monitor.isSampling) return
     this.#unfinishedMs = 0
+    this.#sinceFinishedMs = 0
     if (startedMs !== untimed) this.#measure(startedMs, nowMs ?? this.#clock.nowMs())
     else if (this.#isSampled) this.#untimedFinishes += 1
+    // With nothing in flight, waiting for the next sample would only leave the event loop idle.
+    if (this.running === 0) this.#creditMs = Math.max(this.#creditMs, this.#shareMaxMs)
     if (this.#waiting.size > 0) this.resume()
   }
 
-  sampled({ elapsedMs, blockedMs, shareMs, shareMaxMs }: LoopSample, unclaimedMs: number): boolean {
+  sampled(
+    { elapsedMs, unclaimedMs, shareMs, shareMaxMs }: LoopSample,
+    presumedMs: number,
+  ): boolean {
     const { budgetMs } = this.#monitor
+    // The blocked time that these handlers may have caused.
+    const blockedMs = this.#claimedMs + unclaimedMs
+    this.#claimedMs = 0
+    this.#shareMaxMs = shareMaxMs
     const isLongTurn = blockedMs > longTurnBudgets * budgetMs
+    this.#sinceFinishedMs += elapsedMs
     this.#sinceCrowdedMs += elapsedMs
     this.#sinceExhaustedMs = this.isExhausted ? 0 : this.#sinceExhaustedMs + elapsedMs
     this.#sinceBlockedMs = blockedMs > 0 ? 0 : this.#sinceBlockedMs + elapsedMs
     this.#sinceLongTurnMs = isLongTurn ? 0 : this.#sinceLongTurnMs + elapsedMs
-    this.#recentStarts *= 0.5 ** (Math.min(elapsedMs, lingerMs) / lingerMs)
-    this.#cost.sampled(unclaimedMs, this.running, elapsedMs)
+    this.#recentStarts = Math.min(this.running, this.#recentStarts * startsKept)
+    this.#cost.sampled(presumedMs, this.running, elapsedMs)
     // The cap makes a long turn earn less time than it took, so that work in flight cannot accumulate.
-    this.#creditMs = Math.min(shareMaxMs, Math.max(this.#creditMs, -this.#priceMs) + shareMs)
+    // Handlers that wait long cannot be replaced at short notice, so they may save up more.
+    const capMs = Math.max(shareMaxMs, Math.min(this.#latencyMs / 4, longTurnBudgets * shareMaxMs))
+    this.#creditMs = Math.min(capMs, Math.max(this.#creditMs, -this.#priceMs) + shareMs)
     this.#wasWindowFull = this.#waiting.size > 0 && this.running >= this.#window
-    if (blockedMs > stallBudgets * budgetMs && unclaimedMs > budgetMs) {
-      this.#window = Math.max(initialWindow, Math.min(this.#window, this.running) / 2)
+    if (blockedMs > stallBudgets * budgetMs && presumedMs > budgetMs) {
+      this.#window = Math.max(crowd, Math.min(this.#window, this.running) / 2)
     } else if (this.#wasWindowFull && !isLongTurn) {
       // Blocked time counts a little, or a busy neighbour would keep long polls from ever starting.
       const growthMs = Math.min(elapsedMs - 0.75 * blockedMs, this.#doublingMs)
-      this.#window *= 2 ** (growthMs / this.#doublingMs)
+      const isFirst = this.#window < initialWindow && blockedMs === 0
+      this.#window *= isFirst ? 2 : 2 ** (growthMs / this.#doublingMs)
     }
     if (this.#waiting.size > 0 || this.isExhausted) this.#sinceCrowdedMs = 0
     if (this.#sinceCrowdedMs >= lingerMs) this.#rest()
@@ -179,11 +208,16 @@ export class HandlerPacer implements LoopUser {
     // A callback that must go on waiting registers again, and so moves behind the others.
     let left = this.#waiting.size
     for (const resume of this.#waiting) {
-      if (left-- === 0 || this.isExhausted) return
+      if (left-- === 0 || !this.#hasCredit) return
       this.#waiting.delete(resume)
       resume()
       if (!this.isOpen()) return
     }
+  }
+
+  /** One handler may always run, so that no estimate can block the sample that would correct it. */
+  get #hasCredit(): boolean {
+    return this.#creditMs > 0 || this.running === 0
   }
 
   get #priceMs(): number {
@@ -201,7 +235,10 @@ export class HandlerPacer implements LoopUser {
     const claimedMs = this.#monitor.claim(startedMs, nowMs)
     if (!this.#isSampled) return
     this.#latencyMs = nowMs - startedMs
-    this.#cost.finished(1 + this.#untimedFinishes, claimedMs)
+    const confirmedMs = this.#monitor.confirm(claimedMs, this.#lastClaimMs)
+    this.#lastClaimMs = claimedMs
+    this.#claimedMs += confirmedMs
+    this.#cost.finished(1 + this.#untimedFinishes, confirmedMs)
     this.#untimedFinishes = 0
     if (!this.#wasWindowFull || this.#window > initialWindow * (this.running + initialWindow))
       return

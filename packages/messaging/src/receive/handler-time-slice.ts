@@ -3,6 +3,9 @@ import type { Scheduler } from '@nodosum/kernel'
 /** Number of handlers per turn that each trigger a clock read. After that, only every eighth does. */
 const readAlways = 8
 
+/** Maximum number of deferred callbacks that run in one turn. */
+const resumesMax = 64
+
 /**
  * Limits the time that handlers of all applications may spend in one turn of the event loop. A blocking
  * handler cannot be interrupted, but later handlers are deferred to the next turn so that acks, rejections,
@@ -41,6 +44,11 @@ export class HandlerTimeSlice {
     return this.isOver
   }
 
+  /** Like `returned`, for a caller that has read the clock anyway. */
+  returnedAt(nowMs: number): void {
+    if (this.#isOpen) this.isOver = nowMs - this.#startedMs >= this.#maxMs
+  }
+
   /** Calls `resume` once, in the next turn or a later one. */
   whenNext(resume: () => void): void {
     this.begin()
@@ -53,18 +61,24 @@ export class HandlerTimeSlice {
 
   readonly #end = (): void => {
     // Yield once more, so that pending writes are flushed and incoming data is read before the next handler.
-    if (this.#waiting.size > 0) this.#scheduler.immediate(this.#next)
-    else this.#close()
+    if (this.#waiting.size === 0) return this.#close()
+    this.#scheduler.immediate(this.#next)
+    // Each callback gets its own immediate, so that the microtasks it queues run before the next one.
+    const others = Math.min(this.#waiting.size, resumesMax) - 1
+    for (let each = 0; each < others; each++) this.#scheduler.immediate(this.#resumeFirst)
   }
 
   readonly #next = (): void => {
     this.#close()
-    // Callbacks that do not fit in this turn of the event loop run first in the next turn.
-    for (const resume of [...this.#waiting]) {
-      this.#waiting.delete(resume)
-      resume()
-      if (this.isOver) break
-    }
+    this.#resumeFirst()
+  }
+
+  /** Callbacks that do not fit in this turn of the event loop run first in the next turn. */
+  readonly #resumeFirst = (): void => {
+    const [resume] = this.#waiting
+    if (resume === undefined || this.isOver) return
+    this.#waiting.delete(resume)
+    resume()
     // Schedule the remaining callbacks to run after this turn ends.
     if (this.#waiting.size > 0) this.begin()
   }

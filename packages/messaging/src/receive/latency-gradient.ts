@@ -81,7 +81,7 @@ export class LatencyGradient {
       const isOver = !wasQueueing || (index < 2 && level.latencyMs < flatRatio * unloadedMs)
       this.#throughput = isOver ? Number.POSITIVE_INFINITY : throughput
     } else if (other.concurrency < level.concurrency) {
-      const ratio = wasQueueing ? flatRatio : queueingRatio
+      const ratio = wasQueueing ? flatRatio : queueingRatio * (1 + 1 / other.samples)
       const isQueueing = level.latencyMs > ratio * other.latencyMs
       this.#throughput = isQueueing ? throughput : Number.POSITIVE_INFINITY
     } else if (wasQueueing) {

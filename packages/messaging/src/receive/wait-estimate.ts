@@ -12,7 +12,7 @@ const horizonHandlers = 16
 const pauseMs = 250
 
 /** No request is rejected on an estimate until the backlog is this old, or a tenth of its timeout. */
-const warmUpMaxMs = 500
+const warmUpMaxMs = 2_000
 
 /** Allowance for sending the reply. */
 const replyMs = 2
@@ -33,10 +33,11 @@ export class WaitEstimate {
   #queuedAtMs = Number.NEGATIVE_INFINITY
   #drainingMs = 0
   #drained = 0
+  #started = 0
 
   /** The mean interval between replies while requests are queued; 0 if unknown. */
   get intervalMs(): number {
-    return this.#drained < 2 ? 0 : this.#drainingMs / this.#drained
+    return this.#drained < 2 ? 0 : this.#drainingMs / Math.max(this.#drained, this.#started)
   }
 
   backlogAgeMs(nowMs: number): number {
@@ -69,8 +70,14 @@ export class WaitEstimate {
     this.#backlogSinceMs = nowMs
     this.#drainingMs = 0
     this.#drained = 0
+    this.#started = 0
     this.#samples = Math.min(this.#samples, 1)
     return true
+  }
+
+  /** Call when a queued request starts. A queue that empties in batches may see few replies while it is filled. */
+  started(): void {
+    this.#started += 1
   }
 
   /** Call when the last request leaves the queue. */
@@ -94,6 +101,7 @@ export class WaitEstimate {
     if (this.#drainingMs < Math.max(horizonMs, 4 * this.serviceMs)) return
     this.#drainingMs *= 0.75
     this.#drained *= 0.75
+    this.#started *= 0.75
   }
 
   #addTime(nowMs: number): void {
