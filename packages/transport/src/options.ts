@@ -198,7 +198,7 @@ export const poolOptions: OptionTable<PoolSettings> = defineOptions({
       min: 100,
       max: 600_000,
       description:
-        'Interval between pings. With the default, pings back off while a connection is idle and resume when it is used; any other value also applies to idle connections. The accepting end pings only while it receives nothing. Relayed connections, and connections to non-neighbours in a large cluster, are pinged only once a minute unless a reply is pending.',
+        'Interval between pings. With the default, a connection on which no work is pending is pinged once a minute, and at once when work is pending again; any other value also applies to idle connections. The accepting end pings only while it receives nothing. Relayed connections, and connections to non-neighbours in a large cluster, are pinged only once a minute unless a reply is pending.',
     }),
     stallTimeoutMs: duration({
       default: stallTimeoutMsDefault,

@@ -34,7 +34,7 @@ export interface ConnectionUse {
   isSpare?(): boolean
   /** True if one ping a minute is enough: no reply is pending and the node has many such connections. */
   needsFewPings?(): boolean
-  /** True if no work waits on the connection, so that its pings may back off while it has no traffic. */
+  /** True if no work waits on the connection, so that its pings may back off. */
   mayBackOffPings?(): boolean
   owed(): OwedBytes
   /**

@@ -48,8 +48,8 @@ export class ConnectionHealth {
   /** True at the accepting end, which skips its own pings while the dialer's pings arrive. */
   readonly #isPinged: boolean
   readonly #idlePingMs: number
-  /** Whether the connection has been in use since the last interval began. */
-  #wasUsed = true
+  /** Whether a check has found pending work since the current interval began. */
+  #hadWork = true
   /** When the next ping would be due without backoff; null unless pings are backed off. */
   #skippedPingMs: number | null = null
   #isPingOut = false
@@ -102,9 +102,9 @@ export class ConnectionHealth {
     if (nowMs - this.#pingedMs < postponedMsMax) this.#nextPingMs = nowMs + 1
   }
 
-  /** Records traffic or pending work. It ends the backoff, so a ping that was skipped is due at once. */
-  used(): void {
-    this.#wasUsed = true
+  /** Records that work is pending. This ends the backoff, so a ping that was skipped is due at once. */
+  recordWork(): void {
+    this.#hadWork = true
     if (this.#skippedPingMs !== null) this.#nextPingMs = this.#skippedPingMs
   }
 
@@ -138,7 +138,7 @@ export class ConnectionHealth {
     this.#checkedMs = nowMs
     const isSilent = this.#isPingOut && reading.receivedBytes === this.#receivedBytes
     // After a backoff, the bytes may have arrived long ago and prove nothing about the path.
-    const isResuming = this.#wasUsed && this.#skippedPingMs !== null
+    const isResuming = this.#hadWork && this.#skippedPingMs !== null
     if (this.#isPinged && !isResuming && reading.receivedBytes !== this.#receivedBytes) {
       this.#startInterval(nowMs + 2 * sweepMs)
     }
@@ -151,11 +151,11 @@ export class ConnectionHealth {
     return this.#stuckMs >= stallTimeoutMs ? 'stuck' : 'ok'
   }
 
-  /** Schedules the next ping, and backs off if the previous interval passed without use. */
+  /** Schedules the next ping, and backs off if the previous interval passed without pending work. */
   #startInterval(fromMs: number): void {
     const dueMs = fromMs + this.#settings.pingMs
-    this.#skippedPingMs = this.#wasUsed ? null : dueMs
-    this.#nextPingMs = this.#wasUsed ? dueMs : fromMs + this.#idlePingMs
-    this.#wasUsed = false
+    this.#skippedPingMs = this.#hadWork ? null : dueMs
+    this.#nextPingMs = this.#hadWork ? dueMs : fromMs + this.#idlePingMs
+    this.#hadWork = false
   }
 }

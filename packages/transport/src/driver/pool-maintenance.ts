@@ -72,7 +72,7 @@ export class PoolMaintenance {
     const nowMs = this.#dependencies.scheduler.nowMs()
     const { health, use } = pooled
     const wasUsed = pooled.noticeUse(nowMs)
-    if (wasUsed || use?.mayBackOffPings?.() !== true) health.used()
+    if (use?.mayBackOffPings?.() !== true) health.recordWork()
     if (health.isPingDue(nowMs) && use?.needsFewPings?.() === true) health.postpone(nowMs)
     const isBusy = wasUsed && !pooled.isIdle
     if (isBusy || health.isListening(nowMs)) pooled.traffic = pooled.readTraffic()

@@ -115,7 +115,7 @@ it('the accepting end pings at its first use after a backoff, whatever arrived m
     health.observe(second * 1_000, { receivedBytes, waitingBytes: 0, movedBytes: 0 })
   for (let second = 1; second <= 30; second++) observe(second, Math.min(second, 10))
   expect(health.isPingDue(30_000)).toBe(false)
-  health.used()
+  health.recordWork()
   observe(31, 500)
   expect(health.isPingDue(31_000)).toBe(true)
 })

@@ -89,17 +89,21 @@ describe('an idle connection', () => {
     expect(connection.pings).toBe(10)
   })
 
-  it.each(['traffic', 'pending work'])(
-    'is abandoned within stallTimeoutMs and one sweep of its first %s on a dead path',
-    async (kind) => {
-      const { world, connection, use } = await idleFor(30_000)
-      connection.answersPings = false
-      if (kind === 'traffic') use.activityCount += 1
-      else use.isBusy = true
-      await pass(world, 6_100)
-      expect(use.abandonedWith).toMatchObject([{ details: { verdict: 'silent' } }])
-    },
-  )
+  it('is not pinged for calls that complete', async () => {
+    const { world, connection, use } = await idleFor(30_000)
+    const before = connection.pings
+    use.activityCount += 1
+    await pass(world, 10_000)
+    expect(connection.pings).toBe(before)
+  })
+
+  it('is abandoned within stallTimeoutMs and one sweep of its first call on a dead path', async () => {
+    const { world, connection, use } = await idleFor(30_000)
+    connection.answersPings = false
+    use.isBusy = true
+    await pass(world, 6_100)
+    expect(use.abandonedWith).toMatchObject([{ details: { verdict: 'silent' } }])
+  })
 })
 
 describe('a connection to a peer that is reported as failed', () => {
