@@ -23,6 +23,7 @@ export function withSharedTimer(scheduler: Scheduler): Scheduler {
   return {
     nowMs: scheduler.nowMs.bind(scheduler),
     wallMs: scheduler.wallMs.bind(scheduler),
+    idleMs: scheduler.idleMs?.bind(scheduler),
     after: scheduler.after.bind(scheduler),
     immediate: scheduler.immediate.bind(scheduler),
     soon: scheduler.soon?.bind(scheduler),
