@@ -122,13 +122,13 @@ describe('the cluster report', () => {
     expect(cluster.node('a').asked).toEqual(['b', 'c', 'c', 'c', 'c'])
   })
 
-  it('pushes a report every five seconds when idle, and at once after a change', async () => {
+  it('pushes a report every 30 s when idle, and at once after a change', async () => {
     const node = three().node('a')
     node.process = { ...node.process, busy: 0 }
     await cluster.pass(5)
     node.asked = []
-    await cluster.pass(20)
-    expect(node.asked).toHaveLength(4)
+    await cluster.pass(60)
+    expect(node.asked).toHaveLength(2)
     node.asked = []
     node.answers(1)
     await cluster.pass(2)

@@ -1,7 +1,7 @@
 import type { ApplicationReport, ResourceUsage } from './node-report.ts'
 
 /** Seconds between the reports of an idle node. */
-const idleIntervalS = 5
+const idleIntervalS = 30
 
 /** After a change, each of the two replicas gets a report. */
 const pushesPerChange = 2

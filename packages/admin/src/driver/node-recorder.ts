@@ -15,7 +15,7 @@ const linksEveryS = 60
 const statsCacheMs = 100
 
 /** Maximum age of a failed node's last report for it to count as the node's last response. */
-const detectionMs = 15_000
+const detectionMs = 10_000
 
 export interface NodeRecorderDependencies {
   readonly source: AdminSource
