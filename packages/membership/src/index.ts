@@ -28,6 +28,7 @@ export type {
   MemberChange,
   MemberChangeKind,
   MemberState,
+  PortAnswer,
   QuarantineStatus,
 } from './core/member.ts'
 export {
@@ -35,7 +36,6 @@ export {
   type MembershipCore,
   type MembershipCoreOptions,
 } from './core/membership-core.ts'
-export type { PortAnswer } from './core/port-checks.ts'
 export type { UserEvent } from './core/user-events.ts'
 export { MembershipService, type MembershipServiceOptions } from './driver/membership-service.ts'
 export { SessionFallback, type SessionFallbackDependencies } from './driver/session-fallback.ts'

@@ -1,6 +1,6 @@
 import type { HealthCheck, NodeId, NodosumError } from '@nodosum/kernel'
 import type { MembershipSnapshot, PacketAddress } from './core/effects.ts'
-import type { PortAnswer } from './core/port-checks.ts'
+import type { PortAnswer } from './core/member.ts'
 
 /** Sends and receives datagrams, usually on the node's UDP port. */
 export interface PacketPort {

@@ -209,7 +209,7 @@ describe('another process with the id of this node', () => {
 })
 
 describe('traffic on a connection', () => {
-  it('prevents a suspicion, unless there are three accusers', () => {
+  it('prevents a suspicion, and outweighs any number of accusers until it stops', () => {
     const peers = new ScriptedPeers()
     peers.join(...others)
     const step = (): void => {
@@ -219,11 +219,13 @@ describe('traffic on a connection', () => {
     for (let count = 0; count < 100; count += 1) step()
     expect(peers.stateOf('f')).toBe('alive')
     expect(peers.core.counters.vetoes).toBeGreaterThan(0)
-    const accusers = ['a', 'b', 'c'].map((id) => hashText(id))
+    const accusers = ['a', 'b', 'c', 'd'].map((id) => hashText(id))
     for (const accuser of accusers) {
       peers.say('a', gossip, stateOf('f', 'suspect', { accusers: [accuser] }))
     }
-    for (let count = 0; count < 50; count += 1) step()
+    for (let count = 0; count < 150; count += 1) step()
+    expect(peers.stateOf('f')).toBe('suspect')
+    peers.run(4_000, { answering: others.slice(0, 5), nacking: true })
     expect(peers.stateOf('f')).toBe('failed')
   })
 

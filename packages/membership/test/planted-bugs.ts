@@ -80,7 +80,7 @@ const ofSuspicions: readonly PlantedBug[] = [
   },
   {
     name: 'link-vetoes-all',
-    says: 'An active connection keeps a member alive despite three accusers.',
+    says: 'Traffic keeps a member alive long after it has stopped.',
     plant: () =>
       replaced(Entry.prototype, 'isAliveByTraffic', () => {
         return function isAliveByTraffic(this: Entry, nowMs) {

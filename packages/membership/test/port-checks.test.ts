@@ -1,54 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import type { Effect } from '../src/core/effects.ts'
-import type { PortAnswer } from '../src/core/port-checks.ts'
-import { bootOf, recordOf, ScriptedPeers, stateOf } from './scripted-peers.ts'
-
-/** Peers with TCP ports. `answers` sets the probe result per peer; the default is open. */
-class PeersWithPorts extends ScriptedPeers {
-  readonly answers = new Map<string, PortAnswer>()
-  readonly checked: string[] = []
-
-  constructor() {
-    super({}, { handles: ['checkPort'] })
-  }
-
-  override join(...ids: readonly string[]): void {
-    for (const id of ids) {
-      const addresses = [{ host: id, udpPort: 1, tcpPort: 2 }]
-      this.say(id, { kind: 'gossip' }, recordOf(id, { addresses }))
-    }
-    this.clear()
-  }
-
-  override collect(): void {
-    const from = this.effects.length
-    super.collect()
-    for (const effect of this.effects.slice(from)) {
-      if (effect.kind !== 'checkPort') continue
-      const { host } = effect.address
-      this.checked.push(host)
-      this.core.portChecked(this.nowMs, effect.check, this.answers.get(host) ?? 'open')
-      this.collect()
-    }
-  }
-
-  /** Runs until the member is no longer alive, and returns its state and the elapsed time. */
-  untilChanged(id: string, answering: readonly string[]): { state: unknown; afterMs: number } {
-    const fromMs = this.nowMs
-    while (this.stateOf(id) === 'alive' && this.nowMs < fromMs + 10_000) {
-      this.run(50, { answering, nacking: true })
-    }
-    return { state: this.stateOf(id), afterMs: this.nowMs - fromMs }
-  }
-
-  /** Sends the result of a helper's TCP probe. */
-  tellRefused(by: string, target: string): void {
-    for (const { body } of this.sentTo(by, 'pingRequest')) {
-      if (body.kind !== 'pingRequest' || body.target !== target) continue
-      this.say(by, { kind: 'indirectAck', probe: body.probe, target, bootTag: 0 })
-    }
-  }
-}
+import type { PortAnswer } from '../src/core/member.ts'
+import { PeersWithPorts } from './peers-with-ports.ts'
+import { bootOf, stateOf } from './scripted-peers.ts'
 
 describe('a member whose port refuses connections', () => {
   it('is declared failed immediately if there are no helpers', () => {
@@ -139,6 +93,8 @@ describe('the process of a member that has failed', () => {
     peers.answers.set('a', answer)
     peers.clear()
     peers.say('b', { kind: 'gossip' }, stateOf('a', 'failed'))
+    // Its last ack outweighs the report for a while, unless its host refuses connections.
+    peers.run({ refused: 0, silent: 1_500, open: 4_000 }[answer], { answering: ['b'] })
     expect(peers.stateOf('a')).toBe('failed')
     return peers
   }

@@ -1,5 +1,5 @@
 import { connect } from 'node:net'
-import type { PortAnswer } from '../core/port-checks.ts'
+import type { PortAnswer } from '../core/member.ts'
 import type { CheckPort } from '../ports.ts'
 
 /** Timeout of a TCP probe. A reachable host responds sooner, and a later result would be useless. */

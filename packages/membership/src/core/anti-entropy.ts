@@ -30,7 +30,7 @@ const summaryBytesMax = 780
  */
 export class AntiEntropy {
   /** Called to ping a member that this node considers failed but a peer considers alive. */
-  onDisputed: (entry: Entry) => void = () => undefined
+  onDisputed: (nowMs: number, entry: Entry) => void = () => undefined
   /** Called when another node has the same view. */
   onAgreed: (nowMs: number, nodeId: string) => void = () => undefined
   #isBehind = true
@@ -60,17 +60,19 @@ export class AntiEntropy {
 
   /** Checks the hash of another node's view, and starts a sync if the views keep differing. */
   compare(nowMs: number, source: Source, root: number): void {
-    const { table, options, answers } = this.#state
+    const { table, options, answers, delays } = this.#state
     if (this.#revision !== table.revision) {
       this.#revision = table.revision
       this.#stableSinceMs = nowMs
     }
     if (root === table.digest.root) return this.#agreed(nowMs, source.nodeId)
     if (source.entry === undefined) return
+    // The view of a slow suspect differs because of its backlog, and a sync would add to that.
+    if (source.entry.state === 'suspect' && delays.expected(nowMs, source.entry) > 0) return
     const isStable = nowMs - this.#stableSinceMs >= options.syncQuietMs
     // Sync more often on a lossy network, where views rarely settle and gossip misses more updates.
     const isLongAgo = nowMs - this.#lastMs >= options.syncPeriodMs / answers.tries
-    const isRecent = nowMs - this.#lastMs < options.syncQuietMs
+    const isRecent = nowMs - this.#lastMs < options.syncQuietMs * delays.backoff(nowMs)
     if ((isStable && !isRecent) || isLongAgo) this.#sendDigest(nowMs, source.entry)
   }
 
@@ -101,6 +103,7 @@ export class AntiEntropy {
 
   /** Handles a summary (step 2). Its newer updates have already been applied. */
   receiveSummary(
+    nowMs: number,
     source: Source,
     body: PacketBody & { kind: 'summary' },
     updates: readonly StateUpdate[],
@@ -110,18 +113,20 @@ export class AntiEntropy {
     for (const bucket of body.buckets) {
       for (const entry of table.digest.entries(body.bucketCount, bucket)) {
         const update = theirs.get(entry.nodeId)
-        if (update !== undefined) this.#difference(entry, update, source)
+        if (update !== undefined) this.#difference(nowMs, entry, update, source)
         else if (!isGone(entry.state)) source.answer(entry.record)
       }
     }
   }
 
-  /** Requests a member's record from a few random peers. */
-  requestRecord({ nodeId }: Entry): void {
+  /** Requests the records of members from a few random peers, in one packet each. */
+  requestRecords(entries: readonly Entry[]): void {
     const { table, packetQueue, options, answers } = this.#state
-    const need = { kind: 'need', nodeId, metadataAfter: null } as const
+    const needs = entries.map(
+      ({ nodeId }): Update => ({ kind: 'need', nodeId, metadataAfter: null }),
+    )
     for (const peer of table.pick(this.#random, options.gossipFanout * answers.tries)) {
-      packetQueue.sendAll(peer, { kind: 'repair' }, [need], 1)
+      packetQueue.sendAll(peer, { kind: 'repair' }, needs, 1)
     }
   }
 
@@ -137,7 +142,8 @@ export class AntiEntropy {
 
   #round(nowMs: number): void {
     if (!this.#isBehind) return
-    this.#timer.set(nowMs + this.#state.jittered(this.#state.options.gossipPeriodMs))
+    const { options, delays } = this.#state
+    this.#timer.set(nowMs + this.#state.jittered(options.gossipPeriodMs * delays.backoff(nowMs)))
     const [peer] = this.#state.table.pick(this.#random, 1)
     if (peer !== undefined) this.#sendDigest(nowMs, peer)
   }
@@ -177,7 +183,7 @@ export class AntiEntropy {
   }
 
   /** Responds with the updates about one member that the sender lacks. */
-  #difference(entry: Entry, theirs: StateUpdate, source: Source): void {
+  #difference(nowMs: number, entry: Entry, theirs: StateUpdate, source: Source): void {
     if (entry.bootTag !== theirs.bootTag) {
       if (entry.epoch >= theirs.epoch) source.answer(entry.record)
       return
@@ -187,7 +193,7 @@ export class AntiEntropy {
     const isOnlySuspect = isSame && entry.state === 'suspect'
     if (overrides(entry, theirs) && !isOnlySuspect) {
       source.answer(entry.stateUpdate)
-      if (entry.state === 'failed') this.onDisputed(entry)
+      if (entry.state === 'failed') this.onDisputed(nowMs, entry)
     }
     if (entry.metadata.version > theirs.metadataVersion) {
       this.#answerMetadata(entry, theirs.metadataVersion, source)

@@ -15,13 +15,15 @@ export interface MembershipCounters {
   noRoom: number
   probes: number
   probesFailed: number
-  /** Times a member was not suspected or declared failed because connection traffic showed it alive. */
+  /** Times a member was not suspected or declared failed because its traffic or delays showed it alive. */
   vetoes: number
   suspicions: number
   confirmations: number
   /** Suspicions and failure reports that this node refuted. */
   refutations: number
   failures: number
+  /** Failed members that returned and had only been slow. They are not quarantined for it. */
+  falseAlarms: number
   /** Members declared failed immediately because their host refused all connections. */
   refusals: number
   /** TCP probes that found a member's port open. */
@@ -60,6 +62,7 @@ export function newCounters(): MembershipCounters {
     confirmations: 0,
     refutations: 0,
     failures: 0,
+    falseAlarms: 0,
     refusals: 0,
     checkedPorts: 0,
     syncs: 0,

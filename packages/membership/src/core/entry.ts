@@ -11,6 +11,7 @@ import {
   type Member,
   type MemberAddress,
   type MemberState,
+  type PortAnswer,
   type QuarantineStatus,
 } from './member.ts'
 import { Metadata } from './metadata.ts'
@@ -40,6 +41,18 @@ export class Entry {
   isProbed = false
   /** When a connection last delivered data from the member. */
   linkActiveMs: number = longAgoMs
+  /** When the member last acknowledged a ping. */
+  ackedMs: number = longAgoMs
+  /** When a packet of any kind last arrived from the member, or a report that another node receives some. */
+  packetMs: number = longAgoMs
+  /** When this node sent the first of the pings that the member has not acknowledged, or null. */
+  unansweredSinceMs: number | null = null
+  /** When an ack or connection data first arrived after the member was declared failed, or null. */
+  contradictedMs: number | null = null
+  /** How long the member had been suspect when it was declared failed. */
+  suspectedForMs = 0
+  /** Whether the member or the cluster was known to be slow when the member was declared failed. */
+  wasSlow = false
   /** When this node last sent the member a correction, such as a notice that it is suspected. */
   correctedMs: number = longAgoMs
   /** When this node first received a packet from the member after declaring it failed, or null. */
@@ -49,6 +62,8 @@ export class Entry {
   /** Whether the member's TCP port has been probed, and whether the port was open. */
   isPortTried = false
   isPortReachable = false
+  /** The result of the last TCP probe. Null if there was none, or if the member has recovered since. */
+  port: PortAnswer | null = null
   coordinate: Coordinate | null = null
   /** Whether the member has failed and another one has taken over its address. */
   isReplaced = false
@@ -75,6 +90,10 @@ export class Entry {
   /** The state that users see. A quarantined member appears as failed. */
   get shownState(): MemberState {
     return this.heldBack !== null && !isGone(this.state) ? 'failed' : this.state
+  }
+
+  get hasTcpPort(): boolean {
+    return (this.addresses[0]?.tcpPort ?? 0) !== 0
   }
 
   get member(): Member {
@@ -126,10 +145,9 @@ export class Entry {
     this.#member = null
   }
 
-  /** Whether recent traffic shows that the member is alive. False if three or more members suspect it. */
+  /** Whether a recent ack or connection data shows that the member both receives and sends. */
   isAliveByTraffic(nowMs: number, withinMs: number): boolean {
-    const accusers = this.suspicion?.accusers.length ?? 0
-    return nowMs - this.linkActiveMs <= withinMs && accusers < 3
+    return nowMs - Math.max(this.linkActiveMs, this.ackedMs) <= withinMs
   }
 
   /**

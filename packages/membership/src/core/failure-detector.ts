@@ -1,15 +1,17 @@
-import { BoundedMap, type TableSizes } from '@nodosum/kernel'
+import { BoundedMap, type NodeId, type TableSizes } from '@nodosum/kernel'
 import type { Coordinate } from '../wire/packet.ts'
 import { Coordinates } from './coordinates.ts'
 import type { PacketAddress } from './effects.ts'
 import type { Entry } from './entry.ts'
 import { IndirectProbes, refusedBootTag } from './indirect-probes.ts'
+import type { Liveness } from './liveness.ts'
 import { isGone } from './member.ts'
 import type { MemberUpdates } from './member-updates.ts'
 import type { NodeState } from './node-state.ts'
 import { addressOf } from './packet-queue.ts'
 import type { PortChecks } from './port-checks.ts'
 import { ProbeCycle } from './probe-cycle.ts'
+import { SentPings } from './sent-pings.ts'
 import type { Source } from './source.ts'
 import type { Timer } from './timers.ts'
 
@@ -27,6 +29,10 @@ interface Probe {
   nacks: number
   /** Whether the target's host refuses TCP connections from this node. */
   isRefused: boolean
+  /** Whether the target's host accepts them. */
+  isOpen: boolean
+  /** Whether the target seems slow rather than unreachable, so that more pings would only add to its work. */
+  isWaiting: boolean
   /** The members whose indirect probes also found the target's TCP port closed. */
   readonly refused: Set<string>
   readonly timer: Timer
@@ -36,6 +42,8 @@ interface Probe {
 const probesMax = 256
 /** An indirect probe sends a nack after this fraction of the probe timeout. */
 const nackShare = 0.8
+/** This many watchers keep probing a slow suspect, so that they notice if it is killed. */
+const slowWatchers = 2
 
 /**
  * Detects unresponsive members. Each period, this node probes one member in round-robin order. Every
@@ -49,10 +57,11 @@ const nackShare = 0.8
 export class FailureDetector {
   readonly coordinates: Coordinates
   readonly cycle: ProbeCycle
-  #sequence = 0
+  readonly #pings = new SentPings()
   readonly #state: NodeState
   readonly #updates: MemberUpdates
   readonly #ports: PortChecks
+  readonly #liveness: Liveness
   readonly #probes = new BoundedMap<number, Probe>(probesMax)
   readonly #indirect: IndirectProbes
   readonly #cycleTimer: Timer
@@ -62,11 +71,13 @@ export class FailureDetector {
     state: NodeState,
     updates: MemberUpdates,
     ports: PortChecks,
+    liveness: Liveness,
     random: { probes: NodeState['random']['targets']; coordinates: NodeState['random']['targets'] },
   ) {
     this.#state = state
     this.#updates = updates
     this.#ports = ports
+    this.#liveness = liveness
     this.cycle = new ProbeCycle(random.probes)
     this.coordinates = new Coordinates(random.coordinates)
     this.#indirect = new IndirectProbes(state, ports)
@@ -88,26 +99,37 @@ export class FailureDetector {
 
   /** Probes a newly suspected member if this node is one of that member's predecessors on the ring. */
   checkSuspect(nowMs: number, entry: Entry): void {
-    const { table, self, options } = this.#state
-    if (entry.suspicion?.accusers.includes(self.hash)) return
-    if (table.ring.before(entry, options.watchers).includes(self)) this.probe(nowMs, entry)
+    if (entry.suspicion?.accusers.includes(this.#state.self.hash)) return
+    if (this.#state.watches(entry)) this.probe(nowMs, entry)
+  }
+
+  /** Probes a member that has been suspect for long. A slow one is left to its nearest watchers. */
+  checkOverdue(nowMs: number, entry: Entry): void {
+    const isSlow = entry.suspicion?.isExtended === true || this.#liveness.isSlow(nowMs, entry)
+    if (!isSlow || this.#state.watches(entry, slowWatchers)) this.probe(nowMs, entry)
   }
 
   /** Pings a member whose state peers disagree on, so that the member itself reports its state. */
-  ping(entry: Entry): void {
-    this.#ping(entry, 0)
+  ping(nowMs: number, entry: Entry): void {
+    this.#ping(nowMs, entry, 0)
   }
 
   /** Pings an address at which another process may be using this node's id. */
-  pingDuplicate(address: PacketAddress): void {
+  pingDuplicate(nowMs: number, address: PacketAddress): void {
     const { packetQueue, self, table } = this.#state
     const root = table.digest.root
-    this.#sequence += 1
-    packetQueue.send(address, { kind: 'ping', probe: this.#sequence, target: self.nodeId, root })
+    packetQueue.send(address, {
+      kind: 'ping',
+      probe: this.#pings.add(nowMs),
+      target: self.nodeId,
+      root,
+    })
   }
 
   receiveAck(nowMs: number, source: Source, sequence: number, coordinate: Coordinate | null): void {
-    const probe = this.#probes.get(sequence)
+    const ping = this.#pings.get(sequence)
+    if (source.entry !== undefined) this.#recordAck(nowMs, source.entry, ping?.sentMs)
+    const probe = this.#probes.get(ping?.probe ?? sequence)
     if (probe === undefined) {
       const isHelped = this.#indirect.answered(sequence, source)
       // A late ack still counts as delivered.
@@ -124,7 +146,7 @@ export class FailureDetector {
       if (!isSane) this.#state.counters.poison += 1
     }
     this.#succeed(probe)
-    this.#ports.learn(probe.target)
+    if (!this.#liveness.isSlow(nowMs, probe.target)) this.#ports.learn(probe.target)
   }
 
   receiveIndirectAck(
@@ -151,14 +173,16 @@ export class FailureDetector {
     source: Source,
     request: { probe: number; target: string; host: string; port: number },
   ): void {
-    this.#sequence += 1
+    const sequence = this.#pings.add(nowMs)
     const nackMs = nackShare * this.#state.options.probeTimeoutMs
-    const isTaken = this.#indirect.start(nowMs, this.#sequence, source, request, nackMs)
+    const isTaken = this.#indirect.start(nowMs, sequence, source, request, nackMs)
     if (!isTaken) return
     const { packetQueue, table } = this.#state
     const { target, host, port } = request
     const root = table.digest.root
-    packetQueue.send({ host, port }, { kind: 'ping', probe: this.#sequence, target, root })
+    const entry = table.get(target as NodeId)
+    const suspicion = entry?.state === 'suspect' ? [entry.stateUpdate] : []
+    packetQueue.send({ host, port }, { kind: 'ping', probe: sequence, target, root }, suspicion)
   }
 
   /** Cancels all probes after this process has stalled, because missing acks then prove nothing. */
@@ -194,8 +218,7 @@ export class FailureDetector {
   /** Probes a member, unless a probe is in flight or the member is gone. */
   probe(nowMs: number, target: Entry): void {
     if (target.isProbed || isGone(target.state) || this.#probes.isFull) return
-    this.#sequence += 1
-    const sequence = this.#sequence
+    const sequence = this.#pings.add(nowMs)
     const timer = this.#state.timers.create((atMs) => this.#onTimeout(atMs, sequence))
     const probe: Probe = {
       sequence,
@@ -206,13 +229,16 @@ export class FailureDetector {
       helpers: null,
       nacks: 0,
       isRefused: false,
+      isOpen: false,
+      isWaiting: false,
       refused: new Set(),
       timer,
     }
     this.#probes.set(sequence, probe)
     target.isProbed = true
     this.#state.counters.probes += 1
-    this.#ping(target, sequence)
+    target.unansweredSinceMs ??= nowMs
+    this.#ping(nowMs, target, sequence)
     timer.set(nowMs + this.#pingEveryMs())
   }
 
@@ -232,18 +258,24 @@ export class FailureDetector {
       this.#end(probe)
       return this.#fail(nowMs, probe)
     }
+    if (probe.isWaiting) return probe.timer.set(failMs)
     if (probe.pings === 1) this.#checkPort(probe)
     probe.pings += 1
-    this.#ping(probe.target, sequence)
+    this.#ping(nowMs, probe.target, this.#pings.add(nowMs, sequence))
     if (probe.helpers === null && nowMs >= probe.sentMs + timeoutMs) this.#probeIndirectly(probe)
     probe.timer.set(Math.min(failMs, nowMs + this.#pingEveryMs()))
   }
 
   /** Probes the TCP port after the first unanswered ping. An open port means that the process is only slow. */
   #checkPort(probe: Probe): void {
-    if (!probe.target.isPortReachable) return
-    this.#ports.check(probe.target, (nowMs, answer) => {
-      if (answer !== 'refused' || this.#probes.get(probe.sequence) !== probe) return
+    const { target } = probe
+    if (target.isPortTried && !target.isPortReachable) return
+    this.#ports.check(target, (nowMs, answer) => {
+      if (this.#probes.get(probe.sequence) !== probe) return
+      const isSlow = target.state === 'suspect' || this.#liveness.isSlow(nowMs, target)
+      probe.isOpen = answer === 'open'
+      probe.isWaiting = probe.isOpen && isSlow && this.#state.answers.tries === 1
+      if (answer !== 'refused' || !target.isPortReachable) return
       probe.isRefused = true
       if (probe.helpers === null) this.#probeIndirectly(probe)
       this.#checkGone(nowMs, probe, probe.helpers)
@@ -268,15 +300,19 @@ export class FailureDetector {
     return true
   }
 
-  #fail(nowMs: number, { target, bootTag, helpers, nacks }: Probe): void {
+  #fail(nowMs: number, { target, bootTag, helpers, nacks, isOpen, isWaiting }: Probe): void {
     const { counters, health, options, table } = this.#state
     counters.probesFailed += 1
     if (target.bootTag !== bootTag || isGone(target.state)) return
     const accusers = target.suspicion?.accusers.length ?? 0
     const asked = helpers ?? 0
     // Blame this node's health only if the cluster has a third member and no member suspects the target yet.
-    if (accusers === 0 && table.size > 2) health.probeFailed(asked, Math.max(0, asked - nacks))
-    if (target.isAliveByTraffic(nowMs, options.probePeriodMs)) {
+    if (accusers === 0 && table.size > 2 && !isWaiting) {
+      health.probeFailed(asked, Math.max(0, asked - nacks))
+    }
+    const unansweredMs = nowMs - (target.unansweredSinceMs ?? nowMs)
+    const isAlive = target.isAliveByTraffic(nowMs, options.probePeriodMs)
+    if (isAlive || (isOpen && this.#liveness.awaitsAck(nowMs, target, unansweredMs))) {
       counters.vetoes += 1
       return
     }
@@ -313,18 +349,33 @@ export class FailureDetector {
   }
 
   /** Pings to a suspect carry the suspicion, so the suspect can refute at once (Lifeguard's buddy system). */
-  #ping(target: Entry, sequence: number): void {
+  #ping(nowMs: number, target: Entry, sequence: number): void {
     const { packetQueue, table } = this.#state
     const isHealthy = isTrusted(target)
-    if (isHealthy) this.#state.answers.sent()
+    // A ping that waits at a slow member is not lost, and must not cause more retransmissions.
+    if (isHealthy && !this.#liveness.isSlow(nowMs, target)) this.#state.answers.sent()
     const suspicion = isHealthy ? [] : [target.stateUpdate]
     const root = table.digest.root
     const body = { kind: 'ping', probe: sequence, target: target.nodeId, root } as const
     packetQueue.send(target, body, suspicion)
   }
 
+  /** @param sentMs when the ping was sent; undefined if it is unknown */
+  #recordAck(nowMs: number, entry: Entry, sentMs: number | undefined): void {
+    entry.unansweredSinceMs = null
+    if (sentMs === undefined) return
+    // The member has read the accusation without refuting it. Such an ack must not keep views apart forever.
+    const accusedMs = entry.suspicion?.startedMs ?? entry.sinceMs
+    if (!isTrusted(entry) && sentMs >= accusedMs) return
+    entry.ackedMs = Math.floor(nowMs)
+    if (entry.state === 'failed') entry.contradictedMs ??= nowMs
+    this.#liveness.recordDelay(nowMs, entry, nowMs - sentMs)
+    if (isTrusted(entry) && entry.port !== 'open') this.#ports.recovered(entry)
+  }
+
   #succeed(probe: Probe): void {
     this.#end(probe)
+    probe.target.unansweredSinceMs = null
     this.#state.health.probeSucceeded()
   }
 

@@ -5,10 +5,13 @@ import type { Timer } from './timers.ts'
 const leaveFanout = 32
 /** New updates are delayed by up to this long, so that several share a packet. */
 const coalesceMs = 20
+/** About this many members contact a failed one in each reconnect period, however large the cluster is. */
+const reconnectorsMax = 20
 
 /** Gossips updates to random members and periodically contacts failed ones. */
 export class Gossip {
-  #lastMs = Number.NEGATIVE_INFINITY
+  /** The earliest time of the next round. */
+  #nextMs = Number.NEGATIVE_INFINITY
   readonly #state: NodeState
   readonly #gossipTimer: Timer
   readonly #reconnectTimer: Timer
@@ -25,10 +28,10 @@ export class Gossip {
 
   /** Schedules a gossip round if updates are queued. Call it after every input. */
   arm(nowMs: number): void {
-    const { broadcasts, options, random } = this.#state
+    const { broadcasts, random } = this.#state
     if (broadcasts.size === 0 || this.#gossipTimer.isSet) return
     const soonMs = nowMs + coalesceMs * random.jitter.float()
-    this.#gossipTimer.set(Math.max(soonMs, this.#lastMs + options.gossipPeriodMs))
+    this.#gossipTimer.set(Math.max(soonMs, this.#nextMs))
   }
 
   /** Notifies some members that this node is leaving, then stops gossiping. */
@@ -43,12 +46,13 @@ export class Gossip {
   }
 
   #gossip(nowMs: number): void {
-    const { broadcasts, options, random, packetQueue, table } = this.#state
-    this.#lastMs = nowMs
+    const { broadcasts, options, random, packetQueue, table, delays } = this.#state
+    // Fewer and fuller packets cost a slow cluster less.
+    this.#nextMs = nowMs + options.gossipPeriodMs * delays.backoff(nowMs)
     for (const entry of table.pick(random.targets, options.gossipFanout)) {
       if (broadcasts.size > 0) packetQueue.send(entry, { kind: 'gossip' })
     }
-    if (broadcasts.size > 0) this.#gossipTimer.set(nowMs + options.gossipPeriodMs)
+    if (broadcasts.size > 0) this.#gossipTimer.set(this.#nextMs)
   }
 
   /** Tells a failed member that it was declared failed, so that it can refute once a partition heals. */
@@ -58,6 +62,9 @@ export class Gossip {
     table.forget(nowMs, options.rememberFailedMs)
     const entry = random.targets.pick(table.failed)
     if (entry === undefined) return
+    // The attempts pile up in the socket of a paused process, and delay its return.
+    const share = (reconnectorsMax * table.failed.length) / table.size
+    if (share < 1 && entry.port !== 'silent' && random.targets.float() > share) return
     const accusation = entry.stateUpdate
     packetQueue.send(entry, { kind: 'join', protocol }, [accusation, self.record])
   }

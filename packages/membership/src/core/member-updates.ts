@@ -3,10 +3,11 @@ import type { MetadataUpdate, RecordUpdate, StateUpdate } from '../wire/update.t
 import { encodeUpdate } from '../wire/update-codec.ts'
 import { Entry } from './entry.ts'
 import { bootTagOf } from './hash.ts'
+import type { Liveness } from './liveness.ts'
 import { type Appearance, changeKind, type Incarnation, isGone } from './member.ts'
 import { Metadata } from './metadata.ts'
 import type { NodeState } from './node-state.ts'
-import { hasSamePort } from './port-checks.ts'
+import { hasSamePort, type PortChecks } from './port-checks.ts'
 import { type MemberStatus, overrides } from './precedence.ts'
 import { Quarantine } from './quarantine.ts'
 import type { Source } from './source.ts'
@@ -23,6 +24,8 @@ export class MemberUpdates {
   onJoined: (nowMs: number, entry: Entry) => void = () => undefined
   /** Called when a member becomes suspect. This node may have to probe it too. */
   onSuspected: (nowMs: number, entry: Entry) => void = () => undefined
+  /** Called when a suspicion is first extended because the member seems only slow. */
+  onExtended: (nowMs: number, entry: Entry) => void = () => undefined
   /** Called when a member is declared failed. */
   onFailed: (nowMs: number) => void = () => undefined
   /** Called when a member has failed or left. */
@@ -37,11 +40,21 @@ export class MemberUpdates {
   readonly #state: NodeState
   readonly #suspicions: Suspicions
   readonly #view: ViewPublisher
+  readonly #ports: PortChecks
+  readonly #liveness: Liveness
   readonly #quarantine: Quarantine
   readonly #releaseTimer: Timer
   readonly #earlyLeaves = new BoundedMap<NodeId, StateUpdate>(earlyLeavesMax)
 
-  constructor(state: NodeState, suspicions: Suspicions, view: ViewPublisher) {
+  constructor(
+    state: NodeState,
+    suspicions: Suspicions,
+    view: ViewPublisher,
+    ports: PortChecks,
+    liveness: Liveness,
+  ) {
+    this.#ports = ports
+    this.#liveness = liveness
     this.#state = state
     this.#suspicions = suspicions
     this.#view = view
@@ -76,6 +89,8 @@ export class MemberUpdates {
     }
     if (source.isRepair && record.state === 'failed')
       return this.#suspectReported(nowMs, known, source)
+    if (this.#isDoubted(nowMs, known, status))
+      return this.#verifyFailure(nowMs, known, status, source)
     this.#applyStatus(nowMs, known, status, [], source, record)
   }
 
@@ -90,6 +105,8 @@ export class MemberUpdates {
       if (this.#suspicions.confirm(nowMs, entry, accusers)) this.#amendAccusers(entry)
     } else if (overrides(update, entry)) {
       if (source.isRepair && state === 'failed') this.#suspectReported(nowMs, entry, source)
+      else if (this.#isDoubted(nowMs, entry, update))
+        this.#verifyFailure(nowMs, entry, update, source)
       else this.#applyStatus(nowMs, entry, update, accusers, source)
       if (update.isDeaf) this.markDeaf(entry)
     } else if (update.isDeaf && sameIncarnation(update, entry)) {
@@ -117,6 +134,7 @@ export class MemberUpdates {
     const { self } = this.#state
     if (isGone(entry.state)) return false
     if (entry.state === 'suspect') {
+      if (entry.suspicion !== null) entry.suspicion.isProbeFailed = true
       // Other nodes have already declared the member failed, and this node's probe has now failed too.
       if (entry.suspicion?.isReportedGone) this.#suspicions.shorten(nowMs, entry)
       if (!this.#suspicions.confirm(nowMs, entry, [self.hash])) return false
@@ -124,6 +142,7 @@ export class MemberUpdates {
       return true
     }
     this.#setStatus(nowMs, entry, { ...statusOf(entry), state: 'suspect' }, [self.hash])
+    if (entry.suspicion !== null) entry.suspicion.isProbeFailed = true
     this.#state.gossipState(entry, 'suspect')
     return true
   }
@@ -172,8 +191,9 @@ export class MemberUpdates {
     const wasGone = isGone(entry.state)
     this.#suspicions.end(entry)
     this.#quarantine.forget(entry)
+    this.#state.delays.forget(entry)
     entry.isDeaf = false
-    entry.firstCorrectedMs = null
+    this.#clearFailure(entry)
     this.#state.table.change(entry, nowMs, () => {
       entry.bootId = record.bootId
       entry.bootTag = bootTagOf(record.bootId)
@@ -206,12 +226,37 @@ export class MemberUpdates {
 
   /** Marks a live member as suspect, rather than failed, when anti-entropy reports its failure. */
   #suspectReported(nowMs: number, entry: Entry, source: Source): void {
-    if (entry.state === 'suspect') return this.#suspicions.shorten(nowMs, entry)
+    if (entry.state === 'suspect') {
+      // The suspicion is extended only while the port is open.
+      if (!entry.suspicion?.isShortened) this.#ports.check(entry, () => undefined)
+      return this.#suspicions.shorten(nowMs, entry)
+    }
     // A partition may just have healed. Do not gossip the suspicion: the member can refute it directly.
     const accuser = source.entry?.hash ?? 0
     this.#setStatus(nowMs, entry, { ...statusOf(entry), state: 'suspect' }, [accuser])
     if (entry.suspicion !== null) entry.suspicion.isReportedGone = true
     this.onReportedGone(nowMs, entry)
+  }
+
+  #isDoubted(nowMs: number, entry: Entry, { state }: MemberStatus): boolean {
+    return state === 'failed' && !isGone(entry.state) && this.#liveness.doubtsReport(nowMs, entry)
+  }
+
+  /**
+   * Keeps a member suspect although another node has declared it failed. The failure takes effect, and is
+   * gossiped, as soon as the evidence against it ends or the member's port refuses connections.
+   */
+  #verifyFailure(nowMs: number, entry: Entry, status: MemberStatus, source: Source): void {
+    if (entry.state !== 'suspect' || !sameIncarnation(status, entry)) {
+      this.#setStatus(nowMs, entry, { ...status, state: 'suspect' }, [source.entry?.hash ?? 0])
+    }
+    const { suspicion } = entry
+    if (suspicion === null || suspicion.isDeclaredFailed) return
+    suspicion.isDeclaredFailed = true
+    suspicion.armAt(nowMs + this.#state.options.probeTimeoutMs)
+    this.#ports.check(entry, (atMs) => {
+      if (entry.suspicion === suspicion) suspicion.armAt(atMs)
+    })
   }
 
   #setStatus(
@@ -225,6 +270,7 @@ export class MemberUpdates {
     const before = appearanceOf(entry)
     const wasGone = isGone(state)
     let isUpdated = false
+    const isFalseAlarm = this.#trackDelay(nowMs, entry, status)
     this.#state.table.change(entry, nowMs, () => {
       entry.epoch = status.epoch
       entry.counter = status.counter
@@ -238,10 +284,36 @@ export class MemberUpdates {
     if (status.state === 'suspect') this.#suspicions.start(nowMs, entry, accusers)
     else this.#suspicions.end(entry)
     const refutations = epoch === status.epoch && !wasGone ? status.counter - counter : 0
-    this.#updateQuarantine(nowMs, entry, state, refutations)
+    this.#updateQuarantine(nowMs, entry, state, refutations, isFalseAlarm)
     this.#report(nowMs, entry, before, isUpdated)
     if (status.state === 'suspect') this.onSuspected(nowMs, entry)
     if (isGone(status.state) && !wasGone) this.onGone(entry)
+  }
+
+  /** Records how long a member takes to refute. Returns true if its status ends a false alarm. */
+  #trackDelay(nowMs: number, entry: Entry, status: MemberStatus): boolean {
+    const { state, suspicion } = entry
+    if (isGone(status.state)) {
+      if (isGone(state)) return false
+      entry.wasSlow = this.#liveness.isSlow(nowMs, entry)
+      entry.suspectedForMs = nowMs - (suspicion?.startedMs ?? nowMs)
+      return false
+    }
+    if (state !== 'suspect' && state !== 'failed') return false
+    const isFalseAlarm = state === 'failed' && this.#liveness.isFalseAlarm(nowMs, entry)
+    const sinceMs = suspicion?.startedMs ?? entry.sinceMs - entry.suspectedForMs
+    // The member had left a probe unanswered before it became suspect.
+    const probeMs = 2 * this.#state.options.probeTimeoutMs
+    this.#liveness.recordDelay(nowMs, entry, nowMs - sinceMs + probeMs)
+    this.#clearFailure(entry)
+    return isFalseAlarm
+  }
+
+  #clearFailure(entry: Entry): void {
+    entry.firstCorrectedMs = null
+    entry.contradictedMs = null
+    entry.unansweredSinceMs = null
+    this.#ports.recovered(entry)
   }
 
   /** @param refutations the number of refutations since this node's last update about the member */
@@ -250,8 +322,9 @@ export class MemberUpdates {
     entry: Entry,
     before: Entry['state'],
     refutations: number,
+    isFalseAlarm: boolean,
   ): void {
-    const { health, table, counters } = this.#state
+    const { health, table, counters, options } = this.#state
     const observer = { score: health.score, members: table.size }
     const wasGone = isGone(before)
     if (entry.state === 'failed') {
@@ -260,7 +333,8 @@ export class MemberUpdates {
       this.onFailed(nowMs)
     }
     if (!isGone(entry.state)) {
-      if (before === 'failed') {
+      if (isFalseAlarm) counters.falseAlarms += 1
+      else if (before === 'failed') {
         // Ignore suspicions raised only by the returning member: if it received no packets, it suspected
         // others even though the network was healthy.
         const suspects = this.#suspicions.accusedByOthersThan(entry)
@@ -268,12 +342,14 @@ export class MemberUpdates {
       }
       if (wasGone) this.onJoined(nowMs, entry)
       entry.isDeaf = false
-      entry.firstCorrectedMs = null
     }
     const isNewSuspect = entry.state === 'suspect' && before !== 'suspect'
     // If the member was suspect, the first refutation ends a suspicion that has already been counted.
     const missed = Math.max(0, before === 'suspect' ? refutations - 1 : refutations)
-    this.#quarantine.suspected(entry, nowMs, observer, missed + (isNewSuspect ? 1 : 0))
+    // Suspicions do not count against a member whose connection to this node works.
+    if (nowMs - entry.linkActiveMs > options.suspicionMinMs) {
+      this.#quarantine.suspected(entry, nowMs, observer, missed + (isNewSuspect ? 1 : 0))
+    }
     if (entry.heldBack !== null) this.#armRelease()
   }
 
@@ -295,13 +371,17 @@ export class MemberUpdates {
 
   /** Handles a suspicion that was not refuted in time. */
   #expire(nowMs: number, entry: Entry): void {
-    const { probePeriodMs } = this.#state.options
-    if (entry.suspicion === null) return
-    if (entry.isAliveByTraffic(nowMs, probePeriodMs)) {
-      this.#state.counters.vetoes += 1
-      return entry.suspicion.armAt(nowMs + probePeriodMs)
+    const { options, counters } = this.#state
+    const { suspicion } = entry
+    if (suspicion === null) return
+    if (!this.#liveness.extends(nowMs, entry, suspicion, this.#suspicions.size)) {
+      return this.fail(nowMs, entry)
     }
-    this.fail(nowMs, entry)
+    suspicion.armAt(nowMs + options.probeTimeoutMs)
+    if (suspicion.isExtended) return
+    suspicion.isExtended = true
+    counters.vetoes += 1
+    this.onExtended(nowMs, entry)
   }
 
   #applyToUnknown(update: StateUpdate, known: Entry | undefined, source: Source): void {
@@ -367,6 +447,7 @@ function setAddresses(entry: Entry, record: RecordUpdate): void {
   if (!hasSamePort(entry.addresses, record.addresses)) {
     entry.isPortTried = false
     entry.isPortReachable = false
+    entry.port = null
   }
   entry.addresses = record.addresses
   entry.protocol = record.protocol

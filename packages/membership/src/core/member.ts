@@ -91,3 +91,6 @@ export function changeKind(
 export function isWildcardAddress({ host }: { readonly host: string }): boolean {
   return host === '0.0.0.0' || host === '::'
 }
+
+/** The result of a TCP probe: the port is open, the connection was refused, or there was no response. */
+export type PortAnswer = 'open' | 'refused' | 'silent'

@@ -14,17 +14,19 @@ import type { Effect, Formation, MembershipSnapshot, PacketAddress } from './eff
 import { Entry } from './entry.ts'
 import { FailureDetector } from './failure-detector.ts'
 import { Gossip } from './gossip.ts'
-import type { Member, MemberAddress, QuarantineStatus } from './member.ts'
+import { Liveness } from './liveness.ts'
+import type { Member, MemberAddress, PortAnswer, QuarantineStatus } from './member.ts'
 import { MemberUpdates } from './member-updates.ts'
 import { NodeState } from './node-state.ts'
 import { OwnRecord } from './own-record.ts'
-import { type PortAnswer, PortChecks } from './port-checks.ts'
+import { PortChecks } from './port-checks.ts'
 import { QuarantineNotices } from './quarantine-notices.ts'
 import { Receiver } from './receiver.ts'
 import { Suspicions } from './suspicions.ts'
 import type { Timer } from './timers.ts'
 import { checkEvent } from './user-events.ts'
 import { PublishedView, ViewPublisher } from './view.ts'
+import { Witness } from './witness.ts'
 
 /** Failures within this window count as one outage. */
 const sameEventMs = 60_000
@@ -75,6 +77,7 @@ export class MembershipCore {
   readonly #formation: ClusterFormation
   readonly #notices: QuarantineNotices
   readonly #absence: Absence
+  readonly #witness: Witness
   readonly #receiver: Receiver
   readonly #persistTimer: Timer
   #persistedMs = Number.NEGATIVE_INFINITY
@@ -107,10 +110,11 @@ export class MembershipCore {
       others: () => state.table.present.length,
       publish: (atMs) => this.#publish(atMs),
     })
-    this.#updates = new MemberUpdates(state, this.#suspicions, this.#view)
     const streams = { probes: random.stream('probes'), coordinates: random.stream('coordinates') }
     this.#ports = new PortChecks(state, options.handles?.includes('checkPort') === true)
-    this.#detector = new FailureDetector(state, this.#updates, this.#ports, streams)
+    const liveness = new Liveness(state, this.#ports)
+    this.#updates = new MemberUpdates(state, this.#suspicions, this.#view, this.#ports, liveness)
+    this.#detector = new FailureDetector(state, this.#updates, this.#ports, liveness, streams)
     this.#antiEntropy = new AntiEntropy(state, random.stream('sync'))
     this.#gossip = new Gossip(state)
     this.#formation = new ClusterFormation(state, options.formation, nowMs, this.#own)
@@ -118,6 +122,7 @@ export class MembershipCore {
     this.#absence = new Absence(state.timers, nowMs, (durationMs) => {
       if (options.handles?.includes('away')) state.push({ kind: 'away', durationMs })
     })
+    this.#witness = new Witness(state)
     this.#receiver = new Receiver({
       state,
       own: this.#own,
@@ -127,6 +132,7 @@ export class MembershipCore {
       formation: this.#formation,
       absence: this.#absence,
       notices: this.#notices,
+      witness: this.#witness,
     })
     this.#persistTimer = state.timers.create((atMs) => this.#persist(atMs))
     this.#connect()
@@ -173,6 +179,7 @@ export class MembershipCore {
     tables.add('news', { size: broadcasts.size, max: options.newsMax })
     table.countTables(tables)
     admission.countTables(tables)
+    this.#state.delays.countTables(tables)
     this.#updates.countTables(tables)
     this.#notices.countTables(tables)
     this.#receiver.countTables(tables)
@@ -237,12 +244,13 @@ export class MembershipCore {
 
   tick(nowMs: number): void {
     if (this.#closed) return
-    const { timers, counters, health } = this.#state
+    const { timers, counters, health, delays, self } = this.#state
     const latenessMs = nowMs - timers.nextMs()
     if (latenessMs > stallMs) {
       counters.stalls += 1
       this.#absence.recordStall(nowMs, latenessMs)
       health.stalled(latenessMs)
+      delays.record(nowMs, self, latenessMs)
       this.#detector.abandonProbes(nowMs)
       this.#suspicions.extend(nowMs, latenessMs)
     }
@@ -330,7 +338,7 @@ export class MembershipCore {
   /** Records that authenticated data from a member has arrived on a connection. */
   linkActivity(nowMs: number, peer: string): void {
     const entry = this.#state.table.get(peer as NodeId)
-    if (entry !== undefined) entry.linkActiveMs = nowMs
+    if (entry !== undefined && !this.#closed) this.#witness.linkActive(nowMs, entry)
   }
 
   /** Records a lost connection and probes the member immediately, since its process may have exited. */
@@ -387,10 +395,11 @@ export class MembershipCore {
       if (lost.length >= size) this.#absence.cutOff(nowMs)
     }
     this.#updates.onSuspected = (nowMs, entry) => this.#detector.checkSuspect(nowMs, entry)
-    this.#suspicions.onOverdue = (nowMs, entry) => {
-      this.#detector.probe(nowMs, entry)
-      this.#antiEntropy.requestRecord(entry)
+    this.#suspicions.onOverdue = (nowMs, entries) => {
+      for (const entry of entries) this.#detector.checkOverdue(nowMs, entry)
+      this.#antiEntropy.requestRecords(entries)
     }
+    this.#updates.onExtended = (nowMs, entry) => this.#detector.checkOverdue(nowMs, entry)
     this.#updates.onGone = (entry) => this.#ports.confirmEnd(entry)
     this.#updates.onReportedGone = (nowMs, entry) => this.#detector.probe(nowMs, entry)
     this.#updates.onGossipFull = (nowMs) => this.#antiEntropy.catchUp(nowMs)
@@ -400,7 +409,7 @@ export class MembershipCore {
       const { packetQueue, protocol } = this.#state
       packetQueue.sendAll(source.address, { kind: 'refusal', code, protocol, reason }, [], 1)
     }
-    this.#antiEntropy.onDisputed = (entry) => this.#detector.ping(entry)
+    this.#antiEntropy.onDisputed = (nowMs, entry) => this.#detector.ping(nowMs, entry)
     this.#antiEntropy.onAgreed = (nowMs, nodeId) => this.#view.agreedWith(nowMs, nodeId)
     this.#formation.onFormed = (nowMs) => {
       this.#antiEntropy.catchUp(nowMs)

@@ -11,6 +11,7 @@ import type { Entry } from './entry.ts'
 import { LocalHealth } from './local-health.ts'
 import { MemberTable } from './member-table.ts'
 import { addressOf, PacketQueue } from './packet-queue.ts'
+import { ResponseDelays } from './response-delays.ts'
 import { Timers } from './timers.ts'
 
 /** Maximum number of joins queued for gossip. Other nodes learn of further joins through anti-entropy. */
@@ -30,6 +31,7 @@ export class NodeState {
   readonly timers: Timers = new Timers()
   readonly health: LocalHealth = new LocalHealth()
   readonly answers: AckRate = new AckRate()
+  readonly delays: ResponseDelays
   readonly counters: MembershipCounters = newCounters()
   /** The last cluster snapshot saved by this process or an earlier one. */
   former: MembershipSnapshot | null = null
@@ -50,6 +52,7 @@ export class NodeState {
     this.admission = options.admission
     this.self = self
     this.table = new MemberTable(self, options.options.membersMax)
+    this.delays = new ResponseDelays(self, options.options)
     this.broadcasts = new Dissemination(options.options.newsMax)
     this.packetQueue = new PacketQueue({
       cluster: options.cluster,
@@ -68,6 +71,11 @@ export class NodeState {
 
   push(effect: Effect): void {
     this.packetQueue.effects.push(effect)
+  }
+
+  /** Whether this node is one of the member's predecessors on the ring, which probe it while it is suspect. */
+  watches(entry: Entry, watchers: number = this.options.watchers): boolean {
+    return this.table.ring.before(entry, watchers).includes(this.self)
   }
 
   gossipState(entry: Entry, priority: Priority): void {

@@ -1,10 +1,7 @@
 import { BoundedMap, type TableSizes } from '@nodosum/kernel'
 import type { Entry } from './entry.ts'
-import { isGone, type MemberAddress } from './member.ts'
+import { isGone, type MemberAddress, type PortAnswer } from './member.ts'
 import type { NodeState } from './node-state.ts'
-
-/** The result of a TCP probe: the port is open, the connection was refused, or there was no response. */
-export type PortAnswer = 'open' | 'refused' | 'silent'
 
 type Answered = (nowMs: number, answer: PortAnswer) => void
 
@@ -28,13 +25,29 @@ export class PortChecks {
     tables.add('port_checks', this.#waiting)
   }
 
-  /** Probes a member's TCP port, if it has one. */
-  check({ addresses }: Entry, answered: Answered): void {
+  /** Whether the member has a TCP port and the driver can probe it. */
+  canCheck(entry: Entry): boolean {
+    return this.#isHandled && entry.hasTcpPort
+  }
+
+  /** Whether the member's port can be probed and was not found closed or silent. */
+  mayBeOpen(entry: Entry): boolean {
+    return (entry.port === null || entry.port === 'open') && this.canCheck(entry)
+  }
+
+  /** Probes a member's TCP port, if it has one, and stores the result in `entry.port`. */
+  check(entry: Entry, answered: Answered): void {
+    const { addresses, bootId } = entry
     const [address] = addresses
-    if (!this.#isHandled || address === undefined || address.tcpPort === 0) return
-    if (this.#waiting.isFull) return
+    if (address === undefined || !this.canCheck(entry) || this.#waiting.isFull) return
     this.#number += 1
-    this.#waiting.set(this.#number, answered)
+    this.#waiting.set(this.#number, (nowMs, answer) => {
+      if (hasSamePort(entry.addresses, addresses)) {
+        if (entry.bootId === bootId) entry.port = answer
+        if (answer === 'open') this.#reached(entry)
+      }
+      answered(nowMs, answer)
+    })
     const { host, tcpPort: port } = address
     this.#state.push({ kind: 'checkPort', check: this.#number, address: { host, port } })
   }
@@ -46,12 +59,12 @@ export class PortChecks {
   learn(entry: Entry): void {
     if (entry.isPortTried) return
     entry.isPortTried = true
-    const { addresses } = entry
-    this.check(entry, (_, answer) => {
-      if (answer !== 'open' || !hasSamePort(entry.addresses, addresses)) return
-      entry.isPortReachable = true
-      this.#state.counters.checkedPorts += 1
-    })
+    this.check(entry, () => undefined)
+  }
+
+  /** Discards the last result once the member responds again. A port that was never open stays unusable. */
+  recovered(entry: Entry): void {
+    if (entry.isPortReachable || !entry.isPortTried) entry.port = null
   }
 
   /**
@@ -71,6 +84,12 @@ export class PortChecks {
     const waiting = this.#waiting.get(check)
     this.#waiting.delete(check)
     waiting?.(nowMs, answer)
+  }
+
+  #reached(entry: Entry): void {
+    if (!entry.isPortReachable) this.#state.counters.checkedPorts += 1
+    entry.isPortTried = true
+    entry.isPortReachable = true
   }
 }
 

@@ -8,6 +8,7 @@ import type { Absence } from './absence.ts'
 import type { AntiEntropy } from './anti-entropy.ts'
 import type { ClusterFormation } from './cluster-formation.ts'
 import type { PacketAddress } from './effects.ts'
+import type { Entry } from './entry.ts'
 import type { FailureDetector } from './failure-detector.ts'
 import { bootTagOf } from './hash.ts'
 import { isWildcardAddress } from './member.ts'
@@ -18,6 +19,7 @@ import type { QuarantineNotices } from './quarantine-notices.ts'
 import { Source } from './source.ts'
 import type { Timer } from './timers.ts'
 import { UserEvents } from './user-events.ts'
+import { type Witness, witnessProbe } from './witness.ts'
 
 /** Maximum number of members in a welcome packet. The joining node learns the rest by anti-entropy. */
 const welcomeMembers = 16
@@ -35,6 +37,7 @@ interface ReceiverDependencies {
   readonly formation: ClusterFormation
   readonly absence: Absence
   readonly notices: QuarantineNotices
+  readonly witness: Witness
 }
 
 /** Handles incoming packets: applies their updates, dispatches on the packet kind and responds. */
@@ -93,6 +96,7 @@ export class Receiver {
     })
     for (const update of packet.updates) this.#apply(nowMs, update, source)
     if (header.from === this.#state.self.nodeId) return this.#receiveFromDuplicate(source, body)
+    if (source.entry !== undefined) this.#deps.witness.packetReceived(nowMs, source.entry)
     this.#handle(nowMs, source, packet)
     if (source.entry !== undefined) this.#deps.notices.heard(nowMs, source.entry)
     // Receiving a join request or a refusal does not mean that this node has been accepted into a cluster.
@@ -146,7 +150,7 @@ export class Receiver {
     if (response === 'inform') source.answer(self.record)
     else if (response === 'need') source.ask(self.nodeId, null)
     else if (response === 'ask' && this.#deps.own.duplicate !== null) {
-      this.#deps.detector.pingDuplicate(this.#deps.own.duplicate.address)
+      this.#deps.detector.pingDuplicate(nowMs, this.#deps.own.duplicate.address)
     }
   }
 
@@ -160,7 +164,10 @@ export class Receiver {
         this.#checkDeaf(nowMs, source)
         const { own: coordinate } = this.#deps.detector.coordinates
         const ack = { kind: 'ack', probe: body.probe, root, coordinate } as const
-        packetQueue.send(source.address, ack, this.#corrections(source))
+        packetQueue.send(source.address, ack, [
+          ...takeRefutation(source, self),
+          ...this.#corrections(source),
+        ])
         if (source.entry === undefined && table.get(source.nodeId) === undefined) {
           source.ask(source.nodeId, null)
         }
@@ -175,6 +182,7 @@ export class Receiver {
       case 'pingRequest':
         return this.#deps.detector.probeFor(nowMs, source, body)
       case 'indirectAck':
+        if (body.probe === witnessProbe) return this.#deps.witness.receiveReport(nowMs, body)
         return this.#deps.detector.receiveIndirectAck(nowMs, source, body)
       case 'gossip':
       case 'repair':
@@ -198,7 +206,7 @@ export class Receiver {
       case 'digest':
         return this.#deps.antiEntropy.receiveDigest(nowMs, source, body)
       case 'summary':
-        return this.#deps.antiEntropy.receiveSummary(source, body, updates.filter(isState))
+        return this.#deps.antiEntropy.receiveSummary(nowMs, source, body, updates.filter(isState))
       default:
         unreachable(body)
     }
@@ -247,6 +255,8 @@ export class Receiver {
     this.#checkDeaf(nowMs, source)
     const entry = this.#state.table.get(source.nodeId)
     if (entry === undefined || nowMs - entry.correctedMs < correctionPeriodMs) return
+    // The accusation is already in the backlog of a slow suspect.
+    if (entry.state === 'suspect' && this.#state.delays.expected(nowMs, entry) > 0) return
     const corrections = this.#corrections(source)
     const isNewMember = !formed && this.#state.packetQueue.formed && source.entry !== undefined
     if (corrections.length === 0 && !isNewMember) return
@@ -257,6 +267,8 @@ export class Receiver {
   #checkDeaf(nowMs: number, { entry }: Source): void {
     if (entry?.state !== 'failed') return
     entry.firstCorrectedMs ??= nowMs
+    // A member that responds, or whose host does, is working off a backlog that contains the correction.
+    if (entry.contradictedMs !== null || entry.port === 'open') return
     if (nowMs - entry.firstCorrectedMs >= deafAfterMs) this.#deps.updates.markDeaf(entry)
   }
 
@@ -274,6 +286,12 @@ export class Receiver {
 
 /** Maximum packets in the response to one packet. */
 const answerPacketsMax = 12
+
+/** Removes this node's own record from the response, so that an ack can carry it instead of a second packet. */
+function takeRefutation({ answers, entry }: Source, self: Entry): Update[] {
+  const isOwn = ({ kind, nodeId }: Update): boolean => kind === 'record' && nodeId === self.nodeId
+  return entry !== undefined && answers.every(isOwn) ? answers.splice(0).slice(0, 1) : []
+}
 
 function isState(update: Update): update is StateUpdate {
   return update.kind === 'state'

@@ -25,15 +25,26 @@ export class Suspicion {
   readonly startedMs: number
   /** Whether anti-entropy has reported the member as failed. */
   isReportedGone = false
+  /** Whether another node has declared the member failed, and this node doubts it. */
+  isDeclaredFailed = false
+  /** Whether a probe by this node has failed too. */
+  isProbeFailed = false
+  /** Whether the deadline has passed, and the suspicion continues because the member seems only slow. */
+  isExtended = false
+  /** How long the suspicion may last because of the delays seen since it began. */
+  allowedMs = 0
   /** Whether the minimum timeout applies regardless of confirmations. */
   isShortened = false
   /** Time added to the deadline because this process stalled and could not receive a refutation. */
   graceMs = 0
+  /** When this node last reported the member's traffic to its watchers. */
+  witnessedMs: number
   readonly #timer: Timer
   #accusers: readonly number[]
 
   constructor(startedMs: number, accusers: readonly number[], timer: Timer) {
     this.startedMs = startedMs
+    this.witnessedMs = startedMs
     this.#accusers = accusers.slice(0, wireLimits.accusers)
     this.#timer = timer
   }

@@ -13,8 +13,8 @@ const overdueMultiple = 1.5
 export class Suspicions {
   /** Called when a suspicion was not refuted in time. */
   onExpired: (nowMs: number, entry: Entry) => void = () => undefined
-  /** Called when a suspicion has lasted longer than a confirmation or refutation should take. */
-  onOverdue: (nowMs: number, entry: Entry) => void = () => undefined
+  /** Called with the suspects for which a confirmation or refutation should have arrived by now. */
+  onOverdue: (nowMs: number, entries: readonly Entry[]) => void = () => undefined
   readonly #state: NodeState
   readonly #overdueTimer: Timer
   readonly #suspects = new Set<Entry>()
@@ -82,10 +82,12 @@ export class Suspicions {
   /** Finds suspicions for which this node missed either the refutation or the failure report. */
   #checkOverdue(nowMs: number): void {
     const overdueMs = overdueMultiple * this.#state.options.suspicionMinMs
-    for (const entry of this.#suspects) {
-      if (nowMs - (entry.suspicion?.startedMs ?? nowMs) >= overdueMs) this.onOverdue(nowMs, entry)
-    }
-    if (this.#suspects.size > 0) this.#overdueTimer.set(nowMs + this.#checkPeriodMs())
+    const overdue = [...this.#suspects].filter(
+      ({ suspicion }) => nowMs - (suspicion?.startedMs ?? nowMs) >= overdueMs,
+    )
+    if (overdue.length > 0) this.onOverdue(nowMs, overdue)
+    const periodMs = this.#checkPeriodMs() * this.#state.delays.backoff(nowMs)
+    if (this.#suspects.size > 0) this.#overdueTimer.set(nowMs + periodMs)
   }
 
   #checkPeriodMs(): number {
@@ -93,6 +95,7 @@ export class Suspicions {
   }
 
   #arm(nowMs: number, suspicion: Suspicion): void {
+    if (suspicion.isDeclaredFailed) return suspicion.armAt(nowMs)
     if (suspicion.isShortened) return suspicion.arm(nowMs, this.#limits(certainMultiplierMax).minMs)
     const { options, table } = this.#state
     const needed = confirmationsNeeded(options.suspicionConfirmations, table.size)

@@ -16,9 +16,14 @@ import {
 import type { Admission } from '../core/admission.ts'
 import type { MembershipCounters } from '../core/counters.ts'
 import type { Effect, Formation, MembershipView, PacketAddress, Refusal } from '../core/effects.ts'
-import type { Member, MemberAddress, MemberChange, QuarantineStatus } from '../core/member.ts'
+import type {
+  Member,
+  MemberAddress,
+  MemberChange,
+  PortAnswer,
+  QuarantineStatus,
+} from '../core/member.ts'
 import { MembershipCore } from '../core/membership-core.ts'
-import type { PortAnswer } from '../core/port-checks.ts'
 import type { UserEvent } from '../core/user-events.ts'
 import type { MembershipOptions } from '../options.ts'
 import type {
@@ -348,7 +353,10 @@ export class MembershipService {
 
   /** Records that a member is alive because authenticated data from it has arrived on a connection. */
   linkActivity(nodeId: NodeId): void {
+    const { packetsSent } = this.#core.counters
     this.#core.linkActivity(this.#nowMs, nodeId)
+    // This runs often, and causes packets only for a member that is suspect or has failed.
+    if (this.#core.counters.packetsSent !== packetsSent) this.#perform()
   }
 
   /** Records a lost connection and probes the member immediately. */
