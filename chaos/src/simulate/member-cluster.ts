@@ -8,6 +8,7 @@ import {
   type UserEvent,
 } from '@nodosum/membership'
 import { type SimulatedHost, type SimulatedProcess, Simulation } from '@nodosum/testkit'
+import { cpuCostMs } from './event-loop.ts'
 import { FaultWindows } from './fault-windows.ts'
 import { Measurements } from './measurements.ts'
 import { MemberChecks } from './member-checks.ts'
@@ -129,6 +130,22 @@ export class MemberCluster implements MemberNodeEvents {
     this.measurements.hurts(this.nowMs, excused)
   }
 
+  /** Makes these hosts share `cores`, until the next call for them or until all faults end. */
+  limitCpu(hosts: readonly string[], cores: number): void {
+    const cpu = { cores, busy: 0 }
+    this.#excuses.touch(hosts, this.nowMs, null)
+    for (const host of hosts) {
+      const node = this.#nodeOn.get(host)
+      if (node !== undefined) node.loop.cpu = cpu
+    }
+  }
+
+  /** Gives the process on a host `count` packets that each take `costMs` of CPU time. */
+  burst(host: string, count: number, costMs: number): void {
+    const loop = this.#nodeOn.get(host)?.loop
+    for (let index = 0; index < count; index += 1) loop?.input(costMs, () => undefined)
+  }
+
   /** Ends all faults. */
   heal(): void {
     const isRemovedAt = (subject: string, observer: string): boolean =>
@@ -136,6 +153,7 @@ export class MemberCluster implements MemberNodeEvents {
     const ids = this.running.map(({ id }) => id)
     this.measurements.heals(ids, isRemovedAt)
     this.simulation.heal()
+    for (const { loop } of this.running) loop.cpu = null
     this.discoveryWorks = true
     this.#excuses.expire(this.nowMs)
   }
@@ -154,6 +172,7 @@ export class MemberCluster implements MemberNodeEvents {
     const { network } = this.simulation
     const isReached = network.reaches(process.host, host) && network.reaches(host, process.host)
     if (!isReached) return 'silent'
+    this.#nodeOn.get(host)?.loop.timer(() => undefined, cpuCostMs.portCheck)
     return this.simulation.host(host).isRunning ? 'open' : 'refused'
   }
 
@@ -212,6 +231,7 @@ export class MemberCluster implements MemberNodeEvents {
     const node = this.#nodeOn.get(host.name)
     if (node === undefined) return
     this.#nodeOn.delete(host.name)
+    node.loop.release()
     this.#unformed.delete(node.id)
     this.beliefs.ended(node.id)
     this.measurements.ended(node.id)

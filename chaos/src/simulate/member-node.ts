@@ -18,6 +18,7 @@ import type {
 import type { SimulatedPort, SimulatedProcess } from '@nodosum/testkit'
 import { MembershipCore } from '../../../packages/membership/src/core/membership-core.ts'
 import { rewrittenPacket } from '../../../packages/membership/test/rewritten-packet.ts'
+import { cpuCostMs, EventLoop } from './event-loop.ts'
 
 /** Options of a simulated node. */
 export interface MemberNodeOptions {
@@ -29,6 +30,8 @@ export interface MemberNodeOptions {
   readonly refuses: readonly string[]
   /** Interval of connection traffic to all known members; null for none. */
   readonly trafficEveryMs: number | null
+  /** Mean interval of requests to a random member, which replies; null for none. */
+  readonly requestEveryMs: number | null
   /** Whether it has a TCP port. The host accepts connections even while the process is paused. */
   readonly listens: boolean
   /** Whether it refutes suspicions with impossibly high incarnations. */
@@ -58,8 +61,12 @@ const gossipPort = 7_000
 /** Stands in for connections: traffic on this port is authenticated and proves that its sender is alive. */
 const trafficPort = 7_001
 const tcpPort = 7_002
+const requestPort = 7_003
+const replyPort = 7_004
 /** How long a connection attempt takes. */
 const roundTripMs = 2
+/** How long a connection attempt waits for a silent host. */
+const connectTimeoutMs = 1_000
 /** Sampling interval for event loop delay. */
 const loopDelayEveryMs = 1_000
 const snapshotFile = 'membership.json'
@@ -72,6 +79,7 @@ export class MemberNode {
   readonly process: SimulatedProcess
   readonly cluster: string
   readonly id: string
+  readonly loop: EventLoop
   readonly #port: SimulatedPort
   readonly #traffic: SimulatedPort
   readonly #events: MemberNodeEvents
@@ -86,6 +94,7 @@ export class MemberNode {
     this.id = options.nodeId
     this.#options = options
     this.#events = events
+    this.loop = new EventLoop(process.scheduler)
     this.#port = process.attach(gossipPort)
     this.#traffic = process.attach(trafficPort)
     const { refuses, speaks, listens } = options
@@ -109,14 +118,16 @@ export class MemberNode {
   start(): void {
     this.#port.onPacket = (bytes, from) => {
       this.#events.received(this, bytes.length + sealBytes)
-      this.act((core, nowMs) => core.handlePacket(nowMs, from, bytes))
+      this.loop.input(cpuCostMs.packet, () => {
+        this.act((core, nowMs) => core.handlePacket(nowMs, from, bytes))
+      })
     }
-    this.#traffic.onPacket = (id) =>
-      this.act((core, nowMs) => core.linkActivity(nowMs, utf8Decode(id) ?? ''))
+    this.#traffic.onPacket = (id) => this.loop.input(cpuCostMs.call, () => this.#linkActivity(id))
     this.#restore()
     this.#takeSamples()
     this.#watchLoop()
     if (this.#options.trafficEveryMs !== null) this.#talk(this.#options.trafficEveryMs)
+    if (this.#options.requestEveryMs !== null) this.#exchangeRequests(this.#options.requestEveryMs)
   }
 
   /** Runs an external call on the core. */
@@ -147,6 +158,7 @@ export class MemberNode {
   #one(effect: Effect): void {
     switch (effect.kind) {
       case 'send':
+        this.loop.charge(cpuCostMs.send)
         this.#events.sent(this, effect.bytes.length + sealBytes)
         return this.#port.send(this.#options.isLiar ? lie(effect.bytes) : effect.bytes, effect.to)
       case 'change':
@@ -177,10 +189,41 @@ export class MemberNode {
   }
 
   #checkPort({ check, address }: Effect & { kind: 'checkPort' }): void {
+    this.loop.charge(cpuCostMs.portCheck)
     this.process.scheduler.after(roundTripMs, () => {
       const answer = this.#events.portOf(this, address.host)
-      this.act((core, nowMs) => core.portChecked(nowMs, check, answer))
+      const report = (): void => this.act((core, nowMs) => core.portChecked(nowMs, check, answer))
+      if (answer === 'silent') this.#after(connectTimeoutMs, report)
+      else this.loop.timer(report)
     })
+  }
+
+  #after(delayMs: number, run: () => void): TimerHandle {
+    return this.process.scheduler.after(delayMs, () => this.loop.timer(run))
+  }
+
+  #linkActivity(id: Uint8Array): void {
+    this.act((core, nowMs) => core.linkActivity(nowMs, utf8Decode(id) ?? ''))
+  }
+
+  #exchangeRequests(everyMs: number): void {
+    const [requests, replies] = [this.process.attach(requestPort), this.process.attach(replyPort)]
+    const random = this.process.random.stream('requests')
+    const ownId = utf8Encode(this.id)
+    requests.onPacket = (id, { host }) =>
+      this.loop.input(cpuCostMs.call, () => {
+        this.#linkActivity(id)
+        requests.send(ownId, { host, port: replyPort })
+      })
+    replies.onPacket = (id) => this.loop.input(cpuCostMs.call, () => this.#linkActivity(id))
+    const request = (): void => {
+      const member = random.pick(this.core.members().slice(1))
+      const host = member?.addresses[0]?.host
+      const isPresent = member?.state === 'alive' || member?.state === 'suspect'
+      if (isPresent && host !== undefined) requests.send(ownId, { host, port: requestPort })
+      this.#after(everyMs * (0.5 + random.float()), request)
+    }
+    request()
   }
 
   /** Keeps a timer that fires early enough: most packets do not move the deadline forward. */
@@ -190,7 +233,7 @@ export class MemberNode {
     this.#timer?.cancel()
     this.#timerAtMs = atMs
     const delayMs = Math.max(1, atMs - this.process.scheduler.nowMs())
-    this.#timer = this.process.scheduler.after(delayMs, () => {
+    this.#timer = this.#after(delayMs, () => {
       this.#timerAtMs = Number.POSITIVE_INFINITY
       const isDue = this.core.nextDeadlineMs() <= this.process.scheduler.nowMs()
       if (isDue) this.core.tick(this.process.scheduler.nowMs())
@@ -200,20 +243,20 @@ export class MemberNode {
 
   #takeSamples(): void {
     const { options } = this.#options
-    const { random, scheduler } = this.process
+    const { random } = this.process
     const addresses = this.#events
       .discover(this.#options.seeds)
       .map((host) => ({ host, port: gossipPort }))
     this.act((core, nowMs) => core.join(nowMs, random.shuffle(addresses).slice(0, 3)))
     const isAlone = !this.core.isFormed || !this.#knowsOthers
     const periodMs = isAlone ? options.joinRetryMs : options.syncPeriodMs
-    scheduler.after(periodMs * (0.5 + random.float()), () => this.#takeSamples())
+    this.#after(periodMs * (0.5 + random.float()), () => this.#takeSamples())
   }
 
   #watchLoop(): void {
     const { scheduler } = this.process
     const dueMs = scheduler.nowMs() + loopDelayEveryMs
-    scheduler.after(loopDelayEveryMs, () => {
+    this.#after(loopDelayEveryMs, () => {
       this.act((core, nowMs) => core.loopDelayed(nowMs - dueMs))
       this.#watchLoop()
     })
@@ -226,7 +269,7 @@ export class MemberNode {
         continue
       this.#traffic.send(utf8Encode(this.id), { host, port: trafficPort })
     }
-    this.process.scheduler.after(everyMs, () => this.#talk(everyMs))
+    this.#after(everyMs, () => this.#talk(everyMs))
   }
 
   #persist(snapshot: MembershipSnapshot): void {

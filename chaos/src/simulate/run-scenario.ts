@@ -107,6 +107,12 @@ function take(cluster: MemberCluster, step: Step): Outcome {
       simulation.plan([{ atMs: 0, forMs: step.forMs, fault: step.fault }])
       return run(cluster, 0)
     }
+    case 'limit-cpu':
+      cluster.limitCpu(step.hosts, step.cores)
+      return safe(cluster)
+    case 'burst':
+      for (const host of step.hosts) cluster.burst(host, step.count, step.costMs)
+      return safe(cluster)
     case 'leave':
       for (const host of step.hosts) cluster.node(host)?.leave()
       return safe(cluster)
@@ -161,6 +167,7 @@ function start(cluster: MemberCluster, step: Extract<Step, { do: 'start' }>): Ou
       formation: { alone: alone.includes(host), expect },
       refuses: step.refuses ?? [],
       trafficEveryMs: step.trafficEveryMs ?? null,
+      requestEveryMs: step.requestEveryMs ?? null,
       listens: step.listens ?? false,
       speaks: step.speaks,
       isLiar: step.liars?.includes(host) ?? false,

@@ -25,6 +25,8 @@ export type Step =
       readonly liars?: readonly string[]
       /** Interval of connection traffic to all known members; default none. */
       readonly trafficEveryMs?: number
+      /** Mean interval of each node's requests to a random member; default none. */
+      readonly requestEveryMs?: number
       /** Whether the nodes have TCP ports, which refuse connections after the process exits; default false. */
       readonly listens?: boolean
     }
@@ -36,6 +38,15 @@ export type Step =
       readonly forMs: number | null
       /** Hosts that the fault allows to be declared dead; default the affected hosts. */
       readonly excuses?: readonly string[]
+    }
+  /** The hosts share this many cores until a `heal`. Their work takes time, and their input waits. */
+  | { readonly do: 'limit-cpu'; readonly hosts: readonly string[]; readonly cores: number }
+  /** Each host receives `count` packets at once that each take `costMs` of CPU time, like handshakes. */
+  | {
+      readonly do: 'burst'
+      readonly hosts: readonly string[]
+      readonly count: number
+      readonly costMs: number
     }
   /** The nodes leave gracefully and exit. */
   | { readonly do: 'leave'; readonly hosts: readonly string[] }

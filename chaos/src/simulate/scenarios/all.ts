@@ -3,6 +3,7 @@ import * as crashes from './crashes.ts'
 import * as news from './events.ts'
 import * as formation from './formation.ts'
 import * as networks from './networks.ts'
+import * as overload from './overload.ts'
 import * as slow from './slow.ts'
 import * as strangers from './strangers.ts'
 import { swarm } from './swarm.ts'
@@ -14,6 +15,7 @@ export const scenarios: ReadonlyMap<string, Scenario> = new Map(
     ...Object.values(crashes),
     ...Object.values(networks),
     ...Object.values(slow),
+    ...Object.values(overload),
     ...Object.values(news),
     ...Object.values(strangers),
     swarm,
