@@ -161,7 +161,7 @@ export const membershipOptions: OptionTable<MembershipOptions> = defineOptions({
       min: 0,
       max: 86_400_000,
       description:
-        'A member that repeatedly fails and returns is quarantined: it appears as failed until it has been back for this long. Quarantine normally starts with the second return. A first return is quarantined only if the member was sending packets but receiving none, it returns quickly, and at most 2 % of the members failed with it.',
+        'A member that repeatedly fails and returns is quarantined: it appears as failed until it has been back for this long. Quarantine normally starts with the second return; a failure of a member that was only slow does not count. A first return is quarantined only if the member was sending packets but receiving none, it returns quickly, and at most 2 % of the members failed with it.',
     }),
     quarantineMaxMs: duration({
       default: 30_000,

@@ -56,24 +56,26 @@ export class Liveness {
    * @param suspects the number of members that are suspect now
    */
   extends(nowMs: number, entry: Entry, suspicion: Suspicion, suspects: number): boolean {
-    const { delays, health } = this.#state
+    const { delays, health, options } = this.#state
     const ageMs = nowMs - suspicion.startedMs - suspicion.graceMs
     const { isDeclaredFailed, isProbeFailed, isShortened } = suspicion
+    const isReported = isDeclaredFailed || isShortened
     const isRefused = entry.port === 'refused' && entry.isPortReachable
     if (isDeclaredFailed && (isRefused || ageMs >= overruleMultiple * this.#longestMs)) return false
     if (entry.isAliveByTraffic(nowMs, this.#freshMs(entry))) return true
     if (!this.#ports.canCheck(entry)) return false
-    if ((isProbeFailed || isDeclaredFailed || isShortened) && !this.#ports.mayBeOpen(entry))
+    if ((isProbeFailed || isReported) && !this.#ports.mayBeOpen(entry))
       return false
     // Packets other than acks do not prove that the member receives any, so they count for a limited time.
     if (this.#isSending(nowMs, entry) && ageMs < this.#longestMs) return true
-    // Only the watchers learn of the traffic that other nodes receive. And many suspects at once are the
-    // first sign of an overloaded cluster, before any delay has been measured.
-    const isUndecided = !this.#state.watches(entry) || suspects >= slowMembersMin
-    if (isUndecided && !isDeclaredFailed && !isShortened && ageMs < this.#longestMs) return true
-    const slowMs = suspicionDelayMultiple * delays.expected(nowMs, entry)
-    suspicion.allowedMs = Math.max(suspicion.allowedMs, slowMs)
-    return ageMs < Math.min(suspicion.allowedMs, this.#longestMs * health.multiplier)
+    // Only the watchers learn of the traffic that other nodes receive, so the others wait for their verdict.
+    if (!isReported && ageMs < this.#longestMs && !this.#state.watches(entry)) return true
+    const delayMs = delays.expected(nowMs, entry)
+    // Many suspects at once are the first sign of an overloaded cluster, before long delays are measured.
+    const crowdMs = suspects >= slowMembersMin ? suspects * options.suspicionMinMs : 0
+    suspicion.allowedMs = Math.max(suspicion.allowedMs, suspicionDelayMultiple * delayMs, crowdMs)
+    const limitMs = this.#longestMs * (delayMs > 0 ? health.multiplier : 1)
+    return ageMs < Math.min(suspicion.allowedMs, limitMs)
   }
 
   /** Whether the member, which is about to return, was running all the time that it counted as failed. */

@@ -31,7 +31,7 @@ export class Suspicion {
   isProbeFailed = false
   /** Whether the deadline has passed, and the suspicion continues because the member seems only slow. */
   isExtended = false
-  /** How long the suspicion may last because of the delays seen since it began. */
+  /** How long the suspicion may last because of the signs of overload seen since it began. */
   allowedMs = 0
   /** Whether the minimum timeout applies regardless of confirmations. */
   isShortened = false
