@@ -84,19 +84,23 @@ function batchesOf(cells: readonly Cell[], cores: number): Cell[][] {
   return batches
 }
 
-/** Runs cells side by side. None measures while the processes of another are starting. */
+/** Starts the cells one at a time, and then measures them side by side. */
 async function runBatch(
   batch: readonly Cell[],
   plan: (cell: Cell) => CellRun,
 ): Promise<CellResult[]> {
   const allWarm = Promise.withResolvers<void>()
-  let warming = batch.length
-  const whenWarm = (): Promise<void> => {
-    warming -= 1
-    if (warming === 0) allWarm.resolve()
-    return allWarm.promise
+  const runs: Promise<CellResult>[] = []
+  for (const cell of batch) {
+    const warm = Promise.withResolvers<void>()
+    const run = runCell(cell, plan(cell), () => {
+      warm.resolve()
+      return allWarm.promise
+    })
+    runs.push(run)
+    await Promise.race([warm.promise, Promise.allSettled([run])])
   }
-  const runs = batch.map((cell) => runCell(cell, plan(cell), whenWarm).finally(allWarm.resolve))
+  allWarm.resolve()
   // If one fails, wait for the others too, so that no process is leaked.
   await Promise.allSettled(runs)
   return await Promise.all(runs)
