@@ -119,7 +119,7 @@
   requirement: every timeout is a documented option
   status: partial
   where: packages/nodosum/src/config/node-schema.ts
-  note: "The timeouts for joining, probing, dialing, replacing, sending, draining and closing are options. These are fixed: 1 s for a UDP response before TCP is tried; 1 s for a TCP connect; 5 s for a gossip key comparison; 5 s until a missing membership event counts as lost; 10 s for a QUIC Retry token; the hold times between transport moves."
+  note: "The timeouts for joining, probing, dialing, replacing, sending, draining and closing are options. These are fixed: 1 s for a UDP response before TCP is tried; 1 s for a TCP connect; 10 s between probes of a busy member's host; 5 s for a gossip key comparison; 5 s until a missing membership event counts as lost; 10 s for a QUIC Retry token; the hold times between transport moves."
   docs: [docs/options.md]
 - id: 1.4.2
   requirement: every buffer, queue and window size is a documented option
@@ -299,7 +299,7 @@
   requirement: "self-healing: rejoin, reconnect, replace stalled connections, restart failed workers, all counted"
   status: done
   where: packages/nodosum/src/wiring/wire-layers.ts
-  note: Nodes rejoin, sessions reconnect, stalled connections are replaced, the membership file is rewritten, and the store's writer thread is restarted.
+  note: Nodes rejoin, sessions reconnect, stalled connections are replaced unless their peer is only busy, the membership file is rewritten, and the store's writer thread is restarted.
   tests:
     - packages/nodosum/test/shutdown.slow.test.ts
     - packages/nodosum/test/startup.test.ts
@@ -307,6 +307,7 @@
     - packages/nodosum/test/broken-connections.test.ts
     - packages/streams/test/driver/resuming.test.ts
     - packages/nodosum/test/stalls.test.ts
+    - packages/transport/test/driver/pool-busy-peers.test.ts
     - packages/membership/test/driver/snapshot-writer.test.ts
     - packages/nodosum/test/stored-messages.test.ts
 - id: 2.5.1
