@@ -17,7 +17,7 @@ export interface FailureProbesDependencies {
   readonly logger: Logger
   readonly counters: PoolCounters
   /** Returns null if the pool cannot detect a busy peer. */
-  readonly watch: (peer: NodeId) => ProcessWatch | null
+  readonly watch: (peer: NodeId, isKnownSlow: boolean) => ProcessWatch | null
   /** Closes the connection immediately. */
   readonly abandon: (pooled: PooledConnection, error: NodosumError) => void
 }
@@ -95,10 +95,7 @@ export class FailureProbes {
   }
 
   #add(pooled: PooledConnection, stall: Stall | null, watch: ProcessWatch | undefined): Probe {
-    const { scheduler, settings } = this.#dependencies
-    const { stallTimeoutMs, probeTimeoutMs } = settings
-    const sinceResumedMs = scheduler.nowMs() - (this.#resumedMs.get(pooled) ?? -Infinity)
-    const isRecovering = sinceResumedMs < recoveryFactor * stallTimeoutMs
+    const { stallTimeoutMs, probeTimeoutMs } = this.#dependencies.settings
     const probe: Probe = {
       pooled,
       stall,
@@ -106,7 +103,7 @@ export class FailureProbes {
       watch,
       timer: null,
       silentPolls: 0,
-      graceMs: isRecovering ? stallTimeoutMs - probeTimeoutMs : 0,
+      graceMs: this.#isRecovering(pooled) ? stallTimeoutMs - probeTimeoutMs : 0,
       wasBusy: false,
     }
     this.#probes.set(pooled, probe)
@@ -114,8 +111,15 @@ export class FailureProbes {
     return probe
   }
 
-  #watch({ peer }: PooledConnection): ProcessWatch | null {
-    return peer === null ? null : this.#dependencies.watch(peer)
+  #isRecovering(pooled: PooledConnection): boolean {
+    const { scheduler, settings } = this.#dependencies
+    const resumedMs = this.#resumedMs.get(pooled) ?? Number.NEGATIVE_INFINITY
+    return scheduler.nowMs() - resumedMs < recoveryFactor * settings.stallTimeoutMs
+  }
+
+  #watch(pooled: PooledConnection): ProcessWatch | null {
+    const { peer } = pooled
+    return peer === null ? null : this.#dependencies.watch(peer, this.#isRecovering(pooled))
   }
 
   #ping(probe: Probe): void {

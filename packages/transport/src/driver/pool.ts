@@ -176,7 +176,7 @@ export class ConnectionPool {
       settings,
       scheduler,
       counters: this.#counters,
-      watch: (peer: NodeId) => this.#watch(peer),
+      watch: (peer: NodeId, isKnownSlow = false) => this.#watch(peer, isKnownSlow),
     }
     this.#probes = new FailureProbes({ ...watching, logger, abandon })
     this.#holds = new DialHolds({ ...watching, random })
@@ -405,7 +405,7 @@ export class ConnectionPool {
     return this.isSuspected?.(peer) === true
   }
 
-  #watch(peer: NodeId): ProcessWatch | null {
+  #watch(peer: NodeId, isKnownSlow: boolean): ProcessWatch | null {
     const { watchPort, relayed, addressesOf } = this.#dependencies
     if (watchPort === undefined) return null
     const [first] = relayed?.mayProbe(peer) === false ? [] : addressesOf(peer)
@@ -416,6 +416,7 @@ export class ConnectionPool {
       watchPort,
       address,
       isSuspected: () => this.isSuspected?.(peer) ?? true,
+      isKnownSlow,
       isRelayed: relayed !== undefined,
     })
   }

@@ -12,6 +12,8 @@ export interface ProcessWatchDependencies {
   readonly address: HostPort | undefined
   /** Whether the cluster gets no response from the peer either. */
   readonly isSuspected: () => boolean
+  /** Whether the peer was busy a moment ago. A failure detector is then slow to suspect it again. */
+  readonly isKnownSlow: boolean
   /** Whether the peer is reached through relays, so that a silent host is to be expected. */
   readonly isRelayed: boolean
 }
@@ -70,11 +72,11 @@ export class ProcessWatch {
 
   /** Advances the limits by the time for which this node has listened. */
   advance(elapsedMs: number): void {
-    const { settings, isSuspected } = this.#dependencies
+    const { settings, isSuspected, isKnownSlow } = this.#dependencies
     const { stallTimeoutMs, probeTimeoutMs } = settings
     this.#ageMs += elapsedMs
     this.#latestAgeMs += elapsedMs
-    this.#unsuspectedMs = isSuspected() ? 0 : this.#unsuspectedMs + elapsedMs
+    this.#unsuspectedMs = isKnownSlow || isSuspected() ? 0 : this.#unsuspectedMs + elapsedMs
     const unsuspectedMaxMs = Math.max(probeTimeoutMs, stallTimeoutMs - probeTimeoutMs)
     this.#isOver ||=
       this.#ageMs >= busyLimitFactor * stallTimeoutMs || this.#unsuspectedMs >= unsuspectedMaxMs

@@ -84,6 +84,19 @@ describe('a silent connection', () => {
     expect(use.abandonedWith).toHaveLength(1)
   })
 
+  it('stays open during a second pause, even if the peer is not suspected this time', async () => {
+    const { world, peer, resume, connectSilently } = worldWith('paused')
+    const { connection, use } = await connectSilently()
+    world.pool.probe(a)
+    await pass(world, 3_000)
+    resume()
+    connection.receivedBytes += 1
+    await pass(world, 1_000)
+    Object.assign(peer, { behaviour: 'paused', isSuspected: false })
+    await pass(world, 20_000)
+    expect(use.abandonedWith).toEqual([])
+  })
+
   it('is closed once a later probe passes a proxy that has lost the first', async () => {
     const { world, peer, connectSilently } = worldWith('paused')
     const { use } = await connectSilently()
