@@ -9,6 +9,8 @@ const screeningTurns = 3
  * dialers that timed out while this process was busy.
  */
 export function screen(raw: Socket, onOpen: () => void): void {
+  // A connection that was reset has no address. Reading from it would only create an error.
+  if (raw.remoteAddress === undefined) return void raw.destroy()
   const chunks: Buffer[] = []
   const collect = (chunk: Buffer): void => {
     // A dialer sends one small message and then waits. Leave anything more in the socket.
