@@ -17,10 +17,10 @@ const sharedAddress =
   'hundreds of processes can share an address, on one large host or behind one NAT'
 
 const dialedByAll =
-  'up to 999 peers dial a restarted process at once; it connects in 1.7 s instead of 4.3 s'
+  'up to 999 peers dial a restarted process at once; the base defaults admit 200, and then 60 a second'
 
 const dialsAll =
-  'the process with the lowest id dials all others; the base defaults reject 727 dials and take 8 s'
+  'the process with the lowest id dials all others; the base defaults reject 727 dials, and pace the rest at 30 a second'
 
 function forEachPath(
   paths: readonly string[],
