@@ -248,11 +248,11 @@ export function serverOf(subject: string): Server | null {
  */
 export function casesWithBaseline(release: string): Case[] {
   const facade = join(release, 'packages/nodosum')
-  // Pairs run the sources of both versions.
-  const entry = encodeURIComponent(join(facade, 'src/index.ts'))
   const baselines = [
     ...['quic', 'h2'].flatMap((subject) =>
-      casesOf(`baseline-${subject}`, ours, { subject: `${subject}?entry=${entry}` }),
+      casesOf(`baseline-${subject}`, ours, {
+        subject: `${subject}?release=${encodeURIComponent(facade)}`,
+      }),
     ),
     ...restCases('baseline-', pathToFileURL(join(facade, 'dist/index.js')).href),
   ]
@@ -315,7 +315,7 @@ function worksOf(subject: string): string[] {
 }
 
 /** Scales the duration of a workload, if it has one. */
-export function shortened(work: Work, share: number): Work {
+export function scaled(work: Work, share: number): Work {
   return 'ms' in work ? { ...work, ms: work.ms * share } : work
 }
 

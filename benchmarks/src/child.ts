@@ -12,6 +12,8 @@ interface Failure {
 }
 
 interface ChildOptions {
+  /** Loads the built packages, as users do, instead of their sources. Call `buildPackages()` first. */
+  readonly isBuilt: boolean
   /** A command that runs Node.js in its place, such as `ip netns exec NAME`. */
   readonly prefix?: readonly string[] | undefined
   /** Variables in addition to the inherited ones. */
@@ -26,15 +28,15 @@ export class Child<
   readonly #name: string
   readonly #process: ChildProcess
 
-  /** @param script a file in this folder; a JavaScript file loads the built packages, as users do */
+  /** @param script a path relative to this folder */
   constructor(
     name: string,
     script: string,
     args: readonly string[],
-    { prefix = [], env }: ChildOptions = {},
+    { isBuilt, prefix = [], env }: ChildOptions,
   ) {
     this.#name = name
-    const flags = script.endsWith('.ts') ? ['-C', 'nodosum-source'] : []
+    const flags = isBuilt ? [] : ['-C', 'nodosum-source']
     const [execPath, ...execArgv] = [...prefix, process.execPath, ...flags]
     this.#process = fork(join(import.meta.dirname, script), args, {
       execPath,

@@ -120,13 +120,16 @@ const chosen = withoutUnavailableLinks(cases.filter(isChosen)).map((one) =>
   flags.brief ? { ...one, work: brief(one.work) } : one,
 )
 if (chosen.some(({ isPeer }) => isPeer)) installPeers()
-if (chosen.some(({ work }) => builtKinds.includes(work.kind))) buildPackages()
+// Goals and the headline are about the code that users run, which also starts faster.
+const isBuilt = isPaired && !flags.profile
+if (isBuilt || chosen.some(({ work }) => builtKinds.includes(work.kind))) buildPackages()
 const results: CaseResult[] = []
 const groups = Map.groupBy(chosen, ({ group, subject }) => (flags.brief ? subject : group))
 for (const group of groups.values()) {
   const options = {
     schedule: scheduleOf(group, { isBrief: flags.brief, isPaired, rounds: flags.rounds }),
     isBrief: flags.brief,
+    isBuilt,
     profiles: flags.profile ? join(root, '.nodosum/profiles') : null,
     progress,
     failed,

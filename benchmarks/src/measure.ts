@@ -1,7 +1,7 @@
 /** Runs compared cases in interleaved rounds, so that machine noise affects all of them equally. */
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { brief, type Case, shortened } from './cases.ts'
+import { brief, type Case, scaled } from './cases.ts'
 import { clusterRound } from './cluster.ts'
 import { Pair, type Round } from './pair.ts'
 import { topFunctions } from './profile.ts'
@@ -14,6 +14,8 @@ export interface MeasureOptions {
   readonly schedule: Schedule
   /** Smoke test: only checks that the cases run. */
   readonly isBrief: boolean
+  /** Whether pairs run the built packages instead of their sources. */
+  readonly isBuilt: boolean
   /** The folder for the CPU profiles of an extra round. */
   readonly profiles: string | null
   progress(text: string): void
@@ -21,6 +23,8 @@ export interface MeasureOptions {
 }
 
 const functionsShown = 25
+/** After one second, requests are still a tenth slower than they will be. */
+const warmUpRounds = 1.5
 /** `auto` starts on QUIC. A link that has not moved to HTTP/2 after this much load is measured as it is. */
 const moveMsMax = 12_000
 /** Gossip uses UDP whichever transport carries the messages. */
@@ -50,7 +54,7 @@ export async function measure(
 /** Starts the processes of all cases, runs their rounds, and stops them. */
 async function runRounds(
   running: readonly Running[],
-  { schedule, isBrief, profiles, progress, failed }: MeasureOptions,
+  { schedule, isBrief, isBuilt, profiles, progress, failed }: MeasureOptions,
 ): Promise<void> {
   const pairs = new Map<string, Pair>()
   const forEach = async (
@@ -72,7 +76,7 @@ async function runRounds(
       if (work.kind === 'cluster' || work.kind === 'start') return
       // Process start-up dominates a brief run, so there the cases of a subject share their processes.
       const key = isBrief ? `${subject} ${link}` : name
-      run.pair = pairs.get(key) ?? (await Pair.start(subject, link))
+      run.pair = pairs.get(key) ?? (await Pair.start(subject, { link, isBuilt }))
       pairs.set(key, run.pair)
       await run.pair.round(brief(warmUpWork(work)))
       if (!isBrief) await warmUp(run.pair, run.one)
@@ -81,7 +85,7 @@ async function runRounds(
       // The order alternates, so that no case always inherits the garbage collection of the same neighbour.
       await forEach(at % 2 === 0 ? running : running.toReversed(), async (run) => {
         const { one, done } = run
-        const result = await roundOf(run, shortened(one.work, schedule.length))
+        const result = await roundOf(run, scaled(one.work, schedule.length))
         done.push(result)
         const value = Number(valueOfRound(one, result).toPrecision(4)).toLocaleString('en')
         const round = `${done.length}/${schedule.starts * schedule.rounds}`
@@ -108,7 +112,7 @@ async function warmUp(pair: Pair, { subject, work: measured }: Case): Promise<vo
     const { udpPercent = 0 } = (await pair.round(work)).more
     if (udpPercent < gossipPercentMax) break
   }
-  await pair.round(work)
+  await pair.round(scaled(work, warmUpRounds))
 }
 
 /** Sending one at a time makes too few calls for the JIT to optimise them, and open-loop rounds are long. */

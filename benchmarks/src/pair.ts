@@ -23,6 +23,13 @@ export interface Round extends Omit<Sent, 'startedNs' | 'endedNs'> {
 /** Saves each process the stripping of types, which takes longer than a round. */
 const env = { NODE_COMPILE_CACHE: join(import.meta.dirname, '../../.nodosum/compile-cache') }
 
+interface PairOptions {
+  /** Joins the processes. Without it, they use loopback. */
+  readonly link?: LinkKind | undefined
+  /** Runs the built packages instead of their sources. */
+  readonly isBuilt?: boolean
+}
+
 /** Two processes that run one subject. */
 export class Pair {
   readonly #directory = mkdtempSync(join(tmpdir(), 'nodosum-benchmark-'))
@@ -33,20 +40,23 @@ export class Pair {
   #isInside = false
   #sentInAll = 0
 
-  private constructor(subject: string, network: Network | null) {
+  private constructor(subject: string, network: Network | null, isBuilt: boolean) {
     const start = (role: string, side: number): Child<Command, Reply> => {
       const host = network === null ? [] : [network.hostOf(side, 0)]
       const args = [subject, role, this.#directory, ...host]
-      return new Child(subject, 'pair-process.ts', args, { prefix: network?.enter(side), env })
+      return new Child(subject, 'pair-process.ts', args, {
+        isBuilt,
+        prefix: network?.enter(side),
+        env,
+      })
     }
     this.#network = network
     this.#receiver = start('receiver', 0)
     this.#sender = start('sender', 1)
   }
 
-  /** @param link joins the processes; without it, they use loopback */
-  static async start(subject: string, link?: LinkKind): Promise<Pair> {
-    const pair = new Pair(subject, link === undefined ? null : openLink(link))
+  static async start(subject: string, { link, isBuilt = false }: PairOptions = {}): Promise<Pair> {
+    const pair = new Pair(subject, link === undefined ? null : openLink(link), isBuilt)
     try {
       const [{ address }] = await Promise.all([
         pair.#receiver.reply('ready'),

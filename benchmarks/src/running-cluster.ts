@@ -48,7 +48,7 @@ export class RunningCluster {
     const script = isBuilt ? '../dist/cluster-process.js' : 'cluster-process.ts'
     const ids = Array.from({ length: nodes }, (_, at) => `node-${at + 1}`)
     const entry = variant?.entry ?? 'nodosum'
-    this.members = new Map(ids.map((id) => [id, new Child(id, script, [id, entry])]))
+    this.members = new Map(ids.map((id) => [id, new Child(id, script, [id, entry], { isBuilt })]))
     for (const member of this.members.values()) {
       member.on('declared-failed', ({ nodeId }) => {
         if (!this.#isStopping) onFalseDeath?.(nodeId)

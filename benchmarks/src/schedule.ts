@@ -22,7 +22,7 @@ const precise: Schedule = { ...short, starts: 5 }
 const pairedSchedules: Readonly<Record<string, Schedule>> = {
   oneway: precise,
   'request-64': precise,
-  'object-64': { ...short, starts: 3 },
+  'object-64': short,
   latency: { starts: 1, rounds: 7, length: 0.2 },
   idle: { ...standard, rounds: 7 },
   start: { ...standard, rounds: 21 },

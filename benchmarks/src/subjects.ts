@@ -7,15 +7,16 @@ type Settings = Readonly<Record<string, string>>
 type Load = (settings: Settings, host?: string) => Promise<Subject>
 
 const subjects: Readonly<Record<string, Load>> = {
-  // The whole messaging layer; `entry` is the index file of another version of it.
+  // The whole messaging layer; `release` is the folder of another version of it.
   auto: async (_, host) => (await import('./whole-node.ts')).nodesOver('auto', { host }),
-  quic: async ({ entry }, host) =>
-    (await import('./whole-node.ts')).nodesOver('quic', { entry, host }),
+  quic: async ({ release }, host) =>
+    (await import('./whole-node.ts')).nodesOver('quic', { release, host }),
   'h2-scraped': async () =>
     (await import('./whole-node.ts')).nodesOver('h2', { monitor: 'prometheus' }),
   'h2-watched': async () =>
     (await import('./whole-node.ts')).nodesOver('h2', { monitor: 'dashboard' }),
-  h2: async ({ entry }, host) => (await import('./whole-node.ts')).nodesOver('h2', { entry, host }),
+  h2: async ({ release }, host) =>
+    (await import('./whole-node.ts')).nodesOver('h2', { release, host }),
   'h2-traced': async () => {
     const { NodeTracerProvider } = await import('@opentelemetry/sdk-trace-node')
     new NodeTracerProvider().register()

@@ -1,5 +1,6 @@
 /** Full nodes, as created by `createNode`. */
 import { fork } from 'node:child_process'
+import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Node, NodeOptions } from 'nodosum'
@@ -21,8 +22,8 @@ const scrapeEveryMs = 1_000
 export type Monitor = 'prometheus' | 'dashboard'
 
 interface NodeSettings {
-  /** The package's index file; without it, the workspace's own. */
-  readonly entry?: string | undefined
+  /** The folder of another version of the package `nodosum`. */
+  readonly release?: string | undefined
   readonly monitor?: Monitor
   /** This process's address on a link; without it, the nodes use loopback. */
   readonly host?: string | undefined
@@ -39,10 +40,14 @@ const linkPort = 6969
 
 export function nodesOver(
   transport: Transport,
-  { entry, monitor, host }: NodeSettings = {},
+  { release, monitor, host }: NodeSettings = {},
 ): Subject {
-  const load = async (): Promise<Nodosum> =>
-    entry === undefined ? import('nodosum') : import(pathToFileURL(entry).href)
+  const load = async (): Promise<Nodosum> => {
+    if (release === undefined) return import('nodosum')
+    // The package's exports choose its sources or its build, as they do for the workspace's.
+    const entry = createRequire(join(release, 'package.json')).resolve('nodosum')
+    return import(pathToFileURL(entry).href)
+  }
   const contractOf = ({ contract, request }: Nodosum) =>
     contract('benchmark-notes', { echo: request({ input: Note, output: Note }) })
   const optionsOf = async (

@@ -5,7 +5,7 @@ import { Pair } from '../src/pair.ts'
 it('QUIC over the link sends a request of 16 KiB in packets of at most 1,500 bytes', async () => {
   requireNamespaces('joined networks')
   requireAbilities('binding of QUIC')
-  const pair = await Pair.start('quic', 'offload')
+  const pair = await Pair.start('quic', { link: 'offload' })
   onTestFinished(() => pair.close())
   const { count, more } = await pair.round({ kind: 'request', ms: 200, bytes: 16_384, inFlight: 4 })
   expect(count).toBeGreaterThan(0)
