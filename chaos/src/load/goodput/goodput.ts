@@ -64,7 +64,8 @@ function planCell(cell: Cell, options: GoodputOptions, isBrief: boolean): CellRu
   const slowNode = { load: slowNodeLoad, forMs: 4 * stepMs }
   return {
     steps: cell.slowdown === undefined ? [...curve, recovery] : [slowNode],
-    warmUpRequests: isBrief ? 1 : 4_000,
+    // The shorter the handler, the more the speed of the request path matters.
+    warmUpRequests: isBrief ? 1 : Math.max(200, 2_000 / cell.main.ms),
     capacityForMs: isBrief ? 1_000 : 3_000,
     transport,
     throttle,
