@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { quantileMs } from '../../src/core/latency.ts'
-import { isPoorLink } from '../../src/core/link-history.ts'
+import { isPoorLink, LinkHistory } from '../../src/core/link-history.ts'
 import { mergePatch } from '../../src/core/merge-patch.ts'
 import { retainedS, SampleRing } from '../../src/core/sample-ring.ts'
 import { packSamples, unpackSamples } from '../../src/core/sample-transfer.ts'
@@ -88,5 +88,16 @@ describe('a link', () => {
     ['not measured', { ...good, rttMs: null, usualRttMs: null, lost: null }, false],
   ])('%s: poor is %s', (_, link, expected) => {
     expect(isPoorLink(link)).toBe(expected)
+  })
+
+  it('no longer shows the loss of QUIC once it uses HTTP/2', () => {
+    const history = new LinkHistory()
+    const shared = { rttMs: 1, sentMessages: 0, problem: null }
+    const quic = { ...shared, kind: 'quic', sentPackets: 10_000, lostPackets: 500 }
+    const h2 = { ...shared, kind: 'h2', sentPackets: null, lostPackets: null }
+    history.note({ peer: quic })
+    expect(history.reportOf('peer', quic).lost).toBe(0.05)
+    history.note({ peer: h2 })
+    expect(history.reportOf('peer', h2).lost).toBeNull()
   })
 })

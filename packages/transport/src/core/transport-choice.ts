@@ -89,11 +89,17 @@ export class QuicChoice implements TransportChoice {
 /** A silence this long looks like a TCP retransmission timeout, which takes at least 200 ms on Linux. */
 const stallMs = 150
 
-/** An acknowledgement takes several turns of both event loops, so turns this long can explain a stall. */
-const explainingLagMs = 40
+/** The interval of the timer whose lateness measures the lag. A turn can be this much longer than the lag. */
+export const lagTimerMs = 25
+
+/** An acknowledgement can take this many turns of the two event loops. */
+const turnsPerAcknowledgement = 3
 
 /** A stall and its cause can appear this far apart, because the two ends sample independently. */
 const sampleSkewMs = 750
+
+/** Bounds the samples kept for that time, in case a peer sends a flood of them. */
+const explanationsMax = 16
 
 /** Loss hurts once this many stalls fall within this time. At 1 % loss, TCP repairs most losses without one. */
 const hurting = { stalls: 2, withinMs: 60_000 }
@@ -108,9 +114,10 @@ const sampledBytesPerSecond = 32_768
 export class H2Choice implements TransportChoice {
   readonly watchMs: number = 15_000
   shouldMove = false
-  /** When the stall was reported that a later sample may still explain; null if there is none. */
-  #pendingMs: number | null = null
-  #explainedUntilMs = Number.NEGATIVE_INFINITY
+  /** The stall that a later sample may still explain. */
+  #pending: { readonly atMs: number; readonly silenceMs: number } | null = null
+  /** For each recent sample, the longest silence that its process could have caused. */
+  #explanations: readonly { readonly atMs: number; readonly silenceMs: number }[] = []
   readonly #sampledMs = { self: Number.NEGATIVE_INFINITY, peer: Number.NEGATIVE_INFINITY }
   /** The times of the latest unexplained stalls. */
   #stallsMs: readonly number[] = []
@@ -121,16 +128,22 @@ export class H2Choice implements TransportChoice {
 
   observe(end: 'self' | 'peer', sample: PathSample, nowMs: number): void {
     this.#sampledMs[end] = nowMs
-    if (sample.lagMs >= explainingLagMs || sample.wasPaused) {
-      this.#explainedUntilMs = nowMs + sampleSkewMs
-      this.#pendingMs = null
-    }
+    const silenceMs = sample.wasPaused
+      ? Number.POSITIVE_INFINITY
+      : turnsPerAcknowledgement * (sample.lagMs + lagTimerMs)
+    this.#explanations = [...this.#explanations, { atMs: nowMs, silenceMs }]
+      .filter(({ atMs }) => nowMs - atMs <= sampleSkewMs)
+      .slice(-explanationsMax)
+    const explainedMs = Math.max(...this.#explanations.map((one) => one.silenceMs))
+    if (this.#pending !== null && this.#pending.silenceMs <= explainedMs) this.#pending = null
     const bothSampledMs = Math.min(this.#sampledMs.self, this.#sampledMs.peer)
-    if (this.#pendingMs !== null && bothSampledMs >= this.#pendingMs + sampleSkewMs) {
-      this.#stallsMs = [...this.#stallsMs, this.#pendingMs].slice(-hurting.stalls)
-      this.#pendingMs = null
+    if (this.#pending !== null && bothSampledMs >= this.#pending.atMs + sampleSkewMs) {
+      this.#stallsMs = [...this.#stallsMs, this.#pending.atMs].slice(-hurting.stalls)
+      this.#pending = null
     }
-    if (sample.silenceMs >= stallMs && nowMs > this.#explainedUntilMs) this.#pendingMs ??= nowMs
+    if (sample.silenceMs >= stallMs && sample.silenceMs > explainedMs) {
+      this.#pending ??= { atMs: nowMs, silenceMs: sample.silenceMs }
+    }
     const recent = this.#stallsMs.filter((atMs) => nowMs - atMs <= hurting.withinMs)
     this.shouldMove = recent.length === hurting.stalls
   }

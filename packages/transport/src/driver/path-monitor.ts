@@ -3,6 +3,7 @@ import type { TransportKind } from '../core/dial-plan.ts'
 import { MovePacer } from '../core/move-limits.ts'
 import {
   H2Choice,
+  lagTimerMs,
   overloadLagMs,
   QuicChoice,
   type TransportChoice,
@@ -22,8 +23,6 @@ export interface PathMonitorDependencies {
   readonly move: (pooled: PooledConnection, isOverloaded: boolean) => void
 }
 
-/** The interval of the timer whose lateness measures the lag of the event loop. */
-const tickMs = 50
 const reportIntervalMs = 500
 
 /** An empty report asks the peer to start sampling. */
@@ -146,14 +145,14 @@ export class PathMonitor {
     if (this.#timer !== null) return
     this.#tickedMs = nowMs
     this.#reportedMs = nowMs
-    this.#timer = this.#dependencies.scheduler.after(tickMs, this.#tick)
+    this.#timer = this.#dependencies.scheduler.after(lagTimerMs, this.#tick)
   }
 
   readonly #tick = (): void => {
     const { scheduler } = this.#dependencies
     const nowMs = scheduler.nowMs()
-    this.#timer = scheduler.after(tickMs, this.#tick)
-    this.#lagMs = Math.max(this.#lagMs, nowMs - this.#tickedMs - tickMs)
+    this.#timer = scheduler.after(lagTimerMs, this.#tick)
+    this.#lagMs = Math.max(this.#lagMs, nowMs - this.#tickedMs - lagTimerMs)
     this.#tickedMs = nowMs
     for (const path of this.#watched) {
       if (path.pooled.state === 'closing' || nowMs > path.watchUntilMs) this.#watched.delete(path)

@@ -99,6 +99,11 @@ describe('an HTTP/2 connection', () => {
     expect(feeder(new H2Choice())(600_000, self, peer)).toBeNull()
   })
 
+  it('moves if a stall is far longer than slow turns of the event loop can explain', () => {
+    expect(feeder(new H2Choice())(9_000, stall, { lagMs: 60 })).toBeNull()
+    expect(feeder(new H2Choice())(9_000, { silenceMs: 400 }, { lagMs: 60 })).not.toBeNull()
+  })
+
   it('discounts a stall whose cause is reported one sample earlier or later', () => {
     const feed = feeder(new H2Choice())
     for (let round = 0; round < 5; round++) {
