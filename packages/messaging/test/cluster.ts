@@ -8,6 +8,7 @@ import {
   NodosumError,
   newBootId,
   parseNodeId,
+  type Scheduler,
   seededRandom,
   silentLogger,
 } from '@nodosum/kernel'
@@ -67,7 +68,7 @@ export class TestNode {
       self: { nodeId: this.id, bootId: this.bootId },
       sessions,
       directory,
-      scheduler: cluster.scheduler,
+      scheduler: cluster.nodeScheduler,
       random: random.stream(id),
       logger,
       options: messagingOptions.parse(options),
@@ -93,6 +94,8 @@ export class TestNode {
 /** Nodes connected in memory. Simulated time advances only when the test advances it. */
 export class TestCluster {
   readonly scheduler: SimulatedScheduler = simulatedScheduler({ turns: 'real' })
+  /** The scheduler of the nodes that are created next. */
+  nodeScheduler: Scheduler = this.scheduler
   readonly nodes: Map<string, TestNode> = new Map()
   /** Per-node overrides of the membership view, for tests in which views differ. */
   readonly viewOf: Map<string, { candidates(application: string): readonly NodeId[] }> = new Map()

@@ -19,6 +19,7 @@ export interface ApplicationStats {
   readonly requestsRunning: number
   readonly streamsRunning: number
   readonly requestsWaiting: number
+  readonly requestsShed?: number | undefined
   readonly denied?: { readonly refused: number; readonly dryRun: number } | undefined
   readonly errorBudget: { readonly burn: number }
   readonly peerErrorBudgets: readonly { readonly peer: string; readonly burn: number }[]

@@ -4,10 +4,11 @@ import type { Scheduler } from '@nodosum/kernel'
 const sampleIntervalMs = 10
 
 /** An interval with less busy time than this had only short turns, which harm no other work. */
-const blockedMinMs = 15
+const blockedMinMs = 25
 
 /** The state of the event loop since the previous sample. */
 export interface LoopSample {
+  readonly nowMs: number
   readonly elapsedMs: number
   /** Time spent in long turns that no handler claimed. */
   readonly unclaimedMs: number
@@ -76,11 +77,17 @@ export class EventLoopMonitor {
   }
 
   /**
-   * Returns the part of a claim that stands. An unusually large claim may be the work of another method's
-   * handlers that have computed and not yet finished, so its excess is treated as unclaimed.
+   * Returns the part of a claim that stands. An unusually large claim may be the work of handlers that have
+   * computed and not yet finished, so its excess is treated as unclaimed.
+   *
+   * @param usualMs the previous claim of the same method; a limit only if other methods compete
    */
-  confirm(claimedMs: number, usualMs: number): number {
-    const confirmedMs = this.#users.size > 1 ? Math.min(claimedMs, 2 * usualMs) : claimedMs
+  confirm(claimedMs: number, usualMs: number, plausibleMs: number): number {
+    const confirmedMs = Math.min(
+      claimedMs,
+      plausibleMs,
+      this.#users.size > 1 ? 2 * usualMs : claimedMs,
+    )
     this.#disputedMs += claimedMs - confirmedMs
     return confirmedMs
   }
@@ -107,7 +114,7 @@ export class EventLoopMonitor {
     const weights = users.reduce((sum, { weight }) => sum + weight, 0)
     const rivals = Math.max(1, users.filter(({ isExhausted }) => isExhausted).length)
     const shares = { shareMs: elapsedMs / rivals, shareMaxMs: this.budgetMs / rivals }
-    const sample = { elapsedMs, unclaimedMs, ...shares }
+    const sample = { nowMs, elapsedMs, unclaimedMs, ...shares }
     for (const user of users) {
       const partMs = weights === 0 ? 0 : (unclaimedMs * user.weight) / weights
       if (!user.sampled(sample, partMs)) this.#users.delete(user)

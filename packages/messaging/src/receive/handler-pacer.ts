@@ -73,8 +73,9 @@ export class HandlerPacer implements LoopUser {
   #sinceFinishedMs = 0
   #sinceCrowdedMs = 0
   #sinceExhaustedMs = Number.POSITIVE_INFINITY
-  #sinceBlockedMs = Number.POSITIVE_INFINITY
-  #sinceLongTurnMs = Number.POSITIVE_INFINITY
+  /** When these handlers may last have blocked the event loop at all, and for a long turn. */
+  #blockedAtMs = 0
+  #longTurnAtMs = 0
 
   /** @param isExempt true for an internal application, whose handlers are never held back */
   constructor(monitor: EventLoopMonitor, clock: Clock, isExempt: boolean) {
@@ -170,7 +171,7 @@ export class HandlerPacer implements LoopUser {
   }
 
   sampled(
-    { elapsedMs, unclaimedMs, shareMs, shareMaxMs }: LoopSample,
+    { nowMs, elapsedMs, unclaimedMs, shareMs, shareMaxMs }: LoopSample,
     presumedMs: number,
   ): boolean {
     const { budgetMs } = this.#monitor
@@ -182,8 +183,7 @@ export class HandlerPacer implements LoopUser {
     this.#sinceFinishedMs += elapsedMs
     this.#sinceCrowdedMs += elapsedMs
     this.#sinceExhaustedMs = this.isExhausted ? 0 : this.#sinceExhaustedMs + elapsedMs
-    this.#sinceBlockedMs = blockedMs > 0 ? 0 : this.#sinceBlockedMs + elapsedMs
-    this.#sinceLongTurnMs = isLongTurn ? 0 : this.#sinceLongTurnMs + elapsedMs
+    this.#blocked(blockedMs, nowMs)
     this.#recentStarts = Math.min(this.running, this.#recentStarts * startsKept)
     this.#cost.sampled(presumedMs, this.running, elapsedMs)
     // The cap makes a long turn earn less time than it took, so that work in flight cannot accumulate.
@@ -228,6 +228,9 @@ export class HandlerPacer implements LoopUser {
     this.#sinceCrowdedMs = 0
     if (this.#isSampled || !this.#isEnabled) return
     this.#isSampled = true
+    // Handlers that started earlier were not observed, so they prove nothing.
+    this.#blockedAtMs = this.#clock.nowMs()
+    this.#longTurnAtMs = this.#blockedAtMs
     this.#monitor.add(this)
   }
 
@@ -235,16 +238,21 @@ export class HandlerPacer implements LoopUser {
     const claimedMs = this.#monitor.claim(startedMs, nowMs)
     if (!this.#isSampled) return
     this.#latencyMs = nowMs - startedMs
-    const confirmedMs = this.#monitor.confirm(claimedMs, this.#lastClaimMs)
+    const confirmedMs = this.#monitor.confirm(claimedMs, this.#lastClaimMs, this.#cost.plausibleMs)
+    this.#blocked(claimedMs, nowMs)
     this.#lastClaimMs = claimedMs
     this.#claimedMs += confirmedMs
     this.#cost.finished(1 + this.#untimedFinishes, confirmedMs)
     this.#untimedFinishes = 0
     if (!this.#wasWindowFull || this.#window > initialWindow * (this.running + initialWindow))
       return
-    const isHarmless = claimedMs === 0 && this.#sinceBlockedMs > this.#latencyMs
-    if (isHarmless) this.#window += initialWindow - 1
-    else if (this.#sinceLongTurnMs > this.#latencyMs) this.#window += 1
+    if (startedMs >= this.#blockedAtMs) this.#window += initialWindow - 1
+    else if (startedMs >= this.#longTurnAtMs) this.#window += 1
+  }
+
+  #blocked(blockedMs: number, nowMs: number): void {
+    if (blockedMs > 0) this.#blockedAtMs = nowMs
+    if (blockedMs > longTurnBudgets * this.#monitor.budgetMs) this.#longTurnAtMs = nowMs
   }
 
   #rest(): void {
@@ -252,8 +260,6 @@ export class HandlerPacer implements LoopUser {
     this.#creditMs = this.#monitor.budgetMs
     this.#doublingMs = doublingMaxMs
     this.#sinceExhaustedMs = Number.POSITIVE_INFINITY
-    this.#sinceBlockedMs = Number.POSITIVE_INFINITY
-    this.#sinceLongTurnMs = Number.POSITIVE_INFINITY
     // The next burst may have other payloads, and so another cost.
     if (this.#latencyMs < restartLatencyMs) this.#window = this.running + initialWindow
   }

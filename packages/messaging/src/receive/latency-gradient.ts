@@ -1,8 +1,8 @@
 /** Handlers faster than this are not waiting in any queue. */
 const negligibleMs = 1
 
-/** Weight of a new sample. */
-const smoothing = 1 / 8
+/** A level averages over this many samples, or half its concurrency if that is more. */
+const samplesMin = 8
 
 /** Latency ratios, between about fourfold different concurrencies, that prove and disprove a queue. */
 const queueingRatio = 1.75
@@ -56,7 +56,7 @@ export class LatencyGradient {
     const level = this.#levels[index]
     const outdatedMs = nowMs - freshMs - freshLatencies * latencyMs
     level.samples = level.updatedMs < outdatedMs ? 1 : level.samples + 1
-    const weight = Math.max(smoothing, 1 / level.samples)
+    const weight = 1 / Math.min(level.samples, Math.max(samplesMin, concurrency / 2))
     level.concurrency += (concurrency - level.concurrency) * weight
     level.latencyMs += (latencyMs - level.latencyMs) * weight
     level.updatedMs = nowMs

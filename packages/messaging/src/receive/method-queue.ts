@@ -44,6 +44,13 @@ export const queueBound = 65_536
 const burstShare = 0.95
 const standingShare = 0.5
 
+/**
+ * A backlog drains slowly at first: code is cold, pools grow, and the burst itself has to be read. So the
+ * predicted wait is discounted, by a factor that falls to 1 over this part of the timeout.
+ */
+const youthShare = 1 / 5
+const youthTolerance = 4
+
 /** Throughput is not extrapolated during slow start, unless that lasts longer than this. */
 const slowStartMaxMs = 2_000
 
@@ -154,7 +161,8 @@ export class MethodQueue implements Slots {
     if (position === 0) return estimate.neededMs(timeoutMs) <= untilMs - nowMs
     if (!estimate.isWarm(timeoutMs, nowMs)) return true
     if (this.pacer.isInSlowStart && estimate.backlogAgeMs(nowMs) < slowStartMaxMs) return true
-    const waitMs = position * this.#intervalMs
+    const youth = Math.max(0, 1 - estimate.backlogAgeMs(nowMs) / (youthShare * timeoutMs))
+    const waitMs = (position * this.#intervalMs) / (1 + youthTolerance * youth)
     return waitMs === 0 || waitMs + estimate.neededMs(timeoutMs) + reserveMs <= untilMs - nowMs
   }
 

@@ -98,7 +98,9 @@ export class WaitEstimate {
     this.#addTime(nowMs)
     this.#drained += 1
     if (this.#drained < horizonHandlers) return
-    if (this.#drainingMs < Math.max(horizonMs, 4 * this.serviceMs)) return
+    // A short horizon in a young backlog forgets its slow beginning.
+    const keptMs = Math.min(this.backlogAgeMs(nowMs) / 2, Math.max(horizonMs, 4 * this.serviceMs))
+    if (this.#drainingMs < Math.max(keptMs, 2 * this.serviceMs)) return
     this.#drainingMs *= 0.75
     this.#drained *= 0.75
     this.#started *= 0.75

@@ -252,6 +252,7 @@ export class MessagingService {
         requestsRunning: running.requests,
         streamsRunning: running.streams,
         requestsWaiting: requests.waiting,
+        requestsShed: handlers.shedding.count,
         messages: traffic.messageSnapshot(),
         denied: { ...handlers.denied },
         ...policy.snapshot(),

@@ -22,6 +22,8 @@ export interface ApplicationSnapshot extends PolicySnapshot, Readonly<DeliveryCo
   readonly streamsRunning: number
   /** Requests queued for a handler on this node. */
   readonly requestsWaiting: number
+  /** Requests and streams that this node rejected because it would have answered them too late. */
+  readonly requestsShed?: number
   readonly messages: MessageSnapshot
   /** Incoming calls that `access.rules` denied, or would have denied without `dryRun`. */
   readonly denied: { readonly refused: number; readonly dryRun: number }

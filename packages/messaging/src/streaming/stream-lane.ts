@@ -315,7 +315,7 @@ export class StreamLane {
     if (deadlineMs !== null && deadlineMs <= 0) return refuse(expiredInBuffers(timeoutMs))
     const rejection = this.#admission.admit(envelope, handler !== null, reader.remaining, nowMs)
     if (rejection !== null) return refuse(rejection)
-    if (!handlers.streamPacing(envelope.method).accepts(deadlineMs)) {
+    if (!handlers.streamPacing(envelope.method).accepts(deadlineMs, nowMs)) {
       handlers.policy.quotas.finished(session.peer)
       const reason = `cannot end the stream within ${deadlineMs} ms`
       return refuse(handlers.shedding.reject(envelope.method, reason, nowMs))

@@ -12,6 +12,9 @@ import { tracedFailure } from '../stats/tracing.ts'
 import type { Failure } from '../wire/message-frames.ts'
 import type { StreamWindow } from './stream-consumer.ts'
 
+/** A stream that is stopped after this part of its deadline is taken to have timed out. */
+const lateShare = 0.9
+
 /** The producer's interface to the lane that carries its items. */
 export interface ProducerHost {
   readonly handlers: Handlers
@@ -69,6 +72,7 @@ export class StreamProducer {
   /** Runs the stream to completion. Never rejects. */
   async run(body: Uint8Array, cbor: boolean): Promise<void> {
     const { deadlineMs } = this.#context
+    const startedMs = this.#deps.scheduler.nowMs()
     if (deadlineMs !== null) {
       this.#deadline = this.#deps.scheduler.after(deadlineMs, () => {
         this.stop(refusal('ERR_NODOSUM_REQUEST_TIMEOUT', "the stream's deadline has passed"))
@@ -81,7 +85,11 @@ export class StreamProducer {
       await this.#threw(error)
     }
     this.#endStep()
-    this.#pacing.ended(this.#sentItems + 1, !this.#context.aborted)
+    // The consumer's timer usually fires first, so a timeout arrives as a cancellation.
+    const isLate =
+      this.#deps.scheduler.nowMs() - startedMs >
+      lateShare * (deadlineMs ?? Number.POSITIVE_INFINITY)
+    this.#pacing.ended(this.#sentItems + 1, isLate && this.#context.aborted)
     this.#deadline?.cancel()
     this.#host.finished()
   }
@@ -167,7 +175,7 @@ export class StreamProducer {
 
   /** Waits until a step has begun, or the stream is over. */
   async #waitForStep(): Promise<void> {
-    const { turn } = this.#deps
+    const { turn, scheduler } = this.#deps
     const { pacer } = this.#pacing
     const wait = (): void => {
       if (turn.isOver) turn.whenNext(retry)
@@ -175,10 +183,10 @@ export class StreamProducer {
     }
     const retry = (): void => (this.#beginStep() ? this.resume() : wait())
     if (this.#isOver) return
-    this.#pacing.waiting += 1
+    this.#pacing.waitBegan(scheduler.nowMs())
     wait()
     while (!this.#isOver && this.#stepStartedMs === null) await this.#waitForCapacity()
-    this.#pacing.waiting -= 1
+    this.#pacing.waitEnded(this.#stepStartedMs !== null, scheduler.nowMs())
     turn.forget(retry)
     pacer.forget(retry)
   }

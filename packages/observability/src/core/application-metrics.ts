@@ -122,6 +122,13 @@ export const applicationMetrics: readonly Metric[] = [
     samples: each(({ requestsWaiting }) => single(requestsWaiting)),
   },
   {
+    name: 'nodosum_requests_shed_total',
+    type: 'counter',
+    help: 'Requests and streams that this node rejected because it would have answered them too late.',
+    labels: ['application'],
+    samples: each(({ requestsShed = 0 }) => single(requestsShed)),
+  },
+  {
     name: 'nodosum_handlers_running',
     type: 'gauge',
     help: 'Handlers running on this node.',

@@ -1,0 +1,111 @@
+import { describe, expect, it } from 'vitest'
+import { type Call, type Handler, type Load, OverloadModel } from './overload-model.ts'
+
+type Shape = (model: OverloadModel) => Handler
+
+function count(calls: readonly Call[], outcome: Call['outcome'], load?: Load): number {
+  return calls.filter((call) => call.outcome === outcome && (load ?? call.load) === call.load)
+    .length
+}
+
+function burst(requests: number): Load['phases'] {
+  return [[0, 0, requests]]
+}
+
+describe('a node at three times its capacity', () => {
+  it.each<[string, Shape, capacity: number, timeoutMs: number, awakeMs: number]>([
+    ['sync handlers of 5 ms', (model) => model.sync(5), 200, 200, 100],
+    ['sync handlers of 40 ms', (model) => model.sync(40), 25, 2_000, 100],
+    ['async handlers of 5 ms', (model) => model.async(2, 5), 200, 2_000, 100],
+    ['async handlers of 40 ms', (model) => model.async(2, 40), 25, 200, 100],
+    ['handlers that compute and then wait', (model) => model.async(2, 40, 5), 25, 2_000, 100],
+    ['handlers that wait long and then compute', (model) => model.async(500, 50), 20, 3_000, 100],
+    ['a pool of two connections', (model) => model.pooled(2, 40), 50, 2_000, 100],
+    ['a pool and short timeouts', (model) => model.pooled(10, 40), 250, 200, 100],
+    ['a CPU quota of 20 %', (model) => model.async(2, 5), 40, 2_000, 20],
+  ])('keeps answering, and recovers, with %s', async (_, shape, capacity, timeoutMs, awakeMs) => {
+    const model = new OverloadModel()
+    model.loop.awakeMs = awakeMs
+    const phases = [
+      [0, 8_000, 3 * capacity],
+      [8_000, 10_000, capacity / 2],
+    ] as const
+    const calls = await model.run({ handler: shape(model), phases, timeoutMs })
+    const atPeak = calls.filter(({ endedMs }) => endedMs >= 4_000 && endedMs < 8_000)
+    expect(count(atPeak, 'answered')).toBeGreaterThan(0.85 * 4 * capacity)
+    expect(count(calls, 'timed out')).toBeLessThan(0.03 * calls.length)
+    const rejections = atPeak.filter(({ outcome }) => outcome === 'rejected')
+    const early = rejections.filter(({ sentMs, endedMs }) => endedMs - sentMs < timeoutMs / 2)
+    expect(early.length).toBeGreaterThan(0.9 * rejections.length)
+    expect(calls.findLast(({ outcome }) => outcome !== 'answered')?.sentMs).toBeLessThan(9_000)
+    expect(model.loop.longestTurnMs).toBeLessThan(1_500)
+  })
+
+  it.each<[string, Shape, perSecond: number]>([
+    ['blocks', (model) => model.sync(40), 100],
+    ['computes and then waits', (model) => model.async(2, 40, 5), 100],
+    ['queues for a pool', (model) => model.pooled(1, 40), 100],
+    ['fills every slot', (model) => model.async(1_000, 0), 800],
+  ])('answers a fast method beside one that %s', async (_, shape, perSecond) => {
+    const model = new OverloadModel()
+    const slow: Load = { method: 'slow', handler: shape(model), phases: [[0, 5_000, perSecond]] }
+    const handler = model.async(1, 0.3)
+    const fast: Load = { method: 'fast', handler, phases: [[500, 5_000, 100]], timeoutMs: 300 }
+    const calls = await model.run(slow, fast)
+    expect(count(calls, 'rejected', slow)).toBeGreaterThan(100)
+    expect(count(calls, 'rejected', fast) + count(calls, 'timed out', fast)).toBe(0)
+  })
+
+  it('rejects nested requests too, but never those of internal applications', async () => {
+    const model = new OverloadModel()
+    const load = { handler: model.sync(40), phases: [[0, 2_000, 50]], timeoutMs: 500 } as const
+    const [nested, internal] = [
+      { ...load, isNested: true },
+      { ...load, application: 'nodosum.locks' },
+    ]
+    const calls = await model.run(nested, internal)
+    expect(count(calls, 'rejected', nested)).toBeGreaterThan(50)
+    expect(count(calls, 'rejected', internal)).toBe(0)
+  })
+})
+
+describe('admission by time', () => {
+  it.each<[string, Shape, Load['phases']]>([
+    ['a burst for sync handlers', (model) => model.sync(40), burst(110)],
+    ['a burst for async handlers', (model) => model.async(2, 40), burst(105)],
+    ['a burst for a pool', (model) => model.pooled(10, 40), burst(1_000)],
+    ['a burst for handlers that only wait', (model) => model.async(1_000, 0), burst(768)],
+    ['handlers that need most of the timeout', (model) => model.async(4_000, 0), [[0, 6_000, 50]]],
+    [
+      'handlers whose dependency becomes slow',
+      ({ loop }) =>
+        () =>
+          loop.sleep(loop.nowMs() < 2_000 ? 40 : 3_000),
+      [[0, 10_000, 70]],
+    ],
+  ])('rejects nothing that fits its deadlines: %s', async (_, shape, phases) => {
+    const model = new OverloadModel()
+    const calls = await model.run({ handler: shape(model), phases })
+    expect(count(calls, 'answered')).toBe(calls.length)
+  })
+
+  it('rejects the excess of a first burst while its callers can still try another node', async () => {
+    const model = new OverloadModel()
+    const calls = await model.run({ handler: model.async(2, 40), phases: burst(500) })
+    expect(count(calls, 'answered')).toBeGreaterThan(110)
+    const early = calls.filter(({ outcome, endedMs }) => outcome === 'rejected' && endedMs < 1_200)
+    expect(early.length).toBeGreaterThan(360)
+  })
+
+  it.each<[string, Shape]>([
+    ['sync', (model) => model.sync(5)],
+    ['async', (model) => model.async(20, 5)],
+    ['pool-bound', (model) => model.pooled(8, 40)],
+  ])('recovers from one long pause with %s handlers', async (_, shape) => {
+    const model = new OverloadModel()
+    model.loop.after(1_000, () => model.loop.compute(3_000))
+    const load = { handler: shape(model), phases: [[0, 6_000, 120]], timeoutMs: 500 } as const
+    const later = (await model.run(load)).filter(({ sentMs }) => sentMs > 4_500)
+    expect(count(later, 'answered')).toBe(later.length)
+  })
+})
