@@ -90,6 +90,8 @@
     - packages/messaging/test/send/sending.test.ts
     - packages/messaging/test/request/requests.test.ts
     - packages/messaging/test/receive/isolation.test.ts
+    - packages/messaging/test/receive/overload.test.ts
+    - packages/messaging/test/receive/handler-pacing.test.ts
 - id: 1.3.2
   requirement: memory budget per node; near it the node sheds bulk traffic first, rejects with MEMORY_PRESSURE, reports degraded, and recovers
   status: done

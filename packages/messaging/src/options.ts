@@ -59,14 +59,14 @@ const handlerFields = {
     min: 1,
     max: 65_536,
     description:
-      'Maximum concurrent async handlers per application, counted separately for messages and requests. At the limit, message lanes apply backpressure and requests are queued. A request handler that is awaiting another call lends its slot to nested requests, up to 16 times the limit.',
+      'Maximum concurrent async handlers per application, counted separately for messages and requests. Fewer run while they block the event loop or queue for a connection pool. At the limit, message lanes apply backpressure and requests are queued. A request handler that is awaiting another call lends its slot to nested requests, up to 16 times the limit.',
   }),
   requestQueueMax: integer({
     default: 1_024,
     min: 0,
     max: 65_536,
     description:
-      'Maximum requests per application that are queued for a free handler. Nested requests have a separate queue of this size. Further requests are rejected with OVERLOAD.',
+      'Maximum requests per application that are queued for a free handler. Nested requests have a separate queue of this size. Further requests are rejected with OVERLOAD, as are those that would be answered too late.',
   }),
   sendTimeoutMs: duration({
     default: 5_000,
@@ -281,7 +281,7 @@ export const messagingOptions: OptionTable<MessagingOptions> = defineOptions({
       min: 1,
       max: 10_000,
       description:
-        'How long synchronous handlers may block one turn of the event loop. Further messages and requests are deferred to the next turn, so that the node stays responsive.',
+        'How long synchronous handlers may block one turn of the event loop. Further messages and requests are deferred to the next turn, so that the node stays responsive. Async handlers are paced so that they block a turn for about twice as long.',
       source:
         'measured: a node at twice its capacity rejects within 46 ms, or within 110 ms if this is 50 ms',
     }),

@@ -102,9 +102,9 @@ const entries = {
   ERR_NODOSUM_OVERLOAD: {
     class: 'overload',
     meaning:
-      'The receiver has too many running and queued requests, or its idempotency cache is full.',
+      'The receiver would answer too late, its request queue is full, or its idempotency cache is full.',
     remedy:
-      "Retry later and at a lower rate, or raise the receiver's limit, which the error message names.",
+      "Retry later and at a lower rate, add nodes, or raise the limit that the error message names.",
   },
   ERR_NODOSUM_BACKPRESSURE: {
     class: 'overload',
