@@ -14,11 +14,11 @@ import { virtualTime } from '../src/testing/cluster-time.ts'
 import { MemoryNetwork } from '../src/testing/memory-network.ts'
 import { testCredentials } from '../src/testing/test-credentials.ts'
 
-const ids = ['a', 'b', 'c', 'd', 'e']
+const ids = ['a', 'b', 'c', 'd', 'e', 'f']
 const addressOf = (id: string): string => `10.0.0.${ids.indexOf(id) + 1}`
 const port = 6_969
 
-it('an idle voter with a store wakes only for probes and the shared timer', async () => {
+it('an idle voter with a store wakes once a second for its probes and all housekeeping', async () => {
   // Load it now, because virtual time would advance while it loads.
   await import('@nodosum/quorum')
   const time = virtualTime()
@@ -79,6 +79,6 @@ it('an idle voter with a store wakes only for probes and the shared timer', asyn
   await time.advance(40_000)
 
   expect(nodes[0]?.metrics().connections.connections).toHaveLength(ids.length - 1)
-  // In 40 s: 40 ticks of the shared timer, 60 probes, and about 10 discovery polls and reconnect rounds.
-  expect(wakeUps.size).toBeLessThanOrEqual(114)
+  // In 40 s: 40 probe ticks, and about 10 discovery polls and reconnect rounds.
+  expect(wakeUps.size).toBeLessThanOrEqual(54)
 })

@@ -5,6 +5,9 @@ const tickMs = 1_000
 /** A callback may run this much too late, so that the drift of a few ticks does not make it a whole tick early. */
 const driftMsMax = 50
 
+/** An aligned tick waits this much longer, so that the wake-up with which it is aligned comes first. */
+const alignSlackMs = 2
+
 /** From this delay on, a second more or less does not matter. */
 const longDelayMs = 5_000
 
@@ -28,6 +31,7 @@ export function withSharedTimer(scheduler: Scheduler): Scheduler {
     immediate: scheduler.immediate.bind(scheduler),
     soon: scheduler.soon?.bind(scheduler),
     coarse: (delayMs, run) => shared.after(delayMs, run),
+    alignCoarse: () => shared.align(),
   }
 }
 
@@ -39,6 +43,8 @@ class SharedTimer {
   readonly #scheduler: Scheduler
   readonly #waiting = new Set<{ readonly deadlineMs: number; readonly run: () => void }>()
   #timer: TimerHandle | null = null
+  /** The times of the last two calls of `align`. */
+  #offeredMs: readonly number[] = []
 
   constructor(scheduler: Scheduler) {
     this.#scheduler = scheduler
@@ -56,9 +62,21 @@ class SharedTimer {
     }
   }
 
-  readonly #tick = (): void => {
+  /** Ticks now if the caller also woke a second ago, because it will probably do so again. */
+  align(): void {
+    const nowMs = this.#scheduler.nowMs()
+    const isPeriodic = this.#offeredMs.some((atMs) => Math.abs(nowMs - atMs - tickMs) < driftMsMax)
+    this.#offeredMs = [nowMs, ...this.#offeredMs.slice(0, 1)]
+    if (!isPeriodic || this.#timer === null) return
+    this.#timer.cancel()
+    this.#run(tickMs + alignSlackMs)
+  }
+
+  readonly #tick = (): void => this.#run(tickMs)
+
+  #run(nextInMs: number): void {
     // Rearm first: if a callback throws, the remaining ones run at the next tick.
-    this.#timer = this.#scheduler.after(tickMs, this.#tick)
+    this.#timer = this.#scheduler.after(nextInMs, this.#tick)
     const dueBeforeMs = this.#scheduler.nowMs() + tickMs - driftMsMax
     for (const entry of this.#waiting) {
       if (entry.deadlineMs >= dueBeforeMs) continue

@@ -72,3 +72,17 @@ it('runs the other callbacks after one has thrown', () => {
   runUntil(2_500)
   expect(runs).toEqual([2_004])
 })
+
+it('follows another timer that fires once a second, and continues alone when that one stops', () => {
+  const { plain, scheduler, wakeUps, runUntil, repeat } = createWorld()
+  const runs = repeat(scheduler, 1_000)
+  runUntil(400)
+  const lead = (left: number): void => {
+    if (left > 0) plain.after(1_000, () => lead(left - 1))
+    scheduler.alignCoarse?.()
+  }
+  lead(3)
+  runUntil(5_500)
+  expect(runs).toEqual([1_002, 1_402, 2_404, 3_406, 4_410, 5_412])
+  expect(wakeUps).toEqual(runs)
+})

@@ -42,6 +42,13 @@ interface Probe {
 const probesMax = 256
 /** An indirect probe sends a nack after this fraction of the probe timeout. */
 const nackShare = 0.8
+/**
+ * From this cluster size on, the watch probe shares a wake-up with a round-robin probe. In a smaller cluster
+ * both often have the same target, which is probed sooner if they are apart.
+ */
+const sharedWakeUpMembersMin = 6
+/** A shared watch probe waits this fraction of a probe period for the round-robin timer, which drifts. */
+const driftShare = 0.02
 /** This many watchers keep probing a slow suspect, so that they notice if it is killed. */
 const slowWatchers = 2
 
@@ -203,12 +210,17 @@ export class FailureDetector {
     this.#cycleTimer.set(nowMs + options.probePeriodMs * health.multiplier)
     const target = this.cycle.next(table.present)
     if (target !== undefined) this.probe(nowMs, target)
+    const { probePeriodMs, watchPeriodMs } = options
+    const isShared = table.size >= sharedWakeUpMembersMin && watchPeriodMs % probePeriodMs === 0
+    if (isShared && this.#watchTimer.dueMs < nowMs + probePeriodMs) {
+      this.#probeNext(nowMs, driftShare * probePeriodMs)
+    }
   }
 
-  #probeNext(nowMs: number): void {
+  #probeNext(nowMs: number, slackMs = 0): void {
     const { options, table, self } = this.#state
     // This period is not scaled by local health, because it bounds how long a member goes without a probe.
-    this.#watchTimer.set(nowMs + options.watchPeriodMs)
+    this.#watchTimer.set(nowMs + options.watchPeriodMs + slackMs)
     // Skip suspects. Otherwise, if two ring neighbours die together, no node would watch the second one.
     const nearest = table.ring.after(self, options.watchers)
     const target = nearest.find(({ state }) => state !== 'suspect') ?? nearest[0]

@@ -450,6 +450,7 @@ export class MembershipService {
       if (this.#closed) return
       this.#core.tick(this.#nowMs)
       this.#perform()
+      this.#settings.scheduler.alignCoarse?.()
     })
   }
 
@@ -459,8 +460,10 @@ export class MembershipService {
       this.#performOne(effect)
     }
     this.#warnIfSuspected()
-    this.#timer?.cancel()
     const deadlineMs = this.#core.nextDeadlineMs()
+    if (this.#timer !== null && deadlineMs === this.#dueMs && deadlineMs > this.#nowMs) return
+    this.#timer?.cancel()
+    this.#timer = null
     // Nothing is due after this node has left.
     if (!Number.isFinite(deadlineMs)) return
     this.#dueMs = Math.max(this.#nowMs + 1, deadlineMs)

@@ -8,6 +8,7 @@ export function supervisedScheduler(scheduler: Scheduler, supervisor: Supervisor
     idleMs: scheduler.idleMs?.bind(scheduler),
     after: (delayMs, run) => scheduler.after(delayMs, supervisor.guard('timer', run)),
     coarse: (delayMs, run) => afterCoarse(scheduler, delayMs, supervisor.guard('timer', run)),
+    alignCoarse: scheduler.alignCoarse?.bind(scheduler),
     soon: scheduler.soon && ((run) => scheduler.soon?.(supervisor.guard('turn', run))),
     immediate: (run) => scheduler.immediate(supervisor.guard('turn', run)),
   }
