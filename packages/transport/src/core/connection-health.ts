@@ -43,6 +43,7 @@ const idlePingMs = 60_000
 export class ConnectionHealth {
   readonly #settings: Pick<PoolSettings, 'pingMs' | 'stallTimeoutMs' | 'sweepMs'>
   #checkedMs: number
+  #observedMs: number
   #nextPingMs: number
   #pingedMs: number
   /** True at the accepting end, which skips its own pings while the dialer's pings arrive. */
@@ -73,6 +74,7 @@ export class ConnectionHealth {
     // An interval that the operator chose also applies to idle connections.
     this.#idlePingMs = settings.pingMs === defaultPingMs ? idlePingMs : settings.pingMs
     this.#checkedMs = nowMs
+    this.#observedMs = nowMs
     this.#nextPingMs = nowMs
     this.#pingedMs = nowMs
   }
@@ -95,6 +97,17 @@ export class ConnectionHealth {
   /** Whether `observe` needs a current count of received bytes, which is costly to read. */
   isListening(nowMs: number): boolean {
     return this.#isPingOut || nowMs >= this.#nextPingMs
+  }
+
+  /**
+   * Returns whether this check of a connection without new traffic can be skipped. While pings are backed off,
+   * one check per `pingMs` is enough.
+   */
+  skipCheck(nowMs: number): boolean {
+    const isResting = this.#skippedPingMs !== null && !this.#hadWork && !this.isListening(nowMs)
+    if (!isResting || nowMs - this.#observedMs >= this.#settings.pingMs) return false
+    this.#checkedMs = nowMs
+    return true
   }
 
   /** Postpones a due ping to the next check, unless the last ping was at least a minute ago. */
@@ -136,6 +149,7 @@ export class ConnectionHealth {
     // Delay pings while the process is overloaded, since they would add to its work.
     this.#nextPingMs += nowMs - this.#checkedMs - sinceMs
     this.#checkedMs = nowMs
+    this.#observedMs = nowMs
     const isSilent = this.#isPingOut && reading.receivedBytes === this.#receivedBytes
     // After a backoff, the bytes may have arrived long ago and prove nothing about the path.
     const isResuming = this.#hadWork && this.#skippedPingMs !== null

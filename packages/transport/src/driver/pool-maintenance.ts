@@ -72,6 +72,9 @@ export class PoolMaintenance {
     const nowMs = this.#dependencies.scheduler.nowMs()
     const { health, use } = pooled
     const wasUsed = pooled.noticeUse(nowMs)
+    if (!wasUsed && pooled.state === 'active' && health.skipCheck(nowMs)) {
+      return this.#checkLifetime(pooled, nowMs)
+    }
     if (use?.mayBackOffPings?.() !== true) health.recordWork()
     if (health.isPingDue(nowMs) && use?.needsFewPings?.() === true) health.postpone(nowMs)
     const isBusy = wasUsed && !pooled.isIdle

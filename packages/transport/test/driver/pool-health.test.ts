@@ -100,9 +100,18 @@ describe('an idle connection', () => {
   it('is abandoned within stallTimeoutMs and one sweep of its first call on a dead path', async () => {
     const { world, connection, use } = await idleFor(30_000)
     connection.answersPings = false
+    use.activityCount += 1
     use.isBusy = true
     await pass(world, 6_100)
     expect(use.abandonedWith).toMatchObject([{ details: { verdict: 'silent' } }])
+  })
+
+  it('is pinged within pingMs once the layer above forbids backoff, even without traffic', async () => {
+    const { world, connection, use } = await idleFor(30_000)
+    const before = connection.pings
+    use.allowsBackoff = false
+    await pass(world, 5_000)
+    expect(connection.pings).toBe(before + 1)
   })
 })
 
