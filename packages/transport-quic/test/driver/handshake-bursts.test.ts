@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { until } from '../harness.ts'
 import { codeOf, first, second, start } from '../trusted-nodes.ts'
 
-it('spends at most eight handshakes on a backlog of dialers that have gone, and accepts a live one', async () => {
+it('spends at most eight handshakes on a backlog of dialers that have gone, and accepts live ones unless it lags', async () => {
   const node = await start({ credentials: second, options: { connectTimeoutMs: 60_000 } })
   await node.transport.listen(() => {})
   const receive = node.udp.onQuic
@@ -23,4 +23,8 @@ it('spends at most eight handshakes on a backlog of dialers that have gone, and 
   const live = await start({ credentials: first, options: { connectTimeoutMs: 60_000 } })
   const connection = await live.transport.connect(node.address)
   expect(await connection.ping()).toBeGreaterThan(0)
+
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1_100)
+  void codeOf(live.transport.connect(node.address))
+  await until('it is rejected', () => (node.transport.snapshot().counters.refusedBusy ?? 0) > 0)
 })
