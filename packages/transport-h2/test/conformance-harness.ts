@@ -132,7 +132,7 @@ async function sendGarbage(
   address: HostPort,
   credentials: TransportCredentials,
 ): Promise<StrangerLeft> {
-  for (let round = 0; round < 20; round += 1) {
+  const send = async (round: number): Promise<void> => {
     const socket = await dialTcp(address)
     const looksLikeTls = Buffer.from([0x16, 3, 1, 2, 0, 1, 0, 1, 0xfc, 3, 3])
     const bytes = randomBytes(1 + round * 50)
@@ -140,6 +140,8 @@ async function sendGarbage(
     socket.resume()
     await goneOf(socket)
   }
+  // In parallel, because over byte streams each socket takes a second to close.
+  await Promise.all(Array.from({ length: 20 }, (_, round) => send(round)))
   const socket = await dialTls(address, { credentials })
   socket.end(randomBytes(10_000))
   socket.resume()

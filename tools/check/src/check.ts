@@ -1,5 +1,6 @@
 /** `npm run check`: all static checks. */
 import { join } from 'node:path'
+import { backgroundTimeoutMs } from './background-program.ts'
 import { pageCommands } from './page-commands.ts'
 import { readinessProblems } from './readiness-ledger.ts'
 import { formatProblem, type Problem, type Rule } from './rule.ts'
@@ -106,7 +107,10 @@ await Promise.all(
     for (let next = remaining.shift(); next !== undefined; next = remaining.shift()) {
       const [command = '', ...args] = next
       const startedMs = performance.now()
-      const { code, output } = await run(command, args, { quiet: true })
+      const { code, output } = await run(command, args, {
+        quiet: true,
+        timeoutMs: backgroundTimeoutMs,
+      })
       print([command, ...args].slice(0, 4).join(' '), code === 0, startedMs, output)
     }
   }),

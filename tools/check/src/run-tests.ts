@@ -9,6 +9,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
+import { BackgroundProgram } from './background-program.ts'
 import { installSystemPackages } from './install-system-packages.ts'
 import { type Counts, program, run, type StageResult, stage } from './stage.ts'
 import { oldestNodeFilters, type Suite, testProjects } from './test-suites.ts'
@@ -94,19 +95,25 @@ async function unlessWindows(
 }
 
 const source = ['-C', 'nodosum-source']
-const build = ['-r', '--workspace-concurrency=2', 'run', 'build']
+const check = new BackgroundProgram('node', ['tools/check/src/check.ts'])
+const build = new BackgroundProgram('pnpm', ['-r', '--workspace-concurrency=2', 'run', 'build'])
 const benchmarks = [...source, 'benchmarks/src/main.ts', '--brief']
-type Stage = readonly [name: string, work: () => Promise<Counts>]
+/** `beside` is the program of a later stage, which starts with this one if all stages run. */
+type Stage = readonly [name: string, work: () => Promise<Counts>, beside?: BackgroundProgram]
 const mainStages: readonly Stage[] = [
-  ['check', () => program('node', ['tools/check/src/check.ts'])],
-  ['tests, with coverage', () => runSuite('main', ...(hasFullCoverage ? ['--coverage'] : []))],
+  [
+    'tests, with coverage',
+    () => runSuite('main', ...(hasFullCoverage ? ['--coverage'] : [])),
+    check,
+  ],
+  ['check', () => check.finish()],
   ['cited tests', () => checkCitedTests('main')],
 ]
 const releaseStages: readonly Stage[] = [
   ['release suite', () => runSuite('release')],
   ['cited tests of the release suite', () => checkCitedTests('release')],
-  ['oldest supported Node', runOnOldestNode],
-  ['build', () => program('pnpm', build)],
+  ['oldest supported Node', runOnOldestNode, build],
+  ['build', () => build.finish()],
   ['sizes and licences of the build', () => program('node', ['tools/check/src/check-contents.ts'])],
   ['release rehearsal', () => unlessWindows('node', ['tools/release/src/main.ts', '--built'])],
   ['benchmark smoke test', () => unlessWindows('node', benchmarks, 300_000)],
@@ -130,7 +137,10 @@ function selectStages(): readonly Stage[] {
 
 await installSystemPackages(skipsForbidden)
 const results: StageResult[] = []
-for (const [name, work] of selectStages()) results.push(await stage(name, work))
+for (const [name, work, beside] of selectStages()) {
+  if (names.length === 0) beside?.start()
+  results.push(await stage(name, work))
+}
 rmSync(scratch, { recursive: true, force: true })
 
 const passed = results.reduce((sum, result) => sum + result.passed, 0)

@@ -7,7 +7,7 @@ export interface Case {
   run(): Promise<void>
 }
 
-/** Runs two cases at a time, since most use one core. Resolves to the number of failures. */
+/** Runs three cases at a time, since each uses one core or waits. Resolves to the number of failures. */
 export async function runCases(cases: readonly Case[]): Promise<number> {
   const waiting = [...cases]
   let failed = 0
@@ -16,7 +16,7 @@ export async function runCases(cases: readonly Case[]): Promise<number> {
       if (!(await runCase(next))) failed += 1
     }
   }
-  await Promise.all([work(), work()])
+  await Promise.all([work(), work(), work()])
   return failed
 }
 
