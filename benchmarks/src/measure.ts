@@ -25,8 +25,8 @@ export interface MeasureOptions {
 const functionsShown = 25
 /** After one second, requests are still a tenth slower than they will be. */
 const warmUpRounds = 1.5
-/** `auto` starts on QUIC. A link that has not moved to HTTP/2 after this much load is measured as it is. */
-const moveMsMax = 12_000
+/** `auto` starts on QUIC. A link that has not moved to HTTP/2 after this many rounds is measured as it is. */
+const movingRoundsMax = 12
 /** Gossip uses UDP whichever transport carries the messages. */
 const gossipPercentMax = 2
 
@@ -57,6 +57,7 @@ async function runRounds(
   { schedule, isBrief, isBuilt, profiles, progress, failed }: MeasureOptions,
 ): Promise<void> {
   const pairs = new Map<string, Pair>()
+  let movingRounds = 0
   const forEach = async (
     runs: readonly Running[],
     step: (run: Running) => Promise<void>,
@@ -78,8 +79,14 @@ async function runRounds(
       const key = isBrief ? `${subject} ${link}` : name
       run.pair = pairs.get(key) ?? (await Pair.start(subject, { link, isBuilt }))
       pairs.set(key, run.pair)
-      await run.pair.round(brief(warmUpWork(work)))
-      if (!isBrief) await warmUp(run.pair, run.one)
+      // Warm up the JIT and the flow-control windows.
+      const load = warmUpWork(work)
+      await run.pair.round(brief(load))
+      if (isBrief) return
+      if (subject === 'auto') movingRounds = await loadUntilMoved(run.pair, load)
+      // `auto` is judged against HTTP/2, which therefore gets as long a warm-up.
+      const extraRounds = subject === 'h2' && link === 'offload' ? movingRounds : 0
+      await run.pair.round(scaled(load, warmUpRounds + extraRounds))
     })
     for (let at = 0; at < schedule.rounds; at++) {
       // The order alternates, so that no case always inherits the garbage collection of the same neighbour.
@@ -104,15 +111,17 @@ async function runRounds(
   }
 }
 
-/** Warms up the JIT and the flow-control windows, and lets `auto` choose its transport. */
-async function warmUp(pair: Pair, { subject, work: measured }: Case): Promise<void> {
-  const work = warmUpWork(measured)
-  const deadlineMs = performance.now() + moveMsMax
-  while (subject === 'auto' && performance.now() < deadlineMs) {
+/**
+ * Loads a link of `auto` until it has moved to HTTP/2.
+ *
+ * @returns the number of rounds that this took
+ */
+async function loadUntilMoved(pair: Pair, work: Work): Promise<number> {
+  for (let rounds = 1; rounds < movingRoundsMax; rounds++) {
     const { udpPercent = 0 } = (await pair.round(work)).more
-    if (udpPercent < gossipPercentMax) break
+    if (udpPercent < gossipPercentMax) return rounds
   }
-  await pair.round(scaled(work, warmUpRounds))
+  return movingRoundsMax
 }
 
 /** Sending one at a time makes too few calls for the JIT to optimise them, and open-loop rounds are long. */
