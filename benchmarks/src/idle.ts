@@ -42,6 +42,7 @@ export async function measureIdle(
         variant: { profile: 'small', hasAdmin, entry },
       })
       watched.push({ one, cluster: clusters.use(cluster), readings: [] })
+      progress(`${one.name}: connected after ${cluster.startTimes.allConnectedS.toFixed(1)} s`)
     } catch (error) {
       failed(one.name, error)
     }
