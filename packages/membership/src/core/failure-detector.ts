@@ -64,6 +64,8 @@ const slowWatchers = 2
 export class FailureDetector {
   readonly coordinates: Coordinates
   readonly cycle: ProbeCycle
+  /** When an ack last took longer than the probe timeout. */
+  #lateAckMs = Number.NEGATIVE_INFINITY
   readonly #pings = new SentPings()
   readonly #state: NodeState
   readonly #updates: MemberUpdates
@@ -153,7 +155,9 @@ export class FailureDetector {
       if (!isSane) this.#state.counters.poison += 1
     }
     this.#succeed(probe)
-    if (!this.#liveness.isSlow(nowMs, probe.target)) this.#ports.learn(probe.target)
+    // A slow cluster is spared the connections, except those that detecting a kill needs.
+    const isClusterSlow = this.#state.delays.backoff(nowMs) > 1
+    if (!isClusterSlow || this.#state.watches(probe.target)) this.#ports.learn(probe.target)
   }
 
   receiveIndirectAck(
@@ -362,10 +366,12 @@ export class FailureDetector {
 
   /** Pings to a suspect carry the suspicion, so the suspect can refute at once (Lifeguard's buddy system). */
   #ping(nowMs: number, target: Entry, sequence: number): void {
-    const { packetQueue, table } = this.#state
+    const { packetQueue, table, delays } = this.#state
     const isHealthy = isTrusted(target)
     // A ping that waits at a slow member is not lost, and must not cause more retransmissions.
-    if (isHealthy && !this.#liveness.isSlow(nowMs, target)) this.#state.answers.sent()
+    const mayWait =
+      nowMs - this.#lateAckMs < delays.memoryMs && this.#liveness.isSlow(nowMs, target)
+    if (isHealthy && !mayWait) this.#state.answers.sent()
     const suspicion = isHealthy ? [] : [target.stateUpdate]
     const root = table.digest.root
     const body = { kind: 'ping', probe: sequence, target: target.nodeId, root } as const
@@ -381,6 +387,7 @@ export class FailureDetector {
     if (!isTrusted(entry) && sentMs >= accusedMs) return
     entry.ackedMs = Math.floor(nowMs)
     if (entry.state === 'failed') entry.contradictedMs ??= nowMs
+    if (nowMs - sentMs >= this.#state.options.probeTimeoutMs) this.#lateAckMs = nowMs
     this.#liveness.recordDelay(nowMs, entry, nowMs - sentMs)
     if (isTrusted(entry) && entry.port !== 'open') this.#ports.recovered(entry)
   }

@@ -64,8 +64,7 @@ export class Liveness {
     if (isDeclaredFailed && (isRefused || ageMs >= overruleMultiple * this.#longestMs)) return false
     if (entry.isAliveByTraffic(nowMs, this.#freshMs(entry))) return true
     if (!this.#ports.canCheck(entry)) return false
-    if ((isProbeFailed || isReported) && !this.#ports.mayBeOpen(entry))
-      return false
+    if ((isProbeFailed || isReported) && !this.#ports.mayBeOpen(entry)) return false
     // Packets other than acks do not prove that the member receives any, so they count for a limited time.
     if (this.#isSending(nowMs, entry) && ageMs < this.#longestMs) return true
     // Only the watchers learn of the traffic that other nodes receive, so the others wait for their verdict.

@@ -304,7 +304,9 @@ export class MemberUpdates {
     const sinceMs = suspicion?.startedMs ?? entry.sinceMs - entry.suspectedForMs
     // The member had left a probe unanswered before it became suspect.
     const probeMs = 2 * this.#state.options.probeTimeoutMs
-    this.#liveness.recordDelay(nowMs, entry, nowMs - sinceMs + probeMs)
+    // A long absence was probably a partition, unless the port was open meanwhile.
+    const isExplained = entry.port === 'open' || nowMs - sinceMs < this.#state.delays.memoryMs / 2
+    if (isExplained) this.#liveness.recordDelay(nowMs, entry, nowMs - sinceMs + probeMs)
     this.#clearFailure(entry)
     return isFalseAlarm
   }

@@ -16,7 +16,7 @@ interface Delay {
 
 /**
  * The longest recent delay of each slow member, measured by late acks and by the time it took to refute. This
- * node's own stalls count too. A lost packet is not a delay, so a lossy network leaves no trace here.
+ * node's own stalls count too.
  */
 export class ResponseDelays {
   readonly #self: Entry
@@ -76,6 +76,7 @@ export class ResponseDelays {
 
   /** Returns the factor, from 1 to 8, by which to slow down background traffic while the cluster is slow. */
   backoff(nowMs: number): number {
-    return Math.min(8, 1 + this.ofCluster(nowMs) / this.#options.probePeriodMs)
+    // A prompt refutation, as after packet loss, takes less than two probe periods.
+    return Math.max(1, Math.min(8, this.ofCluster(nowMs) / this.#options.probePeriodMs - 1))
   }
 }
