@@ -5,7 +5,7 @@ import type { Timer } from './timers.ts'
 const leaveFanout = 32
 /** New updates are delayed by up to this long, so that several share a packet. */
 const coalesceMs = 20
-/** About this many members contact a failed one in each reconnect period, however large the cluster is. */
+/** About this many members contact a paused one in each reconnect period, however large the cluster is. */
 const reconnectorsMax = 20
 
 /** Gossips updates to random members and periodically contacts failed ones. */
@@ -64,7 +64,7 @@ export class Gossip {
     if (entry === undefined) return
     // The attempts pile up in the socket of a paused process, and delay its return.
     const share = (reconnectorsMax * table.failed.length) / table.size
-    if (share < 1 && entry.port !== 'silent' && random.targets.float() > share) return
+    if (share < 1 && entry.port === 'open' && random.targets.float() > share) return
     const accusation = entry.stateUpdate
     packetQueue.send(entry, { kind: 'join', protocol }, [accusation, self.record])
   }
