@@ -13,6 +13,9 @@ import type { Shedding } from './shedding.ts'
 const sweepMs = 10
 const sweepMsPerRequest = 0.05
 
+/** Interval between checks of whether the handlers of a method at its latency limit have stalled. */
+const limitCheckMs = 100
+
 /** Maximum number of running handlers per slot. They share it by lending it to nested calls. */
 const handlersPerSlot = 16
 
@@ -63,6 +66,7 @@ export class ConcurrencyLimiter implements Slots {
   #isReplying = false
   #lent = 0
   #isStarting = false
+  #isWatchingLimits = false
   #sweptMs = Number.NEGATIVE_INFINITY
 
   constructor(policy: LimiterPolicy, shedding: Shedding, deps: LimiterDependencies) {
@@ -254,10 +258,21 @@ export class ConcurrencyLimiter implements Slots {
       const isRefused = queue.isNested && this.#isNestingExhausted
       if (!isRefused && !this.#hasSlot(queue, nowMs)) continue
       if (!isRefused && !this.#canStart(queue, head)) {
-        if (!queue.hasCpuTime) queue.pacer.whenOpen(this.#startWaiting, head.timeoutMs)
+        if (queue.hasCpuTime) this.#watchLimits()
+        else queue.pacer.whenOpen(this.#startWaiting, head.timeoutMs)
       } else if (next === undefined || precedes(queue, next, nowMs)) next = queue
     }
     return next
+  }
+
+  #watchLimits(): void {
+    if (this.#isWatchingLimits) return
+    this.#isWatchingLimits = true
+    this.#deps.scheduler.after(limitCheckMs, () => {
+      this.#isWatchingLimits = false
+      for (const queue of this.#backlog) queue.relaxLimit(this.#deps.scheduler.nowMs())
+      this.#startWaiting()
+    })
   }
 
   #canStart(queue: MethodQueue, request: QueuedRequest): boolean {

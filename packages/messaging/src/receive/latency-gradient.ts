@@ -15,6 +15,10 @@ const timeoutShare = 1 / 3
 const freshLatencies = 20
 const freshMs = 1_000
 
+/** Handlers have stalled when none finishes for this long, and for this many mean intervals. */
+const stallMs = 250
+const stallIntervals = 8
+
 /** The mean latency of the handlers that started at about the same concurrency. */
 interface Level {
   samples: number
@@ -36,6 +40,8 @@ export class LatencyGradient {
   /** Handlers finished per millisecond while they queue, by Little's law. Infinity if they do not. */
   #throughput = Number.POSITIVE_INFINITY
   #unloadedMs = 0
+  /** When a handler last finished, or the limit was last relaxed. */
+  #progressMs = 0
 
   get isLimiting(): boolean {
     return this.#throughput !== Number.POSITIVE_INFINITY
@@ -48,8 +54,20 @@ export class LatencyGradient {
     return running < this.#throughput * targetMs
   }
 
+  /**
+   * Doubles the limit if no handler has finished for unusually long. A pool would have made progress, so the
+   * handlers may be waiting for a request that the limit holds back.
+   */
+  relax(nowMs: number): void {
+    const usualMs = Math.max(stallMs, 2 * this.#unloadedMs, stallIntervals / this.#throughput)
+    if (nowMs - this.#progressMs < usualMs) return
+    this.#progressMs = nowMs
+    this.#throughput *= 2
+  }
+
   /** @param concurrency the handlers that were running when this one started, including itself */
   record(concurrency: number, latencyMs: number, nowMs: number): void {
+    this.#progressMs = nowMs
     if (latencyMs < negligibleMs && !this.isLimiting) return
     const index = 31 - Math.clz32(concurrency)
     this.#levels[index] ??= { samples: 0, concurrency, latencyMs, updatedMs: nowMs }

@@ -111,6 +111,11 @@ export class MethodQueue implements Slots {
     return this.hasCpuTime && this.#gradient.allows(running, timeoutMs)
   }
 
+  /** Call at intervals while `isLimited` holds back a request. */
+  relaxLimit(nowMs: number): void {
+    this.#gradient.relax(nowMs)
+  }
+
   offer(request: QueuedRequest, nowMs: number): void {
     if (this.size === 0 && this.estimate.queueFilled(nowMs)) this.#shedMs = Number.NEGATIVE_INFINITY
     this.#requests.offer(request)

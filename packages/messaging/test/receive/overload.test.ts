@@ -89,6 +89,23 @@ describe('admission by time', () => {
     expect(count(calls, 'answered')).toBe(calls.length)
   })
 
+  it('lifts the limit of a former pool when its handlers wait for each other', async () => {
+    const model = new OverloadModel()
+    const pooled = model.pooled(2, 40)
+    const barrier = Promise.withResolvers<void>()
+    let arrived = 0
+    model.loop.after(9_000, barrier.resolve)
+    const meet = (): Promise<void> => {
+      if (++arrived === 80) barrier.resolve()
+      return barrier.promise
+    }
+    const calls = await model.run(
+      { handler: pooled, phases: [[0, 2_000, 150]], timeoutMs: 500 },
+      { handler: meet, phases: [[2_000, 2_000, 80]] },
+    )
+    expect(count(calls, 'answered', calls.at(-1)?.load)).toBe(80)
+  })
+
   it('rejects the excess of a first burst while its callers can still try another node', async () => {
     const model = new OverloadModel()
     const calls = await model.run({ handler: model.async(2, 40), phases: burst(500) })
