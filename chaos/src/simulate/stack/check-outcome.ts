@@ -3,7 +3,7 @@ import { type Call, describe, type OutcomeChecker, startsOf } from './stack-reco
 
 /** Allowed delay past a deadline; simulated timers are exact. */
 const marginMs = 5
-/** An overloaded node must reject a request within this time. */
+/** A node whose queue is full must reject a request within this time. */
 const overloadMs = 100
 
 const code = (name: string): string => `ERR_NODOSUM_${name}`
@@ -40,7 +40,8 @@ export function checkOutcome(checker: OutcomeChecker, call: Call): void {
   }
   // A call with several candidate nodes has tried all of them.
   const isFirst = !call.isIdempotent && call.to?.length === 1
-  if (answer === code('OVERLOAD') && checker.terms.isCalm && isFirst && tookMs > overloadMs) {
+  const isQueueFull = answer === code('OVERLOAD') && call.isShed !== true
+  if (isQueueFull && checker.terms.isCalm && isFirst && tookMs > overloadMs) {
     checker.violated('an overloaded node rejects immediately', words)
   }
   checkProgress(checker, call, words)

@@ -62,6 +62,8 @@ export interface Call extends Asked {
   answer: string | null
   /** When the caller cancelled it. */
   cancelledMs: number | null
+  /** Whether the receiver predicted a late reply. It may learn that while the request is queued. */
+  isShed?: boolean
   readonly copies: Map<string, Copy>
 }
 

@@ -182,6 +182,7 @@ export class Traffic {
       this.#checker.told(call, 'replied')
     } catch (error) {
       const code = codeOf(error)
+      call.isShed = String(error).includes('cannot reply within')
       this.#checker.told(call, code)
       // A call to an explicit target that is absent fails on every retry.
       if (!this.#retries || call.to !== null || !this.#from.isServing) return
