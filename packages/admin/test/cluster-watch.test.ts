@@ -117,6 +117,7 @@ describe('the cluster report', () => {
 
   it('stops pushing reports to nodes without an admin service', async () => {
     three()
+    cluster.node('a').process = { ...cluster.node('a').process, busy: 0.9 }
     cluster.node('b').hasAdmin = false
     await cluster.pass(6)
     expect(cluster.node('a').asked).toEqual(['b', 'c', 'c', 'c', 'c'])
@@ -124,7 +125,6 @@ describe('the cluster report', () => {
 
   it('pushes a report every 30 s when idle, and at once after a change', async () => {
     const node = three().node('a')
-    node.process = { ...node.process, busy: 0 }
     await cluster.pass(5)
     node.asked = []
     await cluster.pass(60)
@@ -140,6 +140,9 @@ describe('the cluster report', () => {
 
   it('pushes one report a second when busy, alternating between two peers', async () => {
     cluster = new FakeCluster(['a', 'b', 'c', 'd'])
+    for (const node of [cluster.node('a'), cluster.node('d')]) {
+      node.process = { ...node.process, busy: 0.9 }
+    }
     await cluster.pass(5)
     expect(cluster.node('a').asked).toEqual(['b', 'c', 'b', 'c'])
     expect(cluster.node('d').asked).toEqual(['a', 'b', 'a', 'b'])

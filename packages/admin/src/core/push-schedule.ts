@@ -6,9 +6,9 @@ const idleIntervalS = 30
 /** After a change, each of the two replicas gets a report. */
 const pushesPerChange = 2
 
-/** Usage from which a node does not count as idle. */
-const busyRatio = 0.1
-const blockedMsMax = 100
+/** Usage from which a node does not count as idle. On a slow machine, a report must not reach it by itself. */
+const busyRatio = 0.5
+const blockedMsMax = 200
 /** Heap usage counts as changed when it has moved by this fraction of the limit. */
 const heapStepRatio = 0.05
 

@@ -56,7 +56,7 @@ export const profileDefaults: Readonly<Record<ProfileName, readonly ProfileDefau
       path: 'layers.pool.pingMs',
       value: 10_000,
       reason:
-        'halves the ping rate; a broken idle connection is detected after 15 s instead of 10 s',
+        'halves the ping rate of busy connections; a broken one is detected after 15 s instead of 10 s',
     },
     {
       path: 'layers.pool.idleTimeoutMs',

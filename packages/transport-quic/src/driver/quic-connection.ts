@@ -399,10 +399,12 @@ export class QuicConnection implements Connection, Timed {
   /** Pings an idle connection and checks whether the peer still reads half-closed streams. */
   #runKeepAlive(keepAlive: KeepAlive): void {
     const nowMs = this.#shared.scheduler.nowMs()
-    if (keepAlive.poll(nowMs, this.#meter.hasHeardPeer())) this.#engine.sendAckEliciting()
+    if (keepAlive.poll(nowMs, this.#meter.hasHeardPeer())) {
+      this.#engine.sendAckEliciting()
+      this.#schedule()
+    }
     this.#scheduleKeepAlive(keepAlive, nowMs)
     this.#streams.probeHalfClosed()
-    this.#schedule()
   }
 
   #closeGracefully(end: LocalClose): Promise<void> {

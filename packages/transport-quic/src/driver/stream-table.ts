@@ -201,7 +201,11 @@ export class StreamTable extends BaseStreamTable<QuicStream> implements StreamOw
 
   /** Checks half-closed streams for a STOP_SENDING. Too costly to run on every turn. */
   probeHalfClosed(): void {
-    for (const stream of this.streams.values()) if (stream.isHalfClosed) stream.probe()
+    for (const stream of this.streams.values()) {
+      if (!stream.isHalfClosed) continue
+      stream.probe()
+      this.#options.schedule()
+    }
   }
 
   override get isFlushed(): boolean {
