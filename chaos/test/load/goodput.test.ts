@@ -38,8 +38,10 @@ function resultOf(name: string, steps: StepResult[], change: Partial<CellResult>
   }
 }
 
+const rejecting = { outcomes: { answered: 40, OVERLOAD: 60 } }
+
 function curveOf(peak: Partial<StepResult>, after: Partial<StepResult> = {}): StepResult[] {
-  return [stepOf(0.5), stepOf(2, peak), stepOf(5), stepOf(0.5, after)]
+  return [stepOf(0.5), stepOf(2, { ...rejecting, ...peak }), stepOf(5), stepOf(0.5, after)]
 }
 
 function failedChecks(result: CellResult): string[] {
@@ -56,6 +58,8 @@ describe('the goodput checks', () => {
 
   it.each([
     ['lowest goodput', resultOf('sync-5ms', curveOf({ goodput: 0.69 }))],
+    ['highest goodput', resultOf('sync-5ms', curveOf({ goodput: 1.26 }))],
+    ['with OVERLOAD', resultOf('sync-5ms', curveOf({ outcomes: { REQUEST_TIMEOUT: 9 } }))],
     ['offered ÷ intended', resultOf('sync-5ms', curveOf({ offered: 94 }))],
     ['last failure', resultOf('sync-5ms', curveOf({}, { lastFailedMs: 5_001 }))],
     ['declared failed', resultOf('sync-5ms', curveOf({}), { falseDeaths: 1 })],
@@ -86,7 +90,7 @@ describe('the goodput matrix', () => {
   })
 
   it('prints one row for a cell', () => {
-    const steps = curveOf({ outcomes: { answered: 40, OVERLOAD: 60 } }, { lastFailedMs: 300 })
+    const steps = curveOf({}, { lastFailedMs: 300 })
     expect(summaryTables([resultOf('sync-5ms', steps)])).toContain(
       '| `sync-5ms` | 75 | 50 % | 80 % | 80 % | 0.3 s | 0 | 0 | 60 OVERLOAD |',
     )

@@ -5,7 +5,7 @@ import { type LoadScenarioName, loadScenarios } from '../../src/load/scenarios.t
 
 requireAbilities('facts in /proc')
 
-const names = Object.keys(loadScenarios).filter((name) => name !== 'goodput') as LoadScenarioName[]
+const names = Object.keys(loadScenarios) as LoadScenarioName[]
 
 describe('processes under load meet their guarantees', () => {
   it.each(names)(

@@ -10,13 +10,14 @@ const goodputAim = 0.9
 const recoverWithinMs = 5_000
 const answeredShareMin = 0.99
 const offeredShareMin = 0.95
+const goodputMax = 1.25
 
 /** @param isBrief skips the checks that depend on the speed of the machine */
 export function checkCell(result: CellResult, isBrief: boolean): Finding[] {
   const { cell, falseDeaths, steps } = result
   const findings = [
     finding('living nodes declared failed', falseDeaths, '0', falseDeaths === 0),
-    ...(isBrief ? [] : [checkOffered(steps)]),
+    ...(isBrief ? [] : [checkOffered(steps), checkCapacity(steps)]),
     ...(cell.slowdown === undefined ? checkCurve(result) : [checkSlowNode(result)]),
   ]
   return findings.map((each) => ({ ...each, what: `${cell.name}: ${each.what}` }))
@@ -28,9 +29,17 @@ function checkOffered(steps: readonly StepResult[]): Finding {
   return atLeast('offered ÷ intended load, in the worst step', share, offeredShareMin)
 }
 
+/** Goodput far above the capacity means that other work on the machine disturbed its measurement. */
+function checkCapacity(steps: readonly StepResult[]): Finding {
+  const highest = Math.max(...steps.map(({ goodput }) => goodput))
+  const limit = `at most ${percent(goodputMax)}, or the capacity was measured too low`
+  return finding('highest goodput', percent(highest, 1), limit, highest <= goodputMax)
+}
+
 function checkCurve({ cell, steps }: CellResult): Finding[] {
   const overloaded = steps.filter(({ load }) => load >= overloadFrom)
   const failingMs = failingAfterPeakMs(steps)
+  const { answered = 0, OVERLOAD = 0 } = sumOutcomes(overloaded.map(({ outcomes }) => outcomes))
   const findings = [
     finding(
       'last failure after the peak',
@@ -45,6 +54,8 @@ function checkCurve({ cell, steps }: CellResult): Finding[] {
     const aim = `aim ${percent(goodputAim)}: ${missing > 0 ? `${missing} points short` : 'reached'}`
     const floor = atLeast('lowest goodput from twice the capacity on', lowest, goodputFloor)
     findings.push({ ...floor, limit: `${floor.limit}; ${aim}` })
+    const measured = `${answered} answered, ${OVERLOAD} rejected`
+    findings.push(finding('calls rejected with OVERLOAD', measured, 'some', OVERLOAD > 0))
   }
   if (cell.second?.perSecond !== undefined) {
     const share = answeredShare(sumOutcomes(steps.map(({ secondOutcomes }) => secondOutcomes)))

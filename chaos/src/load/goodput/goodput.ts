@@ -27,7 +27,7 @@ export const goodputDefaults: GoodputOptions = {
   throttle: 'cgroup',
 }
 
-const briefOptions = { cells: ['async-40ms'], loads: [3], stepSeconds: 6 }
+const briefOptions = { cells: ['async-40ms'], loads: [4], stepSeconds: 4 }
 /** Long enough to see a failure after the 5 s that recovery may take. */
 const recovery: Step = { load: 0.5, forMs: 8_000 }
 /** With an equal share of this load, the slow node gets four times its capacity. */
