@@ -1,6 +1,7 @@
 /** The application that every node runs. Its handlers record each run in a journal. */
 import type * as nodosum from 'nodosum'
 import { z } from 'zod'
+import { delay } from './clock.ts'
 
 const Job = z.object({
   id: z.string(),
@@ -9,6 +10,10 @@ const Job = z.object({
   /** The handler waits while the journal blocks this name. */
   gate: z.string().optional(),
   padding: z.string().optional(),
+  /** The handler queues for its node's only database connection, and holds it for this long. */
+  queryMs: z.number().optional(),
+  /** On this node, the query takes ten times as long. */
+  slowNode: z.string().optional(),
 })
 type Job = z.infer<typeof Job>
 
@@ -21,7 +26,7 @@ export function contractsOf({ contract, message, request, streaming }: typeof no
     enqueue: message({ payload: Job, guarantee: 'at-least-once' }),
     show: message({ payload: z.object({ id: z.string(), value: z.unknown() }) }),
     repeat: streaming({
-      input: z.object({ id: z.string(), items: z.array(z.unknown()) }),
+      input: Job.extend({ items: z.array(z.unknown()) }),
       item: z.unknown(),
     }),
   })
@@ -39,6 +44,7 @@ export interface Run {
   readonly process: symbol
   /** Position among all runs of the cluster. */
   readonly order: number
+  readonly startedMs: number
   readonly value: unknown
   isFinished: boolean
 }
@@ -70,12 +76,25 @@ export class Journal {
   /** The handlers of one process. After `isDead`, none of them finishes. */
   implement(library: typeof nodosum, node: string, isDead: () => boolean) {
     const process = Symbol(node)
-    const handle = async ({ id, failures = 0, gate }: Job, value?: unknown): Promise<number> => {
+    let busyUntilMs = 0
+    const handle = async (job: Job, value?: unknown): Promise<number> => {
+      const { id, failures = 0, gate, queryMs, slowNode } = job
       if (isDead()) throw new Error('the process is dead')
-      const run: Run = { node, process, order: this.#count++, value, isFinished: false }
+      const run: Run = {
+        node,
+        process,
+        order: this.#count++,
+        startedMs: Date.now(),
+        value,
+        isFinished: false,
+      }
       const runs = [...this.runs(id), run]
       this.#runs.set(id, runs)
       await this.#gates.get(`${gate} ${node}`)
+      if (queryMs !== undefined) {
+        busyUntilMs = Math.max(busyUntilMs, Date.now()) + (node === slowNode ? 10 : 1) * queryMs
+        await delay(busyUntilMs - Date.now())
+      }
       if (isDead()) throw new Error('the process is dead')
       if (runs.length <= failures) throw new Error('planned failure')
       run.isFinished = true
@@ -88,8 +107,8 @@ export class Journal {
       tell: async (job) => void (await handle(job)),
       enqueue: async (job) => void (await handle(job)),
       show: async ({ id, value }) => void (await handle({ id }, value)),
-      async *repeat({ id, items }) {
-        await handle({ id })
+      async *repeat({ items, ...job }) {
+        await handle(job)
         yield* items
       },
     }

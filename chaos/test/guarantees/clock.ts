@@ -31,7 +31,7 @@ export function timeoutSignal(ms: number): AbortSignal {
 }
 
 /** Shorter than every timeout for a reply, so that no step lets one expire. */
-const stepMs = 1_000
+const stepMsMax = 1_000
 /** Turns of the event loop in which a packet and its reply cross the loopback interface. */
 const turnsPerStep = 4
 
@@ -60,7 +60,7 @@ export function useVirtualClock(): Disposable {
 }
 
 /** Runs every timer of this period, and lets the sockets work in between. */
-export async function fastForward(durationMs: number): Promise<void> {
+export async function fastForward(durationMs: number, stepMs: number = stepMsMax): Promise<void> {
   for (let passedMs = 0; passedMs < durationMs; passedMs += stepMs) {
     vi.advanceTimersByTime(stepMs)
     for (let turn = 0; turn < turnsPerStep; turn++) await setImmediate()

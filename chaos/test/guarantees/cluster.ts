@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { isNodosumError, type Node, type NodeOptions, type Undelivered } from 'nodosum'
@@ -9,6 +9,7 @@ import { issueCredentials } from '../../src/issue-credentials.ts'
 import { memberOptions } from '../../src/member-options.ts'
 import { Journal } from './application.ts'
 import { timeoutSignal, until } from './clock.ts'
+import { GuestProcess } from './guest-process.ts'
 import { type Library, releasedLibrary, workspaceLibrary } from './libraries.ts'
 import { NetworkSwitch } from './network-switch.ts'
 import type { Setup } from './setups.ts'
@@ -31,7 +32,8 @@ const layers: NodeOptions['layers'] = {
     duplicateTimeoutMs: 300,
     viewQuietMs: 50,
   },
-  pool: { pingMs: 60_000, sweepMs: 5_000 },
+  // As with the defaults, a paused node is suspected before its connection counts as stalled.
+  pool: { pingMs: 60_000, sweepMs: 5_000, stallTimeoutMs: 50_000 },
   h2: { closeTimeoutMs: 200 },
   quic: { closeTimeoutMs: 200 },
   streams: { messageBytesMax: 131_072, laneBufferBytesMax: 262_144, laneWindowBytes: 262_144 },
@@ -94,6 +96,10 @@ export class Cluster {
     return this.setup.path === 'same node' ? this.sender : (this.processes.at(-1) as Process)
   }
 
+  get #transport(): 'quic' | 'h2' {
+    return this.setup.path === 'QUIC' ? 'quic' : 'h2'
+  }
+
   async start(): Promise<void> {
     const names = this.#firstNames()
     const later = names.map(newNameOf)
@@ -123,6 +129,14 @@ export class Cluster {
   async startGuest(): Promise<Process> {
     const name = `guest-${++this.#guests}`
     return await this.#start(name, workspaceLibrary, { applications: [] })
+  }
+
+  /** Starts a guest in a process of its own, which can be paused. Its clock is the real one. */
+  async startGuestProcess(): Promise<GuestProcess> {
+    const endpoint = { nodeId: `guest-${++this.#guests}`, host, port: await freePort() }
+    writeFileSync(join(this.directory, 'seeds'), this.#seeds(() => true).join('\n'))
+    const options = { transport: this.#transport, voters: this.voters, layers }
+    return await GuestProcess.start({ endpoint, directory: this.directory, options })
   }
 
   /** Drains and closes a node, as SIGTERM does. */
@@ -223,13 +237,13 @@ export class Cluster {
   }
 
   #optionsOf(nodeId: string, port: number, library: Library): NodeOptions {
-    const { path, size, store, access, encryption } = this.setup
+    const { size, store, access, encryption } = this.setup
     const key = { id: 'only', secret: this.#payloadKey }
     return {
       ...memberOptions({ nodeId, host, port }, this.directory),
       discovery: () => this.#seeds(() => true),
       join: this.#size === 1 ? { alone: true } : { expect: this.#size },
-      transport: path === 'QUIC' ? 'quic' : 'h2',
+      transport: this.#transport,
       voters: this.voters,
       layers,
       ...(size === 'above connectAheadMax' && { connectAheadMax }),

@@ -3,7 +3,7 @@ import { onePostgres } from '../../../packages/store/test/postgres-server.ts'
 import { requireAbilities } from '../../../tools/check/src/system-programs.ts'
 import { useVirtualClock } from './clock.ts'
 import { Cluster } from './cluster.ts'
-import { type Guarantee, guarantees } from './guarantees.ts'
+import { guaranteesOf } from './guarantees.ts'
 import { appliesTo, knownFailures } from './known-failures.ts'
 import { type History, SetupRun } from './run-setup.ts'
 import { nameOf, type Setup, setups } from './setups.ts'
@@ -43,7 +43,7 @@ export function describeHistory(historyName: Setup['history'], history: History)
 
       it('is the set-up that it claims to be', async () => void (await failures()))
 
-      for (const { name, rejection } of guarantees as readonly Guarantee[]) {
+      for (const { name, rejection } of guaranteesOf(setup)) {
         const known = knownFailures.find((one) => one.guarantee === name && appliesTo(one, setup))
         const code = rejection?.(setup)?.code
         const prefix = known ? 'known failure: ' : code ? `rejected with ${code}: ` : ''

@@ -1,7 +1,7 @@
 import { expect } from 'vitest'
 import { delay } from './clock.ts'
 import type { Cluster } from './cluster.ts'
-import { type Guarantee, guarantees } from './guarantees.ts'
+import { type Guarantee, guaranteesOf } from './guarantees.ts'
 import { proveSetup } from './proofs.ts'
 import { codeOf, Scene } from './scene.ts'
 
@@ -15,14 +15,13 @@ export interface Checks {
 /** Runs the checks before, during or after what happens to a cluster, and asserts that it has happened. */
 export type History = (cluster: Cluster, checks: Checks) => Promise<void>
 
-const all: readonly Guarantee[] = guarantees
 /** Pause between two checks of one guarantee during restarts. */
 const repeatMs = 100
 
 /** Runs all guarantees on one cluster. */
 export class SetupRun {
   readonly #cluster: Cluster
-  readonly #failures = new Map(all.map(({ name }) => [name, [] as unknown[]]))
+  readonly #failures = new Map<string, unknown[]>()
   readonly #scenes: (readonly [Guarantee, Scene])[] = []
 
   constructor(cluster: Cluster) {
@@ -35,6 +34,8 @@ export class SetupRun {
    */
   async run(history: History): Promise<ReadonlyMap<string, readonly unknown[]>> {
     const cluster = this.#cluster
+    const all = guaranteesOf(cluster.setup)
+    for (const { name } of all) this.#failures.set(name, [])
     const shared = all.filter(({ isDisruptive }) => !isDisruptive)
     await cluster.start()
     await history(cluster, {
