@@ -8,7 +8,7 @@ import {
   lazyZod as z,
 } from '@nodosum/kernel/options'
 import type { ZodDefault, ZodNumber } from 'zod'
-import { defaultPingMs } from './core/connection-health.ts'
+import { defaultPingMs } from './core/default-ping.ts'
 
 /** Limits and timeouts of the connection pool. `poolOptions` has their meanings, ranges and defaults. */
 export interface PoolSettings {

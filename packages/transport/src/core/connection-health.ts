@@ -1,5 +1,6 @@
 import { listenedMs } from '@nodosum/kernel'
 import type { PoolSettings } from '../options.ts'
+import { defaultPingMs } from './default-ping.ts'
 
 /** A connection's counters, read at each health check. */
 export interface HealthReading {
@@ -29,9 +30,6 @@ const smoothing = 1 / 8
 
 /** Maximum time for which pings are postponed. */
 const postponedMsMax = 60_000
-
-/** The default of the option `pingMs`. */
-export const defaultPingMs = 5_000
 
 /** Interval between pings on an idle connection. The transport's own keep-alive preserves NAT mappings. */
 const idlePingMs = 60_000
