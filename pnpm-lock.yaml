@@ -388,9 +388,6 @@ importers:
       '@nodosum/kernel':
         specifier: workspace:^
         version: link:../kernel
-      zod:
-        specifier: 4.6.7
-        version: 4.6.7
     devDependencies:
       '@nodosum/testkit':
         specifier: workspace:^
@@ -591,9 +588,6 @@ importers:
       '@nodosum/kernel':
         specifier: workspace:^
         version: link:../kernel
-      zod:
-        specifier: 4.6.7
-        version: 4.6.7
     devDependencies:
       '@nodosum/security':
         specifier: workspace:^
@@ -616,9 +610,6 @@ importers:
       '@nodosum/kernel':
         specifier: workspace:^
         version: link:../kernel
-      zod:
-        specifier: 4.6.7
-        version: 4.6.7
     devDependencies:
       '@nodosum/security':
         specifier: workspace:^
@@ -657,9 +648,6 @@ importers:
       '@nodosum/transport':
         specifier: workspace:^
         version: link:../transport
-      zod:
-        specifier: 4.6.7
-        version: 4.6.7
     devDependencies:
       '@nodosum/security':
         specifier: workspace:^
@@ -676,9 +664,6 @@ importers:
       '@nodosum/transport':
         specifier: workspace:^
         version: link:../transport
-      zod:
-        specifier: 4.6.7
-        version: 4.6.7
     devDependencies:
       '@matrixai/quic':
         specifier: 2.0.9
