@@ -66,8 +66,14 @@ export async function measureIdle(
 }
 
 function usageOf({ members }: RunningCluster): Usage {
-  const mean = (read: (pid: number) => number): number =>
-    [...members.values()].reduce((sum, { pid }) => sum + read(pid), 0) / members.size
+  const mean = (read: (pid: number) => number): number => {
+    try {
+      return [...members.values()].reduce((sum, { pid }) => sum + read(pid), 0) / members.size
+    } catch {
+      // A process has exited. `assertFullMesh` fails its case, and the other cases keep their results.
+      return Number.NaN
+    }
+  }
   return { atMs: performance.now(), cpuUs: mean(cpuUsOf), wakeUps: mean(wakeUpsOf) }
 }
 
