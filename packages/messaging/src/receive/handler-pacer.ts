@@ -28,8 +28,9 @@ const stallBudgets = 12
 const unfinishedMaxMs = 1_000
 const unfinishedSlowdown = 8
 
-/** Of handlers cheaper than `cheapMs`, only every `cheapStride`th is timed. */
+/** Of handlers this cheap and fast, only every `cheapStride`th is timed. */
 const cheapMs = 0.05
+const cheapLatencyMs = 10
 const cheapStride = 16
 
 /** The part of the recent starts that is remembered from one sample to the next. */
@@ -137,7 +138,8 @@ export class HandlerPacer implements LoopUser {
   /** Returns the start time to pass to `finished` or `returned`. Reads the clock only under load. */
   startTime(): number {
     if (!this.#monitor.isSampling) return untimed
-    const isCheap = this.#cost.meanMs < cheapMs && this.#latencyMs < 1 && !this.#wasWindowFull
+    const isCheap =
+      this.#cost.meanMs < cheapMs && this.#latencyMs < cheapLatencyMs && !this.#wasWindowFull
     if (isCheap && this.#isSampled && ++this.#untimedStarts % cheapStride !== 0) return untimed
     return this.#clock.nowMs()
   }

@@ -14,7 +14,7 @@ import { type Failure, messageFrame } from '../wire/message-frames.ts'
 import { Admission, type AdmissionDependencies } from './admission.ts'
 import type { MessageHandler } from './handler.ts'
 import { HandlerContext, type Origin, originOf } from './handler-context.ts'
-import { untimed } from './handler-pacer.ts'
+import { type HandlerPacer, untimed } from './handler-pacer.ts'
 import type { Handlers } from './handlers.ts'
 import { LanePauses, type LanePausesDependencies } from './lane-pauses.ts'
 
@@ -127,7 +127,7 @@ export class InboundMessages {
     }
     this.#pauses.returned(end - start)
     if (isThenable(result)) {
-      this.#wait(sequence, confirm, context, result, end - start, startedMs)
+      this.#wait(sequence, confirm, context, result, end - start, pacer, startedMs)
       if (caller !== null) result.then(caller.end, caller.end)
       if (isBroadcast) result.then(undefined, this.#checkRejected)
     } else {
@@ -218,9 +218,10 @@ export class InboundMessages {
     context: HandlerContext,
     result: PromiseLike<unknown>,
     bytes: number,
+    known: HandlerPacer | null,
     startedMs: number,
   ): void {
-    const pacer = this.#handlers.pacer(context.method)
+    const pacer = known ?? this.#handlers.pacer(context.method)
     this.#running.add({ sequence, next: null, context })
     this.#pauses.started(bytes, pacer)
     const finished = (): void => {

@@ -61,7 +61,7 @@ describe.each(['messages', 'broadcasts', 'requests', 'streams'] as const)('%s', 
     [500, 3_000],
   ])('whose handlers wait %i ms and then compute do not stall the node', async (waitMs, turnMs) => {
     const { loop, seen, call, runUntil } = await twoNodes(async (on) => {
-      await (waitMs === 0 ? null : on.sleep(waitMs))
+      await (waitMs === 0 ? Promise.resolve() : on.sleep(waitMs))
       on.compute(50)
     })
     const outcomes = Array.from({ length: 120 }, (): Promise<unknown> => call[kind]())

@@ -54,20 +54,15 @@ export class VirtualEventLoop implements Scheduler {
    * Runs turns until the condition holds.
    *
    * @param poll the I/O phase of a turn
-   * @param flush runs the promise callbacks that follow a timer or an immediate
    */
-  async runUntil(
-    isDone: () => boolean,
-    poll: () => Promise<void>,
-    flush: () => Promise<void> = flushMicrotasks,
-  ): Promise<void> {
+  async runUntil(isDone: () => boolean, poll: () => Promise<void>): Promise<void> {
     while (!isDone()) {
       const startMs = this.#nowMs
-      while (this.#timers.runNext(startMs - this.#timers.nowMs())) await flush()
+      while (this.#timers.runNext(startMs - this.#timers.nowMs())) await flushMicrotasks()
       await poll()
       for (const run of this.#immediates.splice(0)) {
         run()
-        await flush()
+        await flushMicrotasks()
       }
       this.longestTurnMs = Math.max(this.longestTurnMs, this.#nowMs - startMs)
       if (this.#nowMs > startMs || this.#immediates.length > 0) continue
