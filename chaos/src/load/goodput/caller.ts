@@ -46,8 +46,9 @@ export class Caller {
   async measureCapacity(forMs: number): Promise<number[]> {
     const { main, second } = this.#cell
     const secondCalls = second?.perMainCall ?? 0
-    // Enough to keep a server busy, and too few to queue for long.
-    const concurrency = Math.max(3 * poolSize(main), Math.ceil(64 / main.ms))
+    // Enough work to keep a server busy. A pool needs more: it also runs while its server is throttled.
+    const queuedMs = main.handler === 'pool' ? 200 * poolSize(main) : 64
+    const concurrency = Math.max(6, Math.ceil(queuedMs / main.ms))
     const startMs = performance.now()
     const rates = new Map<string, number>()
     const answers = new Map<string, number>()
