@@ -3,7 +3,8 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, it } from 'vitest'
 import { requirePrograms } from '../../../tools/check/src/system-programs.ts'
-import { generateGossipKey, type NodeOptions } from '../src/index.ts'
+import { alternatives, type SchemaNode } from '../../kernel/src/options/schema-node.ts'
+import { generateGossipKey, type NodeOptions, nodeOptions } from '../src/index.ts'
 import { certificateFor, cluster, scratch } from './start-nodes.ts'
 
 const profiles: Readonly<Record<string, () => Promise<Partial<NodeOptions>>>> = {
@@ -36,3 +37,14 @@ it.each(Object.entries(profiles))(
     expect(afterShortage).toBe('ERR_NODOSUM_CONFIG_INVALID')
   },
 )
+
+it('reads environment variables by the same keys and types as the JSON Schema has', () => {
+  const typesOf = (node: SchemaNode): unknown =>
+    alternatives(node).map(({ type, properties = {}, additionalProperties, ...rest }) => ({
+      type: type === 'integer' ? 'number' : type,
+      name: rest['x-nodosum-type'],
+      properties: Object.entries(properties).map(([key, child]) => [key, typesOf(child)]),
+      others: typeof additionalProperties === 'object' && typesOf(additionalProperties),
+    }))
+  expect(typesOf(nodeOptions.outline() as SchemaNode)).toEqual(typesOf(nodeOptions.jsonSchema()))
+})

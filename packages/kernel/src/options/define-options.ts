@@ -1,8 +1,7 @@
 import type { z } from 'zod'
 import { NodosumError } from '../core/nodosum-error.ts'
 import { freezeParsed } from './freeze-parsed.ts'
-import { LazySchema, rejected } from './lazy-schema.ts'
-import loadZod from './load-zod.cjs'
+import { jsonSchemaOf, LazySchema, rejected } from './lazy-schema.ts'
 import { describeProblems } from './option-problems.ts'
 import { type OptionReference, referenceOf } from './option-reference.ts'
 import type { SchemaNode } from './schema-node.ts'
@@ -34,6 +33,8 @@ export interface OptionTable<Output extends object, Input = unknown> {
   defaults(): Readonly<Output>
   /** JSON Schema (draft 2020-12) of the input, with units, sources and reload kinds. */
   jsonSchema(): Record<string, unknown>
+  /** The keys and types of `jsonSchema()`. Much cheaper, and enough to read environment variables. */
+  outline(): unknown
   /** Returns one row per option, for docs and tools. */
   reference(): OptionReference[]
 }
@@ -55,11 +56,7 @@ export function defineOptions<S extends z.ZodObject>(definition: {
   const { name, schema } = definition
   const recipe = LazySchema.recipeOf(schema)
 
-  const jsonSchema = (): Record<string, unknown> =>
-    loadZod().toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }) as Record<
-      string,
-      unknown
-    >
+  const jsonSchema = (): Record<string, unknown> => jsonSchemaOf(schema)
 
   const parse = (input: unknown, context: { readonly path?: string } = {}): z.output<S> => {
     const given = input === undefined ? {} : input
@@ -78,6 +75,7 @@ export function defineOptions<S extends z.ZodObject>(definition: {
     parse,
     defaults: () => parse({}),
     jsonSchema,
+    outline: recipe.outline,
     reference: () => referenceOf(jsonSchema() as SchemaNode),
   }
 }

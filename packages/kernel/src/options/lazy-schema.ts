@@ -1,6 +1,7 @@
 import type { z } from 'zod'
 import { isPlainObject } from '../core/any-realm.ts'
 import loadZod from './load-zod.cjs'
+import type { SchemaNode } from './schema-node.ts'
 import { assertStrict } from './strictness.ts'
 
 /** The result of `Recipe.parse` for a value that zod has to validate, usually to explain what is wrong. */
@@ -13,6 +14,8 @@ export interface Recipe {
   /** Whether an object may omit this key. Undefined if the key is required. */
   readonly absence?: 'optional' | 'defaulted' | undefined
   readonly build: () => z.ZodType
+  /** Returns the keys and types of the JSON Schema, without limits, defaults or descriptions. */
+  readonly outline: () => SchemaNode
 }
 
 /**
@@ -34,7 +37,9 @@ export class LazySchema {
   static recipeOf(schema: z.ZodType): Recipe {
     if (#recipe in schema) return schema.#recipe
     assertStrict(schema)
-    return { parse: parseWith(() => schema), absence: schema._zod.optin, build: () => schema }
+    const build = (): z.ZodType => schema
+    const outline = (): SchemaNode => jsonSchemaOf(schema) as SchemaNode
+    return { parse: parseWith(build), absence: schema._zod.optin, build, outline }
   }
 
   min(limit: number, ...rest: unknown[]): LazySchema {
@@ -123,7 +128,9 @@ export class LazySchema {
       const schema = materialize(this)
       return Reflect.apply(Reflect.get(schema, method), schema, args)
     }
-    return new LazySchema({ parse, absence, build })
+    const inner = this.#recipe.outline
+    const outline = method === 'meta' ? () => ({ ...inner(), ...(args[0] as object) }) : inner
+    return new LazySchema({ parse, absence, build, outline })
   }
 }
 
@@ -139,6 +146,11 @@ Object.setPrototypeOf(
     },
   ),
 )
+
+/** Returns the JSON Schema of a schema's input. Loads zod. */
+export function jsonSchemaOf(schema: z.ZodType): Record<string, unknown> {
+  return loadZod().toJSONSchema(schema, { io: 'input', unrepresentable: 'any' })
+}
 
 /** Parses with zod, for a schema that has no parser of its own. */
 export function parseWith(build: () => z.ZodType): Recipe['parse'] {

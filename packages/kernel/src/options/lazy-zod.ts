@@ -2,6 +2,7 @@ import type { z } from 'zod'
 import { isPlainObject } from '../core/any-realm.ts'
 import { LazySchema, parseWith, type Recipe, rejected } from './lazy-schema.ts'
 import loadZod from './load-zod.cjs'
+import type { SchemaNode } from './schema-node.ts'
 
 type Parse = Recipe['parse']
 type Shape = Readonly<Record<string, z.ZodType>>
@@ -43,6 +44,26 @@ const parsers: Readonly<Record<Factory, (...args: never[]) => Parse>> = {
   url: (rules: Parameters<typeof z.url>[0]) => parseWith(() => loadZod().url(rules)),
 }
 
+/** Creates the outline for the arguments of each zod function. */
+const outlines: Readonly<Record<Factory, (...args: never[]) => SchemaNode>> = {
+  array: () => ({ type: 'array' }),
+  boolean: () => ({ type: 'boolean' }),
+  custom: () => ({}),
+  enum: () => ({ type: 'string' }),
+  literal: (value: unknown) => ({ type: typeof value }),
+  looseObject: (shape: Shape) => ({ ...objectOutline(shape), additionalProperties: {} }),
+  number: () => ({ type: 'number' }),
+  record: (_: unknown, values: z.ZodType) => ({
+    type: 'object',
+    additionalProperties: outlineOf(values),
+  }),
+  strictObject: objectOutline,
+  string: () => ({ type: 'string' }),
+  union: (branches: readonly z.ZodType[]) => ({ anyOf: branches.map(outlineOf) }),
+  unknown: () => ({}),
+  url: () => ({ type: 'string' }),
+}
+
 /**
  * The zod functions that option tables use. Their schemas load zod only when it is needed: to report invalid
  * options, to generate JSON Schema, or when other code uses them as zod schemas. `defineOptions` parses valid
@@ -55,9 +76,19 @@ export const lazyZod: LazyZod = Object.fromEntries(
       new LazySchema({
         parse: parserOf(...args),
         build: () => Reflect.apply(loadZod()[name as Factory], undefined, args),
+        outline: () => outlines[name as Factory](...args),
       }),
   ]),
 ) as unknown as LazyZod
+
+function outlineOf(schema: z.ZodType): SchemaNode {
+  return LazySchema.recipeOf(schema).outline()
+}
+
+function objectOutline(shape: Shape): SchemaNode {
+  const properties = Object.entries(shape).map(([key, schema]) => [key, outlineOf(schema)])
+  return { type: 'object', properties: Object.fromEntries(properties) }
+}
 
 function accepting(isValid: (value: unknown) => boolean): Parse {
   return (value) => (isValid(value) ? value : rejected)

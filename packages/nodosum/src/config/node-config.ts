@@ -19,7 +19,7 @@ export function nodeConfig(
   const overrides =
     environment === undefined || !isObject
       ? { options, variables: new Map<string, string>(), problems: [] }
-      : withEnvironment({ ...options }, environment, () => nodeOptions.jsonSchema())
+      : withEnvironment({ ...options }, environment, () => nodeOptions.outline())
   const problems = [...overrides.problems]
   let config: NodeConfig | null = null
   try {

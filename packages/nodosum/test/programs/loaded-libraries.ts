@@ -15,7 +15,9 @@ const hooks = registerHooks({
   },
 })
 const { createNode, nodeOptions } = await import('../../src/index.ts')
-const node = await createNode(JSON.parse(process.argv[2] ?? '{}'), { env: { PORT: '80' } })
+const node = await createNode(JSON.parse(process.argv[2] ?? '{}'), {
+  env: { PORT: '80', NODOSUM_LISTEN__PORT: '0', NODOSUM_TAGS__RACK: '7' },
+})
 await node
   .application('echo')
   .onRequest((payload) => payload)
