@@ -86,6 +86,7 @@ export class ConcurrencyLimiter implements Slots {
     tables.add('waiting_requests', { size: this.#queued, max })
     tables.add('waiting_requests', { size: this.#nested, max })
     tables.add('starting_requests', this.#starting)
+    for (const queue of this.#backlog) queue.countTables(tables)
   }
 
   /** Starts or queues a request that has just arrived. Returns a failure if it is rejected, otherwise null. */

@@ -1,4 +1,4 @@
-import { BoundedQueue } from '@nodosum/kernel'
+import { BoundedQueue, type TableSizes } from '@nodosum/kernel'
 import type { Failure } from '../wire/message-frames.ts'
 import type { CallingHandler, Slots } from './calling-handler.ts'
 import type { HandlerPacer } from './handler-pacer.ts'
@@ -83,6 +83,10 @@ export class MethodQueue implements Slots {
 
   get head(): QueuedRequest | undefined {
     return this.#requests.peek()
+  }
+
+  countTables(tables: TableSizes): void {
+    tables.add('method_requests', this.#requests)
   }
 
   lend(): void {
