@@ -104,7 +104,7 @@ const entries = {
     meaning:
       'The receiver would answer too late, its request queue is full, or its idempotency cache is full.',
     remedy:
-      "Retry later and at a lower rate, add nodes, or raise the limit that the error message names.",
+      'Retry later and at a lower rate, add nodes, or raise the limit that the error message names.',
   },
   ERR_NODOSUM_BACKPRESSURE: {
     class: 'overload',
