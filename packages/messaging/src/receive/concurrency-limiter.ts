@@ -22,7 +22,7 @@ const handlersPerSlot = 16
 /** Requests start in arrival order until one has waited this long. Then methods take turns. */
 const arrivalOrderMs = 50
 
-/** The part of the slots and of the queue that a method leaves to others called within `neighbourMs`. */
+/** The part of the slots and of the queue that a method leaves to others that were crowded out within `neighbourMs`. */
 const reservedShare = 1 / 16
 const neighbourMs = 5_000
 
@@ -93,7 +93,7 @@ export class ConcurrencyLimiter implements Slots {
   admit(request: QueuedRequest): Failure | null {
     const nowMs = request.sinceMs
     const queue = this.#queueOf(request)
-    queue.calledMs = nowMs
+    if (this.#backlog.size > 0) this.#noteCrowding(queue, nowMs)
     const isNext =
       this.#backlog.size === 0 &&
       !this.#deps.turn.isOver &&
@@ -144,6 +144,15 @@ export class ConcurrencyLimiter implements Slots {
 
   reclaim(): void {
     this.#lent -= 1
+  }
+
+  /** Slots are reserved only for a method that has found none, so that otherwise one method may use them all. */
+  #noteCrowding(queue: MethodQueue, nowMs: number): void {
+    const isCrowded =
+      nowMs - queue.crowdedMs < neighbourMs ||
+      this.running >= this.#policy.settings.handlerConcurrencyMax ||
+      this.#queued >= this.#policy.settings.requestQueueMax
+    if (isCrowded) queue.crowdedMs = nowMs
   }
 
   #queueOf({ method, isNested }: QueuedRequest): MethodQueue {
@@ -301,7 +310,7 @@ export class ConcurrencyLimiter implements Slots {
   #isWithinShare(queue: MethodQueue, used: number, max: number, nowMs: number): boolean {
     if (used < max - Math.floor(max * reservedShare)) return true
     for (const other of this.#queues.values()) {
-      if (other !== queue && nowMs - other.calledMs < neighbourMs) return false
+      if (other !== queue && nowMs - other.crowdedMs < neighbourMs) return false
     }
     return true
   }

@@ -44,6 +44,7 @@ interface Arrival {
 /** A queued or running request. It gets exactly one response. */
 class InboundRequest implements QueuedRequest, CallEntry {
   next: this | null = null
+  hasThrown = false
   readonly sequence: number
   readonly context: HandlerContext
   /** Bytes charged to the memory budget. */
@@ -165,6 +166,7 @@ class InboundRequest implements QueuedRequest, CallEntry {
   }
 
   #threw(error: unknown): void {
+    this.hasThrown = true
     const { deps, handlers } = this.#lane
     const { codec, messageBytesMax } = deps
     handlers.failed('request', this.context, error)

@@ -8,7 +8,12 @@ const samplesMin = 8
 const queueingRatio = 1.75
 const flatRatio = 1.25
 
-/** The part of its timeout that a request may spend in a handler that is queueing. */
+/**
+ * The limit takes effect when a request would spend `onsetShare` of its timeout in its handler, and then allows
+ * `timeoutShare`. A dependency that slows down gradually looks like a queue, but must not be limited while
+ * its replies are in time.
+ */
+const onsetShare = 0.8
 const timeoutShare = 1 / 3
 
 /** A level is outdated after this many latencies, plus `freshMs`. */
@@ -24,6 +29,7 @@ interface Level {
   samples: number
   concurrency: number
   latencyMs: number
+  timeoutMs: number
   updatedMs: number
 }
 
@@ -32,7 +38,7 @@ interface Level {
  * limit that keeps it short. As in gradient limiters, the evidence is latency that rises with concurrency.
  *
  * It compares levels of concurrency that occur anyway, so it needs no minimum latency and no probing phase.
- * A handler that is slow at every level is not limited.
+ * A handler that is slow at every level is not limited, unless it misses its deadlines.
  */
 export class LatencyGradient {
   /** By the binary logarithm of the concurrency, so at most 21. */
@@ -40,6 +46,7 @@ export class LatencyGradient {
   /** Handlers finished per millisecond while they queue, by Little's law. Infinity if they do not. */
   #throughput = Number.POSITIVE_INFINITY
   #unloadedMs = 0
+  #isPastOnset = false
   /** When a handler last finished, or the limit was last relaxed. */
   #progressMs = 0
 
@@ -50,8 +57,17 @@ export class LatencyGradient {
   /** Whether a request may start beside `running` others. */
   allows(running: number, timeoutMs: number): boolean {
     if (!this.isLimiting || running < 2) return true
-    const targetMs = Math.max(timeoutShare * timeoutMs, flatRatio * this.#unloadedMs)
-    return running < this.#throughput * targetMs
+    // After a stall, even the lowest latency on record may be a late one.
+    const floorMs = this.#unloadedMs < timeoutMs ? flatRatio * this.#unloadedMs : 0
+    const share = this.#isPastOnset ? timeoutShare : onsetShare
+    if (running < this.#throughput * Math.max(share * timeoutMs, floorMs)) return true
+    this.#isPastOnset = true
+    return false
+  }
+
+  /** Call when a request is shed. The method is then known to be overloaded. */
+  tighten(): void {
+    this.#isPastOnset = this.isLimiting
   }
 
   /**
@@ -66,19 +82,21 @@ export class LatencyGradient {
   }
 
   /** @param concurrency the handlers that were running when this one started, including itself */
-  record(concurrency: number, latencyMs: number, nowMs: number): void {
+  record(concurrency: number, latencyMs: number, timeoutMs: number, nowMs: number): void {
     this.#progressMs = nowMs
     if (latencyMs < negligibleMs && !this.isLimiting) return
     const index = 31 - Math.clz32(concurrency)
-    this.#levels[index] ??= { samples: 0, concurrency, latencyMs, updatedMs: nowMs }
+    this.#levels[index] ??= { samples: 0, concurrency, latencyMs, timeoutMs, updatedMs: nowMs }
     const level = this.#levels[index]
     const outdatedMs = nowMs - freshMs - freshLatencies * latencyMs
     level.samples = level.updatedMs < outdatedMs ? 1 : level.samples + 1
     const weight = 1 / Math.min(level.samples, Math.max(samplesMin, concurrency / 2))
     level.concurrency += (concurrency - level.concurrency) * weight
     level.latencyMs += (latencyMs - level.latencyMs) * weight
+    level.timeoutMs += (timeoutMs - level.timeoutMs) * weight
     level.updatedMs = nowMs
     if (level.samples > 1) this.#compare(index, level, outdatedMs)
+    if (!this.isLimiting) this.#isPastOnset = false
   }
 
   #compare(index: number, level: Level, outdatedMs: number): void {
@@ -94,7 +112,12 @@ export class LatencyGradient {
     this.#unloadedMs = unloadedMs
     const wasQueueing = this.isLimiting
     const throughput = level.concurrency / level.latencyMs
-    if (other === undefined) {
+    if (level.latencyMs > level.timeoutMs) {
+      // This work is wasted, so a limit can lose nothing. It also ends a queue that formed without a gradient,
+      // as during a stall of the database.
+      this.#throughput = throughput
+      this.#isPastOnset = true
+    } else if (other === undefined) {
       // Without a comparison, only latency that is back to normal ends the limit.
       const isOver = !wasQueueing || (index < 2 && level.latencyMs < flatRatio * unloadedMs)
       this.#throughput = isOver ? Number.POSITIVE_INFINITY : throughput

@@ -21,6 +21,8 @@ export interface QueuedRequest {
   rank: number
   /** Set when its handler starts. */
   queue: MethodQueue | null
+  /** Whether its handler has thrown. */
+  readonly hasThrown: boolean
   /** Whether the calls of its handler are marked as nested. */
   readonly isTracked: boolean
   /**
@@ -61,8 +63,8 @@ export class MethodQueue implements Slots {
   readonly estimate: WaitEstimate = new WaitEstimate()
   /** The handler time that this method has received, for fair queuing. */
   virtualMs = 0
-  /** When a request last arrived. */
-  calledMs: number = Number.NEGATIVE_INFINITY
+  /** When a request last had to compete with another method's backlog for the last slots. */
+  crowdedMs: number = Number.NEGATIVE_INFINITY
   /** Running handlers whose calls are not marked as nested, so that they may be awaiting this queue. */
   untracked = 0
   readonly #requests = new BoundedQueue<QueuedRequest>(queueBound)
@@ -145,13 +147,18 @@ export class MethodQueue implements Slots {
   }
 
   /** Records the duration of a handler. @param isAsync false if it ran alone, so that it cannot have queued */
-  measure({ sinceMs, rank }: QueuedRequest, nowMs: number, isAsync: boolean): void {
-    this.estimate.finished(nowMs - sinceMs, nowMs, this.size > 0)
-    if (isAsync) this.#gradient.record(rank, nowMs - sinceMs, nowMs)
+  measure(request: QueuedRequest, nowMs: number, isAsync: boolean): void {
+    const { sinceMs, rank, timeoutMs } = request
+    const durationMs = nowMs - sinceMs
+    this.estimate.finished(durationMs, nowMs, this.size > 0)
+    // Quick failures, such as rejections by an overloaded dependency, would hide the queue of the other calls.
+    const isQuickFailure = request.hasThrown && durationMs < this.estimate.serviceMs
+    if (isAsync && !isQuickFailure) this.#gradient.record(rank, durationMs, timeoutMs, nowMs)
   }
 
   shed(nowMs: number): void {
     this.#shedMs = nowMs
+    this.#gradient.tighten()
   }
 
   /** Whether a new request would be answered in time at the end of the queue. */

@@ -52,13 +52,18 @@ export class OverloadModel {
     }
   }
 
-  /** A handler that holds one of `size` connections for `ms`. */
-  pooled(size: number, ms: number): Handler {
+  /** A handler that holds one of `size` connections for `ms`. None is served during `stall`. */
+  pooled(
+    size: number,
+    ms: number,
+    stall: readonly [fromMs: number, toMs: number] = [0, 0],
+  ): Handler {
     const freeAtMs = Array.from({ length: size }, () => 0)
     let next = 0
     return () => {
       const nowMs = this.loop.nowMs()
-      const endMs = Math.max(nowMs, freeAtMs[next] as number) + ms
+      const startMs = Math.max(nowMs, freeAtMs[next] as number)
+      const endMs = (startMs >= stall[0] ? Math.max(startMs, stall[1]) : startMs) + ms
       freeAtMs[next] = endMs
       next = (next + 1) % size
       return this.loop.sleep(endMs - nowMs)
@@ -94,9 +99,14 @@ export class OverloadModel {
       end('answered')
       limiter.finished(request)
     }
+    const fail = (): void => {
+      end('rejected')
+      request.hasThrown = true
+      limiter.finished(request)
+    }
     const sinceMs = this.loop.nowMs()
     if (sinceMs >= untilMs) return
-    const request: QueuedRequest & { isTracked: boolean } = {
+    const request: QueuedRequest & { isTracked: boolean; hasThrown: boolean } = {
       method,
       isNested,
       timeoutMs,
@@ -106,11 +116,12 @@ export class OverloadModel {
       queue: null,
       isCancelled: false,
       isTracked: false,
+      hasThrown: false,
       start: (caller) => {
         request.isTracked = caller !== null
         const result = handler()
         if (result === undefined) reply()
-        else void result.then(reply)
+        else void result.then(reply, fail)
         return result !== undefined
       },
       drop: () => undefined,

@@ -56,6 +56,38 @@ describe('a node at three times its capacity', () => {
     expect(count(calls, 'rejected', fast) + count(calls, 'timed out', fast)).toBe(0)
   })
 
+  it.each([85, 300])(
+    'recovers from a stall of its pool at %i requests a second',
+    async (perSecond) => {
+      const model = new OverloadModel()
+      const handler = model.pooled(5, 50, [4_000, 7_000])
+      const calls = await model.run({ handler, phases: [[0, 16_000, perSecond]], timeoutMs: 1_000 })
+      const later = calls.filter(({ sentMs }) => sentMs > 11_000)
+      expect(count(later, 'answered')).toBeGreaterThan(0.85 * 5 * Math.min(100, perSecond))
+    },
+  )
+
+  it('keeps answering when its handler calls an overloaded service with a longer timeout', async () => {
+    const model = new OverloadModel()
+    const pooled = model.pooled(1, 20)
+    let pending = 0
+    const handler = async (): Promise<void> => {
+      if (pending >= 125)
+        return await model.loop.sleep(1).then(() => Promise.reject(new Error('shed')))
+      pending += 1
+      await pooled()
+      pending -= 1
+    }
+    // A burst fills the service's queue before the handlers have been measured.
+    const phases = [
+      [0, 0, 200],
+      [0, 15_000, 150],
+    ] as const
+    const calls = await model.run({ handler, phases, timeoutMs: 1_000 })
+    const later = calls.filter(({ sentMs }) => sentMs > 8_000)
+    expect(count(later, 'answered')).toBeGreaterThan(0.85 * 7 * 50)
+  })
+
   it('rejects nested requests too, but never those of internal applications', async () => {
     const model = new OverloadModel()
     const load = { handler: model.sync(40), phases: [[0, 2_000, 50]], timeoutMs: 500 } as const
@@ -83,10 +115,34 @@ describe('admission by time', () => {
           loop.sleep(loop.nowMs() < 2_000 ? 40 : 3_000),
       [[0, 10_000, 70]],
     ],
+    [
+      'handlers whose dependency slows down gradually',
+      ({ loop }) =>
+        () =>
+          loop.sleep(Math.min(3_000, 100 + loop.nowMs() / 5)),
+      [[0, 20_000, 60]],
+    ],
+    [
+      'a burst that is sorted by duration',
+      ({ loop }) => {
+        let started = 0
+        return () => loop.sleep(18 * ++started)
+      },
+      burst(200),
+    ],
   ])('rejects nothing that fits its deadlines: %s', async (_, shape, phases) => {
     const model = new OverloadModel()
     const calls = await model.run({ handler: shape(model), phases })
     expect(count(calls, 'answered')).toBe(calls.length)
+  })
+
+  it('gives all slots to one method while its neighbour gets by without waiting', async () => {
+    const model = new OverloadModel()
+    const calls = await model.run(
+      { method: 'greet', handler: model.sync(0), phases: burst(1) },
+      { method: 'poll', handler: model.async(3_000, 0), phases: [[100, 100, 256]] },
+    )
+    expect(count(calls, 'answered')).toBe(257)
   })
 
   it('lifts the limit of a former pool when its handlers wait for each other', async () => {
