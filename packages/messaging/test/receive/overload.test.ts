@@ -78,12 +78,9 @@ describe('a node at three times its capacity', () => {
       await pooled()
       pending -= 1
     }
-    // A burst fills the service's queue before the handlers have been measured.
-    const phases = [
-      [0, 0, 200],
-      [0, 15_000, 150],
-    ] as const
-    const calls = await model.run({ handler, phases, timeoutMs: 1_000 })
+    // Other callers have filled the service's queue, so latency is high at every concurrency.
+    for (let each = 0; each < 125; each++) void handler()
+    const calls = await model.run({ handler, phases: [[0, 15_000, 150]], timeoutMs: 1_000 })
     const later = calls.filter(({ sentMs }) => sentMs > 8_000)
     expect(count(later, 'answered')).toBeGreaterThan(0.85 * 7 * 50)
   })
