@@ -16,6 +16,9 @@ const flatRatio = 1.25
 const onsetShare = 0.8
 const timeoutShare = 1 / 3
 
+/** The levels, with fewer than eight handlers, whose latency stands for a handler that does not queue. */
+const unloadedLevels = 3
+
 /** A level is outdated after this many latencies, plus `freshMs`. */
 const freshLatencies = 20
 const freshMs = 1_000
@@ -101,11 +104,13 @@ export class LatencyGradient {
 
   #compare(index: number, level: Level, outdatedMs: number): void {
     let other: Level | undefined
-    let unloadedMs = level.latencyMs
+    let unloadedMs = Number.POSITIVE_INFINITY
     for (let at = 0; at < this.#levels.length; at++) {
       const each = this.#levels[at]
       if (each === undefined) continue
-      unloadedMs = Math.min(unloadedMs, each.latencyMs)
+      if (at < unloadedLevels) unloadedMs = Math.min(unloadedMs, each.latencyMs)
+      // Late replies at a lower concurrency are left over from a stall, and would hide the gradient.
+      if (at < index && each.latencyMs > each.timeoutMs) continue
       if (Math.abs(at - index) < 2 || each.samples < 2 || each.updatedMs < outdatedMs) continue
       if (other === undefined || each.updatedMs >= other.updatedMs) other = each
     }

@@ -152,7 +152,7 @@ export class MethodQueue implements Slots {
     const durationMs = nowMs - sinceMs
     this.estimate.finished(durationMs, nowMs, this.size > 0)
     // Quick failures, such as rejections by an overloaded dependency, would hide the queue of the other calls.
-    const isQuickFailure = request.hasThrown && durationMs < this.estimate.serviceMs
+    const isQuickFailure = request.hasThrown && durationMs < timeoutMs / 4
     if (isAsync && !isQuickFailure) this.#gradient.record(rank, durationMs, timeoutMs, nowMs)
   }
 
