@@ -65,8 +65,9 @@ function planCell(cell: Cell, options: GoodputOptions, isBrief: boolean): CellRu
   return {
     steps: cell.slowdown === undefined ? [...curve, recovery] : [slowNode],
     // The shorter the handler, the more the speed of the request path matters.
-    warmUpRequests: isBrief ? 1 : Math.max(200, 2_000 / cell.main.ms),
+    warmUpRequests: isBrief ? 1 : Math.max(200, (cell.main.ms < 1 ? 10_000 : 2_000) / cell.main.ms),
     capacityForMs: isBrief ? 1_000 : 3_000,
+    capacityRoundsMax: isBrief ? 1 : 4,
     transport,
     throttle,
   }

@@ -23,6 +23,7 @@ export interface CellRun {
   readonly steps: readonly Step[]
   readonly warmUpRequests: number
   readonly capacityForMs: number
+  readonly capacityRoundsMax: number
   readonly transport: NodeOptions['transport']
   readonly throttle: Throttle
 }
@@ -66,8 +67,7 @@ export async function runCell(
     for (const { pid } of servers) {
       if (cell.quota !== undefined) quotas.push(limitCpu(pid, cell.quota, run.throttle))
     }
-    const measure = { order: 'measure-capacity', forMs: run.capacityForMs } as const
-    const [first = 0, ...others] = (await caller.ask(measure)) as number[]
+    const [first = 0, ...others] = await measureCapacity(caller, run)
     const factor = cell.slowdown ?? 1
     await servers[0]?.ask({ order: 'slow-down', factor })
     const capacityPerSecond = others.reduce((sum, rate) => sum + rate, first / factor)
@@ -92,6 +92,20 @@ export async function runCell(
     await Promise.all(processes.map((each) => each.kill()))
     rmSync(directory, { recursive: true, force: true })
   }
+}
+
+/** Returns each server's rate. Repeats while the total rises, as it does while code is being optimized. */
+async function measureCapacity(caller: Process, run: CellRun): Promise<number[]> {
+  const order = { order: 'measure-capacity', forMs: run.capacityForMs } as const
+  const total = (rates: readonly number[]): number => rates.reduce((sum, rate) => sum + rate, 0)
+  let best: number[] = []
+  for (let round = 0; round < run.capacityRoundsMax; round++) {
+    const rates = (await caller.ask(order)) as number[]
+    const hasSettled = total(rates) < 1.1 * total(best)
+    if (total(rates) > total(best)) best = rates
+    if (hasSettled) break
+  }
+  return best
 }
 
 /** @param started receives each process as it is spawned, so that a failed start leaks none */
