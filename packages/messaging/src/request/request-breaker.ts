@@ -109,6 +109,9 @@ export class RequestBreaker {
   #lastError: NodosumError | null = null
   #repliedMs = Number.NEGATIVE_INFINITY
   #overloadedMs = Number.NEGATIVE_INFINITY
+  /** Requests that went unanswered since `#silentSinceMs`, with no response but `OVERLOAD` in between. */
+  #silences = 0
+  #silentSinceMs = 0
 
   constructor(options: {
     peer: string
@@ -158,6 +161,7 @@ export class RequestBreaker {
     const isAnswered = error === null || answered.has(code)
     // Other errors, such as a cancellation by the caller, reveal nothing about the node.
     if (isUnanswered || isAnswered) this.errors.ended(nowMs, isUnanswered)
+    if (isAnswered && code !== 'ERR_NODOSUM_OVERLOAD') this.#silences = 0
     if (window !== this.#window) return
     if (isUnanswered) {
       window.fail()
@@ -167,7 +171,10 @@ export class RequestBreaker {
       // A node that both replies and sheds load is overloaded, not broken. Its peers usually are as well, so
       // opening their breakers would leave the whole cluster idle.
       const isOverloaded = nowMs - Math.min(this.#repliedMs, this.#overloadedMs) < overloadMs
-      if ((isOverThreshold && !isOverloaded) || this.#isProbing) this.#open()
+      // A node whose handlers hang sheds most requests, which must not dilute the timeouts of the others.
+      const isShedding = nowMs - this.#overloadedMs < overloadMs
+      const isHanging = this.#countSilence(nowMs) >= least && isShedding && share < 1
+      if (((isOverThreshold || isHanging) && !isOverloaded) || this.#isProbing) this.#open()
     } else if (this.#isProbing) {
       this.#isProbing = false
       if (!isAnswered) return
@@ -182,6 +189,12 @@ export class RequestBreaker {
     return { peer: this.#peer, state, opened: this.#opened, retryAfterMs: this.pauseMs, lastError }
   }
 
+  #countSilence(nowMs: number): number {
+    if (nowMs - this.#silentSinceMs > buckets * bucketMs) this.#silences = 0
+    if (this.#silences === 0) this.#silentSinceMs = nowMs
+    return ++this.#silences
+  }
+
   #probe(nowMs: number): void {
     const { pauseMs } = this
     if (pauseMs > 0) throw this.#refusal(pauseMs)
@@ -192,6 +205,7 @@ export class RequestBreaker {
   #open(): void {
     this.#circuit.open(this.#settings.breakerPauseMs * (0.5 + this.#random.float() / 2))
     this.#opened += 1
+    this.#silences = 0
     this.#isProbing = false
     this.#window = new BreakerWindow(this.#clock.nowMs())
   }

@@ -96,6 +96,16 @@ describe('the circuit breaker of a node', () => {
     expect(a.counts.breakers).toMatchObject([{ state: 'open' }])
   })
 
+  it('opens for a node that sheds most requests and lets all others time out', async () => {
+    const { cluster, a, b } = nodes({ handlerConcurrencyMax: 5, requestQueueMax: 0 })
+    b.orders.onRequest((_, { signal }) => new Promise((resolve) => (signal.onabort = resolve)))
+    await unanswered(cluster, a, 50)
+    expect(a.counts.breakers).toEqual([])
+    await settle()
+    await unanswered(cluster, a, 50)
+    expect(a.counts.breakers).toMatchObject([{ state: 'open' }])
+  })
+
   it("does not open on timeouts during which the caller's own event loop was blocked", async () => {
     const { cluster, a, b } = nodes()
     b.orders.onRequest(() => new Promise(() => undefined))
