@@ -5,8 +5,8 @@ import { createServer as createTlsServer } from 'node:tls'
 import { NodosumError } from '@nodosum/kernel'
 import { type HostPort, listenFailed, type TransportCredentials } from '@nodosum/transport'
 import type { LinkEvents, Network } from '../ports.ts'
+import { AcceptScreen } from './accept-screen.ts'
 import { tlsOptionsOf } from './credentials.ts'
-import { awaitFirstBytes, screen } from './first-bytes.ts'
 import {
   createTlsContext,
   secureAsDialer,
@@ -76,9 +76,10 @@ class TlsListener {
     this.#tls.on('tlsClientError', (error, socket) => {
       this.#handshaking.get(keyOf(socket))?.failed(error)
     })
-    this.#server = createServer({ noDelay: true }, (raw) => {
+    const backlogScreen = new AcceptScreen()
+    this.#server = createServer({ noDelay: true, pauseOnConnect: true }, (raw) => {
       raw.on('error', () => {})
-      screen(raw, () => this.#accept(raw))
+      backlogScreen.screen(raw, () => this.#accept(raw))
     })
     // Ignore accept errors such as EMFILE, because the next connection may succeed.
     this.#server.on('error', () => {})
@@ -128,7 +129,7 @@ class TlsListener {
     const key = keyOf(raw)
     this.#handshaking.set(key, link)
     raw.once('close', () => this.#handshaking.delete(key))
-    awaitFirstBytes(raw, () => this.#tls.emit('connection', raw))
+    this.#tls.emit('connection', raw)
   }
 }
 
