@@ -24,7 +24,8 @@ const pairedSchedules: Readonly<Record<string, Schedule>> = {
   'request-64': precise,
   'object-64': short,
   latency: { starts: 1, rounds: 7, length: 0.2 },
-  idle: { ...standard, rounds: 7 },
+  // A whole minute, because idle connections are pinged once a minute.
+  idle: { ...standard, rounds: 12 },
   start: { ...standard, rounds: 21 },
 }
 

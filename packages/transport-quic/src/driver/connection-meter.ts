@@ -32,6 +32,11 @@ export class ConnectionMeter {
     return this.#engine.stats().recvBytes
   }
 
+  /** Unlike `reading`, it is current. Too slow to read for every flush. */
+  get lostPackets(): number {
+    return this.#engine.stats().lost
+  }
+
   /** Whether a packet from the peer has arrived since the previous call. */
   hasHeardPeer(): boolean {
     const before = this.#heardPackets
@@ -44,12 +49,12 @@ export class ConnectionMeter {
     this.sentPackets += packets
   }
 
-  /** Returns the current loss count, and path statistics that are at most one second old. */
+  /** Returns statistics that are at most one second old. */
   reading(nowMs: number): EngineReading {
-    const { lost } = this.#engine.stats()
-    if (nowMs - this.#readMs < betweenReadingsMs) return { ...this.#reading, lostPackets: lost }
+    if (nowMs - this.#readMs < betweenReadingsMs) return this.#reading
     this.#readMs = nowMs
     const path = this.#engine.pathStats()[0]
+    const { lost } = this.#engine.stats()
     this.#reading = {
       rttMs: path?.rtt ?? 0,
       congestionWindowBytes: path?.cwnd ?? 0,

@@ -229,9 +229,9 @@ export class QuicConnection implements Connection, Timed {
   }
 
   stats(): ConnectionStats {
-    const { sentBytes, sentPackets, receivedBytes } = this.#meter
+    const { sentBytes, sentPackets, receivedBytes, lostPackets } = this.#meter
     const { bufferedBytes, size } = this.#streams
-    const ofEngine = this.#meter.reading(this.#shared.scheduler.nowMs())
+    const ofEngine = { ...this.#meter.reading(this.#shared.scheduler.nowMs()), lostPackets }
     return { ...ofEngine, sentBytes, sentPackets, receivedBytes, bufferedBytes, streams: size }
   }
 
