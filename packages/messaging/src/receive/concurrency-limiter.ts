@@ -86,7 +86,9 @@ export class ConcurrencyLimiter implements Slots {
     tables.add('waiting_requests', { size: this.#queued, max })
     tables.add('waiting_requests', { size: this.#nested, max })
     tables.add('starting_requests', this.#starting)
-    for (const queue of this.#backlog) queue.countTables(tables)
+    for (const queues of [this.#queues, this.#nestedQueues]) {
+      for (const queue of queues.values()) queue.countTables(tables)
+    }
   }
 
   /** Starts or queues a request that has just arrived. Returns a failure if it is rejected, otherwise null. */
