@@ -148,7 +148,7 @@ export class ConcurrencyLimiter implements Slots {
     this.#lent -= 1
   }
 
-  /** Slots are reserved only for a method that has found none, so that otherwise one method may use them all. */
+  /** Reserves slots for a method once it has found them all taken. Until then, one method may use them all. */
   #noteCrowding(queue: MethodQueue, nowMs: number): void {
     const isCrowded =
       nowMs - queue.crowdedMs < neighbourMs ||

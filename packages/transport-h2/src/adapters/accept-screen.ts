@@ -11,7 +11,7 @@ const backlogMin = 3
  * are TCP probes, and dialers that timed out while this process was busy.
  *
  * Other connections go to TLS unread. Node.js sizes a TLS socket's input buffer by the first bytes that it is
- * given, so reading those here slows the connection down for good (`h2-oneway`: 15 %).
+ * given, so reading those here slows the connection down permanently (`h2-oneway`: 15 %).
  */
 export class AcceptScreen {
   /** Connections that are being counted or screened. */

@@ -32,7 +32,7 @@ export class ConnectionMeter {
     return this.#engine.stats().recvBytes
   }
 
-  /** Unlike `reading`, it is current. Too slow to read for every flush. */
+  /** The current loss count. It costs a native call, so code that runs at every flush uses `reading`. */
   get lostPackets(): number {
     return this.#engine.stats().lost
   }
