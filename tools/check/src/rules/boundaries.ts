@@ -13,6 +13,8 @@ const extraEdges: Readonly<Record<string, readonly string[]>> = {
 }
 /** The facade composes every layer, so it may import all of them. */
 const facade = 'nodosum'
+/** Adapters for other libraries sit above the facade, and use only what an application can use. */
+const aboveFacade = 'adapters'
 const builtins = new Set(builtinModules)
 
 /**
@@ -49,6 +51,11 @@ function wrongImport(
       : undefined
   }
   const workspaceName = /^@nodosum\/([^/]+)/.exec(specifier)?.[1]
+  if (layer === aboveFacade) {
+    return workspaceName === undefined
+      ? undefined
+      : `"${layer}" may not import "${specifier}"; use the public API of "${facade}"`
+  }
   if (workspaceName !== undefined || specifier === 'nodosum') {
     const target = workspaceName ?? facade
     if (target === 'kernel') {
@@ -56,7 +63,8 @@ function wrongImport(
         ? `${part}/ may import only the pure entry "@nodosum/kernel", not "${specifier}"`
         : undefined
     }
-    const allowed = layer === facade || extraEdges[layer]?.includes(target) === true
+    const allowed =
+      (layer === facade && target !== aboveFacade) || extraEdges[layer]?.includes(target) === true
     return allowed && !isPure
       ? undefined
       : `"${layer}" may not import "${specifier}"; declare what it needs in its ports.ts`

@@ -1,0 +1,12 @@
+import { packageBuild } from '../../tools/build/src/package-build.ts'
+
+export default packageBuild({
+  entry: {
+    'socket-io': 'src/socket-io.ts',
+    'express-rate-limit': 'src/express-rate-limit.ts',
+    'fastify-rate-limit': 'src/fastify-rate-limit.ts',
+    'nestjs-throttler': 'src/nestjs-throttler.ts',
+    'graphql-subscriptions': 'src/graphql-subscriptions.ts',
+    'graphql-yoga': 'src/graphql-yoga.ts',
+  },
+})
