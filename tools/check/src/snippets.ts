@@ -2,7 +2,7 @@
  * Code blocks in Markdown pages. `ts snippet` blocks must compile. They and `js snippet` blocks must also run
  * unchanged, unless they start with `// Part of a program`.
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import ts from 'typescript'
@@ -64,6 +64,12 @@ export function checkParts(tree: SourceTree): Problem[] {
 export function compileErrors(root: string, snippets: readonly Snippet[]): Problem[] {
   const folder = mkdtempSync(join(tmpdir(), 'nodosum-snippets-'))
   try {
+    // The libraries that the adapters' recipes import.
+    symlinkSync(
+      join(root, 'packages/adapters/node_modules'),
+      join(folder, 'node_modules'),
+      'junction',
+    )
     const files = new Map<string, Snippet>()
     for (const [index, snippet] of snippets.entries()) {
       const file = join(folder, `snippet-${index}.mts`)
@@ -86,6 +92,8 @@ export function compileErrors(root: string, snippets: readonly Snippet[]): Probl
       paths: {
         nodosum: [join(root, 'packages/nodosum/src/index.ts')],
         'nodosum/testing': [join(root, 'packages/nodosum/src/testing/index.ts')],
+        '@nodosum/adapters/socket.io': [join(root, 'packages/adapters/src/socket-io.ts')],
+        '@nodosum/adapters/*': [join(root, 'packages/adapters/src/*.ts')],
         '@nodosum/admin/options': [join(root, 'packages/admin/src/options.ts')],
         '@nodosum/kernel/node': [join(root, 'packages/kernel/src/node.ts')],
         '@nodosum/kernel/options': [join(root, 'packages/kernel/src/options.ts')],
