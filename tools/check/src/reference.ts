@@ -100,7 +100,6 @@ const commonOptions: readonly string[] = [
   'profile',
   'secret',
   'store',
-  'nodeId',
   'listen',
   'advertise',
   'discovery',
