@@ -86,3 +86,10 @@ test('requires --out and rejects a file that does not contain a key', async () =
   expect(readFileSync(file, 'utf8')).toBe('buy tea')
   expect(idsOf(0)).toEqual(before)
 })
+
+test('counts a single member in the singular', async () => {
+  await using alone = await startCluster(1)
+  const file = join(directory, 'alone.key')
+  const { stderr } = await nodosum(['keys', 'rotate', '--url', alone.url, '--out', file])
+  expect(stderr).toContain('removed: acknowledged by 1 member\n')
+})

@@ -63,7 +63,9 @@ it('a member that repeatedly violates the protocol is banned until the ban is li
   await misbehave()
   await until(() => first.bans.list().length === 1)
   expect(first.bans.list()).toMatchObject([{ nodeId: 'shop-3', reason: expect.any(String) }])
-  expect(first.health().checks.find(({ name }) => name === 'bans')?.detail).toContain('shop-3')
+  expect(first.health().checks.find(({ name }) => name === 'bans')?.detail).toContain(
+    '1 member is banned; shop-3',
+  )
   await expect(ask(first, third)).rejects.toMatchObject(banned)
   await vi.waitFor(() => expect(ask(third, first)).rejects.toMatchObject(banned), 10_000)
   // A single report does not make other members ban it.

@@ -79,7 +79,8 @@ async function rotate(flags: RotateFlags): Promise<void> {
     const { acknowledged, missing } = await retryUntilAcknowledged(ask, untilMs)
     const names = missing.map(({ nodeId }) => nodeId).join(', ')
     const without = names === '' ? '' : `; ${names} will catch up later`
-    printNotice(`${description}: acknowledged by ${acknowledged.length} members${without}`)
+    const members = acknowledged.length === 1 ? '1 member' : `${acknowledged.length} members`
+    printNotice(`${description}: acknowledged by ${members}${without}`)
   }
   const query = { force: flags.force === true ? 'true' : undefined }
   await step(`${keyId} installed`, () => client.post(path, { body: { key } }))

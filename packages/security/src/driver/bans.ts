@@ -91,9 +91,8 @@ export class PeerBans implements Bans {
       detail: `${nodeId} is banned until ${until.toISOString()}: ${reason}`,
       remedy: `Check what runs as ${nodeId}. Revoke its certificate if it is compromised.`,
     }))
-    return banned.length === 0
-      ? []
-      : [healthCheck('bans', `${banned.length} members are banned`, banned)]
+    const members = banned.length === 1 ? '1 member is' : `${banned.length} members are`
+    return banned.length === 0 ? [] : [healthCheck('bans', `${members} banned`, banned)]
   }
 
   countTables(tables: TableSizes): void {

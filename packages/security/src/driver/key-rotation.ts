@@ -208,7 +208,8 @@ export class KeyRotation implements GossipKeys {
     const without = new Set(missing.map(({ nodeId }) => nodeId))
     const acknowledged = [self, ...present].filter((nodeId) => !without.has(nodeId)).sort()
     const fields = { event: stepEvents[what], key_id: keyId, missing: [...without].join(' ') }
-    const message = `gossip key ${keyId} ${what}: ${acknowledged.length} members have confirmed`
+    const count = acknowledged.length === 1 ? '1 member has' : `${acknowledged.length} members have`
+    const message = `gossip key ${keyId} ${what}: ${count} confirmed`
     logger[missing.length === 0 ? 'info' : 'warn'](fields, message)
     return { keyId, acknowledged, missing }
   }
