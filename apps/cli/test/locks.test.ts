@@ -18,6 +18,10 @@ test('shows waiters, and names a holder that reports nothing itself', async () =
   await using cluster = await startCluster(1, { voters: ['shop-1'], layers })
   const worker = await cluster.add('shop-2')
   const hidden = await cluster.add('shop-3', { admin: undefined })
+  await printed(cluster.url).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('unknown for shop-3'),
+  })
   await using lease = await worker.lock('constructor')
   await using _ = await hidden.lock('invoices')
   const waiting = new AbortController()
@@ -29,6 +33,7 @@ test('shows waiters, and names a holder that reports nothing itself', async () =
     locks: [{ holder: { node: 'shop-2', token: lease.token }, waitingNodes: ['shop-1'] }],
   })
   await printed(cluster.url).toMatchObject({
+    code: 0,
     stdout: expect.stringMatching(
       /shop-3 +invoices +- +unconfirmed +1, .*\nshop-2 +constructor .* 2, longest/,
     ),
@@ -49,6 +54,7 @@ test('does not claim that no lock is held without a quorum', async () => {
   })
   await cluster.nodes[1]?.close()
   await printed(cluster.url).toMatchObject({
+    code: 1,
     stdout: expect.stringContaining('It is unknown whether locks are held'),
     stderr: expect.stringContaining('no quorum: 1 of 3 voters can vote'),
   })

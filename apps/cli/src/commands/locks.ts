@@ -2,7 +2,7 @@ import type { LockReport, NodeLocks } from '@nodosum/admin'
 import type { Command } from 'commander'
 import type { AdminClient } from '../admin-client.ts'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
-import { Failure } from '../failure.ts'
+import { exitCodes, Failure } from '../failure.ts'
 import { duration } from '../format.ts'
 import { type Details, fetchDetails } from '../node-details.ts'
 import { printNotice, show, table } from '../output.ts'
@@ -16,7 +16,8 @@ type Lock = LockReport['locks'][number]
 export function locks(program: Command): void {
   adminCommand(program, {
     usage: 'locks',
-    description: 'List locks and singletons, with their holder, age and waiters.',
+    description:
+      'List locks and singletons, with their holder, age and waiters. Exits with 1 if they cannot be read.',
     example: 'locks --json | jq .',
   })
     .option('--node <name>', 'only this node (default: all)')
@@ -29,13 +30,17 @@ async function list(flags: Flags): Promise<void> {
   const details = await fetchDetails<NodeLocks>(client, 'locks', flags.node)
   const report = await fetchReport(client)
   const warnings = warningsOf(report)
+  const rows = rowsOf(details, report?.locks ?? [], flags.node)
   show(flags, details, () => {
-    const rows = rowsOf(details, report?.locks ?? [], flags.node)
     if (rows.length > 0) return table(['NODE', 'LOCK', 'TOKEN', 'HELD FOR', 'WAITERS'], rows)
     if (warnings.length === 0) return 'No locks are held.'
     return 'It is unknown whether locks are held. The nodes that respond report none.'
   })
   for (const warning of warnings) printNotice(warning)
+  // A script must not mistake an empty list for "no lock is held".
+  const isIncomplete = flags.node === undefined && (report?.unknown.length ?? 0) > 0
+  const isUnread = Object.keys(details).length === 0 || (rows.length === 0 && isIncomplete)
+  if (isUnread || report?.backend?.problem) process.exitCode = exitCodes.failed
 }
 
 /** Resolves with null if the node's release has no such route. */
