@@ -11,6 +11,7 @@ export function overviewOf(
   const idle = {
     application: 'mail',
     workers: 3,
+    backlogFromMs: null,
     completed: [],
     failed: [],
     errors: [],

@@ -8,7 +8,6 @@ import type { Notice } from './notices.ts'
 const failuresMin = 5
 const failingMinutes = 5
 const recentMs = 3_000
-const oldBacklogMs = 300_000
 
 export interface JobProblem {
   readonly application: string
@@ -56,7 +55,7 @@ function* problemsOf(jobs: ApplicationJobs, countedMs: number): Generator<JobPro
       title: `${application} has no worker`,
       text: `${waiting}, and no node runs it.`,
     }
-  } else if (waitedMs > oldBacklogMs) {
+  } else if (countedMs > (jobs.backlogFromMs ?? countedMs)) {
     yield {
       application,
       kind: 'backlog',

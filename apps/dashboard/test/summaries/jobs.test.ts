@@ -14,7 +14,11 @@ it.each<[string, JobOverview]>([
   ],
   ['Jobs of mail are failing', overviewOf({ dead: 1 }, { completed: [900, 0], failed: [0, 6] })],
   ['mail has no worker', overviewOf({ waiting: 1 }, { workers: 0 })],
-  ['mail has a backlog', overviewOf({ waiting: 1, oldestDueMs: 0 })],
+  [
+    'mail has a backlog',
+    overviewOf({ waiting: 1, oldestDueMs: 560_000 }, { backlogFromMs: 590_000 }),
+  ],
+  ['1 job waiting', overviewOf({ waiting: 1, oldestDueMs: 0 }, { backlogFromMs: 3_600_000 })],
   ['mail has 7 dead jobs', overviewOf({ dead: 7 })],
   ['No job data from 1 node', { ...idle, missing: [{ node: 'shop-2', reason: 'failed' }] }],
   ['Counting the jobs', { ...idle, stores: [uncounted] }],

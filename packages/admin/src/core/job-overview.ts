@@ -4,6 +4,8 @@ import type { MemberState } from './node-report.ts'
 
 const errorsMax = 5
 const recentMax = 20
+/** The option's default, for nodes that do not report it. */
+const defaultBacklogToleratedMs = 300_000
 
 type Activity = JobReport['activity'][number]
 export type NodeJobReport = JobReport & { readonly node: string }
@@ -14,6 +16,8 @@ export interface ApplicationJobs extends Omit<Activity, 'errors'> {
   readonly workers: number | null
   /** Null if no store has been counted. */
   readonly counts: Omit<JobCounts, 'application'> | null
+  /** The time from which a waiting job exceeds the `backlogToleratedMs` of its store; null if no job is waiting. */
+  readonly backlogFromMs: number | null
   readonly errors: readonly (Omit<Activity['errors'][number], 'group'> & {
     readonly node: string
   })[]
@@ -51,6 +55,7 @@ export function mergeJobReports(
   const stores = [...byStore.values()].flatMap((all) => all.slice(0, 1))
   const isCounted = stores.some(({ countedAgoMs }) => countedAgoMs !== null)
   const counts = byApplication(stores.flatMap((store) => store.counts))
+  const backlogs = backlogTimes(byStore.values())
   const activity = byApplication(
     reports.flatMap(({ node, activity }) => activity.map((one) => ({ ...one, node }))),
   )
@@ -63,6 +68,7 @@ export function mergeJobReports(
           ? null
           : working.filter(({ applications }) => applications.includes(application)).length,
         counts: isCounted ? sumCounts(counts.get(application) ?? []) : null,
+        backlogFromMs: backlogs.get(application) ?? null,
         ...sumActivity(activity.get(application) ?? []),
       })),
     stores: stores.map(({ node, sharedId, countedAgoMs, problem }) => ({
@@ -81,6 +87,22 @@ function byApplication<Row extends { readonly application: string }>(
   return Map.groupBy(rows, ({ application }) => application)
 }
 
+/** @param stores the reports of each store, latest first. As in the health checks, its strictest node decides. */
+function backlogTimes(stores: Iterable<readonly JobReport[]>): Map<string, number> {
+  const times = new Map<string, number>()
+  for (const reports of stores) {
+    const toleratedMs = Math.min(
+      ...reports.map(({ backlogToleratedMs }) => backlogToleratedMs ?? defaultBacklogToleratedMs),
+    )
+    for (const { application, oldestDueMs } of reports[0]?.counts ?? []) {
+      if (oldestDueMs === null) continue
+      const fromMs = oldestDueMs + toleratedMs
+      times.set(application, Math.min(fromMs, times.get(application) ?? fromMs))
+    }
+  }
+  return times
+}
+
 function sumCounts(all: readonly JobCounts[]): ApplicationJobs['counts'] {
   const dueTimes = all.flatMap(({ oldestDueMs }) => oldestDueMs ?? [])
   return {
@@ -95,7 +117,7 @@ function sumCounts(all: readonly JobCounts[]): ApplicationJobs['counts'] {
 
 function sumActivity(
   all: readonly (Activity & { readonly node: string })[],
-): Omit<ApplicationJobs, 'application' | 'workers' | 'counts'> {
+): Omit<ApplicationJobs, 'application' | 'workers' | 'counts' | 'backlogFromMs'> {
   const errors = all.flatMap(({ node, errors }) => errors.map((error) => ({ ...error, node })))
   const groups = Map.groupBy(errors.sort(newestFirst), ({ group }) => group)
   return {

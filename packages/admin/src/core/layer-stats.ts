@@ -17,8 +17,9 @@ export function applicationReport(snapshot: ApplicationSnapshot): ApplicationRep
   const answered = requests.answered + take('ERR_NODOSUM_REMOTE_ERROR')
   const expired = take('ERR_NODOSUM_REQUEST_TIMEOUT')
   const unknown = take('ERR_NODOSUM_DELIVERY_UNKNOWN')
-  const rejected = Object.values(codes).reduce((sum, count) => sum + count, 0)
-  const { sent, delivered } = messages
+  // Other refused messages are not failures: `trySend` reports backpressure in the same way.
+  const { sent, delivered, notStored = 0 } = messages
+  const rejected = notStored + Object.values(codes).reduce((sum, count) => sum + count, 0)
   const waiting = sent - delivered - messages.rejected - messages.expired - messages.unknown
   return {
     accepted: sent + answered + expired + unknown + rejected + requests.pending,
@@ -32,7 +33,7 @@ export function applicationReport(snapshot: ApplicationSnapshot): ApplicationRep
     running: snapshot.requestsRunning + snapshot.messagesRunning,
     waiting: snapshot.requestsWaiting,
     budgetUsed: snapshot.errorBudget.burn,
-    messages: sent,
+    messages: sent + notStored,
     answered,
     failed: expired + unknown + rejected + handlerErrors,
     resent: snapshot.retries,

@@ -23,3 +23,14 @@ it('uses only the latest count of a shared store, but the attempts of all its no
     stores: [{ node: 'b' }, { node: 'c' }],
   })
 })
+
+it('dates a backlog by the tolerance of the store that holds the job', () => {
+  const fromMs = (...reports: NodeJobReport[]) =>
+    mergeJobReports(reports, [], []).applications[0]?.backlogFromMs
+  const tolerant = { ...report('a', 'db', 0, 1), backlogToleratedMs: 900_000 }
+  const strict = { ...report('b', null, 5, 20), backlogToleratedMs: 1_000 }
+  expect(fromMs(tolerant)).toBe(900_001)
+  expect(fromMs(tolerant, strict)).toBe(1_020)
+  expect(fromMs(tolerant, { ...strict, sharedId: 'db' })).toBe(1_001)
+  expect(fromMs(report('old', null, 0, 1))).toBe(300_001)
+})

@@ -10,6 +10,8 @@ export interface JobReport {
   readonly countedAgoMs: number | null
   /** Why the store cannot be read; null if it can. */
   readonly problem: string | null
+  /** This node's option of the same name. Earlier releases do not report it. */
+  readonly backlogToleratedMs?: number
   /** The attempts that this process has dispatched in the last 15 minutes. */
   readonly activity: readonly {
     readonly application: string

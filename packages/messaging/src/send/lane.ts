@@ -270,7 +270,10 @@ export class Lane {
         orderingKey,
       }
       const message = { application, call, payload: bytes, expiresInMs, transaction, isAwaited }
-      return environment.outbox.enqueue(message)
+      return environment.outbox.enqueue(message).catch((error: unknown) => {
+        this.handlers.traffic.countNotStored()
+        throw error
+      })
     }
   }
 

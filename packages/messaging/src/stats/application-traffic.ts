@@ -16,6 +16,8 @@ export interface MessageSnapshot {
   readonly received: number
   /** Messages that this node refused to accept for sending. */
   readonly refused: number
+  /** The refused messages that were durable and could not be stored. */
+  readonly notStored?: number
   /** Accepted messages that the receiver rejected. */
   readonly rejected: number
   readonly expired: number
@@ -35,6 +37,12 @@ export class ApplicationTraffic {
   readonly dropped: ErrorCounts = new ErrorCounts()
   readonly payloadBytes: Histogram = new Histogram(sizeBoundsBytes)
   readonly latencyMs: Histogram = new Histogram(latencyBoundsMs)
+  #notStored = 0
+
+  countNotStored(): void {
+    this.messages.refused += 1
+    this.#notStored += 1
+  }
 
   /** The sum of the message and request counters. */
   get total(): DeliveryCounters {
@@ -53,6 +61,7 @@ export class ApplicationTraffic {
       delivered,
       received,
       refused,
+      notStored: this.#notStored,
       rejected,
       expired,
       unknown,

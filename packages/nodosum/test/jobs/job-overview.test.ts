@@ -2,7 +2,7 @@ import type { JobOverview, JobPage } from '@nodosum/admin'
 import { type JobQueues, NodosumError } from '@nodosum/kernel'
 import { memoryStore } from '@nodosum/testkit'
 import { expect, it } from 'vitest'
-import { adminHandler, PermanentError } from '../../src/index.ts'
+import { adminHandler, metricsText, PermanentError } from '../../src/index.ts'
 import { type JobClusterOptions, jobCluster, numbered } from './job-cluster.ts'
 
 const tokens = { read: 'r'.repeat(32), operate: 'o'.repeat(32), payloads: 'p'.repeat(32) }
@@ -112,4 +112,28 @@ it('reports a store that cannot be counted, instead of zeros', async () => {
     applications: [{ counts: { waiting: 0 } }],
     stores: [{ problem: null }],
   })
+})
+
+it('dates a backlog by the configured backlogToleratedMs', async () => {
+  const layers = { messaging: { backlogToleratedMs: 40_000 } }
+  const { send, overview } = await start({ options: { layers } })
+  await send(['unserved'], { to: 'nobody' })
+  const [work] = (await overview()).applications
+  expect(work?.backlogFromMs).toBe(Number(work?.counts?.oldestDueMs) + 40_000)
+})
+
+it('counts a send that the store rejects as failed', async () => {
+  const store = await memoryStore().open()
+  const { cluster, send, get } = await start({
+    nodes: ['worker'],
+    options: { store: { open: async () => store } },
+  })
+  await send(['good'], {}, 'worker')
+  store.append = () => Promise.reject(new NodosumError('ERR_NODOSUM_STORE_FAILED', 'no connection'))
+  await expect(send(['lost'], {}, 'worker')).rejects.toThrow('no connection')
+  await cluster.advance(3_000)
+  expect(await get('cluster')).toMatchObject({ applications: { work: { failed: 1 } } })
+  expect(await metricsText(cluster.node('worker'))).toMatch(
+    /^nodosum_messages_refused_total\{.*application="work".*\} 1$/m,
+  )
 })

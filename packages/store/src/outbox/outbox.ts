@@ -357,6 +357,7 @@ export class Outbox<
       sharedId: this.#dependencies.store.queues?.sharedId ?? null,
       ...jobs.latest(),
       ...(problem?.code === 'ERR_NODOSUM_STORE_FAILED' && { problem: problem.message }),
+      backlogToleratedMs: this.#dependencies.options.backlogToleratedMs,
       activity: activity.report(detailed),
     }
   }

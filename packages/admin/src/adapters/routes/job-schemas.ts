@@ -65,6 +65,7 @@ export const overview: z.ZodType<JobOverview> = z.object({
       application: z.string(),
       workers: z.int().nullable().describe('Null for an internal application'),
       counts: byState.nullable().describe('Null if no store has been counted'),
+      backlogFromMs: at.nullable().describe('When a waiting job exceeds `backlogToleratedMs`'),
       completed: perMinute,
       failed: perMinute,
       errors: z
