@@ -60,6 +60,7 @@ export {
   request,
   type Schema,
   type SendOptions,
+  type StateStats,
   type StoredSnapshot as StoredMetrics,
   type StreamingDefinition,
   type StreamingMethod,

@@ -35,6 +35,7 @@ await build({
   ...shared,
   entry: {
     index: 'packages/nodosum/src/index.ts',
+    state: 'packages/nodosum/src/state/index.ts',
     diagnosis: 'packages/nodosum/src/diagnosis/index.ts',
     testing: 'packages/nodosum/src/testing/index.ts',
   },

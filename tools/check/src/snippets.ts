@@ -91,6 +91,7 @@ export function compileErrors(root: string, snippets: readonly Snippet[]): Probl
       typeRoots: [join(root, 'node_modules/@types')],
       paths: {
         nodosum: [join(root, 'packages/nodosum/src/index.ts')],
+        'nodosum/state': [join(root, 'packages/nodosum/src/state/index.ts')],
         'nodosum/testing': [join(root, 'packages/nodosum/src/testing/index.ts')],
         '@nodosum/adapters/socket.io': [join(root, 'packages/adapters/src/socket-io.ts')],
         '@nodosum/adapters/*': [join(root, 'packages/adapters/src/*.ts')],

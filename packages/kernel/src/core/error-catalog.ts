@@ -67,6 +67,13 @@ const entries = {
       'The receiver does not own the key: sender and receiver had different views of the cluster for a moment.',
     remedy: 'Retry. Each attempt looks up the owner again.',
   },
+  ERR_NODOSUM_STATE_UNAVAILABLE: {
+    class: 'temporary',
+    meaning:
+      'The state of a key was not free in time: an earlier call is using it, or a peer has not released it. The callback did not run.',
+    remedy:
+      'Retry. Keep callbacks short, never use a key inside its own callback, and check the node that the message names.',
+  },
   ERR_NODOSUM_CIRCUIT_OPEN: {
     class: 'temporary',
     meaning: 'The circuit breaker for this node and application is open: too many requests failed.',

@@ -260,6 +260,10 @@ const events = {
   'snapshot.failed': { levels: ['error'], meaning: 'The membership file could not be saved.' },
   'snapshot.saved': { levels: ['info'], meaning: 'Saving the membership file works again.' },
   'snapshot.unusable': { levels: ['warn'], meaning: 'The membership file cannot be used.' },
+  'state.lost': {
+    levels: ['warn'],
+    meaning: 'State per key could not be handed over, so its new owner loads it again.',
+  },
   'store.damaged': {
     levels: ['error'],
     meaning: 'The message store was corrupt, and its file was renamed.',

@@ -47,6 +47,8 @@ export interface Implementation {
     | (ClusterLimits & {
         /** Overrides the option `layers.messaging.handlerConcurrencyMax` for this application. */
         readonly handlerConcurrencyMax?: number | undefined
+        /** The application's state per key, from `keyedState`. */
+        readonly state?: object | undefined
       })
     | undefined
   /** @internal */

@@ -1,5 +1,6 @@
 import { type CallOption, type CallOptions, callDuration } from '@nodosum/kernel/options'
 import { invalid } from '../service/failure.ts'
+import { isKeyedState } from '../service/state-brand.ts'
 
 /** Options of a job, that is, a message with `guarantee`. A call's options override those of its method. */
 export interface JobOptions {
@@ -62,6 +63,7 @@ export const rateMax = 100_000
 
 export const implementOptions: CallOptions = new Map([
   ['handlerConcurrencyMax', integer(1, 65_536)],
+  ['state', { takes: 'the result of keyedState()', accepts: isKeyedState }],
   ['clusterConcurrencyMax', integer(1, 1_000_000)],
   [
     'clusterRate',

@@ -236,6 +236,11 @@ export class HandlerContext implements MessageContext {
     return (context as HandlerContext).#origin.codec
   }
 
+  /** Returns the receiving node, and the group within which the call was routed. Internal. */
+  static routeOf(context: HandlerContext): { node: object; group: Envelope['group'] } {
+    return { node: context.#origin.node, group: context.#envelope.group }
+  }
+
   get aborted(): boolean {
     const controller = this.#controller
     return controller === 'aborted' || controller?.signal.aborted === true

@@ -43,14 +43,14 @@ export function checkRule(call: string, { kind, key, tags, canary }: RuleLike): 
   if (canaryKey !== undefined) checkKey(call, 'canary.key', canaryKey)
 }
 
-function checkKey(call: string, what: string, key: unknown): void {
+export function checkKey(call: string, what: string, key: unknown): void {
   if (typeof key === 'string' && utf8Bytes(key) <= keyBytesMax) return
   const got = typeof key === 'string' ? `${utf8Bytes(key)} bytes` : described(key)
   throw invalid(`${call}: ${what} must be a string of at most ${keyBytesMax} bytes, not ${got}`)
 }
 
 /** Rejects lone surrogates: the receiver would decode them as U+FFFD and compute a different owner. */
-function checkWellFormed(call: string, what: string, text: string): void {
+export function checkWellFormed(call: string, what: string, text: string): void {
   if (text.isWellFormed()) return
   throw invalid(`${call}: ${what} contains a lone surrogate; use toWellFormed()`)
 }

@@ -245,7 +245,7 @@ export class MessagingService {
   implement(implementation: Implementation): void {
     const id = parseApplicationId(implementation.application, 'application')
     const { handlers } = this.#registered(id)
-    const { handlerConcurrencyMax, ...clusterLimits } = implementation.limits ?? {}
+    const { handlerConcurrencyMax, state: _state, ...clusterLimits } = implementation.limits ?? {}
     handlers.implement(implementation)
     if (handlerConcurrencyMax !== undefined) handlers.policy.configure({ handlerConcurrencyMax })
     this.#jobControl.limit(id, clusterLimits)
@@ -255,6 +255,11 @@ export class MessagingService {
   /** Returns the methods of the contract that this node implements; none for any other application. */
   methodsOf(id: string): ReadonlyMap<string, { readonly kind: string }> {
     return this.#applications.get(id)?.handlers.methods ?? new Map()
+  }
+
+  /** @internal */
+  get environment(): Environment {
+    return this.#environment
   }
 
   /** Changes options at run time. Per-application overrides are kept. */

@@ -1,6 +1,11 @@
 import { type HistogramSnapshot, type TableSize, TableSizes } from '@nodosum/kernel'
 import type { MembershipCounters } from '@nodosum/membership'
-import type { ApplicationSnapshot, MemorySnapshot, StoredSnapshot } from '@nodosum/messaging'
+import type {
+  ApplicationSnapshot,
+  MemorySnapshot,
+  StateStats,
+  StoredSnapshot,
+} from '@nodosum/messaging'
 import type { Probes } from '@nodosum/observability/health'
 import type { QuorumSnapshot } from '@nodosum/quorum'
 import type { PacketSealCounters } from '@nodosum/security'
@@ -59,6 +64,8 @@ export interface Metrics {
   readonly memory: MemorySnapshot
   /** Durable message stats; null without a store or before its first use. */
   readonly stored: StoredSnapshot | null
+  /** State per key, by application. */
+  readonly state: Readonly<Record<string, StateStats>>
   readonly members: Readonly<Record<Member['state'], number>>
   readonly sessions: number
   readonly bytes: {
@@ -123,6 +130,7 @@ export function metricsOf(
     applications: applicationsOf(messaging),
     memory: messaging.memory,
     stored: messaging.stored,
+    state: layers.states.stats(),
     members,
     sessions: [...sessions.sessions()].length,
     bytes: sessions.budgets,

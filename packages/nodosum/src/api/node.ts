@@ -20,6 +20,7 @@ import type {
   TypedCalls,
   Undelivered,
 } from '@nodosum/messaging'
+import type { KeyedState, LocalState } from '@nodosum/messaging/state'
 import type { Health, Probe } from '@nodosum/observability/health'
 import type { Committed, Lease, Register, SingletonContext, SingletonHandle } from '@nodosum/quorum'
 import type { ScheduleContext, ScheduleOptions, Schedules } from '@nodosum/quorum/schedules'
@@ -182,6 +183,13 @@ export interface Node extends TypedCalls {
   changes(options?: { readonly signal?: AbortSignal | undefined }): AsyncIterable<MemberChange>
   /** Returns an untyped application, which sends and handles bytes or plain values without validation. */
   application(id: string): Application
+  /**
+   * Gives an application its state per key, and returns this node's share of it. Call it before registering
+   * the application's handlers. Calling it again with the same state returns the same object.
+   *
+   * @throws `CONFIG_INVALID` if the application has a different state, `SHUT_DOWN`
+   */
+  state<T>(application: string, state: KeyedState<T>): LocalState<T>
   /**
    * Reloads the `identity` files, or switches to the given credentials. The node does this automatically when
    * the files change, unless `identity.watch` is false. New connections use the new certificate, and existing

@@ -17,6 +17,7 @@ import type {
   MessageMethod,
   Undelivered,
 } from '@nodosum/messaging'
+import type { KeyedState, LocalState } from '@nodosum/messaging/state'
 import type { Health, Probe, Probes } from '@nodosum/observability/health'
 import type {
   Committed,
@@ -214,6 +215,11 @@ export class RunningNode implements Node {
       throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
     }
     return this.#layers.messaging.application(id)
+  }
+
+  state<T>(application: string, state: KeyedState<T>): LocalState<T> {
+    if (this.#closing !== null) throw closed()
+    return this.#layers.states.open(this.application(application).id, state)
   }
 
   get bans(): Bans {

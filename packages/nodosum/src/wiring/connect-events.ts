@@ -15,7 +15,7 @@ export function connectEvents(
   pool: ConnectionPool,
   membership: MembershipService,
   { sessions, relays, open, watch }: Sessions,
-  { messaging, directory }: Messaging,
+  { messaging, states, directory }: Messaging,
   peerSecurity: PeerSecurity,
 ): void {
   sessions.onHeard = (peer) => membership.linkActivity(peer)
@@ -76,6 +76,7 @@ export function connectEvents(
     if (kind === 'restarted' || kind === 'alive') openAhead(member)
     if (member.state === 'alive') messaging.memberAppeared(member.nodeId)
     if (member.state === 'draining') messaging.memberDraining(member.nodeId)
+    states.memberChanged(member)
   })
   // Wait for a settled view: during a mass start, the first few members look like a small cluster.
   membership.onView(({ members }) => {

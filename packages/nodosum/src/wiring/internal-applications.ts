@@ -22,6 +22,9 @@ export const encryptedStoreApplication = 'nodosum.store.encrypted'
 /** Like `storeApplication`, for development nodes that hold the jobs of their schedules in memory. */
 export const memoryStoreApplication = 'nodosum.store.memory'
 
+/** Prefix of the channels of state per key, one for each application. */
+const statePrefix = 'nodosum.state.'
+
 /** Carries ban reports. */
 export const bansApplication = 'nodosum.bans'
 
@@ -53,5 +56,9 @@ export function isSharedStore(application: string): boolean {
 
 /** Whether gossip announces which members run the application. */
 export function isAnnounced(application: string): boolean {
-  return !isInternal(application) || application.startsWith(storeApplication)
+  return (
+    !isInternal(application) ||
+    application.startsWith(storeApplication) ||
+    application.startsWith(statePrefix)
+  )
 }

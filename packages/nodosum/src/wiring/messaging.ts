@@ -1,5 +1,5 @@
 import type { MembershipService } from '@nodosum/membership'
-import { MessagingService } from '@nodosum/messaging'
+import { MessagingService, StateRegistry } from '@nodosum/messaging'
 import type { NodeSecurity } from '@nodosum/security'
 import { shownMember } from '../api/member.ts'
 import type { Base } from './base.ts'
@@ -10,11 +10,23 @@ import { storeOf } from './store.ts'
 
 export interface Messaging {
   readonly messaging: MessagingService
+  readonly states: StateRegistry
   readonly directory: ClusterDirectory
 }
 
 export function createMessaging(
-  { config, ports, nodeId, bootId, scheduler, random, logger, cleanup, tableOwners }: Base,
+  {
+    config,
+    ports,
+    nodeId,
+    bootId,
+    scheduler,
+    random,
+    logger,
+    cleanup,
+    beforeLeave,
+    tableOwners,
+  }: Base,
   security: NodeSecurity,
   membership: MembershipService,
   { sessions, afterSessions }: Sessions,
@@ -57,6 +69,23 @@ export function createMessaging(
   tableOwners.add(messaging)
   messaging.access = accessRules
   ports.watch?.(messaging)
+  const states = new StateRegistry(messaging, {
+    membership,
+    pauseMs: config.layers.membership.suspicionMinMs,
+    identityOf: (peer) => sessions.get(peer)?.uri || null,
+  })
+  beforeLeave.add(() =>
+    states.leave(() => {
+      membership.drain()
+      directory.changed()
+    }),
+  )
+  cleanup.add(() => states.close())
+  tableOwners.add(states)
+  // Before the handlers, so that no member sees an application without its state.
+  for (const { application, limits } of config.applications) {
+    if (limits?.state !== undefined) states.open(application, limits.state)
+  }
   // Handlers are registered before other members can see this node.
   for (const implementation of config.applications) messaging.implement(implementation)
   if (openStore !== null) {
@@ -64,5 +93,5 @@ export function createMessaging(
       config.payloadKeys === undefined ? storeApplication : encryptedStoreApplication,
     )
   }
-  return { messaging, directory }
+  return { messaging, states, directory }
 }

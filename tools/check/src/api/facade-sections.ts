@@ -81,7 +81,7 @@ export const facadeSections: readonly Section[] = [
   },
   {
     title: 'Routing',
-    has: ['anyNode', 'nearest', 'ownerOf', 'TargetOptions', 'Target', 'TargetRule'],
+    has: ['anyNode', 'nearest', 'ownerOf', 'TargetOptions', 'Target', 'TargetRule', 'StateStats'],
   },
   {
     title: 'Calls without a contract',

@@ -1,0 +1,339 @@
+import { type NodeId, NodosumError, type TimerHandle } from '@nodosum/kernel'
+import { inRootContext } from '@nodosum/kernel/node'
+import { rendezvousOwner } from '../routing/rendezvous.ts'
+import type { Entry, EntryTable } from './entry-table.ts'
+import type { Handover } from './handover.ts'
+import {
+  type Page,
+  type Permission,
+  type Prepare,
+  type Pull,
+  parsePage,
+  parsePermission,
+  parseRequest,
+} from './messages.ts'
+import type { Peer, Peers } from './peers.ts'
+import type { StateHost } from './types.ts'
+
+const prepareTimeoutMs = 3_000
+/** For members that have not announced the state, and most likely do not have it. */
+const probeTimeoutMs = 1_000
+/** Long, because the values in a reply that comes too late are lost. */
+const pullTimeoutMs = 30_000
+/** How long a deferred `prepare` is held before it is answered with `wait`. */
+const deferMs = 500
+const retryMinMs = 10
+const retryMaxMs = 500
+
+interface Claim {
+  readonly stamp: number
+  isPulling: boolean
+  /** Set when the claim must not complete, and its values cannot be trusted. */
+  isVoid: boolean
+  readonly ended: Promise<void>
+}
+
+interface PeerRecord {
+  readonly boot: string
+  /** The stamp of the peer's last claim that this node has accounted for. */
+  seen: number
+  pull: { readonly stamp: number; readonly cursor: Iterator<Entry, undefined> } | null
+}
+
+interface ClaimsDependencies {
+  readonly host: StateHost
+  readonly peers: Peers
+  readonly table: EntryTable
+  readonly handover: Handover
+  checkPause(): void
+  claimed(): void
+}
+
+/**
+ * Decides which keys this node may use. A node claims the keys that it owns in its own view by taking them
+ * from every peer, so views need not agree. Claims run one at a time (Ricart and Agrawala, 1981); otherwise
+ * one could miss an entry that is in flight to another. See decision 0063.
+ */
+export class Claims {
+  readonly #deps: ClaimsDependencies
+  readonly #self: NodeId
+  /** Bounded by the member list. */
+  readonly #records = new Map<NodeId, PeerRecord>()
+  /** No peer holds a key that this node owns among these nodes, except for those in `#busy`. */
+  #held: readonly NodeId[] | null = null
+  #busy = new Map<string, NodeId>()
+  #claim: Claim | null = null
+  #clock = 0
+  #completed = 0
+  #hasPulled = false
+  /** Whether stale copies may exist. No value moves until this node has heard from every peer. */
+  #isInDoubt = false
+  #retry: TimerHandle | null = null
+  #retryMs = retryMinMs
+  #obstacle = 'this node is still claiming its keys'
+  #isClosed = false
+
+  constructor(deps: ClaimsDependencies) {
+    this.#deps = deps
+    this.#self = deps.host.environment.self
+  }
+
+  get isPulling(): boolean {
+    return this.#claim?.isPulling === true
+  }
+
+  /** Whether this node may use a key that it owns among `candidates`. */
+  holds(key: string, candidates: readonly NodeId[]): boolean {
+    const held = this.#held
+    if (held === null || this.#busy.has(key)) return false
+    return held === candidates || rendezvousOwner(key, held) === this.#self
+  }
+
+  obstacle(key: string): string {
+    const node = this.#busy.get(key)
+    return node === undefined ? this.#obstacle : `a call on ${node} is still using it`
+  }
+
+  /** Starts a claim if this node owns keys that it does not hold. */
+  ensure(): void {
+    if (this.#claim !== null || this.#retry !== null || !this.#isNeeded()) return
+    inRootContext(() => void this.#run())
+  }
+
+  viewChanged(): void {
+    const { peers } = this.#deps
+    for (const [node, { boot }] of this.#records) {
+      if (!peers.isKnown([node, boot])) this.#records.delete(node)
+    }
+    peers.cancelAbsent()
+    this.#retryMs = retryMinMs
+    this.#schedule(0)
+  }
+
+  /** Suspends all keys until the peers have confirmed that none claimed them without this node. */
+  doubt(): void {
+    if (!this.#hasPulled) return
+    this.#held = null
+    this.#isInDoubt = true
+    if (this.#claim?.isPulling) this.#claim.isVoid = true
+  }
+
+  /** Discards all entries, because other nodes may have used their keys. */
+  reset(): void {
+    this.#deps.table.invalidateWhere(() => true)
+    this.doubt()
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#retry?.cancel()
+    this.reset()
+  }
+
+  async handle(payload: unknown, from: NodeId): Promise<Permission | Page> {
+    const request = parseRequest(payload)
+    this.#deps.checkPause()
+    return request.type === 'pull'
+      ? this.#onPull(request, from)
+      : await this.#onPrepare(request, from)
+  }
+
+  #isNeeded(): boolean {
+    const { peers, host } = this.#deps
+    const { candidates } = peers
+    if (this.#isClosed || !candidates.includes(this.#self)) return false
+    if (host.environment.directory.isJoining && peers.holders.length < 2) return false
+    return (
+      this.#held === null ||
+      this.#busy.size > 0 ||
+      this.#held.some((node) => !candidates.includes(node))
+    )
+  }
+
+  #schedule(delayMs: number): void {
+    this.#retry?.cancel()
+    this.#retry = null
+    if (!this.#isNeeded()) return
+    this.#retry = this.#deps.host.environment.scheduler.after(delayMs, () => {
+      this.#retry = null
+      this.ensure()
+    })
+  }
+
+  async #run(): Promise<void> {
+    const { promise: ended, resolve } = Promise.withResolvers<void>()
+    this.#clock += 1
+    const claim: Claim = { stamp: this.#clock, isPulling: false, isVoid: false, ended }
+    this.#claim = claim
+    try {
+      await this.#acquire(claim)
+    } catch (error) {
+      // Starting over with a later stamp lets the claims of other nodes go ahead.
+      this.#obstacle = `cannot claim keys: ${(error as Error).message}`
+    }
+    this.#claim = null
+    this.#schedule(this.#retryMs)
+    this.#retryMs = Math.min(1.5 * this.#retryMs, retryMaxMs)
+    this.#deps.claimed()
+    resolve()
+  }
+
+  async #acquire(claim: Claim): Promise<void> {
+    const { peers } = this.#deps
+    if (!this.#hasPulled) await this.#probe(claim)
+    const granted = new Set<string>()
+    // Members may appear meanwhile. Nothing is awaited between the last check and `isPulling`.
+    for (let rest = peers.others(); rest.length > 0; ) {
+      await Promise.all(rest.map((peer) => this.#prepare(claim, peer)))
+      for (const [, boot] of rest) granted.add(boot)
+      rest = peers.others().filter(([, boot]) => !granted.has(boot))
+    }
+    this.#deps.checkPause()
+    if (!this.#isNeeded()) return
+    claim.isPulling = true
+    this.#hasPulled = true
+    const view = peers.candidates
+    const busy = new Map<string, NodeId>()
+    // Wait for all, because no page may be in flight when the next claim starts.
+    const pulls = await Promise.allSettled(
+      peers.others().map((peer) => this.#pull(claim, peer, view, busy)),
+    )
+    for (const pull of pulls) if (pull.status === 'rejected') throw pull.reason
+    this.#deps.checkPause()
+    if (claim.isVoid) return
+    this.#held = view
+    this.#busy = busy
+    this.#completed = claim.stamp
+    this.#isInDoubt = false
+  }
+
+  /** Finds members whose state is so new that gossip has not announced it here yet. */
+  async #probe(claim: Claim): Promise<void> {
+    const { peers, host } = this.#deps
+    const members = host.membership.members().map(({ nodeId }) => nodeId)
+    const silent = members.filter((node) => !peers.isAbsent(node) && !peers.holders.includes(node))
+    await Promise.all(
+      peers.others(silent).map(async (peer) => {
+        const reply = await peers
+          .request(peer, this.#prepareOf(claim), probeTimeoutMs)
+          .catch(() => null)
+        if (reply !== null && !peers.holders.includes(peer[0])) throw viewsDiffer(peer[0])
+      }),
+    )
+  }
+
+  #prepareOf({ stamp }: Claim): Prepare {
+    return {
+      type: 'prepare',
+      boot: this.#deps.host.environment.bootId,
+      stamp,
+      completed: this.#completed,
+    }
+  }
+
+  async #prepare(claim: Claim, peer: Peer): Promise<void> {
+    const { peers } = this.#deps
+    const [node, boot] = peer
+    while (this.#claim === claim) {
+      const reply = parsePermission(
+        await peers.request(peer, this.#prepareOf(claim), prepareTimeoutMs),
+      )
+      if (reply.answer === 'wait') continue
+      if (reply.answer !== 'granted' || reply.boot !== boot) throw viewsDiffer(node)
+      this.#account(peer, reply.completed)
+      // Two nodes that join at once learn of each other here.
+      for (const other of reply.peers as readonly Peer[]) {
+        const isAccounted = peers.holders.includes(other[0]) || peers.isAbsent(other[0])
+        if (!peers.isKnown(other) || !isAccounted) throw viewsDiffer(node)
+      }
+      return
+    }
+  }
+
+  async #pull(
+    claim: Claim,
+    peer: Peer,
+    view: readonly NodeId[],
+    busy: Map<string, NodeId>,
+  ): Promise<void> {
+    const { peers, handover, host } = this.#deps
+    const bytesMax = this.#isInDoubt ? 0 : handover.bytesMax
+    const pull: Pull = {
+      type: 'pull',
+      boot: host.environment.bootId,
+      stamp: claim.stamp,
+      view,
+      bytesMax,
+    }
+    while (!claim.isVoid) {
+      const page = parsePage(await peers.request(peer, pull, pullTimeoutMs))
+      for (const key of page.busy) busy.set(key, peer[0])
+      await handover.take(peer[0], page, () => !claim.isVoid)
+      if (page.isLast) return
+    }
+  }
+
+  async #onPrepare({ boot, stamp, completed }: Prepare, from: NodeId): Promise<Permission> {
+    const { peers, host } = this.#deps
+    const reply = (answer: Permission['answer']): Permission => ({
+      answer,
+      boot: host.environment.bootId,
+      completed: this.#completed,
+      peers: answer === 'granted' ? peers.others() : [],
+    })
+    if (!this.#isHolder([from, boot]) || !peers.candidates.includes(from)) return reply('unknown')
+    this.#clock = Math.max(this.#clock, stamp)
+    this.#account([from, boot], completed)
+    const own = this.#claim
+    const goesFirst =
+      own !== null &&
+      (own.isPulling || own.stamp < stamp || (own.stamp === stamp && this.#self < from))
+    if (!goesFirst) return reply('granted')
+    const { promise, resolve } = Promise.withResolvers<void>()
+    const timer = host.environment.scheduler.after(deferMs, resolve)
+    await Promise.race([own.ended, promise])
+    timer.cancel()
+    return reply(this.#claim === own ? 'wait' : 'granted')
+  }
+
+  #onPull({ boot, stamp, view, bytesMax }: Pull, from: NodeId): Page {
+    if (!this.#isHolder([from, boot]) || this.isPulling) throw viewsDiffer(from)
+    // Every key of the peer ranks it above this node, provided that its view includes this node.
+    if (!view.includes(this.#self)) this.#held = null
+    else if (this.#held?.includes(from) === false) this.#held = [...this.#held, from]
+    const record = this.#recordOf([from, boot])
+    if (record.pull?.stamp !== stamp) record.pull = { stamp, cursor: this.#deps.table.values() }
+    const wanted = { view, bytesMax: this.#isInDoubt ? 0 : bytesMax }
+    const page = this.#deps.handover.give(from, wanted, record.pull.cursor)
+    if (page.isLast) {
+      record.pull = null
+      record.seen = Math.max(record.seen, stamp)
+    }
+    return page
+  }
+
+  #isHolder(peer: Peer): boolean {
+    return this.#deps.peers.isKnown(peer) && this.#deps.peers.holders.includes(peer[0])
+  }
+
+  /** Resets this node if the peer has completed a claim without it, as happens in a partition. */
+  #account(peer: Peer, completed: number): void {
+    const record = this.#recordOf(peer)
+    if (completed <= record.seen) return
+    record.seen = completed
+    this.reset()
+  }
+
+  #recordOf([node, boot]: Peer): PeerRecord {
+    let record = this.#records.get(node)
+    if (record?.boot !== boot) {
+      record = { boot, seen: 0, pull: null }
+      this.#records.set(node, record)
+    }
+    return record
+  }
+}
+
+function viewsDiffer(node: NodeId): NodosumError {
+  return new NodosumError('ERR_NODOSUM_STATE_UNAVAILABLE', `${node} has a different member list`)
+}

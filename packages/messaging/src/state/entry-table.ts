@@ -1,0 +1,108 @@
+import type { StateCounters } from './types.ts'
+
+export interface Entry {
+  readonly key: string
+  value: unknown
+  isLoaded: boolean
+  /** Whether a call is loading or using the entry. */
+  isLocked: boolean
+  /** Whether the entry was invalidated while locked. */
+  isStale: boolean
+  older: Entry | null
+  newer: Entry | null
+}
+
+/** An LRU table that never evicts a locked entry: only unlocked entries are in the recency list. */
+export class EntryTable {
+  readonly max: number
+  locked = 0
+  readonly #entries = new Map<string, Entry>()
+  readonly #counters: StateCounters
+  #oldest: Entry | null = null
+  #newest: Entry | null = null
+
+  constructor(max: number, counters: StateCounters) {
+    this.max = max
+    this.#counters = counters
+  }
+
+  get size(): number {
+    return this.#entries.size
+  }
+
+  get(key: string): Entry | undefined {
+    return this.#entries.get(key)
+  }
+
+  values(): Iterator<Entry, undefined> {
+    return this.#entries.values()
+  }
+
+  /** Adds an empty entry. Returns null if the table is full of locked entries. */
+  add(key: string): Entry | null {
+    if (this.size >= this.max) {
+      if (this.#oldest === null) return null
+      this.remove(this.#oldest)
+      this.#counters.evicted += 1
+    }
+    const entry: Entry = {
+      key,
+      value: undefined,
+      isLoaded: false,
+      isLocked: false,
+      isStale: false,
+      older: null,
+      newer: null,
+    }
+    this.#entries.set(key, entry)
+    this.#link(entry)
+    return entry
+  }
+
+  lock(entry: Entry): void {
+    this.#unlink(entry)
+    entry.isLocked = true
+    this.locked += 1
+  }
+
+  unlock(entry: Entry): void {
+    entry.isLocked = false
+    this.locked -= 1
+    if (entry.isLoaded && !entry.isStale) this.#link(entry)
+    else this.#entries.delete(entry.key)
+  }
+
+  /** Removes an unlocked entry. */
+  remove(entry: Entry): void {
+    this.#unlink(entry)
+    this.#entries.delete(entry.key)
+  }
+
+  /** Discards an entry. A locked one stays until it is unlocked, so that it still excludes other calls. */
+  invalidate(entry: Entry): void {
+    if (!entry.isStale) this.#counters.invalidated += 1
+    if (entry.isLocked) entry.isStale = true
+    else this.remove(entry)
+  }
+
+  invalidateWhere(matches: (entry: Entry) => boolean): void {
+    for (const entry of this.#entries.values()) if (matches(entry)) this.invalidate(entry)
+  }
+
+  #link(entry: Entry): void {
+    entry.older = this.#newest
+    if (this.#newest === null) this.#oldest = entry
+    else this.#newest.newer = entry
+    this.#newest = entry
+  }
+
+  #unlink(entry: Entry): void {
+    const { older, newer } = entry
+    if (older === null) this.#oldest = newer
+    else older.newer = newer
+    if (newer === null) this.#newest = older
+    else newer.older = older
+    entry.older = null
+    entry.newer = null
+  }
+}

@@ -1,0 +1,147 @@
+import { isNodosumError, type NodeId } from '@nodosum/kernel'
+import { type Schema, validate } from '../adapters/standard-schema.ts'
+import { rendezvousOwner } from '../routing/rendezvous.ts'
+import type { Entry, EntryTable } from './entry-table.ts'
+import type { Page, PageValue, Pull } from './messages.ts'
+import type { StateCounters, StateHost } from './types.ts'
+
+/** A page ends after the entry that crosses these limits, and still fits a control message. */
+const pageBytes = 128 * 1_024
+const pageKeysMax = 2_000
+/** Bounds the time for which one page blocks the event loop. */
+const pageScansMax = 20_000
+const warnIntervalMs = 10_000
+
+/** Moves entries between the table and the pages of a claim. */
+export class Handover {
+  readonly #host: StateHost
+  readonly #table: EntryTable
+  readonly #counters: StateCounters
+  readonly #schema: Schema | undefined
+  #warnedMs = Number.NEGATIVE_INFINITY
+
+  constructor(
+    host: StateHost,
+    table: EntryTable,
+    counters: StateCounters,
+    schema: Schema | undefined,
+  ) {
+    this.#host = host
+    this.#table = table
+    this.#counters = counters
+    this.#schema = schema
+  }
+
+  /** The size limit of a value; 0 without handover. */
+  get bytesMax(): number {
+    return this.#schema === undefined ? 0 : this.#host.environment.messageBytesMax
+  }
+
+  /** Removes the next of the peer's entries from the table. */
+  give(
+    peer: NodeId,
+    pull: Pick<Pull, 'view' | 'bytesMax'>,
+    cursor: Iterator<Entry, undefined>,
+  ): Page {
+    const bytesMax = Math.min(pull.bytesMax, this.bytesMax)
+    const denial = this.#authorize(peer)
+    const values: PageValue[] = []
+    const busy: string[] = []
+    let bytes = 0
+    for (let scans = 0; scans < pageScansMax; scans++) {
+      if (bytes >= pageBytes || values.length + busy.length >= pageKeysMax) break
+      const entry = cursor.next().value
+      if (entry === undefined) return { values, busy, isLast: true }
+      if (rendezvousOwner(entry.key, pull.view) !== peer) continue
+      bytes += 3 * entry.key.length + 16
+      if (entry.isLocked) busy.push(entry.key)
+      else if (bytesMax === 0) this.#table.invalidate(entry)
+      else {
+        this.#table.remove(entry)
+        const value = denial ?? this.#encode(entry, bytesMax)
+        if (typeof value === 'string') this.lose(1, value)
+        else {
+          values.push(value)
+          bytes += value[1].length
+          this.#counters.sent += 1
+        }
+      }
+    }
+    return { values, busy, isLast: false }
+  }
+
+  /** Stores the values of a page, for as long as `isCurrent` holds. */
+  async take(peer: NodeId, { values }: Page, isCurrent: () => boolean): Promise<void> {
+    if (this.#schema === undefined || values.length === 0) return
+    const denial = this.#authorize(peer)
+    if (denial !== null) return this.lose(values.length, denial)
+    for (const [key, bytes, cbor] of values) {
+      let decoded: unknown
+      try {
+        // Copied, because binary values would otherwise retain the whole page.
+        decoded = this.#host.environment.codec.decode(new Uint8Array(bytes), cbor)
+      } catch {
+        this.lose(1, `a value from ${peer} exceeds this node's payload limits`)
+        continue
+      }
+      const { value, issues } = await validate(this.#schema, decoded, 'value')
+      if (!isCurrent()) return
+      if (issues === null) this.#store(key, value)
+      else this.lose(1, `the handover schema rejects a value from ${peer}`)
+    }
+  }
+
+  /** Counts and logs entries that could not be handed over. Keys and values stay out of the log. */
+  lose(count: number, reason: string): void {
+    const { application, environment } = this.#host
+    this.#counters.lost += count
+    const nowMs = environment.scheduler.nowMs()
+    if (nowMs - this.#warnedMs < warnIntervalMs) return
+    this.#warnedMs = nowMs
+    environment.logger.warn(
+      { event: 'state.lost', application },
+      `cannot hand over state of ${application}: ${reason}`,
+    )
+  }
+
+  #store(key: string, value: unknown): void {
+    const rival = this.#table.get(key)
+    // Of two copies, neither is known to be the newer one.
+    if (rival !== undefined) return this.#table.invalidate(rival)
+    const entry = this.#table.add(key)
+    if (entry === null) return this.lose(1, 'all entries are in use (entriesMax)')
+    entry.value = value
+    entry.isLoaded = true
+    this.#counters.received += 1
+  }
+
+  /** Returns the encoded entry, or the reason why it cannot be sent. */
+  #encode({ key, value }: Entry, bytesMax: number): PageValue | string {
+    try {
+      const { bytes, cbor } = this.#host.environment.codec.take(value, 'value')
+      if (bytes.length <= bytesMax) return [key, bytes, cbor]
+    } catch (error) {
+      if (!isNodosumError(error, 'ERR_NODOSUM_MESSAGE_TOO_LARGE'))
+        return 'a value is not plain data within the payload limits'
+    }
+    return `a value exceeds ${bytesMax} bytes (layers.streams.messageBytesMax)`
+  }
+
+  /** A handover reads or writes whole values, so the peer needs the right to call every method. */
+  #authorize(from: NodeId): string | null {
+    const {
+      application,
+      environment: { access },
+    } = this.#host
+    if (access === null || access.isDryRun) return null
+    const identity = this.#host.identityOf(from)
+    const methods = this.#host.methods()
+    for (const method of methods.size > 0 ? methods.keys() : [null]) {
+      const kind = method === null ? 'request' : methods.get(method)?.kind
+      const verb = kind === 'message' ? 'send' : kind === 'streaming' ? 'stream' : 'request'
+      const { refusal } = access.judge({ application, method, verb, from, identity })
+      if (refusal !== null) return refusal
+    }
+    return null
+  }
+}

@@ -1,0 +1,2 @@
+export { keyedState } from './keyed-state.ts'
+export type { KeyedState, KeyedStateOptions, LocalState, StateEntry } from './types.ts'

@@ -1,0 +1,249 @@
+import { type Clock, type ErrorCode, NodosumError } from '@nodosum/kernel'
+import { type AsyncScope, captureScope } from '../adapters/async-scope.ts'
+import { ContractError } from '../contracts/contract-error.ts'
+import { isThenable } from '../service/thenable.ts'
+import type { Entry, EntryTable } from './entry-table.ts'
+import type { StateCounters, StateEntry } from './types.ts'
+
+/** Longer than failure detection usually takes, so that a call outlasts a dead peer. */
+const waitMs = 10_000
+const waitingPerKeyMax = 1_024
+export const waitingMax = 65_536
+
+/** The handler on whose behalf a key is used. */
+export interface Caller {
+  isAborted(): boolean
+  toError(rejection: NodosumError): Error
+}
+
+export interface KeyCall {
+  readonly key: string
+  readonly caller: Caller | null
+  run(entry: StateEntry<unknown>): unknown
+  resolve(result: unknown): void
+  reject(error: unknown): void
+}
+
+interface WaitingCall extends KeyCall {
+  readonly untilMs: number
+  /** Restores the caller's async context, which would otherwise be that of the key's previous call. */
+  readonly scope: AsyncScope
+}
+
+/** `claiming`: this node owns the key, but a peer may still hold it. */
+export type KeyStatus = 'held' | 'claiming' | 'moved' | 'closed'
+
+interface KeyCallsDependencies {
+  readonly application: string
+  readonly table: EntryTable
+  readonly counters: StateCounters
+  readonly clock: Clock
+  load(key: string): unknown
+  status(key: string): KeyStatus
+  /** Invalidates the table if this process has been paused. */
+  checkPause(): void
+  /** Describes what a `claiming` key is waiting for. */
+  obstacle(key: string): string
+}
+
+/** Runs the calls of each key one at a time, in order of arrival. */
+export class KeyCalls {
+  waiting = 0
+  readonly #queues = new Map<string, WaitingCall[]>()
+  readonly #deps: KeyCallsDependencies
+
+  constructor(deps: KeyCallsDependencies) {
+    this.#deps = deps
+  }
+
+  submit(call: KeyCall): void {
+    const { key } = call
+    const { table } = this.#deps
+    const status = this.#deps.status(key)
+    if (status === 'moved' || status === 'closed') return this.#rejectAs(call, status)
+    const queue = this.#queues.get(key)
+    if (status === 'held' && queue === undefined && table.get(key)?.isLocked !== true) {
+      this.#start(call)
+      // A synchronous callback may have queued another call for its own key.
+      return this.#advance(key, false)
+    }
+    if (this.waiting >= waitingMax) {
+      return this.#reject(call, 'ERR_NODOSUM_OVERLOAD', `${waitingMax} calls are waiting`)
+    }
+    if ((queue?.length ?? 0) >= waitingPerKeyMax) {
+      return this.#reject(
+        call,
+        'ERR_NODOSUM_OVERLOAD',
+        `${waitingPerKeyMax} calls are waiting for this key`,
+      )
+    }
+    this.#enqueue(call, 'push')
+  }
+
+  /** Starts or rejects the waiting calls whose status has changed or whose time is up. */
+  review(): void {
+    const { clock, table } = this.#deps
+    const nowMs = clock.nowMs()
+    for (const [key, queue] of [...this.#queues]) {
+      this.#advance(key, false)
+      while (queue[0] !== undefined && queue[0].untilMs <= nowMs) {
+        const reason = table.get(key)?.isLocked
+          ? 'an earlier call is still using it'
+          : this.#deps.obstacle(key)
+        const message = `the key was not free within ${waitMs} ms: ${reason}`
+        this.#reject(this.#shift(key, queue), 'ERR_NODOSUM_STATE_UNAVAILABLE', message)
+      }
+    }
+  }
+
+  close(): void {
+    for (const [key, queue] of this.#queues) {
+      while (queue.length > 0) this.#rejectAs(this.#shift(key, queue), 'closed')
+    }
+  }
+
+  #enqueue(call: KeyCall, end: 'push' | 'unshift'): void {
+    const queue = this.#queues.get(call.key) ?? []
+    queue[end]({ untilMs: this.#deps.clock.nowMs() + waitMs, scope: captureScope(), ...call })
+    this.#queues.set(call.key, queue)
+    this.waiting += 1
+  }
+
+  #shift(key: string, queue: WaitingCall[]): WaitingCall {
+    if (queue.length === 1) this.#queues.delete(key)
+    this.waiting -= 1
+    return queue.shift() as WaitingCall
+  }
+
+  /**
+   * @param wasLocked the key was locked until now, so no peer has it. Its queue then finishes here even if
+   * the key has moved, because a one-way message cannot be rerouted.
+   */
+  #advance(key: string, wasLocked: boolean): void {
+    for (let queue = this.#queues.get(key); queue !== undefined; queue = this.#queues.get(key)) {
+      const status = this.#deps.status(key)
+      const entry = this.#deps.table.get(key)
+      if (entry?.isLocked) return
+      const mayRun = status === 'held' || (status === 'moved' && wasLocked && entry !== undefined)
+      if (status === 'claiming') return
+      const call = this.#shift(key, queue)
+      if (!mayRun) this.#rejectAs(call, status)
+      else if (call.caller?.isAborted())
+        this.#reject(call, 'ERR_NODOSUM_CANCELLED', 'the caller cancelled or timed out')
+      else call.scope.runInAsyncScope(() => this.#start(call))
+    }
+  }
+
+  #start(call: KeyCall): void {
+    const { table } = this.#deps
+    const entry = table.get(call.key) ?? table.add(call.key)
+    if (entry === null) {
+      return this.#reject(
+        call,
+        'ERR_NODOSUM_OVERLOAD',
+        `all ${table.max} entries are in use (entriesMax)`,
+      )
+    }
+    table.lock(entry)
+    if (entry.isLoaded) this.#run(call, entry)
+    else this.#load(call, entry)
+  }
+
+  #load(call: KeyCall, entry: Entry): void {
+    const { table, counters } = this.#deps
+    counters.loads += 1
+    this.#settle(
+      call.key,
+      () => this.#deps.load(call.key),
+      (value) => {
+        entry.value = value
+        entry.isLoaded = true
+        if (!entry.isStale) return this.#run(call, entry)
+        // Another node may have changed the source since `load` read it.
+        table.unlock(entry)
+        this.#enqueue(call, 'unshift')
+      },
+      (error) => {
+        table.unlock(entry)
+        call.reject(error)
+      },
+    )
+  }
+
+  #run(call: KeyCall, entry: Entry): void {
+    const { table, counters } = this.#deps
+    counters.uses += 1
+    const handle = new EntryHandle(entry.value)
+    const release = (): void => {
+      entry.value = handle.value
+      entry.isLoaded = !handle.isDeleted
+      table.unlock(entry)
+    }
+    this.#settle(
+      call.key,
+      () => call.run(handle),
+      (result) => {
+        release()
+        call.resolve(result)
+      },
+      (error) => {
+        // The value may be half changed, or ahead of a database write that failed.
+        if (!(error instanceof ContractError && error.node === null)) table.invalidate(entry)
+        release()
+        call.reject(error)
+      },
+    )
+  }
+
+  /** Runs user code, and continues synchronously unless it returns a promise. */
+  #settle(
+    key: string,
+    work: () => unknown,
+    done: (value: unknown) => void,
+    failed: (error: unknown) => void,
+  ): void {
+    let result: unknown
+    try {
+      result = work()
+    } catch (error) {
+      return failed(error)
+    }
+    if (!isThenable(result)) return done(result)
+    const resume =
+      (next: (outcome: unknown) => void) =>
+      (outcome: unknown): void => {
+        this.#deps.checkPause()
+        next(outcome)
+        this.#advance(key, true)
+      }
+    Promise.resolve(result).then(resume(done), resume(failed))
+  }
+
+  #rejectAs(call: KeyCall, status: KeyStatus): void {
+    if (status === 'closed') this.#reject(call, 'ERR_NODOSUM_SHUT_DOWN', 'this node is closed')
+    else this.#reject(call, 'ERR_NODOSUM_NOT_OWNER', 'this node does not own the key')
+  }
+
+  #reject(call: KeyCall, code: ErrorCode, reason: string): void {
+    this.#deps.counters.rejected += 1
+    const error = new NodosumError(
+      code,
+      `cannot use the state of ${this.#deps.application}: ${reason}`,
+    )
+    call.reject(call.caller?.toError(error) ?? error)
+  }
+}
+
+/** Separate from the entry, so that a callback that keeps it cannot replace a later call's value. */
+class EntryHandle implements StateEntry<unknown> {
+  value: unknown
+  isDeleted = false
+
+  constructor(value: unknown) {
+    this.value = value
+  }
+
+  delete(): void {
+    this.isDeleted = true
+  }
+}

@@ -1,0 +1,96 @@
+import type { NodosumError } from '@nodosum/kernel'
+import { inRootContext } from '@nodosum/kernel/node'
+import { type CallOptions, checkCallOptions, checkFunction } from '@nodosum/kernel/options'
+import { isSchema } from '../adapters/standard-schema.ts'
+import { HandlerContext, type MessageContext } from '../receive/handler-context.ts'
+import { invalid, ReadyFailure, refusal } from '../service/failure.ts'
+import { openState } from '../service/state-brand.ts'
+import { NodeState } from './node-state.ts'
+import type { KeyedState, KeyedStateOptions, StateEntry, StateHost } from './types.ts'
+
+const stateOptions: CallOptions = new Map([
+  ['load', { takes: 'a function', accepts: (value: unknown) => typeof value === 'function' }],
+  ['handover', { takes: 'the schema of a value', accepts: isSchema }],
+  [
+    'entriesMax',
+    {
+      takes: 'an integer from 1 to 10,000,000',
+      accepts: (value: unknown) =>
+        Number.isInteger(value) && Number(value) >= 1 && Number(value) <= 1e7,
+    },
+  ],
+])
+
+const useCall = 'state.use(context, key, callback)'
+
+/** The calls that have run a callback. Rerouting one would repeat its effect. */
+const started = new WeakSet<MessageContext>()
+
+/**
+ * Defines in-memory state whose entries live at `ownerOf(key)`. Give it to an application with
+ * `contract.implement(handlers, { state })` or `node.state(application, state)`.
+ *
+ * @throws `CONFIG_INVALID`
+ */
+export function keyedState<T>(options: KeyedStateOptions<T>): KeyedState<T> {
+  checkCallOptions('keyedState(options)', options, stateOptions)
+  checkFunction('keyedState({ load })', options?.load, 'which returns the value of a key')
+  const settings = { ...options }
+  const byNode = new WeakMap<object, Map<string, NodeState>>()
+
+  function find(context: MessageContext, key: string): NodeState {
+    if (!(context instanceof HandlerContext))
+      throw invalid(`${useCall} takes the handler's context first`)
+    const { application } = context
+    const { node, group } = HandlerContext.routeOf(context)
+    const state = byNode.get(node)?.get(application)
+    if (state === undefined) {
+      throw invalid(
+        `${useCall}: register the state with ${application}.implement(handlers, { state })`,
+      )
+    }
+    // Checked even if this node owns the key, so that the mistake shows in a cluster of one.
+    if (context.key !== key || group !== null) {
+      throw invalid(
+        `${useCall}: send the call to ownerOf(key), with the same key and no tags, cohort or canary`,
+      )
+    }
+    return state
+  }
+
+  const definition = {
+    async use<R>(
+      context: MessageContext,
+      key: string,
+      run: (entry: StateEntry<T>) => R | Promise<R>,
+    ): Promise<R> {
+      const state = find(context, key)
+      checkFunction(useCall, run, 'which receives the entry')
+      const call = context as HandlerContext
+      const start = (entry: StateEntry<unknown>): R | Promise<R> => {
+        started.add(context)
+        return run(entry as StateEntry<T>)
+      }
+      return await state.use(key, start, {
+        isAborted: () => call.aborted,
+        toError: (error) =>
+          state.isRequest(call) && !started.has(call) ? toRejection(error) : error,
+      })
+    },
+    [openState](host: StateHost, node: object): NodeState {
+      const state = inRootContext(() => new NodeState(definition, settings, host))
+      byNode.set(
+        node,
+        (byNode.get(node) ?? new Map<string, NodeState>()).set(host.application, state),
+      )
+      return state
+    },
+  }
+  return Object.freeze(definition)
+}
+
+/** Makes the caller see the error as this node's rejection, which it may retry, not as a handler failure. */
+function toRejection(error: NodosumError): Error {
+  const code = error.code === 'ERR_NODOSUM_SHUT_DOWN' ? 'ERR_NODOSUM_PEER_DRAINING' : error.code
+  return Object.assign(new ReadyFailure(refusal(code, error.message)), { code })
+}

@@ -1,0 +1,81 @@
+import { NodosumError } from '@nodosum/kernel'
+
+/** Requests permission to pull. Of two concurrent claims, the one with the lower stamp goes first. */
+export interface Prepare {
+  readonly type: 'prepare'
+  readonly boot: string
+  readonly stamp: number
+  /** The stamp of the sender's last completed claim, or 0. */
+  readonly completed: number
+}
+
+export interface Permission {
+  /** `unknown`: in the receiver's view, the sender owns no keys. */
+  readonly answer: 'granted' | 'wait' | 'unknown'
+  readonly boot: string
+  readonly completed: number
+  /** The node and boot ids of the members that have this state. */
+  readonly peers: readonly (readonly [string, string])[]
+}
+
+/** Takes the next page of the keys that the sender owns among `view`. */
+export interface Pull {
+  readonly type: 'pull'
+  readonly boot: string
+  readonly stamp: number
+  readonly view: readonly string[]
+  /** The size limit of a value; 0 if the sender accepts none. */
+  readonly bytesMax: number
+}
+
+export type PageValue = readonly [key: string, bytes: Uint8Array, cbor: boolean]
+
+export interface Page {
+  readonly values: readonly PageValue[]
+  /** The keys that stay behind, because a call is using them. */
+  readonly busy: readonly string[]
+  readonly isLast: boolean
+}
+
+type Check = (value: unknown) => boolean
+
+const isText: Check = (value) => typeof value === 'string'
+const isFlag: Check = (value) => typeof value === 'boolean'
+const isCount: Check = (value) => Number.isSafeInteger(value) && Number(value) >= 0
+const listOf =
+  (check: Check): Check =>
+  (value) =>
+    Array.isArray(value) && value.every(check)
+const tupleOf =
+  (...checks: Check[]): Check =>
+  (value) =>
+    Array.isArray(value) && checks.every((check, at) => check(value[at]))
+
+function parse<Message>(payload: unknown, fields: Record<keyof Message, Check>): Message {
+  const given = (payload ?? {}) as Record<string, unknown>
+  for (const [name, check] of Object.entries<Check>(fields)) {
+    if (!check(given[name]))
+      throw new NodosumError(
+        'ERR_NODOSUM_PAYLOAD_INVALID',
+        `malformed state message: invalid ${name}`,
+      )
+  }
+  return payload as Message
+}
+
+export function parseRequest(payload: unknown): Prepare | Pull {
+  const common = { boot: isText, stamp: isCount }
+  return (payload as Partial<Pull> | null)?.type === 'pull'
+    ? parse<Pull>(payload, { type: isText, ...common, view: listOf(isText), bytesMax: isCount })
+    : parse<Prepare>(payload, { type: (type) => type === 'prepare', ...common, completed: isCount })
+}
+
+export function parsePermission(payload: unknown): Permission {
+  const peers = listOf(tupleOf(isText, isText))
+  return parse<Permission>(payload, { answer: isText, boot: isText, completed: isCount, peers })
+}
+
+export function parsePage(payload: unknown): Page {
+  const values = listOf(tupleOf(isText, (bytes) => ArrayBuffer.isView(bytes), isFlag))
+  return parse<Page>(payload, { values, busy: listOf(isText), isLast: isFlag })
+}

@@ -1,0 +1,186 @@
+import type { NodeId, TableSizes, TimerHandle } from '@nodosum/kernel'
+import { inRootContext } from '@nodosum/kernel/node'
+import { checkFunction } from '@nodosum/kernel/options'
+import type { HandlerContext } from '../receive/handler-context.ts'
+import { rendezvousOwner } from '../routing/rendezvous.ts'
+import { checkKey, checkWellFormed } from '../routing/rule-checks.ts'
+import { Claims } from './claims.ts'
+import { EntryTable } from './entry-table.ts'
+import { Handover } from './handover.ts'
+import { type Caller, KeyCalls, type KeyStatus, waitingMax } from './key-calls.ts'
+import { Peers } from './peers.ts'
+import { Staleness } from './staleness.ts'
+import type {
+  KeyedStateOptions,
+  LocalState,
+  OpenState,
+  StateCounters,
+  StateEntry,
+  StateHost,
+  StateMember,
+  StateStats,
+} from './types.ts'
+
+const defaultEntriesMax = 100_000
+const tickMs = 200
+/** How long `close` waits for callbacks and the handover. A drain has its own deadline. */
+const closeTimeoutMs = 5_000
+const closePollMs = 10
+
+/** The state of one application on one node. */
+export class NodeState implements OpenState {
+  readonly definition: object
+  readonly local: LocalState<unknown>
+  readonly #counters: StateCounters = {
+    uses: 0,
+    loads: 0,
+    evicted: 0,
+    invalidated: 0,
+    sent: 0,
+    received: 0,
+    lost: 0,
+    rejected: 0,
+  }
+  readonly #host: StateHost
+  readonly #table: EntryTable
+  readonly #peers: Peers
+  readonly #handover: Handover
+  readonly #claims: Claims
+  readonly #staleness: Staleness
+  readonly #calls: KeyCalls
+  #timer: TimerHandle
+  #isClosed = false
+
+  constructor(definition: object, options: KeyedStateOptions<unknown>, host: StateHost) {
+    const {
+      application,
+      environment: { scheduler },
+    } = host
+    const counters = this.#counters
+    const table = new EntryTable(options.entriesMax ?? defaultEntriesMax, counters)
+    const peers = new Peers(host)
+    const handover = new Handover(host, table, counters, options.handover)
+    const checkPause = (): void => this.#staleness.checkPause()
+    const claims = new Claims({
+      host,
+      peers,
+      table,
+      handover,
+      checkPause,
+      claimed: () => this.#calls.review(),
+    })
+    this.definition = definition
+    this.#host = host
+    this.#table = table
+    this.#peers = peers
+    this.#handover = handover
+    this.#claims = claims
+    this.#staleness = new Staleness({
+      host,
+      peers,
+      table,
+      claims,
+      hasHandover: handover.bytesMax > 0,
+    })
+    this.#calls = new KeyCalls({
+      ...{ application, table, counters, checkPause, clock: scheduler, load: options.load },
+      status: (key) => this.#status(key),
+      obstacle: (key) => claims.obstacle(key),
+    })
+    this.local = {
+      owner: (key) => {
+        checkKey('state.owner(key)', 'the key', key)
+        return rendezvousOwner(key, peers.candidates) ?? null
+      },
+      use: (key, run) => this.use(key, run, null),
+    }
+    peers.channel.onRequest((payload, { from }) => claims.handle(payload, from as NodeId))
+    this.#timer = scheduler.after(0, () => this.#tick())
+  }
+
+  use<R>(
+    key: string,
+    run: (entry: StateEntry<unknown>) => R | Promise<R>,
+    caller: Caller | null,
+  ): Promise<R> {
+    return new Promise((resolve, reject) => {
+      checkKey('state.use(key, callback)', 'the key', key)
+      checkWellFormed('state.use(key, callback)', 'the key', key)
+      checkFunction('state.use(key, callback)', run, 'which receives the entry')
+      this.#calls.submit({ key, run, caller, resolve, reject })
+    })
+  }
+
+  isRequest({ method, deadlineMs }: HandlerContext): boolean {
+    return method === null
+      ? deadlineMs !== null
+      : this.#host.methods().get(method)?.kind === 'request'
+  }
+
+  get isBusy(): boolean {
+    const { candidates, holders } = this.#peers
+    const { self } = this.#host.environment
+    if (!candidates.some((node) => node !== self && holders.includes(node))) return false
+    return (
+      this.#claims.isPulling ||
+      (this.#handover.bytesMax > 0 ? this.#table.size : this.#table.locked) > 0
+    )
+  }
+
+  memberChanged(member: StateMember): void {
+    this.#staleness.memberChanged(member)
+    this.#checkView()
+  }
+
+  stats(): StateStats {
+    const { size: entries, max: entriesMax } = this.#table
+    return { entries, entriesMax, waiting: this.#calls.waiting, ...this.#counters }
+  }
+
+  countTables(tables: TableSizes): void {
+    // A full LRU table is healthy. Only locked entries can exhaust it.
+    tables.add('state_locked_entries', { size: this.#table.locked, max: this.#table.max })
+    tables.add('state_waiting_calls', { size: this.#calls.waiting, max: waitingMax })
+  }
+
+  async handOver(): Promise<void> {
+    const { scheduler } = this.#host.environment
+    const untilMs = scheduler.nowMs() + closeTimeoutMs
+    while (this.isBusy && scheduler.nowMs() < untilMs) {
+      await new Promise<void>((resolve) => scheduler.after(closePollMs, resolve))
+    }
+    if (this.isBusy)
+      this.#handover.lose(this.#table.size, `close() timed out after ${closeTimeoutMs} ms`)
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#timer.cancel()
+    this.#claims.close()
+    this.#calls.close()
+  }
+
+  #status(key: string): KeyStatus {
+    if (this.#isClosed) return 'closed'
+    this.#staleness.checkPause()
+    this.#checkView()
+    const { candidates } = this.#peers
+    if (rendezvousOwner(key, candidates) !== this.#host.environment.self) return 'moved'
+    if (this.#claims.holds(key, candidates)) return 'held'
+    this.#claims.ensure()
+    return 'claiming'
+  }
+
+  #checkView(): void {
+    if (this.#staleness.checkView()) inRootContext(() => this.#claims.viewChanged())
+  }
+
+  #tick(): void {
+    const { environment, pauseMs } = this.#host
+    this.#timer = environment.scheduler.after(Math.min(tickMs, pauseMs / 4), () => this.#tick())
+    this.#staleness.checkPause()
+    this.#checkView()
+    this.#claims.ensure()
+    this.#calls.review()
+  }
+}

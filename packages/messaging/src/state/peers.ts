@@ -1,0 +1,68 @@
+import type { ApplicationId, ControlChannel, NodeId } from '@nodosum/kernel'
+import { shareOf } from '../routing/rendezvous.ts'
+import type { Prepare, Pull } from './messages.ts'
+import type { StateHost } from './types.ts'
+
+/** One process of a member. */
+export type Peer = readonly [node: NodeId, boot: string]
+
+/** The members that have an application's state. They announce its channel in gossip. */
+export class Peers {
+  readonly channelId: ApplicationId
+  readonly channel: ControlChannel
+  readonly #host: StateHost
+  readonly #requests = new Map<AbortController, Peer>()
+
+  constructor(host: StateHost) {
+    this.#host = host
+    // Hashed, because the application's own id may already have the maximum length.
+    const hash = (shareOf(host.application) * 2 ** 32).toString(16).padStart(8, '0')
+    this.channelId = `nodosum.state.${hash}` as ApplicationId
+    this.channel = host.channel(this.channelId)
+  }
+
+  /** The nodes among which `ownerOf` chooses. Some may run a version without this state. */
+  get candidates(): readonly NodeId[] {
+    return this.#host.environment.directory.candidates(this.#host.application)
+  }
+
+  /** The nodes that may hold entries, including draining ones and this one. */
+  get holders(): readonly NodeId[] {
+    return this.#host.environment.directory.members?.(this.channelId) ?? []
+  }
+
+  /** Returns the processes of the given nodes, except for this one. */
+  others(nodes: readonly NodeId[] = this.holders): Peer[] {
+    const { self, directory } = this.#host.environment
+    return nodes
+      .filter((node) => node !== self)
+      .map((node) => [node, directory.bootId?.(node) ?? ''])
+  }
+
+  isKnown([node, boot]: Peer): boolean {
+    return this.#host.environment.directory.bootId?.(node) === boot
+  }
+
+  /** Whether the member has failed, left or been excluded. */
+  isAbsent(node: NodeId): boolean {
+    const { directory } = this.#host.environment
+    return !directory.isPresent(node) || directory.absence?.(node) != null
+  }
+
+  async request(peer: Peer, message: Prepare | Pull, timeoutMs: number): Promise<unknown> {
+    const abort = new AbortController()
+    this.#requests.set(abort, peer)
+    try {
+      return await this.channel.request(peer[0], message, { timeoutMs, signal: abort.signal })
+    } finally {
+      this.#requests.delete(abort)
+    }
+  }
+
+  /** Stops waiting for processes that are no longer members. */
+  cancelAbsent(): void {
+    for (const [abort, peer] of this.#requests) {
+      if (!this.isKnown(peer) || this.isAbsent(peer[0])) abort.abort()
+    }
+  }
+}

@@ -1,0 +1,88 @@
+import type { NodeId } from '@nodosum/kernel'
+import { rendezvousOwner } from '../routing/rendezvous.ts'
+import type { Claims } from './claims.ts'
+import type { EntryTable } from './entry-table.ts'
+import type { Peers } from './peers.ts'
+import type { StateHost, StateMember } from './types.ts'
+
+interface StalenessDependencies {
+  readonly host: StateHost
+  readonly peers: Peers
+  readonly table: EntryTable
+  readonly claims: Claims
+  readonly hasHandover: boolean
+}
+
+/** Invalidates the entries whose keys another node may have used without claiming them from this one. */
+export class Staleness {
+  readonly #deps: StalenessDependencies
+  /** The boot ids of failed members. Bounded by the member list. */
+  readonly #failed = new Map<NodeId, string>()
+  #candidates: readonly NodeId[] = []
+  #holders: readonly NodeId[] = []
+  #wasCutOff = false
+  #activeMs: number
+  #activeWallMs: number
+
+  constructor(deps: StalenessDependencies) {
+    this.#deps = deps
+    const { environment, membership } = deps.host
+    this.#activeMs = environment.scheduler.nowMs()
+    this.#activeWallMs = environment.scheduler.wallMs()
+    for (const { nodeId, bootId, state } of membership.members()) {
+      if (state === 'failed') this.#failed.set(nodeId, bootId)
+    }
+    membership.onAway(() => deps.claims.reset())
+  }
+
+  /** Detects a pause by the clock, because buffered calls run before membership reports the absence. */
+  checkPause(): void {
+    const { host, claims } = this.#deps
+    const nowMs = host.environment.scheduler.nowMs()
+    const wallMs = host.environment.scheduler.wallMs()
+    if (nowMs - this.#activeMs >= host.pauseMs) claims.reset()
+    // Either the clock was set, or the machine was suspended, which stops the monotonic clock.
+    else if (wallMs - this.#activeWallMs >= host.pauseMs) claims.doubt()
+    this.#activeMs = nowMs
+    this.#activeWallMs = wallMs
+  }
+
+  memberChanged({ nodeId, bootId, state, applications }: StateMember): void {
+    const { host, peers, table, claims } = this.#deps
+    if (nodeId === host.environment.self || !applications.includes(host.application)) return
+    const hasFailed = state === 'failed' && this.#candidates.includes(nodeId)
+    // A version without this state never claims, and may be gone by the time that this node learns of it.
+    if (hasFailed || !applications.includes(peers.channelId)) {
+      const view = [...this.#candidates, nodeId]
+      table.invalidateWhere(({ key }) => rendezvousOwner(key, view) === nodeId)
+    }
+    if (state === 'failed') {
+      this.#failed.set(nodeId, bootId)
+      this.#wasCutOff ||= host.environment.directory.isCutOff?.() === true
+    } else if (state !== 'left') {
+      if (this.#failed.get(nodeId) === bootId) claims.doubt()
+      // The processes that could report what happened on the other side may have been replaced.
+      else if (this.#wasCutOff && !this.#holders.includes(nodeId)) claims.reset()
+      this.#failed.delete(nodeId)
+      if (!this.#holders.includes(nodeId)) this.#wasCutOff = false
+    }
+    for (const peer of this.#failed) if (!peers.isKnown(peer)) this.#failed.delete(peer[0])
+  }
+
+  /** Discards the entries that have moved and will not be handed over. Returns whether the view has changed. */
+  checkView(): boolean {
+    const { host, peers, table, hasHandover } = this.#deps
+    const { candidates, holders } = peers
+    if (candidates === this.#candidates) return false
+    const isSame = candidates.join() === this.#candidates.join()
+    this.#candidates = candidates
+    this.#holders = holders
+    if (isSame || (hasHandover && candidates.every((node) => holders.includes(node)))) return true
+    table.invalidateWhere(({ key, isLocked }) => {
+      const owner = rendezvousOwner(key, candidates)
+      if (owner === host.environment.self) return false
+      return (owner !== undefined && !holders.includes(owner)) || !(hasHandover || isLocked)
+    })
+    return true
+  }
+}

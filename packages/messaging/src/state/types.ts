@@ -1,0 +1,116 @@
+import type { ApplicationId, ControlChannel, NodeId, TableSizes } from '@nodosum/kernel'
+import type { Schema } from '../adapters/standard-schema.ts'
+import type { MessageContext } from '../receive/handler-context.ts'
+import type { Environment } from '../service/environment.ts'
+
+/** The options of `keyedState`. */
+export interface KeyedStateOptions<T> {
+  /** Returns the value of a key that is not in memory. If it throws, so does `use`, and nothing is stored. */
+  readonly load: (key: string) => T | Promise<T>
+  /**
+   * Moves values to their new owner when a node joins, drains or closes. The new owner parses each value with
+   * this schema, and calls `load` if it does not fit. Default: the new owner always calls `load`.
+   */
+  readonly handover?: Schema<unknown, T> | undefined
+  /** Maximum entries per node, from 1 to 10,000,000. The least recently used is evicted. Default: 100,000. */
+  readonly entriesMax?: number | undefined
+}
+
+/** The state of one key. Valid only until the callback of `use` ends. */
+export interface StateEntry<T> {
+  /** Change it in place, or assign a new value. */
+  value: T
+  /** Discards the entry when the callback ends, so that the next use calls `load`. */
+  delete(): void
+}
+
+/** The definition of an application's state per key. It holds no entries, so nodes can share it. */
+export interface KeyedState<T> {
+  /**
+   * Runs the callback with exclusive access to a key's entry, in the handler of a call to `ownerOf(key)`.
+   * A callback that throws anything but a contract's declared error discards the entry.
+   *
+   * @throws `CONFIG_INVALID` if the call had another target, and the errors of `LocalState.use`. After
+   * `NOT_OWNER`, the caller of a request retries at the new owner, where the handler starts again.
+   */
+  use<R>(
+    context: MessageContext,
+    key: string,
+    run: (entry: StateEntry<T>) => R | Promise<R>,
+  ): Promise<R>
+}
+
+/** The entries of one node, for code that does its own routing. */
+export interface LocalState<T> {
+  /** Returns the node that `ownerOf(key)` selects now, or null if no member runs the application. */
+  owner(key: string): string | null
+  /**
+   * Runs the callback with exclusive access to the entry of a key that this node owns.
+   *
+   * @throws `NOT_OWNER`, `STATE_UNAVAILABLE`, `OVERLOAD` or `SHUT_DOWN`, without running the callback
+   */
+  use<R>(key: string, run: (entry: StateEntry<T>) => R | Promise<R>): Promise<R>
+}
+
+/** The size of an application's state on this node, and its counters since start. */
+export interface StateStats {
+  readonly entries: number
+  readonly entriesMax: number
+  /** Calls that are waiting for a key. */
+  readonly waiting: number
+  readonly uses: number
+  readonly loads: number
+  /** Entries discarded at `entriesMax`. */
+  readonly evicted: number
+  /** Entries discarded because they might be stale. */
+  readonly invalidated: number
+  /** Entries handed over to other nodes. */
+  readonly sent: number
+  readonly received: number
+  /** Entries whose handover failed on a payload limit, the schema or an access rule. */
+  readonly lost: number
+  /** Uses that were rejected before their callback ran. */
+  readonly rejected: number
+}
+
+export type StateCounters = Record<
+  Exclude<keyof StateStats, 'entries' | 'entriesMax' | 'waiting'>,
+  number
+>
+
+export interface StateMember {
+  readonly nodeId: NodeId
+  readonly bootId: string
+  readonly state: string
+  readonly applications: readonly string[]
+}
+
+/** The services that a node provides to the state of one application. */
+export interface StateHost {
+  readonly application: ApplicationId
+  readonly environment: Environment
+  readonly membership: {
+    members(): readonly StateMember[]
+    onAway(listener: () => void): unknown
+  }
+  /** The shortest pause after which other members may have declared this node failed. */
+  readonly pauseMs: number
+  channel(id: string): ControlChannel
+  methods(): ReadonlyMap<string, { readonly kind: string }>
+  /** Returns the URI in a connected peer's certificate. */
+  identityOf(peer: NodeId): string | null
+}
+
+/** A node's view of the state of one application. */
+export interface OpenState {
+  readonly definition: object
+  readonly local: LocalState<unknown>
+  /** Whether leaving now would abandon a running callback, or entries that a peer can take. */
+  readonly isBusy: boolean
+  memberChanged(member: StateMember): void
+  stats(): StateStats
+  countTables(tables: TableSizes): void
+  /** Resolves when the state is no longer busy, or after a timeout. */
+  handOver(): Promise<void>
+  close(): void
+}

@@ -1,0 +1,7 @@
+export {
+  type KeyedState,
+  type KeyedStateOptions,
+  keyedState,
+  type LocalState,
+  type StateEntry,
+} from '@nodosum/messaging/state'
