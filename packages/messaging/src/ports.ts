@@ -74,6 +74,8 @@ export interface Session {
   /** The URI in the peer's certificate. Null or empty for a node's session with itself. */
   readonly uri: string | null
   readonly closed: boolean
+  /** False if the peer runs a release without topics. */
+  readonly takesTopics?: boolean
   /** Whether the peer process has exited or is disconnected. */
   readonly isPeerAway?: boolean
   /** Whether the peer is disconnected and its port refuses connections. The session may still resume. */
@@ -113,7 +115,7 @@ export interface ArrivedCall {
   readonly application: string
   /** The contract method, or null for an untyped call. */
   readonly method: string | null
-  readonly verb: CallVerb
+  readonly verb: CallVerb | 'publish' | 'subscribe'
   readonly from: NodeId
   /** The URI in the sender's certificate. Null if this node called itself. */
   readonly identity: string | null
@@ -143,6 +145,12 @@ export interface Directory {
   candidates(application: ApplicationId): readonly NodeId[]
   /** Like `candidates`, but including draining members. */
   members?(application: ApplicationId): readonly NodeId[]
+  /** All known members, including those that have failed or left. Topics require it. */
+  processes?(): readonly {
+    readonly nodeId: string
+    readonly bootId: string
+    readonly state: string
+  }[]
   /** Whether this node has yet to learn who the members are. */
   readonly isJoining?: boolean
   /** Whether at least half of the members are unresponsive, as they are for a node behind a partition. */

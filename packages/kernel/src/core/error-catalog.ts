@@ -118,6 +118,12 @@ const entries = {
     meaning: 'The send buffer is full: the receiver is slower than the sender.',
     remedy: 'Await `send` instead of calling `trySend`, or slow down.',
   },
+  ERR_NODOSUM_TOPIC_GAP: {
+    class: 'temporary',
+    meaning:
+      'A subscription that is read with `for await` may have missed messages; `details.reason` has the cause.',
+    remedy: 'Subscribe again, and then reload your state.',
+  },
   ERR_NODOSUM_LIMIT_CONNECTIONS: {
     class: 'overload',
     meaning: 'Too many connections, sessions or queued dials on this node.',

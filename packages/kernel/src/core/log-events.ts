@@ -285,6 +285,10 @@ const events = {
     levels: ['warn'],
     meaning: 'The registered OpenTelemetry tracer is unusable.',
   },
+  'topic.gap': {
+    levels: ['warn'],
+    meaning: 'Subscriptions to a topic may have missed messages; `reason` has the cause.',
+  },
   'transport.fallback': {
     levels: ['warn'],
     meaning: 'The connection to a node fell back to another transport.',

@@ -5,7 +5,7 @@ import type { PeerLane, SendSettings } from '../send/peer-lane.ts'
 import type { Outcome } from '../service/call-options.ts'
 import type { Environment } from '../service/environment.ts'
 import { limitReached } from '../service/failure.ts'
-import type { PeerLinks } from '../session/peer-links.ts'
+import type { LaneLinks } from '../session/peer-links.ts'
 import { copyOverheadBytes, type SharedPayload } from './broadcast-budget.ts'
 import { GapNotifier, type GapNotifierDependencies } from './gap-notifier.ts'
 
@@ -18,6 +18,8 @@ export interface QueuedBroadcast {
   readonly shared: SharedPayload
   readonly headers: Uint8Array | null
   readonly settings: SendSettings
+  /** Called for each unconfirmed copy that never reaches a session. */
+  readonly onDropped?: () => void
 }
 
 /** A queued broadcast copy whose outcome has not been reported to the caller yet. */
@@ -37,7 +39,7 @@ type BroadcastQueueDependencies = GapNotifierDependencies &
 export class BroadcastQueue {
   readonly lane: PeerLane
   readonly #handlers: Handlers
-  readonly #links: PeerLinks
+  readonly #links: LaneLinks
   readonly #deps: BroadcastQueueDependencies
   readonly #gaps: GapNotifier
   #bytes = 0
@@ -54,7 +56,7 @@ export class BroadcastQueue {
   constructor(
     lane: PeerLane,
     handlers: Handlers,
-    links: PeerLinks,
+    links: LaneLinks,
     deps: BroadcastQueueDependencies,
     lastCallMs: () => number,
   ) {
@@ -74,6 +76,15 @@ export class BroadcastQueue {
 
   get isEmpty(): boolean {
     return this.#bytes === 0
+  }
+
+  get isFull(): boolean {
+    return this.#deps.broadcasts.isFull(this.#bytes)
+  }
+
+  /** Whether the receiver has confirmed every message, or a gap notice in its place. */
+  get isSettled(): boolean {
+    return this.lane.isSettled && !this.#gaps.isPending
   }
 
   /** Stops this receiver from delaying callers until it has caught up. */
@@ -120,6 +131,7 @@ export class BroadcastQueue {
       (error) => {
         outcome = { status: 'refused', code: error.code, error }
         counters[isCounted ? 'expired' : 'refused'] += 1
+        broadcast.onDropped?.()
         this.#dropped(error, calledMs)
       },
     )

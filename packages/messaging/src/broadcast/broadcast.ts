@@ -50,13 +50,23 @@ export async function fanOut(
     pending.push([peer, receiver.enqueue(toQueue())])
   }
   if (pending.length === 0) return outcomes
-  const behind = receivers.filter(({ isBehind, isStalled }) => isBehind && !isStalled)
-  if (behind.length > 0) {
-    const isNoneReady = receivers.every(({ isBehind, isStalled }) => isBehind || isStalled)
-    await waitingFor(pace(behind, isNoneReady, waitMs, settings.signal, environment))
-  }
+  const pacing = paceCaller(receivers, waitMs, settings.signal, environment)
+  if (pacing !== null) await pacing
   for (const [peer, copy] of pending) outcomes.set(peer, copy.report())
   return outcomes
+}
+
+/** Returns a promise for the caller to await, or null if no receiver may delay it. */
+export function paceCaller(
+  receivers: readonly BroadcastQueue[],
+  waitMs: number,
+  signal: AbortSignal | undefined,
+  environment: Pick<Environment, 'scheduler' | 'waits'>,
+): Promise<void> | null {
+  const behind = receivers.filter(({ isBehind, isStalled }) => isBehind && !isStalled)
+  if (behind.length === 0) return null
+  const isNoneReady = receivers.every(({ isBehind, isStalled }) => isBehind || isStalled)
+  return waitingFor(pace(behind, isNoneReady, waitMs, signal, environment))
 }
 
 /**

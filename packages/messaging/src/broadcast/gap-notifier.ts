@@ -1,7 +1,7 @@
 import { isNodosumError } from '@nodosum/kernel'
 import type { PeerLane, SendSettings } from '../send/peer-lane.ts'
 import type { Environment } from '../service/environment.ts'
-import type { PeerLinks } from '../session/peer-links.ts'
+import type { LaneLinks } from '../session/peer-links.ts'
 import { encodeHeaders, envelopeBit } from '../wire/envelope.ts'
 import { encodeGapNotice, gapMethod } from '../wire/gap-notice.ts'
 
@@ -23,7 +23,9 @@ interface Gap {
   lastMs: number
 }
 
-export type GapNotifierDependencies = Pick<Environment, 'directory' | 'scheduler' | 'waits'>
+export type GapNotifierDependencies = Pick<Environment, 'scheduler' | 'waits'> & {
+  readonly directory: Pick<Environment['directory'], 'isPresent' | 'bootId'>
+}
 
 /**
  * Notifies one receiver that it has missed broadcasts on one lane.
@@ -33,16 +35,21 @@ export type GapNotifierDependencies = Pick<Environment, 'directory' | 'scheduler
  */
 export class GapNotifier {
   readonly #lane: PeerLane
-  readonly #links: PeerLinks
+  readonly #links: LaneLinks
   readonly #deps: GapNotifierDependencies
   /** Missed broadcasts that the gap notice in flight does not cover. */
   #gap: Gap | null = null
   #isSending = false
 
-  constructor(lane: PeerLane, links: PeerLinks, deps: GapNotifierDependencies) {
+  constructor(lane: PeerLane, links: LaneLinks, deps: GapNotifierDependencies) {
     this.#lane = lane
     this.#links = links
     this.#deps = deps
+  }
+
+  /** Whether a notice has yet to be confirmed. */
+  get isPending(): boolean {
+    return this.#gap !== null || this.#isSending
   }
 
   /** Records that the process `bootId` missed a broadcast made at `calledMs`. */

@@ -2,7 +2,7 @@ import { parseApplicationId } from '@nodosum/kernel'
 import { described } from '@nodosum/kernel/options'
 import { invalid } from '../service/failure.ts'
 import { ContractError, isContractError } from './contract-error.ts'
-import type { Definition, ErrorSchemas } from './definitions.ts'
+import type { Definition, ErrorSchemas, TopicDefinition } from './definitions.ts'
 import { type HandlersOf, type Implementation, implementation } from './implement.ts'
 import type { DeclaredErrors, Definitions, MethodOf } from './method.ts'
 
@@ -13,7 +13,7 @@ export type Contract<Methods extends Definitions = Definitions> = {
   /** The id of the application. */
   readonly id: string
   /**
-   * Binds a handler to every method, for `createNode({ applications: [shop.implement({ … })] })`.
+   * Binds a handler to every method but the topics, for `createNode({ applications: [shop.implement({ … })] })`.
    *
    * @param limits apply from the first call
    * @throws `CONFIG_INVALID`, listing every handler that is missing, unknown or not a function
@@ -37,7 +37,7 @@ const reservedNames: ReadonlySet<string> = new Set([
 ])
 
 /**
- * Defines the typed requests, messages and streams of an application. Callers and implementers import the
+ * Defines the typed requests, messages, streams and topics of an application. Callers and implementers import the
  * same contract.
  *
  * @param id the application id: 1 to 64 characters from `A-Z a-z 0-9 . _ -`, not starting with `nodosum.`
@@ -60,17 +60,21 @@ export function contract<const Methods extends Definitions>(
   if (entries.length === 0 || entries.length > methodsMax) {
     throw invalid(`${where} has ${entries.length} methods; expected 1 to ${methodsMax}`)
   }
-  const bound: [string, MethodOf<Definition>][] = entries.map(([name, definition]) => {
-    if (!methodPattern.test(name) || reservedNames.has(name)) {
-      const rule =
-        'use 1 to 64 letters, digits and _, and not a reserved name such as id, implement or toString'
-      throw invalid(`${where}: invalid method name ${described(name)}: ${rule}`)
-    }
-    if (!isDefinition(definition)) {
-      throw invalid(`${where}: ${name} must be created with request(), message() or streaming()`)
-    }
-    return [name, methodOf(application, name, definition)]
-  })
+  const bound: [string, MethodOf<Definition | TopicDefinition>][] = entries.map(
+    ([name, definition]) => {
+      if (!methodPattern.test(name) || reservedNames.has(name)) {
+        const rule =
+          'use 1 to 64 letters, digits and _, and not a reserved name such as id, implement or toString'
+        throw invalid(`${where}: invalid method name ${described(name)}: ${rule}`)
+      }
+      if (!isDefinition(definition)) {
+        throw invalid(
+          `${where}: ${name} must be created with request(), message(), streaming() or topic()`,
+        )
+      }
+      return [name, methodOf(application, name, definition)]
+    },
+  )
   const all = Object.fromEntries(bound)
   return Object.freeze({
     ...all,
@@ -80,13 +84,18 @@ export function contract<const Methods extends Definitions>(
   }) as unknown as Contract<Methods>
 }
 
-function isDefinition(value: unknown): value is Definition {
+function isDefinition(value: unknown): value is Definition | TopicDefinition {
   const kind = (value as { kind?: unknown } | null | undefined)?.kind
-  return kind === 'request' || kind === 'message' || kind === 'streaming'
+  return kind === 'request' || kind === 'message' || kind === 'streaming' || kind === 'topic'
 }
 
-function methodOf(application: string, name: string, definition: Definition): MethodOf<Definition> {
-  if (definition.kind === 'message') return Object.freeze({ ...definition, application, name })
+function methodOf(
+  application: string,
+  name: string,
+  definition: Definition | TopicDefinition,
+): MethodOf<Definition | TopicDefinition> {
+  if (definition.kind === 'message' || definition.kind === 'topic')
+    return Object.freeze({ ...definition, application, name })
   const method = { application, name }
   const declared: DeclaredErrors<ErrorSchemas> = {
     error: (code, data, message = `${application}.${name}: ${code}`) => {

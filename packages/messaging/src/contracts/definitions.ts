@@ -41,6 +41,13 @@ export interface StreamingDefinition<
   readonly errors: Errors
 }
 
+/** A publish/subscribe channel whose keys are made at run time. */
+export interface TopicDefinition<Part extends string = string, Payload extends Schema = Schema> {
+  readonly kind: 'topic'
+  readonly key: readonly Part[]
+  readonly payload: Payload
+}
+
 /** A method definition that is not yet part of a contract. */
 export type Definition = RequestDefinition | MessageDefinition | StreamingDefinition
 
@@ -137,6 +144,46 @@ export function streaming<
   const { input, item } = definition
   const errors = checkErrors(call, definition.errors)
   return Object.freeze({ kind: 'streaming', input, item, errors })
+}
+
+/** Maximum number of parts in a topic's key. */
+export const keyPartsMax = 4
+
+const keyPartPattern = /^[A-Za-z][A-Za-z0-9_]{0,63}$/
+
+const anyPayload: Schema = {
+  '~standard': { version: 1, vendor: 'nodosum', validate: (value) => ({ value }) },
+}
+
+/**
+ * Defines a topic for `node.publish` and `node.subscribe`.
+ *
+ * @throws `CONFIG_INVALID`, naming the invalid property
+ */
+export function topic<
+  const Part extends string = never,
+  Payload extends Schema = Schema,
+>(definition: {
+  /** The names of up to four key parts, such as `['tenant', 'room']`. Default: none. */
+  readonly key?: readonly Part[]
+  /** The schema of the payload, from any Standard Schema library. Default: any plain data or bytes. */
+  readonly payload?: Payload
+}): TopicDefinition<Part, Payload> {
+  const call = 'topic({ key, payload })'
+  checkProperties(call, definition, 'payload' in Object(definition) ? ['payload'] : [], ['key'])
+  const { key = [], payload = anyPayload as Payload } = definition
+  const isPart = (part: unknown): boolean =>
+    typeof part === 'string' && keyPartPattern.test(part) && !(part in Object.prototype)
+  if (
+    !Array.isArray(key) ||
+    key.length > keyPartsMax ||
+    new Set(key.filter(isPart)).size < key.length
+  ) {
+    throw invalid(
+      `${call}: key must list at most ${keyPartsMax} distinct names of 1 to 64 letters, digits and _`,
+    )
+  }
+  return Object.freeze({ kind: 'topic', key: [...key], payload })
 }
 
 function checkProperties(

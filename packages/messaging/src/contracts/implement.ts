@@ -21,7 +21,7 @@ import type {
   StreamingDefinition,
 } from './definitions.ts'
 import { KeyedQueue } from './keyed-queue.ts'
-import type { Definitions, MethodName, MethodOf } from './method.ts'
+import type { Definitions, MethodName, MethodOf, TopicMethod } from './method.ts'
 
 /** The type of a method's handler. The handler receives the input as parsed by its schema. */
 export type HandlerOf<D> =
@@ -33,9 +33,11 @@ export type HandlerOf<D> =
         ? (payload: OutputOf<Payload>, context: MessageContext) => void | Promise<void>
         : never
 
-/** A handler for every method. */
+/** A handler for every method but the topics. */
 export type HandlersOf<Methods extends Definitions> = {
-  readonly [Name in keyof Methods]: HandlerOf<Methods[Name]>
+  readonly [Name in keyof Methods as Methods[Name]['kind'] extends 'topic'
+    ? never
+    : Name]: HandlerOf<Methods[Name]>
 }
 
 const brand: symbol = Symbol.for('nodosum.implementation')
@@ -53,6 +55,8 @@ export interface Implementation {
     | undefined
   /** @internal */
   readonly methods: ReadonlyMap<string, MethodHandler>
+  /** @internal */
+  readonly topics?: readonly string[] | undefined
 }
 
 /** Whether a value was returned by a contract's `implement`. */
@@ -65,7 +69,7 @@ type AnyMethod = MethodOf<Definition>
 /** @throws `CONFIG_INVALID`, listing every problem with the handlers */
 export function implementation(
   application: string,
-  methods: Readonly<Record<string, AnyMethod>>,
+  declared: Readonly<Record<string, AnyMethod | TopicMethod>>,
   handlers: unknown,
   limits?: Implementation['limits'],
 ): Implementation {
@@ -78,6 +82,12 @@ export function implementation(
   }
   const given = handlers as Readonly<Record<string, unknown>>
   const problems: string[] = []
+  const methods: Record<string, AnyMethod> = {}
+  const topics: string[] = []
+  for (const [name, method] of Object.entries(declared)) {
+    if (method.kind === 'topic') topics.push(name)
+    else methods[name] = method
+  }
   for (const name of Object.keys(methods)) {
     const handler = given[name]
     if (handler === undefined) problems.push(`${name} has no handler`)
@@ -88,14 +98,23 @@ export function implementation(
   for (const name of Object.keys(given)) {
     // Ignore properties that are not functions.
     if (typeof given[name] === 'function' && !Object.hasOwn(methods, name))
-      problems.push(`the contract has no method ${name}`)
+      problems.push(
+        topics.includes(name)
+          ? `${name} is a topic: use node.subscribe()`
+          : `the contract has no method ${name}`,
+      )
   }
   if (problems.length > 0) throw invalid(`${where}: ${problems.join('; ')}`)
   const all = Object.entries(methods).map(([name, method]): [string, MethodHandler] => [
     name,
     wrapHandler(method, (given[name] as RequestHandler).bind(handlers)),
   ])
-  const made: Implementation = { application, methods: new Map(all), ...(limits && { limits }) }
+  const made: Implementation = {
+    application,
+    methods: new Map(all),
+    topics,
+    ...(limits && { limits }),
+  }
   Object.defineProperty(made, brand, { value: true })
   return Object.freeze(made)
 }

@@ -6,13 +6,14 @@ import type {
   MessageDefinition,
   RequestDefinition,
   StreamingDefinition,
+  TopicDefinition,
 } from './definitions.ts'
 
 /**
  * The methods of a contract, by name. Only `kind` is constrained: otherwise TypeScript would infer omitted
  * properties, such as `errors`, from this constraint instead of their defaults.
  */
-export type Definitions = Readonly<Record<string, { readonly kind: Definition['kind'] }>>
+export type Definitions = Readonly<Record<string, { readonly kind: Definition['kind'] | 'topic' }>>
 
 /** Identifies a method of an application. */
 export interface MethodName {
@@ -62,6 +63,11 @@ export interface StreamingMethod<
     MethodName,
     DeclaredErrors<Errors> {}
 
+/** A topic of a contract. Pass it to `node.publish` or `node.subscribe`. */
+export interface TopicMethod<Part extends string = string, Payload extends Schema = Schema>
+  extends TopicDefinition<Part, Payload>,
+    MethodName {}
+
 /** The callable method that a definition becomes in a contract. */
 export type MethodOf<D> =
   D extends RequestDefinition<infer In, infer Out, infer Errors>
@@ -70,4 +76,6 @@ export type MethodOf<D> =
       ? StreamingMethod<In, Item, Errors>
       : D extends MessageDefinition<infer Payload>
         ? MessageMethod<Payload>
-        : never
+        : D extends TopicDefinition<infer Part, infer Payload>
+          ? TopicMethod<Part, Payload>
+          : never

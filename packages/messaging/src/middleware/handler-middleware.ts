@@ -12,7 +12,7 @@ import { InterceptedStream } from './intercepted-stream.ts'
 
 /** One run of a handler, as middleware and `onError` receive it. */
 export interface IncomingCall {
-  /** A broadcast arrives as a `message`, or as a `job` if it is durable or atomic. */
+  /** Topics and broadcasts arrive as a `message`; a durable or atomic broadcast as a `job`. */
   readonly kind: 'request' | 'message' | 'job' | 'stream' | 'schedule'
   /** For a schedule: `schedule.` followed by its name. */
   readonly application: string

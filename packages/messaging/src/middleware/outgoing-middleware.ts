@@ -10,7 +10,7 @@ import { InterceptedStream } from './intercepted-stream.ts'
 /** A call that this node is about to make. Middleware may change its metadata before `next()`. */
 export interface OutgoingCall {
   /** The function that was called. A job is a `send`. */
-  readonly kind: 'request' | 'send' | 'broadcast' | 'stream'
+  readonly kind: 'request' | 'send' | 'broadcast' | 'stream' | 'publish'
   readonly application: string
   /** The contract method, or null for an untyped call. */
   readonly method: string | null

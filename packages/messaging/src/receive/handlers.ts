@@ -4,7 +4,7 @@ import type { Implementation } from '../contracts/implement.ts'
 import type { TypedCalls } from '../contracts/typed-calls.ts'
 import type { HandlerMiddleware } from '../middleware/handler-middleware.ts'
 import type { OutgoingChain } from '../middleware/outgoing-middleware.ts'
-import type { AccessDecision, AccessRules, CallVerb } from '../ports.ts'
+import type { AccessDecision, AccessRules, ArrivedCall } from '../ports.ts'
 import type { ApplicationPolicy } from '../service/application-policy.ts'
 import type { Environment } from '../service/environment.ts'
 import { DeclaredFailure, invalid, ReadyFailure, refusal } from '../service/failure.ts'
@@ -70,6 +70,7 @@ export class Handlers {
   /** Calls denied by the access rules, or that would have been denied in a dry run. */
   readonly denied: { refused: number; dryRun: number } = { refused: 0, dryRun: 0 }
   #methods: ReadonlyMap<string, MethodHandler> = new Map()
+  #topics: readonly string[] = []
   readonly #deps: HandlersDependencies
   #streams = 0
   #messages = 0
@@ -114,17 +115,26 @@ export class Handlers {
     return this.#methods
   }
 
+  /** The kinds of the implemented contract's methods and topics. */
+  get kinds(): ReadonlyMap<string, { readonly kind: string }> {
+    return new Map<string, { readonly kind: string }>([
+      ...this.#methods,
+      ...this.#topics.map((name) => [name, { kind: 'topic' }] as const),
+    ])
+  }
+
   /** The methods with a message handler; null stands for untyped messages. */
   get messageMethods(): readonly (string | null)[] {
     return [null, ...this.#methods.keys()].filter((method) => this.messageHandler(method) !== null)
   }
 
   /** @throws `CONFIG_INVALID` if the application is already implemented */
-  implement({ methods }: Implementation): void {
+  implement({ methods, topics = [] }: Implementation): void {
     if (this.#methods.size > 0) {
       throw invalid(`contract ${this.application} is already implemented on this node`)
     }
     this.#methods = methods
+    this.#topics = topics
   }
 
   /** @param method the contract method, or null for an untyped call */
@@ -234,7 +244,7 @@ export class Handlers {
   enforce(
     { isDryRun }: AccessRules,
     { refusal: reason, tally }: AccessDecision,
-    verb: CallVerb,
+    verb: ArrivedCall['verb'],
     method: string | null,
     from: string,
   ): Failure | null {

@@ -26,6 +26,7 @@ type OutboundMessagesDependencies = Pick<Environment, 'bootId' | 'options' | 'sc
 /** The outgoing messages of one lane within one session. */
 export class OutboundMessages {
   readonly lane: OutgoingLane
+  readonly application: string
   readonly isControl: boolean
   /** Samples the time until a message's handler starts. */
   readonly cost: CallCost = new CallCost()
@@ -35,7 +36,6 @@ export class OutboundMessages {
   onBroadcastsLost: ((peerBootId: string) => void) | null = null
   readonly #channel: PeerChannel
   readonly #clock: Clock
-  readonly #application: string
   readonly #ledger: LaneLedger
   readonly #inFlightMax: number
   readonly #limit: SizeLimit
@@ -61,7 +61,7 @@ export class OutboundMessages {
     this.lane = lane
     this.isControl = policy.isControl
     this.#channel = channel
-    this.#application = application
+    this.application = application
     this.#undelivered = undelivered
     this.#traffic = traffic
     this.#inFlightMax = options.inFlightMax
@@ -228,6 +228,6 @@ export class OutboundMessages {
     this.#traffic.dropped.add(error)
     const messageId = this.#idPrefix + sequence
     const to = this.#channel.session.peer
-    this.#undelivered({ application: this.#application, messageId, to, code: error.code })
+    this.#undelivered({ application: this.application, messageId, to, code: error.code })
   }
 }

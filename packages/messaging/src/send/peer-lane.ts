@@ -17,7 +17,7 @@ import type { NodeLoad } from '../routing/node-load.ts'
 import type { Environment } from '../service/environment.ts'
 import { limitReached, notConnected, reasonOf } from '../service/failure.ts'
 import { messagingLimit } from '../service/limit.ts'
-import type { PeerLinks } from '../session/peer-links.ts'
+import type { LaneLinks } from '../session/peer-links.ts'
 import { decodeHeaders } from '../wire/envelope.ts'
 import type { Confirmation, DeliveryCounters } from './delivery-ledger.ts'
 import type { OutboundMessages } from './outbound-messages.ts'
@@ -129,7 +129,7 @@ export class PeerLane {
   /** Called if a session ends while it has broadcasts that may not have been handled. */
   onBroadcastsLost: ((peerBootId: string) => void) | null = null
   readonly #lane: LaneIdentity
-  readonly #links: PeerLinks
+  readonly #links: LaneLinks
   readonly #scheduler: Scheduler
   readonly #memory: MemoryBudget
   readonly #waiting: BoundedQueue<Send>
@@ -137,13 +137,15 @@ export class PeerLane {
   /** Number of entries in `#waiting`, excluding broadcasts. */
   #waitingSends = 0
   #out: OutboundMessages | null = null
+  /** Outlives `#out` while the peer is unreachable, when messages may still be in flight. */
+  #lastOut: OutboundMessages | null = null
   /** All pending sends, with their deadlines. */
   readonly #open: TimedCalls<Send>
   #sends = 0
   #connecting = false
   #lastError: NodosumError | null = null
 
-  constructor(peer: NodeId, lane: LaneIdentity, links: PeerLinks, deps: PeerLaneDependencies) {
+  constructor(peer: NodeId, lane: LaneIdentity, links: LaneLinks, deps: PeerLaneDependencies) {
     const { options, scheduler, memory } = deps
     this.peer = peer
     this.#lane = lane
@@ -172,6 +174,11 @@ export class PeerLane {
     const out = this.#out
     if (out === null) return { pending: this.waiting, costMs: 0 }
     return { pending: this.waiting + out.inFlight, costMs: out.cost.ms(this.#scheduler.nowMs()) }
+  }
+
+  /** Whether nothing is queued or in flight. */
+  get isSettled(): boolean {
+    return this.waiting === 0 && (this.#out ?? this.#lastOut)?.isIdle !== false
   }
 
   get hasSession(): boolean {
@@ -319,6 +326,8 @@ export class PeerLane {
 
   /** Called when the session has ended. Queued sends wait for the next session. */
   sessionLost(): void {
+    const out = this.#out ?? this.#lastOut
+    this.#lastOut = out?.isIdle === false ? out : null
     this.#out = null
     if (this.#waiting.size > 0) this.#connect()
   }

@@ -189,11 +189,19 @@ function checkBroadcastGuarantee(call: string, options: BroadcastOptions): void 
   } else checkBackoff(call, options)
 }
 
-type ContractCallName = 'request' | 'send' | 'broadcast' | 'broadcastAtomic' | 'stream'
+type ContractCallName =
+  | 'request'
+  | 'send'
+  | 'broadcast'
+  | 'broadcastAtomic'
+  | 'stream'
+  | 'publish'
+  | 'subscribe'
+  | 'subscribers'
 
 interface ContractCall {
   readonly call: string
-  readonly kind: 'request' | 'message' | 'streaming'
+  readonly kind: 'request' | 'message' | 'streaming' | 'topic'
   readonly known: CallOptions
 }
 
@@ -232,6 +240,13 @@ const contractCalls: Readonly<Record<ContractCallName, ContractCall>> = {
       ['deadlineMs', callDuration(1)],
     ]),
   },
+  publish: {
+    call: 'node.publish(topic, key, payload, options)',
+    kind: 'topic',
+    known: new Map([...metadataOptions, ['includeSelf', callFlag]]),
+  },
+  subscribers: { call: 'node.subscribers(topic)', kind: 'topic', known: new Map() },
+  subscribe: { call: 'node.subscribe(topic, key)', kind: 'topic', known: new Map() },
   stream: {
     call: 'node.stream(method, input, options)',
     kind: 'streaming',

@@ -64,10 +64,12 @@ import type { ApplicationSnapshot, Undelivered } from '../stats/application-snap
 import { CanaryCounters, type CanaryCounts, type CanaryWatch } from '../stats/canary-counters.ts'
 import { joinedTracing } from '../stats/joined-tracing.ts'
 import type { PendingRequest } from '../stats/oldest-requests.ts'
+import { topicsApplication } from '../wire/topics-application.ts'
 import { Application } from './application.ts'
 import { ApplicationPolicy } from './application-policy.ts'
 import type { Environment } from './environment.ts'
 import { limitReached } from './failure.ts'
+import { LazyTopics } from './lazy-topics.ts'
 import { messagingLimit } from './limit.ts'
 
 interface Registered {
@@ -93,9 +95,11 @@ export class MessagingService {
   readonly jobInspector: JobInspector
   /** Enqueues jobs with given ids, for schedules. */
   readonly namedJobs: NamedJobs
+  readonly topics: LazyTopics
   readonly #jobControl: JobControl
   /** Kept apart from the others, so that it needs no place within `applicationsMax` and is not announced. */
   readonly #jobChannel: Registered
+  readonly #topicChannel: Registered
   readonly #environment: Environment
   readonly #options: MessagingOptions
   readonly #links: PeerLinks
@@ -142,7 +146,8 @@ export class MessagingService {
     }
     const codec = new PayloadCodec(limits)
     const { audit = silentAudit, isControl, sessions, control } = options
-    this.#isControl = (id) => id === jobsApplication || isControl?.(id) === true
+    this.#isControl = (id) =>
+      id === jobsApplication || id === topicsApplication || isControl?.(id) === true
     const channel = (): JobChannel => jobChannel
     const outbox = new DurableMessages({
       ...{ directory, channel, audit, isControl: this.#isControl },
@@ -192,9 +197,11 @@ export class MessagingService {
     this.#links = new PeerLinks(this.#environment, options.sessions, {
       handlersOf: (id) => {
         if (id === jobsApplication) return this.#jobChannel.handlers
+        if (id === topicsApplication) return this.#topicChannel.handlers
         const hasRoom = this.#applications.has(id) || !this.#applications.isFull
         return hasRoom ? this.#registered(id).handlers : null
       },
+      topicReceiver: (peer, lane) => this.topics.service?.receiver(peer, lane) ?? null,
       undelivered: (message) => {
         if (message.application !== jobsApplication) this.onUndelivered?.(message)
       },
@@ -235,6 +242,11 @@ export class MessagingService {
     this.#jobChannel.application
       .onMessage(this.#jobControl.onMessage)
       .onRequest(this.#jobControl.onRequest)
+    this.#topicChannel = this.#create(topicsApplication)
+    this.topics = new LazyTopics({
+      ...{ environment: this.#environment, links: this.#links, channel: this.#topicChannel },
+      handlersOf: (id) => this.#registered(id).handlers,
+    })
   }
 
   /**
@@ -254,7 +266,7 @@ export class MessagingService {
 
   /** Returns the methods of the contract that this node implements; none for any other application. */
   methodsOf(id: string): ReadonlyMap<string, { readonly kind: string }> {
-    return this.#applications.get(id)?.handlers.methods ?? new Map()
+    return this.#applications.get(id)?.handlers.kinds ?? new Map()
   }
 
   /** @internal */
@@ -394,6 +406,7 @@ export class MessagingService {
     this.#durable.countTables(tables)
     this.#jobControl.countTables(tables)
     this.#links.countTables(tables)
+    this.topics.service?.countTables(tables)
     for (const { application, handlers } of this.#applications.values()) {
       application.countTables(tables)
       handlers.requests.countTables(tables)
@@ -492,6 +505,7 @@ export class MessagingService {
       this.#environment.jobs.isClosing = true
       this.#jobControl.close()
       this.#links.close(error)
+      this.topics.close()
       this.#environment.waits.close(error)
       for (const { application, handlers } of this.#all) {
         application.flushAll(error)
@@ -568,7 +582,7 @@ export class MessagingService {
   }
 
   get #all(): readonly Registered[] {
-    return [...this.#applications.values(), this.#jobChannel]
+    return [...this.#applications.values(), this.#jobChannel, this.#topicChannel]
   }
 
   get #sharedStoreId(): string | null {
@@ -626,6 +640,7 @@ export class MessagingService {
       if (this.#closing !== null) return
       for (const { application } of this.#all) application.sessionLost(peer)
       this.#jobControl.sessionLost(peer)
+      this.topics.service?.feeds.sessionLost(peer)
     })
   }
 }

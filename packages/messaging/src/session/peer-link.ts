@@ -24,12 +24,15 @@ import type { Undelivered } from '../stats/application-snapshot.ts'
 import type { OldestRequests } from '../stats/oldest-requests.ts'
 import { StreamLane } from '../streaming/stream-lane.ts'
 import { messageFrame } from '../wire/message-frames.ts'
+import { topicsApplication } from '../wire/topics-application.ts'
 import { PeerChannel } from './peer-channel.ts'
 
 /** Callbacks from a link to the messaging service. */
 export interface LinkEvents {
   /** Returns the handlers of an application, or null if the node has reached `applicationsMax`. */
   handlersOf(application: ApplicationId): Handlers | null
+  /** Returns the receiver for a lane of topic messages, or null if topics are not in use. */
+  topicReceiver(channel: PeerChannel, lane: IncomingLane): Receiver | null
   readonly undelivered: (message: Undelivered) => void
   /** Called when the peer becomes unreachable. The link accepts no new work until its session resumes. */
   unreachable(link: PeerLink): void
@@ -117,9 +120,12 @@ export class PeerLink {
 
   /** A shutdown does not wait for control messages to a failed member, which have no timeout and no caller. */
   #awaitedSenders(): Iterable<Sender> {
-    const senders = this.#senders.values()
+    // Topics flush themselves, and a draining node may keep publishing until it closes.
+    const senders = [...this.#senders.values()].filter(
+      (one) => !(one instanceof OutboundMessages && one.application === topicsApplication),
+    )
     if (this.#environment.directory.isPresent(this.session.peer)) return senders
-    return [...senders].filter((one) => !(one instanceof OutboundMessages && one.isControl))
+    return senders.filter((one) => !(one instanceof OutboundMessages && one.isControl))
   }
 
   requestLoad(application: ApplicationId, nowMs: number): NodeLoad {
@@ -255,6 +261,8 @@ export class PeerLink {
   #receiverOf(lane: IncomingLane): Receiver | null {
     const { application, kind } = lane
     if (!isApplicationId(application)) return null
+    if (application === topicsApplication && kind === 'messages')
+      return this.#events.topicReceiver(this.#channel, lane)
     const handlers = this.#events.handlersOf(application)
     if (handlers === null) return null
     if (kind === 'messages')

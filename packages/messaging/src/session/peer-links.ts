@@ -7,6 +7,9 @@ import type { Environment } from '../service/environment.ts'
 import { OldestRequests, type PendingRequest } from '../stats/oldest-requests.ts'
 import { type LinkEvents, PeerLink } from './peer-link.ts'
 
+/** The part of `PeerLinks` through which a message lane reaches its peer. */
+export type LaneLinks = Pick<PeerLinks, 'get' | 'open' | 'problem' | 'reportDropped'>
+
 /** Holds one `PeerLink` for each session of this node. */
 export class PeerLinks {
   readonly #environment: Environment

@@ -28,6 +28,7 @@ export function healthOf(
     layers.messaging.handlerHealth(),
     layers.messaging.storeHealth(),
     ...layers.messaging.jobHealth(),
+    ...layers.messaging.topics.health(),
     ...(layers.schedules?.health() ?? []),
     ...(layers.quorum?.isUsed !== true
       ? []

@@ -5,6 +5,7 @@ import type {
   MemorySnapshot,
   StateStats,
   StoredSnapshot,
+  TopicSnapshot,
 } from '@nodosum/messaging'
 import type { Probes } from '@nodosum/observability/health'
 import type { QuorumSnapshot } from '@nodosum/quorum'
@@ -60,6 +61,8 @@ export interface BudgetMetrics {
 /** A node's counters since start, and its current state. */
 export interface Metrics {
   readonly applications: Readonly<Record<string, ApplicationSnapshot>>
+  /** The topics that this node has used, by contract and name. */
+  readonly topics: Readonly<Record<string, Readonly<Record<string, TopicSnapshot>>>>
   /** Memory held by in-flight messages and requests. */
   readonly memory: MemorySnapshot
   /** Durable message stats; null without a store or before its first use. */
@@ -128,6 +131,7 @@ export function metricsOf(
   for (const owner of layers.tableOwners) owner.countTables(tables)
   return {
     applications: applicationsOf(messaging),
+    topics: messaging.topics.snapshot(),
     memory: messaging.memory,
     stored: messaging.stored,
     state: layers.states.stats(),

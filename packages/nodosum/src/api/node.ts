@@ -17,6 +17,7 @@ import type {
   Schema,
   SendOptions,
   Target,
+  TopicCalls,
   TypedCalls,
   Undelivered,
 } from '@nodosum/messaging'
@@ -112,7 +113,7 @@ export interface CloseReason {
 }
 
 /** A running node, as returned by `createNode`. */
-export interface Node extends TypedCalls {
+export interface Node extends TypedCalls, TopicCalls {
   readonly id: string
   readonly bootId: string
   readonly cluster: string

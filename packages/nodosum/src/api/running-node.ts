@@ -66,6 +66,9 @@ export class RunningNode implements Node {
   readonly send: Node['send']
   readonly broadcast: Node['broadcast']
   readonly stream: Node['stream']
+  readonly publish: Node['publish']
+  readonly subscribe: Node['subscribe']
+  readonly subscribers: Node['subscribers']
   readonly #layers: Layers
   readonly #probes: Probes
   readonly #drains: DrainControl
@@ -89,11 +92,14 @@ export class RunningNode implements Node {
     this.id = layers.nodeId
     this.bootId = layers.bootId
     this.cluster = layers.config.cluster
-    const { calls } = layers.messaging
+    const { calls, topics } = layers.messaging
     this.request = calls.request
     this.send = calls.send
     this.broadcast = calls.broadcast
     this.stream = calls.stream
+    this.publish = topics.publish
+    this.subscribe = topics.subscribe
+    this.subscribers = topics.subscribers
     this.closed = new Promise((resolve) => {
       this.#resolveClosed = resolve
     })

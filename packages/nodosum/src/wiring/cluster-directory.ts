@@ -82,6 +82,10 @@ export class ClusterDirectory implements Directory {
     return found
   }
 
+  processes(): readonly Member[] {
+    return this.#cluster.members()
+  }
+
   isCutOff(): boolean {
     const states = this.#cluster.members().map(({ state }) => state)
     const responsive = states.filter((state) => state === 'alive' || state === 'draining').length

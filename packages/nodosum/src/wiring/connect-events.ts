@@ -47,7 +47,11 @@ export function connectEvents(
     if (membership.size <= aheadMax) open(peer)
   }
 
-  membership.onEnded = (peer, boot) => sessions.peerRefused(peer, boot)
+  membership.onEnded = (peer, boot) => {
+    sessions.peerRefused(peer, boot)
+    messaging.topics.memberExited(peer, boot)
+  }
+  membership.onAway(() => messaging.topics.returned())
   pool.isSuspected = (peer) => ['suspect', 'failed'].includes(membership.get(peer)?.state ?? '')
   if (relays !== null) relays.pool.isSuspected = pool.isSuspected
   sessions.probePort = (peer) => membership.probePort(peer)
@@ -76,6 +80,7 @@ export function connectEvents(
     if (kind === 'restarted' || kind === 'alive') openAhead(member)
     if (member.state === 'alive') messaging.memberAppeared(member.nodeId)
     if (member.state === 'draining') messaging.memberDraining(member.nodeId)
+    messaging.topics.membersChanged()
     states.memberChanged(member)
   })
   // Wait for a settled view: during a mass start, the first few members look like a small cluster.

@@ -63,6 +63,7 @@ export function createMessaging(
     identity: () => security.identity.uri,
     ...(openStore === null ? {} : { openStore }),
   })
+  beforeLeave.add(() => messaging.topics.leave())
   cleanup.add(() => messaging.close())
   // Close the store after the sessions, so that it can record the outcome of in-flight messages.
   afterSessions.add(() => messaging.closeStore())

@@ -54,6 +54,7 @@ export function connectSecurity(
     treatAsPresent: (peer) => directory.treatAsPresent(peer),
     isConnecting: () => pool.waitingDials > 0,
     methodsOf: (application) => messaging.methodsOf(application),
+    topicContracts: () => messaging.topics.contracts(),
     deniedCalls: () => Object.values(messaging.snapshot()).map(({ denied }) => denied),
   })
   cleanup.add(() => peerSecurity.close())

@@ -3,7 +3,14 @@ import { type Caller, Callers } from './callers.ts'
 import { adminApplication, clusterApplication, controlActions } from './control-actions.ts'
 
 /** The kinds of call that a rule can allow, named after the methods of a node. */
-export const accessVerbs = ['send', 'request', 'stream', 'broadcast'] as const
+export const accessVerbs = [
+  'send',
+  'request',
+  'stream',
+  'broadcast',
+  'publish',
+  'subscribe',
+] as const
 
 /** A kind of call to an application. */
 export type AccessVerb = (typeof accessVerbs)[number]

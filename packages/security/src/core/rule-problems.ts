@@ -32,6 +32,8 @@ const builtIn = [
 const kindOfVerb = {
   send: 'message',
   broadcast: 'message',
+  publish: 'topic',
+  subscribe: 'topic',
   request: 'request',
   stream: 'streaming',
 }

@@ -33,6 +33,8 @@ const verbPhrases = {
   broadcast: 'broadcast to',
   request: 'request',
   stream: 'stream',
+  publish: 'publish to',
+  subscribe: 'subscribe to',
 }
 
 export interface AccessControlDependencies {

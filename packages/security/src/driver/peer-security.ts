@@ -137,7 +137,11 @@ export function connectPeers(
       cluster,
       ownUri: identity().uri,
       nodeIds: match === 'node' ? members().map(({ nodeId }) => nodeId) : null,
-      applications: new Set(members().flatMap(({ applications = [] }) => applications)),
+      applications: new Set(
+        members()
+          .flatMap(({ applications = [] }) => applications)
+          .concat(ports.topicContracts?.() ?? []),
+      ),
       methodsOf: ports.methodsOf ?? (() => new Map()),
     }),
   })

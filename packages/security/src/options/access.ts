@@ -58,7 +58,7 @@ const ruleSchema = (isReserved: (application: string) => boolean) =>
       .min(1)
       .optional()
       .describe(
-        'The kinds of call that the rule allows: send, request, stream, broadcast. Default: all.',
+        'The kinds of call that the rule allows: send, request, stream, broadcast, publish, subscribe. Default: all.',
       ),
     from: callers.describe(
       `The callers that the rule allows: ${callersText}. An empty list allows no caller.`,

@@ -281,7 +281,7 @@ function buildHello(
   return encodeHello({
     versionMin: protocolVersions.min,
     versionMax: protocolVersions.max,
-    features: helloFeatures.tunnels,
+    features: helloFeatures.tunnels | helloFeatures.topics,
     ...self,
     windowBytes,
     messageLimit,

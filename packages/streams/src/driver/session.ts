@@ -63,6 +63,8 @@ export class Session implements ConnectionHost {
   readonly peerMessageLimit: Established['peer']['messageLimit']
   /** Whether the peer supports tunnels. */
   readonly takesTunnels: boolean
+  /** Whether the peer's release has topics. */
+  readonly takesTopics: boolean
   /** The stream for replies and confirmations. */
   readonly control: SendStream
   #id: string
@@ -107,6 +109,7 @@ export class Session implements ConnectionHost {
     this.peerBootId = established.peer.bootId
     this.peerMessageLimit = established.peer.messageLimit
     this.takesTunnels = (established.peer.features & helloFeatures.tunnels) !== 0
+    this.takesTopics = (established.peer.features & helloFeatures.topics) !== 0
     this.#self = self
     this.#shared = shared
     this.#budgets = shared.budgets.ofSession()

@@ -19,6 +19,8 @@ export const sessionIdBytes = 8
 export const helloFeatures = {
   /** The node supports TUNNEL frames. */
   tunnels: 1,
+  /** The node responds on the application `nodosum.topics`. */
+  topics: 2,
 } as const
 
 /** The largest message that a node accepts. */

@@ -1,0 +1,15 @@
+import type { ApplicationId } from '@nodosum/kernel'
+import type { Handlers } from '../receive/handlers.ts'
+import type { Application } from '../service/application.ts'
+import type { Environment } from '../service/environment.ts'
+import type { PeerLinks } from '../session/peer-links.ts'
+
+/** The parts of messaging on which topics are built. */
+export interface TopicDependencies {
+  readonly environment: Environment
+  readonly links: PeerLinks
+  /** The internal application that carries topics. */
+  readonly channel: { readonly application: Application; readonly handlers: Handlers }
+  /** @throws `LIMIT_PENDING` past `applicationsMax` */
+  readonly handlersOf: (contract: ApplicationId) => Handlers
+}

@@ -1,0 +1,135 @@
+import type { NodeId, TableSizes } from '@nodosum/kernel'
+import { type EncodedPayload, toOwnedPayload } from '@nodosum/kernel/codec'
+import { paceCaller } from '../broadcast/broadcast.ts'
+import { BroadcastBudget } from '../broadcast/broadcast-budget.ts'
+import type { QueuedBroadcast } from '../broadcast/broadcast-queue.ts'
+import type { TopicDependencies } from './dependencies.ts'
+import { copySettings, Feed } from './feed.ts'
+import type { Peer } from './peer.ts'
+import type { Topic, TopicTable } from './topic-table.ts'
+
+/** Fans published messages out to the subscribing processes. */
+export class Feeds {
+  readonly #deps: TopicDependencies
+  readonly #topics: TopicTable
+  /** Separate from that of broadcasts, for whose copies a drain waits. */
+  readonly #budget: BroadcastBudget
+  /** The present subscribers, with their feeds by contract. */
+  readonly #subscribers = new Map<Peer, Map<string, Feed>>()
+  readonly #routes = new Map<Topic, readonly Feed[]>()
+
+  constructor(deps: TopicDependencies, topics: TopicTable) {
+    this.#deps = deps
+    this.#topics = topics
+    this.#budget = new BroadcastBudget(deps.environment.options.memoryBytesMax)
+  }
+
+  /** Writes or queues a copy for each subscriber. Returns a promise only if the caller should slow down. */
+  send(
+    topic: Topic,
+    prefix: Uint8Array,
+    payload: EncodedPayload,
+    includeSelf: boolean,
+  ): Promise<void> | null {
+    const { environment } = this.#deps
+    const { access, scheduler, self } = environment
+    const feeds = this.#routes.get(topic) ?? this.#route(topic)
+    topic.stats.published += 1
+    topic.lastPublishMs = scheduler.nowMs()
+    let queued: QueuedBroadcast | undefined
+    for (const feed of feeds) {
+      const { peer, queue } = feed
+      if (!includeSelf && peer.nodeId === self) continue
+      if (topic.authorize(access, 'subscribe', peer) !== null) {
+        topic.stats.dropped += 1
+        feed.deny(topic.name)
+      } else if (queue.isFull) {
+        topic.stats.dropped += 1
+        queue.skipped(topic.lastPublishMs)
+      } else if (!queue.offer(payload, prefix, copySettings.marks)) {
+        queued ??= toQueued(topic, prefix, payload)
+        queue.enqueue(queued)
+      }
+    }
+    if (queued === undefined) return null
+    const queues = feeds
+      .filter(({ peer }) => includeSelf || peer.nodeId !== self)
+      .map(({ queue }) => queue)
+    return paceCaller(queues, topic.handlers.policy.settings.sendTimeoutMs, undefined, environment)
+  }
+
+  topicsChanged(peer: Peer): void {
+    this.#routes.clear()
+    if (peer.state !== 'present' || peer.topics.size === 0) this.#remove(peer)
+    else if (!this.#subscribers.has(peer)) this.#subscribers.set(peer, new Map())
+  }
+
+  /** Nothing is queued for an absent subscriber, so it gets a gap notice when it returns. */
+  presenceChanged(peer: Peer): void {
+    this.topicsChanged(peer)
+    if (peer.state !== 'present') return
+    for (const topic of this.#topics.byId.values()) {
+      if (topic.lastPublishMs !== null && peer.topics.has(topic.id))
+        this.#feed(peer, topic).queue.skipped(topic.lastPublishMs)
+    }
+  }
+
+  isSettled(peer: Peer): boolean {
+    return peer.state === 'present' && this.#feedsOf(peer).every((feed) => feed.isSettled)
+  }
+
+  sessionLost(nodeId: NodeId): void {
+    for (const peer of this.#subscribers.keys()) {
+      if (peer.nodeId === nodeId)
+        for (const feed of this.#feedsOf(peer)) feed.queue.lane.sessionLost()
+    }
+  }
+
+  countTables(tables: TableSizes): void {
+    tables.add('queued_topic_bytes', { size: this.#budget.bytes, max: this.#budget.maxBytes })
+    for (const peer of this.#subscribers.keys()) {
+      for (const feed of this.#feedsOf(peer)) feed.queue.lane.countTables(tables)
+    }
+  }
+
+  close(): void {
+    this.#routes.clear()
+    for (const peer of this.#subscribers.keys()) this.#remove(peer)
+  }
+
+  #feedsOf(peer: Peer): Feed[] {
+    return [...(this.#subscribers.get(peer)?.values() ?? [])]
+  }
+
+  #remove(peer: Peer): void {
+    for (const feed of this.#feedsOf(peer)) feed.close()
+    this.#subscribers.delete(peer)
+  }
+
+  #route(topic: Topic): readonly Feed[] {
+    const feeds = [...this.#subscribers.keys()]
+      .filter((peer) => peer.topics.has(topic.id))
+      .map((peer) => this.#feed(peer, topic))
+    this.#routes.set(topic, feeds)
+    return feeds
+  }
+
+  #feed(peer: Peer, { handlers: { application } }: Topic): Feed {
+    const feeds = this.#subscribers.get(peer) as Map<string, Feed>
+    const feed = feeds.get(application) ?? new Feed(peer, application, this.#budget, this.#deps)
+    feeds.set(application, feed)
+    return feed
+  }
+}
+
+function toQueued({ stats }: Topic, prefix: Uint8Array, payload: EncodedPayload): QueuedBroadcast {
+  return {
+    payload: toOwnedPayload(payload),
+    headers: prefix,
+    shared: { bytes: payload.bytes.length + prefix.length, copies: 0 },
+    settings: copySettings,
+    onDropped: () => {
+      stats.dropped += 1
+    },
+  }
+}

@@ -1,0 +1,136 @@
+import { errorFields } from '@nodosum/kernel'
+import { inRootContext } from '@nodosum/kernel/node'
+import type { Gap, SubscribeOptions } from '../contracts/topic-calls.ts'
+import { callHandler, HandlerContext, type MessageContext } from '../receive/handler-context.ts'
+import { isThenable } from '../service/thenable.ts'
+import { runTraced } from '../stats/tracing.ts'
+import {
+  BaseSubscription,
+  type Delivery,
+  type SubscriptionOwner,
+  type SubscriptionTerms,
+} from './subscription.ts'
+
+export type TopicHandler = (payload: unknown, context: MessageContext) => unknown
+
+/** A context whose `key` is the topic's key, as `TopicContext` declares it, instead of a routing key. */
+class KeyedContext extends HandlerContext {
+  readonly #key: Delivery['key']
+
+  constructor({ origin, sequence, envelope, key }: Delivery) {
+    super(origin, sequence, envelope, null)
+    this.#key = key
+  }
+
+  override get key(): never {
+    return this.#key as never
+  }
+}
+
+/** A subscription that calls a handler. Handlers start in order, and async ones overlap. */
+export class HandlerSubscription extends BaseSubscription {
+  readonly #handler: TopicHandler
+  readonly #onGap: SubscribeOptions['onGap']
+  #running: Map<HandlerContext, Delivery> | null = null
+
+  constructor(
+    owner: SubscriptionOwner,
+    terms: SubscriptionTerms,
+    handler: TopicHandler,
+    onGap: SubscribeOptions['onGap'],
+  ) {
+    super(owner, terms)
+    this.#handler = handler
+    this.#onGap = onGap
+  }
+
+  deliver(delivery: Delivery): void {
+    const { topic, environment } = this.owner
+    const { tracing } = environment
+    const { origin, payload } = delivery
+    const isPlain = origin.middleware === null
+    const context = isPlain
+      ? new KeyedContext(delivery)
+      : new HandlerContext(origin, delivery.sequence, delivery.envelope, null)
+    const run = isPlain ? this.#handler : withMiddleware(this.#handler, delivery.key)
+    topic.handlers.failures.called(topic.name)
+    try {
+      const result =
+        tracing === null
+          ? inRootContext(run, payload, context)
+          : runTraced(
+              tracing,
+              { kind: 'message', payloadBytes: delivery.bytes, waitedMs: 0 },
+              null,
+              run,
+              payload,
+              context,
+            )
+      if (isThenable(result)) this.#track(result, context, delivery)
+    } catch (error) {
+      this.#failed(context, error)
+    }
+  }
+
+  interrupt(): void {}
+
+  notify(gap: Gap): void {
+    const onGap = this.#onGap
+    if (onGap === undefined || this.isClosed) return
+    inRootContext(async () => await onGap(gap)).catch((error: unknown) => {
+      const { topic, environment } = this.owner
+      topic.stats.handlerErrors += 1
+      const fields = { event: 'task.failed', task: 'onGap', ...errorFields(error) }
+      environment.logger.error(fields, `an onGap callback of ${topic.label} failed`)
+    })
+  }
+
+  override close(): void {
+    this.detach()
+    for (const context of this.#running?.keys() ?? []) {
+      this.#finished(context)
+      context.abort()
+    }
+  }
+
+  #track(result: PromiseLike<unknown>, context: HandlerContext, delivery: Delivery): void {
+    if (this.isClosed) context.abort()
+    else {
+      this.#running ??= new Map()
+      this.#running.set(context, delivery)
+      this.retain(delivery)
+    }
+    result.then(
+      () => this.#finished(context),
+      (error: unknown) => {
+        this.#finished(context)
+        this.#failed(context, error)
+      },
+    )
+  }
+
+  #finished(context: HandlerContext): void {
+    const running = this.#running
+    const delivery = running?.get(context)
+    if (running === null || delivery === undefined) return
+    running.delete(context)
+    if (running.size === 0) this.#running = null
+    this.release(delivery)
+  }
+
+  #failed(context: HandlerContext, error: unknown): void {
+    const { stats, handlers } = this.owner.topic
+    stats.handlerErrors += 1
+    handlers.failed('message', context, error)
+  }
+}
+
+/** Middleware expects `context.key` to be a string or null, so only the handler sees the topic's key. */
+function withMiddleware(handler: TopicHandler, key: Delivery['key']): TopicHandler {
+  const get = (context: MessageContext, name: string | symbol): unknown => {
+    const value: unknown = name === 'key' ? key : Reflect.get(context, name)
+    return typeof value === 'function' ? value.bind(context) : value
+  }
+  const keyed: TopicHandler = (payload, context) => handler(payload, new Proxy(context, { get }))
+  return (payload, context) => callHandler('message', keyed, payload, context)
+}

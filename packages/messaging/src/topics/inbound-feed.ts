@@ -1,0 +1,133 @@
+import { ByteReader } from '@nodosum/kernel'
+import { payloadView } from '../adapters/payload-view.ts'
+import type { IncomingLane } from '../ports.ts'
+import { type Origin, originOf } from '../receive/handler-context.ts'
+import type { Environment } from '../service/environment.ts'
+import type { PeerChannel } from '../session/peer-channel.ts'
+import { type Envelope, envelopeBit, HeaderDecoder } from '../wire/envelope.ts'
+import { messageFrame } from '../wire/message-frames.ts'
+import type { Subscriber } from './subscriber.ts'
+import type { Caller, Topic } from './topic-table.ts'
+import { decodeKey, topicId } from './topic-wire.ts'
+
+/** A burst yields after adding this much to backlogs, so that fast async consumers do not overflow. */
+const burstBytesMax = 524_288
+
+/** Receives one publisher's messages of one contract. The lane is named after the contract. */
+export class InboundFeed {
+  readonly #channel: PeerChannel
+  readonly #lane: IncomingLane
+  readonly #subscriber: Subscriber
+  readonly #environment: Environment
+  readonly #caller: Caller
+  readonly #headers = new HeaderDecoder()
+  #origin: Origin | null = null
+  #method: string | null = null
+  #topicId = ''
+  #burstBytes = 0
+  #deliveredSequence = 0
+  #confirmedSequence = 0
+  #isValidating = false
+  #isClosed = false
+
+  constructor(
+    channel: PeerChannel,
+    lane: IncomingLane,
+    subscriber: Subscriber,
+    environment: Environment,
+  ) {
+    this.#channel = channel
+    this.#lane = lane
+    this.#subscriber = subscriber
+    this.#environment = environment
+    this.#caller = { nodeId: channel.session.peer, identity: channel.session.uri || null }
+  }
+
+  get isIdle(): boolean {
+    return !this.#isValidating && this.#confirmedSequence === this.#deliveredSequence
+  }
+
+  frame(type: number, sequence: number, bytes: Uint8Array, start: number, end: number): void {
+    const reader = new ByteReader(bytes, start, end)
+    const bits = reader.u8()
+    const envelope = this.#headers.decode(reader, bytes)
+    const key = (bits & envelopeBit.gap) === 0 ? decodeKey(reader) : 'missed'
+    if (type !== messageFrame.message || reader.failed)
+      return this.#channel.broken('malformed topic message')
+    const caller = this.#caller
+    const subscriptions = this.#subscriber.find(this.#topicIdOf(envelope))
+    if (key === 'missed') this.#subscriber.reportToAll(key, caller.nodeId, this.#lane.name)
+    else if (key === 'denied') subscriptions?.report(key, caller.nodeId)
+    if (typeof key === 'string' || subscriptions === undefined) return this.#delivered(sequence)
+
+    const { turn } = this.#environment
+    const { budget } = this.#subscriber
+    const backlogBytes = budget.bytes
+    turn.begin()
+    const validating = subscriptions.receive({
+      caller,
+      key,
+      sequence,
+      envelope,
+      origin: this.#origin ?? this.#createOrigin(subscriptions.topic),
+      bytes: payloadView(bytes, reader.offset, end),
+      cbor: (bits & envelopeBit.cbor) !== 0,
+    })
+    if (validating !== null) return void this.#pauseFor(validating, sequence)
+    this.#delivered(sequence)
+    this.#burstBytes += budget.bytes - backlogBytes
+    // Once stalled subscriptions have used up the budget, the others have only their minimum backlog.
+    const isShort = budget.bytes >= budget.maxBytes && this.#burstBytes >= burstBytesMax / 32
+    if (turn.returned() || isShort || this.#burstBytes >= burstBytesMax) {
+      this.#lane.pause()
+      turn.whenNext(this.#resume)
+    }
+  }
+
+  /** Unconfirmed messages are the publisher's to report, or its disappearance is. */
+  closed(): void {
+    this.#isClosed = true
+  }
+
+  #topicIdOf({ method }: Envelope): string {
+    if (method !== this.#method) {
+      this.#method = method
+      this.#topicId = topicId(this.#lane.name, method ?? '')
+    }
+    return this.#topicId
+  }
+
+  #createOrigin({ handlers }: Topic): Origin {
+    const origin = originOf(this.#channel.session, this.#lane, handlers, this.#environment)
+    this.#origin = { ...origin, application: handlers.application, lane: 'topics' }
+    return this.#origin
+  }
+
+  async #pauseFor(validating: Promise<unknown>, sequence: number): Promise<void> {
+    this.#isValidating = true
+    this.#lane.pause()
+    await validating
+    this.#isValidating = false
+    this.#delivered(sequence)
+    const { turn } = this.#environment
+    if (turn.returned()) turn.whenNext(this.#resume)
+    else this.#resume()
+  }
+
+  readonly #resume = (): void => {
+    this.#burstBytes = 0
+    if (!this.#isClosed) this.#lane.resume()
+  }
+
+  #delivered(sequence: number): void {
+    if (this.#deliveredSequence === this.#confirmedSequence)
+      this.#environment.scheduler.immediate(this.#confirm)
+    this.#deliveredSequence = sequence
+  }
+
+  readonly #confirm = (): void => {
+    this.#confirmedSequence = this.#deliveredSequence
+    if (!this.#isClosed)
+      this.#channel.mark(messageFrame.started, this.#lane.stream, this.#confirmedSequence)
+  }
+}

@@ -1,0 +1,79 @@
+import { BoundedQueue, NodosumError } from '@nodosum/kernel'
+import type { Gap, SubscriptionIterator } from '../contracts/topic-calls.ts'
+import { BaseSubscription, backlogMax, type Delivery } from './subscription.ts'
+
+type Result = Awaited<ReturnType<SubscriptionIterator['next']>>
+
+/** A subscription that is read with `for await`. At a gap it yields the earlier messages, and then throws. */
+export class IteratorSubscription extends BaseSubscription implements SubscriptionIterator {
+  #unread: BoundedQueue<Delivery> | null = null
+  /** The pending calls of `next`. */
+  #readers: ((result: Result | Promise<Result>) => void)[] | null = null
+  #gap: Gap | null = null
+
+  deliver(delivery: Delivery): void {
+    const reader = this.#readers?.shift()
+    if (this.#readers?.length === 0) this.#readers = null
+    if (reader !== undefined) return reader(resultOf(delivery))
+    this.#unread ??= new BoundedQueue(backlogMax)
+    this.#unread.offer(delivery)
+    this.retain(delivery)
+  }
+
+  interrupt(gap: Gap): void {
+    if (this.isClosed) return
+    this.#gap = gap
+    this.#end()
+  }
+
+  notify(): void {}
+
+  next(): Promise<Result> {
+    const delivery = this.#unread?.poll()
+    if (delivery !== undefined) {
+      if (!this.isClosed) this.release(delivery)
+      return Promise.resolve(resultOf(delivery))
+    }
+    this.#unread = null
+    if (!this.isClosed) {
+      return new Promise((resolve) => {
+        if (this.#readers === null) this.#readers = [resolve]
+        else this.#readers.push(resolve)
+      })
+    }
+    const gap = this.#gap
+    this.#gap = null
+    if (gap === null) return Promise.resolve({ done: true, value: undefined })
+    const message = `messages of ${this.owner.topic.label} may be missing (${gap.reason}: ${gap.nodes.join(', ')}); subscribe again and reload`
+    return Promise.reject(
+      new NodosumError('ERR_NODOSUM_TOPIC_GAP', message, { details: { ...gap } }),
+    )
+  }
+
+  return(): Promise<Result> {
+    this.close()
+    return this.next()
+  }
+
+  [Symbol.asyncIterator](): this {
+    return this
+  }
+
+  override close(): void {
+    this.#gap = null
+    this.#end()
+    this.#unread = null
+  }
+
+  /** Frees the budget at once, because the reader may never return. */
+  #end(): void {
+    if (this.isClosed) return
+    this.detach()
+    for (const delivery of this.#unread ?? []) this.release(delivery)
+    for (const reader of this.#readers?.splice(0) ?? []) reader(this.next())
+  }
+}
+
+function resultOf({ payload, key, origin }: Delivery): Result {
+  return { done: false, value: { payload, key, from: origin.from } }
+}

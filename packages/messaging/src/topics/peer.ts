@@ -1,0 +1,51 @@
+import type { NodeId, TimerHandle } from '@nodosum/kernel'
+
+/** One process of a member, as a possible publisher and subscriber. A restart makes a new `Peer`. */
+export class Peer {
+  readonly nodeId: NodeId
+  readonly bootId: string
+  readonly firstSeenMs: number
+  /** The URI in its certificate; null for this node, and until its first status. */
+  identity: string | null = null
+  /** `cutOff`: declared failed, but it may still be running and publishing. */
+  state: 'present' | 'cutOff' | 'gone' = 'present'
+  /** Whether membership has ever listed it. Its status can arrive before the gossip. */
+  wasListed = false
+  /** Whether its release has no topics. */
+  isLegacy = false
+  /** When it signed off. */
+  endedMs: number | null = null
+  /** The version of `topics`; -1 until its first status. */
+  version = -1
+  /** The topics to which it subscribes, each with the time of this node's last publish before it knew that. */
+  topics: Map<string, number | null> = new Map()
+  /** The latest version of this node's topics that it has confirmed. */
+  confirmedVersion = -1
+  /** How many of the departures that this node has seen it has confirmed. */
+  confirmedDepartures = 0
+  /** Whether a `subscribe` has stopped waiting for its confirmation. */
+  isLate = false
+  /** Whether it has confirmed this node's sign-off. */
+  hasConfirmedEnd = false
+  /** The `skipped` entries of its last status, which have been reported already. */
+  skipped: ReadonlyMap<string, number> = new Map()
+  isSyncing = false
+  /** Repeats the gap while it is cut off. */
+  reminder: TimerHandle | null = null
+  lostMs = 0
+
+  constructor(nodeId: NodeId, bootId: string, nowMs: number) {
+    this.nodeId = nodeId
+    this.bootId = bootId
+    this.firstSeenMs = nowMs
+  }
+
+  get mayPublish(): boolean {
+    return !this.isLegacy && this.endedMs === null
+  }
+
+  /** Whether this node exchanges statuses with it. */
+  get isActive(): boolean {
+    return this.state === 'present' && this.mayPublish
+  }
+}

@@ -1,0 +1,179 @@
+import type { NodosumError } from '@nodosum/kernel'
+import { type EncodedPayload, toOwnedPayload } from '@nodosum/kernel/codec'
+import type { ValidationResult } from '../adapters/standard-schema.ts'
+import { copyOverheadBytes } from '../broadcast/broadcast-budget.ts'
+import { unwrap } from '../contracts/implement.ts'
+import { KeyedQueue } from '../contracts/keyed-queue.ts'
+import type { TopicMethod } from '../contracts/method.ts'
+import type { PublishOptions } from '../contracts/topic-calls.ts'
+import { isTooLarge, tooLarge } from '../send/size-limit.ts'
+import type { Environment } from '../service/environment.ts'
+import { limitReached } from '../service/failure.ts'
+import { tracedFailure, withTrace } from '../stats/tracing.ts'
+import { encodeHeaders } from '../wire/envelope.ts'
+import type { Feeds } from './feeds.ts'
+import type { StatusExchange } from './status-exchange.ts'
+import { parseKey } from './topic-key.ts'
+import type { Topic, TopicTable } from './topic-table.ts'
+import { encodePrefix } from './topic-wire.ts'
+import { validatePayload } from './validation.ts'
+
+const resolved = Promise.resolve()
+
+/** One call of `publish`. */
+interface Publication {
+  readonly topic: Topic
+  readonly method: TopicMethod
+  readonly values: readonly string[]
+  readonly payload: unknown
+  /** Set once the payload is encoded. */
+  payloadBytes: number
+}
+
+/** Validates and encodes each published message once, and passes messages on in call order. */
+export class Publisher {
+  readonly #environment: Environment
+  readonly #topics: TopicTable
+  readonly #exchange: StatusExchange
+  readonly #feeds: Feeds
+  /** Messages that wait for the discovery or for an async schema, by contract. */
+  readonly #held = new KeyedQueue()
+  #heldBytes = 0
+  /** Pending while the first publish fetches the members' topics; undefined before. */
+  #discovery: Promise<void> | null | undefined
+  #stopped: NodosumError | null = null
+  #isClosed = false
+
+  constructor(
+    environment: Environment,
+    topics: TopicTable,
+    exchange: StatusExchange,
+    feeds: Feeds,
+  ) {
+    this.#environment = environment
+    this.#topics = topics
+    this.#exchange = exchange
+    this.#feeds = feeds
+  }
+
+  /** Whether no further message can reach the feeds. */
+  get hasEnded(): boolean {
+    return this.#stopped !== null && this.#held.isEmpty
+  }
+
+  /** May throw synchronously. */
+  publish(
+    method: TopicMethod,
+    key: unknown,
+    payload: unknown,
+    options: PublishOptions | undefined,
+  ): Promise<void> {
+    const values = parseKey('publish', method, key) as readonly string[]
+    const topic = this.#topics.admit('publish', method)
+    const call = { topic, method, values, payload, payloadBytes: 0 }
+    const { outgoing, tracing } = this.#environment
+    if (outgoing === null && tracing === null) return this.#send(call, options)
+    return this.#intercept(call, options)
+  }
+
+  /** Rejects new calls. Held messages are still sent. */
+  stop(error: NodosumError): void {
+    this.#stopped = error
+  }
+
+  close(error: NodosumError): void {
+    this.stop(error)
+    this.#isClosed = true
+  }
+
+  async #intercept(call: Publication, options: PublishOptions | undefined): Promise<void> {
+    const { outgoing } = this.#environment
+    if (outgoing === null) return await this.#sendTraced(call, options)
+    const { application, name: method } = call.method
+    const subject = { kind: 'publish', application, method, payload: call.payload } as const
+    await outgoing.run(subject, options, (changed) => this.#sendTraced(call, changed))
+  }
+
+  async #sendTraced(call: Publication, options: PublishOptions | undefined): Promise<void> {
+    const { tracing } = this.#environment
+    if (tracing === null) return await this.#send(call, options)
+    const { application, name: method } = call.method
+    const correlationId = options?.correlationId
+    const trace = tracing.sending({
+      kind: 'message',
+      application,
+      method,
+      correlationId,
+      hasCopies: true,
+      to: null,
+    })
+    try {
+      await this.#send(call, { ...options, headers: withTrace(options?.headers, trace.headers) })
+      trace.ended({ payloadBytes: call.payloadBytes }, null)
+    } catch (error) {
+      trace.ended({ payloadBytes: call.payloadBytes }, tracedFailure(error))
+      throw error
+    }
+  }
+
+  #send(call: Publication, options: PublishOptions | undefined): Promise<void> {
+    if (this.#stopped !== null) throw this.#stopped
+    const { codec, messageBytesMax, waits } = this.#environment
+    const { topic, method, values } = call
+    const validation = validatePayload(method, call.payload, topic, waits)
+    const isValidated = !(validation instanceof Promise)
+    if (isValidated) unwrap(method, 'payload', validation)
+    const payload = codec.encode(call.payload)
+    call.payloadBytes = payload.bytes.length
+    const block = encodeHeaders({
+      method: method.name,
+      headers: options?.headers,
+      correlationId: options?.correlationId,
+    })
+    const prefix = encodePrefix(block as Uint8Array, { parts: method.key, values })
+    if (isTooLarge(call.payloadBytes, prefix.length, messageBytesMax)) {
+      throw tooLarge(
+        `the message to ${topic.label}`,
+        call.payloadBytes,
+        prefix.length,
+        messageBytesMax,
+      )
+    }
+    const includeSelf = options?.includeSelf !== false
+    if (this.#discovery === undefined) this.#discover(topic)
+    if (isValidated && this.#discovery === null && this.#held.isEmpty) {
+      return this.#feeds.send(topic, prefix, payload, includeSelf) ?? resolved
+    }
+    return this.#hold(call, prefix, toOwnedPayload(payload), includeSelf, validation)
+  }
+
+  /** A new node would otherwise publish before the subscribers have learned of it, and cause a gap. */
+  #discover({ handlers }: Topic): void {
+    this.#discovery =
+      this.#exchange.discover(handlers.policy.settings.sendTimeoutMs)?.then(() => {
+        this.#discovery = null
+      }) ?? null
+  }
+
+  async #hold(
+    { topic, method }: Publication,
+    prefix: Uint8Array,
+    payload: EncodedPayload,
+    includeSelf: boolean,
+    validation: ValidationResult | Promise<ValidationResult>,
+  ): Promise<void> {
+    const { memory, options } = this.#environment
+    if (this.#heldBytes >= options.memoryBytesMax) {
+      throw limitReached('ERR_NODOSUM_BACKPRESSURE', 'too many publishes are waiting', memory.limit)
+    }
+    const bytes = payload.bytes.length + prefix.length + copyOverheadBytes
+    this.#heldBytes += bytes
+    const ready = this.#discovery?.then(() => validation) ?? validation
+    await this.#held.run(method.application, ready, (result) => {
+      this.#heldBytes -= bytes
+      if (this.#isClosed) throw this.#stopped as NodosumError
+      unwrap(method, 'payload', result)
+      return this.#feeds.send(topic, prefix, payload, includeSelf)
+    })
+  }
+}

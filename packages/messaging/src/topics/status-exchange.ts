@@ -1,0 +1,201 @@
+import { type NodeId, NodosumError } from '@nodosum/kernel'
+import { inRootContext } from '@nodosum/kernel/node'
+import type { MessageContext } from '../receive/handler-context.ts'
+import type { TopicDependencies } from './dependencies.ts'
+import { Peer } from './peer.ts'
+import type { PeerTable } from './peer-table.ts'
+import type { TopicTable } from './topic-table.ts'
+import { isStatus, type Status } from './topic-wire.ts'
+
+const firstRetryMs = 50
+const retryMaxMs = 2_000
+
+export interface ExchangeEvents {
+  /** A peer, or this node, subscribes to other topics than before. */
+  topicsChanged(peer: Peer): void
+  /** A peer published without sending to this node, no later than `atMs` on this node's clock. */
+  skipped(topic: string, atMs: number, peer: Peer): void
+  /** A process that this node never knew was a member until `atMs`. */
+  overlooked(nodeId: NodeId, atMs: number): void
+  /** Whether this node publishes no more and owes the peer nothing. */
+  hasEnded(peer: Peer): boolean
+}
+
+/** Keeps every peer informed of this node's topics, and learns theirs. */
+export class StatusExchange {
+  /** This node as a subscriber of its own messages. */
+  readonly self: Peer
+  readonly #deps: TopicDependencies
+  readonly #peers: PeerTable
+  readonly #topics: TopicTable
+  readonly #events: ExchangeEvents
+  readonly #waiters = new Set<() => void>()
+  #isPublisher = false
+
+  constructor(
+    deps: TopicDependencies,
+    peers: PeerTable,
+    topics: TopicTable,
+    events: ExchangeEvents,
+  ) {
+    const { self, bootId, scheduler } = deps.environment
+    this.#deps = deps
+    this.#peers = peers
+    this.#topics = topics
+    this.#events = events
+    this.self = new Peer(self, bootId, scheduler.nowMs())
+    this.self.version = 0
+  }
+
+  /** Announces a topic. Resolves when all peers have confirmed it, or after the timeout. */
+  async add(topic: string, timeoutMs: number): Promise<void> {
+    this.self.topics.set(topic, null)
+    const version = this.#changed()
+    // A peer that is already late delays no further call.
+    const isAwaited = (peer: Peer): boolean => peer.confirmedVersion < version && !peer.isLate
+    for (const peer of await this.#waitFor(isAwaited, timeoutMs)) peer.isLate = true
+  }
+
+  remove(topics: readonly string[]): void {
+    for (const topic of topics) this.self.topics.delete(topic)
+    if (topics.length > 0) this.#changed()
+  }
+
+  /** Fetches the topics of the peers that have sent none yet. Returns null if there are no such peers. */
+  discover(timeoutMs: number): Promise<unknown> | null {
+    this.#isPublisher = true
+    this.sync()
+    const isAwaited = (peer: Peer): boolean => peer.version < 0 && !peer.isLate
+    return this.#active(isAwaited).length === 0 ? null : this.#waitFor(isAwaited, timeoutMs)
+  }
+
+  /** Whether every peer has confirmed this node's sign-off. */
+  get isSignedOff(): boolean {
+    return this.#active((peer) => !peer.hasConfirmedEnd).length === 0
+  }
+
+  respond(status: unknown, { from, identity }: MessageContext): Status {
+    const peer = this.#accept(status, from as NodeId, identity)
+    this.sync()
+    return this.#statusFor(peer)
+  }
+
+  /** Starts an exchange with each peer that needs one. */
+  sync(): void {
+    for (const peer of this.#peers.all) {
+      if (!peer.isSyncing && this.#isDue(peer)) void inRootContext(() => this.#syncWith(peer))
+    }
+    this.#wake()
+  }
+
+  #changed(): number {
+    this.self.version += 1
+    this.#events.topicsChanged(this.self)
+    this.sync()
+    return this.self.version
+  }
+
+  #isDue(peer: Peer): boolean {
+    if (!peer.isActive || this.#deps.links.problem(this.self.nodeId) !== null) return false
+    if (!peer.hasConfirmedEnd && this.#events.hasEnded(peer)) return true
+    if (peer.topics.size > 0 && peer.confirmedDepartures < this.#peers.departureCount) return true
+    if (this.#isPublisher && peer.version < 0) return true
+    return this.self.version > 0 && peer.confirmedVersion < this.self.version
+  }
+
+  async #syncWith(peer: Peer): Promise<void> {
+    peer.isSyncing = true
+    let retryMs = firstRetryMs
+    while (this.#isDue(peer)) {
+      // Every failure has the same remedy. Health reports a peer that stays unconfirmed.
+      const isDone = await this.#exchange(peer).catch(() => false)
+      this.#wake()
+      if (isDone) continue
+      await this.#deps.environment.waits.pause(retryMs, undefined).catch(() => undefined)
+      retryMs = Math.min(retryMaxMs, 2 * retryMs)
+    }
+    peer.isSyncing = false
+  }
+
+  /** Resolves with false if another process has the peer's id. */
+  async #exchange(peer: Peer): Promise<boolean> {
+    const { links, channel } = this.#deps
+    const { session } = await links.open(peer.nodeId)
+    if (session.peerBootId !== peer.bootId) return false
+    peer.isLegacy = session.takesTopics === false
+    if (peer.isLegacy) return true
+    const status = this.#statusFor(peer)
+    const { departureCount } = this.#peers
+    const reply = await channel.application.request(peer.nodeId, status, { attemptsMax: 1 })
+    if (!isStatus(reply) || reply.bootId !== peer.bootId) return false
+    this.#accept(reply, peer.nodeId, session.uri)
+    peer.confirmedVersion = status.version
+    peer.confirmedDepartures = departureCount
+    peer.hasConfirmedEnd = status.hasEnded
+    if (status.version === this.self.version) peer.isLate = false
+    return true
+  }
+
+  #statusFor(peer: Peer): Status {
+    const { bootId, version, topics } = this.self
+    const hasEnded = this.#events.hasEnded(peer)
+    const skipped: [string, number][] = []
+    for (const { id, lastPublishMs } of this.#topics.byId.values()) {
+      // A sign-off covers all topics, because the peer's latest announcement may never arrive.
+      const atMs = hasEnded && !peer.topics.has(id) ? lastPublishMs : peer.topics.get(id)
+      if (typeof atMs === 'number') skipped.push([id, atMs])
+    }
+    const nowMs = this.#deps.environment.scheduler.nowMs()
+    const departed = this.#peers.departuresAfter(peer.confirmedDepartures)
+    return { bootId, version, topics: [...topics.keys()], nowMs, skipped, departed, hasEnded }
+  }
+
+  #accept(status: unknown, from: NodeId, identity: string | null): Peer {
+    if (!isStatus(status))
+      throw new NodosumError('ERR_NODOSUM_PAYLOAD_INVALID', 'malformed topic status')
+    const peer = this.#peers.sender(from, status.bootId)
+    // Never null, which access rules read as this node's own certificate.
+    peer.identity = identity ?? ''
+    const nowMs = this.#deps.environment.scheduler.nowMs()
+    if (status.hasEnded) peer.endedMs ??= nowMs
+    if (status.version > peer.version) {
+      const known = peer.topics
+      const skippedMs = (id: string): number | null =>
+        (known.has(id) ? known.get(id) : this.#topics.byId.get(id)?.lastPublishMs) ?? null
+      peer.version = status.version
+      peer.topics = new Map(status.topics.map((id) => [id, skippedMs(id)]))
+      this.#events.topicsChanged(peer)
+    }
+    // The offset includes the time in transit, so it can only make a publish seem later than it was.
+    const offsetMs = nowMs - status.nowMs
+    for (const [id, atMs] of status.skipped) {
+      if (peer.skipped.get(id) !== atMs) this.#events.skipped(id, atMs + offsetMs, peer)
+    }
+    peer.skipped = new Map(status.skipped)
+    for (const [nodeId, bootId, atMs] of status.departed) {
+      if (this.#peers.addDeparted(nodeId, bootId)) this.#events.overlooked(nodeId, atMs + offsetMs)
+    }
+    return peer
+  }
+
+  #active(matches: (peer: Peer) => boolean): Peer[] {
+    return this.#peers.all.filter((peer) => peer.isActive && matches(peer))
+  }
+
+  /** Resolves with the peers that are still awaited at the timeout, or when the node closes. */
+  async #waitFor(isAwaited: (peer: Peer) => boolean, timeoutMs: number): Promise<Peer[]> {
+    const { promise, resolve } = Promise.withResolvers<void>()
+    const check = (): void => {
+      if (this.#active(isAwaited).length === 0) resolve()
+    }
+    this.#waiters.add(check)
+    check()
+    await this.#deps.environment.waits.during(promise, timeoutMs, undefined).catch(() => undefined)
+    this.#waiters.delete(check)
+    return this.#active(isAwaited)
+  }
+
+  #wake(): void {
+    for (const check of this.#waiters) check()
+  }
+}

@@ -1,0 +1,171 @@
+import { NodosumError, type TableSizes, type TimerHandle } from '@nodosum/kernel'
+import {
+  type CallOptions,
+  callSignal,
+  checkCallOptions,
+  checkFunction,
+} from '@nodosum/kernel/options'
+import { BroadcastBudget } from '../broadcast/broadcast-budget.ts'
+import type { TopicMethod } from '../contracts/method.ts'
+import type { Gap, SubscribeOptions, Subscription } from '../contracts/topic-calls.ts'
+import type { Environment } from '../service/environment.ts'
+import { HandlerSubscription, type TopicHandler } from './handler-subscription.ts'
+import { IteratorSubscription } from './iterator-subscription.ts'
+import type { Peer } from './peer.ts'
+import type { StatusExchange } from './status-exchange.ts'
+import { parseKey } from './topic-key.ts'
+import { TopicSubscriptions } from './topic-subscriptions.ts'
+import type { Topic, TopicTable } from './topic-table.ts'
+
+const subscriptionsMax = 1_000_000
+
+/** How long a topic stays announced without subscriptions, so that short-lived ones need no round trip. */
+const lingerMs = 10_000
+
+const iteratorOptions: CallOptions = new Map([['signal', callSignal]])
+const handlerOptions: CallOptions = new Map([
+  ...iteratorOptions,
+  ['onGap', { takes: 'a function', accepts: (value) => typeof value === 'function' }],
+])
+
+interface Announced {
+  readonly subscriptions: TopicSubscriptions
+  readonly ready: Promise<void>
+  linger: TimerHandle | null
+}
+
+/** Opens subscriptions, and announces a topic to the cluster for as long as it has any. */
+export class Subscriber {
+  /** The memory of unread messages and unfinished handlers. */
+  readonly budget: BroadcastBudget
+  readonly #environment: Environment
+  readonly #topics: TopicTable
+  readonly #exchange: StatusExchange
+  readonly #announced = new Map<string, Announced>()
+  #count = 0
+  #closed: NodosumError | null = null
+
+  constructor(environment: Environment, topics: TopicTable, exchange: StatusExchange) {
+    this.#environment = environment
+    this.#topics = topics
+    this.#exchange = exchange
+    this.budget = new BroadcastBudget(environment.options.memoryBytesMax)
+  }
+
+  /** @param third the handler, or the options of an iterator */
+  async subscribe(
+    method: TopicMethod,
+    key: unknown,
+    third: unknown,
+    fourth: unknown,
+  ): Promise<Subscription> {
+    const pattern = parseKey('subscribe', method, key)
+    const { signal, onGap } = parseOptions(third, fourth)
+    this.#checkOpen(signal)
+    if (this.#count >= subscriptionsMax) {
+      const message = `this node has ${subscriptionsMax} subscriptions; close those that are no longer used`
+      throw new NodosumError('ERR_NODOSUM_LIMIT_PENDING', message)
+    }
+    const topic = this.#topics.admit('subscribe', method)
+    const { subscriptions, ready, linger } = this.#announced.get(topic.id) ?? this.#announce(topic)
+    linger?.cancel()
+    const terms = { method, pattern, signal }
+    const subscription =
+      typeof third === 'function'
+        ? new HandlerSubscription(subscriptions, terms, third as TopicHandler, onGap)
+        : new IteratorSubscription(subscriptions, terms)
+    subscriptions.add(subscription)
+    this.#count += 1
+    if (subscriptions.readyMs === null)
+      await (signal === undefined ? ready : untilAborted(ready, signal))
+    this.#checkOpen(signal)
+    return subscription
+  }
+
+  find(topicId: string): TopicSubscriptions | undefined {
+    return this.#announced.get(topicId)?.subscriptions
+  }
+
+  /** Reports a gap to all subscriptions, or to those of one contract. */
+  reportToAll(reason: Gap['reason'], node: string, contract?: string): void {
+    for (const { subscriptions } of this.#announced.values()) {
+      if (contract === undefined || subscriptions.topic.handlers.application === contract)
+        subscriptions.report(reason, node)
+    }
+  }
+
+  /** Reports a gap if the peer skipped this node after `subscribe` had resolved. */
+  skipped(topicId: string, atMs: number, peer: Peer): void {
+    const subscriptions = this.find(topicId)
+    if (subscriptions?.readyMs == null || atMs < subscriptions.readyMs) return
+    subscriptions.report(peer.isLate ? 'late' : 'missed', peer.nodeId)
+  }
+
+  /** Reports a gap if a process that this node never knew was a member after `subscribe` had resolved. */
+  overlooked(nodeId: string, untilMs: number): void {
+    for (const { subscriptions } of this.#announced.values()) {
+      if (untilMs >= (subscriptions.readyMs ?? untilMs)) subscriptions.report('failed', nodeId)
+    }
+  }
+
+  countTables(tables: TableSizes): void {
+    tables.add('subscriptions', { size: this.#count, max: subscriptionsMax })
+    tables.add('subscription_backlog_bytes', { size: this.budget.bytes, max: this.budget.maxBytes })
+  }
+
+  close(error: NodosumError): void {
+    this.#closed = error
+    this.#withdraw([...this.#announced.keys()])
+  }
+
+  #checkOpen(signal: AbortSignal | undefined): void {
+    if (this.#closed !== null) throw this.#closed
+    if (signal?.aborted)
+      throw new NodosumError('ERR_NODOSUM_CANCELLED', 'the caller aborted the subscription')
+  }
+
+  #announce(topic: Topic): Announced {
+    const { scheduler } = this.#environment
+    const subscriptions = new TopicSubscriptions(topic, this.#environment, this.budget, () => {
+      this.#count -= 1
+      if (topic.stats.subscriptions > 0 || this.#closed !== null) return
+      announced.linger = scheduler.after(lingerMs, () => this.#withdraw([topic.id]))
+    })
+    const ready = this.#exchange
+      .add(topic.id, topic.handlers.policy.settings.sendTimeoutMs)
+      .then(() => {
+        subscriptions.readyMs = scheduler.nowMs()
+      })
+    const announced: Announced = { subscriptions, ready, linger: null }
+    this.#announced.set(topic.id, announced)
+    return announced
+  }
+
+  #withdraw(topicIds: readonly string[]): void {
+    for (const id of topicIds) {
+      const announced = this.#announced.get(id)
+      this.#announced.delete(id)
+      announced?.linger?.cancel()
+      announced?.subscriptions.close()
+    }
+    this.#exchange.remove(topicIds)
+  }
+}
+
+function parseOptions(third: unknown, fourth: unknown): SubscribeOptions {
+  if (typeof third !== 'function' && fourth === undefined) {
+    checkCallOptions('node.subscribe(topic, key, options)', third, iteratorOptions)
+    return third ?? {}
+  }
+  const call = 'node.subscribe(topic, key, handler, options)'
+  checkFunction(call, third, 'which receives the payload and the context')
+  checkCallOptions(call, fourth, handlerOptions)
+  return fourth ?? {}
+}
+
+async function untilAborted(work: Promise<void>, signal: AbortSignal): Promise<void> {
+  const { promise, resolve } = Promise.withResolvers<unknown>()
+  signal.addEventListener('abort', resolve)
+  await Promise.race([work, promise])
+  signal.removeEventListener('abort', resolve)
+}

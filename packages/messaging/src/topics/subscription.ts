@@ -1,0 +1,117 @@
+import {
+  type BroadcastBudget,
+  copyOverheadBytes,
+  type SharedPayload,
+} from '../broadcast/broadcast-budget.ts'
+import type { TopicMethod } from '../contracts/method.ts'
+import type { Gap, Subscription } from '../contracts/topic-calls.ts'
+import type { Origin } from '../receive/handler-context.ts'
+import type { Environment } from '../service/environment.ts'
+import type { Envelope } from '../wire/envelope.ts'
+import type { KeyPattern } from './topic-key.ts'
+import type { Topic } from './topic-table.ts'
+
+/** How far one subscription may fall behind, in unread messages or unfinished handlers. */
+export const backlogMax = 10_000
+const backlogBytesMax = 16 * 1_048_576
+
+/** The backlog that a subscription keeps when stalled ones have used up the node's budget. */
+const backlogBytesMin = 65_536
+
+/** A validated message, shared by the subscriptions that it matches. */
+export interface Delivery extends SharedPayload {
+  readonly payload: unknown
+  readonly key: Readonly<Record<string, string>>
+  readonly origin: Origin
+  readonly sequence: number
+  readonly envelope: Envelope
+}
+
+/** The subscriptions of one topic, as each of them sees it. */
+export interface SubscriptionOwner {
+  readonly topic: Topic
+  readonly environment: Environment
+  /** The memory of all backlogs on this node. */
+  readonly budget: BroadcastBudget
+  remove(subscription: BaseSubscription): void
+}
+
+export interface SubscriptionTerms {
+  readonly method: TopicMethod
+  readonly pattern: KeyPattern
+  readonly signal: AbortSignal | undefined
+}
+
+/** The lifetime and the backlog limits of a subscription. */
+export abstract class BaseSubscription implements Subscription {
+  readonly method: TopicMethod
+  readonly pattern: KeyPattern
+  isClosed = false
+  readonly #owner: SubscriptionOwner
+  readonly #signal: AbortSignal | undefined
+  #backlog = 0
+  #backlogBytes = 0
+
+  constructor(owner: SubscriptionOwner, { method, pattern, signal }: SubscriptionTerms) {
+    this.#owner = owner
+    this.method = method
+    // A copy has no spare capacity.
+    this.pattern = pattern.slice()
+    this.#signal = signal
+    signal?.addEventListener('abort', this)
+  }
+
+  protected get owner(): SubscriptionOwner {
+    return this.#owner
+  }
+
+  get isFull(): boolean {
+    if (this.#backlogBytes < backlogBytesMin) return false
+    const { bytes, maxBytes } = this.#owner.budget
+    return this.#backlog >= backlogMax || this.#backlogBytes >= backlogBytesMax || bytes >= maxBytes
+  }
+
+  abstract deliver(delivery: Delivery): void
+
+  /** Called at the position of a gap, before any later message. */
+  abstract interrupt(gap: Gap): void
+
+  /** Called once for the gaps of a second. */
+  abstract notify(gap: Gap): void
+
+  close(): void {
+    this.detach()
+  }
+
+  /** Abort listener for the caller's signal. */
+  handleEvent(): void {
+    this.close()
+  }
+
+  [Symbol.dispose](): void {
+    this.close()
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.close()
+  }
+
+  protected detach(): void {
+    if (this.isClosed) return
+    this.isClosed = true
+    this.#signal?.removeEventListener('abort', this)
+    this.#owner.remove(this)
+  }
+
+  protected retain(delivery: Delivery): void {
+    this.#backlog += 1
+    this.#backlogBytes += delivery.bytes + copyOverheadBytes
+    this.#owner.budget.take(delivery)
+  }
+
+  protected release(delivery: Delivery): void {
+    this.#backlog -= 1
+    this.#backlogBytes -= delivery.bytes + copyOverheadBytes
+    this.#owner.budget.give(delivery)
+  }
+}

@@ -1,0 +1,43 @@
+import { type HealthCheck, type HealthProblem, healthCheck, listNames } from '@nodosum/kernel'
+import type { Peer } from './peer.ts'
+import type { Topic } from './topic-table.ts'
+
+/** How long a rejected message degrades the check. */
+const rejectionMs = 60_000
+
+export function topicHealth(
+  topics: readonly Topic[],
+  peers: readonly Peer[],
+  nowMs: number,
+): HealthCheck {
+  const names = (matches: (peer: Peer) => boolean): string =>
+    listNames(
+      peers.filter((peer) => peer.state === 'present' && matches(peer)).map(({ nodeId }) => nodeId),
+    )
+  const problems: HealthProblem[] = []
+  const late = names((peer) => peer.isLate && peer.mayPublish)
+  if (late !== '') {
+    problems.push({
+      title: 'Subscriptions are not confirmed',
+      detail: `no confirmation from ${late}`,
+      remedy: 'Check that these members are running and reachable.',
+    })
+  }
+  for (const { label, lastRejection } of topics) {
+    if (lastRejection === null || nowMs - lastRejection.atMs > rejectionMs) continue
+    const { reason, nodes } = lastRejection
+    problems.push({
+      title: 'Topic messages are rejected',
+      detail: `messages of ${label} from ${listNames(nodes)} were ${reason}`,
+      remedy:
+        reason === 'denied'
+          ? 'Check the access rules of both nodes.'
+          : 'Make the contracts of both nodes compatible.',
+    })
+  }
+  const count = topics.reduce((sum, { stats }) => sum + stats.subscriptions, 0)
+  // Not a problem, because releases differ during every upgrade.
+  const legacy = names((peer) => peer.isLegacy)
+  const note = legacy === '' ? '' : `; on a release without topics: ${legacy}`
+  return healthCheck('topics', `${count} subscriptions${note}`, problems)
+}

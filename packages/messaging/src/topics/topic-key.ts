@@ -1,0 +1,40 @@
+import { described } from '@nodosum/kernel/options'
+import type { TopicMethod } from '../contracts/method.ts'
+import { invalid } from '../service/failure.ts'
+
+export const keyPartLengthMax = 1_024
+
+/** The values of a key in the order of its topic's parts. Null matches anything. */
+export type KeyPattern = readonly (string | null)[]
+
+/** @throws `CONFIG_INVALID` for an unknown or invalid part, and in `publish` for a missing one */
+export function parseKey(
+  verb: 'publish' | 'subscribe',
+  topic: TopicMethod,
+  key: unknown,
+): KeyPattern {
+  // A promise or a Map has no parts of its own, and so would subscribe to every key.
+  if (typeof key !== 'object' || key === null || Symbol.iterator in key || key instanceof Promise) {
+    throw invalidKey(verb, topic, `key must be a plain object, not ${described(key)}`)
+  }
+  for (const part in key) {
+    if (!topic.key.includes(part))
+      throw invalidKey(verb, topic, `unknown key part ${described(part)}`)
+  }
+  const values: (string | null)[] = []
+  for (const part of topic.key) {
+    const value = (key as Record<string, unknown>)[part]
+    if (typeof value === 'string' && value.length <= keyPartLengthMax && value.isWellFormed())
+      values.push(value)
+    else if (verb === 'subscribe' && !(part in key)) values.push(null)
+    else {
+      const rule = `a well-formed string of at most ${keyPartLengthMax} characters`
+      throw invalidKey(verb, topic, `key.${part} must be ${rule}, not ${described(value)}`)
+    }
+  }
+  return values
+}
+
+function invalidKey(verb: string, { application, name, key }: TopicMethod, problem: string): Error {
+  return invalid(`node.${verb}(${application}.${name}, { ${key.join(', ')} }): ${problem}`)
+}

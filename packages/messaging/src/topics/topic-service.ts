@@ -1,0 +1,116 @@
+import { type HealthCheck, NodosumError, type TableSizes } from '@nodosum/kernel'
+import type { TopicMethod } from '../contracts/method.ts'
+import type { IncomingLane } from '../ports.ts'
+import type { Environment } from '../service/environment.ts'
+import { invalid } from '../service/failure.ts'
+import type { PeerChannel } from '../session/peer-channel.ts'
+import type { TopicDependencies } from './dependencies.ts'
+import { Feeds } from './feeds.ts'
+import { InboundFeed } from './inbound-feed.ts'
+import { PeerTable } from './peer-table.ts'
+import { Publisher } from './publisher.ts'
+import { StatusExchange } from './status-exchange.ts'
+import { Subscriber } from './subscriber.ts'
+import { topicHealth } from './topic-health.ts'
+import { TopicTable } from './topic-table.ts'
+import { topicId } from './topic-wire.ts'
+
+const leavePollMs = 5
+
+/** Connects the parts of topics on one node. */
+export class TopicService {
+  readonly topics: TopicTable
+  readonly peers: PeerTable
+  readonly feeds: Feeds
+  readonly exchange: StatusExchange
+  readonly publisher: Publisher
+  readonly subscriber: Subscriber
+  readonly #environment: Environment
+  #isClosed = false
+
+  constructor(deps: TopicDependencies) {
+    const { environment } = deps
+    if (environment.directory.processes === undefined)
+      throw invalid('topics need membership: use createNode()')
+    this.#environment = environment
+    this.topics = new TopicTable(deps)
+    this.feeds = new Feeds(deps, this.topics)
+    this.peers = new PeerTable(environment, {
+      gap: (reason, peer) => this.subscriber.reportToAll(reason, peer.nodeId),
+      presenceChanged: (peer) => this.feeds.presenceChanged(peer),
+      refreshed: () => this.exchange.sync(),
+    })
+    this.exchange = new StatusExchange(deps, this.peers, this.topics, {
+      topicsChanged: (peer) => this.feeds.topicsChanged(peer),
+      skipped: (topic, atMs, peer) => this.subscriber.skipped(topic, atMs, peer),
+      overlooked: (nodeId, atMs) => this.subscriber.overlooked(nodeId, atMs),
+      // Closing discards the feeds, and with them the record of what is owed.
+      hasEnded: (peer) => !this.#isClosed && this.publisher.hasEnded && this.feeds.isSettled(peer),
+    })
+    this.publisher = new Publisher(environment, this.topics, this.exchange, this.feeds)
+    this.subscriber = new Subscriber(environment, this.topics, this.exchange)
+    this.peers.refresh()
+  }
+
+  receiver(channel: PeerChannel, lane: IncomingLane): InboundFeed {
+    return new InboundFeed(channel, lane, this.subscriber, this.#environment)
+  }
+
+  subscribers({ application, name }: TopicMethod): string[] {
+    const id = topicId(application, name)
+    const peers = this.peers.all.filter(
+      ({ state, topics }) => state === 'present' && topics.has(id),
+    )
+    return [...new Set(peers.map(({ nodeId }) => nodeId))].sort()
+  }
+
+  /** Returns the contracts whose topics this node has used or a peer subscribes to. */
+  contracts(): string[] {
+    const ids = new Set(
+      [this.topics.byId, ...this.peers.all.map(({ topics }) => topics)].flatMap((all) => [
+        ...all.keys(),
+      ]),
+    )
+    return [...ids].map((id) => id.slice(0, id.indexOf('/')))
+  }
+
+  health(): HealthCheck[] {
+    const topics = [...this.topics.byId.values()]
+    return topics.length === 0
+      ? []
+      : [topicHealth(topics, this.peers.all, this.#environment.scheduler.nowMs())]
+  }
+
+  countTables(tables: TableSizes): void {
+    for (const owner of [this.topics, this.peers, this.feeds, this.subscriber])
+      owner.countTables(tables)
+  }
+
+  /** Takes at most `flushTimeoutMs`. A subscriber that has no sign-off by then reports a gap. */
+  async leave(): Promise<void> {
+    const { scheduler, options, waits } = this.#environment
+    const endMs = scheduler.nowMs() + options.flushTimeoutMs
+    const until = async (isDone: () => boolean): Promise<void> => {
+      while (!isDone() && scheduler.nowMs() < endMs) {
+        this.exchange.sync()
+        await waits.pause(leavePollMs, undefined)
+      }
+    }
+    this.publisher.stop(closed())
+    await until(() => this.publisher.hasEnded && this.feeds.isSettled(this.exchange.self))
+    this.subscriber.close(closed())
+    await until(() => this.exchange.isSignedOff)
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.publisher.close(closed())
+    this.peers.close()
+    this.subscriber.close(closed())
+    this.feeds.close()
+  }
+}
+
+function closed(): NodosumError {
+  return new NodosumError('ERR_NODOSUM_SHUT_DOWN', 'this node is closed')
+}

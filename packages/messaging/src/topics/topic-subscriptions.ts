@@ -1,0 +1,166 @@
+import type { ValidationResult } from '../adapters/standard-schema.ts'
+import type { BroadcastBudget } from '../broadcast/broadcast-budget.ts'
+import type { TopicMethod } from '../contracts/method.ts'
+import type { Gap } from '../contracts/topic-calls.ts'
+import type { Environment } from '../service/environment.ts'
+import { GapMerger } from './gap-merger.ts'
+import { KeyIndex } from './key-index.ts'
+import type { BaseSubscription, Delivery, SubscriptionOwner } from './subscription.ts'
+import type { Caller, Topic } from './topic-table.ts'
+import type { WireKey } from './topic-wire.ts'
+import { validatePayload } from './validation.ts'
+
+/** A message as it arrives. Its payload is decoded only if a subscription matches. */
+export interface Arrival extends Pick<Delivery, 'origin' | 'sequence' | 'envelope'> {
+  readonly caller: Caller
+  readonly key: WireKey
+  readonly bytes: Uint8Array
+  readonly cbor: boolean
+}
+
+/** This node's subscriptions to one topic. */
+export class TopicSubscriptions implements SubscriptionOwner {
+  readonly topic: Topic
+  readonly environment: Environment
+  readonly budget: BroadcastBudget
+  /** When the first `subscribe` resolved. Nothing is promised for earlier messages. */
+  readyMs: number | null = null
+  /** By definition, because two modules may declare the same topic with different schemas. */
+  readonly #indexes = new Map<TopicMethod, KeyIndex<BaseSubscription>>()
+  readonly #gaps: GapMerger
+  readonly #removed: () => void
+
+  constructor(
+    topic: Topic,
+    environment: Environment,
+    budget: BroadcastBudget,
+    removed: () => void,
+  ) {
+    this.topic = topic
+    this.environment = environment
+    this.budget = budget
+    this.#gaps = new GapMerger(topic, environment)
+    this.#removed = removed
+  }
+
+  add(subscription: BaseSubscription): void {
+    const index = this.#indexes.get(subscription.method) ?? new KeyIndex()
+    this.#indexes.set(subscription.method, index)
+    index.add(subscription)
+    this.topic.stats.subscriptions += 1
+  }
+
+  remove(subscription: BaseSubscription): void {
+    const index = this.#indexes.get(subscription.method)
+    index?.delete(subscription)
+    if (index?.isEmpty) this.#indexes.delete(subscription.method)
+    this.topic.stats.subscriptions -= 1
+    this.#removed()
+  }
+
+  /** Returns a promise if a schema is async. The lane's next message must wait for it. */
+  receive(arrival: Arrival): Promise<unknown> | null {
+    // Match first: a handler may close its subscription and open another, which must not get this message.
+    const groups: {
+      method: TopicMethod
+      values: readonly string[] | null
+      matches: BaseSubscription[]
+    }[] = []
+    for (const [method, index] of this.#indexes) {
+      const values = valuesOf(method.key, arrival.key)
+      const matches = values === null ? index.all() : index.match(values)
+      if (matches.length > 0) groups.push({ method, values, matches })
+    }
+    if (groups.length === 0) return null
+    this.topic.stats.received += 1
+    const isDenied =
+      this.topic.authorize(this.environment.access, 'publish', arrival.caller) !== null
+    let pending: Promise<unknown> | null = null
+    for (const { method, values, matches } of groups) {
+      if (isDenied || values === null) {
+        this.#drop(isDenied ? 'denied' : 'invalid', arrival, matches)
+        continue
+      }
+      const key: Record<string, string> = {}
+      for (let at = 0; at < values.length; at++)
+        key[method.key[at] as string] = values[at] as string
+      const validation = this.#validate(method, arrival)
+      if (!(validation instanceof Promise)) this.#deliver(validation, key, arrival, matches)
+      else
+        pending = Promise.all([
+          pending,
+          validation.then((result) => this.#deliver(result, key, arrival, matches)),
+        ])
+    }
+    return pending
+  }
+
+  report(reason: Gap['reason'], node: string): void {
+    if (this.readyMs !== null) this.#gaps.add(reason, node, this.#all())
+  }
+
+  close(): void {
+    this.#gaps.close()
+    for (const subscription of this.#all()) subscription.close()
+  }
+
+  #all(): BaseSubscription[] {
+    return [...this.#indexes.values()].flatMap((index) => index.all())
+  }
+
+  #validate(
+    method: TopicMethod,
+    { bytes, cbor }: Arrival,
+  ): ValidationResult | Promise<ValidationResult> {
+    const { codec, waits } = this.environment
+    try {
+      return validatePayload(method, cbor ? codec.decode(bytes, true) : bytes, this.topic, waits)
+    } catch {
+      return { value: undefined, issues: ['the payload could not be decoded'] }
+    }
+  }
+
+  #deliver(
+    result: ValidationResult,
+    key: Delivery['key'],
+    arrival: Arrival,
+    matches: readonly BaseSubscription[],
+  ): void {
+    if (result.issues !== null) return this.#drop('invalid', arrival, matches)
+    const { origin, sequence, envelope, bytes } = arrival
+    const delivery = {
+      payload: result.value,
+      key,
+      origin,
+      sequence,
+      envelope,
+      bytes: bytes.length,
+      copies: 0,
+    }
+    for (const subscription of matches) {
+      if (subscription.isClosed) continue
+      if (subscription.isFull) this.#drop('missed', arrival, [subscription])
+      else subscription.deliver(delivery)
+    }
+  }
+
+  #drop(
+    reason: Gap['reason'],
+    { origin }: Arrival,
+    subscriptions: readonly BaseSubscription[],
+  ): void {
+    this.topic.stats.dropped += 1
+    this.#gaps.add(reason, origin.from, subscriptions)
+  }
+}
+
+/** Orders a published key by this node's parts. Returns null if the publisher's contract lacks one. */
+function valuesOf(parts: readonly string[], key: WireKey): readonly string[] | null {
+  const values: string[] = []
+  for (const part of parts) {
+    const value = key.values[key.parts.indexOf(part)]
+    if (value === undefined) return null
+    values.push(value)
+  }
+  return values
+}

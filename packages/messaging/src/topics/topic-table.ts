@@ -1,0 +1,125 @@
+import { type ApplicationId, type NodeId, NodosumError, type TableSizes } from '@nodosum/kernel'
+import type { TopicMethod } from '../contracts/method.ts'
+import type { Gap, TopicSnapshot } from '../contracts/topic-calls.ts'
+import type { AccessDecision, AccessRules } from '../ports.ts'
+import type { Handlers } from '../receive/handlers.ts'
+import type { TopicDependencies } from './dependencies.ts'
+import { topicId, topicsMax } from './topic-wire.ts'
+
+/** A process whose access is checked. Decisions are cached per object. */
+export interface Caller {
+  readonly nodeId: NodeId
+  readonly identity: string | null
+}
+
+/** Each contract takes a lane, and a gap notice cannot be sent past the default `lanesPerApplicationMax`. */
+const contractsMax = 100
+
+type Verb = 'publish' | 'subscribe'
+
+/** A topic that this node has published or subscribed to: its stats and access decisions. */
+export class Topic {
+  readonly id: string
+  readonly name: string
+  /** Those of the topic's contract. */
+  readonly handlers: Handlers
+  readonly stats: Record<Exclude<keyof TopicSnapshot, 'gaps'>, number> = {
+    published: 0,
+    received: 0,
+    dropped: 0,
+    subscriptions: 0,
+    handlerErrors: 0,
+  }
+  readonly gaps: Record<Gap['reason'], number> = {
+    missed: 0,
+    failed: 0,
+    back: 0,
+    late: 0,
+    invalid: 0,
+    denied: 0,
+  }
+  lastPublishMs: number | null = null
+  /** The latest gap that a contract mismatch or an access rule caused. */
+  lastRejection: (Gap & { readonly atMs: number }) | null = null
+  #decisions:
+    | ({ readonly rules: AccessRules } & Record<Verb, WeakMap<Caller, AccessDecision>>)
+    | null = null
+
+  constructor(handlers: Handlers, name: string) {
+    this.id = topicId(handlers.application, name)
+    this.name = name
+    this.handlers = handlers
+  }
+
+  /** The name in errors and logs. */
+  get label(): string {
+    return `${this.handlers.application}.${this.name}`
+  }
+
+  /** Returns the reason for a denial, or null. Denials never count toward a ban: the caller gets no error. */
+  authorize(rules: AccessRules | null, verb: Verb, caller: Caller): string | null {
+    if (rules === null) return null
+    if (this.#decisions?.rules !== rules)
+      this.#decisions = { rules, publish: new WeakMap(), subscribe: new WeakMap() }
+    const { handlers, name: method } = this
+    const { nodeId: from, identity } = caller
+    let decision = this.#decisions[verb].get(caller)
+    if (decision === undefined) {
+      decision = rules.judge({ application: handlers.application, method, verb, from, identity })
+      this.#decisions[verb].set(caller, decision)
+    }
+    return handlers.enforce(rules, decision, verb, method, from)?.message ?? null
+  }
+}
+
+/** The topics that this node has used. */
+export class TopicTable {
+  readonly byId: Map<string, Topic> = new Map()
+  readonly #byMethod = new WeakMap<TopicMethod, Topic>()
+  readonly #deps: TopicDependencies
+  readonly #self: Caller
+
+  constructor(deps: TopicDependencies) {
+    this.#deps = deps
+    this.#self = { nodeId: deps.environment.self, identity: null }
+  }
+
+  /** Returns the topic for a call of this node. @throws `ACL_DENIED`, `LIMIT_PENDING` */
+  admit(verb: Verb, method: TopicMethod): Topic {
+    const topic = this.#byMethod.get(method) ?? this.#register(method)
+    const denial = topic.authorize(this.#deps.environment.access, verb, this.#self)
+    if (denial !== null) throw new NodosumError('ERR_NODOSUM_ACL_DENIED', denial)
+    return topic
+  }
+
+  snapshot(): Record<string, Record<string, TopicSnapshot>> {
+    const contracts = new Map<string, Record<string, TopicSnapshot>>()
+    for (const { handlers, name, stats, gaps } of this.byId.values()) {
+      const topics = contracts.get(handlers.application) ?? {}
+      topics[name] = { ...stats, gaps: { ...gaps } }
+      contracts.set(handlers.application, topics)
+    }
+    return Object.fromEntries(contracts)
+  }
+
+  countTables(tables: TableSizes): void {
+    tables.add('topics', { size: this.byId.size, max: topicsMax })
+  }
+
+  #register(method: TopicMethod): Topic {
+    let topic = this.byId.get(topicId(method.application, method.name))
+    if (topic === undefined) {
+      const contracts = new Set<string>(
+        [...this.byId.values()].map(({ handlers }) => handlers.application),
+      )
+      if (this.byId.size >= topicsMax || contracts.add(method.application).size > contractsMax) {
+        const message = `a node can use at most ${topicsMax} topics in ${contractsMax} contracts; put names made at run time in the key`
+        throw new NodosumError('ERR_NODOSUM_LIMIT_PENDING', message)
+      }
+      topic = new Topic(this.#deps.handlersOf(method.application as ApplicationId), method.name)
+      this.byId.set(topic.id, topic)
+    }
+    this.#byMethod.set(method, topic)
+    return topic
+  }
+}

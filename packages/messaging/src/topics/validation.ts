@@ -1,0 +1,20 @@
+import { type ValidationResult, validate } from '../adapters/standard-schema.ts'
+import type { TopicMethod } from '../contracts/method.ts'
+import type { Waits } from '../send/waits.ts'
+import type { Topic } from './topic-table.ts'
+
+/** Validates a payload. An async schema gets a deadline, because later messages wait for it. Never rejects. */
+export function validatePayload(
+  method: TopicMethod,
+  payload: unknown,
+  topic: Topic,
+  waits: Waits,
+): ValidationResult | Promise<ValidationResult> {
+  const validation = validate(method.payload, payload, 'payload')
+  if (!(validation instanceof Promise)) return validation
+  const { sendTimeoutMs } = topic.handlers.policy.settings
+  const issues = [`payload: validation timed out after ${sendTimeoutMs} ms`]
+  return waits
+    .during(validation, sendTimeoutMs, undefined)
+    .catch(() => ({ value: undefined, issues }))
+}
