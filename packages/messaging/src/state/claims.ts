@@ -37,7 +37,11 @@ interface PeerRecord {
   readonly boot: string
   /** The stamp of the peer's last claim that this node has accounted for. */
   seen: number
-  pull: { readonly stamp: number; readonly cursor: Iterator<Entry, undefined> } | null
+  pull: {
+    readonly stamp: number
+    readonly cursor: Iterator<Entry, undefined>
+    readonly untilMs: number
+  } | null
 }
 
 interface ClaimsDependencies {
@@ -78,8 +82,11 @@ export class Claims {
     this.#self = deps.host.environment.self
   }
 
-  get isPulling(): boolean {
-    return this.#claim?.isPulling === true
+  /** Whether values may be in flight to or from this node. A leave would overtake them, and lose them. */
+  get isTransferring(): boolean {
+    if (this.#claim?.isPulling) return true
+    const nowMs = this.#deps.host.environment.scheduler.nowMs()
+    return [...this.#records].some(([, { pull }]) => pull !== null && nowMs < pull.untilMs)
   }
 
   /** Whether this node may use a key that it owns among `candidates`. */
@@ -102,8 +109,9 @@ export class Claims {
 
   viewChanged(): void {
     const { peers } = this.#deps
-    for (const [node, { boot }] of this.#records) {
-      if (!peers.isKnown([node, boot])) this.#records.delete(node)
+    for (const [node, record] of this.#records) {
+      if (!peers.isKnown([node, record.boot])) this.#records.delete(node)
+      else if (peers.isAbsent(node)) record.pull = null
     }
     peers.cancelAbsent()
     this.#retryMs = retryMinMs
@@ -297,14 +305,19 @@ export class Claims {
   }
 
   #onPull({ boot, stamp, view, bytesMax }: Pull, from: NodeId): Page {
-    if (!this.#isHolder([from, boot]) || this.isPulling) throw viewsDiffer(from)
+    if (!this.#isHolder([from, boot]) || this.#claim?.isPulling) throw viewsDiffer(from)
     // Every key of the peer ranks it above this node, provided that its view includes this node.
     if (!view.includes(this.#self)) this.#held = null
     else if (this.#held?.includes(from) === false) this.#held = [...this.#held, from]
     const record = this.#recordOf([from, boot])
-    if (record.pull?.stamp !== stamp) record.pull = { stamp, cursor: this.#deps.table.values() }
+    const cursor = record.pull?.stamp === stamp ? record.pull.cursor : this.#deps.table.values()
+    record.pull = {
+      stamp,
+      cursor,
+      untilMs: this.#deps.host.environment.scheduler.nowMs() + pullTimeoutMs,
+    }
     const wanted = { view, bytesMax: this.#isInDoubt ? 0 : bytesMax }
-    const page = this.#deps.handover.give(from, wanted, record.pull.cursor)
+    const page = this.#deps.handover.give(from, wanted, cursor)
     if (page.isLast) {
       record.pull = null
       record.seen = Math.max(record.seen, stamp)

@@ -51,7 +51,8 @@ export class Handover {
     for (let scans = 0; scans < pageScansMax; scans++) {
       if (bytes >= pageBytes || values.length + busy.length >= pageKeysMax) break
       const entry = cursor.next().value
-      if (entry === undefined) return { values, busy, isLast: true }
+      // The last page has no values, so that the request for it acknowledges all of them.
+      if (entry === undefined) return { values, busy, isLast: values.length === 0 }
       if (rendezvousOwner(entry.key, pull.view) !== peer) continue
       bytes += 3 * entry.key.length + 16
       if (entry.isLocked) busy.push(entry.key)

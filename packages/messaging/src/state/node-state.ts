@@ -122,7 +122,7 @@ export class NodeState implements OpenState {
     const { self } = this.#host.environment
     if (!candidates.some((node) => node !== self && holders.includes(node))) return false
     return (
-      this.#claims.isPulling ||
+      this.#claims.isTransferring ||
       (this.#handover.bytesMax > 0 ? this.#table.size : this.#table.locked) > 0
     )
   }
