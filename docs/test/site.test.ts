@@ -93,7 +93,7 @@ it('puts the right page first in the search results', async () => {
     'dead-letter queue': 'guide/jobs',
     outbox: 'guide/outbox',
     'pub/sub': 'guide/messages',
-    'rate limit': 'start/when-not-to-use',
+    'rate limit': 'recipes/rate-limits',
     PM2: 'production/deployment',
     Kubernetes: 'production/deployment',
     cron: 'guide/schedules',

@@ -1,1 +1,66 @@
-export {}
+/** The store for express-rate-limit: `rateLimit({ store: createStore(node, { name }) })`. */
+import type { ClientRateLimitInfo, Store } from 'express-rate-limit'
+import type { Node } from 'nodosum'
+import { type Count, operations } from './rate-limit/counter.ts'
+import { Limiter } from './rate-limit/limiter.ts'
+import { invalid, type RateLimitOptions, toAmount } from './rate-limit/options.ts'
+import { keyOf } from './rate-limit/wire.ts'
+
+export type { RateLimitOptions }
+
+/** The `store` of one express-rate-limit middleware. */
+export interface ExpressStore extends Store {
+  init(options: { readonly windowMs: number }): void
+  get(key: string): Promise<ClientRateLimitInfo | undefined>
+  increment(key: string): Promise<ClientRateLimitInfo>
+  decrement(key: string): Promise<void>
+  /** Rejects if the key's owner does not confirm the reset. */
+  resetKey(key: string): Promise<void>
+}
+
+/**
+ * Creates a store that counts across the cluster. Each `rateLimit()` needs its own.
+ *
+ * @throws `CONFIG_INVALID` for invalid options or a name that this node already uses; `SHUT_DOWN`
+ */
+export function createStore(node: Node, options: RateLimitOptions): ExpressStore {
+  const limiter = new Limiter(node, 'express', options)
+  const { prefix } = limiter
+  let windowMs: unknown
+  let inits = 0
+  return {
+    prefix,
+    localKeys: false,
+    init(settings) {
+      windowMs = settings.windowMs
+      inits += 1
+    },
+    async increment(key) {
+      // Checked here, because the library only logs an error from `init` and carries on.
+      if (inits !== 1)
+        throw invalid(`pass "${options.name}" to exactly one rateLimit(), not ${inits}`)
+      return toInfo(
+        await limiter.count([
+          keyOf(prefix, key),
+          operations.fixed,
+          toAmount('windowMs', windowMs),
+          0,
+          0,
+        ]),
+      )
+    },
+    async get(key) {
+      const count = await limiter.count([keyOf(prefix, key), operations.read, 0, 0, 0])
+      const [, resetMs] = count
+      return resetMs === 0 ? undefined : toInfo(count)
+    },
+    async decrement(key) {
+      await limiter.count([keyOf(prefix, key), operations.decrement, 0, 0, 0])
+    },
+    resetKey: (key) => limiter.reset(keyOf(prefix, key)),
+  }
+}
+
+function toInfo([totalHits, resetMs]: Count): ClientRateLimitInfo {
+  return { totalHits, resetTime: new Date(Date.now() + resetMs) }
+}

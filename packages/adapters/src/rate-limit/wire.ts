@@ -1,0 +1,112 @@
+/** A request is an array of commands, and its reply has one result for each. */
+import { hash } from 'node:crypto'
+import { NodosumError, type Schema } from 'nodosum'
+import {
+  type Bucket,
+  bucketsMax,
+  type Command,
+  type Count,
+  type Counter,
+  clock,
+  operations,
+} from './counter.ts'
+
+/** A string is the reason why the command was not applied, so it may be sent again. */
+export type Result = Count | string
+
+export const batchMax = 128
+const keyLengthMax = 100
+const printableAscii = /^[ -~]*$/
+const knownOperations: ReadonlySet<unknown> = new Set(Object.values(operations))
+
+/** Returns a prefix of fixed length, so that no key can reach into another limiter. */
+export function prefixOf(...scope: readonly string[]): string {
+  return digest(JSON.stringify(scope)).slice(0, 12)
+}
+
+/** Key generators often return a header, which may be missing, huge or malformed. */
+export function keyOf(prefix: string, key: unknown): string {
+  const text = String(key)
+  const isPlain = prefix.length + text.length < keyLengthMax && printableAscii.test(text)
+  return isPlain ? `${prefix}:${text}` : `${prefix}#${digest(text)}`
+}
+
+function digest(text: string): string {
+  // UTF-8 would map all lone surrogates to the same bytes.
+  return hash('sha256', Buffer.from(text, 'utf16le'), 'base64url')
+}
+
+export function parseCommands(payload: unknown): readonly Command[] {
+  if (Array.isArray(payload) && payload.length <= batchMax && payload.every(isCommand))
+    return payload
+  throw new NodosumError('ERR_NODOSUM_PAYLOAD_INVALID', 'malformed rate-limit request')
+}
+
+export function parseResults(payload: unknown, length: number): readonly Result[] {
+  if (Array.isArray(payload) && payload.length === length && payload.every(isResult)) return payload
+  throw new NodosumError('ERR_NODOSUM_PAYLOAD_INVALID', 'malformed rate-limit reply')
+}
+
+/** Validates a counter from its previous owner, and converts its times to this process's clock. */
+export const handoverSchema: Schema<unknown, Counter> = {
+  '~standard': {
+    version: 1,
+    vendor: 'nodosum',
+    validate(value) {
+      if (!isCounter(value)) return { issues: [{ message: 'malformed rate-limit counter' }] }
+      const offsetMs = clock.nowMs - value.clock.nowMs
+      // 0 means unset, and 1 is in the past.
+      const convert = (ms: number): number =>
+        ms === 0 ? 0 : Math.min(Math.max(1, ms + offsetMs), Number.MAX_SAFE_INTEGER)
+      return {
+        value: {
+          hits: value.hits,
+          endMs: convert(value.endMs),
+          blockEndMs: convert(value.blockEndMs),
+          buckets:
+            value.buckets?.map(({ hits, endMs }) => ({ hits, endMs: convert(endMs) })) ?? null,
+          clock,
+        },
+      }
+    },
+  },
+}
+
+function isAmount(value: unknown): boolean {
+  return typeof value === 'number' && value >= 0 && value <= Number.MAX_SAFE_INTEGER
+}
+
+function isCommand(value: unknown): value is Command {
+  if (!Array.isArray(value)) return false
+  const [key, operation, windowMs, limit, blockMs] = value as unknown[]
+  const isKey = typeof key === 'string' && key.length <= keyLengthMax
+  return (
+    isKey &&
+    knownOperations.has(operation) &&
+    isAmount(windowMs) &&
+    isAmount(limit) &&
+    isAmount(blockMs)
+  )
+}
+
+function isResult(value: unknown): value is Result {
+  return (
+    typeof value === 'string' ||
+    (Array.isArray(value) && value.length >= 3 && value.every(isAmount))
+  )
+}
+
+function isBucket(value: unknown): boolean {
+  const bucket = value as Partial<Bucket> | null
+  return isAmount(bucket?.hits) && isAmount(bucket?.endMs)
+}
+
+function isCounter(value: unknown): value is Counter {
+  if (!isBucket(value)) return false
+  const { blockEndMs, buckets, clock: sender } = value as Partial<Counter>
+  if (!isAmount(blockEndMs) || !isAmount(sender?.nowMs)) return false
+  return (
+    buckets === null ||
+    (Array.isArray(buckets) && buckets.length <= bucketsMax && buckets.every(isBucket))
+  )
+}
