@@ -17,6 +17,7 @@ import { DeadLetters } from './sections/dead-letters.tsx'
 import { Events } from './sections/events.tsx'
 import { Footer } from './sections/footer.tsx'
 import { Header } from './sections/header.tsx'
+import { KeyedState } from './sections/keyed-state.tsx'
 import { Links } from './sections/links.tsx'
 import { NodeDrawer } from './sections/node-drawer.tsx'
 import { Nodes } from './sections/nodes.tsx'
@@ -24,6 +25,7 @@ import { Requests } from './sections/requests.tsx'
 import { NodeRing } from './sections/ring.tsx'
 import { SignIn } from './sections/sign-in.tsx'
 import { Signals } from './sections/signals.tsx'
+import { Topics } from './sections/topics.tsx'
 import { Verdict } from './sections/verdict.tsx'
 import { Waiting } from './sections/waiting.tsx'
 import { hrefOf } from './summaries/advice.ts'
@@ -137,6 +139,8 @@ function Report({ live, state, report, theme }: ReportProps) {
             <Nodes report={report} isStale={isStale} />
             {size > 1 && <Links report={report} />}
             <Applications report={report} />
+            <Topics report={report} />
+            <KeyedState report={report} />
             <Requests report={report} />
             <DeadLetters events={events} atMs={report.atMs} {...permissions} />
           </>

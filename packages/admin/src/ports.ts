@@ -274,7 +274,7 @@ export interface NodeStats
       NodeReport,
       'status' | 'checks' | 'version' | 'configurationHash' | 'certificateEndsAtMs'
     >,
-    Pick<NodeReport, 'latencyBoundsMs' | 'applications' | 'slowest'>,
+    Pick<NodeReport, 'latencyBoundsMs' | 'applications' | 'slowest' | 'topics' | 'state'>,
     Omit<ResourceUsage, keyof ProcessStats> {
   readonly drain: DrainProgress | null
   readonly links: Readonly<Record<string, LinkStats>>

@@ -50,6 +50,16 @@ export interface JobStats extends JobCounts, Counts<'completed' | 'retried' | 'd
   readonly runMs: HistogramSnapshot
 }
 
+/** The stats of one topic. */
+export interface TopicStats
+  extends Counts<'published' | 'received' | 'dropped' | 'subscriptions' | 'handlerErrors'> {
+  readonly gaps: Counts<string>
+}
+
+/** The stats of one application's state per key. */
+export type StateStats = Counts<'entries' | 'entriesMax' | 'waiting' | 'uses' | 'rejected'> &
+  Counts<'loads' | 'evicted' | 'invalidated' | 'sent' | 'received' | 'lost'>
+
 type Budget = Counts<'bytes' | 'bytesMax' | 'refused'>
 
 /**
@@ -58,6 +68,10 @@ type Budget = Counts<'bytes' | 'bytesMax' | 'refused'>
  */
 export interface MetricsSnapshot {
   readonly applications?: Readonly<Record<string, ApplicationStats>> | undefined
+  /** By contract, then by topic. */
+  readonly topics?: Readonly<Record<string, Readonly<Record<string, TopicStats>>>> | undefined
+  /** State per key, by application. */
+  readonly state?: Readonly<Record<string, StateStats>> | undefined
   /** Memory held by in-flight calls, from `messaging.memory`. */
   readonly memory?: Counts<'heldBytes' | 'maxBytes' | 'refused'> | undefined
   /** Send and receive buffer usage, from a session table's `budgets`. */

@@ -8,7 +8,7 @@ import {
   sizeBoundsBytes,
 } from '@nodosum/kernel'
 import type { ApplicationStats, MetricsSnapshot } from '../src/index.ts'
-import type { JobStats } from '../src/ports.ts'
+import type { JobStats, StateStats, TopicStats } from '../src/ports.ts'
 
 export function histogram(
   bounds: readonly number[],
@@ -67,6 +67,29 @@ export function jobStats(name: string, oldestDueMs: number | null = null): JobSt
   }
 }
 
+export const topicStats: TopicStats = {
+  published: 1,
+  received: 2,
+  dropped: 3,
+  subscriptions: 4,
+  handlerErrors: 5,
+  gaps: { missed: 6, failed: 0, back: 0, late: 0, invalid: 0, denied: 0 },
+}
+
+export const stateStats: StateStats = {
+  entries: 1,
+  entriesMax: 2,
+  waiting: 3,
+  uses: 4,
+  rejected: 5,
+  loads: 6,
+  evicted: 7,
+  invalidated: 8,
+  sent: 9,
+  received: 10,
+  lost: 11,
+}
+
 const root = join(import.meta.dirname, '../../..')
 const sources = globSync('packages/*/src/**/*.ts', { cwd: root }).map((file) =>
   readFileSync(join(root, file), 'utf8'),
@@ -95,6 +118,8 @@ export function snapshotOf(options: {
   const budget = { bytes: 1_000, bytesMax: 1_000_000, refused: 0 }
   return {
     applications: Object.fromEntries(applications),
+    topics: { 'application-1': { changed: topicStats } },
+    state: { 'application-1': stateStats },
     memory: { heldBytes: 100, maxBytes: 1_000, refused: 0 },
     bytes: { buffered: budget, granted: budget },
     sessions: peers.length,

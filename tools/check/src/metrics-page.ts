@@ -24,8 +24,8 @@ Generated from the catalogue of \`@nodosum/observability\`: \`npm run reference\
 registry. Each series also has the label \`cluster\`. Counters start at 0 when the process starts.
 
 In a cluster of 100 nodes with 10 applications, a node has **${usual} series**. If every peer fails for every
-applications, it has **${broken} series**. The labels \`application\` and \`peer\` have at most
-${labelValuesMax.application} and ${labelValuesMax.peer} values. Further values are summed as \`${overflowValue}\`, and
+application, it has **${broken} series**. The labels \`application\`, \`peer\` and \`topic\` have at most
+${labelValuesMax.application}, ${labelValuesMax.peer} and ${labelValuesMax.topic} values. Further values are summed as \`${overflowValue}\`, and
 \`nodosum_label_values_overflowed\` is above 0.
 
 | metric | type | labels | meaning |

@@ -1,4 +1,4 @@
-import type { Quantity } from '../format/quantities.ts'
+import { type Quantity, rate } from '../format/quantities.ts'
 
 /** A value with a muted unit, on one line. */
 export function Amount({ of: [value, unit] }: { of: Quantity }) {
@@ -14,4 +14,9 @@ export function Amount({ of: [value, unit] }: { of: Quantity }) {
 export function Count({ of: value }: { of: number }) {
   const text = value.toLocaleString('en-US')
   return value === 0 ? <span class="unit">{text}</span> : text
+}
+
+/** A rate per second; zero is muted. */
+export function Rate({ of: perSecond }: { of: number }) {
+  return perSecond === 0 ? <span class="soft">none</span> : <Amount of={rate(perSecond)} />
 }

@@ -1,7 +1,7 @@
 import type { ApplicationRow, ClusterReport } from '@nodosum/admin'
 import { byName, list, plural } from '../format/names.ts'
-import { duration, rate, share } from '../format/quantities.ts'
-import { Amount, Count } from '../parts/amount.tsx'
+import { duration, share } from '../format/quantities.ts'
+import { Amount, Count, Rate } from '../parts/amount.tsx'
 import { useRowLimit } from '../parts/row-limit.tsx'
 import { Section } from '../parts/section.tsx'
 import { applicationsSummary } from '../summaries/applications.ts'
@@ -70,8 +70,4 @@ function Row({ name, row }: { name: string; row: ApplicationRow }) {
       </td>
     </tr>
   )
-}
-
-function Rate({ of: perSecond }: { of: number }) {
-  return perSecond === 0 ? <span class="soft">none</span> : <Amount of={rate(perSecond)} />
 }

@@ -109,6 +109,31 @@ const slowRequest = z.object({
 
 const names = z.array(z.string())
 
+const topicRow = z.object({
+  nodes: names.describe('Nodes with at least one subscription'),
+  subscriptions: count,
+  published: count,
+  publishedPerS: z.number(),
+  received: count.describe('Counted once per node with a matching subscription'),
+  receivedPerS: z.number(),
+  dropped: count,
+  handlerErrors: count,
+  gaps: z.record(z.string(), count).describe('By reason'),
+})
+
+const stateRow = z.object({
+  entries: count,
+  fullest: z.number().describe('Fraction of entriesMax in use on the fullest node'),
+  waiting: count,
+  uses: count,
+  usesPerS: z.number(),
+  loads: count,
+  evicted: count.describe('Entries removed at entriesMax'),
+  invalidated: count.describe('Entries removed because they might have been stale'),
+  received: count.describe('Entries received in a handover'),
+  lost: count.describe('Entries whose handover failed'),
+})
+
 export const clusterReport: z.ZodType<ClusterReport> = z.object({
   cluster: z.string(),
   by: z.string().describe('The node that collected the report'),
@@ -149,6 +174,14 @@ export const clusterReport: z.ZodType<ClusterReport> = z.object({
       budgetUsed: z.number(),
     }),
   ),
+  topics: z
+    .record(z.string(), topicRow)
+    .optional()
+    .describe('By contract/topic, summed over the responding nodes since they started'),
+  state: z
+    .record(z.string(), stateRow)
+    .optional()
+    .describe('State per key by application, summed like topics'),
   links: z.record(
     z.string(),
     z.record(

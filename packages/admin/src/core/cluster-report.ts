@@ -7,6 +7,8 @@ import type {
   ResourceUsage,
   SlowRequest,
 } from './node-report.ts'
+import type { StateRow } from './state-report.ts'
+import type { TopicRow } from './topic-report.ts'
 
 /** The state of the whole cluster, as collected by one node from its peers. */
 export interface ClusterReport {
@@ -22,6 +24,10 @@ export interface ClusterReport {
   readonly nodes: Readonly<Record<string, NodeRow>>
   readonly account: Account
   readonly applications: Readonly<Record<string, ApplicationRow>>
+  /** By `contract/topic`. Missing if an older version collected the report. */
+  readonly topics?: Readonly<Record<string, TopicRow>> | undefined
+  /** State per key, by application. Missing if an older version collected the report. */
+  readonly state?: Readonly<Record<string, StateRow>> | undefined
   /** Indexed by sender, then by receiver. */
   readonly links: Readonly<Record<string, Readonly<Record<string, LinkRow>>>>
   readonly slowest: readonly SlowRequest[]

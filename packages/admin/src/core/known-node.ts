@@ -80,6 +80,14 @@ export class KnownNode {
     }
   }
 
+  /** The recent increase per second of a counter, which reports omit until its first use. */
+  rateOf(read: (report: NodeReport) => number | undefined): number {
+    const first = this.#reports[0]
+    const last = this.report
+    if (first === undefined || last === undefined || last.atMs <= first.atMs) return 0
+    return (Math.max(0, (read(last) ?? 0) - (read(first) ?? 0)) * 1_000) / (last.atMs - first.atMs)
+  }
+
   /** Replaces the node's links and computes their message rates. */
   addLinks(links: Readonly<Record<string, LinkReport>>, atMs: number): void {
     const seconds = (atMs - this.#linksAtMs) / 1_000

@@ -18,6 +18,8 @@ import {
 } from './node-report.ts'
 import { isRecent } from './process-history.ts'
 import { sumOf } from './samples.ts'
+import type { StateRow } from './state-report.ts'
+import { sumTopics, type TopicRow } from './topic-report.ts'
 
 export interface SeenMember {
   readonly nodeId: string
@@ -61,6 +63,8 @@ export function mergeReports(
     nodes: Object.fromEntries(nodes),
     account: accountOf(input),
     applications: applicationsOf(input, answering),
+    topics: topicsOf(answering),
+    state: stateOf(answering),
     links: Object.fromEntries(answering.map(([nodeId, known]) => [nodeId, known.links])),
     slowest: slowestOf(input, answering),
     running: runningOf(answering),
@@ -167,6 +171,54 @@ function applicationsOf(
     return [name, row] as const
   })
   return Object.fromEntries(rows)
+}
+
+function topicsOf(answering: Answering): Readonly<Record<string, TopicRow>> {
+  const all = answering.flatMap(([nodeId, known]) =>
+    Object.entries(known.report?.topics ?? {}).map(([name, stats]) => ({
+      ...stats,
+      name,
+      nodeId,
+      publishedPerS: known.rateOf(({ topics }) => ownValue(topics, name)?.published),
+      receivedPerS: known.rateOf(({ topics }) => ownValue(topics, name)?.received),
+    })),
+  )
+  return mergeByName(all, (group) => ({
+    ...sumTopics(group),
+    nodes: group.filter(({ subscriptions }) => subscriptions > 0).map(({ nodeId }) => nodeId),
+    publishedPerS: sumOf(group, 'publishedPerS'),
+    receivedPerS: sumOf(group, 'receivedPerS'),
+  }))
+}
+
+function stateOf(answering: Answering): Readonly<Record<string, StateRow>> {
+  const all = answering.flatMap(([, known]) =>
+    Object.entries(known.report?.state ?? {}).map(([name, stats]) => ({
+      ...stats,
+      name,
+      usesPerS: known.rateOf(({ state }) => ownValue(state, name)?.uses),
+    })),
+  )
+  return mergeByName(all, (group) => ({
+    fullest: Math.max(...group.map(({ entries, entriesMax }) => entries / entriesMax)),
+    entries: sumOf(group, 'entries'),
+    waiting: sumOf(group, 'waiting'),
+    uses: sumOf(group, 'uses'),
+    usesPerS: sumOf(group, 'usesPerS'),
+    loads: sumOf(group, 'loads'),
+    evicted: sumOf(group, 'evicted'),
+    invalidated: sumOf(group, 'invalidated'),
+    received: sumOf(group, 'received'),
+    lost: sumOf(group, 'lost'),
+  }))
+}
+
+function mergeByName<Item extends { readonly name: string }, Row>(
+  items: readonly Item[],
+  merge: (group: readonly Item[]) => Row,
+): Readonly<Record<string, Row>> {
+  const groups = Map.groupBy(items, ({ name }) => name)
+  return Object.fromEntries([...groups].map(([name, group]) => [name, merge(group)]))
 }
 
 function slowestOf({ departed, atMs }: MergeInput, answering: Answering): readonly SlowRequest[] {

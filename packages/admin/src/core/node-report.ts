@@ -1,4 +1,6 @@
 import type { HealthProblem } from '@nodosum/kernel'
+import type { StateReport } from './state-report.ts'
+import type { TopicReport } from './topic-report.ts'
 
 /** The status that a node reports to its peers. Receivers ignore unknown fields. */
 export interface NodeReport {
@@ -26,6 +28,10 @@ export interface NodeReport {
   /** Upper bounds of each application's `latency` buckets. */
   readonly latencyBoundsMs: readonly number[]
   readonly applications: Readonly<Record<string, ApplicationReport>>
+  /** By `contract/topic`. Older versions do not report it. */
+  readonly topics?: Readonly<Record<string, TopicReport>> | undefined
+  /** State per key, by application. Older versions do not report it. */
+  readonly state?: Readonly<Record<string, StateReport>> | undefined
   /** The slowest requests that this node sent in the last 15 minutes, slowest first. */
   readonly slowest: readonly SlowRequest[]
 }

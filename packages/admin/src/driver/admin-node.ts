@@ -13,6 +13,7 @@ import {
 } from '../core/layer-stats.ts'
 import type { DeadLettersRequest } from '../core/peer-protocol.ts'
 import { escapeKeys, unescapeKeys } from '../core/reserved-keys.ts'
+import { type TopicSnapshots, topicReports } from '../core/topic-report.ts'
 import type { ApplicationSnapshot, Links, Messaging, Sessions } from '../layer-ports.ts'
 import type { AdminNode, DetailPart, NodeLocks, NodeStats, PendingRequests } from '../ports.ts'
 import { sendManualCall } from './manual-call.ts'
@@ -47,6 +48,10 @@ export interface AdminNodeDependencies
     NodeStats,
     'status' | 'checks' | 'version' | 'configurationHash' | 'certificateEndsAtMs'
   > & { readonly drainState: 'draining' | 'drained' | null; readonly links: Links }
+  /** The stats of topics. Default: none. */
+  topics?(): TopicSnapshots
+  /** The stats of state per key. Default: none. */
+  state?(): NodeStats['state']
   /** The response of `/debug/connections`. */
   connections(): unknown
   /** The response of `/debug/configuration`. It must contain no secrets. */
@@ -159,6 +164,8 @@ function readStats(node: AdminNodeDependencies): NodeStats {
     bufferedBytesMax: buffered.bytesMax,
     latencyBoundsMs,
     applications: applicationReports(applications),
+    topics: topicReports(node.topics?.() ?? {}),
+    state: node.state?.(),
     links: linkStats(links, sessions.snapshots(0)),
     slowest: slowestRequests(nodeId, applications, clock.wallMs() - clock.nowMs()),
   }

@@ -189,6 +189,8 @@ export class NodeRecorder {
       latencyBoundsMs: stats.latencyBoundsMs,
       applications: stats.applications,
       slowest: stats.slowest,
+      ...(stats.topics && { topics: stats.topics }),
+      ...(stats.state && { state: stats.state }),
     }
   }
 
@@ -228,7 +230,8 @@ export class NodeRecorder {
     const activity = this.#record(node, this.#lastSecond)
     if (this.#lastSecond % linksEveryS === 0) this.#links.note(this.#readStats(node).links)
     if (this.#pushes.isDue(activity)) {
-      this.replicator.push(node, this.#history({ ...this.#report(node), slowest: [] }, false))
+      const report = { ...this.#report(node), slowest: [], topics: {}, state: {} }
+      this.replicator.push(node, this.#history(report, false))
     }
     void this.replicator.repair(node)
   }

@@ -1,13 +1,15 @@
 import type { MetricsSnapshot } from '../ports.ts'
-import type { Metric, Sample } from './metric.ts'
+import type { Labels, Metric, Sample } from './metric.ts'
 
 const applicationsMax = 64
 const peersMax = 128
+const topicsMax = 128
 
 /** Cardinality limits of the labels that grow with the cluster and its applications. */
-export const labelValuesMax: Readonly<Record<'application' | 'peer', number>> = {
+export const labelValuesMax: Readonly<Record<'application' | 'peer' | 'topic', number>> = {
   application: applicationsMax,
   peer: peersMax,
+  topic: topicsMax,
 }
 
 /** The label value of merged series. It cannot clash, as application and node names have no parentheses. */
@@ -19,7 +21,13 @@ export class LabelLimits {
   /** The number of values that exceeded the cardinality limit and were merged, by label. */
   readonly overflowed: Readonly<Record<string, number>>
 
-  constructor({ applications = {}, connections, stored }: MetricsSnapshot) {
+  constructor({
+    applications = {},
+    connections,
+    stored,
+    topics = {},
+    state: states = {},
+  }: MetricsSnapshot) {
     const breakers = [
       ...(connections?.breakers ?? []),
       ...Object.values(applications).flatMap((application) => application.breakers),
@@ -32,8 +40,13 @@ export class LabelLimits {
     // A store can hold jobs of applications that this process has never used.
     const queued = (stored?.jobs ?? []).map(({ application }) => application)
     const values: Record<string, string[]> = {
-      application: [...new Set([...Object.keys(applications), ...queued])],
+      application: [
+        ...new Set([...Object.keys({ ...applications, ...topics, ...states }), ...queued]),
+      ],
       peer: [...new Set(shown.map(({ peer }) => peer))],
+      topic: Object.entries(topics).flatMap(([application, named]) =>
+        Object.keys(named).map((topic) => `${application}/${topic}`),
+      ),
     }
     const limited = Object.entries(labelValuesMax)
     this.#kept = new Map(
@@ -50,7 +63,7 @@ export class LabelLimits {
     const merged = new Map<string, Sample>()
     for (const { labels, value } of samples) {
       const limited = Object.fromEntries(
-        Object.entries(labels).map(([label, text]) => [label, this.#limited(label, text)]),
+        Object.entries(labels).map(([label, text]) => [label, this.#limited(label, text, labels)]),
       )
       const key = JSON.stringify(limited)
       const known = merged.get(key)
@@ -62,9 +75,11 @@ export class LabelLimits {
     return [...merged.values()]
   }
 
-  #limited(label: string, text: string): string {
+  #limited(label: string, text: string, { application }: Labels): string {
     const kept = this.#kept.get(label)
-    return kept === undefined || kept.has(text) ? text : overflowValue
+    // Topics are counted over all contracts, or the two limits would multiply.
+    const value = label === 'topic' ? `${application}/${text}` : text
+    return kept === undefined || kept.has(value) ? text : overflowValue
   }
 }
 

@@ -9,7 +9,9 @@ import { by, type Metric, type Reading, type Sample } from './metric.ts'
 import { processMetrics } from './process-metrics.ts'
 import { quorumMetrics } from './quorum-metrics.ts'
 import { relayMetrics } from './relay-metrics.ts'
+import { stateMetrics } from './state-metrics.ts'
 import { storeMetrics } from './store-metrics.ts'
+import { topicMetrics } from './topic-metrics.ts'
 
 /** All Nodosum metrics. */
 export const metricCatalog: readonly Metric[] = [
@@ -20,13 +22,15 @@ export const metricCatalog: readonly Metric[] = [
   ...membershipMetrics,
   ...storeMetrics,
   ...jobMetrics,
+  ...topicMetrics,
+  ...stateMetrics,
   ...auditMetrics,
   ...healthMetrics,
   ...processMetrics,
   {
     name: 'nodosum_label_values_overflowed',
     type: 'gauge',
-    help: "Applications and peers above their label's cardinality limit. Their series are merged as (other).",
+    help: "Applications, peers and topics above their label's cardinality limit. Their series are merged as (other).",
     labels: ['label'],
     samples: ({ snapshot }) => by('label', new LabelLimits(snapshot).overflowed),
   },
