@@ -127,6 +127,52 @@ describe('schedules and locks', () => {
   })
 })
 
+describe('topics and state per key', () => {
+  it('are hidden if the report has none, as from an older node', async () => {
+    await open(recordCluster('well', 3))
+    await page.locator('#applications').waitFor()
+    expect(await page.locator('#topics, #state').count()).toBe(0)
+  })
+
+  it('show gaps and losses, and long names as text on a phone', async () => {
+    const recording = recordCluster('well', 3)
+    const quiet = {
+      nodes: ['shop-1'],
+      subscriptions: 2,
+      published: 9,
+      publishedPerS: 12,
+      received: 9,
+      receivedPerS: 24,
+      dropped: 0,
+      handlerErrors: 0,
+      gaps: {},
+    }
+    const long = `chat/<i>${'x'.repeat(100)}`
+    const topics = { 'cache/changed': quiet, [long]: { ...quiet, gaps: { failed: 3 } } }
+    const carts = {
+      entries: 5,
+      fullest: 1,
+      waiting: 0,
+      uses: 9,
+      usesPerS: 1,
+      loads: 6,
+      evicted: 1,
+      invalidated: 0,
+      received: 0,
+      lost: 2,
+    }
+    await page.setViewportSize({ width: 390, height: 800 })
+    await open({ ...recording, report: { ...recording.report, topics, state: { carts } } })
+    await page.getByText(`Subscribers of ${long} may have missed messages.`).waitFor()
+    expect(await page.locator('#topics tbody tr').first().textContent()).toMatch(
+      /<i>x+2 on 1.node12.\/s.*3 failed/,
+    )
+    await page.getByText('evict old ones in carts. A handover lost entries of carts.').waitFor()
+    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390)
+    expect(await accessibilityViolations()).toEqual([])
+  })
+})
+
 describe('cluster states', () => {
   const titles: Readonly<Record<Scene, string>> = {
     well: 'All 6 nodes are healthy',

@@ -22,7 +22,7 @@ const profiles: Readonly<Record<string, () => Promise<Partial<NodeOptions>>>> = 
 }
 
 it.each(Object.entries(profiles))(
-  'a %s node starts without zod or another large library, and can still load zod after EMFILE',
+  'a %s node starts without topics, state, adapters, zod or another large library, and can still load zod after EMFILE',
   async (_, optionsOf) => {
     requirePrograms('prlimit')
     const { stdout } = await promisify(execFile)('prlimit', [
@@ -32,8 +32,11 @@ it.each(Object.entries(profiles))(
       join(import.meta.dirname, 'programs/loaded-libraries.ts'),
       JSON.stringify({ cluster, ...(await optionsOf()) }),
     ])
-    const { libraries, afterShortage } = JSON.parse(stdout)
+    const { libraries, modules, afterShortage } = JSON.parse(stdout)
     expect(libraries).toEqual(['cbor-x', 'opossum', 'p-queue'])
+    expect(modules).toContain('messaging/src/index.ts')
+    const optional = /^adapters\/|\/src\/(topics|state)\//
+    expect((modules as string[]).filter((path) => optional.test(path))).toEqual([])
     expect(afterShortage).toBe('ERR_NODOSUM_CONFIG_INVALID')
   },
 )

@@ -1,16 +1,18 @@
 /**
- * `loaded-libraries.ts <options as JSON>` starts a node, sends a request, and prints the libraries
+ * `loaded-libraries.ts <options as JSON>` starts a node, sends a request, and prints the libraries and modules
  * that were loaded. Then it passes an invalid option with and without free file descriptors.
  */
 import { closeSync, openSync } from 'node:fs'
 import { registerHooks } from 'node:module'
 
 const loaded = new Set<string>()
+const modules: string[] = []
 const hooks = registerHooks({
   load: (url, context, next) => {
     const [, name] = /^.*\/node_modules\/((?:@[^/]+\/)?[^/]+)\//.exec(url) ?? []
     // The QUIC binding's package differs by platform.
     if (name !== undefined && !name.startsWith('@matrixai/')) loaded.add(name)
+    if (name === undefined) modules.push(...(/(?<=\/packages\/)[^/]+\/src\/.*/.exec(url) ?? []))
     return next(url, context)
   },
 })
@@ -22,6 +24,8 @@ await node
   .application('echo')
   .onRequest((payload) => payload)
   .request(node.id, 'tea')
+node.metrics()
+node.health()
 await node.close()
 hooks.deregister()
 
@@ -40,4 +44,6 @@ try {
   errorCode()
 }
 for (const descriptor of descriptors) closeSync(descriptor)
-process.stdout.write(JSON.stringify({ libraries: [...loaded].sort(), afterShortage: errorCode() }))
+process.stdout.write(
+  JSON.stringify({ libraries: [...loaded].sort(), modules, afterShortage: errorCode() }),
+)
