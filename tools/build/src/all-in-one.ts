@@ -5,6 +5,7 @@
 import { cpSync, readdirSync, readFileSync } from 'node:fs'
 import { build, type Options } from 'tsup'
 import { buildPage } from '../../../apps/dashboard/src/build-page.ts'
+import { adapterEntries, adapterPeers } from './adapter-entries.ts'
 import { embeddedPage } from './embedded-page.ts'
 import { ownCommonJs, requiredBuiltins, thirdParties } from './third-parties.ts'
 
@@ -38,7 +39,9 @@ await build({
     state: 'packages/nodosum/src/state/index.ts',
     diagnosis: 'packages/nodosum/src/diagnosis/index.ts',
     testing: 'packages/nodosum/src/testing/index.ts',
+    ...adapterEntries,
   },
+  external: Object.keys(adapterPeers),
   dts: { compilerOptions: { paths: sourcePaths() } },
   clean: true,
 })

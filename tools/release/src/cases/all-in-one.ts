@@ -8,6 +8,7 @@ import type { Manager, Project } from '../project.ts'
 const program = `
 import { createRequire } from 'node:module'
 import { createNode } from 'nodosum'
+import { createAdapter } from 'nodosum/adapters/socket.io'
 import { diagnose } from 'nodosum/diagnosis'
 import { createTestCluster } from 'nodosum/testing'
 
@@ -16,6 +17,7 @@ if (!(await fetch(node.adminUrl + '/metrics')).ok) throw new Error('the admin po
 if (!(await fetch(node.adminUrl + '/page.js')).ok) throw new Error('the admin port serves no dashboard')
 const { promise: stored, resolve } = Promise.withResolvers()
 await node.application('jobs').onMessage(resolve).send(node.id, 'tea', { guarantee: 'at-least-once' })
+await createAdapter(node).ready
 const isSame = createRequire(import.meta.url)('nodosum').createNode === createNode
 console.log('members:', node.members().length, await stored, isSame, typeof createTestCluster, typeof diagnose)
 await node.close()
@@ -39,7 +41,7 @@ export function allInOneCases(
   }
   const fromGit = async (): Promise<Project> => {
     const project = newProject('git-url', 'npm')
-    await project.install(`nodosum@git+file://${workspace}`)
+    await project.install(`nodosum@git+file://${workspace}`, 'socket.io-adapter')
     await runs(project)
     return project
   }
@@ -49,7 +51,7 @@ export function allInOneCases(
     const tarball = `file:${join(workspace, printed.trim().split('\n').at(-1) ?? '')}`
     for (const manager of managers) {
       const project = newProject('tarball', manager)
-      await project.install(tarball)
+      await project.install(tarball, 'socket.io-adapter')
       await runs(project)
     }
   }

@@ -8,7 +8,11 @@ export function importCase(manifests: readonly Manifest[], project: Project): Ca
   return {
     name: 'every entry loads with import and require',
     run: async () => {
-      await project.install(...manifests.map(({ name }) => name))
+      // An adapter may import the library that it adapts, which is an optional peer.
+      const peers = manifests
+        .filter(({ name }) => name === '@nodosum/adapters')
+        .flatMap(({ peerDependenciesMeta = {} }) => Object.keys(peerDependenciesMeta))
+      await project.install(...manifests.map(({ name }) => name), ...peers)
       const entries = manifests.flatMap(({ name, exports }) =>
         Object.keys(exports ?? {}).map((entry) => name + entry.slice(1)),
       )

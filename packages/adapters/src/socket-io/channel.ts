@@ -1,0 +1,89 @@
+import { contract, type Node, NodosumError, topic } from 'nodosum'
+import { Reassembler } from './fragments.ts'
+import type { Message } from './messages.ts'
+import { decodeRecords, encodeRecord } from './records.ts'
+import type { Reporter } from './reporter.ts'
+import { everyServer, SendQueue } from './send-queue.ts'
+
+type Receiver = (message: Message, from: string) => void
+
+/**
+ * Carries messages between the servers of one name, on one topic. Replies use it too: they then stay in order
+ * with events, and reach a draining node, which rejects direct messages.
+ */
+export class Channel {
+  readonly ready: Promise<void>
+  /** Lists the other nodes with a server of this name. */
+  readonly peers: () => readonly string[]
+  readonly #reporter: Reporter
+  readonly #receiver: Receiver
+  readonly #queue: SendQueue
+  readonly #reassembler = new Reassembler()
+  readonly #report = (error: unknown): void => this.#reporter.error(error)
+  /** Set until the subscription is ready, and once the node has closed. */
+  #fixedRecipients: Promise<readonly string[]> | null
+
+  constructor(node: Node, name: string, reporter: Reporter, receiver: Receiver) {
+    this.#reporter = reporter
+    this.#receiver = receiver
+    const { events } = contract(name, { events: topic({ key: ['to'] }) })
+    this.peers = () => node.subscribers(events)
+    const subscribing = node.subscribe(
+      events,
+      {},
+      (fragment, { key, from }) => {
+        if (key.to === everyServer || key.to === node.id) this.#receive(fragment, from)
+      },
+      { onGap: (gap) => reporter.gap(gap) },
+    )
+    this.#fixedRecipients = subscribing.then(() => {
+      this.#fixedRecipients = null
+      return this.peers()
+    })
+    this.ready = this.#fixedRecipients.then(() => {})
+    this.#queue = new SendQueue(this.ready.catch(this.#report), (to, fragment) =>
+      node.publish(events, { to }, fragment, { includeSelf: false }),
+    )
+    node.on('member', ({ member: { nodeId, state } }) => {
+      if (state === 'failed' || state === 'left') this.#reassembler.forget(nodeId)
+    })
+    void node.closed.then(() => {
+      this.#fixedRecipients = Promise.reject(
+        new NodosumError('ERR_NODOSUM_SHUT_DOWN', 'this node is closed'),
+      )
+      this.#fixedRecipients.catch(() => {})
+    })
+  }
+
+  /** The nodes that receive a message sent now. Calls in the same synchronous run get the same result. */
+  recipients(): Promise<readonly string[]> {
+    return this.#fixedRecipients ?? Promise.resolve(this.peers())
+  }
+
+  /** Throws only if the message cannot be encoded. */
+  send(message: Message, options?: { to?: string; onFailure?: (error: unknown) => void }): void {
+    this.#queue.add(
+      options?.to ?? everyServer,
+      encodeRecord(message),
+      options?.onFailure ?? this.#report,
+    )
+  }
+
+  flushed(): Promise<void> {
+    return this.#queue.flushed()
+  }
+
+  #receive(fragment: unknown, from: string): void {
+    try {
+      const batch = this.#reassembler.add(from, fragment)
+      if (batch === null) return
+      for (const message of decodeRecords(batch) as Iterable<Message | { kind: 'gap' }>) {
+        if (message.kind === 'gap') this.#reporter.gap({ reason: 'missed', nodes: [from] })
+        else this.#receiver(message, from)
+      }
+    } catch (error) {
+      this.#reporter.error(error)
+      this.#reporter.gap({ reason: 'invalid', nodes: [from] })
+    }
+  }
+}

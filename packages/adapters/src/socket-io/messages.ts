@@ -1,0 +1,47 @@
+/** The messages between Socket.IO servers. Releases share them during a rolling upgrade, so only add to them. */
+import type { BroadcastFlags, BroadcastOptions, Room } from 'socket.io-adapter'
+
+/** The sockets that a command applies to. */
+export interface Selection {
+  readonly rooms: Room[]
+  readonly except: Room[]
+  readonly flags: BroadcastFlags
+}
+
+export interface Packet {
+  readonly type: number
+  readonly data: unknown[]
+  /** Set by `Adapter.broadcastWithAck`. */
+  readonly id?: number
+}
+
+/** Goes to all servers. With a `requestId`, each of them replies. */
+export type Command = { readonly nsp: string; readonly requestId?: string } & (
+  | { readonly kind: 'broadcast'; readonly to: Selection; readonly packet: Packet }
+  | { readonly kind: 'join' | 'leave'; readonly to: Selection; readonly rooms: Room[] }
+  | { readonly kind: 'disconnect'; readonly to: Selection; readonly close: boolean }
+  | { readonly kind: 'fetch'; readonly to: Selection }
+  | { readonly kind: 'server-event'; readonly args: unknown[] }
+)
+
+/**
+ * `result` has the sockets, or the server's acknowledgement. For a broadcast, `clients` has the number of `ack`
+ * replies that follow. `absent` means that the server lacks the namespace.
+ */
+export type Reply =
+  | { readonly kind: 'result' | 'ack'; readonly value: unknown }
+  | { readonly kind: 'clients'; readonly count: number }
+  | { readonly kind: 'absent' }
+  | { readonly kind: 'error'; readonly reason: string }
+
+export type Message =
+  | Command
+  | { readonly kind: 'reply'; readonly requestId: string; readonly reply: Reply }
+
+export function toSelection({ rooms, except, flags = {} }: BroadcastOptions): Selection {
+  return { rooms: [...rooms], except: [...(except ?? [])], flags }
+}
+
+export function fromSelection({ rooms, except, flags }: Selection): BroadcastOptions {
+  return { rooms: new Set(rooms), except: new Set(except), flags }
+}

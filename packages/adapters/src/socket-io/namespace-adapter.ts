@@ -1,0 +1,216 @@
+import { isNodosumError, NodosumError } from 'nodosum'
+import { Adapter, type BroadcastOptions, type Room } from 'socket.io-adapter'
+import type { ClusterServer, CommandHandler } from './cluster-server.ts'
+import { type Command, fromSelection, type Packet, type Reply, toSelection } from './messages.ts'
+
+/** The default of Socket.IO's own cluster adapters. */
+const requestTimeoutMs = 5_000
+
+/** The parts of Socket.IO's `Namespace` that adapters use. */
+export interface Namespace {
+  readonly name: string
+  readonly server: { readonly opts: { readonly connectionStateRecovery?: unknown } }
+  readonly sockets: ReadonlyMap<string, { readonly acks: Map<number | undefined, unknown> }>
+  _onServerSideEmit(args: unknown[]): void
+}
+
+interface SocketDetails {
+  readonly id: string
+  readonly handshake: object
+  readonly rooms: Iterable<Room>
+  readonly data: unknown
+}
+
+/**
+ * Applies each operation to the local sockets, and sends it to the other servers.
+ *
+ * It does not extend `ClusterAdapter`, which swallows publish errors, counts replies without knowing who owes
+ * them, and serves local clients asynchronously, so that `socket.emit` overtakes an earlier `io.emit`.
+ */
+export class NamespaceAdapter extends Adapter implements CommandHandler {
+  declare readonly nsp: Namespace
+  readonly #server: ClusterServer
+
+  constructor(namespace: Namespace, server: ClusterServer) {
+    super(namespace)
+    if (namespace.server.opts.connectionStateRecovery) {
+      const message =
+        'connectionStateRecovery is not supported, because events are not stored; remove it, and reload state when a client connects'
+      throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
+    }
+    this.#server = server
+    server.add(this)
+  }
+
+  override close(): Promise<void> {
+    this.#server.remove(this)
+    return this.#server.channel.flushed()
+  }
+
+  /** Never rejects, because Socket.IO would leave that unhandled. */
+  override serverCount(): Promise<number> {
+    return this.#server.channel.recipients().then(
+      (nodes) => nodes.length + 1,
+      // Matches no number of replies, so an acknowledged broadcast cannot succeed.
+      () => Number.NaN,
+    )
+  }
+
+  override broadcast(packet: Packet, options: BroadcastOptions): void {
+    this.#send(options, { kind: 'broadcast', nsp: this.nsp.name, to: toSelection(options), packet })
+    this.#broadcastLocally(packet, options)
+  }
+
+  override broadcastWithAck(
+    packet: Packet,
+    options: BroadcastOptions,
+    onClientCount: (count: number) => void,
+    onAck: (value: unknown) => void,
+  ): void {
+    if (options.flags?.local) {
+      // Socket.IO waits for a count from every server, even for a local broadcast.
+      void this.serverCount().then((count) => {
+        for (let other = 1; other < count; other += 1) onClientCount(0)
+      })
+    } else {
+      const to = toSelection(options)
+      const command: Command = { kind: 'broadcast', nsp: this.nsp.name, to, packet }
+      const replied = this.#request(command, options, (reply) => {
+        if (reply.kind === 'ack') onAck(reply.value)
+        else onClientCount(reply.kind === 'clients' ? reply.count : 0)
+      })
+      replied.catch((error: unknown) => {
+        // Socket.IO reports every failure as a timeout, so other causes go to onError.
+        if (!isNodosumError(error, 'ERR_NODOSUM_REQUEST_TIMEOUT'))
+          this.#server.reporter.error(error)
+      })
+    }
+    super.broadcastWithAck(packet, options, onClientCount, onAck)
+  }
+
+  override addSockets(options: BroadcastOptions, rooms: Room[]): void {
+    this.#send(options, { kind: 'join', nsp: this.nsp.name, to: toSelection(options), rooms })
+    super.addSockets(options, rooms)
+  }
+
+  override delSockets(options: BroadcastOptions, rooms: Room[]): void {
+    this.#send(options, { kind: 'leave', nsp: this.nsp.name, to: toSelection(options), rooms })
+    super.delSockets(options, rooms)
+  }
+
+  override disconnectSockets(options: BroadcastOptions, close: boolean): void {
+    this.#send(options, { kind: 'disconnect', nsp: this.nsp.name, to: toSelection(options), close })
+    super.disconnectSockets(options, close)
+  }
+
+  override async fetchSockets(options: BroadcastOptions): Promise<SocketDetails[]> {
+    const local: Promise<SocketDetails[]> = super.fetchSockets(options)
+    if (options.flags?.local) return local
+    const remote: SocketDetails[][] = []
+    const command: Command = { kind: 'fetch', nsp: this.nsp.name, to: toSelection(options) }
+    await this.#request(command, options, (reply) => {
+      if (reply.kind === 'result') remote.push(reply.value as SocketDetails[])
+    })
+    return (await local).concat(...remote)
+  }
+
+  /** Serves the deprecated `allSockets()`. */
+  override async sockets(rooms: Set<Room>): Promise<Set<string>> {
+    return new Set((await this.fetchSockets({ rooms })).map(({ id }) => id))
+  }
+
+  override serverSideEmit(args: unknown[]): void {
+    const callback = args.at(-1)
+    if (typeof callback !== 'function') {
+      this.#send({}, { kind: 'server-event', nsp: this.nsp.name, args })
+      return
+    }
+    const values: unknown[] = []
+    const command: Command = { kind: 'server-event', nsp: this.nsp.name, args: args.slice(0, -1) }
+    this.#request(command, {}, (reply) => {
+      if (reply.kind === 'result') values.push(reply.value)
+    }).then(
+      () => callback(null, values),
+      (error: unknown) => callback(error, values),
+    )
+  }
+
+  handle(command: Command, reply: (reply: Reply) => void): void {
+    switch (command.kind) {
+      case 'broadcast': {
+        const options = fromSelection(command.to)
+        if (command.requestId === undefined) this.#broadcastLocally(command.packet, options)
+        else this.#forwardAcks(command.packet, options, reply)
+        break
+      }
+      case 'join':
+        super.addSockets(fromSelection(command.to), command.rooms)
+        break
+      case 'leave':
+        super.delSockets(fromSelection(command.to), command.rooms)
+        break
+      case 'disconnect':
+        super.disconnectSockets(fromSelection(command.to), command.close)
+        break
+      case 'fetch':
+        void super.fetchSockets(fromSelection(command.to)).then((sockets) => {
+          reply({ kind: 'result', value: sockets.map(toDetails) })
+        })
+        break
+      case 'server-event': {
+        const { args, requestId } = command
+        const acknowledge = (value: unknown): void => reply({ kind: 'result', value })
+        this.nsp._onServerSideEmit(requestId === undefined ? args : [...args, acknowledge])
+        break
+      }
+      default:
+        throw new NodosumError(
+          'ERR_NODOSUM_VERSION_INCOMPATIBLE',
+          'unknown Socket.IO command; upgrade @nodosum/adapters on this node',
+        )
+    }
+  }
+
+  #send({ flags }: Partial<BroadcastOptions>, command: Command): void {
+    if (!flags?.local) this.#server.channel.send(command)
+  }
+
+  #request(
+    command: Command,
+    { flags }: Partial<BroadcastOptions>,
+    onReply: (reply: Reply) => void,
+  ): Promise<void> {
+    return this.#server.requests.send(command, flags?.timeout ?? requestTimeoutMs, onReply)
+  }
+
+  /** The base class encodes a packet even if it has no recipient, which is usual for small rooms. */
+  #broadcastLocally(packet: Packet, options: BroadcastOptions): void {
+    let hasRecipient = options.rooms.size === 0 && this.sids.size > 0
+    for (const room of options.rooms) hasRecipient ||= this.rooms.has(room)
+    if (hasRecipient) super.broadcast(packet, options)
+  }
+
+  #forwardAcks(packet: Packet, options: BroadcastOptions, reply: (reply: Reply) => void): void {
+    let owed = 0
+    // Socket.IO removes the callbacks of silent clients only on the emitting server.
+    const cleanup = setTimeout(() => {
+      for (const socket of this.nsp.sockets.values()) socket.acks.delete(packet.id)
+    }, options.flags?.timeout ?? requestTimeoutMs).unref()
+    const forward = (change: number, message: Reply): void => {
+      owed += change
+      if (owed === 0) clearTimeout(cleanup)
+      reply(message)
+    }
+    super.broadcastWithAck(
+      packet,
+      options,
+      (count) => forward(count, { kind: 'clients', count }),
+      (value) => forward(-1, { kind: 'ack', value }),
+    )
+  }
+}
+
+function toDetails({ id, handshake, rooms, data }: SocketDetails): SocketDetails {
+  // express-session adds its store to the handshake, and that has cycles.
+  return { id, handshake: { ...handshake, sessionStore: undefined }, rooms: [...rooms], data }
+}

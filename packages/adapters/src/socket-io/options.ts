@@ -1,0 +1,38 @@
+import { type Gap, NodosumError } from 'nodosum'
+
+/** Options of the Socket.IO adapter. */
+export interface SocketIoOptions {
+  /**
+   * Servers with the same name share their rooms. It is also the contract id in access rules and metrics.
+   * Default: `socket-io`.
+   */
+  readonly name?: string | undefined
+  /** Called when this node's clients may have missed events from other nodes. Default: a process warning. */
+  readonly onGap?: ((gap: Gap) => unknown) | undefined
+  /**
+   * Called when events could not be published, or one from another node could not be handled. Errors with
+   * the same code are merged into one call a second. Default: a process warning.
+   */
+  readonly onError?: ((error: Error) => unknown) | undefined
+}
+
+const optionTypes = new Map([
+  ['name', 'string'],
+  ['onGap', 'function'],
+  ['onError', 'function'],
+])
+
+export function checkOptions(options: SocketIoOptions): void {
+  if (typeof options !== 'object' || options === null) throw invalid('options must be an object')
+  for (const [name, value] of Object.entries(options)) {
+    const type = optionTypes.get(name)
+    if (type === undefined) {
+      throw invalid(`unknown option "${name}"; use ${[...optionTypes.keys()].join(', ')}`)
+    }
+    if (value !== undefined && typeof value !== type) throw invalid(`${name} must be a ${type}`)
+  }
+}
+
+function invalid(reason: string): NodosumError {
+  return new NodosumError('ERR_NODOSUM_CONFIG_INVALID', `createAdapter: ${reason}`)
+}

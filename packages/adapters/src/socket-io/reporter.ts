@@ -1,0 +1,53 @@
+import { type Gap, isNodosumError } from 'nodosum'
+import type { SocketIoOptions } from './options.ts'
+
+const mergeMs = 1_000
+
+/** Reports gaps and errors to the application's listeners, or else as process warnings. */
+export class Reporter {
+  listeners: SocketIoOptions
+  /** The error codes that were reported within `mergeMs`, each with its latest deferred report. */
+  readonly #recent = new Map<string, (() => unknown) | null>()
+
+  constructor(listeners: SocketIoOptions) {
+    this.listeners = listeners
+  }
+
+  gap(gap: Gap): void {
+    const { onGap = warnOfGap } = this.listeners
+    call(() => onGap(gap))
+  }
+
+  error(thrown: unknown): void {
+    const error = thrown instanceof Error ? thrown : new Error(String(thrown))
+    const { onError = warn } = this.listeners
+    this.#merge(isNodosumError(error) ? error.code : 'other', () => onError(error))
+  }
+
+  /** Without this, a listener that emits would fail in the same way, and be called in an endless loop. */
+  #merge(code: string, report: () => unknown): void {
+    if (this.#recent.has(code)) {
+      this.#recent.set(code, report)
+      return
+    }
+    this.#recent.set(code, null)
+    setTimeout(() => {
+      const latest = this.#recent.get(code)
+      this.#recent.delete(code)
+      if (latest) this.#merge(code, latest)
+    }, mergeMs).unref()
+    call(report)
+  }
+}
+
+function call(listener: () => unknown): void {
+  new Promise((resolve) => resolve(listener())).catch(warn)
+}
+
+function warnOfGap({ reason, nodes }: Gap): void {
+  warn(`clients may have missed events (${reason}: ${nodes.join(', ')}); handle this with onGap`)
+}
+
+function warn(problem: unknown): void {
+  process.emitWarning(`Socket.IO adapter: ${String(problem)}`, 'NodosumWarning')
+}

@@ -1,0 +1,32 @@
+import { createServer } from 'node:http'
+import type { Gap } from 'nodosum'
+import { Server } from 'socket.io'
+import { createAdapter } from '../../src/socket-io.ts'
+import { joinCluster, serve } from './cluster-member.ts'
+
+const node = await joinCluster()
+const server = createServer()
+const gaps: Gap[] = []
+const errors: string[] = []
+const adapter = createAdapter(node, {
+  onGap: (gap) => gaps.push(gap),
+  onError: (error) => errors.push(String(error)),
+})
+// Clients stay connected however long the test pauses this process.
+const io = new Server(server, { adapter, pingInterval: 600_000 })
+io.on('connection', (socket) => {
+  socket.on('say', (value) => io.emit('event', value))
+  socket.on('disconnect', () => io.emit('left', socket.handshake.auth.name))
+})
+await adapter.ready
+await serve(node, server, {
+  gaps: () => gaps,
+  errors: () => errors,
+  emit: (value: unknown) => io.emit('event', value),
+  serverCount: () => io.sockets.adapter.serverCount(),
+  who: async () => (await io.timeout(60_000).emitWithAck('who')).sort(),
+  names: async (timeoutMs = 60_000) => {
+    const sockets = await io.timeout(timeoutMs).fetchSockets()
+    return sockets.map(({ handshake }) => String(handshake.auth.name)).sort()
+  },
+})
