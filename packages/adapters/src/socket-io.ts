@@ -1,9 +1,10 @@
 /** The Socket.IO adapter: `io.adapter(createAdapter(node))`. */
 import { type Node, NodosumError } from 'nodosum'
 import type { Adapter } from 'socket.io-adapter'
+import { checkOptions } from './check-options.ts'
 import { ClusterServer } from './socket-io/cluster-server.ts'
 import { type Namespace, NamespaceAdapter } from './socket-io/namespace-adapter.ts'
-import { checkOptions, type SocketIoOptions } from './socket-io/options.ts'
+import type { SocketIoOptions } from './socket-io/options.ts'
 
 export type { SocketIoOptions }
 
@@ -30,7 +31,7 @@ export function createAdapter(node: Node, options: SocketIoOptions = {}): Socket
     const message = 'createAdapter(node) takes a node: pass the result of await createNode(…)'
     throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
   }
-  checkOptions(options)
+  checkOptions('createAdapter', options)
   const { name = 'socket-io' } = options
   const byName = servers.get(node) ?? new Map<string, ClusterServer>()
   const server = byName.get(name) ?? new ClusterServer(node, name, options)

@@ -1,8 +1,8 @@
 import { contract, type Node, NodosumError, topic } from 'nodosum'
+import type { Reporter } from '../reporter.ts'
 import { Reassembler } from './fragments.ts'
 import type { Message } from './messages.ts'
 import { decodeRecords, encodeRecord } from './records.ts'
-import type { Reporter } from './reporter.ts'
 import { everyServer, SendQueue } from './send-queue.ts'
 
 type Receiver = (message: Message, from: string) => void

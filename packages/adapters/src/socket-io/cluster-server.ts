@@ -1,8 +1,8 @@
 import { type Node, NodosumError } from 'nodosum'
+import { Reporter } from '../reporter.ts'
 import { Channel } from './channel.ts'
 import type { Command, Message, Reply } from './messages.ts'
 import type { SocketIoOptions } from './options.ts'
-import { Reporter } from './reporter.ts'
 import { Requests } from './requests.ts'
 
 /** Runs the commands of other servers in one namespace. */
@@ -21,7 +21,7 @@ export class ClusterServer {
 
   constructor(node: Node, name: string, options: SocketIoOptions) {
     this.#name = name
-    this.reporter = new Reporter(options)
+    this.reporter = new Reporter('Socket.IO', options)
     this.channel = new Channel(node, name, this.reporter, (message, from) =>
       this.#receive(message, from),
     )

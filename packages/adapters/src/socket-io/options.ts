@@ -1,4 +1,4 @@
-import { type Gap, NodosumError } from 'nodosum'
+import type { Gap } from 'nodosum'
 
 /** Options of the Socket.IO adapter. */
 export interface SocketIoOptions {
@@ -14,25 +14,4 @@ export interface SocketIoOptions {
    * the same code are merged into one call a second. Default: a process warning.
    */
   readonly onError?: ((error: Error) => unknown) | undefined
-}
-
-const optionTypes = new Map([
-  ['name', 'string'],
-  ['onGap', 'function'],
-  ['onError', 'function'],
-])
-
-export function checkOptions(options: SocketIoOptions): void {
-  if (typeof options !== 'object' || options === null) throw invalid('options must be an object')
-  for (const [name, value] of Object.entries(options)) {
-    const type = optionTypes.get(name)
-    if (type === undefined) {
-      throw invalid(`unknown option "${name}"; use ${[...optionTypes.keys()].join(', ')}`)
-    }
-    if (value !== undefined && typeof value !== type) throw invalid(`${name} must be a ${type}`)
-  }
-}
-
-function invalid(reason: string): NodosumError {
-  return new NodosumError('ERR_NODOSUM_CONFIG_INVALID', `createAdapter: ${reason}`)
 }

@@ -44,6 +44,7 @@ export function connectAdmin(node: RunningNode, layers: Layers): AdminNode {
     gossipKeys: node.gossipKeys,
     changeVoters: (nodeIds) => node.changeVoters(nodeIds),
     recoverVoters: (nodeIds) => node.recoverVoters(nodeIds),
+    topics: () => messaging.topics.snapshot(),
     state: () => layers.states.stats(),
     connections: () => network.pool.snapshot(),
     configuration: () => ({ ...node.configuration, options: redactedConfig(node.config) }),

@@ -1,15 +1,21 @@
 import { type Gap, isNodosumError } from 'nodosum'
-import type { SocketIoOptions } from './options.ts'
+
+interface Listeners {
+  readonly onGap?: ((gap: Gap) => unknown) | undefined
+  readonly onError?: ((error: Error) => unknown) | undefined
+}
 
 const mergeMs = 1_000
 
 /** Reports gaps and errors to the application's listeners, or else as process warnings. */
 export class Reporter {
-  listeners: SocketIoOptions
+  listeners: Listeners
+  readonly #library: string
   /** The error codes that were reported within `mergeMs`, each with its latest deferred report. */
   readonly #recent = new Map<string, (() => unknown) | null>()
 
-  constructor(listeners: SocketIoOptions) {
+  constructor(library: string, listeners: Listeners) {
+    this.#library = library
     this.listeners = listeners
   }
 
@@ -49,5 +55,5 @@ function warnOfGap({ reason, nodes }: Gap): void {
 }
 
 function warn(problem: unknown): void {
-  process.emitWarning(`Socket.IO adapter: ${String(problem)}`, 'NodosumWarning')
+  process.emitWarning(`${this.#library} adapter: ${String(problem)}`, 'NodosumWarning')
 }

@@ -1,0 +1,135 @@
+import { contract, type ErrorCode, type Gap, type Node, NodosumError, topic } from 'nodosum'
+import { checkOptions } from '../check-options.ts'
+import { Reporter } from '../reporter.ts'
+import type { GraphqlOptions } from './options.ts'
+import { decodePayload, encodePayload } from './payload.ts'
+
+export interface Listener {
+  /** @param size the length of the encoded payload */
+  push(payload: unknown, size: number): void
+  /** Ends the subscription. Missing for a plain callback, which cannot receive an error. */
+  fail?(error: Error): void
+}
+
+/**
+ * One topic subscription, shared by all GraphQL subscriptions of an adapter. Neither library waits for a
+ * subscription to be confirmed, so this one is confirmed in advance, and adding a listener is synchronous.
+ */
+export class EventBus {
+  readonly reporter: Reporter
+  readonly #node: Node
+  readonly #topic: ReturnType<typeof eventTopic>
+  readonly #hasOnGap: boolean
+  readonly #listeners = new Map<string, Set<Listener>>()
+  readonly #closed = new AbortController()
+
+  private constructor(node: Node, options: GraphqlOptions) {
+    this.reporter = new Reporter('GraphQL', options)
+    this.#node = node
+    this.#topic = eventTopic(options.name ?? 'graphql')
+    this.#hasOnGap = options.onGap !== undefined
+  }
+
+  /** @param caller the public function, for error messages */
+  static async open(caller: string, node: Node, options: GraphqlOptions): Promise<EventBus> {
+    if (typeof node?.subscribe !== 'function') {
+      throw new NodosumError(
+        'ERR_NODOSUM_CONFIG_INVALID',
+        `${caller}: pass the result of await createNode()`,
+      )
+    }
+    checkOptions(caller, options)
+    const bus = new EventBus(node, options)
+    await node.subscribe(
+      bus.#topic,
+      {},
+      (text, { key, from }) => bus.#deliver(key.trigger, text as string, from),
+      {
+        onGap: (gap) => bus.#reportGap(gap),
+        signal: bus.#closed.signal,
+      },
+    )
+    void node.closed.then(() => bus.close())
+    return bus
+  }
+
+  /** Throws synchronously where it can, because Yoga cannot pass a rejection to its caller. */
+  publish(trigger: string, payload: unknown): Promise<void> {
+    this.#closed.signal.throwIfAborted()
+    return this.#node.publish(this.#topic, { trigger }, encodePayload(payload))
+  }
+
+  add(trigger: string, listener: Listener): void {
+    this.#closed.signal.throwIfAborted()
+    this.#listeners.set(
+      trigger,
+      (this.#listeners.get(trigger) ?? new Set<Listener>()).add(listener),
+    )
+  }
+
+  remove(trigger: string, listener: Listener): void {
+    const listeners = this.#listeners.get(trigger)
+    listeners?.delete(listener)
+    if (listeners?.size === 0) this.#listeners.delete(trigger)
+  }
+
+  /** Runs an application's callback, and reports its error. */
+  async runCallback(callback: () => unknown): Promise<void> {
+    try {
+      await callback()
+    } catch (error) {
+      this.reporter.error(error)
+    }
+  }
+
+  close(): void {
+    const error = clientError('ERR_NODOSUM_SHUT_DOWN', 'the GraphQL pub/sub is closed')
+    this.#closed.abort(error)
+    for (const listener of this.#allListeners()) listener.fail?.(error)
+    this.#listeners.clear()
+  }
+
+  #deliver(trigger: string, text: string, from: string): void {
+    // A copy, because a callback may subscribe again.
+    const listeners = [...(this.#listeners.get(trigger) ?? [])]
+    if (listeners.length === 0) return
+    let payload: unknown
+    try {
+      payload = decodePayload(text)
+    } catch {
+      this.#reportGap({ reason: 'invalid', nodes: [from] }, listeners)
+      return
+    }
+    for (const listener of listeners) listener.push(payload, text.length)
+  }
+
+  #reportGap(gap: Gap, listeners: readonly Listener[] = this.#allListeners()): void {
+    if (!this.#hasOnGap) {
+      const error = gapError(gap.reason)
+      for (const listener of listeners) listener.fail?.(error)
+      // Only callbacks need the warning: all others have received the error.
+      if (listeners.every((listener) => listener.fail !== undefined)) return
+    }
+    void this.runCallback(() => this.reporter.gap(gap))
+  }
+
+  #allListeners(): Listener[] {
+    return [...this.#listeners.values()].flatMap((listeners) => [...listeners])
+  }
+}
+
+function eventTopic(name: string) {
+  return contract(name, { event: topic({ key: ['trigger'] }) }).event
+}
+
+export function gapError(reason: string): NodosumError {
+  return clientError(
+    'ERR_NODOSUM_TOPIC_GAP',
+    `events may be missing (${reason}); subscribe and query again`,
+  )
+}
+
+/** GraphQL sends the message and `extensions` to clients, so they name no nodes. */
+function clientError(code: ErrorCode, message: string): NodosumError {
+  return Object.assign(new NodosumError(code, message), { extensions: { code } })
+}

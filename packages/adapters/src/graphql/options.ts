@@ -1,0 +1,20 @@
+import type { Gap } from 'nodosum'
+
+/** Options of the GraphQL adapters. */
+export interface GraphqlOptions {
+  /**
+   * Adapters with the same name share their events. It is also the contract id in access rules and metrics.
+   * Default: `graphql`.
+   */
+  readonly name?: string | undefined
+  /**
+   * Called when this node may have missed events; subscriptions then stay open. Default: they end with
+   * `ERR_NODOSUM_TOPIC_GAP`, so that their clients subscribe and query again.
+   */
+  readonly onGap?: ((gap: Gap) => unknown) | undefined
+  /**
+   * Called for errors that have no caller: a failed publish in Yoga, or a callback that throws. Default: a
+   * process warning.
+   */
+  readonly onError?: ((error: Error) => unknown) | undefined
+}
