@@ -1,6 +1,7 @@
 /** `npm run simulate`: runs single layers or the whole stack on simulated time; see `--help`. */
 import { machine } from '../save-record.ts'
 import { reportBugSearch } from './bug-search.ts'
+import { churnBugs } from './churn/churn-bugs.ts'
 import { type Command, parseCommandLine, UsageError, usage } from './command-line.ts'
 import { formatGates, measureGates } from './gates.ts'
 import { formatBugSearch, searchPlantedBugs } from './planted-bugs.ts'
@@ -76,7 +77,9 @@ async function bugs({
   const missedInStack = await reportBugSearch('messaging and the facade', stackBugs, brief, tell)
   const missedInStored = await reportBugSearch('stored messages', storedBugs, brief, tell)
   const missedInRouting = await reportBugSearch('routing', routingBugs, brief, tell)
-  const missedElsewhere = missedInSessions + missedInStack + missedInStored + missedInRouting
+  const missedInChurn = await reportBugSearch('topics and state', churnBugs, brief, tell)
+  const missedElsewhere =
+    missedInChurn + missedInSessions + missedInStack + missedInStored + missedInRouting
   return missed + missedElsewhere === 0 ? 0 : exitCodes.violation
 }
 

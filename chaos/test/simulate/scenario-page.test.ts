@@ -23,10 +23,12 @@ describe('the scenarios page', () => {
   it('lists exactly the existing scenarios', () => {
     const named = [...ours.matchAll(/`([a-z0-9-]+)`/g)].map(([, name = '']) => name)
     const ofMembership = named.filter(
-      (name) => !/^(stack|stored)-/.test(name) && name !== 'undelivered',
+      (name) => !/^(stack|stored|topics|state)-/.test(name) && name !== 'undelivered',
     )
     expect([...new Set(ofMembership)].sort()).toEqual([...scenarios.keys()].sort())
-    const ofNodes = [...page.matchAll(/^\| `((?:stack|stored)-[a-z]+)`/gm)].map(([, name]) => name)
+    const ofNodes = [...page.matchAll(/^\| `((?:stack|stored|topics|state)-[a-z]+)`/gm)].map(
+      ([, name]) => name,
+    )
     expect(ofNodes).toEqual([...wholeScenarios.keys()])
     const ofRouting = [...page.matchAll(/^\| `(routing[a-z-]*)`/gm)].map(([, name]) => name)
     expect(ofRouting).toEqual([...routingScenarios.keys()])

@@ -1,3 +1,4 @@
+import { churnScenarios, runChurn } from '../churn/churn-scenarios.ts'
 import { simulateStored } from '../stored/simulate-stored.ts'
 import { storedScenarios } from '../stored/stored-scenarios.ts'
 import { runStack } from './run-stack.ts'
@@ -25,6 +26,13 @@ const allScenarios: readonly WholeScenario[] = [
       name: scenario.name,
       summary: scenario.summary,
       run: (...given) => simulateStored(scenario, ...given),
+    }),
+  ),
+  ...churnScenarios.map(
+    ({ name, summary }): WholeScenario => ({
+      name,
+      summary,
+      run: (...given) => runChurn(name, ...given),
     }),
   ),
 ]

@@ -66,6 +66,11 @@ export class MemoryNetwork {
     }
   }
 
+  cut(from: string, to: string): void {
+    this.packets.cut(from, to)
+    this.mesh.cut(from, to)
+  }
+
   heal(): void {
     this.packets.heal()
     this.mesh.heal()

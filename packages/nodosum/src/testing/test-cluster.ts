@@ -171,7 +171,12 @@ export class TestCluster implements AsyncDisposable {
     this.#groups = groups
   }
 
-  /** Ends the partition. */
+  /** Blocks traffic in one direction, until `heal` or `partition`. `converge` does not allow for it. */
+  cut(from: string, to: string): void {
+    this.#network.cut(this.#member(from).address, this.#member(to).address)
+  }
+
+  /** Ends the partition and all cuts. */
   heal(): void {
     this.#network.heal()
     this.#groups = []

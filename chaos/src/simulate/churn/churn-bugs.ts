@@ -1,0 +1,143 @@
+import { everyNth, type PlantedBug, replaced } from '@nodosum/testkit'
+import { Claims } from '../../../../packages/messaging/src/state/claims.ts'
+import { EntryTable } from '../../../../packages/messaging/src/state/entry-table.ts'
+import { Handover } from '../../../../packages/messaging/src/state/handover.ts'
+import { Feeds } from '../../../../packages/messaging/src/topics/feeds.ts'
+import { HandlerSubscription } from '../../../../packages/messaging/src/topics/handler-subscription.ts'
+import { KeyIndex } from '../../../../packages/messaging/src/topics/key-index.ts'
+import type { Delivery } from '../../../../packages/messaging/src/topics/subscription.ts'
+import type { BugSearch } from '../bug-search.ts'
+import type { StackResult } from '../stack/run-to-completion.ts'
+import { runChurn } from './churn-scenarios.ts'
+
+interface ChurnBug extends PlantedBug {
+  /** The invariant that must detect the bug. */
+  readonly breaks: string
+  readonly place: readonly [scenario: string, seed: number]
+}
+
+export const plantedChurnBugs: readonly ChurnBug[] = [
+  {
+    name: 'delivers-twice',
+    says: 'A subscription receives each message twice.',
+    breaks: 'a message arrives once',
+    place: ['topics-orderly', 1],
+    plant: () => deliverInstead((delivery) => [delivery, delivery]),
+  },
+  {
+    name: 'swaps-messages',
+    says: 'A subscription receives each pair of messages in reverse order.',
+    breaks: "messages arrive in the publisher's order",
+    place: ['topics-orderly', 1],
+    plant: () => {
+      const held = new Map<object, Delivery>()
+      return deliverInstead((delivery, subscription) => {
+        const earlier = held.get(subscription)
+        if (held.delete(subscription)) return [delivery, earlier as Delivery]
+        held.set(subscription, delivery)
+        return []
+      })
+    },
+  },
+  {
+    name: 'drops-silently',
+    says: 'One delivery in fifty is dropped without a gap.',
+    breaks: 'a message arrives, or a gap is reported afterwards',
+    place: ['topics-orderly', 1],
+    plant: () => {
+      const isDropped = everyNth(50)
+      return deliverInstead((delivery) => (isDropped() ? [] : [delivery]))
+    },
+  },
+  {
+    name: 'ignores-keys',
+    says: 'Every subscription of a topic matches every key.',
+    breaks: 'only matching messages arrive',
+    place: ['topics-orderly', 1],
+    plant: () => replaced(KeyIndex.prototype, 'match', () => KeyIndex.prototype.all),
+  },
+  {
+    name: 'never-signs-off',
+    says: 'A closing node does not tell its subscribers that they have all of its messages.',
+    breaks: 'restarts and broken connections cause no gap',
+    place: ['topics-orderly', 1],
+    plant: () => replaced(Feeds.prototype, 'isSettled', () => () => false),
+  },
+  {
+    name: 'reports-gaps-too-early',
+    says: 'A gap is reported when a publisher fails, but not for what it publishes until it is back.',
+    breaks: 'a message arrives, or a gap is reported afterwards',
+    place: ['topics-swarm', 1],
+    plant: () =>
+      replaced(HandlerSubscription.prototype, 'notify', (right) => {
+        return function notify(this: HandlerSubscription, gap) {
+          if (gap.reason === 'failed') right.call(this, gap)
+        }
+      }),
+  },
+  {
+    name: 'forgets-who-returns',
+    says: 'A publisher sends nothing to a subscriber that it has once declared failed.',
+    breaks: 'delivery resumes after the faults',
+    place: ['topics-swarm', 1],
+    plant: () =>
+      replaced(Feeds.prototype, 'presenceChanged', (right) => {
+        return function presenceChanged(this: Feeds, peer) {
+          if (peer.state !== 'present')
+            Object.defineProperty(peer, 'topics', { get: () => new Map(), set: () => undefined })
+          right.call(this, peer)
+        }
+      }),
+  },
+  {
+    name: 'takes-busy-keys',
+    says: 'A new owner uses a key while a call on the former owner is still running.',
+    breaks: 'one call at a time per key',
+    place: ['state-database', 1],
+    plant: () =>
+      replaced(Handover.prototype, 'give', (right) => {
+        return function give(this: Handover, ...given) {
+          return { ...right.apply(this, given), busy: [] }
+        }
+      }),
+  },
+  {
+    name: 'drops-the-handover',
+    says: 'A new owner discards the values that it receives.',
+    breaks: 'no confirmed update is lost',
+    place: ['state-handover', 1],
+    plant: () => replaced(Handover.prototype, 'take', () => async () => undefined),
+  },
+  {
+    name: 'keeps-stale-copies',
+    says: 'A node keeps its entries when their keys move, or when it was away.',
+    breaks: 'no owner resumes from a stale copy',
+    place: ['state-swarm', 1],
+    plant: () => replaced(EntryTable.prototype, 'invalidate', () => () => undefined),
+  },
+  {
+    name: 'never-claims',
+    says: 'A node never takes the keys that it owns from its peers.',
+    breaks: 'every key is served after the faults',
+    place: ['state-handover', 1],
+    plant: () => replaced(Claims.prototype, 'ensure', () => () => undefined),
+  },
+]
+
+export const churnBugs: BugSearch<StackResult> = {
+  bugs: plantedChurnBugs,
+  places: Object.fromEntries(plantedChurnBugs.map(({ name, place }) => [name, place])),
+  elsewhere: 'topics-swarm',
+  seedsMax: 50,
+  run: runChurn,
+}
+
+function deliverInstead(
+  change: (delivery: Delivery, subscription: object) => Delivery[],
+): () => void {
+  return replaced(HandlerSubscription.prototype, 'deliver', (right) => {
+    return function deliver(this: HandlerSubscription, delivery) {
+      for (const one of change(delivery, this)) right.call(this, one)
+    }
+  })
+}

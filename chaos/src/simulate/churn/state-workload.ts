@@ -1,0 +1,112 @@
+import { contract, isNodosumError, type Node, ownerOf, request } from 'nodosum'
+import { keyedState } from 'nodosum/state'
+import type { TestCluster, TestNodeOptions } from 'nodosum/testing'
+import { z } from 'zod'
+import type { ChurnProcess } from './churn-process.ts'
+import type { RunLog } from './run-log.ts'
+import { type Copy, StateChecker } from './state-checker.ts'
+import { remainingProblem, type Workload } from './workload.ts'
+
+const lists = contract('lists', { append: request({ input: z.string(), output: z.number() }) })
+const copySchema = z.object({ loadedAt: z.number(), updates: z.array(z.number()) })
+const keys = Array.from({ length: 12 }, (_, index) => `k${index}`)
+
+interface StateSettings {
+  readonly writesThrough: boolean
+  readonly handsOver: boolean
+  readonly entriesMax?: number
+  /** Whether the scenario's faults allow no confirmed update to be lost. */
+  readonly isLossless: boolean
+}
+
+/** Every node appends to a few lists at their owners, with slow loads and slow read-modify-write calls. */
+export class StateWorkload implements Workload {
+  readonly #log: RunLog
+  readonly #settings: StateSettings
+  readonly #checker: StateChecker
+  readonly #database = new Map<string, readonly number[]>()
+  #pending = 0
+
+  constructor(log: RunLog, settings: StateSettings) {
+    this.#log = log
+    this.#settings = settings
+    this.#checker = new StateChecker(log, settings.isLossless)
+    log.record('runs', JSON.stringify(settings))
+  }
+
+  options(process: ChurnProcess): TestNodeOptions {
+    const { handsOver, entriesMax = keys.length } = this.#settings
+    const state = keyedState<Copy>({
+      load: (key) => this.#load(process, key),
+      entriesMax,
+      ...(handsOver && { handover: copySchema }),
+    })
+    const implementation = lists.implement(
+      {
+        append: (key, context) =>
+          state.use(context, key, ({ value }) => this.#update(process, key, value)),
+      },
+      { state },
+    )
+    return { applications: [implementation] }
+  }
+
+  step(process: ChurnProcess, node: Node): void {
+    const key = process.random.pick(keys) as string
+    for (let left = process.random.integer(1, 2); left > 0; left -= 1) void this.#append(node, key)
+  }
+
+  async audit(cluster: TestCluster, running: readonly ChurnProcess[]): Promise<void> {
+    const unserved = new Set(keys)
+    const node = cluster.node((running[0] as ChurnProcess).id)
+    const problem = await remainingProblem(cluster, () => {
+      if (this.#pending > 0) return `${this.#pending} calls are pending`
+      for (const key of unserved) {
+        void this.#append(node, key).then((isConfirmed) => isConfirmed && unserved.delete(key))
+      }
+      return unserved.size > 0 ? `calls fail for ${[...unserved].join(', ')}` : null
+    })
+    if (problem !== null) this.#log.violated('every key is served after the faults', problem)
+  }
+
+  async #append(node: Node, key: string): Promise<boolean> {
+    this.#pending += 1
+    try {
+      this.#checker.confirmed(key, await node.request(lists.append, key, { to: ownerOf(key) }))
+      return true
+    } catch (error) {
+      if (!isNodosumError(error)) throw error
+      this.#log.record(
+        `told ${error.code.replace('ERR_NODOSUM_', '')}`,
+        `${key} from ${node.id}: ${error.message}`,
+      )
+      return false
+    } finally {
+      this.#pending -= 1
+    }
+  }
+
+  #load(process: ChurnProcess, key: string): Copy | Promise<Copy> {
+    const loadedAt = this.#log.record('loads', `${key} on ${process.name}`)
+    const copy = { loadedAt, updates: [...(this.#database.get(key) ?? [])] }
+    return afterLatency(process, () => copy)
+  }
+
+  #update(process: ChurnProcess, key: string, copy: Copy): number | Promise<number> {
+    if (process.isKilled) return 0
+    const update = this.#checker.started(process, key, copy)
+    return afterLatency(process, () => {
+      copy.updates.push(update.id)
+      if (this.#settings.writesThrough && !process.isKilled)
+        this.#database.set(key, [...copy.updates])
+      update.isRunning = false
+      return update.id
+    })
+  }
+}
+
+/** Runs `finish` synchronously, soon, or late enough for ownership to move meanwhile. */
+function afterLatency<Value>(process: ChurnProcess, finish: () => Value): Value | Promise<Value> {
+  const maxMs = process.random.pick([0, 0, 0, 20, 20, 20, 20, 600]) as number
+  return maxMs === 0 ? finish() : process.wait(process.random.integer(1, maxMs)).then(finish)
+}

@@ -1,0 +1,174 @@
+import { contract, isNodosumError, type Node, topic } from 'nodosum'
+import type { TestCluster, TestNodeOptions } from 'nodosum/testing'
+import { z } from 'zod'
+import type { ChurnProcess } from './churn-process.ts'
+import type { RunLog } from './run-log.ts'
+import { type Publication, TopicChecker } from './topic-checker.ts'
+import { remainingProblem, type Workload } from './workload.ts'
+
+const payload = z.object({ id: z.number(), padding: z.instanceof(Uint8Array).optional() })
+const roomTopic = () => topic({ key: ['tenant', 'room'], payload })
+const chat = contract('chat', { said: roomTopic(), typed: roomTopic() })
+const cache = contract('cache', { changed: roomTopic() })
+const topics = { said: chat.said, typed: chat.typed, changed: cache.changed }
+type TopicName = keyof typeof topics
+const topicNames = Object.keys(topics) as TopicName[]
+/** `*` is ordinary text in a key. */
+const keyParts = ['a', '*']
+const padding = new Uint8Array(30_000)
+
+interface TopicSettings {
+  /** Whether the scenario's faults allow no gap. */
+  readonly isOrderly: boolean
+  /** Small buffers and large messages, so that an outage overflows the publisher's queue. */
+  readonly overflows: boolean
+  /** Lanes and sessions expire within seconds. */
+  readonly expiresEarly: boolean
+}
+
+interface Client {
+  /** Steps before the first call: a node loads topics on first use, maybe long after it has joined. */
+  idleSteps: number
+  readonly subscribes: boolean
+  hasSubscribed: boolean
+  readonly closers: (() => void)[]
+}
+
+/** Nodes publish bursts in two contracts, while they open and close subscriptions. */
+export class TopicWorkload implements Workload {
+  readonly #log: RunLog
+  readonly #settings: TopicSettings
+  readonly #checker: TopicChecker
+  readonly #clients = new Map<ChurnProcess, Client>()
+  readonly #pending = new Set<{ readonly process: ChurnProcess; readonly call: string }>()
+
+  constructor(log: RunLog, settings: TopicSettings) {
+    this.#log = log
+    this.#settings = settings
+    this.#checker = new TopicChecker(log, settings.isOrderly)
+    log.record('runs', JSON.stringify(settings))
+  }
+
+  options(process: ChurnProcess): TestNodeOptions {
+    this.#clients.set(process, {
+      idleSteps: process.random.pick([0, 0, 0, 20]) as number,
+      subscribes: process.random.integer(0, 4) > 0,
+      hasSubscribed: false,
+      closers: [],
+    })
+    const { overflows, expiresEarly } = this.#settings
+    const streams = {
+      ...(overflows && { laneBufferBytesMax: 131_072, laneWindowBytes: 65_536 }),
+      ...(expiresEarly && { retentionMs: 1_000, laneIdleMs: 100 }),
+    }
+    return { layers: { streams } }
+  }
+
+  step(process: ChurnProcess, node: Node): void {
+    const client = this.#clients.get(process) as Client
+    if (client.idleSteps-- > 0) return
+    const { random } = process
+    const drawTopic = () => random.pick(topicNames) as TopicName
+    if (client.subscribes && !client.hasSubscribed) {
+      // This one stays open. In the other contract, the node's interest comes and goes.
+      client.hasSubscribed = true
+      void this.#subscribe(process, node, 'said', {})
+    }
+    if (random.integer(0, 9) === 0) for (const close of client.closers.splice(0, 2)) close()
+    if (client.subscribes && random.integer(0, 6) === 0) {
+      const parts = Object.entries(drawKey(process)).filter(() => random.integer(0, 2) === 0)
+      void this.#subscribe(process, node, drawTopic(), Object.fromEntries(parts), client.closers)
+    }
+    for (let left = random.integer(0, 3); left > 0; left -= 1) {
+      this.#publish(
+        process,
+        node,
+        drawTopic(),
+        this.#settings.overflows && random.integer(0, 2) === 0,
+      )
+    }
+  }
+
+  async audit(cluster: TestCluster, running: readonly ChurnProcess[]): Promise<void> {
+    const eventually = async (invariant: string, problem: () => string | null): Promise<void> => {
+      const remaining = this.#log.hasFailed ? null : await remainingProblem(cluster, problem)
+      if (remaining !== null) this.#log.violated(invariant, remaining)
+    }
+    await eventually('every call settles', () => {
+      const pending = [...this.#pending].find(({ process }) => !process.isKilled)
+      return pending === undefined ? null : `${pending.call} on ${pending.process.name}`
+    })
+    const deliveryOrGap = 'a message arrives, or a gap is reported afterwards'
+    await eventually(deliveryOrGap, () => this.#checker.unaccounted())
+    // Gaps alone would satisfy the guarantee, so messages must also flow again.
+    let probes: Publication[] = []
+    let nextProbeMs = 0
+    await eventually('delivery resumes after the faults', () => {
+      if (probes.length > 0 && this.#checker.undelivered(probes) === null) return null
+      if (cluster.nowMs() >= nextProbeMs) {
+        nextProbeMs = cluster.nowMs() + 7_000
+        probes = running.flatMap((process) =>
+          topicNames.map((name) => this.#publish(process, cluster.node(process.id), name, false)),
+        )
+      }
+      return this.#checker.undelivered(probes)
+    })
+    await eventually(deliveryOrGap, () => this.#checker.unaccounted())
+  }
+
+  async #subscribe(
+    process: ChurnProcess,
+    node: Node,
+    name: TopicName,
+    key: Record<string, string>,
+    closers: (() => void)[] = [],
+  ): Promise<void> {
+    const checker = this.#checker
+    const subscriber = checker.subscribing(process, { topic: name, key })
+    await this.#attempt(process, 'subscribe', async () => {
+      const subscription = await node.subscribe(
+        topics[name],
+        key,
+        ({ id }, { from }) => checker.delivered(subscriber, id, from),
+        { onGap: ({ reason, nodes }) => checker.gap(subscriber, reason, nodes) },
+      )
+      checker.subscribed(subscriber)
+      closers.push(() => {
+        subscription.close()
+        checker.closed(subscriber)
+      })
+    })
+  }
+
+  #publish(process: ChurnProcess, node: Node, name: TopicName, isLarge: boolean): Publication {
+    const key = drawKey(process)
+    const includeSelf = process.random.integer(0, 4) > 0
+    const publication = this.#checker.publishing(process, { topic: name, key }, includeSelf)
+    const message = { id: publication.id, ...(isLarge && { padding }) }
+    const publish = () => node.publish(topics[name], key, message, { includeSelf })
+    void this.#attempt(process, 'publish', publish).then((isAccepted) => {
+      if (!process.isKilled) publication.outcome = isAccepted ? 'accepted' : 'rejected'
+    })
+    return publication
+  }
+
+  async #attempt(process: ChurnProcess, call: string, run: () => Promise<void>): Promise<boolean> {
+    const pending = { process, call }
+    this.#pending.add(pending)
+    try {
+      await run()
+      return true
+    } catch (error) {
+      if (process.isUp || !isNodosumError(error, 'ERR_NODOSUM_SHUT_DOWN')) {
+        this.#log.violated('only closing fails a call', `${call} on ${process.name}: ${error}`)
+      }
+      return false
+    } finally {
+      this.#pending.delete(pending)
+    }
+  }
+}
+
+function drawKey({ random }: ChurnProcess): { tenant: string; room: string } {
+  return { tenant: random.pick(keyParts) as string, room: random.pick(keyParts) as string }
+}
