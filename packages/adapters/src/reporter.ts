@@ -20,13 +20,13 @@ export class Reporter {
   }
 
   gap(gap: Gap): void {
-    const { onGap = warnOfGap } = this.listeners
-    call(() => onGap(gap))
+    const { onGap = () => this.#warnOfGap(gap) } = this.listeners
+    this.#call(() => onGap(gap))
   }
 
   error(thrown: unknown): void {
     const error = thrown instanceof Error ? thrown : new Error(String(thrown))
-    const { onError = warn } = this.listeners
+    const { onError = () => this.#warn(error) } = this.listeners
     this.#merge(isNodosumError(error) ? error.code : 'other', () => onError(error))
   }
 
@@ -42,18 +42,20 @@ export class Reporter {
       this.#recent.delete(code)
       if (latest) this.#merge(code, latest)
     }, mergeMs).unref()
-    call(report)
+    this.#call(report)
   }
-}
 
-function call(listener: () => unknown): void {
-  new Promise((resolve) => resolve(listener())).catch(warn)
-}
+  #call(listener: () => unknown): void {
+    new Promise((resolve) => resolve(listener())).catch((error: unknown) => this.#warn(error))
+  }
 
-function warnOfGap({ reason, nodes }: Gap): void {
-  warn(`clients may have missed events (${reason}: ${nodes.join(', ')}); handle this with onGap`)
-}
+  #warnOfGap({ reason, nodes }: Gap): void {
+    this.#warn(
+      `clients may have missed events (${reason}: ${nodes.join(', ')}); handle this with onGap`,
+    )
+  }
 
-function warn(problem: unknown): void {
-  process.emitWarning(`${this.#library} adapter: ${String(problem)}`, 'NodosumWarning')
+  #warn(problem: unknown): void {
+    process.emitWarning(`${this.#library} adapter: ${String(problem)}`, 'NodosumWarning')
+  }
 }
