@@ -7,7 +7,7 @@ import {
 } from '@opentelemetry/sdk-trace-node'
 import { afterEach, expect, it } from 'vitest'
 import { z } from 'zod'
-import { contract, type Implementation, message, request, streaming } from '../src/index.ts'
+import { contract, type Implementation, message, request, streaming, topic } from '../src/index.ts'
 import { createTestCluster } from '../src/testing/index.ts'
 
 const text = z.string()
@@ -227,4 +227,26 @@ it('baggage that is too long for a header loses only its last entries', async ()
   const options = { to: 'c', confirm: 'handled' } as const
   await nodes.run(context.with(long, () => nodes.node('a').send(stock.sold, 'tea', options)))
   expect(seen[0]?.customer).toHaveLength(400)
+})
+
+it('a topic handler continues the trace of its publisher', async () => {
+  register()
+  const { changed } = contract('prices', { changed: topic({}) })
+  await using nodes = await cluster(['a', 'b'])
+  const customers: unknown[] = []
+  await nodes.run(
+    nodes
+      .node('b')
+      .subscribe(changed, {}, () =>
+        customers.push(propagation.getActiveBaggage()?.getEntry('customer')?.value),
+      ),
+  )
+  await nodes.run(inSpan('web', () => nodes.node('a').publish(changed, {}, 1)))
+  await nodes.advance(100)
+  expect(customers).toEqual(['ada'])
+  expect(exporter.getFinishedSpans().map(({ kind }) => kind)).toEqual([
+    SpanKind.PRODUCER,
+    SpanKind.INTERNAL,
+    SpanKind.CONSUMER,
+  ])
 })

@@ -25,11 +25,13 @@ export class LazyTopics {
   /** Memory held by the calls that wait for the code. While there are any, new calls queue behind them. */
   #waitingBytes = 0
   #isClosed = false
+  /** False once the node has left or closed without having used topics. */
+  #mayStart = true
 
   constructor(deps: TopicDependencies) {
     this.#deps = deps
     deps.channel.application.onRequest((status, context) =>
-      this.#call(0, (service) => service.exchange.respond(status, context)),
+      this.#call(0, (service) => service.respond(status, context)),
     )
   }
 
@@ -51,12 +53,8 @@ export class LazyTopics {
     }
   }) as TopicCalls['publish']
 
-  readonly subscribe = (async (
-    topic: TopicMethod,
-    key: object,
-    handler: unknown,
-    options: unknown,
-  ) => {
+  /** Not readonly, because the test cluster wraps it to record deliveries. */
+  subscribe = (async (topic: TopicMethod, key: object, handler: unknown, options: unknown) => {
     checkContractCall('subscribe', topic, undefined)
     if (this.#isClosed) throw closed()
     const copy = copiedKey(key)
@@ -104,10 +102,12 @@ export class LazyTopics {
     this.#isClosed = true
     if (this.service !== null || this.#waitingBytes > 0)
       await this.#call(0, (service) => service.leave())
+    else this.#mayStart = false
   }
 
   close(): void {
     this.#isClosed = true
+    this.#mayStart = false
     this.service?.close()
   }
 
@@ -134,9 +134,7 @@ export class LazyTopics {
   }
 
   #start(): TopicService {
-    const { links, environment } = this.#deps
-    const problem = links.problem(environment.self)
-    if (problem !== null) throw problem
+    if (!this.#mayStart) throw closed()
     this.service = inRootContext(() => new (Service as typeof TopicService)(this.#deps))
     return this.service
   }

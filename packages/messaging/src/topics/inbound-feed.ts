@@ -99,7 +99,7 @@ export class InboundFeed {
 
   #createOrigin({ handlers }: Topic): Origin {
     const origin = originOf(this.#channel.session, this.#lane, handlers, this.#environment)
-    this.#origin = { ...origin, application: handlers.application, lane: 'topics' }
+    this.#origin = { ...origin, application: handlers.application, lane: this.#lane.application }
     return this.#origin
   }
 

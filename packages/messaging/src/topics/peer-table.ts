@@ -11,6 +11,7 @@ const unlistedMs = 10_000
 
 /** The delay before a `failed` gap is repeated. It doubles each time. */
 const firstReminderMs = 15_000
+const reminderMaxMs = 3_600_000
 
 /** A port that refuses connections this soon after a failure is the same event, not a second gap. */
 const sameFailureMs = 10
@@ -164,7 +165,7 @@ export class PeerTable {
     peer.reminder = this.#deps.scheduler.after(delayMs, () => {
       this.refresh()
       if (peer.state !== 'cutOff' || !peer.mayPublish) return
-      this.#remind(peer, 2 * delayMs)
+      this.#remind(peer, Math.min(2 * delayMs, reminderMaxMs))
       this.#events.gap('failed', peer)
     })
   }

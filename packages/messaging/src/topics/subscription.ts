@@ -65,8 +65,12 @@ export abstract class BaseSubscription implements Subscription {
     return this.#owner
   }
 
+  get isBehind(): boolean {
+    return this.#backlogBytes >= backlogBytesMin
+  }
+
   get isFull(): boolean {
-    if (this.#backlogBytes < backlogBytesMin) return false
+    if (!this.isBehind) return false
     const { bytes, maxBytes } = this.#owner.budget
     return this.#backlog >= backlogMax || this.#backlogBytes >= backlogBytesMax || bytes >= maxBytes
   }

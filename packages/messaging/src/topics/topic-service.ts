@@ -1,6 +1,7 @@
 import { type HealthCheck, NodosumError, type TableSizes } from '@nodosum/kernel'
 import type { TopicMethod } from '../contracts/method.ts'
 import type { IncomingLane } from '../ports.ts'
+import type { MessageContext } from '../receive/handler-context.ts'
 import type { Environment } from '../service/environment.ts'
 import { invalid } from '../service/failure.ts'
 import type { PeerChannel } from '../session/peer-channel.ts'
@@ -13,7 +14,7 @@ import { StatusExchange } from './status-exchange.ts'
 import { Subscriber } from './subscriber.ts'
 import { topicHealth } from './topic-health.ts'
 import { TopicTable } from './topic-table.ts'
-import { topicId } from './topic-wire.ts'
+import { type Status, topicId } from './topic-wire.ts'
 
 const leavePollMs = 5
 
@@ -50,6 +51,12 @@ export class TopicService {
     this.publisher = new Publisher(environment, this.topics, this.exchange, this.feeds)
     this.subscriber = new Subscriber(environment, this.topics, this.exchange)
     this.peers.refresh()
+  }
+
+  /** A closed node cannot sign off any more, so it must not confirm a subscription. */
+  respond(status: unknown, context: MessageContext): Status {
+    if (this.#isClosed) throw closed()
+    return this.exchange.respond(status, context)
   }
 
   receiver(channel: PeerChannel, lane: IncomingLane): InboundFeed {

@@ -1,3 +1,4 @@
+import { toOwnedPayload } from '@nodosum/kernel/codec'
 import type { ValidationResult } from '../adapters/standard-schema.ts'
 import type { BroadcastBudget } from '../broadcast/broadcast-budget.ts'
 import type { TopicMethod } from '../contracts/method.ts'
@@ -84,7 +85,12 @@ export class TopicSubscriptions implements SubscriptionOwner {
       const key: Record<string, string> = {}
       for (let at = 0; at < values.length; at++)
         key[method.key[at] as string] = values[at] as string
-      const validation = this.#validate(method, arrival)
+      // A view in a backlog would keep the whole network chunk alive, which no limit counts.
+      const isBehind = matches.some((subscription) => subscription.isBehind)
+      const bytes = isBehind
+        ? toOwnedPayload({ bytes: arrival.bytes, cbor: false }).bytes
+        : arrival.bytes
+      const validation = this.#validate(method, bytes, arrival.cbor)
       if (!(validation instanceof Promise)) this.#deliver(validation, key, arrival, matches)
       else
         pending = Promise.all([
@@ -110,7 +116,8 @@ export class TopicSubscriptions implements SubscriptionOwner {
 
   #validate(
     method: TopicMethod,
-    { bytes, cbor }: Arrival,
+    bytes: Uint8Array,
+    cbor: boolean,
   ): ValidationResult | Promise<ValidationResult> {
     const { codec, waits } = this.environment
     try {

@@ -83,7 +83,10 @@ export class DeliveryBook {
 
   account(): DeliveryAccount {
     const sends = this.#requireComplete(this.#sends).filter(({ kind }) => kind === 'message')
-    const deliveries = this.#deliveries.filter(({ kind }) => kind === 'message')
+    // A topic message may reach any number of handlers, and its loss is reported as a gap.
+    const deliveries = this.#deliveries.filter(
+      ({ kind, lane }) => kind === 'message' && lane !== 'nodosum.topics',
+    )
     const isDelivered = new Set(deliveries.map(({ messageId }) => messageId))
     const reported = this.#undelivered.filter(({ messageId }) => !isDelivered.has(messageId))
     const arrived = new Tally()
