@@ -205,6 +205,9 @@ importers:
       '@matrixai/quic':
         specifier: 2.0.9
         version: 2.0.9
+      '@nodosum/adapters':
+        specifier: workspace:^
+        version: link:../packages/adapters
       '@nodosum/kernel':
         specifier: workspace:^
         version: link:../packages/kernel
@@ -241,6 +244,12 @@ importers:
       pg:
         specifier: 8.23.1
         version: 8.23.1
+      socket.io:
+        specifier: 4.8.4
+        version: 4.8.4(supports-color@7.2.0)
+      socket.io-client:
+        specifier: 4.8.4
+        version: 4.8.4(supports-color@7.2.0)
       zod:
         specifier: 4.6.7
         version: 4.6.7

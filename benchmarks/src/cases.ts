@@ -30,6 +30,7 @@ export interface Case {
     | 'connections/s'
     | 'streams/s'
     | 'KiB'
+    | 'MiB'
     | 'µs'
   readonly work: Work
 }
@@ -198,6 +199,18 @@ export const jobCases: readonly Case[] = Object.entries(jobSubjects).flatMap(
   },
 )
 
+const web: Readonly<Record<string, Measure>> = {
+  publish: { unit: 'msg/s', work: { kind: 'web', load: 'publish', ms: roundMs } },
+  'socket-io': { unit: 'msg/s', work: { kind: 'web', load: 'socket-io', ms: roundMs } },
+  'rate-limit': { unit: 'req/s', work: { kind: 'web', load: 'rate-limit', ms: roundMs } },
+}
+const subscriptions: Measure = { unit: 'MiB', work: { kind: 'subscriptions', count: 100_000 } }
+
+export const redisCases: readonly Case[] = [
+  ...casesOf('nodosum', { ...web, subscriptions }),
+  ...casesOf('redis-tls', web, { isPeer: true }),
+]
+
 /** Products that are measured only with durable messages. */
 const storePeers = ['jetstream', 'jetstream-synced']
 
@@ -231,6 +244,7 @@ export const cases: readonly Case[] = [
   ...storePeers.flatMap((peer) => casesOf(peer, stored, { isPeer: true })),
   ...casesOf('etcd', locks, { isPeer: true }),
   ...jobCases,
+  ...redisCases,
 ]
 
 /** The cases in the chart and the table of loopback results. */
@@ -258,7 +272,7 @@ export function serverOf(subject: string): Server | null {
   const database = jobSubjects[subject]?.server
   if (database === 'postgres' || subject.startsWith('postgres-'))
     return { command: postgresProgram('initdb'), debian: 'postgresql' }
-  if (subject === 'redis' || database === 'redis')
+  if (subject.startsWith('redis') || database === 'redis')
     return { command: 'redis-server', debian: 'redis-server' }
   return subject === 'etcd' ? { command: 'etcd', debian: 'etcd-server' } : null
 }
@@ -305,6 +319,7 @@ const comparisons: Readonly<Record<string, readonly string[]>> = {
     'jetstream-synced',
     'store',
   ],
+  nodosum: ['redis-tls'],
   sqlite: ['bullmq'],
   postgres: ['bullmq', 'graphile-worker-bulk', 'postgres-rows'],
   'auto-mtu1500': ['h2-mtu1500', 'nats-tls-mtu1500'],
@@ -333,7 +348,7 @@ export function comparedWith(name: string): string[] {
 }
 
 function worksOf(subject: string): string[] {
-  return Object.keys({ ...ours, ...overLink, ...messages, ...stored, ...locks, jobs }).map(
+  return Object.keys({ ...ours, ...overLink, ...messages, ...stored, ...locks, ...web, jobs }).map(
     (work) => `${subject}-${work}`,
   )
 }
@@ -345,7 +360,8 @@ export function scaled(work: Work, share: number): Work {
 
 /** Shrinks a workload for a smoke test. */
 export function brief(work: Work): Work {
-  if (work.kind === 'own') return { ...work, count: Math.ceil(work.count / 50) }
+  if (work.kind === 'own' || work.kind === 'subscriptions')
+    return { ...work, count: Math.ceil(work.count / 50) }
   if (work.kind === 'idle') return { ...work, ms: 20, peers: 1 }
   return 'ms' in work ? { ...work, ms: Math.min(work.ms, roundMs) / 20 } : work
 }

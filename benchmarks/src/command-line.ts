@@ -10,18 +10,19 @@ Runs every case by default, each in separate processes on this machine.
   --headline         Only the cases at MTU 1,500, and those of the goals for messaging, idling and start-up.
   --table            Only the cases of the loopback table in benchmarks/README.md.
   --jobs             Only the job queues: Nodosum on both stores, BullMQ, graphile-worker and pg-boss.
+  --redis            Only topics, Socket.IO and rate limits, beside Redis with TLS. With --case, only that one.
   --capacity         Only the cases behind \`nodosum capacity\`; updates its constants. With --case,
                      only that one is replaced.
   --judge            Checks the goals, and fails when a floor is missed. Alone, it runs the cases of all goals.
   --peers none       Omits other products.
   --baseline COMMIT  Also measures the packages of an earlier commit. The goals default to ${goalBaseline}.
-  --rounds N         Measured rounds; the median is reported. Default: 5, at most 3 for large clusters, 7 with --jobs,
-                     and up to 40 short ones with --judge or --headline.
+  --rounds N         Measured rounds; the median is reported. Default: 5, at most 3 for large clusters, 7 with --jobs
+                     or --redis, and up to 40 short ones with --judge or --headline.
   --brief            Smoke test: only checks that every case runs.
   --built            Uses the existing build of the packages.
   --profile          Adds a round that profiles the Node.js processes, into .nodosum/profiles.
   --json             Prints the results as JSON.
-  --save             With --headline, --table or --jobs: writes benchmarks/results and the pages that show them.
+  --save             With --headline, --table, --jobs or --redis: writes benchmarks/results and the pages that show them.
 `
 
 export interface Flags {
@@ -29,6 +30,7 @@ export interface Flags {
   readonly headline: boolean
   readonly table: boolean
   readonly jobs: boolean
+  readonly redis: boolean
   readonly capacity: boolean
   readonly judge: boolean
   readonly peers: 'all' | 'none'
@@ -51,6 +53,7 @@ export function flagsOf(args: readonly string[]): Flags {
       headline: { type: 'boolean', default: false },
       table: { type: 'boolean', default: false },
       jobs: { type: 'boolean', default: false },
+      redis: { type: 'boolean', default: false },
       capacity: { type: 'boolean', default: false },
       judge: { type: 'boolean', default: false },
       peers: { type: 'string', default: 'all' },
@@ -69,9 +72,12 @@ export function flagsOf(args: readonly string[]): Flags {
   if (rounds !== undefined && (!Number.isInteger(rounds) || rounds < 1)) {
     throw new Error('--rounds must be at least 1')
   }
-  const tables = [values.headline, values.table, values.jobs].filter(Boolean)
+  const tables = [values.headline, values.table, values.jobs, values.redis].filter(Boolean)
   if (values.save && (values.brief || tables.length !== 1)) {
-    throw new Error('--save needs one of --headline, --table and --jobs, without --brief')
+    throw new Error('--save needs one of --headline, --table, --jobs and --redis, without --brief')
+  }
+  if (values.save && values.redis && values.case.length > 0) {
+    throw new Error('--redis --save replaces the whole table, so it cannot be combined with --case')
   }
   if (peers !== 'all' && peers !== 'none') throw new Error('--peers must be all or none')
   return { ...values, rounds, peers }

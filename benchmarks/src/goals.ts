@@ -191,7 +191,37 @@ export const goals: readonly Goal[] = [
     aim: 1,
     isDurable: true,
   },
+  {
+    title: 'publish to two subscribers ÷ Redis pub/sub',
+    of: 'nodosum-publish',
+    to: 'redis-tls-publish',
+    atLeast: 2,
+    aim: 10,
+  },
+  {
+    title: 'Socket.IO events ÷ @socket.io/redis-adapter',
+    of: 'nodosum-socket-io',
+    to: 'redis-tls-socket-io',
+    atLeast: 0.9,
+    aim: 1.5,
+  },
+  {
+    title: 'rate-limit increments ÷ rate-limit-redis',
+    of: 'nodosum-rate-limit',
+    to: 'redis-tls-rate-limit',
+    atLeast: 0.5,
+    aim: 1,
+  },
+  { title: 'MiB retained by 100,000 subscriptions', of: 'nodosum-subscriptions', atMost: 70 },
 ]
+
+export function isHeadlineGoal(goal: Goal): boolean {
+  return goal.isDurable !== true && !isRedisGoal(goal)
+}
+
+export function isRedisGoal({ of }: Goal): boolean {
+  return of.startsWith('nodosum-')
+}
 
 export function isJobGoal({ of }: Goal): boolean {
   return of.endsWith('-jobs')

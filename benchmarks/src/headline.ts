@@ -1,6 +1,6 @@
 /** Renders the results of `--headline`: the link with an MTU of 1,500, idle nodes, start-up and the goals. */
 import { goalTable } from './goal-table.ts'
-import { checkGoals } from './goals.ts'
+import { checkGoals, isHeadlineGoal } from './goals.ts'
 import type { CaseResult, Report } from './statistics.ts'
 import { markdownTable, runText } from './table.ts'
 
@@ -52,7 +52,7 @@ export function headlinePage(report: Report): string {
     '### At rest and at start',
     restTable(cases),
     '### Goals',
-    goalTable(checkGoals(cases).filter(({ goal }) => goal.isDurable !== true)),
+    goalTable(checkGoals(cases).filter(({ goal }) => isHeadlineGoal(goal))),
   ].join('\n\n')
 }
 

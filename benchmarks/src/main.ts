@@ -9,22 +9,30 @@ import {
   comparedWith,
   jobCases,
   linkCases,
+  redisCases,
   serverOf,
   tableCases,
   cases as workspaceCases,
 } from './cases.ts'
 import { type Flags, flagsOf, help } from './command-line.ts'
 import { goalLines } from './goal-table.ts'
-import { casesOfGoal, checkGoals, goalBaseline, goals, isFailure, isJobGoal } from './goals.ts'
+import { casesOfGoal, checkGoals, goalBaseline, goals, isFailure, isHeadlineGoal } from './goals.ts'
 import { measureIdle } from './idle.ts'
 import { linkProblem } from './link.ts'
 import { machine } from './machine.ts'
 import { measure } from './measure.ts'
 import { buildPackages, canSyncWrites, installPeers, isInstalled } from './prepare.ts'
 import { canReadUsage } from './process-usage.ts'
-import { saveHeadline, saveJobs, saveMeasurements, saveTable, summaryOf } from './report.ts'
+import {
+  saveHeadline,
+  saveJobs,
+  saveMeasurements,
+  saveRedis,
+  saveTable,
+  summaryOf,
+} from './report.ts'
 import { scheduleOf } from './schedule.ts'
-import type { CaseResult } from './statistics.ts'
+import type { CaseResult, Report } from './statistics.ts'
 
 const root = join(import.meta.dirname, '../..')
 /** These workloads run the built packages. */
@@ -50,13 +58,15 @@ if (flags.help) {
 }
 // Exit handlers remove the network namespaces, and do not run when a signal ends the process.
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1))
-const isPaired = flags.judge || flags.headline || (flags.jobs && !flags.brief)
+const isPaired = flags.judge || flags.headline || ((flags.jobs || flags.redis) && !flags.brief)
 const jobNames = jobCases.map(({ name }) => name)
-const isJobsOnly =
-  (flags.jobs || flags.case.length > 0) &&
+const redisNames = redisCases.map(({ name }) => name)
+/** These cases are compared only with other products, so they need no baseline. */
+const isPeersOnly =
+  (flags.jobs || flags.redis || flags.case.length > 0) &&
   !(flags.headline || flags.table || flags.capacity) &&
-  flags.case.every((name) => jobNames.includes(name))
-const baseline = flags.baseline ?? (isPaired && !isJobsOnly ? goalBaseline : undefined)
+  flags.case.every((name) => jobNames.includes(name) || redisNames.includes(name))
+const baseline = flags.baseline ?? (isPaired && !isPeersOnly ? goalBaseline : undefined)
 const cases = baseline === undefined ? workspaceCases : casesWithBaseline(buildRelease(baseline))
 const names = cases.map(({ name }) => name)
 const unknown = flags.case.find((name) => !names.includes(name))
@@ -64,12 +74,13 @@ if (unknown !== undefined) fail(`Unknown case: ${unknown}. Choose from ${names.j
 
 const headlineCases = [
   ...linkCases.map(({ name }) => name),
-  ...goals.filter(({ isDurable }) => isDurable !== true).flatMap(casesOfGoal),
+  ...goals.filter(isHeadlineGoal).flatMap(casesOfGoal),
 ]
 const selected = [
   ...flags.case.flatMap((name) => [name, ...comparedWith(name).filter(isOther)]),
   ...(flags.headline ? headlineCases : []),
   ...(flags.jobs ? jobNames : []),
+  ...(flags.redis && flags.case.length === 0 ? redisNames : []),
   ...(flags.table ? tableCases : []),
   ...(flags.capacity && flags.case.length === 0 ? capacityCases : []),
 ]
@@ -123,6 +134,12 @@ function withoutUnavailableLinks(wanted: readonly Case[]): readonly Case[] {
   return wanted.filter(({ link }) => link === undefined)
 }
 
+function save(report: Report): string {
+  if (flags.headline) return saveHeadline(report)
+  if (flags.redis) return saveRedis(report)
+  return flags.jobs ? saveJobs(report) : saveTable(report)
+}
+
 const chosen = withoutUnavailableLinks(cases.filter(isChosen)).map((one) =>
   flags.brief ? { ...one, work: brief(one.work) } : one,
 )
@@ -149,11 +166,10 @@ for (const group of groups.values()) {
 const report = { machine: machine(), baseline, cases: results }
 if (flags.json) process.stdout.write(`${JSON.stringify(report, null, 2)}\n`)
 else process.stdout.write(`\n${summaryOf(results)}\n`)
-const save = flags.headline ? saveHeadline : flags.jobs ? saveJobs : saveTable
 if (flags.save) progress(`\nwrote ${save(report)}`)
 if (flags.capacity) progress(`\nwrote ${saveMeasurements(report)}`)
-if (flags.judge) {
-  const goalResults = checkGoals(results).filter(({ goal }) => !isJobsOnly || isJobGoal(goal))
+if (flags.judge || (flags.redis && !flags.brief)) {
+  const goalResults = checkGoals(results).filter(({ goal }) => !isPeersOnly || asked.has(goal.of))
   progress(`\n${goalLines(goalResults)}`)
-  if (goalResults.some((result) => isFailure(result, asked))) process.exitCode = 1
+  if (flags.judge && goalResults.some((result) => isFailure(result, asked))) process.exitCode = 1
 }

@@ -6,6 +6,7 @@ import { clusterRound } from './cluster.ts'
 import { JobCluster } from './jobs/job-cluster.ts'
 import { Pair, type Round } from './pair.ts'
 import { topFunctions } from './profile.ts'
+import { WebCluster } from './redis/web-cluster.ts'
 import type { Schedule } from './schedule.ts'
 import { startRound } from './start.ts'
 import { type CaseResult, resultOf, valueOfRound } from './statistics.ts'
@@ -39,7 +40,7 @@ const gossipPercentMax = 2
 interface Running {
   readonly one: Case
   /** Null for workloads that start new processes in each round. */
-  processes: Pair | JobCluster | null
+  processes: Pair | JobCluster | WebCluster | null
   readonly done: Round[]
   hasFailed: boolean
 }
@@ -66,6 +67,7 @@ async function runRounds(
 ): Promise<void> {
   const pairs = new Map<string, Pair>()
   const jobClusters = new Map<string, JobCluster>()
+  const webClusters = new Map<string, WebCluster>()
   let movingRounds = 0
   const forEach = async (
     runs: readonly Running[],
@@ -83,13 +85,18 @@ async function runRounds(
   try {
     await forEach(running, async (run) => {
       const { name, subject, link, work } = run.one
-      if (work.kind === 'cluster' || work.kind === 'start') return
+      if (work.kind === 'cluster' || work.kind === 'start' || work.kind === 'subscriptions') return
       // Process start-up dominates a brief run, so there the cases of a subject share their processes.
       const key = isBrief ? `${subject} ${link}` : name
       if (work.kind === 'jobs') {
         run.processes = jobClusters.get(key) ?? (await JobCluster.start(subject, isBuilt))
         jobClusters.set(key, run.processes)
         if (!isBrief) await run.processes.warmUp(work)
+        return
+      }
+      if (work.kind === 'web') {
+        run.processes = webClusters.get(key) ?? (await WebCluster.start(subject, isBuilt))
+        webClusters.set(key, run.processes)
         return
       }
       run.processes = pairs.get(key) ?? (await Pair.start(subject, { link, isBuilt }))
@@ -106,7 +113,7 @@ async function runRounds(
     })
     for (let slice = 0; slice < warmUpSlices && !isBrief; slice++) {
       await forEach(running, async ({ one, processes }) => {
-        if (!(processes instanceof Pair)) return
+        if (processes === null || processes instanceof JobCluster) return
         const load = warmUpWork(one.work)
         // A workload without a duration cannot be sliced.
         if (slice > 0 && !('ms' in load)) return
@@ -118,7 +125,7 @@ async function runRounds(
       // The order alternates, so that no case always inherits the garbage collection of the same neighbour.
       await forEach(at % 2 === 0 ? running : running.toReversed(), async (run) => {
         const { one, done } = run
-        const result = await roundOf(run, scaled(one.work, schedule.length))
+        const result = await roundOf(run, scaled(one.work, schedule.length), isBuilt)
         done.push(result)
         const value = Number(valueOfRound(one, result).toPrecision(4)).toLocaleString('en')
         const round = `${done.length}/${schedule.starts * schedule.rounds}`
@@ -133,7 +140,8 @@ async function runRounds(
       })
     }
   } finally {
-    await Promise.all([...pairs.values(), ...jobClusters.values()].map((one) => one.close()))
+    const all = [...pairs.values(), ...jobClusters.values(), ...webClusters.values()]
+    await Promise.all(all.map((one) => one.close()))
   }
 }
 
@@ -159,9 +167,14 @@ function warmUpWork(work: Work): Work {
   return isRequest ? { kind: 'request', ms, bytes, inFlight: 64 } : { kind: 'oneway', ms, bytes }
 }
 
-function roundOf({ one: { name }, processes }: Running, work: Work): Promise<Round> {
+function roundOf(
+  { one: { name }, processes }: Running,
+  work: Work,
+  isBuilt: boolean,
+): Promise<Round> {
   if (work.kind === 'cluster') return clusterRound(work)
   if (work.kind === 'start') return startRound(work)
+  if (work.kind === 'subscriptions') return WebCluster.subscriptionsRound(work.count, isBuilt)
   if (processes === null) throw new Error(`${name} has no processes`)
   return processes.round(work)
 }

@@ -40,6 +40,8 @@ export function topFunctions(file: string, count: number): string {
   }
   const idleUs = selfUs.get('(idle)') ?? 0
   selfUs.delete('(idle)')
+  // Starting the profiler can take as long as the round.
+  for (const name of selfUs.keys()) if (name.includes('node:inspector')) selfUs.delete(name)
   const busyUs = [...selfUs.values()].reduce((sum, us) => sum + us, 0)
   const seconds = (us: number): string => (us / 1e6).toFixed(2)
   return [

@@ -5,6 +5,7 @@ import { comparedWith } from './cases.ts'
 import { chartOf } from './chart.ts'
 import { headlinePage, headlineSummary } from './headline.ts'
 import { jobsPage } from './jobs/jobs-page.ts'
+import { redisPage } from './redis/redis-page.ts'
 import type { CaseResult, Report } from './statistics.ts'
 import { resultsPage } from './table.ts'
 
@@ -60,6 +61,17 @@ export function saveHeadline(report: Report): string {
 export function saveJobs(report: Report): string {
   const file = saveResults('jobs', report)
   replaceSection('README.md', '--jobs', jobsPage(report))
+  return file
+}
+
+/**
+ * Replaces the saved results of `--redis` and their table.
+ *
+ * @returns the path of the results file
+ */
+export function saveRedis(report: Report): string {
+  const file = saveResults('redis', report)
+  replaceSection('README.md', '--redis', redisPage(report))
   return file
 }
 

@@ -24,7 +24,9 @@ export async function runWork(client: Client, work: Work): Promise<Sent> {
     work.kind === 'cluster' ||
     work.kind === 'idle' ||
     work.kind === 'start' ||
-    work.kind === 'jobs'
+    work.kind === 'jobs' ||
+    work.kind === 'web' ||
+    work.kind === 'subscriptions'
   ) {
     throw new Error(`the workload "${work.kind}" does not run in a pair`)
   }

@@ -29,6 +29,9 @@ const pairedSchedules: Readonly<Record<string, Schedule>> = {
   // A whole minute, because idle connections are pinged once a minute.
   idle: { ...standard, rounds: 12 },
   jobs: { ...standard, rounds: 7 },
+  publish: { ...standard, rounds: 7 },
+  'socket-io': { ...standard, rounds: 7 },
+  'rate-limit': { ...standard, rounds: 7 },
   start: { ...standard, rounds: 21 },
 }
 

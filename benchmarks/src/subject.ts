@@ -19,6 +19,9 @@ export type Work =
       readonly inFlight: number
     }
   | JobsWork
+  | WebWork
+  /** The memory of `count` topic subscriptions, each with its own key and handler. */
+  | { readonly kind: 'subscriptions'; readonly count: number }
   /** Concurrent callers, each of which repeatedly acquires and releases a separate lock. */
   | { readonly kind: 'lock'; readonly ms: number; readonly inFlight: number }
   /** Messages or requests sent one at a time, up to 1,000 per second, so that each finds both ends idle. */
@@ -53,6 +56,13 @@ export interface JobsWork {
   readonly inFlight: number
   /** Whether the jobs in flight are enqueued with one call. */
   readonly isBulk: boolean
+}
+
+/** Three servers that share events or counters, through Nodosum or Redis. */
+export interface WebWork {
+  readonly kind: 'web'
+  readonly load: 'publish' | 'socket-io' | 'rate-limit'
+  readonly ms: number
 }
 
 /** The receiving process. It echoes the payload of each request. */

@@ -1,6 +1,6 @@
 /** Private database servers on loopback, with their data in the temporary directory. */
 import { execFileSync, spawn } from 'node:child_process'
-import { chownSync, existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { chownSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { freePort } from '../../../tools/check/src/free-ports.ts'
@@ -52,6 +52,23 @@ export async function startRedis(): Promise<DatabaseServer> {
     ...['--appendonly', 'yes', '--appendfsync', 'everysec'],
   ]
   return startServer('redis-server', args, directory, port, 'SIGKILL')
+}
+
+/** Starts Redis with mutual TLS and without persistence. */
+export async function startRedisWithTls({
+  cert,
+  key,
+  ca,
+}: Readonly<Record<'cert' | 'key' | 'ca', string>>): Promise<DatabaseServer> {
+  const [directory, port] = [createDirectory(), await freePort()]
+  const files = Object.entries({ cert, key, 'ca-cert': ca }).flatMap(([name, pem]) => {
+    const file = join(directory, `${name}.pem`)
+    writeFileSync(file, pem, { mode: 0o600 })
+    if (user !== null) chownSync(file, user.uid, user.gid)
+    return [`--tls-${name}-file`, file]
+  })
+  const args = ['--bind', '127.0.0.1', '--port', '0', '--tls-port', String(port), '--save', '']
+  return startServer('redis-server', [...args, ...files], directory, port, 'SIGKILL')
 }
 
 function createDirectory(): string {

@@ -1,0 +1,43 @@
+/** Renders the results of `--redis`. */
+import { goalTable } from '../goal-table.ts'
+import { checkGoals, isRedisGoal } from '../goals.ts'
+import type { CaseResult, Report } from '../statistics.ts'
+import { markdownTable, runText } from '../table.ts'
+
+const titles: Readonly<Record<string, string>> = {
+  'nodosum-publish': '**publish, Nodosum**',
+  'redis-tls-publish': 'publish, Redis',
+  'nodosum-socket-io': '**Socket.IO event, Nodosum**',
+  'redis-tls-socket-io': 'Socket.IO event, Redis',
+  'nodosum-rate-limit': '**rate-limit increment, Nodosum**',
+  'redis-tls-rate-limit': 'rate-limit increment, Redis',
+}
+
+export function redisPage({ machine, cases }: Report): string {
+  const rows = Object.entries(titles).flatMap(([name, title]) =>
+    cases.filter((one) => one.case === name).map((result) => [title, ...cellsOf(result)]),
+  )
+  const residentMiB = cases.find((one) => one.case === 'nodosum-subscriptions')?.meta.residentMiB
+  return [
+    `Medians of ${cases[0]?.rounds.length} interleaved rounds, ${runText(machine)}.`,
+    markdownTable(
+      ['', 'per second', 'range', 'CPU each, µs: three servers', 'Redis', 'clients'],
+      rows,
+    ),
+    goalTable(checkGoals(cases).filter(({ goal }) => isRedisGoal(goal))),
+    ...(residentMiB === undefined
+      ? []
+      : [`The subscriptions add ${Math.round(residentMiB)} MiB of resident memory.`]),
+  ].join('\n\n')
+}
+
+function cellsOf({ min, median, max, meta }: CaseResult): string[] {
+  const format = (value: number): string => Math.round(value).toLocaleString('en')
+  const { server1CpuUs = 0, server2CpuUs = 0, server3CpuUs = 0, redisCpuUs, clientsCpuUs } = meta
+  const cpuUs = [server1CpuUs + server2CpuUs + server3CpuUs, redisCpuUs, clientsCpuUs]
+  return [
+    format(median),
+    `${format(min)} to ${format(max)}`,
+    ...cpuUs.map((us) => us?.toFixed(1) ?? ''),
+  ]
+}
