@@ -110,6 +110,21 @@ describe('a node that is killed', () => {
     expect(nodes[0]?.kindsOf('n3')).toEqual(['joined', 'suspect', 'failed', 'joined'])
   })
 
+  it('stays alive for members that never knew its predecessor', () => {
+    const { cluster, nodes } = formed('seed 0', 2)
+    nodes[1]?.leave()
+    cluster.scheduler.runFor(2_000)
+    nodes[1]?.kill()
+    const later = ['n2', 'n3'].map((id) => cluster.start(id))
+    cluster.scheduler.runFor(10_000)
+    // Only n0 could tell the new process which epoch to exceed.
+    cluster.network.partition(['n0'], ['n1'])
+    cluster.start('n1')
+    cluster.scheduler.runFor(20_000)
+    for (const node of later) expect(node.kindsOf('n1')).toEqual(['joined'])
+    expect(nodes[0]?.stateOf('n1')).toBe('alive')
+  })
+
   it('is seen as restarted if it returns before its failure was detected', () => {
     const { cluster, nodes } = formed('quick return', 5)
     nodes[3]?.kill()

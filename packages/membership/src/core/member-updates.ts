@@ -7,6 +7,7 @@ import type { Liveness } from './liveness.ts'
 import { type Appearance, changeKind, type Incarnation, isGone } from './member.ts'
 import { Metadata } from './metadata.ts'
 import type { NodeState } from './node-state.ts'
+import { addressOf } from './packet-queue.ts'
 import { hasSamePort, type PortChecks } from './port-checks.ts'
 import { type MemberStatus, overrides } from './precedence.ts'
 import { Quarantine } from './quarantine.ts'
@@ -85,7 +86,11 @@ export class MemberUpdates {
       return
     }
     if (bootTag !== known.bootTag) {
-      if (this.#isAdmitted(record, source)) this.#restart(nowMs, known, record, source)
+      if (isGone(record.state) && this.#isNewcomer(nowMs, known)) {
+        // The process raises its epoch when it sees the record of its predecessor.
+        const to = addressOf(known)
+        if (to !== undefined) this.#state.packetQueue.sendAll(to, { kind: 'repair' }, [record], 1)
+      } else if (this.#isAdmitted(record, source)) this.#restart(nowMs, known, record, source)
       return
     }
     if (source.isRepair && record.state === 'failed')
@@ -195,6 +200,14 @@ export class MemberUpdates {
     if (source.isProcess(entry.nodeId, entry.bootTag)) source.entry = entry
     this.onJoined(nowMs, entry)
     this.#report(nowMs, entry, undefined, false)
+  }
+
+  /**
+   * Whether the member may not have learned its epoch yet. A process without a snapshot keeps a low one if it
+   * joins through members that never knew its predecessor, whose record would then override its own.
+   */
+  #isNewcomer(nowMs: number, { state, sinceMs }: Entry): boolean {
+    return !isGone(state) && nowMs - sinceMs < this.#state.options.suspicionMinMs
   }
 
   /** Handles a new process of a known node. */
