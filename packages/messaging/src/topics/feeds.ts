@@ -2,7 +2,7 @@ import type { NodeId, TableSizes } from '@nodosum/kernel'
 import { type EncodedPayload, toOwnedPayload } from '@nodosum/kernel/codec'
 import { paceCaller } from '../broadcast/broadcast.ts'
 import { BroadcastBudget } from '../broadcast/broadcast-budget.ts'
-import type { QueuedBroadcast } from '../broadcast/broadcast-queue.ts'
+import type { BroadcastQueue, QueuedBroadcast } from '../broadcast/broadcast-queue.ts'
 import type { TopicDependencies } from './dependencies.ts'
 import { copySettings, Feed } from './feed.ts'
 import type { Peer } from './peer.ts'
@@ -16,6 +16,8 @@ export class Feeds {
   readonly #budget: BroadcastBudget
   /** The present subscribers, with their feeds by contract. */
   readonly #subscribers = new Map<Peer, Map<string, Feed>>()
+  /** Shared by the calls that find all buffers of a topic full. */
+  readonly #waits = new Map<Topic, Promise<void>>()
   readonly #routes = new Map<Topic, readonly Feed[]>()
 
   constructor(deps: TopicDependencies, topics: TopicTable) {
@@ -55,7 +57,14 @@ export class Feeds {
     const queues = feeds
       .filter(({ peer }) => includeSelf || peer.nodeId !== self)
       .map(({ queue }) => queue)
-    return paceCaller(queues, topic.handlers.policy.settings.sendTimeoutMs, undefined, environment)
+    const { sendTimeoutMs } = topic.handlers.policy.settings
+    if (queues.some(({ isEmpty }) => isEmpty))
+      return paceCaller(queues, sendTimeoutMs, undefined, environment)
+    return (
+      this.#waits.get(topic) ??
+      paceCaller(queues, sendTimeoutMs, undefined, environment) ??
+      this.#waitForAny(topic, queues, sendTimeoutMs)
+    )
   }
 
   topicsChanged(peer: Peer): void {
@@ -95,6 +104,24 @@ export class Feeds {
   close(): void {
     this.#routes.clear()
     for (const peer of this.#subscribers.keys()) this.#remove(peer)
+  }
+
+  /** Queuing a copy costs several times more than writing it, and is pointless while no subscriber can take it. */
+  #waitForAny(
+    topic: Topic,
+    queues: readonly BroadcastQueue[],
+    timeoutMs: number,
+  ): Promise<void> | null {
+    const awaited = queues.filter(({ isStalled }) => !isStalled)
+    if (awaited.length === 0) return null
+    const wait = this.#deps.environment.waits
+      .during(Promise.race(awaited.map((queue) => queue.drained())), timeoutMs, undefined)
+      .catch(() => {
+        for (const queue of awaited) queue.markStalled()
+      })
+      .finally(() => this.#waits.delete(topic))
+    this.#waits.set(topic, wait)
+    return wait
   }
 
   #feedsOf(peer: Peer): Feed[] {

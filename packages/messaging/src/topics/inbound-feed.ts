@@ -8,7 +8,7 @@ import { type Envelope, envelopeBit, HeaderDecoder } from '../wire/envelope.ts'
 import { messageFrame } from '../wire/message-frames.ts'
 import type { Subscriber } from './subscriber.ts'
 import type { Caller, Topic } from './topic-table.ts'
-import { decodeKey, topicId } from './topic-wire.ts'
+import { KeyDecoder, topicId } from './topic-wire.ts'
 
 /** A burst yields after adding this much to backlogs, so that fast async consumers do not overflow. */
 const burstBytesMax = 524_288
@@ -21,6 +21,7 @@ export class InboundFeed {
   readonly #environment: Environment
   readonly #caller: Caller
   readonly #headers = new HeaderDecoder()
+  readonly #keys = new KeyDecoder()
   #origin: Origin | null = null
   #method: string | null = null
   #topicId = ''
@@ -51,7 +52,7 @@ export class InboundFeed {
     const reader = new ByteReader(bytes, start, end)
     const bits = reader.u8()
     const envelope = this.#headers.decode(reader, bytes)
-    const key = (bits & envelopeBit.gap) === 0 ? decodeKey(reader) : 'missed'
+    const key = (bits & envelopeBit.gap) === 0 ? this.#keys.decode(reader, bytes) : 'missed'
     if (type !== messageFrame.message || reader.failed)
       return this.#channel.broken('malformed topic message')
     const caller = this.#caller

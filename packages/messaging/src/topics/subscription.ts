@@ -55,8 +55,7 @@ export abstract class BaseSubscription implements Subscription {
   constructor(owner: SubscriptionOwner, { method, pattern, signal }: SubscriptionTerms) {
     this.#owner = owner
     this.method = method
-    // A copy has no spare capacity.
-    this.pattern = pattern.slice()
+    this.pattern = pattern
     this.#signal = signal
     signal?.addEventListener('abort', this)
   }

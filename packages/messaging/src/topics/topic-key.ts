@@ -21,18 +21,14 @@ export function parseKey(
     if (!topic.key.includes(part))
       throw invalidKey(verb, topic, `unknown key part ${described(part)}`)
   }
-  const values: (string | null)[] = []
-  for (const part of topic.key) {
+  return topic.key.map((part) => {
     const value = (key as Record<string, unknown>)[part]
     if (typeof value === 'string' && value.length <= keyPartLengthMax && value.isWellFormed())
-      values.push(value)
-    else if (verb === 'subscribe' && !(part in key)) values.push(null)
-    else {
-      const rule = `a well-formed string of at most ${keyPartLengthMax} characters`
-      throw invalidKey(verb, topic, `key.${part} must be ${rule}, not ${described(value)}`)
-    }
-  }
-  return values
+      return value
+    if (verb === 'subscribe' && !(part in key)) return null
+    const rule = `a well-formed string of at most ${keyPartLengthMax} characters`
+    throw invalidKey(verb, topic, `key.${part} must be ${rule}, not ${described(value)}`)
+  })
 }
 
 function invalidKey(verb: string, { application, name, key }: TopicMethod, problem: string): Error {

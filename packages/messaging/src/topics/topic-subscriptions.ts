@@ -19,6 +19,14 @@ export interface Arrival extends Pick<Delivery, 'origin' | 'sequence' | 'envelop
   readonly cbor: boolean
 }
 
+/** The subscriptions of one definition that a message concerns. */
+interface Group {
+  readonly method: TopicMethod
+  /** Null if the publisher's contract lacks a part. */
+  readonly key: Delivery['key'] | null
+  readonly matches: readonly BaseSubscription[]
+}
+
 /** This node's subscriptions to one topic. */
 export class TopicSubscriptions implements SubscriptionOwner {
   readonly topic: Topic
@@ -30,6 +38,8 @@ export class TopicSubscriptions implements SubscriptionOwner {
   readonly #indexes = new Map<TopicMethod, KeyIndex<BaseSubscription>>()
   readonly #gaps: GapMerger
   readonly #removed: () => void
+  /** The matches of the latest key, until a subscription opens or closes. */
+  #matched: { readonly key: WireKey; readonly groups: readonly Group[] } | null = null
 
   constructor(
     topic: Topic,
@@ -48,12 +58,14 @@ export class TopicSubscriptions implements SubscriptionOwner {
     const index = this.#indexes.get(subscription.method) ?? new KeyIndex()
     this.#indexes.set(subscription.method, index)
     index.add(subscription)
+    this.#matched = null
     this.topic.stats.subscriptions += 1
   }
 
   remove(subscription: BaseSubscription): void {
     const index = this.#indexes.get(subscription.method)
     index?.delete(subscription)
+    this.#matched = null
     if (index?.isEmpty) this.#indexes.delete(subscription.method)
     this.topic.stats.subscriptions -= 1
     this.#removed()
@@ -62,29 +74,19 @@ export class TopicSubscriptions implements SubscriptionOwner {
   /** Returns a promise if a schema is async. The lane's next message must wait for it. */
   receive(arrival: Arrival): Promise<unknown> | null {
     // Match first: a handler may close its subscription and open another, which must not get this message.
-    const groups: {
-      method: TopicMethod
-      values: readonly string[] | null
-      matches: BaseSubscription[]
-    }[] = []
-    for (const [method, index] of this.#indexes) {
-      const values = valuesOf(method.key, arrival.key)
-      const matches = values === null ? index.all() : index.match(values)
-      if (matches.length > 0) groups.push({ method, values, matches })
-    }
+    if (this.#matched?.key !== arrival.key)
+      this.#matched = { key: arrival.key, groups: this.#match(arrival.key) }
+    const { groups } = this.#matched
     if (groups.length === 0) return null
     this.topic.stats.received += 1
     const isDenied =
       this.topic.authorize(this.environment.access, 'publish', arrival.caller) !== null
     let pending: Promise<unknown> | null = null
-    for (const { method, values, matches } of groups) {
-      if (isDenied || values === null) {
+    for (const { method, key, matches } of groups) {
+      if (isDenied || key === null) {
         this.#drop(isDenied ? 'denied' : 'invalid', arrival, matches)
         continue
       }
-      const key: Record<string, string> = {}
-      for (let at = 0; at < values.length; at++)
-        key[method.key[at] as string] = values[at] as string
       // A view in a backlog would keep the whole network chunk alive, which no limit counts.
       const isBehind = matches.some((subscription) => subscription.isBehind)
       const bytes = isBehind
@@ -108,6 +110,18 @@ export class TopicSubscriptions implements SubscriptionOwner {
   close(): void {
     this.#gaps.close()
     for (const subscription of this.#all()) subscription.close()
+  }
+
+  #match(published: WireKey): readonly Group[] {
+    let groups: readonly Group[] = []
+    for (const [method, index] of this.#indexes) {
+      const values = valuesOf(method.key, published)
+      const matches = values === null ? index.all() : index.match(values)
+      if (matches.length === 0) continue
+      const group = { method, key: values && keyOf(method.key, values), matches }
+      groups = groups.length === 0 ? [group] : [...groups, group]
+    }
+    return groups
   }
 
   #all(): BaseSubscription[] {
@@ -161,8 +175,16 @@ export class TopicSubscriptions implements SubscriptionOwner {
   }
 }
 
+function keyOf(parts: readonly string[], values: readonly string[]): Delivery['key'] {
+  const key: Record<string, string> = {}
+  for (let index = 0; index < parts.length; index++)
+    key[parts[index] as string] = values[index] as string
+  return key
+}
+
 /** Orders a published key by this node's parts. Returns null if the publisher's contract lacks one. */
 function valuesOf(parts: readonly string[], key: WireKey): readonly string[] | null {
+  if (parts.every((part, index) => part === key.parts[index])) return key.values
   const values: string[] = []
   for (const part of parts) {
     const value = key.values[key.parts.indexOf(part)]
