@@ -26,6 +26,21 @@ describe('joining', () => {
     expect(nodes.every((node) => heard(node) === 'orders,stock')).toBe(true)
   })
 
+  it.each(seeds)('gossips two changes in a row without waiting for anti-entropy (%s)', (seed) => {
+    const { cluster, nodes } = formed(seed, 4)
+    cluster.scheduler.runFor(10_000)
+    for (const ids of [['orders'], ['orders', 'stock']]) {
+      nodes[2]?.act((core) => core.setApplications(cluster.scheduler.nowMs(), ids))
+    }
+    cluster.scheduler.runFor(500)
+    for (const { core } of nodes) {
+      expect(core.members().find(({ nodeId }) => nodeId === 'n2')?.applications).toEqual([
+        'orders',
+        'stock',
+      ])
+    }
+  })
+
   it('waits for the expected number of nodes', () => {
     const cluster = new SimulatedCluster('founders')
     const formation = { expect: 3 }

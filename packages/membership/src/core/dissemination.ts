@@ -41,6 +41,10 @@ export class Dissemination {
     return this.#waiting[priorities.indexOf(priority)] as number
   }
 
+  has(subject: string, kind: string): boolean {
+    return this.#slots.has(`${kind}:${subject}`)
+  }
+
   /** Queues an update. Returns false if the queue is full; anti-entropy then delivers the update. */
   enqueue(subject: string, kind: string, priority: Priority, bytes: Uint8Array): boolean {
     const key = `${kind}:${subject}`

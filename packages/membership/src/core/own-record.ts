@@ -33,6 +33,9 @@ export type Response =
   /** Ping the possible duplicate. */
   | 'ask'
 
+/** Keeps combined metadata changes small enough to share a packet. Anti-entropy delivers the rest. */
+const combinedBytesMax = 512
+
 /** Announces this node's state and handles updates about it from other nodes. */
 export class OwnRecord {
   /** Called when another process with this node's id has not responded and is assumed to be dead. */
@@ -47,6 +50,8 @@ export class OwnRecord {
   #failed: Incarnation = { epoch: 0, counter: 0 }
   readonly #canBeRemoved: boolean
   #isRemoved = false
+  /** The version after which the last gossiped metadata run starts. */
+  #gossipedFrom = 0
 
   /** @param canBeRemoved whether the driver handles `removed`; if false, this node refutes its removal */
   constructor(state: NodeState, canBeRemoved: boolean) {
@@ -82,9 +87,14 @@ export class OwnRecord {
     table.change(self, nowMs, () => {
       self.metadata = metadata
     })
-    const run = metadata.after(before.version)
     const update = { kind: 'metadata', nodeId: self.nodeId, bootTag: self.bootTag } as const
-    broadcasts.enqueue(self.nodeId, 'metadata', 'metadata', encodeUpdate({ ...update, ...run }))
+    const encode = (): Uint8Array =>
+      encodeUpdate({ ...update, ...metadata.after(this.#gossipedFrom) })
+    // This update replaces a queued one, so it repeats those changes: peers ignore a run that leaves a gap.
+    if (!broadcasts.has(self.nodeId, 'metadata') || encode().length > combinedBytesMax) {
+      this.#gossipedFrom = before.version
+    }
+    broadcasts.enqueue(self.nodeId, 'metadata', 'metadata', encode())
   }
 
   /**
