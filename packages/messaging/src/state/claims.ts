@@ -24,6 +24,7 @@ const pullTimeoutMs = 30_000
 const deferMs = 500
 const retryMinMs = 10
 const retryMaxMs = 500
+const quietMaxMs = 1_000
 
 interface Claim {
   readonly stamp: number
@@ -74,6 +75,7 @@ export class Claims {
   #isInDoubt = false
   #retry: TimerHandle | null = null
   #retryMs = retryMinMs
+  #quietUntilMs = 0
   #obstacle = 'this node is still claiming its keys'
   #isClosed = false
 
@@ -162,7 +164,8 @@ export class Claims {
     this.#retry?.cancel()
     this.#retry = null
     if (!this.#isNeeded()) return
-    this.#retry = this.#deps.host.environment.scheduler.after(delayMs, () => {
+    const { scheduler } = this.#deps.host.environment
+    this.#retry = scheduler.after(Math.max(delayMs, this.#quietUntilMs - scheduler.nowMs()), () => {
       this.#retry = null
       this.ensure()
     })
@@ -180,6 +183,10 @@ export class Claims {
       this.#obstacle = `cannot claim keys: ${(error as Error).message}`
     }
     this.#claim = null
+    // In a mass start, every node would otherwise ask every other again for each member that appears.
+    const { membership, environment } = this.#deps.host
+    this.#quietUntilMs =
+      environment.scheduler.nowMs() + Math.min(membership.members().length ** 2 / 4, quietMaxMs)
     this.#schedule(this.#retryMs)
     this.#retryMs = Math.min(1.5 * this.#retryMs, retryMaxMs)
     this.#deps.claimed()

@@ -110,7 +110,7 @@ export class Handover {
     // Of two copies, neither is known to be the newer one.
     if (rival !== undefined) return this.#table.invalidate(rival)
     const entry = this.#table.add(key)
-    if (entry === null) return this.lose(1, 'all entries are in use (entriesMax)')
+    if (entry === null) return this.lose(1, 'all entries are in use')
     entry.value = value
     entry.isLoaded = true
     this.#counters.received += 1

@@ -138,11 +138,7 @@ export class KeyCalls {
     const { table } = this.#deps
     const entry = table.get(call.key) ?? table.add(call.key)
     if (entry === null) {
-      return this.#reject(
-        call,
-        'ERR_NODOSUM_OVERLOAD',
-        `all ${table.max} entries are in use (entriesMax)`,
-      )
+      return this.#reject(call, 'ERR_NODOSUM_OVERLOAD', `all ${table.max} entries are in use`)
     }
     table.lock(entry)
     if (entry.isLoaded) this.#run(call, entry)

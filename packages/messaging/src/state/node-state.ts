@@ -23,7 +23,7 @@ import type {
 
 const defaultEntriesMax = 100_000
 const tickMs = 200
-/** How long `close` waits for callbacks and the handover. A drain has its own deadline. */
+/** How long `close` waits without progress of the handover. A drain has its own deadline. */
 const closeTimeoutMs = 5_000
 const closePollMs = 10
 
@@ -145,12 +145,14 @@ export class NodeState implements OpenState {
 
   async handOver(): Promise<void> {
     const { scheduler } = this.#host.environment
-    const untilMs = scheduler.nowMs() + closeTimeoutMs
+    let untilMs = scheduler.nowMs() + closeTimeoutMs
     while (this.isBusy && scheduler.nowMs() < untilMs) {
+      const { size } = this.#table
       await new Promise<void>((resolve) => scheduler.after(closePollMs, resolve))
+      if (this.#table.size < size) untilMs = scheduler.nowMs() + closeTimeoutMs
     }
     if (this.isBusy)
-      this.#handover.lose(this.#table.size, `close() timed out after ${closeTimeoutMs} ms`)
+      this.#handover.lose(this.#table.size, `close() made no progress for ${closeTimeoutMs} ms`)
   }
 
   close(): void {
