@@ -31,6 +31,12 @@ describe('package boundaries', () => {
     }
   })
 
+  it('lets the adapters import only the facade, which may not import them', () => {
+    expect(importing('packages/adapters/src/a.ts', 'nodosum')).toEqual([])
+    expect(importing('packages/adapters/src/a.ts', '@nodosum/kernel')).toHaveLength(1)
+    expect(importing('packages/nodosum/src/a.ts', '@nodosum/adapters/socket.io')).toHaveLength(1)
+  })
+
   it('lets only transports import the transport contract', () => {
     expect(importing('packages/transport-quic/src/driver/a.ts', '@nodosum/transport')).toEqual([])
     expect(importing('packages/streams/src/driver/a.ts', '@nodosum/transport')).toHaveLength(1)
