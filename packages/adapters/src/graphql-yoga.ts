@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises'
-import { createGraphQLError } from 'graphql-yoga'
+import { GraphQLError } from 'graphql'
 import { isNodosumError, type Node } from 'nodosum'
 import { EventBus } from './graphql/event-bus.ts'
 import { EventIterator } from './graphql/event-iterator.ts'
@@ -87,5 +87,5 @@ function tryPush(bus: EventBus, listener: YogaListener, event: CustomEvent): boo
 /** Yoga masks any other error as "Unexpected error". */
 function toGraphqlError(error: unknown): unknown {
   if (!isNodosumError(error)) return error
-  return createGraphQLError(error.message, { extensions: { code: error.code } })
+  return new GraphQLError(error.message, { extensions: { code: error.code } })
 }

@@ -110,7 +110,7 @@ export class EventBus {
       // Only callbacks need the warning: all others have received the error.
       if (listeners.every((listener) => listener.fail !== undefined)) return
     }
-    void this.runCallback(() => this.reporter.gap(gap))
+    this.reporter.gap(gap)
   }
 
   #allListeners(): Listener[] {
