@@ -29,8 +29,10 @@ const quietMaxMs = 1_000
 interface Claim {
   readonly stamp: number
   isPulling: boolean
-  /** Set when the claim must not complete, and its values cannot be trusted. */
+  /** Set when the claim's values cannot be trusted. */
   isVoid: boolean
+  /** Set when the peers must be asked again before any key is used. */
+  isOutdated: boolean
   readonly ended: Promise<void>
 }
 
@@ -50,7 +52,7 @@ interface ClaimsDependencies {
   readonly peers: Peers
   readonly table: EntryTable
   readonly handover: Handover
-  checkPause(): void
+  checkAbsence(): void
   claimed(): void
 }
 
@@ -121,9 +123,15 @@ export class Claims {
   }
 
   /** Suspends all keys until the peers have confirmed that none claimed them without this node. */
+  suspend(): void {
+    this.#held = null
+    if (this.#claim !== null) this.#claim.isOutdated = true
+  }
+
+  /** Like `suspend`, and no value moves until then. */
   doubt(): void {
     if (!this.#hasPulled) return
-    this.#held = null
+    this.suspend()
     this.#isInDoubt = true
     if (this.#claim?.isPulling) this.#claim.isVoid = true
   }
@@ -142,7 +150,7 @@ export class Claims {
 
   async handle(payload: unknown, from: NodeId): Promise<Permission | Page> {
     const request = parseRequest(payload)
-    this.#deps.checkPause()
+    this.#deps.checkAbsence()
     return request.type === 'pull'
       ? this.#onPull(request, from)
       : await this.#onPrepare(request, from)
@@ -174,7 +182,13 @@ export class Claims {
   async #run(): Promise<void> {
     const { promise: ended, resolve } = Promise.withResolvers<void>()
     this.#clock += 1
-    const claim: Claim = { stamp: this.#clock, isPulling: false, isVoid: false, ended }
+    const claim: Claim = {
+      stamp: this.#clock,
+      isPulling: false,
+      isVoid: false,
+      isOutdated: false,
+      ended,
+    }
     this.#claim = claim
     try {
       await this.#acquire(claim)
@@ -203,7 +217,7 @@ export class Claims {
       for (const [, boot] of rest) granted.add(boot)
       rest = peers.others().filter(([, boot]) => !granted.has(boot))
     }
-    this.#deps.checkPause()
+    this.#deps.checkAbsence()
     if (!this.#isNeeded()) return
     claim.isPulling = true
     this.#hasPulled = true
@@ -214,8 +228,8 @@ export class Claims {
       peers.others().map((peer) => this.#pull(claim, peer, view, busy)),
     )
     for (const pull of pulls) if (pull.status === 'rejected') throw pull.reason
-    this.#deps.checkPause()
-    if (claim.isVoid) return
+    this.#deps.checkAbsence()
+    if (claim.isOutdated) return
     this.#held = view
     this.#busy = busy
     this.#completed = claim.stamp

@@ -40,8 +40,8 @@ interface KeyCallsDependencies {
   readonly clock: Clock
   load(key: string): unknown
   status(key: string): KeyStatus
-  /** Invalidates the table if this process has been paused. */
-  checkPause(): void
+  /** Invalidates or suspends the entries if this node may have been away. */
+  checkAbsence(): void
   /** Describes what a `claiming` key is waiting for. */
   obstacle(key: string): string
 }
@@ -208,7 +208,7 @@ export class KeyCalls {
     const resume =
       (next: (outcome: unknown) => void) =>
       (outcome: unknown): void => {
-        this.#deps.checkPause()
+        this.#deps.checkAbsence()
         next(outcome)
         this.#advance(key, true)
       }

@@ -60,13 +60,13 @@ export class NodeState implements OpenState {
     const table = new EntryTable(options.entriesMax ?? defaultEntriesMax, counters)
     const peers = new Peers(host)
     const handover = new Handover(host, table, counters, options.handover)
-    const checkPause = (): void => this.#staleness.checkPause()
+    const checkAbsence = (): void => this.#staleness.checkAbsence()
     const claims = new Claims({
       host,
       peers,
       table,
       handover,
-      checkPause,
+      checkAbsence,
       claimed: () => this.#calls.review(),
     })
     this.definition = definition
@@ -83,7 +83,7 @@ export class NodeState implements OpenState {
       hasHandover: handover.bytesMax > 0,
     })
     this.#calls = new KeyCalls({
-      ...{ application, table, counters, checkPause, clock: scheduler, load: options.load },
+      ...{ application, table, counters, checkAbsence, clock: scheduler, load: options.load },
       status: (key) => this.#status(key),
       obstacle: (key) => claims.obstacle(key),
     })
@@ -164,7 +164,7 @@ export class NodeState implements OpenState {
 
   #status(key: string): KeyStatus {
     if (this.#isClosed) return 'closed'
-    this.#staleness.checkPause()
+    this.#staleness.checkAbsence()
     this.#checkView()
     const { candidates } = this.#peers
     if (rendezvousOwner(key, candidates) !== this.#host.environment.self) return 'moved'
@@ -180,7 +180,7 @@ export class NodeState implements OpenState {
   #tick(): void {
     const { environment, pauseMs } = this.#host
     this.#timer = environment.scheduler.after(Math.min(tickMs, pauseMs / 4), () => this.#tick())
-    this.#staleness.checkPause()
+    this.#staleness.checkAbsence()
     this.#checkView()
     this.#claims.ensure()
     this.#calls.review()

@@ -21,6 +21,7 @@ export class Staleness {
   #candidates: readonly NodeId[] = []
   #holders: readonly NodeId[] = []
   #wasCutOff = false
+  #refutations = 0
   #activeMs: number
   #activeWallMs: number
 
@@ -35,14 +36,18 @@ export class Staleness {
     membership.onAway(() => deps.claims.reset())
   }
 
-  /** Detects a pause by the clock, because buffered calls run before membership reports the absence. */
-  checkPause(): void {
+  /** Detects a possible absence at once, because calls arrive before membership reports it. */
+  checkAbsence(): void {
     const { host, claims } = this.#deps
     const nowMs = host.environment.scheduler.nowMs()
     const wallMs = host.environment.scheduler.wallMs()
     if (nowMs - this.#activeMs >= host.pauseMs) claims.reset()
     // Either the clock was set, or the machine was suspended, which stops the monotonic clock.
     else if (wallMs - this.#activeWallMs >= host.pauseMs) claims.doubt()
+    // Peers that declared this node failed route to it again as soon as it refutes any accusation.
+    const { refutations } = host.membership.counters
+    if (refutations !== this.#refutations) claims.suspend()
+    this.#refutations = refutations
     this.#activeMs = nowMs
     this.#activeWallMs = wallMs
   }
@@ -74,13 +79,16 @@ export class Staleness {
     const { host, peers, table, hasHandover } = this.#deps
     const { candidates, holders } = peers
     if (candidates === this.#candidates) return false
+    const { self } = host.environment
+    // The announcement of an undrain also overrides a failure report.
+    if (candidates.includes(self) && !this.#candidates.includes(self)) this.#deps.claims.suspend()
     const isSame = candidates.join() === this.#candidates.join()
     this.#candidates = candidates
     this.#holders = holders
     if (isSame || (hasHandover && candidates.every((node) => holders.includes(node)))) return true
     table.invalidateWhere(({ key, isLocked }) => {
       const owner = rendezvousOwner(key, candidates)
-      if (owner === host.environment.self) return false
+      if (owner === self) return false
       return (owner !== undefined && !holders.includes(owner)) || !(hasHandover || isLocked)
     })
     return true

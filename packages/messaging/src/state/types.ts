@@ -91,6 +91,7 @@ export interface StateHost {
   readonly environment: Environment
   readonly membership: {
     members(): readonly StateMember[]
+    readonly counters: { readonly refutations: number }
     onAway(listener: () => void): unknown
   }
   /** The shortest pause after which other members may have declared this node failed. */
