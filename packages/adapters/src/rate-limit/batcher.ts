@@ -32,14 +32,13 @@ export class Batcher {
   /** Owners with an overdue request. Its end shows when to try again, so no call has to wait as a probe. */
   readonly #stalled = new Map<string, NodosumError>()
   readonly #rejecting = new Set<string>()
-  #queue: Call[] = []
+  readonly #local: Call[] = []
+  readonly #remote: Call[] = []
   #pending = 0
 
   /** Bound, so that a batch does not inherit the trace or deadline of its first caller. */
-  readonly #flush = AsyncResource.bind(() => {
-    const calls = this.#queue
-    this.#queue = []
-    this.#dispatch(calls, clock.nowMs + this.#timeoutMs + handoverMs)
+  readonly #flush = AsyncResource.bind((queue: Call[]) => {
+    this.#dispatch(queue.splice(0), clock.nowMs + this.#timeoutMs + handoverMs)
   })
 
   constructor(counters: ClusterCounters, timeoutMs: number) {
@@ -56,7 +55,11 @@ export class Batcher {
         )
       }
       this.#pending += 1
-      if (this.#queue.push({ command, resolve, reject }) === 1) setImmediate(this.#flush)
+      const call = { command, resolve, reject }
+      // Local keys finish within this turn, so that the next commands of their callers join its batches.
+      if (this.#counters.isLocal(command[0])) {
+        if (this.#local.push(call) === 1) process.nextTick(this.#flush, this.#local)
+      } else if (this.#remote.push(call) === 1) setImmediate(this.#flush, this.#remote)
     })
   }
 

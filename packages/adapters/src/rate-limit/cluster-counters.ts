@@ -39,6 +39,10 @@ export class ClusterCounters {
     return this.#state.owner(key)
   }
 
+  isLocal(key: string): boolean {
+    return this.owner(key) === this.#self
+  }
+
   async send(
     owner: string,
     commands: readonly Command[],
