@@ -67,7 +67,7 @@ describe('the program in the guide for', () => {
     async (guide) => {
       const [port = 0] = await freePorts(1)
       const [program = ''] = programsOf(guide)
-      const sold = /^( *)if \(left < 0\)/m
+      const sold = /^( *)if \(count\.value === 0\)/m
       expect(program).toMatch(sold)
       const { child, printed } = start(
         program.replace(sold, "if (sku === 'broken') throw new Error('no shelf')\n$&"),

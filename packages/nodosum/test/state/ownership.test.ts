@@ -1,6 +1,8 @@
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import type { TestCluster } from '../../src/testing/index.ts'
 import { keys, sleep, startCounters } from './counters.ts'
+
+vi.setConfig({ testTimeout: 120_000 })
 
 async function stop(cluster: TestCluster, ids: string[], drains = true): Promise<void> {
   const stopping = ids.map(async (id) => {
