@@ -53,6 +53,7 @@ export {
   type OutgoingCall,
   type OutgoingMiddleware,
   PermanentError,
+  type PublishCall,
   type PublishOptions,
   type ReplayOptions,
   type RequestDefinition,

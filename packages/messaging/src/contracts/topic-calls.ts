@@ -1,6 +1,7 @@
-import type { InputOf, OutputOf, Schema } from '../adapters/standard-schema.ts'
+import type { OutputOf, Schema } from '../adapters/standard-schema.ts'
 import type { MessageContext } from '../receive/handler-context.ts'
 import type { TopicMethod } from './method.ts'
+import type { PublishCall } from './publish-call.ts'
 
 /** A notice that a subscription may have missed messages. */
 export interface Gap {
@@ -13,16 +14,6 @@ export interface Gap {
   readonly reason: 'missed' | 'failed' | 'back' | 'late' | 'invalid' | 'denied'
   /** The ids of the nodes concerned. */
   readonly nodes: readonly string[]
-}
-
-/** Options of `node.publish`. */
-export interface PublishOptions {
-  /** Whether this node's own subscriptions get the message. Default: true. */
-  readonly includeSelf?: boolean | undefined
-  /** Passed to handlers as `context.headers`; limited as for `send`. */
-  readonly headers?: Readonly<Record<string, string>> | undefined
-  /** Passed to handlers as `context.correlationId`. */
-  readonly correlationId?: string | undefined
 }
 
 /** Options of `node.subscribe`. */
@@ -68,21 +59,7 @@ export interface TopicSnapshot {
 }
 
 /** Publishes and subscribes to the topics of contracts. */
-export interface TopicCalls {
-  /**
-   * Publishes to the matching subscriptions on all nodes. Resolves when the message is queued for each
-   * subscribing node. The calls of one contract keep their order, even if they are not awaited.
-   *
-   * @param key every part, each a string of at most 1,024 characters
-   * @throws `CONFIG_INVALID`, `PAYLOAD_INVALID`, `MESSAGE_TOO_LARGE`, `ACL_DENIED`, `BACKPRESSURE`,
-   * `LIMIT_PENDING`, `SHUT_DOWN`
-   */
-  publish<Part extends string, Payload extends Schema>(
-    topic: TopicMethod<Part, Payload>,
-    key: Readonly<Record<NoInfer<Part>, string>>,
-    payload: InputOf<Payload>,
-    options?: PublishOptions,
-  ): Promise<void>
+export interface TopicCalls extends PublishCall {
   /**
    * Subscribes to a topic. Whatever is published after this call has resolved arrives once and in its
    * publisher's order, or `onGap` is called afterwards. Without a handler, resolves with an async iterator.

@@ -1,3 +1,4 @@
+import type { PublishCall } from '../contracts/publish-call.ts'
 import type { TypedCalls } from '../contracts/typed-calls.ts'
 import { copyOf } from '../service/copied-options.ts'
 
@@ -5,11 +6,11 @@ import { copyOf } from '../service/copied-options.ts'
  * Implements `context.node`. Calls inherit the correlation id of the message being handled unless they set
  * their own. The methods are bound, so `const { request } = context.node` works.
  */
-export class HandlerCalls implements TypedCalls {
-  readonly #calls: TypedCalls
+export class HandlerCalls implements TypedCalls, PublishCall {
+  readonly #calls: TypedCalls & PublishCall
   readonly #own: { readonly correlationId: string }
 
-  constructor(calls: TypedCalls, correlationId: string) {
+  constructor(calls: TypedCalls & PublishCall, correlationId: string) {
     this.#calls = calls
     this.#own = { correlationId }
   }
@@ -28,6 +29,11 @@ export class HandlerCalls implements TypedCalls {
 
   get stream(): TypedCalls['stream'] {
     return (method, input, options) => this.#calls.stream(method, input, this.#with(options))
+  }
+
+  get publish(): PublishCall['publish'] {
+    return (topic, key, payload, options) =>
+      this.#calls.publish(topic, key, payload, this.#with(options))
   }
 
   #with<Options extends { readonly correlationId?: string | undefined }>(

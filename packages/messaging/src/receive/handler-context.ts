@@ -1,6 +1,7 @@
 import type { DeclaredLocals, HandlerLocals, HandlerTrace, SqlClient } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
 import { inRootContext } from '@nodosum/kernel/node'
+import type { PublishCall } from '../contracts/publish-call.ts'
 import type { TypedCalls } from '../contracts/typed-calls.ts'
 import type { OutboxPort } from '../durable/stored-call.ts'
 import { isPinnedId } from '../durable/stored-call.ts'
@@ -48,8 +49,8 @@ export interface MessageContext extends DeclaredLocals {
    * @throws `IDEMPOTENCY_KEY_REUSED` if the key was used with a different payload or method
    */
   firstTime(transaction: SqlClient): Promise<boolean>
-  /** Makes calls to any node, including this one: `request`, `send`, `broadcast`, `stream`. */
-  readonly node: TypedCalls
+  /** Makes calls to any node, including this one: `request`, `send`, `broadcast`, `stream`, `publish`. */
+  readonly node: TypedCalls & PublishCall
 }
 
 /** Runs handlers inside a node's middleware. */
@@ -83,7 +84,7 @@ export function callHandler(
 /** Context fields shared by all calls on one incoming lane. */
 export interface Origin extends Pick<MessageContext, 'from' | 'identity' | 'application' | 'lane'> {
   readonly idPrefix: string
-  readonly node: TypedCalls
+  readonly node: TypedCalls & PublishCall
   readonly codec: PayloadCodec
   readonly outbox: OutboxPort
   readonly middleware: HandlerInterceptor | null
@@ -118,7 +119,7 @@ export class HandlerContext implements MessageContext {
   readonly #sequence: number
   /** Set to `'aborted'` if the call is aborted before `signal` is read, which saves a separate flag. */
   #controller: AbortController | 'aborted' | null = null
-  #calls: TypedCalls | null = null
+  #calls: HandlerCalls | null = null
 
   constructor(origin: Origin, sequence: number, envelope: Envelope, deadlineMs: number | null) {
     this.deadlineMs = deadlineMs
@@ -177,7 +178,7 @@ export class HandlerContext implements MessageContext {
     }
   }
 
-  get node(): TypedCalls {
+  get node(): TypedCalls & PublishCall {
     this.#calls ??= new HandlerCalls(this.#origin.node, this.correlationId)
     return this.#calls
   }

@@ -1,6 +1,7 @@
 import { type ApplicationId, errorFields, type NodeId } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
 import type { Implementation } from '../contracts/implement.ts'
+import type { PublishCall } from '../contracts/publish-call.ts'
 import type { TypedCalls } from '../contracts/typed-calls.ts'
 import type { HandlerMiddleware } from '../middleware/handler-middleware.ts'
 import type { OutgoingChain } from '../middleware/outgoing-middleware.ts'
@@ -53,7 +54,7 @@ export class Handlers {
   readonly traffic: ApplicationTraffic = new ApplicationTraffic()
   readonly failures: HandlerFailures
   /** The typed calls behind `context.node`. */
-  readonly node: TypedCalls
+  readonly node: TypedCalls & PublishCall
   /** Null for an internal application, as is `outgoing`. */
   readonly middleware: HandlerMiddleware | null
   readonly outgoing: OutgoingChain | null
@@ -79,7 +80,11 @@ export class Handlers {
   readonly #streamPacing = new Map<string | null, StreamPacing>()
   readonly #paused = new Set<() => void>()
 
-  constructor(policy: ApplicationPolicy, deps: HandlersDependencies, node: TypedCalls) {
+  constructor(
+    policy: ApplicationPolicy,
+    deps: HandlersDependencies,
+    node: TypedCalls & PublishCall,
+  ) {
     this.application = policy.application
     this.#deps = deps
     this.policy = policy

@@ -602,7 +602,10 @@ export class MessagingService {
       scheduler,
       random: random.stream(`breakers of ${id}`),
     })
-    const handlers = new Handlers(policy, this.#environment, this.calls)
+    const handlers = new Handlers(policy, this.#environment, {
+      ...this.calls,
+      publish: (...args) => this.topics.publish(...args),
+    })
     const application = new Application(handlers, this.#links, this.#environment, () =>
       this.#announce(),
     )

@@ -5,10 +5,13 @@ import type { TopicDependencies } from './dependencies.ts'
 import { Peer } from './peer.ts'
 import type { PeerTable } from './peer-table.ts'
 import type { TopicTable } from './topic-table.ts'
-import { isStatus, type Status } from './topic-wire.ts'
+import { isStatus, type Status, topicsMax } from './topic-wire.ts'
 
 const firstRetryMs = 50
 const retryMaxMs = 2_000
+
+/** How long a new node may take to learn of all members. */
+const joinMs = 10_000
 
 export interface ExchangeEvents {
   /** A peer, or this node, subscribes to other topics than before. */
@@ -31,6 +34,9 @@ export class StatusExchange {
   readonly #events: ExchangeEvents
   readonly #waiters = new Set<() => void>()
   #isPublisher = false
+  /** The boot ids that peers have reported and this node has yet to learn of. */
+  #expected = new Set<string>()
+  #expectedUntilMs = 0
 
   constructor(
     deps: TopicDependencies,
@@ -66,7 +72,7 @@ export class StatusExchange {
     this.#isPublisher = true
     this.sync()
     const isAwaited = (peer: Peer): boolean => peer.version < 0 && !peer.isLate
-    return this.#active(isAwaited).length === 0 ? null : this.#waitFor(isAwaited, timeoutMs)
+    return this.#isComplete(isAwaited) ? null : this.#waitFor(isAwaited, timeoutMs)
   }
 
   /** Whether every peer has confirmed this node's sign-off. */
@@ -147,7 +153,19 @@ export class StatusExchange {
     }
     const nowMs = this.#deps.environment.scheduler.nowMs()
     const departed = this.#peers.departuresAfter(peer.confirmedDepartures)
-    return { bootId, version, topics: [...topics.keys()], nowMs, skipped, departed, hasEnded }
+    const others =
+      nowMs - peer.firstSeenMs < joinMs ? this.#active((other) => other.nodeId !== peer.nodeId) : []
+    const present = others.slice(0, topicsMax).map((other) => other.bootId)
+    return {
+      bootId,
+      version,
+      topics: [...topics.keys()],
+      nowMs,
+      skipped,
+      present,
+      departed,
+      hasEnded,
+    }
   }
 
   #accept(status: unknown, from: NodeId, identity: string | null): Peer {
@@ -158,6 +176,7 @@ export class StatusExchange {
     peer.identity = identity ?? ''
     const nowMs = this.#deps.environment.scheduler.nowMs()
     if (status.hasEnded) peer.endedMs ??= nowMs
+    if (nowMs - this.self.firstSeenMs < joinMs) this.#expect(status.present, nowMs)
     if (status.version > peer.version) {
       const known = peer.topics
       const skippedMs = (id: string): number | null =>
@@ -178,6 +197,20 @@ export class StatusExchange {
     return peer
   }
 
+  #expect(bootIds: readonly string[], nowMs: number): void {
+    this.#expected = new Set([...bootIds, ...this.#expected].slice(0, topicsMax))
+    this.#expectedUntilMs = nowMs + joinMs
+  }
+
+  #isComplete(isAwaited: (peer: Peer) => boolean): boolean {
+    const { directory, scheduler } = this.#deps.environment
+    // A stored job can run, and publish, before the node has joined.
+    if (directory.isJoining === true) return false
+    if (scheduler.nowMs() >= this.#expectedUntilMs) this.#expected.clear()
+    for (const { bootId } of this.#peers.all) this.#expected.delete(bootId)
+    return this.#expected.size === 0 && this.#active(isAwaited).length === 0
+  }
+
   #active(matches: (peer: Peer) => boolean): Peer[] {
     return this.#peers.all.filter((peer) => peer.isActive && matches(peer))
   }
@@ -186,12 +219,13 @@ export class StatusExchange {
   async #waitFor(isAwaited: (peer: Peer) => boolean, timeoutMs: number): Promise<Peer[]> {
     const { promise, resolve } = Promise.withResolvers<void>()
     const check = (): void => {
-      if (this.#active(isAwaited).length === 0) resolve()
+      if (this.#isComplete(isAwaited)) resolve()
     }
     this.#waiters.add(check)
     check()
     await this.#deps.environment.waits.during(promise, timeoutMs, undefined).catch(() => undefined)
     this.#waiters.delete(check)
+    this.#expected.clear()
     return this.#active(isAwaited)
   }
 

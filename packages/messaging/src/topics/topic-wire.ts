@@ -90,6 +90,8 @@ export interface Status {
   readonly nowMs: number
   /** When the sender last published to a topic without knowing that the receiver subscribes. */
   readonly skipped: readonly (readonly [topic: string, atMs: number])[]
+  /** The boot ids of the sender's peers, if the receiver is new: its member list may be incomplete. */
+  readonly present: readonly string[]
   /** Recent departures. Gossip does not pass them to a node that never learned of the process. */
   readonly departed: readonly Departure[]
   /** The sender publishes no more, and the receiver has confirmed all its messages and gap notices. */
@@ -97,10 +99,8 @@ export interface Status {
 }
 
 export function isStatus(value: unknown): value is Status {
-  const { bootId, version, topics, nowMs, skipped, departed, hasEnded } = (value ?? {}) as Record<
-    string,
-    unknown
-  >
+  const { bootId, version, topics, nowMs, skipped, present, departed, hasEnded } = (value ??
+    {}) as Record<string, unknown>
   return (
     isId(bootId) &&
     Number.isSafeInteger(version) &&
@@ -115,6 +115,7 @@ export function isStatus(value: unknown): value is Status {
       (entry) =>
         Array.isArray(entry) && isNodeId(entry[0]) && isId(entry[1]) && Number.isFinite(entry[2]),
     ) &&
+    isList(present, isId) &&
     typeof hasEnded === 'boolean'
   )
 }

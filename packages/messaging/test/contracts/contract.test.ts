@@ -88,7 +88,7 @@ describe('a contract', () => {
     [
       'a bare schema as method',
       () => contract('shop', { reserve: text as never }),
-      'reserve must be created with request(), message() or streaming()',
+      'reserve must be created with request(), message(), streaming() or topic()',
     ],
   ])('with %s is rejected', (_title, make, words) => {
     const { code, message: said } = problem(make)

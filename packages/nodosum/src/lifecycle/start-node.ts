@@ -55,6 +55,7 @@ async function start(
   }
   layers.directory.isJoining = false
   layers.messaging.memberAppeared(nodeId)
+  layers.messaging.topics.membersChanged()
   monitoring.probes.joined()
   layers.ports.worker?.publish({ state: 'ready' })
   const node = new RunningNode(layers, monitoring.probes, adminUrl)

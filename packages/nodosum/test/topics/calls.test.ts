@@ -258,3 +258,13 @@ test('own rules reject a call, and rules about topics count as effective', async
       status: 'ok',
     })
 })
+
+test('a handler publishes through its context, with its correlation id', async () => {
+  const { cluster, a, b, c } = await start()
+  const ids: string[] = []
+  await cluster.run(c.subscribe(chat.said, {}, (_, { correlationId }) => ids.push(correlationId)))
+  b.application('orders').onMessage((_, { node }) => node.publish(chat.said, room, 1))
+  await cluster.run(a.application('orders').send('b', null, { correlationId: 'order-1' }))
+  await cluster.advance(100)
+  expect(ids).toEqual(['order-1'])
+})

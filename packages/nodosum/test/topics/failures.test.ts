@@ -150,3 +150,15 @@ test('a paused subscriber delays a publisher once, and gets a gap', async () => 
   expect(paused.events.at(-1)).toBe('missed')
   expect(a.metrics().topics).toMatchObject({ chat: { said: { dropped: 2_000 - received } } })
 })
+
+test('a new node publishes to subscribers that its welcome packet did not list', async () => {
+  const nodes = ['a', 'b', 'c', ...range(7).map((index) => `${'n'.repeat(60)}${index}`)]
+  const { cluster, a } = await start({
+    nodes,
+    options: () => ({ tags: { padding: 'x'.repeat(120) } }),
+  })
+  await cluster.run(a.close())
+  const listeners = await Promise.all(cluster.nodes.map((node) => listen(cluster, node)))
+  await say(cluster, await cluster.restart('a'), 1)
+  expect(listeners.map(({ events }) => events)).toEqual(listeners.map(() => [1]))
+})

@@ -71,7 +71,7 @@ export const facadeSections: readonly Section[] = [
     title: 'Topics',
     has: [
       'topic',
-      'TopicCalls.publish',
+      'PublishCall.publish',
       'TopicCalls.subscribe',
       'TopicCalls.subscribers',
       'Gap',
@@ -80,6 +80,7 @@ export const facadeSections: readonly Section[] = [
       'Subscription',
       'SubscriptionIterator',
       'TopicCalls',
+      'PublishCall',
       'TopicContext',
       'TopicSnapshot',
       'TopicDefinition',
