@@ -142,7 +142,12 @@ function applicationsOf(
   const present = members.filter(isPresent)
   const names = new Set(present.flatMap(({ applications }) => applications))
   for (const [, { report }] of answering) {
-    for (const name of Object.keys(report?.applications ?? {})) names.add(name)
+    const topics = Object.keys(report?.topics ?? {})
+    for (const [name, { accepted }] of Object.entries(report?.applications ?? {})) {
+      // A contract that is used only for topics needs no node that runs it.
+      const isTopicsOnly = accepted === 0 && topics.some((topic) => topic.startsWith(`${name}/`))
+      if (!isTopicsOnly) names.add(name)
+    }
   }
   const failedEarlier = new Map<string, number>()
   for (const [name, { failed }] of departed.flatMap(({ report }) =>
