@@ -207,7 +207,8 @@ const web: Readonly<Record<string, Measure>> = {
 const subscriptions: Measure = { unit: 'MiB', work: { kind: 'subscriptions', count: 100_000 } }
 
 export const redisCases: readonly Case[] = [
-  ...casesOf('nodosum', { ...web, subscriptions }),
+  ...casesOf('nodosum', web),
+  ...casesOf('nodosum', { subscriptions }, { isVariant: true }),
   ...casesOf('redis-tls', web, { isPeer: true }),
 ]
 

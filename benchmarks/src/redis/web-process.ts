@@ -38,10 +38,10 @@ let backend: Backend
 let store: LimitStore
 let send: (count: number) => Promise<void>
 let countClients: () => Promise<number>
-let failure: unknown = null
+let failure: Error | null = null
 
 function fail(error: unknown): void {
-  failure ??= error
+  failure ??= error instanceof Error ? error : new Error(String(error))
 }
 
 async function loadBackend(subject: string): Promise<OpenBackend> {
