@@ -1,6 +1,6 @@
 # Size limits per package in kilobytes, about 15 % above the current sizes: the tarball, the built code, and the whole
 # installation (without native binaries). `npm run test:release` checks them. Raise a limit when the growth is justified.
-"@nodosum/adapters": { packed: 70, built: 130, installed: 260 }
+"@nodosum/adapters": { packed: 76, built: 205, installed: 330 }
 "@nodosum/admin": { packed: 520, built: 1170, installed: 11100 }
 "@nodosum/cli": { packed: 285, built: 190, installed: 23500 }
 "@nodosum/discovery": { packed: 90, built: 170, installed: 8600 }

@@ -3,16 +3,15 @@ import type { Case } from '../case.ts'
 import type { Project } from '../project.ts'
 import type { Manifest } from '../workspace-copy.ts'
 
+/** The optional peers that adapters load. Of the others they use only types. */
+const loadedPeers = ['graphql', 'graphql-subscriptions', 'socket.io-adapter']
+
 /** @param project the project into which all packages are installed */
 export function importCase(manifests: readonly Manifest[], project: Project): Case {
   return {
     name: 'every entry loads with import and require',
     run: async () => {
-      // An adapter may import the library that it adapts, which is an optional peer.
-      const peers = manifests
-        .filter(({ name }) => name === '@nodosum/adapters')
-        .flatMap(({ peerDependenciesMeta = {} }) => Object.keys(peerDependenciesMeta))
-      await project.install(...manifests.map(({ name }) => name), ...peers)
+      await project.install(...manifests.map(({ name }) => name), ...loadedPeers)
       const entries = manifests.flatMap(({ name, exports }) =>
         Object.keys(exports ?? {}).map((entry) => name + entry.slice(1)),
       )
