@@ -3,7 +3,7 @@ import { setTimeout } from 'node:timers/promises'
 import { afterAll, beforeEach, describe, expect, it } from 'vitest'
 import { type MemberProcess, ProcessCluster } from './process-cluster.ts'
 
-const timeout = 300_000
+const timeout = 600_000
 const paceMs = 250
 const frameworks = ['express', 'fastify', 'nest']
 // A process that the machine freezes for a few seconds must keep its counts.

@@ -8,7 +8,7 @@ import {
   createCounter,
   isUnused,
 } from './counter.ts'
-import { handoverSchema, parseCommands, parseResults, type Result } from './wire.ts'
+import { encodeBatch, handoverSchema, parseCommands, parseResults, type Result } from './wire.ts'
 
 /** One for all limiters, because every application takes space in gossip. */
 const applicationId = 'rate-limits'
@@ -32,7 +32,7 @@ export class ClusterCounters {
     this.#application = node
       .application(applicationId)
       .configure({ handlerConcurrencyMax })
-      .onRequest((payload) => this.#apply(parseCommands(payload)))
+      .onRequest((payload) => this.#apply(parseCommands(payload)).then(encodeBatch))
   }
 
   owner(key: string): string | null {
@@ -50,7 +50,10 @@ export class ClusterCounters {
   ): Promise<readonly Result[]> {
     if (owner === this.#self) return await this.#apply(commands)
     // One attempt, because the keys may have different owners by the next.
-    const reply = await this.#application.request(owner, commands, { timeoutMs, attemptsMax: 1 })
+    const reply = await this.#application.request(owner, encodeBatch(commands), {
+      timeoutMs,
+      attemptsMax: 1,
+    })
     return parseResults(reply, commands.length)
   }
 

@@ -1,4 +1,4 @@
-/** A request is an array of commands, and its reply has one result for each. */
+/** A request is a JSON array of commands, and its reply has one result for each. */
 import { hash } from 'node:crypto'
 import { NodosumError, type Schema } from 'nodosum'
 import {
@@ -36,13 +36,28 @@ function digest(text: string): string {
   return hash('sha256', Buffer.from(text, 'utf16le'), 'base64url')
 }
 
-export function parseCommands(payload: unknown): readonly Command[] {
+/** Native JSON is cheaper than the payload codec for many small values (benchmark `nodosum-rate-limit`). */
+export function encodeBatch(batch: unknown): Buffer {
+  return Buffer.from(JSON.stringify(batch))
+}
+
+function decodeBatch(bytes: unknown): unknown {
+  try {
+    return Buffer.isBuffer(bytes) ? JSON.parse(bytes.toString()) : null
+  } catch {
+    return null
+  }
+}
+
+export function parseCommands(bytes: unknown): readonly Command[] {
+  const payload = decodeBatch(bytes)
   if (Array.isArray(payload) && payload.length <= batchMax && payload.every(isCommand))
     return payload
   throw new NodosumError('ERR_NODOSUM_PAYLOAD_INVALID', 'malformed rate-limit request')
 }
 
-export function parseResults(payload: unknown, length: number): readonly Result[] {
+export function parseResults(bytes: unknown, length: number): readonly Result[] {
+  const payload = decodeBatch(bytes)
   if (Array.isArray(payload) && payload.length === length && payload.every(isResult)) return payload
   throw new NodosumError('ERR_NODOSUM_PAYLOAD_INVALID', 'malformed rate-limit reply')
 }
