@@ -118,13 +118,17 @@ test('a short pause loses nothing, and a kill loses only the entries of that nod
 })
 
 test('a paused node uses no stale copy, even before it learns that it was away', async () => {
-  const { cluster, addToEach } = await startCounters({ source: 'both' })
+  const { cluster, add, addToEach, keysOf } = await startCounters({ source: 'both' })
   await addToEach('c')
+  // Without the partition, buffered gossip would inform the node as it resumes.
+  cluster.partition(['a', 'b'], ['c'])
   cluster.pause('c')
   await cluster.advance(20_000)
   await addToEach('a')
   cluster.resume('c')
-  expect(await addToEach('c')).toEqual(new Set([3]))
+  cluster.scheduler.after(100, () => cluster.heal())
+  const counts = await cluster.run(Promise.all(keysOf('c').map((key) => add('c', key))))
+  expect(new Set(counts)).toEqual(new Set([3]))
 })
 
 test.each(['a', 'c'])('no copy survives a partition during which %s wrote', async (writer) => {
