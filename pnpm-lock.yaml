@@ -197,6 +197,49 @@ importers:
         specifier: 1.66.1
         version: 1.66.1
 
+  apps/storefront:
+    dependencies:
+      '@fastify/rate-limit':
+        specifier: 11.3.0
+        version: 11.3.0
+      '@nodosum/adapters':
+        specifier: workspace:^
+        version: link:../../packages/adapters
+      '@nodosum/store':
+        specifier: workspace:^
+        version: link:../../packages/store
+      fastify:
+        specifier: 5.12.10
+        version: 5.12.10
+      lru-cache:
+        specifier: 11.5.3
+        version: 11.5.3
+      nodosum:
+        specifier: workspace:^
+        version: link:../../packages/nodosum
+      pg:
+        specifier: 8.23.1
+        version: 8.23.1
+      socket.io:
+        specifier: 4.8.4
+        version: 4.8.4(supports-color@7.2.0)
+      socket.io-adapter:
+        specifier: 2.5.9
+        version: 2.5.9(supports-color@7.2.0)
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
+    devDependencies:
+      '@types/pg':
+        specifier: 8.23.1
+        version: 8.23.1
+      playwright-core:
+        specifier: 1.66.1
+        version: 1.66.1
+      socket.io-client:
+        specifier: 4.8.4
+        version: 4.8.4(supports-color@7.2.0)
+
   benchmarks:
     dependencies:
       '@matrixai/logger':

@@ -78,6 +78,7 @@ const programs: readonly (readonly string[])[] = [
   tsc('tsconfig.json'),
   // Applications export contracts with inferred types.
   tsc('apps/bazaar/tsconfig.json'),
+  tsc('apps/storefront/tsconfig.json'),
   // The dashboard and the docs site need the DOM types.
   tsc('apps/dashboard/tsconfig.json'),
   tsc('docs/.vitepress/tsconfig.json'),

@@ -110,6 +110,7 @@ export function compileErrors(root: string, snippets: readonly Snippet[]): Probl
         ],
         '@nestjs/*': [join(root, 'packages/nodosum/node_modules/@nestjs/*/index.d.ts')],
         fastify: [join(root, 'packages/nodosum/node_modules/fastify/fastify.d.ts')],
+        'lru-cache': [join(root, 'apps/storefront/node_modules/lru-cache/dist/esm/index.d.ts')],
         pg: [join(root, 'packages/store/node_modules/@types/pg/index.d.ts')],
         'prom-client': [join(root, 'packages/observability/node_modules/prom-client/index.d.ts')],
         zod: [join(root, 'node_modules/zod/index.d.ts')],

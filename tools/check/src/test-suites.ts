@@ -5,7 +5,7 @@ import { join, sep } from 'node:path'
 export type Suite = 'main' | 'release'
 
 /** Their tests run whole clusters or applications, and belong to the release suite. */
-const releaseFolders = ['apps/bazaar', 'benchmarks', 'chaos', 'docs']
+const releaseFolders = ['apps/bazaar', 'apps/storefront', 'benchmarks', 'chaos', 'docs']
 
 /** Moves a file in any other folder to the release suite. Use it for files that take over 40 s. */
 const slowSuffix = '.slow.test.ts'
@@ -41,6 +41,7 @@ const longestFirst = [
   slowSuffix,
   'chaos/test/guarantees/',
   'chaos/test/delivery/',
+  'apps/storefront/',
   'docs/test/site.',
   'chaos/test/simulate/',
   'chaos/',
