@@ -43,6 +43,8 @@
   commands: [npx @nodosum/cli doctor app.ts]
 - test: apps/cli/test/config.test.ts
   commands: [npx @nodosum/cli doctor -- npm start]
+- test: apps/storefront/test/dev.test.ts
+  commands: [npm run storefront]
 - test: apps/bazaar/test/story.test.ts
   commands: [npm start, npm start -- --once]
 
@@ -63,7 +65,7 @@
     - node -p "require('nodosum').generateGossipKey()" > certs/gossip.key
 
 - reason: The release rehearsal starts these servers on a free port; see tools/release/src/servers.ts.
-  commands: [nats-server -js, redis-server]
+  commands: [nats-server, redis-server]
 - reason: docs/test/guides.test.ts starts the same program and sends the same requests, without these tools.
   commands:
     - npx nest start
