@@ -28,7 +28,8 @@ export class Shoppers {
         speaker.socket.emit('say', String(said.length))
         said.push(`ada: ${said.length}`)
         await Promise.all([this.#addToCart(user), this.#addToCart(user), this.order()])
-        await sleep(200) // paces the load
+        // The load tapers off, so that a slow machine does not get more of it.
+        if (!isDone) await sleep(said.length * 30)
       }
     }
     const changed = change().finally(() => {
