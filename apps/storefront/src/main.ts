@@ -13,6 +13,10 @@ import { servePresence } from './presence.ts'
 import { servePrices } from './prices.ts'
 import { serveReports } from './reports.ts'
 
+const app = fastify({ logger: { level: 'warn' } })
+// Long polling would need sticky sessions.
+const io = new Server(app.server, { transports: ['websocket'] })
+
 const node = await createNode(
   {
     cluster: 'storefront',
@@ -21,10 +25,6 @@ const node = await createNode(
   },
   { env: process.env }, // reads NODOSUM_SECRET
 )
-
-const app = fastify({ logger: { level: 'warn' } })
-// Long polling would need sticky sessions.
-const io = new Server(app.server, { transports: ['websocket'] })
 
 const statusOf = { temporary: 503, overload: 503, ambiguous: 504, permanent: 500, security: 500 }
 app.setErrorHandler((error, request, reply) => {

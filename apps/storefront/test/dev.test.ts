@@ -11,7 +11,7 @@ import {
   requireAbilities,
   requirePrograms,
 } from '../../../tools/check/src/system-programs.ts'
-import { eventually } from './instance.ts'
+import { eventually, longTimeouts } from './instance.ts'
 
 /** Resolves with the URLs of two instances. */
 async function startDev(): Promise<string[]> {
@@ -24,8 +24,7 @@ async function startDev(): Promise<string[]> {
       HOST: '127.0.0.1',
       PORT: String(await freePortRange(2)),
       NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
-      // On a saturated machine, a stall must not count as a failure, which resets rate limits.
-      NODOSUM_LAYERS__MEMBERSHIP__SUSPICION_MIN_MS: '15000',
+      ...longTimeouts,
     },
   })
   const exited = once(dev, 'exit')
@@ -89,5 +88,4 @@ it('runs with nodosum dev and no database server, and its page shows what happen
   }
   await submit('#guess', 'TEATIME', there)
   await shows('#error', 'Rate limit exceeded')
-  await there.screenshot({ path: '/tmp/storefront.png' })
 }, 300_000)

@@ -5,8 +5,18 @@ import { io, type Socket } from 'socket.io-client'
 import { expect, onTestFailed, onTestFinished, vi } from 'vitest'
 import { freePort } from '../../../tools/check/src/free-ports.ts'
 
+/** On a saturated machine, a stall must neither fail a request nor count as a crash, which resets rate limits. */
+export const longTimeouts = {
+  NODOSUM_LAYERS__MEMBERSHIP__SUSPICION_MIN_MS: '15000',
+  NODOSUM_LAYERS__MESSAGING__REQUEST_TIMEOUT_MS: '60000',
+}
+
+/** Node does not save its compile cache when a signal ends the process. */
+const saveCompileCache =
+  '--import=data:text/javascript,import m from "node:module"; setInterval(m.flushCompileCache, 3000).unref()'
+
 export function eventually<T>(check: () => T | Promise<T>): Promise<T> {
-  return vi.waitFor(check, { timeout: 120_000, interval: 200 })
+  return vi.waitFor(check, { timeout: 120_000, interval: 300 })
 }
 
 export interface Tab {
@@ -24,7 +34,7 @@ export class Instance {
   private constructor(port: number, env: NodeJS.ProcessEnv) {
     this.url = `http://127.0.0.1:${port}`
     const main = join(import.meta.dirname, '../src/main.ts')
-    this.#child = spawn(process.execPath, ['-C', 'nodosum-source', main], {
+    this.#child = spawn(process.execPath, ['-C', 'nodosum-source', saveCompileCache, main], {
       env: { ...env, PORT: String(port), PGAPPNAME: this.url },
     })
     this.#exited = once(this.#child, 'close')

@@ -3,7 +3,7 @@ import type pg from 'pg'
 import { expect, it, onTestFinished } from 'vitest'
 import { onePostgres } from '../../../packages/store/test/postgres-server.ts'
 import { requireAbilities } from '../../../tools/check/src/system-programs.ts'
-import { eventually, Instance } from './instance.ts'
+import { eventually, Instance, longTimeouts } from './instance.ts'
 import { Shoppers } from './shoppers.ts'
 
 const postgres = onePostgres()
@@ -14,9 +14,8 @@ it('all seven features stay correct through a kill, a rolling restart and scalin
   const env = {
     DATABASE_URL: `postgres://app@/postgres?host=${directory}`,
     NODOSUM_SECRET: generateSecret(),
-    REPORT_CRON: '*/2 * * * * *',
-    // On a saturated machine, a stall must not count as a failure, which resets rate limits.
-    NODOSUM_LAYERS__MEMBERSHIP__SUSPICION_MIN_MS: '15000',
+    REPORT_CRON: '*/3 * * * * *',
+    ...longTimeouts,
   }
   const started = await Promise.all([1, 2, 3].map(() => Instance.start(env)))
   const shoppers = new Shoppers()
@@ -65,7 +64,7 @@ it('all seven features stay correct through a kill, a rolling restart and scalin
 
   await shoppers.checkReceipts()
   const times = await shoppers.reportTimes()
-  expect(times).toEqual(times.map((_, index) => (times[0] as number) + index * 2_000))
+  expect(times).toEqual(times.map((_, index) => (times[0] as number) + index * 3_000))
   // The table hides repeated ticks, so count them in the logs. Only the kill may repeat one.
   const runs = started.flatMap(({ output }) => output.match(/Wrote the report for \S+/g) ?? [])
   expect(runs.length).toBeGreaterThan(0)
