@@ -43,8 +43,6 @@ export class Publisher {
   #discovery: Promise<void> | null | undefined
   #stopped: NodosumError | null = null
   #isClosed = false
-  /** The latest prefix without metadata. Allocating one is a large part of a publish (the publish benchmark). */
-  #last: (Pick<Publication, 'method' | 'values'> & { readonly prefix: Uint8Array }) | null = null
 
   constructor(
     environment: Environment,
@@ -127,7 +125,9 @@ export class Publisher {
     if (isValidated) unwrap(method, 'payload', validation)
     const payload = codec.encode(call.payload)
     call.payloadBytes = payload.bytes.length
-    const prefix = this.#prefixOf(method, values, options)
+    const { headers, correlationId } = options ?? {}
+    const block = encodeHeaders({ method: method.name, headers, correlationId })
+    const prefix = encodePrefix(block as Uint8Array, { parts: method.key, values })
     if (isTooLarge(call.payloadBytes, prefix.length, messageBytesMax)) {
       throw tooLarge(
         `the message to ${topic.label}`,
@@ -142,26 +142,6 @@ export class Publisher {
       return this.#feeds.send(topic, prefix, payload, includeSelf) ?? resolved
     }
     return this.#hold(call, prefix, toOwnedPayload(payload), includeSelf, validation)
-  }
-
-  #prefixOf(
-    method: TopicMethod,
-    values: readonly string[],
-    options: PublishOptions | undefined,
-  ): Uint8Array {
-    const { headers, correlationId } = options ?? {}
-    const isPlain = headers === undefined && correlationId === undefined
-    const last = this.#last
-    if (
-      isPlain &&
-      last?.method === method &&
-      values.every((value, index) => value === last.values[index])
-    )
-      return last.prefix
-    const block = encodeHeaders({ method: method.name, headers, correlationId })
-    const prefix = encodePrefix(block as Uint8Array, { parts: method.key, values })
-    if (isPlain) this.#last = { method, values, prefix }
-    return prefix
   }
 
   /** A new node would otherwise publish before the subscribers have learned of it, and cause a gap. */

@@ -38,8 +38,6 @@ export class TopicSubscriptions implements SubscriptionOwner {
   readonly #indexes = new Map<TopicMethod, KeyIndex<BaseSubscription>>()
   readonly #gaps: GapMerger
   readonly #removed: () => void
-  /** The matches of the latest key, until a subscription opens or closes. */
-  #matched: { readonly key: WireKey; readonly groups: readonly Group[] } | null = null
 
   constructor(
     topic: Topic,
@@ -58,14 +56,12 @@ export class TopicSubscriptions implements SubscriptionOwner {
     const index = this.#indexes.get(subscription.method) ?? new KeyIndex()
     this.#indexes.set(subscription.method, index)
     index.add(subscription)
-    this.#matched = null
     this.topic.stats.subscriptions += 1
   }
 
   remove(subscription: BaseSubscription): void {
     const index = this.#indexes.get(subscription.method)
     index?.delete(subscription)
-    this.#matched = null
     if (index?.isEmpty) this.#indexes.delete(subscription.method)
     this.topic.stats.subscriptions -= 1
     this.#removed()
@@ -74,9 +70,7 @@ export class TopicSubscriptions implements SubscriptionOwner {
   /** Returns a promise if a schema is async. The lane's next message must wait for it. */
   receive(arrival: Arrival): Promise<unknown> | null {
     // Match first: a handler may close its subscription and open another, which must not get this message.
-    if (this.#matched?.key !== arrival.key)
-      this.#matched = { key: arrival.key, groups: this.#match(arrival.key) }
-    const { groups } = this.#matched
+    const groups = this.#match(arrival.key)
     if (groups.length === 0) return null
     this.topic.stats.received += 1
     const isDenied =

@@ -41,12 +41,12 @@ export function encodePrefix(headerBlock: Uint8Array, key: WireKey | 'denied'): 
 
 /**
  * Decodes the keys of one lane. Names, and often values, repeat those of the previous message, and reusing
- * them saves decoding and matching (the publish benchmark).
+ * them saves decoding them.
  */
 export class KeyDecoder {
   #last: WireKey = { parts: [], values: [] }
 
-  /** Returns the previous object for an equal key. Sets `reader.failed` if the key is malformed. */
+  /** Sets `reader.failed` if the key is malformed. */
   decode(reader: ByteReader, bytes: Uint8Array): WireKey | 'denied' {
     const count = reader.u8()
     if (count === deniedMarker) return 'denied'
