@@ -26,6 +26,7 @@ import { type AtomicBroadcastOptions, captureMessage } from '../contracts/captur
 import { contractCalls } from '../contracts/contract-calls.ts'
 import type { Implementation } from '../contracts/implement.ts'
 import type { MessageMethod } from '../contracts/method.ts'
+import type { PublishCall } from '../contracts/publish-call.ts'
 import { type NamedCall, requestByName } from '../contracts/request-by-name.ts'
 import type { TypedCalls } from '../contracts/typed-calls.ts'
 import type { DeadLetter, DeadLetters } from '../durable/dead-letters.ts'
@@ -84,7 +85,7 @@ const flushCheckMs = 5
 export class MessagingService {
   onUndelivered: ((message: Undelivered) => void) | null = null
   /** Typed calls to contract methods. */
-  readonly calls: TypedCalls
+  readonly calls: TypedCalls & PublishCall
   /** Durable messages that could not be delivered. */
   readonly deadLetters: DeadLetters
   /** Like `deadLetters`, but `control` must allow this node to replay or purge. */
@@ -220,7 +221,10 @@ export class MessagingService {
     this.guardedDeadLetters = DeadLetterQueue.lazy(async () => outbox, authorize)
     // Look up `application` on each call, because the test cluster replaces that method to record sends.
     const typed = contractCalls(this.#environment, (id) => this.application(id))
-    this.calls = this.#environment.outgoing?.wrap(typed) ?? typed
+    this.calls = {
+      ...(this.#environment.outgoing?.wrap(typed) ?? typed),
+      publish: (...args) => this.topics.publish(...args),
+    }
     const jobQueries = {
       timeoutMs: this.#options.jobQueryTimeoutMs,
       directory,
@@ -602,10 +606,7 @@ export class MessagingService {
       scheduler,
       random: random.stream(`breakers of ${id}`),
     })
-    const handlers = new Handlers(policy, this.#environment, {
-      ...this.calls,
-      publish: (...args) => this.topics.publish(...args),
-    })
+    const handlers = new Handlers(policy, this.#environment, this.calls)
     const application = new Application(handlers, this.#links, this.#environment, () =>
       this.#announce(),
     )
