@@ -67,7 +67,7 @@ async function forward(
     for await (const payload of events) await push(payload)
   } catch (error) {
     // An event target has no error channel, but Yoga pushes `detail` into a Repeater, which a rejection ends.
-    const rejection = Promise.reject(toGraphqlError(error))
+    const rejection = Promise.reject(toGraphqlError(error as Error))
     rejection.catch(() => undefined)
     await push(rejection)
   }
@@ -85,7 +85,7 @@ function tryPush(bus: EventBus, listener: YogaListener, event: CustomEvent): boo
 }
 
 /** Yoga masks any other error as "Unexpected error". */
-function toGraphqlError(error: unknown): unknown {
+function toGraphqlError(error: Error): Error {
   if (!isNodosumError(error)) return error
   return new GraphQLError(error.message, { extensions: { code: error.code } })
 }
