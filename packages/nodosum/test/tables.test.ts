@@ -1,13 +1,15 @@
 import { join } from 'node:path'
 import type { HostPort } from '@nodosum/kernel'
+import { keyedState } from '@nodosum/messaging/state'
 import { expect, it } from 'vitest'
 import { z } from 'zod'
 import { tableKinds } from '../../observability/test/snapshots.ts'
-import { contract, message, metricsText, type Node, streaming } from '../src/index.ts'
+import { contract, message, metricsText, type Node, streaming, topic } from '../src/index.ts'
 import { scratch, seeEachOther, startNode, until } from './start-nodes.ts'
 
 const stock = contract('stock', {
   watch: streaming({ input: z.string(), item: z.string() }),
+  changed: topic({}),
   ordered: message({ payload: z.string(), guarantee: 'at-least-once' }),
 })
 
@@ -34,7 +36,12 @@ it('the metrics include the size of every table, including per-lane queues', asy
       voters: ['shop-1'],
       payloadKeys: { current: () => key, byId: () => key.secret },
       audit: { file: join(developmentDirectory, `${nodeId}.audit`) },
-      applications: [stock.implement({ watch, ordered: () => undefined })],
+      applications: [
+        stock.implement(
+          { watch, ordered: () => undefined },
+          { state: keyedState({ load: () => 0 }) },
+        ),
+      ],
     })
     seeds.push(node.address)
     return node
@@ -61,6 +68,7 @@ it('the metrics include the size of every table, including per-lane queues', asy
 
   // Some tables are created on first use. docs/metrics.md counts all of them.
   await first.send(stock.ordered, 'tea')
+  await first.subscribe(stock.changed, {})
   const changes = first.changes()[Symbol.asyncIterator]()
   const change = changes.next()
   await first
