@@ -21,6 +21,7 @@ import { lockClient } from './lock-client.ts'
 import { NetworkSwitch } from './network-switch.ts'
 import { requestIdMiddleware } from './request-ids.ts'
 import { hasMiddleware, hasSecret, hasVoters, type Setup } from './setups.ts'
+import { Lists } from './state-application.ts'
 
 export const leaseMs = 1_200
 export const handlerSlots = 64
@@ -76,6 +77,7 @@ export interface Process {
 export class Cluster {
   readonly setup: Setup
   readonly journal = new Journal()
+  readonly lists = new Lists()
   readonly directory = mkdtempSync(join(tmpdir(), 'nodosum-guarantees-'))
   /** Null unless the store is PostgreSQL. */
   readonly database: pg.Pool | null
@@ -242,7 +244,10 @@ export class Cluster {
     const options = {
       ...this.#optionsOf(name, port),
       ...this.#storeOption(library, network),
-      applications,
+      applications: [
+        ...applications,
+        ...(library === workspaceLibrary ? this.lists.implement() : []),
+      ],
       ...(hasMiddleware(this.setup) && library === workspaceLibrary && requestIdMiddleware),
       ...more,
     }
@@ -290,8 +295,12 @@ export class Cluster {
 }
 
 const rules = [
-  { application: 'shop', from: ['node-*'] },
+  ...['shop', 'news', 'alerts', 'stored-lists', 'memory-lists'].map((application) => ({
+    application,
+    from: ['node-*'],
+  })),
   { application: 'vault', from: ['auditor-*'] },
+  { application: 'secrets', from: ['auditor-*'] },
 ]
 
 /** The name of the node that replaces this one. */

@@ -13,6 +13,8 @@ import { offerCalls } from './offer-calls.ts'
 import { requestId } from './request-ids.ts'
 import { codeOf, type Scene } from './scene.ts'
 import { hasMiddleware, hasSecret, type Setup } from './setups.ts'
+import { stateGuarantees } from './state-guarantees.ts'
+import { topicGuarantees } from './topic-guarantees.ts'
 
 export const { shop, vault } = contractsOf(nodosum)
 
@@ -492,6 +494,8 @@ export const guarantees = [
       await until('the message is handled', () => journal.finishedOn(id).includes(to))
     },
   },
+  ...stateGuarantees,
+  ...topicGuarantees,
   ...lockGuarantees,
 ] as const satisfies readonly Guarantee[]
 

@@ -1,0 +1,142 @@
+/** The guarantees of topics. Released nodes have none, and must not delay the others or cause a gap. */
+import { contract, type Gap, topic } from 'nodosum'
+import { expect } from 'vitest'
+import { z } from 'zod'
+import { until } from './clock.ts'
+import type { Process } from './cluster.ts'
+import { each } from './each.ts'
+import type { Guarantee } from './guarantee.ts'
+import { workspaceLibrary } from './libraries.ts'
+import { codeOf, type Scene } from './scene.ts'
+
+const methods = () => ({ posted: topic({ key: ['room'], payload: z.number() }) })
+const news = contract('news', methods())
+/** Has subscriptions only during a check, so each check announces them again. */
+const alerts = contract('alerts', methods())
+/** With access rules, only nodes named `auditor-*` may use it. */
+const secrets = contract('secrets', methods())
+const numbers = [1, 2, 3, 4, 5]
+
+interface Inbox {
+  readonly process: Process
+  /** By room and publisher. */
+  readonly received: Map<string, number[]>
+  readonly gaps: Gap[]
+  close(): void
+}
+
+const standingInboxes = new WeakMap<Process, Promise<Inbox | undefined>>()
+
+export const topicGuarantees = [
+  {
+    name: "a new subscription receives each later message of its key once, in the publisher's order",
+    async check(scene) {
+      const room = scene.newId()
+      const inboxes = await each(currentNodes(scene), (one) =>
+        subscribe(scene, one, alerts, { room }),
+      )
+      await scene.attempt(scene.node.publish(alerts.posted, { room: 'other' }, 0))
+      await expectDelivery(scene, alerts, room, inboxes)
+      for (const inbox of inboxes) {
+        expect(inbox?.received.get(`other ${scene.node.id}`)).toBeUndefined()
+        inbox?.close()
+      }
+    },
+  },
+  {
+    name: 'a subscription stays complete and has no gap through idle hours and orderly restarts',
+    async check(scene) {
+      const inboxes = await each(currentNodes(scene), async (one) => {
+        if (!standingInboxes.has(one)) standingInboxes.set(one, subscribe(scene, one, news, {}))
+        return await standingInboxes.get(one)
+      })
+      await expectDelivery(scene, news, scene.newId(), inboxes)
+    },
+  },
+  {
+    name: 'access rules deny publishing and subscribing',
+    appliesTo: ({ access }) => access === 'rules',
+    async check(scene) {
+      const key = { room: scene.newId() }
+      const calls: Promise<unknown>[] = [
+        scene.node.publish(secrets.posted, key, 0),
+        scene.node.subscribe(secrets.posted, key, () => undefined),
+      ]
+      await each(calls, async (call) => {
+        const error = await call.then(
+          () => new Error('the call was allowed'),
+          (cause) => cause,
+        )
+        if (codeOf(error) !== 'ERR_NODOSUM_ACL_DENIED') scene.excuse(error)
+      })
+    },
+  },
+  {
+    name: 'a message that dies with its publisher is followed by a gap',
+    appliesTo: ({ size }) => size !== '1 node',
+    isDisruptive: true,
+    async check(scene) {
+      const { cluster, sender, node } = scene
+      const room = scene.newId()
+      const inbox = await subscribe(scene, currentNodes(scene).at(-1) as Process, alerts, { room })
+      sender.network.disconnect()
+      await node.publish(alerts.posted, { room }, 0)
+      inbox?.gaps.splice(0)
+      await cluster.kill(sender)
+      await cluster.startAt(0, node.id)
+      await until(
+        'the gap is reported',
+        () => !!inbox?.gaps.some(({ nodes }) => nodes.includes(node.id)),
+      )
+      expect(inbox?.received.size).toBe(0)
+      inbox?.close()
+    },
+  },
+] as const satisfies readonly Guarantee[]
+
+function currentNodes({ processes }: Scene): Process[] {
+  return processes.filter(({ library, isUp }) => isUp && library === workspaceLibrary)
+}
+
+async function subscribe(
+  scene: Scene,
+  process: Process,
+  { posted }: typeof news,
+  filter: { room?: string },
+): Promise<Inbox | undefined> {
+  const received = new Map<string, number[]>()
+  const gaps: Gap[] = []
+  const subscribing = process.node.subscribe(
+    posted,
+    filter,
+    (number, { key, from }) => {
+      const source = `${key.room} ${from}`
+      received.set(source, [...(received.get(source) ?? []), number])
+    },
+    { onGap: (gap) => gaps.push(gap) },
+  )
+  const subscription = await scene.attempt(subscribing)
+  return subscription && { process, received, gaps, close: () => subscription.close() }
+}
+
+/** Publishes from every node, and expects all of it in each inbox whose node stays up. */
+async function expectDelivery(
+  scene: Scene,
+  { posted }: typeof news,
+  room: string,
+  inboxes: readonly (Inbox | undefined)[],
+): Promise<void> {
+  await each(currentNodes(scene), async ({ node }) => {
+    await each(numbers, (number) => node.publish(posted, { room }, number))
+    for (const { process, received, gaps } of inboxes.filter((inbox) => inbox !== undefined)) {
+      const arrived = () => received.get(`${room} ${node.id}`) ?? []
+      const route = `from ${node.id} to ${process.node.id}`
+      await until(
+        `the messages ${route} arrive`,
+        () => arrived().length >= numbers.length || gaps.length > 0 || !process.isUp,
+      )
+      expect(gaps, `gaps on ${process.node.id}`).toEqual([])
+      if (process.isUp) scene.audit(() => expect(arrived(), route).toEqual(numbers))
+    }
+  })
+}

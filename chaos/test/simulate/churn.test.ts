@@ -1,0 +1,49 @@
+import { describe, expect, it } from 'vitest'
+import { plantedChurnBugs } from '../../src/simulate/churn/churn-bugs.ts'
+import { runChurn } from '../../src/simulate/churn/churn-scenarios.ts'
+
+const restarts = ['fault drain', 'fault join']
+const outages = ['fault kill', 'fault pause', 'fault partition', 'fault one-way partition']
+
+/** The seeds of each scenario, and the events without which they would test nothing. */
+const cases: readonly (readonly [string, seeds: number[], events: string[]])[] = [
+  // 12: membership reported a restarted node as failed. 46: a node published before it knew all members.
+  ['topics-orderly', [12, 46], [...restarts, 'deliveries', 'unsubscribed']],
+  ['topics-swarm', [1, 2, 3], [...outages, 'deliveries', 'gap failed', 'gap missed']],
+  ['state-handover', [1], [...restarts, 'confirmed', 'moves with handover']],
+  ['state-database', [1], [...restarts, 'confirmed', 'moves with load']],
+  // 32: a node kept its entries after a one-way partition.
+  ['state-swarm', [1, 2, 3, 32], [...outages, 'confirmed', 'moves with load']],
+]
+
+describe('topics and state per key on simulated time', { timeout: 300_000 }, () => {
+  it.each(cases)('meet their guarantees: %s', async (name, seeds, events) => {
+    const seen: string[] = []
+    for (const seed of seeds) {
+      const result = await runChurn(name, seed)
+      expect(result).toMatchObject({ seed, outcome: 'ok', violations: [] })
+      seen.push(...Object.keys(result.metrics))
+    }
+    expect(events.filter((event) => !seen.includes(event))).toEqual([])
+  })
+
+  it.each(['topics-swarm', 'state-swarm'])(
+    'give the same run for the same seed: %s',
+    async (name) => {
+      const { traceHash } = await runChurn(name, 1, { nodes: 3 })
+      expect(await runChurn(name, 1, { nodes: 3 })).toMatchObject({ traceHash })
+    },
+  )
+
+  it.each(plantedChurnBugs)('fail with the planted bug $name', async ({ plant, breaks, place }) => {
+    const [name, knownSeed] = place
+    const broken: string[] = []
+    // Any timing change alters a seed's run, so the known seed may stop detecting its bug.
+    for (let seed = knownSeed; seed <= knownSeed + 10 && !broken.includes(breaks); seed += 1) {
+      const repair = plant()
+      const { violations } = await runChurn(name, seed).finally(repair)
+      broken.push(...violations.map(({ invariant }) => invariant))
+    }
+    expect(broken).toContain(breaks)
+  })
+})
