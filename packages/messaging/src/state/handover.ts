@@ -11,6 +11,8 @@ const pageKeysMax = 2_000
 /** Bounds the time for which one page blocks the event loop. */
 const pageScansMax = 20_000
 const warnIntervalMs = 10_000
+/** Stands for the methods of an application without a contract. */
+const untyped = [[null, { kind: 'request' }]] as const
 
 /** Moves entries between the table and the pages of a claim. */
 export class Handover {
@@ -123,7 +125,7 @@ export class Handover {
       if (bytes.length <= bytesMax) return [key, bytes, cbor]
     } catch (error) {
       if (!isNodosumError(error, 'ERR_NODOSUM_MESSAGE_TOO_LARGE'))
-        return 'a value is not plain data within the payload limits'
+        return 'a value is not a valid payload: use objects and arrays instead of Map, Set or classes'
     }
     return `a value exceeds ${bytesMax} bytes (layers.streams.messageBytesMax)`
   }
@@ -136,13 +138,19 @@ export class Handover {
     } = this.#host
     if (access === null || access.isDryRun) return null
     const identity = this.#host.identityOf(from)
-    const methods = this.#host.methods()
-    for (const method of methods.size > 0 ? methods.keys() : [null]) {
-      const kind = method === null ? 'request' : methods.get(method)?.kind
-      const verb = kind === 'message' ? 'send' : kind === 'streaming' ? 'stream' : 'request'
-      const { refusal } = access.judge({ application, method, verb, from, identity })
-      if (refusal !== null) return refusal
+    // Topics have no handler that could use the state.
+    const methods = [...this.#host.methods()].filter(([, { kind }]) => kind !== 'topic')
+    for (const [method, { kind }] of methods.length > 0 ? methods : untyped) {
+      const refusals = verbsOf(kind).map(
+        (verb) => access.judge({ application, method, verb, from, identity }).refusal,
+      )
+      if (!refusals.includes(null)) return refusals[0] as string
     }
     return null
   }
+}
+
+function verbsOf(kind: string): readonly ('send' | 'broadcast' | 'stream' | 'request')[] {
+  if (kind === 'message') return ['send', 'broadcast']
+  return [kind === 'streaming' ? 'stream' : 'request']
 }

@@ -3,6 +3,7 @@ import { inRootContext } from '@nodosum/kernel/node'
 import { type CallOptions, checkCallOptions, checkFunction } from '@nodosum/kernel/options'
 import { isSchema } from '../adapters/standard-schema.ts'
 import { HandlerContext, type MessageContext } from '../receive/handler-context.ts'
+import { checkKey } from '../routing/rule-checks.ts'
 import { invalid, ReadyFailure, refusal } from '../service/failure.ts'
 import { openState } from '../service/state-brand.ts'
 import { NodeState } from './node-state.ts'
@@ -41,6 +42,7 @@ export function keyedState<T>(options: KeyedStateOptions<T>): KeyedState<T> {
   function find(context: MessageContext, key: string): NodeState {
     if (!(context instanceof HandlerContext))
       throw invalid(`${useCall} takes the handler's context first`)
+    checkKey(useCall, 'the key', key)
     const { application } = context
     const { node, group } = HandlerContext.routeOf(context)
     const state = byNode.get(node)?.get(application)
