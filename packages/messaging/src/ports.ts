@@ -34,6 +34,9 @@ export interface OutgoingLane {
   readonly lastSent?: number
   /** Tells the peer to skip these messages, which must not have been sent yet (see `lastSent`). */
   withdraw?(sequences: ReadonlySet<number>): void
+  /** Stops new frames from scheduling a flush until `uncork`. Returns false if the lane is already corked. */
+  cork?(): boolean
+  uncork?(): void
   onRoom: (() => void) | null
   hasRoom(bodyLength: number): boolean
   frame(type: number, flags: number, bodyLength: number): number

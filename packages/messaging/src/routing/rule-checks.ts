@@ -44,7 +44,9 @@ export function checkRule(call: string, { kind, key, tags, canary }: RuleLike): 
 }
 
 export function checkKey(call: string, what: string, key: unknown): void {
-  if (typeof key === 'string' && utf8Bytes(key) <= keyBytesMax) return
+  // A code unit takes at most three bytes, so most keys need no encoding (benchmark `nodosum-rate-limit`).
+  if (typeof key === 'string' && (3 * key.length <= keyBytesMax || utf8Bytes(key) <= keyBytesMax))
+    return
   const got = typeof key === 'string' ? `${utf8Bytes(key)} bytes` : described(key)
   throw invalid(`${call}: ${what} must be a string of at most ${keyBytesMax} bytes, not ${got}`)
 }

@@ -211,6 +211,11 @@ export class PeerLane {
     return this.#out.offer(payload, headers, 'accepted', null, marks) === 'accepted'
   }
 
+  /** The lane of the current session. */
+  get sessionLane(): OutboundMessages['lane'] | undefined {
+    return this.#out?.lane
+  }
+
   /** Returns the reason a message cannot be sent right now. */
   notReady(): NodosumError {
     if (!this.hasSession) {

@@ -7,6 +7,7 @@ import type { TopicDependencies } from './dependencies.ts'
 import { copySettings, Feed } from './feed.ts'
 import type { Peer } from './peer.ts'
 import type { Topic, TopicTable } from './topic-table.ts'
+import { WriteCoalescer } from './write-coalescer.ts'
 
 /** Fans published messages out to the subscribing processes. */
 export class Feeds {
@@ -19,10 +20,12 @@ export class Feeds {
   /** Shared by the calls that find all buffers of a topic full. */
   readonly #waits = new Map<Topic, Promise<void>>()
   readonly #routes = new Map<Topic, readonly Feed[]>()
+  readonly #coalescer: WriteCoalescer
 
   constructor(deps: TopicDependencies, topics: TopicTable) {
     this.#deps = deps
     this.#topics = topics
+    this.#coalescer = new WriteCoalescer(deps.environment.scheduler)
     this.#budget = new BroadcastBudget(deps.environment.options.memoryBytesMax)
   }
 
@@ -38,10 +41,12 @@ export class Feeds {
     const feeds = this.#routes.get(topic) ?? this.#route(topic)
     topic.stats.published += 1
     topic.lastPublishMs = scheduler.nowMs()
+    const isFlood = this.#coalescer.published(topic.lastPublishMs)
     let queued: QueuedBroadcast | undefined
     for (const feed of feeds) {
       const { peer, queue } = feed
       if (!includeSelf && peer.nodeId === self) continue
+      if (isFlood) this.#coalescer.cork(queue.lane.sessionLane)
       if (topic.authorize(access, 'subscribe', peer) !== null) {
         topic.stats.dropped += 1
         feed.deny(topic.name)
@@ -102,6 +107,7 @@ export class Feeds {
   }
 
   close(): void {
+    this.#coalescer.close()
     this.#routes.clear()
     for (const peer of this.#subscribers.keys()) this.#remove(peer)
   }

@@ -8,10 +8,13 @@ import { type Envelope, envelopeBit, HeaderDecoder } from '../wire/envelope.ts'
 import { messageFrame } from '../wire/message-frames.ts'
 import type { Subscriber } from './subscriber.ts'
 import type { Caller, Topic } from './topic-table.ts'
-import { KeyDecoder, topicId } from './topic-wire.ts'
+import { deniedMarker, topicId } from './topic-wire.ts'
 
 /** A burst yields after adding this much to backlogs, so that fast async consumers do not overflow. */
 const burstBytesMax = 524_288
+
+/** No caller waits for a confirmation, and sending one per turn would double the number of packets. */
+const confirmDelayMs = 5
 
 /** Receives one publisher's messages of one contract. The lane is named after the contract. */
 export class InboundFeed {
@@ -21,7 +24,6 @@ export class InboundFeed {
   readonly #environment: Environment
   readonly #caller: Caller
   readonly #headers = new HeaderDecoder()
-  readonly #keys = new KeyDecoder()
   #origin: Origin | null = null
   #method: string | null = null
   #topicId = ''
@@ -52,14 +54,16 @@ export class InboundFeed {
     const reader = new ByteReader(bytes, start, end)
     const bits = reader.u8()
     const envelope = this.#headers.decode(reader, bytes)
-    const key = (bits & envelopeBit.gap) === 0 ? this.#keys.decode(reader, bytes) : 'missed'
+    const subscriptions = this.#subscriber.find(this.#topicIdOf(envelope))
+    const isGap = (bits & envelopeBit.gap) !== 0
+    const isDenial = !isGap && reader.remaining > 0 && bytes[reader.offset] === deniedMarker
+    const key = isGap || isDenial ? undefined : subscriptions?.keys.read(reader, bytes)
     if (type !== messageFrame.message || reader.failed)
       return this.#channel.broken('malformed topic message')
     const caller = this.#caller
-    const subscriptions = this.#subscriber.find(this.#topicIdOf(envelope))
-    if (key === 'missed') this.#subscriber.reportToAll(key, caller.nodeId, this.#lane.name)
-    else if (key === 'denied') subscriptions?.report(key, caller.nodeId)
-    if (typeof key === 'string' || subscriptions === undefined) return this.#delivered(sequence)
+    if (isGap) this.#subscriber.reportToAll('missed', caller.nodeId, this.#lane.name)
+    else if (isDenial) subscriptions?.report('denied', caller.nodeId)
+    if (key === undefined || subscriptions === undefined) return this.#delivered(sequence)
 
     const { turn } = this.#environment
     const { budget } = this.#subscriber
@@ -122,7 +126,7 @@ export class InboundFeed {
 
   #delivered(sequence: number): void {
     if (this.#deliveredSequence === this.#confirmedSequence)
-      this.#environment.scheduler.immediate(this.#confirm)
+      this.#environment.scheduler.after(confirmDelayMs, this.#confirm)
     this.#deliveredSequence = sequence
   }
 

@@ -1,12 +1,13 @@
-import { BoundedQueue, NodosumError } from '@nodosum/kernel'
+import { NodosumError } from '@nodosum/kernel'
 import type { Gap, SubscriptionIterator } from '../contracts/topic-calls.ts'
-import { BaseSubscription, backlogMax, type Delivery } from './subscription.ts'
+import { BaseSubscription, type Delivery } from './subscription.ts'
 
 type Result = Awaited<ReturnType<SubscriptionIterator['next']>>
 
 /** A subscription that is read with `for await`. At a gap it yields the earlier messages, and then throws. */
 export class IteratorSubscription extends BaseSubscription implements SubscriptionIterator {
-  #unread: BoundedQueue<Delivery> | null = null
+  /** Limited by `isFull`, and counted in the node's backlog budget. */
+  #unread: Delivery[] | null = null
   /** The pending calls of `next`. */
   #readers: ((result: Result | Promise<Result>) => void)[] | null = null
   #gap: Gap | null = null
@@ -15,8 +16,8 @@ export class IteratorSubscription extends BaseSubscription implements Subscripti
     const reader = this.#readers?.shift()
     if (this.#readers?.length === 0) this.#readers = null
     if (reader !== undefined) return reader(resultOf(delivery))
-    this.#unread ??= new BoundedQueue(backlogMax)
-    this.#unread.offer(delivery)
+    this.#unread ??= []
+    this.#unread.push(delivery)
     this.retain(delivery)
   }
 
@@ -29,7 +30,7 @@ export class IteratorSubscription extends BaseSubscription implements Subscripti
   notify(): void {}
 
   next(): Promise<Result> {
-    const delivery = this.#unread?.poll()
+    const delivery = this.#unread?.shift()
     if (delivery !== undefined) {
       if (!this.isClosed) this.release(delivery)
       return Promise.resolve(resultOf(delivery))

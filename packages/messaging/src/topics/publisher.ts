@@ -12,6 +12,7 @@ import { limitReached } from '../service/failure.ts'
 import { tracedFailure, withTrace } from '../stats/tracing.ts'
 import { encodeHeaders } from '../wire/envelope.ts'
 import type { Feeds } from './feeds.ts'
+import { PrefixCache } from './prefix-cache.ts'
 import type { StatusExchange } from './status-exchange.ts'
 import { parseKey } from './topic-key.ts'
 import type { Topic, TopicTable } from './topic-table.ts'
@@ -38,6 +39,7 @@ export class Publisher {
   readonly #feeds: Feeds
   /** Messages that wait for the discovery or for an async schema, by contract. */
   readonly #held = new KeyedQueue()
+  readonly #prefixes = new PrefixCache()
   #heldBytes = 0
   /** Pending while the first publish fetches the members' topics; undefined before. */
   #discovery: Promise<void> | null | undefined
@@ -119,15 +121,13 @@ export class Publisher {
   #send(call: Publication, options: PublishOptions | undefined): Promise<void> {
     if (this.#stopped !== null) throw this.#stopped
     const { codec, messageBytesMax, waits } = this.#environment
-    const { topic, method, values } = call
+    const { topic, method } = call
     const validation = validatePayload(method, call.payload, topic, waits)
     const isValidated = !(validation instanceof Promise)
     if (isValidated) unwrap(method, 'payload', validation)
     const payload = codec.encode(call.payload)
     call.payloadBytes = payload.bytes.length
-    const { headers, correlationId } = options ?? {}
-    const block = encodeHeaders({ method: method.name, headers, correlationId })
-    const prefix = encodePrefix(block as Uint8Array, { parts: method.key, values })
+    const prefix = this.#prefixOf(call, options)
     if (isTooLarge(call.payloadBytes, prefix.length, messageBytesMax)) {
       throw tooLarge(
         `the message to ${topic.label}`,
@@ -142,6 +142,14 @@ export class Publisher {
       return this.#feeds.send(topic, prefix, payload, includeSelf) ?? resolved
     }
     return this.#hold(call, prefix, toOwnedPayload(payload), includeSelf, validation)
+  }
+
+  #prefixOf({ method, values }: Publication, options: PublishOptions | undefined): Uint8Array {
+    if (options?.headers === undefined && options?.correlationId === undefined)
+      return this.#prefixes.get(method, values)
+    const { headers, correlationId } = options
+    const block = encodeHeaders({ method: method.name, headers, correlationId })
+    return encodePrefix(block as Uint8Array, { parts: method.key, values })
   }
 
   /** A new node would otherwise publish before the subscribers have learned of it, and cause a gap. */

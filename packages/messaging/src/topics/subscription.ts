@@ -12,7 +12,7 @@ import type { KeyPattern } from './topic-key.ts'
 import type { Topic } from './topic-table.ts'
 
 /** How far one subscription may fall behind, in unread messages or unfinished handlers. */
-export const backlogMax = 10_000
+const backlogMax = 10_000
 const backlogBytesMax = 16 * 1_048_576
 
 /** The backlog that a subscription keeps when stalled ones have used up the node's budget. */

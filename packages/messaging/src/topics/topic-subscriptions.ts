@@ -5,16 +5,20 @@ import type { TopicMethod } from '../contracts/method.ts'
 import type { Gap } from '../contracts/topic-calls.ts'
 import type { Environment } from '../service/environment.ts'
 import { GapMerger } from './gap-merger.ts'
+import { type CachedKey, KeyCache } from './key-cache.ts'
 import { KeyIndex } from './key-index.ts'
 import type { BaseSubscription, Delivery, SubscriptionOwner } from './subscription.ts'
 import type { Caller, Topic } from './topic-table.ts'
 import type { WireKey } from './topic-wire.ts'
 import { validatePayload } from './validation.ts'
 
+/** Longer lists are not cached, because each key would hold its own copy of the wildcard subscriptions. */
+const cachedMatchesMax = 16
+
 /** A message as it arrives. Its payload is decoded only if a subscription matches. */
 export interface Arrival extends Pick<Delivery, 'origin' | 'sequence' | 'envelope'> {
   readonly caller: Caller
-  readonly key: WireKey
+  readonly key: CachedKey<readonly Group[]>
   readonly bytes: Uint8Array
   readonly cbor: boolean
 }
@@ -32,6 +36,8 @@ export class TopicSubscriptions implements SubscriptionOwner {
   readonly topic: Topic
   readonly environment: Environment
   readonly budget: BroadcastBudget
+  /** Recent keys with their matches. */
+  readonly keys: KeyCache<readonly Group[]> = new KeyCache()
   /** When the first `subscribe` resolved. Nothing is promised for earlier messages. */
   readyMs: number | null = null
   /** By definition, because two modules may declare the same topic with different schemas. */
@@ -56,12 +62,14 @@ export class TopicSubscriptions implements SubscriptionOwner {
     const index = this.#indexes.get(subscription.method) ?? new KeyIndex()
     this.#indexes.set(subscription.method, index)
     index.add(subscription)
+    this.keys.clear()
     this.topic.stats.subscriptions += 1
   }
 
   remove(subscription: BaseSubscription): void {
     const index = this.#indexes.get(subscription.method)
     index?.delete(subscription)
+    this.keys.clear()
     if (index?.isEmpty) this.#indexes.delete(subscription.method)
     this.topic.stats.subscriptions -= 1
     this.#removed()
@@ -70,7 +78,12 @@ export class TopicSubscriptions implements SubscriptionOwner {
   /** Returns a promise if a schema is async. The lane's next message must wait for it. */
   receive(arrival: Arrival): Promise<unknown> | null {
     // Match first: a handler may close its subscription and open another, which must not get this message.
-    const groups = this.#match(arrival.key)
+    const groups = arrival.key.derived ?? this.#match(arrival.key.key)
+    if (
+      arrival.key.derived === null &&
+      groups.every(({ matches }) => matches.length <= cachedMatchesMax)
+    )
+      arrival.key.derived = groups
     if (groups.length === 0) return null
     this.topic.stats.received += 1
     const isDenied =
@@ -173,7 +186,7 @@ function keyOf(parts: readonly string[], values: readonly string[]): Delivery['k
   const key: Record<string, string> = {}
   for (let index = 0; index < parts.length; index++)
     key[parts[index] as string] = values[index] as string
-  return key
+  return Object.freeze(key)
 }
 
 /** Orders a published key by this node's parts. Returns null if the publisher's contract lacks one. */

@@ -10,7 +10,7 @@ export const topicsMax = 1_024
 const topicIdLengthMax = 129
 
 /** Takes the place of the key's part count in a notice that access rules withheld messages. */
-const deniedMarker = 0xff
+export const deniedMarker = 0xff
 
 export function topicId(contract: string, name: string): string {
   return `${contract}/${name}`
@@ -39,41 +39,20 @@ export function encodePrefix(headerBlock: Uint8Array, key: WireKey | 'denied'): 
   return writer.finish()
 }
 
-/**
- * Decodes the keys of one lane. Names, and often values, repeat those of the previous message, and reusing
- * them saves decoding them.
- */
-export class KeyDecoder {
-  #last: WireKey = { parts: [], values: [] }
-
-  /** Sets `reader.failed` if the key is malformed. */
-  decode(reader: ByteReader, bytes: Uint8Array): WireKey | 'denied' {
-    const count = reader.u8()
-    if (count === deniedMarker) return 'denied'
-    if (count > keyPartsMax) reader.fail()
-    let { parts, values } = this.#last
-    if (count !== parts.length) parts = values = new Array<string>(count).fill('')
-    for (let index = 0; index < count && !reader.failed; index++) {
-      if (!skipText(reader, bytes, parts[index] as string))
-        parts = parts.with(index, reader.text(methodBytesMax))
-      if (!skipText(reader, bytes, values[index] as string))
-        values = values.with(index, reader.text(3 * keyPartLengthMax))
-    }
-    if (parts !== this.#last.parts || values !== this.#last.values) this.#last = { parts, values }
-    return this.#last
+/** Sets `reader.failed` if the key is malformed. */
+export function decodeKey(reader: ByteReader): WireKey {
+  const count = reader.u8()
+  if (count > keyPartsMax) reader.fail()
+  const key = { parts: [] as string[], values: [] as string[] }
+  for (let index = 0; index < count && !reader.failed; index++) {
+    key.parts.push(reader.text(methodBytesMax))
+    key.values.push(reader.text(3 * keyPartLengthMax))
   }
+  return key
 }
 
-/** Skips the next text if it equals a short ASCII string. */
-function skipText(reader: ByteReader, bytes: Uint8Array, text: string): boolean {
-  const { offset } = reader
-  if (text.length >= 64 || bytes[offset] !== text.length) return false
-  for (let index = 0; index < text.length; index++) {
-    const code = text.charCodeAt(index)
-    if (code > 127 || bytes[offset + 1 + index] !== code) return false
-  }
-  reader.skip(1 + text.length)
-  return true
+export function skipKey(reader: ByteReader): void {
+  for (let texts = 2 * reader.u8(); texts > 0; texts--) reader.skip(reader.varint())
 }
 
 /** A process that has left or failed, and the time until which it may have published. */

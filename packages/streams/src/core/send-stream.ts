@@ -93,6 +93,7 @@ export class SendStream {
   #limit: number
   #isStarved = false
   #isClosed = false
+  #isCorked = false
   readonly #segments: RetransmitQueue
   readonly #pool: SlabPool
   readonly #bufferBytesMax: number
@@ -194,13 +195,25 @@ export class SendStream {
     return this.#buffer
   }
 
+  /** Stops new frames from scheduling a flush until `uncork`. Returns false if the stream is already corked. */
+  cork(): boolean {
+    const wasCorked = this.#isCorked
+    this.#isCorked = true
+    return !wasCorked
+  }
+
+  uncork(): void {
+    this.#isCorked = false
+    if (!this.isListed && !this.#isClosed && this.waitingBytes > 0) this.#wake(this)
+  }
+
   /** Starts a message. Synchronously write exactly `bodyLength` bytes into `buffer` at the returned offset. */
   frame(type: number, flags: number, bodyLength: number): number {
     invariant(!this.#isClosed, 'a frame was written to a stream that is closed')
     const afterLarge = this.#large !== null
     if (afterLarge) this.#fragmentLarge()
     this.#number += 1
-    if (!this.isListed) this.#wake(this)
+    if (!this.isListed && !this.#isCorked) this.#wake(this)
     if (bodyLength > frameBodyBytesMax) {
       const at = this.#startLarge(type, flags, bodyLength)
       if (afterLarge) this.#reserveBuffered()
@@ -322,7 +335,7 @@ export class SendStream {
   #onProgress(creditLimit: number): void {
     this.#reserve(this.bufferedBytes)
     if (creditLimit > this.#limit) this.#limit = creditLimit
-    if (!this.isListed && this.waitingBytes > 0) this.#wake(this)
+    if (!this.isListed && !this.#isCorked && this.waitingBytes > 0) this.#wake(this)
     if (!this.#isStarved || this.bufferedBytes * 2 > this.#bufferBytesMax) return
     this.#isStarved = false
     this.onRoom?.()
