@@ -20,6 +20,8 @@ export const openRedis: OpenBackend = async ({ name, directory, port }, fail) =>
     waitForServers: async () => undefined,
     publish: (room, event) => client.publish(room, JSON.stringify(event)),
     subscribe: (room, handle) => subscriber.subscribe(room, (json) => handle(JSON.parse(json))),
+    publishBytes: (room, bytes) => client.publish(room, bytes),
+    subscribeBytes: (room, handle) => subscriber.subscribe(room, handle, true),
     // The types of the two installs of socket.io-adapter differ in their private fields.
     createSocketIoAdapter: async () => createAdapter(client, subscriber) as never,
     async createLimitStore(windowMs) {

@@ -201,6 +201,7 @@ export const jobCases: readonly Case[] = Object.entries(jobSubjects).flatMap(
 
 const web: Readonly<Record<string, Measure>> = {
   publish: { unit: 'msg/s', work: { kind: 'web', load: 'publish', ms: roundMs } },
+  'publish-bytes': { unit: 'msg/s', work: { kind: 'web', load: 'publish-bytes', ms: roundMs } },
   'socket-io': { unit: 'msg/s', work: { kind: 'web', load: 'socket-io', ms: roundMs } },
   'rate-limit': { unit: 'req/s', work: { kind: 'web', load: 'rate-limit', ms: roundMs } },
 }

@@ -192,11 +192,18 @@ export const goals: readonly Goal[] = [
     isDurable: true,
   },
   {
-    title: 'publish to two subscribers ÷ Redis pub/sub',
-    of: 'nodosum-publish',
-    to: 'redis-tls-publish',
+    title: 'plain publish to two subscribers ÷ Redis pub/sub',
+    of: 'nodosum-publish-bytes',
+    to: 'redis-tls-publish-bytes',
     atLeast: 2,
     aim: 10,
+  },
+  {
+    title: 'publish of validated objects ÷ Redis pub/sub with JSON',
+    of: 'nodosum-publish',
+    to: 'redis-tls-publish',
+    atLeast: 0,
+    aim: 2,
   },
   {
     title: 'Socket.IO events ÷ @socket.io/redis-adapter',

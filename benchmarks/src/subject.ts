@@ -61,7 +61,7 @@ export interface JobsWork {
 /** Three servers that share events or counters, through Nodosum or Redis. */
 export interface WebWork {
   readonly kind: 'web'
-  readonly load: 'publish' | 'socket-io' | 'rate-limit'
+  readonly load: 'publish' | 'publish-bytes' | 'socket-io' | 'rate-limit'
   readonly ms: number
 }
 

@@ -20,6 +20,8 @@ export interface Backend {
   waitForServers(count: number): Promise<void>
   publish(room: string, event: RoomEvent): Promise<unknown>
   subscribe(room: string, handle: (event: RoomEvent) => void): Promise<unknown>
+  publishBytes(room: string, bytes: Buffer): Promise<unknown>
+  subscribeBytes(room: string, handle: (bytes: Buffer) => void): Promise<unknown>
   createSocketIoAdapter(): Promise<ServerOptions['adapter']>
   /** Creates an initialised store of express-rate-limit. */
   createLimitStore(windowMs: number): Promise<LimitStore>

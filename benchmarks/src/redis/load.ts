@@ -13,6 +13,18 @@ const text = 'x'.repeat(100)
 export interface Rooms {
   readonly sender: string
   readonly count: number
+  /** Whether events are published as 128 bytes instead of objects. */
+  readonly isBytes?: boolean
+}
+
+export function toBytes({ sequence }: RoomEvent): Buffer {
+  const bytes = Buffer.allocUnsafe(128)
+  bytes.writeUInt32LE(sequence)
+  return bytes
+}
+
+export function fromBytes(bytes: Buffer): RoomEvent {
+  return { sequence: bytes.readUInt32LE(), text }
 }
 
 export function roomNames({ sender, count }: Rooms): string[] {

@@ -5,6 +5,7 @@ import type { OpenBackend } from './backend.ts'
 
 const chat = contract('benchmark-chat', {
   said: topic({ key: ['room'], payload: z.object({ sequence: z.number(), text: z.string() }) }),
+  raw: topic({ key: ['room'] }),
 })
 
 /** The smoke test shares its cores, and a stalled owner must not look like a wrong count. */
@@ -29,6 +30,9 @@ export const openNodosum: OpenBackend = async ({ name, directory }, fail) => {
     waitForServers: (count) => waitUntil(() => node.members().length === count),
     publish: (room, event) => node.publish(chat.said, { room }, event),
     subscribe: (room, handle) => node.subscribe(chat.said, { room }, handle, { onGap }),
+    publishBytes: (room, bytes) => node.publish(chat.raw, { room }, bytes),
+    subscribeBytes: (room, handle) =>
+      node.subscribe(chat.raw, { room }, (bytes) => handle(bytes as Buffer), { onGap }),
     async createSocketIoAdapter() {
       const { createAdapter } = await import('@nodosum/adapters/socket.io')
       const adapter = createAdapter(node, { onGap, onError: fail })

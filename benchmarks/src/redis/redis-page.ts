@@ -5,8 +5,10 @@ import type { CaseResult, Report } from '../statistics.ts'
 import { markdownTable, runText } from '../table.ts'
 
 const titles: Readonly<Record<string, string>> = {
-  'nodosum-publish': '**publish, Nodosum**',
-  'redis-tls-publish': 'publish, Redis',
+  'nodosum-publish-bytes': '**plain publish, Nodosum**',
+  'redis-tls-publish-bytes': 'plain publish, Redis',
+  'nodosum-publish': '**publish of an object, Nodosum**',
+  'redis-tls-publish': 'publish of an object, Redis',
   'nodosum-socket-io': '**Socket.IO event, Nodosum**',
   'redis-tls-socket-io': 'Socket.IO event, Redis',
   'nodosum-rate-limit': '**rate-limit increment, Nodosum**',

@@ -121,7 +121,8 @@ export class WebCluster {
 
   #prepare(load: WebWork['load']): Promise<RunRound> {
     if (load === 'socket-io') return prepareSocketIo(this.#servers, this.#spawn('clients'))
-    return (load === 'publish' ? preparePublish : prepareRateLimit)(this.#servers)
+    if (load === 'rate-limit') return prepareRateLimit(this.#servers)
+    return preparePublish(this.#servers, load === 'publish-bytes')
   }
 
   async #cpuUsage(): Promise<ReadonlyMap<string, number>> {

@@ -6,7 +6,7 @@ import { handleCommands } from '../child.ts'
 import { saveProfile, startProfile } from '../profile.ts'
 import type { Backend, BackendSettings, LimitStore, OpenBackend } from './backend.ts'
 import type { Hits } from './hit-ledger.ts'
-import { createSender, type Rooms, roomNames, runIncrements } from './load.ts'
+import { createSender, fromBytes, type Rooms, roomNames, runIncrements, toBytes } from './load.ts'
 import { RoomLedger } from './room-ledger.ts'
 import { connectClient, startSocketServer } from './socket-io.ts'
 
@@ -32,7 +32,7 @@ export type Reply =
 /** Longer than any run, so that no count expires. */
 const windowMs = 86_400_000
 
-const ledger = new RoomLedger()
+let ledger = new RoomLedger()
 // The parent's set-up commands assign these before it starts a round.
 let backend: Backend
 let store: LimitStore
@@ -59,11 +59,22 @@ async function run(command: Command): Promise<Reply> {
       await backend.waitForServers(command.count)
       break
     case 'start-publisher':
-      send = createSender(command.rooms, (room, event) => backend.publish(room, event).catch(fail))
+      send = createSender(command.rooms, (room, event) =>
+        (command.rooms.isBytes
+          ? backend.publishBytes(room, toBytes(event))
+          : backend.publish(room, event)
+        ).catch(fail),
+      )
       break
     case 'subscribe':
-      for (const room of roomNames(command.rooms))
-        await backend.subscribe(room, ledger.handlerFor(room))
+      // The smoke test runs several workloads in one process.
+      ledger = new RoomLedger()
+      for (const room of roomNames(command.rooms)) {
+        const handle = ledger.handlerFor(room)
+        if (command.rooms.isBytes)
+          await backend.subscribeBytes(room, (bytes) => handle(fromBytes(bytes)))
+        else await backend.subscribe(room, handle)
+      }
       break
     case 'listen': {
       const server = await startSocketServer(backend)

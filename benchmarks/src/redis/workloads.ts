@@ -19,9 +19,12 @@ export async function commandAll(
   await Promise.all(processes.map((one) => one.request(command, 'done')))
 }
 
-export async function preparePublish(servers: readonly WebProcess[]): Promise<RunRound> {
+export async function preparePublish(
+  servers: readonly WebProcess[],
+  isBytes: boolean,
+): Promise<RunRound> {
   const [publishers, subscribers] = [servers.slice(0, 1), servers.slice(1)]
-  const rooms = { sender: 'publisher', count: roomsPerSender }
+  const rooms = { sender: isBytes ? 'raw-bytes' : 'publisher', count: roomsPerSender, isBytes }
   await commandAll(subscribers, { command: 'subscribe', rooms })
   await commandAll(publishers, { command: 'start-publisher', rooms })
   return createEventRounds(publishers, subscribers, batchSizes.publish)
