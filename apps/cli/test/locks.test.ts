@@ -19,7 +19,7 @@ test('shows waiters, and names a holder that reports nothing itself', async () =
   const worker = await cluster.add('shop-2')
   const hidden = await cluster.add('shop-3', { admin: undefined })
   await printed(cluster.url).toMatchObject({
-    code: 1,
+    code: 0,
     stderr: expect.stringContaining('unknown for shop-3'),
   })
   await using lease = await worker.lock('constructor')

@@ -37,9 +37,8 @@ async function list(flags: Flags): Promise<void> {
     return 'It is unknown whether locks are held. The nodes that respond report none.'
   })
   for (const warning of warnings) printNotice(warning)
-  // A script must not mistake an empty list for "no lock is held".
-  const isIncomplete = flags.node === undefined && (report?.unknown.length ?? 0) > 0
-  const isUnread = Object.keys(details).length === 0 || (rows.length === 0 && isIncomplete)
+  // A node without `admin` is only a warning, because healthy clusters have such nodes.
+  const isUnread = Object.keys(details).length === 0
   if (isUnread || report?.backend?.problem) process.exitCode = exitCodes.failed
 }
 
