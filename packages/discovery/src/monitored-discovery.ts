@@ -9,9 +9,9 @@ const listedMax = 3
 export class MonitoredDiscovery implements Discovery {
   /** Whether any lookup has produced a result. Until then, this node cannot tell whether it has peers. */
   hasAnswered = false
-  readonly announce: Discovery['announce']
-  readonly withdraw: Discovery['withdraw']
-  readonly expectsPeers: Discovery['expectsPeers']
+  readonly announce?: NonNullable<Discovery['announce']>
+  readonly withdraw?: NonNullable<Discovery['withdraw']>
+  readonly expectsPeers?: NonNullable<Discovery['expectsPeers']>
   readonly #discovery: Discovery
   readonly #logger: Logger
   readonly #listenHost: string

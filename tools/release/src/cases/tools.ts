@@ -80,7 +80,9 @@ function typescript(version: string, newProject: NewToolProject): Case {
       )
       // Checking our declarations is slow and independent of the setting, so do it once.
       if (version === newest)
-        runs.push(`${strictly} --skipDefaultLibCheck --module nodenext app.mts`)
+        runs.push(
+          `${strictly} --exactOptionalPropertyTypes --skipDefaultLibCheck --module nodenext app.mts`,
+        )
       project.write('compile.cjs', compile)
       await project.runTool('compile.cjs', ...runs)
     },
