@@ -96,7 +96,9 @@ describe('a limit of 5', { timeout }, () => {
     for (const name of frameworks) {
       expect(allowedOf(clients.filter(({ framework }) => framework === name))).toEqual([5, 10])
     }
-    expect(await a.call('fallbacks')).toContain('c did not respond within 10000 ms (timeoutMs)')
+    expect(await a.call('fallbacks')).toContain(
+      "c did not respond within the store's timeout of 10000 ms",
+    )
     await cluster.converge()
   })
 

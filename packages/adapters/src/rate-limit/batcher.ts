@@ -119,7 +119,9 @@ export class Batcher {
     let checks = 0
     const check = (): void => {
       if (!isResponding)
-        return expire(`${owner} did not respond within ${this.#timeoutMs} ms (timeoutMs)`)
+        return expire(
+          `${owner} did not respond within the store's timeout of ${this.#timeoutMs} ms`,
+        )
       if (checks > 0 && clock.nowMs >= deadlineMs) {
         return expire(`${owner} did not receive its keys within ${this.#timeoutMs + handoverMs} ms`)
       }

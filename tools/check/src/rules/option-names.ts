@@ -13,6 +13,7 @@ const limit = /(Max|Ms|Bytes|PerSecond)$/
 
 /** Options of calls, which the options page does not list. */
 const callOptions: ReadonlySet<string> = new Set([
+  'entriesMax',
   'everyMs',
   'handlerTimeoutMs',
   'perMs',

@@ -65,7 +65,9 @@ export const overview: z.ZodType<JobOverview> = z.object({
       application: z.string(),
       workers: z.int().nullable().describe('Null for an internal application'),
       counts: byState.nullable().describe('Null if no store has been counted'),
-      backlogFromMs: at.nullable().describe('When a waiting job exceeds `backlogToleratedMs`'),
+      backlogFromMs: at
+        .nullable()
+        .describe('When a waiting job exceeds `layers.messaging.backlogToleratedMs`'),
       completed: perMinute,
       failed: perMinute,
       errors: z
