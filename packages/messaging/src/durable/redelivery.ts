@@ -1,5 +1,10 @@
 import { type ErrorCode, isNodosumError, type StoredMessage } from '@nodosum/kernel'
-import { delivererDeniedCode, permanentCode, retryAfterCode } from '../jobs/job-errors.ts'
+import {
+  delivererDeniedCode,
+  keyMovedCode,
+  permanentCode,
+  retryAfterCode,
+} from '../jobs/job-errors.ts'
 
 /** Failures after which the handler may have started. */
 const inDoubtCodes: ReadonlySet<string> = new Set<ErrorCode>([
@@ -46,6 +51,7 @@ export function classifyError(error: unknown): {
   }
   const { code, message, cause, details } = error
   const isGraceful =
+    details.remoteCode === keyMovedCode ||
     isNodosumError(cause, 'ERR_NODOSUM_SHUT_DOWN') ||
     (isNodosumError(cause) && cause.details.isOrderly === true)
   const isPermanent = details.remoteCode === permanentCode

@@ -8,6 +8,9 @@ export const retryAfterCode = 'NODOSUM_RETRY_AFTER'
 /** Marks a worker's rejection of the node that delivers a job, rather than of the job or its sender. */
 export const delivererDeniedCode = 'NODOSUM_DELIVERER_DENIED'
 
+/** Marks a job that could not use its state, because its key moved while the handler was running. */
+export const keyMovedCode = 'NODOSUM_KEY_MOVED'
+
 const yearMs = 31_536_000_000
 
 /** Throw this from a job's handler to dead-letter the job without further attempts. */

@@ -2,9 +2,10 @@ import type { NodosumError } from '@nodosum/kernel'
 import { inRootContext } from '@nodosum/kernel/node'
 import { type CallOptions, checkCallOptions, checkFunction } from '@nodosum/kernel/options'
 import { isSchema } from '../adapters/standard-schema.ts'
+import { keyMovedCode } from '../jobs/job-errors.ts'
 import { HandlerContext, type MessageContext } from '../receive/handler-context.ts'
 import { checkKey } from '../routing/rule-checks.ts'
-import { invalid, ReadyFailure, refusal } from '../service/failure.ts'
+import { handlerFailure, invalid, ReadyFailure, refusal } from '../service/failure.ts'
 import { openState } from '../service/state-brand.ts'
 import { NodeState } from './node-state.ts'
 import type { KeyedState, KeyedStateOptions, StateEntry, StateHost } from './types.ts'
@@ -75,8 +76,13 @@ export function keyedState<T>(options: KeyedStateOptions<T>): KeyedState<T> {
       }
       return await state.use(key, start, {
         isAborted: () => call.aborted,
-        toError: (error) =>
-          state.isRequest(call) && !started.has(call) ? toRejection(error) : error,
+        toError: (error) => {
+          if (started.has(call)) return error
+          if (state.isRequest(call)) return toRejection(error)
+          return call.isDurable && error.code === 'ERR_NODOSUM_NOT_OWNER'
+            ? toKeyMoved(error)
+            : error
+        },
       })
     },
     [openState](host: StateHost, node: object): NodeState {
@@ -89,6 +95,11 @@ export function keyedState<T>(options: KeyedStateOptions<T>): KeyedState<T> {
     },
   }
   return Object.freeze(definition)
+}
+
+/** Fails a job without costing it an attempt. Unlike a rejection, it marks the next run as redelivered. */
+function toKeyMoved({ code, message }: NodosumError): Error {
+  return Object.assign(new ReadyFailure(handlerFailure({ code: keyMovedCode, message })), { code })
 }
 
 /** Makes the caller see the error as this node's rejection, which it may retry, not as a handler failure. */
