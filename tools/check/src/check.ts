@@ -79,7 +79,8 @@ const programs: readonly (readonly string[])[] = [
   // Applications export contracts with inferred types.
   tsc('apps/bazaar/tsconfig.json'),
   tsc('apps/storefront/tsconfig.json'),
-  // The dashboard and the docs site need the DOM types.
+  // The dashboard, the docs site and Yoga need the DOM types.
+  tsc('packages/adapters/tsconfig.json'),
   tsc('apps/dashboard/tsconfig.json'),
   tsc('docs/.vitepress/tsconfig.json'),
   tsc('chaos/tsconfig.json'),

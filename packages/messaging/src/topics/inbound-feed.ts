@@ -7,6 +7,7 @@ import type { PeerChannel } from '../session/peer-channel.ts'
 import { type Envelope, envelopeBit, HeaderDecoder } from '../wire/envelope.ts'
 import { messageFrame } from '../wire/message-frames.ts'
 import type { Subscriber } from './subscriber.ts'
+import type { TopicSubscriptions } from './topic-subscriptions.ts'
 import type { Caller, Topic } from './topic-table.ts'
 import { deniedMarker, topicId } from './topic-wire.ts'
 
@@ -26,7 +27,7 @@ export class InboundFeed {
   readonly #headers = new HeaderDecoder()
   #origin: Origin | null = null
   #method: string | null = null
-  #topicId = ''
+  #subscriptions: TopicSubscriptions | undefined
   #burstBytes = 0
   #deliveredSequence = 0
   #confirmedSequence = 0
@@ -54,7 +55,7 @@ export class InboundFeed {
     const reader = new ByteReader(bytes, start, end)
     const bits = reader.u8()
     const envelope = this.#headers.decode(reader, bytes)
-    const subscriptions = this.#subscriber.find(this.#topicIdOf(envelope))
+    const subscriptions = this.#subscriptionsOf(envelope)
     const isGap = (bits & envelopeBit.gap) !== 0
     const isDenial = !isGap && reader.remaining > 0 && bytes[reader.offset] === deniedMarker
     const key = isGap || isDenial ? undefined : subscriptions?.keys.read(reader, bytes)
@@ -94,12 +95,12 @@ export class InboundFeed {
     this.#isClosed = true
   }
 
-  #topicIdOf({ method }: Envelope): string {
-    if (method !== this.#method) {
+  #subscriptionsOf({ method }: Envelope): TopicSubscriptions | undefined {
+    if (method !== this.#method || this.#subscriptions?.isClosed !== false) {
       this.#method = method
-      this.#topicId = topicId(this.#lane.name, method ?? '')
+      this.#subscriptions = this.#subscriber.find(topicId(this.#lane.name, method ?? ''))
     }
-    return this.#topicId
+    return this.#subscriptions
   }
 
   #createOrigin({ handlers }: Topic): Origin {

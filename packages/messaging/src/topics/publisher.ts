@@ -123,7 +123,7 @@ export class Publisher {
     const { codec, messageBytesMax, waits } = this.#environment
     const { topic, method } = call
     const validation = validatePayload(method, call.payload, topic, waits)
-    const isValidated = !(validation instanceof Promise)
+    const isValidated = 'issues' in validation
     if (isValidated) unwrap(method, 'payload', validation)
     const payload = codec.encode(call.payload)
     call.payloadBytes = payload.bytes.length

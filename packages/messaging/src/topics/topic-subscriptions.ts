@@ -40,6 +40,7 @@ export class TopicSubscriptions implements SubscriptionOwner {
   readonly keys: KeyCache<readonly Group[]> = new KeyCache()
   /** When the first `subscribe` resolved. Nothing is promised for earlier messages. */
   readyMs: number | null = null
+  isClosed = false
   /** By definition, because two modules may declare the same topic with different schemas. */
   readonly #indexes = new Map<TopicMethod, KeyIndex<BaseSubscription>>()
   readonly #gaps: GapMerger
@@ -100,7 +101,7 @@ export class TopicSubscriptions implements SubscriptionOwner {
         ? toOwnedPayload({ bytes: arrival.bytes, cbor: false }).bytes
         : arrival.bytes
       const validation = this.#validate(method, bytes, arrival.cbor)
-      if (!(validation instanceof Promise)) this.#deliver(validation, key, arrival, matches)
+      if ('issues' in validation) this.#deliver(validation, key, arrival, matches)
       else
         pending = Promise.all([
           pending,
@@ -115,6 +116,7 @@ export class TopicSubscriptions implements SubscriptionOwner {
   }
 
   close(): void {
+    this.isClosed = true
     this.#gaps.close()
     for (const subscription of this.#all()) subscription.close()
   }

@@ -11,7 +11,7 @@ export function validatePayload(
   waits: Waits,
 ): ValidationResult | Promise<ValidationResult> {
   const validation = validate(method.payload, payload, 'payload')
-  if (!(validation instanceof Promise)) return validation
+  if ('issues' in validation) return validation
   const { sendTimeoutMs } = topic.handlers.policy.settings
   const issues = [`payload: validation timed out after ${sendTimeoutMs} ms`]
   return waits

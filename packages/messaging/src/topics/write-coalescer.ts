@@ -1,9 +1,9 @@
 import type { Scheduler, TimerHandle } from '@nodosum/kernel'
 import type { OutgoingLane } from '../ports.ts'
 
-const intervalMs = 2
+const intervalMs = 4
 /** Messages per interval from which writes are coalesced: 50,000 a second. */
-const floodMin = 100
+const floodMin = 200
 
 /**
  * Flushes the lanes of a flooding publisher once per interval instead of once per event loop turn. Socket

@@ -7,7 +7,7 @@ test('a flood arrives whole and in order, across a broken connection and a close
   await say(cluster, a, 0)
   let sent = 1
   const flood = async () => {
-    for (const _ of range(6)) {
+    for (const _ of range(10)) {
       await cluster.advance(1)
       for (const _ of range(150)) void a.publish(chat.said, room, sent++)
     }
@@ -43,4 +43,16 @@ test('a new subscription gets a key that has been received before', async () => 
   const second = await listen(cluster, b, { tenant: room.tenant })
   await say(cluster, a, 2)
   expect([first.events, second.events]).toEqual([[1, 2], [2]])
+})
+
+test('a topic is received again after it had no subscription for a while', async () => {
+  const { cluster, a, b } = await start()
+  await listen(cluster, b, {}, chat.raw)
+  const first = await listen(cluster, b)
+  await say(cluster, a, 1)
+  first.subscription.close()
+  await cluster.advance(11_000)
+  const second = await listen(cluster, b)
+  await say(cluster, a, 2)
+  expect([first.events, second.events]).toEqual([[1], [2]])
 })
