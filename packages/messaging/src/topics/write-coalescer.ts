@@ -6,8 +6,8 @@ const intervalMs = 4
 const floodMin = 200
 
 /**
- * Flushes the lanes of a flooding publisher once per interval instead of once per event loop turn. Socket
- * writes otherwise take almost half of its CPU time (benchmark `nodosum-publish-bytes`).
+ * Flushes the lanes of a flooding publisher once per interval, or after a turn without messages.
+ * A write in every turn takes almost half of its CPU time (benchmark `nodosum-publish-bytes`).
  */
 export class WriteCoalescer {
   readonly #scheduler: Scheduler
@@ -15,7 +15,10 @@ export class WriteCoalescer {
   readonly #corked: OutgoingLane[] = []
   #count = 0
   #sinceMs = 0
-  #timer: TimerHandle | null = null
+  #isFlood = false
+  /** Whether a message was published since the last check. */
+  #isBusy = false
+  #check: TimerHandle | null = null
 
   constructor(scheduler: Scheduler) {
     this.#scheduler = scheduler
@@ -24,13 +27,16 @@ export class WriteCoalescer {
   /** Counts a message. Returns true if its lanes should be corked. */
   published(nowMs: number): boolean {
     this.#count += 1
-    if (this.#timer !== null) return true
     if (nowMs - this.#sinceMs >= intervalMs) {
+      this.#isFlood = this.#count >= floodMin && nowMs - this.#sinceMs < 2 * intervalMs
       this.#sinceMs = nowMs
-      this.#count = 1
+      this.#count = 0
+      this.#uncork()
     }
-    if (this.#count >= floodMin) this.#flush()
-    return false
+    if (!this.#isFlood) return false
+    this.#isBusy = true
+    this.#check ??= this.#scheduler.immediate(this.#checkIdle)
+    return true
   }
 
   cork(lane: OutgoingLane | undefined): void {
@@ -38,14 +44,17 @@ export class WriteCoalescer {
   }
 
   close(): void {
-    this.#timer?.cancel()
-    this.#count = 0
-    this.#flush()
+    this.#check?.cancel()
+    this.#uncork()
   }
 
-  readonly #flush = (): void => {
-    this.#timer = this.#count >= floodMin ? this.#scheduler.after(intervalMs, this.#flush) : null
-    this.#count = 0
+  readonly #checkIdle = (): void => {
+    this.#check = this.#isBusy ? this.#scheduler.immediate(this.#checkIdle) : null
+    if (!this.#isBusy) this.#uncork()
+    this.#isBusy = false
+  }
+
+  #uncork(): void {
     for (const lane of this.#corked.splice(0)) lane.uncork?.()
   }
 }
