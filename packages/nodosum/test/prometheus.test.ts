@@ -2,7 +2,8 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { requirePrograms } from '../../../tools/check/src/system-programs.ts'
-import type { Node } from '../src/index.ts'
+import { contract, type Node, topic } from '../src/index.ts'
+import { keyedState } from '../src/state/index.ts'
 import { serveMetrics, startPrometheus } from './prometheus-server.ts'
 import { scratch, seeEachOther, startNode, until } from './start-nodes.ts'
 
@@ -39,6 +40,9 @@ it('Prometheus scrapes a cluster, and an alert fires during a fault and resolves
     guarantee: 'at-least-once',
     notBefore: new Date(Date.now() + 600_000),
   })
+  // Topics and state have series only once they are used.
+  await first.publish(contract('news', { said: topic({}) }).said, {}, 'hello')
+  first.state('carts', keyedState({ load: () => 0 }))
   const asking = setInterval(() => {
     stock.request('shop-2', 'shelf', { timeoutMs: 2_000 }).catch(() => undefined)
     stock.send('shop-2', 'nothing takes messages').catch(() => undefined)
