@@ -30,7 +30,7 @@ export default { ...recipe, experimental }
 const workRoute = `
 import { setTimeout as delay } from 'node:timers/promises'
 import { after } from 'next/server'
-import { adminHandler } from 'nodosum'
+import { adminHandler, ownerOf } from 'nodosum'
 import { stock } from '../../lib/stock'
 
 export const GET = (request) => adminHandler(clusterNode)(new Request(new URL('/page.js', request.url), request))
@@ -57,7 +57,7 @@ export async function POST() {
   console.log('work started')
   while (node.readiness().status === 'ok') await delay(20)
   await delay(1_000)
-  return Response.json(await node.request(stock.reserve, { sku: 'milk' }))
+  return Response.json(await node.request(stock.reserve, { sku: 'milk' }, { to: ownerOf('milk') }))
 }
 `
 
