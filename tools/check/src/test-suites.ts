@@ -59,6 +59,7 @@ const longestFirst = [
  * hosts, exercise only promtool, or take minutes. All other packages run in full.
  */
 const oldestNodeSubsets: Readonly<Record<string, readonly string[]>> = {
+  adapters: ['entries', 'graphql.', 'rate-limit.', 'rate-limit-libraries', 'socket-io.'],
   membership: ['adapters', 'driver'],
   nodosum: [
     'callback-contexts',
