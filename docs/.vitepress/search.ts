@@ -23,8 +23,8 @@ export function searchOptions(contents: readonly Section[]): DefaultTheme.LocalS
         // Rows of the table of contents rank above sections, and the manual above the reference.
         boostDocument: (id: string) => {
           const rowBoost = id.includes('#') ? 1 : 4
-          if (/^\/(start|guide|production)\//.test(id)) return 4 * rowBoost
-          return /^\/(recipes|runbooks|troubleshooting)/.test(id) ? 2 * rowBoost : rowBoost
+          if (/^\/(start|guide|recipes|production)\//.test(id)) return 4 * rowBoost
+          return /^\/(runbooks|troubleshooting)/.test(id) ? 2 * rowBoost : rowBoost
         },
       },
     },

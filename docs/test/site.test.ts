@@ -92,7 +92,7 @@ it('puts the right page first in the search results', async () => {
     retry: 'guide/requests',
     'dead-letter queue': 'guide/jobs',
     outbox: 'guide/outbox',
-    'pub/sub': 'guide/messages',
+    'pub/sub': 'guide/topics',
     'rate limit': 'recipes/rate-limits',
     PM2: 'production/deployment',
     Kubernetes: 'production/deployment',
