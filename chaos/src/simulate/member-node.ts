@@ -181,6 +181,7 @@ export class MemberNode {
       case 'ended':
       case 'refused':
       case 'away':
+      case 'indirect':
       case 'removed':
         return
       default:

@@ -149,6 +149,18 @@ describe('when UDP is blocked', () => {
     for (const id of ['a', 'b', 'c']) await expectView(network, id, isAlive('a', 'b', 'c'))
     expect(await network.run('ask a b')).toBe('tea')
   })
+
+  it('between two nodes only, both report it although a third relays their probes', async () => {
+    const key = generateGossipKey()
+    const network = await startIsolatedNetwork([key, key, key])
+    for (const at of [0, 1, 2]) await network.run(`start ${at}`)
+    for (const id of ['a', 'b', 'c']) await expectView(network, id, isAlive('a', 'b', 'c'))
+    expect(await network.run('ask a b')).toBe('tea')
+    expect(await network.run(`separate ${portOf(0)} ${portOf(1)}`)).toBe(null)
+    await expectView(network, 'a', usesFallbackTo('b'))
+    await expectView(network, 'b', usesFallbackTo('a'))
+    expect(await network.run('ask a b')).toBe('tea')
+  })
 })
 
 describe('when connections work but gossip is blocked', () => {

@@ -59,6 +59,8 @@ export type Effect =
    * in front of it may just be restarting.
    */
   | { readonly kind: 'ended'; readonly nodeId: NodeId; readonly bootId: BootId }
+  /** A member has responded to an indirect probe, but not to direct pings. Emitted only if listed in `handles`. */
+  | { readonly kind: 'indirect'; readonly bootId: BootId }
   /** A member has rejected this node's join request. */
   | { readonly kind: 'refused'; readonly refusal: Refusal }
 

@@ -64,6 +64,8 @@ const slowWatchers = 2
 export class FailureDetector {
   readonly coordinates: Coordinates
   readonly cycle: ProbeCycle
+  /** Called when a probe has succeeded only through another member. */
+  onIndirectAck: ((target: Entry) => void) | null = null
   /** When an ack last took longer than the probe timeout. */
   #lateAckMs = Number.NEGATIVE_INFINITY
   readonly #pings = new SentPings()
@@ -167,7 +169,10 @@ export class FailureDetector {
   ): void {
     const probe = this.#probes.get(answer.probe)
     if (probe?.target.nodeId !== answer.target) return
-    if (probe.bootTag === answer.bootTag) return this.#succeed(probe)
+    if (probe.bootTag === answer.bootTag) {
+      this.onIndirectAck?.(probe.target)
+      return this.#succeed(probe)
+    }
     if (answer.bootTag !== refusedBootTag) return
     probe.refused.add(source.nodeId)
     this.#checkGone(nowMs, probe, probe.helpers)

@@ -50,7 +50,7 @@ export interface MembershipCoreOptions {
   /** The packet versions that this node supports. Default: all known versions. */
   readonly protocol?: ProtocolRange
   /** The optional effects that the driver handles. With `checkPort`, a killed process is detected sooner. */
-  readonly handles?: readonly ('checkPort' | 'away' | 'removed')[]
+  readonly handles?: readonly ('checkPort' | 'away' | 'removed' | 'indirect')[]
 }
 
 /**
@@ -115,6 +115,9 @@ export class MembershipCore {
     const liveness = new Liveness(state, this.#ports)
     this.#updates = new MemberUpdates(state, this.#suspicions, this.#view, this.#ports, liveness)
     this.#detector = new FailureDetector(state, this.#updates, this.#ports, liveness, streams)
+    if (options.handles?.includes('indirect')) {
+      this.#detector.onIndirectAck = ({ bootId }) => state.push({ kind: 'indirect', bootId })
+    }
     this.#antiEntropy = new AntiEntropy(state, random.stream('sync'))
     this.#gossip = new Gossip(state)
     this.#formation = new ClusterFormation(state, options.formation, nowMs, this.#own)

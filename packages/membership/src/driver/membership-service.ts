@@ -124,7 +124,12 @@ export class MembershipService {
     this.#core = new MembershipCore({
       ...settings,
       nowMs: scheduler.nowMs(),
-      handles: ['away', 'removed', ...(settings.checkPort ? (['checkPort'] as const) : [])],
+      handles: [
+        'away',
+        'removed',
+        'indirect',
+        ...(settings.checkPort ? (['checkPort'] as const) : []),
+      ],
     })
     this.#paths = new PacketPaths({
       ...settings,
@@ -551,6 +556,8 @@ export class MembershipService {
         return this.#snapshots?.save(effect.snapshot)
       case 'checkPort':
         return this.#checkPort(effect)
+      case 'indirect':
+        return this.#paths.ackedIndirectly(effect.bootId)
       case 'ended':
         return this.onEnded?.(effect.nodeId, effect.bootId)
       default:

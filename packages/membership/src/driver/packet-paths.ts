@@ -139,6 +139,10 @@ export class PacketPaths {
       this.#evidence.suspected(member.bootId)
   }
 
+  ackedIndirectly(bootId: string): void {
+    this.#evidence.ackedIndirectly(bootId)
+  }
+
   /** The members that get gossip over a connection because UDP is blocked. */
   get blocked(): readonly NodeId[] {
     const nowMs = this.#deps.scheduler.nowMs()

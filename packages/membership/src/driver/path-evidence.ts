@@ -9,6 +9,9 @@ const missedNeeded = 3
  */
 const unansweredNeeded = 3
 
+/** Number of consecutive probes that succeed only through other members before this node tries TCP. */
+const indirectAcksNeeded = 3
+
 /** A packet on the connection is assumed to duplicate a UDP packet that arrived within this time. */
 const twinWithinMs = 2_000
 
@@ -31,6 +34,8 @@ interface Evidence {
   wasSuspect: boolean
   /** Packets sent to the peer since its last UDP packet. */
   unanswered: number
+  /** Probes that have succeeded only through other members since the peer's last UDP packet. */
+  indirectAcks: number
 }
 
 /**
@@ -51,6 +56,7 @@ export class PathEvidence {
     peer.missed = 0
     peer.wasSuspect = false
     peer.unanswered = 0
+    peer.indirectAcks = 0
     this.#peers.setNewest(bootId, peer)
   }
 
@@ -68,6 +74,11 @@ export class PathEvidence {
   /** Records that the peer is suspect, which may only mean that UDP is blocked. */
   suspected(bootId: string): void {
     this.#of(bootId).wasSuspect = true
+  }
+
+  /** A peer that other members can reach never becomes suspect, so this is the only sign of its blocked path. */
+  ackedIndirectly(bootId: string): void {
+    this.#of(bootId).indirectAcks += 1
   }
 
   /** Whether packets should also go over a connection, if there is one. */
@@ -112,6 +123,7 @@ export class PathEvidence {
         toldUnheard: false,
         wasSuspect: false,
         unanswered: 0,
+        indirectAcks: 0,
       }
       this.#peers.setNewest(bootId, peer)
     }
@@ -119,6 +131,6 @@ export class PathEvidence {
   }
 }
 
-function isDoubted({ wasSuspect, unanswered }: Evidence): boolean {
-  return wasSuspect && unanswered >= unansweredNeeded
+function isDoubted({ wasSuspect, unanswered, indirectAcks }: Evidence): boolean {
+  return (wasSuspect && unanswered >= unansweredNeeded) || indirectAcks >= indirectAcksNeeded
 }

@@ -62,6 +62,17 @@ describe('PathEvidence', () => {
     expect(evidence.isWorthDialing('b', 1)).toBe(false)
   })
 
+  it('dials after three indirect acks, unless a UDP packet arrives between them', () => {
+    const evidence = new PathEvidence()
+    const dialsAfterAck = () => {
+      evidence.ackedIndirectly('b')
+      return evidence.isWorthDialing('b', 0)
+    }
+    expect([dialsAfterAck(), dialsAfterAck()]).toEqual([false, false])
+    evidence.cameByUdp('b', 0)
+    expect([dialsAfterAck(), dialsAfterAck(), dialsAfterAck()]).toEqual([false, false, true])
+  })
+
   it('counts pings sent before the suspicion, so that the prober dials immediately', () => {
     const evidence = new PathEvidence()
     for (let sent = 0; sent < 4; sent++) evidence.sentByUdp('b')

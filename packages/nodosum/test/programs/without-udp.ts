@@ -35,6 +35,24 @@ const commands: Readonly<Record<string, (argument: string) => unknown>> = {
     const to = port === '' ? ['meta', 'l4proto', 'udp'] : ['udp', 'dport', port]
     filter('add', 'rule', 'inet', 'test', 'in', ...to, 'drop')
   },
+  /** Drops UDP between two ports, in both directions. */
+  separate: (pair) => {
+    const ports = `{ ${pair.replace(' ', ', ')} }`
+    filter(
+      'add',
+      'rule',
+      'inet',
+      'test',
+      'in',
+      'udp',
+      'sport',
+      ports,
+      'udp',
+      'dport',
+      ports,
+      'drop',
+    )
+  },
   /** Drops gossip but not QUIC packets, which differ in the first byte. */
   deafen: () => filter('add', 'rule', 'inet', 'test', 'in', '@th,64,8', '<', '0x10', 'drop'),
   let: () => filter('flush', 'chain', 'inet', 'test', 'in'),
