@@ -12,8 +12,7 @@ import { limitReached } from './failure.ts'
 
 let Service: typeof TopicService | null = null
 
-/** Loads the code of topics ahead of its use. Virtual time needs this, because it would advance during the load. */
-export async function preloadTopics(): Promise<void> {
+export async function loadTopics(): Promise<void> {
   Service ??= (await import('../topics/topic-service.ts')).TopicService
 }
 
@@ -146,7 +145,7 @@ export class LazyTopics {
   ): Promise<Result> {
     if (this.#ready() === null) {
       this.#waitingBytes += bytes + copyOverheadBytes
-      this.#loading ??= preloadTopics()
+      this.#loading ??= loadTopics()
       try {
         await this.#loading
       } finally {

@@ -1,11 +1,8 @@
 import {
-  type ApplicationId,
   type Audit,
   type BootId,
-  BoundedMap,
   type ControlAccess,
   type HealthCheck,
-  healthCheck,
   type Logger,
   type NodeId,
   NodosumError,
@@ -54,11 +51,9 @@ import type { AccessRules, Directory, MessageStore, Session, Sessions } from '..
 import { EventLoopMonitor } from '../receive/event-loop-monitor.ts'
 import { HandledMessages, handledMin } from '../receive/handled-messages.ts'
 import { HandlerTimeSlice } from '../receive/handler-time-slice.ts'
-import { Handlers } from '../receive/handlers.ts'
 import { checkLeftMessage, type LeftMessage } from '../receive/handoff-check.ts'
 import { IdempotentCalls } from '../receive/idempotent-calls.ts'
 import { MemoryBudget, type MemorySnapshot } from '../receive/memory-budget.ts'
-import { inFlight } from '../send/delivery-ledger.ts'
 import { Waits } from '../send/waits.ts'
 import { PeerLinks } from '../session/peer-links.ts'
 import type { ApplicationSnapshot, Undelivered } from '../stats/application-snapshot.ts'
@@ -66,17 +61,11 @@ import { CanaryCounters, type CanaryCounts, type CanaryWatch } from '../stats/ca
 import { joinedTracing } from '../stats/joined-tracing.ts'
 import type { PendingRequest } from '../stats/oldest-requests.ts'
 import { topicsApplication } from '../wire/topics-application.ts'
-import { Application } from './application.ts'
-import { ApplicationPolicy } from './application-policy.ts'
+import type { Application } from './application.ts'
+import { ApplicationTable } from './application-table.ts'
 import type { Environment } from './environment.ts'
-import { limitReached } from './failure.ts'
-import { LazyTopics } from './lazy-topics.ts'
-import { messagingLimit } from './limit.ts'
-
-interface Registered {
-  readonly application: Application
-  readonly handlers: Handlers
-}
+import { LazyTopics, loadTopics } from './lazy-topics.ts'
+import { type StateCluster, StateRegistry } from './state-registry.ts'
 
 /** How often `close` checks whether the handlers of all sent messages have started. */
 const flushCheckMs = 5
@@ -97,15 +86,12 @@ export class MessagingService {
   /** Enqueues jobs with given ids, for schedules. */
   readonly namedJobs: NamedJobs
   readonly topics: LazyTopics
+  readonly states: StateRegistry
   readonly #jobControl: JobControl
-  /** Kept apart from the others, so that it needs no place within `applicationsMax` and is not announced. */
-  readonly #jobChannel: Registered
-  readonly #topicChannel: Registered
   readonly #environment: Environment
   readonly #options: MessagingOptions
   readonly #links: PeerLinks
-  readonly #isControl: (application: string) => boolean
-  readonly #applications: BoundedMap<string, Registered>
+  readonly #applications: ApplicationTable
   readonly #durable: DurableMessages
   #announced = ''
   #drainedMs: number | null = null
@@ -133,6 +119,8 @@ export class MessagingService {
     openStore?: () => Promise<MessageStore>
     /** Returns the URI in this node's certificate, by which access rules judge its jobs in a shared store. */
     identity?: () => string
+    /** The cluster in which state per key moves. If omitted, applications cannot have a state. */
+    cluster?: StateCluster
     middleware?: readonly Middleware[] | undefined
     outgoingMiddleware?: readonly OutgoingMiddleware[] | undefined
     onError?: ErrorHook | undefined
@@ -146,12 +134,12 @@ export class MessagingService {
       bytesMax: messageBytesMax,
     }
     const codec = new PayloadCodec(limits)
-    const { audit = silentAudit, isControl, sessions, control } = options
-    this.#isControl = (id) =>
-      id === jobsApplication || id === topicsApplication || isControl?.(id) === true
+    const { audit = silentAudit, sessions, control } = options
+    const isControl = (id: string): boolean =>
+      id === jobsApplication || id === topicsApplication || options.isControl?.(id) === true
     const channel = (): JobChannel => jobChannel
     const outbox = new DurableMessages({
-      ...{ directory, channel, audit, isControl: this.#isControl },
+      ...{ directory, channel, audit, isControl },
       identity: () => options.identity?.() ?? null,
       hasFreeSlot: (id) => this.#applications.get(id)?.handlers.messagesAreFull === false,
       opened: () => this.#announce(),
@@ -183,7 +171,7 @@ export class MessagingService {
       gaps: new GapListeners(logger, scheduler),
       turn: new HandlerTimeSlice(scheduler, handlerTurnMs),
       loop: new EventLoopMonitor(scheduler, handlerTurnMs),
-      canary: new CanaryCounters(directory, scheduler, this.#isControl),
+      canary: new CanaryCounters(directory, scheduler, isControl),
       waits: new Waits(scheduler),
       handled,
       jobs: new RunningJobs({ directory, scheduler, sessions, handled, isLosingLeases }),
@@ -194,14 +182,8 @@ export class MessagingService {
       access: null,
       tracing: null,
     }
-    this.#applications = new BoundedMap(this.#options.applicationsMax)
     this.#links = new PeerLinks(this.#environment, options.sessions, {
-      handlersOf: (id) => {
-        if (id === jobsApplication) return this.#jobChannel.handlers
-        if (id === topicsApplication) return this.#topicChannel.handlers
-        const hasRoom = this.#applications.has(id) || !this.#applications.isFull
-        return hasRoom ? this.#registered(id).handlers : null
-      },
+      handlersOf: (id) => this.#applications.handlersForPeer(id),
       topicReceiver: (peer, lane) => this.topics.service?.receiver(peer, lane) ?? null,
       undelivered: (message) => {
         if (message.application !== jobsApplication) this.onUndelivered?.(message)
@@ -225,6 +207,13 @@ export class MessagingService {
       ...(this.#environment.outgoing?.wrap(typed) ?? typed),
       publish: (...args) => this.topics.publish(...args),
     }
+    this.#applications = new ApplicationTable({
+      environment: this.#environment,
+      links: this.#links,
+      calls: this.calls,
+      isControl,
+      handlersChanged: () => this.#announce(),
+    })
     const jobQueries = {
       timeoutMs: this.#options.jobQueryTimeoutMs,
       directory,
@@ -239,18 +228,31 @@ export class MessagingService {
       ...{ environment: this.#environment, durable: outbox, audit, control, channel },
       handlersOf: (id) => this.#applications.get(id)?.handlers,
     })
-    this.#jobChannel = this.#create(jobsApplication as ApplicationId)
-    const jobChannel = withLoopback(this.#jobChannel.application, self.nodeId, (message) =>
+    const jobApplication = this.#applications.jobChannel.application
+    const jobChannel = withLoopback(jobApplication, self.nodeId, (message) =>
       this.#jobControl.onMessage(message, { from: self.nodeId, identity: null }),
     )
-    this.#jobChannel.application
-      .onMessage(this.#jobControl.onMessage)
-      .onRequest(this.#jobControl.onRequest)
-    this.#topicChannel = this.#create(topicsApplication)
+    jobApplication.onMessage(this.#jobControl.onMessage).onRequest(this.#jobControl.onRequest)
     this.topics = new LazyTopics({
-      ...{ environment: this.#environment, links: this.#links, channel: this.#topicChannel },
-      handlersOf: (id) => this.#registered(id).handlers,
+      ...{
+        environment: this.#environment,
+        links: this.#links,
+        channel: this.#applications.topicChannel,
+      },
+      handlersOf: (id) => this.#applications.register(id).handlers,
     })
+    this.states = new StateRegistry({
+      environment: this.#environment,
+      cluster: options.cluster,
+      node: this.calls,
+      channel: (id) => this.application(id),
+      methodsOf: (id) => this.methodsOf(id),
+    })
+  }
+
+  /** Loads the code that otherwise loads on first use, during which virtual time would advance. @internal */
+  static preload(): Promise<void> {
+    return loadTopics()
   }
 
   /**
@@ -260,8 +262,10 @@ export class MessagingService {
    */
   implement(implementation: Implementation): void {
     const id = parseApplicationId(implementation.application, 'application')
-    const { handlers } = this.#registered(id)
-    const { handlerConcurrencyMax, state: _state, ...clusterLimits } = implementation.limits ?? {}
+    const { handlers } = this.#applications.register(id)
+    const { handlerConcurrencyMax, state, ...clusterLimits } = implementation.limits ?? {}
+    // Before the handlers, so that no member sees an application without its state.
+    if (state !== undefined) this.states.open(id, state)
     handlers.implement(implementation)
     if (handlerConcurrencyMax !== undefined) handlers.policy.configure({ handlerConcurrencyMax })
     this.#jobControl.limit(id, clusterLimits)
@@ -271,11 +275,6 @@ export class MessagingService {
   /** Returns the methods of the contract that this node implements; none for any other application. */
   methodsOf(id: string): ReadonlyMap<string, { readonly kind: string }> {
     return this.#applications.get(id)?.handlers.kinds ?? new Map()
-  }
-
-  /** @internal */
-  get environment(): Environment {
-    return this.#environment
   }
 
   /** Changes options at run time. Per-application overrides are kept. */
@@ -340,7 +339,7 @@ export class MessagingService {
   /** @throws `CONFIG_INVALID` for an invalid id, `LIMIT_PENDING` past `applicationsMax` */
   application(id: string): Application {
     const known = this.#applications.get(id)
-    return (known ?? this.#registered(parseApplicationId(id, 'application'))).application
+    return (known ?? this.#applications.register(parseApplicationId(id, 'application'))).application
   }
 
   /** Calls a method by name, without its contract. @throws the errors of `request`, and `ContractError` */
@@ -370,24 +369,7 @@ export class MessagingService {
   }
 
   snapshot(): Record<string, ApplicationSnapshot> {
-    const all = new Map<string, ApplicationSnapshot>()
-    for (const [id, { handlers }] of this.#applications) {
-      const { traffic, running, requests, policy } = handlers
-      const { total } = traffic
-      all.set(id, {
-        ...total,
-        inFlight: inFlight(total),
-        messagesRunning: running.messages,
-        requestsRunning: running.requests,
-        streamsRunning: running.streams,
-        requestsWaiting: requests.waiting,
-        requestsShed: handlers.shedding.count,
-        messages: traffic.messageSnapshot(),
-        denied: { ...handlers.denied },
-        ...policy.snapshot(),
-      })
-    }
-    return Object.fromEntries(all)
+    return this.#applications.snapshot()
   }
 
   /** Returns the application's outgoing requests that have waited longest for a reply. */
@@ -402,7 +384,7 @@ export class MessagingService {
 
   /** Reports the sizes of messaging's bounded tables. */
   countTables(tables: TableSizes): void {
-    tables.add('applications', this.#applications)
+    this.#applications.countTables(tables)
     tables.add('handled_messages', { size: this.#environment.handled.size, max: 2 * handledMin })
     const { bytes, maxBytes } = this.#environment.broadcasts
     tables.add('queued_broadcast_bytes', { size: bytes, max: maxBytes })
@@ -411,12 +393,7 @@ export class MessagingService {
     this.#jobControl.countTables(tables)
     this.#links.countTables(tables)
     this.topics.service?.countTables(tables)
-    for (const { application, handlers } of this.#applications.values()) {
-      application.countTables(tables)
-      handlers.requests.countTables(tables)
-      handlers.policy.breakers.countTables(tables)
-      handlers.policy.quotas.countTables(tables)
-    }
+    this.states.countTables(tables)
   }
 
   /** Whether other nodes use the same store. */
@@ -441,10 +418,7 @@ export class MessagingService {
 
   /** Reports the methods whose handlers throw on most calls. */
   handlerHealth(): HealthCheck {
-    const problems = [...this.#applications.values()].flatMap(({ handlers }) =>
-      handlers.failures.problems(handlers.application),
-    )
-    return healthCheck('handlers', `${problems.length} failing`, problems)
+    return this.#applications.health()
   }
 
   /** Memory held by in-flight messages and requests. */
@@ -454,11 +428,7 @@ export class MessagingService {
 
   /** The number of outgoing calls in flight plus user handlers running on this node. At least 1 while jobs are due. */
   get busy(): number {
-    let sum = this.#links.inFlight
-    for (const { handlers } of this.#applications.values()) {
-      if (!handlers.policy.isControl) sum += handlers.busy
-    }
-    return sum || Number(this.hasDueJobs)
+    return this.#links.inFlight + this.#applications.busy || Number(this.hasDueJobs)
   }
 
   /** Whether this node is about to start or settle jobs. */
@@ -494,6 +464,16 @@ export class MessagingService {
     if (sinceMs !== null) gaps.notify(scheduler.nowMs() - sinceMs)
   }
 
+  /** Hands over state per key and signs off from topics. Call it while this node is still a member. */
+  async leave(): Promise<void> {
+    try {
+      await this.states.leave()
+    } finally {
+      // Last, because the callbacks of a state may publish.
+      await this.topics.leave()
+    }
+  }
+
   /**
    * Rejects new and queued sends and requests. Resolves once every accepted message has reached its handler
    * or been rejected, or after `flushTimeoutMs`. After that, calls still in flight end with their session,
@@ -503,6 +483,7 @@ export class MessagingService {
     if (this.#closing === null) {
       const message = 'this node is closed; call createNode() to start a new one'
       const error = new NodosumError('ERR_NODOSUM_SHUT_DOWN', message)
+      this.states.close()
       // Reject incoming calls after the flush, so that senders get a definite outcome, not an unknown one.
       this.#closing = this.#flushed().then(() => this.#refuseAll(error))
       this.#durable.stop(error)
@@ -511,7 +492,7 @@ export class MessagingService {
       this.#links.close(error)
       this.topics.close()
       this.#environment.waits.close(error)
-      for (const { application, handlers } of this.#all) {
+      for (const { application, handlers } of this.#applications.all) {
         application.flushAll(error)
         handlers.policy.breakers.close()
       }
@@ -521,7 +502,7 @@ export class MessagingService {
 
   #refuseAll(error: NodosumError): void {
     this.drain()
-    for (const { application, handlers } of this.#all) {
+    for (const { application, handlers } of this.#applications.all) {
       handlers.draining = true
       application.closeAll(error)
     }
@@ -585,44 +566,8 @@ export class MessagingService {
     })
   }
 
-  get #all(): readonly Registered[] {
-    return [...this.#applications.values(), this.#jobChannel, this.#topicChannel]
-  }
-
   get #sharedStoreId(): string | null {
     return this.#durable.store?.queues?.sharedId ?? null
-  }
-
-  #create(id: ApplicationId): Registered {
-    const { scheduler, random } = this.#environment
-    const policy = new ApplicationPolicy({
-      application: id,
-      isControl: this.#isControl(id),
-      // Each job that outlives its sender has a control handler waiting for it.
-      settings:
-        id === jobsApplication
-          ? { ...this.#options, handlerConcurrencyMax: 65_536 }
-          : this.#options,
-      scheduler,
-      random: random.stream(`breakers of ${id}`),
-    })
-    const handlers = new Handlers(policy, this.#environment, this.calls)
-    const application = new Application(handlers, this.#links, this.#environment, () =>
-      this.#announce(),
-    )
-    return { application, handlers }
-  }
-
-  #registered(id: ApplicationId): Registered {
-    const known = this.#applications.get(id)
-    if (known !== undefined) return known
-    const registered = this.#create(id)
-    if (!this.#applications.set(id, registered)) {
-      const limit = messagingLimit('applicationsMax', this.#applications.max)
-      const message = 'this node has too many applications'
-      throw limitReached('ERR_NODOSUM_LIMIT_PENDING', message, limit)
-    }
-    return registered
   }
 
   #announce(): void {
@@ -642,7 +587,7 @@ export class MessagingService {
   #sessionLost(peer: NodeId): void {
     this.#environment.scheduler.immediate(() => {
       if (this.#closing !== null) return
-      for (const { application } of this.#all) application.sessionLost(peer)
+      for (const { application } of this.#applications.all) application.sessionLost(peer)
       this.#jobControl.sessionLost(peer)
       this.topics.service?.feeds.sessionLost(peer)
     })

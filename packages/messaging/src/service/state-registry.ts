@@ -8,7 +8,6 @@ import type {
   StateStats,
 } from '../state/types.ts'
 import { invalid } from './failure.ts'
-import type { MessagingService } from './messaging-service.ts'
 import { isKeyedState, openState } from './state-brand.ts'
 
 interface StateFactory {
@@ -16,17 +15,24 @@ interface StateFactory {
   [openState](host: StateHost, node: object): OpenState
 }
 
-type StateDependencies = Pick<StateHost, 'membership' | 'pauseMs' | 'identityOf'>
+export interface StateCluster extends Pick<StateHost, 'membership' | 'pauseMs' | 'identityOf'> {
+  /** Marks this node as draining, in gossip and in the directory. */
+  announceDrain(): void
+}
+
+interface StateDependencies extends Pick<StateHost, 'environment' | 'channel'> {
+  readonly cluster: StateCluster | undefined
+  readonly node: object
+  readonly methodsOf: (application: string) => ReturnType<StateHost['methods']>
+}
 
 /** The state per key of a node's applications. Each definition brings the code, so other nodes load none. */
 export class StateRegistry {
   /** Bounded by `applicationsMax`, because each state registers a channel. */
   readonly #states = new Map<string, OpenState>()
-  readonly #messaging: MessagingService
   readonly #deps: StateDependencies
 
-  constructor(messaging: MessagingService, deps: StateDependencies) {
-    this.#messaging = messaging
+  constructor(deps: StateDependencies) {
     this.#deps = deps
   }
 
@@ -35,18 +41,14 @@ export class StateRegistry {
     const application = parseApplicationId(id, 'application')
     if (!isKeyedState(definition))
       throw invalid(`the state of ${id} must be created with keyedState()`)
-    const messaging = this.#messaging
+    const { cluster, environment, channel, node, methodsOf } = this.#deps
+    if (cluster === undefined)
+      throw invalid(`the state of ${id} needs membership; use createNode()`)
     const state =
       this.#states.get(id) ??
       (definition as unknown as StateFactory)[openState](
-        {
-          ...this.#deps,
-          application,
-          environment: messaging.environment,
-          channel: (name) => messaging.application(name),
-          methods: () => messaging.methodsOf(id),
-        },
-        messaging.calls,
+        { ...cluster, application, environment, channel, methods: () => methodsOf(id) },
+        node,
       )
     if (state.definition !== definition)
       throw invalid(`${id} already has a different state on this node`)
@@ -71,10 +73,10 @@ export class StateRegistry {
     for (const state of this.#states.values()) state.countTables(tables)
   }
 
-  /** Lets the peers take this node's keys, if necessary, and closes. @param drain announces a drain */
-  async leave(drain: () => void): Promise<void> {
+  /** Lets the peers take this node's keys, if necessary, and closes. */
+  async leave(): Promise<void> {
     if (this.isBusy) {
-      drain()
+      this.#deps.cluster?.announceDrain()
       await Promise.all([...this.#states.values()].map((state) => state.handOver()))
     }
     this.close()

@@ -1,4 +1,5 @@
 import type { ByteReader } from '@nodosum/kernel'
+import { startsWith } from '../wire/envelope.ts'
 import { decodeKey, skipKey, type WireKey } from './topic-wire.ts'
 
 const bucketCount = 256
@@ -45,9 +46,4 @@ function hashOf(bytes: Uint8Array, start: number, length: number): number {
   let hash = 0
   for (let at = start; at < start + length; at++) hash = (hash * 31 + (bytes[at] as number)) | 0
   return hash
-}
-
-function startsWith(bytes: Uint8Array, start: number, prefix: readonly number[]): boolean {
-  for (let at = 0; at < prefix.length; at++) if (bytes[start + at] !== prefix[at]) return false
-  return true
 }

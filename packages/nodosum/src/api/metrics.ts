@@ -134,7 +134,7 @@ export function metricsOf(
     topics: messaging.topics.snapshot(),
     memory: messaging.memory,
     stored: messaging.stored,
-    state: layers.states.stats(),
+    state: layers.messaging.states.stats(),
     members,
     sessions: [...sessions.sessions()].length,
     bytes: sessions.budgets,

@@ -225,7 +225,7 @@ export class RunningNode implements Node {
 
   state<T>(application: string, state: KeyedState<T>): LocalState<T> {
     if (this.#closing !== null) throw closed()
-    return this.#layers.states.open(this.application(application).id, state)
+    return this.#layers.messaging.states.open(this.application(application).id, state)
   }
 
   get bans(): Bans {

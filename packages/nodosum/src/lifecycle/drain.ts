@@ -20,7 +20,7 @@ type Drained = 'membership' | 'messaging' | 'directory' | 'relays' | 'quorum'
 
 /** Runs a graceful shutdown up to the point of closing. It ends early if the node closes or `undone` aborts. */
 export async function drain(
-  layers: Pick<Layers, Drained | 'states' | 'scheduler' | 'logger' | 'ports'>,
+  layers: Pick<Layers, Drained | 'scheduler' | 'logger' | 'ports'>,
   node: { readonly config: NodeConfig; readonly closed: Promise<unknown>; isClosing(): boolean },
   { deadlineMs = 30_000, server, noticeMs }: DrainOptions,
   undone: AbortSignal,
@@ -67,7 +67,7 @@ export async function drain(
     await Promise.race([handoff, node.closed])
   }
   const isBusy = (): boolean =>
-    messaging.busy > 0 || layers.states.isBusy || quorum?.isBusy === true
+    messaging.busy > 0 || messaging.states.isBusy || quorum?.isBusy === true
   const finishWork = async (spareMs: number): Promise<void> => {
     while (isBusy() && leftMs() > spareMs && !isOver())
       await pause(Math.min(pollIntervalMs, leftMs()))

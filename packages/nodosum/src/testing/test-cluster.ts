@@ -1,7 +1,7 @@
 import { AssertionError } from 'node:assert'
 import { inspect, isDeepStrictEqual } from 'node:util'
 import { NodosumError, parseNodeId, type Scheduler, seededRandom } from '@nodosum/kernel'
-import { preloadTopics } from '@nodosum/messaging'
+import { MessagingService } from '@nodosum/messaging'
 import { hasTracer } from '@nodosum/observability/health'
 import { TraceHash } from '@nodosum/testkit'
 import type { Node } from '../api/node.ts'
@@ -111,7 +111,7 @@ export class TestCluster implements AsyncDisposable {
     await Promise.all([
       hasTracer() && import('@nodosum/observability/tracing'),
       import('@nodosum/quorum'),
-      preloadTopics(),
+      MessagingService.preload(),
     ])
     const { size } = this.#members
     const join = size === 1 ? { alone: true } : { expect: size }

@@ -45,7 +45,7 @@ export function connectAdmin(node: RunningNode, layers: Layers): AdminNode {
     changeVoters: (nodeIds) => node.changeVoters(nodeIds),
     recoverVoters: (nodeIds) => node.recoverVoters(nodeIds),
     topics: () => messaging.topics.snapshot(),
-    state: () => layers.states.stats(),
+    state: () => layers.messaging.states.stats(),
     connections: () => network.pool.snapshot(),
     configuration: () => ({ ...node.configuration, options: redactedConfig(node.config) }),
     quorum: quorum ?? undefined,

@@ -15,7 +15,7 @@ export function connectEvents(
   pool: ConnectionPool,
   membership: MembershipService,
   { sessions, relays, open, watch }: Sessions,
-  { messaging, states, directory }: Messaging,
+  { messaging, directory }: Messaging,
   peerSecurity: PeerSecurity,
 ): void {
   sessions.onHeard = (peer) => membership.linkActivity(peer)
@@ -81,7 +81,7 @@ export function connectEvents(
     if (member.state === 'alive') messaging.memberAppeared(member.nodeId)
     if (member.state === 'draining') messaging.memberDraining(member.nodeId)
     messaging.topics.membersChanged()
-    states.memberChanged(member)
+    messaging.states.memberChanged(member)
   })
   // Wait for a settled view: during a mass start, the first few members look like a small cluster.
   membership.onView(({ members }) => {

@@ -1,5 +1,5 @@
 import type { MembershipService } from '@nodosum/membership'
-import { MessagingService, StateRegistry } from '@nodosum/messaging'
+import { MessagingService } from '@nodosum/messaging'
 import type { NodeSecurity } from '@nodosum/security'
 import { shownMember } from '../api/member.ts'
 import type { Base } from './base.ts'
@@ -10,7 +10,6 @@ import { storeOf } from './store.ts'
 
 export interface Messaging {
   readonly messaging: MessagingService
-  readonly states: StateRegistry
   readonly directory: ClusterDirectory
 }
 
@@ -61,32 +60,24 @@ export function createMessaging(
     audit,
     control: security.access,
     identity: () => security.identity.uri,
+    cluster: {
+      membership,
+      pauseMs: config.layers.membership.suspicionMinMs,
+      identityOf: (peer) => sessions.get(peer)?.uri || null,
+      announceDrain: () => {
+        membership.drain()
+        directory.changed()
+      },
+    },
     ...(openStore === null ? {} : { openStore }),
   })
-  beforeLeave.add(() => messaging.topics.leave())
+  beforeLeave.add(() => messaging.leave())
   cleanup.add(() => messaging.close())
   // Close the store after the sessions, so that it can record the outcome of in-flight messages.
   afterSessions.add(() => messaging.closeStore())
   tableOwners.add(messaging)
   messaging.access = accessRules
   ports.watch?.(messaging)
-  const states = new StateRegistry(messaging, {
-    membership,
-    pauseMs: config.layers.membership.suspicionMinMs,
-    identityOf: (peer) => sessions.get(peer)?.uri || null,
-  })
-  beforeLeave.add(() =>
-    states.leave(() => {
-      membership.drain()
-      directory.changed()
-    }),
-  )
-  cleanup.add(() => states.close())
-  tableOwners.add(states)
-  // Before the handlers, so that no member sees an application without its state.
-  for (const { application, limits } of config.applications) {
-    if (limits?.state !== undefined) states.open(application, limits.state)
-  }
   // Handlers are registered before other members can see this node.
   for (const implementation of config.applications) messaging.implement(implementation)
   if (openStore !== null) {
@@ -94,5 +85,5 @@ export function createMessaging(
       config.payloadKeys === undefined ? storeApplication : encryptedStoreApplication,
     )
   }
-  return { messaging, states, directory }
+  return { messaging, directory }
 }

@@ -1,0 +1,146 @@
+import {
+  type ApplicationId,
+  BoundedMap,
+  type HealthCheck,
+  healthCheck,
+  type TableSizes,
+} from '@nodosum/kernel'
+import type { PublishCall } from '../contracts/publish-call.ts'
+import type { TypedCalls } from '../contracts/typed-calls.ts'
+import { jobsApplication } from '../jobs/job-channel.ts'
+import { Handlers } from '../receive/handlers.ts'
+import { inFlight } from '../send/delivery-ledger.ts'
+import type { PeerLinks } from '../session/peer-links.ts'
+import type { ApplicationSnapshot } from '../stats/application-snapshot.ts'
+import { topicsApplication } from '../wire/topics-application.ts'
+import { Application } from './application.ts'
+import { ApplicationPolicy } from './application-policy.ts'
+import type { Environment } from './environment.ts'
+import { limitReached } from './failure.ts'
+import { messagingLimit } from './limit.ts'
+
+interface Registered {
+  readonly application: Application
+  readonly handlers: Handlers
+}
+
+interface ApplicationTableDependencies {
+  readonly environment: Environment
+  readonly links: PeerLinks
+  readonly calls: TypedCalls & PublishCall
+  readonly isControl: (application: string) => boolean
+  readonly handlersChanged: () => void
+}
+
+/** The applications that a node runs or calls, each created on first use. */
+export class ApplicationTable {
+  /** The two channels are kept apart, so that they do not count toward `applicationsMax` and are not announced. */
+  readonly jobChannel: Registered
+  readonly topicChannel: Registered
+  readonly #applications: BoundedMap<string, Registered>
+  readonly #deps: ApplicationTableDependencies
+
+  constructor(deps: ApplicationTableDependencies) {
+    this.#deps = deps
+    this.#applications = new BoundedMap(deps.environment.options.applicationsMax)
+    this.jobChannel = this.#create(jobsApplication as ApplicationId)
+    this.topicChannel = this.#create(topicsApplication)
+  }
+
+  get(id: string): Registered | undefined {
+    return this.#applications.get(id)
+  }
+
+  values(): Iterable<Registered> {
+    return this.#applications.values()
+  }
+
+  /** Like `values`, but including the two channels. */
+  get all(): readonly Registered[] {
+    return [...this.values(), this.jobChannel, this.topicChannel]
+  }
+
+  /** Finds or adds an application. @throws `LIMIT_PENDING` past `applicationsMax` */
+  register(id: ApplicationId): Registered {
+    const known = this.#applications.get(id)
+    if (known !== undefined) return known
+    const registered = this.#create(id)
+    if (!this.#applications.set(id, registered)) {
+      const limit = messagingLimit('applicationsMax', this.#applications.max)
+      const message = 'this node has too many applications'
+      throw limitReached('ERR_NODOSUM_LIMIT_PENDING', message, limit)
+    }
+    return registered
+  }
+
+  /** Returns the handlers for a lane that a peer has opened, or null if the table is full. */
+  handlersForPeer(id: ApplicationId): Handlers | null {
+    if (id === jobsApplication) return this.jobChannel.handlers
+    if (id === topicsApplication) return this.topicChannel.handlers
+    const fits = this.#applications.has(id) || !this.#applications.isFull
+    return fits ? this.register(id).handlers : null
+  }
+
+  /** The number of user handlers that are running. */
+  get busy(): number {
+    let sum = 0
+    for (const { handlers } of this.values()) {
+      if (!handlers.policy.isControl) sum += handlers.busy
+    }
+    return sum
+  }
+
+  snapshot(): Record<string, ApplicationSnapshot> {
+    const all = new Map<string, ApplicationSnapshot>()
+    for (const [id, { handlers }] of this.#applications) {
+      const { traffic, running, requests, policy } = handlers
+      const { total } = traffic
+      all.set(id, {
+        ...total,
+        inFlight: inFlight(total),
+        messagesRunning: running.messages,
+        requestsRunning: running.requests,
+        streamsRunning: running.streams,
+        requestsWaiting: requests.waiting,
+        requestsShed: handlers.shedding.count,
+        messages: traffic.messageSnapshot(),
+        denied: { ...handlers.denied },
+        ...policy.snapshot(),
+      })
+    }
+    return Object.fromEntries(all)
+  }
+
+  health(): HealthCheck {
+    const problems = [...this.#applications.values()].flatMap(({ handlers }) =>
+      handlers.failures.problems(handlers.application),
+    )
+    return healthCheck('handlers', `${problems.length} failing`, problems)
+  }
+
+  countTables(tables: TableSizes): void {
+    tables.add('applications', this.#applications)
+    for (const { application, handlers } of this.#applications.values()) {
+      application.countTables(tables)
+      handlers.requests.countTables(tables)
+      handlers.policy.breakers.countTables(tables)
+      handlers.policy.quotas.countTables(tables)
+    }
+  }
+
+  #create(id: ApplicationId): Registered {
+    const { environment, links, calls, isControl, handlersChanged } = this.#deps
+    const { scheduler, random, options } = environment
+    const policy = new ApplicationPolicy({
+      application: id,
+      isControl: isControl(id),
+      // Each job that outlives its sender has a control handler waiting for it.
+      settings: id === jobsApplication ? { ...options, handlerConcurrencyMax: 65_536 } : options,
+      scheduler,
+      random: random.stream(`breakers of ${id}`),
+    })
+    const handlers = new Handlers(policy, environment, calls)
+    const application = new Application(handlers, links, environment, handlersChanged)
+    return { application, handlers }
+  }
+}
