@@ -31,7 +31,14 @@ export const plantedBugs: readonly PlantedBug[] = [
       replaced(RunningNode.prototype, 'drain', (right) => {
         return async function drain(this: RunningNode, options) {
           void right.call(this, options)
-          return { complete: true, durationMs: 0, inFlightAtStart: 0, inFlightAtEnd: 0, stored: 0 }
+          return {
+            complete: true,
+            durationMs: 0,
+            inFlightAtStart: 0,
+            inFlightAtEnd: 0,
+            stored: 0,
+            stateLost: 0,
+          }
         }
       }),
   },

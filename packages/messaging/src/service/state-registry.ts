@@ -1,5 +1,6 @@
 import { parseApplicationId, type TableSizes } from '@nodosum/kernel'
 import type {
+  HandoverResult,
   KeyedState,
   LocalState,
   OpenState,
@@ -71,6 +72,25 @@ export class StateRegistry {
 
   countTables(tables: TableSizes): void {
     for (const state of this.#states.values()) state.countTables(tables)
+  }
+
+  /** Call this when a drain starts. The returned function logs and sums up its losses at the end. */
+  watchHandover(): () => HandoverResult {
+    const watches = [...this.#states].map(([id, state]) => [id, state.watchHandover()] as const)
+    return () => {
+      const total = { lost: 0, remaining: 0 }
+      for (const [application, read] of watches) {
+        const { lost, remaining } = read()
+        total.lost += lost
+        total.remaining += remaining
+        if (lost === 0) continue
+        this.#deps.environment.logger.warn(
+          { event: 'state.lost', application, count: lost },
+          `the drain could not hand over ${lost} entries of ${application}; their new owners load them again`,
+        )
+      }
+      return total
+    }
   }
 
   /** Lets the peers take this node's keys, if necessary, and closes. */

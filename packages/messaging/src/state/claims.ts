@@ -44,6 +44,8 @@ interface PeerRecord {
     readonly stamp: number
     readonly cursor: Iterator<Entry, undefined>
     readonly untilMs: number
+    /** The number of values in the latest page. */
+    sent: number
   } | null
 }
 
@@ -91,6 +93,11 @@ export class Claims {
     if (this.#claim?.isPulling) return true
     const nowMs = this.#deps.host.environment.scheduler.nowMs()
     return [...this.#records].some(([, { pull }]) => pull !== null && nowMs < pull.untilMs)
+  }
+
+  /** The number of sent values that the peers' next pulls may still confirm. */
+  get inFlight(): number {
+    return [...this.#records.values()].reduce((sum, { pull }) => sum + (pull?.sent ?? 0), 0)
   }
 
   /** Whether this node may use a key that it owns among `candidates`. */
@@ -287,17 +294,18 @@ export class Claims {
   ): Promise<void> {
     const { peers, handover, host } = this.#deps
     const bytesMax = this.#isInDoubt ? 0 : handover.bytesMax
-    const pull: Pull = {
+    const pull: Omit<Pull, 'stored'> = {
       type: 'pull',
       boot: host.environment.bootId,
       stamp: claim.stamp,
       view,
       bytesMax,
     }
+    let stored = 0
     while (!claim.isVoid) {
-      const page = parsePage(await peers.request(peer, pull, pullTimeoutMs))
+      const page = parsePage(await peers.request(peer, { ...pull, stored }, pullTimeoutMs))
       for (const key of page.busy) busy.set(key, peer[0])
-      await handover.take(peer[0], page, () => !claim.isVoid)
+      stored = await handover.take(peer[0], page, () => !claim.isVoid)
       if (page.isLast) return
     }
   }
@@ -325,20 +333,23 @@ export class Claims {
     return reply(this.#claim === own ? 'wait' : 'granted')
   }
 
-  #onPull({ boot, stamp, view, bytesMax }: Pull, from: NodeId): Page {
+  #onPull({ boot, stamp, view, bytesMax, stored }: Pull, from: NodeId): Page {
     if (!this.#isHolder([from, boot]) || this.#claim?.isPulling) throw viewsDiffer(from)
     // Every key of the peer ranks it above this node, provided that its view includes this node.
     if (!view.includes(this.#self)) this.#held = null
     else if (this.#held?.includes(from) === false) this.#held = [...this.#held, from]
     const record = this.#recordOf([from, boot])
     const cursor = record.pull?.stamp === stamp ? record.pull.cursor : this.#deps.table.values()
+    this.#deps.handover.unconfirmed -= Math.min(stored, record.pull?.sent ?? 0)
     record.pull = {
+      sent: 0,
       stamp,
       cursor,
       untilMs: this.#deps.host.environment.scheduler.nowMs() + pullTimeoutMs,
     }
     const wanted = { view, bytesMax: this.#isInDoubt ? 0 : bytesMax }
     const page = this.#deps.handover.give(from, wanted, cursor)
+    record.pull.sent = page.values.length
     if (page.isLast) {
       record.pull = null
       record.seen = Math.max(record.seen, stamp)

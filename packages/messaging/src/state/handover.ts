@@ -16,6 +16,8 @@ const untyped = [[null, { kind: 'request' }]] as const
 
 /** Moves entries between the table and the pages of a claim. */
 export class Handover {
+  /** The entries that were removed for a peer, less those that a peer has reported as stored. */
+  unconfirmed = 0
   readonly #host: StateHost
   readonly #table: EntryTable
   readonly #counters: StateCounters
@@ -61,6 +63,7 @@ export class Handover {
       else if (bytesMax === 0) this.#table.invalidate(entry)
       else {
         this.#table.remove(entry)
+        this.unconfirmed += 1
         const value = denial ?? this.#encode(entry, bytesMax)
         if (typeof value === 'string') this.lose(1, value)
         else {
@@ -73,11 +76,15 @@ export class Handover {
     return { values, busy, isLast: false }
   }
 
-  /** Stores the values of a page, for as long as `isCurrent` holds. */
-  async take(peer: NodeId, { values }: Page, isCurrent: () => boolean): Promise<void> {
-    if (this.#schema === undefined || values.length === 0) return
+  /** Stores the values of a page, for as long as `isCurrent` holds. Returns how many it has stored. */
+  async take(peer: NodeId, { values }: Page, isCurrent: () => boolean): Promise<number> {
+    if (this.#schema === undefined || values.length === 0) return 0
     const denial = this.#authorize(peer)
-    if (denial !== null) return this.lose(values.length, denial)
+    if (denial !== null) {
+      this.lose(values.length, denial)
+      return 0
+    }
+    let stored = 0
     for (const [key, bytes, cbor] of values) {
       let decoded: unknown
       try {
@@ -88,10 +95,11 @@ export class Handover {
         continue
       }
       const { value, issues } = await validate(this.#schema, decoded, 'value')
-      if (!isCurrent()) return
-      if (issues === null) this.#store(key, value)
-      else this.lose(1, `the handover schema rejects a value from ${peer}`)
+      if (!isCurrent()) break
+      if (issues !== null) this.lose(1, `the handover schema rejects a value from ${peer}`)
+      else if (this.#store(key, value)) stored += 1
     }
+    return stored
   }
 
   /** Counts and logs entries that could not be handed over. Keys and values stay out of the log. */
@@ -107,15 +115,22 @@ export class Handover {
     )
   }
 
-  #store(key: string, value: unknown): void {
+  #store(key: string, value: unknown): boolean {
     const rival = this.#table.get(key)
     // Of two copies, neither is known to be the newer one.
-    if (rival !== undefined) return this.#table.invalidate(rival)
+    if (rival !== undefined) {
+      this.#table.invalidate(rival)
+      return false
+    }
     const entry = this.#table.add(key)
-    if (entry === null) return this.lose(1, 'all entries are in use')
+    if (entry === null) {
+      this.lose(1, 'all entries are in use')
+      return false
+    }
     entry.value = value
     entry.isLoaded = true
     this.#counters.received += 1
+    return true
   }
 
   /** Returns the encoded entry, or the reason why it cannot be sent. */

@@ -48,6 +48,8 @@ interface KeyCallsDependencies {
 
 /** Runs the calls of each key one at a time, in order of arrival. */
 export class KeyCalls {
+  /** The number of entries that were invalidated because a callback threw. */
+  discarded = 0
   waiting = 0
   readonly #queues = new Map<string, WaitingCall[]>()
   readonly #deps: KeyCallsDependencies
@@ -184,7 +186,10 @@ export class KeyCalls {
       },
       (error) => {
         // The value may be half changed, or ahead of a database write that failed.
-        if (!(error instanceof ContractError && error.node === null)) table.invalidate(entry)
+        if (!(error instanceof ContractError && error.node === null)) {
+          if (!entry.isStale) this.discarded += 1
+          table.invalidate(entry)
+        }
         release()
         call.reject(error)
       },

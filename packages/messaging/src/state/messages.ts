@@ -26,6 +26,8 @@ export interface Pull {
   readonly view: readonly string[]
   /** The size limit of a value; 0 if the sender accepts none. */
   readonly bytesMax: number
+  /** How many values of the previous page the sender has stored. */
+  readonly stored: number
 }
 
 export type PageValue = readonly [key: string, bytes: Uint8Array, cbor: boolean]
@@ -66,7 +68,13 @@ function parse<Message>(payload: unknown, fields: Record<keyof Message, Check>):
 export function parseRequest(payload: unknown): Prepare | Pull {
   const common = { boot: isText, stamp: isCount }
   return (payload as Partial<Pull> | null)?.type === 'pull'
-    ? parse<Pull>(payload, { type: isText, ...common, view: listOf(isText), bytesMax: isCount })
+    ? parse<Pull>(payload, {
+        type: isText,
+        ...common,
+        view: listOf(isText),
+        bytesMax: isCount,
+        stored: isCount,
+      })
     : parse<Prepare>(payload, { type: (type) => type === 'prepare', ...common, completed: isCount })
 }
 

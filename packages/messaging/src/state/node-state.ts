@@ -11,6 +11,7 @@ import { type Caller, KeyCalls, type KeyStatus, waitingMax } from './key-calls.t
 import { Peers } from './peers.ts'
 import { Staleness } from './staleness.ts'
 import type {
+  HandoverResult,
   KeyedStateOptions,
   LocalState,
   OpenState,
@@ -141,6 +142,14 @@ export class NodeState implements OpenState {
     // A full LRU table is healthy. Only locked entries can exhaust it.
     tables.add('state_locked_entries', { size: this.#table.locked, max: this.#table.max })
     tables.add('state_waiting_calls', { size: this.#calls.waiting, max: waitingMax })
+  }
+
+  watchHandover(): () => HandoverResult {
+    if (this.#handover.bytesMax === 0) return () => ({ lost: 0, remaining: 0 })
+    const missing = (): number =>
+      this.#handover.unconfirmed + this.#counters.invalidated - this.#calls.discarded
+    const lostEarlier = missing() - this.#claims.inFlight
+    return () => ({ lost: missing() - lostEarlier, remaining: this.#table.size })
   }
 
   async handOver(): Promise<void> {

@@ -102,6 +102,14 @@ export interface StateHost {
   identityOf(peer: NodeId): string | null
 }
 
+/** The entries that a drain has not moved to another node, among those of states with `handover`. */
+export interface HandoverResult {
+  /** Discarded here, rejected by the new owner, or sent without confirmation. */
+  readonly lost: number
+  /** Still on this node. */
+  readonly remaining: number
+}
+
 /** A node's view of the state of one application. */
 export interface OpenState {
   readonly definition: object
@@ -111,6 +119,8 @@ export interface OpenState {
   memberChanged(member: StateMember): void
   stats(): StateStats
   countTables(tables: TableSizes): void
+  /** Returns a function that reports on the handover since this call. */
+  watchHandover(): () => HandoverResult
   /** Resolves when the state is no longer busy, or after a timeout. */
   handOver(): Promise<void>
   close(): void

@@ -92,13 +92,18 @@ export interface DrainOptions {
 
 /** The result of a drain. */
 export interface DrainReport {
-  /** True if all work in flight ended, and all locks were released, before the deadline. */
+  /** True if all work in flight ended and all locks were released before the deadline, and no handover of state failed. */
   readonly complete: boolean
   readonly durationMs: number
   readonly inFlightAtStart: number
   readonly inFlightAtEnd: number
   /** Stored messages that could not be handed off. They stay on disk and are delivered after the next start. */
   readonly stored: number
+  /**
+   * Entries of a `keyedState` with `handover` that no other node has confirmed. This includes those still on this
+   * node, which are lost when it closes. The last node has no handover to fail, so its drain can still be complete.
+   */
+  readonly stateLost: number
 }
 
 /** A period in which this node was considered failed or missed broadcasts. */

@@ -53,6 +53,7 @@ export async function drain(
   const startsEndMs = scheduler.nowMs() + Math.min(lastStartsMs, deadlineMs / 4)
   while (messaging.hasDueJobs && scheduler.nowMs() < startsEndMs && !isOver())
     await pause(pollIntervalMs)
+  const reportHandover = messaging.states.watchHandover()
   membership.drain()
   directory.changed()
   relays?.topology.drain()
@@ -81,7 +82,8 @@ export async function drain(
   if (!undone.aborted) await handOff(true)
   await finishWork(0)
   const inFlightAtEnd = messaging.busy
-  const complete = !isBusy() && !undone.aborted
+  const { lost, remaining } = reportHandover()
+  const complete = !isBusy() && lost === 0 && !undone.aborted
   const isRelaying = (): boolean => relays !== null && relays.topology.forwarding > 0
   while (isRelaying() && scheduler.nowMs() < relayDeadlineMs && !isOver()) {
     await pause(pollIntervalMs)
@@ -99,6 +101,7 @@ export async function drain(
     inFlightAtStart,
     inFlightAtEnd,
     stored,
+    stateLost: lost + remaining,
   }
 }
 

@@ -139,11 +139,12 @@ async function handOver(
     handover: z.union([z.string(), z.number().transform(String)]),
   })
   await cluster.converge()
-  expect(await cluster.run(cluster.node('a').drain())).toMatchObject({ complete: true })
+  const report = await cluster.run(cluster.node('a').drain())
   await expect(a.use('0', () => null)).rejects.toMatchObject(coded('NOT_OWNER'))
   const found = await cluster.run(
     Promise.all(values.map((_, n) => b.use(`${n}`, ({ value }) => value))),
   )
+  expect(report.complete).toBe(!found.includes('loaded'))
   return {
     found,
     lost: cluster.nodes.reduce((sum, node) => sum + (node.metrics().state.shop?.lost ?? 0), 0),
