@@ -2,14 +2,37 @@ import type { ClusterReport } from '@nodosum/admin'
 import { byName } from '../format/names.ts'
 import { share } from '../format/quantities.ts'
 import { Amount, Count, Rate } from '../parts/amount.tsx'
-import { useRowLimit } from '../parts/row-limit.tsx'
 import { Section } from '../parts/section.tsx'
+import { type StatsColumn, StatsTable } from '../parts/stats-table.tsx'
 import { type StateRow, stateSummary } from '../summaries/keyed-state.ts'
+
+const columns: readonly StatsColumn<StateRow>[] = [
+  { title: 'Keys', cell: (row) => <Count of={row.entries} /> },
+  { title: 'Fullest node', cell: (row) => <Amount of={share(row.fullest)} /> },
+  { title: 'Calls', cell: (row) => <Rate of={row.usesPerS} /> },
+  { title: 'Waiting', isWideOnly: true, cell: (row) => <Count of={row.waiting} /> },
+  { title: 'Loaded', isWideOnly: true, cell: (row) => <Count of={row.loads} /> },
+  { title: 'Evicted', isWideOnly: true, cell: (row) => <Count of={row.evicted} /> },
+  { title: 'Invalidated', isWideOnly: true, cell: (row) => <Count of={row.invalidated} /> },
+  {
+    title: 'Handed over',
+    isWideOnly: true,
+    cell: (row) => (
+      <>
+        <Count of={row.received} />
+        {row.lost > 0 && (
+          <div class="doubt">
+            <Count of={row.lost} /> lost
+          </div>
+        )}
+      </>
+    ),
+  },
+]
 
 /** The applications that hold state per key. */
 export function KeyedState({ report }: { report: ClusterReport }) {
   const rows = Object.entries(report.state ?? {}).sort(([a], [b]) => byName(a, b))
-  const { shown, more } = useRowLimit(rows)
   if (rows.length === 0) return null
   return (
     <Section
@@ -18,68 +41,7 @@ export function KeyedState({ report }: { report: ClusterReport }) {
       summary={stateSummary(rows)}
       note={<p class="small soft">Counted on the responding nodes since they started.</p>}
     >
-      <div class="scrolls">
-        <table>
-          <thead>
-            <tr>
-              <th>Application</th>
-              <th class="number">Keys</th>
-              <th class="number">Fullest node</th>
-              <th class="number">Calls</th>
-              <th class="number wide-only">Waiting</th>
-              <th class="number wide-only">Loaded</th>
-              <th class="number wide-only">Evicted</th>
-              <th class="number wide-only">Invalidated</th>
-              <th class="number wide-only">Handed over</th>
-            </tr>
-          </thead>
-          <tbody>
-            {shown.map(([name, row]) => (
-              <Row key={name} name={name} row={row} />
-            ))}
-          </tbody>
-        </table>
-        {more}
-      </div>
+      <StatsTable nameTitle="Application" columns={columns} rows={rows} />
     </Section>
-  )
-}
-
-function Row({ name, row }: { name: string; row: StateRow }) {
-  return (
-    <tr>
-      <td class="long-name">
-        <b>{name}</b>
-      </td>
-      <td class="number">
-        <Count of={row.entries} />
-      </td>
-      <td class="number">
-        <Amount of={share(row.fullest)} />
-      </td>
-      <td class="number">
-        <Rate of={row.usesPerS} />
-      </td>
-      <td class="number wide-only">
-        <Count of={row.waiting} />
-      </td>
-      <td class="number wide-only">
-        <Count of={row.loads} />
-      </td>
-      <td class="number wide-only">
-        <Count of={row.evicted} />
-      </td>
-      <td class="number wide-only">
-        <Count of={row.invalidated} />
-      </td>
-      <td class="number wide-only">
-        <Count of={row.received} />
-        {row.lost > 0 && (
-          <div class="doubt">
-            <Count of={row.lost} /> lost
-          </div>
-        )}
-      </td>
-    </tr>
   )
 }
