@@ -2,26 +2,14 @@
 import type { FastifyInstance } from 'fastify'
 import { contract, type Node, ownerOf, request } from 'nodosum'
 import { keyedState } from 'nodosum/state'
-import { z } from 'zod'
-import { query } from './database.ts'
-import { Name } from './name.ts'
+import { loadCart, saveCartItem } from './queries.ts'
+import { Cart, Item, User } from './schemas.ts'
 
-const User = z.object({ user: Name })
-const Item = User.extend({ sku: Name })
 const carts = contract('carts', {
-  get: request({ input: User, output: z.array(Name), idempotent: true }),
-  add: request({ input: Item, output: z.array(Name) }),
+  get: request({ input: User, output: Cart, idempotent: true }),
+  add: request({ input: Item, output: Cart }),
 })
-
-const state = keyedState({
-  load: async (user) => {
-    const rows = await query<{ sku: string }>(
-      'SELECT sku FROM cart_items WHERE customer = $1',
-      user,
-    )
-    return rows.map(({ sku }) => sku)
-  },
-})
+const state = keyedState({ load: loadCart })
 
 export const cartHandlers = carts.implement(
   {
@@ -29,7 +17,7 @@ export const cartHandlers = carts.implement(
     add: ({ user, sku }, context) =>
       state.use(context, user, async (cart) => {
         // Write through, because a kill loses the memory.
-        await query('INSERT INTO cart_items VALUES ($1, $2)', user, sku)
+        await saveCartItem(user, sku)
         cart.value.push(sku)
         return cart.value.toSorted()
       }),

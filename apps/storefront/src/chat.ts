@@ -3,7 +3,7 @@ import { createAdapter } from '@nodosum/adapters/socket.io'
 import type { Node } from 'nodosum'
 import type { Server } from 'socket.io'
 import { z } from 'zod'
-import { Name } from './name.ts'
+import { Name } from './schemas.ts'
 
 const Visitor = z.object({ user: Name, room: Name })
 

@@ -4,7 +4,7 @@ import { createStore } from '@nodosum/adapters/fastify-rate-limit'
 import type { FastifyInstance } from 'fastify'
 import type { Node } from 'nodosum'
 import { z } from 'zod'
-import { Name } from './name.ts'
+import { Name } from './schemas.ts'
 
 const Guess = z.object({ user: Name, code: z.string() })
 

@@ -2,7 +2,7 @@
 import type { FastifyInstance } from 'fastify'
 import type { Server } from 'socket.io'
 import { z } from 'zod'
-import { Name } from './name.ts'
+import { Name } from './schemas.ts'
 
 const Room = z.object({ room: Name })
 

@@ -2,19 +2,16 @@
 import type { FastifyInstance } from 'fastify'
 import { LRUCache } from 'lru-cache'
 import { contract, type Node, topic } from 'nodosum'
-import { z } from 'zod'
-import { query } from './database.ts'
-import { Name } from './name.ts'
+import { loadPrice, savePrice } from './queries.ts'
+import { Name, Price, Product } from './schemas.ts'
 
-const Product = z.object({ sku: Name })
-const Price = z.object({ cents: z.int32().positive() })
 const prices = contract('prices', { changed: topic({ payload: Name }) })
 
 // Caching the promise lets an eviction also discard a load that is still in flight.
 const cache = new LRUCache<string, Promise<unknown[]>>({ max: 10_000, ttl: 3_600_000 })
 
-function loadPrice(sku: string): Promise<unknown[]> {
-  const rows = query('SELECT cents FROM prices WHERE sku = $1', sku)
+function fillCache(sku: string): Promise<unknown[]> {
+  const rows = loadPrice(sku)
   cache.set(sku, rows)
   rows.catch(() => cache.delete(sku))
   return rows
@@ -27,18 +24,15 @@ export async function servePrices(app: FastifyInstance, node: Node): Promise<voi
 
   app.get('/prices/:sku', async ({ params }, reply) => {
     const { sku } = Product.parse(params)
-    const [price] = await (cache.get(sku) ?? loadPrice(sku))
+    const [price] = await (cache.get(sku) ?? fillCache(sku))
     return price ?? reply.code(404).send({ message: 'unknown product' })
   })
 
   app.put('/prices/:sku', async ({ params, body }) => {
     const { sku } = Product.parse(params)
     const { cents } = Price.parse(body)
-    await query(
-      'INSERT INTO prices VALUES ($1, $2) ON CONFLICT (sku) DO UPDATE SET cents = $2',
-      sku,
-      cents,
-    )
+    await savePrice(sku, cents)
+    cache.delete(sku) // this instance reads its own write at once
     await node.publish(prices.changed, {}, sku)
     return { cents }
   })
