@@ -356,7 +356,7 @@
     - chaos/test/cluster/real-clusters.test.ts
     - packages/nodosum/test/stalls.test.ts
     - packages/nodosum/test/without-udp.test.ts
-  docs: [packages/membership/README.md]
+  docs: [docs/production/failure-modes.md, docs/contributing/layers.md]
 - id: 2.5.3
   requirement: quorum-gated operations over configured voters; a minority rejects within 2 s
   status: done
@@ -772,7 +772,7 @@
   requirement: window and packet sizes tuned by measurement
   status: done
   where: benchmarks/src/sweep.ts
-  docs: [packages/transport-quic/README.md]
+  docs: [docs/contributing/layers.md]
 
 # 6 Operations
 - id: 6.1.1

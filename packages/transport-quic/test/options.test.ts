@@ -13,7 +13,7 @@ function refusal(input: QuicOptions): string {
 }
 
 describe('QUIC options', () => {
-  it('have the defaults that the README names', () => {
+  it('have the documented defaults', () => {
     expect(parseQuicOptions()).toMatchObject({
       packetBytes: 'auto',
       connectionsMax: 1_024,

@@ -14,7 +14,7 @@ function refusal(input: unknown): string {
 }
 
 describe('pool options', () => {
-  it('have the defaults that the README names', () => {
+  it('have the documented defaults', () => {
     expect(poolOptions.parse({})).toEqual({
       connectionsMax: 1_024,
       connectionsPerSourceMax: 256,
