@@ -92,6 +92,8 @@
     - packages/messaging/test/receive/isolation.test.ts
     - packages/messaging/test/receive/overload.test.ts
     - packages/messaging/test/receive/handler-pacing.test.ts
+    - packages/nodosum/test/state/entries.test.ts
+    - packages/adapters/test/rate-limit.test.ts
 - id: 1.3.2
   requirement: memory budget per node; near it the node sheds bulk traffic first, rejects with MEMORY_PRESSURE, reports degraded, and recovers
   status: done
@@ -152,6 +154,7 @@
   requirement: "no silent drops: bounded queues with backpressure to the sender; every message has exactly one counted outcome"
   status: done
   where: packages/messaging/src/send/outbound-messages.ts
+  note: "A topic reports lost messages to its subscribers as a gap."
   tests:
     - packages/messaging/test/send/outcomes.test.ts
     - chaos/test/delivery/real-faults.test.ts
@@ -159,6 +162,9 @@
     - chaos/test/guarantees/setups.test.ts
     - packages/messaging/test/receive/quotas.test.ts
     - packages/nodosum/test/process-crashes.test.ts
+    - packages/nodosum/test/topics/failures.test.ts
+    - packages/adapters/test/socket-io.test.ts
+    - packages/adapters/test/graphql.test.ts
 - id: 2.1.2
   requirement: "at-least-once: durable until handled, expired or dead-lettered, across crashes of either side"
   status: done
@@ -174,6 +180,7 @@
     - chaos/test/stored/job-upgrade.test.ts
     - packages/nodosum/test/schedules.test.ts
     - chaos/test/guarantees/schedules.test.ts
+    - packages/nodosum/test/state/jobs.test.ts
 - id: 2.1.3
   requirement: FIFO per (sender incarnation, stream, receiver incarnation), preserved across reconnects
   status: done
@@ -183,6 +190,7 @@
     - chaos/test/replaced-connections.test.ts
     - chaos/test/simulate/sessions.test.ts
     - packages/nodosum/test/broken-connections.test.ts
+    - packages/nodosum/test/topics/fast-paths.test.ts
 - id: 2.1.4
   requirement: "confirmations: accepted, received, handled"
   status: done
@@ -254,6 +262,7 @@
     - packages/nodosum/test/degraded.test.ts
     - packages/nodosum/test/data-directory.test.ts
     - chaos/test/relays.test.ts
+    - packages/adapters/test/rate-limit.test.ts
 - id: 2.3.1
   requirement: createNode rejects when a listener, store or certificate fails, and leaves nothing half-started
   status: done
@@ -276,6 +285,7 @@
     - packages/nodosum/test/supervised-scheduler.test.ts
     - packages/transport-quic/test/conformance.test.ts
     - packages/nodosum/test/shutdown.slow.test.ts
+    - packages/nodosum/test/topics/calls.test.ts
 - id: 2.3.4
   requirement: errors carry stable code, class (temporary, permanent, overload, ambiguous, security), cause, and whether to retry
   status: done
@@ -342,6 +352,8 @@
     - chaos/test/simulate/run-scenario.test.ts
     - chaos/test/cluster/real-clusters.test.ts
     - chaos/test/relays.test.ts
+    - packages/nodosum/test/topics/failures.test.ts
+    - chaos/test/simulate/churn.test.ts
 - id: 2.5.2
   requirement: failure detection with stated time bounds and false-positive rate
   status: done
@@ -387,6 +399,7 @@
     - chaos/test/simulate/sessions.test.ts
     - packages/nodosum/test/forgotten-connection.test.ts
     - packages/transport-quic/test/driver/lifecycle.test.ts
+    - packages/nodosum/test/topics/failures.test.ts
 - id: 2.5.5
   requirement: active probes measure RTT, loss and stalls per connection
   status: done
@@ -414,7 +427,10 @@
   requirement: "messages: sent, received, dropped by reason, size, latency"
   status: done
   where: packages/observability/src/core/application-metrics.ts
-  tests: [packages/nodosum/test/metrics-text.test.ts]
+  tests:
+    - packages/nodosum/test/metrics-text.test.ts
+    - packages/nodosum/test/topic-monitoring.test.ts
+    - packages/observability/test/core/topic-metrics.test.ts
 - id: 3.1.4
   requirement: "requests: count by status, duration, pending"
   status: done
@@ -592,6 +608,8 @@
     - packages/security/test/core/access-rules.test.ts
     - packages/nodosum/test/control-access.test.ts
     - packages/messaging/test/receive/access.test.ts
+    - packages/nodosum/test/topics/calls.test.ts
+    - packages/nodosum/test/state/access.test.ts
 - id: 4.2.3
   requirement: ACL for joining nodes
   status: done
@@ -705,7 +723,8 @@
   requirement: "benchmark: time to connect N nodes"
   status: done
   where: benchmarks/src/cluster.ts
-  benchmarks: [cluster-100]
+  note: "The saved results cover 2 to 50 nodes."
+  benchmarks: [cluster-2, cluster-3, cluster-10, cluster-50]
 - id: 5.1.4
   requirement: "benchmark: streams created per second"
   status: done
@@ -720,7 +739,7 @@
   requirement: p99 below 10 ms on one machine
   status: partial
   where: benchmarks/src/run-work.ts
-  note: Met for sequential requests, and over QUIC at half of the maximum rate. Not met over HTTP/2 at that rate. See benchmarks/README.md.
+  note: "Met for sequential requests. At half of the maximum rate, neither transport meets it reliably: p99 is 8 to 17 ms, depending on the run. See benchmarks/results."
   benchmarks: [h2-latency, quic-latency]
 - id: 5.2.2
   requirement: p99 below 100 ms between nodes
@@ -736,13 +755,14 @@
   requirement: 100 or more nodes without degradation
   status: partial
   where: benchmarks/src/cluster.ts
-  note: "Not met with all nodes on two cores: throughput falls, and p99 rises to several hundred milliseconds. Not measured on more cores or machines."
+  note: "Not met with all nodes on two cores: the case cluster-100 does not pass reliably, and the load scenario few-links misses its latency limit. Not measured on more cores or machines."
   benchmarks: [cluster-100]
 - id: 5.2.5
   requirement: less than 1 GB for an idle node in a cluster of 100
   status: done
   where: benchmarks/src/cluster.ts
-  benchmarks: [cluster-100]
+  note: "The saved results end at 50 nodes, with 108 MiB each. The figure for 100 is extrapolated: each further peer adds less than 1 MiB."
+  benchmarks: [cluster-50, cluster-100]
 - id: 5.3.1
   requirement: no string building on the hot path
   status: done
@@ -779,7 +799,11 @@
   requirement: rolling deployment under load without loss
   status: done
   where: chaos/src/delivery/upgrade.ts
-  tests: [chaos/test/delivery/upgrade.test.ts]
+  tests:
+    - chaos/test/delivery/upgrade.test.ts
+    - packages/nodosum/test/state/ownership.test.ts
+    - packages/adapters/test/rate-limit-processes.slow.test.ts
+    - apps/storefront/test/production.test.ts
 - id: 6.1.2
   requirement: "blue/green: two clusters side by side, traffic switched by tag or cluster name"
   status: done
@@ -803,6 +827,7 @@
     - chaos/test/delivery/real-faults.test.ts
     - chaos/test/rolling-restart.test.ts
     - packages/nodosum/test/testing/test-cluster.test.ts
+    - apps/storefront/test/production.test.ts
 - id: 6.2.1
   requirement: configuration validated at start, all errors at once, with the path and a suggestion
   status: done
@@ -904,15 +929,19 @@
   docs: [vitest.config.ts]
 - id: 7.1.2
   requirement: tests of the connection lifecycle
-  status: partial
+  status: done
   where: packages/transport/src/conformance
-  note: Covers connections, streams and messages over QUIC and in simulation, and whole nodes in simulation. The transports themselves are not simulated.
+  note: "QUIC and HTTP/2 are tested on real sockets, also over faulty links. The simulator replaces them with a transport that passes the same conformance suite."
   tests:
     - packages/nodosum/test/broken-connections.test.ts
     - packages/nodosum/test/simultaneous-reload.slow.test.ts
     - packages/transport/test/conformance/simulated-transport.test.ts
     - packages/transport/test/conformance/planted-faults.slow.test.ts
     - packages/transport-quic/test/conformance.test.ts
+    - packages/transport-h2/test/conformance.test.ts
+    - packages/transport-h2/test/driver/lifecycle.test.ts
+    - packages/transport-quic/test/driver/lifecycle.test.ts
+    - chaos/test/transports-over-faulty-links.test.ts
 - id: 7.1.3
   requirement: tests of the stream lifecycle
   status: done
@@ -945,6 +974,7 @@
     - chaos/test/simulate/planted-bugs.test.ts
     - chaos/test/simulate/sessions.test.ts
     - packages/testkit/test/simulation.test.ts
+    - chaos/test/simulate/churn.test.ts
 - id: 7.2.1
   requirement: clusters of 3, 5 and 10 real processes
   status: done
@@ -964,7 +994,11 @@
   requirement: broadcasts between real processes
   status: done
   where: chaos/src/delivery
-  tests: [chaos/test/delivery/real-faults.test.ts, chaos/test/delivery/delivery-audit.test.ts]
+  tests:
+    - chaos/test/delivery/real-faults.test.ts
+    - chaos/test/delivery/delivery-audit.test.ts
+    - packages/adapters/test/socket-io-processes.test.ts
+    - packages/adapters/test/graphql-processes.test.ts
 - id: 7.2.5
   requirement: registration of applications between real processes
   status: done
@@ -1024,6 +1058,7 @@
     - chaos/test/cluster/real-clusters.test.ts
     - chaos/test/simulate/stack.test.ts
     - chaos/test/rolling-restart.test.ts
+    - chaos/test/simulate/churn.test.ts
 - id: 7.3.7
   requirement: "chaos: resource exhaustion"
   status: done
@@ -1123,7 +1158,10 @@
   requirement: mixed versions in one cluster
   status: done
   where: chaos/src/delivery/upgrade.ts
-  tests: [chaos/test/delivery/upgrade.test.ts]
+  tests:
+    - chaos/test/delivery/upgrade.test.ts
+    - chaos/test/guarantees/mixed-releases.test.ts
+    - packages/admin/test/topics.test.ts
 - id: 7.6.3
   requirement: upgrade without loss
   status: done
@@ -1194,8 +1232,13 @@
   requirement: examples that run in CI
   status: done
   where: packages
-  note: "`npm run test:release` runs every program in a README or page against the published packages. docs/guides has starting points; Bazaar is a larger example."
-  tests: [tools/release/test/pages.test.ts, docs/test/guides.test.ts]
+  note: "`npm run test:release` runs every whole program in a README or page against the packed packages, and tests the example apps Storefront and Bazaar."
+  tests:
+    - tools/release/test/pages.test.ts
+    - docs/test/guides.test.ts
+    - apps/storefront/test/dev.test.ts
+    - apps/storefront/test/production.test.ts
+    - apps/storefront/test/recipes.test.ts
   checks: [snippets in pages]
 - id: 8.3.1
   requirement: installation guide
