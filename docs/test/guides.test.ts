@@ -1,14 +1,17 @@
-/** Runs the programs in docs/recipes as a reader would, and sends requests to them. */
+/** Runs the manual's programs that need a client or a database, as a reader would. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { generateSecret } from 'nodosum'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { onePostgres } from '../../packages/store/test/postgres-server.ts'
 import { compiled } from '../../tools/check/src/compiled.ts'
 import { freePorts } from '../../tools/check/src/free-ports.ts'
 
 const docs = join(import.meta.dirname, '..')
+const postgres = onePostgres()
 
 let folder: string
 let children: ChildProcess[]
@@ -26,11 +29,14 @@ afterEach(async () => {
 })
 
 function programsOf(guide: string): string[] {
-  const page = readFileSync(join(docs, 'recipes', guide), 'utf8')
+  const page = readFileSync(join(docs, guide), 'utf8')
   return [...page.matchAll(/^```ts snippet\n([\s\S]*?)^```$/gm)].map(([, code = '']) => code)
 }
 
-function start(program: string, port = 0): { child: ChildProcess; printed: () => string } {
+function start(
+  program: string,
+  variables: Record<string, string> = {},
+): { child: ChildProcess; printed: () => string } {
   const flags = ['--conditions=nodosum-source', '--input-type=module', '-']
   const child = spawn(process.execPath, flags, {
     // The frameworks are installed in this package.
@@ -38,7 +44,7 @@ function start(program: string, port = 0): { child: ChildProcess; printed: () =>
     env: {
       PATH: process.env.PATH,
       NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
-      PORT: String(port),
+      ...variables,
       // Isolate this test's development cluster.
       HOME: folder,
       TMPDIR: folder,
@@ -66,12 +72,12 @@ describe('the program in the guide for', () => {
     '%s serves probes and orders, reports errors, and shuts down gracefully',
     async (guide) => {
       const [port = 0] = await freePorts(1)
-      const [program = ''] = programsOf(guide)
+      const [program = ''] = programsOf(`recipes/${guide}`)
       const sold = /^( *)if \(count\.value === 0\)/m
       expect(program).toMatch(sold)
       const { child, printed } = start(
         program.replace(sold, "if (sku === 'broken') throw new Error('no shelf')\n$&"),
-        port,
+        { PORT: String(port) },
       )
       const ask = async (path: string, method = 'GET'): Promise<string> => {
         try {
@@ -98,7 +104,7 @@ describe('the program in the guide for', () => {
   )
 
   it('a worker finishes its in-flight mail before it exits', async () => {
-    const [worker = '', shop = ''] = programsOf('worker.md')
+    const [worker = '', shop = ''] = programsOf('recipes/worker.md')
     const work = 'await setTimeout('
     expect(worker).toContain(work)
     const { child, printed } = start(
@@ -115,5 +121,34 @@ describe('the program in the guide for', () => {
     expect(await endOf(child), printed()).toBe('SIGTERM')
     expect(printed()).toContain('welcome, a@example.org')
     expect(await endOf(customer.child), customer.printed()).toBe('exit 0')
+  })
+})
+
+describe('on PostgreSQL', () => {
+  it("the README's production program needs only a secret and a database", async () => {
+    const [, program = ''] = programsOf('../README.md')
+    const { child, printed } = start(`${program}console.log('node started')`, {
+      DATABASE_URL: `postgres://app@/postgres?host=${(await postgres()).directory}`,
+      NODOSUM_SECRET: generateSecret(),
+      NODOSUM_LISTEN__HOST: '127.0.0.1',
+      NODOSUM_LISTEN__PORT: '0',
+    })
+    await expect.poll(printed).toContain('node started')
+    child.kill('SIGTERM')
+    expect(await endOf(child), printed()).toBe('SIGTERM')
+  })
+
+  it("the outbox guide's program records the payment of its order", async () => {
+    const { pool, directory } = await postgres()
+    await pool.query('CREATE TABLE orders (id text); CREATE TABLE payments (order_id text)')
+    const [program = ''] = programsOf('guide/outbox.md')
+    const { printed } = start(`${program}console.log('order placed')`, {
+      PGHOST: directory,
+      PGUSER: 'app',
+      PGDATABASE: 'postgres',
+    })
+    await expect.poll(printed).toContain('order placed')
+    const paid = 'SELECT id FROM orders JOIN payments ON order_id = id'
+    await expect.poll(async () => (await pool.query(paid)).rows).toEqual([{ id: '1' }])
   })
 })

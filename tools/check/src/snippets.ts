@@ -1,6 +1,6 @@
 /**
- * Code blocks in Markdown pages. `ts snippet` blocks must compile. They and `js snippet` blocks must also run
- * unchanged, unless they start with `// Part of a program`.
+ * Code blocks in Markdown pages. `ts snippet` and `js snippet` blocks must compile. The release rehearsal also
+ * runs them unchanged, unless they start with `// Part of a program`.
  */
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -13,15 +13,24 @@ export interface Snippet {
   readonly file: string
   /** The 1-based line of the page on which the code starts. */
   readonly line: number
+  readonly language: 'ts' | 'js'
   readonly code: string
 }
+
+/** The release rehearsal builds and runs the files of this page as one Next.js project. */
+export const nextRecipe = 'docs/recipes/nextjs.md'
+
+/** Clients of other products. Only the release rehearsal installs them, so they have no types here. */
+const untypedModules = ['bullmq', '@nats-io/transport-node']
+
+/** TypeScript's error codes for plain and destructured parameters without types, which are normal in JavaScript. */
+const implicitAnyCodes = [7006, 7031]
 
 /** Whether the code is marked as a fragment that does not run alone. */
 export function isPart(code: string): boolean {
   return code.startsWith('// Part of ')
 }
 
-/** @param language `js` for programs of other products, whose types are not installed here */
 export function snippetsOf(tree: SourceTree, language: 'ts' | 'js' = 'ts'): Snippet[] {
   const marked = new RegExp(`^\`\`\`${language} snippet\\n([\\s\\S]*?)^\`\`\`$`, 'gm')
   return tree.files
@@ -29,10 +38,24 @@ export function snippetsOf(tree: SourceTree, language: 'ts' | 'js' = 'ts'): Snip
     .flatMap((file) => {
       const blocks = tree.read(file).matchAll(marked)
       return [...blocks].map(({ 1: code = '', index }) => {
-        const line = tree.read(file).slice(0, index).split('\n').length + 1
-        return { file, line, code }
+        return { file, line: lineAt(tree.read(file), index) + 1, language, code }
       })
     })
+}
+
+/** Returns the blocks of a page whose first line is a comment with their path. */
+export function projectFilesOf(page: string): { path: string; line: number; code: string }[] {
+  return [...page.matchAll(/^```[jt]s\n\/\/ (\S+\.m?[jt]s)\n(.*?)^```$/gms)].map(
+    ({ 1: path = '', 2: code = '', index }) => ({ path, line: lineAt(page, index) + 1, code }),
+  )
+}
+
+function lineAt(page: string, index: number): number {
+  return page.slice(0, index).split('\n').length
+}
+
+export function allSnippetsOf(tree: SourceTree): Snippet[] {
+  return [...snippetsOf(tree, 'ts'), ...snippetsOf(tree, 'js')]
 }
 
 /** Reports published packages whose README has no program, and snippets that do not compile. */
@@ -42,7 +65,34 @@ export function checkSnippets(tree: SourceTree): Problem[] {
     .map((name) => `packages/${name}/README.md`)
     .filter((page) => !snippets.some(({ file }) => file === page))
     .map((file) => ({ file, message: 'has no ```ts snippet``` block' }))
-  return [...problems, ...checkParts(tree), ...compileErrors(tree.root, snippets)]
+  return [
+    ...problems,
+    ...checkParts(tree),
+    ...uncompiledBlocks(tree),
+    ...compileErrors(tree.root, allSnippetsOf(tree)),
+  ]
+}
+
+/** Reports code in the README and docs/ that nothing compiles. The API pages are generated from the sources. */
+export function uncompiledBlocks(tree: SourceTree): Problem[] {
+  const fences = /^[ \t>]*(?:`{3,}|~{3,}) *(?:[cm]?[jt]sx?|typescript|javascript)\b/gim
+  const snippets = allSnippetsOf(tree)
+  const pages = tree.files.filter((file) => /^(README|docs\/(?!api\/).*)\.md$/.test(file))
+  return pages.flatMap((file) => {
+    const page = tree.read(file)
+    const compiled = [
+      ...snippets.filter((snippet) => snippet.file === file),
+      ...(file === nextRecipe ? projectFilesOf(page) : []),
+    ]
+    return [...page.matchAll(fences)]
+      .map(({ index }) => lineAt(page, index))
+      .filter((line) => !compiled.some((block) => block.line === line + 1))
+      .map((line) => ({
+        file,
+        line,
+        message: 'is not compiled: open it with an unindented ```ts snippet or ```js snippet',
+      }))
+  })
 }
 
 /** Reports README code that cannot run alone and is not marked as a fragment. */
@@ -54,7 +104,7 @@ export function checkParts(tree: SourceTree): Problem[] {
       .filter(([, marked, code = '']) => !isPart(code) && (!marked || /^declare /m.test(code)))
       .map(({ index }) => ({
         file,
-        line: tree.read(file).slice(0, index).split('\n').length,
+        line: lineAt(tree.read(file), index),
         message: 'does not run by itself: begin it with "// Part of a program"',
       }))
   })
@@ -72,15 +122,18 @@ export function compileErrors(root: string, snippets: readonly Snippet[]): Probl
     )
     const files = new Map<string, Snippet>()
     for (const [index, snippet] of snippets.entries()) {
-      const file = join(folder, `snippet-${index}.mts`)
+      const file = join(folder, `snippet-${index}.${extensionOf(snippet)}`)
       writeFileSync(file, snippet.code)
       files.set(file, snippet)
     }
-    const program = ts.createProgram([...files.keys()], {
+    const untyped = join(folder, 'untyped.d.ts')
+    writeFileSync(untyped, untypedModules.map((name) => `declare module '${name}'\n`).join(''))
+    const program = ts.createProgram([untyped, ...files.keys()], {
       target: ts.ScriptTarget.ES2024,
       module: ts.ModuleKind.NodeNext,
       moduleResolution: ts.ModuleResolutionKind.NodeNext,
       strict: true,
+      checkJs: true,
       noEmit: true,
       skipLibCheck: true,
       allowImportingTsExtensions: true,
@@ -108,6 +161,9 @@ export function compileErrors(root: string, snippets: readonly Snippet[]): Probl
         '@hono/node-server': [
           join(root, 'packages/admin/node_modules/@hono/node-server/dist/index.d.mts'),
         ],
+        '@sentry/node': [
+          join(root, 'packages/nodosum/node_modules/@sentry/node/build/types/index.d.ts'),
+        ],
         '@nestjs/*': [join(root, 'packages/nodosum/node_modules/@nestjs/*/index.d.ts')],
         fastify: [join(root, 'packages/nodosum/node_modules/fastify/fastify.d.ts')],
         'lru-cache': [join(root, 'apps/storefront/node_modules/lru-cache/dist/esm/index.d.ts')],
@@ -118,8 +174,10 @@ export function compileErrors(root: string, snippets: readonly Snippet[]): Probl
       customConditions: ['nodosum-source'],
     })
     // tsc checks the sources that the snippets import.
-    const diagnostics = [...files.keys()].flatMap((file) =>
-      ts.getPreEmitDiagnostics(program, program.getSourceFile(file)),
+    const diagnostics = [...files].flatMap(([file, { language }]) =>
+      ts
+        .getPreEmitDiagnostics(program, program.getSourceFile(file))
+        .filter(({ code }) => language === 'ts' || !implicitAnyCodes.includes(code)),
     )
     return ts
       .sortAndDeduplicateDiagnostics(diagnostics)
@@ -127,6 +185,10 @@ export function compileErrors(root: string, snippets: readonly Snippet[]): Probl
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }
+}
+
+function extensionOf({ language, code }: Snippet): string {
+  return /^module\.exports\b/m.test(code) ? `c${language}` : `m${language}`
 }
 
 function problemOf(diagnostic: ts.Diagnostic, files: ReadonlyMap<string, Snippet>): Problem {

@@ -3,7 +3,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { readinessProblems, readLedger, renderLedger } from '../src/readiness-ledger.ts'
-import { checkParts, compileErrors, snippetsOf } from '../src/snippets.ts'
+import {
+  checkParts,
+  compileErrors,
+  nextRecipe,
+  snippetsOf,
+  uncompiledBlocks,
+} from '../src/snippets.ts'
 import { threatProblems } from '../src/threats.ts'
 import { countTests, failures, passedFiles } from '../src/vitest-report.ts'
 import { fixtureTree } from './fixture-tree.ts'
@@ -74,7 +80,9 @@ describe('snippets in pages', () => {
     const tree = fixtureTree({
       'a.md': '# A\n\n```ts snippet\nconst a = 1\n```\n\n```ts\nno()\n```\n',
     })
-    expect(snippetsOf(tree)).toEqual([{ file: 'a.md', line: 4, code: 'const a = 1\n' }])
+    expect(snippetsOf(tree)).toEqual([
+      { file: 'a.md', line: 4, language: 'ts', code: 'const a = 1\n' },
+    ])
   })
 
   it('must be marked as fragments if they cannot run alone', () => {
@@ -96,15 +104,54 @@ describe('snippets in pages', () => {
     ])
   })
 
+  it('are the only code that the manual may show, besides the files of the Next.js project', () => {
+    const block = (info: string, code = 'a()'): string => `\`\`\`${info}\n${code}\n\`\`\`\n`
+    const tree = fixtureTree({
+      'README.md': block('ts'),
+      'docs/api/a.md': block('ts'),
+      'docs/good.md': block('ts snippet') + block('js snippet') + block('json'),
+      'docs/guide/a.md': `${block('js', '// a.js')}${block('typescript')}  ${block('ts snippet')}`,
+      [nextRecipe]: block('ts', '// lib/a.ts') + block('ts'),
+    })
+    expect(
+      uncompiledBlocks(tree)
+        .map(({ file, line }) => `${file}:${line}`)
+        .sort(),
+    ).toEqual([
+      'README.md:1',
+      'docs/guide/a.md:1',
+      'docs/guide/a.md:4',
+      'docs/guide/a.md:7',
+      `${nextRecipe}:4`,
+    ])
+  })
+
+  it('are checked in JavaScript too, where parameters need no types', () => {
+    const code = 'const twice = (a) => a * 2\nthrice(1)\n'
+    const problems = compileErrors(root, [
+      { file: 'js.md', line: 1, language: 'js', code },
+      { file: 'ts.md', line: 1, language: 'ts', code },
+    ])
+    expect(problems.map(({ file, line }) => `${file}:${line}`)).toEqual([
+      'js.md:2',
+      'ts.md:1',
+      'ts.md:2',
+    ])
+  })
+
   it('are compiled against the packages', () => {
     const code =
       "import { parseNodeId } from '@nodosum/kernel'\nconst id: number = parseNodeId('a')\n"
-    const [problem, ...others] = compileErrors(root, [{ file: 'a.md', line: 4, code }])
+    const [problem, ...others] = compileErrors(root, [
+      { file: 'a.md', line: 4, language: 'ts', code },
+    ])
     expect(problem).toMatchObject({ file: 'a.md', line: 5 })
     expect(problem?.message).toContain("not assignable to type 'number'")
     expect(others).toEqual([])
     expect(
-      compileErrors(root, [{ file: 'a.md', line: 4, code: code.replace('number', 'string') }]),
+      compileErrors(root, [
+        { file: 'a.md', line: 4, language: 'ts', code: code.replace('number', 'string') },
+      ]),
     ).toEqual([])
   })
 })

@@ -1,10 +1,9 @@
 /** Extracts the install commands and programs of Markdown pages. */
-import { isPart, type Snippet, snippetsOf } from '../../check/src/snippets.ts'
+import { allSnippetsOf, isPart, type Snippet } from '../../check/src/snippets.ts'
 import type { SourceTree } from '../../check/src/source-tree.ts'
 import { type ServerName, serverNames } from './servers.ts'
 
 export interface Example extends Snippet {
-  readonly language: 'ts' | 'js'
   /**
    * `ends`: exits by itself. `serves`: runs until it gets a signal. `asks`: needs arguments that only the
    * page explains.
@@ -23,9 +22,7 @@ export interface Page {
 
 /** Every page that shows a program. */
 export function pagesOf(tree: SourceTree): Page[] {
-  const programs = (['ts', 'js'] as const)
-    .flatMap((language) => snippetsOf(tree, language).map((found) => ({ ...found, language })))
-    .filter(({ code }) => !isPart(code))
+  const programs = allSnippetsOf(tree).filter(({ code }) => !isPart(code))
   const files = [...new Set(programs.map(({ file }) => file))]
   return files.map((file) => ({
     file,

@@ -4,6 +4,7 @@ import { readFileSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { freePort } from '../../../check/src/free-ports.ts'
+import { nextRecipe, projectFilesOf } from '../../../check/src/snippets.ts'
 import type { Case } from '../case.ts'
 import type { Program } from '../child-process.ts'
 import type { Project } from '../project.ts'
@@ -70,11 +71,9 @@ export function nextCase(root: string, newProject: NewToolProject): Case {
     name: 'Next.js: standalone output, a full drain and hot reload',
     run: async () => {
       const project = await newProject('next', ...tools, ...types)
-      const page = readFileSync(join(root, 'docs/recipes/nextjs.md'), 'utf8')
-      for (const [, file = '', code = ''] of page.matchAll(
-        /^```[jt]s\n\/\/ (\S+)\n(.*?)^```$/gms,
-      )) {
-        project.write(file.replace('next.config', 'recipe.config'), code)
+      const page = readFileSync(join(root, nextRecipe), 'utf8')
+      for (const { path, code } of projectFilesOf(page)) {
+        project.write(path.replace('next.config', 'recipe.config'), code)
       }
       project.write('next.config.mjs', config)
       project.write('app/work/route.js', workRoute)
