@@ -12,6 +12,8 @@ import { freePorts } from '../../tools/check/src/free-ports.ts'
 
 const docs = join(import.meta.dirname, '..')
 const postgres = onePostgres()
+/** Each program loads the packages from source, which is slow on saturated cores. */
+const startUp = { timeout: 60_000 }
 
 let folder: string
 let children: ChildProcess[]
@@ -87,7 +89,7 @@ describe('the program in the guide for', () => {
           return `${error}: ${printed()}`
         }
       }
-      await expect.poll(() => ask('readiness')).toMatch(/^200 {"status":"ok"/)
+      await expect.poll(() => ask('readiness'), startUp).toMatch(/^200 {"status":"ok"/)
       expect(await ask('liveness')).toMatch(/^200 {"status":"ok"/)
       const orders: string[] = []
       for (let order = 1; order <= 4; order++) orders.push(await ask('orders/tea', 'POST'))
@@ -112,11 +114,11 @@ describe('the program in the guide for', () => {
         .replace('admin: {}', 'admin: { port: 0 }')
         .replace(work, `console.log('begun')\n${work}`),
     )
-    await expect.poll(printed).toContain('probes: ')
+    await expect.poll(printed, startUp).toContain('probes: ')
     const [, readiness = ''] = /probes: (\S+)/.exec(printed()) ?? []
     expect((await fetch(readiness)).status).toBe(200)
     const customer = start(shop.replace("'data'", JSON.stringify(join(folder, 'data'))))
-    await expect.poll(printed).toContain('begun')
+    await expect.poll(printed, startUp).toContain('begun')
     child.kill('SIGTERM')
     expect(await endOf(child), printed()).toBe('SIGTERM')
     expect(printed()).toContain('welcome, a@example.org')
@@ -133,7 +135,7 @@ describe('on PostgreSQL', () => {
       NODOSUM_LISTEN__HOST: '127.0.0.1',
       NODOSUM_LISTEN__PORT: '0',
     })
-    await expect.poll(printed).toContain('node started')
+    await expect.poll(printed, startUp).toContain('node started')
     child.kill('SIGTERM')
     expect(await endOf(child), printed()).toBe('SIGTERM')
   })
@@ -147,7 +149,7 @@ describe('on PostgreSQL', () => {
       PGUSER: 'app',
       PGDATABASE: 'postgres',
     })
-    await expect.poll(printed).toContain('order placed')
+    await expect.poll(printed, startUp).toContain('order placed')
     const paid = 'SELECT id FROM orders JOIN payments ON order_id = id'
     await expect.poll(async () => (await pool.query(paid)).rows).toEqual([{ id: '1' }])
   })
