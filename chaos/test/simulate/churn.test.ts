@@ -10,6 +10,7 @@ const cases: readonly (readonly [string, seeds: number[], events: string[]])[] =
   // 12: membership reported a restarted node as failed. 46: a node published before it knew all members.
   ['topics-orderly', [12, 46], [...restarts, 'deliveries', 'unsubscribed']],
   ['topics-swarm', [1, 2, 3], [...outages, 'deliveries', 'gap failed', 'gap missed']],
+  ['topics-isolated', [3], [...restarts, 'fault isolation', 'fault kill', 'gap failed']],
   ['state-handover', [1], [...restarts, 'confirmed', 'moves with handover']],
   ['state-database', [1], [...restarts, 'confirmed', 'moves with load']],
   // 32: a node kept its entries after a one-way partition.

@@ -16,6 +16,7 @@ export type ChurnFault =
   | 'pause'
   | 'partition'
   | 'one-way partition'
+  | 'death behind a partition'
 
 interface ChurnDependencies {
   readonly seed: string
@@ -92,7 +93,7 @@ export class ChurnCluster {
       this.#note('rounds', `${round}`)
       await cluster.run(this.#round(), { withinMs: 1_800_000 })
       await cluster.converge()
-      this.#log.isPartitioned = false
+      this.#log.partitionedAt = null
       this.#log.record('audits', `${round}`)
       await workload.audit(cluster, this.#inPhase('running'))
     }
@@ -155,6 +156,8 @@ export class ChurnCluster {
       case 'partition':
       case 'one-way partition':
         return await this.#partition(fault)
+      case 'death behind a partition':
+        return await this.#killBehindPartition()
     }
   }
 
@@ -218,8 +221,8 @@ export class ChurnCluster {
     // Sometimes one node is on neither side, and reaches both.
     if (ids.length > 2 && this.#random.integer(0, 3) === 0) ids.pop()
     const side = ids.splice(0, this.#random.integer(1, ids.length - 1))
-    this.#note(`fault ${fault}`, `${side.join(' ')} > ${ids.join(' ')}`)
-    this.#log.isPartitioned = true
+    const position = this.#note(`fault ${fault}`, `${side.join(' ')} > ${ids.join(' ')}`)
+    this.#log.partitionedAt ??= position
     if (fault === 'partition') this.#cluster.partition(side, ids)
     else for (const from of side) for (const to of ids) this.#cluster.cut(from, to)
     await this.#wait(this.#drawMs(outagesMaxMs))
@@ -227,13 +230,37 @@ export class ChurnCluster {
     this.#cluster.heal()
   }
 
+  /** Restarts other nodes meanwhile, so that their new processes never see the victim alive. */
+  async #killBehindPartition(): Promise<void> {
+    const [victim, ...others] = this.#random.shuffle(this.#inPhase('running'))
+    if (victim === undefined || others.length < 2 || this.#log.partitionedAt !== null) return
+    this.#log.partitionedAt = this.#note('fault isolation', victim.name)
+    this.#cluster.partition(
+      [victim.id],
+      this.#cluster.ids.filter((id) => id !== victim.id),
+    )
+    await this.#wait(this.#drawMs([8_000, 20_000]))
+    const restarts: Promise<void>[] = []
+    for (const process of others.slice(0, this.#random.integer(1, others.length))) {
+      // A restart may be unable to join until the partition heals.
+      const restarted = this.#restart(await this.#stop('drain', process))
+      restarts.push(restarted)
+      await Promise.race([restarted, this.#wait(5_000)])
+      await this.#wait(this.#drawMs([3_000]))
+    }
+    await this.#stop('kill', victim)
+    this.#note('heals', '')
+    this.#cluster.heal()
+    await Promise.all(restarts)
+  }
+
   #inPhase(...phases: readonly ChurnProcess['phase'][]): ChurnProcess[] {
     return [...this.#processes.values()].filter(({ phase }) => phases.includes(phase))
   }
 
-  #note(kind: string, detail: string): void {
-    this.#log.record(kind, detail)
+  #note(kind: string, detail: string): number {
     this.#busyUntilMs = this.nowMs() + busyMs
+    return this.#log.record(kind, detail)
   }
 
   /** Draws a scale first, so that short durations are as likely as long ones. */

@@ -48,6 +48,13 @@ export const churnScenarios: readonly ChurnScenario[] = [
       new TopicWorkload(log, { isOrderly: false, overflows: toss(), expiresEarly: toss() }),
   },
   {
+    name: 'topics-isolated',
+    summary: 'a publisher dies behind a partition while subscribers restart: no loss without a gap',
+    faults: ['death behind a partition', 'death behind a partition', 'join', 'break'],
+    workload: (log, toss) =>
+      new TopicWorkload(log, { isOrderly: false, overflows: false, expiresEarly: toss() }),
+  },
+  {
     name: 'state-handover',
     summary: 'state per key, only in memory, through joins and drains: no lost update',
     faults: orderly,

@@ -9,8 +9,8 @@ export class RunLog extends ViolationLog {
   readonly trace = new TraceHash()
   readonly counts: Record<string, number> = {}
   readonly nowMs: () => number
-  /** True from the start of a partition until membership has converged again. */
-  isPartitioned = false
+  /** The position at which a partition began; null once membership has converged again. */
+  partitionedAt: number | null = null
   #events = 0
 
   constructor(nowMs: () => number) {

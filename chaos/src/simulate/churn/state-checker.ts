@@ -13,7 +13,7 @@ interface Update {
   readonly process: ChurnProcess
   readonly pausesBefore: number
   isRunning: boolean
-  isConfirmed: boolean
+  confirmedAt: number | null
 }
 
 /** Checks the guarantees of state per key against what callbacks and callers observed. */
@@ -41,9 +41,10 @@ export class StateChecker {
         )
       if (other.isRunning) {
         if (this.#excludes(other, process)) violated('one call at a time per key', 'overlaps')
-      } else if (other.isConfirmed && !included.has(other.id)) {
-        // In a partition, each side has its own copy.
-        const isStale = other.id > copy.loadedAt && !log.isPartitioned
+      } else if (other.confirmedAt !== null && !included.has(other.id)) {
+        // In a partition, each side has its own copy. That excuses no update that was confirmed before.
+        const isSplit = log.partitionedAt !== null && other.confirmedAt > log.partitionedAt
+        const isStale = other.id > copy.loadedAt && !isSplit
         if (isStale) violated('no owner resumes from a stale copy', 'was loaded before')
         else if (this.#isLossless) violated('no confirmed update is lost', 'lacks')
       }
@@ -57,7 +58,7 @@ export class StateChecker {
       process,
       pausesBefore: process.pauses,
       isRunning: true,
-      isConfirmed: false,
+      confirmedAt: null,
     }
     updates.push(update)
     this.#updates.set(key, updates)
@@ -65,14 +66,14 @@ export class StateChecker {
   }
 
   confirmed(key: string, id: number): void {
-    this.#log.record('confirmed', `${key} ${id}`)
+    const position = this.#log.record('confirmed', `${key} ${id}`)
     const update = this.#updates.get(key)?.findLast((one) => one.id === id)
-    if (update !== undefined) update.isConfirmed = true
+    if (update !== undefined) update.confirmedAt = position
   }
 
   /** No node can stop a callback on a peer that is paused or unreachable. */
   #excludes({ process, pausesBefore }: Update, next: ChurnProcess): boolean {
     if (process === next) return true
-    return !process.isKilled && process.pauses === pausesBefore && !this.#log.isPartitioned
+    return !process.isKilled && process.pauses === pausesBefore && this.#log.partitionedAt === null
   }
 }

@@ -114,7 +114,12 @@ export class TopicChecker {
     const detail = `${subscriber.name}: ${reason} ${nodes.join(' ')}`
     this.#log.record(`gap ${reason}`, detail)
     if (this.#isOrderly) this.#log.violated('restarts and broken connections cause no gap', detail)
-    subscriber.owed.clear()
+    // A gap about another node is a coincidence, and would hide a missing one.
+    const { owed, process } = subscriber
+    for (const publication of owed) {
+      if (nodes.includes(publication.process.id) || nodes.includes(process.id))
+        owed.delete(publication)
+    }
   }
 
   /** Describes a message for which a subscription has had neither a delivery nor a gap. */

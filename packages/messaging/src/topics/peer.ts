@@ -21,8 +21,8 @@ export class Peer {
   topics: Map<string, number | null> = new Map()
   /** The latest version of this node's topics that it has confirmed. */
   confirmedVersion = -1
-  /** How many of the departures that this node has seen it has confirmed. */
-  confirmedDepartures = 0
+  /** The latest `PeerTable.revision` that it has confirmed. */
+  confirmedRevision = 0
   /** Whether a `subscribe` has stopped waiting for its confirmation. */
   isLate = false
   /** Whether it has confirmed this node's sign-off. */
@@ -32,7 +32,10 @@ export class Peer {
   isSyncing = false
   /** Repeats the gap while it is cut off. */
   reminder: TimerHandle | null = null
+  /** When it was cut off. */
   lostMs = 0
+  /** Whether its port has refused a connection since then. */
+  isRefusing = false
 
   constructor(nodeId: NodeId, bootId: string, nowMs: number) {
     this.nodeId = nodeId

@@ -104,7 +104,7 @@ export class StatusExchange {
   #isDue(peer: Peer): boolean {
     if (!peer.isActive || this.#deps.links.problem(this.self.nodeId) !== null) return false
     if (!peer.hasConfirmedEnd && this.#events.hasEnded(peer)) return true
-    if (peer.topics.size > 0 && peer.confirmedDepartures < this.#peers.departureCount) return true
+    if (peer.topics.size > 0 && peer.confirmedRevision < this.#peers.revision) return true
     if (this.#isPublisher && peer.version < 0) return true
     return this.self.version > 0 && peer.confirmedVersion < this.self.version
   }
@@ -131,12 +131,12 @@ export class StatusExchange {
     peer.isLegacy = session.takesTopics === false
     if (peer.isLegacy) return true
     const status = this.#statusFor(peer)
-    const { departureCount } = this.#peers
+    const { revision } = this.#peers
     const reply = await channel.application.request(peer.nodeId, status, { attemptsMax: 1 })
     if (!isStatus(reply) || reply.bootId !== peer.bootId) return false
     this.#accept(reply, peer.nodeId, session.uri)
     peer.confirmedVersion = status.version
-    peer.confirmedDepartures = departureCount
+    peer.confirmedRevision = revision
     peer.hasConfirmedEnd = status.hasEnded
     if (status.version === this.self.version) peer.isLate = false
     return true
@@ -152,7 +152,7 @@ export class StatusExchange {
       if (typeof atMs === 'number') skipped.push([id, atMs])
     }
     const nowMs = this.#deps.environment.scheduler.nowMs()
-    const departed = this.#peers.departuresAfter(peer.confirmedDepartures)
+    const departed = this.#peers.departuresAfter(peer.confirmedRevision)
     const others =
       nowMs - peer.firstSeenMs < joinMs ? this.#active((other) => other.nodeId !== peer.nodeId) : []
     const present = others.slice(0, topicsMax).map((other) => other.bootId)
@@ -164,6 +164,7 @@ export class StatusExchange {
       skipped,
       present,
       departed,
+      cutOff: this.#peers.cutOff(),
       hasEnded,
     }
   }
@@ -193,6 +194,11 @@ export class StatusExchange {
     peer.skipped = new Map(status.skipped)
     for (const [nodeId, bootId, atMs] of status.departed) {
       if (this.#peers.addDeparted(nodeId, bootId)) this.#events.overlooked(nodeId, atMs + offsetMs)
+    }
+    for (const [nodeId, bootId, sinceMs, isRefusing] of status.cutOff) {
+      const lostMs = Math.min(sinceMs + offsetMs, nowMs)
+      if (this.#peers.addCutOff([nodeId, bootId, lostMs, isRefusing]))
+        this.#events.overlooked(nodeId, lostMs)
     }
     return peer
   }

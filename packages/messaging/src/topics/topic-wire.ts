@@ -55,8 +55,11 @@ export function skipKey(reader: ByteReader): void {
   for (let texts = 2 * reader.u8(); texts > 0; texts--) reader.skip(reader.varint())
 }
 
-/** A process that has left or failed, and the time until which it may have published. */
+/** A process that has ended, and the time until which it may have published. */
 export type Departure = readonly [nodeId: NodeId, bootId: string, atMs: number]
+
+/** A failed process that may still be publishing behind a partition. */
+export type CutOff = readonly [nodeId: NodeId, bootId: string, sinceMs: number, isRefusing: boolean]
 
 /** The request and the reply of the only exchange between nodes. Repeating or reordering it is harmless. */
 export interface Status {
@@ -73,12 +76,14 @@ export interface Status {
   readonly present: readonly string[]
   /** Recent departures. Gossip does not pass them to a node that never learned of the process. */
   readonly departed: readonly Departure[]
+  /** Gossip does not pass these on either. */
+  readonly cutOff: readonly CutOff[]
   /** The sender publishes no more, and the receiver has confirmed all its messages and gap notices. */
   readonly hasEnded: boolean
 }
 
 export function isStatus(value: unknown): value is Status {
-  const { bootId, version, topics, nowMs, skipped, present, departed, hasEnded } = (value ??
+  const { bootId, version, topics, nowMs, skipped, present, departed, cutOff, hasEnded } = (value ??
     {}) as Record<string, unknown>
   return (
     isId(bootId) &&
@@ -89,14 +94,15 @@ export function isStatus(value: unknown): value is Status {
       skipped,
       (entry) => Array.isArray(entry) && isId(entry[0]) && Number.isFinite(entry[1]),
     ) &&
-    isList(
-      departed,
-      (entry) =>
-        Array.isArray(entry) && isNodeId(entry[0]) && isId(entry[1]) && Number.isFinite(entry[2]),
-    ) &&
+    isList(departed, isProcessEntry) &&
+    isList(cutOff, (entry) => isProcessEntry(entry) && typeof entry[3] === 'boolean') &&
     isList(present, isId) &&
     typeof hasEnded === 'boolean'
   )
+}
+
+function isProcessEntry(entry: unknown): entry is unknown[] {
+  return Array.isArray(entry) && isNodeId(entry[0]) && isId(entry[1]) && Number.isFinite(entry[2])
 }
 
 function isId(value: unknown): boolean {
