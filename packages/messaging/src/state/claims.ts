@@ -68,6 +68,8 @@ export class Claims {
   readonly #self: NodeId
   /** Bounded by the member list. */
   readonly #records = new Map<NodeId, PeerRecord>()
+  /** The peers that `checkNewPeers` is waiting for. */
+  readonly #checking = new Set<NodeId>()
   /** No peer holds a key that this node owns among these nodes, except for those in `#busy`. */
   #held: readonly NodeId[] | null = null
   #busy = new Map<string, NodeId>()
@@ -125,8 +127,22 @@ export class Claims {
       else if (peers.isAbsent(node)) record.pull = null
     }
     peers.cancelAbsent()
+    this.checkNewPeers()
     this.#retryMs = retryMinMs
     this.#schedule(0)
+  }
+
+  /**
+   * Asks each new peer whether it has completed a claim without this node. Processes that started on different
+   * sides of a partition gain no keys when they meet, so neither would start a claim and find out.
+   */
+  checkNewPeers(): void {
+    if (!this.#hasPulled || this.#isClosed) return
+    for (const peer of this.#deps.peers.others()) {
+      const [node, boot] = peer
+      if (this.#records.get(node)?.boot !== boot && !this.#checking.has(node))
+        void this.#check(peer)
+    }
   }
 
   /** Suspends all keys until the peers have confirmed that none claimed them without this node. */
@@ -161,6 +177,22 @@ export class Claims {
     return request.type === 'pull'
       ? this.#onPull(request, from)
       : await this.#onPrepare(request, from)
+  }
+
+  async #check(peer: Peer): Promise<void> {
+    const { peers } = this.#deps
+    // A stamp of 0 precedes every claim, so the peer does not defer its answer for its turn.
+    const query = this.#prepareOf({ stamp: 0 })
+    this.#checking.add(peer[0])
+    try {
+      const { boot, completed } = parsePermission(
+        await peers.request(peer, query, prepareTimeoutMs),
+      )
+      if (boot === peer[1] && peers.isKnown(peer)) this.#account(peer, completed)
+    } catch {
+      // The next call of `checkNewPeers` asks again.
+    }
+    this.#checking.delete(peer[0])
   }
 
   #isNeeded(): boolean {
@@ -258,7 +290,7 @@ export class Claims {
     )
   }
 
-  #prepareOf({ stamp }: Claim): Prepare {
+  #prepareOf({ stamp }: Pick<Claim, 'stamp'>): Prepare {
     return {
       type: 'prepare',
       boot: this.#deps.host.environment.bootId,

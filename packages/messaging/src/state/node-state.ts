@@ -191,6 +191,7 @@ export class NodeState implements OpenState {
     this.#timer = environment.scheduler.after(Math.min(tickMs, pauseMs / 4), () => this.#tick())
     this.#staleness.checkAbsence()
     this.#checkView()
+    this.#claims.checkNewPeers()
     this.#claims.ensure()
     this.#calls.review()
   }

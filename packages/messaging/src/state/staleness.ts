@@ -18,6 +18,8 @@ export class Staleness {
   readonly #deps: StalenessDependencies
   /** The boot ids of failed members. Bounded by the member list. */
   readonly #failed = new Map<NodeId, string>()
+  /** The boot ids of members that last announced a drain. Bounded by the member list. */
+  readonly #draining = new Map<NodeId, string>()
   #candidates: readonly NodeId[] = []
   #holders: readonly NodeId[] = []
   #wasCutOff = false
@@ -32,6 +34,7 @@ export class Staleness {
     this.#activeWallMs = environment.scheduler.wallMs()
     for (const { nodeId, bootId, state } of membership.members()) {
       if (state === 'failed') this.#failed.set(nodeId, bootId)
+      if (state === 'draining') this.#draining.set(nodeId, bootId)
     }
     membership.onAway(() => deps.claims.reset())
   }
@@ -55,9 +58,16 @@ export class Staleness {
   memberChanged({ nodeId, bootId, state, applications }: StateMember): void {
     const { host, peers, table, claims } = this.#deps
     if (nodeId === host.environment.self || !applications.includes(host.application)) return
-    const hasFailed = state === 'failed' && this.#candidates.includes(nodeId)
+    // A suspicion makes a draining member a candidate again, but it does not take its keys back.
+    const wasDraining = this.#draining.get(nodeId) === bootId
+    if (state === 'draining') this.#draining.set(nodeId, bootId)
+    else if (state !== 'suspect') this.#draining.delete(nodeId)
+    const hasFailed = state === 'failed' && !wasDraining && this.#candidates.includes(nodeId)
+    // A member keeps using its keys while it is cut off, and needs no claim for that.
+    const hasReturned =
+      state !== 'failed' && state !== 'left' && this.#failed.get(nodeId) === bootId
     // A version without this state never claims, and may be gone by the time that this node learns of it.
-    if (hasFailed || !applications.includes(peers.channelId)) {
+    if (hasFailed || hasReturned || !applications.includes(peers.channelId)) {
       const view = [...this.#candidates, nodeId]
       table.invalidateWhere(({ key }) => rendezvousOwner(key, view) === nodeId)
     }
@@ -65,7 +75,7 @@ export class Staleness {
       this.#failed.set(nodeId, bootId)
       this.#wasCutOff ||= host.environment.directory.isCutOff?.() === true
     } else if (state !== 'left') {
-      if (this.#failed.get(nodeId) === bootId) claims.doubt()
+      if (hasReturned) claims.doubt()
       // The processes that could report what happened on the other side may have been replaced.
       else if (this.#wasCutOff && !this.#holders.includes(nodeId)) claims.reset()
       this.#failed.delete(nodeId)

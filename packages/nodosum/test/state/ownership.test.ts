@@ -150,3 +150,49 @@ test('close does not wait forever for a paused peer', async () => {
   await cluster.advance(30_000)
   expect(await addToEach('a')).toEqual(new Set([2]))
 })
+
+test('entries that were handed over survive a kill of the drained node', async () => {
+  const { cluster, addToEach } = await startCounters({ source: 'handover' })
+  await addToEach('a')
+  await cluster.run(cluster.node('c').drain())
+  // Its host is gone too, so the node is suspected before it fails.
+  cluster.partition(['a', 'b'], ['c'])
+  await cluster.kill('c')
+  await cluster.converge()
+  expect(await addToEach('a')).toEqual(new Set([2]))
+})
+
+test('no copy survives a partition during which both sides were restarted', async () => {
+  const { cluster, addToEach } = await startCounters({
+    source: 'both',
+    nodes: ['a', 'b', 'c', 'd'],
+  })
+  cluster.partition(['a', 'b'], ['c', 'd'])
+  await cluster.advance(60_000)
+  for (const id of cluster.ids) {
+    await stop(cluster, [id])
+    await cluster.restart(id)
+  }
+  await addToEach('a')
+  await addToEach('c')
+  cluster.heal()
+  await cluster.converge({ withinMs: 300_000 })
+  await cluster.advance(1_000)
+  expect(await addToEach('a')).toEqual(new Set([3]))
+})
+
+test('no copy survives the return of a draining owner that wrote while it was cut off', async () => {
+  const { cluster, add, addToEach, keysOf } = await startCounters({ source: 'both' })
+  await addToEach('a')
+  const [key = ''] = keysOf('c')
+  cluster.partition(['a', 'b'], ['c'])
+  const slow = add('c', key, 20_000)
+  await cluster.advance(100)
+  void cluster.node('c').drain()
+  await cluster.advance(15_000)
+  await cluster.run(Promise.all([add('a', key), add('a', key)]))
+  const written = await cluster.run(slow)
+  cluster.heal()
+  await cluster.advance(40_000)
+  expect(await cluster.run(add('a', key))).toBe(written + 1)
+})
