@@ -106,7 +106,7 @@ export const plantedChurnBugs: readonly ChurnBug[] = [
     says: 'A new owner discards the values that it receives.',
     breaks: 'no confirmed update is lost',
     place: ['state-handover', 1],
-    plant: () => replaced(Handover.prototype, 'take', () => async () => undefined),
+    plant: () => replaced(Handover.prototype, 'take', () => async () => 0),
   },
   {
     name: 'keeps-stale-copies',
