@@ -206,6 +206,15 @@ describe('the PubSubEngine', () => {
     expect(cluster.node('b').metrics().topics.graphql?.event?.subscriptions).toBe(0)
   })
 
+  it('ends an iterator of several triggers with one error', async () => {
+    const { a } = await start(createPubSub)
+    const events = a.asyncIterableIterator(['x', 'y'])
+    const first = read(events)
+    a.close()
+    expect(await first).toBe('ERR_NODOSUM_SHUT_DOWN')
+    expect(await events.next()).toMatchObject({ done: true })
+  })
+
   it('merges triggers, and rejects what would leave a subscription silent', async () => {
     const { cluster, a, b } = await start(createPubSub<Record<string, number>>)
     const events = b.asyncIterableIterator(['x', 'y', 'x'])

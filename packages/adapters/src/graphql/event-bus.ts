@@ -114,7 +114,8 @@ export class EventBus {
   }
 
   #allListeners(): Listener[] {
-    return [...this.#listeners.values()].flatMap((listeners) => [...listeners])
+    // An iterator listens once for each of its triggers.
+    return [...new Set([...this.#listeners.values()].flatMap((listeners) => [...listeners]))]
   }
 }
 
