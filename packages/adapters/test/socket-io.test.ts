@@ -259,6 +259,24 @@ describe('start and shutdown', () => {
     expect(ann.events).toEqual(['bye'])
   })
 
+  it.each([
+    ['many events', range(1_000).map(() => 'x'.repeat(1_000))],
+    ['one large event', ['x'.repeat(1_000_000)]],
+  ])(
+    'a node that closes with %s queued causes a gap, unless io closes first',
+    async (_, events) => {
+      const { a, b, c, ann } = await startChat()
+      for (const event of events) b.io.to(ann.id).emit('event', event)
+      await b.io.close()
+      await b.node.close()
+      await who(c.io)
+      expect(ann.events).toHaveLength(events.length)
+      for (const event of events) c.io.to(ann.id).emit('event', event)
+      await c.node.close()
+      await expect.poll(() => a.gaps).toEqual([{ reason: 'missed', nodes: ['c'] }])
+    },
+  )
+
   it('events just before node.close() arrive, and later ones are reported', async () => {
     const { a, b, ann, bob } = await startChat()
     for (const index of range(3)) b.io.emit('event', index)

@@ -1,6 +1,6 @@
 import { contract, type Node, NodosumError, topic } from 'nodosum'
 import type { Reporter } from '../reporter.ts'
-import { Reassembler } from './fragments.ts'
+import { announcesMore, Reassembler } from './fragments.ts'
 import type { Message } from './messages.ts'
 import { decodeRecords, encodeRecord } from './records.ts'
 import { everyServer, SendQueue } from './send-queue.ts'
@@ -19,6 +19,8 @@ export class Channel {
   readonly #receiver: Receiver
   readonly #queue: SendQueue
   readonly #reassembler = new Reassembler()
+  /** The members whose latest fragment announced more. */
+  readonly #unfinished = new Set<string>()
   readonly #report = (error: unknown): void => this.#reporter.error(error)
   /** Set until the subscription is ready, and once the node has closed. */
   #fixedRecipients: Promise<readonly string[]> | null
@@ -32,6 +34,8 @@ export class Channel {
       events,
       {},
       (fragment, { key, from }) => {
+        if (announcesMore(fragment)) this.#unfinished.add(from)
+        else this.#unfinished.delete(from)
         if (key.to === everyServer || key.to === node.id) this.#receive(fragment, from)
       },
       { onGap: (gap) => reporter.gap(gap) },
@@ -45,7 +49,11 @@ export class Channel {
       node.publish(events, { to }, fragment, { includeSelf: false }),
     )
     node.on('member', ({ member: { nodeId, state } }) => {
-      if (state === 'failed' || state === 'left') this.#reassembler.forget(nodeId)
+      if (state !== 'failed' && state !== 'left') return
+      this.#reassembler.forget(nodeId)
+      // The topic reports a failure itself, but cannot know of the events that a closing node never published.
+      if (this.#unfinished.delete(nodeId) && state === 'left')
+        reporter.gap({ reason: 'missed', nodes: [nodeId] })
     })
     void node.closed.then(() => {
       this.#fixedRecipients = Promise.reject(

@@ -1,22 +1,35 @@
 /**
  * Splits a batch of records into topic messages, so that an event may exceed the node's message limit. Each
- * fragment starts with three u32: the batch's id, its length, and the fragment's offset.
+ * fragment starts with three u32: the batch's id, its length, and the fragment's offset. The next byte is 1
+ * if the sender has more fragments queued.
  */
 import { NodosumError } from 'nodosum'
 
-const headerBytes = 12
+const headerBytes = 13
 
 /** Above 100 MiB, the most that a `ws` client accepts by default. */
 export const batchBytesMax: number = 128 * 1024 * 1024
 
-export function toFragment(batch: Buffer, id: number, offset: number, bytesMax: number): Buffer {
+export function toFragment(
+  batch: Buffer,
+  id: number,
+  offset: number,
+  bytesMax: number,
+  isLastBatch: boolean,
+): Buffer {
   const body = batch.subarray(offset, offset + bytesMax)
   const fragment = Buffer.allocUnsafe(headerBytes + body.length)
   fragment.writeUInt32BE(id >>> 0, 0)
   fragment.writeUInt32BE(batch.length, 4)
   fragment.writeUInt32BE(offset, 8)
+  fragment[12] = isLastBatch && offset + body.length === batch.length ? 0 : 1
   fragment.set(body, headerBytes)
   return fragment
+}
+
+/** Whether the sender had more fragments queued when it published this one. */
+export function announcesMore(payload: unknown): boolean {
+  return payload instanceof Uint8Array && payload[12] === 1
 }
 
 /** Joins fragments. Holds at most one incomplete batch per sender. */

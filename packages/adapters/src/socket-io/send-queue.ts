@@ -32,6 +32,8 @@ export class SendQueue {
   readonly #publish: Publish
   readonly #batches: Batch[] = []
   #bytes = 0
+  /** The batches that wait behind the one being published. */
+  #waiting = 0
   #batchId = 0
   #fragmentBytes = fullBatchBytes
   #owesGapNotice = false
@@ -55,6 +57,7 @@ export class SendQueue {
     if (batch?.to !== to || batch.bytes + record.length > fullBatchBytes) {
       batch = { to, records: [], onFailure: new Set(), bytes: 0 }
       this.#batches.push(batch)
+      this.#waiting += 1
     }
     batch.records.push(record)
     batch.onFailure.add(onFailure)
@@ -72,6 +75,7 @@ export class SendQueue {
     await this.#ready
     do {
       for (const { to, records, bytes, onFailure } of this.#batches.splice(0)) {
+        this.#waiting -= 1
         try {
           await this.#publishBatch(to, Buffer.concat(records, bytes))
         } catch (error) {
@@ -101,7 +105,11 @@ export class SendQueue {
     this.#batchId += 1
     for (let offset = 0; offset < batch.length; ) {
       try {
-        await this.#publish(to, toFragment(batch, this.#batchId, offset, this.#fragmentBytes))
+        const isLast = this.#waiting === 0 && !this.#owesGapNotice
+        await this.#publish(
+          to,
+          toFragment(batch, this.#batchId, offset, this.#fragmentBytes, isLast),
+        )
         offset += this.#fragmentBytes
       } catch (error) {
         // The node does not expose its message limit, so a lowered one is found by trial.
