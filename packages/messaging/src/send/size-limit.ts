@@ -1,4 +1,5 @@
 import { ByteReader, NodosumError } from '@nodosum/kernel'
+import type { PayloadLimits } from '@nodosum/kernel/codec'
 import type { Session } from '../ports.ts'
 import { decodeHeaders, timestampBytesMax } from '../wire/envelope.ts'
 import { envelopeBytesMax } from '../wire/message-frames.ts'
@@ -82,4 +83,13 @@ export function tooLarge(
     `layers.streams.messageBytesMax (${bytesMax} ${where}) on every node`
   const details = { bytes: payloadBytes, bytesMax: limit }
   return new NodosumError('ERR_NODOSUM_MESSAGE_TOO_LARGE', message, { details })
+}
+
+/** Returns the payload limits of internal applications, whose messages may wrap a maximum-size user payload. */
+export function controlLimits({ depthMax, itemsMax, bytesMax }: PayloadLimits): PayloadLimits {
+  return {
+    depthMax: Math.max(depthMax, 16),
+    itemsMax: Math.max(itemsMax, 10_000),
+    bytesMax: bytesMax + 262_144,
+  }
 }

@@ -13,7 +13,6 @@ import {
   type TableSizes,
   type Tracing,
 } from '@nodosum/kernel'
-import type { PayloadLimits } from '@nodosum/kernel/codec'
 import { type EncodedPayload, PayloadCodec } from '@nodosum/kernel/codec'
 import type { StoredSnapshot } from '@nodosum/store/outbox'
 import { DeadLetters as DeadLetterQueue } from '@nodosum/store/outbox'
@@ -54,6 +53,7 @@ import { HandlerTimeSlice } from '../receive/handler-time-slice.ts'
 import { checkLeftMessage, type LeftMessage } from '../receive/handoff-check.ts'
 import { IdempotentCalls } from '../receive/idempotent-calls.ts'
 import { MemoryBudget, type MemorySnapshot } from '../receive/memory-budget.ts'
+import { controlLimits } from '../send/size-limit.ts'
 import { Waits } from '../send/waits.ts'
 import { PeerLinks } from '../session/peer-links.ts'
 import type { ApplicationSnapshot, Undelivered } from '../stats/application-snapshot.ts'
@@ -591,14 +591,5 @@ export class MessagingService {
       this.#jobControl.sessionLost(peer)
       this.topics.service?.feeds.sessionLost(peer)
     })
-  }
-}
-
-/** Returns the payload limits of internal applications, whose messages may wrap a maximum-size user payload. */
-function controlLimits({ depthMax, itemsMax, bytesMax }: PayloadLimits): PayloadLimits {
-  return {
-    depthMax: Math.max(depthMax, 16),
-    itemsMax: Math.max(itemsMax, 10_000),
-    bytesMax: bytesMax + 262_144,
   }
 }
