@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import type { ClusterReport } from '@nodosum/admin'
 import { contract, request } from 'nodosum'
+import { keyedState } from 'nodosum/state'
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { z } from 'zod'
 import { adminUrlOf } from '../src/node-port.ts'
@@ -73,6 +74,24 @@ test('drains a node, and waits for its last request', async () => {
   expect(await asked).toBe('3')
   expect(await exit).toEqual([0, null])
   expect(drain.text()).toBe('shop-2 has drained and can be stopped\n')
+})
+
+test('names the jobs and state entries that a drain could not hand over', async () => {
+  await using lone = await startCluster(1, { dataDirectory: join(folder, 'data') })
+  const node = lone.nodes[0] as TestCluster['nodes'][number]
+  const carts = node.state('carts', keyedState({ load: () => 'tea', handover: z.string() }))
+  node.application('carts').onMessage(() => undefined)
+  await carts.use('ada', () => undefined)
+  const notBefore = new Date(Date.now() + 3_600_000)
+  await node.application('carts').send(node.id, 'remind', { guarantee: 'at-least-once', notBefore })
+
+  const { code, stdout } = await nodosum(['drain', '--url', lone.url])
+  expect(stdout.trimEnd().split('. ')).toEqual([
+    'shop-1 has drained',
+    'Jobs that wait until a node starts with its data directory: 1',
+    'State entries that no other node took over: 1',
+  ])
+  expect(code).toBe(1)
 })
 
 test('drains the node at --url by default, and returns early with --no-wait', async () => {

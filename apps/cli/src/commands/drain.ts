@@ -25,10 +25,10 @@ export function drain(program: Command): void {
       const node = named ?? (await defaultNode(client, 'drain'))
       await client.post(`/api/v1/members/${encodeURIComponent(node)}/drain`)
       if (!flags.wait) return show(flags, { node, isOver: false }, () => `${node} is draining`)
-      const { left, isOver } = await drained(client, node)
+      const result = await drained(client, node)
       progress('')
-      show(flags, { node, left, isOver }, () => textOf(node, left, isOver))
-      if (left > 0) process.exitCode = 1
+      show(flags, { node, ...result }, () => textOf(node, result))
+      if (result.left > 0 || result.stateLost !== undefined) process.exitCode = 1
     })
 }
 
@@ -69,8 +69,7 @@ export async function drained(
     if (undrainedReports >= undrainedReportsMax) {
       throw new Failure('failed', `${node} is no longer draining: it was undrained or restarted`)
     }
-    if ((isCurrent && found?.isOver) || state === 'left')
-      return { left: found?.left ?? 0, isOver: true }
+    if ((isCurrent && found?.isOver) || state === 'left') return { left: 0, ...found, isOver: true }
     if (state === 'failed') throw new Failure('failed', `${node} failed while draining`)
     if (found != null) progress(`${node} is draining: ${found.left} in flight`)
     else if (state === 'draining' && isCurrent) {
@@ -81,8 +80,14 @@ export async function drained(
   throw new Failure('unavailable', 'no node is reporting the progress of the drain')
 }
 
-function textOf(node: string, left: number, isOver: boolean): string {
+function textOf(node: string, { left, isOver, stranded, stateLost }: DrainProgress): string {
   if (!isOver) return `${node} is draining`
-  if (left === 0) return `${node} has drained and can be stopped`
-  return `Drain of ${node} timed out with ${left} requests, messages or streams still in flight`
+  const notes: string[] = []
+  if (stranded !== undefined)
+    notes.push(`Jobs that wait until a node starts with its data directory: ${stranded}`)
+  if (stateLost !== undefined)
+    notes.push(`State entries that no other node took over: ${stateLost}`)
+  if (left === 0 && notes.length === 0) return `${node} has drained and can be stopped`
+  const timedOut = `Drain of ${node} timed out with ${left} requests, messages or streams still in flight`
+  return [left === 0 ? `${node} has drained` : timedOut, ...notes].join('. ')
 }

@@ -49,7 +49,12 @@ export const nodeRow: z.ZodType<NodeRow> = z.object({
     }),
   ),
   drain: z
-    .object({ left: count, isOver: z.boolean().describe('The drain has finished or timed out') })
+    .object({
+      left: count,
+      isOver: z.boolean().describe('The drain has finished or timed out'),
+      stranded: count.describe('Jobs left in the data directory').exactOptional(),
+      stateLost: count.describe('State entries that no other node took over').exactOptional(),
+    })
     .nullable()
     .describe('Null unless the node is draining'),
   requestsPerS: z.number().nullable(),

@@ -42,6 +42,10 @@ export interface DrainProgress {
   readonly left: number
   /** The drain has finished or timed out. */
   readonly isOver: boolean
+  /** Jobs that the drain left in the node's data directory. Absent if there are none. */
+  readonly stranded?: number
+  /** Entries of state per key that no other node took over. Absent if there are none. */
+  readonly stateLost?: number
 }
 
 /** The membership state of a node, as its peers see it. */

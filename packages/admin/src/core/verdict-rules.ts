@@ -95,7 +95,14 @@ const draining: VerdictRule = {
     byState(evidence, 'draining').map(([node, { sinceMs, running, drain }]) => {
       const isOver = evidence.atMs - sinceMs < routineDrainMs
       if (drain?.isOver === true && drain.left === 0) {
-        return { node, happened: 'has drained and can be stopped', isOver }
+        const { stranded = 0, stateLost = 0 } = drain
+        if (stranded + stateLost === 0)
+          return { node, happened: 'has drained and can be stopped', isOver }
+        const kept = [
+          ...(stranded > 0 ? [pluralize(stranded, 'job')] : []),
+          ...(stateLost > 0 ? [pluralize(stateLost, 'state entry', 'state entries')] : []),
+        ]
+        return { node, happened: `has drained, but no other node took ${formatList(kept)}` }
       }
       const left =
         running === null || running === 0 ? '' : `; ${pluralize(running, 'request')} still running`

@@ -47,7 +47,12 @@ export interface AdminNodeDependencies
   status(): Pick<
     NodeStats,
     'status' | 'checks' | 'version' | 'configurationHash' | 'certificateEndsAtMs'
-  > & { readonly drainState: 'draining' | 'drained' | null; readonly links: Links }
+  > & {
+    readonly drainState: 'draining' | 'drained' | null
+    /** The outcome of the drain, once it is over. */
+    readonly drainReport?: { readonly stored: number; readonly stateLost: number } | null
+    readonly links: Links
+  }
   /** The stats of topics. Default: none. */
   topics?(): TopicSnapshots
   /** The stats of state per key. Default: none. */
@@ -150,14 +155,22 @@ function countLocalJobs(messaging: Messaging): number {
 
 function readStats(node: AdminNodeDependencies): NodeStats {
   const { nodeId, clock, messaging, sessions } = node
-  const { drainState, links, ...status } = node.status()
+  const { drainState, drainReport, links, ...status } = node.status()
   const { heldBytes, maxBytes } = messaging.memory
   const { buffered } = sessions.budgets
   const applications = userApplications(messaging)
   const left = countUnfinished(applications.map(([, one]) => one))
+  const { stored = 0, stateLost = 0 } = drainReport ?? {}
+  const stranded = stored === 0 ? 0 : countLocalJobs(messaging)
+  const drain = {
+    left,
+    isOver: drainState === 'drained',
+    ...(stranded > 0 && { stranded }),
+    ...(stateLost > 0 && { stateLost }),
+  }
   return {
     ...status,
-    drain: drainState === null ? null : { left, isOver: drainState === 'drained' },
+    drain: drainState === null ? null : drain,
     heldBytes,
     heldBytesMax: maxBytes,
     bufferedBytes: buffered.bytes,

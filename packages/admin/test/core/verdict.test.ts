@@ -157,6 +157,14 @@ const cases: readonly (readonly [rule: string, given: Evidence, says: string])[]
     'has drained and can be stopped.',
   ],
   [
+    'a node is draining',
+    evidence(
+      {},
+      { state: 'draining', drain: { left: 0, isOver: true, stranded: 2, stateLost: 1 } },
+    ),
+    'has drained, but no other node took 2 jobs and 1 state entry.',
+  ],
+  [
     'a node recovered',
     evidence({
       failures: [{ node: 'b', failedAtMs: atMs - 40_000, backAtMs: atMs - 34_000 }],

@@ -14,6 +14,7 @@ type Requester = 'program' | 'operator'
 interface Drain {
   readonly report: Promise<DrainReport>
   readonly undo: AbortController
+  result: DrainReport | null
   isOver: boolean
   isAwaitedByProgram: boolean
 }
@@ -37,6 +38,10 @@ export class DrainControl {
     return this.#current.isOver ? 'drained' : 'draining'
   }
 
+  get result(): DrainReport | null {
+    return this.#current?.result ?? null
+  }
+
   async drain(options: DrainOptions, requester: Requester): Promise<DrainReport> {
     const addsServer = options.server !== undefined && !this.#closesServer
     // A shutdown has a deadline, so it takes over from an operator's drain instead of waiting for it.
@@ -47,7 +52,8 @@ export class DrainControl {
     current.isAwaitedByProgram ||= requester === 'program'
     this.#closesServer ||= options.server !== undefined
     try {
-      return await current.report
+      current.result = await current.report
+      return current.result
     } finally {
       current.isOver = true
     }
@@ -85,7 +91,7 @@ export class DrainControl {
     const run = (): Promise<DrainReport> =>
       inRootContext(() => drain(this.#layers, this.#node, options, undo.signal))
     const report = previous === null ? run() : previous.report.then(run, run)
-    return { report, undo, isOver: false, isAwaitedByProgram: false }
+    return { report, undo, result: null, isOver: false, isAwaitedByProgram: false }
   }
 
   #assertStaying(requester: Requester): void {

@@ -29,13 +29,13 @@ export function connectAdmin(node: RunningNode, layers: Layers): AdminNode {
       const connections = [...direct.connections, ...(relays?.pool.links().connections ?? [])]
       const links = { ...direct, connections, relayed: relays?.topology.relayed() ?? [] }
       const certificateEndsAtMs = layers.security.identity.notAfterMs
-      const drainState = node.drains.state
       return {
         ...node.health(),
         configurationHash,
         version,
         certificateEndsAtMs,
-        drainState,
+        drainState: node.drains.state,
+        drainReport: node.drains.result,
         links,
       }
     },
