@@ -8,7 +8,8 @@ const outages = ['fault kill', 'fault pause', 'fault partition', 'fault one-way 
 /** The seeds of each scenario, and the events without which they would test nothing. */
 const cases: readonly (readonly [string, seeds: number[], events: string[]])[] = [
   // 12: membership reported a restarted node as failed. 46: a node published before it knew all members.
-  ['topics-orderly', [12, 46], [...restarts, 'deliveries', 'unsubscribed']],
+  // 1036: a topic status overtook an earlier one.
+  ['topics-orderly', [12, 46, 1036], [...restarts, 'deliveries', 'unsubscribed']],
   ['topics-swarm', [1, 2, 3], [...outages, 'deliveries', 'gap failed', 'gap missed']],
   ['topics-isolated', [3], [...restarts, 'fault isolation', 'fault kill', 'gap failed']],
   ['state-handover', [1], [...restarts, 'confirmed', 'moves with handover']],

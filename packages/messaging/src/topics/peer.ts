@@ -27,8 +27,8 @@ export class Peer {
   isLate = false
   /** Whether it has confirmed this node's sign-off. */
   hasConfirmedEnd = false
-  /** The `skipped` entries of its last status, which have been reported already. */
-  skipped: ReadonlyMap<string, number> = new Map()
+  /** Its latest `skipped` entry for each topic that this node uses. These have been reported already. */
+  readonly skipped: Map<string, number> = new Map()
   isSyncing = false
   /** Repeats the gap while it is cut off. */
   reminder: TimerHandle | null = null

@@ -189,9 +189,11 @@ export class StatusExchange {
     // The offset includes the time in transit, so it can only make a publish seem later than it was.
     const offsetMs = nowMs - status.nowMs
     for (const [id, atMs] of status.skipped) {
-      if (peer.skipped.get(id) !== atMs) this.#events.skipped(id, atMs + offsetMs, peer)
+      // Statuses can overtake each other, and a repeated entry with a longer transit would seem to be new.
+      if (!this.#topics.byId.has(id) || atMs <= (peer.skipped.get(id) ?? -Infinity)) continue
+      peer.skipped.set(id, atMs)
+      this.#events.skipped(id, atMs + offsetMs, peer)
     }
-    peer.skipped = new Map(status.skipped)
     for (const [nodeId, bootId, atMs] of status.departed) {
       if (this.#peers.addDeparted(nodeId, bootId)) this.#events.overlooked(nodeId, atMs + offsetMs)
     }
