@@ -248,10 +248,11 @@ export class TestCluster implements AsyncDisposable {
   async converge(options: WaitOptions = {}): Promise<void> {
     const limitMs = options.withinMs ?? this.#timeoutMs
     const awake = (): Node[] => this.nodes.filter(({ id }) => !this.#member(id).isPaused)
-    const differ = (): readonly string[] => disagreements(awake(), (a, b) => this.#canReach(a, b))
-    if (await this.#time.until(() => differ().length === 0, limitMs)) return
+    const differ = (): Generator<string, void> =>
+      disagreements(awake(), (a, b) => this.#canReach(a, b))
+    if (await this.#time.until(() => differ().next().done === true, limitMs)) return
     throw this.#failure(
-      `membership did not converge within ${limitMs} ms:\n  ${differ().join('\n  ')}`,
+      `membership did not converge within ${limitMs} ms:\n  ${[...differ()].join('\n  ')}`,
     )
   }
 

@@ -1,17 +1,19 @@
 import type { Node } from '../api/node.ts'
 
 /** Describes the differences between these nodes' membership views. */
-export function disagreements(
+export function* disagreements(
   nodes: readonly Node[],
   reach: (a: string, b: string) => boolean,
-): readonly string[] {
-  return nodes.flatMap((node) => {
+): Generator<string, void> {
+  // Virtual time checks after every event, so each node's own record is read once, and callers can stop early.
+  const ownRecords = new Map(nodes.map((node) => [node, node.members()[0]]))
+  for (const node of nodes) {
     const seen = new Map(node.members().map((member) => [member.nodeId, member]))
     const missing = nodes
       .filter(({ id }) => reach(node.id, id))
       .flatMap((other) => {
         const member = seen.get(other.id)
-        const [itself] = other.members()
+        const itself = ownRecords.get(other)
         if (member === undefined) return `${node.id} does not see ${other.id}`
         if (itself === undefined || itself.state !== 'alive') return []
         if (member.state !== 'alive') return `${node.id} sees ${other.id} as ${member.state}`
@@ -28,6 +30,6 @@ export function disagreements(
         ({ nodeId, state }) =>
           `${node.id} sees ${nodeId} as ${state}, but it is stopped or unreachable`,
       )
-    return [...missing, ...tooMany]
-  })
+    yield* [...missing, ...tooMany]
+  }
 }
