@@ -12,6 +12,8 @@ export interface PacketPort {
 export interface TcpFallback {
   /** Returns false if there is no connection to the node or its buffer is full. */
   send(bytes: Uint8Array, to: NodeId): boolean
+  /** Returns the boot id of the process that `send` would reach. */
+  bootIdOf?(peer: NodeId): string | undefined
   /** Connects to a member that UDP may not reach, unless it is connected or was dialed recently. */
   open(to: NodeId): void
   /**
@@ -37,6 +39,7 @@ export interface FallbackConnection {
 export interface FallbackSessions {
   get(peer: NodeId): {
     readonly attached: { readonly connection: FallbackConnection } | null
+    readonly peerBootId?: string
     isUnanswered(forMs: number): boolean
   } | null
   ensure(peer: NodeId): Promise<unknown>

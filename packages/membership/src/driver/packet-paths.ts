@@ -214,7 +214,9 @@ export class PacketPaths {
     const evidence = this.#evidence
     evidence.sentByUdp(bootId)
     if (!evidence.needsConnection(bootId, nowMs)) return
-    const isUnheard = evidence.isUnheard(bootId)
+    // After a restart, the connection may already lead to the new process, whose UDP packets do arrive.
+    const isSameProcess = (this.#deps.detour?.bootIdOf?.(nodeId) ?? bootId) === bootId
+    const isUnheard = isSameProcess && evidence.isUnheard(bootId)
     const isSent = this.#sendByConnection(content, nodeId, isUnheard ? unheardFlag : 0)
     if (isSent) evidence.told(bootId, isUnheard)
     if (evidence.isWorthDialing(bootId, nowMs)) this.#deps.detour?.open(nodeId)

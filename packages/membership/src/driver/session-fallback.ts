@@ -82,6 +82,10 @@ export class SessionFallback implements TcpFallback {
     return this.#deps.channel.trySend(to, bytes) === 'accepted'
   }
 
+  bootIdOf(peer: NodeId): string | undefined {
+    return this.#deps.sessions.get(peer)?.peerBootId
+  }
+
   open(to: NodeId): void {
     const { scheduler, sessions, probe, logger } = this.#deps
     const session = sessions.get(to)

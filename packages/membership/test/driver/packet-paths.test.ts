@@ -31,3 +31,43 @@ it.each([
     expect([openedAfterPacket(), openedAfterPacket(), openedAfterPacket()]).toEqual([0, 0, 1])
   },
 )
+
+it.each([
+  ['is reported to that process', 'b1', ['a']],
+  ['is not reported to its successor as blocked UDP', 'b2', []],
+])('the silence of a failed process %s', (_, connectedBootId, blocked) => {
+  const address = { host: '10.0.0.2', port: 1 }
+  const endOf = (peer: { nodeId: string; bootId: string; state: string }, detour: object) => {
+    const member = { ...peer, addresses: [{ ...address, udpPort: 1 }] } as unknown as Member
+    const same = (bytes: Uint8Array) => bytes
+    const paths = new PacketPaths({
+      cluster: 'test',
+      packets: { send: () => undefined },
+      seal: { seal: same, open: same, lastSender: peer.bootId },
+      detour,
+      forwarding: null,
+      members: () => [member],
+      member: () => member,
+      received: () => undefined,
+      supervisor: { guard: (_name: string, listener: unknown) => listener },
+      scheduler: simulatedScheduler(),
+    } as unknown as PacketPathsDependencies)
+    paths.start()
+    paths.memberChanged(member)
+    return paths
+  }
+  const inbox = { onPacket: (_bytes: unknown, _from: object) => undefined }
+  const b = endOf({ nodeId: 'a', bootId: 'a1', state: 'alive' }, inbox)
+  const sent: Uint8Array[] = []
+  const a = endOf(
+    { nodeId: 'b', bootId: 'b1', state: 'failed' },
+    {
+      send: (bytes: Uint8Array) => sent.push(bytes) > 0,
+      open: () => undefined,
+      bootIdOf: () => connectedBootId,
+    },
+  )
+  for (let packets = 0; packets < 3; packets++) a.send(Uint8Array.of(1), address)
+  inbox.onPacket(sent.at(-1), { nodeId: 'a', address })
+  expect(b.blocked).toEqual(blocked)
+})
