@@ -72,6 +72,7 @@ describe('a canary', () => {
     // Otherwise its failed calls could cause the rollback before its death is detected.
     const { ended, said } = watchCanary(first, '--calls 1000000')
     await expect.poll(said, { timeout: 60_000 }).toContain('shop-3: ')
+    await expect.poll(() => answers, { timeout: 60_000 }).toContain(says('2'))
     canary.child.kill('SIGKILL')
     expect(await ended, said()).toBe(1)
     await stop()
