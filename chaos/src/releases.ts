@@ -28,6 +28,8 @@ export function buildRelease(revision: string): string {
     const files = run(workspace, 'git', 'archive', commit)
     execFileSync('tar', ['x'], { cwd: draft, input: files })
     run(draft, 'pnpm', 'install', '--frozen-lockfile', '--prefer-offline')
+    // The admin package embeds this directory. No scenario needs an earlier release's dashboard.
+    mkdirSync(join(draft, 'packages/admin/page'), { recursive: true })
     // Skip type declarations, which take most of the build time.
     run(draft, 'pnpm', '--filter', 'nodosum...', 'exec', 'tsup', '--no-dts')
     // Another process may have built the same commit meanwhile.
