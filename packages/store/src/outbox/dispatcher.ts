@@ -6,8 +6,9 @@ import type { Lease } from './lease.ts'
 import type { OutboxState } from './outbox-state.ts'
 import type { Poller } from './poller.ts'
 import { afterFailure, isInDoubt, markInDoubt, unknownOutcome } from './retry-policy.ts'
+import { RunningAttempts } from './running-attempts.ts'
 import type { Settler } from './settler.ts'
-import type { Slot, Workers } from './workers.ts'
+import type { Workers } from './workers.ts'
 
 /** The delay before workers are asked again for an attempt with an unknown outcome. */
 const locateDelayMs = 200
@@ -31,8 +32,7 @@ interface DispatcherDependencies<Call extends Envelope>
 
 /** Decides what happens to a claimed message: it is delivered, rerouted, recovered or dead-lettered. */
 export class Dispatcher<Call extends Envelope> {
-  /** The messages whose outcome this node is waiting for. */
-  readonly running: Map<StoredMessage, Slot | undefined> = new Map()
+  readonly running: RunningAttempts = new RunningAttempts()
   readonly #dependencies: DispatcherDependencies<Call>
   readonly #offers = new JobOffers()
   readonly #startedMs: number
@@ -97,13 +97,13 @@ export class Dispatcher<Call extends Envelope> {
     const totals = state.jobs.of(message.application)
     const startedMs = scheduler.nowMs()
     let failure: DeliveryFailure | null = null
-    this.running.set(message, slot)
+    const attempt = this.running.add(message, slot)
     try {
       await lease.renewDuring(message, start())
     } catch (error) {
       failure = { ...classifyError(error), atMs: nowMs() }
     }
-    this.running.delete(message)
+    this.running.remove(attempt)
     slot?.release()
     if (failure?.mayHaveRun !== false) totals.runMs.add(scheduler.nowMs() - startedMs)
     if (failure === null) {
@@ -127,8 +127,8 @@ export class Dispatcher<Call extends Envelope> {
   /** Handles a job whose claim has lapsed. A worker that is still running it keeps it. */
   async #recover(message: StoredMessage, call: Call, claim: Claim): Promise<void> {
     const { workers, settler, nowMs } = this.#dependencies
-    for (const { id, position } of this.running.keys()) {
-      if (id === message.id && position === message.position) return
+    for (const { message: running } of this.running.all) {
+      if (running.id === message.id && running.position === message.position) return
     }
     const located = await workers.locate(message)
     if (located === 'held') return

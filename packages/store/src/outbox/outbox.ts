@@ -96,7 +96,7 @@ export class Outbox<
     this.#workers = workers
     this.#settler = new Settler<Call>({ ...shared, poller })
     this.#dispatcher = new Dispatcher<Call>({ ...shared, poller, settler: this.#settler })
-    lease.onLost = (message) => this.#dispatcher.running.get(message)?.abort?.()
+    lease.onLost = (message) => this.#dispatcher.running.find(message)?.slot?.abort?.()
     this.deadLetters = new DeadLetters(async () => ({ ...dependencies, wake: () => this.wake() }))
     this.keys = new IdempotencyKeys({ store, self, options, nowMs, onError: state.reportError })
     this.#dependencies = dependencies
@@ -274,9 +274,9 @@ export class Outbox<
     if (this.#lease.isShared) return
     const { running } = this.#dispatcher
     await Promise.all(
-      [...running.keys()].map(async (message) => {
+      running.all.map(async ({ message }) => {
         const hasStarted = typeof (await this.#workers.locate(message)) === 'object'
-        if (hasStarted && running.has(message)) await this.#give(message, give)
+        if (hasStarted && running.find(message) !== undefined) await this.#give(message, give)
       }),
     )
   }
@@ -294,7 +294,7 @@ export class Outbox<
 
   /** Whether jobs are about to be delivered, or their outcomes are being written. */
   get hasWork(): boolean {
-    return this.#poller.hasWork || this.#state.inFlight > this.#dispatcher.running.size
+    return this.#poller.hasWork || this.#state.inFlight > this.#dispatcher.running.all.length
   }
 
   /** Whether other nodes may soon claim this node's running jobs, because their leases cannot be renewed. */
@@ -304,7 +304,7 @@ export class Outbox<
 
   /** Returns the ids of the jobs whose outcome this node is waiting for. */
   runningIds(): ReadonlySet<string> {
-    return new Set([...this.#dispatcher.running.keys()].map(({ id }) => id))
+    return new Set(this.#dispatcher.running.all.map(({ message }) => message.id))
   }
 
   /** Marks a message as handled in a transaction. Returns false for a duplicate. @throws `CONFIG_INVALID` */
@@ -396,7 +396,7 @@ export class Outbox<
     if (!this.#lease.isShared) await finished
     for (let isOver = !this.#lease.isShared; !isOver; ) {
       const { promise, resolve } = Promise.withResolvers<boolean>()
-      const awaitsOnlyStore = this.#dispatcher.running.size === 0
+      const awaitsOnlyStore = this.#dispatcher.running.all.length === 0
       const timer = scheduler.after(sharedCloseTimeoutMs, () => resolve(awaitsOnlyStore))
       isOver = await Promise.race([finished.then(() => true), promise])
       timer.cancel()
