@@ -288,9 +288,13 @@ export function casesWithBaseline(release: string): Case[] {
   const facade = join(release, 'packages/nodosum')
   const baselines = [
     ...['quic', 'h2'].flatMap((subject) =>
-      casesOf(`baseline-${subject}`, ours, {
-        subject: `${subject}?release=${encodeURIComponent(facade)}`,
-      }),
+      casesOf(
+        `baseline-${subject}`,
+        { ...ours, ...stored },
+        {
+          subject: `${subject}?release=${encodeURIComponent(facade)}`,
+        },
+      ),
     ),
     ...restCases('baseline-', pathToFileURL(join(facade, 'dist/index.js')).href),
   ]

@@ -28,6 +28,8 @@ const pairedSchedules: Readonly<Record<string, Schedule>> = {
   latency: { starts: 1, rounds: 7, length: 0.2 },
   // A whole minute, because idle connections are pinged once a minute.
   idle: { ...standard, rounds: 12 },
+  // Whole rounds, because each ends with deliveries that no longer overlap with writes.
+  'stored-64': { ...standard, starts: 3 },
   jobs: { ...standard, rounds: 7 },
   publish: { ...standard, rounds: 7 },
   'socket-io': { ...standard, rounds: 7 },
