@@ -68,6 +68,7 @@ async function openThread(path: string, nowMs: number): Promise<OpenedFile> {
     path,
     statements: { ...statements, ...queueStatements, ...queueMigration },
     needReserve,
+    isExclusive: true,
     measure: usedBytes,
   })
   try {

@@ -19,6 +19,12 @@ const batchBytesMax = 4_194_304
 /** A batch of this size starts immediately instead of waiting for the end of the event loop turn. */
 const largeBatch = 256
 
+/**
+ * An idle worker gets a transaction's statements in parts of this size, and runs them while the main thread
+ * prepares the rest (12 % in benchmark `h2-stored-64`).
+ */
+const partSize = 16
+
 /** Maximum number of queued statements. */
 const waitingMax = 1_048_576
 
@@ -50,19 +56,24 @@ export class SqliteError extends Error {
 export class SqliteThread {
   readonly #worker: Worker
   readonly #waiting: BoundedQueue<QueuedStatement> = new BoundedQueue(waitingMax)
-  #running: readonly QueuedStatement[] = []
+  readonly #isExclusive: boolean
+  /** The statements that the worker has received. */
+  #running: QueuedStatement[] = []
+  #runningBytes = 0
+  #awaitsReply = false
   /** The latest result of the `measure` query. */
   measured = 0
   /** Whether the disk was nearly full at the last reply. Always false without `needReserve`. */
   isDiskLow = false
   #waitingBytes = 0
-  #isStarting = false
+  #isScheduled = false
   #backup: PromiseWithResolvers<void> | null = null
   #failure: Error | null = null
   #isLost = false
   #closing: PromiseWithResolvers<void> | null = null
 
-  private constructor(worker: Worker) {
+  private constructor(worker: Worker, isExclusive: boolean) {
+    this.#isExclusive = isExclusive
     this.#worker = worker
     worker.on('message', (reply: SqliteReply) => this.#onReply(reply))
     worker.on('error', (error: Error) => this.#onFailure(error))
@@ -83,7 +94,7 @@ export class SqliteThread {
       worker.once('exit', () => reject(new Error('the SQLite worker thread failed to start')))
     })
     if (reply.kind === 'opened' && reply.failure !== null) throw new SqliteError(reply.failure)
-    return new SqliteThread(worker)
+    return new SqliteThread(worker, workerData.isExclusive === true)
   }
 
   /** Bytes of queued and running statements, including per-statement overhead. */
@@ -119,7 +130,7 @@ export class SqliteThread {
         return reject(new Error('the SQLite statement queue is full'))
       }
       this.#waitingBytes += bytes
-      if (this.#running.length === 0) this.#scheduleBatch()
+      if (!this.#awaitsReply) this.#scheduleBatch()
     })
   }
 
@@ -128,7 +139,8 @@ export class SqliteThread {
     return await new Promise((resolve, reject) => {
       if (this.#failure !== null) return reject(this.#failure)
       this.#running = [{ operation, bytes: 0, resolve, reject }]
-      this.#worker.postMessage(requestFor([operation], false))
+      this.#awaitsReply = true
+      this.#worker.postMessage(requestFor([operation], false, false))
     })
   }
 
@@ -137,6 +149,7 @@ export class SqliteThread {
     while (this.#backup !== null) await this.#backup.promise.catch(() => undefined)
     if (this.#failure !== null) throw this.#failure
     this.#backup = Promise.withResolvers()
+    if (!this.#awaitsReply) this.#commit()
     this.#post({ kind: 'backUp', path })
     await this.#backup.promise
   }
@@ -147,7 +160,7 @@ export class SqliteThread {
       this.#closing = Promise.withResolvers()
       if (this.#failure !== null) this.#closing.resolve()
       this.#failure ??= reason
-      if (this.#running.length === 0) this.#scheduleBatch()
+      if (!this.#awaitsReply) this.#scheduleBatch()
     }
     await this.#closing.promise
     await this.#worker.terminate()
@@ -157,31 +170,38 @@ export class SqliteThread {
     this.#worker.postMessage(request)
   }
 
-  /** Starts a transaction at the end of this event loop turn, so that follow-up writes can join it. */
+  /** Commits a transaction at the end of this event loop turn, so that follow-up writes can join it. */
   #scheduleBatch(): void {
-    if (this.#isStarting) return
-    this.#isStarting = true
+    // A backup advances only between transactions.
+    if (this.#waiting.size >= partSize && this.#isExclusive && this.#backup === null)
+      this.#send(true)
+    if (this.#isScheduled) return
+    this.#isScheduled = true
     setImmediate(() => {
-      this.#isStarting = false
-      if (this.#running.length === 0) this.#startBatch()
+      this.#isScheduled = false
+      if (!this.#awaitsReply) this.#commit()
     })
   }
 
-  #startBatch(): void {
-    const batch: QueuedStatement[] = []
-    let bytes = 0
-    while (batch.length < batchMax && bytes < batchBytesMax) {
+  #commit(): void {
+    if (this.#running.length + this.#waiting.size > 0) this.#send(false)
+    else if (this.#closing !== null && this.#backup === null) this.#post({ kind: 'close' })
+  }
+
+  /** Adds waiting statements to the transaction. Without `hasMore`, it then commits. */
+  #send(hasMore: boolean): void {
+    const operations: Operation[] = []
+    while (this.#running.length < batchMax && this.#runningBytes < batchBytesMax) {
       const next = this.#waiting.poll()
       if (next === undefined) break
-      batch.push(next)
-      bytes += next.bytes
+      this.#running.push(next)
+      this.#runningBytes += next.bytes
+      operations.push(next.operation)
     }
-    this.#running = batch
-    if (batch.length > 0) {
-      const operations = batch.map(({ operation }) => operation)
-      const request = requestFor(operations, true)
-      this.#worker.postMessage(request, [request.payloads.buffer])
-    } else if (this.#closing !== null && this.#backup === null) this.#post({ kind: 'close' })
+    if (hasMore && operations.length === 0) return
+    this.#awaitsReply = !hasMore
+    const request = requestFor(operations, true, hasMore)
+    this.#worker.postMessage(request, [request.payloads.buffer])
   }
 
   #onReply(reply: SqliteReply): void {
@@ -192,7 +212,7 @@ export class SqliteThread {
       this.#backup = null
       if (failure === null) backup?.resolve()
       else backup?.reject(new SqliteError(failure))
-      if (this.#closing !== null && this.#running.length === 0) this.#scheduleBatch()
+      if (this.#closing !== null && !this.#awaitsReply) this.#scheduleBatch()
       return
     }
     if (reply.kind !== 'run') return
@@ -200,9 +220,11 @@ export class SqliteThread {
     this.isDiskLow = reply.isDiskLow
     const done = this.#running
     // Free the capacity before resolving, because the callers may write again.
-    for (const { bytes } of done) this.#waitingBytes -= bytes
+    this.#waitingBytes -= this.#runningBytes
     this.#running = []
-    if (this.#waiting.size >= largeBatch) this.#startBatch()
+    this.#runningBytes = 0
+    this.#awaitsReply = false
+    if (this.#waiting.size >= largeBatch) this.#commit()
     else this.#scheduleBatch()
     for (const [index, { resolve, reject }] of done.entries()) {
       const result = reply.results[index] as SqliteResult
@@ -217,6 +239,7 @@ export class SqliteThread {
     this.#failure ??= error
     for (const { reject } of [...this.#running, ...this.#waiting.clear()]) reject(error)
     this.#running = []
+    this.#runningBytes = 0
     this.#waitingBytes = 0
     this.#backup?.reject(error)
     this.#backup = null
@@ -233,7 +256,7 @@ export async function queryValue(
   return Array.isArray(rows) ? Object.values<SqlValue>(rows[0] ?? {})[0] : undefined
 }
 
-function requestFor(operations: readonly Operation[], isTransaction: boolean) {
+function requestFor(operations: readonly Operation[], isTransaction: boolean, hasMore: boolean) {
   const values: (SqlValue | undefined)[] = []
   const offsets: number[] = []
   const found: Uint8Array[] = []
@@ -256,6 +279,6 @@ function requestFor(operations: readonly Operation[], isTransaction: boolean) {
   for (const [index, payload] of found.entries()) {
     payloads.set(payload, (offsets[index * 2 + 1] as number) - payload.length)
   }
-  const request = { kind: 'run', values, payloads, offsets, isTransaction } as const
+  const request = { kind: 'run', values, payloads, offsets, isTransaction, hasMore } as const
   return request satisfies SqliteRequest
 }

@@ -12,6 +12,8 @@ export interface SqliteWorkerData {
   readonly measure: string
   /** Statements that add data. They commit only if enough disk space is reserved to delete that data later. */
   readonly needReserve?: readonly string[]
+  /** No other connection uses the file, so a transaction may stay open while the main thread is busy. */
+  readonly isExclusive?: boolean
 }
 
 export type SqlValue = null | number | string | Uint8Array
@@ -34,6 +36,8 @@ export type SqliteRequest =
       readonly offsets: readonly number[]
       /** Whether to run the operations in a transaction. If some fail, the others still commit. */
       readonly isTransaction: boolean
+      /** Leaves the transaction open for further requests. Only the last one gets a reply, with all results. */
+      readonly hasMore?: boolean
     }
   | { readonly kind: 'backUp'; readonly path: string }
   | { readonly kind: 'close' }
@@ -96,7 +100,87 @@ export function serveSqlite(openReserve: typeof openDiskReserve): void {
   const reserve = needReserve === undefined ? null : openReserve(database, path)
   port.postMessage({ kind: 'opened', failure: null })
 
+  const batch = {
+    operations: [] as { name: string; parameters: SqlValue[] }[],
+    results: [] as SqliteResult[],
+    add(request: Extract<SqliteRequest, { kind: 'run' }>): void {
+      const { payloads, offsets } = request
+      const values = request.values as SqlValue[]
+      for (let at = 0, start = 0; at < offsets.length; at += 2) {
+        const end = offsets[at + 1] as number
+        values[offsets[at] as number] = payloads.subarray(start, end)
+        start = end
+      }
+      for (let at = 0, distance = 0; at < values.length; at += distance) {
+        const end = at + 2 + (values[at + 1] as number)
+        for (let index = at; index < end; index += 1) {
+          if (values[index] === undefined) values[index] = values[index - distance] as SqlValue
+        }
+        batch.operations.push({ name: values[at] as string, parameters: values.slice(at + 2, end) })
+        distance = end - at
+      }
+    },
+    run(from: number, to: number): void {
+      let index = from
+      for (const { name, parameters } of batch.operations.slice(from, to)) {
+        let known = prepared.get(name)
+        if (known === undefined) {
+          const statement = database.prepare(statements[name] as string)
+          known = { statement, hasRows: statement.columns().length > 0 }
+          prepared.set(name, known)
+        }
+        batch.results[index++] = known.hasRows
+          ? (known.statement.all(...parameters) as Record<string, SqlValue>[])
+          : Number(known.statement.run(...parameters).changes)
+      }
+    },
+    /** Returns the largest payload among the statements that add data, or null if none does. */
+    addedRowBytes(from: number, to: number): number | null {
+      let bytes: number | null = null
+      for (const { name, parameters } of batch.operations.slice(from, to)) {
+        if (!needReserve?.includes(name)) continue
+        bytes ??= 0
+        for (const value of parameters) {
+          if (value instanceof Uint8Array) bytes = Math.max(bytes, value.length)
+        }
+      }
+      return bytes
+    },
+  }
+
+  const backups = {
+    /**
+     * Requests that wait for a backup's first step, which Node.js does not retry if it meets a transaction. The
+     * main thread awaits each reply during a backup, so there is at most one.
+     */
+    deferred: null as SqliteRequest[] | null,
+    start(target: string): void {
+      try {
+        closeSync(openSync(target, 'a', 0o600))
+      } catch {
+        // The backup will report why the file cannot be opened.
+      }
+      backups.deferred = []
+      backup(database, target, { progress: backups.resume }).then(
+        () => backups.finish(null),
+        ({ errcode = 0, message }: Error & { errcode?: number }) =>
+          backups.finish({ number: errcode, message }),
+      )
+    },
+    resume(this: void): void {
+      const requests = backups.deferred ?? []
+      backups.deferred = null
+      // Not from within the backup's callback, which would swallow an error that must end the worker.
+      for (const request of requests) setImmediate(() => port.emit('message', request))
+    },
+    finish(failure: SqliteFailure | null): void {
+      backups.resume()
+      port.postMessage({ kind: 'backUp', failure })
+    },
+  }
+
   port.on('message', (request: SqliteRequest) => {
+    if (backups.deferred !== null) return void backups.deferred.push(request)
     if (request.kind === 'close') {
       if (reserve === null) database.close()
       else reserve.close()
@@ -104,68 +188,30 @@ export function serveSqlite(openReserve: typeof openDiskReserve): void {
       port.close()
       return
     }
-    if (request.kind === 'backUp') {
+    if (request.kind === 'backUp') return backups.start(request.path)
+    const { isTransaction } = request
+    const { operations, results } = batch
+    const received = operations.length
+    batch.add(request)
+    if (request.hasMore === true) {
       try {
-        closeSync(openSync(request.path, 'a', 0o600))
+        if (received === 0) database.exec('BEGIN')
+        if (database.isTransaction) batch.run(received, operations.length)
       } catch {
-        // The backup will report why the file cannot be opened.
+        // The whole batch runs again when its last part arrives.
+        if (database.isTransaction) database.exec('ROLLBACK')
       }
-      backup(database, request.path).then(
-        () => port.postMessage({ kind: 'backUp', failure: null }),
-        (error: Error & { errcode?: number }) => {
-          const { errcode = 0, message } = error
-          port.postMessage({ kind: 'backUp', failure: { number: errcode, message } })
-        },
-      )
       return
     }
-    const { isTransaction, payloads, offsets } = request
-    const values = request.values as SqlValue[]
-    for (let at = 0, start = 0; at < offsets.length; at += 2) {
-      const end = offsets[at + 1] as number
-      values[offsets[at] as number] = payloads.subarray(start, end)
-      start = end
-    }
-    const starts: number[] = []
-    for (let at = 0; at < values.length; at += 2 + (values[at + 1] as number)) {
-      const distance = at - (starts.at(-1) ?? at)
-      for (let index = at + 1 + (values[at + 1] as number); index >= at; index -= 1) {
-        if (values[index] === undefined) values[index] = values[index - distance] as SqlValue
-      }
-      starts.push(at)
-    }
-    const results: SqliteResult[] = []
     // If a batch fails, bisect it, so that only the failing statements are rejected.
-    const ranges: [from: number, to: number, isRetry?: boolean][] = [[0, starts.length]]
+    const ranges: [from: number, to: number, isRetry?: boolean][] = [[0, operations.length]]
     for (let range = ranges.pop(); range !== undefined; range = ranges.pop()) {
       const [from, to, isRetry = false] = range
-      // The largest payload among the statements that add data.
-      let addedRowBytes: number | null = null
-      for (let index = from; index < to; index += 1) {
-        const start = starts[index] as number
-        if (!needReserve?.includes(values[start] as string)) continue
-        for (let at = start + 1; at < (starts[index + 1] ?? values.length); at += 1) {
-          const value = values[at]
-          const bytes = value instanceof Uint8Array ? value.length : 0
-          addedRowBytes = Math.max(addedRowBytes ?? 0, bytes)
-        }
-      }
+      const addedRowBytes = batch.addedRowBytes(from, to)
       try {
-        if (isTransaction) database.exec('BEGIN')
-        for (let index = from; index < to; index += 1) {
-          const start = starts[index] as number
-          const name = values[start] as string
-          const parameters = values.slice(start + 2, starts[index + 1])
-          let known = prepared.get(name)
-          if (known === undefined) {
-            const statement = database.prepare(statements[name] as string)
-            known = { statement, hasRows: statement.columns().length > 0 }
-            prepared.set(name, known)
-          }
-          results[index] = known.hasRows
-            ? (known.statement.all(...parameters) as Record<string, SqlValue>[])
-            : Number(known.statement.run(...parameters).changes)
-        }
+        const hasBegun = received > 0 && database.isTransaction
+        if (isTransaction && !hasBegun) database.exec('BEGIN')
+        batch.run(hasBegun ? received : from, to)
         if (isTransaction) reserve?.ensure(addedRowBytes)
         if (isTransaction) database.exec('COMMIT')
       } catch (error) {
@@ -191,5 +237,7 @@ export function serveSqlite(openReserve: typeof openDiskReserve): void {
       measured = Object.values(measuring.get() ?? {})[0] as number
     }
     port.postMessage({ kind: 'run', results, measured, isDiskLow: reserve?.isDiskLow() ?? false })
+    batch.operations = []
+    batch.results = []
   })
 }
