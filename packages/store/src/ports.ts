@@ -82,11 +82,11 @@ export interface OutboxDependencies<
 export interface HandoffChannel<Sender> {
   /** Returns the ids of the other nodes that have a store. */
   nodes(): readonly string[]
-  /** Sends a request to any of these nodes. After a retryable error, tries another node. */
+  /** Sends a request to one of these nodes. A failure names the node in `details.node`. */
   request(
-    to: { readonly kind: 'any'; readonly key: null },
+    to: string | { readonly kind: 'any'; readonly key: null },
     payload: unknown,
-    options: { readonly idempotent: boolean; readonly timeoutMs: number },
+    options: { readonly attemptsMax: number; readonly timeoutMs: number },
   ): Promise<unknown>
   onRequest(handler: (payload: unknown, sender: Sender) => Promise<void>): unknown
 }

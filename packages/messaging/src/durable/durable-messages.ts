@@ -137,12 +137,16 @@ export class DurableMessages implements OutboxPort {
     })
   }
 
-  async handOff(isOver: () => boolean, includesRunning: boolean): Promise<void> {
+  async handOff(
+    isOver: () => boolean,
+    includesRunning: boolean,
+    leftMs?: () => number,
+  ): Promise<void> {
     this.#isDraining = true
     const handoff = this.#handoff
     if (handoff === null || !handoff.hasReceivers) return
     const give = (message: StoredMessage, nowMs: number): Promise<void> =>
-      handoff.send(message, nowMs)
+      handoff.send(message, nowMs, leftMs)
     await Promise.all([
       this.outbox?.handOver(give, isOver),
       includesRunning && this.outbox?.handOverRunning(give),

@@ -536,10 +536,15 @@ export class MessagingService {
    * messages are left, no node accepts them, or `isOver` returns true.
    *
    * @param includesRunning also hands off the jobs that are running, without interrupting them
+   * @param leftMs returns the time until the deadline, which decides how long a slow receiver may take
    */
-  handOverStored(isOver: () => boolean, includesRunning = false): Promise<void> {
+  handOverStored(
+    isOver: () => boolean,
+    includesRunning = false,
+    leftMs?: () => number,
+  ): Promise<void> {
     this.#drainedMs ??= this.#environment.scheduler.nowMs()
-    return this.#durable.handOff(isOver, includesRunning)
+    return this.#durable.handOff(isOver, includesRunning, leftMs)
   }
 
   /** Backs up the store to a new file. @throws the errors of `openOutbox` and `MessageStore.backUp` */

@@ -61,10 +61,12 @@ export async function drain(
   // Stop singletons in parallel with the rest of the drain; other nodes cannot take over until then.
   void quorum?.drain()
   const handOff = async (includesRunning: boolean): Promise<void> => {
-    const handoff = messaging.handOverStored(isOver, includesRunning).catch((error: unknown) => {
-      const fields = { event: 'store.failed', ...errorFields(error) }
-      logger.error(fields, 'could not hand off stored messages to another node')
-    })
+    const handoff = messaging
+      .handOverStored(isOver, includesRunning, leftMs)
+      .catch((error: unknown) => {
+        const fields = { event: 'store.failed', ...errorFields(error) }
+        logger.error(fields, 'could not hand off stored messages to another node')
+      })
     await Promise.race([handoff, node.closed])
   }
   const isBusy = (): boolean =>

@@ -206,3 +206,37 @@ it('keeps the order of a backlog that is handed off to one node', async () => {
   await started(sent.length)
   expect(names()).toEqual(sent)
 })
+
+describe('a backlog that is handed off while a receiver is frozen', () => {
+  async function drainBesideFrozenNode() {
+    const { cluster, send } = await jobCluster({ nodes })
+    await send(numbered('job', 300), { notBefore: new Date('2100-01-01') })
+    const stored = async (id: string) =>
+      (await cluster.run(cluster.node(id).jobs.count()))[0]?.delayed
+    // This also connects the sender to both receivers.
+    expect(await stored('web')).toBe(300)
+    cluster.pause('worker-1')
+    return { cluster, stored, drained: cluster.node('web').drain() }
+  }
+
+  it.each([2_000, 4_000, 8_000])(
+    'is stored once if the receiver resumes after %i ms',
+    async (ms) => {
+      const { cluster, stored, drained } = await drainBesideFrozenNode()
+      await cluster.advance(ms)
+      cluster.resume('worker-1')
+      expect(await cluster.run(drained)).toMatchObject({ stored: 0 })
+      await cluster.advance(10_000)
+      expect(await stored('worker-2')).toBe(300)
+    },
+  )
+
+  it('reaches the other node before the deadline if the receiver stays frozen', async () => {
+    const { cluster, stored, drained } = await drainBesideFrozenNode()
+    const report = await cluster.run(drained)
+    expect(report.stored).toBe(0)
+    expect(report.durationMs).toBeLessThan(20_000)
+    await cluster.advance(30_000)
+    expect(await stored('worker-2')).toBe(300)
+  })
+})

@@ -2,19 +2,31 @@ import {
   BoundedMap,
   type FailedDelivery,
   isBytes,
+  isNodosumError,
   NodosumError,
   type StoredMessage,
   type TableSizes,
 } from '@nodosum/kernel'
 import type { Envelope, HandoffChannel } from '../ports.ts'
 
-/** How long the receiving node may take to store a message. */
-const handoffTimeoutMs = 5_000
+/**
+ * A receiver that times out may still store the message, which would then run twice. Each attempt therefore
+ * waits for a share of the drain's remaining time, within these bounds.
+ */
+const timeoutShare = 1 / 3
+const timeoutMinMs = 1_500
+const lastTimeoutMinMs = 5_000
+const timeoutMaxMs = 30_000
+
+const attemptsMax = 8
+
+const anyNode = { kind: 'any', key: null } as const
 
 /** Keeps a handoff within the bytes that a frame allows beside the largest payload. */
 const failuresMax = 32
 
 const acceptedMax = 4_096
+const timedOutMax = 256
 
 /** A stored message in transit to another node. */
 export interface HandoffMessage {
@@ -40,6 +52,9 @@ export class Handoff<Sender> {
   readonly #channel: HandoffChannel<Sender>
   /** Recent handoffs, so that one that is repeated after a timeout is stored once. */
   readonly #accepted = new BoundedMap<string, Promise<void>>(acceptedMax)
+  /** Receivers to try last, so that one with a hung disk delays only one batch. */
+  readonly #timedOut = new BoundedMap<unknown, true>(timedOutMax)
+  #chosen = 0
 
   /** @param accept resolves when a received message is on this node's disk */
   constructor(
@@ -59,18 +74,51 @@ export class Handoff<Sender> {
 
   countTables(tables: TableSizes): void {
     tables.add('job_caches', this.#accepted)
+    tables.add('job_caches', this.#timedOut)
   }
 
   get hasReceivers(): boolean {
     return this.#channel.nodes().length > 0
   }
 
-  /** Resolves when the message is on another node's disk. @throws the errors of the channel's `request` */
-  async send(message: StoredMessage, nowMs: number): Promise<void> {
+  /**
+   * Resolves when the message is on another node's disk.
+   *
+   * @param leftMs returns the time until the drain's deadline
+   * @throws the errors of the channel's `request`
+   */
+  async send(message: StoredMessage, nowMs: number, leftMs: () => number = () => 0): Promise<void> {
     // A message that leaves may come back.
     this.#accepted.clear()
-    const options = { idempotent: true, timeoutMs: handoffTimeoutMs }
-    await this.#channel.request({ kind: 'any', key: null }, toHandoff(message, nowMs), options)
+    const payload = toHandoff(message, nowMs)
+    const failed: unknown[] = []
+    let lastError: unknown
+    do {
+      const nodes = this.#channel.nodes().filter((node) => !failed.includes(node))
+      if (nodes.length === 0) break
+      const node = this.#choose(nodes, failed.length > 0)
+      const minMs = nodes.length === 1 ? lastTimeoutMinMs : timeoutMinMs
+      const timeoutMs = Math.min(timeoutMaxMs, Math.max(minMs, Math.ceil(leftMs() * timeoutShare)))
+      try {
+        await this.#channel.request(node ?? anyNode, payload, { attemptsMax: 1, timeoutMs })
+        return
+      } catch (error) {
+        const receiver = node ?? (isNodosumError(error) ? error.details.node : undefined)
+        if (isNodosumError(error, 'ERR_NODOSUM_REQUEST_TIMEOUT'))
+          this.#timedOut.setNewest(receiver, true)
+        failed.push(receiver)
+        lastError = error
+      }
+    } while (failed.length < attemptsMax && leftMs() > -timeoutMinMs)
+    throw lastError ?? new NodosumError('ERR_NODOSUM_NO_TARGET', 'no other node has a store')
+  }
+
+  /** Returns undefined to leave the choice to the channel, which knows the load of each node. */
+  #choose(nodes: readonly string[], isRetry: boolean): string | undefined {
+    const responsive = nodes.filter((node) => !this.#timedOut.has(node))
+    if (!isRetry && responsive.length === nodes.length) return undefined
+    const choices = responsive.length > 0 ? responsive : nodes
+    return choices[this.#chosen++ % choices.length]
   }
 }
 

@@ -1,3 +1,4 @@
+import { NodosumError } from '@nodosum/kernel'
 import { expect, it, vi } from 'vitest'
 import { Handoff } from '../../src/outbox/handoff.ts'
 
@@ -17,4 +18,23 @@ it('stores a repeated handoff once, unless storing it has failed', async () => {
   await expect(receive()).rejects.toThrow('full')
   await Promise.all([receive(), receive()])
   expect(accept).toHaveBeenCalledTimes(2)
+})
+
+it('sends no further messages to a receiver that has timed out, while another is left', async () => {
+  let nodes = ['hung', 'healthy']
+  const receivers: string[] = []
+  const request = async (to: unknown) => {
+    const node = typeof to === 'string' ? to : 'hung'
+    receivers.push(node)
+    if (node === 'hung')
+      throw new NodosumError('ERR_NODOSUM_REQUEST_TIMEOUT', 'no reply', { details: { node } })
+  }
+  const handoff = new Handoff({ nodes: () => nodes, request, onRequest: vi.fn() }, vi.fn())
+  const send = () => handoff.send({ envelope: '{}', failures: [] } as never, 0)
+  for (let count = 0; count < 3; count++) await send()
+  expect(receivers).toEqual(['hung', 'healthy', 'healthy', 'healthy'])
+  nodes = ['hung']
+  await expect(send()).rejects.toMatchObject({ code: 'ERR_NODOSUM_REQUEST_TIMEOUT' })
+  nodes = []
+  await expect(send()).rejects.toMatchObject({ code: 'ERR_NODOSUM_NO_TARGET' })
 })
