@@ -295,10 +295,10 @@ const timeouts: typeof byPackage = {
   ],
   store: [
     [
-      'Handing off one job in a drain',
-      'A job that is not accepted stays in the store',
+      'The longest wait for one receiver of a job in a drain',
+      'The job goes to another node, or stays in the store',
       'handoff.ts',
-      'handoffTimeoutMs',
+      'timeoutMaxMs',
     ],
     [
       'The lease of a job in PostgreSQL',

@@ -176,8 +176,9 @@ export class JobControl {
       control: this.#dependencies.control,
       caller,
       report: (application) => outbox.jobReport(application, this.#isCounter()),
-      isRunning: async (job) =>
-        (await durable.sender?.locate({ ...job, attempts: job.attempts + 1 })) !== 'gone',
+      handoffInFlight: () => outbox.handoffInFlight,
+      locate: async (job) =>
+        (await durable.sender?.locate({ ...job, attempts: job.attempts + 1 })) ?? 'unknown',
     })
     if (answer === true) outbox.wake()
     return answer

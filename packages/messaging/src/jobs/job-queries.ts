@@ -11,6 +11,7 @@ import {
   NodosumError,
   type StoredJob,
 } from '@nodosum/kernel'
+import type { Located } from '@nodosum/store/outbox'
 import type { StoredCall } from '../durable/stored-call.ts'
 import { parseStoredCall } from '../durable/stored-json.ts'
 import type { AccessDecision, AccessRules } from '../ports.ts'
@@ -70,8 +71,10 @@ interface QueryContext {
   readonly access: AccessRules | null
   readonly audit: Audit
   readonly control: ControlAccess | undefined
-  /** Whether a worker may be running the job's next attempt. */
-  isRunning(job: StoredJob | DeadLetter): Promise<boolean>
+  /** Asks the workers for the job's next attempt. */
+  locate(job: StoredJob | DeadLetter): Promise<Located>
+  /** Returns the batch that a drain is handing off, if any. */
+  handoffInFlight(): Promise<unknown> | null
   report(application: string | undefined): JobReport
   readonly caller: { readonly from: NodeId; readonly identity: string | null }
 }
@@ -106,7 +109,12 @@ export async function answerQuery(query: JobQuery, context: QueryContext): Promi
   const last = job.failures.at(-1)
   const isInDoubt =
     job.runAtMs !== null && last?.code === 'ERR_NODOSUM_DELIVERY_UNKNOWN' && !last.isCrash
-  if (isInDoubt && (await context.isRunning(stored))) {
+  const located = isInDoubt ? await context.locate(stored) : 'gone'
+  if (located === 'unknown' && query.verb !== 'get') {
+    const message = `cannot ${query.verb} ${id}: a worker that may be running it has not responded; try again`
+    throw new NodosumError('ERR_NODOSUM_REQUEST_TIMEOUT', message)
+  }
+  if (located !== 'gone') {
     return (
       query.verb === 'get' && {
         ...job,
@@ -127,8 +135,29 @@ export async function answerQuery(query: JobQuery, context: QueryContext): Promi
     nodeId,
     reason: '',
   })
-  if (query.verb !== 'reschedule') return await queues.cancel(id)
-  return await queues.reschedule(id, Math.max(1, nowMs, Math.ceil(query.dueMs ?? 0)))
+  if (job.state === 'dead') return false
+  return await changeJob(id, context, () =>
+    query.verb === 'reschedule'
+      ? queues.reschedule(id, Math.max(1, nowMs, Math.ceil(query.dueMs ?? 0)))
+      : queues.cancel(id),
+  )
+}
+
+/** A job cannot be changed while it is being handed off, so this waits. Returns null if it has left the store. */
+async function changeJob(
+  id: string,
+  context: QueryContext,
+  change: () => Promise<boolean>,
+): Promise<boolean | null> {
+  const { store, nowMs } = context
+  while (!(await change())) {
+    const handoff = context.handoffInFlight()
+    const [job] = (await store.jobs?.({ id, nowMs }, { after: 0, limit: 1 })) ?? []
+    if (job === undefined) return null
+    if (job.state === 'running' || handoff === null) return false
+    await handoff
+  }
+  return true
 }
 
 async function list(

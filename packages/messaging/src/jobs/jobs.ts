@@ -174,6 +174,12 @@ export class ClusterJobs implements Jobs {
       throw invalid(`jobs.${call}(messageId) takes a string, not ${described(id)}`)
     if (!/^[!-~]{1,64}$/.test(id)) return []
     if (query.verb !== 'get') this.#dependencies.authorize(`${query.verb} ${id}`)
+    const answers = await this.#askStores(query)
+    // A handoff may have moved the job to a store that had already answered.
+    return answers.length > 0 ? answers : await this.#askStores(query)
+  }
+
+  async #askStores(query: JobQuery): Promise<unknown[]> {
     const results = await Promise.allSettled(
       this.#holders().map(async (holder) => {
         const found = await holder

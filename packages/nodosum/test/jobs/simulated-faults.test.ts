@@ -210,13 +210,13 @@ it('keeps the order of a backlog that is handed off to one node', async () => {
 describe('a backlog that is handed off while a receiver is frozen', () => {
   async function drainBesideFrozenNode() {
     const { cluster, send } = await jobCluster({ nodes })
-    await send(numbered('job', 300), { notBefore: new Date('2100-01-01') })
+    const ids = await send(numbered('job', 300), { notBefore: new Date('2100-01-01') })
     const stored = async (id: string) =>
       (await cluster.run(cluster.node(id).jobs.count()))[0]?.delayed
     // This also connects the sender to both receivers.
     expect(await stored('web')).toBe(300)
     cluster.pause('worker-1')
-    return { cluster, stored, drained: cluster.node('web').drain() }
+    return { cluster, ids, stored, drained: cluster.node('web').drain() }
   }
 
   it.each([2_000, 4_000, 8_000])(
@@ -231,6 +231,17 @@ describe('a backlog that is handed off while a receiver is frozen', () => {
     },
   )
 
+  it('can be cancelled on its way', async () => {
+    const { cluster, ids, stored, drained } = await drainBesideFrozenNode()
+    await cluster.advance(100)
+    const cancelled = Promise.all(ids.map((id) => cluster.node('worker-2').jobs.cancel(id)))
+    await cluster.advance(100)
+    cluster.resume('worker-1')
+    expect(await cluster.run(cancelled)).toEqual(ids.map(() => true))
+    await cluster.run(drained)
+    expect(await stored('worker-2')).toBeUndefined()
+  })
+
   it('reaches the other node before the deadline if the receiver stays frozen', async () => {
     const { cluster, stored, drained } = await drainBesideFrozenNode()
     const report = await cluster.run(drained)
@@ -239,4 +250,33 @@ describe('a backlog that is handed off while a receiver is frozen', () => {
     await cluster.advance(30_000)
     expect(await stored('worker-2')).toBe(300)
   })
+})
+
+it('finds and cancels each job of a backlog at any moment of its handoff', async () => {
+  const { cluster, send } = await jobCluster({ nodes })
+  const ids = await send(numbered('job', 60), { notBefore: new Date('2100-01-01') })
+  const { jobs } = cluster.node('worker-2')
+  await cluster.run(cluster.node('web').jobs.count())
+  cluster.setNetwork({ delayMs: 10 })
+  const results = []
+  for (const [index, id] of ids.entries()) {
+    if (index === 40) void cluster.node('web').drain()
+    results.push(index % 2 === 0 ? jobs.cancel(id) : jobs.get(id).then((job) => job !== null))
+    await cluster.advance(1)
+  }
+  expect(await cluster.run(Promise.all(results))).toEqual(ids.map(() => true))
+})
+
+it('rejects cancelling a handed-off job while a worker that may be running it is frozen', async () => {
+  const { cluster, send } = await jobCluster({ nodes })
+  const ids = await send(numbered('job', 20), { notBefore: new Date('2100-01-01') })
+  await cluster.run(cluster.node('web').drain())
+  cluster.pause('worker-1')
+  const results = ids.map((id) =>
+    cluster
+      .node('worker-2')
+      .jobs.cancel(id)
+      .catch(() => 'rejected'),
+  )
+  expect(await cluster.run(Promise.all(results))).toEqual(ids.map(() => 'rejected'))
 })

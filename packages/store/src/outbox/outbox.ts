@@ -65,6 +65,8 @@ export class Outbox<
 > {
   readonly deadLetters: DeadLetters<Letter>
   readonly keys: IdempotencyKeys
+  /** Settles when the messages that `handOver` has claimed have moved or are back in their queues. */
+  handoffInFlight: Promise<unknown> | null = null
   readonly #dependencies: OutboxDependencies<Call, Letter>
   readonly #nowMs: () => number
   readonly #state: OutboxState
@@ -252,11 +254,15 @@ export class Outbox<
     const claim = { nowMs: maxDateMs, untilMs: this.#lease.untilMs(this.#nowMs()), ...handoffBatch }
     try {
       while (!isOver()) {
-        const waiting = await this.#dependencies.store.due(claim)
+        const batch = this.#dependencies.store
+          .due(claim)
+          .then((waiting) => Promise.all(waiting.map(handOff)))
+        this.handoffInFlight = batch
         // Continue after a partial failure: one node may be full while the next has capacity.
-        if (!(await Promise.all(waiting.map(handOff))).includes(true)) return
+        if (!(await batch).includes(true)) return
       }
     } finally {
+      this.handoffInFlight = null
       state.isPaused = false
       this.#poller.reconsider()
     }
