@@ -92,7 +92,7 @@ export class Handoff<Sender> {
     this.#accepted.clear()
     const payload = toHandoff(message, nowMs)
     const failed: unknown[] = []
-    let lastError: unknown
+    let lastError: Error | undefined
     do {
       const nodes = this.#channel.nodes().filter((node) => !failed.includes(node))
       if (nodes.length === 0) break
@@ -107,7 +107,7 @@ export class Handoff<Sender> {
         if (isNodosumError(error, 'ERR_NODOSUM_REQUEST_TIMEOUT'))
           this.#timedOut.setNewest(receiver, true)
         failed.push(receiver)
-        lastError = error
+        lastError = error as Error
       }
     } while (failed.length < attemptsMax && leftMs() > -timeoutMinMs)
     throw lastError ?? new NodosumError('ERR_NODOSUM_NO_TARGET', 'no other node has a store')

@@ -65,7 +65,7 @@ export class Outbox<
 > {
   readonly deadLetters: DeadLetters<Letter>
   readonly keys: IdempotencyKeys
-  /** Settles when the messages that `handOver` has claimed have moved or are back in their queues. */
+  /** Settles when the messages that `handOver` has claimed have moved or are back in their queues. @internal */
   handoffInFlight: Promise<unknown> | null = null
   readonly #dependencies: OutboxDependencies<Call, Letter>
   readonly #nowMs: () => number
