@@ -30,6 +30,8 @@ export class ClusterPermits {
   readonly #starts = new BoundedQueue<number>(rateMax)
   #slots = { reserved: 0, running: 0, wanted: 0 }
   #spare = 0
+  /** The ledger's epoch at the last grant. */
+  #grantEpoch = -1
   /** The last report that a coordinator has confirmed. */
   #reported = '0 0 false'
   #isAsking = false
@@ -70,14 +72,36 @@ export class ClusterPermits {
       this.#starts.offer(this.#dependencies.scheduler.nowMs())
   }
 
-  /** Returns the permits that were not taken, and asks for those that are wanted. */
-  update(slots: {
-    readonly reserved: number
-    readonly running: number
-    readonly wanted: number
-  }): void {
+  /** Call when a job that had a permit has finished. */
+  finished(): void {
+    const isKept = this.usage.held <= this.#share
+    this.#slots = { ...this.#slots, running: this.#slots.running - 1 }
+    if (isKept) this.#spare += 1
+  }
+
+  /**
+   * The permits that this worker may reuse without asking, so that a slow coordinator does not stop it. A census
+   * may find too many permits in use, so the share then has to be confirmed by a grant.
+   */
+  get #share(): number {
+    const { clusterConcurrencyMax = 0, clusterRate } = this.#limits
+    if (clusterRate !== undefined || this.#grantEpoch !== this.#ledger.epoch) return 0
+    const { length } = membersOf(this.#dependencies.directory, this.#application)
+    return Math.floor(clusterConcurrencyMax / Math.max(1, length))
+  }
+
+  /** Returns the permits that are not needed, and asks for those that are wanted. */
+  update(
+    slots: {
+      readonly reserved: number
+      readonly running: number
+      readonly wanted: number
+    },
+    hasBacklog: boolean,
+  ): void {
     this.#slots = slots
-    this.#spare = 0
+    const keptMax = hasBacklog ? this.#share - slots.reserved - slots.running : 0
+    this.#spare = Math.max(0, Math.min(this.#spare, keptMax))
     if (this.#isAsking || this.#isBackingOff || this.#isClosed) return
     const { held, spent } = this.usage
     const report = `${held} ${spent} ${slots.wanted > 0}`
@@ -122,8 +146,11 @@ export class ClusterPermits {
       const { granted, spent } = await this.#request(usage)
       this.#ledger.learn(spent)
       // After a census, which has not counted these permits, they are void.
-      if (epoch === this.#ledger.epoch) this.#spare = granted
-      if (granted > 0) this.#reported = ''
+      if (epoch === this.#ledger.epoch) this.#spare += granted
+      if (granted > 0) {
+        this.#reported = ''
+        this.#grantEpoch = epoch
+      }
     } catch {
       this.#isBackingOff = true
       if (!this.#isClosed) this.#timer = this.#dependencies.scheduler.after(retryMs, this.askAgain)

@@ -81,9 +81,9 @@ export class JobIntake {
   }
 
   /** Registers a handler's runs, so that they can outlive the session. */
-  track({ isolation }: JobTerms, handler: MessageHandler): MessageHandler {
+  track({ isolation, hasSlot }: JobTerms, handler: MessageHandler): MessageHandler {
     return (payload, context) => {
-      const onEnd = this.#handlers.slots?.started(isolation) ?? (() => undefined)
+      const onEnd = this.#handlers.slots?.started(isolation, hasSlot) ?? (() => undefined)
       const run = (): unknown => handler(payload, context)
       const { jobs } = this.#dependencies
       return jobs.run(

@@ -113,11 +113,11 @@ export class WorkerSlots implements JobSlots {
   }
 
   /** Call when a job's handler starts. @returns the function to call when it has finished */
-  started(isolation: number): () => void {
+  started(isolation: number, hasSlot: boolean): () => void {
     this.#running += 1
     this.permits?.started()
     const suspect = this.#suspect
-    if (isolation === 0 || suspect === null) return this.#finished
+    if (isolation === 0 || suspect === null) return hasSlot ? this.#finishedInSlot : this.#finished
     suspect.running += 1
     suspect.timer ??= this.#dependencies.scheduler.after(probationMs(isolation), () =>
       this.#openGate(),
@@ -159,6 +159,11 @@ export class WorkerSlots implements JobSlots {
     this.schedule()
   }
 
+  readonly #finishedInSlot = (): void => {
+    this.permits?.finished()
+    this.#finished()
+  }
+
   readonly #distribute = (): void => {
     this.#isScheduled = false
     this.#openGateIfDone()
@@ -179,7 +184,10 @@ export class WorkerSlots implements JobSlots {
       if (permitted > 0) this.#grant(demand, permitted)
     }
     for (const demand of wanting) if (!demand.isAnswered) this.#grant(demand, 0)
-    this.permits?.update({ reserved: this.#reserved, running: this.#running, wanted: unpermitted })
+    this.permits?.update(
+      { reserved: this.#reserved, running: this.#running, wanted: unpermitted },
+      served.length > 0,
+    )
   }
 
   /** Returns the demands that may get slots now. */

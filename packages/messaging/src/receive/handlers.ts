@@ -41,7 +41,7 @@ type HandlersDependencies = Pick<
 export interface JobSlots {
   readonly permits: object | null
   arrived(sender: NodeId, isolation: number, nowMs: number): boolean
-  started(isolation: number): () => void
+  started(isolation: number, hasSlot: boolean): () => void
   crowded(): void
   schedule(): void
 }

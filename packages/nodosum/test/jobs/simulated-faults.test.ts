@@ -116,6 +116,56 @@ describe.each([1, 2])('jobs in a simulated cluster, seed %i', (seed) => {
     expect(names()).toEqual(['held', ...numbered('job', 5)])
   })
 
+  it("use a worker's share of the cluster's concurrency while the coordinator is blocked", async () => {
+    const limits = { clusterConcurrencyMax: 6 }
+    const jobs = await jobCluster({ nodes, seed, limits, handle: (): unknown => jobs.sleep(200) })
+    const { cluster, runs } = jobs
+    await jobs.send(numbered('job', 150))
+    await jobs.started(40)
+    cluster.pause('worker-1')
+    const before = runs.length
+    await cluster.advance(2_000)
+    // Three slots, with time for ten jobs each.
+    expect(runs.length - before).toBeGreaterThanOrEqual(27)
+    cluster.resume('worker-1')
+    await jobs.settled()
+    expect(Math.max(...runs.map(({ beside }) => beside.length + 1))).toBe(6)
+  })
+
+  it.each([1, 2, 7])(
+    'share a concurrency limit of %i exactly, through pauses and restarts',
+    async (max) => {
+      const workers = ['worker-1', 'worker-2', 'worker-3']
+      const jobs = await jobCluster({
+        nodes: ['web', ...workers],
+        seed,
+        limits: { clusterConcurrencyMax: max },
+        handle: (): unknown => jobs.sleep(100 + ((jobs.runs.length * 137 * seed) % 700)),
+      })
+      const { cluster, runs } = jobs
+      await jobs.send(numbered('job', 80 * max))
+      for (const id of workers) {
+        cluster.pause(id)
+        await cluster.advance(1_500)
+        cluster.resume(id)
+        await cluster.run(cluster.node(id).drain())
+        await cluster.run(cluster.node(id).close())
+        await cluster.restart(id)
+        await cluster.until(
+          'it gets a turn',
+          () => jobs.running().some(({ node }) => node === id),
+          { withinMs: 5_000 },
+        )
+      }
+      await jobs.started(80 * max, 120_000)
+      await jobs.settled()
+      // Idle workers hold no permits, so one worker can have them all.
+      await jobs.send(numbered('held', max), { to: 'worker-3' })
+      await cluster.until('all run', () => jobs.running().length === max, { withinMs: 1_000 })
+      expect(Math.max(...runs.map(({ beside }) => beside.length + 1))).toBe(max)
+    },
+  )
+
   it('keep their cluster-wide limits through a rolling restart', async () => {
     const limits = { clusterConcurrencyMax: 3, clusterRate: { max: 10, perMs: 10_000 } }
     const jobs = await jobCluster({ nodes, seed, limits, handle: (): unknown => jobs.sleep(700) })
