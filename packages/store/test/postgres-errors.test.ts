@@ -1,6 +1,7 @@
 import pg from 'pg'
 import { expect, it, onTestFinished } from 'vitest'
 import { freePorts } from '../../../tools/check/src/free-ports.ts'
+import { postgresError, sqlStateOf } from '../src/adapters/postgres-errors.ts'
 import { createPostgresTables, postgresStore } from '../src/index.ts'
 
 const code = 'ERR_NODOSUM_STORE_FAILED'
@@ -17,14 +18,86 @@ it('a refused connection is a temporary error', async () => {
   })
 })
 
+const failure = (fields: object): Error => Object.assign(new Error(), fields)
+
+it('createPostgresTables may be retried after a statement that may have run', async () => {
+  const failing = (fields: object) => ({ query: () => Promise.reject(failure(fields)) })
+  await expect(createPostgresTables(failing({ code: 'ECONNRESET' }))).rejects.toMatchObject({
+    code,
+    retryable: true,
+  })
+  await expect(postgresStore(failing({ code: '28P01' })).open()).rejects.toMatchObject({
+    code,
+    retryable: false,
+  })
+})
+
 it.each([
-  [{ code: '57P03' }, 'temporary', true],
-  [{ code: 'ECONNRESET' }, 'ambiguous', true],
-  [{ message: 'Connection terminated unexpectedly' }, 'ambiguous', true],
-  [{ code: '28P01' }, 'permanent', false],
-  [{ code: '42501' }, 'permanent', false],
-])('%j is %s; createPostgresTables may be retried: %s', async (fields, kind, retryable) => {
-  const client = { query: () => Promise.reject(Object.assign(new Error(), fields)) }
-  await expect(postgresStore(client).open()).rejects.toMatchObject({ code, class: kind })
-  await expect(createPostgresTables(client)).rejects.toMatchObject({ code, retryable })
+  ['temporary', '08001 08004 25006 25P03 40000 40001 40P01 53200 53300 55P03 57014 57P03 57P05'],
+  ['temporary', 'ENOTFOUND CONNECT_TIMEOUT QUEUE_TIMEOUT P1001 P2024 P2034'],
+  ['ambiguous', '08000 08006 08007 40003 57P01 57P02 58030'],
+  ['ambiguous', 'ECONNRESET EPIPE ETIMEDOUT CONNECTION_CLOSED QUERY_TIMEOUT P1017'],
+  ['permanent', '08P01 22P05 23505 25P02 28P01 3D000 40002 42501 57P04 P0001 XX000'],
+  ['permanent', 'CONNECTION_ENDED CERT_HAS_EXPIRED P1000 constructor'],
+])('these codes are %s: %s', (kind, codes) => {
+  for (const one of codes.split(' '))
+    expect(postgresError(failure({ code: one })), one).toMatchObject({ code, class: kind })
+})
+
+it.each([
+  [{ message: 'timeout exceeded when trying to connect' }, 'temporary'],
+  [{ message: 'Connection terminated unexpectedly' }, 'ambiguous'],
+  [{ message: 'Query read timeout' }, 'ambiguous'],
+  [{ message: 'Cannot use a pool after calling end on the pool' }, 'permanent'],
+  [{ message: 'Knex: Timeout acquiring a connection. The pool is probably full.' }, 'temporary'],
+  [{ name: 'SequelizeConnectionAcquireTimeoutError', message: 'Operation timeout' }, 'temporary'],
+  [{ code: '08P01', message: 'query_wait_timeout' }, 'temporary'],
+  [{ code: '08P01', message: 'no more connections allowed (max_client_conn)' }, 'temporary'],
+  [{ code: '08P01', message: 'server conn crashed?' }, 'ambiguous'],
+  [{ code: '08P01', message: 'SASL authentication failed' }, 'permanent'],
+  [{ code: 'ENOENT', syscall: 'connect', message: 'connect ENOENT /run/pg' }, 'temporary'],
+  [{ code: 'EACCES', syscall: 'connect', message: 'connect EACCES /run/pg' }, 'permanent'],
+])('%j is %s', (fields, kind) => {
+  const message = `PostgreSQL: ${fields.message}`
+  expect(postgresError(failure(fields))).toMatchObject({ class: kind, message })
+})
+
+it('a connect timeout is temporary, although its cause is a lost connection', () => {
+  const cause = new Error('Connection terminated unexpectedly')
+  const error = new Error('Connection terminated due to connection timeout', { cause })
+  expect(postgresError(error).class).toBe('temporary')
+})
+
+it('a host whose addresses all fail is temporary, and the message names each', () => {
+  const attempts = ['ETIMEDOUT', 'ENETUNREACH'].map((one) =>
+    failure({ code: one, syscall: 'connect', message: `connect ${one}` }),
+  )
+  const error = Object.assign(new AggregateError(attempts), { code: 'ETIMEDOUT' })
+  expect(postgresError(error)).toMatchObject({
+    class: 'temporary',
+    message: 'PostgreSQL: connect ETIMEDOUT, connect ENETUNREACH',
+  })
+})
+
+const full = { code: '53100', message: 'no space' }
+it.each([
+  ['Drizzle', { message: 'Failed query: INSERT\nparams: secret', cause: failure(full) }],
+  ['Knex', { ...full, message: "INSERT INTO t VALUES ('secret - 1') - no space" }],
+  ['Sequelize', { message: 'secret', parent: failure(full) }],
+  ['TypeORM', { message: 'secret', driverError: failure(full) }],
+  ['Prisma 6', { code: 'P2010', message: 'secret', meta: full }],
+])('finds the code and the message of the driver in an error of %s', (_, fields) => {
+  const error = postgresError(failure(fields))
+  expect(error).toMatchObject({ code: 'ERR_NODOSUM_STORE_FULL', message: 'PostgreSQL: no space' })
+  expect(sqlStateOf(error)).toBe('53100')
+})
+
+it('converts a rejection that is not an error, or that is its own cause', () => {
+  const cyclic = new Error('again')
+  cyclic.cause = cyclic
+  expect([undefined, 'text', cyclic].map((one) => postgresError(one).message)).toEqual([
+    'PostgreSQL: undefined',
+    'PostgreSQL: text',
+    'PostgreSQL: again',
+  ])
 })

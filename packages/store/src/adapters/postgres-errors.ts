@@ -1,31 +1,115 @@
 import { type ErrorClass, isNodosumError, NodosumError } from '@nodosum/kernel'
 
-/** SQLSTATE codes for a full disk and a missing table. */
+/** SQLSTATE codes for a full disk, a missing table and a protocol violation. */
 const diskFull = '53100'
 const tableMissing = '42P01'
+const protocolViolation = '08P01'
+
+/** Does not match Node's `EPIPE` or Prisma's `P2010`, which also have five characters. */
+const sqlState = /^(\d[\dA-Z]|F0|HV|P0|XX)[\dA-Z]{3}$/
 
 /**
- * The statement was never sent. 57P03: the server is starting or stopping. 53300: too many connections. A
- * container's name does not resolve until it runs.
+ * By SQLSTATE, or else by its class, as named in appendix A of the PostgreSQL manual. A temporary error
+ * stored nothing. After an ambiguous one, the statement may have committed. All others are permanent.
  */
-const notConnected =
-  /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|CONNECT_TIMEOUT|57P03|53300|timeout exceeded when trying to connect)$/
+const sqlStateClasses: Readonly<Record<string, ErrorClass>> = {
+  '08': 'ambiguous', // connection_exception
+  '08001': 'temporary', // sqlclient_unable_to_establish_sqlconnection
+  '08004': 'temporary', // sqlserver_rejected_establishment_of_sqlconnection
+  '25006': 'temporary', // read_only_sql_transaction, as during a failover
+  '25P03': 'temporary', // idle_in_transaction_session_timeout
+  '25P04': 'ambiguous', // transaction_timeout
+  '40': 'temporary', // transaction_rollback
+  '40002': 'permanent', // transaction_integrity_constraint_violation
+  '40003': 'ambiguous', // statement_completion_unknown
+  '53': 'temporary', // insufficient_resources
+  '55006': 'temporary', // object_in_use
+  '55P03': 'temporary', // lock_not_available
+  '57': 'ambiguous', // operator_intervention
+  '57014': 'temporary', // query_canceled
+  '57P03': 'temporary', // cannot_connect_now
+  '57P04': 'permanent', // database_dropped
+  '57P05': 'temporary', // idle_session_timeout
+  '58': 'ambiguous', // system_error
+  '72000': 'temporary', // snapshot_too_old
+}
 
-/** The statement may have run. 57P01 and 57P02: the server ended the session. */
-const connectionLost =
-  /^(ECONNRESET|EPIPE|ETIMEDOUT|E(HOST|NET)UNREACH|CONNECTION_CLOSED|57P0[12]|Connection terminated .*)$/
+/** Errors without a SQLSTATE, by their code, or else by their name. */
+const clientClasses: ReadonlyMap<string | undefined, ErrorClass> = new Map([
+  ...all('temporary', [
+    // Node. A container's name does not resolve until it runs.
+    ...['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN'],
+    // postgres.js
+    ...['CONNECT_TIMEOUT', 'QUEUE_TIMEOUT'],
+    ...['SequelizeConnectionAcquireTimeoutError', 'SequelizeConnectionTimedOutError'],
+    // Prisma: unreachable, connect timeout, pool timeout, expired transaction, conflict, too many connections
+    ...['DatabaseNotReachable', 'P1001', 'P1002', 'P2024', 'P2028', 'P2034', 'P2037'],
+  ]),
+  ...all('ambiguous', [
+    ...['ECONNRESET', 'ECONNABORTED', 'EPIPE', 'ETIMEDOUT'],
+    ...['EHOSTUNREACH', 'EHOSTDOWN', 'ENETUNREACH', 'ENETDOWN'],
+    // postgres.js
+    ...['CONNECTION_CLOSED', 'CONNECTION_DESTROYED', 'QUERY_TIMEOUT', 'CANCEL_UNANSWERED'],
+    // Prisma
+    ...['SocketTimeout', 'P1008', 'ConnectionClosed', 'P1017'],
+  ]),
+])
 
-type DriverError = Error & { readonly code?: string; readonly syscall?: string }
+/** pg, Knex and PgBouncer tell these errors apart only by their text. The first match counts. */
+const messageClasses: readonly (readonly [RegExp, ErrorClass])[] = [
+  // pg
+  [/^timeout (expired|exceeded when trying to connect)$/, 'temporary'],
+  [/^Connection terminated due to connection timeout$/, 'temporary'],
+  [/^Client has encountered a connection error/, 'temporary'],
+  [/^Connection terminated|^Query read timeout$/, 'ambiguous'],
+  // Node
+  [/^Client network socket disconnected before secure TLS/, 'temporary'],
+  [/^Knex: Timeout acquiring a connection/, 'temporary'],
+  // PgBouncer
+  [/^(query_wait_timeout|client_login_timeout|no more connections allowed)/, 'temporary'],
+  [/^(server login has been failing|pgbouncer cannot connect|database .* disabled)/, 'temporary'],
+  [/^(client_idle_timeout|idle transaction timeout)/, 'temporary'],
+  [/^(server conn crashed|server shutting down|query[ _]timeout)/, 'ambiguous'],
+]
+
+/** Bounds the search through wrappers, because causes can form a cycle. */
+const wrappersMax = 8
+
+/** The fields that drivers and their wrappers put on errors. */
+interface ClientError {
+  readonly name?: string
+  readonly message?: unknown
+  readonly code?: unknown
+  readonly syscall?: string
+  readonly cause?: unknown
+  /** An `AggregateError` has one error for each address of the host. */
+  readonly errors?: unknown
+  /** Sequelize */
+  readonly parent?: unknown
+  /** TypeORM */
+  readonly driverError?: unknown
+  /** Prisma */
+  readonly meta?: { readonly driverAdapterError?: { readonly cause?: unknown } }
+  readonly errorCode?: unknown
+  readonly kind?: unknown
+  readonly originalCode?: unknown
+  readonly originalMessage?: unknown
+}
 
 /** Converts the error of a SQL client. */
 export function postgresError(error: unknown): NodosumError {
   if (isNodosumError(error)) return error
-  const { code, message } = error as DriverError
+  const chain = chainOf(error)
+  const known = chain.find((one) => classOf(one) !== undefined)
+  // The messages of outer wrappers may quote the statement's parameters, which include payloads.
+  const texts = [known ?? {}, ...chain.toReversed()].map(messageOf)
+  const reason = texts.find(Boolean) ?? codeOf(chain.at(-1) ?? {}) ?? String(error)
+  const state = sqlStateOf(error)
   // The schema was created by an earlier release that lacked this table.
-  const remedy = code === tableMissing ? ': call createPostgresTables(client) again' : ''
-  const text = `PostgreSQL: ${message || code}${remedy}`
-  if (code === diskFull) return new NodosumError('ERR_NODOSUM_STORE_FULL', text, { cause: error })
-  return storeFailed(classOf(error as DriverError), text, error)
+  const remedy = state === tableMissing ? ': call createPostgresTables(client) again' : ''
+  const text = `PostgreSQL: ${reason}${remedy}`
+  if (state === diskFull) return new NodosumError('ERR_NODOSUM_STORE_FULL', text, { cause: error })
+  return storeFailed(classOf(known ?? {}) ?? 'permanent', text, error)
 }
 
 /** Creates a `STORE_FAILED` whose class depends on its cause. Programs match on the code, so that is the same. */
@@ -40,9 +124,59 @@ export function rethrowIdempotent(error: unknown): never {
   throw storeFailed('temporary', error.message, error.cause)
 }
 
-function classOf({ code, message, syscall }: DriverError): ErrorClass {
-  // `pg` reports some connection errors without a code.
-  const reason = code ?? message
-  if (notConnected.test(reason) || (syscall === 'connect' && code !== 'EACCES')) return 'temporary'
-  return connectionLost.test(reason) ? 'ambiguous' : 'permanent'
+/** Returns the SQLSTATE of a client's error or of an error that it wraps, or null. */
+export function sqlStateOf(error: unknown): string | null {
+  const codes = chainOf(error).map(codeOf)
+  return codes.find((code) => sqlState.test(code ?? '')) ?? null
+}
+
+/** Returns an error and those that it wraps, outermost first. */
+function chainOf(error: unknown): ClientError[] {
+  const chain: ClientError[] = []
+  for (let next = error; typeof next === 'object' && next && chain.length < wrappersMax; ) {
+    const one: ClientError = next
+    chain.push(one)
+    next =
+      one.cause ?? one.parent ?? one.driverError ?? one.meta?.driverAdapterError?.cause ?? one.meta
+  }
+  return chain
+}
+
+/** Returns undefined for a wrapper, and for an unknown error. */
+function classOf(error: ClientError): ErrorClass | undefined {
+  const code = codeOf(error)
+  if (code !== undefined && code !== protocolViolation && sqlState.test(code))
+    return sqlStateClasses[code] ?? sqlStateClasses[code.slice(0, 2)] ?? 'permanent'
+  if ([error, ...attemptsOf(error)].some(failedToConnect)) return 'temporary'
+  const message = messageOf(error)
+  const byMessage = messageClasses.find(([pattern]) => pattern.test(message))?.[1]
+  return byMessage ?? clientClasses.get(code ?? error.name)
+}
+
+function failedToConnect({ syscall, code }: ClientError): boolean {
+  return syscall === 'connect' && code !== 'EACCES'
+}
+
+function attemptsOf({ name, errors }: ClientError): readonly ClientError[] {
+  return name === 'AggregateError' && Array.isArray(errors) ? errors : []
+}
+
+function codeOf(error: ClientError): string | undefined {
+  const code = error.originalCode ?? error.code ?? error.errorCode ?? error.kind
+  return typeof code === 'string' ? code : undefined
+}
+
+function messageOf(error: ClientError): string {
+  const message = error.originalMessage ?? error.message
+  if (typeof message !== 'string' || message === '')
+    return attemptsOf(error).map(messageOf).join(', ')
+  // Knex and Prisma put the statement or the call before the driver's message.
+  return message.replace(
+    /^\s*(WITH|SELECT|INSERT|UPDATE|DELETE|DO)\s.* - |^\s*Invalid `.*\n\n/s,
+    '',
+  )
+}
+
+function all(kind: ErrorClass, codes: readonly string[]): [string, ErrorClass][] {
+  return codes.map((code) => [code, kind])
 }
