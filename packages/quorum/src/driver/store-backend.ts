@@ -28,9 +28,13 @@ interface StoreBackendDependencies {
 }
 
 const backoff = { baseMs: 50, maxMs: 400 }
+/** Shorter, because a conflict shows that the store works. */
+const conflictBackoff = { baseMs: 5, maxMs: 100 }
 
 /** How long a failure degrades health if no later operation succeeds. */
 const problemKeptMs = 15_000
+
+type Access = 'read' | 'write'
 
 /** Keeps locks and registers in a shared store, with the error codes of the voters. */
 export class StoreBackend implements Backend {
@@ -39,7 +43,11 @@ export class StoreBackend implements Backend {
   pending = 0
   readonly #dependencies: StoreBackendDependencies
   readonly #queue = new OperationQueue()
-  #failure: { readonly error: NodosumError; readonly atMs: number } | null = null
+  #failure: {
+    readonly error: NodosumError
+    readonly atMs: number
+    readonly access: Access
+  } | null = null
 
   constructor(dependencies: StoreBackendDependencies) {
     this.#dependencies = dependencies
@@ -63,7 +71,7 @@ export class StoreBackend implements Backend {
 
   acquire(claim: LockClaim): Promise<TimedAttempt> {
     const { store, guard, scheduler } = this.#dependencies
-    return this.#retry(async () => {
+    return this.#retry('write', async () => {
       await guard?.check()
       const startMs = scheduler.nowMs()
       return { ...(await store.acquire(withMargin(claim))), startMs }
@@ -73,11 +81,11 @@ export class StoreBackend implements Backend {
   async renew(claim: LockClaim): Promise<boolean> {
     const { store, guard } = this.#dependencies
     if (guard?.hasFoundConflict === true) return false
-    return await this.#retry(() => store.renew(withMargin(claim)))
+    return await this.#retry('write', () => store.renew(withMargin(claim)))
   }
 
   release(claim: LockClaim): Promise<void> {
-    return this.#retry(() => this.#dependencies.store.release(claim))
+    return this.#retry('write', () => this.#dependencies.store.release(claim))
   }
 
   check(claim: LockClaim, transaction: SqlClient): Promise<boolean> | undefined {
@@ -122,16 +130,24 @@ export class StoreBackend implements Backend {
   }
 
   async #change(key: string, change: Change): Promise<Changed> {
-    const { store, guard } = this.#dependencies
-    for (;;) {
-      const current = await this.#retry(async () => {
+    const { store, guard, options, scheduler, random } = this.#dependencies
+    const deadlineMs = scheduler.nowMs() + options.timeoutMs
+    for (let conflicts = 0; ; conflicts++) {
+      const current = await this.#retry('read', async () => {
         await guard?.check()
         return { ...(await store.read(key)), writers: [] }
       })
       const value = change(current)
       if (value === undefined) return { now: current, changedTo: null }
+      if (conflicts > 1 && scheduler.nowMs() >= deadlineMs) {
+        const message = `${key}: ${conflicts} writes in a row lost to other writers (layers.quorum.timeoutMs is ${options.timeoutMs}); nothing changed, so try again`
+        throw new NodosumError('ERR_NODOSUM_NO_QUORUM', message, { details: { key } })
+      }
       const version = await this.#write(key, current.version, value)
       if (version !== null) return { now: { version, value, writers: [] }, changedTo: version }
+      // No pause after the first conflict: a compare-and-set only reads the winner's value and returns.
+      if (conflicts === 0) continue
+      await sleep(scheduler, fullJitter({ ...conflictBackoff, attempt: conflicts }, random))
     }
   }
 
@@ -139,36 +155,42 @@ export class StoreBackend implements Backend {
   async #write(key: string, version: number, value: Uint8Array | null): Promise<number | null> {
     const { store } = this.#dependencies
     try {
-      if (value !== null) return await store.write(key, version, value)
-      return version === 0 || (await store.delete(key, version)) ? 0 : null
+      if (value === null && version === 0) return 0
+      const written =
+        value === null
+          ? await store.delete(key, version).then((isDeleted) => (isDeleted ? 0 : null))
+          : await store.write(key, version, value)
+      this.#failure = null
+      return written
     } catch (cause) {
-      this.#recordFailure(cause)
+      this.#recordFailure(cause, 'write')
       const message = `${key}: the write was not confirmed and may have taken effect: ${(cause as Error).message}`
       throw new NodosumError('ERR_NODOSUM_QUORUM_UNKNOWN', message, { cause, details: { key } })
     }
   }
 
-  async #retry<Result>(operation: () => Promise<Result>): Promise<Result> {
+  async #retry<Result>(access: Access, operation: () => Promise<Result>): Promise<Result> {
     const { options, scheduler, random } = this.#dependencies
     const deadlineMs = scheduler.nowMs() + options.timeoutMs
     this.isUsed = true
     for (let attempt = 1; ; attempt++) {
       try {
         const result = await operation()
-        this.#failure = null
+        // A read-only database answers reads, so they say nothing about a failed write.
+        if (access === 'write' || this.#failure?.access === 'read') this.#failure = null
         return result
       } catch (error) {
         if (isNodosumError(error, 'ERR_NODOSUM_SHUT_DOWN')) throw error
-        if (scheduler.nowMs() >= deadlineMs) throw this.#recordFailure(error)
+        if (scheduler.nowMs() >= deadlineMs) throw this.#recordFailure(error, access)
         await sleep(scheduler, fullJitter({ ...backoff, attempt }, random))
       }
     }
   }
 
-  #recordFailure(cause: unknown): NodosumError {
+  #recordFailure(cause: unknown, access: Access): NodosumError {
     const message = `locks and registers are unavailable: ${(cause as Error).message}`
     const error = new NodosumError('ERR_NODOSUM_NO_QUORUM', message, { cause })
-    this.#failure = { error, atMs: this.#dependencies.scheduler.nowMs() }
+    this.#failure = { error, access, atMs: this.#dependencies.scheduler.nowMs() }
     return error
   }
 }
