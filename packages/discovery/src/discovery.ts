@@ -33,6 +33,8 @@ export interface Found {
   readonly detail: string
   /** Configuration errors that did not prevent a result, such as an invalid line in a file. */
   readonly mistakes?: readonly string[] | undefined
+  /** A lasting failure that did not prevent a result. It is logged and degrades health. */
+  readonly problem?: string | undefined
 }
 
 /** The record that a node publishes if the discovery supports registration. */

@@ -15,7 +15,7 @@ export class MonitoredDiscovery implements Discovery {
   readonly #discovery: Discovery
   readonly #logger: Logger
   readonly #listenHost: string
-  #last: Pick<Found, 'reason' | 'detail'> | null = null
+  #last: Pick<Found, 'reason' | 'detail' | 'problem'> | null = null
   #mistakes = ''
 
   constructor(discovery: Discovery, logger: Logger, listenHost: string) {
@@ -29,6 +29,8 @@ export class MonitoredDiscovery implements Discovery {
 
   /** Reports the last lookup: `degraded` if the source failed, because new nodes then cannot be found. */
   health(): HealthCheck {
+    const problem = this.#last?.problem
+    if (problem !== undefined) return { name: 'discovery', status: 'degraded', detail: problem }
     const status = isFailure(this.#last?.reason ?? null) ? 'degraded' : 'ok'
     return { name: 'discovery', status, detail: this.#last?.detail ?? 'no result yet' }
   }
@@ -39,7 +41,10 @@ export class MonitoredDiscovery implements Discovery {
     const problem = familyProblem(this.#listenHost, addresses)
     const detail = result.detail + formatList(addresses) + (problem === null ? '' : `; ${problem}`)
     const before = this.#last
-    this.#last = { reason, detail }
+    this.#last = { reason, detail, problem: result.problem }
+    if (result.problem !== undefined && before?.problem === undefined) {
+      this.#logger.warn({ event: 'discovery.failed' }, `discovery: ${result.problem}`)
+    }
     // Treat `notFound` as a valid result: a service's DNS name may not exist until its first node is ready.
     if (!isFailure(reason) || reason === 'notFound') this.hasAnswered = true
     this.#warnOfMistakes(result.mistakes)

@@ -25,6 +25,8 @@ const startingIntervalMs = 500
 const memberIntervalMs = 1_000
 const memberIntervalMsMax = 10_000
 const pruneIntervalMs = 10_000
+/** Failed prunes in a row that do not yet count as lasting. */
+const pruneFailuresTolerated = 1
 
 /** A peer's other addresses are tried once its first has been listed for this long without contact. */
 const firstHostMs = 2_000
@@ -59,6 +61,8 @@ export class RegistryDiscovery implements Discovery {
   #firstRound: Promise<void> | null = null
   #timer: TimerHandle | null = null
   #prunedMs = Number.NEGATIVE_INFINITY
+  #pruneFailures = 0
+  #pruneProblem: string | undefined
   readonly #closing = new AbortController()
 
   constructor(registry: NodeRegistry, self: Registrant) {
@@ -87,7 +91,8 @@ export class RegistryDiscovery implements Discovery {
     const silent = unknown.filter(({ isMember }) => isMember)
     const cause = silent.length === 0 ? '' : `; ${explainSilence(silent, this.#self.keyIds())}`
     const detail = `other nodes in ${description}: ${this.#others.length}${cause}`
-    return { addresses, reason: addresses.length === 0 ? 'empty' : null, detail }
+    const reason = addresses.length === 0 ? 'empty' : null
+    return { addresses, reason, detail, problem: this.#pruneProblem }
   }
 
   expectsPeers(): boolean {
@@ -167,7 +172,17 @@ export class RegistryDiscovery implements Discovery {
     const nowMs = this.#self.scheduler.nowMs()
     if (nowMs - this.#prunedMs < pruneIntervalMs) return
     this.#prunedMs = nowMs
-    await this.#registry.prune(expiryMs)
+    try {
+      await this.#registry.prune(expiryMs)
+      this.#pruneFailures = 0
+      this.#pruneProblem = undefined
+    } catch (error) {
+      // The round goes on, because its records are still valid.
+      this.#pruneFailures += 1
+      if (this.#pruneFailures <= pruneFailuresTolerated) return
+      const cause = errorText(isError(error) ? error.message : error)
+      this.#pruneProblem = `cannot delete the records of dead nodes from ${this.#registry.description}: ${cause}`
+    }
   }
 
   /** Members of a large cluster renew less often, because a starting node needs only one fresh record. */

@@ -1,5 +1,10 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { type NodeRegistration, type NodeRegistry, seededRandom } from '@nodosum/kernel'
+import {
+  type NodeRegistration,
+  type NodeRegistry,
+  seededRandom,
+  silentLogger,
+} from '@nodosum/kernel'
 import { expect, it } from 'vitest'
 import { simulatedScheduler } from '../../testkit/src/simulated-scheduler.ts'
 import { openDiscovery } from '../src/index.ts'
@@ -12,6 +17,8 @@ function setUp(seed = 1, latencyMs = 5) {
   const founders: string[] = []
   const offline = new Set<string>()
   const openPorts = new Set<string>()
+  const mayNotDelete = new Set<string>()
+  const warnings: string[] = []
   const sleep = (ms: number) => new Promise<void>((resolve) => scheduler.after(ms, resolve))
   const records = () =>
     [...rows.values()].map((row) => ({ ...row, ageMs: scheduler.nowMs() - row.renewedMs }))
@@ -31,6 +38,7 @@ function setUp(seed = 1, latencyMs = 5) {
       },
       list: () => travel().then(() => records().sort((a, b) => a.registeredMs - b.registeredMs)),
       prune: async (ageMs) => {
+        if (mayNotDelete.has(id)) throw new Error('permission denied')
         for (const row of records()) if (row.ageMs > ageMs) rows.delete(row.bootId)
       },
       close: async () => void rows.delete(id),
@@ -38,6 +46,7 @@ function setUp(seed = 1, latencyMs = 5) {
     const discovery = openDiscovery({
       sources: undefined,
       registry,
+      logger: { ...silentLogger, warn: (_, message) => void warnings.push(String(message)) },
       self: {
         ...{ nodeId: id, bootId: id, address: { host, port: 1 }, scheduler, random },
         keyIds: () => keyIds,
@@ -58,7 +67,7 @@ function setUp(seed = 1, latencyMs = 5) {
     while (scheduler.runNext(endMs - scheduler.nowMs())) await nextTurn()
     scheduler.runFor(endMs - scheduler.nowMs())
   }
-  return { scheduler, rows, founders, offline, openPorts, start, run }
+  return { scheduler, rows, founders, offline, openPorts, mayNotDelete, warnings, start, run }
 }
 
 async function withFounder() {
@@ -134,6 +143,26 @@ it('gives members time to renew their records after an outage', async () => {
   offline.delete('first')
   await run(60_000)
   expect(founders).toEqual(['first'])
+  await first.find()
+  expect(first.discovery.health().status).toBe('ok')
+})
+
+it('reports a prune that keeps failing, and still finds the other members', async () => {
+  const { start, run, founders, mayNotDelete, warnings, first } = await withFounder()
+  mayNotDelete.add('first')
+  founders.push('second')
+  start('second')
+  const problem = 'cannot delete the records of dead nodes from the table: permission denied'
+  for (let second = 0; second < 60; second++) {
+    await run(1_000)
+    expect((await first.find()).addresses).toEqual([{ host: 'second', port: 1 }])
+    if (second > 15) {
+      expect(first.discovery.health()).toMatchObject({ status: 'degraded', detail: problem })
+    }
+  }
+  expect(warnings).toEqual([`discovery: ${problem}`])
+  mayNotDelete.clear()
+  await run(12_000)
   await first.find()
   expect(first.discovery.health().status).toBe('ok')
 })
