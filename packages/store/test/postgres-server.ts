@@ -21,8 +21,19 @@ const nobody = 65_534
 const isRoot = process.getuid?.() === 0
 const user = isRoot ? { uid: nobody, gid: nobody } : {}
 
+/** Selects another version of the server. It lacks the prefix NODOSUM_, which nodes read as options. */
+const { TEST_POSTGRES_BIN } = process.env
+
+interface ServerOptions {
+  /** A command that enters a private network namespace, where the server also listens on TCP. Needs root. */
+  readonly enter?: readonly string[]
+  /** Makes the server a streaming standby of this one. */
+  readonly standbyOf?: PostgresServer
+}
+
 /** Debian does not put the PostgreSQL binaries on the PATH. */
 function programOf(name: string): string {
+  if (TEST_POSTGRES_BIN) return join(TEST_POSTGRES_BIN, name)
   const found = [15, 16, 17, 18]
     .map((version) => `/usr/lib/postgresql/${version}/bin/${name}`)
     .find(existsSync)
@@ -45,42 +56,53 @@ function spawnOptions(directory: string) {
   return { ...user, cwd: directory, env: { ...process.env, HOME: directory } }
 }
 
-async function startServer(directory: string): Promise<ChildProcess> {
+async function startServer(directory: string, { enter }: ServerOptions): Promise<ChildProcess> {
   const data = join(directory, 'data')
-  const settings = ['-c', 'listen_addresses=', '-c', 'fsync=off']
-  const server = spawn(programOf('postgres'), ['-D', data, '-k', directory, ...settings], {
+  const settings = ['-c', `listen_addresses=${enter ? '*' : ''}`, '-c', 'fsync=off']
+  // Only root may enter the namespace, so the user changes afterwards.
+  const wrapper = enter ? [...enter, 'unshare', `--setuid=${nobody}`, `--setgid=${nobody}`] : []
+  const [command = '', ...args] = [...wrapper, programOf('postgres')]
+  const server = spawn(command, [...args, '-D', data, '-k', directory, ...settings], {
     ...spawnOptions(directory),
+    ...(enter && { uid: 0, gid: 0 }),
     stdio: ['ignore', 'ignore', 'pipe'],
   })
-  await started('PostgreSQL', server, 'ready to accept connections')
+  await started('PostgreSQL', server, 'database system is ready to accept')
   return server
 }
 
-/** A private PostgreSQL server in a temporary directory, reachable only through a Unix socket. */
+/** A private PostgreSQL server in a temporary directory, by default reachable only through a Unix socket. */
 export class PostgresServer {
   readonly directory: string
   readonly pool: pg.Pool
+  readonly #options: ServerOptions
   #server: ChildProcess
   #bouncer: Promise<{ readonly port: number; readonly process: ChildProcess }> | null = null
 
-  private constructor(directory: string, server: ChildProcess) {
+  private constructor(directory: string, server: ChildProcess, options: ServerOptions) {
     this.directory = directory
+    this.#options = options
     this.pool = new pg.Pool({ host: directory, user: 'app', database: 'postgres', max: 20 })
     this.#server = server
   }
 
-  static async start(connectionsMax = 50): Promise<PostgresServer> {
+  static async start(connectionsMax = 50, options: ServerOptions = {}): Promise<PostgresServer> {
     const directory = mkdtempSync(join(tmpdir(), 'nodosum-postgres-'))
     chmodSync(directory, 0o755)
     if (isRoot) chownSync(directory, nobody, nobody)
     const data = join(directory, 'data')
     const plain = ['--no-sync', '--auth=trust', '--username=app', '--locale=C', '--encoding=UTF8']
-    execFileSync(programOf('initdb'), ['-D', data, ...plain], {
+    const copy = ['--no-sync', '--username=app', '--checkpoint=fast', '--write-recovery-conf']
+    const [program, args] = options.standbyOf
+      ? ['pg_basebackup', [...copy, `--host=${options.standbyOf.directory}`]]
+      : ['initdb', plain]
+    execFileSync(programOf(program), ['-D', data, ...args], {
       ...spawnOptions(directory),
-      stdio: 'ignore',
+      stdio: ['ignore', 'ignore', 'pipe'],
     })
+    if (options.enter) appendFileSync(join(data, 'pg_hba.conf'), 'host all all samenet trust\n')
     appendFileSync(join(data, 'postgresql.conf'), `max_connections = ${connectionsMax}\n`)
-    return new PostgresServer(directory, await startServer(directory))
+    return new PostgresServer(directory, await startServer(directory, options), options)
   }
 
   /** Stops the server without a checkpoint, so that it recovers from its log after `downMs`. */
@@ -95,7 +117,7 @@ export class PostgresServer {
     if (this.pool.listenerCount('error') === 0) this.pool.on('error', () => undefined)
     await this.#quit()
     return async () => {
-      this.#server = await startServer(this.directory)
+      this.#server = await startServer(this.directory, this.#options)
     }
   }
 
@@ -148,7 +170,7 @@ export function onePostgres(): () => Promise<PostgresServer> {
     await server?.stop()
   })
   return () => {
-    requirePrograms('pg_ctlcluster')
+    if (!TEST_POSTGRES_BIN) requirePrograms('pg_ctlcluster')
     started ??= PostgresServer.start()
     return started
   }
