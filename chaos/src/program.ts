@@ -7,6 +7,7 @@ import { conformance } from './commands/conformance.ts'
 import { delivery } from './commands/delivery.ts'
 import { diskless } from './commands/diskless.ts'
 import { exhaustion } from './commands/exhaustion.ts'
+import { failover } from './commands/failover.ts'
 import { flood } from './commands/flood.ts'
 import { fuzz } from './commands/fuzz.ts'
 import { load } from './commands/load.ts'
@@ -46,5 +47,6 @@ const commands = [
   locks,
   lockNames,
   diskless,
+  failover,
 ]
 for (const command of commands) chaos.addCommand(command)

@@ -16,7 +16,12 @@ export interface SwitchedNetwork {
    * @param verdict `reject` notifies the sender, as a closed port does
    */
   block(from: number, to: number, which?: Packets, verdict?: 'drop' | 'reject'): void
-  /** Removes all blocks. */
+  /**
+   * Leads a host's new IPv4 connections for one host to another, as a changed DNS record does. Earlier
+   * connections and connection attempts keep their destination.
+   */
+  redirect(from: number, addressed: number, to: number): void
+  /** Removes all blocks and redirections. */
   heal(): void
   remove(): void
 }
@@ -79,6 +84,12 @@ export function makeSwitchedNetwork(
       const chain = `add table ${table}; add chain ${table} in { type filter hook input priority 0; }`
       const rule = `add rule ${table} in ${family} saddr ${addressOf(from)} ${packets[which]} ${verdict}`
       inside(String(spaces[to]), 'nft', `${chain}; ${rule}`)
+    },
+    redirect: (from, addressed, to) => {
+      const chain =
+        'add table ip moved; add chain ip moved out { type nat hook output priority -100; }'
+      const rule = `insert rule ip moved out ip daddr ${addressOf(addressed)} dnat to ${addressOf(to)}`
+      inside(String(spaces[from]), 'nft', `${chain}; ${rule}`)
     },
     heal: () => {
       for (const space of spaces) inside(space, 'nft', 'flush ruleset')

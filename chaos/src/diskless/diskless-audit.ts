@@ -1,14 +1,7 @@
 import { problemsOf, type Seen } from '../../../packages/quorum/test/history.ts'
+import { type Holding, holdingsOf } from './journal.ts'
 
 export const tickMs = 1_000
-
-/** An interval in which a lease's signal had not aborted, on the machine's monotonic clock. */
-export interface Holding {
-  readonly name: string
-  readonly token: number
-  readonly startMs: number
-  readonly endMs: number
-}
 
 /** A line of a process's journal. A holder repeats its entry with a later `endMs`, in case it is killed. */
 export interface Entry {
@@ -38,13 +31,14 @@ export interface Audit {
   readonly problems: readonly string[]
 }
 
+/** The cases of each kind of violation. */
+type Violations = Readonly<Record<string, readonly unknown[]>>
+
 export function auditDiskless(
   { entries, writes, ticks, jobs }: Evidence,
   joinMsMax: number,
 ): Audit {
-  const samples = entries.flatMap(({ holding }) => holding ?? [])
-  const holdings = [...new Map(samples.map((one) => [`${one.token} ${one.startMs}`, one])).values()]
-  holdings.sort((a, b) => a.startMs - b.startMs)
+  const holdings = holdingsOf(entries)
   const calls = entries.flatMap(({ registerCall }) => registerCall ?? [])
   const joins = entries.flatMap(({ joinMs }) => joinMs ?? [])
   const done = new Set(jobs)
@@ -59,9 +53,8 @@ export function auditDiskless(
     ticks: ticks.length,
     handlerStarts: entries.filter(({ tickStart }) => tickStart !== undefined).length,
   }
-  const violations: Record<string, readonly unknown[]> = {
-    'two holders': pairsPerLock(holdings).filter(([a, b]) => b.startMs < a.endMs),
-    'token did not grow': pairsPerLock(holdings).filter(([a, b]) => b.token <= a.token),
+  const violations: Violations = {
+    ...lockViolations(holdings),
     'write by a former holder': pairsPerLock(writes).filter(([a, b]) => b.token < a.token),
     'tick repeated or skipped': pairs(ticks).filter(([a, b]) => b !== a + tickMs),
     'register is not linearizable': problemsOf(calls),
@@ -71,13 +64,24 @@ export function auditDiskless(
     'unexpected error': entries.flatMap(({ unexpectedError }) => unexpectedError ?? []),
     'nothing recorded': Object.entries(counts).filter(([, count]) => count === 0),
   }
-  const problems = Object.entries(violations)
-    .filter(([, cases]) => cases.length > 0)
-    .map(([what, cases]) => `${what}: ${JSON.stringify(cases[0])} (1 of ${cases.length})`)
-  return { counts, problems }
+  return { counts, problems: describeViolations(violations) }
 }
 
-function pairs<Item>(items: readonly Item[]): [Item, Item][] {
+/** @param holdings in the order of their starts */
+export function lockViolations(holdings: readonly Holding[]): Violations {
+  return {
+    'two holders': pairsPerLock(holdings).filter(([a, b]) => b.startMs < a.endMs),
+    'token did not grow': pairsPerLock(holdings).filter(([a, b]) => b.token <= a.token),
+  }
+}
+
+export function describeViolations(violations: Violations): string[] {
+  return Object.entries(violations)
+    .filter(([, cases]) => cases.length > 0)
+    .map(([what, cases]) => `${what}: ${JSON.stringify(cases[0])} (1 of ${cases.length})`)
+}
+
+export function pairs<Item>(items: readonly Item[]): [Item, Item][] {
   return items.slice(1).map((item, index) => [items[index] as Item, item])
 }
 

@@ -3,23 +3,14 @@
  * singleton, a register and a schedule: `diskless-process.ts <settings as JSON>`.
  */
 import { randomUUID } from 'node:crypto'
-import { appendFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { postgresStore } from '@nodosum/store'
-import {
-  anyNode,
-  contract,
-  createNode,
-  isNodosumError,
-  type Lease,
-  message,
-  request,
-} from 'nodosum'
+import { anyNode, contract, createNode, isNodosumError, message, request } from 'nodosum'
 import pg from 'pg'
 import { z } from 'zod'
 import { answerParent } from '../child.ts'
 import { type Entry, tickMs } from './diskless-audit.ts'
+import { nowMs, openJournal, sampleHolding } from './journal.ts'
 
 export interface DisklessSettings {
   /** Whether its secret differs from the cluster's. */
@@ -37,12 +28,11 @@ export type DisklessOrder =
 
 const settings = JSON.parse(process.argv[2] ?? '{}') as DisklessSettings
 const { isForeign, directory, leaseMs } = settings
-const journalId = randomUUID()
 const stepMs = 20
+const record = openJournal<Entry>(directory)
 const callIntervalMs = 200
 const outageCodes = /^ERR_NODOSUM_(NO_QUORUM|QUORUM_UNKNOWN|LOCK_LOST|STORE_FAILED|CANCELLED)$/
 const ignore = (): void => undefined
-const nowMs = (): number => Number(process.hrtime.bigint()) / 1e6
 
 const shop = contract('shop', {
   echo: request({ input: z.string(), output: z.string(), idempotent: true }),
@@ -80,23 +70,9 @@ const closing = new AbortController()
 let breakpoint: { readonly at: Breakpoint; onReached(): void } | null = null
 let resume = ignore
 
-/** Synchronous, so that the entry survives a kill. */
-function record(entry: Entry): void {
-  appendFileSync(join(directory, `${journalId}.journal`), `${JSON.stringify(entry)}\n`)
-}
-
 function recordUnlessOutage(error: unknown): void {
   if (isNodosumError(error) && outageCodes.test(error.code)) return
   record({ unexpectedError: String(error) })
-}
-
-async function recordHolding(name: string, { token, signal }: Pick<Lease, 'token' | 'signal'>) {
-  const startMs = nowMs()
-  // The clock is read before the signal, so a pause in between cannot lengthen the interval.
-  for (let endMs = startMs; !signal.aborted; endMs = nowMs()) {
-    record({ holding: { name, token, startMs, endMs } })
-    await sleep(stepMs / 2)
-  }
 }
 
 async function reach(at: Breakpoint): Promise<void> {
@@ -123,7 +99,7 @@ async function inTransaction(work: (client: pg.PoolClient) => Promise<void>): Pr
 /** Ignores the lease's signal, so that only `check` keeps a former holder from writing. */
 async function writeUnderLock(): Promise<void> {
   await using lease = await node.lock('invoices', { signal: closing.signal })
-  void recordHolding(lease.name, lease)
+  void sampleHolding(lease.name, lease, stepMs / 2, record)
   await reach('before check')
   await inTransaction(async (client) => {
     await lease.check(client)
@@ -173,7 +149,7 @@ async function repeat(work: () => Promise<void>, intervalMs = stepMs): Promise<v
   }
 }
 
-node.singleton('leader', (turn) => recordHolding('leader', turn))
+node.singleton('leader', (turn) => sampleHolding('leader', turn, stepMs / 2, record))
 node.schedule('tick', { everyMs: tickMs, missed: 'all' }, async ({ plannedAt, firstTime }) => {
   record({ tickStart: plannedAt.getTime() })
   await reach('before effect')

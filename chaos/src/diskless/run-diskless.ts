@@ -1,10 +1,9 @@
-import { readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { PostgresServer } from '../../../packages/store/test/postgres-server.ts'
 import { Deployment } from './deployment.ts'
 import { type Audit, auditDiskless, type Entry, type Evidence } from './diskless-audit.ts'
 import { faults } from './diskless-faults.ts'
+import { readJournals } from './journal.ts'
 
 export interface DisklessRun {
   readonly nodes: number
@@ -95,10 +94,7 @@ async function awaitProgress({ pool }: PostgresServer, after: string): Promise<v
 }
 
 async function readEvidence({ pool, directory }: PostgresServer): Promise<Evidence> {
-  const entries = readdirSync(directory)
-    .filter((file) => file.endsWith('.journal'))
-    .flatMap((file) => readFileSync(join(directory, file), 'utf8').split('\n').slice(0, -1))
-    .map((line) => JSON.parse(line) as Entry)
+  const entries = readJournals<Entry>(directory)
   const writes = await pool.query('SELECT name, token FROM writes ORDER BY position')
   const ticks = await pool.query('SELECT planned FROM ticks ORDER BY position')
   const jobs = (await pool.query('SELECT id FROM jobs')).rows.map(({ id }) => id)
