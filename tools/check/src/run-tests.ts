@@ -2,7 +2,8 @@
  * `npm test`: the static checks and the main suite, with coverage. `npm test -- NAME...` runs only the test
  * files, of either suite, whose paths contain one of the names.
  *
- * `npm run test:release`: the release suite, the oldest Node, the packages and the benchmark smoke test.
+ * `npm run test:release`: the release suite, the oldest Node, the newest PostgreSQL, the packages and the
+ * benchmark smoke test.
  * `npm run test:release -- WORD...` runs only the stages whose names contain one of the words.
  */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
@@ -12,7 +13,9 @@ import { parseArgs } from 'node:util'
 import { BackgroundProgram } from './background-program.ts'
 import './compile-cache.ts'
 import { installSystemPackages } from './install-system-packages.ts'
+import { installNewestPostgres, postgresTestFiles } from './newest-postgres.ts'
 import { type Counts, program, run, type StageResult, stage } from './stage.ts'
+import { isInstalled } from './system-programs.ts'
 import { oldestNodeFilters, type Suite, testProjects } from './test-suites.ts'
 import { countTests, failures, skipReasons } from './vitest-report.ts'
 
@@ -35,9 +38,15 @@ const hasFullCoverage = process.platform === 'linux' && process.arch === 'x64'
 
 const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--reporter=default', '--reporter=json']
 
-async function runVitest(node: string, report: string, args: readonly string[]): Promise<Counts> {
+async function runVitest(
+  node: string,
+  report: string,
+  args: readonly string[],
+  env: Readonly<Record<string, string>> = {},
+): Promise<Counts> {
   const { code } = await run(node, [...vitest, `--outputFile.json=${report}`, ...args], {
     timeoutMs: testsTimeoutMs,
+    env,
   })
   const counts = countsOf(report)
   if (code === 0 || counts.failed > 0) return counts
@@ -61,6 +70,18 @@ async function runOnOldestNode(): Promise<Counts> {
   const { output } = await run(node, ['--version'], { quiet: true })
   process.stdout.write(`Node ${output.trim()}\n`)
   return runVitest(node, reportFile('oldest-node'), oldestNodeFilters('.'))
+}
+
+/** The other stages use Debian's PostgreSQL, which is several releases older. */
+async function runOnNewestPostgres(): Promise<Counts> {
+  if (!isInstalled('micromamba')) {
+    notes.push('skipped the newest PostgreSQL: micromamba not found')
+    return { passed: 0, failed: skipsForbidden ? 1 : 0 }
+  }
+  using postgres = await installNewestPostgres()
+  process.stdout.write(`${postgres.version}\n`)
+  const env = { TEST_POSTGRES_BIN: postgres.programs }
+  return await runVitest('node', reportFile('newest-postgres'), postgresTestFiles('.'), env)
 }
 
 function countsOf(report: string): Counts {
@@ -117,6 +138,7 @@ const releaseStages: readonly Stage[] = [
   ['release suite', () => runSuite('release')],
   ['cited tests of the release suite', () => checkCitedTests('release')],
   ['oldest supported Node', runOnOldestNode, build],
+  unlessWindows(['newest PostgreSQL', runOnNewestPostgres]),
   ['build', () => build.finish()],
   ['sizes and licences of the build', () => program('node', ['tools/check/src/check-contents.ts'])],
   unlessWindows([
