@@ -1,9 +1,22 @@
 /**
- * A SQL client: a `pg` pool, client or transaction, or a tagged-template function such as that of
- * postgres.js. Other libraries need one line: `(text, ...values) => sql(text, ...values).execute(db)` for
- * Kysely, `db.execute(sql(text, ...values))` for Drizzle, `db.$queryRaw(text, ...values)` for Prisma.
+ * A PostgreSQL client or one of its transactions. Pass the library's own object: pg, postgres.js, Drizzle,
+ * Kysely, Knex, Prisma, TypeORM and Sequelize need no wrapper. For another library, write a `query` method or
+ * a tagged-template function that resolves with the rows, or with `{ rows }`.
  */
 export type SqlClient =
+  // pg and TypeORM
   | { query(text: string, values: unknown[]): PromiseLike<unknown> }
+  // postgres.js
   // biome-ignore lint/suspicious/noExplicitAny: libraries declare narrower parameter types
   | ((text: TemplateStringsArray, ...values: any[]) => PromiseLike<unknown>)
+  // Drizzle
+  | { execute(query: never): PromiseLike<unknown>; selectDistinctOn: unknown }
+  // Kysely
+  | { executeQuery(query: never): PromiseLike<unknown>; withoutPlugins(): unknown }
+  // Knex
+  | { raw(text: string, values: never): unknown; queryBuilder(): unknown }
+  // Prisma
+  | { $queryRaw(text: TemplateStringsArray, ...values: never[]): PromiseLike<unknown> }
+  // Sequelize, and its transactions
+  | { getQueryInterface(): unknown }
+  | { afterCommit(callback: never): unknown; readonly LOCK: unknown }

@@ -87,10 +87,9 @@ const messageKnown: CallOptions = new Map([
   [
     'transaction',
     {
-      takes: 'a pg client or a tagged-template SQL function',
-      accepts: (value) =>
-        typeof value === 'function' ||
-        typeof (value as { query?: unknown } | null)?.query === 'function',
+      takes: 'the transaction of a SQL client',
+      // The store knows the client libraries, and rejects any other object.
+      accepts: (value) => Object(value) === value,
     },
   ],
   [

@@ -1,32 +1,98 @@
 import { NodosumError, type SqlClient } from '@nodosum/kernel'
+import { isPool, libraryOf, type SqlLibrary } from './sql-libraries.ts'
+import { statementOf } from './sql-statement.ts'
 
 export type SqlRow = Readonly<Record<string, unknown>>
 
 /** @throws `CONFIG_INVALID` unless `client` is a SQL client */
 export function checkClient(call: string, client: unknown): void {
-  if (typeof client === 'function') return
-  if (typeof (client as { query?: unknown } | null | undefined)?.query === 'function') return
-  const message = `${call} expects a pg pool or client, or a tagged-template function`
-  throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
+  requireLibrary(call, client)
 }
 
-/** Runs one statement with the parameters `$1`, `$2`… */
+/**
+ * Runs one statement with the parameters `$1`, `$2`…
+ *
+ * @throws `CONFIG_INVALID` if the client's result has no known shape
+ */
 export async function runSql(
   client: SqlClient,
   text: string,
   values: readonly unknown[] = [],
 ): Promise<readonly SqlRow[]> {
-  let result: unknown
-  if ('query' in client && typeof client.query === 'function') {
-    result = await client.query(text, [...values])
-  } else {
-    const { strings, indexes } = templateOf(text)
-    const tag = client as (text: TemplateStringsArray, ...given: unknown[]) => PromiseLike<unknown>
-    result = await tag(strings, ...indexes.map((index) => values[index]))
-  }
-  return inSnakeCase(
-    Array.isArray(result) ? result : ((result as { rows?: SqlRow[] } | null)?.rows ?? []),
+  // pg takes the statement as it is.
+  if ('connect' in client && 'query' in client && typeof client.query === 'function')
+    return rowsOf(await client.query(text, [...values]))
+  const statement = statementOf(text)
+  const bound = statement.indexes.map((index) => values[index])
+  return rowsOf(await requireLibrary('the store', client).run(client, statement, bound))
+}
+
+/** Returns the `pg.Pool` that a client is or publicly exposes, or null. */
+export function poolOf(client: SqlClient): object | null {
+  const driver = libraryOf(client)?.driverOf?.(client) ?? client
+  return isPool(driver) ? (driver as object) : null
+}
+
+/** Whether a client's next statement is part of an open transaction. Undefined if only the server can tell. */
+export function isInTransaction(client: SqlClient): boolean | undefined {
+  return libraryOf(client)?.isInTransaction(client)
+}
+
+/**
+ * Checks that a client passes values to the database and back as the store needs them. Reads no table.
+ *
+ * @throws `CONFIG_INVALID` if the client changes a value, a column name or the number of rows
+ */
+export async function probeClient(
+  run: (text: string, values: readonly unknown[]) => Promise<readonly SqlRow[]>,
+): Promise<void> {
+  const [json, bytes, integer] = ['{"a_b": [1]}', Buffer.from([0, 39, 92, 255]), 2 ** 50 + 1]
+  const rows = await run(
+    `SELECT $1::text AS json_text, $2::bytea AS raw_bytes, $3::bigint AS big_integer, NULL::text AS no_value
+    FROM generate_series(1, 2)`,
+    [json, bytes, integer],
   )
+  const { json_text, raw_bytes, big_integer, no_value } = rows[0] ?? {}
+  const faults: readonly (readonly [isFound: boolean, fault: string])[] = [
+    [rows.length !== 2, `returns ${rows.length} of 2 rows`],
+    [json_text === undefined, 'renames columns'],
+    [
+      json_text !== json,
+      "changes text that contains JSON, as Kysely's ParseJSONResultsPlugin does",
+    ],
+    [!isBytes(raw_bytes) || !bytes.equals(raw_bytes), 'does not return bytea values as bytes'],
+    [Number(big_integer) !== integer, 'changes bigint values'],
+    [no_value !== null, 'does not return NULL as null'],
+  ]
+  const fault = faults.find(([isFound]) => isFound)?.[1]
+  if (fault === undefined) return
+  throw invalid(
+    `the SQL client of postgresStore ${fault}: pass the library's own client, or one without this plugin, hook or type parser`,
+  )
+}
+
+function requireLibrary(call: string, client: unknown): SqlLibrary {
+  const library = libraryOf(client)
+  if (library !== undefined) return library
+  throw invalid(
+    `${call} expects a pg pool or client, a client or transaction of postgres.js, Drizzle, Kysely, Knex, Prisma, TypeORM or Sequelize, or a tagged-template function`,
+  )
+}
+
+/** An unknown result must not count as "no rows", which means that a job is gone or a message is a duplicate. */
+function rowsOf(result: unknown): readonly SqlRow[] {
+  const rows = Array.isArray(result) ? withoutMetadata(result) : (result as SqlRow | null)?.rows
+  if (!Array.isArray(rows)) throw unknownResult(kindOf(result))
+  if (rows.length === 0) return rows
+  if (!isRecord(rows[0])) throw unknownResult(`rows of which the first is ${kindOf(rows[0])}`)
+  return inSnakeCase(rows)
+}
+
+/** TypeORM returns `[rows, count]` for UPDATE and DELETE, and Sequelize `[rows, count or metadata]`. */
+function withoutMetadata(result: readonly unknown[]): unknown {
+  const [rows, metadata] = result
+  const isPair = result.length === 2 && Array.isArray(rows)
+  return isPair && (typeof metadata === 'number' || isRecord(metadata)) ? rows : result
 }
 
 /** Restores the column names of a client that converts them to camelCase, PascalCase or kebab-case. */
@@ -37,24 +103,28 @@ function inSnakeCase(rows: readonly SqlRow[]): readonly SqlRow[] {
   return rows.map((row) => Object.fromEntries(names.map((name, at) => [restored[at], row[name]])))
 }
 
-interface Template {
-  readonly strings: TemplateStringsArray
-  /** The index of the value for each gap. */
-  readonly indexes: readonly number[]
+function isRecord(value: unknown): boolean {
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
-const templates = new Map<string, Template>()
+/** Unlike `instanceof`, this accepts the bytes of another realm, as under Jest. */
+function isBytes(value: unknown): value is Uint8Array {
+  return Object.prototype.toString.call(value) === '[object Uint8Array]'
+}
 
-/** Converts SQL to a template strings array. Cached, because SQL libraries use the array as a cache key. */
-function templateOf(text: string): Template {
-  let template = templates.get(text)
-  if (template === undefined) {
-    const parts = text.split(/\$\d+/)
-    template = {
-      strings: Object.freeze(Object.assign(parts, { raw: Object.freeze([...parts]) })),
-      indexes: [...text.matchAll(/\$(\d+)/g)].map(([, number]) => Number(number) - 1),
-    }
-    templates.set(text, template)
-  }
-  return template
+/** Describes a value without its content, which may be a payload. */
+function kindOf(value: unknown): string {
+  if (value === null || value === undefined) return String(value)
+  if (Array.isArray(value)) return "an array, as with rowMode: 'array'"
+  return typeof value === 'object' ? 'an object without an array of rows' : `a ${typeof value}`
+}
+
+function unknownResult(found: string): NodosumError {
+  return invalid(
+    `the SQL client returned ${found}: it must return an array with one object for each row, or { rows }`,
+  )
+}
+
+function invalid(message: string): NodosumError {
+  return new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
 }
