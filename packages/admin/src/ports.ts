@@ -157,6 +157,19 @@ export interface JobInspector extends Pick<ClusterJobs, 'list'> {
     readonly reports: readonly NodeJobReport[]
     readonly missing: readonly MissingNode[]
   }>
+  /** Finds the open stores of the live nodes. If absent, every member is taken to have a store. */
+  stores?(): Promise<
+    readonly {
+      /** Null if the store has only one node, or if its node cannot identify it. */
+      readonly sharedId: string | null
+      /** The nodes to ask, in this order. */
+      readonly nodes: readonly string[]
+      /** Why none of them can be asked. */
+      readonly problem: string | null
+    }[]
+  >
+  /** Names the members whose store no live node can read. */
+  unreachable?(): readonly MissingNode[]
   /** Resolves with null unless this node's store has the job. */
   read(messageId: string): Promise<JobData | null>
 }

@@ -153,6 +153,7 @@ export interface Directory {
     readonly nodeId: string
     readonly bootId: string
     readonly state: string
+    readonly applications?: readonly string[]
   }[]
   /** Whether this node has yet to learn who the members are. */
   readonly isJoining?: boolean

@@ -34,6 +34,10 @@ export function notFound(code: NodosumError['code'], detail: string): Problem {
   return new Problem(404, 'Not found', { code, detail })
 }
 
+export function unavailable(code: NodosumError['code'], detail: string): Problem {
+  return new Problem(503, 'Service unavailable', { code, detail })
+}
+
 const statusOfClass: Readonly<Record<ErrorClass, number>> = {
   temporary: 503,
   ambiguous: 504,
@@ -49,6 +53,7 @@ const statusOfCode: Readonly<Partial<Record<NodosumError['code'], number>>> = {
   ERR_NODOSUM_REMOTE_ERROR: 502,
   ERR_NODOSUM_REQUEST_TIMEOUT: 504,
   ERR_NODOSUM_SHUT_DOWN: 503,
+  ERR_NODOSUM_STORE_FAILED: 503,
 }
 
 /** Converts an error to a response. Unexpected errors reveal no details to the caller. */

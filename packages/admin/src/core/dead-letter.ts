@@ -57,7 +57,7 @@ export interface LetterPage {
   readonly letters: readonly (DeadLetter & { readonly node: string })[]
   /** The `after` cursor for the next page; null on the last page. */
   readonly next: string | null
-  /** Nodes missing from the result, each with the reason. */
+  /** The nodes of the stores that are missing from the result, each with the reason. */
   readonly silent: Readonly<Record<string, string>>
 }
 

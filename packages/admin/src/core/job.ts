@@ -30,7 +30,7 @@ export interface JobPage {
   readonly jobs: readonly Job[]
   /** The `after` cursor for the next page; null on the last page. */
   readonly next: string | null
-  /** Only in a partial list. */
+  /** If absent or empty, every store was read. */
   readonly missing?: readonly MissingNode[] | undefined
 }
 

@@ -27,4 +27,6 @@ export interface ScheduleReport {
   })[]
   /** The schedules that this node cannot read, because it has neither voters nor a database. */
   readonly unknown: readonly string[]
+  /** The schedules whose `current` is null because the lookup failed or was over its limit. */
+  readonly unchecked?: readonly string[] | undefined
 }

@@ -10,21 +10,39 @@ import { isPresent } from '../core/node-report.ts'
 import { type DeadLettersRequest, isObject } from '../core/peer-protocol.ts'
 import { redactLetter } from '../core/redaction.ts'
 import type { AdminNode } from '../ports.ts'
-import { responseOrReason } from './response-or-reason.ts'
+import { noAdminReason, responseOrReason } from './response-or-reason.ts'
 
 /** The timeout is long because a node may have to scan its whole store. */
 const requestTimeoutMs = 10_000
 
-/** The start of a page: a node, a position in its store, and whether a shared store has been listed already. */
+/** Each node of a silent database takes a whole timeout to fail. */
+const failuresPerStoreMax = 3
+
+/** The start of a page: a store, a position in it, and whether a shared store has been listed already. */
 interface Cursor {
-  readonly node: string
+  readonly store: string
   readonly position: number
   readonly skipsShared: boolean
 }
 
+interface Store {
+  /** The id of its only node, or `!` and its shared id, which sorts before all node ids. */
+  readonly key: string
+  readonly isShared: boolean
+  readonly nodes: readonly string[]
+  readonly problem: string | null
+}
+
+interface StoreAnswer {
+  readonly store: string
+  readonly node: string
+  readonly result: unknown
+  readonly skipsShared: boolean
+}
+
 /**
- * Queries the dead letters of all nodes, one node at a time in name order. Nodes that share a PostgreSQL
- * store have the same dead letters, so only the first of them is queried.
+ * Queries the dead letters of all stores, one at a time. A node that shares a store but cannot identify it, as
+ * in earlier releases, is skipped once any shared store has been read.
  */
 export class ClusterDeadLetters {
   readonly #node: AdminNode
@@ -47,23 +65,27 @@ export class ClusterDeadLetters {
     limit: number,
     payloads = false,
   ): Promise<LetterPage | null> {
+    const stores = await this.#stores()
     const cursor =
-      after === undefined ? { node: '', position: 0, skipsShared: false } : parseCursor(after)
+      after === undefined
+        ? { store: '', position: 0, skipsShared: false }
+        : parseCursor(after, stores)
     if (cursor === null) return null
     const letters: LetterPage['letters'][number][] = []
     let next: string | null = null
-    const operationFor = (node: string): DeadLetterOperation => {
-      const from = node === cursor.node ? cursor.position : 0
+    const operationFor = (store: string): DeadLetterOperation => {
+      const from = store === cursor.store ? cursor.position : 0
       return { what: 'list', query, after: from, limit: limit - letters.length, payloads }
     }
-    const silent = await this.#queryNodes(operationFor, cursor, (node, result, skipsShared) => {
+    const silent = await this.#query(stores, operationFor, cursor, (answer) => {
+      const { store, node, result, skipsShared } = answer
       if (Array.isArray(result)) {
         // Redact here too, because nodes of earlier releases do not.
         const shown: readonly DeadLetter[] = payloads ? result : result.map(redactLetter)
         letters.push(...shown.map((letter) => ({ node, ...letter })))
       }
       if (letters.length < limit) return true
-      next = `${letters.at(-1)?.position}${skipsShared ? 's' : ''}@${node}`
+      next = `${letters.at(-1)?.position}${skipsShared ? 's' : ''}@${store}`
       return false
     })
     return { letters, next, silent }
@@ -74,7 +96,8 @@ export class ClusterDeadLetters {
     messageId: string,
   ): Promise<Pick<LetterPage, 'silent'> & { letter: OpenedLetter | null }> {
     const found: OpenedLetter[] = []
-    const silent = await this.#queryNodes({ what: 'read', messageId }, null, (node, result) => {
+    const read = (): DeadLetterOperation => ({ what: 'read', messageId })
+    const silent = await this.#query(await this.#stores(), read, null, ({ node, result }) => {
       if (isObject(result)) found.push({ ...(result as unknown as OpenedLetter), node })
       return found.length === 0
     })
@@ -86,7 +109,9 @@ export class ClusterDeadLetters {
   ): Promise<LetterCount> {
     if (operation.what !== 'count') this.#node.authorizeJobs?.(`${operation.what} dead letters`)
     const nodes = new Map<string, number>()
-    const silent = await this.#queryNodes(operation, null, (node, result) => {
+    const stores = await this.#stores()
+    const change = (): DeadLetterOperation => operation
+    const silent = await this.#query(stores, change, null, ({ node, result }) => {
       if (typeof result === 'number' && result > 0) nodes.set(node, result)
       return true
     })
@@ -94,36 +119,68 @@ export class ClusterDeadLetters {
     return { count, nodes: Object.fromEntries(nodes), silent }
   }
 
-  /** Queries nodes until `onResult` returns false. Resolves with the error text of each failed query. */
-  async #queryNodes(
-    operation: DeadLetterOperation | ((node: string) => DeadLetterOperation),
+  async #stores(): Promise<Store[]> {
+    const members = this.#node.members().filter(isPresent)
+    const found = await this.#node.jobInspector?.stores?.()
+    // This node is always asked, because the request opens a store that is not open yet.
+    const others = (found === undefined ? members : members.slice(0, 1))
+      .filter(({ nodeId }) => !found?.some(({ nodes }) => nodes.includes(nodeId)))
+      .map(({ nodeId }) => ({ sharedId: null, nodes: [nodeId], problem: null }))
+    return [...(found ?? []), ...others]
+      .map(({ sharedId, nodes, problem }) => {
+        const isShared = sharedId !== null
+        return { key: isShared ? `!${sharedId}` : String(nodes[0]), isShared, nodes, problem }
+      })
+      .sort((one, other) => (one.key < other.key ? -1 : 1))
+  }
+
+  /** Queries stores until `onAnswer` returns false. Resolves with the nodes of those that could not be read. */
+  async #query(
+    stores: readonly Store[],
+    operationFor: (store: string) => DeadLetterOperation,
     from: Cursor | null,
-    onResult: (node: string, result: unknown, skipsShared: boolean) => boolean,
+    onAnswer: (answer: StoreAnswer) => boolean,
   ): Promise<Readonly<Record<string, string>>> {
-    const members = this.#node.members()
-    const self = members[0]?.nodeId
-    const present = members.filter(isPresent)
-    const names = present.map(({ nodeId }) => nodeId).filter((name) => name >= (from?.node ?? ''))
-    const silent = new Map<string, string>()
+    const unreachable = this.#node.jobInspector?.unreachable?.() ?? []
+    const silent = unreachable.map(({ node, reason }) => [node, reason] as const)
     let skipsShared = from?.skipsShared ?? false
-    for (const name of names.sort()) {
-      const letters = typeof operation === 'function' ? operation(name) : operation
-      const request = { letters, skipsShared }
-      const answer = await responseOrReason(() =>
-        name === self
-          ? this.#handleLocally(request)
-          : this.#node.ask(name, request, { timeoutMs: requestTimeoutMs }),
-      )
-      if (typeof answer === 'string') silent.set(name, answer)
-      else if (!onResult(name, answer.result, skipsShared)) break
-      else skipsShared ||= answer.isShared === true
+    for (const store of stores.filter(({ key }) => key >= (from?.store ?? ''))) {
+      const letters = operationFor(store.key)
+      const asked = await this.#ask(store, { letters, skipsShared: skipsShared && !store.isShared })
+      if (Array.isArray(asked)) silent.push(...asked)
+      else if (!onAnswer({ ...asked, store: store.key, skipsShared })) break
+      else skipsShared ||= asked.isShared
     }
     return Object.fromEntries(silent)
   }
+
+  /** Asks one node of the store after another. If none answers, resolves with the reason of each. */
+  async #ask(
+    { nodes, problem }: Store,
+    request: DeadLettersRequest,
+  ): Promise<{ node: string; result: unknown; isShared: boolean } | (readonly [string, string])[]> {
+    if (problem !== null) return nodes.map((node) => [node, problem] as const)
+    const self = this.#node.members()[0]?.nodeId
+    const reasons: [string, string][] = []
+    for (const node of nodes) {
+      const answer = await responseOrReason(() =>
+        node === self
+          ? this.#handleLocally(request)
+          : this.#node.ask(node, request, { timeoutMs: requestTimeoutMs }),
+      )
+      if (typeof answer !== 'string')
+        return { node, result: answer.result, isShared: answer.isShared === true }
+      reasons.push([node, answer])
+      if (reasons.filter(([, why]) => why !== noAdminReason).length === failuresPerStoreMax) break
+    }
+    return reasons
+  }
 }
 
-function parseCursor(after: string): Cursor | null {
-  const [, position, shared, node = ''] = /^(\d+)(s?)@(.+)$/.exec(after) ?? []
+function parseCursor(after: string, stores: readonly Store[]): Cursor | null {
+  const [, position, shared, name = ''] = /^(\d+)(s?)@(.+)$/.exec(after) ?? []
   if (position === undefined) return null
-  return { node, position: Number(position), skipsShared: shared === 's' }
+  // The cursors of earlier releases name a node even for a shared store.
+  const store = stores.find(({ nodes }) => nodes.includes(name))?.key ?? name
+  return { store, position: Number(position), skipsShared: shared === 's' }
 }

@@ -4,6 +4,8 @@ import type { DeadLettersRequest } from '../core/peer-protocol.ts'
 import { redactLetter } from '../core/redaction.ts'
 import type { AdminNode, DeadLetterBox } from '../ports.ts'
 
+export const payloadsDisabledReason = 'payload access is disabled; set admin.tokens.payloads'
+
 interface DeadLettersResponse {
   readonly result: unknown
   /** Whether other nodes use the same store. */
@@ -32,7 +34,7 @@ export class DeadLetterService {
       if (operation.what === 'read' && !this.showsPayloads) {
         const found = await box.list({ messageId: operation.messageId, after: 0, limit: 1 })
         if (found.length === 0) return { result: null, isShared }
-        return { problem: 'payload access is disabled; set admin.tokens.payloads' }
+        return { problem: payloadsDisabledReason }
       }
       const result = isShared && skipsShared ? null : await this.#run(box, operation)
       return { result, isShared }

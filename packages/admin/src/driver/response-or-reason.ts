@@ -1,6 +1,7 @@
 import { isNodosumError } from '@nodosum/kernel'
 import { isObject } from '../core/peer-protocol.ts'
 
+export const noAdminReason = 'admin is not enabled'
 export const deniedReason = 'denied by an access rule for nodosum.admin'
 
 /** Resolves with a node's response, or with a human-readable reason why there is none. */
@@ -11,7 +12,7 @@ export async function responseOrReason(
   try {
     answer = await ask()
   } catch (error) {
-    if (isNodosumError(error, 'ERR_NODOSUM_NO_HANDLER')) return 'admin is not enabled'
+    if (isNodosumError(error, 'ERR_NODOSUM_NO_HANDLER')) return noAdminReason
     if (isNodosumError(error, 'ERR_NODOSUM_ACL_DENIED')) return deniedReason
     return 'not responding'
   }

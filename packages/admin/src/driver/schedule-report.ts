@@ -23,7 +23,7 @@ export async function readSchedules(
   if (node.schedules === undefined) return { atMs, schedules: [], unknown: declaredNames(node) }
   const all = await node.schedules.list()
   const findJob = async (id: string) => {
-    const stored = await node.jobs?.get(id).catch(() => null)
+    const stored = await node.jobs?.get(id)
     const [job] = await redactJobs(service, stored ? [stored] : [], scopes)
     if (job === undefined) return null
     const { state, attempts, acceptedMs, runAtMs, failures } = job
@@ -31,17 +31,22 @@ export async function readSchedules(
   }
   // A job id starts with its planned time, so the ticks that are most overdue come first.
   const ids = all.flatMap(({ unfinished }) => unfinished[0] ?? []).sort()
-  const jobs = await Promise.all(
-    ids.slice(0, lookupsMax).map((id) => within(scheduler, lookupTimeoutMs, findJob(id))),
+  const jobs = new Map<string, Awaited<ReturnType<typeof findJob>>>()
+  const lookUp = async (id: string) => jobs.set(id, await findJob(id))
+  await Promise.allSettled(
+    ids.slice(0, lookupsMax).map((id) => within(scheduler, lookupTimeoutMs, lookUp(id))),
   )
   const schedules = all.map((schedule) => ({
     ...(scopes.includes('payloads') ? schedule : redactSchedule(schedule)),
-    current: jobs[ids.indexOf(schedule.unfinished[0] ?? '')] ?? null,
+    current: jobs.get(schedule.unfinished[0] ?? '') ?? null,
   }))
-  return { atMs, schedules, unknown: [] }
+  const unchecked = all
+    .filter(({ unfinished: [id] }) => id !== undefined && !jobs.has(id))
+    .map(({ name }) => name)
+  return { atMs, schedules, unknown: [], unchecked }
 }
 
-function declaredNames(node: AdminNode): string[] {
+export function declaredNames(node: AdminNode): string[] {
   const present = node.members().filter(isPresent)
   return [...new Set(present.flatMap(({ applications }) => applications))]
     .filter((application) => application.startsWith(applicationPrefix))

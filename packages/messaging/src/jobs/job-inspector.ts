@@ -2,15 +2,24 @@ import { isNodosumError, type JobReport, type NodeId } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
 import type { DurableMessages } from '../durable/durable-messages.ts'
 import { parseStoredCall } from '../durable/stored-json.ts'
-import { isUnsupported, membersOf, sharedStoreApplication } from './job-channel.ts'
+import { isUnsupported } from './job-channel.ts'
 import type { JobQuery } from './job-queries.ts'
-import { ClusterJobs, type ClusterJobsDependencies, type Jobs, storeApplications } from './jobs.ts'
+import { ClusterJobs, type ClusterJobsDependencies, type Jobs } from './jobs.ts'
+import { StoreFinder } from './store-finder.ts'
 
 /** For the queries that a node answers from memory. A page must load within a second. */
 const quickTimeoutMs = 800
 
 /** The nodes that are missing from a result, each with the reason. */
 type Missing = { readonly node: string; readonly reason: string }[]
+
+/** A store, with the nodes to ask for it in order. Without `sharedId`, its node may still share it. */
+interface Store {
+  readonly sharedId: string | null
+  readonly nodes: readonly string[]
+  /** Why none of the nodes can be asked. */
+  readonly problem: string | null
+}
 
 interface JobInspectorDependencies extends ClusterJobsDependencies {
   readonly durable: DurableMessages
@@ -20,19 +29,36 @@ interface JobInspectorDependencies extends ClusterJobsDependencies {
 /** Reads jobs for the admin API. Unlike `node.jobs`, it returns partial results when nodes do not respond. */
 export class JobInspector {
   readonly #dependencies: JobInspectorDependencies
+  readonly #stores: StoreFinder
 
   constructor(dependencies: JobInspectorDependencies) {
     this.#dependencies = dependencies
+    this.#stores = new StoreFinder(dependencies)
+  }
+
+  /** Finds the stores of the live nodes. */
+  async stores(): Promise<Store[]> {
+    return (await this.#stores.all()).map(({ id, nodes, error }) => {
+      // Earlier releases and custom stores have dead letters, although they answer no job queries.
+      const isReadable =
+        error === null ||
+        isUnsupported(error) ||
+        isNodosumError(error, 'ERR_NODOSUM_CONFIG_INVALID')
+      const problem = isReadable ? null : reasonOf(nodes[0], error)
+      return { sharedId: id.startsWith('@') ? null : id, nodes, problem }
+    })
+  }
+
+  /** Names the members whose store no live node can read. */
+  unreachable(): Missing {
+    return this.#stores.unreachable()
   }
 
   /** Collects the report of each node with a store. @param application includes its completed jobs */
   async reports(
     application: string | undefined,
   ): Promise<{ reports: (JobReport & { readonly node: string })[]; missing: Missing }> {
-    const { directory, sharedId, channel } = this.#dependencies
-    const own = sharedId()
-    const announced = [...storeApplications, ...(own === null ? [] : [sharedStoreApplication(own)])]
-    const nodes = new Set([directory.self, ...announced.flatMap((id) => membersOf(directory, id))])
+    const { channel } = this.#dependencies
     const query: JobQuery = { kind: 'query', verb: 'report', application }
     const missing: Missing = []
     const ask = async (node: NodeId) => {
@@ -44,13 +70,13 @@ export class JobInspector {
         return []
       }
     }
-    return { reports: (await Promise.all([...nodes].map(ask))).flat(), missing }
+    return { reports: (await Promise.all(this.#stores.nodes().map(ask))).flat(), missing }
   }
 
   async list(
     page: Parameters<Jobs['list']>[0],
   ): Promise<Awaited<ReturnType<Jobs['list']>> & { missing: Missing }> {
-    const missing: Missing = []
+    const missing = this.unreachable()
     const jobs = new ClusterJobs({
       ...this.#dependencies,
       probeTimeoutMs: quickTimeoutMs,

@@ -1,20 +1,13 @@
-import {
-  isApplicationId,
-  type JobCounts,
-  type JobState,
-  type NodeId,
-  NodosumError,
-} from '@nodosum/kernel'
+import { isApplicationId, type JobCounts, type JobState, type NodeId } from '@nodosum/kernel'
 import { type CallOptions, callChoice, checkCallOptions, described } from '@nodosum/kernel/options'
 import { mergeCounts } from '@nodosum/store/outbox'
-import type { Directory } from '../ports.ts'
 import { invalid } from '../service/failure.ts'
-import { isUnsupported, type JobChannel, membersOf, sharedStoreApplication } from './job-channel.ts'
 import type { Job, JobQuery, StoredJobPage } from './job-queries.ts'
+import { type FoundStore, StoreFinder, type StoreFinderDependencies } from './store-finder.ts'
 
 /**
- * Looks up and changes the jobs in the stores of all live nodes. A call rejects if a node that may have the job
- * does not respond, and with `ACL_DENIED` if this node may neither send the job nor use the admin API.
+ * Looks up and changes the jobs in the stores of all live nodes. A call rejects if a store that may have the job
+ * cannot be read, and with `ACL_DENIED` if this node may neither send the job nor use the admin API.
  * Changes must also be allowed by the rules for `nodosum.jobs`.
  */
 export interface Jobs {
@@ -39,15 +32,6 @@ export interface Jobs {
   /** Ends a job's delay or backoff. Resolves like `cancel`. */
   runNow(messageId: string): Promise<boolean>
 }
-
-/** The applications that nodes with a store announce, for handoffs. */
-export const storeApplications: readonly string[] = [
-  'nodosum.store',
-  'nodosum.store.encrypted',
-  'nodosum.store.memory',
-]
-
-const probeTimeoutMs = 5_000
 
 const cursor = /^(\d+):(.+)$/
 const countOptions: CallOptions = new Map([
@@ -79,24 +63,22 @@ const listOptions: CallOptions = new Map([
   ],
 ])
 
-export interface ClusterJobsDependencies {
+export interface ClusterJobsDependencies extends StoreFinderDependencies {
   readonly timeoutMs: number
-  readonly directory: Directory
-  channel(): JobChannel
   /** @throws `ACL_DENIED` unless this node may change jobs */
   authorize(what: string): void
-  /** The id of this node's store, if it is shared. */
-  sharedId(): string | null
   readonly probeTimeoutMs?: number
-  /** If set, a list skips the nodes that fail, and reports each here. */
+  /** If set, a list skips the stores that cannot be read, and reports a node of each here. */
   readonly skip?: (node: NodeId, error: unknown) => void
 }
 
 export class ClusterJobs implements Jobs {
   readonly #dependencies: ClusterJobsDependencies
+  readonly #stores: StoreFinder
 
   constructor(dependencies: ClusterJobsDependencies) {
     this.#dependencies = dependencies
+    this.#stores = new StoreFinder(dependencies)
   }
 
   async get(messageId: string): Promise<Job | null> {
@@ -131,9 +113,9 @@ export class ClusterJobs implements Jobs {
 
   async count(filter: Parameters<Jobs['count']>[0] = {}): Promise<readonly JobCounts[]> {
     checkCallOptions('jobs.count(filter)', filter, countOptions)
-    const stores = await this.#stores()
+    const stores = await this.#stores.all()
     const all = await Promise.all(
-      stores.map(([, node]) => this.#ask(node, { kind: 'query', verb: 'count' })),
+      stores.map(async (store) => (await this.#ask(store, { kind: 'query', verb: 'count' })) ?? []),
     )
     const counts = mergeCounts((all as JobCounts[][]).flat())
     return counts.filter(({ application }) => application === (filter.application ?? application))
@@ -144,10 +126,10 @@ export class ClusterJobs implements Jobs {
     const { application, state, limit = 100 } = page
     const [, position, first = ''] = cursor.exec(page.after ?? '') ?? []
     const jobs: Job[] = []
-    for (const [store, node] of await this.#stores()) {
-      if (store < first) continue
-      for (let after: number | null = store === first ? Number(position) : 0; after !== null; ) {
-        if (jobs.length === limit) return { jobs, next: `${after}:${store}` }
+    for (const store of await this.#stores.all(this.#dependencies.probeTimeoutMs)) {
+      if (store.id < first) continue
+      for (let after: number | null = store.id === first ? Number(position) : 0; after !== null; ) {
+        if (jobs.length === limit) return { jobs, next: `${after}:${store.id}` }
         const query: JobQuery = {
           kind: 'query',
           verb: 'list',
@@ -156,8 +138,8 @@ export class ClusterJobs implements Jobs {
           after,
           limit: limit - jobs.length,
         }
-        const part = (await this.#ask(node, query).catch((error: unknown) =>
-          this.#skip(node, error),
+        const part = (await this.#ask(store, query).catch((error: unknown) =>
+          this.#skip(store.nodes[0], error),
         )) as StoredJobPage | null
         if (part === null) break
         jobs.push(...part.jobs)
@@ -181,9 +163,9 @@ export class ClusterJobs implements Jobs {
 
   async #askStores(query: JobQuery): Promise<unknown[]> {
     const results = await Promise.allSettled(
-      this.#holders().map(async (holder) => {
-        const found = await holder
-        return found && (await this.#ask(found[1], query))
+      this.#stores.each().map(async (finding) => {
+        const store = await finding
+        return store && (await this.#ask(store, query))
       }),
     )
     const answers = results.flatMap((one) =>
@@ -194,36 +176,6 @@ export class ClusterJobs implements Jobs {
     return answers
   }
 
-  async #stores(): Promise<[store: string, node: NodeId][]> {
-    const found = (await Promise.all(this.#holders())).filter((one) => one !== null)
-    return found.sort(([one], [other]) => (one < other ? -1 : 1))
-  }
-
-  /** Finds one node for each store. The other nodes yield null. */
-  #holders(): Promise<[store: string, node: NodeId] | null>[] {
-    const { directory, sharedId, probeTimeoutMs: timeoutMs = probeTimeoutMs } = this.#dependencies
-    const own = sharedId()
-    const peers = own === null ? [] : membersOf(directory, sharedStoreApplication(own))
-    const others = storeApplications
-      .flatMap((id) => membersOf(directory, id))
-      .filter((node) => !peers.includes(node))
-    const seen = new Set<string | null>([null])
-    return [...new Set([directory.self, ...others])].map(async (node) => {
-      try {
-        const store = (await this.#ask(node, { kind: 'query', verb: 'store' }, timeoutMs)) as string
-        if (seen.has(store)) return null
-        seen.add(store)
-        return [store, node] as [string, NodeId]
-      } catch (error) {
-        if (!isUnsupported(error)) return this.#skip(node, error)
-        // A node of an earlier release is taken to share this node's database.
-        if (own !== null) return null
-        const message = `${node} has a store, but runs a release without node.jobs; upgrade it`
-        return this.#skip(node, new NodosumError('ERR_NODOSUM_VERSION_INCOMPATIBLE', message))
-      }
-    })
-  }
-
   #skip(node: NodeId, error: unknown): null {
     const { skip } = this.#dependencies
     if (skip === undefined) throw error
@@ -231,8 +183,8 @@ export class ClusterJobs implements Jobs {
     return null
   }
 
-  #ask(node: NodeId, query: JobQuery, timeoutMs = this.#dependencies.timeoutMs): Promise<unknown> {
-    return this.#dependencies.channel().request(node, query, { timeoutMs })
+  #ask(store: FoundStore, query: JobQuery): Promise<unknown> {
+    return this.#stores.ask(store, query, this.#dependencies.timeoutMs)
   }
 }
 

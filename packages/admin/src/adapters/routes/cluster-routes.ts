@@ -62,14 +62,19 @@ function queryRoutes({ watch }: AdminService): readonly ApiRoute[] {
       }),
       answer: {
         description: 'Pass `next` as `before` to get the next page; it is null on the last page',
-        schema: z.object({ events: z.array(clusterEvent), next: z.string().nullable() }),
+        schema: z.object({
+          events: z.array(clusterEvent),
+          next: z.string().nullable(),
+          silent: z.array(z.string()).describe('The nodes whose latest events may be missing'),
+        }),
       },
       run: async ({ query: { before, limit } }) => {
+        const { silent } = await watch.report()
         const all = await watch.events()
         const first = before === undefined ? 0 : all.findIndex(({ id }) => id === before) + 1
         const events = all.slice(first, first + limit)
         const next = first + limit < all.length ? (events.at(-1)?.id ?? null) : null
-        return Response.json({ events, next })
+        return Response.json({ events, next, silent })
       },
     }),
     apiRoute({

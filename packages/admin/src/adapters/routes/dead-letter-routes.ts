@@ -1,9 +1,10 @@
 import { z } from 'zod'
 import type { LetterCount, LetterPage } from '../../core/dead-letter.ts'
 import type { AdminService } from '../../driver/admin-service.ts'
+import { payloadsDisabledReason } from '../../driver/dead-letter-service.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
 import { jsonDescription as json, toJson } from '../json-values.ts'
-import { invalidRequest, notFound } from '../problem.ts'
+import { invalidRequest, notFound, unavailable } from '../problem.ts'
 
 const path = '/api/v1/dead-letters'
 const pageMax = 100
@@ -11,7 +12,9 @@ const pageMax = 100
 const at = z.number().describe('Unix time in milliseconds')
 const silent = z
   .record(z.string(), z.string())
-  .describe('Nodes missing from the result, each with the reason')
+  .describe(
+    'The nodes of the stores that could not be read, each with the reason. Unless it is empty, the result is incomplete.',
+  )
 
 const letter = z.object({
   node: z.string().describe('The node that sent the message and stores it'),
@@ -75,7 +78,7 @@ export function deadLetterRoutes(service: AdminService): readonly ApiRoute[] {
       }),
       answer: {
         description:
-          'Grouped by node, oldest first. Header values, routing keys and error texts need the payloads scope.',
+          'Grouped by store, oldest first. Header values, routing keys and error texts need the payloads scope.',
         schema: page,
       },
       run: async ({ query: { after, limit, ...query }, scopes }) => {
@@ -95,7 +98,8 @@ export function deadLetterRoutes(service: AdminService): readonly ApiRoute[] {
       scope: 'payloads',
       summary: 'Get a dead letter with its payload.',
       answer: {
-        description: 'The dead letter, with all of its failures',
+        description:
+          'The dead letter, with all of its failures. The status is 503 if a store that may have it cannot be read.',
         schema: letter.extend({ payload: z.unknown().describe(json) }),
       },
       run: async ({ path: { message = '' } }) => {
@@ -104,8 +108,12 @@ export function deadLetterRoutes(service: AdminService): readonly ApiRoute[] {
         const others = Object.entries(silent).map(
           ([node, why]) => `Not searched on ${node}: ${why}.`,
         )
-        const detail = [`Dead letter ${message} was not found on any node.`, ...others].join(' ')
-        throw notFound('ERR_NODOSUM_NO_TARGET', detail)
+        const detail = [`Dead letter ${message} was not found.`, ...others].join(' ')
+        const isUnknown =
+          others.length > 0 && !Object.values(silent).includes(payloadsDisabledReason)
+        throw isUnknown
+          ? unavailable('ERR_NODOSUM_STORE_FAILED', detail)
+          : notFound('ERR_NODOSUM_NO_TARGET', detail)
       },
     }),
     apiRoute({

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { Job } from '../../core/job.ts'
+import type { Job, JobPage } from '../../core/job.ts'
 import { mergeJobReports } from '../../core/job-overview.ts'
 import type { AdminService } from '../../driver/admin-service.ts'
 import { readJobData } from '../../driver/job-data.ts'
@@ -8,7 +8,7 @@ import type { ClusterJobs, JobInspector } from '../../ports.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
 import { jsonDescription, toJson } from '../json-values.ts'
 import { notFound, Problem } from '../problem.ts'
-import { counts, job, overview, page, state } from './job-schemas.ts'
+import { counts, job, missing, overview, page, state } from './job-schemas.ts'
 
 const path = '/api/v1/jobs'
 const pageDefault = 100
@@ -50,9 +50,13 @@ export function jobRoutes(service: AdminService): readonly ApiRoute[] {
       query: z.object({ application }),
       answer: {
         description: 'One entry per application',
-        schema: z.object({ applications: z.array(counts) }),
+        schema: z.object({ applications: z.array(counts), missing: missing.optional() }),
       },
-      run: async ({ query }) => Response.json({ applications: await jobsOf(service).count(query) }),
+      run: async ({ query }) =>
+        Response.json({
+          applications: await jobsOf(service).count(query),
+          ...failedStores(service),
+        }),
     }),
     apiRoute({
       method: 'get',
@@ -67,12 +71,13 @@ export function jobRoutes(service: AdminService): readonly ApiRoute[] {
         partial: z
           .enum(['true', 'false'])
           .optional()
-          .describe('Skip the nodes that do not respond, and name them in `missing`'),
+          .describe('Skip the stores that cannot be read, and name their nodes in `missing`'),
       }),
       answer: { description: 'The jobs, each with its last failure', schema: page },
       run: async ({ query: { partial, ...query }, scopes }) => {
         const found = await (partial === 'true' ? inspectorOf : jobsOf)(service).list(query)
-        return Response.json({ ...found, jobs: await redactJobs(service, found.jobs, scopes) })
+        const jobs = await redactJobs(service, found.jobs, scopes)
+        return Response.json({ ...failedStores(service), ...found, jobs })
       },
     }),
     apiRoute({
@@ -156,11 +161,20 @@ function inspectorOf({ node: { jobInspector } }: AdminService): JobInspector {
   throw notFound('ERR_NODOSUM_NO_HANDLER', "This node's messaging layer has no job API.")
 }
 
+/** `node.jobs` covers only the live nodes, so a response names the stores that it leaves out. */
+function failedStores({ node }: AdminService): Pick<JobPage, 'missing'> {
+  const nodes = node.jobInspector?.unreachable?.() ?? []
+  return nodes.length === 0 ? {} : { missing: nodes }
+}
+
 async function requireJob(service: AdminService, messageId: string): Promise<Job> {
   const found = await jobsOf(service).get(messageId)
   if (found !== null) return found
   const detail = `Job ${messageId} was not found. Completed and cancelled jobs are not stored.`
-  throw notFound('ERR_NODOSUM_NO_TARGET', detail)
+  const others = (failedStores(service).missing ?? []).map(
+    ({ node, reason }) => ` Not searched on ${node}: ${reason}.`,
+  )
+  throw notFound('ERR_NODOSUM_NO_TARGET', detail + others.join(''))
 }
 
 /** Applies a change. If the store rejects it, looks the job up to report why. */

@@ -1,7 +1,7 @@
 /** The responses of the job routes. */
 import type { JobCounts, JobState } from '@nodosum/kernel'
 import { z } from 'zod'
-import type { Job, JobPage } from '../../core/job.ts'
+import type { Job, JobPage, MissingNode } from '../../core/job.ts'
 import type { JobOverview } from '../../core/job-overview.ts'
 
 const at = z.number().describe('Unix time in milliseconds')
@@ -12,7 +12,7 @@ export const state: z.ZodType<JobState> = z.enum([
   'retrying',
   'dead',
 ])
-const missing = z
+export const missing: z.ZodType<readonly MissingNode[]> = z
   .array(z.object({ node: z.string(), reason: z.string() }))
   .describe('Nodes missing from the result')
 

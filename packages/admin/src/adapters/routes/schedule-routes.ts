@@ -1,10 +1,10 @@
 import { z } from 'zod'
 import type { ScheduleReport } from '../../core/schedule.ts'
 import type { AdminService } from '../../driver/admin-service.ts'
-import { readSchedules } from '../../driver/schedule-report.ts'
+import { declaredNames, readSchedules } from '../../driver/schedule-report.ts'
 import type { ClusterSchedules } from '../../ports.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
-import { notFound } from '../problem.ts'
+import { notFound, unavailable } from '../problem.ts'
 
 const path = '/api/v1/schedules'
 const at = z.number().describe('Unix time in milliseconds')
@@ -67,6 +67,10 @@ export function scheduleRoutes(service: AdminService): readonly ApiRoute[] {
           atMs: at,
           schedules: z.array(schedule),
           unknown: z.array(z.string()).describe('The schedules that this node cannot read'),
+          unchecked: z
+            .array(z.string())
+            .optional()
+            .describe('The schedules whose current job could not be looked up'),
         }),
       },
       run: async ({ scopes }) => Response.json(await readSchedules(service, scopes)),
@@ -88,10 +92,12 @@ export function scheduleRoutes(service: AdminService): readonly ApiRoute[] {
   ]
 }
 
-async function requireSchedule(
-  { node: { schedules } }: AdminService,
-  name: string,
-): Promise<ClusterSchedules> {
+async function requireSchedule({ node }: AdminService, name: string): Promise<ClusterSchedules> {
+  const { schedules } = node
+  if (schedules === undefined && declaredNames(node).includes(name)) {
+    const detail = `This node has neither voters nor a database, so it cannot change the schedule ${name}. Use a node that declares it.`
+    throw unavailable('ERR_NODOSUM_NO_HANDLER', detail)
+  }
   if (schedules !== undefined && (await schedules.list()).some((one) => one.name === name))
     return schedules
   throw notFound('ERR_NODOSUM_NO_TARGET', `No live node declares the schedule ${name}.`)
