@@ -20,11 +20,17 @@ interface Difference {
 const shared = ['profile', 'transport', 'access', 'revoked', 'configVersion', 'layers']
 
 export async function compareConfigurations(flags: AdminFlags): Promise<void> {
-  const found = await fetchDetails<NodeConfiguration>(await createClient(flags), 'configuration')
-  const all = Object.entries(found)
+  const { details, skipped } = await fetchDetails<NodeConfiguration>(
+    await createClient(flags),
+    'configuration',
+  )
+  const all = Object.entries(details)
   const labels = new Set(all.map(([, { hash, version }]) => `${hash} ${version}`))
   const differences = differencesOf(all)
-  show(flags, { isSame: labels.size < 2, differences }, () => {
+  show(flags, { isSame: labels.size < 2, differences, skipped }, () => {
+    const total = all.length + Object.keys(skipped).length
+    if (labels.size < 2 && all.length < total)
+      return `Only ${all.length} of ${total} nodes could be compared. They do not differ.`
     if (labels.size < 2) return `All ${all.length} nodes have the same configuration.`
     if (differences.length === 0)
       return 'The nodes differ in a part of "revoked" that they do not expose, such as the query of a URL.'

@@ -2,10 +2,14 @@ import type { NodeRow } from '@nodosum/admin'
 import type { AdminClient } from './admin-client.ts'
 import { type AdminFlags, adminCommand, createClient } from './admin-command.ts'
 import { Failure } from './failure.ts'
-import { printNotice, show, table } from './output.ts'
+import { show, table } from './output.ts'
+import { emptyText, reportSkipped, type Skipped } from './skipped-nodes.ts'
 
 /** The number of nodes queried concurrently. */
 const concurrency = 8
+
+const noAdmin = 'admin is not enabled'
+const failed = 'failed'
 
 /** One section of each node's detailed state, by node id. */
 export type Details<Part> = Readonly<Record<string, Part>>
@@ -39,12 +43,12 @@ export function detailCommand<Part>(
     .option('--node <name>', 'only this node (default: all)')
     .action(async (flags: Flags) => {
       const client = await createClient(flags)
-      const details = await fetchDetails<Part>(client, spec.part, flags.node)
+      const { details, skipped } = await fetchDetails<Part>(client, spec.part, flags.node)
       show(flags, details, () => {
         const rows = Object.entries(details).flatMap(([node, part]) =>
           spec.rows(part).map(({ weight, cells }) => ({ weight, cells: [node, ...cells] })),
         )
-        if (rows.length === 0) return spec.none
+        if (rows.length === 0) return emptyText(spec.none, skipped)
         const sorted = rows.toSorted((a, b) => b.weight - a.weight)
         return table(
           ['NODE', ...spec.head],
@@ -54,20 +58,27 @@ export function detailCommand<Part>(
     })
 }
 
-/** Fetches one section of the detailed state from one node, or from all nodes that respond. */
+/**
+ * Fetches one section of the detailed state from one node, or from all nodes that respond. It reports the others,
+ * and makes the command fail for them. Healthy clusters have nodes without admin and list failed ones, so those
+ * are only named.
+ */
 export async function fetchDetails<Part>(
   client: AdminClient,
   part: string,
   node?: string,
-): Promise<Details<Part>> {
+): Promise<{ readonly details: Details<Part>; readonly skipped: Skipped }> {
   const ask = (name: string): Promise<Part> =>
     client.get<Part>(`/debug/${part}`, { query: { node: name } })
-  if (node !== undefined) return { [node]: await ask(node) }
+  if (node !== undefined) return { details: { [node]: await ask(node) }, skipped: {} }
   const members = await client.get<Readonly<Record<string, NodeRow>>>('/api/v1/members')
   const names = Object.entries(members)
     .filter(([, { state }]) => state !== 'failed' && state !== 'left')
     .map(([name]) => name)
   const found: [name: string, part: Part][] = []
+  const reasons = Object.entries(members)
+    .filter(([, { state }]) => state === 'failed')
+    .map(([name]) => [name, failed])
   for (let first = 0; first < names.length; first += concurrency) {
     const answers = names.slice(first, first + concurrency).map(async (name) => {
       try {
@@ -75,11 +86,16 @@ export async function fetchDetails<Part>(
       } catch (error) {
         // Skip a node that fails, so that the other nodes are still shown.
         if (!(error instanceof Failure)) throw error
-        const prefix = error.message.startsWith(`${name}: `) ? '' : `${name}: `
-        printNotice(`Skipped ${prefix}${error.message}`)
+        const { code, message } = error
+        const reason =
+          code === 'ERR_NODOSUM_NO_HANDLER' ? noAdmin : message.replace(`${name}: `, '')
+        reasons.push([name, reason])
       }
     })
     await Promise.all(answers)
   }
-  return Object.fromEntries(found.toSorted(([a], [b]) => names.indexOf(a) - names.indexOf(b)))
+  found.sort(([a], [b]) => names.indexOf(a) - names.indexOf(b))
+  const skipped = Object.fromEntries(reasons)
+  reportSkipped(skipped, (reason) => reason === noAdmin || reason === failed)
+  return { details: Object.fromEntries(found), skipped }
 }

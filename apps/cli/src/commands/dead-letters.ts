@@ -25,6 +25,7 @@ import {
   toTerminal,
   write,
 } from '../output.ts'
+import { emptyText, reportSkipped, type Skipped } from '../skipped-nodes.ts'
 
 const path = '/api/v1/dead-letters'
 
@@ -52,7 +53,7 @@ export function deadLetters(program: Command): void {
     .description('Inspect, replay and delete messages that could not be delivered.')
   filterCommand(group, {
     usage: 'list',
-    description: 'List the dead letters of all nodes, oldest first per node.',
+    description: 'List the dead letters of all nodes, oldest first per store.',
     example: 'dead-letters list --application shop --older-than 2h',
   })
     .option('-n, --limit <count>', 'maximum number to list', integerIn(1), 20)
@@ -122,18 +123,19 @@ async function list(flags: FilterFlags & { readonly limit: number }): Promise<vo
   const client = await createClient(flags)
   const { limit } = flags
   const letters: Letter[] = []
-  let last: LetterPage | null = null
+  let next: string | null = null
+  let silent: Skipped = {}
   for await (const page of pages(client, flags, limit)) {
     letters.push(...page.letters)
-    last = page
+    next = page.next
+    silent = { ...silent, ...page.silent }
     if (letters.length >= limit) break
   }
-  const [next, silent] = [last?.next ?? null, last?.silent ?? {}]
   show(flags, { letters, next, silent }, () =>
-    letters.length === 0 ? 'No dead letters.' : table(head, letters.map(rowOf)),
+    letters.length === 0 ? emptyText('No dead letters.', silent) : table(head, letters.map(rowOf)),
   )
   if (next !== null) printNotice('There may be more; raise --limit to see them')
-  printSkipped(silent)
+  reportSkipped(silent)
 }
 
 const head = ['FAILED', 'NODE', 'ID', 'TARGET', 'ATTEMPTS', 'ERROR']
@@ -156,8 +158,10 @@ async function showOne(messageId: string, flags: AdminFlags): Promise<void> {
   const page = await client.get<LetterPage>(path, { query: { messageId }, timeoutMs })
   const [letter] = page.letters
   if (letter === undefined) {
-    printSkipped(page.silent)
-    throw new Failure('failed', `Dead letter ${messageId} was not found on any node`)
+    reportSkipped(page.silent)
+    const where =
+      Object.keys(page.silent).length === 0 ? 'on any node' : 'in the stores that could be read'
+    throw new Failure('failed', `Dead letter ${messageId} was not found ${where}`)
   }
   const opened = await fetchWithPayload(client, messageId)
   const whole = typeof opened === 'string' ? letter : opened
@@ -229,14 +233,16 @@ async function change(
   show(flags, counted, ({ count, nodes }) => {
     const where = Object.entries(nodes).map(([node, share]) => `${share} on ${node}`)
     const words = `${count} ${count === 1 ? 'message' : 'messages'} ${dryRun ? 'would be ' : ''}${done}`
-    return where.length > 1 ? `${words}: ${where.join(', ')}` : words
+    const text = where.length > 1 ? `${words}: ${where.join(', ')}` : words
+    return text + incompleteNote(counted.silent)
   })
-  printSkipped(counted.silent)
+  reportSkipped(counted.silent)
 }
 
 async function exportAll(flags: FilterFlags & { readonly output?: string }): Promise<void> {
   const client = await createClient(flags)
   let count = 0
+  let skipped: Skipped = {}
   const lines = async function* (): AsyncGenerator<string> {
     for await (const { letters, silent } of pages(client, flags, Number.POSITIVE_INFINITY)) {
       for (const { messageId } of letters) {
@@ -244,13 +250,15 @@ async function exportAll(flags: FilterFlags & { readonly output?: string }): Pro
         count += 1
         yield `${toTerminal(JSON.stringify(await client.get<OpenedLetter>(one, { timeoutMs })))}\n`
       }
-      printSkipped(silent)
+      skipped = { ...skipped, ...silent }
     }
   }
   const { output } = flags
   if (output === undefined) await pipeline(Readable.from(lines()), process.stdout, { end: false })
   else await pipeline(Readable.from(lines()), createWriteStream(output, { mode: 0o600 }))
-  printNotice(`Exported ${count} dead letters${output === undefined ? '' : ` to ${output}`}`)
+  const where = output === undefined ? '' : ` to ${output}`
+  printNotice(`Exported ${count} dead letters${where}${incompleteNote(skipped)}`)
+  reportSkipped(skipped)
 }
 
 const pageMax = 100
@@ -273,6 +281,6 @@ async function* pages(
   }
 }
 
-function printSkipped(silent: LetterPage['silent']): void {
-  for (const [node, why] of Object.entries(silent)) printNotice(`Skipped ${node}: ${why}`)
+function incompleteNote(skipped: Skipped): string {
+  return Object.keys(skipped).length === 0 ? '' : ', but some stores were skipped'
 }

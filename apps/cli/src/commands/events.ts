@@ -3,7 +3,7 @@ import type { Command } from 'commander'
 import type { AdminClient } from '../admin-client.ts'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
 import { integerIn } from '../format.ts'
-import { paint, write } from '../output.ts'
+import { paint, printNotice, write } from '../output.ts'
 
 interface Flags extends AdminFlags {
   readonly follow?: boolean
@@ -26,8 +26,12 @@ export function events(program: Command): void {
     .action(async (flags: Flags) => {
       const client = await createClient(flags)
       const query = { limit: flags.limit }
-      const first = await client.get<{ events: ClusterEvent[] }>('/api/v1/events', { query })
+      const first = await client.get<{ events: ClusterEvent[]; silent?: string[] }>(
+        '/api/v1/events',
+        { query },
+      )
       for (const event of first.events.toReversed()) print(event, flags)
+      if (first.silent?.length) printNotice(`Events of ${first.silent.join(', ')} may be missing`)
       if (flags.follow === true) await follow(client, flags, first.events[0]?.id ?? 'none')
     })
 }

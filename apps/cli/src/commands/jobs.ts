@@ -1,3 +1,4 @@
+import type { JobPage as AdminJobPage } from '@nodosum/admin'
 import type { JobCounts, JobState } from '@nodosum/kernel'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import type { Job } from 'nodosum'
@@ -14,6 +15,7 @@ import {
   shortError,
 } from '../format.ts'
 import { joinLines, paint, printNotice, show, table } from '../output.ts'
+import { emptyText, reportSkipped, type Skipped } from '../skipped-nodes.ts'
 
 const path = '/api/v1/jobs'
 const pageMax = 1_000
@@ -31,7 +33,9 @@ interface ListFlags extends FilterFlags {
   readonly limit: number
 }
 
-interface JobPage {
+type Missing = Pick<AdminJobPage, 'missing'>
+
+interface JobPage extends Missing {
   readonly jobs: readonly Job[]
   readonly next: string | null
 }
@@ -116,7 +120,7 @@ function isZonedTime(text: string): boolean {
 
 async function count(flags: FilterFlags): Promise<void> {
   const query = { application: flags.application }
-  const counts = await request<{ readonly applications: readonly JobCounts[] }>(
+  const counts = await request<Missing & { readonly applications: readonly JobCounts[] }>(
     flags,
     'get',
     '/api/v1/job-counts',
@@ -128,24 +132,36 @@ async function count(flags: FilterFlags): Promise<void> {
     ...states.map((state) => String(one[state])),
     one.oldestDueMs === null ? '' : ago(one.oldestDueMs),
   ])
-  show(flags, counts, () => (rows.length === 0 ? 'No jobs.' : table(head, rows)))
+  const skipped = skippedOf(counts)
+  show(flags, counts, () =>
+    rows.length === 0 ? emptyText('No jobs.', skipped) : table(head, rows),
+  )
+  reportSkipped(skipped)
+}
+
+function skippedOf({ missing = [] }: Missing): Skipped {
+  return Object.fromEntries(missing.map(({ node, reason }) => [node, reason]))
 }
 
 async function list(flags: ListFlags): Promise<void> {
   const { application, state, limit } = flags
   const found: Job[] = []
+  let missing: Missing['missing']
   let after: string | undefined
   do {
     const query = { application, state, after, limit: Math.min(limit - found.length, pageMax) }
     const page: JobPage = await request(flags, 'get', path, { query })
     found.push(...page.jobs)
+    missing = page.missing ?? missing
     after = page.next ?? undefined
   } while (after !== undefined && found.length < limit)
   const head = ['ID', 'TARGET', 'STATE', 'DUE', 'ATTEMPTS', 'NODE', 'ERROR']
-  show(flags, { jobs: found, next: after ?? null }, () =>
-    found.length === 0 ? 'No jobs.' : table(head, found.map(rowOf)),
+  const skipped = skippedOf({ missing })
+  show(flags, { jobs: found, next: after ?? null, missing }, () =>
+    found.length === 0 ? emptyText('No jobs.', skipped) : table(head, found.map(rowOf)),
   )
   if (after !== undefined) printNotice('There may be more; raise --limit to see them')
+  reportSkipped(skipped)
 }
 
 function rowOf(job: Job): string[] {
@@ -214,9 +230,8 @@ async function request<Response>(
   } catch (error) {
     if (!(error instanceof Failure)) throw error
     const { kind, code, message } = error
-    // An unknown job is a negative result, not a usage error: it may have just completed.
-    throw new Failure(code === 'ERR_NODOSUM_NO_TARGET' ? 'failed' : kind, message, {
-      code,
-    })
+    // Neither is a usage error: an unknown job may have just completed, and a node may await its upgrade.
+    const isResult = code === 'ERR_NODOSUM_NO_TARGET' || code === 'ERR_NODOSUM_VERSION_INCOMPATIBLE'
+    throw new Failure(isResult ? 'failed' : kind, message, { code })
   }
 }

@@ -27,19 +27,17 @@ export function locks(program: Command): void {
 async function list(flags: Flags): Promise<void> {
   const client = await createClient(flags)
   // The report is limited in length, whereas the details have every held lock.
-  const details = await fetchDetails<NodeLocks>(client, 'locks', flags.node)
+  const { details, skipped } = await fetchDetails<NodeLocks>(client, 'locks', flags.node)
   const report = await fetchReport(client)
   const warnings = warningsOf(report)
   const rows = rowsOf(details, report?.locks ?? [], flags.node)
   show(flags, details, () => {
     if (rows.length > 0) return table(['NODE', 'LOCK', 'TOKEN', 'HELD FOR', 'WAITERS'], rows)
-    if (warnings.length === 0) return 'No locks are held.'
+    if (warnings.length + Object.keys(skipped).length === 0) return 'No locks are held.'
     return 'It is unknown whether locks are held. The nodes that respond report none.'
   })
   for (const warning of warnings) printNotice(warning)
-  // A node without `admin` is only a warning, because healthy clusters have such nodes.
-  const isUnread = Object.keys(details).length === 0
-  if (isUnread || report?.backend?.problem) process.exitCode = exitCodes.failed
+  if (report?.backend?.problem || report?.failing.length) process.exitCode = exitCodes.failed
 }
 
 /** Resolves with null if the node's release has no such route. */

@@ -3,7 +3,7 @@ import type { Command } from 'commander'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
 import { Failure } from '../failure.ts'
 import { shortError } from '../format.ts'
-import { show, table } from '../output.ts'
+import { printNotice, show, table } from '../output.ts'
 
 const path = '/api/v1/schedules'
 
@@ -63,6 +63,8 @@ async function list(flags: AdminFlags): Promise<void> {
   const head = ['NAME', 'WHEN', 'NEXT', 'UNFINISHED', 'NODES', 'LAST', 'ERROR']
   const rows = response.schedules.map(rowOf)
   show(flags, response, () => (rows.length === 0 ? 'No schedules.' : table(head, rows)))
+  if (response.unchecked?.length)
+    printNotice(`The state of the current run is unknown for ${response.unchecked.join(', ')}`)
 }
 
 function rowOf(status: Schedule): string[] {

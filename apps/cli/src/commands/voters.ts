@@ -3,6 +3,7 @@ import type { Command } from 'commander'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
 import { type Details, fetchDetails } from '../node-details.ts'
 import { joinLines, paint, show, table } from '../output.ts'
+import { emptyText, type Skipped } from '../skipped-nodes.ts'
 
 export function voters(program: Command): void {
   const group = program
@@ -15,8 +16,8 @@ export function voters(program: Command): void {
     isDefault: true,
   }).action(async (flags: AdminFlags) => {
     const client = await createClient(flags)
-    const details = await fetchDetails<NodeLocks>(client, 'locks')
-    show(flags, votersOf(details), render)
+    const { details, skipped } = await fetchDetails<NodeLocks>(client, 'locks')
+    show(flags, votersOf(details), (known) => render(known, skipped))
   })
   adminCommand(group, {
     usage: 'change <node...>',
@@ -76,10 +77,12 @@ function votersOf(details: Details<NodeLocks>): Readonly<Record<string, boolean 
   return Object.fromEntries([...names].map((name) => [name, details[name]?.isVoteReady ?? null]))
 }
 
-function render(known: ReturnType<typeof votersOf>): string {
+function render(known: ReturnType<typeof votersOf>, skipped: Skipped): string {
   const rows = Object.entries(known).map(([name, isReady]) => {
     if (isReady === null) return [name, paint('red', 'not responding')]
     return [name, isReady ? 'voting' : paint('yellow', 'not ready to vote')]
   })
-  return rows.length === 0 ? 'The cluster has no voters.' : table(['VOTER', 'STATE'], rows)
+  return rows.length === 0
+    ? emptyText('The cluster has no voters.', skipped)
+    : table(['VOTER', 'STATE'], rows)
 }

@@ -1,5 +1,6 @@
 import type { LetterCount, LetterPage, LetterQuery, OpenedLetter } from '@nodosum/admin'
 import type { Letter } from '../cluster/letter-groups.ts'
+import { unreadStores } from '../summaries/dead-letters.ts'
 import { call, Problem } from './admin-api.ts'
 
 /** The timeout is long because a node may have to scan its whole store. */
@@ -30,13 +31,18 @@ export async function openLetter(
   canViewPayloads: boolean,
 ): Promise<Letter | OpenedLetter | null> {
   const id = encodeURIComponent(messageId)
-  try {
-    if (canViewPayloads) return await ask<OpenedLetter>('GET', `/${id}/payload`)
-    const { letters } = await ask<LetterPage>('GET', `?messageId=${id}`)
+  const find = async (): Promise<Letter | null> => {
+    const { letters, silent } = await ask<LetterPage>('GET', `?messageId=${id}`)
+    const unread = unreadStores(silent)
+    if (letters.length === 0 && unread !== '') throw new Error(`Not found.${unread}`)
     return letters[0] ?? null
+  }
+  if (!canViewPayloads) return await find()
+  try {
+    return await ask<OpenedLetter>('GET', `/${id}/payload`)
   } catch (error) {
-    // The dead letter has been replayed or deleted in the meantime.
-    if (error instanceof Problem && error.status === 404) return null
+    // The status is also 404 if the dead letter exists, but its node shows no payloads.
+    if (error instanceof Problem && error.status === 404 && (await find()) === null) return null
     throw error
   }
 }
@@ -58,16 +64,18 @@ export function purgeDeadLetters(query: LetterQuery): Promise<LetterCount> {
 export async function exportDeadLetters(
   query: LetterQuery,
   canViewPayloads: boolean,
-): Promise<Blob> {
+): Promise<Pick<LetterPage, 'silent'> & { readonly file: Blob }> {
   const lines: string[] = []
-  for await (const { letters } of pagesOf(query)) {
-    for (const letter of letters.slice(0, exportedMax - lines.length)) {
+  let silent: LetterPage['silent'] = {}
+  for await (const page of pagesOf(query)) {
+    silent = { ...silent, ...page.silent }
+    for (const letter of page.letters.slice(0, exportedMax - lines.length)) {
       const whole = canViewPayloads ? await openLetter(letter.messageId, true) : letter
       if (whole !== null) lines.push(`${JSON.stringify(whole)}\n`)
     }
     if (lines.length >= exportedMax) break
   }
-  return new Blob(lines, { type: 'application/x-ndjson' })
+  return { file: new Blob(lines, { type: 'application/x-ndjson' }), silent }
 }
 
 async function* pagesOf(query: LetterQuery): AsyncGenerator<LetterPage> {

@@ -12,6 +12,9 @@ import { LetterActions, type LetterPermissions } from './letter-actions.tsx'
 /** Throttles refreshes: scanning all stores is costly, and dead letters may arrive every second. */
 const pauseMs = 5_000
 
+/** As long as a request may take, because a reload discards the response to the previous one. */
+const retryMs = 60_000
+
 interface DeadLettersProps extends LetterPermissions {
   readonly events: readonly ClusterEvent[]
   readonly atMs: number
@@ -20,11 +23,12 @@ interface DeadLettersProps extends LetterPermissions {
 /** The dead letters, grouped by method and error. */
 export function DeadLetters({ events, ...shown }: DeadLettersProps) {
   const [pagesMax, setPagesMax] = useState(1)
-  const { page, reload } = useDeadLetters(events, pagesMax)
+  const { page, error, reload } = useDeadLetters(events, pagesMax)
   const groups = letterGroups(page?.letters ?? [])
   const { shown: rows, more } = useRowLimit(groups)
   const hasMore = page !== null && page.next !== null
-  const answer = page === null ? 'Loading…' : deadLettersSummary(page)
+  const summary = page === null ? 'Loading…' : deadLettersSummary(page)
+  const answer = error === null ? summary : `The dead letters cannot be read: ${error}`
   return (
     <Section id="dead" title="Dead letters" summary={answer}>
       {groups.length > 0 && (
@@ -94,6 +98,7 @@ function Row({ group, hasMore, ...shown }: RowProps) {
 /** Loads the dead letters and reloads them after message events, at most once per `pauseMs`. */
 function useDeadLetters(events: readonly ClusterEvent[], pagesMax: number) {
   const [page, setPage] = useState<LetterPage | null>(null)
+  const [error, setError] = useState<string | null>(null)
   const [asked, setAsked] = useState(0)
   const askedAt = useRef({ query: '', ms: Number.NEGATIVE_INFINITY })
   const last = events
@@ -110,9 +115,12 @@ function useDeadLetters(events: readonly ClusterEvent[], pagesMax: number) {
       () => {
         askedAt.current = { query, ms: performance.now() }
         readDeadLetters(pagesMax).then(
-          (answer) => isWanted && setPage(answer),
-          // The banner already reports connection errors.
-          () => undefined,
+          (answer) => {
+            if (!isWanted) return
+            setPage(answer)
+            setError(null)
+          },
+          ({ message }: Error) => isWanted && setError(message),
         )
       },
       Math.max(0, waitMs),
@@ -122,5 +130,12 @@ function useDeadLetters(events: readonly ClusterEvent[], pagesMax: number) {
       clearTimeout(timer)
     }
   }, [last, pagesMax, asked])
-  return { page, reload: () => setAsked(asked + 1) }
+  // No message event announces that a store can be read again.
+  const isIncomplete = error !== null || Object.keys(page?.silent ?? {}).length > 0
+  useEffect(() => {
+    if (!isIncomplete) return
+    const timer = setInterval(() => setAsked((count) => count + 1), retryMs)
+    return () => clearInterval(timer)
+  }, [isIncomplete])
+  return { page, error, reload: () => setAsked(asked + 1) }
 }

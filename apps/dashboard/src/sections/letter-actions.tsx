@@ -13,6 +13,7 @@ import {
 } from '../live/dead-letters.ts'
 import { ConfirmedAction } from '../parts/confirmed-action.tsx'
 import { useRowLimit } from '../parts/row-limit.tsx'
+import { unreadStores } from '../summaries/dead-letters.ts'
 
 const lettersAtOnce = 5
 
@@ -122,11 +123,12 @@ function Export({ name, query, canViewPayloads }: ExportProps) {
   const save = async (): Promise<void> => {
     setWords('Exporting…')
     try {
-      const href = URL.createObjectURL(await exportDeadLetters(query, canViewPayloads))
+      const { file, silent } = await exportDeadLetters(query, canViewPayloads)
+      const href = URL.createObjectURL(file)
       const download = `dead-letters-${name.replace(/\W+/g, '-')}.ndjson`
       Object.assign(document.createElement('a'), { href, download }).click()
       URL.revokeObjectURL(href)
-      setWords(`Saved as ${download}.`)
+      setWords(`Saved as ${download}.${unreadStores(silent)}`)
     } catch (error) {
       setWords(errorText(error))
     }
@@ -159,14 +161,15 @@ export function Decision({ what, query, reload }: DecisionProps) {
   }, [])
   if (typeof counted === 'string') return <p class="soft">{counted}</p>
   const { nodes, silent } = counted
-  const names = Object.keys(silent)
-  const missing = names.length === 0 ? '' : ` ${list(names)} did not respond.`
   const messages = `${plural(counted.count, 'message')} for ${what}`
-  const where = `Stored on ${list(Object.keys(nodes))}.${missing}`
+  const where = `Stored on ${list(Object.keys(nodes))}.${unreadStores(silent)}`
   const application = query.application ?? ''
-  const change = async (work: Promise<unknown>): Promise<void> => {
-    await work
+  const change = async (work: Promise<LetterCount>): Promise<void> => {
+    const done = await work
     reload()
+    const unread = unreadStores(done.silent)
+    if (unread !== '')
+      throw new Error(`Incomplete: applied to ${plural(done.count, 'message')}.${unread}`)
   }
   return (
     <>

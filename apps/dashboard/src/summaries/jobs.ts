@@ -78,7 +78,7 @@ function* problemsOf(jobs: ApplicationJobs, countedMs: number): Generator<JobPro
 export function jobsTitle(overview: JobOverview, problems: readonly JobProblem[]): string {
   const { applications, stores, missing } = overview
   const failing = stores.find(({ problem }) => problem !== null)
-  if (failing !== undefined) return `Cannot read ${storeName(failing)}`
+  if (failing !== undefined) return `Cannot read ${storeName(failing, stores)}`
   if (problems[0] !== undefined) return problems[0].title
   if (missing.length > 0) return `No job data from ${plural(missing.length, 'node')}`
   if (stores.some(({ countedAgoMs }) => countedAgoMs === null)) return 'Counting the jobs'
@@ -96,13 +96,13 @@ export function storeNotices({ stores }: JobOverview): Notice[] {
   const notices: Notice[] = []
   if (failing.length > 0) {
     notices.push({
-      title: `No current counts from ${list(failing.map(storeName))}.`,
+      title: `No current counts from ${list(failing.map((one) => storeName(one, stores)))}.`,
       text: String(failing[0]?.problem),
     })
   }
   if (uncounted.length > 0) {
     notices.push({
-      title: `No count yet of ${list(uncounted.map(storeName))}.`,
+      title: `No count yet of ${list(uncounted.map((one) => storeName(one, stores)))}.`,
       text: 'The jobs there are not included.',
     })
   }
@@ -131,11 +131,13 @@ export function countsSummary({ stores, applications, missing }: JobOverview): s
     return 'No jobs. A message sent with the guarantee at-least-once appears here.'
   const [first] = stores
   if (first === undefined || ages.length === 0) return 'No counts are available.'
-  const where = stores.length === 1 ? storeName(first) : plural(ages.length, 'store')
+  const where = stores.length === 1 ? storeName(first, stores) : plural(ages.length, 'store')
   const ageMs = Math.max(...ages)
   return `${plural(applications.length, 'application')} in ${where}, counted ${ageMs < recentMs ? 'just now' : `${text(age(ageMs))} ago`}.`
 }
 
-function storeName({ isShared, node }: JobOverview['stores'][number]): string {
-  return isShared ? 'the database' : `the store of ${node}`
+function storeName(store: JobOverview['stores'][number], all: JobOverview['stores']): string {
+  if (!store.isShared) return `the store of ${store.node}`
+  const hasOthers = all.some((other) => other.isShared && other !== store)
+  return hasOthers ? `the database of ${store.node}` : 'the database'
 }

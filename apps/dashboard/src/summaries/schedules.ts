@@ -34,7 +34,7 @@ export function problemOf(schedule: Schedule, atMs: number): string | null {
 }
 
 export function schedulesLead(report: ScheduleReport): { title: string; text: string } {
-  const { schedules, unknown, atMs } = report
+  const { schedules, unknown, unchecked = [], atMs } = report
   if (unknown.length > 0) {
     return {
       title: 'The state of the schedules is unknown',
@@ -52,6 +52,12 @@ export function schedulesLead(report: ScheduleReport): { title: string; text: st
   if (problems.length > 0) {
     const verb = problems.length === 1 ? 'needs' : 'need'
     return { title: `${problems.length} of ${all} ${verb} attention`, text: `${list(problems)}.` }
+  }
+  if (unchecked.length > 0) {
+    return {
+      title: `The state of ${unchecked.length} of ${all} is unknown`,
+      text: `The current run of ${list(unchecked)} could not be looked up.`,
+    }
   }
   const paused = schedules.filter(({ isPaused }) => isPaused).map(({ name }) => name)
   const active = schedules.length - paused.length

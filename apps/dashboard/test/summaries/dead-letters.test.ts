@@ -15,7 +15,7 @@ describe('dead letters', () => {
     )
     const silent = { 'shop-2': 'it does not answer' }
     const none = deadLettersSummary({ letters: [], next: null, silent })
-    expect(none).toMatch(/^No dead letters\..* Excludes shop-2\.$/)
+    expect(none).toMatch(/^It is unknown .* Excludes shop-2 \(it does not answer\)\.$/)
   })
 
   it('are grouped by error, newest first', () => {

@@ -23,3 +23,8 @@ it.each<[string, Partial<Schedule>]>([
 ])('leads with "%s"', (text, changes) => {
   expect(schedulesLead(recordSchedules(changes)).text).toContain(text)
 })
+
+it('does not call a schedule healthy if its current run could not be looked up', () => {
+  const report = { ...recordSchedules({ nextMs: atMs }), unchecked: ['report'] }
+  expect(schedulesLead(report).title).toMatch(/is unknown$/)
+})

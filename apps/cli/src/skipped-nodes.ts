@@ -1,0 +1,21 @@
+import { exitCodes } from './failure.ts'
+import { printNotice } from './output.ts'
+
+/** The nodes that are missing from a result, each with the reason. */
+export type Skipped = Readonly<Record<string, string>>
+
+/** Returns the text for an empty result. `none` is only true if no node was skipped. */
+export function emptyText(none: string, skipped: Skipped): string {
+  return Object.keys(skipped).length === 0 ? none : 'None found, but the result is incomplete.'
+}
+
+/** Names the skipped nodes, and makes the command fail unless `isExpected` accepts every reason. */
+export function reportSkipped(
+  skipped: Skipped,
+  isExpected: (reason: string) => boolean = () => false,
+): void {
+  for (const [node, reason] of Object.entries(skipped)) {
+    printNotice(`Skipped ${node}: ${reason}`)
+    if (!isExpected(reason)) process.exitCode = exitCodes.failed
+  }
+}

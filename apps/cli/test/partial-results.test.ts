@@ -1,0 +1,102 @@
+import { createServer } from 'node:http'
+import { contract, message, type Node, PermanentError } from 'nodosum'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { z } from 'zod'
+import { createPostgresTables, postgresStore } from '../../../packages/store/src/index.ts'
+import { onePostgres } from '../../../packages/store/test/postgres-server.ts'
+import { nodosum, type Ran, startCluster } from './cluster.ts'
+
+vi.setConfig({ testTimeout: 120_000 })
+
+const eventually = { timeout: 40_000 }
+const postgres = onePostgres()
+const mail = contract('mail', {
+  receipt: message({ payload: z.string(), guarantee: 'at-least-once' }),
+})
+const receipt = (): never => {
+  throw new PermanentError('no template')
+}
+
+test('no command reports an empty result or success while the database is down', async () => {
+  const server = await postgres()
+  await createPostgresTables(server.pool)
+  await using cluster = await startCluster(1, {
+    store: postgresStore(server.pool),
+    applications: [mail.implement({ receipt })],
+    logLevel: 'silent',
+  })
+  const node = cluster.nodes[0] as Node
+  const id = await node.send(mail.receipt, 'tea')
+  await expect.poll(() => node.deadLetters.list(), eventually).toHaveLength(1)
+  await server.crash()
+  const expected = {
+    'dead-letters list': 1,
+    'dead-letters export': 1,
+    [`dead-letters show ${id}`]: 1,
+    'dead-letters purge --all': 1,
+    jobs: 69,
+    locks: 1,
+  }
+  for (const [command, code] of Object.entries(expected)) {
+    const ran = await nodosum([...command.split(' '), '--url', cluster.url])
+    expect.soft({ command, code: ran.code }).toEqual({ command, code })
+    expect.soft(ran.stderr, command).toContain('PostgreSQL')
+    expect.soft(ran.stdout + ran.stderr, command).not.toMatch(/^No .*\.$|on any node/m)
+  }
+  const response = await fetch(`${cluster.url}/api/v1/dead-letters/${id}/payload`)
+  expect(response.status).toBe(503)
+})
+
+describe('with a node that cannot be read', () => {
+  /** Runs a command against an admin port that has only these routes. Other routes time out. */
+  async function runAgainst(routes: Record<string, object>, command: string): Promise<Ran> {
+    const server = createServer(({ url = '' }, response) => {
+      const body = routes[url] ?? { status: 504, detail: 'b: no reply' }
+      response.writeHead('status' in body ? Number(body.status) : 200).end(JSON.stringify(body))
+    })
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+    onTestFinished(() => void server.close())
+    const { port } = server.address() as { port: number }
+    return await nodosum([...command.split(' '), '--url', `http://127.0.0.1:${port}`])
+  }
+
+  const missing = [{ node: 'b', reason: 'failed' }]
+  const routes = {
+    '/api/v1/members': { a: { state: 'alive' }, b: { state: 'alive' } },
+    '/debug/pending-requests?node=a': {},
+    '/debug/configuration?node=a': { hash: '1', version: null, options: {} },
+    '/debug/locks?node=a': { voters: [], held: [], isVoteReady: null },
+    '/api/v1/cluster/locks': { backend: null, locks: [], unknown: [], failing: [] },
+    '/api/v1/job-counts': { applications: [], missing },
+    '/api/v1/jobs?limit=20': { jobs: [], next: null, missing },
+    '/api/v1/dead-letters?limit=20': { letters: [], next: 'x', silent: { b: 'not responding' } },
+    '/api/v1/dead-letters?after=x&limit=20': { letters: [], next: null, silent: {} },
+  }
+
+  test.each(['pending', 'config compare', 'locks', 'jobs', 'jobs list', 'dead-letters list'])(
+    '%s names it and exits with 1',
+    async (command) => {
+      const { code, stdout, stderr } = await runAgainst(routes, command)
+      expect(stderr).toContain('Skipped b: ')
+      expect(stdout).not.toMatch(/^(No|All) /)
+      expect(code).toBe(1)
+    },
+  )
+
+  test('locks fails if only another node cannot use the database', async () => {
+    const failing = [{ node: 'a', reason: 'no route' }]
+    const report = { ...routes['/api/v1/cluster/locks'], failing }
+    const ran = await runAgainst({ ...routes, '/api/v1/cluster/locks': report }, 'locks --node a')
+    expect(ran).toMatchObject({ code: 1, stderr: 'Lock operations fail on a: no route\n' })
+  })
+
+  test('a node without admin is named, but is no failure', async () => {
+    const refusal = { status: 400, code: 'ERR_NODOSUM_NO_HANDLER', detail: 'b: no handler' }
+    const all = { ...routes, '/debug/pending-requests?node=b': refusal }
+    expect(await runAgainst(all, 'pending')).toEqual({
+      code: 0,
+      stdout: 'None found, but the result is incomplete.\n',
+      stderr: 'Skipped b: admin is not enabled\n',
+    })
+  })
+})
