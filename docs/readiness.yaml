@@ -871,7 +871,7 @@
 - id: 6.3.3
   requirement: retention options for dead letters, audit and logs
   status: done
-  where: packages/store/src/outbox/retention.ts
+  where: packages/store/src/outbox/housekeeping.ts
   note: Dead letters and the audit log have age and count limits. Log lines go to the user's logger, which handles their retention.
   tests:
     - packages/security/test/adapters/audit-log.test.ts

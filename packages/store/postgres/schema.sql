@@ -1,9 +1,11 @@
 DO $$
 DECLARE writer regrole;
 BEGIN
-  -- Serializes nodes that start at the same time.
-  PERFORM pg_advisory_xact_lock(1315923055);
-  SET LOCAL lock_timeout = '1s';
+-- Serializes nodes that start at the same time.
+PERFORM pg_advisory_xact_lock(1315923055);
+-- Other statements queue behind a lock request, so wait only briefly, and try again for 10 s.
+SET LOCAL lock_timeout = '100ms';
+LOOP BEGIN
   -- IF NOT EXISTS would need the right to create schemas.
   IF to_regnamespace('nodosum') IS NULL THEN CREATE SCHEMA nodosum; END IF;
 
@@ -26,37 +28,44 @@ BEGIN
   CREATE TABLE IF NOT EXISTS nodosum.handled (
     application text NOT NULL, id text NOT NULL, handled_ms bigint NOT NULL,
     PRIMARY KEY (application, id));
-  CREATE INDEX IF NOT EXISTS handled_ms ON nodosum.handled (handled_ms);
+  IF to_regclass('nodosum.handled_ms') IS NULL THEN
+    CREATE INDEX handled_ms ON nodosum.handled (handled_ms);
+  END IF;
 
   -- Idempotency keys.
   CREATE TABLE IF NOT EXISTS nodosum.keys (
     application text NOT NULL, key text NOT NULL, fingerprint text NOT NULL, handled_ms bigint NOT NULL,
     PRIMARY KEY (application, key));
-  CREATE INDEX IF NOT EXISTS keys_handled_ms ON nodosum.keys (handled_ms);
+  IF to_regclass('nodosum.keys_handled_ms') IS NULL THEN
+    CREATE INDEX keys_handled_ms ON nodosum.keys (handled_ms);
+  END IF;
 
   -- Version 2: a queue per cluster, application and route. A row with due_ms = 0 is ready to be claimed.
-  ALTER TABLE nodosum.messages
-    ADD IF NOT EXISTS cluster text COLLATE "C" NOT NULL DEFAULT '',
-    ADD IF NOT EXISTS route text COLLATE "C" NOT NULL DEFAULT 'unrouted',
-    ADD IF NOT EXISTS priority int NOT NULL DEFAULT 0,
-    ADD IF NOT EXISTS running boolean NOT NULL DEFAULT false,
-    ADD IF NOT EXISTS parked boolean NOT NULL DEFAULT false,
-    ADD IF NOT EXISTS run_at_ms bigint,
-    ADD IF NOT EXISTS ordering_key text COLLATE "C",
-    ALTER id TYPE text COLLATE "C";
-  ALTER TABLE nodosum.dead_letters ADD IF NOT EXISTS cluster text NOT NULL DEFAULT '';
-  CREATE INDEX IF NOT EXISTS messages_ready ON nodosum.messages
-    (cluster, application, route, priority DESC, position) WHERE due_ms = 0 AND attempts >= 0;
-  CREATE INDEX IF NOT EXISTS messages_expiry ON nodosum.messages
-    (cluster, expires_ms) WHERE due_ms = 0 AND expires_ms >= 0;
-  CREATE INDEX IF NOT EXISTS messages_due ON nodosum.messages (cluster, due_ms) WHERE due_ms > 0;
-  CREATE INDEX IF NOT EXISTS messages_timed ON nodosum.messages
-    (cluster, application, attempts) WHERE due_ms > 0 AND NOT running;
-  CREATE INDEX IF NOT EXISTS messages_id ON nodosum.messages (id);
-  CREATE INDEX IF NOT EXISTS messages_key ON nodosum.messages
-    (cluster, application, ordering_key, position) WHERE ordering_key IS NOT NULL;
-  CREATE INDEX IF NOT EXISTS messages_running_key ON nodosum.messages
-    (cluster, application, ordering_key) WHERE ordering_key IS NOT NULL AND running;
+  IF to_regclass('nodosum.messages_running_key') IS NULL OR NOT EXISTS (SELECT FROM pg_attribute
+      WHERE attrelid = to_regclass('nodosum.dead_letters') AND attname = 'cluster') THEN
+    ALTER TABLE nodosum.messages
+      ADD IF NOT EXISTS cluster text COLLATE "C" NOT NULL DEFAULT '',
+      ADD IF NOT EXISTS route text COLLATE "C" NOT NULL DEFAULT 'unrouted',
+      ADD IF NOT EXISTS priority int NOT NULL DEFAULT 0,
+      ADD IF NOT EXISTS running boolean NOT NULL DEFAULT false,
+      ADD IF NOT EXISTS parked boolean NOT NULL DEFAULT false,
+      ADD IF NOT EXISTS run_at_ms bigint,
+      ADD IF NOT EXISTS ordering_key text COLLATE "C",
+      ALTER id TYPE text COLLATE "C";
+    ALTER TABLE nodosum.dead_letters ADD IF NOT EXISTS cluster text NOT NULL DEFAULT '';
+    CREATE INDEX IF NOT EXISTS messages_ready ON nodosum.messages
+      (cluster, application, route, priority DESC, position) WHERE due_ms = 0 AND attempts >= 0;
+    CREATE INDEX IF NOT EXISTS messages_expiry ON nodosum.messages
+      (cluster, expires_ms) WHERE due_ms = 0 AND expires_ms >= 0;
+    CREATE INDEX IF NOT EXISTS messages_due ON nodosum.messages (cluster, due_ms) WHERE due_ms > 0;
+    CREATE INDEX IF NOT EXISTS messages_timed ON nodosum.messages
+      (cluster, application, attempts) WHERE due_ms > 0 AND NOT running;
+    CREATE INDEX IF NOT EXISTS messages_id ON nodosum.messages (id);
+    CREATE INDEX IF NOT EXISTS messages_key ON nodosum.messages
+      (cluster, application, ordering_key, position) WHERE ordering_key IS NOT NULL;
+    CREATE INDEX IF NOT EXISTS messages_running_key ON nodosum.messages
+      (cluster, application, ordering_key) WHERE ordering_key IS NOT NULL AND running;
+  END IF;
 
   -- Held locks. A release deletes the row.
   CREATE TABLE IF NOT EXISTS nodosum.locks (
@@ -105,4 +114,37 @@ BEGIN
       AND pg_has_role(nspowner, 'USAGE') AND obj_description(oid, 'pg_namespace') IS NULL) THEN
     COMMENT ON SCHEMA nodosum IS 'Messages of Nodosum, version 1';
   END IF;
+  RETURN;
+EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
+  IF clock_timestamp() > statement_timestamp() + interval '10 s' THEN RAISE; END IF;
+  PERFORM pg_sleep(0.5);
+END; END LOOP;
+END $$;
+
+DO $$
+DECLARE writer regrole;
+BEGIN
+-- Serializes nodes that start at the same time.
+PERFORM pg_advisory_xact_lock(1315923055);
+-- Other statements queue behind a lock request, so wait only briefly, and try again for 10 s.
+SET LOCAL lock_timeout = '100ms';
+LOOP BEGIN
+  IF to_regclass('nodosum.migrations') IS NOT NULL THEN
+    IF EXISTS (SELECT FROM nodosum.migrations WHERE number = 2) THEN RETURN; END IF;
+  END IF;
+  CREATE TABLE nodosum.migrations (
+    number int PRIMARY KEY, name text NOT NULL, applied timestamptz NOT NULL DEFAULT now());
+  INSERT INTO nodosum.migrations (number, name) VALUES (1, 'tables');
+  GRANT SELECT ON nodosum.migrations TO PUBLIC;
+  -- The role that creates this table need not be the one that runs later migrations.
+  FOR writer IN SELECT grantee::regrole FROM pg_class, aclexplode(relacl)
+      WHERE oid = to_regclass('nodosum.messages') AND privilege_type = 'DELETE' AND grantee <> 0 LOOP
+    EXECUTE format('GRANT INSERT ON nodosum.migrations TO %s', writer);
+  END LOOP;
+  INSERT INTO nodosum.migrations (number, name) VALUES (2, 'migrations');
+  RETURN;
+EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
+  IF clock_timestamp() > statement_timestamp() + interval '10 s' THEN RAISE; END IF;
+  PERFORM pg_sleep(0.5);
+END; END LOOP;
 END $$;

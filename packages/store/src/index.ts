@@ -18,9 +18,10 @@ export { type OpenOutboxOptions, openOutbox } from './adapters/open-outbox.ts'
 export { openSqliteStore } from './adapters/open-sqlite-store.ts'
 export {
   createPostgresTables,
+  movePostgresJobs,
   type PostgresStoreOptions,
   postgresStore,
-} from './adapters/postgres-store.ts'
+} from './adapters/postgres-source.ts'
 export { sqliteLocks } from './adapters/sqlite-locks.ts'
 export type { SqliteStore } from './adapters/sqlite-store.ts'
 export { SqliteError, SqliteThread } from './adapters/sqlite-thread.ts'

@@ -4,10 +4,10 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import pg from 'pg'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { postgresSchema } from '../src/adapters/postgres-schema.ts'
 import { message } from '../src/conformance/messages.ts'
 import { createPostgresTables, openOutbox, postgresStore, type StoreSource } from '../src/index.ts'
 import { onePostgres } from './postgres-server.ts'
+import { version1Schema } from './version-1-schema.ts'
 
 const server = onePostgres()
 const job = { application: 'mail', payload: Uint8Array.of(1) }
@@ -145,7 +145,7 @@ it('reports silent connections, replaces them, and recovers without a write', as
 
 it('works for a role without CREATE, before and after the owner migrates version 1', async () => {
   const { pool } = await server()
-  await pool.query(`${postgresSchema.split('-- Version 2')[0]} END $$`)
+  await pool.query(version1Schema)
   await pool.query(`CREATE ROLE limited LOGIN; GRANT USAGE ON SCHEMA nodosum TO limited;
     GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA nodosum TO limited`)
   const limited = await newPool({ user: 'limited' })

@@ -309,7 +309,7 @@ const timeouts: typeof byPackage = {
     [
       'A PostgreSQL migration',
       '`postgres/schema.sql` does the same without a limit',
-      'postgres-schema.ts',
+      'postgres-migrations.ts',
       'migrationTimeoutMs',
     ],
     [

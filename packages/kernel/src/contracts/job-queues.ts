@@ -57,6 +57,10 @@ export interface JobQueues {
     untilMs: number,
   ): Promise<readonly string[]>
   count(nowMs: number): Promise<readonly JobCounts[]>
+  /** Counts the jobs of other clusters in a shared store that have no running node. */
+  abandoned?(
+    nowMs: number,
+  ): Promise<readonly { readonly cluster: string; readonly count: number }[]>
   /** Deletes a job. Resolves with false if it is running, dead or unknown. */
   cancel(id: string): Promise<boolean>
   /** Sets a job's due time, and defers its expiry as much. Resolves like `cancel`. */

@@ -183,6 +183,19 @@ export interface MessageStore {
    * marked. Only stores that live in the caller's database implement this.
    */
   firstTime?(transaction: SqlClient, application: string, id: string): Promise<boolean>
+  /**
+   * With `firstTime`: whether a client that has just written is inside a transaction.
+   *
+   * @param mayAsk allows a round trip. Without it, a client whose state is unknown counts as a transaction
+   */
+  isTransaction?(client: SqlClient, mayAsk: boolean): Promise<boolean>
+  /** With `isTransaction`: deletes a record that `firstTime` or `recordKey` has written outside a transaction. */
+  undoRecord?(
+    application: string,
+    record: { readonly id: string } | { readonly key: string },
+  ): Promise<void>
+  /** Deletes the records that have outlived the store's own retention. The outbox calls it every minute. */
+  prune?(): Promise<void>
   /** Returns the fingerprint recorded for an idempotency key after `sinceMs`, or null if there is none. */
   fingerprintOf(application: string, key: string, sinceMs: number): Promise<string | null>
   /**
@@ -250,6 +263,11 @@ export interface MessageStore {
    * @param ids the expected message ids, as for `payloadOf`
    */
   remove(positions: readonly number[], ids?: readonly string[]): Promise<number>
+  /**
+   * Deletes up to `limit` dead letters, oldest first, but never one of the newest `keep`. Resolves with the count.
+   * A shared store needs this, because a node's `figures` miss what other nodes delete.
+   */
+  trimDeadLetters?(keep: number, limit: number): Promise<number>
   /** Writes an online backup to a new file. */
   backUp(path: string): Promise<void>
   /** Resolves when all earlier writes are on disk. */
@@ -263,6 +281,8 @@ export interface StoreSource {
    * @throws `STORE_FAILED` if the store is unavailable
    */
   open(scope?: { readonly cluster: string }): Promise<MessageStore>
+  /** Resolves when the store's server responds. A starting node waits for this. @throws `STORE_FAILED` */
+  ping?(signal: AbortSignal): Promise<void>
   /** Returns the locks and registers of a store that all nodes share. `timeoutMs` limits each statement. */
   openLocks?(scope: { readonly cluster: string; readonly timeoutMs: number }): LockStore
   /** Returns the table through which the nodes that share this store find each other. */

@@ -113,6 +113,11 @@ const events = {
     meaning: 'The options contain a gossip key that the cluster has removed.',
   },
   'handler.failed': { levels: ['warn'], meaning: 'An application handler threw.' },
+  'job.unusable': {
+    levels: ['warn'],
+    meaning:
+      'The first stored job of a method cannot run: its payload does not fit the schema, or no worker has the method.',
+  },
   'join.refused': { levels: ['warn'], meaning: 'A member rejected this node.' },
   'join.waiting': {
     levels: ['warn'],
@@ -170,7 +175,8 @@ const events = {
   },
   'message.stranded': {
     levels: ['warn'],
-    meaning: 'A drain could not hand off `count` jobs. They wait on this disk for its next start.',
+    meaning:
+      '`count` jobs have no node to run them: a drain has left them on this disk, or a stopped cluster has left them in the database.',
   },
   'message.purged': {
     levels: ['warn'],
@@ -264,13 +270,22 @@ const events = {
     levels: ['warn'],
     meaning: 'State per key could not be handed over, so its new owner loads it again.',
   },
+  'store.autocommit': {
+    levels: ['warn'],
+    meaning: '`firstTime` or the option `transaction` was given a pool in place of a transaction.',
+  },
   'store.damaged': {
     levels: ['error'],
     meaning: 'The message store was corrupt, and its file was renamed.',
   },
   'store.failed': {
     levels: ['error'],
-    meaning: 'Durable messages are delayed because the store cannot be read or written.',
+    meaning:
+      'Durable messages are delayed because the store cannot be read or written, or its housekeeping has failed.',
+  },
+  'store.waiting': {
+    levels: ['warn'],
+    meaning: 'A starting node is waiting for its database; the message names the cause.',
   },
   'streams.reaped': {
     levels: ['warn'],

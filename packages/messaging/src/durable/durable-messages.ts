@@ -7,7 +7,6 @@ import {
   type NodeId,
   NodosumError,
   parseNodeId,
-  type SqlClient,
   type StoredMessage,
   type TableSizes,
 } from '@nodosum/kernel'
@@ -104,12 +103,12 @@ export class DurableMessages implements OutboxPort {
     return { ...message, call: { ...message.call, sender: { from: self, identity: identity() } } }
   }
 
-  async firstTime(transaction: SqlClient, application: string, id: string): Promise<boolean> {
-    return await (await this.open()).firstTime(transaction, application, id)
+  async firstTime(...call: Parameters<Outbox['firstTime']>): Promise<boolean> {
+    return await (await this.open()).firstTime(...call)
   }
 
-  async firstTimeOfKey(transaction: SqlClient, handled: ScopedKey): Promise<boolean> {
-    return await (await this.open()).firstTimeOfKey(transaction, handled)
+  async firstTimeOfKey(...call: Parameters<Outbox['firstTimeOfKey']>): Promise<boolean> {
+    return await (await this.open()).firstTimeOfKey(...call)
   }
 
   async onceForKey(handled: ScopedKey, run: () => unknown): Promise<void> {

@@ -1,5 +1,4 @@
-import type { SqlClient } from '@nodosum/kernel'
-import type { NewMessage, ScopedKey } from '@nodosum/store/outbox'
+import type { NewMessage, Outbox, ScopedKey } from '@nodosum/store/outbox'
 import type { JobOptions } from '../jobs/job-options.ts'
 import type { LaneClass } from '../ports.ts'
 import type { Target } from '../routing/target.ts'
@@ -42,9 +41,9 @@ export interface OutboxPort {
   /** Resolves with the id of the message when it is on disk. */
   enqueue(message: DurableMessage): Promise<string>
   /** Marks a message as handled within a transaction. Resolves to false for a duplicate. */
-  firstTime(transaction: SqlClient, application: string, id: string): Promise<boolean>
+  readonly firstTime: Outbox['firstTime']
   /** Like `firstTime`, for a call with an idempotency key. @throws `IDEMPOTENCY_KEY_REUSED` */
-  firstTimeOfKey(transaction: SqlClient, handled: ScopedKey): Promise<boolean>
+  readonly firstTimeOfKey: Outbox['firstTimeOfKey']
   /** Runs a durable message's handler and records its idempotency key. Skips a key already recorded. */
   onceForKey(handled: ScopedKey, run: () => unknown): Promise<void>
 }

@@ -1,6 +1,7 @@
 import {
   type ApplicationId,
   BoundedQueue,
+  errorFields,
   type NodeId,
   type TableSizes,
   type TimerHandle,
@@ -18,6 +19,8 @@ import type {
 /** A worker that lacks permits asks again after this, in case it has missed a notification. */
 const retryMs = 250
 const requestTimeoutMs = 3_000
+/** Requests fail for a shorter time whenever the coordinator changes. */
+const failingLogMs = 15_000
 
 /** A worker's share of an application's cluster-wide limits. It needs one permit for each slot that it grants. */
 export class ClusterPermits {
@@ -34,6 +37,8 @@ export class ClusterPermits {
   #grantEpoch = -1
   /** The last report that a coordinator has confirmed. */
   #reported = '0 0 false'
+  /** When the failing requests are next logged. Null while they succeed. */
+  #logAtMs: number | null = null
   #isAsking = false
   #isBackingOff = false
   #timer: TimerHandle | null = null
@@ -145,18 +150,32 @@ export class ClusterPermits {
     try {
       const { granted, spent } = await this.#request(usage)
       this.#ledger.learn(spent)
+      this.#logAtMs = null
       // After a census, which has not counted these permits, they are void.
       if (epoch === this.#ledger.epoch) this.#spare += granted
       if (granted > 0) {
         this.#reported = ''
         this.#grantEpoch = epoch
       }
-    } catch {
+    } catch (error) {
+      this.#failed(error)
       this.#isBackingOff = true
       if (!this.#isClosed) this.#timer = this.#dependencies.scheduler.after(retryMs, this.askAgain)
     }
     this.#isAsking = false
     this.#onChange()
+  }
+
+  #failed(error: unknown): void {
+    const { scheduler, logger } = this.#dependencies
+    this.#logAtMs ??= scheduler.nowMs() + failingLogMs
+    if (scheduler.nowMs() < this.#logAtMs) return
+    this.#logAtMs = null
+    const application = this.#application
+    logger.error(
+      { event: 'task.failed', task: 'permits', application, ...errorFields(error) },
+      `jobs of ${application} are waiting, because this worker cannot get permits for their cluster-wide limits`,
+    )
   }
 
   /** The coordinator is the first worker that knows the protocol. */

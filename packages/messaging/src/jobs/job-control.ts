@@ -25,12 +25,14 @@ import type { LocateReply, LocateRequest } from './job-locator.ts'
 import type { ClusterLimits } from './job-options.ts'
 import { answerQuery, type JobQuery } from './job-queries.ts'
 import { type PermitDependencies, PermitLedger, type PermitRequest } from './permit-ledger.ts'
+import type { HandlesRequest } from './unusable-jobs.ts'
 import { type SuspectGate, WorkerSlots } from './worker-slots.ts'
 
 type JobRequest =
   | LocateRequest
   | PermitRequest
   | JobQuery
+  | HandlesRequest
   | { readonly kind: 'census'; readonly application: ApplicationId }
 
 type Caller = Pick<MessageContext, 'from' | 'identity'>
@@ -60,8 +62,8 @@ export class JobControl {
   }
 
   constructor(dependencies: JobControlDependencies) {
-    const { self, directory, scheduler } = dependencies.environment
-    this.#dependencies = { ...dependencies, self, directory, scheduler }
+    const { self, directory, scheduler, logger } = dependencies.environment
+    this.#dependencies = { ...dependencies, self, directory, scheduler, logger }
   }
 
   limit(application: ApplicationId, limits: ClusterLimits): void {
@@ -113,6 +115,10 @@ export class JobControl {
     const from = context.from as NodeId
     if (request.kind === 'locate') return this.#locate(request)
     if (request.kind === 'query') return this.#query(request, context).catch(keepCode)
+    if (request.kind === 'handles')
+      return Boolean(
+        this.#dependencies.handlersOf(request.application)?.messageHandler(request.method),
+      )
     const { slots, ledger } = this.#worker(request.application)
     if (request.kind === 'permits') return ledger.request(from, request).catch(keepCode)
     if (request.kind !== 'census') throw unsupported('unknown job control request')
@@ -127,10 +133,12 @@ export class JobControl {
 
   countTables(tables: TableSizes): void {
     this.#dependencies.environment.jobs.countTables(tables)
+    this.#dependencies.environment.unusableJobs.countTables(tables)
     for (const { slots } of this.#workers.values()) slots.permits?.countTables(tables)
   }
 
   close(): void {
+    this.#dependencies.environment.unusableJobs.close()
     for (const { slots } of this.#workers.values()) slots.close()
   }
 

@@ -1,5 +1,5 @@
 /** Routes name the workers that may run a job, so that a job never queues behind one for other workers. */
-import type { ApplicationId, NodeId } from '@nodosum/kernel'
+import { type ApplicationId, hashText, type NodeId } from '@nodosum/kernel'
 import { isPinnedId, type StoredCall } from '../durable/stored-call.ts'
 import { isGroup, parseRecord } from '../durable/stored-json.ts'
 import type { Directory } from '../ports.ts'
@@ -22,10 +22,16 @@ export interface JobRoute {
   /** The job has no recorded sender, so any node delivers it in its own name. */
   anonymous?: true
   isolation?: number
+  /** Some worker lacks the jobs' method, and is not asked for slots. A hash, because envelopes may be encrypted. */
+  method?: number
 }
 
 /** Longer routes would not fit in a database index. */
 const routeLengthMax = 600
+
+export function methodHash(method: string | null): number {
+  return hashText(method ?? '')
+}
 
 export function parseRoute(route: string): JobRoute {
   if (!route.startsWith('{')) return {}
@@ -57,8 +63,13 @@ export function routeOf(
     readonly attempts: number
     readonly route?: string
   },
-  { to, sender }: StoredCall,
-  terms: { readonly isolation: number; readonly isShared: boolean; readonly isControl: boolean },
+  { to, sender, method }: StoredCall,
+  terms: {
+    readonly isolation: number
+    readonly isShared: boolean
+    readonly isControl: boolean
+    readonly isSetAside: boolean
+  },
   directory: Directory,
 ): string {
   const route: JobRoute = {}
@@ -80,6 +91,9 @@ export function routeOf(
   else if (terms.isShared && sender === undefined) route.anonymous = true
   if (terms.isControl) route.open = true
   else if (terms.isolation > 0) route.isolation = terms.isolation
+  // A worker that has the method does not know why another has set the job aside, and must not move it back.
+  const wasSetAside = job.route?.includes('"method":') && parseRoute(job.route).method !== undefined
+  if (terms.isSetAside || wasSetAside) route.method = methodHash(method)
   if (Object.keys(route).length === 0) return ''
   const text = JSON.stringify(route)
   return text.length > routeLengthMax ? '{"open":true}' : text

@@ -12,8 +12,10 @@ import { isPinnedId, type StoredCall } from '../durable/stored-call.ts'
 import type { Lane } from '../send/lane.ts'
 import type { Environment } from '../service/environment.ts'
 import { isolationMax, type JobChannel, membersOf, sharedStoreApplication } from './job-channel.ts'
+import { delivererDeniedCode } from './job-errors.ts'
 import { type Attempt, JobLocator } from './job-locator.ts'
-import { routeOf } from './job-route.ts'
+import { methodHash, routeOf } from './job-route.ts'
+import { MissingMethods } from './missing-methods.ts'
 import { QueueWorkers, type QueueWorkersDependencies } from './queue-workers.ts'
 import { WorkerCredits, type WorkerSlot } from './worker-credits.ts'
 
@@ -46,6 +48,7 @@ export class JobSender implements Workers<StoredCall> {
     this.#store = store
     this.#dependencies = {
       ...dependencies,
+      missing: new MissingMethods(dependencies.scheduler),
       storePeers: () => (shared === null ? [] : membersOf(directory, shared)),
       credits: (...target) => this.credits(...target),
     }
@@ -59,9 +62,19 @@ export class JobSender implements Workers<StoredCall> {
     return routeOf(
       job,
       call,
-      { isolation, isShared, isControl: isControl(job.application) },
+      {
+        isolation,
+        isShared,
+        isControl: isControl(job.application),
+        isSetAside: this.isSetAside(job.application, call),
+      },
       directory,
     )
+  }
+
+  isSetAside(application: string, { method }: StoredCall): boolean {
+    const { missing } = this.#dependencies
+    return !missing.isEmpty && missing.has(application, methodHash(method))
   }
 
   open(queue: QueueName, onSlots: () => void): Route {
@@ -96,6 +109,15 @@ export class JobSender implements Workers<StoredCall> {
     slot.credits.sent(nowMs)
     delivery.catch((error: unknown) => {
       if (!isNodosumError(error) || error.details.node === undefined) slot.credits.undelivered()
+      else if (
+        error.code === 'ERR_NODOSUM_NO_HANDLER' &&
+        error.details.remoteCode !== delivererDeniedCode
+      )
+        this.#dependencies.missing.add(
+          message.application,
+          methodHash(call.method),
+          slot.credits.node,
+        )
     })
     return delivery
   }
@@ -119,11 +141,13 @@ export class JobSender implements Workers<StoredCall> {
   }
 
   sessionLost(peer: NodeId): void {
+    this.#dependencies.missing.forget(peer)
     for (const credits of this.#credits.values()) if (credits.node === peer) credits.sessionLost()
   }
 
   countTables(tables: TableSizes): void {
     this.#locator.countTables(tables)
+    this.#dependencies.missing.countTables(tables)
   }
 
   close(): void {

@@ -29,7 +29,8 @@ export interface PermitReply {
   readonly spent: Spent
 }
 
-export interface PermitDependencies extends Pick<Environment, 'self' | 'directory' | 'scheduler'> {
+export interface PermitDependencies
+  extends Pick<Environment, 'self' | 'directory' | 'scheduler' | 'logger'> {
   channel(): JobChannel
 }
 

@@ -3,6 +3,7 @@ import type { Route, Slot } from '@nodosum/store/outbox'
 import type { Environment } from '../service/environment.ts'
 import { type JobChannel, sendWake, type Wake } from './job-channel.ts'
 import { eligibleNodes, type JobRoute, parseRoute } from './job-route.ts'
+import type { MissingMethods } from './missing-methods.ts'
 import type { CreditUser, WorkerCredits } from './worker-credits.ts'
 
 /** While jobs wait, the number of workers that are asked for slots doubles this often. */
@@ -14,6 +15,7 @@ const fallbacksMax = 8
 
 export interface QueueWorkersDependencies
   extends Pick<Environment, 'self' | 'directory' | 'scheduler' | 'random'> {
+  readonly missing: MissingMethods
   channel(): JobChannel
   /** The nodes that claim from this node's store by themselves. */
   storePeers(): readonly NodeId[]
@@ -49,8 +51,8 @@ export class QueueWorkers implements Route, CreditUser {
   }
 
   mode(): ReturnType<Route['mode']> {
-    const { self, directory, storePeers } = this.#dependencies
-    const { node, chosen, pinned, open, anonymous } = this.#route
+    const { self, directory, storePeers, missing } = this.#dependencies
+    const { node, chosen, pinned, open, anonymous, method } = this.#route
     if (directory.isJoining === true || (pinned && node !== self)) return 'none'
     if (open) return 'open'
     const eligible = eligibleNodes(this.#route, this.#name.application, directory)
@@ -58,6 +60,7 @@ export class QueueWorkers implements Route, CreditUser {
       return 'stale'
     if (node === undefined) this.#all = eligible
     else this.#all = eligible.includes(node) || this.#lacksHandler(node) ? [node] : []
+    if (method !== undefined) this.#all = missing.without(this.#name.application, method, this.#all)
     const peers = anonymous ? [] : storePeers()
     this.#served =
       peers.length === 0
@@ -76,6 +79,13 @@ export class QueueWorkers implements Route, CreditUser {
       }
       if (best === undefined) break
       slots.push(best.take(this.#all.length > 1))
+      const { method } = this.#route
+      // A worker that has lacked the method is tried with one job.
+      if (
+        method !== undefined &&
+        this.#dependencies.missing.probe(this.#name.application, method, best.node)
+      )
+        break
     }
     return slots
   }

@@ -30,7 +30,10 @@ export interface IncomingCall {
  */
 export type Middleware = (call: IncomingCall, next: Next) => unknown
 
-/** Receives each failure of a handler, except for errors that its contract declares. */
+/**
+ * Receives each failure of a handler, except for errors that its contract declares. It also receives the first stored
+ * job of a method that is invalid or has no worker; `payload` is then unvalidated or undefined.
+ */
 export type ErrorHook = (error: unknown, call: IncomingCall) => unknown
 
 interface HandlerMiddlewareDependencies {
@@ -101,6 +104,12 @@ export class HandlerMiddleware implements HandlerInterceptor {
         const fields = { event: 'task.failed', task: 'onError', ...errorFields(failure) }
         logger.error(fields, 'the onError hook failed')
       })
+  }
+
+  /** Calls the error hook for a job that could not start. @param payload has not passed its schema */
+  reportRejected(error: unknown, payload: unknown, context: HandlerContext): void {
+    this.#recordScope(callOf('job', payload, context))
+    this.report(error, context)
   }
 
   #recordScope(call: IncomingCall): void {

@@ -44,7 +44,8 @@ export interface MessageContext extends DeclaredLocals {
    * Records this message as handled, inside your transaction. Resolves to false for a duplicate: return
    * immediately in that case, and the transaction's effects happen exactly once. The node's `store` option
    * must use the same database. Records are kept for 30 days. A call with an idempotency key is deduplicated
-   * by that key instead of its message id.
+   * by that key instead of its message id. A pool is not a transaction: its record is deleted if the handler
+   * throws, but a crash loses the handler's effect.
    *
    * @throws `IDEMPOTENCY_KEY_REUSED` if the key was used with a different payload or method
    */
@@ -115,7 +116,11 @@ export class HandlerContext implements MessageContext {
   /** The handler's trace. Null if tracing is off. */
   trace: HandlerTrace | null = null
   readonly #origin: Origin
-  #envelope: Envelope & { readonly fingerprint?: string; readonly locals?: HandlerLocals }
+  #envelope: Envelope & {
+    readonly fingerprint?: string
+    readonly locals?: HandlerLocals
+    readonly undo?: (() => Promise<void>) | undefined
+  }
   readonly #sequence: number
   /** Set to `'aborted'` if the call is aborted before `signal` is read, which saves a separate flag. */
   #controller: AbortController | 'aborted' | null = null
@@ -198,15 +203,35 @@ export class HandlerContext implements MessageContext {
     return this.#envelope.storedId !== null
   }
 
-  firstTime(transaction: SqlClient): Promise<boolean> {
+  /** Bound, so that a handler can destructure it. */
+  get firstTime(): MessageContext['firstTime'] {
+    return (transaction) => this.#firstTime(transaction)
+  }
+
+  /** Deletes the record of `firstTime` if it was written outside a transaction. Returns null if there is none. */
+  undoFirstTime(): Promise<void> | null {
+    const { undo } = this.#envelope
+    if (undo === undefined) return null
+    this.#envelope = { ...this.#envelope, undo: undefined }
+    return undo()
+  }
+
+  #firstTime(transaction: SqlClient): Promise<boolean> {
     const { application } = this
+    const onAutocommit = (undo: () => Promise<void>): void => {
+      this.#envelope = { ...this.#envelope, undo }
+    }
     const { outbox } = this.#origin
     const { idempotencyKey: key, fingerprint, storedId } = this.#envelope
     if (key === null || fingerprint === undefined) {
-      return outbox.firstTime(transaction, application, this.messageId)
+      return outbox.firstTime(transaction, application, this.messageId, onAutocommit)
     }
     const isPinned = isPinnedId(storedId)
-    return outbox.firstTimeOfKey(transaction, { application, key, fingerprint, isPinned })
+    return outbox.firstTimeOfKey(
+      transaction,
+      { application, key, fingerprint, isPinned },
+      onAutocommit,
+    )
   }
 
   /** Stores the payload fingerprint. It goes in the envelope to save a field that few calls would use. */

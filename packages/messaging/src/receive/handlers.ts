@@ -15,7 +15,7 @@ import type { Failure } from '../wire/message-frames.ts'
 import { CallingHandler } from './calling-handler.ts'
 import { ConcurrencyLimiter, trackingThreshold } from './concurrency-limiter.ts'
 import type { MessageHandler, MethodHandler, RequestHandler, StreamHandler } from './handler.ts'
-import type { MessageContext } from './handler-context.ts'
+import type { HandlerContext, MessageContext } from './handler-context.ts'
 import { HandlerPacer } from './handler-pacer.ts'
 import type { Importance } from './memory-budget.ts'
 import { Shedding } from './shedding.ts'
@@ -269,6 +269,8 @@ export class Handlers {
     context: MessageContext & { readonly method: string | null },
     error: unknown,
   ): void {
+    // A job has already waited for this. The sender of another call may repeat it with the same key.
+    void (context as Partial<HandlerContext>).undoFirstTime?.()
     // Do not count these as handler failures: either no handler ran, or it threw a declared error.
     if (error instanceof ReadyFailure || error instanceof DeclaredFailure) return
     const { messages, requests } = this.traffic

@@ -54,6 +54,7 @@ type InboundMessagesDependencies = AdmissionDependencies &
     | 'loop'
     | 'tracing'
     | 'canary'
+    | 'unusableJobs'
     | 'self'
   >
 
@@ -257,18 +258,40 @@ export class InboundMessages {
         ? timed
         : (keyed.once('message', envelope, timed) as MessageHandler)
     if (storedId === null) return once
-    const run = job === null ? once : this.#jobs.track(job, once)
+    const guarded = this.#withFailureSteps(once)
+    const run = job === null ? guarded : this.#jobs.track(job, guarded)
     return (payload, context) =>
       handled.once(storedId, () => run(payload, context)) as ReturnType<MessageHandler>
   }
 
+  /** Adds what must happen between a job's failure and its retry. */
+  #withFailureSteps(handler: MessageHandler): MessageHandler {
+    return (payload, given) => {
+      const context = given as HandlerContext
+      const failed = (error: unknown): Promise<never> => {
+        if (error instanceof ReadyFailure)
+          this.#deps.unusableJobs.rejected(error.failure, context, payload)
+        const undoing = context.undoFirstTime()
+        if (undoing === null) throw error
+        return undoing.then(() => Promise.reject(error as Error))
+      }
+      try {
+        const result = handler(payload, context)
+        return isThenable(result) ? (result.then(undefined, failed) as Promise<void>) : result
+      } catch (error) {
+        return failed(error)
+      }
+    }
+  }
+
   /** Rejects a message without running its handler. */
-  #reject(
-    sequence: number,
-    { method, job }: Envelope,
-    payloadBytes: number,
-    failure: Failure,
-  ): void {
+  #reject(sequence: number, envelope: Envelope, payloadBytes: number, failure: Failure): void {
+    const { method, job, storedId } = envelope
+    if (storedId !== null && this.#handlers.isRunning && !this.#handlers.policy.isControl)
+      this.#deps.unusableJobs.rejected(
+        failure,
+        new HandlerContext(this.#origin, sequence, envelope, null),
+      )
     // A busy worker returns a job to its queue, which is not a failed attempt.
     if (job === null || failure.code !== 'ERR_NODOSUM_OVERLOAD')
       this.#beginCount(method)?.(failure.code)

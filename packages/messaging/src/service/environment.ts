@@ -4,6 +4,7 @@ import type { BroadcastBudget } from '../broadcast/broadcast-budget.ts'
 import type { GapListeners } from '../broadcast/gap-listeners.ts'
 import type { OutboxPort } from '../durable/stored-call.ts'
 import type { RunningJobs } from '../jobs/running-jobs.ts'
+import type { UnusableJobs } from '../jobs/unusable-jobs.ts'
 import type { HandlerMiddleware } from '../middleware/handler-middleware.ts'
 import type { OutgoingChain } from '../middleware/outgoing-middleware.ts'
 import type { MessagingOptions } from '../options.ts'
@@ -40,6 +41,7 @@ export interface Environment {
   readonly canary: CanaryCounters
   readonly handled: HandledMessages
   readonly jobs: RunningJobs
+  readonly unusableJobs: UnusableJobs
   /** Deduplicates calls with idempotency keys. */
   readonly keyed: IdempotentCalls
   /** Stores durable messages. */

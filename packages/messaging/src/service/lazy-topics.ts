@@ -148,6 +148,10 @@ export class LazyTopics {
       this.#loading ??= loadTopics()
       try {
         await this.#loading
+      } catch (error) {
+        // The next call tries again.
+        this.#loading = null
+        throw error
       } finally {
         this.#waitingBytes -= bytes + copyOverheadBytes
       }

@@ -3,6 +3,7 @@ import {
   type BootId,
   type ControlAccess,
   type HealthCheck,
+  healthCheck,
   type Logger,
   type NodeId,
   NodosumError,
@@ -39,6 +40,7 @@ import { JobInspector } from '../jobs/job-inspector.ts'
 import { ClusterJobs, type Jobs } from '../jobs/jobs.ts'
 import { type NamedJobs, namedJobs } from '../jobs/named-jobs.ts'
 import { RunningJobs } from '../jobs/running-jobs.ts'
+import { UnusableJobs } from '../jobs/unusable-jobs.ts'
 import {
   type ErrorHook,
   HandlerMiddleware,
@@ -155,6 +157,7 @@ export class MessagingService {
     const isLosingLeases = (): boolean => outbox.outbox?.isLosingLeases === true
     const { middleware = [], outgoingMiddleware = [], onError } = options
     const hasHooks = middleware.length > 0 || onError !== undefined
+    const hooks = hasHooks ? new HandlerMiddleware({ middleware, onError, codec, logger }) : null
     this.#environment = {
       self: self.nodeId,
       bootId: self.bootId,
@@ -177,7 +180,12 @@ export class MessagingService {
       jobs: new RunningJobs({ directory, scheduler, sessions, handled, isLosingLeases }),
       keyed: new IdempotentCalls(calls),
       outbox,
-      middleware: hasHooks ? new HandlerMiddleware({ middleware, onError, codec, logger }) : null,
+      unusableJobs: new UnusableJobs({
+        ...{ self: self.nodeId, directory, scheduler, logger, channel },
+        middleware: hooks,
+        jobs: () => this.jobs,
+      }),
+      middleware: hooks,
       outgoing: outgoingMiddleware.length > 0 ? new OutgoingChain(outgoingMiddleware) : null,
       access: null,
       tracing: null,
@@ -411,9 +419,12 @@ export class MessagingService {
     return this.#durable.health()
   }
 
-  /** Returns the checks of the stored jobs; none until the store is open. */
+  /** Returns the checks of the stored jobs; without an open store, only if this worker has got unusable ones. */
   jobHealth(): HealthCheck[] {
-    return this.#durable.outbox?.jobHealth() ?? []
+    const unusable = this.#environment.unusableJobs.problems()
+    const { outbox } = this.#durable
+    if (outbox !== null) return outbox.jobHealth(unusable)
+    return unusable.length === 0 ? [] : [healthCheck('jobs', '', unusable)]
   }
 
   /** Reports the methods whose handlers throw on most calls. */

@@ -9,8 +9,10 @@ import {
 } from '@nodosum/kernel'
 // Not imported lazily: an import that fails for lack of file descriptors would fail forever.
 import { encryptedStore, openSqliteStore } from '@nodosum/store'
+import { StoreWait } from '@nodosum/store/internal'
 import { usesStoreDiscovery } from '../config/node-config.ts'
 import type { NodeConfig } from '../config/node-options.ts'
+import type { Base } from './base.ts'
 
 export const storeFileIn = (dataDirectory: string): string => join(dataDirectory, 'messages.db')
 
@@ -32,6 +34,18 @@ export function storeOf(
     }
     return wrap(file)
   }
+}
+
+/** Returns a function that runs a start-up step as soon as the database is available. */
+export function storeWaitOf({ config, scheduler, logger }: Base): StoreWait['retry'] {
+  const {
+    store: source,
+    signal,
+    join: { timeoutMs },
+  } = config
+  if (source === undefined) return (step) => step()
+  const wait = new StoreWait({ source, timeoutMs, signal, scheduler, logger })
+  return (step) => wait.retry(step)
 }
 
 /** Opens the store's table of nodes, if discovery uses it. */

@@ -15,7 +15,7 @@ import { startQuorum } from './quorum.ts'
 import { createSchedules } from './schedules.ts'
 import { connectSecurity, openSecurity } from './security.ts'
 import { openSessions, type Sessions } from './sessions.ts'
-import { mayHaveMessages, openRegistry } from './store.ts'
+import { mayHaveMessages, openRegistry, storeWaitOf } from './store.ts'
 import type { Network } from './system-network.ts'
 import { startTracing } from './tracing.ts'
 
@@ -44,7 +44,8 @@ export async function wireLayers(
     const security = await openSecurity(base, credentials)
     const registry = openRegistry(config)
     cleanup.add(() => registry?.close())
-    if (registry !== undefined) await registry.prepare()
+    const whenAvailable = storeWaitOf(base)
+    if (registry !== undefined) await whenAvailable(() => registry.prepare())
     const hooks = new NetworkHooks()
     const network = await openNetwork(base, security, hooks)
     const members = createMembership(base, security, network, registry)
@@ -67,7 +68,7 @@ export async function wireLayers(
 
     // Start. Quorum starts before the outbox, because stored messages may await the voters' decision.
     const quorum = await startQuorum(base, security, members, messaging, sessions)
-    if (mayHaveMessages(config)) await messaging.messaging.openOutbox()
+    if (mayHaveMessages(config)) await whenAvailable(() => messaging.messaging.openOutbox())
     await startTracing(base, membership, messaging.messaging)
     const schedules = quorum && createSchedules(base, security, members, messaging, quorum)
     const layers = { ...base, ...members, ...sessions, ...messaging }

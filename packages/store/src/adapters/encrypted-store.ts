@@ -45,6 +45,15 @@ const missingKeyReportMs = 30_000
 /** Size of the dead-letter cache, which saves a lookup when a payload is read. */
 const cachedDeadLettersMax = 1_000
 
+/** The optional methods that touch nothing encrypted. */
+const unencrypted = [
+  'firstTime',
+  'isTransaction',
+  'undoRecord',
+  'prune',
+  'trimDeadLetters',
+] as const
+
 /** The header of an encrypted text and its decryption key, or the reason why the key is unavailable. */
 interface KeyLookup {
   readonly origin: SealOrigin
@@ -74,6 +83,10 @@ export function encryptedStore(
 
 class EncryptedStore implements MessageStore {
   readonly firstTime?: NonNullable<MessageStore['firstTime']>
+  readonly isTransaction?: NonNullable<MessageStore['isTransaction']>
+  readonly undoRecord?: NonNullable<MessageStore['undoRecord']>
+  readonly prune?: NonNullable<MessageStore['prune']>
+  readonly trimDeadLetters?: NonNullable<MessageStore['trimDeadLetters']>
   readonly #store: MessageStore
   readonly #keys: PayloadKeys | null
   readonly #sender: string
@@ -89,7 +102,9 @@ class EncryptedStore implements MessageStore {
     this.#store = store
     this.#keys = keys
     this.#sender = sender
-    if (store.firstTime !== undefined) this.firstTime = store.firstTime.bind(store)
+    for (const name of unencrypted) {
+      if (store[name] !== undefined) Object.assign(this, { [name]: store[name].bind(store) })
+    }
   }
 
   get leaseMs(): number | null {

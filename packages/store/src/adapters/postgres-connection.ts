@@ -1,85 +1,105 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import { NodosumError, type SqlClient } from '@nodosum/kernel'
-import { postgresError, storeFailed } from './postgres-errors.ts'
-import { runSql, type SqlRow } from './sql-client.ts'
+import { withDeadline } from './deadline.ts'
+import { type Pool, PoolAccess } from './pool-access.ts'
+import { postgresError, sqlStateOf, storeFailed } from './postgres-errors.ts'
+import { poolOf, runSql, type SqlRow } from './sql-client.ts'
 
-/** The wait for a pooled connection may take this many query timeouts, because handlers may occupy the pool. */
-const poolWaitFactor = 8
+/** A statement that keeps a lease or ends one waits this many timeouts for a busy pool. */
+export const patientWaitFactor = 8
 
 /** How long `close` waits for the statements in flight. */
 const closeTimeoutMs = 2_000
 
-const poolExhausted = 'the pool has no free connection'
+/** Retries of a statement that was rolled back in favour of a concurrent one. */
+const conflictAttemptsMax = 30
+const conflictDelayMs = 5
 
-interface ErrorSource {
-  on(event: 'error', listener: () => void): unknown
-  off(event: 'error', listener: () => void): unknown
-}
-
-/** The members of `pg.Pool` that are needed to replace a silent connection. */
-export interface Pool extends ErrorSource {
-  listenerCount(event: 'error'): number
-  connect(): Promise<SqlClient & ErrorSource & { release(destroy?: boolean): void }>
-}
+/** How long a rejected write is reported. Reads still succeed, so they do not show that it is over. */
+const readOnlyReportMs = 5_000
+const readOnlyState = '25006'
 
 interface RunOptions {
   /** The caller's transaction. */
   readonly client?: SqlClient | undefined
   /** Receives the rows of a statement that succeeded after its deadline. */
   readonly onLate?: (rows: readonly SqlRow[]) => void
+  /** Limits the wait for a connection of a `pg.Pool`. Default: the statement's timeout. */
+  readonly waitMs?: number | undefined
 }
-
-interface ConnectionOptions {
-  /** Replaces the user's pool for one statement. */
-  readonly choosePool?: () => Pool
-  /** The option that timeout errors name. */
-  readonly timeoutOption?: string
-}
-
-const ignore = (): void => undefined
 
 /** Runs statements on the user's client, each with a deadline. */
 export class PostgresConnection {
+  readonly timeoutMs: number
   readonly #client: SqlClient
-  readonly #pool: Pool | null
-  readonly #timeoutMs: number
-  readonly #options: ConnectionOptions
+  readonly #pool: PoolAccess | null
+  readonly #timeoutOption: string
   /** The start time of each statement in flight, oldest first. */
   readonly #inFlight = new Map<Promise<unknown>, number>()
+  #readOnly: { readonly error: NodosumError; readonly atMs: number } | null = null
   #isClosed = false
 
-  constructor(client: SqlClient, timeoutMs: number, options: ConnectionOptions = {}) {
-    this.#options = options
+  /** @param timeoutOption the option that timeout errors name */
+  constructor(
+    client: SqlClient,
+    timeoutMs: number,
+    timeoutOption = 'queryTimeoutMs of postgresStore',
+  ) {
+    const pool = poolOf(client) as Pool | null
+    this.timeoutMs = timeoutMs
     this.#client = client
-    this.#timeoutMs = timeoutMs
-    this.#pool = 'idleCount' in client && 'connect' in client ? (client as unknown as Pool) : null
-    // Without a listener, a database restart would crash the process through the store's idle connection.
-    if (this.#pool?.listenerCount('error') === 0) this.#pool.on('error', ignore)
+    this.#timeoutOption = timeoutOption
+    this.#pool = pool && new PoolAccess(pool)
   }
 
-  /** Set while a statement is overdue because it is waiting for the pool. */
+  /** Runs `work` on a connection of its own, and closes that afterwards. */
+  static async during<Result>(
+    client: SqlClient,
+    timeoutMs: number,
+    work: (connection: PostgresConnection) => Promise<Result>,
+  ): Promise<Result> {
+    const connection = new PostgresConnection(client, timeoutMs)
+    try {
+      return await work(connection)
+    } finally {
+      connection.abandon()
+    }
+  }
+
+  /** Set while a statement is overdue because it is waiting for the pool, or the database rejects writes. */
   get problem(): NodosumError | null {
-    const [startedMs] = this.#inFlight.values()
-    if (startedMs === undefined || performance.now() - startedMs <= this.#timeoutMs) return null
-    return this.#timeoutError(poolExhausted, this.#timeoutMs)
+    const nowMs = performance.now()
+    const [startedMs = nowMs] = this.#inFlight.values()
+    if (nowMs - startedMs > this.timeoutMs) return this.#waitError(this.timeoutMs)
+    const { error = null, atMs = 0 } = this.#readOnly ?? {}
+    return nowMs - atMs < readOnlyReportMs ? error : null
   }
 
   async run(
     text: string,
     values: readonly unknown[] = [],
-    { client, onLate = ignore }: RunOptions = {},
+    options: RunOptions = {},
   ): Promise<readonly SqlRow[]> {
-    if (this.#isClosed) throw new NodosumError('ERR_NODOSUM_SHUT_DOWN', 'the store is closed')
-    const work =
-      client === undefined && this.#pool !== null
-        ? this.#runPooled(this.#options.choosePool?.() ?? this.#pool, text, values)
-        : this.#within(runSql(client ?? this.#client, text, values), this.#timeoutMs, onLate)
-    this.#inFlight.set(work, performance.now())
-    try {
-      return await work
-    } catch (error) {
-      throw postgresError(error)
-    } finally {
-      this.#inFlight.delete(work)
+    const { client, onLate } = options
+    for (let attempt = 1; ; attempt++) {
+      if (this.#isClosed) throw new NodosumError('ERR_NODOSUM_SHUT_DOWN', 'the store is closed')
+      const work =
+        client === undefined && this.#pool !== null
+          ? this.#runPooled(this.#pool, text, values, options.waitMs ?? this.timeoutMs)
+          : this.#runOn(client ?? this.#client, text, values, onLate)
+      this.#inFlight.set(work, performance.now())
+      try {
+        return await work
+      } catch (cause) {
+        const error = postgresError(cause)
+        // A conflict has rolled back the caller's whole transaction, so only the caller can retry it.
+        if (client !== undefined) throw error
+        if (sqlStateOf(cause) === readOnlyState) this.#readOnly = { error, atMs: performance.now() }
+        if (!isConflict(cause) || attempt === conflictAttemptsMax) throw error
+      } finally {
+        this.#inFlight.delete(work)
+      }
+      await sleep(Math.random() * attempt * conflictDelayMs)
     }
   }
 
@@ -89,62 +109,67 @@ export class PostgresConnection {
       this.#isClosed = true
       return Promise.allSettled(this.#inFlight.keys())
     })
-    await this.#within(finished, closeTimeoutMs, ignore).catch(ignore)
+    await withDeadline(finished, closeTimeoutMs, () => new Error()).catch(() => undefined)
+    this.abandon()
+  }
+
+  /** Closes without waiting for the statements in flight. */
+  abandon(): void {
     this.#isClosed = true
+    this.#pool?.close()
   }
 
   async #runPooled(
-    pool: Pool,
+    pool: PoolAccess,
     text: string,
     values: readonly unknown[],
+    waitMs: number,
   ): Promise<readonly SqlRow[]> {
-    const client = await this.#within(
-      pool.connect(),
-      poolWaitFactor * this.#timeoutMs,
-      (late) => late.release(),
-      poolExhausted,
-    )
-    client.on('error', ignore)
+    const { client, release } = await pool.borrow(waitMs, () => this.#waitError(waitMs))
     try {
-      const rows = await this.#within(runSql(client, text, values), this.#timeoutMs, ignore)
-      client.off('error', ignore)
-      client.release()
+      const rows = await withDeadline(runSql(client, text, values), this.timeoutMs, () => {
+        pool.timedOut()
+        return storeFailed('ambiguous', this.#timeoutText('no response', this.timeoutMs))
+      })
+      release(false)
       return rows
     } catch (error) {
-      // Except after a conflict, destroy the connection: it may be silent, or lead to a former primary.
-      if (isConflict(error)) client.off('error', ignore)
-      client.release(!isConflict(error))
+      // Unless the statement itself is the cause, the connection may be silent or lead to a former primary.
+      release(!isConflict(error) && !isBadData(error))
       throw error
     }
   }
 
-  #within<Result>(
-    work: Promise<Result>,
-    timeoutMs: number,
-    onLate: (result: Result) => void,
-    problem = 'no response',
-  ): Promise<Result> {
-    return new Promise((resolve, reject) => {
-      let deliver: (result: Result) => void = resolve
-      const expire = (): void => {
-        deliver = onLate
-        reject(this.#timeoutError(problem, timeoutMs))
-      }
-      // After a blocked event loop, the response may already be in the socket.
-      const timer = setTimeout(() => setImmediate(expire), timeoutMs)
-      void work.then((result) => deliver(result), reject).finally(() => clearTimeout(timer))
-    })
+  #runOn(
+    client: SqlClient,
+    text: string,
+    values: readonly unknown[],
+    onLate: RunOptions['onLate'],
+  ): Promise<readonly SqlRow[]> {
+    const timeoutError = (): Error => {
+      const silence = this.#timeoutText('no response', this.timeoutMs)
+      const causes = `the database is silent, or the client's pool has no free connection, as when handlers send inside a transaction without passing it`
+      return storeFailed('ambiguous', client === this.#client ? `${silence}; ${causes}` : silence)
+    }
+    return withDeadline(runSql(client, text, values), this.timeoutMs, timeoutError, onLate)
   }
 
-  #timeoutError(problem: string, timeoutMs: number): NodosumError {
-    const { timeoutOption = 'queryTimeoutMs of postgresStore' } = this.#options
-    const message = `PostgreSQL: ${problem} after ${timeoutMs} ms (see ${timeoutOption})`
-    return storeFailed(problem === poolExhausted ? 'temporary' : 'ambiguous', message)
+  #waitError(waitMs: number): NodosumError {
+    const obstacle = this.#pool?.obstacle ?? 'no response'
+    return storeFailed('temporary', this.#timeoutText(obstacle, Math.max(waitMs, this.timeoutMs)))
+  }
+
+  #timeoutText(problem: string, timeoutMs: number): string {
+    return `PostgreSQL: ${problem} after ${timeoutMs} ms (see ${this.#timeoutOption})`
   }
 }
 
 /** Whether a statement was rolled back by a serialization failure or a deadlock, so that a retry is safe. */
-export function isConflict(error: unknown): boolean {
-  const { code, cause } = (error ?? {}) as { code?: unknown; cause?: { code?: unknown } }
-  return [code, cause?.code].some((one) => one === '40001' || one === '40P01')
+function isConflict(error: unknown): boolean {
+  return /^(40001|40P01)$/.test(sqlStateOf(error) ?? '')
+}
+
+/** Whether a statement was rolled back because of a value: its encoding or size, or a constraint. */
+export function isBadData(error: unknown): boolean {
+  return /^(22|23|54)/.test(sqlStateOf(error) ?? '')
 }

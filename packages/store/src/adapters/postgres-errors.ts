@@ -5,6 +5,8 @@ const diskFull = '53100'
 const tableMissing = '42P01'
 const protocolViolation = '08P01'
 
+const sequelizePoolTimeout = 'SequelizeConnectionAcquireTimeoutError'
+
 /** Does not match Node's `EPIPE` or Prisma's `P2010`, which also have five characters. */
 const sqlState = /^(\d[\dA-Z]|F0|HV|P0|XX)[\dA-Z]{3}$/
 
@@ -41,7 +43,7 @@ const clientClasses: ReadonlyMap<string | undefined, ErrorClass> = new Map([
     ...['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN'],
     // postgres.js
     ...['CONNECT_TIMEOUT', 'QUEUE_TIMEOUT'],
-    ...['SequelizeConnectionAcquireTimeoutError', 'SequelizeConnectionTimedOutError'],
+    ...[sequelizePoolTimeout, 'SequelizeConnectionTimedOutError'],
     // Prisma: unreachable, connect timeout, pool timeout, expired transaction, conflict, too many connections
     ...['DatabaseNotReachable', 'P1001', 'P1002', 'P2024', 'P2028', 'P2034', 'P2037'],
   ]),
@@ -55,7 +57,7 @@ const clientClasses: ReadonlyMap<string | undefined, ErrorClass> = new Map([
   ]),
 ])
 
-/** pg, Knex and PgBouncer tell these errors apart only by their text. The first match counts. */
+/** These errors differ only in their text. The first match counts. */
 const messageClasses: readonly (readonly [RegExp, ErrorClass])[] = [
   // pg
   [/^timeout (expired|exceeded when trying to connect)$/, 'temporary'],
@@ -65,6 +67,8 @@ const messageClasses: readonly (readonly [RegExp, ErrorClass])[] = [
   // Node
   [/^Client network socket disconnected before secure TLS/, 'temporary'],
   [/^Knex: Timeout acquiring a connection/, 'temporary'],
+  // Prisma uses P2028 for this misuse too.
+  [/^Transaction API error: .* on a committed transaction/, 'permanent'],
   // PgBouncer
   [/^(query_wait_timeout|client_login_timeout|no more connections allowed)/, 'temporary'],
   [/^(server login has been failing|pgbouncer cannot connect|database .* disabled)/, 'temporary'],
@@ -167,6 +171,8 @@ function codeOf(error: ClientError): string | undefined {
 }
 
 function messageOf(error: ClientError): string {
+  // Its own message is "Operation timeout".
+  if (error.name === sequelizePoolTimeout) return "Sequelize's pool has no free connection"
   const message = error.originalMessage ?? error.message
   if (typeof message !== 'string' || message === '')
     return attemptsOf(error).map(messageOf).join(', ')

@@ -5,10 +5,10 @@ import {
   NodosumError,
   type SqlClient,
 } from '@nodosum/kernel'
-import { isConflict, PostgresConnection } from './postgres-connection.ts'
+import { PostgresConnection, patientWaitFactor } from './postgres-connection.ts'
 import { type LockSql, lockSql } from './postgres-lock-sql.ts'
-import { SpareConnection } from './spare-connection.ts'
 import type { SqlRow } from './sql-client.ts'
+import { libraryOf } from './sql-libraries.ts'
 import { WriteBatcher } from './write-batcher.ts'
 
 /** How often the expired locks of dead holders are deleted. */
@@ -19,10 +19,6 @@ const fencedWaitMs = 50
 
 /** How far tokens may fall behind the database's clock, in microseconds, as in `raise_lock_tokens`. */
 const tokenLagMax = 5e6
-
-/** Retries of a statement that was rolled back in favour of a concurrent one. */
-const conflictAttemptsMax = 30
-const conflictDelayMs = 5
 
 interface LockSettings {
   /** A quoted identifier. */
@@ -37,7 +33,6 @@ interface LockSettings {
 /** Locks and registers in PostgreSQL. Leases expire by the database's clock. */
 export class PostgresLocks implements LockStore {
   readonly description = 'PostgreSQL'
-  readonly #spare: SpareConnection
   readonly #connection: PostgresConnection
   readonly #transactions: PostgresConnection
   readonly #sql: LockSql
@@ -48,11 +43,7 @@ export class PostgresLocks implements LockStore {
   #sweptMs = Number.NEGATIVE_INFINITY
 
   constructor(client: SqlClient, { schema, cluster, timeoutMs, queryTimeoutMs }: LockSettings) {
-    this.#spare = new SpareConnection(client)
-    this.#connection = new PostgresConnection(client, timeoutMs, {
-      choosePool: () => this.#spare.choosePool(),
-      timeoutOption: 'layers.quorum.timeoutMs',
-    })
+    this.#connection = new PostgresConnection(client, timeoutMs, 'layers.quorum.timeoutMs')
     this.#transactions = new PostgresConnection(client, queryTimeoutMs)
     this.#sql = lockSql(schema)
     this.#cluster = cluster
@@ -71,7 +62,7 @@ export class PostgresLocks implements LockStore {
   }
 
   async check({ name, id }: LockClaim, client: SqlClient): Promise<boolean> {
-    if (typeof client === 'function' || typeof client?.query === 'function') {
+    if (libraryOf(client) !== undefined) {
       const holds = async (text: string, ...values: string[]): Promise<boolean> =>
         (await this.#transactions.run(text, values, { client })).length > 0
       if (!(await holds(this.#sql.check, this.#cluster, escapeName(name), id))) return false
@@ -100,7 +91,6 @@ export class PostgresLocks implements LockStore {
 
   async close(): Promise<void> {
     await this.#connection.close(Promise.resolve(this.#releases.flushed))
-    this.#spare.close()
   }
 
   async #acquire(claims: readonly LockClaim[]): Promise<LockAttempt[]> {
@@ -160,17 +150,9 @@ export class PostgresLocks implements LockStore {
     return await this.#run(name, JSON.stringify(rows))
   }
 
-  async #run(name: keyof LockSql, ...values: string[]): Promise<readonly SqlRow[]> {
-    for (let attempt = 1; ; attempt++) {
-      try {
-        return await this.#connection.run(this.#sql[name], [this.#cluster, ...values])
-      } catch (error) {
-        if (attempt === conflictAttemptsMax || !isConflict((error as Error).cause)) throw error
-        await new Promise((resolve) =>
-          setTimeout(resolve, Math.random() * attempt * conflictDelayMs),
-        )
-      }
-    }
+  #run(name: keyof LockSql, ...values: string[]): Promise<readonly SqlRow[]> {
+    const waitMs = patientWaitFactor * this.#connection.timeoutMs
+    return this.#connection.run(this.#sql[name], [this.#cluster, ...values], { waitMs })
   }
 }
 

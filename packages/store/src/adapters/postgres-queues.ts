@@ -10,8 +10,8 @@ import type {
   StoredMessage,
 } from '@nodosum/kernel'
 import { countsOf, jobOf, lowestPriority, messageOf, queueHeadOf, runAtOf } from './message-rows.ts'
-import type { PostgresConnection } from './postgres-connection.ts'
-import { keyColumn, type QueueSql } from './postgres-sql.ts'
+import { type PostgresConnection, patientWaitFactor } from './postgres-connection.ts'
+import { asciiJson, keyColumn, type QueueSql } from './postgres-sql.ts'
 import type { SqlRow } from './sql-client.ts'
 
 /** Rows that one poll makes ready, or finds expired. */
@@ -33,7 +33,6 @@ interface PostgresQueuesDependencies {
   readonly sql: QueueSql
   readonly cluster: string
   readonly sharedId: string
-  polled(): void
   counted(counts: readonly JobCounts[], bytes: number): void
 }
 
@@ -51,7 +50,10 @@ export class PostgresQueues implements JobQueues {
   }
 
   /** Inserts messages in one statement, and resolves with their positions. */
-  async insert(messages: readonly MessageToStore[], client?: SqlClient): Promise<number[]> {
+  async insert(
+    messages: readonly MessageToStore[],
+    options: { readonly client?: SqlClient | undefined; readonly waitMs?: number },
+  ): Promise<number[]> {
     let start = 1
     const rows = messages.map((message) => {
       const { id, application, envelope, payload, attempts, placement, failures = [] } = message
@@ -61,7 +63,7 @@ export class PostgresQueues implements JobQueues {
       start += payload.length
       const key = orderingKey === undefined ? null : keyColumn(orderingKey)
       const placed = [route, priority, isRunning, runAtOf(message), key]
-      const history = [attempts, JSON.stringify(failures)]
+      const history = [attempts, asciiJson(JSON.stringify(failures))]
       return [id, application, envelope, ...bytes, ...times, ...history, ...placed]
     })
     const { connection, sql, cluster } = this.#store
@@ -70,7 +72,7 @@ export class PostgresQueues implements JobQueues {
       Buffer.concat(messages.map(({ payload }) => payload)),
       JSON.stringify(rows),
     ]
-    const [row] = await connection.run(sql.insert, values, { client })
+    const [row] = await connection.run(sql.insert, values, options)
     return String(row?.positions).split(',').map(Number)
   }
 
@@ -81,7 +83,6 @@ export class PostgresQueues implements JobQueues {
       await this.#run('promote', [nowMs, updateRows])
       rows = await this.#run('heads', [])
     }
-    this.#store.polled()
     const next = rows[0]?.next ?? null
     const ready = rows.filter(({ route }) => route !== null).map(queueHeadOf)
     return { ready, nextDueMs: next === null ? null : Number(next) }
@@ -122,7 +123,7 @@ export class PostgresQueues implements JobQueues {
       const match = [position, claim?.id, claim?.attempts, claim && Math.round(claim.untilMs)]
       const key = orderingKey === undefined ? null : keyColumn(orderingKey)
       const placed = [route, priority, isRunning, runAtOf(settlement), key]
-      return [...match, Math.round(dueMs), attempts, JSON.stringify(failures), ...placed]
+      return [...match, Math.round(dueMs), attempts, asciiJson(JSON.stringify(failures)), ...placed]
     })
     const changed = await this.#run('retry', [JSON.stringify(rows), positionsOf(retries)])
     const positions = new Set(changed.map(({ position }) => Number(position)))
@@ -174,6 +175,12 @@ export class PostgresQueues implements JobQueues {
     return (await this.#run('reschedule', [id, dueMs])).length > 0
   }
 
+  async abandoned(nowMs: number): ReturnType<NonNullable<JobQueues['abandoned']>> {
+    // A store without a cluster name runs the jobs of all clusters.
+    const rows = this.#store.cluster === '' ? [] : await this.#run('abandoned', [nowMs])
+    return rows.map(({ name, count }) => ({ cluster: String(name), count: Number(count) }))
+  }
+
   /**
    * Releases the claimed rows whose ordering key is busy, and returns their ids. This runs after the claim has
    * committed, so that of two nodes that claim at once, at least one sees the other.
@@ -190,7 +197,9 @@ export class PostgresQueues implements JobQueues {
 
   #run(name: keyof QueueSql, values: readonly unknown[]): Promise<readonly SqlRow[]> {
     const { connection, sql, cluster } = this.#store
-    return connection.run(sql[name], [cluster, ...values])
+    const isLease = name === 'renew' || name === 'retry' || name === 'park'
+    const waitMs = isLease ? patientWaitFactor * connection.timeoutMs : undefined
+    return connection.run(sql[name], [cluster, ...values], { waitMs })
   }
 }
 

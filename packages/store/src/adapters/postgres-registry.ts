@@ -6,8 +6,7 @@ import {
   type SqlClient,
 } from '@nodosum/kernel'
 import { PostgresConnection } from './postgres-connection.ts'
-import { migrate, migrationTimeoutMs, missingTables } from './postgres-schema.ts'
-import { SpareConnection } from './spare-connection.ts'
+import { migrate, readSchema } from './postgres-migrations.ts'
 import type { SqlRow } from './sql-client.ts'
 
 interface RegistrySettings {
@@ -23,7 +22,6 @@ export class PostgresRegistry implements NodeRegistry {
   readonly #client: SqlClient
   readonly #settings: RegistrySettings
   readonly #table: string
-  readonly #spare: SpareConnection
   readonly #connection: PostgresConnection
   #lastRenewal: { readonly bootId: string; readonly settled: Promise<unknown> } | null = null
   #isClosed = false
@@ -33,18 +31,17 @@ export class PostgresRegistry implements NodeRegistry {
     this.#settings = settings
     this.#table = `${settings.schema}.nodes`
     this.description = `the PostgreSQL table ${this.#table}`
-    this.#spare = new SpareConnection(client)
-    this.#connection = new PostgresConnection(client, settings.queryTimeoutMs, {
-      choosePool: () => this.#spare.choosePool(),
-    })
+    this.#connection = new PostgresConnection(client, settings.queryTimeoutMs)
   }
 
   async prepare(): Promise<void> {
     const { schema } = this.#settings
-    if (!(await missingTables(this.#connection, schema)).includes('nodes')) return
+    const { missingTables, pending } = await readSchema(this.#connection, schema)
+    if (!missingTables.includes('nodes')) return
     try {
-      await migrate(new PostgresConnection(this.#client, migrationTimeoutMs), schema)
+      await migrate(this.#client, schema, pending)
     } catch (cause) {
+      if ((cause as NodosumError).class !== 'permanent') throw cause
       const message = `cannot create ${this.description} for discovery (${(cause as Error).message}): run postgres/schema.sql or createPostgresTables(client) as the owner of the schema`
       throw new NodosumError('ERR_NODOSUM_STORE_FAILED', message, { cause })
     }
@@ -95,7 +92,6 @@ export class PostgresRegistry implements NodeRegistry {
       failure = error
     }
     await this.#connection.close(this.#deregister().then(() => settle(null), settle))
-    this.#spare.close()
     if (failure !== null) throw failure
   }
 

@@ -1,22 +1,53 @@
-import { NodosumError } from '@nodosum/kernel'
-import type { PostgresConnection } from './postgres-connection.ts'
+/**
+ * The schema of a PostgreSQL store, as numbered migrations. `postgres/` has the same SQL as files.
+ *
+ * Earlier releases keep running on a migrated schema, so a migration only adds tables, or columns with a constant
+ * default. It must not scan or rewrite an existing table, because it holds that table's lock until it commits.
+ */
 
-const postgresVersion = 2
+/** The value in the table `version`. Released code refuses a higher one. */
+export const postgresVersion = 2
 
-/** A migration builds indexes on a table of any size. */
-export const migrationTimeoutMs = 600_000
+export interface Migration {
+  readonly number: number
+  readonly name: string
+  /** One statement, which is idempotent and safe to run on several nodes concurrently. */
+  readonly sql: string
+  /** False if the store works fully without it, so that a role without CREATE can go on. */
+  readonly isRequired: boolean
+}
 
-/** A migration waits a second for its lock, because the application's statements queue behind it. */
-const lockAttemptsMax = 10
-
-/** The schema of a PostgreSQL store. Idempotent, and safe to run on several nodes concurrently. */
-export const postgresSchema: string = `DO $$
+/** Wraps a migration's statements in a transaction that does not hold up running nodes. */
+function withoutBlocking(statements: string): string {
+  return `DO $$
 DECLARE writer regrole;
 BEGIN
-  -- Serializes nodes that start at the same time.
-  PERFORM pg_advisory_xact_lock(1315923055);
-  SET LOCAL lock_timeout = '1s';
-  -- IF NOT EXISTS would need the right to create schemas.
+-- Serializes nodes that start at the same time.
+PERFORM pg_advisory_xact_lock(1315923055);
+-- Other statements queue behind a lock request, so wait only briefly, and try again for 10 s.
+SET LOCAL lock_timeout = '100ms';
+LOOP BEGIN
+${statements}
+  RETURN;
+EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
+  IF clock_timestamp() > statement_timestamp() + interval '10 s' THEN RAISE; END IF;
+  PERFORM pg_sleep(0.5);
+END; END LOOP;
+END $$`
+}
+
+/** Defines a migration that runs once, and records itself in the table `migrations`. */
+export function recordedMigration(number: number, name: string, statements: string): Migration {
+  const sql = withoutBlocking(`  IF to_regclass('nodosum.migrations') IS NOT NULL THEN
+    IF EXISTS (SELECT FROM nodosum.migrations WHERE number = ${number}) THEN RETURN; END IF;
+  END IF;
+${statements}
+  INSERT INTO nodosum.migrations (number, name) VALUES (${number}, '${name}');`)
+  return { number, name, sql, isRequired: true }
+}
+
+/** Creates version 2 of the schema, or upgrades version 1. */
+const firstTables = `  -- IF NOT EXISTS would need the right to create schemas.
   IF to_regnamespace('nodosum') IS NULL THEN CREATE SCHEMA nodosum; END IF;
 
   -- Waiting and in-flight messages.
@@ -38,37 +69,44 @@ BEGIN
   CREATE TABLE IF NOT EXISTS nodosum.handled (
     application text NOT NULL, id text NOT NULL, handled_ms bigint NOT NULL,
     PRIMARY KEY (application, id));
-  CREATE INDEX IF NOT EXISTS handled_ms ON nodosum.handled (handled_ms);
+  IF to_regclass('nodosum.handled_ms') IS NULL THEN
+    CREATE INDEX handled_ms ON nodosum.handled (handled_ms);
+  END IF;
 
   -- Idempotency keys.
   CREATE TABLE IF NOT EXISTS nodosum.keys (
     application text NOT NULL, key text NOT NULL, fingerprint text NOT NULL, handled_ms bigint NOT NULL,
     PRIMARY KEY (application, key));
-  CREATE INDEX IF NOT EXISTS keys_handled_ms ON nodosum.keys (handled_ms);
+  IF to_regclass('nodosum.keys_handled_ms') IS NULL THEN
+    CREATE INDEX keys_handled_ms ON nodosum.keys (handled_ms);
+  END IF;
 
   -- Version 2: a queue per cluster, application and route. A row with due_ms = 0 is ready to be claimed.
-  ALTER TABLE nodosum.messages
-    ADD IF NOT EXISTS cluster text COLLATE "C" NOT NULL DEFAULT '',
-    ADD IF NOT EXISTS route text COLLATE "C" NOT NULL DEFAULT 'unrouted',
-    ADD IF NOT EXISTS priority int NOT NULL DEFAULT 0,
-    ADD IF NOT EXISTS running boolean NOT NULL DEFAULT false,
-    ADD IF NOT EXISTS parked boolean NOT NULL DEFAULT false,
-    ADD IF NOT EXISTS run_at_ms bigint,
-    ADD IF NOT EXISTS ordering_key text COLLATE "C",
-    ALTER id TYPE text COLLATE "C";
-  ALTER TABLE nodosum.dead_letters ADD IF NOT EXISTS cluster text NOT NULL DEFAULT '';
-  CREATE INDEX IF NOT EXISTS messages_ready ON nodosum.messages
-    (cluster, application, route, priority DESC, position) WHERE due_ms = 0 AND attempts >= 0;
-  CREATE INDEX IF NOT EXISTS messages_expiry ON nodosum.messages
-    (cluster, expires_ms) WHERE due_ms = 0 AND expires_ms >= 0;
-  CREATE INDEX IF NOT EXISTS messages_due ON nodosum.messages (cluster, due_ms) WHERE due_ms > 0;
-  CREATE INDEX IF NOT EXISTS messages_timed ON nodosum.messages
-    (cluster, application, attempts) WHERE due_ms > 0 AND NOT running;
-  CREATE INDEX IF NOT EXISTS messages_id ON nodosum.messages (id);
-  CREATE INDEX IF NOT EXISTS messages_key ON nodosum.messages
-    (cluster, application, ordering_key, position) WHERE ordering_key IS NOT NULL;
-  CREATE INDEX IF NOT EXISTS messages_running_key ON nodosum.messages
-    (cluster, application, ordering_key) WHERE ordering_key IS NOT NULL AND running;
+  IF to_regclass('nodosum.messages_running_key') IS NULL OR NOT EXISTS (SELECT FROM pg_attribute
+      WHERE attrelid = to_regclass('nodosum.dead_letters') AND attname = 'cluster') THEN
+    ALTER TABLE nodosum.messages
+      ADD IF NOT EXISTS cluster text COLLATE "C" NOT NULL DEFAULT '',
+      ADD IF NOT EXISTS route text COLLATE "C" NOT NULL DEFAULT 'unrouted',
+      ADD IF NOT EXISTS priority int NOT NULL DEFAULT 0,
+      ADD IF NOT EXISTS running boolean NOT NULL DEFAULT false,
+      ADD IF NOT EXISTS parked boolean NOT NULL DEFAULT false,
+      ADD IF NOT EXISTS run_at_ms bigint,
+      ADD IF NOT EXISTS ordering_key text COLLATE "C",
+      ALTER id TYPE text COLLATE "C";
+    ALTER TABLE nodosum.dead_letters ADD IF NOT EXISTS cluster text NOT NULL DEFAULT '';
+    CREATE INDEX IF NOT EXISTS messages_ready ON nodosum.messages
+      (cluster, application, route, priority DESC, position) WHERE due_ms = 0 AND attempts >= 0;
+    CREATE INDEX IF NOT EXISTS messages_expiry ON nodosum.messages
+      (cluster, expires_ms) WHERE due_ms = 0 AND expires_ms >= 0;
+    CREATE INDEX IF NOT EXISTS messages_due ON nodosum.messages (cluster, due_ms) WHERE due_ms > 0;
+    CREATE INDEX IF NOT EXISTS messages_timed ON nodosum.messages
+      (cluster, application, attempts) WHERE due_ms > 0 AND NOT running;
+    CREATE INDEX IF NOT EXISTS messages_id ON nodosum.messages (id);
+    CREATE INDEX IF NOT EXISTS messages_key ON nodosum.messages
+      (cluster, application, ordering_key, position) WHERE ordering_key IS NOT NULL;
+    CREATE INDEX IF NOT EXISTS messages_running_key ON nodosum.messages
+      (cluster, application, ordering_key) WHERE ordering_key IS NOT NULL AND running;
+  END IF;
 
   -- Held locks. A release deletes the row.
   CREATE TABLE IF NOT EXISTS nodosum.locks (
@@ -116,10 +154,25 @@ BEGIN
   IF EXISTS (SELECT FROM pg_namespace WHERE oid = to_regnamespace('nodosum')
       AND pg_has_role(nspowner, 'USAGE') AND obj_description(oid, 'pg_namespace') IS NULL) THEN
     COMMENT ON SCHEMA nodosum IS 'Messages of Nodosum, version 1';
-  END IF;
-END $$`
+  END IF;`
 
-const tables = [
+const migrationsTable = `  CREATE TABLE nodosum.migrations (
+    number int PRIMARY KEY, name text NOT NULL, applied timestamptz NOT NULL DEFAULT now());
+  INSERT INTO nodosum.migrations (number, name) VALUES (1, 'tables');
+  GRANT SELECT ON nodosum.migrations TO PUBLIC;
+  -- The role that creates this table need not be the one that runs later migrations.
+  FOR writer IN SELECT grantee::regrole FROM pg_class, aclexplode(relacl)
+      WHERE oid = to_regclass('nodosum.messages') AND privilege_type = 'DELETE' AND grantee <> 0 LOOP
+    EXECUTE format('GRANT INSERT ON nodosum.migrations TO %s', writer);
+  END LOOP;`
+
+export const migrations: readonly Migration[] = [
+  { number: 1, name: 'tables', sql: withoutBlocking(firstTables), isRequired: true },
+  { ...recordedMigration(2, 'migrations', migrationsTable), isRequired: false },
+]
+
+/** The tables of the first migration. */
+export const tables: readonly string[] = [
   'messages',
   'dead_letters',
   'handled',
@@ -130,42 +183,5 @@ const tables = [
   'version',
 ]
 
-/** Returns the tables that the schema lacks. @param schema a quoted identifier */
-export async function missingTables(
-  connection: PostgresConnection,
-  schema: string,
-): Promise<string[]> {
-  const present = await connection.run(
-    'SELECT relname::text AS name FROM pg_class WHERE relnamespace = to_regnamespace($1::text)',
-    [schema],
-  )
-  return tables.filter((table) => !present.some(({ name }) => name === table))
-}
-
-/** Creates or migrates the tables. Takes no lock and needs no privilege if they are up to date. */
-export async function migrate(connection: PostgresConnection, schema: string): Promise<void> {
-  for (let attempt = 1; (await missingTables(connection, schema)).length > 0; attempt++) {
-    try {
-      return void (await connection.run(postgresSchema.replaceAll('nodosum', schema)))
-    } catch (error) {
-      const { message, cause } = error as Error
-      // Above READ COMMITTED, a concurrent migration causes a serialization failure or a duplicate key.
-      const isContended = /55P03|40P01|40001|23505|lock timeout/.test(
-        `${(cause as { code?: string })?.code} ${message}`,
-      )
-      if (!isContended || attempt === lockAttemptsMax) throw error
-      await new Promise((resolve) => setTimeout(resolve, 200))
-    }
-  }
-}
-
-/** Returns the id of the store. @throws `STORE_FAILED` if it needs a newer release */
-export async function readStoreId(connection: PostgresConnection, schema: string): Promise<string> {
-  const [row] = await connection.run(
-    `SELECT max(version) AS version, left(md5(concat(max(store_id), current_database())), 8) AS id
-    FROM ${schema}.version`,
-  )
-  if (Number(row?.version) <= postgresVersion) return String(row?.id)
-  const message = `the tables of postgresStore have schema version ${Number(row?.version)}, but this release supports ${postgresVersion}`
-  throw new NodosumError('ERR_NODOSUM_STORE_FAILED', message)
-}
+/** All migrations in one script: the content of `postgres/schema.sql`. */
+export const postgresSchema: string = migrations.map(({ sql }) => sql).join(';\n\n')

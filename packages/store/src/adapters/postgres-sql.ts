@@ -33,6 +33,10 @@ export type StoreSql = Readonly<
     | 'revive'
     | 'purge'
     | 'remove'
+    | 'trim'
+    | 'isInTransaction'
+    | 'undoFirstTime'
+    | 'undoKey'
     | 'firstTime'
     | 'fingerprint'
     | 'recordKey'
@@ -50,6 +54,8 @@ export function storeSql(schema: string, cluster: string | null): StoreSql {
   const own = cluster ? `cluster IN ('${cluster}', '')` : 'true'
   const scope = cluster === null ? '' : ', cluster'
   const key = cluster === null ? '' : ', application, ordering_key'
+  // Without it, the job would return to the delay in its envelope.
+  const [runAt, runAtValue] = cluster === null ? ['', ''] : [', run_at_ms', ', due_ms']
   const delivered = `DELETE FROM ${schema}.messages WHERE position = ANY ($1::text::bigint[])
     AND jsonb_exists_any((SELECT $2::text::jsonb), ARRAY[position || ' ' || id, position || ' '])
     RETURNING position, id${key}`
@@ -93,11 +99,11 @@ export function storeSql(schema: string, cluster: string | null): StoreSql {
       DELETE FROM ${schema}.dead_letters AS letter WHERE position = $1 AND id = coalesce($2, id)
       RETURNING position, ${requeuedColumns}${scope}, $3::bigint AS expires_ms, $4::bigint AS due_ms,
         EXISTS (SELECT FROM ${schema}.messages WHERE position = letter.position) AS is_taken),
-    kept AS (INSERT INTO ${schema}.messages (position, ${requeuedColumns}${scope}, expires_ms, due_ms, attempts)
+    kept AS (INSERT INTO ${schema}.messages (position, ${requeuedColumns}${scope}, expires_ms, due_ms, attempts${runAt})
       OVERRIDING SYSTEM VALUE
-      SELECT position, ${requeuedColumns}${scope}, expires_ms, due_ms, 0 FROM gone WHERE NOT is_taken),
-    moved AS (INSERT INTO ${schema}.messages (${requeuedColumns}${scope}, expires_ms, due_ms, attempts)
-      SELECT ${requeuedColumns}${scope}, expires_ms, due_ms, 0 FROM gone WHERE is_taken)
+      SELECT position, ${requeuedColumns}${scope}, expires_ms, due_ms, 0${runAtValue} FROM gone WHERE NOT is_taken),
+    moved AS (INSERT INTO ${schema}.messages (${requeuedColumns}${scope}, expires_ms, due_ms, attempts${runAt})
+      SELECT ${requeuedColumns}${scope}, expires_ms, due_ms, 0${runAtValue} FROM gone WHERE is_taken)
     SELECT position FROM gone`,
     purge: `WITH gone AS (DELETE FROM ${schema}.dead_letters WHERE ${own} AND ${filter} RETURNING 1)
     SELECT count(*) AS count FROM gone`,
@@ -105,6 +111,15 @@ export function storeSql(schema: string, cluster: string | null): StoreSql {
     WHERE position IN (SELECT json_array_elements_text($1::text::json)::bigint)
       AND coalesce(id = ANY (nullif(ARRAY(SELECT json_array_elements_text($2::text::json)), '{}')), true)
     RETURNING position`,
+    // The statement itself finds the newest letter to delete, so any number of nodes can run it at once.
+    trim: `DELETE FROM ${schema}.dead_letters WHERE position = ANY (ARRAY(
+      SELECT position FROM ${schema}.dead_letters WHERE ${own} AND position <= (
+        SELECT position FROM ${schema}.dead_letters WHERE ${own} ORDER BY position DESC OFFSET $1 LIMIT 1)
+      ORDER BY position LIMIT $2 FOR UPDATE SKIP LOCKED)) RETURNING 1 AS gone`,
+    // A write gives its transaction an id.
+    isInTransaction: 'SELECT 1 AS open WHERE txid_current_if_assigned() IS NOT NULL',
+    undoFirstTime: `DELETE FROM ${schema}.handled WHERE application = $1 AND id = $2 RETURNING 1 AS gone`,
+    undoKey: `DELETE FROM ${schema}.keys WHERE application = $1 AND key = $2 RETURNING 1 AS gone`,
     firstTime: `INSERT INTO ${schema}.handled (application, id, handled_ms) VALUES ($1, $2, $3)
     ON CONFLICT DO NOTHING RETURNING 1 AS first`,
     fingerprint: `SELECT fingerprint FROM ${schema}.keys
@@ -140,13 +155,17 @@ export type QueueSql = Readonly<
     | 'find'
     | 'read'
     | 'cancel'
-    | 'reschedule',
+    | 'reschedule'
+    | 'abandoned',
     string
   >
 >
 
 /** A claimed or parked row is due within a minute. The rest of this margin is for clock skew. */
 const heldMaxMs = 600_000
+
+/** A node renews its row in the table `nodes` several times within this time. */
+const abandonedMs = 60_000
 
 /** In each statement, `$1` is the cluster. A batch is a JSON array of rows, which every client can bind. */
 export function queueSql(schema: string): QueueSql {
@@ -178,6 +197,10 @@ export function queueSql(schema: string): QueueSql {
   const due = (cluster: string): string => `ARRAY(SELECT position FROM ${messages}
     WHERE cluster = ${cluster} AND due_ms > 0 AND due_ms <= $2::bigint
     ORDER BY due_ms LIMIT $3 FOR UPDATE SKIP LOCKED)`
+  const nextCluster = (index: string): string => `(SELECT cluster FROM ${messages}
+    WHERE cluster > clusters.name AND ${index} ORDER BY cluster LIMIT 1)`
+  const isRegistered = (cluster: string): string => `EXISTS (SELECT FROM ${schema}.nodes
+    WHERE cluster = ${cluster} AND renewed > clock_timestamp() - interval '${abandonedMs} ms')`
   return {
     insert: `WITH added AS (
         INSERT INTO ${messages} (cluster, ${columns}, due_ms, attempts, failures, route, priority, running,
@@ -266,10 +289,25 @@ export function queueSql(schema: string): QueueSql {
     reschedule: `UPDATE ${messages} SET due_ms = $3, run_at_ms = $3, parked = false,
         expires_ms = expires_ms + greatest(0, $3::bigint - coalesce(run_at_ms, accepted_ms))
       WHERE ${own} AND id = $2 AND NOT running RETURNING position`,
+    // Any running node makes due jobs ready. The table of nodes counts only where this cluster uses it too.
+    abandoned: `WITH RECURSIVE clusters (name) AS (SELECT ''::text COLLATE "C" UNION ALL
+        SELECT least(${nextCluster('due_ms > 0')}, ${nextCluster('due_ms = 0 AND expires_ms >= 0')})
+        FROM clusters WHERE name IS NOT NULL)
+      SELECT name, (SELECT count(*) FROM ${messages} WHERE cluster = name)::text AS count FROM clusters
+      WHERE name NOT IN ($1, '') AND NOT ${isRegistered('name')} AND (${isRegistered('$1')} OR EXISTS (
+        SELECT FROM ${messages} WHERE cluster = name AND due_ms > 0 AND due_ms < $2::bigint - ${heldMaxMs}))
+      LIMIT 10`,
   }
 }
 
 /** Hex-encodes a key that contains NUL, which PostgreSQL rejects. Padding prevents collisions. */
 export function keyColumn(key: string): string {
   return key.includes('\0') ? Buffer.from(key).toString('hex').padStart(512, '-') : key
+}
+
+/** Escapes all but ASCII in a JSON text, so that a database of any encoding can store it. */
+export function asciiJson(json: string): string {
+  return json.replace(/[\u0080-\uffff]/g, (unit) => {
+    return `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`
+  })
 }

@@ -5,24 +5,17 @@ import {
   type MessageStore,
   type MessageToStore,
   NodosumError,
-  parseClusterName,
   type Settlement,
   type SqlClient,
   type StoredJob,
   type StoredMessage,
-  type StoreSource,
   type StoreStats,
 } from '@nodosum/kernel'
-import { type CallOptions, callDuration, checkCallOptions } from '@nodosum/kernel/options'
 import { deadLetterOf, filterValues, messageOf } from './message-rows.ts'
-import { PostgresConnection } from './postgres-connection.ts'
-import { rethrowIdempotent } from './postgres-errors.ts'
-import { PostgresLocks } from './postgres-locks.ts'
+import { isBadData, type PostgresConnection, patientWaitFactor } from './postgres-connection.ts'
 import { PostgresQueues, positionsOf, type Retry } from './postgres-queues.ts'
-import { PostgresRegistry } from './postgres-registry.ts'
-import { migrate, migrationTimeoutMs, missingTables, readStoreId } from './postgres-schema.ts'
-import { keyColumn, queueSql, type StoreSql, storeSql } from './postgres-sql.ts'
-import { checkClient, type SqlRow } from './sql-client.ts'
+import { asciiJson, keyColumn, queueSql, type StoreSql, storeSql } from './postgres-sql.ts'
+import { checkClient, isInTransaction, type SqlRow } from './sql-client.ts'
 import { WriteBatcher } from './write-batcher.ts'
 
 /** Lease duration: other nodes may claim a message after this time unless the lease is renewed. */
@@ -31,125 +24,30 @@ const leaseMs = 30_000
 /** Maximum number of concurrent inserts per node. */
 const appendsMax = 10_000
 
-/** Default deduplication window of `firstTime`: 30 days. */
-const handledKeptMsDefault = 2_592_000_000
 const pruneBatchSize = 1_000
 const pruneIntervalMs = 60_000
 
 /** How often messages are recounted, because other nodes also add and remove them. */
 const countIntervalMs = 10_000
 
-const queryTimeoutMsDefault = 15_000
-
-/** Options of `postgresStore`. */
-export interface PostgresStoreOptions {
-  /**
-   * Deduplication window of `context.firstTime`, in milliseconds. A duplicate that arrives later counts as
-   * new, so the window should be longer than the retry period of messages. Default: 30 days.
-   */
-  readonly handledKeptMs?: number | undefined
-  /** The schema of the tables. Pass the same to `createPostgresTables`. Default: `nodosum`. */
-  readonly schema?: string | undefined
-  /** The deadline of each statement, in milliseconds. Default: 15,000. */
-  readonly queryTimeoutMs?: number | undefined
-}
-
-const schemaOptions: CallOptions = new Map([
-  [
-    'schema',
-    {
-      takes: 'a name of 1 to 63 characters from A-Z a-z 0-9 _ -',
-      accepts: (value) => typeof value === 'string' && /^[\w-]{1,63}$/.test(value),
-    },
-  ],
-])
-const knownOptions: CallOptions = new Map([
-  ...schemaOptions,
-  ['queryTimeoutMs', callDuration(100)],
-  [
-    'handledKeptMs',
-    {
-      takes: 'a number of milliseconds, at least 60000',
-      accepts: (value) => typeof value === 'number' && value >= 60_000,
-    },
-  ],
-])
-
-/**
- * Stores messages in your PostgreSQL database, so that you can enqueue them in your own transactions. All
- * nodes that use the database share the messages: if one node dies, another delivers its backlog. Without
- * `voters`, the database also holds the locks and registers. Without `discovery`, nodes find each other in it.
- *
- * @param client a SQL client or pool; its number of connections limits the concurrent statements
- * @throws `CONFIG_INVALID` if `client` is not a SQL client
- */
-export function postgresStore(client: SqlClient, options: PostgresStoreOptions = {}): StoreSource {
-  checkClient('postgresStore(client)', client)
-  checkCallOptions('postgresStore(client, options)', options, knownOptions)
-  const { handledKeptMs = handledKeptMsDefault, queryTimeoutMs = queryTimeoutMsDefault } = options
-  const schema = quotedSchema(options)
-  return {
-    open: async (scope) => {
-      const cluster = scope === undefined ? '' : parseClusterName(scope.cluster, 'cluster')
-      const connection = new PostgresConnection(client, queryTimeoutMs)
-      const missing = await missingTables(connection, schema)
-      if (missing.includes('messages')) {
-        const message = `the tables of postgresStore are missing from the schema ${schema}: call createPostgresTables(client) once, or run postgres/schema.sql`
-        throw new NodosumError('ERR_NODOSUM_STORE_FAILED', message)
-      }
-      const outdated = missing.includes('version') ? await tryMigration(client, schema) : null
-      const identity = outdated ?? (await readStoreId(connection, schema))
-      const store = new PostgresStore(connection, { schema, cluster, handledKeptMs, identity })
-      await store.count()
-      return store
-    },
-    openLocks: (scope) => new PostgresLocks(client, { ...scope, schema, queryTimeoutMs }),
-    openRegistry: (scope) => new PostgresRegistry(client, { ...scope, schema, queryTimeoutMs }),
-  }
-}
-
-/** Creates or migrates the tables of `postgresStore`. Equivalent to `postgres/schema.sql`. */
-export function createPostgresTables(
-  client: SqlClient,
-  options: Pick<PostgresStoreOptions, 'schema'>,
-): Promise<void>
-export function createPostgresTables(client: SqlClient): Promise<void>
-export async function createPostgresTables(
-  client: SqlClient,
-  given?: PostgresStoreOptions | number,
-): Promise<void> {
-  checkClient('createPostgresTables(client)', client)
-  // `pools.map(createPostgresTables)` passes an index.
-  const options = typeof given === 'number' ? {} : (given ?? {})
-  checkCallOptions('createPostgresTables(client, options)', options, schemaOptions)
-  const connection = new PostgresConnection(client, migrationTimeoutMs)
-  await migrate(connection, quotedSchema(options)).catch(rethrowIdempotent)
-}
-
-function quotedSchema({ schema }: PostgresStoreOptions): string {
-  return schema === undefined ? 'nodosum' : `"${schema}"`
-}
-
-/** Returns the problem if the migration fails. The store then works without queues. */
-async function tryMigration(client: SqlClient, schema: string): Promise<NodosumError | null> {
-  try {
-    await migrate(new PostgresConnection(client, migrationTimeoutMs), schema)
-    return null
-  } catch (cause) {
-    const message = `cannot migrate the schema ${schema} (${(cause as Error).message}), so all jobs share one queue; run postgres/schema.sql as its owner, and restart`
-    return new NodosumError('ERR_NODOSUM_STORE_FAILED', message, {
-      cause,
-      details: { needsMigration: true },
-    })
-  }
-}
+/** The least time that an insert waits for a connection, also if it has queued behind a slow batch. */
+const insertWaitMinMs = 1_000
 
 interface StoreSettings {
   readonly schema: string
   readonly cluster: string
   readonly handledKeptMs: number
-  /** The id of the store, or the reason why its schema is still of version 1. */
-  readonly identity: string | NodosumError
+  /** The id of the store. Null if its schema is still of version 1. */
+  readonly sharedId: string | null
+  /** The reason why a migration is missing. */
+  readonly outdated: NodosumError | null
+  readonly isUtf8: boolean
+}
+
+interface Insert {
+  readonly message: MessageToStore
+  /** On the monotonic clock. */
+  readonly sinceMs: number
 }
 
 interface Ack {
@@ -157,15 +55,17 @@ interface Ack {
   readonly id: string | null
 }
 
-class PostgresStore implements MessageStore {
+/** The messages of one cluster in PostgreSQL. */
+export class PostgresStore implements MessageStore {
   readonly leaseMs: number = leaseMs
   readonly queues: PostgresQueues | undefined
   readonly #connection: PostgresConnection
   readonly #sql: StoreSql
   readonly #handledKeptMs: number
-  readonly #outdated: NodosumError | null = null
+  readonly #outdated: NodosumError | null
+  readonly #isUtf8: boolean
   readonly #acks = new WriteBatcher((acks: readonly Ack[]) => this.#ack(acks))
-  readonly #inserts: WriteBatcher<MessageToStore, number> | undefined
+  readonly #inserts: WriteBatcher<Insert, number> | undefined
   readonly #retries: WriteBatcher<Retry, boolean> | undefined
   #stats = { pending: 0, dead: 0, bytes: 0 }
   #appending = 0
@@ -174,21 +74,19 @@ class PostgresStore implements MessageStore {
 
   constructor(
     connection: PostgresConnection,
-    { schema, cluster, handledKeptMs, identity }: StoreSettings,
+    { schema, cluster, handledKeptMs, sharedId, outdated, isUtf8 }: StoreSettings,
   ) {
     this.#connection = connection
     this.#handledKeptMs = handledKeptMs
-    this.#sql = storeSql(schema, typeof identity === 'string' ? cluster : null)
-    if (typeof identity !== 'string') {
-      this.#outdated = identity
-      return
-    }
+    this.#outdated = outdated
+    this.#isUtf8 = isUtf8
+    this.#sql = storeSql(schema, sharedId === null ? null : cluster)
+    if (sharedId === null) return
     const queues = new PostgresQueues({
       connection,
       cluster,
       sql: queueSql(schema),
-      sharedId: identity,
-      polled: () => this.#pruneIfDue(),
+      sharedId,
       counted: (counts, bytes) => {
         this.#stats = { pending: 0, dead: 0, bytes }
         for (const { waiting, delayed, running, retrying, dead } of counts) {
@@ -198,8 +96,16 @@ class PostgresStore implements MessageStore {
       },
     })
     this.queues = queues
-    this.#inserts = new WriteBatcher((messages) => queues.insert(messages))
-    this.#retries = new WriteBatcher((retries) => queues.retry(retries))
+    this.#inserts = new WriteBatcher((inserts) => {
+      // The deadline is that of the caller who has waited longest.
+      const leftMs = connection.timeoutMs - (performance.now() - (inserts[0] as Insert).sinceMs)
+      const waitMs = Math.min(connection.timeoutMs, Math.max(insertWaitMinMs, leftMs))
+      return queues.insert(
+        inserts.map(({ message }) => message),
+        { waitMs },
+      )
+    }, isBadData)
+    this.#retries = new WriteBatcher((retries) => queues.retry(retries), isBadData)
   }
 
   get figures(): StoreStats {
@@ -216,10 +122,11 @@ class PostgresStore implements MessageStore {
       throw new NodosumError('ERR_NODOSUM_LIMIT_PENDING', message)
     }
     const copy = { ...message, payload: Buffer.from(message.payload) }
+    if (!this.#isUtf8 && copy.envelope.startsWith('{')) copy.envelope = asciiJson(copy.envelope)
     this.#appending += 1
     try {
       const position = await (transaction === undefined && this.#inserts !== undefined
-        ? this.#inserts.add(copy, copy.payload.length)
+        ? this.#inserts.add({ message: copy, sinceMs: performance.now() }, copy.payload.length)
         : this.#insertOne(copy, transaction))
       this.#stats.pending += 1
       return position
@@ -230,7 +137,7 @@ class PostgresStore implements MessageStore {
 
   async #insertOne(message: MessageToStore, transaction?: SqlClient): Promise<number> {
     if (this.queues !== undefined)
-      return (await this.queues.insert([message], transaction))[0] as number
+      return (await this.queues.insert([message], { client: transaction }))[0] as number
     const { id, application, envelope, payload, acceptedMs, expiresMs, dueMs, attempts } = message
     const times = [acceptedMs, expiresMs, dueMs].map(Math.round)
     const values = [id, application, envelope, payload, ...times, attempts]
@@ -244,7 +151,7 @@ class PostgresStore implements MessageStore {
     const [nowMs, untilMs] = [Math.round(wanted.nowMs), Math.round(wanted.untilMs)]
     const rows = await this.#run('due', [nowMs, pinnedPrefix, nowMs, limit, bytesMax, untilMs])
     if (performance.now() - this.#countedMs > countIntervalMs) this.count().catch(() => undefined)
-    this.#pruneIfDue()
+    if (performance.now() - this.#prunedMs > pruneIntervalMs) this.prune().catch(() => undefined)
     return rows.map((row) => messageOf(row)).sort((one, other) => one.position - other.position)
   }
 
@@ -253,7 +160,7 @@ class PostgresStore implements MessageStore {
     const id = claim?.id ?? null
     if (settlement.kind === 'delivered') return await this.#acks.add({ position, id })
     const row = [position, id, claim?.attempts ?? null, claim ? Math.round(claim.untilMs) : null]
-    const failures = JSON.stringify(settlement.failures)
+    const failures = asciiJson(JSON.stringify(settlement.failures))
     if (settlement.kind === 'postponed') {
       if (this.#retries !== undefined)
         return await this.#retries.add({ position, settlement }, failures.length)
@@ -325,6 +232,25 @@ class PostgresStore implements MessageStore {
     return length
   }
 
+  async trimDeadLetters(keep: number, limit: number): Promise<number> {
+    const { length } = await this.#run('trim', [keep, limit])
+    this.#stats.dead -= length
+    return length
+  }
+
+  async isTransaction(client: SqlClient, mayAsk: boolean): Promise<boolean> {
+    const known = isInTransaction(client)
+    return known ?? (!mayAsk || (await this.#run('isInTransaction', [], client)).length > 0)
+  }
+
+  async undoRecord(
+    application: string,
+    record: { readonly id: string } | { readonly key: string },
+  ): Promise<void> {
+    if ('id' in record) await this.#run('undoFirstTime', [application, record.id])
+    else await this.#run('undoKey', [application, keyColumn(record.key)])
+  }
+
   async firstTime(transaction: SqlClient, application: string, id: string): Promise<boolean> {
     checkClient('context.firstTime(transaction)', transaction)
     const values = [application, id, Date.now()]
@@ -372,17 +298,14 @@ class PostgresStore implements MessageStore {
     values: readonly unknown[],
     client?: SqlClient,
   ): Promise<readonly SqlRow[]> {
-    return this.#connection.run(this.#sql[name], values, { client })
+    const endsLease = /^(delivered|postponed|dead$)/.test(name)
+    const waitMs = endsLease ? patientWaitFactor * this.#connection.timeoutMs : undefined
+    return this.#connection.run(this.#sql[name], values, { client, waitMs })
   }
 
-  /** Errors are ignored, because the next run retries. */
-  #pruneIfDue(): void {
-    if (performance.now() - this.#prunedMs <= pruneIntervalMs) return
+  async prune(): Promise<void> {
+    const beforeMs = Date.now() - this.#handledKeptMs
     this.#prunedMs = performance.now()
-    this.#prune(Date.now() - this.#handledKeptMs).catch(() => undefined)
-  }
-
-  async #prune(beforeMs: number): Promise<void> {
     for (const name of ['forget', 'forgetKeys'] as const) {
       let gone: readonly SqlRow[]
       do gone = await this.#run(name, [beforeMs, pruneBatchSize])

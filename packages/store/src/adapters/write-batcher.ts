@@ -13,11 +13,19 @@ export class WriteBatcher<Item, Result> {
   /** Resolves when the queue is empty. */
   flushed: Promise<void> | null = null
   readonly #write: (items: readonly Item[]) => Promise<readonly Result[]>
+  readonly #isCausedByItem: ((error: unknown) => boolean) | undefined
   readonly #queue: Queued<Item, Result>[] = []
 
-  /** @param write resolves with one result per item */
-  constructor(write: (items: readonly Item[]) => Promise<readonly Result[]>) {
+  /**
+   * @param write resolves with one result per item
+   * @param isCausedByItem selects the errors after which a batch is split, so that only the bad items fail
+   */
+  constructor(
+    write: (items: readonly Item[]) => Promise<readonly Result[]>,
+    isCausedByItem?: (error: unknown) => boolean,
+  ) {
     this.#write = write
+    this.#isCausedByItem = isCausedByItem
   }
 
   add(item: Item, bytes = 0): Promise<Result> {
@@ -34,14 +42,20 @@ export class WriteBatcher<Item, Result> {
       for (let bytes = 0; count < Math.min(itemsMax, this.#queue.length) && bytes < bytesMax; ) {
         bytes += this.#queue[count++]?.bytes ?? 0
       }
-      const batch = this.#queue.splice(0, count)
-      try {
-        const results = await this.#write(batch.map(({ item }) => item))
-        for (const [index, { resolve }] of batch.entries()) resolve(results[index] as Result)
-      } catch (error) {
-        for (const { reject } of batch) reject(error)
-      }
+      await this.#writeBatch(this.#queue.splice(0, count))
     }
     this.flushed = null
+  }
+
+  async #writeBatch(batch: readonly Queued<Item, Result>[]): Promise<void> {
+    try {
+      const results = await this.#write(batch.map(({ item }) => item))
+      for (const [index, { resolve }] of batch.entries()) resolve(results[index] as Result)
+    } catch (error) {
+      if (batch.length > 1 && this.#isCausedByItem?.(error) === true) {
+        await this.#writeBatch(batch.slice(0, batch.length >> 1))
+        await this.#writeBatch(batch.slice(batch.length >> 1))
+      } else for (const { reject } of batch) reject(error)
+    }
   }
 }

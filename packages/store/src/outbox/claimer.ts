@@ -26,6 +26,8 @@ export interface Claim {
   readonly slot: Slot | undefined
   /** The job was prefetched and has no slot yet. If it is dispatched like this, it is put back. */
   readonly lacksSlot?: boolean
+  /** The job is examined in a queue that has workers, and goes back if it belongs there. */
+  readonly isSweep?: boolean
 }
 
 /** This node's view of one queue. */
@@ -41,7 +43,9 @@ interface Queue {
   wakeUps: number
   claims: number
   inFlight: number
-  /** Prefetched jobs that are being put back. Later jobs must not overtake them. */
+  /** The queue has jobs that belong in another, so its next claim only gives jobs their routes. */
+  needsSweep: boolean
+  /** Prefetched or swept jobs that are being put back. Later jobs must not overtake them. */
   returning: number
   /** The rank of the first job: an upper bound of its priority, and its position as last seen. */
   priority: number
@@ -164,6 +168,11 @@ export class Claimer {
     this.schedule()
   }
 
+  /** Call when a claimed job belongs in another queue. Those behind it then move in bulk, without using slots. */
+  sweep(route: string): void {
+    this.#queue(route).needsSweep = true
+  }
+
   /** Call for a job on its last attempt. A crash must not cost such jobs an attempt that has not started. */
   forbidPrefetch(route: string): void {
     this.#queue(route).prefetch.forbid()
@@ -284,9 +293,10 @@ export class Claimer {
   }
 
   #dispatch(queue: Queue, message: StoredMessage, claim: Claim): void {
-    if (claim.lacksSlot) queue.returning += 1
+    const isReturning = claim.lacksSlot || claim.isSweep
+    if (isReturning) queue.returning += 1
     void this.#dependencies.dispatch(message, claim).then(() => {
-      if (claim.lacksSlot) queue.returning -= 1
+      if (isReturning) queue.returning -= 1
       if (claim.slot !== undefined) queue.prefetch.finished()
       this.#count(queue, -1, -message.payload.length)
       this.schedule()
@@ -325,6 +335,14 @@ export class Claimer {
     const claimsMax = this.#dependencies.lease.isShared || mode !== 'slots' ? 1 : 2
     let limit = Math.min(this.#capacity, queue.waiting)
     if (limit <= 0 || queue.claims >= claimsMax || queue.returning > 0) return
+    if (queue.needsSweep) {
+      if (queue.claims > 0) return
+      queue.needsSweep = false
+      return void this.#claim(queue, Math.min(limit, reroutesMax), [], {
+        isAttempt: false,
+        isSweep: true,
+      })
+    }
     const lacksSlot = mode === 'slots' && (prefetch.isActive || prefetch.ahead > 0)
     const slots = mode === 'slots' && !lacksSlot ? workers.acquire(limit) : []
     if (mode === 'slots') limit = lacksSlot ? Math.min(limit, prefetch.capacity) : slots.length
@@ -336,12 +354,12 @@ export class Claimer {
     queue: Queue,
     limit: number,
     slots: readonly Slot[],
-    terms: Pick<Claim, 'isAttempt' | 'lacksSlot'>,
+    terms: Pick<Claim, 'isAttempt' | 'lacksSlot' | 'isSweep'>,
   ): Promise<void> {
     const { store, state, lease, pinnedPrefix } = this.#dependencies
     const { added, wakeUps, name } = queue
     const { route } = name
-    const { isAttempt, lacksSlot = false } = terms
+    const { isAttempt, lacksSlot = false, isSweep = false } = terms
     const nowMs = this.#dependencies.nowMs()
     const untilMs = isAttempt || route === 'lost' ? lease.untilMs(nowMs) : nowMs + rerouteLeaseMs
     const priorityMin = isAttempt ? this.#nextPriority(queue) : undefined
@@ -378,7 +396,11 @@ export class Claimer {
     }
     for (const [index, message] of messages.entries()) {
       queue.position = message.position
-      this.#claimed.push([queue, message, { route, isAttempt, slot: slots[index], lacksSlot }])
+      this.#claimed.push([
+        queue,
+        message,
+        { route, isAttempt, slot: slots[index], lacksSlot, isSweep },
+      ])
     }
     for (const slot of slots.slice(messages.length)) slot.release()
     queue.claims -= 1
@@ -411,6 +433,7 @@ export class Claimer {
         priority: 0,
         position: 0,
         isUnranked: false,
+        needsSweep: false,
       }
       this.#queues.set(route, queue)
     }

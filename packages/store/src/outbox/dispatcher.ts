@@ -151,8 +151,8 @@ export class Dispatcher<Call extends Envelope> {
 
   /** Handles a message that cannot start now. */
   async #putBack(message: StoredMessage, call: Call, claim: Claim): Promise<void> {
-    const { workers, settler, nowMs } = this.#dependencies
-    const { failures, expiresMs } = message
+    const { workers, settler, poller, nowMs } = this.#dependencies
+    const { application, failures, expiresMs } = message
     const attempts = message.attempts - Number(claim.isAttempt)
     const dueMs = earliestMs(message, call)
     if (nowMs() < dueMs) {
@@ -175,6 +175,8 @@ export class Dispatcher<Call extends Envelope> {
       if (located !== 'gone') return await settler.requeue(message, call, attempts + 1, 0, 'lost')
     }
     const diedMs = nowMs()
+    if (claim.isAttempt && !claim.lacksSlot && workers.isSetAside?.(application, call))
+      poller.claimer(application).sweep(claim.route)
     if (diedMs < expiresMs && attempts < call.deliveriesMax)
       return await settler.requeue(message, call, attempts, 0)
     // The attempts are used up only if a process exited before recording their outcome.
@@ -198,7 +200,7 @@ export class Dispatcher<Call extends Envelope> {
     call: Call,
     { needsOtherNode, ...failure }: DeliveryFailure,
   ): Promise<void> {
-    const { state, poller, settler, options, random } = this.#dependencies
+    const { state, poller, settler, workers, options, random } = this.#dependencies
     const { deliveriesMax, notBeforeMs = 0, redeliveryMinMs: waitMinMs } = call
     const waitMaxMs = call.redeliveryMaxMs ?? Math.max(options.redeliveryMaxMs, waitMinMs ?? 0)
     const sinceMs = Math.max(message.acceptedMs, notBeforeMs, this.#startedMs)
@@ -215,9 +217,15 @@ export class Dispatcher<Call extends Envelope> {
       poller.claimer(message.application).pause(offerPauseMs)
       return await settler.requeue({ ...message, failures: next.failures }, call, next.attempts, 0)
     }
+    // Its new queue excludes the worker that has rejected it, so the others can take it at once.
+    const isSetAside =
+      failure.code === 'ERR_NODOSUM_NO_HANDLER' &&
+      !needsOtherNode &&
+      workers.isSetAside?.(message.application, call) === true
     if (failure.mayHaveRun) state.jobs.retried(message.application, next.attempts)
-    else poller.claimer(message.application).pause(pausePerFailureMs)
-    await settler.requeue({ ...message, failures: next.failures }, call, next.attempts, next.dueMs)
+    else if (!isSetAside) poller.claimer(message.application).pause(pausePerFailureMs)
+    const dueMs = isSetAside ? 0 : next.dueMs
+    await settler.requeue({ ...message, failures: next.failures }, call, next.attempts, dueMs)
   }
 }
 

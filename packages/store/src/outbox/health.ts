@@ -18,7 +18,10 @@ const lasting = { failures: 10, ms: 10_000 }
 const spaceRemedy =
   'Clear the backlog, purge dead letters, or raise layers.store.bytesMax if the disk has space.'
 
-export function storeHealth(snapshot: StoredSnapshot): HealthCheck {
+export function storeHealth(
+  snapshot: StoredSnapshot,
+  housekeeping: readonly HealthProblem[],
+): HealthCheck {
   const { pending, dead, bytes, bytesMax, restarts, problem } = snapshot
   const problems: HealthProblem[] = []
   if (problem !== null) problems.push(describeError(problem))
@@ -26,6 +29,8 @@ export function storeHealth(snapshot: StoredSnapshot): HealthCheck {
     const detail = `${bytes} of ${bytesMax} bytes used`
     problems.push({ title: 'The store is nearly full', detail, remedy: spaceRemedy })
   }
+  // An outage is one problem, although it also fails the housekeeping.
+  if (problem?.code !== 'ERR_NODOSUM_STORE_FAILED') problems.push(...housekeeping)
   const facts = [`${pending} messages pending`, `${dead} dead letters`]
   if (restarts > 0) facts.push(`worker thread restarted ${restarts} times`)
   return healthCheck('store', facts.join(', '), problems)
@@ -65,6 +70,7 @@ export function jobsHealth(
   queues: readonly QueueProgress[],
   { backlogToleratedMs }: OutboxOptions,
   isShared: boolean,
+  others: readonly HealthProblem[],
 ): HealthCheck {
   const where = isShared ? '' : " in this node's store"
   const problems = queues.flatMap((queue): HealthProblem | [] => {
@@ -87,7 +93,7 @@ export function jobsHealth(
           : `Add workers for ${application}, raise its concurrency, or look for stuck handlers.`,
     }
   })
-  return healthCheck('jobs', `${queues.length} applications`, problems)
+  return healthCheck('jobs', `${queues.length} applications`, [...others, ...problems])
 }
 
 export function deadLettersHealth(

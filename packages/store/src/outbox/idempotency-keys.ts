@@ -1,5 +1,6 @@
 import { type HandledKey, isNodosumError, NodosumError, type SqlClient } from '@nodosum/kernel'
 import type { OutboxDependencies } from '../ports.ts'
+import type { OnAutocommit, TransactionCheck } from './transaction-check.ts'
 
 /** An idempotency key and its scope. */
 export interface ScopedKey extends HandledKey {
@@ -9,6 +10,7 @@ export interface ScopedKey extends HandledKey {
 
 interface IdempotencyKeysDependencies
   extends Pick<OutboxDependencies, 'store' | 'self' | 'options'> {
+  readonly transactions: TransactionCheck
   nowMs(): number
   onError(error: unknown): void
 }
@@ -54,11 +56,18 @@ export class IdempotencyKeys {
   }
 
   /** See `Outbox.firstTimeOfKey`. */
-  async firstTime(transaction: SqlClient, handled: ScopedKey): Promise<boolean> {
-    const { store, nowMs } = this.#dependencies
+  async firstTime(
+    transaction: SqlClient,
+    handled: ScopedKey,
+    onAutocommit?: OnAutocommit,
+  ): Promise<boolean> {
+    const { store, nowMs, transactions } = this.#dependencies
     const times = { nowMs: nowMs(), sinceMs: 0 }
-    const known = await store.recordKey(this.#rowOf(handled), times, transaction)
+    const row = this.#rowOf(handled)
+    const known = await store.recordKey(row, times, transaction)
     if (known !== null && known !== handled.fingerprint) throw keyReusedError(handled)
+    if (known === null)
+      await transactions.recorded(transaction, row.application, { key: row.key }, onAutocommit)
     return known === null
   }
 

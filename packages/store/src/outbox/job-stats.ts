@@ -9,6 +9,9 @@ import {
 } from '@nodosum/kernel'
 import type { OutboxDependencies } from '../ports.ts'
 import { noJobs } from './job-counts.ts'
+import type { TaskFailures } from './task-failures.ts'
+
+const countTask = 'count the jobs'
 
 const runBoundsMs = [5, 25, 100, 500, 1_000, 5_000, 30_000, 120_000, 600_000, 3_600_000]
 const applicationsMax = 4_096
@@ -48,13 +51,17 @@ interface Totals {
   readonly runMs: Histogram
 }
 
+interface JobStatsDependencies extends Pick<OutboxDependencies, 'store' | 'scheduler'> {
+  readonly failures: TaskFailures
+}
+
 function hasActiveJobs({ waiting, running, retrying }: JobCounts): boolean {
   return waiting + running + retrying > 0
 }
 
 /** Keeps the stats of each application, and recounts the store in the background. */
 export class JobStats {
-  readonly #dependencies: Pick<OutboxDependencies, 'store' | 'scheduler'>
+  readonly #dependencies: JobStatsDependencies
   readonly #totals = new BoundedMap<string, Totals>(applicationsMax)
   #counts: ReadonlyMap<string, JobCounts> = new Map()
   #countedMs = Number.NEGATIVE_INFINITY
@@ -68,7 +75,7 @@ export class JobStats {
   #isStale = false
   #isClosed = false
 
-  constructor(dependencies: Pick<OutboxDependencies, 'store' | 'scheduler'>) {
+  constructor(dependencies: JobStatsDependencies) {
     this.#dependencies = dependencies
   }
 
@@ -155,7 +162,7 @@ export class JobStats {
   }
 
   async #count(): Promise<void> {
-    const { store, scheduler } = this.#dependencies
+    const { store, scheduler, failures } = this.#dependencies
     const { pending, dead } = store.figures
     this.#timer = null
     // In a shared store, `pending` also has the jobs that other nodes have finished since the last count.
@@ -180,9 +187,10 @@ export class JobStats {
         }
         this.#succeededMs = scheduler.nowMs()
         this.#countError = null
+        failures.succeeded(countTask)
       } catch (error) {
         this.#countError = (error as Error).message
-        // The poller reports a failing store.
+        if (!this.#isClosed) failures.failed(countTask, error)
         this.#isStale = true
       }
       this.#countedMs = scheduler.nowMs()

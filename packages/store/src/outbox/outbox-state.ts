@@ -9,6 +9,7 @@ import {
 } from '@nodosum/kernel'
 import { JobActivity } from './job-activity.ts'
 import { type JobSnapshot, JobStats } from './job-stats.ts'
+import { TaskFailures } from './task-failures.ts'
 
 /** Message counts since the outbox was opened. */
 interface OutboxCounters {
@@ -37,6 +38,7 @@ export class OutboxState {
   readonly counters: OutboxCounters = { accepted: 0, delivered: 0, deadLettered: 0, failed: 0 }
   readonly jobs: JobStats
   readonly activity: JobActivity
+  readonly taskFailures: TaskFailures
   inFlight = 0
   #claims = 0
   /** Whether claiming is paused, because the node is handing off its backlog. */
@@ -50,7 +52,8 @@ export class OutboxState {
   readonly #logger: Logger
 
   constructor(store: MessageStore, logger: Logger, scheduler: Scheduler) {
-    this.jobs = new JobStats({ store, scheduler })
+    this.taskFailures = new TaskFailures(logger, scheduler)
+    this.jobs = new JobStats({ store, scheduler, failures: this.taskFailures })
     this.activity = new JobActivity(scheduler)
     this.#store = store
     this.#logger = logger

@@ -1,5 +1,6 @@
 import {
   type HealthCheck,
+  type HealthProblem,
   hashText,
   type JobQueues,
   type JobReport,
@@ -17,14 +18,15 @@ import { DeadLetters } from './dead-letters.ts'
 import { Dispatcher, earliestMs } from './dispatcher.ts'
 import type { HandoffMessage } from './handoff.ts'
 import { deadLettersHealth, jobsHealth, storeHealth } from './health.ts'
+import { Housekeeping } from './housekeeping.ts'
 import { IdempotencyKeys, type ScopedKey } from './idempotency-keys.ts'
 import { Lease } from './lease.ts'
 import { moveMessages } from './move-messages.ts'
 import { OutboxState, type StoredSnapshot } from './outbox-state.ts'
 import { Poller } from './poller.ts'
-import { Retention } from './retention.ts'
 import { markInDoubt } from './retry-policy.ts'
 import { Settler } from './settler.ts'
+import { type OnAutocommit, TransactionCheck } from './transaction-check.ts'
 import { afterTransaction } from './transaction-end.ts'
 import { localWorkers, type NewJobs, type Workers } from './workers.ts'
 
@@ -75,7 +77,8 @@ export class Outbox<
   readonly #dispatcher: Dispatcher<Call>
   readonly #settler: Settler<Call>
   readonly #workers: Workers<Call>
-  readonly #retention: Retention
+  readonly #housekeeping: Housekeeping
+  readonly #transactions: TransactionCheck
   /** Message id prefix. Random for each outbox, so that ids do not repeat after a store is restored. */
   readonly #idPrefix: string
   /** The id prefix of pinned messages. Ids are never encrypted, so no extra column is needed. */
@@ -84,7 +87,7 @@ export class Outbox<
   #closing: Promise<void> | null = null
 
   constructor(dependencies: OutboxDependencies<Call, Letter>) {
-    const { store, self, options, scheduler, random, logger } = dependencies
+    const { store, self, scheduler, random, logger } = dependencies
     // Round down, so that nothing is due early.
     const nowMs = (): number => Math.floor(scheduler.wallMs())
     const pinnedPrefix = `pin-${hashText(self).toString(16)}.`
@@ -100,7 +103,9 @@ export class Outbox<
     this.#dispatcher = new Dispatcher<Call>({ ...shared, poller, settler: this.#settler })
     lease.onLost = (message) => this.#dispatcher.running.find(message)?.slot?.abort?.()
     this.deadLetters = new DeadLetters(async () => ({ ...dependencies, wake: () => this.wake() }))
-    this.keys = new IdempotencyKeys({ store, self, options, nowMs, onError: state.reportError })
+    const transactions = new TransactionCheck(shared)
+    this.#transactions = transactions
+    this.keys = new IdempotencyKeys({ ...shared, transactions, onError: state.reportError })
     this.#dependencies = dependencies
     this.#nowMs = nowMs
     this.#state = state
@@ -109,7 +114,7 @@ export class Outbox<
     this.#idPrefix = newBootId(random)
     this.#pinnedPrefix = pinnedPrefix
     void poller.poll()
-    this.#retention = new Retention(dependencies)
+    this.#housekeeping = new Housekeeping({ ...dependencies, failures: state.taskFailures })
   }
 
   /**
@@ -175,6 +180,7 @@ export class Outbox<
       else if (!afterTransaction(transaction, () => this.#state.isClosed || placed())) placed(true)
     }
     this.#poller.pollWithin()
+    if (transaction !== undefined) await this.#transactions.enqueued(transaction)
     return id
   }
 
@@ -314,16 +320,27 @@ export class Outbox<
   }
 
   /** Marks a message as handled in a transaction. Returns false for a duplicate. @throws `CONFIG_INVALID` */
-  async firstTime(transaction: SqlClient, application: string, id: string): Promise<boolean> {
-    const recorded = this.#dependencies.store.firstTime?.(transaction, application, id)
-    if (recorded !== undefined) return await recorded
-    throw noTransactionsError('context.firstTime(transaction)')
+  async firstTime(
+    transaction: SqlClient,
+    application: string,
+    id: string,
+    onAutocommit?: OnAutocommit,
+  ): Promise<boolean> {
+    const isFirst = await this.#dependencies.store.firstTime?.(transaction, application, id)
+    if (isFirst === undefined) throw noTransactionsError('context.firstTime(transaction)')
+    if (isFirst) await this.#transactions.recorded(transaction, application, { id }, onAutocommit)
+    return isFirst
   }
 
   /** Like `firstTime`, for a call with an idempotency key. @throws `IDEMPOTENCY_KEY_REUSED` */
-  async firstTimeOfKey(transaction: SqlClient, handled: ScopedKey): Promise<boolean> {
+  async firstTimeOfKey(
+    transaction: SqlClient,
+    handled: ScopedKey,
+    onAutocommit?: OnAutocommit,
+  ): Promise<boolean> {
     const { store } = this.#dependencies
-    if (store.firstTime !== undefined) return await this.keys.firstTime(transaction, handled)
+    if (store.firstTime !== undefined)
+      return await this.keys.firstTime(transaction, handled, onAutocommit)
     throw noTransactionsError('context.firstTime(transaction)')
   }
 
@@ -374,15 +391,18 @@ export class Outbox<
 
   /** Reports `degraded` after a store error, for a missing encryption key, or if the store is over 90% full. */
   health(): HealthCheck {
-    return storeHealth(this.snapshot())
+    return storeHealth(this.snapshot(), this.#state.taskFailures.problems())
   }
 
   /** Reports failing jobs, an ageing backlog and dead letters. It uses the last count, and never queries the store. */
-  jobHealth(): HealthCheck[] {
+  jobHealth(others: readonly HealthProblem[] = []): HealthCheck[] {
     const { store, options } = this.#dependencies
     const queues = this.#state.jobs.progress()
     return [
-      jobsHealth(queues, options, this.#lease.isShared),
+      jobsHealth(queues, options, this.#lease.isShared, [
+        ...others,
+        ...this.#housekeeping.abandoned,
+      ]),
       deadLettersHealth(store.figures.dead, queues, options),
     ]
   }
@@ -398,7 +418,7 @@ export class Outbox<
     this.#state.isClosed = true
     this.#state.jobs.close()
     this.#poller.close()
-    const finished = Promise.all([this.#retention.close(), this.#state.idle()])
+    const finished = Promise.all([this.#housekeeping.close(), this.#state.idle()])
     if (!this.#lease.isShared) await finished
     for (let isOver = !this.#lease.isShared; !isOver; ) {
       const { promise, resolve } = Promise.withResolvers<boolean>()

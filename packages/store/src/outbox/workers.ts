@@ -58,6 +58,8 @@ export interface Workers<Call> {
   /** @param onSlots called when `acquire` may return slots again */
   open(queue: QueueName, onSlots: () => void): Route
   locate(message: StoredMessage): Promise<Located>
+  /** Whether such jobs now get a queue of their own, because a worker has turned out to lack their handler. */
+  isSetAside?(application: string, call: Call): boolean
 }
 
 /** Returns a route that needs no slots. */

@@ -1,0 +1,184 @@
+/** The public functions of the PostgreSQL store. */
+import { NodosumError, parseClusterName, type SqlClient, type StoreSource } from '@nodosum/kernel'
+import { type CallOptions, callDuration, checkCallOptions } from '@nodosum/kernel/options'
+import { PostgresConnection } from './postgres-connection.ts'
+import { rethrowIdempotent, sqlStateOf } from './postgres-errors.ts'
+import { PostgresLocks } from './postgres-locks.ts'
+import { migrate, readSchema, readStoreId } from './postgres-migrations.ts'
+import { PostgresRegistry } from './postgres-registry.ts'
+import { PostgresStore } from './postgres-store.ts'
+import { checkClient, probeClient } from './sql-client.ts'
+
+/** Default deduplication window of `firstTime`: 30 days. */
+const handledKeptMsDefault = 2_592_000_000
+
+const queryTimeoutMsDefault = 15_000
+
+/** For the functions that scripts call, which have no `queryTimeoutMs`. */
+const setUpTimeoutMs = 60_000
+
+const moveBatchSize = 5_000
+
+/** The SQLSTATE of a migration that a long transaction has blocked. */
+const lockTimeout = '55P03'
+
+/** Options of `postgresStore`. */
+export interface PostgresStoreOptions {
+  /**
+   * Deduplication window of `context.firstTime`, in milliseconds. A duplicate that arrives later counts as
+   * new, so the window should be longer than the retry period of messages. Default: 30 days.
+   */
+  readonly handledKeptMs?: number | undefined
+  /** The schema of the tables. Pass the same to `createPostgresTables`. Default: `nodosum`. */
+  readonly schema?: string | undefined
+  /** The deadline of each statement, in milliseconds. Default: 15,000. */
+  readonly queryTimeoutMs?: number | undefined
+}
+
+const schemaOptions: CallOptions = new Map([
+  [
+    'schema',
+    {
+      takes: 'a name of 1 to 63 characters from A-Z a-z 0-9 _ -',
+      accepts: (value) => typeof value === 'string' && /^[\w-]{1,63}$/.test(value),
+    },
+  ],
+])
+const knownOptions: CallOptions = new Map([
+  ...schemaOptions,
+  ['queryTimeoutMs', callDuration(100)],
+  [
+    'handledKeptMs',
+    {
+      takes: 'a number of milliseconds, at least 60000',
+      accepts: (value) => typeof value === 'number' && value >= 60_000,
+    },
+  ],
+])
+
+/**
+ * Stores messages in your PostgreSQL database, so that you can enqueue them in your own transactions. All
+ * nodes that use the database share the messages: if one node dies, another delivers its backlog. Without
+ * `voters`, the database also holds the locks and registers. Without `discovery`, nodes find each other in it.
+ *
+ * @param client a SQL client or pool; its number of connections limits the concurrent statements
+ * @throws `CONFIG_INVALID` if `client` is not a SQL client
+ */
+export function postgresStore(client: SqlClient, options: PostgresStoreOptions = {}): StoreSource {
+  checkClient('postgresStore(client)', client)
+  checkCallOptions('postgresStore(client, options)', options, knownOptions)
+  const { handledKeptMs = handledKeptMsDefault, queryTimeoutMs = queryTimeoutMsDefault } = options
+  const schema = quotedSchema(options)
+  return {
+    open: async (scope) => {
+      const cluster = scope === undefined ? '' : parseClusterName(scope.cluster, 'cluster')
+      const connection = new PostgresConnection(client, queryTimeoutMs)
+      try {
+        const found = await prepareSchema(client, connection, schema)
+        const store = new PostgresStore(connection, { schema, cluster, handledKeptMs, ...found })
+        await store.count()
+        return store
+      } catch (error) {
+        connection.abandon()
+        throw error
+      }
+    },
+    ping: (signal) =>
+      PostgresConnection.during(client, queryTimeoutMs, async (connection) => {
+        signal.addEventListener('abort', () => connection.abandon())
+        await probeClient((text, values) => connection.run(text, values))
+      }),
+    openLocks: (scope) => new PostgresLocks(client, { ...scope, schema, queryTimeoutMs }),
+    openRegistry: (scope) => new PostgresRegistry(client, { ...scope, schema, queryTimeoutMs }),
+  }
+}
+
+/** Creates or migrates the tables of `postgresStore`. Equivalent to `postgres/schema.sql`. */
+export function createPostgresTables(
+  client: SqlClient,
+  options: Pick<PostgresStoreOptions, 'schema'>,
+): Promise<void>
+export function createPostgresTables(client: SqlClient): Promise<void>
+export async function createPostgresTables(
+  client: SqlClient,
+  given?: PostgresStoreOptions | number,
+): Promise<void> {
+  checkClient('createPostgresTables(client)', client)
+  // `pools.map(createPostgresTables)` passes an index.
+  const options = typeof given === 'number' ? {} : (given ?? {})
+  checkCallOptions('createPostgresTables(client, options)', options, schemaOptions)
+  const schema = quotedSchema(options)
+  await PostgresConnection.during(client, setUpTimeoutMs, async (connection) => {
+    await migrate(client, schema, (await readSchema(connection, schema)).pending)
+  }).catch(rethrowIdempotent)
+}
+
+/**
+ * Moves the jobs and dead letters of one cluster to another that uses the same tables, as after a blue/green
+ * deployment or a change of the cluster's name. Both clusters may be running. Resolves with the counts.
+ *
+ * @throws `CONFIG_INVALID`; `STORE_FAILED`, after which another call moves the rest
+ */
+export async function movePostgresJobs(
+  client: SqlClient,
+  options: { readonly from: string; readonly to: string } & Pick<PostgresStoreOptions, 'schema'>,
+): Promise<{ readonly jobs: number; readonly deadLetters: number }> {
+  const call = 'movePostgresJobs(client, options)'
+  checkClient(call, client)
+  const { from, to, ...rest } = options ?? {}
+  checkCallOptions(call, rest, schemaOptions)
+  const names = [parseClusterName(from, 'from'), parseClusterName(to, 'to')]
+  if (names[0] === names[1]) {
+    throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', `${call}: from and to are both ${from}`)
+  }
+  const move = async (connection: PostgresConnection, name: string): Promise<number> => {
+    const table = `${quotedSchema(rest)}.${name}`
+    // Oldest first, so that no job overtakes an earlier one with its ordering key.
+    const text = `UPDATE ${table} SET cluster = $2 WHERE cluster = $1 AND position = ANY (ARRAY(
+      SELECT position FROM ${table} WHERE cluster = $1 ORDER BY position LIMIT ${moveBatchSize} FOR UPDATE))
+      RETURNING 1 AS moved`
+    for (let total = 0; ; ) {
+      const { length } = await connection.run(text, names)
+      total += length
+      if (length < moveBatchSize) return total
+    }
+  }
+  return await PostgresConnection.during(client, setUpTimeoutMs, async (connection) => ({
+    jobs: await move(connection, 'messages'),
+    deadLetters: await move(connection, 'dead_letters'),
+  })).catch(rethrowIdempotent)
+}
+
+function quotedSchema({ schema }: PostgresStoreOptions): string {
+  return schema === undefined ? 'nodosum' : `"${schema}"`
+}
+
+/** Checks the client, and applies the migrations that an existing schema lacks. */
+async function prepareSchema(
+  client: SqlClient,
+  connection: PostgresConnection,
+  schema: string,
+): Promise<{ sharedId: string | null; outdated: NodosumError | null; isUtf8: boolean }> {
+  await probeClient((text, values) => connection.run(text, values))
+  const { missingTables, pending } = await readSchema(connection, schema)
+  if (missingTables.includes('messages')) {
+    const message = `the tables of postgresStore are missing from the schema ${schema}: call createPostgresTables(client) once, or run postgres/schema.sql`
+    throw new NodosumError('ERR_NODOSUM_STORE_FAILED', message)
+  }
+  const isVersion1 = missingTables.includes('version')
+  // A table that was dropped is not silently replaced by an empty one.
+  const wanted = pending.filter(({ number }) => number > 1 || isVersion1)
+  const outdated = await migrate(client, schema, wanted).then(
+    () => null,
+    (cause: NodosumError) => {
+      if (cause.class !== 'permanent' && sqlStateOf(cause) !== lockTimeout) throw cause
+      const effect = isVersion1 ? ', so all jobs share one queue' : ''
+      const message = `cannot migrate the schema ${schema} (${cause.message})${effect}; run postgres/schema.sql as its owner, and restart`
+      const details = { needsMigration: true }
+      return new NodosumError('ERR_NODOSUM_STORE_FAILED', message, { cause, details })
+    },
+  )
+  const sharedId = isVersion1 && outdated !== null ? null : await readStoreId(connection, schema)
+  const [row] = await connection.run(`SELECT current_setting('server_encoding') AS encoding`)
+  return { sharedId, outdated, isUtf8: row?.encoding === 'UTF8' }
+}

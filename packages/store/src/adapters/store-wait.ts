@@ -1,0 +1,113 @@
+import {
+  errorFields,
+  isNodosumError,
+  type Logger,
+  NodosumError,
+  type Scheduler,
+  type StoreSource,
+} from '@nodosum/kernel'
+import { storeFailed } from './postgres-errors.ts'
+
+const retryMs = 500
+/** A silent database is logged after the first delay. Every wait is logged again at the interval. */
+const silenceLogMs = 2_000
+const logIntervalMs = 10_000
+
+interface StoreWaitDependencies {
+  readonly source: StoreSource
+  /** The option `join.timeoutMs`. All steps share it. */
+  readonly timeoutMs: number
+  readonly signal: AbortSignal | undefined
+  readonly scheduler: Scheduler
+  readonly logger: Logger
+}
+
+/** Lets a starting node wait for a database that is late, silent or read-only. */
+export class StoreWait {
+  readonly #dependencies: StoreWaitDependencies
+  #leftMs: number
+  #hasExpired = false
+  #loggedMs = Number.NEGATIVE_INFINITY
+  #lastError: NodosumError | null = null
+
+  constructor(dependencies: StoreWaitDependencies) {
+    this.#dependencies = dependencies
+    this.#leftMs = dependencies.timeoutMs
+  }
+
+  /**
+   * Repeats an idempotent step while it fails with an error that can pass. The deadline does not interrupt the step
+   * itself, which may be a long migration.
+   *
+   * @throws a permanent error at once; `STORE_FAILED` with the last cause at the deadline; `CANCELLED`
+   */
+  async retry<Result>(step: () => Promise<Result>): Promise<Result> {
+    const { scheduler, source } = this.#dependencies
+    const untilMs = scheduler.nowMs() + this.#leftMs
+    for (;;) {
+      try {
+        await this.#until(untilMs, (signal) => source.ping?.(signal))
+        this.#leftMs = Math.max(silenceLogMs, untilMs - scheduler.nowMs())
+        return await step()
+      } catch (error) {
+        const canPass =
+          isNodosumError(error, 'ERR_NODOSUM_STORE_FAILED') && error.class !== 'permanent'
+        if (!canPass || this.#hasExpired) throw error
+        this.#lastError = error
+        this.#log()
+      }
+      await this.#until(untilMs, (signal) => {
+        const { promise, resolve } = Promise.withResolvers<void>()
+        const timer = scheduler.after(retryMs, resolve)
+        signal.addEventListener('abort', () => timer.cancel())
+        return promise
+      })
+    }
+  }
+
+  /** Runs `work` until the deadline or a cancellation, and then aborts it. */
+  async #until(untilMs: number, work: (signal: AbortSignal) => unknown): Promise<void> {
+    const { scheduler, signal } = this.#dependencies
+    const { promise: interrupted, reject } = Promise.withResolvers<never>()
+    const cancel = (): void =>
+      reject(new NodosumError('ERR_NODOSUM_CANCELLED', 'joining was aborted'))
+    const remind = (): void => {
+      this.#log()
+      reminder = scheduler.after(silenceLogMs, remind)
+    }
+    let reminder = scheduler.after(silenceLogMs, remind)
+    const leftMs = Math.max(0, untilMs - scheduler.nowMs())
+    // A short timeout must not fail a database that responds to the first attempt.
+    const graceMs = this.#lastError === null ? silenceLogMs : 0
+    const deadline = scheduler.after(Math.max(graceMs, leftMs), () => reject(this.#expire()))
+    const ended = new AbortController()
+    signal?.addEventListener('abort', cancel, { signal: ended.signal })
+    if (signal?.aborted) cancel()
+    try {
+      await Promise.race([interrupted, work(ended.signal)])
+    } finally {
+      ended.abort()
+      reminder.cancel()
+      deadline.cancel()
+    }
+  }
+
+  get #cause(): string {
+    return this.#lastError?.message ?? 'no response; check its address and the firewall'
+  }
+
+  #expire(): NodosumError {
+    const { timeoutMs } = this.#dependencies
+    const message = `the database was not available within ${timeoutMs} ms (join.timeoutMs): ${this.#cause}`
+    this.#hasExpired = true
+    return storeFailed('temporary', message, this.#lastError?.cause)
+  }
+
+  #log(): void {
+    const { scheduler, logger } = this.#dependencies
+    if (scheduler.nowMs() - this.#loggedMs < logIntervalMs) return
+    this.#loggedMs = scheduler.nowMs()
+    const fields = { event: 'store.waiting', ...(this.#lastError && errorFields(this.#lastError)) }
+    logger.warn(fields, `waiting for the database: ${this.#cause}`)
+  }
+}

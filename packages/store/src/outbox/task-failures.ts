@@ -1,0 +1,51 @@
+import { errorFields, type HealthProblem, type Logger, type Scheduler } from '@nodosum/kernel'
+
+/** Fewer failures in a row are a passing fault. */
+const lastingFailures = 3
+const logIntervalMs = 60_000
+
+interface Failing {
+  count: number
+  loggedMs: number
+  message: string
+}
+
+/** Logs and reports the background tasks that keep failing. No caller would see their errors. */
+export class TaskFailures {
+  readonly #logger: Logger
+  readonly #scheduler: Scheduler
+  /** By task. The tasks are fixed in the code. */
+  readonly #failing = new Map<string, Failing>()
+
+  constructor(logger: Logger, scheduler: Scheduler) {
+    this.#logger = logger
+    this.#scheduler = scheduler
+  }
+
+  /** @param task completes the sentence "cannot …" */
+  failed(task: string, error: unknown): void {
+    const nowMs = this.#scheduler.nowMs()
+    const failing = this.#failing.get(task) ?? { count: 0, loggedMs: -logIntervalMs, message: '' }
+    this.#failing.set(task, failing)
+    failing.count += 1
+    failing.message = (error as Error).message
+    if (failing.count > 1 && nowMs - failing.loggedMs < logIntervalMs) return
+    failing.loggedMs = nowMs
+    this.#logger.error({ event: 'store.failed', ...errorFields(error) }, `cannot ${task}`)
+  }
+
+  succeeded(task: string): void {
+    this.#failing.delete(task)
+  }
+
+  problems(): HealthProblem[] {
+    return [...this.#failing]
+      .filter(([, { count }]) => count >= lastingFailures)
+      .map(([task, { message }]) => ({
+        title: 'Housekeeping of the store is failing',
+        detail: `cannot ${task}: ${message}`,
+        remedy:
+          "Fix the cause, such as a missing grant for the database's role. It is retried automatically.",
+      }))
+  }
+}
