@@ -50,7 +50,10 @@ it.each([
   [{ message: 'Query read timeout' }, 'ambiguous'],
   [{ message: 'Cannot use a pool after calling end on the pool' }, 'permanent'],
   [{ message: 'Knex: Timeout acquiring a connection. The pool is probably full.' }, 'temporary'],
-  [{ name: 'SequelizeConnectionAcquireTimeoutError', message: 'Operation timeout' }, 'temporary'],
+  [
+    { code: 'P2028', message: 'Transaction API error: not on a committed transaction' },
+    'permanent',
+  ],
   [{ code: '08P01', message: 'query_wait_timeout' }, 'temporary'],
   [{ code: '08P01', message: 'no more connections allowed (max_client_conn)' }, 'temporary'],
   [{ code: '08P01', message: 'server conn crashed?' }, 'ambiguous'],
@@ -66,6 +69,14 @@ it('a connect timeout is temporary, although its cause is a lost connection', ()
   const cause = new Error('Connection terminated unexpectedly')
   const error = new Error('Connection terminated due to connection timeout', { cause })
   expect(postgresError(error).class).toBe('temporary')
+})
+
+it("names Sequelize's pool when the wait for it times out", () => {
+  const fields = { name: 'SequelizeConnectionAcquireTimeoutError', message: 'Operation timeout' }
+  expect(postgresError(failure(fields))).toMatchObject({
+    class: 'temporary',
+    message: expect.stringContaining('no free connection'),
+  })
 })
 
 it('a host whose addresses all fail is temporary, and the message names each', () => {
