@@ -1,91 +1,250 @@
-/** The client libraries listed in the README, each set up as documented there. */
+/** The client libraries in the forms that docs/guide/database-clients.md shows. No library's own object needs a cast. */
 import { sql as drizzleSql } from 'drizzle-orm'
 import { drizzle } from 'drizzle-orm/node-postgres'
-import { Kysely, sql as kyselySql, PostgresDialect } from 'kysely'
+import { drizzle as drizzleOnPostgresJs } from 'drizzle-orm/postgres-js'
+import knex, { type Knex } from 'knex'
+import {
+  CamelCasePlugin,
+  Kysely,
+  type KyselyPlugin,
+  sql as kyselySql,
+  ParseJSONResultsPlugin,
+  PostgresDialect,
+} from 'kysely'
 import pg from 'pg'
 import postgres from 'postgres'
+import { Sequelize, type Transaction } from 'sequelize'
+import { DataSource, type EntityManager } from 'typeorm'
 import type { SqlClient } from '../src/index.ts'
-import type { LibraryOpener } from '../test/postgres-library.ts'
-import { prismaClient } from './prisma-client.ts'
+import type { Connection, Library, LibraryOpener } from '../test/postgres-library.ts'
+import { type PrismaClient, prismaClient } from './prisma-client.ts'
 
-const connectionsMax = 4
+const max = 4
+
+/** Turns a library's client or transaction into the value that is passed to Nodosum. */
+type Wrap<Client> = (client: Client) => SqlClient
+const asIs = (client: SqlClient): SqlClient => client
+
+function openPg(
+  connection: Connection,
+  config: pg.PoolConfig = {},
+  wrap: Wrap<pg.Pool | pg.PoolClient> = asIs,
+): Library {
+  const pool = new pg.Pool({ ...connection, ...config, max })
+  return {
+    client: wrap(pool),
+    async inTransaction(work) {
+      const client = await pool.connect()
+      try {
+        await client.query('BEGIN')
+        const result = await work(wrap(client))
+        await client.query('COMMIT')
+        return result
+      } catch (error) {
+        await client.query('ROLLBACK')
+        throw error
+      } finally {
+        client.release()
+      }
+    },
+    close: () => pool.end(),
+  }
+}
+
+function parsing(type: number, parse: (text: string) => unknown): pg.PoolConfig {
+  const types = new pg.TypeOverrides()
+  types.setTypeParser(type, parse)
+  return { types }
+}
+
+function postgresJs({ user, ...connection }: Connection, options = {}): postgres.Sql {
+  return postgres({
+    ...{ ...connection, ...options, username: user, max },
+    // PgBouncer may use a different connection for each transaction, which breaks prepared statements and
+    // loses the replies to pipelined queries.
+    ...{ prepare: false, max_pipeline: 1 },
+    onnotice: () => undefined,
+  })
+}
+
+function openPostgresJs(connection: Connection, options = {}): Library {
+  const sql = postgresJs(connection, options)
+  return {
+    client: sql,
+    inTransaction: (work) => sql.begin(work) as ReturnType<typeof work>,
+    close: () => sql.end(),
+  }
+}
+
+function openDrizzle(
+  connection: Connection,
+  wrap: Wrap<Omit<ReturnType<typeof drizzle>, '$client'>> = asIs,
+): Library {
+  const pool = new pg.Pool({ ...connection, max })
+  const db = drizzle({ client: pool })
+  return {
+    client: wrap(db),
+    inTransaction: (work) => db.transaction((tx) => work(wrap(tx))),
+    close: () => pool.end(),
+  }
+}
+
+function openKysely(
+  connection: Connection,
+  plugins: KyselyPlugin[] = [],
+  wrap: Wrap<Kysely<unknown>> = asIs,
+): Library {
+  const pool = new pg.Pool({ ...connection, max })
+  const db = new Kysely<unknown>({ dialect: new PostgresDialect({ pool }), plugins })
+  return {
+    client: wrap(db),
+    inTransaction: (work) => db.transaction().execute((trx) => work(wrap(trx))),
+    close: () => db.destroy(),
+  }
+}
+
+const wrapKysely: Wrap<Kysely<unknown>> =
+  (db) =>
+  (text, ...values) =>
+    kyselySql(text, ...values).execute(db)
+
+function openKnex(
+  connection: Connection,
+  config: Knex.Config = {},
+  wrap: Wrap<Knex | Knex.Transaction> = asIs,
+): Library {
+  const log = { warn: () => undefined }
+  // Knex changes the object that it is given.
+  const db = knex({
+    client: 'pg',
+    connection: { ...connection },
+    pool: { min: 0, max },
+    log,
+    ...config,
+  })
+  return {
+    client: wrap(db),
+    inTransaction: (work) => db.transaction((trx) => work(wrap(trx))),
+    close: () => db.destroy(),
+  }
+}
+
+function openPrisma(connection: Connection, wrap: Wrap<PrismaClient> = asIs): Library {
+  const prisma = prismaClient({ ...connection, max })
+  // The defaults of 2 and 5 s are too short for a busy test machine.
+  const patient = { maxWait: 60_000, timeout: 60_000 }
+  return {
+    client: wrap(prisma),
+    inTransaction: (work) => prisma.$transaction((tx) => work(wrap(tx)), patient),
+    close: () => prisma.$disconnect(),
+  }
+}
+
+async function openTypeOrm(
+  { user, ...connection }: Connection,
+  wrap: Wrap<DataSource | EntityManager> = asIs,
+): Promise<Library> {
+  const dataSource = new DataSource({
+    type: 'postgres',
+    ...connection,
+    username: user,
+    poolSize: max,
+  })
+  await dataSource.initialize()
+  return {
+    client: wrap(dataSource),
+    inTransaction: (work) => dataSource.transaction((manager) => work(wrap(manager))),
+    close: () => dataSource.destroy(),
+  }
+}
+
+function openSequelize(
+  { user, ...connection }: Connection,
+  wrap = (sequelize: Sequelize, transaction?: Transaction): SqlClient => transaction ?? sequelize,
+): Library {
+  const options = { ...connection, username: user, pool: { max }, logging: false }
+  const sequelize = new Sequelize({ dialect: 'postgres', dialectModule: pg, ...options })
+  return {
+    client: wrap(sequelize),
+    inTransaction: (work) => sequelize.transaction((one) => work(wrap(sequelize, one))),
+    close: () => sequelize.close(),
+  }
+}
+
+function inCamelCase(row: object): object {
+  const rename = (name: string) => name.replace(/_(.)/g, (_, first) => first.toUpperCase())
+  return Object.fromEntries(Object.entries(row).map(([name, value]) => [rename(name), value]))
+}
 
 export const libraries: Readonly<Record<string, LibraryOpener>> = {
-  pg(connection) {
-    const pool = new pg.Pool({ ...connection, max: connectionsMax })
-    return {
-      client: pool,
-      async inTransaction(work) {
-        const client = await pool.connect()
-        try {
-          await client.query('BEGIN')
-          const result = await work(client)
-          await client.query('COMMIT')
-          return result
-        } catch (error) {
-          await client.query('ROLLBACK')
-          throw error
-        } finally {
-          client.release()
-        }
-      },
-      close: () => pool.end(),
-    }
-  },
+  pg: openPg,
+  'postgres.js': openPostgresJs,
+  Drizzle: openDrizzle,
+  Kysely: openKysely,
+  Knex: openKnex,
+  Prisma: openPrisma,
+  TypeORM: openTypeOrm,
+  Sequelize: openSequelize,
 
-  'postgres.js'({ user, ...connection }) {
-    const sql = postgres({
-      ...{ ...connection, username: user, max: connectionsMax },
-      // PgBouncer may use a different connection for each transaction, which breaks prepared statements and
-      // loses the replies to pipelined queries.
-      ...{ prepare: false, max_pipeline: 1 },
-      onnotice: () => undefined,
-    })
+  'Drizzle on postgres.js'(connection) {
+    const db = drizzleOnPostgresJs({ client: postgresJs(connection) })
     return {
-      client: sql,
-      inTransaction: (work) => sql.begin(work) as ReturnType<typeof work>,
-      close: () => sql.end(),
+      client: db,
+      inTransaction: (work) => db.transaction(work),
+      close: () => db.$client.end(),
     }
   },
+  'a TypeORM query runner': (connection) =>
+    openTypeOrm(connection, (db) =>
+      db instanceof DataSource ? db.manager : (db.queryRunner ?? db),
+    ),
+  'pg with BigInt': (connection) => openPg(connection, parsing(pg.types.builtins.INT8, BigInt)),
+  'postgres.js with camel case': (connection) =>
+    openPostgresJs(connection, { transform: postgres.camel }),
+  'Kysely with plugins': (connection) =>
+    openKysely(connection, [new CamelCasePlugin(), new ParseJSONResultsPlugin()]),
+  'Knex with camel case': (connection) =>
+    openKnex(connection, { postProcessResponse: (result) => result?.rows?.map(inCamelCase) }),
 
-  Kysely(connection) {
-    const pool = new pg.Pool({ ...connection, max: connectionsMax })
-    const db = new Kysely<unknown>({ dialect: new PostgresDialect({ pool }) })
-    const over =
-      (executor: typeof db): SqlClient =>
-      (text, ...values) =>
-        kyselySql(text, ...values).execute(executor)
-    return {
-      client: over(db),
-      inTransaction: (work) => db.transaction().execute((trx) => work(over(trx))),
-      close: () => db.destroy(),
-    }
-  },
+  'a Drizzle wrapper': (connection) =>
+    openDrizzle(
+      connection,
+      (db) =>
+        (text, ...values) =>
+          db.execute(drizzleSql(text, ...values)),
+    ),
+  'a Kysely wrapper': (connection) => openKysely(connection, [new CamelCasePlugin()], wrapKysely),
+  'a Prisma wrapper': (connection) =>
+    openPrisma(
+      connection,
+      (db) =>
+        (text, ...values) =>
+          db.$queryRaw(text, ...values),
+    ),
+  'a Knex wrapper': (connection) =>
+    openKnex(connection, {}, (db) => ({
+      query: (text, values) => db.raw(text.replace(/\$\d+/g, '?'), values as Knex.RawBinding[]),
+    })),
+  'a TypeORM wrapper': (connection) =>
+    openTypeOrm(connection, (db) => ({ query: (text, values) => db.query(text, values) })),
+  'a Sequelize wrapper': (connection) =>
+    openSequelize(connection, (sequelize, transaction) => ({
+      query: (text, bind) => sequelize.query(text, { bind, transaction }),
+    })),
 
-  Drizzle(connection) {
-    const pool = new pg.Pool({ ...connection, max: connectionsMax })
-    const db = drizzle({ client: pool })
-    const over =
-      (executor: Pick<typeof db, 'execute'>): SqlClient =>
-      (text, ...values) =>
-        executor.execute(drizzleSql(text, ...values))
-    return {
-      client: over(db),
-      inTransaction: (work) => db.transaction((tx) => work(over(tx))),
-      close: () => pool.end(),
-    }
-  },
-
-  Prisma(connection) {
-    const prisma = prismaClient({ ...connection, max: connectionsMax })
-    const over =
-      (executor: Pick<typeof prisma, '$queryRaw'>): SqlClient =>
-      (text, ...values) =>
-        executor.$queryRaw(text, ...values)
-    return {
-      client: over(prisma),
-      inTransaction: (work) => prisma.$transaction((tx) => work(over(tx))),
-      close: () => prisma.$disconnect(),
-    }
-  },
+  'a Kysely wrapper that parses JSON': (connection) =>
+    openKysely(connection, [new ParseJSONResultsPlugin()], wrapKysely),
+  'pg with bytea as text': (connection) =>
+    openPg(connection, parsing(pg.types.builtins.BYTEA, String)),
+  'pg with bigint in 32 bits': (connection) =>
+    openPg(
+      connection,
+      parsing(pg.types.builtins.INT8, (text) => Number(text) | 0),
+    ),
+  'pg with rows as arrays': (connection) =>
+    openPg(connection, {}, (db) => ({
+      query: (text, values) => db.query({ text, values, rowMode: 'array' }),
+    })),
+  'Knex with only the first row': (connection) =>
+    openKnex(connection, { postProcessResponse: (result) => result?.rows?.slice(0, 1) }),
 }

@@ -1,11 +1,14 @@
 import { PrismaPg } from '@prisma/adapter-pg'
-import { getPrismaClient } from '@prisma/client/runtime/client'
+import { getPrismaClient, type PrismaPromise, type Sql } from '@prisma/client/runtime/client'
 import type { PoolConfig } from 'pg'
 
 /** The subset of the generated Prisma client that these tests use. */
 export interface PrismaClient {
-  $queryRaw(text: TemplateStringsArray, ...values: unknown[]): PromiseLike<unknown>
-  $transaction<Result>(work: (transaction: PrismaClient) => Promise<Result>): Promise<Result>
+  $queryRaw<T = unknown>(query: TemplateStringsArray | Sql, ...values: unknown[]): PrismaPromise<T>
+  $transaction<Result>(
+    work: (transaction: PrismaClient) => Promise<Result>,
+    options: { maxWait: number; timeout: number },
+  ): Promise<Result>
   $disconnect(): Promise<void>
 }
 

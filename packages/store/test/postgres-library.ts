@@ -1,6 +1,6 @@
 import type { SqlClient } from '../src/index.ts'
 
-/** The socket address of PostgreSQL or PgBouncer. */
+/** The address of PostgreSQL or PgBouncer. */
 export interface Connection {
   readonly host: string
   readonly port: number
@@ -16,4 +16,4 @@ export interface Library {
   close(): Promise<void>
 }
 
-export type LibraryOpener = (connection: Connection) => Library
+export type LibraryOpener = (connection: Connection) => Library | Promise<Library>
