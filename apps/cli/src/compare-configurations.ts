@@ -30,7 +30,7 @@ export async function compareConfigurations(flags: AdminFlags): Promise<void> {
   show(flags, { isSame: labels.size < 2, differences, skipped }, () => {
     const total = all.length + Object.keys(skipped).length
     if (labels.size < 2 && all.length < total)
-      return `Only ${all.length} of ${total} nodes could be compared. They do not differ.`
+      return `Only ${all.length} of ${total} nodes could be compared. They have the same configuration.`
     if (labels.size < 2) return `All ${all.length} nodes have the same configuration.`
     if (differences.length === 0)
       return 'The nodes differ in a part of "revoked" that they do not expose, such as the query of a URL.'
