@@ -3,6 +3,7 @@ import { setImmediate } from 'node:timers/promises'
 import { inspect, isDeepStrictEqual } from 'node:util'
 import * as nodosum from 'nodosum'
 import { expect, vi } from 'vitest'
+import { z } from 'zod'
 import { contractsOf } from './application.ts'
 import { delay, fastForward, until } from './clock.ts'
 import { handlerSlots } from './cluster.ts'
@@ -17,6 +18,10 @@ import { stateGuarantees } from './state-guarantees.ts'
 import { topicGuarantees } from './topic-guarantees.ts'
 
 export const { shop, vault } = contractsOf(nodosum)
+
+const anyJob = () => nodosum.message({ payload: z.any(), guarantee: 'at-least-once' })
+/** A release that had another method, and accepted more payloads. */
+const earlierShop = nodosum.contract('shop', { enqueue: anyJob(), removed: anyJob() })
 
 const needsStore = ({ store }: Setup): Rejection | null =>
   store === 'no store' ? { code: 'ERR_NODOSUM_CONFIG_INVALID' } : null
@@ -419,6 +424,33 @@ export const guarantees = [
         await node.deadLetters.purge({})
         return problemsOf(node).length === 0
       })
+    },
+  },
+  {
+    name: 'jobs without a method or with an invalid payload hold up no others, and health names them',
+    rejection: needsStore,
+    appliesTo: hasOnlyCurrentNodes,
+    isDisruptive: true,
+    async check(scene) {
+      const { node, to, journal, processes } = scene
+      const details = () => processes.map((process) => JSON.stringify(process.node.health())).join()
+      const unusable = [
+        await node.send(earlierShop.enqueue, { id: 1 }, { to, redeliveryMinMs: 500 }),
+      ]
+      await each(scene.newIds(30), async (id) => {
+        unusable.push(await node.send(earlierShop.removed, { id }, { to }))
+      })
+      const id = scene.newId()
+      await node.send(shop.enqueue, { id }, { to })
+      await until('the usable job has run', () => journal.finishedOn(id).length > 0)
+      await until('health names the method', () => details().includes('method shop.removed'))
+      await until('health names the field', () => details().includes('schema at payload.id'))
+      await each(unusable, (messageId) =>
+        until('the job is gone', async () => {
+          await node.deadLetters.purge({ messageId })
+          return (await node.jobs.cancel(messageId)) || (await node.jobs.get(messageId)) === null
+        }),
+      )
     },
   },
   {

@@ -19,7 +19,12 @@ export const lowestPriority = -2_147_483_648
 /** Omitted filter fields are bound as null. */
 export function filterValues(filter: DeadLetterFilter): (string | number | null)[] {
   const { id, application, reason, beforeMs } = filter
-  return [id ?? null, application ?? null, reason ?? null, beforeMs ?? null]
+  return [
+    id ?? null,
+    application ?? null,
+    reason ?? null,
+    beforeMs === undefined ? null : Math.ceil(beforeMs),
+  ]
 }
 
 /** A claim from a queue omits the columns that its caller knows. */

@@ -70,7 +70,7 @@ export class Housekeeping {
   async #pruneDeadLetters(): Promise<void> {
     const { store, options, scheduler } = this.#dependencies
     if (store.figures.dead === 0) return
-    const beforeMs = Math.floor(scheduler.wallMs()) - options.deadLettersKeptMs
+    const beforeMs = scheduler.wallMs() - options.deadLettersKeptMs
     this.#logPruned(await store.purge({ beforeMs }), 'layers.messaging.deadLettersKeptMs')
     let removed = 0
     while (!this.#isClosed && store.figures.dead > options.deadLettersMax) {

@@ -1,0 +1,135 @@
+/** The store shares a pool with the application, and the database may stop responding or accepting writes. */
+import type pg from 'pg'
+import { expect, it, onTestFinished } from 'vitest'
+import { createPostgresTables, postgresStore } from '../src/index.ts'
+import { onePostgres } from './postgres-server.ts'
+import { linkTo, poolOn, runningOutbox } from './postgres-set-up.ts'
+
+const server = onePostgres()
+const job = { application: 'mail', payload: Uint8Array.of(1) }
+
+async function setUp(schema: string, options: pg.PoolConfig = {}, queryTimeoutMs = 15_000) {
+  const owner = (await server()).pool
+  await createPostgresTables(owner, { schema })
+  if (options.user !== undefined) {
+    await owner.query(`CREATE ROLE ${options.user} LOGIN CONNECTION LIMIT ${options.max};
+      GRANT USAGE ON SCHEMA ${schema} TO PUBLIC; GRANT ALL ON ALL TABLES IN SCHEMA ${schema} TO PUBLIC`)
+  }
+  const pool = poolOn(await server(), options)
+  const source = postgresStore(pool, { schema, queryTimeoutMs })
+  return { owner, pool, source, ...(await runningOutbox(source)) }
+}
+
+/** Takes every connection of a pool. Returns the function that gives them back. */
+async function occupy(pool: pg.Pool): Promise<() => void> {
+  const clients = await Promise.all(Array.from({ length: pool.options.max }, () => pool.connect()))
+  const release = () => {
+    for (const client of clients.splice(0)) client.release()
+  }
+  onTestFinished(release)
+  return release
+}
+
+it('stores and runs jobs while the application holds every connection of the pool', async () => {
+  const { pool, outbox, handled } = await setUp('held', { max: 2 })
+  await occupy(pool)
+  const ids = [await outbox.enqueue(job), await outbox.enqueue(job)]
+  await expect.poll(() => handled).toEqual(ids)
+  // A request that a deadlocked pool never serves is reused, so its queue does not grow.
+  for (let n = 0; n < 50; n++) await outbox.enqueue(job)
+  expect(pool.waitingCount).toBeLessThan(10)
+})
+
+it('names a full pool and a refused spare within the deadline, and then uses the pool', async () => {
+  const { pool, source, outbox, handled } = await setUp('refused', { max: 2, user: 'two' }, 1_000)
+  const release = await occupy(pool)
+  await expect(outbox.enqueue(job)).rejects.toMatchObject({
+    class: 'temporary',
+    message: expect.stringMatching(/no free connection.*too many connections.*after 1000 ms/),
+  })
+  const locks = source.openLocks?.({ cluster: 'shop', timeoutMs: 10_000 })
+  onTestFinished(() => locks?.close())
+  const { waitingCount } = pool
+  const lock = locks?.acquire({ name: 'tick', id: '1', holder: 'a', leaseMs: 1_000 })
+  await expect.poll(() => pool.waitingCount).toBeGreaterThan(waitingCount)
+  release()
+  expect(await lock).toHaveProperty('token')
+  const id = await outbox.enqueue(job)
+  await expect.poll(() => handled).toEqual([id])
+})
+
+it('resumes on a new primary although old connections and connection attempts never end', async () => {
+  const link = await linkTo(await server())
+  const options = { ...link.address, max: 8, idleTimeoutMillis: 0 }
+  const { pool, outbox, handled } = await setUp('failover', options, 2_000)
+  ;(await occupy(pool))()
+  link.mode = 'silent'
+  link.silence()
+  await expect(outbox.enqueue(job)).rejects.toMatchObject({ class: 'ambiguous' })
+  // The application's own queries fill the pool with attempts that hang.
+  await expect.poll(() => pool.idleCount, { timeout: 30_000 }).toBe(0)
+  for (let n = 0; n < 8; n++) pool.connect().catch(() => undefined)
+  await expect(outbox.enqueue(job)).rejects.toMatchObject({ class: 'temporary' })
+  link.mode = 'open'
+  await expect.poll(() => outbox.enqueue(job).catch(() => null), { timeout: 30_000 }).not.toBeNull()
+  await expect.poll(() => handled.length).toBeGreaterThan(0)
+})
+
+it('reports a read-only database as temporary, also while reads succeed', async () => {
+  const { owner, pool, outbox, handled } = await setUp('frozen', { user: 'frozen', max: 20 })
+  await owner.query('ALTER ROLE frozen SET default_transaction_read_only = on')
+  pool.on('acquire', function replace(client) {
+    void client.query('SET default_transaction_read_only = on')
+    pool.off('acquire', replace)
+  })
+  const rejected = () => outbox.enqueue(job).catch((error) => error.class)
+  await expect.poll(rejected).toBe('temporary')
+  for (let n = 0; n < 10; n++) await new Promise((resolve) => pool.once('release', resolve))
+  expect(outbox.health().detail).toMatch(/read-only/)
+  await owner.query('ALTER ROLE frozen RESET default_transaction_read_only')
+  await expect.poll(rejected).not.toBe('temporary')
+  await expect.poll(() => handled.length).toBeGreaterThan(0)
+  await expect.poll(() => outbox.health().status, { timeout: 30_000 }).toBe('ok')
+})
+
+it('retries serialization conflicts without an error', async () => {
+  const options = { options: '-c default_transaction_isolation=serializable' }
+  const first = await setUp('serial', options)
+  const nodes = [first, await runningOutbox(first.source), await runningOutbox(first.source)]
+  await Promise.all(
+    nodes.map(async ({ outbox }) => {
+      for (let n = 0; n < 100; n++) await outbox.enqueue(job)
+    }),
+  )
+  await expect.poll(() => nodes.flatMap(({ handled }) => handled).length).toBe(300)
+  expect(nodes.flatMap(({ lines }) => lines)).toEqual([])
+})
+
+it('fails only the job whose key the encoding lacks, and stores any header or error text', async () => {
+  const database = 'latin'
+  await (await server()).pool.query(
+    `CREATE DATABASE ${database} ENCODING 'WIN1252' LOCALE 'C' TEMPLATE template0`,
+  )
+  const pool = poolOn(await server(), { database })
+  await createPostgresTables(pool)
+  const envelopes: unknown[] = []
+  const { outbox } = await runningOutbox(postgresStore(pool), {
+    deliver: ({ envelope }) => {
+      envelopes.push(JSON.parse(envelope).note)
+      throw new Error('Łódź 🙂')
+    },
+  })
+  const keys = ['a', 'é', 'Łódź', 'b', 'c']
+  const results = await Promise.allSettled(
+    keys.map((orderingKey) => {
+      const call = { deliveriesMax: 2, orderingKey, note: 'Żuk 🙂' }
+      return outbox.enqueue({ ...job, call })
+    }),
+  )
+  expect(keys.filter((_, index) => results[index]?.status === 'rejected')).toEqual(['Łódź'])
+  expect(results[2]).toMatchObject({ reason: { message: expect.stringContaining('WIN1252') } })
+  await expect.poll(() => outbox.deadLetters.list()).toHaveLength(4)
+  const [letter] = await outbox.deadLetters.list()
+  expect(letter?.failures.map(({ message }) => message)).toEqual(['Łódź 🙂', 'Łódź 🙂'])
+  expect(new Set(envelopes)).toEqual(new Set(['Żuk 🙂']))
+})

@@ -1,0 +1,123 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type pg from 'pg'
+import { expect, it, onTestFinished } from 'vitest'
+import { PostgresConnection } from '../src/adapters/postgres-connection.ts'
+import { migrate, readSchema } from '../src/adapters/postgres-migrations.ts'
+import { migrations, recordedMigration } from '../src/adapters/postgres-schema.ts'
+import { createPostgresTables, postgresStore } from '../src/index.ts'
+import { onePostgres } from './postgres-server.ts'
+import { poolOn, runningOutbox } from './postgres-set-up.ts'
+
+const server = onePostgres()
+const job = { application: 'mail', payload: Uint8Array.of(1) }
+const directory = join(import.meta.dirname, '../postgres')
+const files = readdirSync(join(directory, 'migrations')).sort()
+const sqlOf = (file: string, schema = 'nodosum') =>
+  readFileSync(join(directory, file), 'utf8').replaceAll('nodosum', schema)
+
+const numbers = migrations.map(({ number }) => number)
+/** Not idempotent by itself, so a second run would fail. */
+const next = recordedMigration(
+  numbers.length + 1,
+  'note',
+  'ALTER TABLE nodosum.messages ADD note text;',
+)
+
+async function upgrade(pool: pg.Pool, schema: string): Promise<void> {
+  const { pending } = await PostgresConnection.during(pool, 60_000, (connection) =>
+    readSchema(connection, schema, [...migrations, next]),
+  )
+  await migrate(pool, schema, pending)
+}
+
+async function applied(schema: string): Promise<number[]> {
+  const { rows } = await (await server()).pool.query(`TABLE ${schema}.migrations ORDER BY 1`)
+  return rows.map(({ number }) => number)
+}
+
+it('ships each migration as a file, numbered without gaps', () => {
+  expect(numbers).toEqual(numbers.map((_, index) => index + 1))
+  expect(Object.fromEntries(files.map((file) => [file, sqlOf(`migrations/${file}`)]))).toEqual(
+    Object.fromEntries(
+      migrations.map(({ number, name, sql }) => [
+        `${`${number}`.padStart(3, '0')}-${name}.sql`,
+        `${sql};\n`,
+      ]),
+    ),
+  )
+})
+
+it('later migrations neither remove anything nor scan a table', () => {
+  for (const { sql } of migrations.slice(1))
+    expect(sql).not.toMatch(/\b(DROP|RENAME|TYPE|UPDATE|CREATE (UNIQUE )?INDEX|SET NOT NULL)\b/)
+})
+
+it.each(['read\\ committed', 'serializable'])(
+  'twenty nodes at %s apply a new migration once to the schema of the last release',
+  async (level) => {
+    const { pool: owner } = await server()
+    const schema = level.slice(0, 4)
+    await owner.query(sqlOf(`migrations/${files[0]}`, schema))
+    const pool = poolOn(await server(), {
+      max: 20,
+      options: `-c default_transaction_isolation=${level}`,
+    })
+    await Promise.all(Array.from({ length: 20 }, () => upgrade(pool, schema)))
+    expect(await applied(schema)).toEqual([...numbers, next.number])
+    await owner.query(`SELECT note FROM ${schema}.messages`)
+    // The last release refuses any higher version.
+    expect((await owner.query(`SELECT version FROM ${schema}.version`)).rows).toEqual([
+      { version: 2 },
+    ])
+  },
+)
+
+it('keeps jobs running while a migration waits for a long transaction', async () => {
+  const { pool } = await server()
+  const schema = 'live'
+  await createPostgresTables(pool, { schema })
+  const { outbox, handled } = await runningOutbox(postgresStore(pool, { schema }))
+  const backup = await pool.connect()
+  onTestFinished(() => backup.release())
+  await backup.query('BEGIN; SELECT FROM live.messages; INSERT INTO live.handled VALUES (1, 1, 1)')
+  // The script has nothing to do, so it must not need a lock.
+  await pool.query(sqlOf('schema.sql', schema))
+  const upgrading = upgrade(pool, schema)
+  const waiting = `SELECT FROM pg_stat_activity WHERE wait_event = 'PgSleep'`
+  await expect.poll(async () => (await pool.query(waiting)).rowCount).toBe(1)
+  const id = await outbox.enqueue(job)
+  await expect.poll(() => handled).toEqual([id])
+  expect(await applied(schema)).toEqual(numbers)
+  await backup.query('COMMIT')
+  await upgrading
+  expect(await applied(schema)).toContain(next.number)
+})
+
+it('works for a role with only the documented grants, before and after the owner runs the files', async () => {
+  const { pool } = await server()
+  const schema = 'granted'
+  await pool.query(sqlOf(`migrations/${files[0]}`, schema))
+  const page = readFileSync(join(directory, '../../../docs/production/postgresql.md'), 'utf8')
+  const grants = /```sql\n(GRANT[^`]*)```/.exec(page)?.[1] ?? ''
+  await pool.query(`CREATE ROLE shop LOGIN; REVOKE ALL ON ALL TABLES IN SCHEMA granted FROM PUBLIC;
+    REVOKE ALL ON ALL SEQUENCES IN SCHEMA granted FROM PUBLIC;
+    REVOKE ALL ON ALL FUNCTIONS IN SCHEMA granted FROM PUBLIC; ${grants.replaceAll('nodosum', schema)}`)
+  const limited = poolOn(await server(), { user: 'shop' })
+  const source = postgresStore(limited, { schema })
+  for (const file of files) {
+    await pool.query(sqlOf(`migrations/${file}`, schema))
+    await createPostgresTables(limited, { schema })
+    const { outbox, handled } = await runningOutbox(source)
+    const id = await outbox.enqueue(job)
+    await expect.poll(() => handled).toEqual([id])
+    expect(outbox.health().status).toBe('ok')
+    await outbox.close()
+  }
+  const locks = source.openLocks?.({ cluster: 'shop', timeoutMs: 10_000 })
+  onTestFinished(() => locks?.close())
+  expect(await locks?.acquire({ name: 'a', id: '1', holder: 'a', leaseMs: 1_000 })).toHaveProperty(
+    'token',
+  )
+  expect(await applied(schema)).toEqual(numbers)
+})
