@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { delimiter, join } from 'node:path'
+import { inspect } from 'node:util'
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { z } from 'zod'
 import { postgresError, sqlStateOf } from '../../store/src/adapters/postgres-errors.ts'
@@ -220,6 +221,8 @@ describe.each(names)('%s', (name) => {
       class: 'temporary',
       message: 'PostgreSQL: cannot execute DELETE in a read-only transaction',
     })
+    // Knex changes the message after the stack, which is all that `inspect` prints.
+    expect(inspect([failure, String(failure?.cause)], { depth: 8 })).not.toContain('secret')
   })
 
   it('reports a serialization failure as temporary, and a duplicate key as permanent', async () => {

@@ -76,6 +76,9 @@ const messageClasses: readonly (readonly [RegExp, ErrorClass])[] = [
   [/^(server conn crashed|server shutting down|query[ _]timeout)/, 'ambiguous'],
 ]
 
+/** The messages of Drizzle and Knex. */
+const quotesStatement = /^\s*(Failed query:|WITH|SELECT|INSERT|UPDATE|DELETE)\s/
+
 /** Bounds the search through wrappers, because causes can form a cycle. */
 const wrappersMax = 8
 
@@ -83,6 +86,7 @@ const wrappersMax = 8
 interface ClientError {
   readonly name?: string
   readonly message?: unknown
+  readonly stack?: string
   readonly code?: unknown
   readonly syscall?: string
   readonly cause?: unknown
@@ -105,9 +109,9 @@ export function postgresError(error: unknown): NodosumError {
   if (isNodosumError(error)) return error
   const chain = chainOf(error)
   const known = chain.find((one) => classOf(one) !== undefined)
-  // The messages of outer wrappers may quote the statement's parameters, which include payloads.
   const texts = [known ?? {}, ...chain.toReversed()].map(messageOf)
   const reason = texts.find(Boolean) ?? codeOf(chain.at(-1) ?? {}) ?? String(error)
+  for (const one of chain) removeParameters(one, reason)
   const state = sqlStateOf(error)
   // The schema was created by an earlier release that lacked this table.
   const remedy = state === tableMissing ? ': call createPostgresTables(client) again' : ''
@@ -144,6 +148,19 @@ function chainOf(error: unknown): ClientError[] {
       one.cause ?? one.parent ?? one.driverError ?? one.meta?.driverAdapterError?.cause ?? one.meta
   }
   return chain
+}
+
+/** Libraries put a statement's parameters into their errors. These include payloads, and causes are logged. */
+function removeParameters(error: ClientError, reason: string): void {
+  for (const name of ['params', 'parameters']) Reflect.deleteProperty(error, name)
+  const { message, stack } = error
+  if (typeof message !== 'string' || !quotesStatement.test(message)) return
+  Reflect.set(error, 'message', reason)
+  Reflect.set(
+    error,
+    'stack',
+    stack?.replace(message, () => reason),
+  )
 }
 
 /** Returns undefined for a wrapper, and for an unknown error. */
