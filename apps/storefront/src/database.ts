@@ -13,12 +13,15 @@ const schema = `
 
 const { DATABASE_URL } = process.env
 export const pool = DATABASE_URL ? new pg.Pool({ connectionString: DATABASE_URL }) : null
-export const query = pool ? await openPostgres(pool) : await openSqlite()
+export const query = pool ? openPostgres(pool) : await openSqlite()
 
-async function openPostgres(client: pg.Pool): Promise<Query> {
-  client.on('error', (error) => console.error(error.message))
+export async function createTables(): Promise<void> {
   // Concurrent CREATE TABLE statements conflict, even with IF NOT EXISTS.
-  await client.query(`SELECT pg_advisory_xact_lock(1); ${schema}`)
+  await pool?.query(`SELECT pg_advisory_xact_lock(1); ${schema}`)
+}
+
+function openPostgres(client: pg.Pool): Query {
+  client.on('error', (error) => console.error(error.message))
   return async (text, ...values) => (await client.query(text, values)).rows
 }
 

@@ -7,7 +7,7 @@ import { prettifyError, ZodError } from 'zod'
 import { cartHandlers, serveCarts } from './carts.ts'
 import { serveChat } from './chat.ts'
 import { serveCoupons } from './coupons.ts'
-import { pool } from './database.ts'
+import { createTables, pool } from './database.ts'
 import { orderWorker, serveOrders } from './orders.ts'
 import { servePresence } from './presence.ts'
 import { servePrices } from './prices.ts'
@@ -25,6 +25,8 @@ const node = await createNode(
   },
   { env: process.env }, // reads NODOSUM_SECRET
 )
+// After createNode, which waits for a database that is still starting.
+await createTables()
 
 const statusOf = { temporary: 503, overload: 503, ambiguous: 504, permanent: 500, security: 500 }
 app.setErrorHandler((error, request, reply) => {

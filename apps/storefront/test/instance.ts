@@ -48,17 +48,33 @@ export class Instance {
   }
 
   static async start(env: NodeJS.ProcessEnv): Promise<Instance> {
-    const instance = new Instance(await freePort(), {
+    const instance = await Instance.launch(env)
+    await instance.ready()
+    return instance
+  }
+
+  /** Does not wait until the instance is ready. */
+  static async launch(env: NodeJS.ProcessEnv): Promise<Instance> {
+    return new Instance(await freePort(), {
       ...env,
       NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
       NODOSUM_LISTEN__HOST: '127.0.0.1',
       NODOSUM_LISTEN__PORT: String(await freePort()),
     })
-    await Promise.race([
-      eventually(async () => expect(await instance.status('GET', '/readyz')).toBe(200)),
-      instance.#exited.then(() => Promise.reject(new Error(instance.output))),
-    ])
-    return instance
+  }
+
+  ready(): Promise<void> {
+    return this.#until(async () => expect(await this.status('GET', '/readyz')).toBe(200))
+  }
+
+  prints(text: string): Promise<void> {
+    return this.#until(() => expect(this.output).toContain(text))
+  }
+
+  /** Rejects at once if the process exits. */
+  #until(check: () => void | Promise<void>): Promise<void> {
+    const exited = this.#exited.then(() => Promise.reject(new Error(this.output)))
+    return Promise.race([eventually(check), exited])
   }
 
   async stop(signal: NodeJS.Signals): Promise<void> {

@@ -1,16 +1,17 @@
 import { generateSecret } from 'nodosum'
 import type pg from 'pg'
 import { expect, it, onTestFinished } from 'vitest'
-import { onePostgres } from '../../../packages/store/test/postgres-server.ts'
+import { onePostgres, type PostgresServer } from '../../../packages/store/test/postgres-server.ts'
 import { requireAbilities } from '../../../tools/check/src/system-programs.ts'
 import { eventually, Instance, longTimeouts } from './instance.ts'
 import { Shoppers } from './shoppers.ts'
 
 const postgres = onePostgres()
 
-it('all seven features stay correct through a kill, a rolling restart and scaling from 3 to 4 to 3', async () => {
+it('all seven features stay correct through a kill, a rolling restart, scaling and a database restart', async () => {
   requireAbilities('signals')
-  const { directory, pool } = await postgres()
+  const server = await postgres()
+  const { directory, pool } = server
   const env = {
     DATABASE_URL: `postgres://app@/postgres?host=${directory}`,
     NODOSUM_SECRET: generateSecret(),
@@ -63,18 +64,47 @@ it('all seven features stay correct through a kill, a rolling restart and scalin
   await shoppers.guess('scaling', { times: 3, allowed: 1 })
 
   await shoppers.checkReceipts()
-  const times = await shoppers.reportTimes()
-  expect(times).toEqual(times.map((_, index) => (times[0] as number) + index * 3_000))
+  await expectEveryReport(shoppers)
   // The table hides repeated ticks, so count them in the logs. Only the kill may repeat one.
   const runs = started.flatMap(({ output }) => output.match(/Wrote the report for \S+/g) ?? [])
   expect(runs.length).toBeGreaterThan(0)
   expect(runs.length - new Set(runs).size).toBeLessThanOrEqual(1)
+
+  await restartDatabase(shoppers, server, env)
+  await shoppers.during(() => expectEveryReport(shoppers))
+  await shoppers.checkReceipts()
+  await shoppers.checkPrices()
+  await shoppers.checkCarts()
 }, 600_000)
 
-/** Kills an instance that is running a job, has users online, and has not yet published a new price. */
-async function killWorker(shoppers: Shoppers, pool: pg.Pool): Promise<void> {
+async function expectEveryReport(shoppers: Shoppers): Promise<void> {
+  const times = await shoppers.reportTimes()
+  expect(times).toEqual(times.map((_, index) => (times[0] as number) + index * 3_000))
+}
+
+/** Crashes the database while a job is running, and starts another instance before it is back. */
+async function restartDatabase(
+  shoppers: Shoppers,
+  server: PostgresServer,
+  env: NodeJS.ProcessEnv,
+): Promise<void> {
+  await blockJob(shoppers, server.pool)
+  const restart = await server.crash()
+  const late = await Instance.launch({ ...env, NODOSUM_JOIN__TIMEOUT_MS: '120000' })
+  // Its log names the socket that it cannot connect to.
+  await late.prints(server.directory)
+  await restart()
+  await late.ready()
+  shoppers.instances.add(late)
+  await shoppers.checkReceipts()
+}
+
+/** Places an order, and resolves when its job is waiting for a table that `blocker` has locked. */
+async function blockJob(shoppers: Shoppers, pool: pg.Pool) {
   const blocker = await pool.connect()
   onTestFinished(() => blocker.release(true))
+  // The restart of the database breaks this connection.
+  blocker.on('error', () => undefined)
   await blocker.query('BEGIN; LOCK receipts IN SHARE MODE')
   await shoppers.order()
   const job = await eventually(async () => {
@@ -83,6 +113,12 @@ async function killWorker(shoppers: Shoppers, pool: pg.Pool): Promise<void> {
     expect(rows).toHaveLength(1)
     return rows[0]
   })
+  return { blocker, job }
+}
+
+/** Kills an instance that is running a job, has users online, and has not yet published a new price. */
+async function killWorker(shoppers: Shoppers, pool: pg.Pool): Promise<void> {
+  const { blocker, job } = await blockJob(shoppers, pool)
   const victim = [...shoppers.instances].find(({ url }) => url === job.url) as Instance
   await victim.openTab('one-tab', 'lobby')
   for (const instance of shoppers.instances) await instance.openTab('three-tabs', 'lobby')
