@@ -43,7 +43,7 @@ export type {
 export type { NodeRegistration, NodeRegistry, RegisteredNode } from './contracts/node-registry.ts'
 export type { SecretSource } from './contracts/secret-source.ts'
 export type { LaneClass, LaneKind, LaneRefusal, UnknownOutcome } from './contracts/session.ts'
-export type { SqlClient } from './contracts/sql-client.ts'
+export type { DatabaseClient, SqlClient } from './contracts/sql-client.ts'
 export type {
   HandlerTrace,
   SendingTrace,

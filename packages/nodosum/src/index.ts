@@ -8,6 +8,7 @@ export type {
 } from '@nodosum/discovery'
 export type { HealthCheck, HealthProblem } from '@nodosum/kernel'
 export {
+  type DatabaseClient,
   type ErrorCode,
   type HandlerLocals,
   isNodosumError,

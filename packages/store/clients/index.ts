@@ -15,15 +15,15 @@ import pg from 'pg'
 import postgres from 'postgres'
 import { Sequelize, type Transaction } from 'sequelize'
 import { DataSource, type EntityManager } from 'typeorm'
-import type { SqlClient } from '../src/index.ts'
+import type { DatabaseClient } from '../src/index.ts'
 import type { Connection, Library, LibraryOpener } from '../test/postgres-library.ts'
 import { type PrismaClient, prismaClient } from './prisma-client.ts'
 
 const max = 4
 
 /** Turns a library's client or transaction into the value that is passed to Nodosum. */
-type Wrap<Client> = (client: Client) => SqlClient
-const asIs = (client: SqlClient): SqlClient => client
+type Wrap<Client> = (client: Client) => DatabaseClient
+const asIs = (client: DatabaseClient): DatabaseClient => client
 
 function openPg(
   connection: Connection,
@@ -160,7 +160,8 @@ async function openTypeOrm(
 
 function openSequelize(
   { user, ...connection }: Connection,
-  wrap = (sequelize: Sequelize, transaction?: Transaction): SqlClient => transaction ?? sequelize,
+  wrap = (sequelize: Sequelize, transaction?: Transaction): DatabaseClient =>
+    transaction ?? sequelize,
 ): Library {
   const options = { ...connection, username: user, pool: { max }, logging: false }
   const sequelize = new Sequelize({ dialect: 'postgres', dialectModule: pg, ...options })

@@ -1,4 +1,5 @@
 export type {
+  DatabaseClient,
   DeadLetter,
   DeadLetterFilter,
   FailedDelivery,

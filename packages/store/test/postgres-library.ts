@@ -1,4 +1,4 @@
-import type { SqlClient } from '../src/index.ts'
+import type { DatabaseClient } from '../src/index.ts'
 
 /** The address of PostgreSQL or PgBouncer. */
 export interface Connection {
@@ -10,9 +10,9 @@ export interface Connection {
 
 /** A client library connected to a database. */
 export interface Library {
-  readonly client: SqlClient
+  readonly client: DatabaseClient
   /** Commits unless `work` throws. */
-  inTransaction<Result>(work: (transaction: SqlClient) => Promise<Result>): Promise<Result>
+  inTransaction<Result>(work: (transaction: DatabaseClient) => Promise<Result>): Promise<Result>
   close(): Promise<void>
 }
 

@@ -275,7 +275,7 @@ const timeouts: typeof byPackage = {
     [
       'Asking a node for the id of its store',
       'Does not grow with the store',
-      'jobs.ts',
+      'store-finder.ts',
       'probeTimeoutMs',
     ],
   ],

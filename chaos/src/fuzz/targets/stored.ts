@@ -45,7 +45,12 @@ const members: Pick<Directory, 'candidates' | 'tags' | 'rttMs'> = {
 const directory = members as Directory
 const job = { id: 'a.1', application: 'mail', attempts: 1 }
 const route = (call: StoredCall) =>
-  routeOf(job, call, { isolation: 1, isShared: true, isControl: false }, directory)
+  routeOf(
+    job,
+    call,
+    { isolation: 1, isShared: true, isControl: false, isSetAside: false },
+    directory,
+  )
 const handoff = {
   ...{ ...job, envelope: JSON.stringify(plain), payload: Buffer.from('tea'), leftMs: 1_000 },
   history: { ageMs: 5, failures: [{ atMs: 1, code: 'ERR_NODOSUM_OVERLOAD', message: 'busy' }] },

@@ -5,7 +5,7 @@ import type { TableSizes } from '../core/table-sizes.ts'
 import type { JobQueues, JobState, Placement, QueueName } from './job-queues.ts'
 import type { LockStore } from './lock-store.ts'
 import type { NodeRegistry } from './node-registry.ts'
-import type { SqlClient } from './sql-client.ts'
+import type { DatabaseClient, SqlClient } from './sql-client.ts'
 
 /** A message to store until its handler has finished. */
 export interface MessageToStore {
@@ -174,7 +174,8 @@ export interface MessageStore {
   /**
    * Inserts a message and resolves with its position.
    *
-   * @param transaction the caller's transaction, for a store that lives in the caller's database
+   * @param transaction the caller's transaction, for a store that lives in the caller's database. It is passed on
+   * unchanged, so it can be any `DatabaseClient`
    * @throws `STORE_FULL`, `LIMIT_PENDING`
    */
   append(message: MessageToStore, transaction?: SqlClient): Promise<number>
@@ -188,7 +189,7 @@ export interface MessageStore {
    *
    * @param mayAsk allows a round trip. Without it, a client whose state is unknown counts as a transaction
    */
-  isTransaction?(client: SqlClient, mayAsk: boolean): Promise<boolean>
+  isTransaction?(client: DatabaseClient, mayAsk: boolean): Promise<boolean>
   /** With `isTransaction`: deletes a record that `firstTime` or `recordKey` has written outside a transaction. */
   undoRecord?(
     application: string,
@@ -282,7 +283,7 @@ export interface StoreSource {
    */
   open(scope?: { readonly cluster: string }): Promise<MessageStore>
   /** Resolves when the store's server responds. A starting node waits for this. @throws `STORE_FAILED` */
-  ping?(signal: AbortSignal): Promise<void>
+  ping?(signal: { addEventListener(type: 'abort', listener: () => void): void }): Promise<void>
   /** Returns the locks and registers of a store that all nodes share. `timeoutMs` limits each statement. */
   openLocks?(scope: { readonly cluster: string; readonly timeoutMs: number }): LockStore
   /** Returns the table through which the nodes that share this store find each other. */

@@ -1,14 +1,16 @@
+/** A client that runs SQL text: a `pg` pool or client, a TypeORM manager, or a tagged-template function. */
+export type SqlClient =
+  | { query(text: string, values: unknown[]): PromiseLike<unknown> }
+  // biome-ignore lint/suspicious/noExplicitAny: libraries declare narrower parameter types
+  | ((text: TemplateStringsArray, ...values: any[]) => PromiseLike<unknown>)
+
 /**
  * A PostgreSQL client or one of its transactions. Pass the library's own object: pg, postgres.js, Drizzle,
  * Kysely, Knex, Prisma, TypeORM and Sequelize need no wrapper. For another library, write a `query` method or
  * a tagged-template function that resolves with the rows, or with `{ rows }`.
  */
-export type SqlClient =
-  // pg and TypeORM
-  | { query(text: string, values: unknown[]): PromiseLike<unknown> }
-  // postgres.js
-  // biome-ignore lint/suspicious/noExplicitAny: libraries declare narrower parameter types
-  | ((text: TemplateStringsArray, ...values: any[]) => PromiseLike<unknown>)
+export type DatabaseClient =
+  | SqlClient
   // Drizzle
   | { execute(query: never): PromiseLike<unknown>; selectDistinctOn: unknown }
   // Kysely

@@ -1,4 +1,4 @@
-import type { DeclaredLocals, HandlerLocals, HandlerTrace, SqlClient } from '@nodosum/kernel'
+import type { DatabaseClient, DeclaredLocals, HandlerLocals, HandlerTrace } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
 import { inRootContext } from '@nodosum/kernel/node'
 import type { PublishCall } from '../contracts/publish-call.ts'
@@ -49,7 +49,7 @@ export interface MessageContext extends DeclaredLocals {
    *
    * @throws `IDEMPOTENCY_KEY_REUSED` if the key was used with a different payload or method
    */
-  firstTime(transaction: SqlClient): Promise<boolean>
+  firstTime(transaction: DatabaseClient): Promise<boolean>
   /** Makes calls to any node, including this one: `request`, `send`, `broadcast`, `stream`, `publish`. */
   readonly node: TypedCalls & PublishCall
 }
@@ -216,7 +216,7 @@ export class HandlerContext implements MessageContext {
     return undo()
   }
 
-  #firstTime(transaction: SqlClient): Promise<boolean> {
+  #firstTime(transaction: DatabaseClient): Promise<boolean> {
     const { application } = this
     const onAutocommit = (undo: () => Promise<void>): void => {
       this.#envelope = { ...this.#envelope, undo }

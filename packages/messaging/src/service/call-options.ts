@@ -1,4 +1,4 @@
-import type { NodosumError, SqlClient } from '@nodosum/kernel'
+import type { DatabaseClient, NodosumError } from '@nodosum/kernel'
 import type { JobOptions } from '../jobs/job-options.ts'
 import type { LaneClass } from '../ports.ts'
 
@@ -57,7 +57,7 @@ export interface SendOptions extends JobOptions {
    * Writes the message in your database transaction and delivers it at least once after the commit. The
    * node's `store` option must use the same database, for example `postgresStore(pool)`.
    */
-  readonly transaction?: SqlClient | undefined
+  readonly transaction?: DatabaseClient | undefined
   /**
    * A key that identifies the operation, such as `order-17`: 1 to 255 bytes. Within `idempotencyWindowMs` the
    * handler runs once per key, regardless of sender, and every `send` gets the outcome of the first. A rule

@@ -1,4 +1,9 @@
-import { isNodosumError, type LockAttempt, type LockClaim, type SqlClient } from '@nodosum/kernel'
+import {
+  type DatabaseClient,
+  isNodosumError,
+  type LockAttempt,
+  type LockClaim,
+} from '@nodosum/kernel'
 import type { Change } from '../core/attempt.ts'
 import type { Changed } from './registers.ts'
 
@@ -13,7 +18,7 @@ export interface Backend {
   renew(claim: LockClaim): Promise<boolean>
   release(claim: LockClaim): Promise<void>
   /** Returns undefined if the locks are not in the transaction's database. */
-  check?(claim: LockClaim, transaction: SqlClient): Promise<boolean> | undefined
+  check?(claim: LockClaim, transaction: DatabaseClient): Promise<boolean> | undefined
   change(key: string, change: Change): Promise<Changed>
 }
 

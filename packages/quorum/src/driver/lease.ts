@@ -1,13 +1,13 @@
 import {
   type AbortController,
   type AbortSignal,
+  type DatabaseClient,
   errorFields,
   isNodosumError,
   type LockClaim,
   type Logger,
   NodosumError,
   type Scheduler,
-  type SqlClient,
   type TimerHandle,
 } from '@nodosum/kernel'
 import type { Backend } from './backend.ts'
@@ -29,7 +29,7 @@ export interface Lease {
    *
    * @throws `LOCK_LOST` or `STORE_FAILED`, so roll back; `CONFIG_INVALID` unless the locks are in PostgreSQL
    */
-  check(transaction: SqlClient): Promise<void>
+  check(transaction: DatabaseClient): Promise<void>
   /** Releases the lock. Idempotent; never rejects. */
   release(): Promise<void>
   [Symbol.asyncDispose](): Promise<void>
@@ -89,7 +89,7 @@ export class HeldLease implements Lease {
     return this.#controller.signal
   }
 
-  async check(transaction: SqlClient): Promise<void> {
+  async check(transaction: DatabaseClient): Promise<void> {
     this.#expireIfDue()
     if (!this.#isHeld) throw this.signal.reason
     const isHeld = await this.#dependencies.backend.check?.(this.#claim, transaction)

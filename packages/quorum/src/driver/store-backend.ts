@@ -1,4 +1,5 @@
 import {
+  type DatabaseClient,
   fullJitter,
   type HealthProblem,
   isNodosumError,
@@ -88,8 +89,8 @@ export class StoreBackend implements Backend {
     return this.#retry('write', () => this.#dependencies.store.release(claim))
   }
 
-  check(claim: LockClaim, transaction: SqlClient): Promise<boolean> | undefined {
-    return this.#dependencies.store.check?.(claim, transaction)
+  check(claim: LockClaim, transaction: DatabaseClient): Promise<boolean> | undefined {
+    return this.#dependencies.store.check?.(claim, transaction as SqlClient)
   }
 
   async change(key: string, change: Change): Promise<Changed> {

@@ -1,10 +1,10 @@
 import type {
   AbortSignal,
   Audit,
+  DatabaseClient,
   DeclaredLocals,
   Logger,
   Scheduler,
-  SqlClient,
 } from '@nodosum/kernel'
 import type { CallOptions } from '@nodosum/kernel/options'
 
@@ -45,7 +45,7 @@ export interface JobContext extends DeclaredLocals {
   /** Aborts when the attempt times out, or the node closes or is cut off. Throw if you stop early. */
   readonly signal: AbortSignal
   /** Records the tick in your PostgreSQL transaction. Resolves with false if it was already recorded. */
-  firstTime(transaction: SqlClient): Promise<boolean>
+  firstTime(transaction: DatabaseClient): Promise<boolean>
 }
 
 /** The job engine. */

@@ -1,4 +1,4 @@
-import { NodosumError, type SqlClient } from '@nodosum/kernel'
+import { type DatabaseClient, NodosumError } from '@nodosum/kernel'
 import { withDeadline } from './deadline.ts'
 import { postgresError, sqlStateOf, storeFailed } from './postgres-errors.ts'
 import { runSql } from './sql-client.ts'
@@ -22,7 +22,7 @@ interface ErrorSource {
   off(event: 'error', listener: () => void): unknown
 }
 
-type PoolClient = SqlClient & ErrorSource & { release(destroy?: boolean): void }
+type PoolClient = DatabaseClient & ErrorSource & { release(destroy?: boolean): void }
 
 /** The public members of `pg.Pool` that the store uses. */
 export interface Pool {
@@ -39,7 +39,7 @@ export interface Pool {
 
 /** A connection that one statement has borrowed. */
 export interface Borrowed {
-  readonly client: SqlClient
+  readonly client: DatabaseClient
   release(destroy: boolean): void
 }
 

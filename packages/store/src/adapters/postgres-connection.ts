@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { NodosumError, type SqlClient } from '@nodosum/kernel'
+import { type DatabaseClient, NodosumError } from '@nodosum/kernel'
 import { withDeadline } from './deadline.ts'
 import { type Pool, PoolAccess } from './pool-access.ts'
 import { postgresError, sqlStateOf, storeFailed } from './postgres-errors.ts'
@@ -21,7 +21,7 @@ const readOnlyState = '25006'
 
 interface RunOptions {
   /** The caller's transaction. */
-  readonly client?: SqlClient | undefined
+  readonly client?: DatabaseClient | undefined
   /** Receives the rows of a statement that succeeded after its deadline. */
   readonly onLate?: (rows: readonly SqlRow[]) => void
   /** Limits the wait for a connection of a `pg.Pool`. Default: the statement's timeout. */
@@ -31,7 +31,7 @@ interface RunOptions {
 /** Runs statements on the user's client, each with a deadline. */
 export class PostgresConnection {
   readonly timeoutMs: number
-  readonly #client: SqlClient
+  readonly #client: DatabaseClient
   readonly #pool: PoolAccess | null
   readonly #timeoutOption: string
   /** The start time of each statement in flight, oldest first. */
@@ -41,7 +41,7 @@ export class PostgresConnection {
 
   /** @param timeoutOption the option that timeout errors name */
   constructor(
-    client: SqlClient,
+    client: DatabaseClient,
     timeoutMs: number,
     timeoutOption = 'queryTimeoutMs of postgresStore',
   ) {
@@ -54,7 +54,7 @@ export class PostgresConnection {
 
   /** Runs `work` on a connection of its own, and closes that afterwards. */
   static async during<Result>(
-    client: SqlClient,
+    client: DatabaseClient,
     timeoutMs: number,
     work: (connection: PostgresConnection) => Promise<Result>,
   ): Promise<Result> {
@@ -141,7 +141,7 @@ export class PostgresConnection {
   }
 
   #runOn(
-    client: SqlClient,
+    client: DatabaseClient,
     text: string,
     values: readonly unknown[],
     onLate: RunOptions['onLate'],

@@ -1,9 +1,9 @@
 import {
+  type DatabaseClient,
   type LockAttempt,
   type LockClaim,
   type LockStore,
   NodosumError,
-  type SqlClient,
 } from '@nodosum/kernel'
 import { PostgresConnection, patientWaitFactor } from './postgres-connection.ts'
 import { type LockSql, lockSql } from './postgres-lock-sql.ts'
@@ -42,7 +42,10 @@ export class PostgresLocks implements LockStore {
   readonly #releases = new WriteBatcher((claims: readonly LockClaim[]) => this.#release(claims))
   #sweptMs = Number.NEGATIVE_INFINITY
 
-  constructor(client: SqlClient, { schema, cluster, timeoutMs, queryTimeoutMs }: LockSettings) {
+  constructor(
+    client: DatabaseClient,
+    { schema, cluster, timeoutMs, queryTimeoutMs }: LockSettings,
+  ) {
     this.#connection = new PostgresConnection(client, timeoutMs, 'layers.quorum.timeoutMs')
     this.#transactions = new PostgresConnection(client, queryTimeoutMs)
     this.#sql = lockSql(schema)
@@ -61,7 +64,7 @@ export class PostgresLocks implements LockStore {
     return this.#releases.add(claim)
   }
 
-  async check({ name, id }: LockClaim, client: SqlClient): Promise<boolean> {
+  async check({ name, id }: LockClaim, client: DatabaseClient): Promise<boolean> {
     if (libraryOf(client) !== undefined) {
       const holds = async (text: string, ...values: string[]): Promise<boolean> =>
         (await this.#transactions.run(text, values, { client })).length > 0

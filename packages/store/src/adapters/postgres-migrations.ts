@@ -1,5 +1,5 @@
 /** Applies the numbered migrations of a PostgreSQL store. */
-import { NodosumError, type SqlClient } from '@nodosum/kernel'
+import { type DatabaseClient, NodosumError } from '@nodosum/kernel'
 import { PostgresConnection } from './postgres-connection.ts'
 import { sqlStateOf } from './postgres-errors.ts'
 import { type Migration, migrations, postgresVersion, tables } from './postgres-schema.ts'
@@ -40,7 +40,7 @@ export async function readSchema(
 
 /** Applies migrations in order. Any number of nodes may do so at once. */
 export async function migrate(
-  client: SqlClient,
+  client: DatabaseClient,
   schema: string,
   pending: readonly Migration[],
 ): Promise<void> {

@@ -1,11 +1,11 @@
 import type {
+  DatabaseClient,
   JobCounts,
   JobQueues,
   MessageStore,
   MessageToStore,
   QueueName,
   Settlement,
-  SqlClient,
   StoredJob,
   StoredMessage,
 } from '@nodosum/kernel'
@@ -52,7 +52,7 @@ export class PostgresQueues implements JobQueues {
   /** Inserts messages in one statement, and resolves with their positions. */
   async insert(
     messages: readonly MessageToStore[],
-    options: { readonly client?: SqlClient | undefined; readonly waitMs?: number },
+    options: { readonly client?: DatabaseClient | undefined; readonly waitMs?: number },
   ): Promise<number[]> {
     let start = 1
     const rows = messages.map((message) => {

@@ -1,9 +1,9 @@
 import {
+  type DatabaseClient,
   type NodeRegistration,
   type NodeRegistry,
   NodosumError,
   type RegisteredNode,
-  type SqlClient,
 } from '@nodosum/kernel'
 import { PostgresConnection } from './postgres-connection.ts'
 import { migrate, readSchema } from './postgres-migrations.ts'
@@ -19,14 +19,14 @@ interface RegistrySettings {
 /** The table `nodes`. No statement depends on session state or on a node's clock. */
 export class PostgresRegistry implements NodeRegistry {
   readonly description: string
-  readonly #client: SqlClient
+  readonly #client: DatabaseClient
   readonly #settings: RegistrySettings
   readonly #table: string
   readonly #connection: PostgresConnection
   #lastRenewal: { readonly bootId: string; readonly settled: Promise<unknown> } | null = null
   #isClosed = false
 
-  constructor(client: SqlClient, settings: RegistrySettings) {
+  constructor(client: DatabaseClient, settings: RegistrySettings) {
     this.#client = client
     this.#settings = settings
     this.#table = `${settings.schema}.nodes`

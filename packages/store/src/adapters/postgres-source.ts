@@ -1,5 +1,10 @@
 /** The public functions of the PostgreSQL store. */
-import { NodosumError, parseClusterName, type SqlClient, type StoreSource } from '@nodosum/kernel'
+import {
+  type DatabaseClient,
+  NodosumError,
+  parseClusterName,
+  type StoreSource,
+} from '@nodosum/kernel'
 import { type CallOptions, callDuration, checkCallOptions } from '@nodosum/kernel/options'
 import { PostgresConnection } from './postgres-connection.ts'
 import { rethrowIdempotent, sqlStateOf } from './postgres-errors.ts'
@@ -64,7 +69,10 @@ const knownOptions: CallOptions = new Map([
  * @param client a SQL client or pool; its number of connections limits the concurrent statements
  * @throws `CONFIG_INVALID` if `client` is not a SQL client
  */
-export function postgresStore(client: SqlClient, options: PostgresStoreOptions = {}): StoreSource {
+export function postgresStore(
+  client: DatabaseClient,
+  options: PostgresStoreOptions = {},
+): StoreSource {
   checkClient('postgresStore(client)', client)
   checkCallOptions('postgresStore(client, options)', options, knownOptions)
   const { handledKeptMs = handledKeptMsDefault, queryTimeoutMs = queryTimeoutMsDefault } = options
@@ -95,12 +103,12 @@ export function postgresStore(client: SqlClient, options: PostgresStoreOptions =
 
 /** Creates or migrates the tables of `postgresStore`. Equivalent to `postgres/schema.sql`. */
 export function createPostgresTables(
-  client: SqlClient,
+  client: DatabaseClient,
   options: Pick<PostgresStoreOptions, 'schema'>,
 ): Promise<void>
-export function createPostgresTables(client: SqlClient): Promise<void>
+export function createPostgresTables(client: DatabaseClient): Promise<void>
 export async function createPostgresTables(
-  client: SqlClient,
+  client: DatabaseClient,
   given?: PostgresStoreOptions | number,
 ): Promise<void> {
   checkClient('createPostgresTables(client)', client)
@@ -120,7 +128,7 @@ export async function createPostgresTables(
  * @throws `CONFIG_INVALID`; `STORE_FAILED`, after which another call moves the rest
  */
 export async function movePostgresJobs(
-  client: SqlClient,
+  client: DatabaseClient,
   options: { readonly from: string; readonly to: string } & Pick<PostgresStoreOptions, 'schema'>,
 ): Promise<{ readonly jobs: number; readonly deadLetters: number }> {
   const call = 'movePostgresJobs(client, options)'
@@ -155,7 +163,7 @@ function quotedSchema({ schema }: PostgresStoreOptions): string {
 
 /** Checks the client, and applies the migrations that an existing schema lacks. */
 async function prepareSchema(
-  client: SqlClient,
+  client: DatabaseClient,
   connection: PostgresConnection,
   schema: string,
 ): Promise<{ sharedId: string | null; outdated: NodosumError | null; isUtf8: boolean }> {

@@ -1,4 +1,5 @@
 import {
+  type DatabaseClient,
   type DeadLetter,
   type DeadLetterFilter,
   type HandledKey,
@@ -6,7 +7,6 @@ import {
   type MessageToStore,
   NodosumError,
   type Settlement,
-  type SqlClient,
   type StoredJob,
   type StoredMessage,
   type StoreStats,
@@ -115,7 +115,7 @@ export class PostgresStore implements MessageStore {
     return { pending, dead, bytes: this.#stats.bytes, bytesMax: Number.MAX_SAFE_INTEGER, problem }
   }
 
-  async append(message: MessageToStore, transaction?: SqlClient): Promise<number> {
+  async append(message: MessageToStore, transaction?: DatabaseClient): Promise<number> {
     if (transaction !== undefined) checkClient('send(…, { transaction })', transaction)
     if (this.#appending >= appendsMax) {
       const message = `too many pending PostgreSQL inserts (limit: ${appendsMax})`
@@ -135,7 +135,7 @@ export class PostgresStore implements MessageStore {
     }
   }
 
-  async #insertOne(message: MessageToStore, transaction?: SqlClient): Promise<number> {
+  async #insertOne(message: MessageToStore, transaction?: DatabaseClient): Promise<number> {
     if (this.queues !== undefined)
       return (await this.queues.insert([message], { client: transaction }))[0] as number
     const { id, application, envelope, payload, acceptedMs, expiresMs, dueMs, attempts } = message
@@ -238,7 +238,7 @@ export class PostgresStore implements MessageStore {
     return length
   }
 
-  async isTransaction(client: SqlClient, mayAsk: boolean): Promise<boolean> {
+  async isTransaction(client: DatabaseClient, mayAsk: boolean): Promise<boolean> {
     const known = isInTransaction(client)
     return known ?? (!mayAsk || (await this.#run('isInTransaction', [], client)).length > 0)
   }
@@ -251,7 +251,7 @@ export class PostgresStore implements MessageStore {
     else await this.#run('undoKey', [application, keyColumn(record.key)])
   }
 
-  async firstTime(transaction: SqlClient, application: string, id: string): Promise<boolean> {
+  async firstTime(transaction: DatabaseClient, application: string, id: string): Promise<boolean> {
     checkClient('context.firstTime(transaction)', transaction)
     const values = [application, id, Date.now()]
     return (await this.#run('firstTime', values, transaction)).length > 0
@@ -261,7 +261,7 @@ export class PostgresStore implements MessageStore {
     application: string,
     key: string,
     sinceMs: number,
-    transaction?: SqlClient,
+    transaction?: DatabaseClient,
   ): Promise<string | null> {
     const values = [application, keyColumn(key), Math.round(sinceMs)]
     const [row] = await this.#run('fingerprint', values, transaction)
@@ -271,7 +271,7 @@ export class PostgresStore implements MessageStore {
   async recordKey(
     { application, key, fingerprint }: HandledKey,
     times: { readonly nowMs: number; readonly sinceMs: number },
-    transaction?: SqlClient,
+    transaction?: DatabaseClient,
   ): Promise<string | null> {
     if (transaction !== undefined) checkClient('context.firstTime(transaction)', transaction)
     const [nowMs, sinceMs] = [Math.round(times.nowMs), Math.round(times.sinceMs)]
@@ -296,7 +296,7 @@ export class PostgresStore implements MessageStore {
   #run(
     name: keyof StoreSql,
     values: readonly unknown[],
-    client?: SqlClient,
+    client?: DatabaseClient,
   ): Promise<readonly SqlRow[]> {
     const endsLease = /^(delivered|postponed|dead$)/.test(name)
     const waitMs = endsLease ? patientWaitFactor * this.#connection.timeoutMs : undefined

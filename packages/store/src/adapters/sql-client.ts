@@ -1,4 +1,4 @@
-import { NodosumError, type SqlClient } from '@nodosum/kernel'
+import { type DatabaseClient, NodosumError } from '@nodosum/kernel'
 import { isPool, libraryOf, type SqlLibrary } from './sql-libraries.ts'
 import { statementOf } from './sql-statement.ts'
 
@@ -15,7 +15,7 @@ export function checkClient(call: string, client: unknown): void {
  * @throws `CONFIG_INVALID` if the client's result has no known shape
  */
 export async function runSql(
-  client: SqlClient,
+  client: DatabaseClient,
   text: string,
   values: readonly unknown[] = [],
 ): Promise<readonly SqlRow[]> {
@@ -28,13 +28,13 @@ export async function runSql(
 }
 
 /** Returns the `pg.Pool` that a client is or publicly exposes, or null. */
-export function poolOf(client: SqlClient): object | null {
+export function poolOf(client: DatabaseClient): object | null {
   const driver = libraryOf(client)?.driverOf?.(client) ?? client
   return isPool(driver) ? (driver as object) : null
 }
 
 /** Whether a client's next statement is part of an open transaction. Undefined if only the server can tell. */
-export function isInTransaction(client: SqlClient): boolean | undefined {
+export function isInTransaction(client: DatabaseClient): boolean | undefined {
   return libraryOf(client)?.isInTransaction(client)
 }
 

@@ -1,4 +1,10 @@
-import { type HandledKey, isNodosumError, NodosumError, type SqlClient } from '@nodosum/kernel'
+import {
+  type DatabaseClient,
+  type HandledKey,
+  isNodosumError,
+  NodosumError,
+  type SqlClient,
+} from '@nodosum/kernel'
 import type { OutboxDependencies } from '../ports.ts'
 import type { OnAutocommit, TransactionCheck } from './transaction-check.ts'
 
@@ -57,14 +63,14 @@ export class IdempotencyKeys {
 
   /** See `Outbox.firstTimeOfKey`. */
   async firstTime(
-    transaction: SqlClient,
+    transaction: DatabaseClient,
     handled: ScopedKey,
     onAutocommit?: OnAutocommit,
   ): Promise<boolean> {
     const { store, nowMs, transactions } = this.#dependencies
     const times = { nowMs: nowMs(), sinceMs: 0 }
     const row = this.#rowOf(handled)
-    const known = await store.recordKey(row, times, transaction)
+    const known = await store.recordKey(row, times, transaction as SqlClient)
     if (known !== null && known !== handled.fingerprint) throw keyReusedError(handled)
     if (known === null)
       await transactions.recorded(transaction, row.application, { key: row.key }, onAutocommit)

@@ -1,4 +1,5 @@
 import {
+  type DatabaseClient,
   type HealthCheck,
   type HealthProblem,
   hashText,
@@ -49,7 +50,7 @@ export interface NewMessage<Call> {
   /** Default: `expiresInMs` from the options. */
   readonly expiresInMs?: number | undefined
   /** Stores the message only if this transaction commits. Requires the PostgreSQL store. */
-  readonly transaction?: SqlClient | undefined
+  readonly transaction?: DatabaseClient | undefined
   /** See `MessageToStore.isReplacement`. */
   readonly isReplacement?: boolean | undefined
   /** In a shared store, restricts the message's delivery and its idempotency key to this node. */
@@ -164,7 +165,7 @@ export class Outbox<
     if (isCounted && claim === null) claimer.wake(route, 1, { priority })
     const { shortClaims } = claimer
     try {
-      stored.position = await store.append(stored, transaction)
+      stored.position = await store.append(stored, transaction as SqlClient | undefined)
     } catch (error) {
       this.#state.recordError(error)
       if (claim !== null) claimer.stored(stored, claim, false)
@@ -321,12 +322,16 @@ export class Outbox<
 
   /** Marks a message as handled in a transaction. Returns false for a duplicate. @throws `CONFIG_INVALID` */
   async firstTime(
-    transaction: SqlClient,
+    transaction: DatabaseClient,
     application: string,
     id: string,
     onAutocommit?: OnAutocommit,
   ): Promise<boolean> {
-    const isFirst = await this.#dependencies.store.firstTime?.(transaction, application, id)
+    const isFirst = await this.#dependencies.store.firstTime?.(
+      transaction as SqlClient,
+      application,
+      id,
+    )
     if (isFirst === undefined) throw noTransactionsError('context.firstTime(transaction)')
     if (isFirst) await this.#transactions.recorded(transaction, application, { id }, onAutocommit)
     return isFirst
@@ -334,7 +339,7 @@ export class Outbox<
 
   /** Like `firstTime`, for a call with an idempotency key. @throws `IDEMPOTENCY_KEY_REUSED` */
   async firstTimeOfKey(
-    transaction: SqlClient,
+    transaction: DatabaseClient,
     handled: ScopedKey,
     onAutocommit?: OnAutocommit,
   ): Promise<boolean> {

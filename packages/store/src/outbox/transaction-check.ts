@@ -1,4 +1,4 @@
-import type { SqlClient } from '@nodosum/kernel'
+import type { DatabaseClient } from '@nodosum/kernel'
 import type { OutboxDependencies } from '../ports.ts'
 import type { OutboxState } from './outbox-state.ts'
 
@@ -25,7 +25,7 @@ export class TransactionCheck {
   }
 
   /** Call when a job has been written through the client. Never rejects. */
-  async enqueued(client: SqlClient): Promise<void> {
+  async enqueued(client: DatabaseClient): Promise<void> {
     const { store, scheduler } = this.#dependencies
     const mayAsk = scheduler.nowMs() - this.#askedMs >= askIntervalMs
     if (mayAsk) this.#askedMs = scheduler.nowMs()
@@ -35,7 +35,7 @@ export class TransactionCheck {
 
   /** Call when `firstTime` has written a record through the client. */
   async recorded(
-    client: SqlClient,
+    client: DatabaseClient,
     application: string,
     record: { readonly id: string } | { readonly key: string },
     onAutocommit: OnAutocommit | undefined,

@@ -1,4 +1,4 @@
-import type { SqlClient } from '@nodosum/kernel'
+import type { DatabaseClient } from '@nodosum/kernel'
 
 /** The members of `pg.Client` that reveal the end of a transaction. */
 interface ObservableClient {
@@ -13,7 +13,7 @@ const callbacksMax = 1_024
 const waiting = new WeakMap<object, (() => void)[]>()
 
 /** Calls back when the client's transaction has committed or rolled back. Returns false if it cannot tell. */
-export function afterTransaction(transaction: SqlClient, callback: () => void): boolean {
+export function afterTransaction(transaction: DatabaseClient, callback: () => void): boolean {
   if (!('getTransactionStatus' in transaction && 'on' in transaction)) return false
   const client = transaction as unknown as ObservableClient
   if (client.getTransactionStatus() !== 'T') return false

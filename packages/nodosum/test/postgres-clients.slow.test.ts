@@ -8,7 +8,7 @@ import { z } from 'zod'
 import { postgresError, sqlStateOf } from '../../store/src/adapters/postgres-errors.ts'
 import { isInTransaction, poolOf, runSql } from '../../store/src/adapters/sql-client.ts'
 import { storeConformanceTests } from '../../store/src/conformance/index.ts'
-import { createPostgresTables, postgresStore, type SqlClient } from '../../store/src/index.ts'
+import { createPostgresTables, type DatabaseClient, postgresStore } from '../../store/src/index.ts'
 import type { Connection, Library, LibraryOpener } from '../../store/test/postgres-library.ts'
 import { onePostgres } from '../../store/test/postgres-server.ts'
 import { contract, message, type Node, type NodeOptions, PermanentError } from '../src/index.ts'
@@ -68,7 +68,7 @@ const shop = contract('shop', {
 })
 
 function startShop(
-  client: SqlClient,
+  client: DatabaseClient,
   applications: NodeOptions['applications'] = [],
 ): Promise<Node> {
   return startNode({
@@ -168,7 +168,7 @@ function itWorks(openEmpty: () => Promise<Library>): void {
 }
 
 /** Returns the store's error for a statement that must fail. */
-function failureOf(client: SqlClient, text: string, values: readonly unknown[] = []) {
+function failureOf(client: DatabaseClient, text: string, values: readonly unknown[] = []) {
   return runSql(client, text, values).then(() => expect.unreachable(), postgresError)
 }
 
