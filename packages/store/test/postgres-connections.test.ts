@@ -58,6 +58,26 @@ it('names a full pool and a refused spare within the deadline, and then uses the
   await expect.poll(() => handled).toEqual([id])
 })
 
+it('reports a starved pool of another client between its timeouts, and keeps the deadline of each caller', async () => {
+  const { pool: owner } = await server()
+  await createPostgresTables(owner, { schema: 'starved' })
+  let isStarved = false
+  const query = (text: string, values: unknown[]) =>
+    isStarved && text.includes('INSERT') ? new Promise(() => undefined) : owner.query(text, values)
+  const source = postgresStore({ query }, { schema: 'starved', queryTimeoutMs: 5_000 })
+  const { outbox } = await runningOutbox(source)
+  isStarved = true
+  const first = outbox.enqueue(job).catch((error) => error.message)
+  await owner.query('SELECT 1')
+  const queued = outbox.enqueue(job).catch(() => 'failed')
+  expect(await first).toMatch(/pool has no free connection/)
+  // With a deadline of its own, the queued statement would outlast this.
+  expect(await Promise.race([queued, owner.query('SELECT pg_sleep(4)')])).toBe('failed')
+  isStarved = false
+  await outbox.enqueue(job)
+  expect(outbox.health().detail).toMatch(/pool has no free connection/)
+})
+
 it('resumes on a new primary although old connections and connection attempts never end', async () => {
   const link = await linkTo(await server())
   const options = { ...link.address, max: 8, idleTimeoutMillis: 0 }

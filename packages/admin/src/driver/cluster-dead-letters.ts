@@ -156,7 +156,7 @@ export class ClusterDeadLetters {
 
   /** Asks one node of the store after another. If none answers, resolves with the reason of each. */
   async #ask(
-    { nodes, problem }: Store,
+    { nodes, problem, isShared }: Store,
     request: DeadLettersRequest,
   ): Promise<{ node: string; result: unknown; isShared: boolean } | (readonly [string, string])[]> {
     if (problem !== null) return nodes.map((node) => [node, problem] as const)
@@ -170,7 +170,9 @@ export class ClusterDeadLetters {
       )
       if (typeof answer !== 'string')
         return { node, result: answer.result, isShared: answer.isShared === true }
-      reasons.push([node, answer])
+      // A node with a silent database cannot respond either.
+      const isSilent = isShared && answer === 'not responding'
+      reasons.push([node, isSilent ? `${answer}, or waiting for its database` : answer])
       if (reasons.filter(([, why]) => why !== noAdminReason).length === failuresPerStoreMax) break
     }
     return reasons

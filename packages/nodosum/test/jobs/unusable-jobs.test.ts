@@ -111,6 +111,20 @@ describe.each([
   })
 })
 
+it('does not report a method whose only worker is slow', async () => {
+  const { cluster, runs, reports, sendMany } = await setUp(undefined, [
+    'web',
+    'full-1',
+    'reduced-1',
+  ])
+  cluster.pause('full-1')
+  await sendMany(full.digest, 10)
+  await cluster.advance(2_800)
+  cluster.resume('full-1')
+  await cluster.until('all have run', () => runs.length === 10)
+  expect(reports()).toEqual([])
+})
+
 it('reports the first invalid job with its field, until no such job is left', async () => {
   const { cluster, web, runs, hooked, reports, problems } = await setUp(undefined, [
     'web',

@@ -81,7 +81,7 @@ export class PoolAccess {
     const error = this.#spareFailure?.error
     const reason = error === undefined ? '' : postgresError(error).message.replace(/^\w+: /, '')
     const isUnreachable = error !== undefined && sqlStateOf(error) === null
-    if (isUnreachable || !this.#isFull) return `cannot connect${reason && ` (${reason})`}`
+    if (isUnreachable || !this.isFull) return `cannot connect${reason && ` (${reason})`}`
     return `the pool has no free connection${reason && `, and a spare one was refused (${reason})`}`
   }
 
@@ -91,7 +91,7 @@ export class PoolAccess {
     const waiter = { sinceMs: performance.now(), resolve, reject }
     this.#waiters.add(waiter)
     // While earlier attempts hang, more would only fill the application's pool. An open spare shows that they would not.
-    const mayGrow = !this.#isFull && this.#isSpareOpen
+    const mayGrow = !this.isFull && this.#isSpareOpen
     if (this.#requests < this.#waiters.size || this.#hasIdle || mayGrow) void this.#request(waiter)
     this.#considerSpare()
     return withDeadline(promise, timeoutMs, () => {
@@ -121,7 +121,7 @@ export class PoolAccess {
     return this.#pool.idleCount > this.#pool.waitingCount
   }
 
-  get #isFull(): boolean {
+  get isFull(): boolean {
     const { totalCount, idleCount, options } = this.#pool
     return idleCount === 0 && totalCount >= (options?.max ?? Number.NaN)
   }
@@ -146,7 +146,7 @@ export class PoolAccess {
   #considerSpare(): void {
     const [first] = this.#waiters
     if (first === undefined || this.#isSpareTaken || this.#pool.options === undefined) return
-    const waitMs = this.#isFull ? fullPoolWaitMs : connectWaitMs
+    const waitMs = this.isFull ? fullPoolWaitMs : connectWaitMs
     const isSooner = this.#isSpareOpen && this.#pool.idleCount === 0
     const atMs = Math.max(isSooner ? 0 : first.sinceMs + waitMs, this.#spareFailure?.retryAtMs ?? 0)
     if (atMs <= performance.now()) return void this.#requestSpare()

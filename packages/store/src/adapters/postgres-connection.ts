@@ -15,17 +15,19 @@ const closeTimeoutMs = 2_000
 const conflictAttemptsMax = 30
 const conflictDelayMs = 5
 
-/** How long a rejected write is reported. Reads still succeed, so they do not show that it is over. */
+/** How long a rejected write is reported. */
 const readOnlyReportMs = 5_000
 const readOnlyState = '25006'
 
-interface RunOptions {
+export interface RunOptions {
   /** The caller's transaction. */
   readonly client?: DatabaseClient | undefined
   /** Receives the rows of a statement that succeeded after its deadline. */
   readonly onLate?: (rows: readonly SqlRow[]) => void
   /** Limits the wait for a connection of a `pg.Pool`. Default: the statement's timeout. */
   readonly waitMs?: number | undefined
+  /** The callers have already waited for a statement that failed. With other clients, `waitMs` is then the deadline. */
+  readonly isAfterTimeout?: boolean
 }
 
 /** Runs statements on the user's client, each with a deadline. */
@@ -36,7 +38,8 @@ export class PostgresConnection {
   readonly #timeoutOption: string
   /** The start time of each statement in flight, oldest first. */
   readonly #inFlight = new Map<Promise<unknown>, number>()
-  #readOnly: { readonly error: NodosumError; readonly atMs: number } | null = null
+  /** A fault during which some statements succeed, so that a success does not show that it is over. */
+  #lingering: { readonly error: NodosumError; readonly untilMs: number } | null = null
   #isClosed = false
 
   /** @param timeoutOption the option that timeout errors name */
@@ -66,13 +69,13 @@ export class PostgresConnection {
     }
   }
 
-  /** Set while a statement is overdue because it is waiting for the pool, or the database rejects writes. */
+  /** Set while a statement is overdue because it is waiting for the pool, and shortly after a starved pool or a rejected write. */
   get problem(): NodosumError | null {
     const nowMs = performance.now()
     const [startedMs = nowMs] = this.#inFlight.values()
     if (nowMs - startedMs > this.timeoutMs) return this.#waitError(this.timeoutMs)
-    const { error = null, atMs = 0 } = this.#readOnly ?? {}
-    return nowMs - atMs < readOnlyReportMs ? error : null
+    const { error = null, untilMs = 0 } = this.#lingering ?? {}
+    return nowMs < untilMs ? error : null
   }
 
   async run(
@@ -80,13 +83,13 @@ export class PostgresConnection {
     values: readonly unknown[] = [],
     options: RunOptions = {},
   ): Promise<readonly SqlRow[]> {
-    const { client, onLate } = options
+    const { client } = options
     for (let attempt = 1; ; attempt++) {
       if (this.#isClosed) throw new NodosumError('ERR_NODOSUM_SHUT_DOWN', 'the store is closed')
       const work =
         client === undefined && this.#pool !== null
           ? this.#runPooled(this.#pool, text, values, options.waitMs ?? this.timeoutMs)
-          : this.#runOn(client ?? this.#client, text, values, onLate)
+          : this.#runOn(client ?? this.#client, text, values, options)
       this.#inFlight.set(work, performance.now())
       try {
         return await work
@@ -94,7 +97,7 @@ export class PostgresConnection {
         const error = postgresError(cause)
         // A conflict has rolled back the caller's whole transaction, so only the caller can retry it.
         if (client !== undefined) throw error
-        if (sqlStateOf(cause) === readOnlyState) this.#readOnly = { error, atMs: performance.now() }
+        if (sqlStateOf(cause) === readOnlyState) this.#linger(error, readOnlyReportMs)
         if (!isConflict(cause) || attempt === conflictAttemptsMax) throw error
       } finally {
         this.#inFlight.delete(work)
@@ -125,7 +128,10 @@ export class PostgresConnection {
     values: readonly unknown[],
     waitMs: number,
   ): Promise<readonly SqlRow[]> {
-    const { client, release } = await pool.borrow(waitMs, () => this.#waitError(waitMs))
+    const { client, release } = await pool.borrow(waitMs, () => {
+      const error = this.#waitError(waitMs)
+      return pool.isFull ? this.#starved(error) : error
+    })
     try {
       const rows = await withDeadline(runSql(client, text, values), this.timeoutMs, () => {
         pool.timedOut()
@@ -144,14 +150,26 @@ export class PostgresConnection {
     client: DatabaseClient,
     text: string,
     values: readonly unknown[],
-    onLate: RunOptions['onLate'],
+    { onLate, isAfterTimeout, waitMs = this.timeoutMs }: RunOptions,
   ): Promise<readonly SqlRow[]> {
     const timeoutError = (): Error => {
       const silence = this.#timeoutText('no response', this.timeoutMs)
       const causes = `the database is silent, or the client's pool has no free connection, as when handlers send inside a transaction without passing it`
-      return storeFailed('ambiguous', client === this.#client ? `${silence}; ${causes}` : silence)
+      if (client !== this.#client) return storeFailed('ambiguous', silence)
+      return this.#starved(storeFailed('ambiguous', `${silence}; ${causes}`))
     }
-    return withDeadline(runSql(client, text, values), this.timeoutMs, timeoutError, onLate)
+    const timeoutMs = isAfterTimeout ? waitMs : this.timeoutMs
+    return withDeadline(runSql(client, text, values), timeoutMs, timeoutError, onLate)
+  }
+
+  /** The failed callers free their connections, so a starved pool works briefly between two timeouts. */
+  #starved(error: NodosumError): NodosumError {
+    this.#linger(error, 2 * this.timeoutMs)
+    return error
+  }
+
+  #linger(error: NodosumError, ms: number): void {
+    this.#lingering = { error, untilMs: performance.now() + ms }
   }
 
   #waitError(waitMs: number): NodosumError {

@@ -1,5 +1,4 @@
 import type {
-  DatabaseClient,
   JobCounts,
   JobQueues,
   MessageStore,
@@ -10,7 +9,11 @@ import type {
   StoredMessage,
 } from '@nodosum/kernel'
 import { countsOf, jobOf, lowestPriority, messageOf, queueHeadOf, runAtOf } from './message-rows.ts'
-import { type PostgresConnection, patientWaitFactor } from './postgres-connection.ts'
+import {
+  type PostgresConnection,
+  patientWaitFactor,
+  type RunOptions,
+} from './postgres-connection.ts'
 import { asciiJson, keyColumn, type QueueSql } from './postgres-sql.ts'
 import type { SqlRow } from './sql-client.ts'
 
@@ -50,10 +53,7 @@ export class PostgresQueues implements JobQueues {
   }
 
   /** Inserts messages in one statement, and resolves with their positions. */
-  async insert(
-    messages: readonly MessageToStore[],
-    options: { readonly client?: DatabaseClient | undefined; readonly waitMs?: number },
-  ): Promise<number[]> {
+  async insert(messages: readonly MessageToStore[], options: RunOptions): Promise<number[]> {
     let start = 1
     const rows = messages.map((message) => {
       const { id, application, envelope, payload, attempts, placement, failures = [] } = message

@@ -69,6 +69,7 @@ export class PostgresStore implements MessageStore {
   readonly #retries: WriteBatcher<Retry, boolean> | undefined
   #stats = { pending: 0, dead: 0, bytes: 0 }
   #appending = 0
+  #insertFailedMs = 0
   #countedMs = 0
   #prunedMs = Number.NEGATIVE_INFINITY
 
@@ -96,15 +97,7 @@ export class PostgresStore implements MessageStore {
       },
     })
     this.queues = queues
-    this.#inserts = new WriteBatcher((inserts) => {
-      // The deadline is that of the caller who has waited longest.
-      const leftMs = connection.timeoutMs - (performance.now() - (inserts[0] as Insert).sinceMs)
-      const waitMs = Math.min(connection.timeoutMs, Math.max(insertWaitMinMs, leftMs))
-      return queues.insert(
-        inserts.map(({ message }) => message),
-        { waitMs },
-      )
-    }, isBadData)
+    this.#inserts = new WriteBatcher((inserts) => this.#insert(queues, inserts), isBadData)
     this.#retries = new WriteBatcher((retries) => queues.retry(retries), isBadData)
   }
 
@@ -132,6 +125,24 @@ export class PostgresStore implements MessageStore {
       return position
     } finally {
       this.#appending -= 1
+    }
+  }
+
+  async #insert(queues: PostgresQueues, inserts: readonly Insert[]): Promise<number[]> {
+    const { timeoutMs } = this.#connection
+    // The deadline is that of the caller who has waited longest.
+    const { sinceMs } = inserts[0] as Insert
+    const leftMs = timeoutMs - (performance.now() - sinceMs)
+    const waitMs = Math.min(timeoutMs, Math.max(insertWaitMinMs, leftMs))
+    const messages = inserts.map(({ message }) => message)
+    try {
+      return await queues.insert(messages, {
+        waitMs,
+        isAfterTimeout: sinceMs < this.#insertFailedMs,
+      })
+    } catch (error) {
+      this.#insertFailedMs = performance.now()
+      throw error
     }
   }
 
