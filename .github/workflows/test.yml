@@ -44,5 +44,10 @@ jobs:
           persist-credentials: false
           # Tests run earlier commits beside this one.
           fetch-depth: 0
+      - name: Install micromamba, for the tests on the newest PostgreSQL
+        if: matrix.platform == 'Linux x64'
+        run: |
+          "$CONDA/bin/conda" create --yes --prefix "$RUNNER_TEMP/mamba" --override-channels --channel conda-forge micromamba
+          sudo ln -s "$RUNNER_TEMP/mamba/bin/micromamba" /usr/local/bin/micromamba
       - run: ${{ matrix.command }}
         shell: bash

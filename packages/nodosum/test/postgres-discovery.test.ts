@@ -55,15 +55,6 @@ it('PM2 workers register their own ids and ports, and a successor replaces its p
   expect(await registered()).toEqual(['web', 'web-w1'])
 })
 
-it.each(['serializable', 'repeatable\\ read'])(
-  'concurrent migrations succeed at the isolation level %s',
-  async (level) => {
-    const { owner, pool } = await setUp({ options: `-c default_transaction_isolation=${level}` })
-    await Promise.all([pool, pool, pool].map(createPostgresTables))
-    expect((await owner.query('TABLE nodosum.version')).rowCount).toBe(1)
-  },
-)
-
 it('validation accepts the store as discovery, as createNode does, and does not connect', async () => {
   const { pool, options, start } = await setUp()
   expect(await validateConfiguration(options, {})).toMatchObject({

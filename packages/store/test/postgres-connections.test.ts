@@ -95,6 +95,23 @@ it('resumes on a new primary although old connections and connection attempts ne
   await expect.poll(() => handled.length).toBeGreaterThan(0)
 })
 
+it('uses a released connection although earlier connection attempts hang and the spare cannot connect', async () => {
+  const link = await linkTo(await server())
+  const pool = poolOn(await server(), link.address)
+  const client = await pool.connect()
+  link.mode = 'silent'
+  const locks = postgresStore(pool, { schema: 'released' }).openLocks?.({
+    cluster: 'shop',
+    timeoutMs: 60_000,
+  })
+  onTestFinished(() => locks?.close())
+  await createPostgresTables((await server()).pool, { schema: 'released' })
+  const read = locks?.read('a')
+  await expect.poll(() => pool.totalCount).toBe(2)
+  client.release()
+  expect(await read).toEqual({ version: 0, value: null })
+})
+
 it('reports a read-only database as temporary, also while reads succeed', async () => {
   const { owner, pool, outbox, handled } = await setUp('frozen', { user: 'frozen', max: 20 })
   await owner.query('ALTER ROLE frozen SET default_transaction_read_only = on')

@@ -73,6 +73,17 @@ it.each(['read\\ committed', 'serializable'])(
   },
 )
 
+it.each(['serializable', 'repeatable\\ read'])(
+  'nodes at %s create the tables at once',
+  async (level) => {
+    const pool = poolOn(await server(), { options: `-c default_transaction_isolation=${level}` })
+    const schema = `new_${level.slice(0, 4)}`
+    await Promise.all(Array.from({ length: 5 }, () => createPostgresTables(pool, { schema })))
+    expect((await pool.query(`TABLE ${schema}.version`)).rowCount).toBe(1)
+    expect(await applied(schema)).toEqual(numbers)
+  },
+)
+
 it('keeps jobs running while a migration waits for a long transaction', async () => {
   const { pool } = await server()
   const schema = 'live'

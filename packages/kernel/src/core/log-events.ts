@@ -79,7 +79,7 @@ const events = {
   'dial.failed': { levels: ['debug'], meaning: 'A connection attempt failed.' },
   'discovery.failed': {
     levels: ['warn'],
-    meaning: 'This node could not deregister from discovery.',
+    meaning: 'This node could not deregister from discovery, or delete the records of dead nodes.',
   },
   'discovery.mistakes': {
     levels: ['warn'],
@@ -227,7 +227,8 @@ const events = {
   },
   'register.stale': {
     levels: ['warn'],
-    meaning: 'A watched register cannot be read; the watch retries.',
+    meaning:
+      'A watched register, or the decision of an atomic broadcast, cannot be read; the node retries.',
   },
   'relay.forwarding': {
     levels: ['debug'],

@@ -143,6 +143,12 @@ export class PoolAccess {
     if (next !== undefined && this.#requests < this.#waiters.size) void this.#request(next)
   }
 
+  /** Attempts that hang count as requests, so a waiter may have none that would get a released connection. */
+  #takeIdle(): void {
+    const [next] = this.#waiters
+    if (next !== undefined && this.#hasIdle) void this.#request(next)
+  }
+
   #considerSpare(): void {
     const [first] = this.#waiters
     if (first === undefined || this.#isSpareTaken || this.#pool.options === undefined) return
@@ -152,6 +158,7 @@ export class PoolAccess {
     if (atMs <= performance.now()) return void this.#requestSpare()
     this.#spareTimer ??= setTimeout(() => {
       this.#spareTimer = null
+      this.#takeIdle()
       this.#considerSpare()
     }, fullPoolWaitMs)
   }
@@ -197,6 +204,7 @@ export class PoolAccess {
       if (!destroy) client.off('error', ignore)
       client.release(destroy)
       onRelease()
+      this.#takeIdle()
     }
     const [waiter] = this.#waiters
     if (waiter === undefined) return release(false)

@@ -7,8 +7,11 @@ import { type Migration, migrations, postgresVersion, tables } from './postgres-
 /** The first migration may build indexes on a table of any size. */
 const migrationTimeoutMs = 600_000
 
-/** Above READ COMMITTED, a node that has waited for another's migration fails with a duplicate object. */
-const duplicate = /^(23505|42P06|42P07|42701|42710)$/
+/**
+ * Above READ COMMITTED, a node that has waited for another's migration has a stale snapshot. It fails with a
+ * duplicate object, or on PostgreSQL 18 with an internal error.
+ */
+const staleSnapshot = /^(23505|42P06|42P07|42701|42710|XX000)$/
 const attemptsMax = 3
 
 /** What a schema lacks. */
@@ -61,7 +64,7 @@ async function apply(connection: PostgresConnection, sql: string): Promise<void>
     try {
       return void (await connection.run(sql))
     } catch (error) {
-      if (attempt === attemptsMax || !duplicate.test(sqlStateOf(error) ?? '')) throw error
+      if (attempt === attemptsMax || !staleSnapshot.test(sqlStateOf(error) ?? '')) throw error
     }
   }
 }

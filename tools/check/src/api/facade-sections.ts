@@ -152,6 +152,7 @@ export const facadeSections: readonly Section[] = [
       'OpenedLetter',
       'ReplayOptions',
       'StoreSource',
+      'DatabaseClient',
       'SqlClient',
       'KeyProvider',
       'PayloadKey',
