@@ -387,6 +387,7 @@
     - chaos/test/locks.test.ts
     - chaos/test/diskless.test.ts
     - chaos/test/postgres-lock-upgrade.test.ts
+    - chaos/test/failover.test.ts
 - id: 2.5.4
   requirement: "reconnection with resume: no loss, no reordering"
   status: done

@@ -2,6 +2,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { type Logger, silentLogger } from '@nodosum/kernel'
 import pg from 'pg'
 import { onTestFinished } from 'vitest'
@@ -10,8 +11,8 @@ import type { PostgresServer } from './postgres-server.ts'
 
 export function poolOn({ directory }: PostgresServer, options: pg.PoolConfig = {}): pg.Pool {
   const pool = new pg.Pool({ host: directory, user: 'app', database: 'postgres', ...options })
-  // Not awaited, because a test may leave connection attempts hanging.
-  onTestFinished(() => void pool.end())
+  // A test may leave connection attempts hanging.
+  onTestFinished(() => Promise.race([pool.end(), sleep(1_000)]))
   return pool
 }
 

@@ -3,7 +3,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { z } from 'zod'
 import { onePostgres } from '../../../store/test/postgres-server.ts'
 import { collectingLogger } from '../../../store/test/postgres-set-up.ts'
-import { contract, message, PermanentError } from '../../src/index.ts'
+import { contract, message, PermanentError, type StoreSource } from '../../src/index.ts'
 import { createTestCluster } from '../../src/testing/index.ts'
 import { postgresStores, type Stores, sqliteStores } from './job-cluster.ts'
 
@@ -14,17 +14,33 @@ const full = contract('mail', { welcome: job(z.any()), digest: job(z.any()) })
 const reduced = contract('mail', { welcome: job(z.object({ address: z.string() })) })
 const valid = { address: 'ada@example.com' }
 
+function withClaimCount(source: StoreSource, claims: { count: number }): StoreSource {
+  return {
+    open: async (scope) => {
+      const store = await source.open(scope)
+      const due = store.due.bind(store)
+      store.due = (wanted) => {
+        claims.count += 1
+        return due(wanted)
+      }
+      return store
+    },
+  }
+}
+
 /** Nodes named `full-*` have both methods. Those named `reduced-*` lack `digest`, and validate `welcome`. */
 async function setUp(stores: Stores | undefined, nodes: readonly string[]) {
   const storeOf = await stores?.()
   const runs: string[] = []
   const hooked: string[] = []
+  const claims = { count: 0 }
   const { logger, lines } = collectingLogger()
   const cluster = await createTestCluster({
     nodes,
     time: stores === undefined ? 'virtual' : 'real',
     options: (id) => {
-      const store = storeOf?.(id)
+      const source = storeOf?.(id)
+      const store = source && withClaimCount(source, claims)
       const run = (name: string) => (payload: unknown) => {
         runs.push(`${name} ${id}`)
         if (payload === 'fail') throw new PermanentError('a bug')
@@ -44,7 +60,7 @@ async function setUp(stores: Stores | undefined, nodes: readonly string[]) {
   onTestFinished(() => cluster.close())
   const web = cluster.node('web')
   return {
-    ...{ cluster, web, runs, hooked },
+    ...{ cluster, web, runs, hooked, claims },
     reports: () => lines.filter((line) => line.startsWith('job.unusable')),
     problems: (id: string) =>
       (
@@ -64,17 +80,17 @@ describe.each([
   ['PostgreSQL', postgresStores(server)],
 ])('in %s', (_, stores) => {
   it('runs other jobs behind a backlog without a method, reports it, and runs it after a deploy', async () => {
-    const { cluster, web, runs, hooked, reports, problems, sendMany } = await setUp(stores, [
-      'web',
-      'reduced-1',
-      'full-1',
-    ])
+    const { cluster, web, runs, hooked, claims, reports, problems, sendMany } = await setUp(
+      stores,
+      ['web', 'reduced-1', 'full-1'],
+    )
     await cluster.kill('reduced-1')
     await cluster.kill('full-1')
     const ids = await sendMany(full.digest, 2_000)
     await sendMany(full.welcome, 5)
     await cluster.restart('reduced-1')
     await cluster.until('the others have run', () => runs.length === 5)
+    expect(claims.count).toBeLessThan(200)
     await cluster.until('it is reported', () => problems('reduced-1').length > 0)
     expect(problems('reduced-1')).toEqual([expect.stringMatching(/mail.digest .* no worker/)])
     expect(reports()).toHaveLength(1)
