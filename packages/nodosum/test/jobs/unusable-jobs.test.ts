@@ -69,8 +69,13 @@ async function setUp(stores: Stores | undefined, nodes: readonly string[]) {
           .health()
           .checks.find(({ name }) => name === 'jobs')?.problems ?? []
       ).map(({ detail }) => detail),
+    // With one attempt, jobs are not prefetched, which would move them in bulk too.
     sendMany: (method: typeof full.digest | typeof full.welcome, count: number) =>
-      cluster.run(Promise.all(Array.from({ length: count }, () => web.send(method, valid)))),
+      cluster.run(
+        Promise.all(
+          Array.from({ length: count }, () => web.send(method, valid, { deliveriesMax: 1 })),
+        ),
+      ),
   }
 }
 
