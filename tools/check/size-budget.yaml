@@ -10,7 +10,7 @@
 "@nodosum/observability": { packed: 78, built: 140, installed: 8500 }
 "@nodosum/quorum": { packed: 250, built: 545, installed: 8800 }
 "@nodosum/security": { packed: 335, built: 680, installed: 9200 }
-"@nodosum/store": { packed: 295, built: 605, installed: 9300 }
+"@nodosum/store": { packed: 355, built: 730, installed: 9300 }
 "@nodosum/streams": { packed: 190, built: 445, installed: 9000 }
 "@nodosum/testkit": { packed: 110, built: 240, installed: 8700 }
 "@nodosum/topology": { packed: 95, built: 195, installed: 8600 }
