@@ -214,3 +214,25 @@ it('wakes the next job of an ordering key even if the ack is the last statement 
   await crashing.settle(first, { kind: 'delivered' })
   expect(await survivor.due(claim)).toMatchObject([{ id: 'b', attempts: 1 }])
 })
+
+it('holds back a job that is enqueued while the first job of its ordering key is in backoff', async () => {
+  const source = postgresStore(await newPool(), await schemaNamed('backoff'))
+  const store = await source.open({ cluster: 'shop' })
+  onTestFinished(() => store.close())
+  const placement = { route: '', priority: 0, isRunning: false, orderingKey: 'cart' }
+  const append = (id: string) => store.append({ ...message(id), dueMs: 0, placement })
+  const claim = async (nowMs: number) => {
+    await store.queues?.poll(nowMs)
+    const queue = { application: 'shop', route: '' }
+    const jobs = await store.due({ nowMs, untilMs: 5_000, limit: 10, bytesMax: 1_000, queue })
+    return jobs.map(({ id }) => id)
+  }
+  const first = await append('a')
+  expect(await claim(100)).toEqual(['a'])
+  await store.settle(first, { kind: 'retry', dueMs: 1_000, attempts: 1, failures: [], placement })
+  await append('b')
+  expect(await claim(200)).toEqual([])
+  expect(await claim(1_000)).toEqual(['a'])
+  await store.settle(first, { kind: 'delivered' })
+  expect(await claim(1_100)).toEqual(['b'])
+})

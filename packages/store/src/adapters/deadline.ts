@@ -1,6 +1,7 @@
 /**
  * Settles like `work`, or rejects after `timeoutMs`.
  *
+ * @param timeoutError called only if the work is overdue
  * @param onLate receives a result that arrives after the deadline
  */
 export function withDeadline<Result>(
@@ -11,12 +12,19 @@ export function withDeadline<Result>(
 ): Promise<Result> {
   return new Promise((resolve, reject) => {
     let deliver: typeof onLate = resolve
+    let isSettled = false
     const expire = (): void => {
+      if (isSettled) return
       deliver = onLate
       reject(timeoutError())
     }
     // After a blocked event loop, the response may already be in the socket.
     const timer = setTimeout(() => setImmediate(expire), timeoutMs)
-    void work.then((result) => deliver?.(result), reject).finally(() => clearTimeout(timer))
+    void work
+      .then((result) => deliver?.(result), reject)
+      .finally(() => {
+        isSettled = true
+        clearTimeout(timer)
+      })
   })
 }

@@ -1,4 +1,5 @@
-import { crc32 } from 'node:zlib'
+// No named import of `crc32`: early releases of Node 20 lack it, and must get as far as the version check.
+import zlib from 'node:zlib'
 import type { MessageToStore } from '@nodosum/kernel'
 import { runAtOf } from './message-rows.ts'
 import { type QueueStatement, queuedRow, queuedRowIf } from './queue-table.ts'
@@ -177,5 +178,5 @@ export function hasValidChecksum(row: SqlRow): boolean {
 }
 
 function checksum(envelope: string, payload: Uint8Array): number {
-  return crc32(payload, crc32(envelope))
+  return zlib.crc32(payload, zlib.crc32(envelope))
 }
