@@ -229,7 +229,13 @@ it('holds back a job that is enqueued while the first job of its ordering key is
   }
   const first = await append('a')
   expect(await claim(100)).toEqual(['a'])
-  await store.settle(first, { kind: 'retry', dueMs: 1_000, attempts: 1, failures: [], placement })
+  await store.settle(first, {
+    kind: 'postponed',
+    dueMs: 1_000,
+    attempts: 1,
+    failures: [],
+    placement,
+  })
   await append('b')
   expect(await claim(200)).toEqual([])
   expect(await claim(1_000)).toEqual(['a'])

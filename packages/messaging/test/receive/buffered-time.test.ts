@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { SessionClock } from '../../src/session/session-clock.ts'
-import { failure, pass, settle, TestCluster } from '../cluster.ts'
+import { failure, gate, pass, settle, TestCluster } from '../cluster.ts'
 import { shop, shopHandlers } from '../contracts/shop.ts'
 
 /** Two nodes that have exchanged one request. */
@@ -45,6 +45,29 @@ describe('time spent in buffers', () => {
     await delay(600, () => void failure(a.orders.request('b', 0, { timeoutMs: 300 })))
     expect(b.counts.received).toBe(2)
     expect(deadlines).toEqual([])
+  })
+
+  it('adds to the time in the queue, so that a request does not start once both exceed its timeout', async () => {
+    const { cluster, a, b, delay } = await pair()
+    const { opened, open } = gate()
+    const started: unknown[] = []
+    const slow = b.service.application('slow')
+    slow.configure({ handlerConcurrencyMax: 1 })
+    slow.onRequest((name) => {
+      started.push(name)
+      return opened
+    })
+    const call = (name: string, timeoutMs: number) =>
+      failure(a.service.application('slow').request('b', name, { timeoutMs }))
+    void call('first', 5_000)
+    await pass(cluster, 10)
+    // Without its cancellation, only the deadline can stop the request.
+    cluster.end(a, b).control.flush = () => undefined
+    await delay(600, () => void [call('expired', 1_000), call('in time', 2_000)])
+    await pass(cluster, 600)
+    open()
+    await settle()
+    expect(started).toEqual(['first', 'in time'])
   })
 
   it('is deducted from the deadline of a stream, which does not start once that has passed', async () => {

@@ -66,6 +66,22 @@ describe('a leaf', () => {
     )
   })
 
+  it.each([undefined, 'secret'])(
+    'issued from a secret must name this cluster (expected trust domain: %s)',
+    (trustDomain) => {
+      const check = (cluster: string) =>
+        checkLeaf(
+          { ...fields, uris: [`spiffe://secret/nodosum/${cluster}/shop-1`] },
+          { ...policy, trustDomain },
+        )
+      expect(check('shop')).toMatchObject({ nodeId: 'shop-1' })
+      expect(check('bank')).toMatchObject({
+        code: 'ERR_NODOSUM_IDENTITY_MISMATCH',
+        problem: expect.stringContaining('names the cluster "bank"'),
+      })
+    },
+  )
+
   it('is rejected with a message that shows the expected URI', () => {
     const expectForm = (trustDomain: string | undefined, form: string) => {
       const refusal = checkLeaf({ ...fields, uris: [] }, { ...policy, trustDomain })
