@@ -127,7 +127,10 @@ export const guarantees = [
       const { node, journal } = scene
       const id = scene.newId()
       const members = membersOf(scene)
-      const call = node.broadcast(shop.enqueue, { id, failures: 1 }, { includeSelf: true })
+      // Without a store, only a call that asks for the guarantee itself is rejected.
+      const guarantee = scene.cluster.setup.store === 'no store' ? 'at-least-once' : undefined
+      const options = { includeSelf: true, guarantee } as const
+      const call = node.broadcast(shop.enqueue, { id, failures: 1 }, options)
       if (!(await scene.attempt(call))) return
       await until(`${members} have handled it`, () => includesAll(journal.finishedOn(id), members))
     },

@@ -10,15 +10,19 @@ const healthOf = (node: Node) => node.health().checks.find(({ name }) => name ==
 
 async function start(options: TestNodeOptions) {
   const warnings: unknown[] = []
+  const messages: string[] = []
   const logger = {
     ...silentLogger,
     child: () => logger,
-    warn: ({ event }: { event?: unknown }) => void warnings.push(event),
+    warn: ({ event }: { event?: unknown }, message: string) => {
+      warnings.push(event)
+      messages.push(message)
+    },
   }
   const cluster = await createTestCluster({ nodes: ids, time: 'virtual', options, logger })
   onTestFinished(() => cluster.close())
   const [a, b, c] = cluster.nodes as [Node, Node, Node]
-  return { cluster, warnings, a, b, c }
+  return { cluster, warnings, messages, a, b, c }
 }
 
 describe.each([
@@ -78,6 +82,40 @@ describe.each([
     void lease.release()
     const { complete, durationMs } = await cluster.run(drained)
     expect([complete, Math.round(durationMs / 1_000)]).toEqual([true, 20])
+  })
+
+  it('a drain logs once which lock it waits for', async () => {
+    const { cluster, a, warnings, messages } = await start(options)
+    await cluster.run(a.lock('account'))
+    await cluster.run(a.drain({ deadlineMs: 5_000 }))
+    expect(warnings.filter((event) => event === 'lock.delays_drain')).toHaveLength(1)
+    expect(messages[warnings.indexOf('lock.delays_drain')]).toContain('account')
+  })
+
+  it('a holder that follows stopSignal does not delay a drain', async () => {
+    const { cluster, a, b, warnings } = await start(options)
+    const lease = await cluster.run(a.lock('leader'))
+    let wasLost: boolean | undefined
+    lease.stopSignal.addEventListener('abort', () => {
+      wasLost = lease.signal.aborted
+      void lease.release()
+    })
+    const { complete, durationMs } = await cluster.run(a.drain())
+    expect([complete, durationMs < 2_000, wasLost]).toEqual([true, true, false])
+    expect(warnings).not.toContain('lock.delays_drain')
+    expect(await cluster.run(b.tryLock('leader'))).not.toBeNull()
+  })
+
+  it('stopSignal aborts for a lock acquired during a drain, and after an undrain only with signal', async () => {
+    const { cluster, a } = await start(options)
+    await cluster.run(a.drain())
+    const during = await cluster.run(a.lock('account'))
+    expect([during.stopSignal.aborted, during.signal.aborted]).toEqual([true, false])
+    await cluster.run(a.undrain())
+    const { stopSignal, signal } = await cluster.run(a.lock('ledger'))
+    expect(stopSignal.aborted).toBe(false)
+    await cluster.kill('a')
+    expect([stopSignal.aborted, signal.aborted]).toEqual([true, true])
   })
 
   it('too many waiters are rejected, but the holder can still take another lock', async () => {

@@ -101,7 +101,7 @@ const values: readonly Case[] = [
   },
   ...Object.entries({
     'a larger big integer': 2n ** 8_192n,
-    'half a pair in a key': { [halfEmoji]: 1 },
+    'keys that differ only in half a pair': { [halfEmoji]: 1, '\uFFFD': 2 },
     'the key __proto__': JSON.parse('{"__proto__":1}'),
     'detached bytes': detached,
     'another typed array': new Uint8ClampedArray(1),
@@ -123,15 +123,11 @@ const headers: readonly Case[] = [
   ...around('header value', 1_024, 'CONFIG_INVALID', (n) => beside({ headers: { h: textOf(n) } })),
   ...around('correlation id', 128, 'CONFIG_INVALID', (n) => beside({ correlationId: textOf(n) })),
   { name: 'odd headers', ...beside({ headers: JSON.parse('{"__proto__":"\\ufeff\\u0000"}') }) },
-  ...[
-    { headers: { h: halfEmoji } },
-    { correlationId: halfEmoji },
-    { headers: new Headers({ h: 'dropped' }) as object as Record<string, string> },
-  ].map((extras, at) => ({
-    name: `changing ${at}`,
-    ...beside(extras),
+  {
+    name: 'a Headers object',
+    ...beside({ headers: new Headers({ h: 'dropped' }) as object as Record<string, string> }),
     rejected: 'CONFIG_INVALID',
-  })),
+  },
 ]
 
 /** A route, and a way to wait on its clock. */
@@ -431,7 +427,7 @@ describe('a key', () => {
   const keys = (limit: number): Case[] => [
     ...around('bytes', limit, 'CONFIG_INVALID', (bytes) => ({ value: textOf(bytes) })),
     { name: 'a byte order mark and NUL', value: '\uFEFFa\0b' },
-    { name: 'half a pair', value: halfEmoji, rejected: 'CONFIG_INVALID' },
+    { name: 'half a pair', value: halfEmoji, arrives: '\uFFFD' },
   ]
   const pathsOf = (optionsOf: (key: string) => object): Path[] =>
     (
@@ -472,11 +468,11 @@ describe('a key', () => {
     await check(setup, stored, () => ['a\0b', 'a\0c'].map((value) => ({ name: value, value })))
   })
 
-  it('of a register has at most 128 characters and no lone surrogate', async () => {
+  it('of a register has at most 128 characters', async () => {
     const { from, run } = await inMemory('b')
     const set = async (name: string) => (await from.register(name).compareAndSet(0, 1)).isSet
     const names = ['€'.repeat(127), '€'.repeat(128), '€'.repeat(129), halfEmoji]
     const outcomes = await run(Promise.all(names.map((name) => set(name).catch(causeOf))))
-    expect(outcomes).toEqual([true, true, 'CONFIG_INVALID', 'CONFIG_INVALID'])
+    expect(outcomes).toEqual([true, true, 'CONFIG_INVALID', true])
   })
 })

@@ -127,6 +127,10 @@ const events = {
     levels: ['info'],
     meaning: 'The voters started with empty disks, and grant no lock until one lease has passed.',
   },
+  'lock.delays_drain': {
+    levels: ['warn'],
+    meaning: 'A drain is waiting for this node to release the `locks` that it holds.',
+  },
   'lock.fallback': {
     levels: ['warn'],
     meaning: 'In development, none of the voters is running, so a store holds the locks.',
@@ -168,6 +172,11 @@ const events = {
   'message.missed': {
     levels: ['warn'],
     meaning: 'This node may have missed broadcasts from `peer_id`, and emits `away`.',
+  },
+  'message.not_durable': {
+    levels: ['warn'],
+    meaning:
+      'This node has no store, so it broadcasts an at-least-once `method` without that guarantee. Logged once per method.',
   },
   'message.replayed': {
     levels: ['info'],

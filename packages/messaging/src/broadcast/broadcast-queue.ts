@@ -1,4 +1,4 @@
-import type { ErrorCode, NodosumError } from '@nodosum/kernel'
+import type { ErrorCode, NodosumError, TimerHandle } from '@nodosum/kernel'
 import type { EncodedPayload } from '@nodosum/kernel/codec'
 import type { Handlers } from '../receive/handlers.ts'
 import type { PeerLane, SendSettings } from '../send/peer-lane.ts'
@@ -11,6 +11,13 @@ import { GapNotifier, type GapNotifierDependencies } from './gap-notifier.ts'
 
 /** A receiver that keeps up for this long regains its full grace period for delaying broadcasts. */
 const graceRenewalMs = 60_000
+
+/**
+ * A receiver is stuck after a second without progress. That second is counted in several checks, so that a
+ * blocked event loop on this node, which reads no confirmations, counts as only one of them.
+ */
+const progressCheckMs = 100
+const idleChecksMax = 10
 
 /** The state that one broadcast's queued messages share across all receivers. */
 export interface QueuedBroadcast {
@@ -44,6 +51,10 @@ export class BroadcastQueue {
   readonly #gaps: GapNotifier
   #bytes = 0
   #drained: PromiseWithResolvers<void> | null = null
+  #drainedOrStuck: PromiseWithResolvers<void> | null = null
+  #progressCheck: TimerHandle | null = null
+  /** The lane's `progress` when the receiver was found to be stuck. */
+  #stuckAt: number | null = null
   /** Whether the receiver has caused a timeout and not caught up since. */
   isStalled = false
   #graceUsedMs = 0
@@ -74,6 +85,11 @@ export class BroadcastQueue {
     return !this.lane.hasSession || this.#deps.broadcasts.isHigh(this.#bytes)
   }
 
+  /** Unlike `isStalled`, this ends with the receiver's next progress, and never causes a copy to be refused. */
+  get isStuck(): boolean {
+    return this.#stuckAt === this.lane.progress && this.lane.hasSession
+  }
+
   get isEmpty(): boolean {
     return this.#bytes === 0
   }
@@ -97,6 +113,14 @@ export class BroadcastQueue {
     if (this.#bytes === 0) return Promise.resolve()
     this.#drained ??= Promise.withResolvers()
     return this.#drained.promise
+  }
+
+  /** Resolves when the queue is empty, or the receiver is stuck. */
+  drainedOrStuck(): Promise<void> {
+    if (this.#bytes === 0 || this.isStuck) return Promise.resolve()
+    if (this.#drainedOrStuck === null) this.#watchProgress(0)
+    this.#drainedOrStuck ??= Promise.withResolvers()
+    return this.#drainedOrStuck.promise
   }
 
   /** Starts timing how long this receiver delays a broadcast. Returns its remaining grace period. */
@@ -233,6 +257,25 @@ export class BroadcastQueue {
     this.#graceSinceMs = null
     this.#drained?.resolve()
     this.#drained = null
+    this.#endWatch()
+  }
+
+  #watchProgress(idleChecks: number): void {
+    const { progress } = this.lane
+    this.#progressCheck = this.#deps.scheduler.after(progressCheckMs, () => {
+      // A receiver whose session is still opening has had no chance to make progress.
+      if (this.lane.progress !== progress || !this.lane.hasSession) return this.#watchProgress(0)
+      if (idleChecks + 1 < idleChecksMax) return this.#watchProgress(idleChecks + 1)
+      this.#stuckAt = progress
+      this.#endWatch()
+    })
+  }
+
+  #endWatch(): void {
+    this.#progressCheck?.cancel()
+    this.#drainedOrStuck?.resolve()
+    this.#progressCheck = null
+    this.#drainedOrStuck = null
   }
 
   #dropped(error: NodosumError, calledMs: number): void {

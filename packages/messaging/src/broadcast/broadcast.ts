@@ -17,12 +17,14 @@ export interface Broadcast {
   readonly settings: SendSettings
   /** Maximum time that the caller waits for slow receivers. */
   readonly waitMs: number
+  /** Whether the caller stops waiting early for a receiver that makes no progress. */
+  readonly skipsStuck: boolean
 }
 
 /** Synchronously sends or queues the message for each receiver. Resolves with one outcome per receiver. */
 export async function fanOut(
   receivers: readonly BroadcastQueue[],
-  { payload, headers, settings, waitMs }: Broadcast,
+  { payload, headers, settings, waitMs, skipsStuck }: Broadcast,
   environment: Pick<Environment, 'scheduler' | 'waits'>,
 ): Promise<ReadonlyMap<string, Outcome>> {
   const isConfirmed = settings.confirm !== 'accepted'
@@ -50,7 +52,7 @@ export async function fanOut(
     pending.push([peer, receiver.enqueue(toQueue())])
   }
   if (pending.length === 0) return outcomes
-  const pacing = paceCaller(receivers, waitMs, settings.signal, environment)
+  const pacing = paceCaller(receivers, waitMs, settings.signal, environment, skipsStuck)
   if (pacing !== null) await pacing
   for (const [peer, copy] of pending) outcomes.set(peer, copy.report())
   return outcomes
@@ -62,11 +64,13 @@ export function paceCaller(
   waitMs: number,
   signal: AbortSignal | undefined,
   environment: Pick<Environment, 'scheduler' | 'waits'>,
+  skipsStuck = false,
 ): Promise<void> | null {
-  const behind = receivers.filter(({ isBehind, isStalled }) => isBehind && !isStalled)
+  const awaited = receivers.filter((one) => !one.isStalled && !(skipsStuck && one.isStuck))
+  const behind = awaited.filter(({ isBehind }) => isBehind)
   if (behind.length === 0) return null
-  const isNoneReady = receivers.every(({ isBehind, isStalled }) => isBehind || isStalled)
-  return waitingFor(pace(behind, isNoneReady, waitMs, signal, environment))
+  const isNoneReady = behind.length === awaited.length
+  return waitingFor(pace(behind, isNoneReady, waitMs, signal, environment, skipsStuck))
 }
 
 /**
@@ -80,9 +84,10 @@ async function pace(
   waitMs: number,
   signal: AbortSignal | undefined,
   { scheduler, waits }: Pick<Environment, 'scheduler' | 'waits'>,
+  skipsStuck: boolean,
 ): Promise<void> {
   const endMs = scheduler.nowMs() + waitMs
-  const isInTime = async (drained: Promise<void>, limitMs: number): Promise<boolean> => {
+  const isInTime = async (drained: Promise<unknown>, limitMs: number): Promise<boolean> => {
     const leftMs = Math.min(limitMs, endMs - scheduler.nowMs())
     if (leftMs <= 0 || signal?.aborted === true) return false
     return await waits.during(drained, leftMs, signal).then(
@@ -90,11 +95,16 @@ async function pace(
       () => false,
     )
   }
-  if (isNoneReady) await isInTime(Promise.race(behind.map((one) => one.drained())), waitMs)
+  const waitFor = (receiver: BroadcastQueue): Promise<void> =>
+    skipsStuck ? receiver.drainedOrStuck() : receiver.drained()
+  if (isNoneReady) {
+    const fastest = Promise.race(behind.map((one) => one.drained()))
+    await isInTime(Promise.race([fastest, Promise.all(behind.map(waitFor))]), waitMs)
+  }
   await Promise.all(
     behind.map(async (receiver) => {
-      if (receiver.isEmpty) return
-      if (await isInTime(receiver.drained(), receiver.startGrace(waitMs))) return
+      if (receiver.isEmpty || (skipsStuck && receiver.isStuck)) return
+      if (await isInTime(waitFor(receiver), receiver.startGrace(waitMs))) return
       if (signal?.aborted !== true) receiver.markStalled()
     }),
   )

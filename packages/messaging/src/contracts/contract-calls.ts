@@ -4,7 +4,7 @@ import type { RequestContract, Waiting } from '../request/request-call.ts'
 import type { Target } from '../routing/target.ts'
 import type { Lane } from '../send/lane.ts'
 import type { Application } from '../service/application.ts'
-import { checkContractCall } from '../service/call-checks.ts'
+import { asksForGuarantee, checkContractCall } from '../service/call-checks.ts'
 import { copiedOptions, copiedTarget } from '../service/copied-options.ts'
 import type { Environment } from '../service/environment.ts'
 import { declaredCause } from '../service/failure.ts'
@@ -31,10 +31,12 @@ const anyNode: Target = { kind: 'any', key: null }
  * method returns, so calls keep their order.
  */
 export function contractCalls(
-  { codec, scheduler, waits }: Pick<Environment, 'codec' | 'scheduler' | 'waits'>,
+  environment: Pick<Environment, 'codec' | 'logger' | 'outbox' | 'scheduler' | 'waits'>,
   application: (id: string) => Application,
 ): TypedCalls {
+  const { codec, logger, outbox, scheduler, waits } = environment
   const contracts = new WeakMap<RequestMethod, RequestContract>()
+  const warnedNotDurable = new WeakSet<MessageMethod>()
 
   /** Validates a value. @throws `PAYLOAD_INVALID`, as a rejection if the schema is async */
   function check(
@@ -118,6 +120,16 @@ export function contractCalls(
     })
   }
 
+  function warnNotDurable(method: MessageMethod): void {
+    if (warnedNotDurable.has(method)) return
+    warnedNotDurable.add(method)
+    const { application, name } = method
+    logger.warn(
+      { event: 'message.not_durable', application, method: name },
+      `${application}.${name} is declared at-least-once, but this node has no store, so its broadcasts are not durable: set dataDirectory or store`,
+    )
+  }
+
   /** Creates `send` or `broadcast`. If the schema is async, the payload and options are copied up front. */
   function sender<Result>(
     name: 'send' | 'broadcast',
@@ -130,8 +142,11 @@ export function contractCalls(
   ): (method: MessageMethod, payload: unknown, options?: TypedSendOptions) => Promise<Result> {
     return (method, payload, given) => {
       try {
-        const options = withGuarantee(method, given)
+        // Programs written before broadcasts could be durable declare the guarantee for `send` alone.
+        const isVolatile = name === 'broadcast' && !outbox.hasStore && !asksForGuarantee(given)
+        const options = isVolatile ? given : withGuarantee(method, given)
         checkContractCall(name, method, options)
+        if (isVolatile && method.guarantee !== undefined) warnNotDurable(method)
         const endpoint = application(method.application)
         const lane = options?.lane === undefined ? endpoint : endpoint.lane(options.lane)
         const validation = validate(method.payload, payload, 'payload')

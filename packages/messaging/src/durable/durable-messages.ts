@@ -63,6 +63,10 @@ export class DurableMessages implements OutboxPort {
     this.#dependencies = dependencies
   }
 
+  get hasStore(): boolean {
+    return this.#dependencies.openStore !== null
+  }
+
   open(): Promise<CallOutbox> {
     if (this.#closeError !== null) return Promise.reject(this.#closeError)
     this.#opening ??= this.#openOutbox().catch((error: unknown) => {

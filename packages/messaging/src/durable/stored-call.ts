@@ -36,6 +36,8 @@ export function isPinnedId(storedId: string | null): boolean {
 
 /** The outbox operations that senders and handlers use. */
 export interface OutboxPort {
+  /** False on a node without `dataDirectory` or `store`. */
+  readonly hasStore: boolean
   /** Opens the store. @throws `CONFIG_INVALID` if no store is configured */
   open(): Promise<unknown>
   /** Resolves with the id of the message when it is on disk. */

@@ -8,7 +8,8 @@ export function rendezvousOwner<Id extends string>(
   key: string,
   candidates: readonly Id[],
 ): Id | undefined {
-  const keyHash = fnv1a(key, 0x811c9dc5)
+  // The receiver of a call decodes a lone surrogate as U+FFFD, and must compute the same owner.
+  const keyHash = fnv1a(key.toWellFormed(), 0x811c9dc5)
   let best: Id | undefined
   let bestWeight = -1
   for (const candidate of candidates) {

@@ -19,10 +19,7 @@ export function checkRule(call: string, { kind, key, tags, canary }: RuleLike): 
   if (kind !== 'any' && kind !== 'nearest' && kind !== 'owner') {
     throw invalid(`${call}: to.kind must be 'any', 'nearest' or 'owner'`)
   }
-  if (kind === 'owner') {
-    checkKey(call, 'the key of ownerOf', key)
-    checkWellFormed(call, 'the key of ownerOf', key as string)
-  }
+  if (kind === 'owner') checkKey(call, 'the key of ownerOf', key)
   if (tags !== undefined) checkTags(call, 'tags', tags)
   if (canary === undefined) return
   if (typeof canary !== 'object' || canary === null) {
@@ -51,12 +48,6 @@ export function checkKey(call: string, what: string, key: unknown): void {
   throw invalid(`${call}: ${what} must be a string of at most ${keyBytesMax} bytes, not ${got}`)
 }
 
-/** Rejects lone surrogates: the receiver would decode them as U+FFFD and compute a different owner. */
-export function checkWellFormed(call: string, what: string, text: string): void {
-  if (text.isWellFormed()) return
-  throw invalid(`${call}: ${what} contains a lone surrogate; use toWellFormed()`)
-}
-
 function checkTags(call: string, where: string, tags: unknown): void {
   if (typeof tags !== 'object' || tags === null || Array.isArray(tags)) {
     const example = "an object such as { zone: 'a' }"
@@ -75,6 +66,5 @@ function checkTags(call: string, where: string, tags: unknown): void {
     if (utf8Bytes(name) > tagBytesMax || utf8Bytes(value) > tagBytesMax) {
       throw invalid(`${call}: ${where} has a tag over the limit of ${tagBytesMax} bytes`)
     }
-    checkWellFormed(call, `a tag of ${where}`, `${name}=${value}`)
   }
 }

@@ -69,7 +69,9 @@ export function targetWithKey(to: Target, key: string): Target {
 export function hasTags(tags: TagFilter | undefined, filter: TagFilter): boolean {
   if (tags === undefined) return Object.keys(filter).length === 0
   for (const name in filter) {
-    if (!Object.hasOwn(tags, name) || tags[name] !== filter[name]) return false
+    // The tags of members have U+FFFD in place of a lone surrogate.
+    const key = name.toWellFormed()
+    if (!Object.hasOwn(tags, key) || tags[key] !== filter[name]?.toWellFormed()) return false
   }
   return true
 }

@@ -216,6 +216,7 @@ export class Lane {
       signal: undefined,
       marks: call.isBroadcast ? envelopeBit.broadcast : 0,
     })
+    this.handlers.traffic.countJobAttempt(message, delivery)
     if (call.isBroadcast) this.#durable.observe(storedId, delivery)
     return delivery
   }
@@ -489,7 +490,9 @@ export class Lane {
     const timeoutMs = isLonger ? Math.max(waitMs, queuedCopyMs) : waitMs
     const marks = envelopeBit.broadcast | nestedMark(confirm)
     const settings = { confirm, timeoutMs, signal, marks, isDurable }
-    return await fanOut(receivers, { payload, headers, settings, waitMs }, environment)
+    // A call that sets `timeoutMs` has chosen how long it waits for a receiver that pauses.
+    const skipsStuck = options.timeoutMs === undefined
+    return await fanOut(receivers, { payload, headers, settings, waitMs, skipsStuck }, environment)
   }
 
   /** Returns a short description for logs. */

@@ -128,6 +128,8 @@ export class PeerLane {
   readonly peer: NodeId
   /** Called if a session ends while it has broadcasts that may not have been handled. */
   onBroadcastsLost: ((peerBootId: string) => void) | null = null
+  /** Grows whenever the peer confirms messages or frees buffer space. */
+  progress = 0
   readonly #lane: LaneIdentity
   readonly #links: LaneLinks
   readonly #scheduler: Scheduler
@@ -413,6 +415,7 @@ export class PeerLane {
   }
 
   readonly #pump = (): void => {
+    this.progress += 1
     for (;;) {
       const next = this.#waiting.peek()
       if (next === undefined) return

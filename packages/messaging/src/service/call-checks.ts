@@ -40,12 +40,10 @@ const callAttempts: CallOption = {
 
 const headerName = /^[A-Za-z0-9._-]+$/
 
-const wellFormed = 'without lone surrogates (see toWellFormed)'
-
 const callHeaders: CallOption = {
   takes:
     `an object of at most ${headersMax} strings, with names of 1 to ${headerNameBytesMax} characters ` +
-    `from A-Z a-z 0-9 . _ - and values of at most ${headerValueBytesMax} bytes, ${wellFormed}`,
+    `from A-Z a-z 0-9 . _ - and values of at most ${headerValueBytesMax} bytes`,
   accepts: (value) => {
     // Reject a `Map` or `Headers` object: its entries are not properties, so they would be dropped.
     if (typeof value !== 'object' || value === null || Symbol.iterator in value) return false
@@ -55,7 +53,7 @@ const callHeaders: CallOption = {
 }
 
 const callHeaderText = (bytesMax: number): CallOption => ({
-  takes: `a string of 1 to ${bytesMax} bytes, ${wellFormed}`,
+  takes: `a string of 1 to ${bytesMax} bytes`,
   accepts: (value) => value !== '' && isHeaderText(value, bytesMax),
 })
 const callKey = callHeaderText(idempotencyKeyBytesMax)
@@ -137,6 +135,12 @@ export function checkSend(to: unknown, options: SendOptions | undefined): void {
 /** @throws `CONFIG_INVALID` for invalid headers or an invalid correlation id */
 export function checkMetadata(call: string, metadata: object): void {
   checkCallOptions(call, metadata, metadataOptions)
+}
+
+/** Whether a call sets an option that only a durable message can honour. */
+export function asksForGuarantee(options: SendOptions | undefined): boolean {
+  if (options?.guarantee !== undefined || options?.transaction !== undefined) return true
+  return jobOnly.some((name) => options?.[name] !== undefined)
 }
 
 /** Rejects combinations of options that conflict. */

@@ -53,7 +53,7 @@ export function keyedState<T>(options: KeyedStateOptions<T>): KeyedState<T> {
       )
     }
     // Checked even if this node owns the key, so that the mistake shows in a cluster of one.
-    if (context.key !== key || group !== null) {
+    if (context.key !== key.toWellFormed() || group !== null) {
       throw invalid(
         `${useCall}: send the call to ownerOf(key), with the same key and no tags, cohort or canary`,
       )

@@ -3,7 +3,7 @@ import { inRootContext } from '@nodosum/kernel/node'
 import { checkFunction } from '@nodosum/kernel/options'
 import type { HandlerContext } from '../receive/handler-context.ts'
 import { rendezvousOwner } from '../routing/rendezvous.ts'
-import { checkKey, checkWellFormed } from '../routing/rule-checks.ts'
+import { checkKey } from '../routing/rule-checks.ts'
 import { Claims } from './claims.ts'
 import { EntryTable } from './entry-table.ts'
 import { Handover } from './handover.ts'
@@ -106,9 +106,9 @@ export class NodeState implements OpenState {
   ): Promise<R> {
     return new Promise((resolve, reject) => {
       checkKey('state.use(key, callback)', 'the key', key)
-      checkWellFormed('state.use(key, callback)', 'the key', key)
       checkFunction('state.use(key, callback)', run, 'which receives the entry')
-      this.#calls.submit({ key, run, caller, resolve, reject })
+      // Use the entry that a call to `ownerOf(key)` reaches.
+      this.#calls.submit({ key: key.toWellFormed(), run, caller, resolve, reject })
     })
   }
 

@@ -2,14 +2,16 @@ import {
   ErrorCounts,
   Histogram,
   type HistogramSnapshot,
+  isNodosumError,
   latencyBoundsMs,
+  type StoredMessage,
   sizeBoundsBytes,
 } from '@nodosum/kernel'
 import { type DeliveryCounters, newDeliveryCounters } from '../send/delivery-ledger.ts'
 
 /** Cumulative counters for messages, excluding requests. */
 export interface MessageSnapshot {
-  /** Messages accepted for sending. */
+  /** Messages accepted for sending. A job counts once, when its handler first finishes or fails. */
   readonly sent: number
   /** Messages whose handler has started at the receiver. */
   readonly delivered: number
@@ -38,6 +40,22 @@ export class ApplicationTraffic {
   readonly payloadBytes: Histogram = new Histogram(sizeBoundsBytes)
   readonly latencyMs: Histogram = new Histogram(latencyBoundsMs)
   #notStored = 0
+  /** Corrects `messages.accepted`, which includes a job only once its handler has succeeded. */
+  #failedJobs = 0
+
+  /** Counts a job as sent at its handler's first failure, and not again if a retry succeeds. */
+  countJobAttempt({ failures }: StoredMessage, attempt: Promise<unknown>): void {
+    if (failures.some(({ code }) => code === 'ERR_NODOSUM_REMOTE_ERROR')) {
+      attempt.then(
+        () => (this.#failedJobs -= 1),
+        () => undefined,
+      )
+    } else {
+      attempt.catch((error: unknown) => {
+        if (isNodosumError(error, 'ERR_NODOSUM_REMOTE_ERROR')) this.#failedJobs += 1
+      })
+    }
+  }
 
   countNotStored(): void {
     this.messages.refused += 1
@@ -57,7 +75,7 @@ export class ApplicationTraffic {
   messageSnapshot(): MessageSnapshot {
     const { accepted, delivered, received, refused, rejected, expired, unknown } = this.messages
     return {
-      sent: accepted,
+      sent: accepted + this.#failedJobs,
       delivered,
       received,
       refused,

@@ -2,7 +2,7 @@ import { NodosumError } from '@nodosum/kernel'
 import { memoryStore } from '@nodosum/testkit'
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
-import { contract, type MessagingOptions, message } from '../../src/index.ts'
+import { type BroadcastOptions, contract, type MessagingOptions, message } from '../../src/index.ts'
 import { failure, gate, settle, TestCluster, type TestNode, until } from '../cluster.ts'
 
 const unreachable = new NodosumError('ERR_NODOSUM_CONNECT_TIMEOUT', 'no answer')
@@ -247,6 +247,60 @@ describe('a broadcast loop', () => {
   })
 })
 
+describe('a receiver that stops taking broadcasts', () => {
+  /** Pauses `b`, and queues as many broadcasts as fit before the caller has to wait. */
+  async function backlog() {
+    const nodes = threeNodes({ memoryBytesMax: 65_536, inFlightMax: 4 })
+    const { cluster, a, b, c } = nodes
+    c.state = 'draining'
+    await a.orders.broadcast('first', { confirm: 'received' })
+    const [lane] = cluster.end(b, a).incoming
+    lane?.pause()
+    for (const n of range(19)) await a.orders.broadcast(n)
+    await settle()
+    const takeSome = (): void => {
+      lane?.resume()
+      lane?.pause()
+    }
+    return { ...nodes, takeSome, resume: () => lane?.resume() }
+  }
+
+  it.each(['draining', 'alive'] as const)(
+    'delays the caller once, for a second, and keeps its queue (the other receiver is %s)',
+    async (state) => {
+      const { cluster, a, c, atB, resume } = await backlog()
+      c.state = state
+      const waits = []
+      for (const n of [19, 20, 21]) waits.push((await timed(cluster, a.orders.broadcast(n))).tookMs)
+      expect(waits).toEqual([1_000, 0, 0])
+      const confirmed = a.orders.broadcast(22, { confirm: 'handled' })
+      resume()
+      expect((await confirmed).get('b')).toEqual({ status: 'delivered' })
+      expect([atB, a.undelivered]).toEqual([['first', ...range(23)], []])
+    },
+  )
+
+  it('slows the caller down again as soon as it makes progress', async () => {
+    const { cluster, a, takeSome } = await backlog()
+    for (const n of range(10)) await timed(cluster, a.orders.broadcast(n))
+    takeSome()
+    await settle()
+    expect((await timed(cluster, a.orders.broadcast('next'))).tookMs).toBe(1_000)
+  })
+
+  it('is awaited for longer while it makes progress', async () => {
+    const { cluster, a, takeSome } = await backlog()
+    for (const ms of [800, 1_600, 2_400, 3_200]) cluster.scheduler.after(ms, takeSome)
+    expect((await timed(cluster, a.orders.broadcast('next'))).tookMs).toBeGreaterThanOrEqual(3_200)
+  })
+
+  it('is awaited for the whole timeoutMs of a call', async () => {
+    const { cluster, a } = await backlog()
+    const call = a.orders.broadcast('next', { timeoutMs: 3_000 })
+    expect((await timed(cluster, call)).tookMs).toBe(3_000)
+  })
+})
+
 describe('closing', () => {
   it('flushes queued copies', async () => {
     const { cluster, a, atB } = threeNodes()
@@ -327,14 +381,28 @@ describe('a broadcast of an at-least-once method', () => {
     expect(runs).toContain('c')
   })
 
-  it('is rejected without a store, whether or not there are receivers', async () => {
-    const { b } = durableNodes()
-    const alone = new TestCluster().node('alone')
-    for (const { service } of [b, alone]) {
-      expect(await failure(service.calls.broadcast(users.deleted, 'u1'))).toMatchObject({
-        code: 'ERR_NODOSUM_CONFIG_INVALID',
-        message: expect.stringContaining('dataDirectory'),
-      })
+  it('is delivered by a node without a store, which warns once that it is not durable', async () => {
+    const { b, runs } = durableNodes()
+    for (const id of ['u1', 'u2']) {
+      const outcomes = await b.service.calls.broadcast(users.deleted, id, { confirm: 'handled' })
+      expect(Object.fromEntries(outcomes)).toEqual({ c: { status: 'delivered' } })
     }
+    expect(runs).toEqual(['c', 'c'])
+    expect(b.logged).toMatchObject([{ event: 'message.not_durable', method: 'deleted' }])
   })
+
+  it.each([{ guarantee: 'at-least-once' }, { deliveriesMax: 3 }, { transaction: {} }] as const)(
+    'is rejected without a store if the call sets %j, whether or not there are receivers',
+    async (given) => {
+      const { b } = durableNodes()
+      const alone = new TestCluster().node('alone')
+      for (const { service } of [b, alone]) {
+        const call = service.calls.broadcast(users.deleted, 'u1', given as BroadcastOptions)
+        expect(await failure(call)).toMatchObject({
+          code: 'ERR_NODOSUM_CONFIG_INVALID',
+          message: expect.stringContaining('dataDirectory'),
+        })
+      }
+    },
+  )
 })

@@ -69,6 +69,21 @@ describe('a durable message', () => {
     expect(sender.undelivered).toEqual([])
   })
 
+  it.each([
+    ['fails every attempt', 3, { sent: 1, delivered: 0 }],
+    ['succeeds at its last attempt', 2, { sent: 1, delivered: 1 }],
+  ])('counts as sent once, from its first attempt on, if it %s', async (_how, failures, counts) => {
+    const { cluster, sender, receiver } = sendingPair({ redeliveryMaxMs: 100 })
+    const sentBefore: number[] = []
+    receiver.orders.onMessage(() => {
+      if (sentBefore.push(sender.counts.messages.sent) <= failures) throw new Error('not now')
+    })
+    await sender.orders.send('receiver', 'tea', { ...atLeastOnce, deliveriesMax: 3 })
+    await eventually(cluster, () => sender.service.stored?.pending === 0)
+    expect(sentBefore).toEqual([0, 1, 1])
+    expect(sender.counts).toMatchObject({ messages: counts, inFlight: 0 })
+  })
+
   it('arrives unchanged even if the caller reuses its buffer', async () => {
     const { cluster, sender, receiver } = sendingPair()
     const seen: string[] = []

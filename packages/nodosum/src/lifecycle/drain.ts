@@ -1,4 +1,4 @@
-import { errorFields, type Logger } from '@nodosum/kernel'
+import { errorFields, type Logger, listNames } from '@nodosum/kernel'
 import type { DrainOptions, DrainReport } from '../api/node.ts'
 import type { NodeConfig } from '../config/node-options.ts'
 import type { Layers } from '../wiring/wire-layers.ts'
@@ -15,6 +15,9 @@ const lastStartsMs = 500
 
 /** The time before the deadline that is kept for handing off the remaining jobs. */
 const lastHandoffMs = 2_000
+
+/** How long lock holders get to react to a drain before it logs their locks. */
+const lockWarningMs = 1_000
 
 type Drained = 'membership' | 'messaging' | 'directory' | 'relays' | 'quorum'
 
@@ -60,6 +63,15 @@ export async function drain(
   const relayDeadlineMs = Math.min(startedMs + deadlineMs, scheduler.nowMs() + relayHandoffMs)
   // Stop singletons in parallel with the rest of the drain; other nodes cannot take over until then.
   void quorum?.drain()
+  let lockWarningAtMs = scheduler.nowMs() + Math.min(lockWarningMs, leftMs() / 2)
+  const warnOfLocks = (): void => {
+    if (scheduler.nowMs() < lockWarningAtMs || quorum?.isBusy !== true) return
+    const locks = listNames(quorum.snapshot().held.map(({ name }) => name))
+    if (locks === '') return
+    lockWarningAtMs = Number.POSITIVE_INFINITY
+    const message = `the drain is waiting for the release of ${locks}; release a lock when lease.stopSignal aborts`
+    logger.warn({ event: 'lock.delays_drain', locks }, message)
+  }
   const handOff = async (includesRunning: boolean): Promise<void> => {
     const handoff = messaging
       .handOverStored(isOver, includesRunning, leftMs)
@@ -72,8 +84,10 @@ export async function drain(
   const isBusy = (): boolean =>
     messaging.busy > 0 || messaging.states.isBusy || quorum?.isBusy === true
   const finishWork = async (spareMs: number): Promise<void> => {
-    while (isBusy() && leftMs() > spareMs && !isOver())
+    while (isBusy() && leftMs() > spareMs && !isOver()) {
+      warnOfLocks()
       await pause(Math.min(pollIntervalMs, leftMs()))
+    }
   }
   const backlogMoved = handOff(false)
   await pause(Math.min(node.config.layers.messaging.drainNoticeMs, leftMs()))

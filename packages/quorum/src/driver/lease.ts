@@ -24,6 +24,11 @@ export interface Lease {
    */
   readonly signal: AbortSignal
   /**
+   * Aborts when the node drains, and whenever `signal` aborts. A drain waits for the release, so a long-term
+   * holder should finish its current step and then release the lock. It holds the lock until then.
+   */
+  readonly stopSignal: AbortSignal
+  /**
    * Fences an open PostgreSQL transaction: once this resolves, no other caller acquires the lock until the
    * transaction ends.
    *
@@ -54,6 +59,8 @@ export class HeldLease implements Lease {
   readonly #onEnd: (isReleased: boolean) => void
   #controller: AbortController | null = null
   #abortReason: string | null = null
+  #stopController: AbortController | null = null
+  #isStopRequested = false
   #isHeld = true
   #expiresMs = 0
   #renewal: TimerHandle | null = null
@@ -89,6 +96,14 @@ export class HeldLease implements Lease {
     return this.#controller.signal
   }
 
+  get stopSignal(): AbortSignal {
+    if (this.#stopController === null) {
+      this.#stopController = newPolledController(() => this.#expireIfDue())
+      this.#abortStopSignal()
+    }
+    return this.#stopController.signal
+  }
+
   async check(transaction: DatabaseClient): Promise<void> {
     this.#expireIfDue()
     if (!this.#isHeld) throw this.signal.reason
@@ -120,6 +135,13 @@ export class HeldLease implements Lease {
     if (this.#abortReason !== null) return
     this.#abortReason = reason
     this.#controller?.abort(lockLost(reason))
+    this.#abortStopSignal()
+  }
+
+  /** Aborts only `stopSignal`, so that the holder can finish its work under the lock. */
+  requestStop(): void {
+    this.#isStopRequested = true
+    this.#abortStopSignal()
   }
 
   /** Aborts the signal, and leaves the lease to expire. */
@@ -130,6 +152,15 @@ export class HeldLease implements Lease {
     this.#dependencies.logger.warn({ event: 'lock.lost', lock: this.name }, message)
     this.abort(message)
     this.#onEnd(false)
+  }
+
+  #abortStopSignal(): void {
+    if (this.#stopController === null) return
+    if (this.#abortReason !== null) this.#stopController.abort(lockLost(this.#abortReason))
+    else if (this.#isStopRequested) {
+      const message = `lock ${this.name}: this node is shutting down`
+      this.#stopController.abort(new NodosumError('ERR_NODOSUM_SHUT_DOWN', message))
+    }
   }
 
   async #release(): Promise<void> {

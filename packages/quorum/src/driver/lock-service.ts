@@ -33,6 +33,7 @@ export class LockService {
   readonly #queues = new Map<string, LockQueue>()
   #waiting = 0
   #claims = 0
+  #isDraining = false
   #isClosed = false
 
   constructor(dependencies: LockServiceDependencies) {
@@ -104,6 +105,16 @@ export class LockService {
     if (this.#queues.get(name)?.receive(hint) !== true) inviteNext(name, nodes, this.#dependencies)
   }
 
+  /** Asks the current and future holders to release their locks. */
+  drain(): void {
+    this.#isDraining = true
+    for (const lease of this.#leases()) lease.requestStop()
+  }
+
+  undrain(): void {
+    this.#isDraining = false
+  }
+
   loseAll(cause: string): void {
     for (const lease of this.#leases()) lease.lose(cause)
   }
@@ -159,8 +170,9 @@ export class LockService {
         if (queue.waiters.size === 0) queue.wake()
       }
       const cancel = (): void => waiter.reject(lockCancelled(name, signal))
-      const settle = (lease: Lease | null): void => {
+      const settle = (lease: HeldLease | null): void => {
         leave()
+        if (this.#isDraining) lease?.requestStop()
         resolve(lease)
       }
       const waiter: Waiter = {

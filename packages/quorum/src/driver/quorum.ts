@@ -90,8 +90,8 @@ export class Quorum {
     name: string,
     options?: { readonly signal?: AbortSignal | undefined },
   ): Promise<Lease> {
-    checkName('node.lock(name)', name)
-    return await this.#dependencies.locks.acquire(name, options?.signal)
+    const { locks } = this.#dependencies
+    return await locks.acquire(parseName('node.lock(name)', name), options?.signal)
   }
 
   /** Like `lock`, but resolves with null if another caller holds the lock. */
@@ -99,17 +99,17 @@ export class Quorum {
     name: string,
     options?: { readonly signal?: AbortSignal | undefined },
   ): Promise<Lease | null> {
-    checkName('node.tryLock(name)', name)
-    return await this.#dependencies.locks.tryAcquire(name, options?.signal)
+    const { locks } = this.#dependencies
+    return await locks.tryAcquire(parseName('node.tryLock(name)', name), options?.signal)
   }
 
   /** Runs a function on one of the nodes that call this with the same name. @throws `CONFIG_INVALID` */
   singleton(name: string, run: (context: SingletonContext) => unknown): SingletonHandle {
-    checkName('node.singleton(name, run)', name)
+    const parsed = parseName('node.singleton(name, run)', name)
     // After an undrain, the previous instance may still be stopping.
     let instances: readonly Singleton[] = []
     const start = (): void => {
-      const singleton = new Singleton(name, run, this.#dependencies)
+      const singleton = new Singleton(parsed, run, this.#dependencies)
       this.#singletons.add(singleton)
       instances = [...instances, singleton].filter((one) => this.#singletons.has(one))
     }
@@ -124,8 +124,7 @@ export class Quorum {
 
   /** Returns the register with this name. `T` is not checked at run time. @throws `CONFIG_INVALID` */
   register<T = unknown>(name: string): Register<T> {
-    checkName('node.register(name)', name)
-    return this.#dependencies.registers.open(name)
+    return this.#dependencies.registers.open(parseName('node.register(name)', name))
   }
 
   /** @throws the errors of `ElectionService.change` */
@@ -302,9 +301,13 @@ export class Quorum {
     tables.add('quorum_operations', { size: this.#pending, max: options.pendingMax })
   }
 
-  /** Stops all singletons, so that other nodes take them over. Work in flight can still acquire locks. */
+  /**
+   * Stops all singletons, so that other nodes take them over, and aborts the `stopSignal` of each lease. Work in
+   * flight can still acquire locks.
+   */
   async drain(): Promise<void> {
     this.#isDraining = true
+    this.#dependencies.locks.drain()
     await Promise.all([...this.#singletons].map((singleton) => this.#stop(singleton)))
   }
 
@@ -312,6 +315,7 @@ export class Quorum {
   undrain(): void {
     if (!this.#isDraining) return
     this.#isDraining = false
+    this.#dependencies.locks.undrain()
     for (const start of this.#restarts) start()
   }
 
@@ -362,14 +366,11 @@ export class Quorum {
   }
 }
 
-function checkName(call: string, name: unknown): void {
+function parseName(call: string, name: unknown): string {
   if (typeof name !== 'string' || name === '' || name.length > nameLengthMax) {
     const message = `${call} takes a name of 1 to ${nameLengthMax} characters, not ${described(name)}`
     throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
   }
-  // Reject lone surrogates, because the name would change when a voter writes it to disk.
-  if (!name.isWellFormed()) {
-    const message = `${call}: the name has a lone surrogate; use toWellFormed()`
-    throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
-  }
+  // A lone surrogate would change when a voter writes the name to disk, so replace it for every node.
+  return name.toWellFormed()
 }

@@ -31,7 +31,8 @@ function writeExactly(value: unknown, parts: Uint8Array[]): void {
     const entries = Object.entries(value)
     parts.push(head(major.map, entries.length))
     for (const [key, item] of entries) {
-      parts.push(encoder.encode(key))
+      // Decoders accept only valid UTF-8 as a key.
+      parts.push(encoder.encode(key.toWellFormed()))
       writeExactly(item, parts)
     }
   } else parts.push(encoder.encode(value))

@@ -147,12 +147,18 @@ class PlainWalk {
   }
 
   #visitObject(value: Record<string, unknown>): void {
+    let repaired: Set<string> | undefined
     for (const key of Object.keys(value)) {
       this.#trail.push(key)
       if (isForbiddenKey(key)) throw this.refusal('has a forbidden key: rename it')
-      // Earlier releases cannot decode a key with a lone surrogate.
       if (!key.isWellFormed()) {
-        throw this.refusal('has a lone surrogate in its key: use key.toWellFormed()')
+        this.needsExactEncoding = true
+        repaired ??= new Set()
+        const sent = key.toWellFormed()
+        if (Object.hasOwn(value, sent) || repaired.has(sent)) {
+          throw this.refusal('differs from another key only in a lone surrogate: rename it')
+        }
+        repaired.add(sent)
       }
       this.#grow(key.length)
       this.visit(value[key])
