@@ -4,6 +4,7 @@ import type { Environment } from '../service/environment.ts'
 import { refusal } from '../service/failure.ts'
 import { messagingLimit } from '../service/limit.ts'
 import type { Failure } from '../wire/message-frames.ts'
+import { CallOrder } from './call-order.ts'
 import { CallingHandler, type Slots } from './calling-handler.ts'
 import { HandlerPacer } from './handler-pacer.ts'
 import { MethodQueue, type QueuedRequest, queueBound } from './method-queue.ts'
@@ -18,9 +19,6 @@ const limitCheckMs = 100
 
 /** Maximum number of running handlers per slot. They share it by lending it to nested calls. */
 const handlersPerSlot = 16
-
-/** Requests start in arrival order until one has waited this long. Then methods take turns. */
-const arrivalOrderMs = 50
 
 /** The part of the slots and of the queue that a method leaves to others that were crowded out within `neighbourMs`. */
 const reservedShare = 1 / 16
@@ -38,7 +36,7 @@ type LimiterDependencies = Pick<Environment, 'loop' | 'scheduler' | 'turn'>
 /**
  * Decides when each request handler of an application starts, and rejects the requests that would be answered
  * too late. At most `handlerConcurrencyMax` run at once. Each method has its own queue, so that a slow method
- * does not delay a fast one.
+ * does not starve a fast one. `CallOrder` keeps each caller's requests in order across these queues.
  *
  * A handler may await a call that also needs a slot in this application, directly or through another one.
  * Queuing such nested calls behind their callers would deadlock, so a handler lends its slot while it awaits
@@ -53,6 +51,9 @@ export class ConcurrencyLimiter implements Slots {
   /** By method. Only methods with a handler get here, so the contract bounds both. */
   readonly #queues = new Map<string, MethodQueue>()
   readonly #nestedQueues = new Map<string, MethodQueue>()
+  readonly #order: CallOrder
+  /** Separate, because an earlier request may be waiting for the handler that made a nested one. */
+  readonly #nestedOrder: CallOrder
   /** The queues that are not empty. */
   readonly #backlog = new Set<MethodQueue>()
   /** Requests that have a slot and start one microtask later, after the previous handler has replied. */
@@ -75,9 +76,12 @@ export class ConcurrencyLimiter implements Slots {
     this.#shedding = shedding
     this.#policy = policy
     this.#deps = deps
+    const host = { release: this.#release, resume: this.#startWaiting }
+    this.#order = new CallOrder(deps.scheduler, host)
+    this.#nestedOrder = new CallOrder(deps.scheduler, host)
   }
 
-  /** Requests queued for a slot. */
+  /** Requests that wait for a slot or for their turn. */
   get waiting(): number {
     return this.#queued + this.#nested
   }
@@ -88,6 +92,8 @@ export class ConcurrencyLimiter implements Slots {
     tables.add('waiting_requests', { size: this.#queued, max })
     tables.add('waiting_requests', { size: this.#nested, max })
     tables.add('starting_requests', this.#starting)
+    this.#order.countTables(tables)
+    this.#nestedOrder.countTables(tables)
     for (const queues of [this.#queues, this.#nestedQueues]) {
       for (const queue of queues.values()) queue.countTables(tables)
     }
@@ -99,7 +105,7 @@ export class ConcurrencyLimiter implements Slots {
     const queue = this.#queueOf(request)
     if (this.#backlog.size > 0) this.#noteCrowding(queue, nowMs)
     const isNext =
-      this.#backlog.size === 0 &&
+      this.waiting === 0 &&
       !this.#deps.turn.isOver &&
       this.#hasSlot(queue, nowMs) &&
       this.#canStart(queue, request)
@@ -113,12 +119,16 @@ export class ConcurrencyLimiter implements Slots {
       return null
     }
     if (request.isNested && this.#isNestingExhausted()) return this.#nestingFailure()
-    if (this.#isFull(queue, nowMs)) this.#sweep(nowMs)
-    if (this.#isFull(queue, nowMs)) return this.#queueFullFailure()
-    // A method saves up no time while it has no requests.
-    if (queue.size === 0) queue.virtualMs = Math.max(queue.virtualMs, this.#virtualMs)
+    if (queue.held > 0) this.#releaseIfFilling(queue, request, nowMs)
+    if (this.#isFull(queue, request, nowMs)) this.#sweep(nowMs)
+    if (this.#isFull(queue, request, nowMs)) {
+      queue.rejected(request, nowMs)
+      return this.#queueFullFailure()
+    }
     request.rank = this.#arrivals++
-    queue.offer(request, nowMs)
+    const order = this.#orderOf(queue)
+    if (order.mustHold(request, queue, nowMs)) order.hold(request, queue)
+    else this.#enqueue(queue, request, nowMs, false)
     this.#counted(queue, 1)
     this.#startWaiting()
     return null
@@ -173,11 +183,45 @@ export class ConcurrencyLimiter implements Slots {
     return queue
   }
 
+  #orderOf(queue: MethodQueue): CallOrder {
+    return queue.isNested ? this.#nestedOrder : this.#order
+  }
+
+  #enqueue(queue: MethodQueue, request: QueuedRequest, nowMs: number, wasHeld: boolean): void {
+    // A method saves up no time while it has no requests.
+    if (queue.size === 0) queue.virtualMs = Math.max(queue.virtualMs, this.#virtualMs)
+    queue.offer(request, nowMs, wasHeld)
+    this.#backlog.add(queue)
+    this.#orderOf(queue).entered(request, queue)
+  }
+
+  readonly #release = (queue: MethodQueue, request: QueuedRequest, nowMs: number): void => {
+    // Otherwise the method that it has waited for could take the slot that was kept.
+    if (this.running + 1 >= this.#policy.settings.handlerConcurrencyMax) queue.crowdedMs = nowMs
+    if (!isAbandoned(request, nowMs)) return this.#enqueue(queue, request, nowMs, true)
+    this.#counted(queue, -1)
+    request.drop()
+  }
+
+  /** Held requests must not fill the queue, or a method that could keep up would be rejected. */
+  #releaseIfFilling(queue: MethodQueue, request: QueuedRequest, nowMs: number): void {
+    const max = this.#queueMax(queue, request, nowMs)
+    const used = queue.isNested ? this.#nested : this.#queued
+    if (used < max - Math.floor(max * reservedShare) || queue.isShedding(nowMs)) return
+    this.#orderOf(queue).releaseMethod(queue, nowMs)
+    this.#startWaiting()
+  }
+
   #counted(queue: MethodQueue, change: number): void {
     if (queue.isNested) this.#nested += change
     else this.#queued += change
     if (queue.size === 0) this.#backlog.delete(queue)
     else this.#backlog.add(queue)
+  }
+
+  /** Whether a handler that started now would precede a pending reply, or a request that has a slot. */
+  get #isDeferring(): boolean {
+    return this.#isReplying || this.#starting.size > 0
   }
 
   #start(queue: MethodQueue, request: QueuedRequest, nowMs: number): void {
@@ -186,7 +230,7 @@ export class ConcurrencyLimiter implements Slots {
     request.queue = queue
     request.sinceMs = nowMs
     request.rank = queue.pacer.running
-    if (this.#isReplying) this.#starting.offer(request)
+    if (this.#isDeferring) this.#starting.offer(request)
     else this.#run(request)
   }
 
@@ -235,7 +279,7 @@ export class ConcurrencyLimiter implements Slots {
     let nowMs = scheduler.nowMs()
     while (this.#backlog.size > 0) {
       // While a reply is pending, `#runStarting` continues. Choosing ahead would defeat fair queuing.
-      const queue = turn.isOver || this.#isReplying ? undefined : this.#nextQueue(nowMs)
+      const queue = turn.isOver || this.#isDeferring ? undefined : this.#nextQueue(nowMs)
       if (queue === undefined) {
         if (turn.isOver) turn.whenNext(this.#startWaiting)
         this.#sweep(nowMs)
@@ -244,7 +288,10 @@ export class ConcurrencyLimiter implements Slots {
       const request = queue.head as QueuedRequest
       queue.poll(nowMs)
       this.#counted(queue, -1)
-      if (!this.#isWanted(queue, request, 0, nowMs)) this.#discard(queue, request, nowMs)
+      // Judged first, because the requests that this one releases may enter the same queue.
+      const isWanted = this.#isWanted(queue, request, 0, nowMs)
+      this.#orderOf(queue).left(request, queue, nowMs)
+      if (!isWanted) this.#discard(queue, request, nowMs)
       // Reject nested requests at the nesting limit, or their callers could deadlock.
       else if (queue.isNested && this.#isNestingExhausted()) request.refuse(this.#nestingFailure())
       else nowMs = this.#startQueued(queue, request, nowMs)
@@ -275,7 +322,7 @@ export class ConcurrencyLimiter implements Slots {
       if (!isRefused && !this.#canStart(queue, head)) {
         if (queue.hasCpuTime) this.#watchLimits()
         else queue.pacer.whenOpen(this.#startWaiting, head.timeoutMs)
-      } else if (next === undefined || precedes(queue, next, nowMs)) next = queue
+      } else if (next === undefined || precedes(queue, next)) next = queue
     }
     return next
   }
@@ -297,18 +344,35 @@ export class ConcurrencyLimiter implements Slots {
   #hasSlot(queue: MethodQueue, nowMs: number): boolean {
     const { handlerConcurrencyMax: max } = this.#policy.settings
     if (queue.isNested) return this.running - this.#lent < max && !this.#isNestingExhausted()
+    if (this.running + 1 === max && this.#keepsLastSlot(queue, max)) return false
     return this.running < max && this.#isWithinShare(queue, queue.pacer.running, max, nowMs)
   }
 
-  #isFull(queue: MethodQueue, nowMs: number): boolean {
+  /** The running handlers may be waiting for a held request, which then needs a slot to go ahead. */
+  #keepsLastSlot(queue: MethodQueue, max: number): boolean {
+    // Small limits reserve nothing, and a last request must not lose a whole round to the reserve.
+    if (max * reservedShare < 1 || queue.size < 2) return false
+    for (const other of this.#queues.values()) if (other !== queue && other.held > 0) return true
+    return false
+  }
+
+  #queueMax(queue: MethodQueue, request: QueuedRequest, nowMs: number): number {
     const { requestQueueMax, handlerConcurrencyMax } = this.#policy.settings
     // A request that is held back although a slot is free waits in that slot.
-    const isHeld = this.#isReplying || queue.pacer.running > 0 || !queue.hasCpuTime
+    const isHeld =
+      this.#isReplying ||
+      queue.pacer.running > 0 ||
+      !queue.hasCpuTime ||
+      this.#orderOf(queue).mustHold(request, queue, nowMs)
     const freeSlots =
       isHeld && this.#deps.loop.isAvailable ? handlerConcurrencyMax - this.running : 0
-    const max = Math.min(queueBound, requestQueueMax + Math.max(0, freeSlots))
+    return Math.min(queueBound, requestQueueMax + Math.max(0, freeSlots))
+  }
+
+  #isFull(queue: MethodQueue, request: QueuedRequest, nowMs: number): boolean {
+    const max = this.#queueMax(queue, request, nowMs)
     if (queue.isNested) return this.#nested >= max
-    return this.#queued >= max || !this.#isWithinShare(queue, queue.size, max, nowMs)
+    return this.#queued >= max || !this.#isWithinShare(queue, queue.size + queue.held, max, nowMs)
   }
 
   /** Whether a method that has `used` of `max` may take one more, and still leave some to other methods. */
@@ -340,7 +404,10 @@ export class ConcurrencyLimiter implements Slots {
     for (const queue of this.#backlog) {
       const removed = queue.filter((each, at) => this.#isWanted(queue, each, at, nowMs), nowMs)
       this.#counted(queue, -removed.length)
-      for (const request of removed) this.#discard(queue, request, nowMs)
+      for (const request of removed) {
+        this.#discard(queue, request, nowMs)
+        this.#orderOf(queue).left(request, queue, nowMs)
+      }
     }
   }
 
@@ -350,6 +417,7 @@ export class ConcurrencyLimiter implements Slots {
 
   #tooLateFailure(queue: MethodQueue, request: QueuedRequest, nowMs: number): Failure {
     queue.shed(nowMs)
+    queue.rejected(request, nowMs)
     const reason =
       `cannot reply within ${Math.round(request.untilMs - nowMs)} ms: ${queue.size} requests are waiting, ` +
       `and a handler takes ${Math.ceil(queue.estimate.serviceMs)} ms`
@@ -382,10 +450,8 @@ function isAbandoned({ isCancelled, untilMs }: QueuedRequest, nowMs: number): bo
 }
 
 /** Whether the first request of `queue` starts before that of `other`. Neither may be empty. */
-function precedes(queue: MethodQueue, other: MethodQueue, nowMs: number): boolean {
+function precedes(queue: MethodQueue, other: MethodQueue): boolean {
   if (queue.isNested !== other.isNested) return queue.isNested
-  const [own, rival] = [queue.head as QueuedRequest, other.head as QueuedRequest]
-  const isBacklog = nowMs - Math.min(own.sinceMs, rival.sinceMs) > arrivalOrderMs
-  if (isBacklog && queue.virtualMs !== other.virtualMs) return queue.virtualMs < other.virtualMs
-  return own.rank < rival.rank
+  if (queue.virtualMs !== other.virtualMs) return queue.virtualMs < other.virtualMs
+  return (queue.head as QueuedRequest).rank < (other.head as QueuedRequest).rank
 }

@@ -84,6 +84,10 @@ class InboundRequest implements QueuedRequest, CallEntry {
     this.#bits = bits
   }
 
+  get from(): string {
+    return this.context.from
+  }
+
   get method(): string | null {
     return this.context.method
   }

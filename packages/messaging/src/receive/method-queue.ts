@@ -7,6 +7,8 @@ import { WaitEstimate } from './wait-estimate.ts'
 
 /** A request that can be queued until its handler may start. */
 export interface QueuedRequest {
+  /** The calling node. */
+  readonly from: string
   readonly method: string | null
   /** Whether the caller is itself a handler awaiting this request. */
   readonly isNested: boolean
@@ -67,11 +69,16 @@ export class MethodQueue implements Slots {
   crowdedMs: number = Number.NEGATIVE_INFINITY
   /** Running handlers whose calls are not marked as nested, so that they may be awaiting this queue. */
   untracked = 0
+  /** Requests that `CallOrder` keeps out of this queue until their turn. */
+  held = 0
   readonly #requests = new BoundedQueue<QueuedRequest>(queueBound)
+  /** Requests that were held, sorted by rank. They keep their place, or other callers would starve theirs. */
+  readonly #released: QueuedRequest[] = []
   readonly #gradient = new LatencyGradient()
   readonly #slots: Slots
   #lent = 0
   #shedMs = Number.NEGATIVE_INFINITY
+  #sheddingUntilMs = Number.NEGATIVE_INFINITY
 
   constructor(isNested: boolean, pacer: HandlerPacer, slots: Slots) {
     this.isNested = isNested
@@ -80,11 +87,14 @@ export class MethodQueue implements Slots {
   }
 
   get size(): number {
-    return this.#requests.size
+    return this.#requests.size + this.#released.length
   }
 
   get head(): QueuedRequest | undefined {
-    return this.#requests.peek()
+    const first = this.#requests.peek()
+    if (this.#released.length === 0) return first
+    const released = this.#released[0] as QueuedRequest
+    return first !== undefined && first.rank < released.rank ? first : released
   }
 
   countTables(tables: TableSizes): void {
@@ -122,13 +132,20 @@ export class MethodQueue implements Slots {
     this.#gradient.relax(nowMs)
   }
 
-  offer(request: QueuedRequest, nowMs: number): void {
-    if (this.size === 0 && this.estimate.queueFilled(nowMs)) this.#shedMs = Number.NEGATIVE_INFINITY
-    this.#requests.offer(request)
+  offer(request: QueuedRequest, nowMs: number, wasHeld = false): void {
+    if (this.size === 0 && this.estimate.queueFilled(nowMs, wasHeld)) {
+      this.#shedMs = Number.NEGATIVE_INFINITY
+      this.#sheddingUntilMs = Number.NEGATIVE_INFINITY
+    }
+    if (wasHeld) {
+      const index = this.#released.findLastIndex(({ rank }) => rank < request.rank) + 1
+      this.#released.splice(index, 0, request)
+    } else this.#requests.offer(request)
   }
 
   poll(nowMs: number): void {
-    this.#requests.poll()
+    if (this.head === this.#requests.peek()) this.#requests.poll()
+    else this.#released.shift()
     if (this.size === 0) this.estimate.queueEmptied(nowMs)
   }
 
@@ -138,7 +155,8 @@ export class MethodQueue implements Slots {
     nowMs: number,
   ): QueuedRequest[] {
     const removed: QueuedRequest[] = []
-    for (const request of this.#requests.clear()) {
+    const requests = [...this.#requests.clear(), ...this.#released.splice(0)]
+    for (const request of requests.sort((a, b) => a.rank - b.rank)) {
       if (isKept(request, this.size)) this.#requests.offer(request)
       else removed.push(request)
     }
@@ -156,6 +174,17 @@ export class MethodQueue implements Slots {
     if (isAsync && !isQuickFailure) this.#gradient.record(rank, durationMs, timeoutMs, nowMs)
   }
 
+  /** Whether this backlog has recently been too long for a request, by time or by count. */
+  isShedding(nowMs: number): boolean {
+    return nowMs < this.#sheddingUntilMs
+  }
+
+  /** Call when a request is rejected for overload. */
+  rejected({ timeoutMs }: QueuedRequest, nowMs: number): void {
+    this.#sheddingUntilMs = Math.max(this.#sheddingUntilMs, nowMs + timeoutMs)
+  }
+
+  /** Call when a request is rejected because it would be too late. */
   shed(nowMs: number): void {
     this.#shedMs = nowMs
     this.#gradient.tighten()

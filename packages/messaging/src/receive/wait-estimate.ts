@@ -65,9 +65,13 @@ export class WaitEstimate {
     return Math.min(this.serviceMs + marginMs + replyMs, 0.9 * timeoutMs)
   }
 
-  /** Call when a request enters the empty queue. Returns true if this begins a new backlog. */
-  queueFilled(nowMs: number): boolean {
-    const isNew = !this.hadBacklog(nowMs)
+  /**
+   * Call when a request enters the empty queue. Returns true if this begins a new backlog.
+   *
+   * @param wasHeld held requests arrive as a burst, about which the trickle before them says nothing
+   */
+  queueFilled(nowMs: number, wasHeld = false): boolean {
+    const isNew = wasHeld || !this.hadBacklog(nowMs)
     this.#queuedAtMs = nowMs
     if (!isNew) return false
     this.#backlogSinceMs = nowMs

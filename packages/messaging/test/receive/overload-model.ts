@@ -17,12 +17,15 @@ export interface Load {
   readonly timeoutMs?: number
   readonly application?: string
   readonly method?: string
+  readonly from?: string
   readonly isNested?: boolean
 }
 
 export interface Call {
   readonly load: Load
   readonly sentMs: number
+  /** Its place among the started handlers; NaN if it never started. */
+  startRank: number
   endedMs: number
   outcome: 'answered' | 'rejected' | 'timed out'
 }
@@ -31,6 +34,7 @@ export interface Call {
 export class OverloadModel {
   readonly loop: VirtualEventLoop = new VirtualEventLoop()
   readonly #settings = messagingOptions.parse({})
+  #started = 0
   readonly #limiters = new Map<string, ConcurrencyLimiter>()
   readonly #deps = {
     scheduler: this.loop,
@@ -107,6 +111,7 @@ export class OverloadModel {
     const sinceMs = this.loop.nowMs()
     if (sinceMs >= untilMs) return
     const request: QueuedRequest & { isTracked: boolean; hasThrown: boolean } = {
+      from: call.load.from ?? 'a',
       method,
       isNested,
       timeoutMs,
@@ -119,6 +124,7 @@ export class OverloadModel {
       hasThrown: false,
       start: (caller) => {
         request.isTracked = caller !== null
+        call.startRank = this.#started++
         const result = handler()
         if (result === undefined) reply()
         else void result.then(reply, fail)
@@ -145,7 +151,7 @@ function callsOf(load: Load, index: number): Call[] {
   const random = seededRandom(`load ${index}`)
   const calls: Call[] = []
   const add = (sentMs: number): unknown =>
-    calls.push({ load, sentMs, endedMs: Number.NaN, outcome: 'timed out' })
+    calls.push({ load, sentMs, startRank: Number.NaN, endedMs: Number.NaN, outcome: 'timed out' })
   for (const [fromMs, toMs, rate] of load.phases) {
     if (fromMs === toMs) for (let each = 0; each < rate; each++) add(fromMs)
     for (let atMs = fromMs; atMs < toMs; atMs += (random.integer(0, 2_000) + 0.5) / rate) add(atMs)
