@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import { requireNodeVersion } from '../src/api/create-node.ts'
+import { requireNodeVersion } from '../src/config/node-version.ts'
 import { generateGossipKey } from '../src/index.ts'
 import { calls } from './mistaken-calls.ts'
 import {

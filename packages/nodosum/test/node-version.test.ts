@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { requireNodeVersion } from '../src/api/create-node.ts'
+import { requireNodeVersion } from '../src/config/node-version.ts'
 
 describe('the version of Node.js', () => {
   it('is rejected below the minimum, with an error that names both versions', () => {

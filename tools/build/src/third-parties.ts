@@ -12,7 +12,8 @@ export const requiredBuiltins: Plugin = {
       kind === 'require-call' && isBuiltin(path) ? { path, namespace: 'builtin' } : undefined,
     )
     build.onLoad({ filter: /.*/, namespace: 'builtin' }, ({ path }) => ({
-      contents: `module.exports = process.getBuiltinModule('${path}')`,
+      // `process.getBuiltinModule` would make the package fail to load on Node before 20.16.
+      contents: `import builtin from 'node:${path.replace('node:', '')}'; module.exports = builtin`,
     }))
   },
 }

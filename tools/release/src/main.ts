@@ -24,6 +24,7 @@ import { runtimeCases } from './cases/runtimes.ts'
 import { toolCases } from './cases/tools.ts'
 import { pagesOf } from './examples.ts'
 import { bytesOf, foldersFor, readInstalled } from './installed.ts'
+import { OldNode } from './old-node.ts'
 import { type Manager, Project } from './project.ts'
 import { startRegistry } from './registry.ts'
 import { releaseAgain } from './second-release.ts'
@@ -57,6 +58,8 @@ const newPlainProject = (name: string, manager: Manager): Project =>
 const version = copy.versions.get('nodosum') ?? ''
 const newToolProject = toolProjects(newPlainProject, registry, version)
 const wholeNode = new WholeNode(copy.folder)
+const oldNode = (release: string): OldNode =>
+  new OldNode(release, newPlainProject(`node-${release}`, 'npm'))
 const everything = newProject('everything', 'npm')
 const packages = [...manifests.values()]
 /** The number of programs run for each page. */
@@ -64,7 +67,7 @@ const ran = new Map<string, number>()
 const pages = pagesOf(new SourceTree(root))
 const cases = [
   // These cases include a build and take longest, so they start first.
-  ...allInOneCases(copy.folder, newPlainProject, isBuilt),
+  ...allInOneCases(copy.folder, newPlainProject, oldNode('20.20.2'), isBuilt),
   // In CI the first minutes get only idle cores, so these follow: they start nodes late, or none.
   nextCase(root, newToolProject),
   ...manifestCases(packages, registry),
@@ -73,7 +76,8 @@ const cases = [
   ...runtimeCases(wholeNode, registry, newPlainProject, newToolProject),
   ...dependencyCases(newProject),
   ...facadeCases(root, newProject),
-  ...commandCases(newProject),
+  // The first release lacks built-ins that later ones have, and its `require` loads the CommonJS build.
+  ...commandCases(newProject, oldNode('20.0.0')),
   importCase(packages, everything),
   ...pageCases(pages, newProject, ran),
   ...(isBuilt ? [] : imageCases(root, { scratch, registry: registry.url }, newProject)),

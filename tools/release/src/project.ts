@@ -1,6 +1,6 @@
 /** A user's project: an empty folder into which npm, pnpm or Yarn installs packages. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { delimiter, dirname, join } from 'node:path'
 import { outputOf, type Program, type RunOptions, start } from './child-process.ts'
 
 export type Manager = 'npm' | 'pnpm' | 'yarn'
@@ -41,6 +41,12 @@ export class Project {
   /** Installs packages; `words` are the arguments of `npm install`. */
   async install(...words: readonly string[]): Promise<void> {
     await this.#manage(this.manager === 'npm' ? 'install' : 'add', ...words)
+  }
+
+  /** Like `install` with npm, as on a machine whose Node.js is the one in `nodeFolder`. */
+  async installOn(nodeFolder: string, ...words: readonly string[]): Promise<void> {
+    const env = { PATH: `${nodeFolder}${delimiter}${process.env.PATH}` }
+    await outputOf('npm', ['install', ...words], { cwd: this.folder, env })
   }
 
   async #manage(...args: readonly string[]): Promise<void> {

@@ -1,9 +1,10 @@
-import { filesExhausted, NodosumError } from '@nodosum/kernel'
+import { filesExhausted } from '@nodosum/kernel'
 import type { Environment } from '@nodosum/kernel/node'
 import { jsonLogger } from '@nodosum/kernel/node'
 import { type CallOptions, checkCallOptions } from '@nodosum/kernel/options'
 import { nodeConfig } from '../config/node-config.ts'
 import type { LogLevel, NodeOptions } from '../config/node-options.ts'
+import { requireNodeVersion } from '../config/node-version.ts'
 import { watchTlsSockets } from '../lifecycle/server-sockets.ts'
 import { startNode } from '../lifecycle/start-node.ts'
 import { attachMonitoring, Monitoring } from '../wiring/admin.ts'
@@ -105,23 +106,4 @@ async function startWithOptions(
   }
   const { node } = await startNode(config, logger, { ...ports, setLogLevel }, monitoring)
   return node
-}
-
-/** The oldest supported Node.js version; matches `engines` in package.json. */
-const floor = { major: 22, minor: 18 } as const
-
-/**
- * Rejects Node.js versions that would fail later with obscure errors.
- *
- * @param version in the format of `process.versions.node`
- * @throws `CONFIG_INVALID` if it is too old
- */
-export function requireNodeVersion(version: string): void {
-  const [major = 0, minor = 0] = version.split('.').map(Number)
-  if (major > floor.major || (major === floor.major && minor >= floor.minor)) return
-  throw new NodosumError(
-    'ERR_NODOSUM_CONFIG_INVALID',
-    `Nodosum needs Node ${floor.major}.${floor.minor} or newer; this is v${version}`,
-    { details: { version } },
-  )
 }

@@ -6,6 +6,7 @@ import { hasTracer } from '@nodosum/observability/health'
 import { TraceHash } from '@nodosum/testkit'
 import type { Node } from '../api/node.ts'
 import type { NodeOptions } from '../config/node-options.ts'
+import { requireBuiltIns } from '../config/node-version.ts'
 import { type ClusterTime, realTime, virtualTime } from './cluster-time.ts'
 import {
   asDelivered,
@@ -52,6 +53,7 @@ const clusterName = 'test'
  * @throws `CONFIG_INVALID` and the errors of `createNode`, after closing any nodes that have started
  */
 export async function createTestCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
+  requireBuiltIns()
   const cluster = new TestCluster(testClusterOptions.parse(options))
   try {
     await cluster.begin()

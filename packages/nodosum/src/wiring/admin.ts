@@ -18,8 +18,8 @@ export function attachMonitoring(node: object, monitoring: Monitoring): void {
 export class Monitoring {
   readonly probes: Probes
   isDevelopment = false
-  readonly #whenListening = Promise.withResolvers<Layers>()
-  readonly #whenJoined = Promise.withResolvers<RunningNode>()
+  readonly #whenListening = deferred<Layers>()
+  readonly #whenJoined = deferred<RunningNode>()
   #isListening = false
   #admin: Promise<Admin> | null = null
 
@@ -62,6 +62,15 @@ export class Monitoring {
         ? (await handler)(request)
         : Response.json(this.probes.readiness(), { status: 503 })
   }
+}
+
+/** Avoids `Promise.withResolvers`: on Node 20, `createNode` must get as far as rejecting the version. */
+function deferred<Value>(): { promise: Promise<Value>; resolve(value: Value): void } {
+  let resolve: (value: Value) => void = () => undefined
+  const promise = new Promise<Value>((settle) => {
+    resolve = settle
+  })
+  return { promise, resolve }
 }
 
 async function loadAdmin(

@@ -1,4 +1,4 @@
-import { hash } from 'node:crypto'
+import { createHash } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import {
   type ClusterName,
@@ -307,7 +307,7 @@ function isUrl(source: string): boolean {
 
 /** Hashes a source, because keys are saved and a URL may contain credentials. */
 function keyOf(source: string): string {
-  return hash('sha256', source)
+  return createHash('sha256').update(source).digest('hex')
 }
 
 function nameOf(source: string): string {

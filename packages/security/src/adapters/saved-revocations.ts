@@ -1,4 +1,4 @@
-import { hash } from 'node:crypto'
+import { createHash } from 'node:crypto'
 import { mkdir, rename, unlink } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { errorFields, type Logger, type Scheduler, type TimerHandle } from '@nodosum/kernel'
@@ -93,7 +93,7 @@ function ignoreMissing(error: NodeJS.ErrnoException): void {
 }
 
 function headerOf(body: string): string {
-  return `nodosum-revocation-lists 1 ${hash('sha256', body)}`
+  return `nodosum-revocation-lists 1 ${createHash('sha256').update(body).digest('hex')}`
 }
 
 function encode(sources: ListsBySource): string {

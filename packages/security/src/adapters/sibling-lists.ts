@@ -2,7 +2,7 @@
  * CRLs of intermediates that a node does not have in its own files: siblings of its intermediate, and
  * earlier or later keys of it. Such a list revokes nothing until a verified peer presents its signer.
  */
-import { hash } from 'node:crypto'
+import { createHash } from 'node:crypto'
 import { sameBytes } from '../core/certificate-fields.ts'
 import { quote } from '../core/leaf-policy.ts'
 import { type RevocationFields, readRevocationFields } from '../core/revocation-fields.ts'
@@ -58,7 +58,7 @@ export function readSourceLists(
     const signer = signers.find(({ publicKey }) => isSignedBy(fields, publicKey))
     if (signer !== undefined) addSigned(lists, fields, signer, pathOf([signer, ...learned]))
     else if (mayBeSibling(fields, configured))
-      lists.set(hash('sha256', fields.der), unverifiedList(fields))
+      lists.set(createHash('sha256').update(fields.der).digest('hex'), unverifiedList(fields))
     else throw unknownSigner(name)
   }
   const [own, all] = [configured.map(seriesPrefix), signers.map(seriesPrefix)]

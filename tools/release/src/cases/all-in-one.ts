@@ -1,8 +1,9 @@
-/** Installs the all-in-one package from a git URL and from a tarball. */
+/** Installs the all-in-one package from a git URL, with Node 20, and from a tarball. */
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Case } from '../case.ts'
 import { outputOf } from '../child-process.ts'
+import type { OldNode } from '../old-node.ts'
 import type { Manager, Project } from '../project.ts'
 
 const program = `
@@ -30,6 +31,7 @@ await node.close()
 export function allInOneCases(
   workspace: string,
   newProject: (name: string, manager: Manager) => Project,
+  oldNode: OldNode,
   isBrief: boolean,
 ): Case[] {
   const runs = async (project: Project): Promise<void> => {
@@ -41,7 +43,9 @@ export function allInOneCases(
   }
   const fromGit = async (): Promise<Project> => {
     const project = newProject('git-url', 'npm')
-    await project.install(`nodosum@git+file://${workspace}`, 'socket.io-adapter')
+    const url = `nodosum@git+file://${workspace}`
+    await project.installOn(await oldNode.folder(), url, 'socket.io-adapter')
+    await oldNode.checkRefusals(project)
     await runs(project)
     return project
   }
@@ -63,10 +67,10 @@ export function allInOneCases(
       })
       await fromTarball(['npm'], '--built')
     }
-    return [{ name: 'from a git URL and all in one tarball, with npm', run }]
+    return [{ name: 'from a git URL on Node 20 and all in one tarball, with npm', run }]
   }
   return [
-    { name: 'from a git URL, with npm', run: async () => void (await fromGit()) },
+    { name: 'from a git URL on Node 20, with npm', run: async () => void (await fromGit()) },
     {
       name: 'all in one tarball, with npm, pnpm and Yarn',
       run: () => fromTarball(['npm', 'pnpm', 'yarn']),

@@ -1,5 +1,6 @@
 /** Runs the published `nodosum` CLI outside the workspace. */
 import type { Case } from '../case.ts'
+import type { OldNode } from '../old-node.ts'
 import type { Manager, Project } from '../project.ts'
 
 /** Sets no profile, certificates or seeds. */
@@ -9,7 +10,10 @@ import { closeOnSignals, createNode } from 'nodosum'
 closeOnSignals(await createNode({ cluster: 'shop' }))
 `
 
-export function commandCases(newProject: (name: string, manager: Manager) => Project): Case[] {
+export function commandCases(
+  newProject: (name: string, manager: Manager) => Project,
+  oldNode: OldNode,
+): Case[] {
   return [
     {
       name: 'the CLI runs its demo',
@@ -21,7 +25,7 @@ export function commandCases(newProject: (name: string, manager: Manager) => Pro
       },
     },
     {
-      name: 'the CLI runs copies of a program',
+      name: 'the CLI runs copies of a program, and Node 20 is told the version it needs',
       run: async () => {
         const project = newProject('dev', 'npm')
         await project.install('@nodosum/cli', 'nodosum')
@@ -31,6 +35,7 @@ export function commandCases(newProject: (name: string, manager: Manager) => Pro
         await dev.prints('app-1, app-2, app-3 formed a cluster')
         const how = await dev.stop()
         if (how !== 'exit 143') throw new Error(`exited with ${how}:\n${dev.output}`)
+        await oldNode.checkRefusals(project)
       },
     },
   ]
