@@ -12,6 +12,7 @@ import { countedTables } from './rules/counted-tables.ts'
 import { errorCodes } from './rules/error-codes.ts'
 import { fileShape } from './rules/file-shape.ts'
 import { importCycles } from './rules/import-cycles.ts'
+import { knownDependencies } from './rules/known-dependencies.ts'
 import { licences } from './rules/licences.ts'
 import { logEvents } from './rules/log-events.ts'
 import { markdownLinks } from './rules/markdown-links.ts'
@@ -49,6 +50,7 @@ const rules: readonly Rule[] = [
   markdownLinks,
   runbooks,
   licences,
+  knownDependencies,
   quietInstalls,
   cliOutput,
   rootPackage,

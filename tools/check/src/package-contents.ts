@@ -1,32 +1,15 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { parse } from 'yaml'
-import { z } from 'zod'
 import { bundledPackages } from './bundled-code.ts'
 import { installedWith } from './installed-packages.ts'
 import { isAcceptedLicence } from './rules/licences.ts'
 
-export const budgetFile = 'tools/check/size-budget.yaml'
+/** The limit for `nodosum` with its dependencies. It leaves room for features, and catches accidents. */
+const installedMaxBytes = 30_000_000
 
-export interface Sizes {
-  readonly packed: number
-  readonly built: number
-  readonly installed: number
-}
-const sizes: z.ZodType<Sizes> = z.strictObject({
-  packed: z.number(),
-  built: z.number(),
-  installed: z.number(),
-})
-
-export function readBudget(text: string): Record<string, Sizes> {
-  return z.record(z.string(), sizes).parse(parse(text))
-}
-
-/** Sizes in kB (1,000 bytes), without native binaries, so that they are the same on every platform. */
-export function sizesOf(folder: string, packedBytes: number): Sizes {
-  const kilobytes = (bytes: number): number => Math.ceil(bytes / 1_000)
-  const installed = installedWith(folder)
+/** The size of a built package with its dependencies. Native binaries differ by platform and do not count. */
+export function installedBytes(folder: string): number {
+  return installedWith(folder)
     .filter(({ manifest }) => manifest.os === undefined)
     .map((one) =>
       // A workspace package's folder includes its tests; only `dist` and `src` are published.
@@ -34,25 +17,19 @@ export function sizesOf(folder: string, packedBytes: number): Sizes {
         ? bytesIn(one.folder)
         : bytesIn(join(one.folder, 'dist')) + bytesIn(join(one.folder, 'src')),
     )
-  return {
-    packed: kilobytes(packedBytes),
-    built: kilobytes(bytesIn(join(folder, 'dist'))),
-    installed: kilobytes(installed.reduce((sum, bytes) => sum + bytes, 0)),
-  }
+    .reduce((sum, bytes) => sum + bytes, 0)
 }
 
-/** Reports sizes over budget, or a missing budget. */
-export function sizeProblems(name: string, actual: Sizes, budget: Sizes | undefined): string[] {
-  if (budget === undefined) {
-    return [`${name} has no entry in ${budgetFile}; its sizes are ${JSON.stringify(actual)} kB`]
-  }
-  return (['packed', 'built', 'installed'] as const)
-    .filter((what) => actual[what] > budget[what])
-    .map(
-      (what) =>
-        `${name}, ${what}: ${actual[what]} kB exceeds the budget of ${budget[what]} kB. Check for a new dependency or ` +
-        `accidentally bundled code; if the growth is justified, raise the limit in ${budgetFile}`,
-    )
+export function sizeProblems(bytes: number): string[] {
+  if (bytes <= installedMaxBytes) return []
+  return [
+    `the installed nodosum has ${megabytes(bytes)}, and the limit is ${megabytes(installedMaxBytes)}; ` +
+      'look for a dependency that has grown, or for code that was bundled by accident',
+  ]
+}
+
+export function megabytes(bytes: number): string {
+  return `${(bytes / 1_000_000).toFixed(1)} MB`
 }
 
 /** Bundled third-party code needs a permissive licence, and its licence text in `dist`. */

@@ -29,6 +29,17 @@ describe('the API reference', () => {
     expect(problems).toEqual([])
   })
 
+  it('omits internal entries', () => {
+    const { pages, problems } = apiPages(
+      fixtureTree({
+        'packages/tea/package.json': manifest.replace('"."', '"./internal"'),
+        'packages/tea/src/index.ts': 'export const sieve = 1\n',
+      }),
+    )
+    expect([...pages.values()].join()).not.toContain('sieve')
+    expect(problems).toEqual([])
+  })
+
   it('shows only the public parts of a class', () => {
     const { blocks } = referenceOf(`interface Leaf { readonly age: number }
 

@@ -1,27 +1,25 @@
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { bundledLicenceProblems, readBudget, sizeProblems } from '../src/package-contents.ts'
+import { bundledLicenceProblems, installedBytes, sizeProblems } from '../src/package-contents.ts'
 import { fixtureTree } from './fixture-tree.ts'
 
-describe('the size budget', () => {
-  const budget = readBudget("'@nodosum/kernel': { packed: 90, built: 140, installed: 7400 }")
-
-  it('lets a package grow up to its budget', () => {
-    const sizes = { packed: 90, built: 140, installed: 7400 }
-    expect(sizeProblems('@nodosum/kernel', sizes, budget['@nodosum/kernel'])).toEqual([])
+describe('the installed size', () => {
+  it('counts published files and dependencies, but no tests or native binaries', () => {
+    const { root } = fixtureTree({
+      'packages/a/package.json': '{ "dependencies": { "b": "1", "native": "1" } }',
+      'packages/a/dist/index.js': 'x'.repeat(1_000),
+      'packages/a/src/index.ts': 'x'.repeat(200),
+      'packages/a/test/index.test.ts': 'x'.repeat(50_000),
+      'node_modules/b/package.json': '{}'.padEnd(30),
+      'node_modules/native/package.json': '{ "os": ["linux"] }',
+    })
+    expect(installedBytes(join(root, 'packages/a'))).toBe(1_230)
   })
 
-  it('reports which size grew, with a remedy', () => {
-    const sizes = { packed: 90, built: 141, installed: 7400 }
-    expect(sizeProblems('@nodosum/kernel', sizes, budget['@nodosum/kernel'])).toEqual([
-      expect.stringMatching('built: 141 kB exceeds the budget of 140 kB.*size-budget.yaml'),
-    ])
-  })
-
-  it('is required for each package', () => {
-    const sizes = { packed: 1, built: 1, installed: 1 }
-    expect(sizeProblems('new', sizes, budget.new)).toEqual([
-      expect.stringContaining('has no entry'),
+  it('is limited to 30 MB', () => {
+    expect(sizeProblems(30_000_000)).toEqual([])
+    expect(sizeProblems(30_100_000)).toEqual([
+      expect.stringContaining('has 30.1 MB, and the limit is 30.0 MB'),
     ])
   })
 })

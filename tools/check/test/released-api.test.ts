@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { checkReleases } from '../src/released-api/check-releases.ts'
 import { compileApi } from '../src/released-api/declared-api.ts'
 import { findRemovals } from '../src/released-api/find-removals.ts'
+import { findUnmentioned } from '../src/released-api/find-unmentioned.ts'
 import { fixtureTree } from './fixture-tree.ts'
 
 const manifest = (name: string, entries: Readonly<Record<string, string>>): string => {
@@ -122,6 +123,13 @@ describe('the comparison with a released API', () => {
     expect(removalsAfter(replacements)).toEqual([])
   })
 
+  it('tells apart overloads that differ only in their type parameters', () => {
+    const source = `
+      export declare function weigh<Tea extends { grams: number }>(tea: Tea): void
+      export declare function weigh<Tea extends string>(tea: Tea): void`
+    expect(findRemovals(apiWith('./scale', source), apiWith('./scale', source))).toEqual([])
+  })
+
   it('follows code that moves to another package and keeps its old name as an alias', () => {
     const moved = (source: string) => ({
       'packages/pots/package.json': manifest('@nodosum/pots', { '.': './src/index.ts' }),
@@ -135,6 +143,45 @@ describe('the comparison with a released API', () => {
     const source = released['packages/tea/src/tea.ts']
     expect(removalsAfter({}, moved(source))).toEqual([])
     expect(removalsAfter({}, moved(source.replace('size = 1', '')))).toEqual(['Pot.size'])
+  })
+})
+
+/** The released package, with a further entry. */
+function apiWith(entry: string, source: string) {
+  const entries = { '.': './src/index.ts', './cups': './src/cups.ts', [entry]: './src/more.ts' }
+  const files = {
+    ...released,
+    'packages/tea/package.json': manifest('@nodosum/tea', entries),
+    'packages/tea/src/more.ts': source,
+  }
+  return compileApi(root, new Map(Object.entries(files)))
+}
+
+it('an internal entry may gain and lose exports', () => {
+  const withInternal = apiWith('./internal', 'export const sieve = 1')
+  expect(findUnmentioned(releasedApi, withInternal, fixtureTree({}))).toEqual([])
+  expect(findRemovals(withInternal, releasedApi)).toEqual([])
+})
+
+describe('a new public export', () => {
+  const current = apiWith('./tools', 'export type Sieve = 1')
+  const unmentioned = (file: string, text: string): string[] =>
+    findUnmentioned(releasedApi, current, fixtureTree({ [file]: text }))
+
+  it.each([
+    ['docs/guide/tea.md', 'Pass a `Sieve`.'],
+    ['packages/tea/README.md', '```ts\nconst mesh = `fine`\nlet sieve: Sieve\n```'],
+  ])('passes if %s has it as code', (file, text) => {
+    expect(unmentioned(file, text)).toEqual([])
+  })
+
+  it.each([
+    ['docs/api/tea.md', '# Tea\n\nGenerated from the types.\n\n`Sieve`'],
+    ['.changeset/tea.md', '`Sieve` is new.'],
+    ['docs/guide/tea.md', 'Call `brew`. Sieve the tea into a `Pot`.'],
+    ['docs/guide/tea.md', 'Pass `SieveOptions`.'],
+  ])('is reported although %s says %j', (file, text) => {
+    expect(unmentioned(file, text)).toEqual(['@nodosum/tea/tools: Sieve'])
   })
 })
 
@@ -154,7 +201,8 @@ it('the API check compares the working tree with a commit, and rejects unused ex
   expect(strict()).toEqual([])
   expect(lenient()).toEqual([`unused exception for main: ${removal}`])
   writeFileSync(join(tree.root, 'packages/tea/src/cups.ts'), 'export const mugsMax = 4')
-  expect(strict()).toEqual([`gone since main: ${removal}`])
-  expect(lenient()).toEqual([])
+  const added = 'new since main, and on no page: @nodosum/tea/cups: mugsMax'
+  expect(strict()).toEqual([`gone since main: ${removal}`, added])
+  expect(lenient()).toEqual([added])
   expect(() => checkReleases(tree, [{ commit: 'abcdef0', exceptions: {} }])).toThrow('--unshallow')
 })

@@ -1,6 +1,7 @@
 /** Reads the exports of the published packages with the TypeScript compiler. */
 import { join } from 'node:path'
 import ts from 'typescript'
+import { isInternalEntry } from '../internal-entry.ts'
 import type { SourceTree } from '../source-tree.ts'
 
 export interface Entry {
@@ -30,7 +31,7 @@ export function readPublicApi(tree: SourceTree): PublicApi {
   const entries = tree.packages.flatMap((folder) => {
     const manifest = JSON.parse(tree.read(`packages/${folder}/package.json`)) as Manifest
     return Object.entries(manifest.exports).flatMap(([path, { 'nodosum-source': source }]) => {
-      if (source === undefined) return []
+      if (source === undefined || isInternalEntry(path)) return []
       const file = join(tree.root, 'packages', folder, source)
       return [{ name: join(manifest.name, path), package: folder, file }]
     })

@@ -1,8 +1,9 @@
 import { posix } from 'node:path'
 import ts from 'typescript'
+import { isInternalEntry } from '../internal-entry.ts'
 import type { PackageFiles } from './commit-files.ts'
 
-/** The entries of all packages at one commit, as the compiler sees them. */
+/** The public entries of all packages at one commit, as the compiler sees them. */
 export interface DeclaredApi {
   readonly checker: ts.TypeChecker
   /** The module of each entry, by the name that users import, such as `nodosum/testing`. */
@@ -56,6 +57,7 @@ export function compileApi(root: string, files: PackageFiles): DeclaredApi {
   const checker = program.getTypeChecker()
   const entries = new Map<string, ts.Symbol>()
   for (const [name, file] of sources) {
+    if (isInternalEntry(name)) continue
     const source = program.getSourceFile(base + file)
     const module = source && checker.getSymbolAtLocation(source)
     if (module === undefined) throw new Error(`the entry ${name} (${file}) is not a module`)

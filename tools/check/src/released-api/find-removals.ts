@@ -215,8 +215,8 @@ class Comparison {
     const isConstructor = kind === SignatureKind.Construct
     const call = isConstructor ? `${pair.path}.constructor` : pair.path
     const candidates = signaturesOf(this.#current, pair.current, kind)
-    for (const signature of signaturesOf(this.#released, pair.released, kind)) {
-      const match = this.#findOverload(signature, candidates)
+    for (const [rank, signature] of signaturesOf(this.#released, pair.released, kind).entries()) {
+      const match = this.#findOverload(signature, rank, candidates)
       if (match === undefined) {
         this.#removals.add(`${call}()`)
         continue
@@ -239,6 +239,7 @@ class Comparison {
   /** The current overload whose parameters are most like those of a released one. */
   #findOverload(
     signature: ts.Signature,
+    rank: number,
     candidates: readonly ts.Signature[],
   ): ts.Signature | undefined {
     if (candidates.length <= 1) return candidates[0]
@@ -248,7 +249,9 @@ class Comparison {
     return best(candidates, (candidate) => {
       const others = texts(this.#current, candidate)
       const shared = wanted.filter((text, index) => text === others[index]).length
-      return shared - Math.abs(others.length - wanted.length) / 100
+      // Overloads that differ only in their type parameters read the same, so their order decides.
+      const distance = Math.abs(candidates.indexOf(candidate) - rank)
+      return shared - Math.abs(others.length - wanted.length) / 100 - distance / 10_000
     })
   }
 }

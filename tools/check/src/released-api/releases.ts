@@ -7,7 +7,7 @@ export interface Release {
 
 const changedType = 'The release 6894512 declares an object here, and the member cannot be both.'
 
-/** Each release adds its commit. */
+/** Each release adds its commit at the end. */
 export const releases: readonly Release[] = [
   {
     commit: 'a5193f6',
@@ -22,4 +22,5 @@ export const releases: readonly Release[] = [
     },
   },
   { commit: '6894512', exceptions: {} },
+  { commit: 'b3def7df', exceptions: {} },
 ]

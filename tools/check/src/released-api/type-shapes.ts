@@ -95,13 +95,13 @@ export function typeArgumentsOf(checker: ts.TypeChecker, type: ts.Type): readonl
   return checker.getTypeArguments(reference).slice(0, reference.target.typeParameters?.length ?? 0)
 }
 
-/** Arrays, tuples, promises, maps and the like: their type arguments are ours, their members are not. */
+/** Arrays, tuples, promises, maps, a library's namespace and the like: their type arguments are ours, their members are not. */
 export function isFromLibrary(type: ts.Type): boolean {
   const { target = type } = type as Partial<ts.TypeReference>
   if (objectFlagsOf(target) & ObjectFlags.Tuple) return true
   const symbol = type.getSymbol()
-  if (symbol === undefined || !(symbol.flags & (SymbolFlags.Class | SymbolFlags.Interface)))
-    return false
+  const kinds = SymbolFlags.Class | SymbolFlags.Interface | SymbolFlags.ValueModule
+  if (symbol === undefined || !(symbol.flags & kinds)) return false
   return symbol.declarations?.some((node) => isLibrary(node.getSourceFile().fileName)) === true
 }
 
