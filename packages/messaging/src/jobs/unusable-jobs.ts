@@ -13,7 +13,7 @@ import type { Directory } from '../ports.ts'
 import type { HandlerContext } from '../receive/handler-context.ts'
 import { errorOf } from '../service/failure.ts'
 import type { Failure } from '../wire/message-frames.ts'
-import { isUnsupported, type JobChannel, membersOf } from './job-channel.ts'
+import { type JobChannel, membersOf } from './job-channel.ts'
 import type { Jobs } from './jobs.ts'
 
 const methodsMax = 256
@@ -139,10 +139,8 @@ export class UnusableJobs {
     const answers = await Promise.allSettled(
       others.map((node) => channel().request(node, request, { timeoutMs: askTimeoutMs })),
     )
-    // A slow worker may have the method. If it is dead, it soon stops being a member.
-    return answers.some((answer) =>
-      answer.status === 'fulfilled' ? answer.value === true : !isUnsupported(answer.reason),
-    )
+    // A worker that is slow, or of a release that cannot answer, may have the method.
+    return answers.some((answer) => answer.status === 'rejected' || answer.value === true)
   }
 
   /** A backoff can last hours, so a problem ends when its jobs are gone, rather than after a quiet time. */
