@@ -1,4 +1,5 @@
 import { Failure } from './failure.ts'
+import { printNotice } from './output.ts'
 import { readSmallFile } from './read-file.ts'
 
 /** The flags that select an admin port and its credentials. */
@@ -34,8 +35,10 @@ export async function resolveAccess(
 ): Promise<Access> {
   const set = (name: string): string | undefined => {
     const text = environment[name]?.trim() || undefined
-    if (!/^(["']).*\1$/s.test(text ?? '')) return text
-    throw new Failure('config', `${name}: the value has stray quotes; remove them`)
+    // A node keeps the quotes too, so a quoted token is still the right one.
+    if (/^(["']).*\1$/s.test(text ?? ''))
+      printNotice(`${name}: the value has stray quotes; remove them`)
+    return text
   }
   const named = flags.url ?? set('NODOSUM_URL')
   const host = set('NODOSUM_ADMIN__HOST')

@@ -34,6 +34,11 @@ describe('the CLI finds the address and token', () => {
     expect(await scopesWith(flags, { NODOSUM_TOKEN: read })).toEqual(['read', 'operate'])
   })
 
+  test('in a quoted variable, whose quotes it keeps as a node does', async () => {
+    const token = `"${read}"`
+    expect(await resolveAccess({}, { NODOSUM_TOKEN: token })).toMatchObject({ token })
+  })
+
   test('in its environment variables', async () => {
     const { host } = new URL(cluster.url)
     expect(await scopesWith({}, { NODOSUM_URL: host, NODOSUM_TOKEN: read })).toEqual(['read'])

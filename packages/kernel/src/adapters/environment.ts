@@ -2,7 +2,7 @@ import { closeSync, openSync, readSync } from 'node:fs'
 import { isPlainObject } from '../core/any-realm.ts'
 import { closestKey } from '../options/closest-key.ts'
 import { alternatives, type SchemaNode } from '../options/schema-node.ts'
-import { quoteProblem, type Read, readValue } from '../options/variable-value.ts'
+import { quoteWarning, type Read, readValue } from '../options/variable-value.ts'
 import { decodeText } from './decode-text.ts'
 
 /** Variables by name, such as `process.env`. */
@@ -15,6 +15,8 @@ interface Overrides {
   /** Maps an option path to the variable that set it. */
   readonly variables: ReadonlyMap<string, string>
   readonly problems: readonly string[]
+  /** Maps a variable to the reason why its value is probably not the intended one. */
+  readonly warnings: ReadonlyMap<string, string>
 }
 
 const prefix = 'NODOSUM_'
@@ -55,6 +57,7 @@ export function withEnvironment(
   const options = { ...given }
   const variables = new Map<string, string>()
   const problems: string[] = []
+  const warnings = new Map<string, string>()
   const present = optionVariables(environment)
   for (const [name, text] of present) {
     root ??= (typeof schema === 'function' ? schema() : schema) as SchemaNode
@@ -69,16 +72,17 @@ export function withEnvironment(
       problems.push(`${name}: ${earlier} sets ${path} too; remove one of them`)
       continue
     }
-    const quotes = found.isFile ? quoteProblem(text, false) : null
-    if (quotes !== null) {
-      problems.push(`${name}: ${quotes.problem}`)
+    const content = found.isFile ? contentOf(text) : { value: text }
+    const quotes = found.isFile ? quoteWarning(text, false) : undefined
+    if (quotes !== undefined && 'problem' in content) {
+      problems.push(`${name}: ${quotes}`)
       continue
     }
-    const content = found.isFile ? contentOf(text) : { value: text }
     const read =
       'problem' in content
         ? content
         : readValue(content.value, found.nodes, /token|secret/i.test(path))
+    if ('value' in read && read.warning !== undefined) warnings.set(name, read.warning)
     const isWatchable = found.isFile && !present.has(variableOf([...found.path, 'file']))
     const watched = isWatchable ? watchedOption(text, read, watchedKeys[path]) : null
     if (watched !== null) {
@@ -91,7 +95,7 @@ export function withEnvironment(
     if ('problem' in read) problems.push(`${name}: ${read.problem}`)
     else setPath(options, found.path, read.value)
   }
-  return { options, variables, problems }
+  return { options, variables, problems, warnings }
 }
 
 /** Returns the non-empty option variables, sorted by name and without what an env file from Windows adds. */

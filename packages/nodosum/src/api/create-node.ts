@@ -92,18 +92,17 @@ async function startWithOptions(
 ): Promise<Node> {
   requireNodeVersion(process.versions.node)
   checkCallOptions('createNode(options, context)', context, contextOptions)
-  const config = nodeConfig(options, context.env)
+  const warnings: string[] = []
+  const config = nodeConfig(options, context.env, warnings)
   monitoring.isDevelopment = config.profile === 'development'
-  if (config.logger !== undefined) {
-    const { node } = await startNode(config, config.logger, ports, monitoring)
-    return node
-  }
   let level: LogLevel = config.logLevel ?? 'warn'
   const write = (line: string): void => void process.stderr.write(line)
-  const logger = jsonLogger({ level: () => level, write })
+  const logger = config.logger ?? jsonLogger({ level: () => level, write })
+  for (const warning of warnings) logger.warn({ event: 'config.ineffective' }, warning)
   const setLogLevel = (next: LogLevel): void => {
     level = next
   }
-  const { node } = await startNode(config, logger, { ...ports, setLogLevel }, monitoring)
+  const own = config.logger === undefined ? { ...ports, setLogLevel } : ports
+  const { node } = await startNode(config, logger, own, monitoring)
   return node
 }

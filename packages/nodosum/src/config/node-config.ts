@@ -7,32 +7,35 @@ import { layerProblems } from './layer-problems.ts'
 import type { NodeConfig, NodeOptions } from './node-options.ts'
 import { nodeOptions } from './node-schema.ts'
 
+type Overrides = ReturnType<typeof withEnvironment>
+
 /**
  * Applies environment variables, validates the options and fills in defaults.
  *
+ * @param warnings receives a line for each variable whose value is probably not the intended one
  * @throws `CONFIG_INVALID` listing each problem's path, expected value and actual value (also in
  * `details.problems`)
  */
 export function nodeConfig(
   options: Partial<NodeOptions>,
   environment: Environment | undefined,
+  warnings: string[] = [],
 ): NodeConfig {
   const isObject = typeof options === 'object' && options !== null
   const overrides =
     environment === undefined || !isObject
-      ? { options, variables: new Map<string, string>(), problems: [] }
+      ? { options, variables: new Map(), problems: [], warnings: new Map() }
       : applyEnvironment(options, environment)
+  for (const [name, warning] of overrides.warnings) warnings.push(`${name}: ${warning}`)
   const problems = [...overrides.problems]
   let config: NodeConfig | null = null
   try {
     config = nodeOptions.parse(overrides.options)
-    problems.push(
-      ...layerProblems(config).map((line) => withVariableName(line, overrides.variables)),
-    )
+    problems.push(...layerProblems(config).map((line) => withVariableName(line, overrides)))
   } catch (error) {
     if (!isNodosumError(error)) throw error
     for (const line of error.details.problems as readonly string[]) {
-      problems.push(withVariableName(line, overrides.variables))
+      problems.push(withVariableName(line, overrides))
     }
   }
   if (isObject) problems.push(...findMissing(overrides.options as Partial<NodeOptions>))
@@ -49,7 +52,7 @@ export function nodeConfig(
 export function applyEnvironment(
   options: Partial<NodeOptions>,
   environment: Environment,
-): ReturnType<typeof withEnvironment> {
+): Overrides {
   const watchedKeys = { revoked: ['serialNumbers', 'nodeIds', 'uris'] }
   const result = withEnvironment(
     { ...options },
@@ -90,10 +93,15 @@ export function usesStoreDiscovery({
 }
 
 /** Appends the environment variable's name to a problem, if a variable set that option. */
-function withVariableName(line: string, variables: ReadonlyMap<string, string>): string {
+function withVariableName(
+  line: string,
+  { variables, warnings }: Pick<Overrides, 'variables' | 'warnings'>,
+): string {
   const [path = ''] = line.split(/:? /, 1)
   const variable = variables.get(path.replace(/\[\d+\]$/, ''))
-  return variable === undefined ? line : `${line} (from ${variable})`
+  if (variable === undefined) return line
+  const warning = warnings.get(variable)
+  return `${line} (from ${variable})${warning === undefined ? '' : `: ${warning}`}`
 }
 
 /** Reports invalid gossip keys, and missing options that are required outside profile development. */

@@ -45,7 +45,7 @@ export function explainConfiguration(
   const warnings = environment === undefined ? unread(options, present) : []
   let config: NodeConfig
   try {
-    config = nodeConfig(options, environment)
+    config = nodeConfig(options, environment, warnings)
   } catch (error) {
     if (!isNodosumError(error, 'ERR_NODOSUM_CONFIG_INVALID')) throw error
     return { problems: error.details.problems as readonly string[], options: [], warnings }

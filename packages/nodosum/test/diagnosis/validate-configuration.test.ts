@@ -1,5 +1,6 @@
 import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { silentLogger } from '@nodosum/kernel'
 import { expect, it, vi } from 'vitest'
 import { explainConfiguration, validateConfiguration } from '../../src/diagnosis/index.ts'
 import {
@@ -76,10 +77,9 @@ it.each([
   ['DISCOVERY__SEEDS', '"127.0.0.1:1,127.0.0.1:2"', 'stray quotes'],
   ['DISCOVERY__SEEDS', "127.0.0.1:1, '127.0.0.1:2'", 'stray quotes'],
   ['DISCOVERY__SEEDS', '127.0.0.1:1;127.0.0.1:2', 'several colons'],
-  ['TAGS__zone', '“eu”\r', 'stray quotes'],
-  ['TAGS__zone', 'eu"', 'stray quotes'],
+  ['BAN_MS', '"30"', 'stray quotes'],
   ['REVOKED_FILE', '"revoked.json"', 'stray quotes'],
-  ['BAN_MS', '30.000', 'write 30000 or 30'],
+  ['BAN_MS', '1.500', 'write 1500 or 1.5'],
   ['BAN_MS', '1,500', 'write 1500 or 1.5'],
   ['BAN_MS', '30s', 'expected a whole number'],
   ['RELAY', '2', 'relay'],
@@ -88,6 +88,27 @@ it.each([
   expect(problems).toContain(`NODOSUM_${name}`)
   expect(problems).toContain(words)
 })
+
+it.each([
+  ['TAGS__zone', '"eu"', 'tags.zone', '"eu"', 'stray quotes'],
+  ['TAGS__zone', '“eu”\r', 'tags.zone', '“eu”', 'stray quotes'],
+  ['TAGS__zone', 'eu"', 'tags.zone', 'eu"', 'stray quotes'],
+  ['BAN_MS', '30.000', 'banMs', 30, 'write 30000 or 30'],
+])(
+  'validation and createNode both warn of NODOSUM_%s=%j',
+  async (name, text, path, value, words) => {
+    const env = { [`NODOSUM_${name}`]: text }
+    const given = await production()
+    const { problems, warnings, options } = await validateConfiguration(given, env)
+    expect(problems).toEqual([])
+    expect(options.find((one) => one.path === path)?.value).toBe(value)
+    expect(warnings).toEqual([expect.stringMatching(`^NODOSUM_${name}: .*${words}`)])
+    const logger = { ...silentLogger, child: () => logger, warn: vi.fn() }
+    const node = await createNode({ ...given, logger, logLevel: undefined }, { env })
+    await node.close()
+    expect(logger.warn).toHaveBeenCalledWith({ event: 'config.ineffective' }, warnings[0])
+  },
+)
 
 it('validation and createNode both accept values and files as people write them', async () => {
   const revoked = saved('\uFEFF{"$schema":"a.json","nodeIds":["old"]}\r\n', 'utf16le')
