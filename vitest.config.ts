@@ -1,10 +1,23 @@
+import { readdirSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
-import { relative, sep } from 'node:path'
+import { join, relative, sep } from 'node:path'
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import { startRank, testProjects } from './tools/check/src/test-suites.ts'
 
 const root = import.meta.dirname
+
+const coverageMin = { lines: 90, functions: 90, statements: 90, branches: 85 }
+/** Parts of these packages run only in worker threads, child processes or the release suite, which are not measured. */
+const lowerCoverage: Readonly<Record<string, Partial<typeof coverageMin>>> = {
+  store: { lines: 87, functions: 87, statements: 87, branches: 81 },
+  workers: { branches: 78 },
+}
+/** Without these, the large packages would hide a gap in a small one. */
+const packageThresholds = readdirSync(join(root, 'packages')).map((name) => [
+  `packages/${name}/src/**`,
+  { ...coverageMin, ...lowerCoverage[name] },
+])
 
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -47,7 +60,7 @@ export default defineConfig({
       include: ['packages/*/src/**/*.ts'],
       // Otherwise a failing test hides a missed threshold until the next run.
       reportOnFailure: true,
-      thresholds: { lines: 90, functions: 90, statements: 90, branches: 85 },
+      thresholds: { ...coverageMin, ...Object.fromEntries(packageThresholds) },
     },
   },
 })
