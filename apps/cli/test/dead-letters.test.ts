@@ -45,9 +45,9 @@ test('lists dead letters and shows one with its payload', async () => {
   expect(none).toMatchObject({ code: 1, stderr: 'Dead letter none was not found on any node\n' })
 })
 
-test('failed jobs count as failures, not as delivered, and are one event', async () => {
+test('failed jobs count as sent and as failures, not as delivered, and are one event', async () => {
   const output = async (command: string) => (await nodosum([command, '--url', cluster.url])).stdout
-  expect(await output('applications')).toMatch(/shop +2 +2 handler errors/)
+  expect(await output('applications')).toMatch(/shop +2 +2 +2 handler errors/)
   expect(cluster.nodes[0]?.metrics().applications.shop).toMatchObject({ delivered: 0, inFlight: 0 })
   await expect
     .poll(async () => (await output('events')).match(/shop\/placed.*/g), { timeout: 20_000 })

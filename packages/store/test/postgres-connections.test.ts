@@ -88,7 +88,7 @@ it('resumes on a new primary although old connections and connection attempts ne
   await expect(outbox.enqueue(job)).rejects.toMatchObject({ class: 'ambiguous' })
   // The application's own queries fill the pool with attempts that hang.
   await expect.poll(() => pool.idleCount, { timeout: 30_000 }).toBe(0)
-  for (let n = 0; n < 8; n++) pool.connect().catch(() => undefined)
+  for (let n = 0; n < 8; n++) pool.query('SELECT 1').catch(() => undefined)
   await expect(outbox.enqueue(job)).rejects.toMatchObject({ class: 'temporary' })
   link.mode = 'open'
   await expect.poll(() => outbox.enqueue(job).catch(() => null), { timeout: 30_000 }).not.toBeNull()

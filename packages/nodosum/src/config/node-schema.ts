@@ -279,7 +279,6 @@ const table = defineOptions({
       tags: z
         .record(z.string(), z.string())
         .default({})
-        .overwrite(wellFormedTags)
         .superRefine(checkTags)
         .meta(hot)
         .describe(
@@ -437,13 +436,6 @@ function checkApplications(applications: readonly Implementation[], context: Ref
 
 /** Peers reject member records beyond these limits. */
 const tagLimits = { count: 32, nameBytes: 64, valueBytes: 256 } as const
-
-/** Replaces lone surrogates with U+FFFD, so that this node sees its tags as other members decode them. */
-function wellFormedTags(tags: Record<string, string>): Record<string, string> {
-  return Object.fromEntries(
-    Object.entries(tags).map(([name, value]) => [name.toWellFormed(), value.toWellFormed()]),
-  )
-}
 
 function checkTags(tags: Readonly<Record<string, string>>, context: RefinementCtx): void {
   const entries = Object.entries(tags)

@@ -42,7 +42,11 @@ export function announcedTags(config: NodeConfig): Readonly<Record<string, strin
   const { hash, version } = labelOf(config)
   // Put the label first: only the first tags fit in the member record, and the rest are fetched later.
   const label = version === null ? hash : `${hash} ${version}`
-  return { [tag]: label, ...relayTags(config), ...config.tags }
+  const tags = Object.entries({ [tag]: label, ...relayTags(config), ...config.tags })
+  // Other members decode a lone surrogate as U+FFFD, and this node must see the same tags.
+  return Object.fromEntries(
+    tags.map(([name, value]) => [name.toWellFormed(), value.toWellFormed()]),
+  )
 }
 
 export function compareConfigurations(
