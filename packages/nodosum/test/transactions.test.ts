@@ -84,6 +84,34 @@ describe('messages in an application transaction', () => {
     await until(() => receiver.health().status === 'ok')
   })
 
+  it.each([
+    ['count', 1],
+    ['nothing', undefined],
+  ])('are stored through a wrapper that returns no rows: %s', async (schema, result) => {
+    const { pool } = await server()
+    const wrap = (client: Pick<Pool, 'query'>) => ({
+      query: (text: string, values?: unknown[]) => client.query(text, values).then(() => result),
+    })
+    for (const _ of ['creates', 'repeats']) await createPostgresTables(wrap(pool), { schema })
+    const handled = Promise.withResolvers<unknown>()
+    const node = await startNode({
+      profile: 'development',
+      developmentDirectory: join(scratch(), 'dev'),
+      store: postgresStore(pool, { schema }),
+      applications: [
+        shop.implement({
+          placed: (_, context) =>
+            context.firstTime(wrap(pool)).then(handled.resolve, handled.resolve),
+        }),
+      ],
+    })
+    await inTransaction(pool, (client) =>
+      node.send(shop.placed, { id: 1 }, { transaction: wrap(client) }),
+    )
+    // Without its rows, `firstTime` would take every job for a duplicate.
+    expect(await handled.promise).toMatchObject({ code: 'ERR_NODOSUM_CONFIG_INVALID' })
+  })
+
   it('take effect once per idempotency key, whichever node handles them', async () => {
     const { pool } = await server()
     await createPostgresTables(pool)

@@ -12,7 +12,7 @@ import { PostgresLocks } from './postgres-locks.ts'
 import { migrate, readSchema, readStoreId } from './postgres-migrations.ts'
 import { PostgresRegistry } from './postgres-registry.ts'
 import { PostgresStore } from './postgres-store.ts'
-import { checkClient, probeClient } from './sql-client.ts'
+import { checkClient, probeClient, withOptionalRows } from './sql-client.ts'
 
 /** Default deduplication window of `firstTime`: 30 days. */
 const handledKeptMsDefault = 2_592_000_000
@@ -116,8 +116,10 @@ export async function createPostgresTables(
   const options = typeof given === 'number' ? {} : (given ?? {})
   checkCallOptions('createPostgresTables(client, options)', options, schemaOptions)
   const schema = quotedSchema(options)
-  await PostgresConnection.during(client, setUpTimeoutMs, async (connection) => {
-    await migrate(client, schema, (await readSchema(connection, schema)).pending)
+  // Through a wrapper that returns no rows, every migration seems pending. Repeating one is harmless.
+  const writer = withOptionalRows(client)
+  await PostgresConnection.during(writer, setUpTimeoutMs, async (connection) => {
+    await migrate(writer, schema, (await readSchema(connection, schema)).pending)
   }).catch(rethrowIdempotent)
 }
 

@@ -15,7 +15,7 @@ import { deadLetterOf, filterValues, messageOf } from './message-rows.ts'
 import { isBadData, type PostgresConnection, patientWaitFactor } from './postgres-connection.ts'
 import { PostgresQueues, positionsOf, type Retry } from './postgres-queues.ts'
 import { asciiJson, keyColumn, queueSql, type StoreSql, storeSql } from './postgres-sql.ts'
-import { checkClient, isInTransaction, type SqlRow } from './sql-client.ts'
+import { checkClient, isInTransaction, type SqlRow, withOptionalRows } from './sql-client.ts'
 import { WriteBatcher } from './write-batcher.ts'
 
 /** Lease duration: other nodes may claim a message after this time unless the lease is renewed. */
@@ -120,7 +120,7 @@ export class PostgresStore implements MessageStore {
     try {
       const position = await (transaction === undefined && this.#inserts !== undefined
         ? this.#inserts.add({ message: copy, sinceMs: performance.now() }, copy.payload.length)
-        : this.#insertOne(copy, transaction))
+        : this.#insertOne(copy, transaction && withOptionalRows(transaction)))
       this.#stats.pending += 1
       return position
     } finally {

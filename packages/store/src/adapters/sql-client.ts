@@ -19,12 +19,35 @@ export async function runSql(
   text: string,
   values: readonly unknown[] = [],
 ): Promise<readonly SqlRow[]> {
+  return rowsOf(await execute(client, text, values))
+}
+
+/**
+ * Wraps a client for writes whose rows are optional, so that it may return nothing or a row count, as
+ * Prisma's `$executeRaw` does.
+ */
+export function withOptionalRows(client: DatabaseClient): DatabaseClient {
+  // These always return rows, and a wrapper would hide their connections.
+  if ('connect' in client || poolOf(client) !== null) return client
+  return {
+    query: async (text: string, values: unknown[] = []) => {
+      const result = await execute(client, text, values)
+      return Array.isArray(result) ? result : ((result as SqlRow | null)?.rows ?? [])
+    },
+  }
+}
+
+function execute(
+  client: DatabaseClient,
+  text: string,
+  values: readonly unknown[],
+): PromiseLike<unknown> {
   // pg takes the statement as it is.
   if ('connect' in client && 'query' in client && typeof client.query === 'function')
-    return rowsOf(await client.query(text, [...values]))
+    return client.query(text, [...values])
   const statement = statementOf(text)
   const bound = statement.indexes.map((index) => values[index])
-  return rowsOf(await requireLibrary('the store', client).run(client, statement, bound))
+  return requireLibrary('the store', client).run(client, statement, bound)
 }
 
 /** Returns the `pg.Pool` that a client is or publicly exposes, or null. */
