@@ -1348,7 +1348,7 @@
   requirement: semantic versioning
   status: done
   where: docs/policies.md
-  tests: [tools/check/test/released-api.test.ts]
+  tests: [tools/check/test/released-api.test.ts, tools/release/test/compat/verdict.test.ts]
   checks: [changesets]
   docs: [docs/policies.md]
 - id: 9.3.2

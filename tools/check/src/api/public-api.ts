@@ -9,6 +9,9 @@ export interface Entry {
   readonly name: string
   /** Folder below `packages`. */
   readonly package: string
+  /** The absolute path of its source. */
+  readonly file: string
+  readonly module: ts.Symbol
   readonly exports: readonly Exported[]
 }
 
@@ -47,7 +50,7 @@ export function readPublicApi(tree: SourceTree): PublicApi {
       const exports = checker
         .getExportsOfModule(module)
         .map((symbol) => ({ name: symbol.name, symbol: declared(symbol, checker) }))
-      return { ...entry, exports }
+      return { ...entry, file, module, exports }
     }),
   }
 }

@@ -71,7 +71,7 @@ function managersFor({ file }: Page): readonly Manager[] {
   return file.startsWith('docs/') ? ['pnpm'] : ['npm', 'pnpm']
 }
 
-async function runExample(
+export async function runExample(
   project: Project,
   { line, code, kind, language }: Example,
 ): Promise<void> {

@@ -1,0 +1,46 @@
+# The tests of b3def7df that fail on the current build. docs/contributing/compatibility.md has the rules.
+
+private:
+  packages/adapters/test/entries.test.ts: It checks the paths of the source files that an entry loads.
+  packages/kernel/test/core/uncaught-error.test.ts: It bundles the kernel's sources.
+  packages/observability/test/core/series.test.ts: It searches the sources for the names of tables.
+  packages/security/test/adapters/development-start.test.ts: One of its programs imports the private withFileLock.
+  packages/nodosum/test/tables.test.ts: It searches the sources for the names of tables.
+
+differences:
+  - reason: requested change
+    what: A header or key that is cut inside an emoji is accepted, as in 6894512.
+    failures:
+      - packages/nodosum/test/payloads.slow.test.ts:168 > a key > for idempotency arrives unchanged, or its call rejects
+      - packages/nodosum/test/payloads.slow.test.ts:168 > a key > of ownerOf arrives unchanged, or its call rejects
+      - packages/nodosum/test/payloads.slow.test.ts:168 > a payload arrives unchanged, or its call rejects > from PostgreSQL
+      - packages/nodosum/test/payloads.slow.test.ts:168 > a payload arrives unchanged, or its call rejects > from SQLite
+      - packages/nodosum/test/payloads.slow.test.ts:168 > a payload arrives unchanged, or its call rejects > from encrypted SQLite
+      - packages/nodosum/test/payloads.slow.test.ts:168 > a payload arrives unchanged, or its call rejects > in an in-memory test cluster
+      - packages/nodosum/test/payloads.slow.test.ts:168 > a payload arrives unchanged, or its call rejects > on the same node
+      - packages/nodosum/test/payloads.slow.test.ts:168 > a payload arrives unchanged, or its call rejects > over h2
+      - packages/nodosum/test/payloads.slow.test.ts:168 > a payload arrives unchanged, or its call rejects > over quic
+      - packages/nodosum/test/payloads.slow.test.ts:168 > a payload arrives unchanged, or its call rejects > through a relay
+      - packages/nodosum/test/payloads.slow.test.ts:480 > a key > of a register has at most 128 characters and no lone surrogate
+
+  - reason: requested change
+    what: A quoted environment variable causes a warning, and the node starts as in 6894512.
+    failures:
+      - packages/nodosum/test/diagnosis/validate-configuration.test.ts:88 > validation and createNode both reject NODOSUM_TAGS__zone="eu\"" by name
+      - packages/nodosum/test/diagnosis/validate-configuration.test.ts:88 > validation and createNode both reject NODOSUM_TAGS__zone="“eu”\r" by name
+
+  - reason: requested change
+    what: A number such as 30.000 in a variable causes a warning, and the node starts as in 6894512.
+    failures:
+      - packages/nodosum/test/diagnosis/validate-configuration.test.ts:88 > validation and createNode both reject NODOSUM_BAN_MS="30.000" by name
+
+  - reason: requested change
+    what: A node without a store broadcasts an at-least-once method, as in 6894512, and warns that it is not durable.
+    failures:
+      - "chaos/test/guarantees/fresh.test.ts:6 > fresh, relayed, 3 nodes, no store, rules, plain > rejected with ERR_NODOSUM_CONFIG_INVALID: an at-least-once broadcast reaches each member at the time of the call"
+      - packages/messaging/test/broadcast/broadcast.test.ts:334 > a broadcast of an at-least-once method > is rejected without a store, whether or not there are receivers
+
+  - reason: requested change
+    what: A job that fails counts as a sent message, as in 6894512.
+    failures:
+      - apps/cli/test/dead-letters.test.ts:50 > failed jobs count as failures, not as delivered, and are one event

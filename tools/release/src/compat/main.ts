@@ -1,0 +1,78 @@
+/** `npm run compat`: runs the programs of the released commits on today's build. */
+import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
+import { Command, Option } from 'commander'
+import { installSystemPackages } from '../../../check/src/install-system-packages.ts'
+import { releases } from '../../../check/src/released-api/releases.ts'
+import { SourceTree } from '../../../check/src/source-tree.ts'
+import { outputOf } from '../child-process.ts'
+import { checkRelease } from './check-release.ts'
+import { quickPart } from './quick-part.ts'
+import { nameOf } from './verdict.ts'
+
+/** The first release is left out, because the tests of the second include programs written for it. */
+const commits = releases.slice(1).map(({ commit }) => commit)
+const command = new Command('npm run compat --')
+  .description("Runs the released commits' own tests and manual programs on today's build.")
+  .argument('[names...]', 'run only the test files and pages whose paths contain one of these')
+  .addOption(new Option('--release <commit>', 'check only this release').choices(commits))
+  .option('--quick', 'run only the part that CI runs')
+  .option('--built', 'use the existing build')
+  .option('--checkout <folder>', "use another checkout's packages instead of this one's")
+  .option('--keep', 'leave the released files on disk')
+  .parse()
+const flags = command.opts<{
+  release?: string
+  quick?: true
+  built?: true
+  checkout?: string
+  keep?: true
+}>()
+const names = command.args
+const print = (text: string): void => void process.stdout.write(`${text}\n`)
+const messageLinesMax = 60
+
+const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'nodosum-compat-')))
+if (flags.keep) print(`the released files stay in ${scratch}`)
+else process.on('exit', () => rmSync(scratch, { recursive: true, force: true }))
+for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1))
+
+const root = resolve(flags.checkout ?? join(import.meta.dirname, '../../../..'))
+await installSystemPackages(true)
+if (!flags.built) {
+  print(`building ${root}`)
+  await outputOf('npm', ['run', 'build'], { cwd: root })
+}
+const build = new SourceTree(root)
+const isSelected = (file: string): boolean =>
+  (!flags.quick || quickPart.some((pattern) => pattern.test(file))) &&
+  (names.length === 0 || names.some((name) => file.includes(name)))
+
+let passed = 0
+let failed = 0
+let expected = 0
+for (const commit of flags.release === undefined ? commits : [flags.release]) {
+  const checkout = join(scratch, commit)
+  const verdict = await checkRelease({ commit, checkout, build, isSelected, print })
+  for (const outcome of verdict.unexpected) {
+    const lines = outcome.failure?.message.split('\n', messageLinesMax) ?? []
+    print(`FAIL ${nameOf(outcome)}\n    ${lines.join('\n    ')}`)
+  }
+  for (const name of verdict.outdated) {
+    print(`FAIL ${name}\n    differences/${commit}.yaml expects this failure, but it did not occur`)
+  }
+  const wrong = verdict.unexpected.length + verdict.outdated.length
+  print(
+    `${commit}: ${verdict.passed} passed, ${verdict.expected} differ as listed, ${wrong} failed`,
+  )
+  passed += verdict.passed
+  expected += verdict.expected
+  failed += wrong
+}
+if (passed + expected + failed === 0) {
+  print(`FAIL no public test file or page has ${names.join(' or ')} in its path`)
+  failed = 1
+}
+print(`${passed} passed, ${failed} failed`)
+process.exitCode = failed === 0 ? 0 : 1
