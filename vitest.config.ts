@@ -43,7 +43,7 @@ export default defineConfig({
     // Print whole values in failures, not `[ Array(1) ]`.
     chaiConfig: { truncateThreshold: 0 },
     // Most tests wait for sockets and timers, not for the CPU.
-    maxWorkers: availableParallelism() + 1,
+    maxWorkers: 2 * availableParallelism() + 1,
     sequence: { sequencer: LongestFirst },
     projects: testProjects(root).map(({ name, include, exclude }) => ({
       extends: true,

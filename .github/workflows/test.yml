@@ -25,9 +25,10 @@ jobs:
       matrix:
         include:
           # Nothing may be skipped here. As root, the run installs the system packages that tests need.
+          # Commits on main and releases get the long forms of the tests.
           - platform: Linux x64
             runner: ubuntu-24.04
-            command: sudo env "PATH=$PATH" .ci/run
+            command: sudo env "PATH=$PATH" TEST_LONG=${{ github.event_name == 'pull_request' && '0' || '1' }} .ci/run
           # Tests that these platforms cannot run are skipped and listed with the reason.
           - platform: Linux arm64
             runner: ubuntu-24.04-arm

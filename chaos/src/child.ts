@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { flushCompileCache } from 'node:module'
+import { packageFlags } from '../../tools/check/src/test-mode.ts'
 
 /** A command for a child process; each program defines its own. */
 interface Command {
@@ -14,14 +15,13 @@ interface Reply {
 
 /** Spawn options. */
 export interface ChildOptions {
-  /** Node.js flags. By default the workspace packages run from source. */
+  /** Node.js flags. Default: `packageFlags`. */
   readonly flags?: readonly string[]
   /** Wrapper command, such as `ip netns exec NAME`. */
   readonly wrapper?: readonly string[]
   readonly env?: Readonly<Record<string, string>>
 }
 
-export const fromSource: readonly string[] = ['-C', 'nodosum-source']
 const readyWithinMs = 60_000
 const stopWithinMs = 10_000
 
@@ -37,7 +37,7 @@ export class Child<Order extends Command> {
 
   /** @param program path of a module; `args` are its arguments */
   constructor(program: string, args: readonly string[], options: ChildOptions = {}) {
-    const { flags = fromSource, wrapper = [], env = {} } = options
+    const { flags = packageFlags, wrapper = [], env = {} } = options
     const [command = '', ...rest] = [...wrapper, process.execPath, ...flags, program, ...args]
     const child = spawn(command, rest, {
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],

@@ -9,6 +9,7 @@ import { onePostgres } from '../../packages/store/test/postgres-server.ts'
 import { freePorts } from '../../tools/check/src/free-ports.ts'
 import { issueCredentials } from '../src/issue-credentials.ts'
 import { memberOptions } from '../src/member-options.ts'
+import { secondRelease } from '../src/releases.ts'
 import { type Library, releasedLibrary, workspaceLibrary } from './guarantees/libraries.ts'
 import { codeOf } from './guarantees/scene.ts'
 
@@ -25,7 +26,7 @@ const voterAgeMinMs = 6_000
 async function setUp() {
   const { pool } = await postgres()
   await pool.query('DROP SCHEMA IF EXISTS nodosum CASCADE')
-  await releasedLibrary().store.createPostgresTables(pool)
+  await releasedLibrary(secondRelease).store.createPostgresTables(pool)
   const directory = mkdtempSync(join(tmpdir(), 'nodosum-lock-upgrade-'))
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
   const names = [...oldNames, ...newNames]
@@ -79,7 +80,9 @@ it('a rolling deploy from released voters to PostgreSQL keeps one holder and gro
   const contest = new Contest()
   const { grants, rejections } = contest
   const newGrants = () => grants.filter(({ nodeId }) => newNames.includes(nodeId))
-  const voters = await Promise.all(oldNames.map((id) => start(releasedLibrary(), id, oldNames)))
+  const voters = await Promise.all(
+    oldNames.map((id) => start(releasedLibrary(secondRelease), id, oldNames)),
+  )
   for (const node of voters) void contest.enter(node)
   await contest.nextGrant()
   const votersAged = sleep(voterAgeMinMs)
@@ -114,7 +117,7 @@ it('a rolling deploy from released voters to PostgreSQL keeps one holder and gro
 it('released nodes without voters do not block locks in PostgreSQL', { timeout }, async () => {
   const start = await setUp()
   const [old, node] = await Promise.all([
-    start(releasedLibrary(), 'old-1'),
+    start(releasedLibrary(secondRelease), 'old-1'),
     start(workspaceLibrary, 'new-1'),
   ])
   await expect(old.lock('invoices')).rejects.toThrow('voters')

@@ -1,16 +1,17 @@
-/** Wire additions that only load triggers, against nodes of the last release. */
+/** Wire additions that only load triggers, against nodes of the second release. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Node, NodeOptions } from 'nodosum'
 import { beforeAll, expect, it, onTestFinished } from 'vitest'
 import { requireAbilities } from '../../tools/check/src/system-programs.ts'
+import { secondRelease } from '../src/releases.ts'
 import { type Library, releasedLibrary, workspaceLibrary } from './guarantees/libraries.ts'
 
 let released: Library
 beforeAll(() => {
   requireAbilities('binding of QUIC')
-  released = releasedLibrary()
+  released = releasedLibrary(secondRelease)
 }, 300_000)
 
 /** Returns a function that starts nodes of one development cluster. Each node echoes requests. */

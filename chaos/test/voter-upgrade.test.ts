@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { Child } from '../src/child.ts'
 import type { VoterOrder } from '../src/locks/voter-process.ts'
-import { buildRelease, lastRelease, releaseOptions } from '../src/releases.ts'
+import { buildRelease, releaseOptions, secondRelease } from '../src/releases.ts'
 
 const program = join(import.meta.dirname, '../src/locks/voter-process.ts')
 const patiently = { timeout: 30_000 }
@@ -15,7 +15,7 @@ const lock = async (node: Child<VoterOrder>, from: number, to = from + 1) =>
   Number(await node.ask({ order: 'lock', from, to }))
 
 test('votes.db keeps its registers and tokens through an upgrade and a rollback', async () => {
-  const released = buildRelease(lastRelease)
+  const released = buildRelease(secondRelease)
   const directory = mkdtempSync(join(tmpdir(), 'nodosum-votes-'))
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
   const start = async (id: string, release: string | null, quorum = {}) => {
@@ -49,7 +49,7 @@ test('votes.db keeps its registers and tokens through an upgrade and a rollback'
   expect(third).toBeGreaterThan(second)
   await stop(rolledBack)
 
-  // Once names are deleted, the last release refuses the file instead of repeating their tokens.
+  // Once names are deleted, the second release refuses the file instead of repeating their tokens.
   const deleting = await start('a', null, { releasedKept: 0 })
   await expect.poll(() => deleting.ask({ order: 'stored' }), patiently).toBe(1)
   await deleting.kill()

@@ -9,6 +9,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { onePostgres } from '../../packages/store/test/postgres-server.ts'
 import { compiled } from '../../tools/check/src/compiled.ts'
 import { freePorts } from '../../tools/check/src/free-ports.ts'
+import { packageFlags } from '../../tools/check/src/test-mode.ts'
 
 const docs = join(import.meta.dirname, '..')
 const postgres = onePostgres()
@@ -39,7 +40,7 @@ function start(
   program: string,
   variables: Record<string, string> = {},
 ): { child: ChildProcess; printed: () => string } {
-  const flags = ['--conditions=nodosum-source', '--input-type=module', '-']
+  const flags = [...packageFlags, '--input-type=module', '-']
   const child = spawn(process.execPath, flags, {
     // The frameworks are installed in this package.
     cwd: join(docs, '../packages/nodosum'),

@@ -15,6 +15,7 @@ import { issue } from '../../packages/security/test/certificates.ts'
 import { onePostgres } from '../../packages/store/test/postgres-server.ts'
 import { freePorts } from '../../tools/check/src/free-ports.ts'
 import { requirePrograms } from '../../tools/check/src/system-programs.ts'
+import { packageFlags } from '../../tools/check/src/test-mode.ts'
 
 const deploy = join(import.meta.dirname, '../deploy')
 const postgres = onePostgres()
@@ -137,7 +138,7 @@ it('the pods in the manifests form a cluster, respond to probes, and exit in tim
       NODOSUM_LISTEN__PORT: String(ports[at]),
       NODOSUM_ADMIN__PORT: String(ports[at + 2]),
     }
-    const program = spawn(process.execPath, ['-C', 'nodosum-source', join(deploy, 'main.mjs')], {
+    const program = spawn(process.execPath, [...packageFlags, join(deploy, 'main.mjs')], {
       env: { PATH: process.env.PATH, ...environment },
       stdio: 'inherit',
     })
@@ -180,14 +181,10 @@ it('the pods of the Deployment form a cluster on an empty database, and respond 
   }
   const ports = await freePorts(4)
   const urls = ports.slice(0, 2).map((port, at) => {
-    const program = spawn(
-      process.execPath,
-      ['-C', 'nodosum-source', join(deploy, 'postgres/main.mjs')],
-      {
-        env: { ...env, PORT: String(port), METRICS_PORT: String(ports[at + 2]) },
-        stdio: 'inherit',
-      },
-    )
+    const program = spawn(process.execPath, [...packageFlags, join(deploy, 'postgres/main.mjs')], {
+      env: { ...env, PORT: String(port), METRICS_PORT: String(ports[at + 2]) },
+      stdio: 'inherit',
+    })
     onTestFinished(() => void program.kill('SIGKILL'))
     return `http://127.0.0.1:${port}`
   })

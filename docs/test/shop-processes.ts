@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect } from 'vitest'
 import { freePorts } from '../../tools/check/src/free-ports.ts'
+import { packageFlags } from '../../tools/check/src/test-mode.ts'
 
 const docs = join(import.meta.dirname, '..')
 
@@ -44,7 +45,7 @@ export interface Shop {
 /** Starts a version of the program, and waits until its web server responds. */
 export async function startShop(program: string, nodeId: string, cluster = 'shop'): Promise<Shop> {
   const [port = 0, adminPort = 0] = await freePorts(2)
-  const flags = ['--conditions=nodosum-source', '--input-type=module-typescript', '-']
+  const flags = [...packageFlags, '--input-type=module-typescript', '-']
   const child = spawn(process.execPath, flags, {
     cwd: join(docs, '../packages/nodosum'),
     stdio: ['pipe', 'ignore', 'inherit'],

@@ -4,9 +4,10 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createNode, type Node, type NodeOptions } from 'nodosum'
+import { packageFlags } from '../../../tools/check/src/test-mode.ts'
 
 const main = join(import.meta.dirname, '../src/main.ts')
-const flags = ['-C', 'nodosum-source', '--disable-warning=ExperimentalWarning', main]
+const flags = [...packageFlags, '--disable-warning=ExperimentalWarning', main]
 
 /** The command line that starts the CLI. */
 export const commandLine: readonly string[] = [process.execPath, ...flags]

@@ -11,6 +11,7 @@ import {
   requireAbilities,
   requirePrograms,
 } from '../../../tools/check/src/system-programs.ts'
+import { packageFlags } from '../../../tools/check/src/test-mode.ts'
 import { eventually, longTimeouts } from './instance.ts'
 
 /** Resolves with the URLs of two instances. */
@@ -18,7 +19,7 @@ async function startDev(): Promise<string[]> {
   const cwd = mkdtempSync(join(tmpdir(), 'nodosum-storefront-'))
   const cli = join(import.meta.dirname, '../../cli/src/main.ts')
   const main = join(import.meta.dirname, '../src/main.ts')
-  const dev = spawn(process.execPath, ['-C', 'nodosum-source', cli, 'dev', '-n', '2', main], {
+  const dev = spawn(process.execPath, [...packageFlags, cli, 'dev', '-n', '2', main], {
     cwd,
     env: {
       HOST: '127.0.0.1',

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { io, type Socket } from 'socket.io-client'
 import { expect, onTestFailed, onTestFinished, vi } from 'vitest'
 import { freePort } from '../../../tools/check/src/free-ports.ts'
+import { packageFlags } from '../../../tools/check/src/test-mode.ts'
 
 /** On a saturated machine, a stall must neither fail a request nor count as a crash, which resets rate limits. */
 export const longTimeouts = {
@@ -34,7 +35,7 @@ export class Instance {
   private constructor(port: number, env: NodeJS.ProcessEnv) {
     this.url = `http://127.0.0.1:${port}`
     const main = join(import.meta.dirname, '../src/main.ts')
-    this.#child = spawn(process.execPath, ['-C', 'nodosum-source', saveCompileCache, main], {
+    this.#child = spawn(process.execPath, [...packageFlags, saveCompileCache, main], {
       env: { ...env, PORT: String(port), PGAPPNAME: this.url },
     })
     this.#exited = once(this.#child, 'close')

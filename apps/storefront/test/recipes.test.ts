@@ -8,6 +8,7 @@ import { io } from 'socket.io-client'
 import { afterAll, expect, it, onTestFinished } from 'vitest'
 import { compiled } from '../../../tools/check/src/compiled.ts'
 import { freePorts } from '../../../tools/check/src/free-ports.ts'
+import { packageFlags } from '../../../tools/check/src/test-mode.ts'
 import { eventually } from './instance.ts'
 
 const home = mkdtempSync(join(tmpdir(), 'nodosum-recipes-'))
@@ -20,7 +21,7 @@ function programOf(recipe: string): string {
 
 function start(program: string, port = 0) {
   const { NODE_COMPILE_CACHE } = process.env
-  const child = spawn(process.execPath, ['-C', 'nodosum-source', '--input-type=module', '-'], {
+  const child = spawn(process.execPath, [...packageFlags, '--input-type=module', '-'], {
     cwd: import.meta.dirname,
     env: { NODE_COMPILE_CACHE, PORT: String(port), HOME: home, TMPDIR: home, XDG_STATE_HOME: home },
   })

@@ -1,7 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freePorts } from '../../../tools/check/src/free-ports.ts'
-import { Child, fromSource } from '../child.ts'
+import { packageFlags } from '../../../tools/check/src/test-mode.ts'
+import { Child } from '../child.ts'
 import { issueCredentials } from '../issue-credentials.ts'
 import type { NodeEndpoint } from '../member-options.ts'
 import type { Network } from '../network-namespaces.ts'
@@ -124,7 +125,7 @@ export class ProcessCluster {
       joinTimeoutMs: 120_000,
     }
     const child = new Child<MemberOrder>(this.#program, [JSON.stringify(settings)], {
-      flags: from === 'source' ? fromSource : [],
+      flags: from === 'source' ? packageFlags : [],
       wrapper: network?.enter(group.side) ?? [],
     })
     this.#children.set(index, child)

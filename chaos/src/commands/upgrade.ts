@@ -1,7 +1,7 @@
 import { Command } from 'commander'
 import type { TransportKind } from '../conformance/transports.ts'
 import { runUpgrade } from '../delivery/upgrade.ts'
-import { buildRelease, firstRelease } from '../releases.ts'
+import { buildRelease, lastRelease } from '../releases.ts'
 import { positive, transportOption } from './options.ts'
 import { printDelivery } from './print-results.ts'
 
@@ -15,7 +15,7 @@ export const upgrade: Command = new Command('upgrade')
   .description(
     'Upgrade a cluster under load, node by node; roll half of it back; upgrade it again.',
   )
-  .option('--from <commit>', 'the release that the cluster starts with', firstRelease)
+  .option('--from <commit>', 'the release that the cluster starts with', lastRelease)
   .addOption(transportOption())
   .option('--nodes <number>', 'size of the cluster', positive, 5)
   .action(async ({ from, transport: transports, nodes }: Given) => {

@@ -1,7 +1,8 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { Child, fromSource } from '../child.ts'
+import { packageFlags } from '../../../tools/check/src/test-mode.ts'
+import { Child } from '../child.ts'
 import { residentMib, watchPeak } from '../process-facts.ts'
 import type { MemoryOrder, Outcomes } from './memory-node.ts'
 
@@ -36,7 +37,7 @@ export async function littleMemory(transport: 'h2' | 'quic', forMs: number): Pro
     cluster = 'measured',
   ): Promise<Child<MemoryOrder>> => {
     const options = {
-      flags: [...fromSource, ...flags],
+      flags: [...packageFlags, ...flags],
       env: { NODE_COMPILE_CACHE: join(directory, 'compile-cache') },
     }
     const child = await Child.start<MemoryOrder>(

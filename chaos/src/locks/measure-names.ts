@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { Child, fromSource } from '../child.ts'
+import { packageFlags } from '../../../tools/check/src/test-mode.ts'
+import { Child } from '../child.ts'
 import type { VoterOrder } from './voter-process.ts'
 
 /** Sizes are those of the largest voter. */
@@ -25,7 +26,7 @@ const settleMs = 5_000
 export async function measureNames(names: number): Promise<Footprint> {
   const directory = mkdtempSync(join(tmpdir(), 'nodosum-names-'))
   const program = join(import.meta.dirname, 'voter-process.ts')
-  const flags = [...fromSource, '--expose-gc']
+  const flags = [...packageFlags, '--expose-gc']
   const nodes = voters.map(
     (id) => new Child<VoterOrder>(program, [id, directory, JSON.stringify(options)], { flags }),
   )

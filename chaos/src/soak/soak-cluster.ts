@@ -3,12 +3,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { freePorts } from '../../../tools/check/src/free-ports.ts'
-import { Child, fromSource } from '../child.ts'
+import { packageFlags } from '../../../tools/check/src/test-mode.ts'
+import { Child } from '../child.ts'
 import { issueCredentials } from '../issue-credentials.ts'
 import type { Sample, SoakOrder, SoakSettings } from './soak-orders.ts'
 
 const program = join(import.meta.dirname, 'soak-process.ts')
-const options = { flags: [...fromSource, '--expose-gc'] }
+const options = { flags: [...packageFlags, '--expose-gc'] }
 const host = '127.0.0.1'
 const answerMs = 60_000
 

@@ -1,7 +1,8 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { Child, fromSource } from '../child.ts'
+import { packageFlags } from '../../../tools/check/src/test-mode.ts'
+import { Child } from '../child.ts'
 import type { TransportKind } from '../conformance/transports.ts'
 import { percentile, slopePerMinute } from '../statistics.ts'
 import type { Memory, Order } from './stopped-reader-node.ts'
@@ -159,7 +160,7 @@ const oneSize = ['--min-semi-space-size=16', '--max-semi-space-size=16']
 function start(id: string, directory: string, transport: TransportKind): Promise<Child<Order>> {
   const program = join(import.meta.dirname, 'stopped-reader-node.ts')
   return Child.start<Order>(program, [id, directory, transport], {
-    flags: [...fromSource, ...oneSize],
+    flags: [...packageFlags, ...oneSize],
   })
 }
 

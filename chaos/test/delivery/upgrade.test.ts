@@ -3,20 +3,24 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { sized } from '../../../tools/check/src/test-mode.ts'
 import { transportKinds } from '../../src/conformance/transports.ts'
 import { runUpgrade } from '../../src/delivery/upgrade.ts'
-import { buildRelease, firstRelease } from '../../src/releases.ts'
+import { buildRelease, firstRelease, lastRelease } from '../../src/releases.ts'
 
 let release = ''
 beforeAll(() => {
   release = buildRelease(firstRelease)
 }, 300_000)
 
-describe('a cluster of the first release', () => {
-  it.each(transportKinds)(
+describe.each([
+  [firstRelease, sized<readonly ('quic' | 'h2')[]>({ short: ['quic'], long: transportKinds })],
+  [lastRelease, transportKinds],
+])('a cluster of %s', (commit, transports) => {
+  it.each(transports)(
     'is upgraded under load over %s, partly rolled back and upgraded again, without message loss',
     async (transport) => {
-      const result = await runUpgrade({ from: release, to: null, transport, nodes: 3 })
+      const result = await runUpgrade({ from: buildRelease(commit), to: null, transport, nodes: 3 })
       expect(result.problems).toEqual([])
       expect(result.counts).toMatchObject({ journals: 8, wholeViews: 3 })
       expect(result.counts.started).toBeGreaterThan(3_000)

@@ -16,7 +16,7 @@ import { memberOptions } from '../../src/member-options.ts'
 import { Journal } from './application.ts'
 import { timeoutSignal, until } from './clock.ts'
 import { GuestProcess } from './guest-process.ts'
-import { type Library, releasedLibrary, workspaceLibrary } from './libraries.ts'
+import { isSecondRelease, type Library, releasedLibrary, workspaceLibrary } from './libraries.ts'
 import { lockClient } from './lock-client.ts'
 import { NetworkSwitch } from './network-switch.ts'
 import { requestIdMiddleware } from './request-ids.ts'
@@ -175,7 +175,7 @@ export class Cluster {
     process.isDead = true
     process.network.disconnect()
     const { node } = process
-    // In the last release, `close` can reject while a connection is closing.
+    // In the second release, `close` can reject while a connection is closing.
     await until('its TCP connections have ended', () =>
       node.metrics().connections.connections.every(({ kind }) => kind === 'quic'),
     )
@@ -231,8 +231,8 @@ export class Cluster {
 
   /** In a mixed cluster, the sender and the second node run the workspace. */
   #libraryAt(position: number): Library {
-    const isReleased = this.setup.history === 'mixed releases' && position >= 2
-    return isReleased ? releasedLibrary() : workspaceLibrary
+    const { release } = this.setup
+    return release !== undefined && position >= 2 ? releasedLibrary(release) : workspaceLibrary
   }
 
   async #start(name: string, library: Library, more: Partial<NodeOptions>): Promise<Process> {
@@ -244,11 +244,8 @@ export class Cluster {
     const options = {
       ...this.#optionsOf(name, port),
       ...this.#storeOption(library, network),
-      applications: [
-        ...applications,
-        ...(library === workspaceLibrary ? this.lists.implement() : []),
-      ],
-      ...(hasMiddleware(this.setup) && library === workspaceLibrary && requestIdMiddleware),
+      applications: [...applications, ...this.lists.implement(library)],
+      ...(hasMiddleware(this.setup) && !isSecondRelease(library) && requestIdMiddleware),
       ...more,
     }
     const node = await network.connect(() => library.nodosum.createNode(options))

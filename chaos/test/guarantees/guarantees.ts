@@ -4,11 +4,13 @@ import { inspect, isDeepStrictEqual } from 'node:util'
 import * as nodosum from 'nodosum'
 import { expect, vi } from 'vitest'
 import { z } from 'zod'
+import { secondRelease } from '../../src/releases.ts'
 import { contractsOf } from './application.ts'
 import { delay, fastForward, until } from './clock.ts'
 import { handlerSlots } from './cluster.ts'
 import { each } from './each.ts'
 import type { Guarantee, Rejection } from './guarantee.ts'
+import { isSecondRelease } from './libraries.ts'
 import { lockGuarantees } from './lock-guarantees.ts'
 import { offerCalls } from './offer-calls.ts'
 import { requestId } from './request-ids.ts'
@@ -26,9 +28,11 @@ const earlierShop = nodosum.contract('shop', { enqueue: anyJob(), removed: anyJo
 const needsStore = ({ store }: Setup): Rejection | null =>
   store === 'no store' ? { code: 'ERR_NODOSUM_CONFIG_INVALID' } : null
 
-/** Released nodes lack the protections against overload. */
-const hasCurrentReceiver = ({ history, path }: Setup): boolean =>
-  history !== 'mixed releases' || path === 'same node'
+/** The second release lacks the protections against overload. */
+const receiverShedsLoad = ({ release, path }: Setup): boolean =>
+  release !== secondRelease || path === 'same node'
+
+const hasJobQueues = ({ release }: Setup): boolean => release !== secondRelease
 
 const hasOnlyCurrentNodes = ({ history }: Setup): boolean => history !== 'mixed releases'
 
@@ -194,7 +198,7 @@ export const guarantees = [
     name: 'values arrive unchanged, and bytes as a Buffer',
     async check(scene) {
       const { node, to, journal } = scene
-      // Only the nodes of the workspace promise a Buffer.
+      // The second release does not promise a Buffer.
       const self = node.id
       await each(samples, async ([sent, expected]) => {
         const reply = await scene.attempt(node.request(shop.echo, sent, { to }))
@@ -205,8 +209,8 @@ export const guarantees = [
         if (await scene.attempt(collect(stream, items))) expectSame(items, [expected])
 
         const id = scene.newId()
-        const isCurrent = scene.cluster.receiver.library === scene.sender.library
-        const options = { to: isCurrent ? to : self, confirm: 'handled' } as const
+        const isOld = isSecondRelease(scene.cluster.receiver.library)
+        const options = { to: isOld ? self : to, confirm: 'handled' } as const
         if (await scene.attempt(node.send(shop.show, { id, value: sent }, options))) {
           expectSame(journal.runs(id)[0]?.value, expected)
         }
@@ -255,14 +259,13 @@ export const guarantees = [
         unblock()
       }
       await until('each broadcast is handled or reported', () => missed() === reported())
-      // The last release does not know the notice.
-      if (receiver.library !== sender.library) return
+      if (isSecondRelease(receiver.library)) return
       await until(`${to} has emitted away`, () => receiver.awayCount > awayBefore)
     },
   },
   {
     name: 'anyNode() sends few requests, messages and streams to a slow node',
-    appliesTo: (setup) => setup.size !== '1 node' && hasCurrentReceiver(setup),
+    appliesTo: (setup) => setup.size !== '1 node' && receiverShedsLoad(setup),
     isDisruptive: true,
     async check(scene) {
       const { node, journal, processes } = scene
@@ -286,7 +289,7 @@ export const guarantees = [
   },
   {
     name: 'no handler starts for a request whose caller timed out long before',
-    appliesTo: hasCurrentReceiver,
+    appliesTo: receiverShedsLoad,
     isDisruptive: true,
     async check(scene) {
       const { node, to, journal } = scene
@@ -309,7 +312,7 @@ export const guarantees = [
   },
   {
     name: 'under overload a request is answered or rejected with OVERLOAD, and the node recovers',
-    appliesTo: hasCurrentReceiver,
+    appliesTo: receiverShedsLoad,
     isDisruptive: true,
     async check(scene) {
       const { node, to, journal } = scene
@@ -411,7 +414,7 @@ export const guarantees = [
   {
     name: 'health reports a dead letter with a remedy, until it is purged',
     rejection: needsStore,
-    appliesTo: hasOnlyCurrentNodes,
+    appliesTo: hasJobQueues,
     isDisruptive: true,
     async check(scene) {
       const { node, to, processes } = scene
@@ -459,7 +462,7 @@ export const guarantees = [
   {
     name: 'jobs start oldest first within the limit, and one that expires while it waits never starts',
     rejection: needsStore,
-    appliesTo: hasOnlyCurrentNodes,
+    appliesTo: hasJobQueues,
     isDisruptive: true,
     async check(scene) {
       const { node, to, journal } = scene
@@ -492,7 +495,7 @@ export const guarantees = [
     name: 'a running job does not start again when its sender leaves',
     rejection: needsStore,
     // Access rules deny the guest.
-    appliesTo: (setup) => hasOnlyCurrentNodes(setup) && setup.access === 'no rules',
+    appliesTo: (setup) => hasJobQueues(setup) && setup.access === 'no rules',
     isDisruptive: true,
     async check(scene) {
       const { node, journal, cluster, processes } = scene

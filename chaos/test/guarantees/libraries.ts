@@ -2,19 +2,28 @@ import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import * as store from '@nodosum/store'
 import * as nodosum from 'nodosum'
-import { buildRelease, lastRelease } from '../../src/releases.ts'
+import * as state from 'nodosum/state'
+import { buildRelease, secondRelease } from '../../src/releases.ts'
 
 /** The public API of one release. */
 export interface Library {
   readonly nodosum: typeof nodosum
   readonly store: typeof store
+  /** Null in the second release, which also lacks topics, middleware and the `away` notice of broadcasts. */
+  readonly state: typeof state | null
 }
 
-export const workspaceLibrary: Library = { nodosum, store }
+export const workspaceLibrary: Library = { nodosum, store, state }
 
-/** Loads the build of the last release beside the sources of the workspace. */
-export function releasedLibrary(): Library {
-  const importer = join(buildRelease(lastRelease), 'packages/nodosum/package.json')
+/** Loads the build of a release beside the sources of the workspace. */
+export function releasedLibrary(commit: string): Library {
+  const importer = join(buildRelease(commit), 'packages/nodosum/package.json')
   const load = createRequire(importer)
-  return { nodosum: load('nodosum'), store: load('@nodosum/store') }
+  return {
+    nodosum: load('nodosum'),
+    store: load('@nodosum/store'),
+    state: commit === secondRelease ? null : load('nodosum/state'),
+  }
 }
+
+export const isSecondRelease = ({ state }: Library): boolean => state === null

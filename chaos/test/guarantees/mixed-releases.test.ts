@@ -10,6 +10,6 @@ describeHistory('mixed releases', async (cluster, checks) => {
     ),
   )
   expect(cluster.sender.library).toBe(workspaceLibrary)
-  expect((errors.at(-1) as Error).stack).toContain('/releases/6894512')
+  expect((errors.at(-1) as Error).stack).toContain(`/releases/${cluster.setup.release}`)
   await checks.once()
 })

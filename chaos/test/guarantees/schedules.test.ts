@@ -1,8 +1,10 @@
 /** Schedules last as long as their nodes, so their guarantees need clusters of their own. */
 import { expect, it } from 'vitest'
+import { lastRelease, secondRelease } from '../../src/releases.ts'
 import { fastForward, until, useVirtualClock } from './clock.ts'
 import { Cluster, newNameOf, type Process } from './cluster.ts'
 import { emptyDatabases } from './databases.ts'
+import { isSecondRelease } from './libraries.ts'
 import type { Setup } from './setups.ts'
 
 const createDatabase = emptyDatabases()
@@ -133,13 +135,18 @@ it.for(['SQLite', 'PostgreSQL'] as const)(
     }),
 )
 
-it('each tick runs once beside a node of the last release', { timeout }, () =>
-  withCluster({ ...base, history: 'mixed releases' }, async (cluster, ticks) => {
-    for (const process of cluster.processes.slice(0, 2)) ticks.declare(process)
-    await ticks.expectEachOnceUntilNow()
-    await cluster.stop(cluster.sender)
-    await ticks.expectEachOnceUntilNow()
-  }),
+it.for([secondRelease, lastRelease])(
+  'each tick runs once beside a node of %s',
+  { timeout },
+  (release) =>
+    withCluster({ ...base, history: 'mixed releases', release }, async (cluster, ticks) => {
+      for (const process of cluster.processes) {
+        if (!isSecondRelease(process.library)) ticks.declare(process)
+      }
+      await ticks.expectEachOnceUntilNow()
+      await cluster.stop(cluster.sender)
+      await ticks.expectEachOnceUntilNow()
+    }),
 )
 
 it('a schedule is rejected up front without a store', { timeout }, () =>

@@ -29,7 +29,7 @@ describe('the set-ups of the guarantee suite', () => {
         .filter((value) => !covered.includes(value))
     }
     expect(uncovered(true)).toEqual([])
-    expect(uncovered(false)).toEqual(['mixed releases', 'no store', 'SQLite'])
+    expect(uncovered(false)).toEqual(['no store', 'SQLite'])
   })
 
   it('each have a test file for their history', () => {

@@ -1,4 +1,5 @@
 /** The set-ups in which every guarantee runs. `setups.test.ts` proves that they cover every pair. */
+import { lastRelease, secondRelease } from '../../src/releases.ts'
 
 export const dimensions = {
   history: ['fresh', 'idle', 'backlog', 'rolling restart', 'new names', 'mixed releases'],
@@ -10,7 +11,10 @@ export const dimensions = {
 } as const
 
 export type Dimension = keyof typeof dimensions
-export type Setup = { readonly [Name in Dimension]: (typeof dimensions)[Name][number] }
+export type Setup = { readonly [Name in Dimension]: (typeof dimensions)[Name][number] } & {
+  /** The commit that the older nodes of a mixed cluster run. */
+  readonly release?: string
+}
 export type Value = Setup[Dimension]
 
 export const impossiblePairs: readonly (readonly [Value, Value, reason: string])[] = [
@@ -27,6 +31,7 @@ type Row = readonly [
   Setup['store'],
   Setup['access'],
   Setup['encryption'],
+  release?: string,
 ]
 
 const rows: readonly Row[] = [
@@ -56,29 +61,32 @@ const rows: readonly Row[] = [
   ['new names', 'same node', '1 node', 'no store', 'rules', 'plain'],
   ['new names', 'same node', 'above connectAheadMax', 'no store', 'no rules', 'plain'],
 
-  ['mixed releases', 'QUIC', 'above connectAheadMax', 'SQLite', 'rules', 'plain'],
-  ['mixed releases', 'HTTP/2', '3 nodes', 'no store', 'rules', 'plain'],
-  ['mixed releases', 'relayed', '3 nodes', 'SQLite', 'no rules', 'encrypted'],
-  ['mixed releases', 'same node', '3 nodes', 'PostgreSQL', 'no rules', 'plain'],
+  ['mixed releases', 'QUIC', 'above connectAheadMax', 'SQLite', 'rules', 'plain', lastRelease],
+  ['mixed releases', 'HTTP/2', '3 nodes', 'PostgreSQL', 'no rules', 'encrypted', lastRelease],
+  ['mixed releases', 'relayed', '3 nodes', 'no store', 'rules', 'plain', lastRelease],
+  ['mixed releases', 'QUIC', '3 nodes', 'no store', 'rules', 'plain', secondRelease],
+  ['mixed releases', 'relayed', '3 nodes', 'SQLite', 'no rules', 'encrypted', secondRelease],
+  ['mixed releases', 'same node', '3 nodes', 'PostgreSQL', 'no rules', 'plain', secondRelease],
 ]
 
 export const setups: readonly Setup[] = rows.map(
-  ([history, path, size, store, access, encryption]) => ({
+  ([history, path, size, store, access, encryption, release]) => ({
     history,
     path,
     size,
     store,
     access,
     encryption,
+    ...(release !== undefined && { release }),
   }),
 )
 
 /**
- * Whether the locks are on voters rather than in PostgreSQL. The last release needs voters, and one more
+ * Whether the locks are on voters rather than in PostgreSQL. The second release needs voters, and one more
  * set-up shows that they take precedence over the store.
  */
-export function hasVoters({ store, history, size }: Setup): boolean {
-  if (store !== 'PostgreSQL' || history === 'mixed releases') return true
+export function hasVoters({ store, history, size, release }: Setup): boolean {
+  if (store !== 'PostgreSQL' || release === secondRelease) return true
   return history === 'backlog' && size === '3 nodes'
 }
 
@@ -86,7 +94,7 @@ export function nameOf(setup: Setup): string {
   return Object.values(setup).join(', ')
 }
 
-/** Whether the current nodes have middleware. It must change no guarantee, also beside released nodes. */
+/** Whether the nodes have middleware. It must change no guarantee, also beside a release without it. */
 export function hasMiddleware({ history }: Setup): boolean {
   return history === 'mixed releases'
 }

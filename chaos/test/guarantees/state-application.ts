@@ -1,15 +1,15 @@
-/** Lists in state per key. Only current nodes run these applications. */
-import { contract, request } from 'nodosum'
-import { keyedState } from 'nodosum/state'
+/** Lists in state per key. */
 import { z } from 'zod'
 import { delay } from './clock.ts'
+import { type Library, workspaceLibrary } from './libraries.ts'
 
 const List = z.array(z.string())
-const methods = () => ({
-  append: request({ input: z.object({ key: z.string(), id: z.string() }), output: List }),
-})
-export const storedLists = contract('stored-lists', methods())
-export const memoryLists = contract('memory-lists', methods())
+const listsOf = ({ nodosum: { contract, request } }: Library, name: string) =>
+  contract(name, {
+    append: request({ input: z.object({ key: z.string(), id: z.string() }), output: List }),
+  })
+export const storedLists = listsOf(workspaceLibrary, 'stored-lists')
+export const memoryLists = listsOf(workspaceLibrary, 'memory-lists')
 
 /** The database of one cluster, and a record of its calls that is independent of the code under test. */
 export class Lists {
@@ -20,13 +20,15 @@ export class Lists {
   readonly #database = new Map<string, string[]>()
   readonly #inUse = new Set<string>()
 
-  implement() {
-    return [storedLists, memoryLists].map((lists) => {
+  implement(library: Library) {
+    if (library.state === null) return []
+    const { keyedState } = library.state
+    return ['stored-lists', 'memory-lists'].map((name) => {
       const state = keyedState({
         load: async (key) => this.#database.get(key) ?? [],
-        ...(lists === memoryLists && { handover: List }),
+        ...(name === 'memory-lists' && { handover: List }),
       })
-      return lists.implement(
+      return listsOf(library, name).implement(
         {
           append: ({ key, id }, context) =>
             state.use(context, key, async (entry) => {
@@ -35,7 +37,7 @@ export class Lists {
               const list = [...entry.value, id]
               // The write, during which a second call would show.
               await delay(5)
-              if (lists === storedLists) this.#database.set(key, list)
+              if (name === 'stored-lists') this.#database.set(key, list)
               entry.value = list
               this.#inUse.delete(key)
               return list

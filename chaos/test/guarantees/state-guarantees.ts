@@ -41,7 +41,7 @@ async function appendConcurrently(
         `lost updates of ${key}`,
       ).toEqual([])
     }
-    // In a mixed cluster, the receiver is a released node that calls a current owner.
+    // In a mixed cluster, the receiver is a released node.
     await each([scene.sender, scene.cluster.receiver], append)
     await append(scene.sender)
   })

@@ -11,6 +11,7 @@ import { generateSecret } from 'nodosum'
 import { expect, it, onTestFinished } from 'vitest'
 import { freePort, freePortRange } from '../../../tools/check/src/free-ports.ts'
 import { requireAbilities } from '../../../tools/check/src/system-programs.ts'
+import { packageFlags } from '../../../tools/check/src/test-mode.ts'
 
 const require = createRequire(import.meta.url)
 // PM2 is licensed under the AGPL, so it is only run as a program, and never imported or published.
@@ -57,7 +58,7 @@ it('PM2 starts, reloads and scales one program under load, with no failed reques
     rmSync(home, { recursive: true, force: true })
   })
   await pm2(
-    ...['start', 'shop.mjs', '-i', '3', '--node-args=--conditions=nodosum-source'],
+    ...['start', 'shop.mjs', '-i', '3', ...packageFlags.map((flag) => `--node-args=${flag}`)],
     ...['--wait-ready', '--listen-timeout', '600000', '--kill-timeout', '40000'],
     ...['--log', 'shop.log', '--merge-logs'],
   )

@@ -1,6 +1,7 @@
 import type { FaultKind } from '@nodosum/testkit'
 import { describe, expect, it, vi } from 'vitest'
 import { withBug } from '../../../packages/membership/test/planted-bugs.ts'
+import { sized } from '../../../tools/check/src/test-mode.ts'
 import { type RunResult, runScenario } from '../../src/simulate/run-scenario.ts'
 import { scenarios } from '../../src/simulate/scenarios/all.ts'
 import { startCluster } from '../../src/simulate/scenarios/start-cluster.ts'
@@ -48,7 +49,7 @@ describe('a cluster', () => {
     seeds: number,
     ...faults: FaultKind[]
   ): void => {
-    for (let seed = 1; seed <= seeds; seed += 1) {
+    for (let seed = 1; seed <= sized({ short: 1, long: seeds }); seed += 1) {
       const result = run(name, nodes, seed)
       expect(result.violations, `${name}, seed ${seed}`).toEqual([])
       for (const fault of faults) expect(result.faults[fault]).toBeGreaterThan(0)
@@ -103,7 +104,7 @@ describe('a cluster', () => {
       [5, 1],
       [20, 2],
       [100, 3],
-      [100, 4],
+      ...sized({ short: [], long: [[100, 4] as const] }),
     ] as const) {
       const { outcome, metrics } = run('crash', nodes, seed)
       expect([outcome, metrics.falseDeaths, metrics.crashesUndetected]).toEqual(['ok', 0, 0])
@@ -121,7 +122,7 @@ describe('a cluster', () => {
   })
 
   it('detects crashes at 50 % packet loss, with no false death', () => {
-    for (let seed = 1; seed <= 2; seed += 1) {
+    for (let seed = 1; seed <= sized({ short: 1, long: 2 }); seed += 1) {
       const { outcome, violations, metrics } = run('crash-loss-50', 60, seed)
       expect([outcome, violations], `seed ${seed}`).toEqual(['ok', []])
       expect(metrics.falseDeaths).toBe(0)
@@ -133,7 +134,7 @@ describe('a cluster', () => {
   it('loses no member to packet loss', () => {
     expectPasses('loss-5', 10, 3, 'degrade')
     expectPasses('loss-50', 20, 3, 'degrade')
-    expectPasses('loss-50', 100, 1, 'degrade')
+    expectPasses('loss-50', sized({ short: 40, long: 100 }), 1, 'degrade')
     expectPasses('blackhole', 10, 3, 'cut')
     expectPasses('asymmetric', 10, 3, 'cut')
   })

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { sized } from '../../../tools/check/src/test-mode.ts'
 import { searchBugs } from '../../src/simulate/bug-search.ts'
 import { runSessions } from '../../src/simulate/sessions/run-sessions.ts'
 import { sessionBugs } from '../../src/simulate/sessions/session-bugs.ts'
@@ -8,7 +9,7 @@ import {
 } from '../../src/simulate/sessions/session-scenarios.ts'
 
 /** Seeds per scenario; `npm run simulate` runs thousands. */
-const seeds = 8
+const seeds = sized({ short: 3, long: 8 })
 
 describe('sessions on simulated connections', () => {
   it.each([...sessionScenarios.keys()])('meet their guarantees: %s', async (name) => {

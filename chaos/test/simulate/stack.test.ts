@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { sized } from '../../../tools/check/src/test-mode.ts'
 import { searchBugs } from '../../src/simulate/bug-search.ts'
 import { runStack } from '../../src/simulate/stack/run-stack.ts'
 import { stackBugs } from '../../src/simulate/stack/stack-bugs.ts'
@@ -23,7 +24,7 @@ function scenarioOf(name: string): StackScenario {
 describe('the whole stack on simulated time', () => {
   it.each([...stackScenarios.keys()])('meets its guarantees: %s', async (name) => {
     const total: Record<string, number> = {}
-    for (let seed = 1; seed <= 3; seed += 1) {
+    for (let seed = 1; seed <= sized({ short: 2, long: 3 }); seed += 1) {
       const result = await runStack(scenarioOf(name), seed)
       expect(result).toMatchObject({ seed, outcome: 'ok', violations: [] })
       for (const [what, count] of Object.entries(result.metrics)) {

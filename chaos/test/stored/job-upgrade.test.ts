@@ -1,21 +1,30 @@
-/** A rolling upgrade from the last release and the way back, under job load. */
+/** A rolling upgrade from each release with jobs and the way back, under job load. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import pg from 'pg'
 import { expect, it, onTestFinished } from 'vitest'
 import { z } from 'zod'
-import { onePostgres } from '../../../packages/store/test/postgres-server.ts'
+import { lastRelease, secondRelease } from '../../src/releases.ts'
+import { emptyDatabases } from '../guarantees/databases.ts'
 import { type Library, releasedLibrary, workspaceLibrary } from '../guarantees/libraries.ts'
 
-const server = onePostgres()
+const createDatabase = emptyDatabases()
 
-it.each(['SQLite', 'PostgreSQL'])(
-  'loses no waiting, delayed or dead job on %s',
+it.each([
+  [secondRelease, 'SQLite'],
+  [secondRelease, 'PostgreSQL'],
+  [lastRelease, 'SQLite'],
+  [lastRelease, 'PostgreSQL'],
+])(
+  'loses no waiting, delayed or dead job of %s on %s',
   { timeout: 300_000 },
-  async (kind) => {
-    const released = releasedLibrary()
-    const pool = kind === 'PostgreSQL' ? (await server()).pool : null
+  async (release, kind) => {
+    const released = releasedLibrary(release)
+    const pool = kind === 'PostgreSQL' ? new pg.Pool(await createDatabase()) : null
+    // `end` resolves before the connections have closed, and the server may stop first.
+    pool?.on('error', () => undefined)
     if (pool !== null) await released.store.createPostgresTables(pool)
     const directory = mkdtempSync(join(tmpdir(), 'nodosum-job-upgrade-'))
     const unhandled = new Set<string>()
@@ -41,6 +50,7 @@ it.each(['SQLite', 'PostgreSQL'])(
     const nodes = { a: await start('a', released), b: await start('b', released) }
     onTestFinished(async () => {
       await Promise.all(Object.values(nodes).map(({ node }) => node.close()))
+      await pool?.end()
       rmSync(directory, { recursive: true, force: true })
     })
     const deadIds = async () => {

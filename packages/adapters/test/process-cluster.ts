@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import type { Member, NodeOptions } from 'nodosum'
 import { expect } from 'vitest'
 import { requireAbilities } from '../../../tools/check/src/system-programs.ts'
+import { packageFlags } from '../../../tools/check/src/test-mode.ts'
 
 /** Copies of a program from `programs/`, each with a node and an HTTP server. See `programs/cluster-member.ts`. */
 export class ProcessCluster {
@@ -72,7 +73,7 @@ export class MemberProcess {
   constructor(program: string, id: string, options: NodeOptions) {
     this.id = id
     this.#child = fork(program, [JSON.stringify({ ...options, nodeId: id })], {
-      execArgv: ['-C', 'nodosum-source'],
+      execArgv: [...packageFlags],
       serialization: 'advanced',
     })
     this.#exited = new Promise((resolve) => {

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { requireAbilities } from '../../../tools/check/src/system-programs.ts'
+import { packageFlags } from '../../../tools/check/src/test-mode.ts'
 import { until } from './start-nodes.ts'
 
 /** A node in a child process, and its output so far. */
@@ -17,13 +18,9 @@ export function startMember(
   file: 'member.ts' | 'ticking.ts' | 'without-quic.ts' | 'stalling-member.ts' = 'member.ts',
 ): MemberProcess {
   const program = join(import.meta.dirname, 'programs', file)
-  const child = spawn(
-    process.execPath,
-    ['-C', 'nodosum-source', program, JSON.stringify(options)],
-    {
-      stdio: ['ignore', 'pipe', 'inherit'],
-    },
-  )
+  const child = spawn(process.execPath, [...packageFlags, program, JSON.stringify(options)], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  })
   onTestFinished(() => void child.kill('SIGKILL'))
   const facts: Record<string, unknown>[] = []
   let rest = ''

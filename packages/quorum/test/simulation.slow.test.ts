@@ -1,4 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { sized } from '../../../tools/check/src/test-mode.ts'
 import { problemsOf, type Seen } from './history.ts'
 import { collectionBugs, plantedBugs } from './planted-bugs.ts'
 import { simulate } from './simulation.ts'
@@ -43,14 +44,15 @@ describe('a register under crashes, disk loss, message loss and voter changes', 
 })
 
 describe('a register that is unset and deleted under the same faults', () => {
-  it('is linearizable and repeats no version for twenty seeds', () => {
+  it('is linearizable and repeats no version', () => {
+    const seeds = sized({ short: 8, long: 20 })
     let deleted = 0
-    for (let seed = 1; seed <= 20; seed++) {
+    for (let seed = 1; seed <= seeds; seed++) {
       const run = simulate(seed, voters(seed), true)
       expect(problemsOf(run.history), `seed ${seed}`).toEqual([])
       deleted += run.deleted
     }
-    expect(deleted).toBeGreaterThan(50)
+    expect(deleted).toBeGreaterThan(2.5 * seeds)
   })
 
   it.each(collectionBugs)('fails the check when $name', ({ name, plant }) => {

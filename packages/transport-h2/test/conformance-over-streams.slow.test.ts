@@ -1,5 +1,6 @@
 import { type ConformanceHarness, conformanceTestsFor } from '@nodosum/transport/conformance'
 import { afterAll, describe, expect, it } from 'vitest'
+import { sized } from '../../../tools/check/src/test-mode.ts'
 import { makeCertificates } from '../../transport/test/certificates.ts'
 import { h2Harness } from './conformance-harness.ts'
 import { createOverSockets } from './over-sockets.ts'
@@ -11,6 +12,7 @@ const closing: Promise<PromiseSettledResult<void>[]>[] = []
 /** A closed connection over a byte stream lingers for a second. The next test need not wait for that. */
 const harness: ConformanceHarness = {
   ...overSockets,
+  volumes: sized({ short: { streamsInTurn: 2_000, bulkBytes: 16 * 2 ** 20 }, long: {} }),
   start: async (options) => {
     const node = await overSockets.start(options)
     return { ...node, close: async () => void closing.push(Promise.allSettled([node.close()])) }

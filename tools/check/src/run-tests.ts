@@ -2,8 +2,8 @@
  * `npm test`: the static checks and the main suite, with coverage. `npm test -- NAME...` runs only the test
  * files, of either suite, whose paths contain one of the names.
  *
- * `npm run test:release`: the release suite, the oldest Node, the newest PostgreSQL, the packages and the
- * benchmark smoke test.
+ * `npm run test:release`: the release suite, the oldest Node, the newest PostgreSQL, the released programs,
+ * the packages and the benchmark smoke test.
  * `npm run test:release -- WORD...` runs only the stages whose names contain one of the words.
  */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
@@ -11,6 +11,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { BackgroundProgram } from './background-program.ts'
+import { isLongRun } from './test-mode.ts'
 import './compile-cache.ts'
 import { installSystemPackages } from './install-system-packages.ts'
 import { installNewestPostgres, postgresTestFiles } from './newest-postgres.ts'
@@ -64,12 +65,19 @@ function runSuite(suite: Suite, ...args: readonly string[]): Promise<Counts> {
   return runVitest('node', reportFile(suite), [...filters, ...args])
 }
 
+async function build(): Promise<Counts> {
+  const counts = await program('pnpm', ['-r', '--workspace-concurrency=2', 'run', 'build'])
+  // The child processes of later stages load this build; see test-mode.ts.
+  if (counts.failed === 0) process.env.TEST_BUILT = '1'
+  return counts
+}
+
 /** Users may run Node 22.18; tools/floor installs it. */
 async function runOnOldestNode(): Promise<Counts> {
   const node = `tools/floor/node_modules/node/bin/node${process.platform === 'win32' ? '.exe' : ''}`
   const { output } = await run(node, ['--version'], { quiet: true })
   process.stdout.write(`Node ${output.trim()}\n`)
-  return runVitest(node, reportFile('oldest-node'), oldestNodeFilters('.'))
+  return runVitest(node, reportFile('oldest-node'), oldestNodeFilters('.', isLongRun))
 }
 
 /** The other stages use Debian's PostgreSQL, which is several releases older. */
@@ -118,11 +126,12 @@ function unlessWindows(wanted: Stage): Stage {
 
 const source = ['-C', 'nodosum-source']
 const check = new BackgroundProgram('node', ['tools/check/src/check.ts'])
-const build = new BackgroundProgram('pnpm', ['-r', '--workspace-concurrency=2', 'run', 'build'])
+const oldBuilds = new BackgroundProgram('node', ['chaos/src/build-releases.ts'])
 const rehearsal = new BackgroundProgram('node', ['tools/release/src/main.ts', '--built'])
 /** A selection of stages may omit the build. */
 const built = names.length === 0 ? ['--built'] : []
 const benchmarks = [...source, 'benchmarks/src/main.ts', '--brief', ...built]
+const compat = ['tools/release/src/compat/main.ts', ...built, ...(isLongRun ? [] : ['--quick'])]
 /** `beside` is the program of a later stage, which starts with this one if all stages run. */
 type Stage = readonly [name: string, work: () => Promise<Counts>, beside?: BackgroundProgram]
 const mainStages: readonly Stage[] = [
@@ -135,11 +144,16 @@ const mainStages: readonly Stage[] = [
   ['cited tests', () => checkCitedTests('main')],
 ]
 const releaseStages: readonly Stage[] = [
+  ['build', build, oldBuilds],
+  unlessWindows(['packages of the released commits', () => oldBuilds.finish()]),
   ['release suite', () => runSuite('release')],
   ['cited tests of the release suite', () => checkCitedTests('release')],
-  ['oldest supported Node', runOnOldestNode, build],
+  ['oldest supported Node', runOnOldestNode],
   unlessWindows(['newest PostgreSQL', runOnNewestPostgres]),
-  ['build', () => build.finish()],
+  unlessWindows([
+    'released programs',
+    () => program('node', compat, { timeoutMs: testsTimeoutMs }),
+  ]),
   ['sizes and licences of the build', () => program('node', ['tools/check/src/check-contents.ts'])],
   unlessWindows([
     'benchmark smoke test',

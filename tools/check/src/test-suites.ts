@@ -127,9 +127,28 @@ export function startRank(file: string, project: string): number {
   return rank === -1 ? longestFirst.length : rank
 }
 
+/**
+ * The short run keeps what calls into Node.js: sockets, TLS, files, threads and the codec. The compiler checks
+ * the other code against the ECMAScript version that the oldest Node has.
+ */
+const shortOldestNodeSubsets: typeof oldestNodeSubsets = {
+  ...oldestNodeSubsets,
+  admin: ['adapters', 'http-api', 'open-admin'],
+  membership: ['adapters'],
+  messaging: ['adapters', 'open-messaging', 'request/requests.', 'durable/stored-messages'],
+  nodosum: ['callback-contexts', 'calls', 'corporate-pki', 'create-node', 'testing/test-cluster'],
+  quorum: ['open-quorum', 'schedules/plan'],
+  store: ['conformance', 'damaged-files', 'encrypted-store', 'sqlite-thread', 'voter-disk'],
+  streams: ['wire'],
+  topology: ['open-relays'],
+  'transport-h2': ['adapters', 'conformance.', 'driver'],
+  'transport-quic': ['adapters', 'conformance.', 'driver/authentication'],
+}
+
 /** Path prefixes of the tests that also run on the oldest supported Node. */
-export function oldestNodeFilters(root: string): string[] {
+export function oldestNodeFilters(root: string, isLong: boolean): string[] {
+  const subsets = isLong ? oldestNodeSubsets : shortOldestNodeSubsets
   return readdirSync(join(root, 'packages')).flatMap((name) =>
-    (oldestNodeSubsets[name] ?? ['']).map((prefix) => `packages/${name}/test/${prefix}`),
+    (subsets[name] ?? ['']).map((prefix) => `packages/${name}/test/${prefix}`),
   )
 }

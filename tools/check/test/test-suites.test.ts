@@ -27,7 +27,11 @@ describe('the test suites', () => {
   })
 
   it('list no path that matches no test file', () => {
-    const prefixes = [...oldestNodeFilters(root), ...serialTests]
+    const prefixes = [
+      ...oldestNodeFilters(root, true),
+      ...oldestNodeFilters(root, false),
+      ...serialTests,
+    ]
     expect(prefixes.filter((prefix) => !testFiles.some((file) => file.startsWith(prefix)))).toEqual(
       [],
     )
