@@ -2,7 +2,7 @@
  * Behaviour of 6894512 that its own tests do not assert. `npm run compat` adds this file to them, so it may use
  * only the API and the helpers of that commit.
  */
-import { setImmediate } from 'node:timers/promises'
+import { setTimeout as work } from 'node:timers/promises'
 import { expect, it } from 'vitest'
 import { z } from 'zod'
 import { contract, ownerOf, request } from '../../src/index.ts'
@@ -15,23 +15,23 @@ it("one caller's requests start in the order of the calls, across methods", asyn
   const started: number[] = []
   const handle = async (position: number) => {
     started.push(position)
-    return await setImmediate(null)
+    return await work(5, null)
   }
   const common = { profile: 'development', developmentDirectory: scratch() } as const
   const server = await startNode({
     ...common,
     nodeId: 'server',
-    layers: { messaging: { handlerConcurrencyMax: 2 } },
     applications: [basket.implement({ add: handle, pay: handle })],
   })
   const caller = await startNode({ ...common, nodeId: 'caller' })
   await seeEachOther([server, caller])
-  const positions = Array.from({ length: 30 }, (_, position) => position)
+  const positions = Array.from({ length: 101 }, (_, position) => position)
   const options = { to: 'server', timeoutMs: 60_000 }
+  await caller.request(basket.pay, -1, options)
   await Promise.all(
-    positions.map((at) => caller.request(at % 10 === 9 ? basket.pay : basket.add, at, options)),
+    positions.map((at) => caller.request(at === 100 ? basket.pay : basket.add, at, options)),
   )
-  expect(started).toEqual(positions)
+  expect(started).toEqual([-1, ...positions])
 })
 
 it('a stuck receiver holds up a series of broadcasts for about a second at most', async () => {

@@ -13,7 +13,6 @@ const reasons = [
 ] as const
 
 const listSchema = z.strictObject({
-  /** Test files that look public, but depend on the sources or the layout of their checkout. */
   private: z.record(z.string(), z.string().min(1)).default({}),
   differences: z.array(
     z.strictObject({
@@ -24,7 +23,11 @@ const listSchema = z.strictObject({
   ),
 })
 
-export type DifferenceList = z.infer<typeof listSchema>
+export interface DifferenceList {
+  /** Test files that look public, but depend on the sources or the layout of their checkout. */
+  readonly private: Readonly<Record<string, string>>
+  readonly differences: readonly { readonly reason: string; readonly failures: readonly string[] }[]
+}
 
 /** The result of one test, or of one program of the manual. */
 export interface Outcome {
