@@ -2,7 +2,8 @@ import type { NodeRow } from '@nodosum/admin'
 import type { AdminClient } from './admin-client.ts'
 import { type AdminFlags, adminCommand, createClient } from './admin-command.ts'
 import { Failure } from './failure.ts'
-import { show, table } from './output.ts'
+import { fetchProcesses, nodeTable } from './node-names.ts'
+import { show } from './output.ts'
 import { emptyText, reportSkipped, type Skipped } from './skipped-nodes.ts'
 
 /** The number of nodes queried concurrently. */
@@ -44,15 +45,17 @@ export function detailCommand<Part>(
     .action(async (flags: Flags) => {
       const client = await createClient(flags)
       const { details, skipped } = await fetchDetails<Part>(client, spec.part, flags.node)
+      const nodes = await fetchProcesses(client, Object.keys(details))
       show(flags, details, () => {
         const rows = Object.entries(details).flatMap(([node, part]) =>
           spec.rows(part).map(({ weight, cells }) => ({ weight, cells: [node, ...cells] })),
         )
         if (rows.length === 0) return emptyText(spec.none, skipped)
         const sorted = rows.toSorted((a, b) => b.weight - a.weight)
-        return table(
+        return nodeTable(
           ['NODE', ...spec.head],
           sorted.map(({ cells }) => cells),
+          nodes,
         )
       })
     })
@@ -77,7 +80,7 @@ export async function fetchDetails<Part>(
     .map(([name]) => name)
   const found: [name: string, part: Part][] = []
   const reasons = Object.entries(members)
-    .filter(([, { state }]) => state === 'failed')
+    .filter(([, row]) => row.state === 'failed' && (!row.isGone || row.hasDataDirectory))
     .map(([name]) => [name, failed])
   for (let first = 0; first < names.length; first += concurrency) {
     const answers = names.slice(first, first + concurrency).map(async (name) => {

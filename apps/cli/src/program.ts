@@ -23,6 +23,7 @@ import { locks } from './commands/locks.ts'
 import { members } from './commands/members.ts'
 import { pending } from './commands/pending.ts'
 import { profile } from './commands/profile.ts'
+import { remove } from './commands/remove.ts'
 import { schedules } from './commands/schedules.ts'
 import { secret } from './commands/secret.ts'
 import { streams } from './commands/streams.ts'
@@ -61,6 +62,7 @@ const commands: Readonly<Record<string, readonly AddCommand[]>> = {
     cert,
     drain,
     undrain,
+    remove,
     canary,
     backup,
     profile,

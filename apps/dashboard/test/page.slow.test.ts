@@ -294,6 +294,18 @@ describe('the drawer of a node', () => {
     expect(server.asked).toEqual(['POST members/shop-3/drain'])
   })
 
+  it('shows the host of a failed node, and removes it', async () => {
+    const recorded = recordCluster('well', 3)
+    const failed = { state: 'failed', hasDataDirectory: true, process: { host: 'web-3', pid: 7 } }
+    Object.assign(recorded.report.nodes['shop-3'] ?? {}, failed)
+    await open(recorded, '#node:shop-3')
+    await drawer().getByText('web-3, pid 7').waitFor()
+    await drawer().getByLabel('Type shop-3 to confirm: Remove shop-3').fill('shop-3')
+    await drawer().getByRole('button', { name: 'Remove' }).click()
+    await drawer().getByText('The node was removed.').waitFor()
+    expect(server.asked).toEqual(['POST members/shop-3/remove'])
+  })
+
   it('undrains a draining node', async () => {
     const recorded = recordCluster('well', 3)
     Object.assign(recorded.report.nodes['shop-3'] ?? {}, { state: 'draining' })

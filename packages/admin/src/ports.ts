@@ -85,6 +85,8 @@ export interface AdminNode {
   drain(): Promise<unknown>
   /** Undoes a drain. @throws `SHUT_DOWN` if the node is shutting down */
   readonly undrain?: (() => Promise<void>) | undefined
+  /** Marks a member as having left, on all nodes. @throws `ACL_DENIED` */
+  readonly removeMember?: ((nodeId: string) => void) | undefined
   /** Returns this node's call counts for a canary analysis. The first call with an id starts counting. */
   readonly canaryCounts?: ((watch: CanaryWatch) => CanaryCounts | undefined) | undefined
   /**

@@ -59,6 +59,7 @@ export class FakeNode implements AdminSource, AdminNode {
     rssBytes: 200e6,
   }
   statsOverrides: Partial<NodeStats> = {}
+  memberOverrides: Partial<AdminMember> = {}
   isAnswering = true
   hasAdmin = true
   /** Replies null to every request, like an older version that does not recognize it. */
@@ -318,6 +319,7 @@ export class FakeCluster {
       addresses: [{ host: '10.0.0.1', udpPort: 6_969 }],
       tags: {},
       applications: ['orders'],
+      ...this.node(nodeId).memberOverrides,
     }))
   }
 

@@ -50,9 +50,12 @@ groups:
           dashboard_url: /d/nodosum?var-cluster={{ $labels.cluster }}{{ with $labels.namespace }}&var-namespace={{ . }}{{ end }}
           description: >-
             The receivers of {{ $value | humanize }} accepted messages were lost before they confirmed them.
+      # Dials to a lost process fail for up to three minutes, until it counts as gone. The failures must outlast that.
       - alert: NodosumConnectionFailuresHigh
-        expr: cluster:nodosum_dials_failed:ratio_rate5m > 0.05 and cluster:nodosum_dials:rate5m > 0.1
-        for: 5m
+        expr: >-
+          cluster:nodosum_dials_failed:ratio_rate5m > 0.05 and cluster:nodosum_dials:rate5m > 0.1
+          and sum by (cluster, namespace) (rate(nodosum_connections_total{state="failed"}[3m])) > 0
+        for: 7m
         labels:
           severity: critical
           check: transport

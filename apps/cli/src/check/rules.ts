@@ -1,6 +1,7 @@
 import type { ClusterReport, NodeRow } from '@nodosum/admin'
 import { type ClusterProblem, clusterProblems } from '@nodosum/admin/cluster-problems'
 import { duration } from '../format.ts'
+import { describeNode } from '../node-names.ts'
 
 /** The Nagios status levels. The index is the exit code. */
 export const levels = ['ok', 'warning', 'critical', 'unknown'] as const
@@ -51,14 +52,17 @@ function members({ nodes, atMs }: ClusterReport, thresholds: Thresholds): CheckR
   const inState = (state: NodeRow['state']): string =>
     all
       .filter(([, row]) => row.state === state && atMs - row.sinceMs < failureShownMs)
-      .map(([name]) => name)
+      .map(([name]) => describeNode(name, nodes))
       .join(', ')
   const [failed, suspect] = [inState('failed'), inState('suspect')]
   const own = failed !== '' ? 'critical' : suspect !== '' ? 'warning' : 'ok'
+  // The report omits gone members that have been replaced.
+  const isReduced = all.some(([, row]) => row.isGone && !row.hasDataDirectory)
   const facts = [
     `${count} ${count === 1 ? 'member' : 'members'}`,
     ...(failed === '' ? [] : [`failed: ${failed}`]),
     ...(suspect === '' ? [] : [`suspect: ${suspect}`]),
+    ...(isReduced ? ['capacity is reduced: start a replacement'] : []),
   ]
   const level = levelOf(thresholds, (limit) => count < limit) ?? own
   return { name: 'members', level, text: facts.join(', '), figure }
@@ -68,7 +72,9 @@ function members({ nodes, atMs }: ClusterReport, thresholds: Thresholds): CheckR
 function health({ nodes, silent }: ClusterReport): CheckResult {
   const found = clusterProblems(nodes).filter(({ check }) => check !== 'certificate')
   const missing = silent.map((node) =>
-    nodes[node]?.isDenied ? `${node} (denied by an access rule)` : node,
+    nodes[node]?.isDenied
+      ? `${describeNode(node, nodes)} (denied by an access rule)`
+      : describeNode(node, nodes),
   )
   const texts = [
     ...found.map(withRemedy),
@@ -87,7 +93,8 @@ function certificates({ nodes, atMs }: ClusterReport, thresholds: Thresholds): C
   if (first === undefined) {
     return { name, level: 'unknown', text: 'no node reports its certificate expiry', figure: null }
   }
-  const { node, leftMs } = first
+  const { leftMs } = first
+  const node = describeNode(first.node, nodes)
   const days = Math.floor((10 * leftMs) / dayMs) / 10
   const found = clusterProblems(nodes).filter(({ check }) => check === 'certificate')
   const expiry =

@@ -15,16 +15,8 @@ import {
   parseDuration,
   shortError,
 } from '../format.ts'
-import {
-  formatJson,
-  joinLines,
-  paint,
-  printNotice,
-  show,
-  table,
-  toTerminal,
-  write,
-} from '../output.ts'
+import { fetchProcesses, nodeTable } from '../node-names.ts'
+import { formatJson, joinLines, paint, printNotice, show, toTerminal, write } from '../output.ts'
 import { emptyText, reportSkipped, type Skipped } from '../skipped-nodes.ts'
 
 const path = '/api/v1/dead-letters'
@@ -131,8 +123,14 @@ async function list(flags: FilterFlags & { readonly limit: number }): Promise<vo
     silent = { ...silent, ...page.silent }
     if (letters.length >= limit) break
   }
+  const nodes = await fetchProcesses(
+    client,
+    letters.map(({ node }) => node),
+  )
   show(flags, { letters, next, silent }, () =>
-    letters.length === 0 ? emptyText('No dead letters.', silent) : table(head, letters.map(rowOf)),
+    letters.length === 0
+      ? emptyText('No dead letters.', silent)
+      : nodeTable(head, letters.map(rowOf), nodes),
   )
   if (next !== null) printNotice('There may be more; raise --limit to see them')
   reportSkipped(silent)

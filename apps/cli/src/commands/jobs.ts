@@ -14,6 +14,7 @@ import {
   parseDuration,
   shortError,
 } from '../format.ts'
+import { fetchProcesses, nodeTable } from '../node-names.ts'
 import { joinLines, paint, printNotice, show, table } from '../output.ts'
 import { emptyText, reportSkipped, type Skipped } from '../skipped-nodes.ts'
 
@@ -157,8 +158,12 @@ async function list(flags: ListFlags): Promise<void> {
   } while (after !== undefined && found.length < limit)
   const head = ['ID', 'TARGET', 'STATE', 'DUE', 'ATTEMPTS', 'NODE', 'ERROR']
   const skipped = skippedOf({ missing })
+  const nodes = await fetchProcesses(
+    await createClient(flags),
+    found.map(({ node }) => node),
+  )
   show(flags, { jobs: found, next: after ?? null, missing }, () =>
-    found.length === 0 ? emptyText('No jobs.', skipped) : table(head, found.map(rowOf)),
+    found.length === 0 ? emptyText('No jobs.', skipped) : nodeTable(head, found.map(rowOf), nodes),
   )
   if (after !== undefined) printNotice('There may be more; raise --limit to see them')
   reportSkipped(skipped)

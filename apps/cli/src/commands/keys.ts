@@ -1,12 +1,13 @@
 import { existsSync } from 'node:fs'
 import { rm, writeFile } from 'node:fs/promises'
-import type { KeyStep, KnownKey } from '@nodosum/admin'
+import type { ClusterReport, KeyStep, KnownKey } from '@nodosum/admin'
 import type { Command } from 'commander'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
 import { Failure } from '../failure.ts'
 import { parseSeconds } from '../format.ts'
 import { readOrCreateKey } from '../key-file.ts'
-import { paint, printNotice, show, table, write } from '../output.ts'
+import { fetchProcesses, nodeTable } from '../node-names.ts'
+import { paint, printNotice, show, write } from '../output.ts'
 
 const path = '/api/v1/gossip-keys'
 
@@ -42,7 +43,9 @@ export function keys(program: Command): void {
     example: 'keys list',
   }).action(async (flags: AdminFlags) => {
     const client = await createClient(flags)
-    show(flags, await client.get<Keys>(path), render)
+    const found = await client.get<Keys>(path)
+    const nodes = await fetchProcesses(client, Object.keys(found.members))
+    show(flags, found, () => render(found, nodes))
   })
   adminCommand(group, {
     usage: 'rotate',
@@ -126,11 +129,11 @@ async function retryUntilAcknowledged(
   }
 }
 
-function render({ members }: Keys): string {
+function render({ members }: Keys, nodes: ClusterReport['nodes'] = {}): string {
   const rows = Object.entries(members).map(([name, { state, keys: known }]) => {
     if (known === null) return [name, state, paint('dim', 'unknown'), '']
     const others = known.filter(({ inUse }) => !inUse).map(({ id }) => id)
     return [name, state, known.find(({ inUse }) => inUse)?.id ?? '', others.join(' ')]
   })
-  return table(['NODE', 'STATE', 'IN USE', 'OTHERS'], rows)
+  return nodeTable(['NODE', 'STATE', 'IN USE', 'OTHERS'], rows, nodes)
 }

@@ -5,7 +5,8 @@ import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts
 import { exitCodes, Failure } from '../failure.ts'
 import { duration } from '../format.ts'
 import { type Details, fetchDetails } from '../node-details.ts'
-import { printNotice, show, table } from '../output.ts'
+import { fetchProcesses, nodeTable } from '../node-names.ts'
+import { printNotice, show } from '../output.ts'
 
 interface Flags extends AdminFlags {
   readonly node?: string
@@ -31,8 +32,10 @@ async function list(flags: Flags): Promise<void> {
   const report = await fetchReport(client)
   const warnings = warningsOf(report)
   const rows = rowsOf(details, report?.locks ?? [], flags.node)
+  const nodes = await fetchProcesses(client, Object.keys(details))
   show(flags, details, () => {
-    if (rows.length > 0) return table(['NODE', 'LOCK', 'TOKEN', 'HELD FOR', 'WAITERS'], rows)
+    if (rows.length > 0)
+      return nodeTable(['NODE', 'LOCK', 'TOKEN', 'HELD FOR', 'WAITERS'], rows, nodes)
     if (warnings.length + Object.keys(skipped).length === 0) return 'No locks are held.'
     return 'It is unknown whether locks are held. The nodes that respond report none.'
   })

@@ -2,6 +2,7 @@ import type { NodeRow } from '@nodosum/admin'
 import type { Command } from 'commander'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
 import { ago, milliseconds, percent } from '../format.ts'
+import { processCells } from '../node-names.ts'
 import { paintState, show, table } from '../output.ts'
 
 type Rows = Readonly<Record<string, NodeRow>>
@@ -20,7 +21,7 @@ export function members(program: Command): void {
 function render(rows: Rows): string {
   const head = ['NODE', 'STATE', 'SINCE', 'ADDRESS', 'BUSY', 'P99', 'REQUESTS/S', 'VERSION']
   return table(
-    head,
+    [...head, 'HOST', 'PID'],
     Object.entries(rows)
       .sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }))
       .map(([name, row]) => [
@@ -32,6 +33,7 @@ function render(rows: Rows): string {
         milliseconds(row.p99Ms),
         row.requestsPerS === null ? '' : String(Math.round(row.requestsPerS)),
         row.version ?? '',
+        ...processCells(row),
       ]),
   )
 }

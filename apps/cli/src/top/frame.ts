@@ -2,7 +2,8 @@ import type { ClusterReport, NodeRow } from '@nodosum/admin'
 import sliceAnsi from 'slice-ansi'
 import wrapAnsi from 'wrap-ansi'
 import { ago, bytes, milliseconds, percent } from '../format.ts'
-import { joinLines, paint, paintState, table, toTerminal } from '../output.ts'
+import { nodeTable } from '../node-names.ts'
+import { joinLines, paint, paintState, toTerminal } from '../output.ts'
 
 /** Sort orders for members. The first letter of each is its keyboard shortcut. */
 export const orders = ['busy', 'memory', 'requests', 'p99', 'name'] as const
@@ -83,7 +84,7 @@ function membersOf({ nodes }: ClusterReport, order: Order): string {
     'RUNNING',
     'SINCE',
   ]
-  return table(head, rows.map(cellsOf))
+  return nodeTable(head, rows.map(cellsOf), nodes)
 }
 
 /** The sort key. A node that is down has stale stats, so it sorts last. */

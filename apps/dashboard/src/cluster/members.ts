@@ -34,3 +34,8 @@ export function busiestOf(members: readonly Member[]): Member | undefined {
 export function busyOf({ room }: NodeRow): number {
   return room?.busy ?? 0
 }
+
+/** Names the pod or machine of a node: `web-1, pid 7`. Empty if it is unknown. */
+export function processOf(row: NodeRow | undefined): string {
+  return row?.process == null ? '' : `${row.process.host}, pid ${row.process.pid}`
+}

@@ -63,6 +63,10 @@ export function undrain(node: string): Promise<unknown> {
   return call('POST', `members/${encodeURIComponent(node)}/undrain`)
 }
 
+export function removeMember(node: string): Promise<unknown> {
+  return call('POST', `members/${encodeURIComponent(node)}/remove`)
+}
+
 export function act(node: string, action: string): Promise<unknown> {
   return call('POST', `members/${encodeURIComponent(node)}/actions/${encodeURIComponent(action)}`)
 }

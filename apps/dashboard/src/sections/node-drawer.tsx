@@ -1,11 +1,11 @@
 import type { ClusterReport, ResourceUsage } from '@nodosum/admin'
 import { useEffect, useRef } from 'preact/hooks'
-import { type Member, membersOf, presentOf } from '../cluster/members.ts'
+import { type Member, membersOf, presentOf, processOf } from '../cluster/members.ts'
 import type { TimelineEvent } from '../cluster/timeline.ts'
 import { numeral, plural } from '../format/names.ts'
 import { age, bytesOf, count, type Quantity, text } from '../format/quantities.ts'
 import { clock, date, moment } from '../format/times.ts'
-import { act, drain, type Session, undrain } from '../live/admin-api.ts'
+import { act, drain, removeMember, type Session, undrain } from '../live/admin-api.ts'
 import { Amount } from '../parts/amount.tsx'
 import { Bar } from '../parts/bar.tsx'
 import { ConfirmedAction } from '../parts/confirmed-action.tsx'
@@ -87,11 +87,16 @@ function Details({ member, report, timeline, session, isStale }: DetailsProps) {
         </>
       )}
       <Past {...{ name, report, timeline }} />
-      {state === 'failed' && (
-        <>
-          <h3>After a restart</h3>
-          <p>The node rejoins automatically under the same name and takes its keys back.</p>
-        </>
+      {state === 'failed' && <Outlook member={member} />}
+      {mayOperate && state === 'failed' && (
+        <ConfirmedAction
+          name={name}
+          verb="Remove"
+          title={`Remove ${name}`}
+          text="The node counts as having left, and jobs on its disk are no longer reported. If its process is still running, it must be restarted to rejoin."
+          done="The node was removed."
+          act={() => removeMember(name)}
+        />
       )}
       {mayOperate && isPresent && state !== 'draining' && <Drain {...{ member, report }} />}
       {mayOperate && state === 'draining' && (
@@ -120,6 +125,20 @@ function Details({ member, report, timeline, session, isStale }: DetailsProps) {
   )
 }
 
+function Outlook({ member: { isGone, hasDataDirectory } }: { member: Member }) {
+  return isGone && !hasDataDirectory ? (
+    <>
+      <h3>Gone for good</h3>
+      <p>Its process has ended. Any new process with the same applications replaces it.</p>
+    </>
+  ) : (
+    <>
+      <h3>After a restart</h3>
+      <p>The node rejoins automatically. Under the same name, it takes its keys back.</p>
+    </>
+  )
+}
+
 function summaryOf(member: Member, nowMs: number, isStale: boolean): string {
   const { state, sinceMs, address, tags, version, certificateEndsAtMs } = member
   const isGone = state === 'failed' || state === 'left'
@@ -129,6 +148,7 @@ function summaryOf(member: Member, nowMs: number, isStale: boolean): string {
       ? `${text(age(nowMs - sinceMs))} ago`
       : `for ${text(age(nowMs - sinceMs))}`
   const facts = [
+    processOf(member),
     address,
     ...Object.entries(tags).map(([tag, value]) => `${tag} ${value}`),
     version == null ? '' : `version ${version}`,

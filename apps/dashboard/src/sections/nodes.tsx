@@ -7,6 +7,7 @@ import {
   type Member,
   membersOf,
   presentOf,
+  processOf,
   statesByWeight,
 } from '../cluster/members.ts'
 import { capital, plural } from '../format/names.ts'
@@ -128,6 +129,7 @@ function NodeRow({ member, tags, nowMs, isStale }: NodeRowProps) {
     <tr class="opens" onClick={() => openNode(name)}>
       <td>
         <NodeName name={name} state={state} />
+        {member.process != null && <small>{processOf(member)}</small>}
       </td>
       {isAnswering && state !== 'failed' && state !== 'left' ? (
         <>

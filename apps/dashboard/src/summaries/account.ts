@@ -1,12 +1,18 @@
 import type { Account } from '@nodosum/admin'
-import { list } from '../format/names.ts'
+import { list, plural } from '../format/names.ts'
 
 /** Explains the count of lost messages, and names the nodes missing from the totals. */
-export function accountSummary({ unknownNew, missing, incomplete = [] }: Account): string {
+export function accountSummary({
+  unknownNew,
+  missing,
+  incomplete = [],
+  forgotten,
+}: Account): string {
+  const crashed = forgotten ? [plural(forgotten, 'former member'), ...incomplete] : incomplete
   const withoutLoss =
-    incomplete.length === 0
+    crashed.length === 0
       ? 'every accepted call has an outcome'
-      : `the last calls from ${list(incomplete)} are unknown`
+      : `the last calls from ${list(crashed)} are unknown`
   const outcome =
     unknownNew === 0
       ? withoutLoss

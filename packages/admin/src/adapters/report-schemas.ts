@@ -24,6 +24,9 @@ export const nodeRow: z.ZodType<NodeRow> = z.object({
   state,
   sinceMs: at,
   address: z.string(),
+  process: z.object({ host: z.string(), pid: z.number() }).optional(),
+  isGone: z.boolean().optional().describe('The process of this failed member has ended for good'),
+  hasDataDirectory: z.boolean().optional().describe('This failed member may have jobs on its disk'),
   tags: z.record(z.string(), z.string()),
   version: z.string().nullable(),
   isAnswering: z.boolean(),
@@ -166,6 +169,9 @@ export const clusterReport: z.ZodType<ClusterReport> = z.object({
     ended: names,
     incomplete: names.optional().describe('Ended nodes whose last calls have no reported outcome'),
     missing: names,
+    forgotten: count
+      .optional()
+      .describe('Crashed processes that are no longer members, which the lists omit'),
   }),
   applications: z.record(
     z.string(),

@@ -1,7 +1,9 @@
 import { type HealthProblem, healthLevel } from '@nodosum/kernel'
 import type { ClusterReport } from './cluster-report.ts'
 import { formatList } from './format.ts'
+import { explainsFailures } from './membership-problems.ts'
 import { type CheckReport, isPresent } from './node-report.ts'
+import { withProcesses } from './process-names.ts'
 
 /** A health problem, merged over all nodes that report it. */
 export interface ClusterProblem extends Required<HealthProblem> {
@@ -12,6 +14,9 @@ export interface ClusterProblem extends Required<HealthProblem> {
 }
 
 const bySeverity = ['critical', 'major', 'minor']
+
+/** These checks also see the sessions of clients. Other checks can name a former member, such as a voter. */
+const sessionChecks = ['transport', 'messaging']
 
 /** Lists the problems of all health checks of the present nodes, most severe first. */
 export function clusterProblems(nodes: ClusterReport['nodes']): readonly ClusterProblem[] {
@@ -27,7 +32,17 @@ export function clusterProblems(nodes: ClusterReport['nodes']): readonly Cluster
         })),
       ),
     )
-    .sort((a, b) => bySeverity.indexOf(a.severity) - bySeverity.indexOf(b.severity))
+    .filter(
+      ({ check, peers = [] }) =>
+        !sessionChecks.includes(check) ||
+        peers.length === 0 ||
+        peers.some((peer) => Object.hasOwn(nodes, peer)),
+    )
+    .sort(
+      (a, b) =>
+        bySeverity.indexOf(a.severity) - bySeverity.indexOf(b.severity) ||
+        Number(explainsFailures(b.title)) - Number(explainsFailures(a.title)),
+    )
   const merged = [...Map.groupBy(all, ({ title }) => title).values()].map((group) => {
     const { node, ...first } = group[0] as (typeof all)[number]
     const others = [...new Set(group.map((one) => one.node))].slice(1)
@@ -37,7 +52,10 @@ export function clusterProblems(nodes: ClusterReport['nodes']): readonly Cluster
       : []
     return { ...first, peers, text: `${first.title} (${node}: ${first.detail}${also})` }
   })
-  return [...drainProblems(nodes), ...merged]
+  return [...drainProblems(nodes), ...merged].map((problem) => ({
+    ...problem,
+    text: withProcesses(problem.text, (name) => nodes[name]),
+  }))
 }
 
 /** A drain is routine for each node, so only the cluster view shows that none is left to work. */

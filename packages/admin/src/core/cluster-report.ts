@@ -4,6 +4,7 @@ import type {
   LinkReport,
   MemberState,
   OfferedAction,
+  ProcessFacts,
   ResourceUsage,
   SlowRequest,
 } from './node-report.ts'
@@ -21,6 +22,7 @@ export interface ClusterReport {
   readonly asked: number
   readonly silent: readonly string[]
   readonly verdict: Verdict
+  /** The members, except failed ones that are gone and have been replaced or need no replacement. */
   readonly nodes: Readonly<Record<string, NodeRow>>
   readonly account: Account
   readonly applications: Readonly<Record<string, ApplicationRow>>
@@ -59,7 +61,7 @@ export interface Advice {
 }
 
 /** One node, as the dashboard shows it. */
-export interface NodeRow {
+export interface NodeRow extends ProcessFacts {
   readonly state: MemberState
   /** When the node entered this state, as far as the queried node knows. */
   readonly sinceMs: number
@@ -104,6 +106,8 @@ export interface Account {
   readonly incomplete?: readonly string[] | undefined
   /** Nodes without stats. */
   readonly missing: readonly string[]
+  /** Processes that crashed in the last 15 minutes and are no longer members. The lists above omit them. */
+  readonly forgotten?: number | undefined
 }
 
 /** Stats of one application, summed over all nodes that run it. */

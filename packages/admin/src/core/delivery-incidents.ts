@@ -55,7 +55,7 @@ export interface Failure {
   readonly backAtMs: number | null
 }
 
-const recoveryEvents: ReadonlySet<string> = new Set([
+export const recoveryEvents: ReadonlySet<string> = new Set([
   'member.joined',
   'member.alive',
   'member.restarted',

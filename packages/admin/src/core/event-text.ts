@@ -15,6 +15,7 @@ const texts: Readonly<Record<string, ((peer: string) => string) | null>> = {
   'member.alive': (peer) => `${peer} is responding again`,
   'member.draining': (peer) => `${peer} is draining`,
   'member.failed': (peer) => `${peer} declared failed`,
+  'member.gone': (peer) => `${peer} is gone for good`,
   'member.joined': (peer) => `${peer} joined`,
   'member.left': (peer) => `${peer} left`,
   'member.restarted': (peer) => `${peer} restarted`,

@@ -1,6 +1,6 @@
 import type { JobCounts, JobReport } from '@nodosum/kernel'
 import type { MissingNode } from './job.ts'
-import type { MemberState } from './node-report.ts'
+import { isDisposed, type MemberState, type ProcessFacts } from './node-report.ts'
 
 const errorsMax = 5
 const recentMax = 20
@@ -33,7 +33,7 @@ export interface JobOverview {
   readonly missing: readonly MissingNode[]
 }
 
-interface Member {
+interface Member extends ProcessFacts {
   readonly nodeId: string
   readonly state: MemberState
   readonly applications: readonly string[]
@@ -48,7 +48,9 @@ export function mergeJobReports(
   const working = members.filter(({ state }) => state === 'alive' || state === 'suspect')
   const asked = new Set([...reports, ...missing].map(({ node }) => node))
   // A failed node is not queried, but may have jobs on its disk.
-  const failed = members.filter(({ nodeId, state }) => state === 'failed' && !asked.has(nodeId))
+  const failed = members.filter(
+    (one) => one.state === 'failed' && !isDisposed(one) && !asked.has(one.nodeId),
+  )
   const ageOf = (report: JobReport): number => report.countedAgoMs ?? Number.MAX_SAFE_INTEGER
   const latestFirst = reports.toSorted((one, other) => ageOf(one) - ageOf(other))
   const byStore = Map.groupBy(latestFirst, ({ sharedId, node }) => sharedId ?? `@${node}`)

@@ -1,3 +1,5 @@
+import { clusterProblems } from './cluster-problems.ts'
+import type { NodeRow } from './cluster-report.ts'
 import { sumIncidentsAround } from './delivery-incidents.ts'
 import {
   formatAgo,
@@ -7,12 +9,15 @@ import {
   formatPercent,
   pluralize,
 } from './format.ts'
-import type { ResourceUsage } from './node-report.ts'
+import { splitTitle } from './membership-problems.ts'
+import { isDisposed, type ResourceUsage } from './node-report.ts'
+import { isGeneratedName, processPrefix } from './process-names.ts'
 import {
   blockedMs,
   busyRatio,
   byState,
   type Evidence,
+  type Finding,
   heapFullRatio,
   type VerdictRule,
   withRunbook,
@@ -60,38 +65,85 @@ function describeLostWork(
   if (account.unknownNew > 0) return moved
   const gaps = new Set([...silent, ...account.missing, ...(account.incomplete ?? [])])
   gaps.delete(node)
+  if (account.forgotten) gaps.add(pluralize(account.forgotten, 'former member'))
   return gaps.size === 0
     ? `${moved}; its callers report no unknown outcomes so far`
     : `${moved}; the outcomes of calls from ${formatList([...gaps])} are unavailable`
 }
 
+function describeRemedy(node: string, row: NodeRow): string {
+  if (row.hasDataDirectory)
+    return `Restart ${node}. Its data directory may hold jobs; if that is lost, run "nodosum remove ${node}".`
+  if (isDisposed(row)) return `Capacity is reduced: start a replacement for ${node}.`
+  return isGeneratedName(node)
+    ? `Start a replacement for ${node}, or check its network if it is still running.`
+    : `Restart ${node}.`
+}
+
 export const failed: VerdictRule = {
   name: 'a node failed',
-  find: (evidence) =>
-    byState(evidence, 'failed')
+  find: (evidence) => {
+    const isSplit = clusterProblems(evidence.nodes).some(({ title }) => title === splitTitle)
+    return byState(evidence, 'failed')
       .filter(([, { sinceMs }]) => evidence.atMs - sinceMs < failureShownMs)
-      .map(([node, row]) => ({
-        node,
-        happened: `failed ${formatAgo(evidence.atMs - row.sinceMs)}${describeLostWork(evidence, node, row.sinceMs)}`,
-        why: describeCause(row.room),
-        next: withRunbook(
-          `Restart ${node}. ${describeCapacity(evidence)}`,
-          'node failure',
-          'NodosumMembersFailing',
-        ),
-      })),
+      .map(([node, row]): Finding => {
+        const when = `${formatAgo(evidence.atMs - row.sinceMs)}${describeLostWork(evidence, node, row.sinceMs)}`
+        // It is probably running on the other side, and the split has its own remedy.
+        if (isSplit && !row.isGone) return { node, happened: `became unreachable ${when}` }
+        return {
+          node,
+          happened: `failed ${when}`,
+          why: describeCause(row.room),
+          next: withRunbook(
+            `${describeRemedy(node, row)} ${describeCapacity(evidence)}`,
+            'node failure',
+            'NodosumMembersFailing',
+          ),
+        }
+      })
+      .concat(findLongMissing(evidence))
+  },
+}
+
+/** A member with a data directory needs a decision, however long ago it failed. */
+function findLongMissing(evidence: Evidence): readonly Finding[] {
+  return byState(evidence, 'failed')
+    .filter(
+      ([, row]) =>
+        row.isGone && row.hasDataDirectory && evidence.atMs - row.sinceMs >= failureShownMs,
+    )
+    .map(([node, row]) => ({
+      isOver: true,
+      canWait: {
+        text: `${node} is still missing. ${describeRemedy(node, row)}`,
+        target: `node:${node}`,
+      },
+    }))
+}
+
+/** Lists the failures that no longer reduce capacity, the latest first. */
+function describePastFailures(evidence: Evidence): readonly Finding[] {
+  return (evidence.pastFailures ?? []).toReversed().map(({ member, failedAtMs, successor }) => {
+    const { nodeId: node } = member
+    const outcome = successor === null ? 'needs no replacement' : `was replaced by ${successor}`
+    // The finding names no node, because the report has no row to link to.
+    const happened = `${node} ${processPrefix(node, member.process)}failed ${formatAgo(evidence.atMs - failedAtMs)} and ${outcome}${describeLostWork(evidence, node, failedAtMs)}`
+    return { happened, isOver: true }
+  })
 }
 
 export const recovered: VerdictRule = {
   name: 'a node recovered',
   find: (evidence) =>
-    evidence.failures.flatMap(({ node, failedAtMs, backAtMs }) => {
-      const isBack = backAtMs !== null && evidence.nodes[node]?.state === 'alive'
-      if (!isBack || evidence.atMs - backAtMs > recoveryShownMs) return []
-      const away = formatDuration(backAtMs - failedAtMs)
-      const happened = `has recovered: it failed ${formatAgo(evidence.atMs - failedAtMs)} and was down for ${away}${describeLostWork(evidence, node, failedAtMs)}`
-      return [{ node, happened, isOver: true }]
-    }),
+    evidence.failures
+      .flatMap(({ node, failedAtMs, backAtMs }): readonly Finding[] => {
+        const isBack = backAtMs !== null && evidence.nodes[node]?.state === 'alive'
+        if (!isBack || evidence.atMs - backAtMs > recoveryShownMs) return []
+        const away = formatDuration(backAtMs - failedAtMs)
+        const happened = `has recovered: it failed ${formatAgo(evidence.atMs - failedAtMs)} and was down for ${away}${describeLostWork(evidence, node, failedAtMs)}`
+        return [{ node, happened, isOver: true }]
+      })
+      .concat(describePastFailures(evidence)),
 }
 
 export const unknownOutcomes: VerdictRule = {

@@ -10,9 +10,11 @@ import type { KnownNode } from './known-node.ts'
 import type { DepartedProcess } from './known-processes.ts'
 import { quantileMs, sumBuckets } from './latency.ts'
 import {
+  isDisposed,
   isPresent,
   type MemberState,
   type NodeReport,
+  type ProcessFacts,
   type SlowRequest,
   slowestMax,
 } from './node-report.ts'
@@ -21,7 +23,7 @@ import { sumOf } from './samples.ts'
 import type { StateRow } from './state-report.ts'
 import { sumTopics, type TopicRow } from './topic-report.ts'
 
-export interface SeenMember {
+export interface SeenMember extends ProcessFacts {
   readonly nodeId: string
   readonly state: MemberState
   readonly addresses: readonly { readonly host: string; readonly udpPort: number }[]
@@ -41,6 +43,8 @@ export interface MergeInput {
   readonly departed: readonly DepartedProcess[]
   /** Nodes that ended in the last 15 minutes, and whose stats are unavailable. */
   readonly unrecorded: readonly string[]
+  /** Nodes that crashed in the last 15 minutes, and are no longer members. */
+  readonly forgotten: ReadonlySet<string>
   /** Members that were queried but did not respond. */
   readonly silent: ReadonlySet<string>
   /** The silent members whose access rules denied the query. */
@@ -65,11 +69,22 @@ export function mergeReports(
     applications: applicationsOf(input, answering),
     topics: topicsOf(answering),
     state: stateOf(answering),
-    links: Object.fromEntries(answering.map(([nodeId, known]) => [nodeId, known.links])),
+    links: linksOf(input, answering),
     slowest: slowestOf(input, answering),
     running: runningOf(answering),
     sides: sidesOf(answering, input.by),
   }
+}
+
+/** Omits the links to clients and to processes that are gone. */
+function linksOf({ members }: MergeInput, answering: Answering): ClusterReport['links'] {
+  const peers = new Set(members.filter((one) => !isDisposed(one)).map(({ nodeId }) => nodeId))
+  return Object.fromEntries(
+    answering.map(([nodeId, { links }]) => [
+      nodeId,
+      Object.fromEntries(Object.entries(links).filter(([peer]) => peers.has(peer))),
+    ]),
+  )
 }
 
 function isAnswering({ silent }: MergeInput, member: SeenMember): boolean {
@@ -87,6 +102,9 @@ function nodeRow(input: MergeInput, member: SeenMember): NodeRow {
     state,
     sinceMs: input.sinceMs.get(nodeId) ?? input.atMs,
     address: address === undefined ? '' : `${address.host}:${address.udpPort}`,
+    ...(member.process && { process: member.process }),
+    ...(member.isGone && { isGone: true }),
+    ...(member.hasDataDirectory && { hasDataDirectory: true }),
     tags,
     version: report?.version ?? null,
     isAnswering: isResponding,
@@ -106,7 +124,9 @@ function nodeRow(input: MergeInput, member: SeenMember): NodeRow {
 }
 
 function accountOf(input: MergeInput): Account {
-  const { members, last, silent, departed, unrecorded } = input
+  const { members, last, silent, departed, unrecorded, forgotten } = input
+  const listed = (names: readonly string[]): string[] =>
+    [...new Set(names)].filter((name) => !forgotten.has(name))
   const present = members.filter(isPresent).map(({ nodeId }) => nodeId)
   const stale = present.filter((nodeId) => silent.has(nodeId) && last.has(nodeId))
   const running = present.flatMap((nodeId) => Object.values(last.get(nodeId)?.applications ?? {}))
@@ -115,9 +135,8 @@ function accountOf(input: MergeInput): Account {
   const incomplete = departed.filter(
     ({ isFinal, report }) => !isFinal || sumOf(Object.values(report.applications), 'inFlight') > 0,
   )
-  const namesOf = (processes: readonly DepartedProcess[]): string[] => [
-    ...new Set([...stale, ...processes.map(({ report }) => report.nodeId)]),
-  ]
+  const namesOf = (processes: readonly DepartedProcess[]): string[] =>
+    listed([...stale, ...processes.map(({ report }) => report.nodeId)])
   return {
     accepted: sumOf(all, 'accepted'),
     delivered: sumOf(all, 'delivered'),
@@ -129,7 +148,8 @@ function accountOf(input: MergeInput): Account {
     inFlight: sumOf(running, 'inFlight'),
     ended: namesOf(departed),
     incomplete: namesOf(incomplete),
-    missing: [...new Set([...present.filter((nodeId) => !last.has(nodeId)), ...unrecorded])],
+    missing: listed([...present.filter((nodeId) => !last.has(nodeId)), ...unrecorded]),
+    ...(forgotten.size > 0 && { forgotten: forgotten.size }),
   }
 }
 

@@ -56,6 +56,21 @@ export function isPresent({ state }: { readonly state: MemberState }): boolean {
   return state !== 'failed' && state !== 'left'
 }
 
+/** What a member's record says about its process. Older versions report none of it. */
+export interface ProcessFacts {
+  /** The host name and process id, which lead to its pod or machine. */
+  readonly process?: { readonly host: string; readonly pid: number } | undefined
+  /** Set on a failed member whose process has ended for good. */
+  readonly isGone?: boolean | undefined
+  /** Set on a failed member with a data directory, which may hold jobs. */
+  readonly hasDataDirectory?: boolean | undefined
+}
+
+/** Whether nothing is left of a failed member: neither a process nor a disk. */
+export function isDisposed({ isGone, hasDataDirectory }: ProcessFacts): boolean {
+  return isGone === true && hasDataDirectory !== true
+}
+
 /** A custom action that operators can run on a node; see the `actions` option. */
 export interface OfferedAction {
   readonly name: string

@@ -26,6 +26,10 @@ export class ReplicaChoice {
     tables.add('nodes_without_admin', this.#refusals)
   }
 
+  keepOnly(bootIds: ReadonlySet<string>): void {
+    for (const [bootId] of this.#refusals) if (!bootIds.has(bootId)) this.#refusals.delete(bootId)
+  }
+
   accepted({ bootId }: Replica): void {
     this.#refusals.delete(bootId)
   }

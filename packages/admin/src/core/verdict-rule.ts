@@ -1,5 +1,6 @@
 import type { Advice, ClusterReport, NodeRow } from './cluster-report.ts'
 import type { DeliveryIncident, Failure } from './delivery-incidents.ts'
+import type { PastFailure } from './past-failures.ts'
 
 /** The input of the rules: the cluster report without its verdict. */
 export interface Evidence extends Omit<ClusterReport, 'verdict'> {
@@ -7,6 +8,8 @@ export interface Evidence extends Omit<ClusterReport, 'verdict'> {
   readonly incidents: readonly DeliveryIncident[]
   /** The latest failure of each node. */
   readonly failures: readonly Failure[]
+  /** The failed members that `nodes` omits. */
+  readonly pastFailures?: readonly PastFailure[]
 }
 
 /** The result of a rule. Setting `happened` marks the cluster as unhealthy; `canWait` alone does not. */

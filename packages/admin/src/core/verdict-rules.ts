@@ -9,6 +9,7 @@ import {
   pluralize,
 } from './format.ts'
 import { failed, recovered, unknownOutcomes } from './loss-rules.ts'
+import { crashLoopTitle, explainsFailures } from './membership-problems.ts'
 import { isPresent } from './node-report.ts'
 import {
   blockedMs,
@@ -40,7 +41,12 @@ const runbooksByCheck: ReadonlyMap<string, readonly [topic: string, alert: strin
   ['heap', ['memory growth', 'NodosumMemoryGrowth']],
 ])
 
-function runbookOf(check: string, isCritical: boolean): readonly [topic: string, alert: string] {
+function runbookOf(
+  check: string,
+  title: string,
+  isCritical: boolean,
+): readonly [topic: string, alert: string] {
+  if (title === crashLoopTitle) return ['node failure', 'NodosumMembersFailing']
   const alert = isCritical ? 'NodosumHealthCheckFailing' : 'NodosumHealthCheckWarning'
   return runbooksByCheck.get(check) ?? ['health checks', alert]
 }
@@ -52,7 +58,7 @@ const healthChecks: VerdictRule = {
     const down = new Set(
       [failed, suspected].flatMap((rule) => rule.find(evidence)).map(({ node }) => node),
     )
-    // A failed node outranks warnings, except stranded jobs, whose title names that node.
+    // A failed node outranks warnings, except its cause, and stranded jobs, whose title names that node.
     const hasFailure = failed.find(evidence).some(({ isOver }) => isOver !== true)
     return clusterProblems(evidence.nodes)
       .filter(({ peers }) => peers.length === 0 || !peers.every((peer) => down.has(peer)))
@@ -61,11 +67,14 @@ const healthChecks: VerdictRule = {
           severity === 'minor'
             ? { canWait: { text: `${text}. ${remedy}`, target: '#nodes' } }
             : {
-                ...((!hasFailure || severity === 'critical' || check === 'stranded-jobs') && {
+                ...((!hasFailure ||
+                  severity === 'critical' ||
+                  check === 'stranded-jobs' ||
+                  explainsFailures(title)) && {
                   title,
                 }),
                 happened: text,
-                next: withRunbook(remedy, ...runbookOf(check, severity === 'critical')),
+                next: withRunbook(remedy, ...runbookOf(check, title, severity === 'critical')),
               },
       )
   },

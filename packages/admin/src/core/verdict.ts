@@ -1,5 +1,6 @@
 import type { Advice, Verdict } from './cluster-report.ts'
 import { pluralize } from './format.ts'
+import { processPrefix, withProcesses } from './process-names.ts'
 import type { Evidence, Finding } from './verdict-rule.ts'
 import { verdictRules } from './verdict-rules.ts'
 
@@ -9,7 +10,9 @@ const canWaitMax = 5
 
 /** Summarizes the state of the cluster for an operator. */
 export function verdictOf(evidence: Evidence): Verdict {
-  const found = verdictRules.flatMap((rule) => rule.find(evidence))
+  const found = verdictRules
+    .flatMap((rule) => rule.find(evidence))
+    .map((finding) => nameProcesses(finding, evidence))
   // The lists are truncated, and must keep the problem and the remedy of the headline.
   const headline = found.find(({ title }) => title !== undefined)
   const findings =
@@ -36,6 +39,18 @@ export function verdictOf(evidence: Evidence): Verdict {
     next:
       isAlone && trouble.length === 0 ? [startAnotherAdvice] : advice(findings, 'next', nextMax),
     canWait: advice(findings, 'canWait', canWaitMax),
+  }
+}
+
+function nameProcesses(finding: Finding, { nodes }: Evidence): Finding {
+  const { node, happened, next, canWait } = finding
+  const explain = (text: string): string => withProcesses(text, (name) => nodes[name])
+  const prefix = node === undefined ? '' : processPrefix(node, nodes[node]?.process)
+  return {
+    ...finding,
+    ...(happened !== undefined && { happened: prefix + explain(happened) }),
+    ...(next && { next: next.map((one) => ({ ...one, text: explain(one.text) })) }),
+    ...(canWait && { canWait: { ...canWait, text: explain(canWait.text) } }),
   }
 }
 

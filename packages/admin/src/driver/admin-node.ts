@@ -27,6 +27,7 @@ export interface AdminNodeDependencies
     | 'members'
     | 'drain'
     | 'undrain'
+    | 'removeMember'
     | 'gossipKeys'
     | 'changeVoters'
     | 'recoverVoters'
@@ -79,6 +80,7 @@ export function createAdminNode(node: AdminNodeDependencies): AdminNode {
     members,
     drain,
     undrain: node.undrain,
+    removeMember: node.removeMember,
     canaryCounts: (watch) => messaging.canaryCounts?.(watch),
     gossipKeys,
     changeVoters,

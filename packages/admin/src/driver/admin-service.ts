@@ -112,6 +112,23 @@ export class AdminService {
     this.#logger.info({ event: 'admin.undrain', peer_id: nodeId }, `${nodeId} undrained`)
   }
 
+  /** Removes a failed member. @throws `PEER_UNKNOWN`, `ACL_DENIED`, or `CONFIG_INVALID` if it has not failed */
+  removeMember(nodeId: string): void {
+    const node = this.#requireMember(nodeId)
+    const present = node.members().find((one) => one.nodeId === nodeId && isPresent(one))
+    if (present !== undefined) {
+      const message = `${nodeId} is ${present.state}, and only a failed member can be removed; drain it and stop its process instead`
+      throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
+    }
+    if (node.removeMember === undefined) {
+      const message = `${this.source.nodeId} has a fixed list of peers; remove ${nodeId} from that list instead`
+      throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
+    }
+    node.removeMember(nodeId)
+    const fields = { event: 'admin.action', peer_id: nodeId, action: 'remove' }
+    this.#logger.info(fields, `${nodeId} removed through the admin API`)
+  }
+
   /** Runs a custom action on a node. Resolves when the action has started. */
   async act(nodeId: string, name: string): Promise<void> {
     const node = this.#requireMember(nodeId)

@@ -6,6 +6,7 @@ import {
   mergeLockPages,
   toLockPage,
 } from '../core/lock-report.ts'
+import { isDisposed } from '../core/node-report.ts'
 import type { LocksRequest } from '../core/peer-protocol.ts'
 import type { AdminMember, AdminNode, NodeLocks } from '../ports.ts'
 import { responseOrReason } from './response-or-reason.ts'
@@ -27,7 +28,9 @@ export async function readClusterLocks(
   scheduler: Scheduler,
   search: string,
 ): Promise<LockReport> {
-  const members = node.members().filter(({ state }, at) => at === 0 || state !== 'left')
+  const members = node
+    .members()
+    .filter((one, at) => at === 0 || (one.state !== 'left' && !isDisposed(one)))
   const reading = Promise.all(
     members.map(async (member, at) =>
       at === 0

@@ -11,6 +11,7 @@ import type { KnownNode } from '../core/known-node.ts'
 import { KnownProcesses } from '../core/known-processes.ts'
 import { type MergeInput, mergeReports } from '../core/merge-reports.ts'
 import { isPresent, type NodeReport } from '../core/node-report.ts'
+import { findPastFailures } from '../core/past-failures.ts'
 import {
   type HistoryRequest,
   isHistoryDelta,
@@ -274,7 +275,7 @@ export class ClusterWatch {
     members: readonly AdminMember[],
     silent: ReadonlySet<string>,
     atMs: number,
-  ): Pick<MergeInput, 'last' | 'departed' | 'unrecorded'> {
+  ): Pick<MergeInput, 'last' | 'departed' | 'unrecorded' | 'forgotten'> {
     for (const { nodeId } of members) {
       const pushed = this.#deps.recorder.lastReports.of(nodeId)
       if (pushed !== undefined && this.#processes.get(pushed.bootId) === undefined)
@@ -291,11 +292,16 @@ export class ClusterWatch {
     }
     const departed = this.#processes.departed(current, atMs)
     const recorded = new Set([...last.keys(), ...departed.map(({ report }) => report.nodeId)])
+    const left = this.#timeline.departures('left', atMs)
+    const failed = this.#timeline.departures('failed', atMs)
     const unrecorded = [
-      ...this.#timeline.departures(atMs).filter((nodeId) => !recorded.has(nodeId)),
+      ...[...left, ...failed].filter((nodeId) => !recorded.has(nodeId)),
       ...this.#unreadHistories.map(({ nodeId }) => nodeId),
     ]
-    return { last, departed, unrecorded }
+    const unfinished = departed.flatMap(({ isFinal, report }) => (isFinal ? [] : report.nodeId))
+    const named = new Set([...members.map(({ nodeId }) => nodeId), ...left])
+    const forgotten = new Set([...failed, ...unfinished].filter((nodeId) => !named.has(nodeId)))
+    return { last, departed, unrecorded, forgotten }
   }
 
   #merge(members: readonly AdminMember[], silent: ReadonlySet<string>): ClusterReport {
@@ -308,16 +314,31 @@ export class ClusterWatch {
     this.#timeline.add(createMovedEvents(events, incidents, atMs))
     const unknownNew = incidents.reduce((sum, { unknown }) => sum + unknown, 0)
     const reports = { known: this.#known, silent, ...this.#collectReports(members, silent, atMs) }
+    const pastFailures = findPastFailures({
+      members,
+      last: reports.last,
+      events: this.#timeline.newestFirst,
+      atMs,
+    })
+    const shown = members.filter((one) => !pastFailures.some(({ member }) => member === one))
     const report = {
       cluster,
       by,
       atMs,
       asked: members.filter(isPresent).length,
       silent: [...silent],
-      ...mergeReports({ by, members, sinceMs, unknownNew, atMs, denied: this.#denied, ...reports }),
+      ...mergeReports({
+        by,
+        members: shown,
+        sinceMs,
+        unknownNew,
+        atMs,
+        denied: this.#denied,
+        ...reports,
+      }),
       signals: this.#signals.at(this.#shownSecond),
     }
-    const evidence = { ...report, incidents, failures: findFailures(events) }
+    const evidence = { ...report, incidents, pastFailures, failures: findFailures(events) }
     const verdict = node === null ? startingVerdict(by, waitsFor) : verdictOf(evidence)
     return { ...report, verdict }
   }

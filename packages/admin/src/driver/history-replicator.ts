@@ -52,6 +52,11 @@ export class HistoryReplicator {
     this.#choice.countTables(tables)
   }
 
+  /** Forgets the refusals of all other processes. */
+  keepOnly(bootIds: ReadonlySet<string>): void {
+    this.#choice.keepOnly(bootIds)
+  }
+
   /** Stores a peer's push. Declines with null if this node could not pass the history on. */
   receive(node: AdminNode, report: unknown, delta: unknown): HistoryAck | null {
     if (this.#state !== 'open' || node.mayAsk?.() === false || !isReport(report)) return null

@@ -16,6 +16,10 @@ export class LastReports {
     return this.#reports.get(nodeId)
   }
 
+  keepOnly(nodeIds: ReadonlySet<string>): void {
+    for (const [nodeId] of this.#reports) if (!nodeIds.has(nodeId)) this.#reports.delete(nodeId)
+  }
+
   store(report: unknown, from: string): void {
     if (isReport(report) && report.nodeId === from) this.#reports.setNewest(from, report)
   }

@@ -1,3 +1,4 @@
+import { isDisposed } from '../core/node-report.ts'
 import { isObject } from '../core/peer-protocol.ts'
 import type { AdminMember, AdminNode, KnownKey } from '../ports.ts'
 
@@ -12,7 +13,7 @@ export interface MemberKeys {
 
 /** Fetches the gossip keys of every member. The first member is this node. */
 export async function memberKeys(node: AdminNode): Promise<Readonly<Record<string, MemberKeys>>> {
-  const members = node.members().filter(({ state }) => state !== 'left')
+  const members = node.members().filter((one) => one.state !== 'left' && !isDisposed(one))
   const rows = members.map(async ({ nodeId, state }, at) => {
     const keys = at === 0 ? node.gossipKeys.list() : await keysOf(node, nodeId)
     return [nodeId, { state, keys }] as const

@@ -10,6 +10,7 @@ import type {
   ReportResponse,
 } from '../core/peer-protocol.ts'
 import { copiedEventsMax, type ProcessHistory } from '../core/process-history.ts'
+import { withProcesses } from '../core/process-names.ts'
 import { type NodeActivity, PushSchedule } from '../core/push-schedule.ts'
 import { SampleRing } from '../core/sample-ring.ts'
 import { packSamples } from '../core/sample-transfer.ts'
@@ -19,6 +20,7 @@ import { HistoryReplicator } from './history-replicator.ts'
 import { LastReports } from './last-reports.ts'
 
 const linksEveryS = 60
+const pruneEveryS = 15
 const statsCacheMs = 100
 
 /** Maximum age of a failed node's last report for it to count as the node's last response. */
@@ -65,10 +67,14 @@ export class NodeRecorder {
       const by = source.nodeId
       // The peer of a handler failure is the caller, but the event is about this node.
       const isHandler = event === 'handler.failed' && fields?.application !== undefined
-      const text = isHandler
+      const plain = isHandler
         ? handlerFailureText(by, fields)
         : eventText(event, level, peer, message)
-      if (text === null) return
+      if (plain === null) return
+      // The event outlives the member's record.
+      const text = withProcesses(plain, (name) =>
+        source.node?.members().find(({ nodeId }) => nodeId === name),
+      )
       const node = isHandler ? by : (peer ?? by)
       const atMs = event === 'member.failed' ? this.lastReports.of(node)?.atMs : undefined
       if (atMs !== undefined && scheduler.wallMs() - atMs < detectionMs) {
@@ -229,6 +235,11 @@ export class NodeRecorder {
     if (node === null || this.#lastSecond === this.#sampledSecond) return
     const activity = this.#record(node, this.#lastSecond)
     if (this.#lastSecond % linksEveryS === 0) this.#links.note(this.#readStats(node).links)
+    if (this.#lastSecond % pruneEveryS === 0) {
+      const members = node.members()
+      this.lastReports.keepOnly(new Set(members.map(({ nodeId }) => nodeId)))
+      this.replicator.keepOnly(new Set(members.map(({ bootId }) => bootId)))
+    }
     if (this.#pushes.isDue(activity)) {
       const report = { ...this.#report(node), slowest: [], topics: {}, state: {} }
       this.replicator.push(node, this.#history(report, false))

@@ -34,13 +34,10 @@ export class Timeline {
     this.#events = sorted.filter(({ id }) => this.#byId.has(id))
   }
 
-  /** The nodes that left or failed in the last 15 minutes. */
-  departures(nowMs: number): readonly string[] {
+  /** The nodes that left, or that failed, in the last 15 minutes. */
+  departures(state: 'left' | 'failed', nowMs: number): readonly string[] {
     return this.#events
-      .filter(
-        ({ event, atMs }) =>
-          (event === 'member.left' || event === 'member.failed') && isRecent(atMs, nowMs),
-      )
+      .filter(({ event, atMs }) => event === `member.${state}` && isRecent(atMs, nowMs))
       .flatMap(({ node }) => node ?? [])
   }
 

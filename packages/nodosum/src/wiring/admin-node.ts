@@ -41,6 +41,7 @@ export function connectAdmin(node: RunningNode, layers: Layers): AdminNode {
     },
     drain: () => node.drains.drain({}, 'operator'),
     undrain: () => node.drains.undrain('operator'),
+    removeMember: (nodeId) => node.removeMember(nodeId),
     gossipKeys: node.gossipKeys,
     changeVoters: (nodeIds) => node.changeVoters(nodeIds),
     recoverVoters: (nodeIds) => node.recoverVoters(nodeIds),

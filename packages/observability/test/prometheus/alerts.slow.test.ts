@@ -182,6 +182,64 @@ it.each<[string, Changes, string[]]>([
   expect(await firing({}, [{ atMinute: 20, alerts }], '.+', others)).toBe('')
 })
 
+describe('with disposable processes', () => {
+  const failures = 'nodosum_member_events_total{event="failure"}'
+
+  it.each<[string, Changes]>([
+    [
+      'a lost process that is gone after three minutes',
+      {
+        [failures]: '0x9 1x30',
+        [check('membership')]: '0x9 1x3 0x30',
+        nodosum_cluster_size: '3x9 2 3x30',
+        [`${connections}{state="dialing"}`]: '0x9 20+20x3 80x30',
+        [`${connections}{state="failed"}`]: '0x9 20+20x3 80x30',
+        'nodosum_connection_breakers_open{peer="node-2"}': '_x10 1x3 stale',
+      },
+    ],
+    [
+      'a scale-in',
+      {
+        nodosum_cluster_size: '3x9 2x30',
+        'nodosum_cluster_size{instance="a"}': '3x9 stale',
+        'up{instance="a"}': '1x9 0 stale',
+      },
+    ],
+    ['twenty clients', { [`${connections}{state="open"}`]: '0x9 20x30' }],
+  ])('%s: no alert fires', async (_situation, changes) => {
+    const expected = Array.from({ length: 30 }, (_, atMinute) => ({ atMinute, alerts: [] }))
+    expect(await firing(changes, expected)).toBe('')
+  })
+
+  it.each<[string, string, number, Changes]>([
+    [
+      'a split into equal halves',
+      'NodosumHealthCheckFailing',
+      12,
+      { [check('membership')]: '0x9 2x30' },
+    ],
+    [
+      'a crash loop',
+      'NodosumMembersFailing',
+      12,
+      { [failures]: '0x9 1+1x30', [check('membership')]: '0x11 1x30' },
+    ],
+    [
+      'a crash loop that outpaces failure detection',
+      'NodosumHealthCheckWarning',
+      23,
+      { [check('membership')]: '0x9 1x30' },
+    ],
+  ])('%s raises %s', async (_situation, alert, atMinute, changes) => {
+    expect(
+      await firing(changes, [
+        { atMinute: 9, alerts: [] },
+        { atMinute, alerts: [alert] },
+      ]),
+    ).toBe('')
+  })
+})
+
 /** Healthy scenarios, in which no alert may fire. */
 const healthy: Readonly<Record<string, Changes>> = {
   'is idle': {},

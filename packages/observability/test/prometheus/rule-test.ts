@@ -24,6 +24,7 @@ export type Changes = Readonly<Record<string, string>>
 
 const checkNames = [
   'node',
+  'membership',
   'store',
   'dead-letters',
   'quorum',

@@ -1,4 +1,5 @@
 import type { ClusterReport } from '@nodosum/admin'
+import { processOf } from '../../cluster/members.ts'
 import { list } from '../../format/names.ts'
 import { age, text } from '../../format/quantities.ts'
 import { moment } from '../../format/times.ts'
@@ -75,9 +76,12 @@ function Row({ lock, nodes, atMs }: Context & { lock: Lock }) {
 function Holder({ holder, nodes, atMs }: Context & Pick<Lock, 'holder'>) {
   if (holder === null) return <span class="doubt">none known</span>
   const { node, sinceMs } = holder
+  const row = Object.hasOwn(nodes, node) ? nodes[node] : undefined
   return (
     <>
-      <NodeName name={node} state={nodes[node]?.state ?? 'left'} />
+      {/* A client can hold a lock without being a member. */}
+      {row === undefined ? <b>{node}</b> : <NodeName name={node} state={row.state} />}
+      {row?.process != null && <small>{processOf(row)}</small>}
       <small>
         {sinceMs === null
           ? 'as last seen by a waiter'

@@ -132,6 +132,20 @@ function actionRoutes(service: AdminService): readonly ApiRoute[] {
         return Response.json({ undrained: true })
       },
     }),
+    apiRoute({
+      method: 'post',
+      path: '/api/v1/members/{node}/remove',
+      scope: 'operate',
+      summary: 'Remove a failed member that will not return. Jobs on its disk are not recovered.',
+      answer: {
+        description: 'The member counts as having left',
+        schema: z.object({ removed: z.literal(true) }),
+      },
+      run: ({ path: { node = '' } }) => {
+        service.removeMember(node)
+        return Response.json({ removed: true })
+      },
+    }),
     action(
       '/api/v1/members/{node}/actions/{name}',
       'Run a custom action from the admin.actions option on a node.',

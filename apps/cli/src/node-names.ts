@@ -1,0 +1,48 @@
+import type { ClusterReport, NodeRow } from '@nodosum/admin'
+import type { AdminClient } from './admin-client.ts'
+import { Failure } from './failure.ts'
+import { table } from './output.ts'
+
+type Nodes = ClusterReport['nodes']
+
+/** A name that a node chose at random, which does not lead to its pod or machine. */
+const generatedName = /^node-[0-9a-f]{12}$/
+
+/** Formats a name for a sentence. A generated one gets its host and process id. */
+export function describeNode(name: string, nodes: Nodes): string {
+  const found = generatedName.test(name) ? nodes[name]?.process : undefined
+  return found ? `${name} (${found.host}, pid ${found.pid})` : name
+}
+
+export function processCells(row: NodeRow | undefined): readonly [host: string, pid: string] {
+  return [row?.process?.host ?? '', String(row?.process?.pid ?? '')]
+}
+
+/** Formats a table with a `NODE` column. If it has generated names, `HOST` and `PID` are appended. */
+export function nodeTable(
+  head: readonly string[],
+  rows: readonly (readonly string[])[],
+  nodes: Nodes,
+): string {
+  const nameOf = (row: readonly string[]): string => row[head.indexOf('NODE')] ?? ''
+  if (!rows.map(nameOf).some((name) => generatedName.test(name) && nodes[name]?.process))
+    return table(head, rows)
+  return table(
+    [...head, 'HOST', 'PID'],
+    rows.map((row) => [...row, ...processCells(nodes[nameOf(row)])]),
+  )
+}
+
+/** Fetches the members for `nodeTable`, if these names need them. After a failure the table has only names. */
+export async function fetchProcesses(
+  client: AdminClient,
+  names: readonly string[],
+): Promise<Nodes> {
+  if (!names.some((name) => generatedName.test(name))) return {}
+  try {
+    return await client.get<Nodes>('/api/v1/members')
+  } catch (error) {
+    if (error instanceof Failure) return {}
+    throw error
+  }
+}
