@@ -307,7 +307,7 @@ export class Claimer {
     const { workers, prefetch } = queue
     const mode = queue.waiting + prefetch.ahead === 0 || this.#isStopped ? 'none' : workers.mode()
     if (prefetch.buffer.length > 0) {
-      const mayStart = mode === 'slots' && queue.returning === 0
+      const mayStart = mode === 'slots' && queue.returning === 0 && !prefetch.isUnwinding
       const slots = mayStart ? workers.acquire(prefetch.buffer.length) : []
       const leaving = prefetch.buffer.splice(
         0,
@@ -315,6 +315,7 @@ export class Claimer {
       )
       const { route } = queue.name
       prefetch.ahead -= leaving.length
+      prefetch.isUnwinding = leaving.length > slots.length
       for (const [index, message] of leaving.entries()) {
         const slot = slots[index]
         this.#dispatch(queue, message, {
@@ -325,6 +326,7 @@ export class Claimer {
         })
       }
     }
+    if (prefetch.ahead === 0) prefetch.isUnwinding = false
     if (mode !== 'none' && mayClaim) this.#claimMore(queue, mode)
     workers.demand(mode === 'slots' ? prefetch.ahead + (this.#capacity > 0 ? queue.waiting : 0) : 0)
   }

@@ -12,6 +12,8 @@ const aheadMax = 256
 export class Prefetch {
   /** Jobs in `buffer`, plus those that the writes in flight may add. */
   ahead = 0
+  /** Jobs were put back while later ones were being claimed. Those must follow, or they would overtake. */
+  isUnwinding = false
   readonly buffer: StoredMessage[] = []
   readonly #scheduler: Scheduler
   readonly #onEnd: () => void
@@ -30,7 +32,7 @@ export class Prefetch {
   }
 
   get capacity(): number {
-    return Math.max(0, this.#limit - this.ahead)
+    return this.isUnwinding ? 0 : Math.max(0, this.#limit - this.ahead)
   }
 
   finished(): void {
