@@ -189,7 +189,10 @@ export const guarantees = [
         if (await isCommitted(scene, id)) {
           await until(`${members} have handled it`, () =>
             includesAll(journal.finishedOn(id), members),
-          )
+          ).catch((cause) => {
+            const stores = scene.cluster.processes.map(({ node }) => node.metrics().stored)
+            throw new Error(inspect({ runs: journal.runs(id), stores }, { depth: 4 }), { cause })
+          })
         } else scene.audit(() => expect(journal.runs(id)).toEqual([]))
       })
     },

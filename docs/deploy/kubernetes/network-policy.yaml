@@ -19,6 +19,14 @@ spec:
           protocol: UDP
         - port: 6969
           protocol: TCP
+    # Clients, such as a migration Job. Their label keeps them out of the app's Service.
+    - from:
+        - podSelector:
+            matchLabels:
+              nodosum-client: shop
+      ports:
+        - port: 6969
+          protocol: TCP
     # The app's own port, by its name in the pod. Ports that are not listed here are blocked.
     - ports:
         - port: http

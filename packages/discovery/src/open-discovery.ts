@@ -11,7 +11,8 @@ import type { Discovery } from './discovery.ts'
 import { MonitoredDiscovery } from './monitored-discovery.ts'
 import type { DiscoverySources, FindSeeds } from './options/sources.ts'
 import type { DiscoveryOptions } from './options.ts'
-import { type Registrant, RegistryDiscovery, readRegistry } from './registry-discovery.ts'
+import { type Registrant, RegistryDiscovery } from './registry-discovery.ts'
+import { clientDiscovery, readRegistry } from './registry-reader.ts'
 
 const defaultPort = 6_969
 
@@ -26,6 +27,8 @@ export function openDiscovery(options: {
   readonly registry?: NodeRegistry | undefined
   /** The node to register in `registry`. Without it, the registry is only read. */
   readonly self?: Registrant
+  /** Whether `self` is a client, which finds the members in `registry` without registering. */
+  readonly isClient?: boolean | undefined
   /** The shared directory to use if there are no `sources`. */
   readonly developmentDirectory?: string | null
   /** The address that this node listens on. `detail` flags discovered addresses of another IP family. */
@@ -35,10 +38,20 @@ export function openDiscovery(options: {
 }): MonitoredDiscovery {
   const { sources, developmentDirectory = null, listenHost = '::', logger = silentLogger } = options
   const { registry, self } = options
-  const registered =
-    registry && (self ? new RegistryDiscovery(registry, self) : readRegistry(registry))
+  const registered = registry && fromRegistry(registry, self, options.isClient === true)
   const source = registered ?? createSource(sources, developmentDirectory, options.options ?? {})
   return new MonitoredDiscovery(source, logger, listenHost)
+}
+
+function fromRegistry(
+  registry: NodeRegistry,
+  self: Registrant | undefined,
+  isClient: boolean,
+): Discovery {
+  if (self === undefined) return readRegistry(registry)
+  return isClient
+    ? clientDiscovery(registry, self.scheduler)
+    : new RegistryDiscovery(registry, self)
 }
 
 function createSource(

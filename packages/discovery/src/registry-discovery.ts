@@ -16,12 +16,20 @@ import {
   addressesOf,
   expiryMs,
   explainSilence,
+  explainStale,
   freshMs,
   isFresh,
   recordsMax,
 } from './registry-records.ts'
+import { isRunning, type ObservedNode, Renewals } from './renewals.ts'
 
 const startingIntervalMs = 500
+/** The interval while a starting node waits to see a fresh record being renewed. */
+const confirmIntervalMs = 100
+/** A round that ends this much later than it was due breaks the series of renewals. */
+const stallMs = 3_000
+/** The limit of a read that must not omit any member. */
+const allRecords = 65_536
 const memberIntervalMs = 1_000
 const memberIntervalMsMax = 10_000
 const pruneIntervalMs = 10_000
@@ -30,6 +38,13 @@ const pruneFailuresTolerated = 1
 
 /** A peer's other addresses are tried once its first has been listed for this long without contact. */
 const firstHostMs = 2_000
+
+interface Reading {
+  readonly atMs: number
+  /** Since when this node has renewed its own record without a failure or a stall. */
+  readonly unbrokenSinceMs: number
+  readonly rows: readonly (ObservedNode & { readonly host: string })[]
+}
 
 /** The node that registers itself. */
 export interface Registrant {
@@ -41,6 +56,10 @@ export interface Registrant {
   hasJoined(): boolean
   /** Returns the nodes that it is in contact with. */
   members(): readonly { readonly bootId: string }[]
+  /** Whether it needs all records, every second, to learn the fate of a process. */
+  isInDoubt?(): boolean
+  /** Receives the other members' records after each renewal of its own, and null after each failure. */
+  onRead?(reading: Reading | null): void
   /** Probes a TCP port. Never rejects. */
   checkPort(address: HostPort, signal: AbortSignal): Promise<'open' | 'refused' | 'silent'>
   /** Called if it is elected to form the cluster. Null if it forms one by another rule. */
@@ -54,10 +73,14 @@ export class RegistryDiscovery implements Discovery {
   readonly #registry: NodeRegistry
   readonly #self: Registrant
   readonly #hosts: readonly string[]
-  #others: readonly (RegisteredNode & { readonly listedMs: number })[] = []
+  #others: readonly ObservedNode[] = []
+  readonly #renewals = new Renewals()
+  #unbrokenSinceMs: number | null = null
+  /** Resolves at the end of the next round. */
+  #nextRound = Promise.withResolvers<void>()
   #problem: string | null = null
-  /** The number of rounds since the registry last failed. */
-  #rounds = 0
+  /** The pauses between the rounds since the registry last failed. */
+  #waitedMs = 0
   #firstRound: Promise<void> | null = null
   #timer: TimerHandle | null = null
   #prunedMs = Number.NEGATIVE_INFINITY
@@ -72,8 +95,12 @@ export class RegistryDiscovery implements Discovery {
   }
 
   async find(signal: AbortSignal): Promise<Found> {
-    this.#firstRound ??= this.#runRound()
-    await abortable(signal, async () => await this.#firstRound)
+    this.#firstRound ??= this.#runRound(this.#self.scheduler.nowMs())
+    await abortable(signal, async () => {
+      await this.#firstRound
+      // Waiting here saves the caller's pause between lookups.
+      while (this.#isConfirming() && !this.#closing.signal.aborted) await this.#nextRound.promise
+    })
     const { description } = this.#registry
     if (this.#problem !== null) {
       return {
@@ -88,46 +115,84 @@ export class RegistryDiscovery implements Discovery {
     const addresses = unknown.flatMap((one) =>
       addressesOf(one).slice(0, nowMs - one.listedMs < firstHostMs ? 1 : undefined),
     )
-    const silent = unknown.filter(({ isMember }) => isMember)
-    const cause = silent.length === 0 ? '' : `; ${explainSilence(silent, this.#self.keyIds())}`
+    const cause = this.#explain(unknown.filter(({ isMember }) => isMember))
     const detail = `other nodes in ${description}: ${this.#others.length}${cause}`
     const reason = addresses.length === 0 ? 'empty' : null
     return { addresses, reason, detail, problem: this.#pruneProblem }
   }
 
   expectsPeers(): boolean {
-    return this.#others.some((one) => one.isMember && isFresh(one))
+    return this.#others.some((one) => one.isMember && isRunning(one))
   }
 
   async withdraw(): Promise<void> {
     this.#closing.abort()
     this.#timer?.cancel()
+    this.#nextRound.resolve()
     await this.#registry.close()
   }
 
   /** Selects the nodes to contact. Few are contacted per round, so dead ones must not crowd out the others. */
-  #seeds() {
-    const fresh = this.#others.filter(isFresh)
+  #seeds(): readonly ObservedNode[] {
+    const running = this.#others.filter(isRunning)
     if (this.expectsPeers() || this.#self.hasJoined())
-      return fresh.filter(({ isMember }) => isMember)
-    // A member with a stale record may only have lost the registry.
-    const stale = this.#others.filter(({ isMember }) => isMember)
-    const founders = this.#self.formCluster === null ? fresh : fresh.slice(0, 1)
-    return [...founders, ...this.#self.random.shuffle(stale).slice(0, 2)]
+      return running.filter(({ isMember }) => isMember)
+    return this.#self.formCluster === null ? running : running.slice(0, 1)
   }
 
-  async #runRound(): Promise<void> {
+  #isConfirming(): boolean {
+    if (this.#problem !== null || this.#self.hasJoined() || this.expectsPeers()) return false
+    return this.#others.some((one) => one.isMember && isFresh(one))
+  }
+
+  /** @param silent the running members that have not responded */
+  #explain(silent: readonly ObservedNode[]): string {
+    if (silent.length > 0) return `; ${explainSilence(silent, this.#self.keyIds())}`
+    const stale = this.#others.filter(({ isMember }) => isMember)
+    if (stale.length === 0 || this.expectsPeers() || this.#self.hasJoined()) return ''
+    return `; ${explainStale(stale, this.#self.keyIds())}`
+  }
+
+  async #runRound(dueMs: number): Promise<void> {
+    const { scheduler } = this.#self
     try {
+      const atMs = scheduler.nowMs()
       const records = await this.#renewAndList(this.#self.hasJoined())
+      this.#report(atMs, dueMs)
       await (this.#self.hasJoined() ? this.#pruneIfDue() : this.#elect(records))
-      this.#rounds += 1
       this.#problem = null
     } catch (error) {
-      this.#rounds = 0
+      this.#unbrokenSinceMs = null
       this.#problem = errorText(isError(error) ? error.message : error)
+      this.#self.onRead?.(null)
     }
+    this.#nextRound.resolve()
     if (this.#closing.signal.aborted) return
-    this.#timer = this.#self.scheduler.after(this.#nextDelayMs(), () => void this.#runRound())
+    this.#nextRound = Promise.withResolvers()
+    const delayMs = this.#nextDelayMs()
+    this.#waitedMs = this.#problem === null ? this.#waitedMs + delayMs : 0
+    this.#schedule(delayMs)
+  }
+
+  /** A long pause is taken in steps, so that a doubt ends it. */
+  #schedule(leftMs: number): void {
+    const { scheduler, isInDoubt } = this.#self
+    const stepMs = leftMs < 1.5 * memberIntervalMs ? leftMs : memberIntervalMs
+    const dueMs = scheduler.nowMs() + stepMs
+    this.#timer = scheduler.after(stepMs, () => {
+      const isDue = stepMs === leftMs || scheduler.nowMs() - dueMs > stallMs
+      if (isDue || isInDoubt?.() === true) void this.#runRound(dueMs)
+      else this.#schedule(leftMs - stepMs)
+    })
+  }
+
+  #report(atMs: number, dueMs: number): void {
+    const nowMs = this.#self.scheduler.nowMs()
+    if (this.#unbrokenSinceMs === null || nowMs - dueMs > stallMs) this.#unbrokenSinceMs = nowMs
+    const rows = this.#others
+      .filter(({ isMember }) => isMember)
+      .map((one) => ({ ...one, host: one.hosts[0] ?? '' }))
+    this.#self.onRead?.({ atMs, unbrokenSinceMs: this.#unbrokenSinceMs, rows })
   }
 
   async #renewAndList(isMember: boolean): Promise<readonly RegisteredNode[]> {
@@ -142,11 +207,9 @@ export class RegistryDiscovery implements Discovery {
       keyIds,
       isMember,
     })
-    const records = await this.#registry.list(recordsMax)
-    const listed = new Map(this.#others.map((one) => [one.bootId, one.listedMs]))
-    this.#others = records
-      .filter((one) => one.bootId !== bootId)
-      .map((one) => ({ ...one, listedMs: listed.get(one.bootId) ?? scheduler.nowMs() }))
+    const readMs = scheduler.nowMs()
+    const records = await this.#registry.list(this.#self.isInDoubt?.() ? allRecords : recordsMax)
+    this.#others = this.#renewals.observe(records, readMs).filter((one) => one.bootId !== bootId)
     return records
   }
 
@@ -158,7 +221,7 @@ export class RegistryDiscovery implements Discovery {
       bootId,
       keyIds: this.#self.keyIds(),
       // After an outage of the registry, the records of running members are stale too.
-      hasWaited: this.#rounds * startingIntervalMs >= freshMs,
+      hasWaited: this.#waitedMs >= freshMs,
       // A signal per probe, because many listeners on one cause a warning.
       isListening: async (address) =>
         (await this.#self.checkPort(address, AbortSignal.any([signal]))) === 'open',
@@ -187,26 +250,12 @@ export class RegistryDiscovery implements Discovery {
 
   /** Members of a large cluster renew less often, because a starting node needs only one fresh record. */
   #nextDelayMs(): number {
-    if (!this.#self.hasJoined()) return startingIntervalMs
+    if (!this.#self.hasJoined())
+      return this.#isConfirming() ? confirmIntervalMs : startingIntervalMs
     const spreadMs = Math.min(
       this.#self.members().length * 100,
       memberIntervalMsMax - memberIntervalMs,
     )
     return memberIntervalMs + this.#self.random.float() * spreadMs
   }
-}
-
-/** Lists the running nodes without registering. */
-export function readRegistry(registry: NodeRegistry): Discovery {
-  const find = async (): Promise<Found> => {
-    try {
-      const nodes = (await registry.list(recordsMax)).filter(isFresh)
-      const addresses = nodes.flatMap((one) => addressesOf(one).slice(0, 1))
-      const detail = `nodes in ${registry.description}: ${nodes.length}`
-      return { addresses, reason: nodes.length === 0 ? 'empty' : null, detail }
-    } catch (error) {
-      return { addresses: [], reason: 'failed', detail: errorText(error) }
-    }
-  }
-  return { find: (signal) => abortable(signal, find), withdraw: () => registry.close() }
 }

@@ -37,3 +37,13 @@ export function explainSilence(
     ? `no contact with ${names}: allow UDP and TCP between the nodes, or set advertise.host if the addresses are wrong`
     : `this node and ${names} do not both accept the other's first secret: add a new secret on all nodes before you move it to the front`
 }
+
+/** Explains why these members are not contacted. */
+export function explainStale(
+  members: readonly RegisteredNode[],
+  keyIds: readonly string[],
+): string {
+  if (!members.some((one) => sharesKey(one, keyIds))) return explainSilence(members, keyIds)
+  const names = listNames(members.map(({ nodeId }) => nodeId))
+  return `the records of ${names} are not being renewed: those nodes have stopped or lost the database, or this database is a copy of theirs`
+}

@@ -121,7 +121,11 @@ it.each(['its port is open', 'its secret differs'])(
     const second = start('second', why === 'its secret differs' ? { keyIds: ['other'] } : {})
     await run(19_000)
     expect(founders).toEqual(['first'])
-    expect((await second.find()).addresses).toEqual([{ host: 'first', port: 1 }])
+    const cause = why === 'its secret differs' ? 'different secret' : 'not being renewed'
+    expect(await second.find()).toMatchObject({
+      addresses: [],
+      detail: expect.stringContaining(cause),
+    })
     await run(3_000)
     expect(founders).toEqual(['first', 'second'])
   },

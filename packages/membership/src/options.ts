@@ -218,7 +218,8 @@ export const membershipOptions: OptionTable<MembershipOptions> = defineOptions({
       default: 86_400_000,
       min: 10_000,
       max: 604_800_000,
-      description: 'How long failed and departed members are remembered.',
+      description:
+        'How long the address of a failed member is probed, and how long one with a data directory stays listed.',
       source: 'foca remembers for 24 hours',
     }),
     membersMax: integer({

@@ -1,6 +1,6 @@
 import type { HealthCheck, NodeId, NodosumError } from '@nodosum/kernel'
 import type { MembershipSnapshot, PacketAddress } from './core/effects.ts'
-import type { PortAnswer } from './core/member.ts'
+import type { MemberAddress, PortAnswer } from './core/member.ts'
 
 /** Sends and receives datagrams, usually on the node's UDP port. */
 export interface PacketPort {
@@ -16,6 +16,8 @@ export interface TcpFallback {
   bootIdOf?(peer: NodeId): string | undefined
   /** Connects to a member that UDP may not reach, unless it is connected or was dialed recently. */
   open(to: NodeId): void
+  /** Like `open` for a member that is gone, but a failure does not count as a failed dial. Never rejects. */
+  search?(to: NodeId, address: MemberAddress, signal: AbortSignal): Promise<void>
   /**
    * Connects to an address and resolves to the id of the node there.
    *

@@ -155,6 +155,20 @@ export interface Directory {
     readonly state: string
     readonly applications?: readonly string[]
   }[]
+  /** The processes with which this node has lost contact. Without it, each failed one may still be running. */
+  lost?(): readonly {
+    readonly nodeId: string
+    readonly bootId: string
+    /** Whether it may have kept working without contact, rather than having ended when contact did. */
+    readonly mayHaveRunApart: boolean
+    /** The latest time at which it may have been running. */
+    readonly mayRunUntilMs: number
+    readonly isGone: boolean
+  }[]
+  /** Whether `lost` also reports running processes that this node has never met. */
+  readonly seesStrangers?: boolean
+  /** Set if this process is a client. `problem` says why it knows no member. */
+  readonly client?: { readonly problem: NodosumError | null } | undefined
   /** Whether this node has yet to learn who the members are. */
   readonly isJoining?: boolean
   /** Whether at least half of the members are unresponsive, as they are for a node behind a partition. */

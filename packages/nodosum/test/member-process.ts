@@ -15,7 +15,12 @@ export interface MemberProcess {
 
 export function startMember(
   options: object,
-  file: 'member.ts' | 'ticking.ts' | 'without-quic.ts' | 'stalling-member.ts' = 'member.ts',
+  file:
+    | 'member.ts'
+    | 'ticking.ts'
+    | 'without-quic.ts'
+    | 'stalling-member.ts'
+    | 'pod.ts' = 'member.ts',
 ): MemberProcess {
   const program = join(import.meta.dirname, 'programs', file)
   const child = spawn(process.execPath, [...packageFlags, program, JSON.stringify(options)], {

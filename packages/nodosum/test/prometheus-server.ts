@@ -19,6 +19,14 @@ function quickRules(): string {
     .replaceAll(/for: \d+[mh]/g, 'for: 1s')
 }
 
+/** Returns the published rules with all durations shortened in proportion. */
+export function scaledRules(minuteMs: number): string {
+  return readFileSync(join(published, 'prometheus/nodosum.rules.yml'), 'utf8').replaceAll(
+    /(\[|offset |for: )(\d+)([mh])\b/g,
+    (_, before, count, unit) => `${before}${count * minuteMs * (unit === 'h' ? 60 : 1)}ms`,
+  )
+}
+
 /** Serves the metrics of a node. Returns the address. */
 export async function serveMetrics(node: Node): Promise<string> {
   const server = createServer((_request, response) => {
@@ -44,14 +52,17 @@ export type Result = readonly {
 }[]
 
 /** Starts a Prometheus that scrapes these addresses twice a second, and stops it after the test. */
-export async function startPrometheus(targets: readonly string[]): Promise<{
+export async function startPrometheus(
+  targets: readonly string[],
+  rulesText: string = quickRules(),
+): Promise<{
   /** @throws the Prometheus error for an invalid query */
   query(text: string): Promise<Result>
 }> {
   const directory = scratch()
   const rules = join(directory, 'rules.yml')
   const config = join(directory, 'prometheus.yml')
-  writeFileSync(rules, quickRules())
+  writeFileSync(rules, rulesText)
   // JSON is YAML.
   const settings = {
     global: { scrape_interval: '500ms', scrape_timeout: '500ms', evaluation_interval: '500ms' },

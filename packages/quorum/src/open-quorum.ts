@@ -40,6 +40,8 @@ export interface OpenQuorumOptions {
   readonly store?: LockStore | undefined
   /** Keeps a node without `voters` from granting locks while other members keep theirs elsewhere. */
   readonly conflictDetection?: ConflictDetection | undefined
+  /** Returns why this node must not use the locks and registers of `store` now, or null. */
+  readonly storeRefusal?: (() => string | null) | undefined
   /** Persists the votes, such as `openVoterDisk` of `@nodosum/store`. Default: memory only. */
   readonly disk?: VoterDisk | undefined
   /** The other members, which are notified of register writes. Default: the other initial voters. */
@@ -88,7 +90,9 @@ export async function openQuorum(given: OpenQuorumOptions): Promise<Quorum> {
     voting === undefined && conflictDetection !== undefined
       ? new BackendGuard({ ...common, ...conflictDetection, onConflict })
       : undefined
-  const store = given.store && new StoreBackend({ ...common, store: given.store, guard })
+  const store =
+    given.store &&
+    new StoreBackend({ ...common, store: given.store, guard, refusal: given.storeRefusal })
   const fallback = voting && store && new FallbackBackend({ ...common, voting, store, onConflict })
   const backend = fallback ?? voting?.backend ?? store
   if (backend === undefined) {

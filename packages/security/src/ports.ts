@@ -56,6 +56,8 @@ export interface PeerMember {
   readonly nodeId: NodeId
   readonly bootId: string
   readonly state: string
+  readonly isGone?: boolean
+  readonly hasDataDirectory?: boolean
   readonly applications?: readonly string[]
 }
 

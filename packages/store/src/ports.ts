@@ -68,6 +68,8 @@ export interface OutboxDependencies<
   readonly logger: Logger
   readonly audit: Audit
   readonly format: DeadLetterFormat<Letter>
+  /** While it returns true, the outbox only enqueues, and leaves the store's jobs and upkeep to other nodes. */
+  readonly onlyEnqueues?: (() => boolean) | undefined
   /** Returns null for a malformed envelope, which dead-letters its message. Default: any JSON object is valid. */
   readonly parseEnvelope?: ((envelope: string) => Envelope | null) | undefined
   /** Makes one delivery attempt. The message is acked when the promise resolves. */

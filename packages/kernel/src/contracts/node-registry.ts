@@ -15,6 +15,8 @@ export interface NodeRegistration {
 export interface RegisteredNode extends NodeRegistration {
   /** The time since its last renewal, by the registry's clock. */
   readonly ageMs: number
+  /** A value that changes with each renewal. Without it, a copy of the registry can pass for the original. */
+  readonly renewal?: string
 }
 
 /** A table in a shared store, through which the nodes of one cluster find each other. */

@@ -149,6 +149,10 @@ const events = {
   'member.alive': { levels: ['info'], meaning: 'A member is responding again.' },
   'member.draining': { levels: ['info'], meaning: 'A member is draining.' },
   'member.failed': { levels: ['warn'], meaning: 'A member was declared failed.' },
+  'member.gone': {
+    levels: ['info'],
+    meaning: 'A failed member has ended for good. `reason` names the evidence.',
+  },
   'member.joined': { levels: ['info'], meaning: 'A member joined.' },
   'member.left': { levels: ['info'], meaning: 'A member left gracefully.' },
   'member.not_removed': {
@@ -292,6 +296,11 @@ const events = {
     levels: ['error'],
     meaning:
       'Durable messages are delayed because the store cannot be read or written, or its housekeeping has failed.',
+  },
+  'store.foreign': {
+    levels: ['warn'],
+    meaning:
+      'The database belongs to members to which this process cannot authenticate. It runs no jobs and takes no locks.',
   },
   'store.waiting': {
     levels: ['warn'],

@@ -4,7 +4,7 @@ import type { NeedUpdate, StateUpdate, Update } from '../wire/update.ts'
 import { splitRun } from '../wire/update-codec.ts'
 import { bucketCountFor, bucketsMax } from './digest.ts'
 import type { Entry } from './entry.ts'
-import { isGone } from './member.ts'
+import { isDown } from './member.ts'
 import type { NodeState } from './node-state.ts'
 import type { Recipient } from './packet-queue.ts'
 import { overrides } from './precedence.ts'
@@ -114,7 +114,7 @@ export class AntiEntropy {
       for (const entry of table.digest.entries(body.bucketCount, bucket)) {
         const update = theirs.get(entry.nodeId)
         if (update !== undefined) this.#difference(nowMs, entry, update, source)
-        else if (!isGone(entry.state)) source.answer(entry.record)
+        else if (!isDown(entry.state)) source.answer(entry.record)
       }
     }
   }
@@ -221,5 +221,5 @@ function summaryBytes(nodeId: string): number {
 }
 
 function present(entries: readonly Entry[]): Entry[] {
-  return entries.filter(({ state }) => !isGone(state))
+  return entries.filter(({ state }) => !isDown(state))
 }

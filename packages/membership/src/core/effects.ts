@@ -1,4 +1,5 @@
 import type { BootId, HostPort, NodeId } from '@nodosum/kernel'
+import type { GoneReason } from './departure.ts'
 import type { Member, MemberChange } from './member.ts'
 import type { UserEvent } from './user-events.ts'
 
@@ -59,6 +60,11 @@ export type Effect =
    * in front of it may just be restarting.
    */
   | { readonly kind: 'ended'; readonly nodeId: NodeId; readonly bootId: BootId }
+  /**
+   * A member that has failed or left is gone for good, is no longer listed, or shows signs of life again. `reason`
+   * is set in the first case. Emitted only if listed in `handles`; otherwise no member is ever gone.
+   */
+  | { readonly kind: 'departure'; readonly member: Member; readonly reason: GoneReason | null }
   /** A member has responded to an indirect probe, but not to direct pings. Emitted only if listed in `handles`. */
   | { readonly kind: 'indirect'; readonly bootId: BootId }
   /** A member has rejected this node's join request. */

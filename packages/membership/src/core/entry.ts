@@ -1,13 +1,15 @@
 import type { BootId, NodeId } from '@nodosum/kernel'
 import { hashText, mix } from '@nodosum/kernel'
+import { declaredDisk, declaredProcess } from '../wire/features.ts'
 import { inlineMetadataBytesMax } from '../wire/limits.ts'
 import type { Coordinate } from '../wire/packet.ts'
 import type { ProtocolRange } from '../wire/packet-versions.ts'
 import type { RecordUpdate, StateUpdate } from '../wire/update.ts'
 import { cutRun } from '../wire/update-codec.ts'
+import type { Departure } from './departure.ts'
 import { bootTagOf } from './hash.ts'
 import {
-  isGone,
+  isDown,
   type Member,
   type MemberAddress,
   type MemberState,
@@ -65,8 +67,15 @@ export class Entry {
   /** The result of the last TCP probe. Null if there was none, or if the member has recovered since. */
   port: PortAnswer | null = null
   coordinate: Coordinate | null = null
-  /** Whether the member has failed and another one has taken over its address. */
-  isReplaced = false
+  /** Null unless the member has failed or left. */
+  departure: Departure | null = null
+  /** Whether its last own announcement was a drain. */
+  wasDraining: boolean
+  /** Whether another member has removed it. */
+  wasRemoved = false
+  hasDisk: boolean
+  /** When it last renewed its row in the table of nodes. Null if this node has seen no such row. */
+  renewedMs: number | null = null
   heldBack: QuarantineStatus | null = null
   /** The state shown while this node exchanges no packets with the process, or null. */
   excludedAs: 'failed' | 'left' | null = null
@@ -87,12 +96,23 @@ export class Entry {
     this.addresses = record.addresses
     this.metadata = Metadata.empty.merged(record.metadata)
     this.extension = record.extension
+    this.wasDraining = record.state === 'draining'
+    this.hasDisk = declaredDisk(record.extension) === true
+  }
+
+  get isListed(): boolean {
+    return this.departure?.isListed !== false
+  }
+
+  /** Whether the member has failed and another one has taken over its address. */
+  get isReplaced(): boolean {
+    return this.departure?.replacedMs != null
   }
 
   /** The state that users see. A quarantined member appears as failed. */
   get shownState(): MemberState {
     if (this.excludedAs !== null && this.state !== 'left') return this.excludedAs
-    return this.heldBack !== null && !isGone(this.state) ? 'failed' : this.state
+    return this.heldBack !== null && !isDown(this.state) ? 'failed' : this.state
   }
 
   get hasTcpPort(): boolean {
@@ -100,7 +120,10 @@ export class Entry {
   }
 
   get member(): Member {
-    this.#member ??= {
+    if (this.#member !== null) return this.#member
+    const process = declaredProcess(this.extension)
+    const hasFailed = this.shownState === 'failed'
+    this.#member = {
       nodeId: this.nodeId,
       bootId: this.bootId,
       incarnation: { epoch: this.epoch, counter: this.counter },
@@ -108,7 +131,10 @@ export class Entry {
       state: this.shownState,
       tags: this.metadata.tags,
       applications: this.metadata.applications,
-      ...(this.heldBack !== null && !isGone(this.state) && { heldBack: this.heldBack }),
+      ...(this.heldBack !== null && !isDown(this.state) && { heldBack: this.heldBack }),
+      ...(process !== undefined && { process }),
+      ...(hasFailed && this.departure?.gone != null && { isGone: true }),
+      ...(hasFailed && this.hasDisk && { hasDataDirectory: true }),
     }
     return this.#member
   }
@@ -158,7 +184,7 @@ export class Entry {
    * members hash to 0, because nodes expire them at different times.
    */
   digestHash(): number {
-    if (isGone(this.state)) return 0
+    if (isDown(this.state)) return 0
     const status = mix(this.hash ^ this.bootTag) ^ mix(this.epoch * 31 + 7)
     const draining = this.state === 'draining' ? 0x5bd1e995 : 0
     return mix(mix(status + this.counter) ^ mix(this.metadata.version + 0x9e37) ^ draining)

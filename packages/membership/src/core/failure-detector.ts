@@ -5,7 +5,7 @@ import type { PacketAddress } from './effects.ts'
 import type { Entry } from './entry.ts'
 import { IndirectProbes, refusedBootTag } from './indirect-probes.ts'
 import type { Liveness } from './liveness.ts'
-import { isGone } from './member.ts'
+import { isDown } from './member.ts'
 import type { MemberUpdates } from './member-updates.ts'
 import type { NodeState } from './node-state.ts'
 import { addressOf } from './packet-queue.ts'
@@ -239,7 +239,7 @@ export class FailureDetector {
 
   /** Probes a member, unless a probe is in flight or the member is gone. */
   probe(nowMs: number, target: Entry): void {
-    if (target.isProbed || isGone(target.state) || this.#probes.isFull) return
+    if (target.isProbed || isDown(target.state) || this.#probes.isFull) return
     const sequence = this.#pings.add(nowMs)
     const timer = this.#state.timers.create((atMs) => this.#onTimeout(atMs, sequence))
     const probe: Probe = {
@@ -313,7 +313,7 @@ export class FailureDetector {
     const { target, bootTag, refused, sentMs } = probe
     const isAgreed = probe.isRefused && needed !== null && refused.size >= needed
     if (!isAgreed || nowMs - sentMs < this.#state.options.probeTimeoutMs) return false
-    if (target.bootTag !== bootTag || isGone(target.state) || target.linkActiveMs > sentMs) {
+    if (target.bootTag !== bootTag || isDown(target.state) || target.linkActiveMs > sentMs) {
       return false
     }
     this.#end(probe)
@@ -325,7 +325,7 @@ export class FailureDetector {
   #fail(nowMs: number, { target, bootTag, helpers, nacks, isOpen, isWaiting }: Probe): void {
     const { counters, health, options, table } = this.#state
     counters.probesFailed += 1
-    if (target.bootTag !== bootTag || isGone(target.state)) return
+    if (target.bootTag !== bootTag || isDown(target.state)) return
     const accusers = target.suspicion?.accusers.length ?? 0
     const asked = helpers ?? 0
     // Blame this node's health only if the cluster has a third member and no member suspects the target yet.

@@ -1,7 +1,8 @@
 import { BoundedMap, type NodeId, type Random, type TableSizes } from '@nodosum/kernel'
+import { newDeparture } from './departure.ts'
 import { Digest } from './digest.ts'
 import type { Entry } from './entry.ts'
-import { type Incarnation, isGone, isWildcardAddress } from './member.ts'
+import { type Incarnation, isDown, isWildcardAddress } from './member.ts'
 import { Ring } from './ring.ts'
 
 /** Maximum increase of an incarnation between two updates. No node restarts or refutes this often. */
@@ -20,7 +21,7 @@ export class MemberTable {
   readonly #entries: BoundedMap<NodeId, Entry>
   readonly #present: Entry[] = []
   readonly #failed: Entry[] = []
-  readonly #gone = new Set<Entry>()
+  readonly #down = new Set<Entry>()
 
   constructor(self: Entry, membersMax: number) {
     this.#self = self
@@ -42,12 +43,29 @@ export class MemberTable {
     return this.#failed
   }
 
+  /** The members that have failed or left. */
+  get down(): ReadonlySet<Entry> {
+    return this.#down
+  }
+
   countTables(tables: TableSizes): void {
     tables.add('members', this.#entries)
   }
 
   get(nodeId: NodeId): Entry | undefined {
     return this.#entries.get(nodeId)
+  }
+
+  /** Returns the entry of one particular process of a node. */
+  process({
+    nodeId,
+    bootId,
+  }: {
+    readonly nodeId: string
+    readonly bootId: string
+  }): Entry | undefined {
+    const entry = this.#entries.get(nodeId as NodeId)
+    return entry?.bootId === bootId ? entry : undefined
   }
 
   all(): MapIterator<Entry> {
@@ -66,7 +84,7 @@ export class MemberTable {
   add(entry: Entry, nowMs: number): boolean {
     entry.sinceMs = Math.floor(nowMs)
     if (!this.#entries.set(entry.nodeId, entry)) {
-      if (!this.#dropLongestGone()) return false
+      if (!this.#dropLongestDown()) return false
       this.#entries.set(entry.nodeId, entry)
     }
     this.#index(entry)
@@ -75,13 +93,17 @@ export class MemberTable {
 
   /** Mutates an entry and updates all indexes. */
   change(entry: Entry, nowMs: number, change: () => void): void {
-    const { state } = entry
-    const wasPresent = !isGone(state)
+    const { state, bootId } = entry
+    const wasPresent = !isDown(state)
     const hash = entry.digestHash()
     change()
     entry.changed()
-    const isPresent = !isGone(entry.state)
-    if (isPresent) entry.isReplaced = false
+    const isPresent = !isDown(entry.state)
+    if (isPresent) entry.departure = null
+    else if (wasPresent || bootId !== entry.bootId)
+      entry.departure = newDeparture(nowMs, entry.state === 'failed')
+    if (entry.state === 'alive' || entry.state === 'draining')
+      entry.wasDraining = entry.state === 'draining'
     const hashAfter = entry.digestHash()
     if (hash !== hashAfter) {
       this.digest.toggle(entry, hash ^ hashAfter)
@@ -115,19 +137,19 @@ export class MemberTable {
    * generated for a single process and are never reused. Their entries stay in the table so that stale
    * updates are still recognized.
    */
-  replaceFormer(entry: Entry): void {
+  replaceFormer(entry: Entry, nowMs: number): void {
     if (entry.state === 'failed') {
       const isTaken = [this.#self, ...this.#present].some((other) => hasSameAddress(other, entry))
-      if (isTaken) this.#replace(entry)
-    } else if (!isGone(entry.state)) {
+      if (isTaken) this.#replace(entry, nowMs)
+    } else if (!isDown(entry.state)) {
       const former = this.#failed.filter((other) => hasSameAddress(other, entry))
-      for (const each of former) this.#replace(each)
+      for (const each of former) this.#replace(each, nowMs)
     }
   }
 
-  /** Forgets members that have been gone for longer than `rememberMs`. */
+  /** Forgets members that have been down for longer than `rememberMs`. */
   forget(nowMs: number, rememberMs: number): void {
-    for (const entry of this.#gone) if (nowMs - entry.sinceMs > rememberMs) this.#drop(entry)
+    for (const entry of this.#down) if (nowMs - entry.sinceMs > rememberMs) this.drop(entry)
   }
 
   #index(entry: Entry): void {
@@ -139,19 +161,21 @@ export class MemberTable {
   }
 
   #indexPresence(entry: Entry): void {
-    if (isGone(entry.state)) {
+    if (isDown(entry.state)) {
       this.ring.remove(entry)
-      this.#gone.add(entry)
+      this.#down.add(entry)
       removeFrom(this.#present, entry, 'presentAt')
     } else {
       this.ring.add(entry)
-      this.#gone.delete(entry)
+      this.#down.delete(entry)
       if (entry !== this.#self) addTo(this.#present, entry, 'presentAt')
     }
   }
 
-  #replace(entry: Entry): void {
-    entry.isReplaced = true
+  #replace(entry: Entry, nowMs: number): void {
+    if (entry.departure === null) return
+    entry.departure.replacedMs ??= nowMs
+    entry.departure.isListed = entry.hasDisk
     this.#indexFailure(entry)
   }
 
@@ -161,19 +185,20 @@ export class MemberTable {
     else removeFrom(this.#failed, entry, 'failedAt')
   }
 
-  #dropLongestGone(): boolean {
+  #dropLongestDown(): boolean {
     let oldest: Entry | null = null
-    for (const entry of this.#gone) {
+    for (const entry of this.#down) {
       if (oldest === null || entry.sinceMs < oldest.sinceMs) oldest = entry
     }
-    if (oldest !== null) this.#drop(oldest)
+    if (oldest !== null) this.drop(oldest)
     return oldest !== null
   }
 
-  #drop(entry: Entry): void {
+  /** Deletes the entry of a member that has failed or left. */
+  drop(entry: Entry): void {
     this.#entries.delete(entry.nodeId)
     this.digest.unlist(entry)
-    this.#gone.delete(entry)
+    this.#down.delete(entry)
     removeFrom(this.#failed, entry, 'failedAt')
   }
 }

@@ -1,10 +1,11 @@
 import { BoundedMap, type NodeId, type TableSizes } from '@nodosum/kernel'
+import { declaredDisk } from '../wire/features.ts'
 import type { MetadataUpdate, RecordUpdate, StateUpdate } from '../wire/update.ts'
 import { encodeUpdate } from '../wire/update-codec.ts'
 import { Entry } from './entry.ts'
 import { bootTagOf } from './hash.ts'
 import type { Liveness } from './liveness.ts'
-import { type Appearance, changeKind, type Incarnation, isGone } from './member.ts'
+import { type Appearance, changeKind, type Incarnation, isDown } from './member.ts'
 import { Metadata } from './metadata.ts'
 import type { NodeState } from './node-state.ts'
 import { addressOf } from './packet-queue.ts'
@@ -30,9 +31,13 @@ export class MemberUpdates {
   /** Called when a member is declared failed. */
   onFailed: (nowMs: number) => void = () => undefined
   /** Called when a member has failed or left. */
-  onGone: (entry: Entry) => void = () => undefined
+  onDown: (nowMs: number, entry: Entry) => void = () => undefined
+  /** Called before an entry passes to the next process of its node. */
+  onRestart: (nowMs: number, entry: Entry) => void = () => undefined
+  /** Called after any change of a member. */
+  onChanged: (nowMs: number) => void = () => undefined
   /** Called when a peer reports the failure of a member that this node considers alive. */
-  onReportedGone: (nowMs: number, entry: Entry) => void = () => undefined
+  onReportedDown: (nowMs: number, entry: Entry) => void = () => undefined
   /** Called when the sender of a packet is denied admission to the cluster. */
   onRefused: (source: Source, code: 'version' | 'admission' | 'full', reason: string) => void =
     () => undefined
@@ -81,12 +86,12 @@ export class MemberUpdates {
       if (bootTag !== known.bootTag) return
       this.#applyMetadata(nowMs, known, record.metadata, source)
       // Sync summaries omit gone members, so a peer that missed the failure sends a stale record. Correct it.
-      const isOutdated = source.isRepair && isGone(known.state) && !isGone(record.state)
+      const isOutdated = source.isRepair && isDown(known.state) && !isDown(record.state)
       if (isOutdated && overrides(known, status)) source.answer(known.stateUpdate)
       return
     }
     if (bootTag !== known.bootTag) {
-      if (isGone(record.state) && this.#isNewcomer(nowMs, known)) {
+      if (isDown(record.state) && this.#isNewcomer(nowMs, known)) {
         // The process raises its epoch when it sees the record of its predecessor.
         const to = addressOf(known)
         if (to !== undefined) this.#state.packetQueue.sendAll(to, { kind: 'repair' }, [record], 1)
@@ -138,11 +143,11 @@ export class MemberUpdates {
   /** Suspects a member that failed this node's probe. Returns false if nothing changed. */
   accuse(nowMs: number, entry: Entry): boolean {
     const { self } = this.#state
-    if (isGone(entry.state)) return false
+    if (isDown(entry.state)) return false
     if (entry.state === 'suspect') {
       if (entry.suspicion !== null) entry.suspicion.isProbeFailed = true
       // Other nodes have already declared the member failed, and this node's probe has now failed too.
-      if (entry.suspicion?.isReportedGone) this.#suspicions.shorten(nowMs, entry)
+      if (entry.suspicion?.isReportedDown) this.#suspicions.shorten(nowMs, entry)
       if (!this.#suspicions.confirm(nowMs, entry, [self.hash])) return false
       this.#amendAccusers(entry)
       return true
@@ -186,7 +191,7 @@ export class MemberUpdates {
 
   #add(nowMs: number, record: RecordUpdate, source: Source): void {
     // Ignore unknown members that are already gone; otherwise anti-entropy would never converge.
-    if (isGone(record.state) || !this.#isAdmitted(record, source)) return
+    if (isDown(record.state) || !this.#isAdmitted(record, source)) return
     const entry = new Entry(record)
     const leave = this.#earlyLeaves.get(record.nodeId)
     if (leave?.bootTag === entry.bootTag && overrides(leave, entry)) return
@@ -207,17 +212,22 @@ export class MemberUpdates {
    * joins through members that never knew its predecessor, whose record would then override its own.
    */
   #isNewcomer(nowMs: number, { state, sinceMs }: Entry): boolean {
-    return !isGone(state) && nowMs - sinceMs < this.#state.options.suspicionMinMs
+    return !isDown(state) && nowMs - sinceMs < this.#state.options.suspicionMinMs
   }
 
   /** Handles a new process of a known node. */
   #restart(nowMs: number, entry: Entry, record: RecordUpdate, source: Source): void {
     const before = appearanceOf(entry)
-    const wasGone = isGone(entry.state)
+    const wasDown = isDown(entry.state)
+    this.onRestart(nowMs, entry)
     this.#suspicions.end(entry)
     this.#quarantine.forget(entry)
     this.#state.delays.forget(entry)
     entry.excludedAs = null
+    entry.renewedMs = null
+    entry.wasDraining = false
+    entry.wasRemoved = false
+    entry.hasDisk = declaredDisk(record.extension) === true
     entry.isDeaf = false
     this.#clearFailure(entry)
     this.#state.table.change(entry, nowMs, () => {
@@ -231,7 +241,7 @@ export class MemberUpdates {
     })
     if (!source.isRepair && !this.#state.gossipRecord(entry, 'alive')) this.onGossipFull(nowMs)
     if (source.isProcess(entry.nodeId, entry.bootTag)) source.entry = entry
-    if (wasGone && !isGone(entry.state)) this.onJoined(nowMs, entry)
+    if (wasDown && !isDown(entry.state)) this.onJoined(nowMs, entry)
     this.#report(nowMs, entry, before, true)
   }
 
@@ -250,13 +260,13 @@ export class MemberUpdates {
     this.#setStatus(nowMs, entry, status, accusers.length === 0 ? sender : accusers, record)
     if (source.isRepair) return
     if (status.state === 'suspect') this.#state.gossipState(entry, 'suspect')
-    else this.#state.gossipState(entry, isGone(status.state) ? 'gone' : 'alive')
+    else this.#state.gossipState(entry, isDown(status.state) ? 'gone' : 'alive')
   }
 
   /** A member that leaves by itself raises its incarnation; a removal by another member does not. */
   #isUnprovenRemoval(entry: Entry, status: MemberStatus): boolean {
     const isRemoval = status.state === 'left' && sameIncarnation(status, entry)
-    return isRemoval && !isGone(entry.state) && !this.#state.acceptsGossipedRemoval()
+    return isRemoval && !isDown(entry.state) && !this.#state.acceptsGossipedRemoval()
   }
 
   /** Marks a live member as suspect, rather than failed, when anti-entropy reports its failure. */
@@ -269,12 +279,12 @@ export class MemberUpdates {
     // A partition may just have healed. Do not gossip the suspicion: the member can refute it directly.
     const accuser = source.entry?.hash ?? 0
     this.#setStatus(nowMs, entry, { ...statusOf(entry), state: 'suspect' }, [accuser])
-    if (entry.suspicion !== null) entry.suspicion.isReportedGone = true
-    this.onReportedGone(nowMs, entry)
+    if (entry.suspicion !== null) entry.suspicion.isReportedDown = true
+    this.onReportedDown(nowMs, entry)
   }
 
   #isDoubted(nowMs: number, entry: Entry, { state }: MemberStatus): boolean {
-    return state === 'failed' && !isGone(entry.state) && this.#liveness.doubtsReport(nowMs, entry)
+    return state === 'failed' && !isDown(entry.state) && this.#liveness.doubtsReport(nowMs, entry)
   }
 
   /**
@@ -303,8 +313,9 @@ export class MemberUpdates {
   ): void {
     const { state, epoch, counter } = entry
     const before = appearanceOf(entry)
-    const wasGone = isGone(state)
+    const wasDown = isDown(state)
     let isUpdated = false
+    entry.wasRemoved = status.state === 'left' && sameIncarnation(status, entry)
     const isFalseAlarm = this.#trackDelay(nowMs, entry, status)
     this.#state.table.change(entry, nowMs, () => {
       entry.epoch = status.epoch
@@ -318,12 +329,12 @@ export class MemberUpdates {
     })
     if (status.state === 'suspect') this.#suspicions.start(nowMs, entry, accusers)
     else this.#suspicions.end(entry)
-    const refutations = epoch === status.epoch && !wasGone ? status.counter - counter : 0
+    const refutations = epoch === status.epoch && !wasDown ? status.counter - counter : 0
     this.#updateQuarantine(nowMs, entry, state, refutations, isFalseAlarm)
     this.#report(nowMs, entry, before, isUpdated)
     if (status.state === 'suspect') this.onSuspected(nowMs, entry)
-    if (!isGone(status.state) || wasGone) return
-    this.onGone(entry)
+    if (!isDown(status.state) || wasDown) return
+    this.onDown(nowMs, entry)
     const leave = this.#earlyLeaves.get(entry.nodeId)
     if (leave?.bootTag === entry.bootTag && overrides(leave, entry)) this.remove(nowMs, entry)
   }
@@ -331,8 +342,8 @@ export class MemberUpdates {
   /** Records how long a member takes to refute. Returns true if its status ends a false alarm. */
   #trackDelay(nowMs: number, entry: Entry, status: MemberStatus): boolean {
     const { state, suspicion } = entry
-    if (isGone(status.state)) {
-      if (isGone(state)) return false
+    if (isDown(status.state)) {
+      if (isDown(state)) return false
       entry.wasSlow = this.#liveness.isSlow(nowMs, entry)
       entry.suspectedForMs = nowMs - (suspicion?.startedMs ?? nowMs)
       return false
@@ -366,13 +377,13 @@ export class MemberUpdates {
   ): void {
     const { health, table, counters, options } = this.#state
     const observer = { score: health.score, members: table.size }
-    const wasGone = isGone(before)
+    const wasDown = isDown(before)
     if (entry.state === 'failed') {
       counters.failures += 1
-      if (!wasGone) this.#quarantine.failed(entry, nowMs)
+      if (!wasDown) this.#quarantine.failed(entry, nowMs)
       this.onFailed(nowMs)
     }
-    if (!isGone(entry.state)) {
+    if (!isDown(entry.state)) {
       if (isFalseAlarm) counters.falseAlarms += 1
       else if (before === 'failed' && !this.isQuarantineExempt(entry.nodeId)) {
         // Ignore suspicions raised only by the returning member: if it received no packets, it suspected
@@ -380,7 +391,7 @@ export class MemberUpdates {
         const suspects = this.#suspicions.accusedByOthersThan(entry)
         this.#quarantine.returned(entry, nowMs, observer, suspects)
       }
-      if (wasGone) this.onJoined(nowMs, entry)
+      if (wasDown) this.onJoined(nowMs, entry)
       entry.isDeaf = false
     }
     const isNewSuspect = entry.state === 'suspect' && before !== 'suspect'
@@ -429,7 +440,7 @@ export class MemberUpdates {
 
   #applyToUnknown(update: StateUpdate, known: Entry | undefined, source: Source): void {
     if (known !== undefined && known.epoch > update.epoch) return
-    if (!isGone(update.state)) return source.ask(update.nodeId, null)
+    if (!isDown(update.state)) return source.ask(update.nodeId, null)
     if (update.state !== 'left' || known !== undefined) return
     this.#earlyLeaves.setNewest(update.nodeId, update)
   }
@@ -470,7 +481,8 @@ export class MemberUpdates {
 
   #report(nowMs: number, entry: Entry, before: Appearance | undefined, isUpdated: boolean): void {
     const kind = changeKind(before, appearanceOf(entry), isUpdated)
-    this.#state.table.replaceFormer(entry)
+    this.#state.table.replaceFormer(entry, nowMs)
+    this.onChanged(nowMs)
     if (kind === null) return
     this.#state.push({ kind: 'change', change: { kind, member: entry.member } })
     this.#view.changed(nowMs)

@@ -30,6 +30,12 @@ export interface Member {
   readonly applications: readonly string[]
   /** Set while the member is quarantined. A quarantined member is running but is reported as failed. */
   readonly heldBack?: QuarantineStatus
+  /** Its host name and process id. Members on earlier releases do not announce them. */
+  readonly process?: { readonly host: string; readonly pid: number }
+  /** Set on a failed member whose process has ended for good. */
+  readonly isGone?: true
+  /** Set on a failed member with a data directory. It stays missing when it is gone, because of its jobs. */
+  readonly hasDataDirectory?: true
 }
 
 /** The reason for a quarantine, and its end time on the core's monotonic clock. */
@@ -65,7 +71,7 @@ export interface Appearance {
 }
 
 /** Whether a member in this state has failed or left. */
-export function isGone(state: MemberState): boolean {
+export function isDown(state: MemberState): boolean {
   return state === 'failed' || state === 'left'
 }
 
@@ -79,12 +85,17 @@ export function changeKind(
   after: Appearance,
   updated: boolean,
 ): MemberChangeKind | null {
-  const gone = isGone(after.state)
-  if (before === undefined) return gone ? null : 'joined'
-  const wasGone = isGone(before.state)
-  if (before.bootId !== after.bootId) return gone ? 'failed' : wasGone ? 'joined' : 'restarted'
-  if (before.state !== after.state) return wasGone && !gone ? 'joined' : after.state
-  return updated && !gone ? 'updated' : null
+  const down = isDown(after.state)
+  if (before === undefined) return down ? null : 'joined'
+  const wasDown = isDown(before.state)
+  if (before.bootId !== after.bootId) return down ? 'failed' : wasDown ? 'joined' : 'restarted'
+  if (before.state !== after.state) return wasDown && !down ? 'joined' : after.state
+  return updated && !down ? 'updated' : null
+}
+
+/** Names a member for an operator, who must find its pod or machine. */
+export function describeMember({ nodeId, process }: Member): string {
+  return process === undefined ? nodeId : `${nodeId} on ${process.host}, pid ${process.pid}`
 }
 
 /** Whether the host is a wildcard address, which peers cannot send to. */

@@ -1,6 +1,6 @@
 import type { BootId, NodeId, Random, TableSizes } from '@nodosum/kernel'
 import type { MembershipOptions } from '../options.ts'
-import { ownExtension } from '../wire/features.ts'
+import { encodeExtension, type ProcessFacts } from '../wire/features.ts'
 import { type ProtocolRange, packetVersions } from '../wire/packet-versions.ts'
 import type { MetadataEntry } from '../wire/update.ts'
 import { encodeUpdate } from '../wire/update-codec.ts'
@@ -10,6 +10,8 @@ import { AntiEntropy } from './anti-entropy.ts'
 import { ClusterFormation } from './cluster-formation.ts'
 import { estimateRttMs } from './coordinates.ts'
 import type { MembershipCounters } from './counters.ts'
+import type { LostProcess } from './departure.ts'
+import { Departures } from './departures.ts'
 import type { Effect, Formation, MembershipSnapshot, PacketAddress } from './effects.ts'
 import { Entry } from './entry.ts'
 import { FailureDetector } from './failure-detector.ts'
@@ -22,6 +24,7 @@ import { OwnRecord } from './own-record.ts'
 import { PortChecks } from './port-checks.ts'
 import { QuarantineNotices } from './quarantine-notices.ts'
 import { Receiver } from './receiver.ts'
+import { type RegistryReading, RegistryWitness, type Unreached } from './registry-witness.ts'
 import { Suspicions } from './suspicions.ts'
 import type { Timer } from './timers.ts'
 import { checkEvent } from './user-events.ts'
@@ -35,7 +38,7 @@ const sameEventMs = 60_000
 const stallMs = 500
 
 /** Options of {@link createMembershipCore}. */
-export interface MembershipCoreOptions {
+export interface MembershipCoreOptions extends ProcessFacts {
   readonly cluster: string
   readonly nodeId: NodeId
   readonly bootId: BootId
@@ -50,7 +53,9 @@ export interface MembershipCoreOptions {
   /** The packet versions that this node supports. Default: all known versions. */
   readonly protocol?: ProtocolRange
   /** The optional effects that the driver handles. With `checkPort`, a killed process is detected sooner. */
-  readonly handles?: readonly ('checkPort' | 'away' | 'removed' | 'indirect')[]
+  readonly handles?: readonly ('checkPort' | 'away' | 'removed' | 'indirect' | 'departure')[]
+  /** Whether this node finds its peers in a table of nodes, and so must not join any that it merely remembers. */
+  readonly usesRegistry?: boolean | undefined
 }
 
 /**
@@ -79,6 +84,9 @@ export class MembershipCore {
   readonly #absence: Absence
   readonly #witness: Witness
   readonly #receiver: Receiver
+  readonly #registry: RegistryWitness
+  readonly #departures: Departures | null
+  readonly #usesRegistry: boolean
   readonly #persistTimer: Timer
   #persistedMs = Number.NEGATIVE_INFINITY
 
@@ -96,7 +104,7 @@ export class MembershipCore {
       addresses: options.addresses,
       metadataVersion: 0,
       metadata: { from: 0, to: 0, entries: [] },
-      extension: ownExtension,
+      extension: encodeExtension(options),
     })
     self.metadata = self.metadata.changed('tag', Object.entries(options.tags))
     const admission = new AdmissionControl(protocol, options.admit ?? ((): null => null))
@@ -126,7 +134,13 @@ export class MembershipCore {
       if (options.handles?.includes('away')) state.push({ kind: 'away', durationMs })
     })
     this.#witness = new Witness(state)
+    this.#usesRegistry = options.usesRegistry === true
+    this.#registry = new RegistryWitness(state)
+    this.#departures = options.handles?.includes('departure')
+      ? new Departures(state, this.#ports, this.#registry)
+      : null
     this.#receiver = new Receiver({
+      usesRegistry: this.#usesRegistry,
       state,
       own: this.#own,
       updates: this.#updates,
@@ -194,24 +208,65 @@ export class MembershipCore {
   members(): Member[] {
     const members = [this.self]
     for (const entry of this.#state.table.all()) {
-      if (!entry.isReplaced) members.push(entry.member)
+      if (entry.isListed) members.push(entry.member)
     }
     return members
   }
 
-  /** Returns the members that are suspect or have failed after `sinceMs`. */
+  /** Returns the members that are suspect or have failed after `sinceMs`, unless they are gone without a disk. */
   missing(sinceMs: number): Member[] {
     const { table } = this.#state
     const suspects = table.present.filter(({ state }) => state === 'suspect')
-    const failed = table.failed.filter((entry) => entry.sinceMs > sinceMs)
+    const failed = [...table.down].filter((entry) => entry.isListed && entry.sinceMs > sinceMs)
     return [...suspects, ...failed]
       .map(({ member }) => member)
       .filter(({ state }) => state !== 'left')
+      .filter(({ isGone, hasDataDirectory }) => !isGone || hasDataDirectory)
   }
 
-  /** Looks up a member by id. Unlike `member`, it omits a failed member whose address was taken over. */
+  /** Returns the members that are no longer listed, but whose addresses are still probed. */
+  unlisted(): Member[] {
+    return this.#state.table.failed.filter((one) => !one.isListed).map(({ member }) => member)
+  }
+
+  /** Returns the processes with which this node has lost contact, and how long each may have run. */
+  lost(nowMs: number): LostProcess[] {
+    return this.#departures?.lost(nowMs) ?? []
+  }
+
+  /** Returns the members that have been renewing their rows for a while although they cannot be reached. */
+  split(nowMs: number): Unreached[] {
+    return this.#registry.split(nowMs)
+  }
+
+  /** Whether the fate of a process is open, so that all rows of the table of nodes should be read every second. */
+  get isInDoubt(): boolean {
+    return (
+      this.#suspicions.size > 0 ||
+      this.#state.table.failed.some(
+        (one) => one.departure?.gone === null && one.renewedMs !== null,
+      ) ||
+      this.#registry.unreached().length > 0
+    )
+  }
+
+  /** Passes in the table of nodes, or null if it is unavailable. */
+  registryRead(nowMs: number, reading: RegistryReading | null): void {
+    if (this.#closed) return
+    this.#registry.read(reading)
+    this.#departures?.review(nowMs)
+  }
+
+  /** Selects the nodes that are kept out on purpose, and so are no sign of a split. */
+  exemptFromSplit(isExcluded: (nodeId: NodeId) => boolean): void {
+    this.#registry.isExcluded = isExcluded
+  }
+
+  /** Looks up a member by id. Unlike `member`, it omits those that are no longer listed. */
   get(nodeId: string): Member | undefined {
-    return this.#state.table.get(nodeId as NodeId)?.isReplaced ? undefined : this.member(nodeId)
+    return this.#state.table.get(nodeId as NodeId)?.isListed === false
+      ? undefined
+      : this.member(nodeId)
   }
 
   member(nodeId: string): Member | undefined {
@@ -386,7 +441,7 @@ export class MembershipCore {
     const entry = this.#state.table.get(peer as NodeId)
     if (entry === undefined || this.#closed) return
     this.#detector.probe(nowMs, entry)
-    this.#ports.confirmEnd(entry)
+    this.#ports.confirmEnd(nowMs, entry)
   }
 
   /** Passes in the result of a `checkPort` effect. */
@@ -410,7 +465,7 @@ export class MembershipCore {
     this.#state.former = snapshot
     this.#formation.restored(snapshot)
     this.#own.exceed(nowMs, snapshot.epoch)
-    this.join(nowMs, snapshot.peers)
+    if (!this.#usesRegistry) this.join(nowMs, snapshot.peers)
   }
 
   handlePacket(nowMs: number, from: PacketAddress, bytes: Uint8Array): void {
@@ -440,8 +495,10 @@ export class MembershipCore {
       this.#antiEntropy.requestRecords(entries)
     }
     this.#updates.onExtended = (nowMs, entry) => this.#detector.checkOverdue(nowMs, entry)
-    this.#updates.onGone = (entry) => this.#ports.confirmEnd(entry)
-    this.#updates.onReportedGone = (nowMs, entry) => this.#detector.probe(nowMs, entry)
+    this.#updates.onDown = (nowMs, entry) => this.#ports.confirmEnd(nowMs, entry)
+    this.#updates.onRestart = (nowMs, entry) => this.#departures?.restarting(nowMs, entry)
+    this.#updates.onChanged = (nowMs) => this.#departures?.reviewSoon(nowMs)
+    this.#updates.onReportedDown = (nowMs, entry) => this.#detector.probe(nowMs, entry)
     this.#updates.onGossipFull = (nowMs) => this.#antiEntropy.catchUp(nowMs)
     this.#updates.onRefused = (source, code, reason) => {
       if (source.isRefused) return

@@ -6,7 +6,7 @@ import type { Entry } from './entry.ts'
 import { bootTagOf } from './hash.ts'
 import {
   type Incarnation,
-  isGone,
+  isDown,
   isWildcardAddress,
   type MemberAddress,
   type MemberState,
@@ -111,7 +111,7 @@ export class OwnRecord {
     }
     const { epoch, state } = update
     if (epoch < self.epoch) return 'inform'
-    if (isGone(state)) {
+    if (isDown(state)) {
       this.exceed(nowMs, epoch)
       return 'nothing'
     }

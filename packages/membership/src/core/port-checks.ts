@@ -1,6 +1,6 @@
 import { BoundedMap, type TableSizes } from '@nodosum/kernel'
 import type { Entry } from './entry.ts'
-import { isGone, type MemberAddress, type PortAnswer } from './member.ts'
+import type { MemberAddress, PortAnswer } from './member.ts'
 import type { NodeState } from './node-state.ts'
 
 type Answered = (nowMs: number, answer: PortAnswer) => void
@@ -71,12 +71,15 @@ export class PortChecks {
    * Probes the port of a member that has failed or left. A partition causes a timeout, whereas a refusal
    * means that the process has exited or that a proxy in front of it is down.
    */
-  confirmEnd(entry: Entry): void {
-    if (!entry.isPortReachable || !isGone(entry.state)) return
-    const { nodeId, bootId } = entry
+  confirmEnd(nowMs: number, entry: Entry): void {
+    const { nodeId, bootId, departure } = entry
+    if (!entry.isPortReachable || departure === null) return
+    departure.probedMs = nowMs
     this.check(entry, (_, answer) => {
-      if (answer !== 'refused' || entry.bootId !== bootId || !isGone(entry.state)) return
-      this.#state.push({ kind: 'ended', nodeId, bootId })
+      if (entry.departure !== departure) return
+      const firstMs = departure.refused?.firstMs ?? nowMs
+      departure.refused = answer === 'refused' ? { firstMs, lastMs: nowMs } : null
+      if (answer === 'refused') this.#state.push({ kind: 'ended', nodeId, bootId })
     })
   }
 

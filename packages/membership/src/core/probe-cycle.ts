@@ -1,6 +1,6 @@
 import type { Random } from '@nodosum/kernel'
 import type { Entry } from './entry.ts'
-import { isGone } from './member.ts'
+import { isDown } from './member.ts'
 
 /**
  * Round-robin probe order, reshuffled for each round (SWIM, section 4.3), which bounds the time to the first
@@ -28,7 +28,7 @@ export class ProbeCycle {
       while (this.#at < this.#order.length) {
         const entry = this.#order[this.#at] as Entry
         this.#at += 1
-        if (!isGone(entry.state)) return entry
+        if (!isDown(entry.state)) return entry
       }
       this.#order = this.#random.shuffle([...present])
       this.#at = 0

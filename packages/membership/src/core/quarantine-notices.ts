@@ -1,7 +1,7 @@
 import { BoundedMap, type NodeId, type TableSizes } from '@nodosum/kernel'
 import { supportsQuarantineNotice } from '../wire/features.ts'
 import type { Entry } from './entry.ts'
-import { isGone, type QuarantineStatus } from './member.ts'
+import { isDown, type QuarantineStatus } from './member.ts'
 import type { NodeState } from './node-state.ts'
 
 /** Minimum interval between notices to a quarantined member. */
@@ -24,7 +24,7 @@ export class QuarantineNotices {
   /** Sends a notice to the sender of a packet if that member is quarantined. */
   heard(nowMs: number, entry: Entry): void {
     const { heldBack } = entry
-    if (heldBack === null || isGone(entry.state) || !supportsQuarantineNotice(entry.extension))
+    if (heldBack === null || isDown(entry.state) || !supportsQuarantineNotice(entry.extension))
       return
     if (nowMs - (this.#notifiedMs.get(entry) ?? Number.NEGATIVE_INFINITY) < noticePeriodMs) return
     this.#notifiedMs.set(entry, nowMs)

@@ -38,6 +38,7 @@ interface ReceiverDependencies {
   readonly absence: Absence
   readonly notices: QuarantineNotices
   readonly witness: Witness
+  readonly usesRegistry: boolean
 }
 
 /** Handles incoming packets: applies their updates, dispatches on the packet kind and responds. */
@@ -95,6 +96,7 @@ export class Receiver {
       isRepair: body.kind === 'repair' || body.kind === 'summary' || body.kind === 'welcome',
     })
     if (source.entry?.excludedAs) return this.#receiveFromExcluded(nowMs, source, source.entry)
+    if (source.entry === undefined && this.#isForPredecessor(packet)) return
     this.#deps.absence.heard(nowMs)
     for (const update of packet.updates) {
       // A rejected process may apply again with its own record, but has no say about others.
@@ -112,6 +114,12 @@ export class Receiver {
     const { answers } = source
     if (answers.length === 0) return
     this.#state.packetQueue.sendAll(source.address, { kind: 'repair' }, answers, answerPacketsMax)
+  }
+
+  /** Whether a stranger looks for a failed member that had this address. It may use another copy of the table. */
+  #isForPredecessor({ body, updates: [first] }: Packet): boolean {
+    if (!this.#deps.usesRegistry || body.kind !== 'join' || first?.kind !== 'state') return false
+    return first.bootTag !== this.#state.self.bootTag
   }
 
   /** An excluded process learns nothing, except that it has been removed. */

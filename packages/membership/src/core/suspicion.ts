@@ -24,7 +24,7 @@ export function confirmationsNeeded(asked: number, clusterSize: number): number 
 export class Suspicion {
   readonly startedMs: number
   /** Whether anti-entropy has reported the member as failed. */
-  isReportedGone = false
+  isReportedDown = false
   /** Whether another node has declared the member failed, and this node doubts it. */
   isDeclaredFailed = false
   /** Whether a probe by this node has failed too. */

@@ -1,5 +1,5 @@
 import type { MembershipView } from './effects.ts'
-import { isGone, type Member } from './member.ts'
+import { isDown, type Member } from './member.ts'
 import type { NodeState } from './node-state.ts'
 import type { Timer, Timers } from './timers.ts'
 
@@ -95,7 +95,7 @@ export class PublishedView implements MembershipView {
     if (this.#members === null) {
       const members = [this.#state.self.member]
       for (const entry of this.#state.table.present) {
-        if (!isGone(entry.shownState)) members.push(entry.member)
+        if (!isDown(entry.shownState)) members.push(entry.member)
       }
       this.#members = members
     }

@@ -1,6 +1,6 @@
 import type { Random } from '@nodosum/kernel'
 import type { PacketAddress } from '../core/effects.ts'
-import { isGone, type Member } from '../core/member.ts'
+import { isDown, type Member } from '../core/member.ts'
 
 /** Maximum number of addresses contacted per round, even if discovery returns more. */
 const joinSampleMax = 3
@@ -14,7 +14,7 @@ export function joinSample(
   members: readonly Member[],
   random: Pick<Random, 'shuffle'>,
 ): readonly PacketAddress[] {
-  const present = members.filter(({ state }) => !isGone(state))
+  const present = members.filter(({ state }) => !isDown(state))
   const known = new Set(
     present.flatMap((member) => member.addresses.map(({ host, udpPort }) => `${host} ${udpPort}`)),
   )

@@ -6,12 +6,15 @@ import {
   listNames,
 } from '@nodosum/kernel'
 import type { Formation } from '../core/effects.ts'
-import { isGone, type Member, type QuarantineStatus } from '../core/member.ts'
+import { describeMember, isDown, type Member, type QuarantineStatus } from '../core/member.ts'
+import type { Unreached } from '../core/registry-witness.ts'
 
 /** The state that the health check reports on. */
 interface MembershipState {
   readonly members: readonly Member[]
   readonly missing: readonly Member[]
+  readonly split: readonly Unreached[]
+  readonly crashLoop: readonly Member[]
   readonly quarantinedBy: ReadonlyMap<string, QuarantineStatus>
   readonly suspicionCause: string | null
   readonly fallbackPeers: readonly string[]
@@ -23,15 +26,22 @@ interface MembershipState {
 
 export function membershipHealth(state: MembershipState, clock: Clock): HealthCheck {
   const { members, suspicionCause, fallbackPeers, snapshotProblem, formation, discovery } = state
-  const problems: HealthProblem[] = []
+  const problems: HealthProblem[] = [...splitProblem(state.split), ...crashProblem(state.crashLoop)]
   const until = ({ reason, untilMs }: QuarantineStatus): string =>
     `until ${new Date(clock.wallMs() + untilMs - clock.nowMs()).toISOString()}: ${reason}`
-  const missing = state.missing.map((member) => `${member.nodeId} (${member.state})`)
+  const missing = state.missing
+    .filter(({ bootId }) => !state.split.some((one) => one.bootId === bootId))
+    .map(({ nodeId, state, process }) => {
+      const place = process === undefined ? '' : ` on ${process.host} with pid ${process.pid}`
+      return `${nodeId} (${state})${place}`
+    })
   if (missing.length > 0) {
     problems.push({
       title: 'Members are not responding',
       detail: `not responding: ${listNames(missing)}`,
-      remedy: 'Restart them, or check the network between the nodes.',
+      remedy: state.missing.some(({ hasDataDirectory }) => hasDataDirectory)
+        ? 'Restart them with their data directories, which may hold jobs, or check the network between the nodes.'
+        : 'Check that the platform replaces them. If they are running, check the network between the nodes.',
       peers: state.missing.map(({ nodeId }) => nodeId),
     })
   }
@@ -78,9 +88,9 @@ export function membershipHealth(state: MembershipState, clock: Clock): HealthCh
       remedy: 'Check the free space and the permissions of dataDirectory.',
     })
   }
-  const present = members.filter((member) => !isGone(member.state)).length
+  const present = members.filter((member) => !isDown(member.state)).length
   const { expectsPeers = !formation.alone && formation.expect !== 1 } = state
-  const isIsolated = present === 1 && held.length === 0 && expectsPeers
+  const isIsolated = present === 1 && held.length + state.split.length === 0 && expectsPeers
   if (isIsolated) {
     problems.push({
       title: 'A node has no peers',
@@ -99,4 +109,31 @@ export function membershipHealth(state: MembershipState, clock: Clock): HealthCh
   }
   const summary = present === 1 ? 'alone: 1 member present' : `${present} members present`
   return healthCheck('membership', summary, problems)
+}
+
+function splitProblem(split: readonly Unreached[]): HealthProblem[] {
+  if (split.length === 0) return []
+  const names = listNames(split.map(({ nodeId, host }) => `${nodeId} at ${host}`))
+  return [
+    {
+      title: 'The cluster is split',
+      detail: `the cluster is split: the table of nodes shows running members that cannot be reached: ${names}`,
+      remedy:
+        'Allow UDP and TCP between the nodes, or stop one side. Until then, topics, key ownership and cluster-wide limits apply to each side separately.',
+      severity: 'critical',
+    },
+  ]
+}
+
+function crashProblem(crashed: readonly Member[]): HealthProblem[] {
+  const last = crashed.at(-1)
+  if (last === undefined) return []
+  return [
+    {
+      title: 'Processes keep crashing',
+      detail: `crash loop: ${crashed.length} processes in a row ended without leaving the cluster; the last was ${describeMember(last)}`,
+      remedy:
+        'Read the logs and the exit code of the last one. If these are scripts, start them with the option client: true.',
+    },
+  ]
 }

@@ -15,6 +15,8 @@ import {
 } from '@nodosum/kernel'
 import type { Admission } from '../core/admission.ts'
 import type { MembershipCounters } from '../core/counters.ts'
+import { CrashLoops } from '../core/crash-loops.ts'
+import type { LostProcess } from '../core/departure.ts'
 import type { Effect, Formation, MembershipView, PacketAddress, Refusal } from '../core/effects.ts'
 import type {
   Member,
@@ -23,7 +25,9 @@ import type {
   PortAnswer,
   QuarantineStatus,
 } from '../core/member.ts'
+import { describeMember } from '../core/member.ts'
 import { MembershipCore } from '../core/membership-core.ts'
+import type { RegistryReading } from '../core/registry-witness.ts'
 import type { UserEvent } from '../core/user-events.ts'
 import type { MembershipOptions } from '../options.ts'
 import type {
@@ -62,6 +66,12 @@ export interface MembershipServiceOptions {
   readonly addresses: readonly MemberAddress[]
   readonly tags: Readonly<Record<string, string>>
   readonly formation: Formation
+  /** The host name and process id that other members show beside this node's id. */
+  readonly process?: Member['process'] | undefined
+  /** Whether jobs may outlast this process where no other member can read them. Default: with `snapshots`. */
+  readonly hasDisk?: boolean | undefined
+  /** Whether `discovery` reads a table of nodes, and reports it to `registryRead`. */
+  readonly usesRegistry?: boolean | undefined
   /** Whether being alone degrades health. By default it does, unless `formation` allows a cluster of one. */
   readonly expectsPeers?: (() => boolean) | undefined
   readonly packets: PacketPort
@@ -92,6 +102,10 @@ export class MembershipService {
    * but a proxy in front of it may just be restarting.
    */
   onEnded: ((nodeId: NodeId, bootId: BootId) => void) | null = null
+  /** Called when a member that has failed or left is gone, is no longer listed, or shows signs of life again. */
+  onDeparture: ((member: Member) => void) | null = null
+  /** Called when the table of nodes may have changed the result of `lost`. */
+  onWitness: (() => void) | null = null
   /** Called with the sender's address when a packet is sealed with a key that this node lacks. */
   onUnknownKey: ((from: PacketAddress) => void) | null = null
   readonly #core: MembershipCore
@@ -113,6 +127,7 @@ export class MembershipService {
   readonly #paths: PacketPaths
   readonly #search: NodeSearch
   readonly #refutations = new FrequentRefutations()
+  readonly #crashes = new CrashLoops()
   readonly #sleep: SuspendDetector
   #isFarAddress: (address: PacketAddress) => boolean = () => false
 
@@ -124,7 +139,9 @@ export class MembershipService {
     this.#core = new MembershipCore({
       ...settings,
       nowMs: scheduler.nowMs(),
+      hasDisk: settings.hasDisk ?? settings.snapshots !== undefined,
       handles: [
+        'departure',
         'away',
         'removed',
         'indirect',
@@ -135,8 +152,8 @@ export class MembershipService {
       ...settings,
       detour: settings.detour ?? null,
       forwarding: settings.forwarding ?? null,
-      members: () => this.#core.members(),
-      member: (nodeId) => this.#core.get(nodeId),
+      members: () => [...this.#core.unlisted(), ...this.#core.members()],
+      member: (nodeId) => this.#core.member(nodeId),
       supervisor: this.#supervisor,
       cameBack: (from) => this.#search.heard(from),
       received: (from, content) => {
@@ -237,10 +254,32 @@ export class MembershipService {
 
   /**
    * Returns the members that are suspect or have failed within the last `withinMs` (default: five minutes).
-   * Older failures are excluded, because a replacement node may have a different id.
+   * A member that is gone for good counts only if it has a data directory.
    */
   missing(withinMs = 300_000): readonly Member[] {
     return this.#core.missing(this.#nowMs - withinMs)
+  }
+
+  /** Returns the processes with which this node has lost contact, and how long each may have run. */
+  lost(): readonly LostProcess[] {
+    return this.#core.lost(this.#nowMs)
+  }
+
+  /** Whether all rows of the table of nodes should be read every second. */
+  get isInDoubt(): boolean {
+    return this.#core.isInDoubt
+  }
+
+  /** Passes in the table of nodes, or null if it is unavailable. */
+  registryRead(reading: RegistryReading | null): void {
+    this.#core.registryRead(this.#nowMs, reading)
+    this.#perform()
+    if (!this.#closed && this.isInDoubt) this.onWitness?.()
+  }
+
+  /** Selects the nodes that are kept out on purpose, and so are no sign of a split. */
+  exemptFromSplit(isExcluded: (nodeId: NodeId) => boolean): void {
+    this.#core.exemptFromSplit(isExcluded)
   }
 
   /** @param relayed the members reached through relays; blocked UDP is not reported for them */
@@ -249,6 +288,8 @@ export class MembershipService {
     const state = {
       members: this.members(),
       missing: this.missing(),
+      split: this.#core.split(this.#nowMs),
+      crashLoop: this.#crashes.find(this.#nowMs),
       quarantinedBy: this.holders,
       suspicionCause: this.doubts,
       fallbackPeers: this.detoured.filter((id) => !relayed.some(({ peer }) => peer === id)),
@@ -350,7 +391,7 @@ export class MembershipService {
 
   /** Probes a member's TCP port. Resolves to `silent` if the member has no TCP port. Never rejects. */
   async probePort(nodeId: NodeId): Promise<PortAnswer> {
-    const [address] = this.#core.member(nodeId)?.addresses ?? []
+    const [address] = (this.#core.member(nodeId) ?? this.get(nodeId))?.addresses ?? []
     if (address === undefined || address.tcpPort === 0) return 'silent'
     return await this.#probeAddress({ host: address.host, port: address.tcpPort })
   }
@@ -446,6 +487,7 @@ export class MembershipService {
 
   /** Announces that this node is leaving, so that peers do not suspect it. */
   leave(): void {
+    this.#paths.isLeaving = true
     this.#core.leave(this.#nowMs)
     this.#perform()
   }
@@ -535,10 +577,12 @@ export class MembershipService {
         this.#paths.memberChanged(member)
         const event = changeEvents[kind]
         const fields = { event, peer_id: member.nodeId }
-        logger[logEvents[event].levels[0]](fields, `member ${member.nodeId}: ${kind}`)
-        for (const listener of [...this.#listeners]) listener(effect.change)
-        return
+        logger[logEvents[event].levels[0]](fields, `member ${describeMember(member)}: ${kind}`)
+        this.#crashes.memberChanged(this.#nowMs, effect.change)
+        return this.notify(effect.change)
       }
+      case 'departure':
+        return this.#departed(effect)
       case 'view':
         for (const listener of [...this.#viewListeners]) listener(effect.view)
         return
@@ -563,6 +607,21 @@ export class MembershipService {
       default:
         unreachable(effect)
     }
+  }
+
+  protected notify(change: MemberChange): void {
+    for (const listener of [...this.#listeners]) listener(change)
+  }
+
+  #departed({ member, reason }: Effect & { kind: 'departure' }): void {
+    this.#paths.memberChanged(member)
+    if (this.get(member.nodeId) === undefined) this.#paths.forget(member)
+    if (reason !== null && reason !== 'left') {
+      this.#crashes.memberGone(member)
+      const fields = { event: 'member.gone', peer_id: member.nodeId, reason }
+      this.#settings.logger.info(fields, `member ${describeMember(member)}: gone (${reason})`)
+    }
+    this.onDeparture?.(member)
   }
 
   #failFatally(error: NodosumError): void {

@@ -11,7 +11,7 @@ import {
   type TimerHandle,
 } from '@nodosum/kernel'
 import type { Formation, PacketAddress } from '../core/effects.ts'
-import { isGone, type Member } from '../core/member.ts'
+import { isDown, type Member } from '../core/member.ts'
 import type { MembershipOptions } from '../options.ts'
 import type { Discovery } from '../ports.ts'
 import { explainPendingJoin } from './join-errors.ts'
@@ -80,7 +80,7 @@ export class NodeSearch {
   /** Explains why this node has not joined a cluster yet. */
   get waitsFor(): string {
     const { nodeId, formation, members, tcpProblem, refusedPackets } = this.#deps
-    const present = members().filter(({ state }) => !isGone(state))
+    const present = members().filter(({ state }) => !isDown(state))
     const known = new Set(this.#answered.keys())
     for (const { addresses } of present) {
       for (const { host, udpPort } of addresses) known.add(formatHostPort({ host, port: udpPort }))

@@ -49,6 +49,9 @@ const introducePeriodMs = 5_000
 /** Size limit of two tables: unknown addresses, and nodes known only through a connection. */
 const strangersMax = 64
 
+/** Further UDP copies of a leave for a member to which there is no connection. */
+const leaveCopies = 2
+
 /** Flag in the first byte of a fallback packet: the sender receives no UDP from the recipient. */
 const unheardFlag = 1
 
@@ -69,6 +72,8 @@ export class PacketPaths {
   }
   /** The last error of the TCP fallback, or null. */
   lastProblem: string | null = null
+  /** A leave is never repeated later, so it takes every path. */
+  isLeaving = false
   /** Tracks the packets that could not be decrypted. */
   readonly refusals: RefusedPackets
   readonly #deps: PacketPathsDependencies
@@ -126,10 +131,12 @@ export class PacketPaths {
       return forwarding.send(seal.seal(content), member.nodeId)
     }
     packets.send(seal.seal(content), to)
+    if (this.isLeaving && member !== undefined) return this.#repeatLeave(content, member, to)
     if (detour === null) return
     const nowMs = scheduler.nowMs()
     if (alias !== undefined) this.#sendByConnection(content, alias, 0)
     else if (member === undefined) this.#sendToUnknown(to, nowMs)
+    else if (member.isGone) this.#sendToGone(content, member)
     else this.#sendToMember(content, member, nowMs)
   }
 
@@ -137,6 +144,10 @@ export class PacketPaths {
     this.#byAddress = null
     if (member.state === 'suspect' || member.state === 'failed')
       this.#evidence.suspected(member.bootId)
+  }
+
+  forget({ bootId }: Member): void {
+    this.#evidence.forget(bootId)
   }
 
   ackedIndirectly(bootId: string): void {
@@ -209,6 +220,12 @@ export class PacketPaths {
     logger.warn({ event: 'packet.refused', remote, reason }, warning)
   }
 
+  #repeatLeave(content: Uint8Array, { nodeId }: Member, to: PacketAddress): void {
+    const { packets, seal } = this.#deps
+    if (this.#sendByConnection(content, nodeId, 0)) return
+    for (let copy = 0; copy < leaveCopies; copy += 1) packets.send(seal.seal(content), to)
+  }
+
   /** Also sends a packet over a connection, unless UDP is known to work. */
   #sendToMember(content: Uint8Array, { nodeId, bootId }: Member, nowMs: number): void {
     const evidence = this.#evidence
@@ -220,6 +237,18 @@ export class PacketPaths {
     const isSent = this.#sendByConnection(content, nodeId, isUnheard ? unheardFlag : 0)
     if (isSent) evidence.told(bootId, isUnheard)
     if (evidence.isWorthDialing(bootId, nowMs)) this.#deps.detour?.open(nodeId)
+  }
+
+  /** Looks for a gone member over TCP, in case it is behind a partition and UDP is blocked. */
+  #sendToGone(content: Uint8Array, { nodeId, addresses: [address] }: Member): void {
+    const { detour, supervisor } = this.#deps
+    if (this.#sendByConnection(content, nodeId, 0) || address === undefined) return
+    if (detour?.search === undefined) detour?.open(nodeId)
+    else
+      supervisor.run(
+        'search',
+        async () => await detour.search?.(nodeId, address, this.#abort.signal),
+      )
   }
 
   #sendByConnection(content: Uint8Array, to: NodeId, flags: number): boolean {

@@ -113,6 +113,10 @@ export class PathEvidence {
     this.#of(bootId).toldUnheard = isUnheard
   }
 
+  forget(bootId: string): void {
+    this.#peers.delete(bootId)
+  }
+
   #of(bootId: string): Evidence {
     let peer = this.#peers.get(bootId)
     if (peer === undefined) {

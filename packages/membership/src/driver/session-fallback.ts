@@ -105,6 +105,15 @@ export class SessionFallback implements TcpFallback {
     })
   }
 
+  async search(to: NodeId, address: MemberAddress, signal: AbortSignal): Promise<void> {
+    const { host, tcpPort: port } = address
+    // No answer is the expected result.
+    const found = await this.#deps.identify({ host, port }, signal).catch(() => undefined)
+    if (signal.aborted || (found !== to && found !== null)) return
+    this.#identified.setNewest(to, { ...address, udpPort: 0 })
+    this.open(to)
+  }
+
   async introduce(address: PacketAddress, signal: AbortSignal): Promise<NodeId> {
     const nodeId = await this.#deps.identify(address, signal)
     if (nodeId === null) {

@@ -1,13 +1,59 @@
 /**
- * Feature flags, independent of the packet version. They are bits in the first byte of a record's extension,
- * which older nodes pass on unchanged.
+ * A record's extension, which older nodes pass on unchanged. Its first byte holds flags that are independent of
+ * the packet version. The process id and the host name may follow.
  */
-const quarantineNoticeBit = 1
+import { ByteReader, ByteWriter } from '@nodosum/kernel'
 
-/** The extension of this node's record. */
-export const ownExtension: Uint8Array = Uint8Array.of(quarantineNoticeBit)
+const quarantineNoticeBit = 1
+/** Earlier releases set neither of these two. */
+const disklessBit = 2
+const diskBit = 4
+
+/** The limit of a DNS label, and so of a pod's host name. */
+const hostLengthMax = 63
+
+/** Where a member runs. */
+export interface ProcessLocation {
+  readonly host: string
+  readonly pid: number
+}
+
+/** What a node says about its own process. */
+export interface ProcessFacts {
+  readonly hasDisk?: boolean | undefined
+  readonly process?: ProcessLocation | undefined
+}
+
+export function encodeExtension({ hasDisk, process }: ProcessFacts): Uint8Array {
+  const writer = new ByteWriter()
+  const disk = hasDisk === undefined ? 0 : hasDisk ? diskBit : disklessBit
+  writer.u8(quarantineNoticeBit | disk)
+  if (process !== undefined) {
+    writer.varint(process.pid)
+    writer.text(printable(process.host).slice(0, hostLengthMax))
+  }
+  return writer.finish()
+}
 
 /** Whether a node understands packets of the kind `heldBack`. */
 export function supportsQuarantineNotice(extension: Uint8Array): boolean {
   return ((extension[0] ?? 0) & quarantineNoticeBit) !== 0
+}
+
+/** Whether a node has a data directory. Undefined if its release does not say. */
+export function declaredDisk([flags = 0]: Uint8Array): boolean | undefined {
+  return (flags & (diskBit | disklessBit)) === 0 ? undefined : (flags & diskBit) !== 0
+}
+
+export function declaredProcess(extension: Uint8Array): ProcessLocation | undefined {
+  if (extension.length < 2) return undefined
+  const reader = new ByteReader(extension, 1, extension.length)
+  const pid = reader.varint()
+  const host = printable(reader.text(hostLengthMax))
+  return reader.failed ? undefined : { host, pid }
+}
+
+/** The name ends up in terminals and logs. */
+function printable(host: string): string {
+  return host.replace(/[^\w.-]/g, '_')
 }

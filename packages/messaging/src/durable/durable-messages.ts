@@ -34,6 +34,7 @@ interface DurableMessagesDependencies
   /** The URI in this node's certificate. */
   identity(): string | null
   opened(): void
+  readonly onlyEnqueues?: (() => boolean) | undefined
   readonly openStore: (() => Promise<MessageStore>) | null
   readonly audit: Audit
   application(id: string): Application
@@ -215,6 +216,7 @@ export class DurableMessages implements OutboxPort {
       format,
       parseEnvelope: parseStoredCall,
       workers: sender,
+      onlyEnqueues: this.#dependencies.onlyEnqueues,
       onDeadLetter: (summary, envelope) => this.#reportDead(format.describe(summary, envelope)),
       deliver: (message, call, slot) => {
         const application = this.#dependencies.application(message.application)

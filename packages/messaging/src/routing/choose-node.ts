@@ -128,6 +128,8 @@ function noTarget(
   application: ApplicationId,
   directory: Directory,
 ): NodosumError {
+  const problem = directory.client?.problem
+  if (problem) return problem
   const wanted = Object.entries(tags ?? {}).map(([name, value]) => `${name}=${value}`)
   const filter = wanted.length === 0 ? '' : ` with the tags ${wanted.join(', ')}`
   const absences = directory.absences?.(application) ?? []

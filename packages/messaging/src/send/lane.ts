@@ -461,6 +461,7 @@ export class Lane {
     if (isTooLarge(payload.bytes.length, headerBytes, messageBytesMax)) {
       throw tooLarge('the broadcast', payload.bytes.length, headerBytes, messageBytesMax)
     }
+    if (directory.client?.problem) throw directory.client.problem
     const targets = directory
       .candidates(application)
       .filter((node) => options.includeSelf === true || node !== self)
@@ -524,6 +525,11 @@ export class Lane {
   memberDraining(peer: NodeId): void {
     const lane = this.#peers.get(peer)
     if (lane !== undefined) this.#queues.get(lane)?.draining()
+  }
+
+  /** Called when a peer is no longer listed as a member. @internal */
+  memberForgotten(peer: NodeId): void {
+    if (this.#peers.get(peer)?.waiting === 0) this.#peers.delete(peer)
   }
 
   /** Called when the node is closing. Fails queued sends. Queued broadcasts stay until `closeAll`. */

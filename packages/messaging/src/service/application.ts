@@ -210,6 +210,12 @@ export class Application extends Lane {
     for (const lane of this.#lanes.values()) lane.memberDraining(peer)
   }
 
+  /** @internal */
+  override memberForgotten(peer: NodeId): void {
+    super.memberForgotten(peer)
+    for (const lane of this.#lanes.values()) lane.memberForgotten(peer)
+  }
+
   override flushAll(error: NodosumError): void {
     super.flushAll(error)
     for (const lane of this.#lanes.values()) lane.flushAll(error)

@@ -8,7 +8,7 @@ import type { TopicDependencies } from '../topics/dependencies.ts'
 import type { TopicService } from '../topics/topic-service.ts'
 import { checkContractCall } from './call-checks.ts'
 import { copiedOptions } from './copied-options.ts'
-import { limitReached } from './failure.ts'
+import { invalid, limitReached } from './failure.ts'
 
 let Service: typeof TopicService | null = null
 
@@ -57,6 +57,10 @@ export class LazyTopics {
   subscribe = (async (topic: TopicMethod, key: object, handler: unknown, options: unknown) => {
     checkContractCall('subscribe', topic, undefined)
     if (this.#isClosed) throw closed()
+    if (this.#deps.environment.directory.client !== undefined)
+      throw invalid(
+        'a client cannot subscribe, because no member knows it; remove the option client',
+      )
     const copy = copiedKey(key)
     return await this.#call(0, (service) =>
       service.subscriber.subscribe(topic, copy, handler, options),

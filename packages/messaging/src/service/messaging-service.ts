@@ -119,6 +119,8 @@ export class MessagingService {
     control?: ControlAccess
     /** Opens the store for durable messages on first use. If omitted, durable sends are rejected. */
     openStore?: () => Promise<MessageStore>
+    /** While it returns true, this node leaves the jobs in its shared store to other nodes. */
+    onlyEnqueues?: () => boolean
     /** Returns the URI in this node's certificate, by which access rules judge its jobs in a shared store. */
     identity?: () => string
     /** The cluster in which state per key moves. If omitted, applications cannot have a state. */
@@ -147,6 +149,7 @@ export class MessagingService {
       opened: () => this.#announce(),
       ...{ self: self.nodeId, options: this.#options, codec, scheduler, random, logger },
       openStore: options.openStore ?? null,
+      onlyEnqueues: options.onlyEnqueues,
       application: (id) => this.application(id),
       access: () => this.#environment.access,
       sizeError: (message) => storedSizeError(message, this.#links, this.#environment),
@@ -337,6 +340,15 @@ export class MessagingService {
   /** Call this when a member is draining, so that it is notified of missed broadcasts if it returns. */
   memberDraining(peer: NodeId): void {
     for (const { application } of this.#applications.values()) application.memberDraining(peer)
+  }
+
+  /** Call this when a member has ended for good, so that its circuit breakers and error budgets end too. */
+  memberGone(peer: NodeId): void {
+    const isListed = this.#environment.directory.bootId?.(peer) !== undefined
+    for (const { application, handlers } of this.#applications.all) {
+      handlers.policy.breakers.delete(peer)
+      if (!isListed) application.memberForgotten(peer)
+    }
   }
 
   /** Adopts a new session. Call this before any frame arrives on it. */

@@ -85,7 +85,7 @@ export class PeerLinks {
     if (this.#closed !== null) return this.#closed
     const { directory } = this.#environment
     if (directory.isPresent(peer)) return null
-    const absence = directory.absence?.(peer) ?? null
+    const absence = directory.client?.problem ?? directory.absence?.(peer) ?? null
     if (absence !== null) return absence
     const message = `unknown or dead member "${peer}"; see node.members()`
     return new NodosumError('ERR_NODOSUM_PEER_UNKNOWN', message)

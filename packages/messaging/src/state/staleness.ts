@@ -23,6 +23,8 @@ export class Staleness {
   #candidates: readonly NodeId[] = []
   #holders: readonly NodeId[] = []
   #wasCutOff = false
+  /** The boot ids of the owners that have failed since a member last joined. */
+  readonly #lostOwners = new Set<string>()
   #refutations = 0
   #activeMs: number
   #activeWallMs: number
@@ -73,15 +75,33 @@ export class Staleness {
     }
     if (state === 'failed') {
       this.#failed.set(nodeId, bootId)
+      // A member that had drained owns no keys, wherever it runs.
+      if (!wasDraining) this.#lostOwners.add(bootId)
       this.#wasCutOff ||= host.environment.directory.isCutOff?.() === true
     } else if (state !== 'left') {
       if (hasReturned) claims.doubt()
       // The processes that could report what happened on the other side may have been replaced.
-      else if (this.#wasCutOff && !this.#holders.includes(nodeId)) claims.reset()
+      else if (!this.#holders.includes(nodeId) && this.#mayHaveHadRival()) claims.reset()
       this.#failed.delete(nodeId)
-      if (!this.#holders.includes(nodeId)) this.#wasCutOff = false
+      if (!this.#holders.includes(nodeId)) {
+        this.#wasCutOff = false
+        this.#lostOwners.clear()
+      }
     }
-    for (const peer of this.#failed) if (!peers.isKnown(peer)) this.#failed.delete(peer[0])
+    // A process can return after it has left the member list.
+    const lost = new Set(host.environment.directory.lost?.().map((one) => one.bootId))
+    for (const peer of this.#failed)
+      if (!peers.isKnown(peer) && !lost.has(peer[1])) this.#failed.delete(peer[0])
+  }
+
+  /** Whether another owner may have run on the other side of a partition. */
+  #mayHaveHadRival(): boolean {
+    if (!this.#wasCutOff) return false
+    const lost = this.#deps.host.environment.directory.lost?.() ?? []
+    // Any process that outlived the contact can have let a new owner join it.
+    if (lost.some((one) => one.mayHaveRunApart && !one.isGone)) return true
+    const ended = new Set(lost.filter((one) => !one.mayHaveRunApart).map((one) => one.bootId))
+    return [...this.#lostOwners].some((bootId) => !ended.has(bootId))
   }
 
   /** Discards the entries that have moved and will not be handed over. Returns whether the view has changed. */

@@ -72,6 +72,23 @@ export class Feeds {
     )
   }
 
+  /** Sends a copy to each subscriber, and resolves with those that did not confirm it. */
+  async sendConfirmed(topic: Topic, prefix: Uint8Array, payload: EncodedPayload): Promise<Peer[]> {
+    const { access } = this.#deps.environment
+    const timeoutMs = topic.handlers.policy.settings.sendTimeoutMs
+    const settings = { ...copySettings, confirm: 'received', timeoutMs } as const
+    const queued = { ...toQueued(topic, prefix, payload), settings }
+    topic.stats.published += 1
+    const copies = (this.#routes.get(topic) ?? this.#route(topic)).map(async (feed) => {
+      const isAllowed = topic.authorize(access, 'subscribe', feed.peer) === null
+      if (isAllowed && (await feed.queue.confirm(queued)).status === 'delivered') return []
+      topic.stats.dropped += 1
+      if (!isAllowed) feed.deny(topic.name)
+      return isAllowed ? [feed.peer] : []
+    })
+    return (await Promise.all(copies)).flat()
+  }
+
   topicsChanged(peer: Peer): void {
     this.#routes.clear()
     if (peer.state !== 'present' || peer.topics.size === 0) this.#remove(peer)

@@ -13,8 +13,14 @@ const unlistedMs = 10_000
 const firstReminderMs = 15_000
 const reminderMaxMs = 3_600_000
 
-/** How long the gap is repeated for a process that membership never listed, and so cannot forget. */
-const unlistedCutOffMs = 86_400_000
+/** How long a reported process that membership never listed may run, unless the table of nodes tells. */
+const unlistedCutOffMs = 180_000
+
+/** How long the record of a process that has certainly ended is kept, to recognize late reports of it. */
+const endedKeptMs = 300_000
+
+/** How often the processes that are cut off are reviewed. */
+const reviewMs = 1_000
 
 /** A port that refuses connections this soon after a failure is the same event, not a second gap. */
 const sameFailureMs = 10
@@ -30,11 +36,13 @@ export interface PeerEvents {
   refreshed(): void
 }
 
+type Lost = ReturnType<NonNullable<Environment['directory']['lost']>>[number]
+
 type PeerTableDependencies = Pick<Environment, 'directory' | 'scheduler' | 'self'>
 
 /**
- * Follows the other processes through membership. Any process that disappears without signing off causes a
- * gap, because it may have accepted its very first publish just before.
+ * Follows the other processes through membership. A publisher that disappears without signing off causes a gap.
+ * Further gaps follow for as long as any process may be running, and so publishing, behind a partition.
  */
 export class PeerTable {
   /** Increases with each change that subscribing peers must learn of. */
@@ -44,6 +52,8 @@ export class PeerTable {
   readonly #peers = new Map<string, Peer>()
   readonly #deps: PeerTableDependencies
   readonly #events: PeerEvents
+  /** What membership knows of the processes that are out of contact, as of the last refresh. */
+  #lost = new Map<string, Lost>()
   #listedCount = 0
   #timer: TimerHandle | null = null
   #isClosed = false
@@ -78,7 +88,10 @@ export class PeerTable {
   /** Returns the processes that were cut off most recently. */
   cutOff(): CutOff[] {
     return this.all
-      .filter(({ state, mayPublish }) => state === 'cutOff' && mayPublish)
+      .filter(
+        ({ state, mayPublish, reportedMs }) =>
+          state === 'cutOff' && mayPublish && reportedMs !== null,
+      )
       .sort((one, other) => other.lostMs - one.lostMs)
       .slice(0, reportedMax)
       .map(({ nodeId, bootId, lostMs, isRefusing }) => [nodeId, bootId, lostMs, isRefusing])
@@ -106,11 +119,12 @@ export class PeerTable {
     if (this.#peers.size >= this.#listedCount + 0.75 * unlistedMax) return true
     const peer = this.#add(nodeId, bootId)
     peer.lostMs = lostMs
+    peer.reportedMs = lostMs
     peer.isRefusing = isRefusing
     peer.state = this.#mayBeRunning(peer, lostMs) ? 'cutOff' : 'gone'
     if (peer.state === 'cutOff') {
       this.revision += 1
-      this.#remind(peer)
+      this.#refreshSoon()
     }
     return true
   }
@@ -119,6 +133,7 @@ export class PeerTable {
   refresh(): void {
     if (this.#isClosed) return
     const { directory, scheduler, self } = this.#deps
+    this.#lost = new Map(directory.lost?.().map((one) => [keyOf(one.nodeId, one.bootId), one]))
     const listed = new Set<Peer>()
     for (const { nodeId, bootId, state } of directory.processes?.() ?? []) {
       if (nodeId === self) continue
@@ -126,29 +141,22 @@ export class PeerTable {
       peer.wasListed = true
       listed.add(peer)
       if (state !== 'failed') this.#move(peer, state === 'left' ? 'gone' : 'present')
-      else if (peer.state !== 'gone') this.#move(peer, peer.mayPublish ? 'cutOff' : 'gone')
+      else this.#move(peer, peer.mayPublish && !this.#lostOf(peer)?.isGone ? 'cutOff' : 'gone')
     }
     this.#listedCount = listed.size
     this.#isFirstRefresh = false
-    this.#timer?.cancel()
-    this.#timer = null
+    this.#addStrangers()
+    const nowMs = scheduler.nowMs()
     for (const [key, peer] of this.#peers) {
-      if (listed.has(peer)) continue
-      const isPresent = peer.state === 'present'
-      const nowMs = scheduler.nowMs()
-      const leftMs = isPresent && !peer.wasListed ? peer.firstSeenMs + unlistedMs - nowMs : 0
-      if (leftMs > 0) this.#timer ??= scheduler.after(Math.ceil(leftMs), () => this.refresh())
-      else if (this.#mayBeRunning(peer, isPresent ? nowMs : peer.lostMs)) this.#move(peer, 'cutOff')
-      else {
-        this.#move(peer, 'gone')
-        // The newer records stay, because a process can return after membership has forgotten it.
-        if (this.#peers.size > listed.size + unlistedMax / 2) this.#peers.delete(key)
-      }
+      if (!listed.has(peer)) this.#reviewUnlisted(key, peer, nowMs)
+      if (peer.state !== 'cutOff') continue
+      if (this.#isReminderDue(peer, nowMs)) this.#reportIfOwed(peer)
+      this.#refreshSoon()
     }
     this.#events.refreshed()
   }
 
-  /** Slows the reminders for a failed process whose port refuses connections. */
+  /** Records that the port of a failed process refuses connections. */
   exited(nodeId: NodeId, bootId: string): void {
     this.refresh()
     const peer = this.#peers.get(keyOf(nodeId, bootId))
@@ -163,7 +171,6 @@ export class PeerTable {
   close(): void {
     this.#isClosed = true
     this.#timer?.cancel()
-    for (const peer of this.#peers.values()) peer.reminder?.cancel()
   }
 
   #add(nodeId: NodeId, bootId: string): Peer {
@@ -172,10 +179,44 @@ export class PeerTable {
     return peer
   }
 
+  #lostOf({ nodeId, bootId }: Peer): Lost | undefined {
+    return this.#lost.get(keyOf(nodeId, bootId))
+  }
+
+  #refreshSoon(): void {
+    this.#timer ??= this.#deps.scheduler.after(reviewMs, () => {
+      this.#timer = null
+      this.refresh()
+    })
+  }
+
+  /** Follows the processes that only the table of nodes shows, on the other side of a split. */
+  #addStrangers(): void {
+    for (const [key, { nodeId, bootId, mayHaveRunApart, isGone }] of this.#lost) {
+      if (isGone || !mayHaveRunApart || this.#peers.has(key)) continue
+      if (this.#peers.size >= this.#listedCount + 0.75 * unlistedMax) return
+      this.#add(nodeId as NodeId, bootId).state = 'cutOff'
+    }
+  }
+
+  #reviewUnlisted(key: string, peer: Peer, nowMs: number): void {
+    const isPresent = peer.state === 'present'
+    if (isPresent && !peer.wasListed && nowMs - peer.firstSeenMs < unlistedMs)
+      return this.#refreshSoon()
+    if (this.#mayBeRunning(peer, isPresent ? nowMs : peer.lostMs)) return this.#move(peer, 'cutOff')
+    this.#move(peer, 'gone')
+    const hasEnded =
+      (peer.isRefusing || !peer.mayPublish || !peer.wasListed) && nowMs - peer.lostMs > endedKeptMs
+    // The newer of the other records stay, because a process can return after membership has forgotten it.
+    if (hasEnded || this.#peers.size > this.#listedCount + unlistedMax / 2) this.#peers.delete(key)
+  }
+
   /** Whether a process that membership does not list may be publishing behind a partition. */
   #mayBeRunning(peer: Peer, lostMs: number): boolean {
     const { directory, scheduler } = this.#deps
-    if (peer.wasListed || peer.state === 'gone' || !peer.mayPublish) return false
+    if (!peer.mayPublish) return false
+    if (this.#lostOf(peer)?.isGone === false) return true
+    if (peer.wasListed || peer.state === 'gone' || peer.isRefusing) return false
     return !directory.isPresent(peer.nodeId) && scheduler.nowMs() - lostMs < unlistedCutOffMs
   }
 
@@ -183,62 +224,71 @@ export class PeerTable {
     const previous = peer.state
     if (previous === state) return
     peer.state = state
-    peer.reminder?.cancel()
     if (previous === 'present' || state === 'present') this.#events.presenceChanged(peer)
-    // Passing on a reported departure would give it a later time at each hop.
-    if (state === 'gone' && (previous === 'present' || peer.wasListed)) this.#recordDeparture(peer)
-    if (!peer.mayPublish) return
     if (state === 'present') {
+      if (!peer.mayPublish) return
       // It may have forgotten this node's topics.
       peer.confirmedVersion = -1
       peer.isRefusing = false
-      this.#events.gap('back', peer)
-    } else if (previous === 'present') {
-      this.#events.gap('failed', peer)
-      peer.lostMs = this.#deps.scheduler.nowMs()
-    } else this.#reportEnd(peer)
-    if (state === 'cutOff') {
-      this.revision += 1
-      this.#remind(peer)
+      peer.reportedMs = null
+      return this.#events.gap('back', peer)
     }
+    if (previous === 'present') {
+      peer.lostMs = this.#deps.scheduler.nowMs()
+      const mayHavePublished =
+        peer.isPublisher || (this.#lostOf(peer)?.mayHaveRunApart ?? state === 'cutOff')
+      if (peer.mayPublish && mayHavePublished) this.#report(peer, 'failed')
+    } else this.#reportIfOwed(peer)
+    // Passing on a reported departure would give it a later time at each hop.
+    if (state === 'gone' && (previous === 'present' || peer.wasListed)) this.#recordDeparture(peer)
   }
 
-  #recordDeparture({ nodeId, bootId, endedMs, isLegacy }: Peer): void {
-    if (isLegacy || this.#isFirstRefresh) return
-    const departure = [nodeId, bootId, endedMs ?? this.#deps.scheduler.nowMs()] as const
+  #recordDeparture({ nodeId, bootId, endedMs, reportedMs, isLegacy, isPublisher }: Peer): void {
+    const atMs = (isPublisher ? endedMs : null) ?? reportedMs
+    if (isLegacy || this.#isFirstRefresh || atMs === null) return
+    const departure = [nodeId, bootId, atMs] as const
     this.revision += 1
     this.#departures = [...this.#departures, { revision: this.revision, departure }].slice(
       -reportedMax,
     )
   }
 
-  /** The process has most likely exited, but a firewall or a stopped proxy refuses connections too. */
+  /** The process has most likely exited, so what it may have published until now is reported at once. */
   #markRefusing(peer: Peer): void {
     if (this.#isClosed || peer.state !== 'cutOff' || peer.isRefusing) return
+    this.#reportIfOwed(peer)
     peer.isRefusing = true
     this.revision += 1
-    this.#remind(peer)
-    this.#reportEnd(peer)
   }
 
-  #reportEnd(peer: Peer): void {
-    const { directory, scheduler } = this.#deps
-    if (scheduler.nowMs() - peer.lostMs > sameFailureMs)
-      this.#events.gap(directory.isPresent(peer.nodeId) ? 'back' : 'failed', peer)
+  #isReminderDue(peer: Peer, nowMs: number): boolean {
+    const { reportedMs, lostMs } = peer
+    if (reportedMs === null) return true
+    const hasStopped = nowMs - (this.#lostOf(peer)?.mayRunUntilMs ?? nowMs) > firstReminderMs
+    const delayMs = Math.min(reportedMs - lostMs + firstReminderMs, reminderMaxMs)
+    return hasStopped || nowMs - reportedMs >= delayMs
   }
 
   /** A process behind a partition can publish and then die there, and no event would follow those messages. */
-  #remind(peer: Peer): void {
-    const { scheduler } = this.#deps
-    const doubledMs = Math.ceil(scheduler.nowMs() - peer.lostMs) + firstReminderMs
-    const delayMs = peer.isRefusing ? reminderMaxMs : Math.min(doubledMs, reminderMaxMs)
-    peer.reminder?.cancel()
-    peer.reminder = scheduler.after(delayMs, () => {
-      this.refresh()
-      if (peer.state !== 'cutOff') return
-      this.#remind(peer)
-      this.#events.gap('failed', peer)
-    })
+  #reportIfOwed(peer: Peer): void {
+    if (peer.mayPublish && this.#mayHaveRunSinceGap(peer))
+      this.#report(peer, this.#deps.directory.isPresent(peer.nodeId) ? 'back' : 'failed')
+  }
+
+  #mayHaveRunSinceGap(peer: Peer): boolean {
+    const { directory, scheduler } = this.#deps
+    const lost = this.#lostOf(peer)
+    if (lost === undefined && (peer.isRefusing || (directory.seesStrangers && !peer.wasListed)))
+      return false
+    if (peer.reportedMs === null) return lost?.mayHaveRunApart ?? true
+    return (lost?.mayRunUntilMs ?? scheduler.nowMs()) - peer.reportedMs > sameFailureMs
+  }
+
+  #report(peer: Peer, reason: 'failed' | 'back'): void {
+    // From now on, `cutOff` lists it.
+    if (peer.reportedMs === null) this.revision += 1
+    this.#events.gap(reason, peer)
+    peer.reportedMs = this.#deps.scheduler.nowMs()
   }
 }
 

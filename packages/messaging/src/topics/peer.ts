@@ -1,4 +1,4 @@
-import type { NodeId, TimerHandle } from '@nodosum/kernel'
+import type { NodeId } from '@nodosum/kernel'
 
 /** One process of a member, as a possible publisher and subscriber. A restart makes a new `Peer`. */
 export class Peer {
@@ -30,10 +30,12 @@ export class Peer {
   /** Its latest `skipped` entry for each topic that this node uses. These have been reported already. */
   readonly skipped: Map<string, number> = new Map()
   isSyncing = false
-  /** Repeats the gap while it is cut off. */
-  reminder: TimerHandle | null = null
+  /** False while its latest status says that it has never published. */
+  isPublisher = true
+  /** The time of the last gap since it was cut off. Null if there was none. */
+  reportedMs: number | null = null
   /** When it was cut off. */
-  lostMs = 0
+  lostMs: number
   /** Whether its port has refused a connection since then. */
   isRefusing = false
 
@@ -41,6 +43,7 @@ export class Peer {
     this.nodeId = nodeId
     this.bootId = bootId
     this.firstSeenMs = nowMs
+    this.lostMs = nowMs
   }
 
   get mayPublish(): boolean {

@@ -1,4 +1,4 @@
-import type { NodosumError } from '@nodosum/kernel'
+import { listNames, NodosumError } from '@nodosum/kernel'
 import { type EncodedPayload, toOwnedPayload } from '@nodosum/kernel/codec'
 import type { ValidationResult } from '../adapters/standard-schema.ts'
 import { copyOverheadBytes } from '../broadcast/broadcast-budget.ts'
@@ -12,6 +12,7 @@ import { limitReached } from '../service/failure.ts'
 import { tracedFailure, withTrace } from '../stats/tracing.ts'
 import { encodeHeaders } from '../wire/envelope.ts'
 import type { Feeds } from './feeds.ts'
+import type { Peer } from './peer.ts'
 import { PrefixCache } from './prefix-cache.ts'
 import type { StatusExchange } from './status-exchange.ts'
 import { parseKey } from './topic-key.ts'
@@ -43,6 +44,10 @@ export class Publisher {
   #heldBytes = 0
   /** Pending while the first publish fetches the members' topics; undefined before. */
   #discovery: Promise<void> | null | undefined
+  /** Pending until the subscribers know that this node publishes. It delays calls, but not their messages. */
+  #announcement: Promise<void> | null = null
+  /** The lookup of subscribers that a client's calls of this turn share. */
+  #lookup: Promise<readonly Peer[]> | null = null
   #stopped: NodosumError | null = null
   #isClosed = false
 
@@ -137,11 +142,53 @@ export class Publisher {
       )
     }
     const includeSelf = options?.includeSelf !== false
+    if (this.#environment.directory.client !== undefined)
+      return this.#sendAsClient(call, prefix, toOwnedPayload(payload), validation)
     if (this.#discovery === undefined) this.#discover(topic)
     if (isValidated && this.#discovery === null && this.#held.isEmpty) {
-      return this.#feeds.send(topic, prefix, payload, includeSelf) ?? resolved
+      return this.#whenAnnounced(this.#feeds.send(topic, prefix, payload, includeSelf) ?? resolved)
     }
-    return this.#hold(call, prefix, toOwnedPayload(payload), includeSelf, validation)
+    const owned = toOwnedPayload(payload)
+    const ready = this.#discovery?.then(() => validation) ?? validation
+    const send = (): Promise<void> | null => this.#feeds.send(topic, prefix, owned, includeSelf)
+    return this.#whenAnnounced(this.#hold(call, prefix, ready, send))
+  }
+
+  #whenAnnounced(sent: Promise<void>): Promise<void> {
+    const announcement = this.#announcement
+    return announcement === null ? sent : sent.then(() => announcement)
+  }
+
+  /** No subscriber notices the end of a client, so its call waits until each has the message. */
+  async #sendAsClient(
+    call: Publication,
+    prefix: Uint8Array,
+    payload: EncodedPayload,
+    validation: ValidationResult | Promise<ValidationResult>,
+  ): Promise<void> {
+    const { topic } = call
+    const { client } = this.#environment.directory
+    if (client?.problem) throw client.problem
+    this.#lookup ??= resolved.then(() => {
+      this.#lookup = null
+      return this.#exchange.fetchAll(topic.handlers.policy.settings.sendTimeoutMs)
+    })
+    const lookup = this.#lookup
+    let sent: Promise<readonly Peer[]> = Promise.resolve([])
+    await this.#hold(
+      call,
+      prefix,
+      lookup.then(() => validation),
+      () => {
+        if (client?.problem) throw client.problem
+        sent = this.#feeds.sendConfirmed(topic, prefix, payload)
+        return null
+      },
+    )
+    const nodes = [...new Set([...(await lookup), ...(await sent)])].map(({ nodeId }) => nodeId)
+    if (nodes.length === 0) return
+    const message = `${listNames(nodes)} did not confirm the message to ${topic.label}; all other subscribers have it`
+    throw new NodosumError('ERR_NODOSUM_DELIVERY_UNKNOWN', message, { details: { nodes } })
   }
 
   #prefixOf({ method, values }: Publication, options: PublishOptions | undefined): Uint8Array {
@@ -158,27 +205,29 @@ export class Publisher {
       this.#exchange.discover(handlers.policy.settings.sendTimeoutMs)?.then(() => {
         this.#discovery = null
       }) ?? null
+    this.#announcement =
+      this.#exchange.announced()?.then(() => {
+        this.#announcement = null
+      }) ?? null
   }
 
   async #hold(
-    { topic, method }: Publication,
+    { method, payloadBytes }: Publication,
     prefix: Uint8Array,
-    payload: EncodedPayload,
-    includeSelf: boolean,
-    validation: ValidationResult | Promise<ValidationResult>,
+    ready: ValidationResult | Promise<ValidationResult>,
+    send: () => Promise<void> | null,
   ): Promise<void> {
     const { memory, options } = this.#environment
     if (this.#heldBytes >= options.memoryBytesMax) {
       throw limitReached('ERR_NODOSUM_BACKPRESSURE', 'too many publishes are waiting', memory.limit)
     }
-    const bytes = payload.bytes.length + prefix.length + copyOverheadBytes
+    const bytes = payloadBytes + prefix.length + copyOverheadBytes
     this.#heldBytes += bytes
-    const ready = this.#discovery?.then(() => validation) ?? validation
     await this.#held.run(method.application, ready, (result) => {
       this.#heldBytes -= bytes
       if (this.#isClosed) throw this.#stopped as NodosumError
       unwrap(method, 'payload', result)
-      return this.#feeds.send(topic, prefix, payload, includeSelf)
+      return send()
     })
   }
 }

@@ -13,6 +13,9 @@ const retryMaxMs = 2_000
 /** How long a new node may take to learn of all members. */
 const joinMs = 10_000
 
+/** A subscriber that is silent for this long suspects this node, and then assumes that it has published. */
+const announceMs = 5_000
+
 export interface ExchangeEvents {
   /** A peer, or this node, subscribes to other topics than before. */
   topicsChanged(peer: Peer): void
@@ -34,6 +37,8 @@ export class StatusExchange {
   readonly #events: ExchangeEvents
   readonly #waiters = new Set<() => void>()
   #isPublisher = false
+  /** False if its calls must not wait that long. The node then counts as a publisher from the start. */
+  readonly #mayAwaitAnnouncement: boolean
   /** The boot ids that peers have reported and this node has yet to learn of. */
   #expected = new Set<string>()
   #expectedUntilMs = 0
@@ -46,6 +51,7 @@ export class StatusExchange {
   ) {
     const { self, bootId, scheduler } = deps.environment
     this.#deps = deps
+    this.#mayAwaitAnnouncement = deps.environment.options.sendTimeoutMs >= announceMs
     this.#peers = peers
     this.#topics = topics
     this.#events = events
@@ -70,17 +76,40 @@ export class StatusExchange {
   /** Fetches the topics of the peers that have sent none yet. Returns null if there are no such peers. */
   discover(timeoutMs: number): Promise<unknown> | null {
     this.#isPublisher = true
-    this.sync()
+    this.#changed()
     const isAwaited = (peer: Peer): boolean => peer.version < 0 && !peer.isLate
     return this.#isComplete(isAwaited) ? null : this.#waitFor(isAwaited, timeoutMs)
   }
 
+  /**
+   * Resolves when the subscribers know that this node publishes, so that its crash would cause a gap. Returns null
+   * if none has been told otherwise. Call it after `discover`.
+   */
+  announced(): Promise<unknown> | null {
+    const { version } = this.self
+    const told = new Set(this.#active(({ topics, isLate }) => topics.size > 0 && !isLate))
+    if (told.size === 0 || !this.#mayAwaitAnnouncement) return null
+    return this.#waitFor((peer) => told.has(peer) && peer.confirmedVersion < version, announceMs)
+  }
+
+  /** Fetches the topics of all members anew, because none keeps a client informed. Resolves with the silent ones. */
+  async fetchAll(timeoutMs: number): Promise<Peer[]> {
+    const version = this.#changed()
+    return await this.#waitFor((peer) => peer.confirmedVersion < version, timeoutMs)
+  }
+
   /** Whether every peer has confirmed this node's sign-off. */
   get isSignedOff(): boolean {
+    if (this.#isClient) return true
     return this.#active((peer) => !peer.hasConfirmedEnd).length === 0
   }
 
   respond(status: unknown, { from, identity }: MessageContext): Status {
+    if (isStatus(status) && status.isClient === true) {
+      const nowMs = this.#deps.environment.scheduler.nowMs()
+      const reply = this.#statusFor(new Peer(from as NodeId, status.bootId, nowMs))
+      return { ...reply, departed: [], cutOff: [] }
+    }
     const peer = this.#accept(status, from as NodeId, identity)
     this.sync()
     return this.#statusFor(peer)
@@ -94,6 +123,10 @@ export class StatusExchange {
     this.#wake()
   }
 
+  get #isClient(): boolean {
+    return this.#deps.environment.directory.client !== undefined
+  }
+
   #changed(): number {
     this.self.version += 1
     this.#events.topicsChanged(this.self)
@@ -103,6 +136,7 @@ export class StatusExchange {
 
   #isDue(peer: Peer): boolean {
     if (!peer.isActive || this.#deps.links.problem(this.self.nodeId) !== null) return false
+    if (this.#isClient) return peer.confirmedVersion < this.self.version
     if (!peer.hasConfirmedEnd && this.#events.hasEnded(peer)) return true
     if (peer.topics.size > 0 && peer.confirmedRevision < this.#peers.revision) return true
     if (this.#isPublisher && peer.version < 0) return true
@@ -166,6 +200,9 @@ export class StatusExchange {
       departed,
       cutOff: this.#peers.cutOff(),
       hasEnded,
+      isPublisher: this.#isPublisher || !this.#mayAwaitAnnouncement,
+      // The sign-off keeps a member on an earlier release from expecting more of a client.
+      ...(this.#isClient && { isClient: true, hasEnded: true, departed: [], cutOff: [] }),
     }
   }
 
@@ -177,12 +214,14 @@ export class StatusExchange {
     peer.identity = identity ?? ''
     const nowMs = this.#deps.environment.scheduler.nowMs()
     if (status.hasEnded) peer.endedMs ??= nowMs
-    if (nowMs - this.self.firstSeenMs < joinMs) this.#expect(status.present, nowMs)
+    if (this.#isClient || nowMs - this.self.firstSeenMs < joinMs)
+      this.#expect(status.present, nowMs)
     if (status.version > peer.version) {
       const known = peer.topics
       const skippedMs = (id: string): number | null =>
         (known.has(id) ? known.get(id) : this.#topics.byId.get(id)?.lastPublishMs) ?? null
       peer.version = status.version
+      peer.isPublisher = status.isPublisher !== false
       peer.topics = new Map(status.topics.map((id) => [id, skippedMs(id)]))
       this.#events.topicsChanged(peer)
     }

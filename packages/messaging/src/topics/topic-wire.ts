@@ -80,6 +80,10 @@ export interface Status {
   readonly cutOff: readonly CutOff[]
   /** The sender publishes no more, and the receiver has confirmed all its messages and gap notices. */
   readonly hasEnded: boolean
+  /** False until the sender's first publish, which waits for the subscribers to learn of it. Default: true. */
+  readonly isPublisher?: boolean
+  /** The sender only asks for the receiver's topics, and is not to be followed. */
+  readonly isClient?: boolean
 }
 
 export function isStatus(value: unknown): value is Status {

@@ -27,6 +27,7 @@ export function healthOf(
     ),
     layers.messaging.handlerHealth(),
     layers.messaging.storeHealth(),
+    ...(layers.foreignMembers?.health() ?? []),
     ...layers.messaging.jobHealth(),
     ...layers.messaging.topics.health(),
     ...(layers.schedules?.health() ?? []),

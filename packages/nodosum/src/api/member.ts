@@ -20,6 +20,12 @@ export interface Member {
    * no new work.
    */
   readonly heldBackUntil?: Date
+  /** Its host name and process id, which lead to its pod. Members on earlier releases do not announce them. */
+  readonly process?: { readonly host: string; readonly pid: number }
+  /** Set on a failed member whose process has ended for good. It is listed for less than five minutes. */
+  readonly isGone?: true
+  /** Set on a failed member with a `dataDirectory`. It stays listed when it is gone, because of its jobs. */
+  readonly hasDataDirectory?: true
 }
 
 /** A membership event, with the member's current record. */

@@ -124,7 +124,8 @@ export function metricsOf(
 ): Metrics {
   const { membership, messaging, network, relays, security, sessions } = layers
   const members = { alive: 0, suspect: 0, failed: 0, left: 0, draining: 0 }
-  for (const { state } of membership.members()) members[state] += 1
+  for (const { state, isGone, hasDataDirectory } of membership.members())
+    if (!isGone || hasDataDirectory) members[state] += 1
   const { sealed, opened, ...refused } = security.gossipSeal.counters
   const { notBeforeMs, notAfterMs } = security.identity
   const tables = new TableSizes()

@@ -120,7 +120,10 @@ export class RunningNode implements Node {
 
   members(): readonly Member[] {
     const { membership, scheduler } = this.#layers
-    return membership.members().map((member) => shownMember(member, scheduler))
+    return membership
+      .members()
+      .slice(this.#config.client ? 1 : 0)
+      .map((member) => shownMember(member, scheduler))
   }
 
   removeMember(id: string): void {
@@ -237,6 +240,8 @@ export class RunningNode implements Node {
   }
 
   schedule(...[name, options, handler]: Parameters<Node['schedule']>): void {
+    // A script shares the start-up code of the servers, which run the ticks.
+    if (this.#config.client) return
     this.#schedules('node.schedule(name, options, handler)').add(name, options, handler)
   }
 
@@ -271,6 +276,7 @@ export class RunningNode implements Node {
 
   singleton(name: string, run: (context: SingletonContext) => unknown): SingletonHandle {
     checkFunction('node.singleton(name, run)', run, 'which runs on one node at a time')
+    if (this.#config.client) return { stop: async () => {}, [Symbol.asyncDispose]: async () => {} }
     return this.#quorum('node.singleton(name, run)').singleton(name, run)
   }
 
@@ -310,7 +316,9 @@ export class RunningNode implements Node {
   #quorum(call: string): Quorum {
     const { quorum } = this.#layers
     if (quorum === null) {
-      const message = `${call} needs voters or PostgreSQL: set store to postgresStore(pool), or voters to the same 1, 3, 5 or 7 node ids on all nodes`
+      const message = this.#config.client
+        ? `${call} on a client needs PostgreSQL: set store to postgresStore(pool), in a cluster without voters`
+        : `${call} needs voters or PostgreSQL: set store to postgresStore(pool), or voters to the same 1, 3, 5 or 7 node ids on all nodes`
       throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
     }
     if (this.#closing !== null) throw closed()

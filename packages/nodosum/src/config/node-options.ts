@@ -138,6 +138,12 @@ export interface NodeOptions {
    */
   readonly relay?: boolean | undefined
   /**
+   * Makes this process a client, for scripts, consoles and migrations. It can call members, enqueue jobs and
+   * take locks on PostgreSQL, but is not a member: it needs no fixed port, runs no work, and can exit in any
+   * way.
+   */
+  readonly client?: boolean | undefined
+  /**
    * This node's group of nearby nodes, such as a region or firewall zone: a name, or { tag } to use a tag's
    * value. Cohorts communicate through their gateways. Default: none, so the node connects to all members.
    */

@@ -200,6 +200,12 @@ const table = defineOptions({
         description:
           'Clusters up to this size connect all nodes eagerly. Larger ones connect on first use, because each connection costs memory and pings, and 100 nodes would need 4,950.',
       }),
+      client: z
+        .boolean()
+        .optional()
+        .describe(
+          'Makes this process a client, for scripts, consoles and migrations. It can call members, enqueue jobs and take locks on PostgreSQL, but is not a member: it needs no fixed port, runs no work, and can exit in any way.',
+        ),
       relay: z
         .boolean()
         .default(true)

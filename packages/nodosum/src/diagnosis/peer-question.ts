@@ -1,12 +1,15 @@
-/** The diagnostic request that `nodosum doctor` sends over an authenticated connection, and its response. */
+/** The diagnostic request that `nodosum doctor` and clients send over an authenticated connection, and its response. */
 import { type HostPort, type NodeId, type Scheduler, TokenBucket } from '@nodosum/kernel'
 import type { CheckPort, Member, MembershipService, PortAnswer } from '@nodosum/membership'
+import type { ClientGreeting, ClientRefusal } from '@nodosum/membership/internal'
 import type { Connection } from '@nodosum/streams'
 import { type Echo, type PingDependencies, pingUdp } from './udp-ping.ts'
 
 /** Asks the peer to probe this port. The peer always uses the request's source IP as the host. */
 interface PeerQuestion {
   readonly port: number
+  /** Set if a client asks whether it may open a session. */
+  readonly client?: ClientGreeting
 }
 
 export interface PeerAnswer {
@@ -24,6 +27,8 @@ export interface PeerAnswer {
   readonly asker: string
   /** The result of probing the requester's port. Null if the rate limit prevented the probe. */
   readonly back: { readonly tcp: PortAnswer; readonly udp: Echo } | null
+  /** Null if the client is accepted. Absent if none has asked, and in earlier releases. */
+  readonly clientRefusal?: ClientRefusal | null | undefined
 }
 
 const membersMax = 64
@@ -45,6 +50,7 @@ export interface PeerQuestionDependencies extends PingDependencies {
   readonly membership: MembershipService
   readonly checkPort: CheckPort
   readonly scheduler: Scheduler
+  clientRefusal(client: ClientGreeting, remoteHost: string): ClientRefusal | null
 }
 
 /** Responds to diagnostic requests from holders of a cluster certificate, and probes them in return. */
@@ -59,7 +65,7 @@ export class PeerQuestions {
 
   async answer(question: Uint8Array, { remote }: Pick<Connection, 'remote'>): Promise<Uint8Array> {
     const { nodeId, bootId, ring, membership, scheduler } = this.#dependencies
-    const { port } = JSON.parse(Buffer.from(question).toString()) as PeerQuestion
+    const { port, client } = JSON.parse(Buffer.from(question).toString()) as PeerQuestion
     const members = membership.members()
     const answer: PeerAnswer = {
       nodeId,
@@ -71,6 +77,7 @@ export class PeerQuestions {
         .filter(({ state }) => state !== 'failed' && state !== 'left')
         .slice(0, membersMax)
         .map((member) => ({ nodeId: member.nodeId, address: addressOf(member) })),
+      clientRefusal: client && this.#dependencies.clientRefusal(client, remote.host),
       asker: remote.host,
       back: await this.#reach({ host: remote.host, port }),
     }

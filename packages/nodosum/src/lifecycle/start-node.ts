@@ -40,11 +40,11 @@ async function start(
   const { config, membership, discovery, network, nodeId, bootId } = layers
   try {
     if (config.admin !== undefined) adminUrl = await openAdminPort(config.admin, monitoring, layers)
-    await discovery.announce?.({ nodeId, bootId, address: network.udp.address })
+    if (!config.client) await discovery.announce?.({ nodeId, bootId, address: network.udp.address })
     const { timeoutMs } = config.join
     const { signal } = config
     await membership.start({ timeoutMs, signal })
-    await openFirstSession(layers, { timeoutMs, signal })
+    if (!config.client) await openFirstSession(layers, { timeoutMs, signal })
     await layers.quorum?.awaitVote(voteWaitMs)
   } catch (error) {
     // Tell the members that saw this node that it has left, unless another process owns its id.

@@ -17,6 +17,7 @@ export type TestNodeOptions = Omit<
   | 'cluster'
   | 'nodeId'
   | 'profile'
+  | 'client'
   | 'listen'
   | 'advertise'
   | 'discovery'

@@ -10,7 +10,10 @@ const unmeasuredMs = 1e6
 /** Maximum number of members listed in an error. */
 const absencesMax = 3
 
-interface DirectoryDependencies extends Pick<Directory, 'self' | 'announce' | 'rttMs'> {
+const generatedName = /^node-[0-9a-f]{12}$/
+
+interface DirectoryDependencies
+  extends Pick<Directory, 'self' | 'announce' | 'rttMs' | 'lost' | 'seesStrangers'> {
   members(): readonly Member[]
   /** Unresponsive members that are still expected to return. */
   missing(): readonly string[]
@@ -24,6 +27,9 @@ interface DirectoryDependencies extends Pick<Directory, 'self' | 'announce' | 'r
 export class ClusterDirectory implements Directory {
   readonly self: NodeId
   readonly absence: DirectoryDependencies['absence']
+  readonly lost: Directory['lost']
+  readonly seesStrangers: boolean
+  client: Directory['client']
   isJoining = true
   readonly #cluster: DirectoryDependencies
   #candidates = new Map<string, readonly NodeId[]>()
@@ -38,6 +44,8 @@ export class ClusterDirectory implements Directory {
     this.#cluster = cluster
     this.self = cluster.self
     this.absence = cluster.absence
+    this.lost = cluster.lost
+    this.seesStrangers = cluster.seesStrangers === true
   }
 
   /** Invalidates the caches after a change in membership or trust. */
@@ -113,6 +121,9 @@ export class ClusterDirectory implements Directory {
     const failed = this.unreachable(application)
     if (failed.length === 0) return failed
     const missing = new Set(this.#cluster.missing())
+    // A process with a given name is followed by another of that name.
+    for (const { nodeId, isGone, hasDataDirectory } of this.#cluster.members())
+      if (isGone && !hasDataDirectory && !generatedName.test(nodeId)) missing.add(nodeId)
     // Also include quarantined members, because they are still running.
     return failed.filter((node) => missing.has(node) || this.absence(node) !== null)
   }

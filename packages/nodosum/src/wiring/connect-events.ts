@@ -33,8 +33,9 @@ export function connectEvents(
     from.takeIntoUse(connection, shared ?? use)
     // Sessions pass on the transport's identity, but declare only the fields that they read.
     peerSecurity.attached(session.peer, connection.peer as PeerIdentity)
+    if (membership.get(session.peer) === undefined) sessions.peerFailed(session.peer, false)
     // Only one side needs to compare gossip keys.
-    if (attached.attachment.dialer === nodeId)
+    if (attached.attachment.dialer === nodeId && !config.client)
       scheduler.immediate(() => peerSecurity.compareKeysSoon(session.peer))
   }
 
@@ -50,6 +51,17 @@ export function connectEvents(
   membership.onEnded = (peer, boot) => {
     sessions.peerRefused(peer, boot)
     messaging.topics.memberExited(peer, boot)
+  }
+  pool.isGone = (peer) => membership.get(peer)?.isGone === true
+  if (relays !== null) relays.pool.isGone = pool.isGone
+  membership.onWitness = () => messaging.topics.membersChanged()
+  membership.onDeparture = ({ nodeId: peer }) => {
+    directory.changed()
+    relays?.topology.membersChanged()
+    pool.forget(peer)
+    relays?.pool.forget(peer)
+    messaging.memberGone(peer)
+    messaging.topics.membersChanged()
   }
   membership.onAway(() => messaging.topics.returned())
   pool.isSuspected = (peer) => ['suspect', 'failed'].includes(membership.get(peer)?.state ?? '')

@@ -25,6 +25,9 @@ export const memoryStoreApplication = 'nodosum.store.memory'
 /** Prefix of the channels of state per key, one for each application. */
 const statePrefix = 'nodosum.state.'
 
+/** Serves the member list to clients. */
+export const membersApplication = 'nodosum.members'
+
 /** Carries ban reports. */
 export const bansApplication = 'nodosum.bans'
 

@@ -2,7 +2,8 @@ import { join } from 'node:path'
 import { type MonitoredDiscovery, openDiscovery } from '@nodosum/discovery'
 import type { NodeRegistry } from '@nodosum/kernel'
 import { inRootContext } from '@nodosum/kernel/node'
-import { MembershipService, snapshotFile } from '@nodosum/membership'
+import { type Admission, MembershipService, snapshotFile } from '@nodosum/membership'
+import { ClientMembership } from '@nodosum/membership/internal'
 import type { NodeSecurity } from '@nodosum/security'
 import { shownMember } from '../api/member.ts'
 import { announcedTags } from '../config/shared-configuration.ts'
@@ -12,6 +13,7 @@ import type { Network } from './system-network.ts'
 export interface Membership {
   readonly membership: MembershipService
   readonly discovery: MonitoredDiscovery
+  readonly admit: Admission
 }
 
 export function createMembership(
@@ -20,7 +22,9 @@ export function createMembership(
   network: Network,
   registry: NodeRegistry | undefined,
 ): Membership {
-  const { admit, advertise, dataDirectory } = config
+  const { admit: hook, advertise, dataDirectory, store } = config
+  const admit: Admission = (member) =>
+    security.admit(member, hook && ((one) => inRootContext(hook, shownMember(one, scheduler))))
   const { host } = listen
   const { expect, alone = config.profile === 'development' && expect === undefined } = config.join
   const { developmentDirectory } = security.credentials
@@ -28,6 +32,7 @@ export function createMembership(
   const discovery = openDiscovery({
     sources: config.discovery,
     registry,
+    isClient: config.client,
     self: {
       nodeId,
       bootId,
@@ -38,6 +43,8 @@ export function createMembership(
       keyIds: () => security.ring.list().map(({ id }) => id),
       hasJoined: () => membership.waitsFor === null,
       members: () => membership.members().filter(({ state }) => state !== 'failed'),
+      isInDoubt: () => membership.isInDoubt,
+      onRead: (reading) => membership.registryRead(reading),
       checkPort: network.checkPort,
       formCluster: byElection ? () => membership.formCluster() : null,
       scheduler,
@@ -48,7 +55,8 @@ export function createMembership(
     listenHost: host,
     logger,
   })
-  const membership: MembershipService = new MembershipService({
+  const Service = config.client ? ClientMembership : MembershipService
+  const membership: MembershipService = new Service({
     cluster,
     nodeId,
     bootId,
@@ -61,13 +69,16 @@ export function createMembership(
     ],
     tags: announcedTags(config),
     formation: { expect: expect ?? null, alone, byElection },
+    // A custom store may be on this node's disk too.
+    hasDisk: dataDirectory !== undefined || (store !== undefined && !store.openRegistry),
+    process: ports.process,
+    usesRegistry: registry !== undefined,
     expectsPeers: discovery.expectsPeers,
     packets: network.udp,
     seal: security.gossipSeal,
     checkPort: network.checkPort,
     discovery: ports.worker && !registry ? ports.worker.withSiblings(discovery) : discovery,
-    admit: (member) =>
-      security.admit(member, admit && ((one) => inRootContext(admit, shownMember(one, scheduler)))),
+    admit,
     ...(dataDirectory === undefined
       ? {}
       : { snapshots: snapshotFile(join(dataDirectory, 'membership'), { cluster }) }),
@@ -76,6 +87,9 @@ export function createMembership(
     logger,
     options: config.layers.membership,
   })
+  membership.exemptFromSplit(
+    (peer) => (security.refusalOfNode(peer) ?? security.banOf(peer)) !== null,
+  )
   tableOwners.add(discovery).add(membership)
-  return { membership, discovery }
+  return { membership, discovery, admit }
 }

@@ -1,7 +1,9 @@
+import type { ForeignMembers } from '@nodosum/discovery/internal'
 import type { MembershipService } from '@nodosum/membership'
 import { MessagingService } from '@nodosum/messaging'
 import type { NodeSecurity } from '@nodosum/security'
 import { shownMember } from '../api/member.ts'
+import { usesStoreDiscovery } from '../config/node-config.ts'
 import type { Base } from './base.ts'
 import { ClusterDirectory } from './cluster-directory.ts'
 import { encryptedStoreApplication, isInternal, storeApplication } from './internal-applications.ts'
@@ -29,6 +31,7 @@ export function createMessaging(
   security: NodeSecurity,
   membership: MembershipService,
   { sessions, afterSessions }: Sessions,
+  foreignMembers: ForeignMembers | null,
 ): Messaging {
   const { audit, accessRules, trust } = security
   const directory = new ClusterDirectory({
@@ -38,6 +41,8 @@ export function createMessaging(
         .members()
         .map((one) => ({ ...shownMember(one, scheduler), applications: one.applications })),
     missing: () => membership.missing().map((one) => one.nodeId),
+    lost: () => membership.lost(),
+    seesStrangers: usesStoreDiscovery(config),
     isRefused: (peer) => trust.refuses(peer),
     announce: (applications) => membership.setApplications(applications),
     rttMs: (peer) => membership.rttMs(peer),
@@ -54,6 +59,9 @@ export function createMessaging(
     options: config.layers.messaging,
     messageBytesMax: config.layers.streams.messageBytesMax,
     isControl: isInternal,
+    onlyEnqueues: () =>
+      config.client === true ||
+      (foreignMembers !== null && (!foreignMembers.hasChecked || foreignMembers.refusal !== null)),
     middleware: config.middleware,
     outgoingMiddleware: config.outgoingMiddleware,
     onError: config.onError,

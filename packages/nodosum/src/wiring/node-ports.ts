@@ -1,3 +1,4 @@
+import { hostname } from 'node:os'
 import { join } from 'node:path'
 import type { LockStore, Random, Scheduler } from '@nodosum/kernel'
 import { systemRandom, systemScheduler } from '@nodosum/kernel/node'
@@ -14,6 +15,8 @@ import { type Network, type NetworkParts, openNetwork } from './system-network.t
 export interface NodePorts {
   readonly scheduler: Scheduler
   readonly random: Random
+  /** Absent in a test cluster, whose runs must not depend on the machine. */
+  readonly process?: { readonly host: string; readonly pid: number }
   readonly processManager?: ProcessManager | null
   /** Set once the node has registered as a worker of `processManager`. */
   readonly worker?: Worker
@@ -37,6 +40,7 @@ export function systemPorts(partition?: Partition): NodePorts {
   return {
     scheduler: systemScheduler(),
     random: systemRandom(),
+    process: { host: hostname(), pid: process.pid },
     processManager: findProcessManager(),
     findCredentials,
     isFirstEpoch: async (epoch, { developmentDirectory }) =>

@@ -1,3 +1,4 @@
+import type { ForeignMembers } from '@nodosum/discovery/internal'
 import type { ApplicationId, NodeId } from '@nodosum/kernel'
 import type { Quorum } from '@nodosum/quorum'
 import type { NodeSecurity } from '@nodosum/security'
@@ -15,8 +16,11 @@ export async function startQuorum(
   { membership, discovery }: Membership,
   { messaging, directory }: Messaging,
   { sessions }: Sessions,
+  foreignMembers: ForeignMembers | null,
 ): Promise<Quorum | null> {
   const { voters, dataDirectory, store, layers } = config
+  // Voters respond only to members.
+  if (config.client && voters !== undefined) return null
   const mayUseStore = voters === undefined || config.profile === 'development'
   const scope = { cluster: config.cluster, timeoutMs: layers.quorum.timeoutMs }
   const locks = mayUseStore
@@ -31,6 +35,7 @@ export async function startQuorum(
     bootId,
     voters,
     store: locks,
+    storeRefusal: () => foreignMembers?.refusal ?? null,
     access,
     identityOf: (peer) => sessions.get(peer as NodeId)?.uri || null,
     conflictDetection: {

@@ -1,5 +1,5 @@
-import { errorFields, type NodeId } from '@nodosum/kernel'
-import type { MembershipService } from '@nodosum/membership'
+import { errorFields, isNodosumError, type NodeId } from '@nodosum/kernel'
+import { clientRefusal } from '@nodosum/membership/internal'
 import type { NodeSecurity } from '@nodosum/security'
 import { SessionTable } from '@nodosum/streams'
 import { Relays } from '@nodosum/topology'
@@ -7,12 +7,13 @@ import { type Connection, ConnectionPool, refusalCodes, watchTcpPort } from '@no
 import { PeerQuestions } from '../diagnosis/peer-question.ts'
 import type { Base } from './base.ts'
 import type { Cleanup } from './cleanup.ts'
+import type { Membership } from './membership.ts'
 import type { NetworkHooks } from './network.ts'
 import type { Network } from './system-network.ts'
 
 export interface Sessions {
   readonly sessions: SessionTable
-  /** Null in a simulated network. */
+  /** Null in a simulated network, and for a client. */
   readonly relays: Relays<ConnectionPool> | null
   /** Opens a session in the background. */
   readonly open: (peer: NodeId) => void
@@ -39,7 +40,7 @@ export async function openSessions(
   { banOf, refusalOfNode, ring, trust }: NodeSecurity,
   network: Network,
   hooks: NetworkHooks,
-  membership: MembershipService,
+  { membership, admit }: Membership,
 ): Promise<Sessions> {
   const self = { cluster, nodeId, bootId }
   const runtime = { scheduler, random, logger }
@@ -47,6 +48,10 @@ export async function openSessions(
   const watch = (connection: Connection, peer: NodeId | null): Connection => {
     void connection.closed.then(({ error }) => {
       if (error !== null && peer !== null) membership.linkLost(peer)
+      if (peer === null || membership.get(peer) !== undefined) return
+      // Membership never reports on a client, so its session expires `retentionMs` after its connection.
+      const current = sessions.get(peer)?.attached?.connection ?? connection
+      if (current === connection) sessions.peerFailed(peer, true)
     })
     return connection
   }
@@ -68,7 +73,13 @@ export async function openSessions(
     })
   }
 
+  const connectedAs = (peer: NodeId): string | undefined => {
+    const session = sessions.get(peer)
+    return session?.attached ? session.peerBootId : undefined
+  }
   const questions = new PeerQuestions({
+    clientRefusal: (client, host) =>
+      clientRefusal(client, host, { membership, admit, connectedAs }),
     ...self,
     ring,
     membership,
@@ -85,7 +96,13 @@ export async function openSessions(
     refuses: (peer, boot) => membership.refusalOf(peer, boot) ?? refusalOfNode(peer),
     options: config.layers.streams,
   })
-  sessions.onDialFailed = (peer, error) => trust.failed(peer, error)
+  sessions.onDialFailed = (peer, error) => {
+    // It is normal that a new process has the address of a dead one.
+    const isReplaced =
+      isNodosumError(error, 'ERR_NODOSUM_IDENTITY_MISMATCH') &&
+      membership.get(peer)?.state !== 'alive'
+    if (!isReplaced || trust.refuses(peer)) trust.failed(peer, error)
+  }
   const beneathSessions = cleanup.reserve()
   const afterSessions = cleanup.reserve()
   cleanup.add(() => sessions.close())
@@ -93,23 +110,24 @@ export async function openSessions(
 
   const { overStreams: over, expectIdentity } = network
   const relays =
-    over &&
-    new Relays({
-      ...runtime,
-      self: nodeId,
-      isRelay: config.relay,
-      sessions,
-      over,
-      members: membership,
-      direct: network.pool,
-      checkPort: network.checkPort,
-      createPool: ({ tune, ...relayed }) => {
-        const options = tune(config.layers.pool)
-        const own = { self: nodeId, expectIdentity, options, watchPort: watchTcpPort }
-        return new ConnectionPool({ ...runtime, ...relayed, ...own })
-      },
-      options: config.layers.topology,
-    })
+    over === null || config.client
+      ? null
+      : new Relays({
+          ...runtime,
+          self: nodeId,
+          isRelay: config.relay,
+          sessions,
+          over,
+          members: membership,
+          direct: network.pool,
+          checkPort: network.checkPort,
+          createPool: ({ tune, ...relayed }) => {
+            const options = tune(config.layers.pool)
+            const own = { self: nodeId, expectIdentity, options, watchPort: watchTcpPort }
+            return new ConnectionPool({ ...runtime, ...relayed, ...own })
+          },
+          options: config.layers.topology,
+        })
   if (relays !== null) {
     beneathSessions.add(() => relays.close())
     tableOwners.add(relays.pool).add(relays.topology)

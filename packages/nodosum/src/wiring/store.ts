@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { ForeignMembers } from '@nodosum/discovery/internal'
 import {
   errorFields,
   type Logger,
@@ -7,6 +8,8 @@ import {
   type NodeId,
   type NodeRegistry,
 } from '@nodosum/kernel'
+import type { MembershipService } from '@nodosum/membership'
+import type { NodeSecurity } from '@nodosum/security'
 // Not imported lazily: an import that fails for lack of file descriptors would fail forever.
 import { encryptedStore, openSqliteStore } from '@nodosum/store'
 import { StoreWait } from '@nodosum/store/internal'
@@ -52,6 +55,26 @@ export function storeWaitOf({ config, scheduler, logger }: Base): StoreWait['ret
 export function openRegistry(config: NodeConfig): NodeRegistry | undefined {
   const { store, cluster } = config
   return usesStoreDiscovery(config) ? store?.openRegistry?.({ cluster }) : undefined
+}
+
+/** Returns the check for a process that uses the database without joining through its table of nodes. */
+export function createForeignMembers(
+  { config, scheduler, logger, cleanup }: Base,
+  { ring }: NodeSecurity,
+  membership: MembershipService,
+): ForeignMembers | null {
+  if (usesStoreDiscovery(config) && !config.client) return null
+  const registry = config.store?.openRegistry?.({ cluster: config.cluster })
+  if (registry === undefined) return null
+  const foreignMembers = new ForeignMembers({
+    ...{ registry, scheduler, logger },
+    isDevelopment: config.profile === 'development',
+    keyIds: () => ring.list().map(({ id }) => id),
+    hasPeers: () => membership.members().length > 1,
+  })
+  cleanup.add(() => registry.close())
+  cleanup.add(() => foreignMembers.close())
+  return foreignMembers
 }
 
 /** Whether another node or an earlier process may have left messages to deliver. */

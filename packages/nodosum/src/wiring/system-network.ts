@@ -8,6 +8,7 @@ import {
 } from '@nodosum/kernel'
 import { type CheckPort, checkTcpPort } from '@nodosum/membership'
 import type { NodeSecurity } from '@nodosum/security'
+import { ask } from '@nodosum/streams'
 import { errorOfReset } from '@nodosum/topology'
 import {
   bindUdpPort,
@@ -39,6 +40,8 @@ export interface Network {
    * none.
    */
   identify(address: HostPort, signal: AbortSignal): Promise<NodeId | null>
+  /** Sends a one-off query over TCP. Resolves with null if the peer takes none. Absent in a simulated network. */
+  ask?(address: HostPort, question: Uint8Array, signal: AbortSignal): Promise<Uint8Array | null>
   /** HTTP/2 over relayed byte streams. Null in a simulated network. */
   readonly overStreams: H2OverStreams | null
   /** Whether each certificate identifies one node. */
@@ -118,7 +121,9 @@ async function open(parts: NetworkParts, cleanup: Cleanup): Promise<Network> {
   const { handshakes } = parts
   // These options are validated by the QUIC package, not here, because it may not be installed.
   const quicParts = { ...shared, udp, handshakes, random, options: config.layers.quic }
-  const quic = await openQuic(quicParts, config.transport)
+  const quic = config.client
+    ? new NodosumError('ERR_NODOSUM_TRANSPORT_UNAVAILABLE', 'a client uses only HTTP/2')
+    : await openQuic(quicParts, config.transport)
   if ('connect' in quic) cleanup.add(() => quic.close())
   const overTcp = createH2Transport({
     ...shared,
@@ -151,7 +156,7 @@ async function open(parts: NetworkParts, cleanup: Cleanup): Promise<Network> {
     options: config.layers.pool,
   })
   cleanup.add(() => pool.close())
-  await pool.listen(parts.accept)
+  if (!config.client) await pool.listen(parts.accept)
   return {
     udp,
     pool,
@@ -162,6 +167,13 @@ async function open(parts: NetworkParts, cleanup: Cleanup): Promise<Network> {
       const connection = await h2.connect(address, { signal })
       void connection.close({ reason: 'identity probe' })
       return connection.peer.nodeId
+    },
+    ask: async (address, question, signal) => {
+      const connection = await h2.connect(address, { signal })
+      const timeoutMs = config.layers.streams.helloTimeoutMs
+      return await ask(question, { connection, scheduler, timeoutMs }).finally(
+        () => void connection.close({ reason: 'answered' }),
+      )
     },
     overStreams,
     expectIdentity,

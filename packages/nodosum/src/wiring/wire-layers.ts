@@ -1,3 +1,4 @@
+import type { ForeignMembers } from '@nodosum/discovery/internal'
 import type { Logger } from '@nodosum/kernel'
 import type { Quorum } from '@nodosum/quorum'
 import type { ScheduleService } from '@nodosum/quorum/schedules'
@@ -5,6 +6,7 @@ import type { NodeSecurity, PeerSecurity } from '@nodosum/security'
 import type { NodeConfig } from '../config/node-options.ts'
 import { type Base, createBase } from './base.ts'
 import { Cleanup } from './cleanup.ts'
+import { connectClients } from './clients.ts'
 import { connectEvents } from './connect-events.ts'
 import { connectMembership } from './gossip-routes.ts'
 import { createMembership, type Membership } from './membership.ts'
@@ -15,7 +17,7 @@ import { startQuorum } from './quorum.ts'
 import { createSchedules } from './schedules.ts'
 import { connectSecurity, openSecurity } from './security.ts'
 import { openSessions, type Sessions } from './sessions.ts'
-import { mayHaveMessages, openRegistry, storeWaitOf } from './store.ts'
+import { createForeignMembers, mayHaveMessages, openRegistry, storeWaitOf } from './store.ts'
 import type { Network } from './system-network.ts'
 import { startTracing } from './tracing.ts'
 
@@ -24,6 +26,8 @@ export interface Layers extends Base, Membership, Sessions, Messaging {
   readonly security: NodeSecurity
   readonly peerSecurity: PeerSecurity
   readonly network: Network
+  /** Null if the store has no table of nodes, or this node has to join through it anyway. */
+  readonly foreignMembers: ForeignMembers | null
   /** Null if the node has neither voters nor a store for locks. */
   readonly quorum: Quorum | null
   /** Null without `quorum`. */
@@ -50,8 +54,9 @@ export async function wireLayers(
     const network = await openNetwork(base, security, hooks)
     const members = createMembership(base, security, network, registry)
     const { membership } = members
-    const sessions = await openSessions(base, security, network, hooks, membership)
-    const messaging = createMessaging(base, security, membership, sessions)
+    const sessions = await openSessions(base, security, network, hooks, members)
+    const foreignMembers = createForeignMembers(base, security, membership)
+    const messaging = createMessaging(base, security, membership, sessions, foreignMembers)
 
     // Connect. Nothing is awaited here, so no event arrives between two subscriptions.
     connectMembership(base, network, hooks, membership, sessions, messaging)
@@ -64,15 +69,17 @@ export async function wireLayers(
       messaging,
     )
     connectEvents(base, security, network.pool, membership, sessions, messaging, peerSecurity)
+    connectClients(base, network, membership, messaging)
     hooks.accept = sessions.accept
 
     // Start. Quorum starts before the outbox, because stored messages may await the voters' decision.
-    const quorum = await startQuorum(base, security, members, messaging, sessions)
+    const quorum = await startQuorum(base, security, members, messaging, sessions, foreignMembers)
     if (mayHaveMessages(config)) await whenAvailable(() => messaging.messaging.openOutbox())
+    await foreignMembers?.watch()
     await startTracing(base, membership, messaging.messaging)
     const schedules = quorum && createSchedules(base, security, members, messaging, quorum)
     const layers = { ...base, ...members, ...sessions, ...messaging }
-    return { ...layers, security, peerSecurity, network, quorum, schedules }
+    return { ...layers, security, peerSecurity, network, quorum, schedules, foreignMembers }
   } catch (error) {
     await cleanup.run()
     throw error

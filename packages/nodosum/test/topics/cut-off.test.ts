@@ -26,21 +26,20 @@ test('a gap follows a cut-off publisher that no running node has seen alive', as
   cluster.heal()
   await cluster.restart('a')
   await cluster.advance(5_000)
-  expect(gaps.splice(0).at(-1)).toEqual({ reason: 'back', nodes: ['a'] })
+  gaps.length = 0
   const later = await replace(cluster, 'c')
   await cluster.advance(250_000)
   expect([...gaps, ...later.gaps]).toEqual([])
 })
 
-// A subscriber cannot distinguish this kill from a firewall that rejects connections.
-test('a failed member whose port refuses connections causes a gap every hour', async () => {
-  const { cluster, b } = await start()
+test('a failed member whose port refuses connections causes one gap', async () => {
+  const { cluster, a, b } = await start()
+  await say(cluster, a, 0)
   const witness = await listen(cluster, b)
   await cluster.advance(5_000)
   await cluster.kill('a')
   await cluster.advance(10_000)
-  witness.events.length = 0
   const newcomer = await replace(cluster, 'c')
   await cluster.advance(3_700_000)
-  expect([witness.events, newcomer.events]).toEqual([['failed'], ['failed']])
+  expect([witness.events, newcomer.events]).toEqual([['failed'], []])
 })

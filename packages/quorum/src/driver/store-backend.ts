@@ -23,6 +23,7 @@ import { sleep } from './sleep.ts'
 interface StoreBackendDependencies {
   readonly store: LockStore
   readonly guard: BackendGuard | undefined
+  readonly refusal?: (() => string | null) | undefined
   readonly options: QuorumOptions
   readonly scheduler: Scheduler
   readonly random: Random
@@ -71,17 +72,17 @@ export class StoreBackend implements Backend {
   }
 
   acquire(claim: LockClaim): Promise<TimedAttempt> {
-    const { store, guard, scheduler } = this.#dependencies
+    const { store, scheduler } = this.#dependencies
     return this.#retry('write', async () => {
-      await guard?.check()
+      await this.#checkAllowed()
       const startMs = scheduler.nowMs()
       return { ...(await store.acquire(withMargin(claim))), startMs }
     })
   }
 
   async renew(claim: LockClaim): Promise<boolean> {
-    const { store, guard } = this.#dependencies
-    if (guard?.hasFoundConflict === true) return false
+    const { store, guard, refusal } = this.#dependencies
+    if (guard?.hasFoundConflict === true || refusal?.()) return false
     return await this.#retry('write', () => store.renew(withMargin(claim)))
   }
 
@@ -131,11 +132,11 @@ export class StoreBackend implements Backend {
   }
 
   async #change(key: string, change: Change): Promise<Changed> {
-    const { store, guard, options, scheduler, random } = this.#dependencies
+    const { store, options, scheduler, random } = this.#dependencies
     const deadlineMs = scheduler.nowMs() + options.timeoutMs
     for (let conflicts = 0; ; conflicts++) {
       const current = await this.#retry('read', async () => {
-        await guard?.check()
+        await this.#checkAllowed()
         return { ...(await store.read(key)), writers: [] }
       })
       const value = change(current)
@@ -186,6 +187,13 @@ export class StoreBackend implements Backend {
         await sleep(scheduler, fullJitter({ ...backoff, attempt }, random))
       }
     }
+  }
+
+  #checkAllowed(): Promise<void> | undefined {
+    const { guard, refusal } = this.#dependencies
+    const reason = refusal?.() ?? null
+    if (reason !== null) throw new NodosumError('ERR_NODOSUM_NO_QUORUM', reason)
+    return guard?.check()
   }
 
   #recordFailure(cause: unknown, access: Access): NodosumError {

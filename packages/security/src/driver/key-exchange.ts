@@ -147,6 +147,8 @@ export class KeyExchange {
     if (isFixed) return
     const nowMs = scheduler.nowMs()
     if (this.#closed || nowMs - (this.#compared.get(peer) ?? -Infinity) < compareIntervalMs) return
+    for (const [node, atMs] of this.#compared)
+      if (nowMs - atMs >= compareIntervalMs) this.#compared.delete(node)
     this.#compared.setNewest(peer, nowMs)
     this.#compareNow(peer).catch((error: unknown) => {
       const fields = { event: 'gossip_keys.not_compared', peer_id: peer, ...errorFields(error) }

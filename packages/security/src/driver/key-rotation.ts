@@ -200,10 +200,12 @@ export class KeyRotation implements GossipKeys {
   ): Promise<GossipKeyStep> {
     const { self, members, logger } = this.#dependencies
     const present = this.#present()
-    const gone = members().filter(({ state }) => state === 'failed')
+    const failed = members().filter(
+      ({ state, isGone, hasDataDirectory }) => state === 'failed' && (!isGone || hasDataDirectory),
+    )
     const missing = [
       ...(await this.#push(present, options)),
-      ...gone.map(({ nodeId }): Missing => ({ nodeId, code: 'ERR_NODOSUM_NOT_CONNECTED' })),
+      ...failed.map(({ nodeId }): Missing => ({ nodeId, code: 'ERR_NODOSUM_NOT_CONNECTED' })),
     ]
     const without = new Set(missing.map(({ nodeId }) => nodeId))
     const acknowledged = [self, ...present].filter((nodeId) => !without.has(nodeId)).sort()

@@ -16,7 +16,11 @@ const hintIntervalMs = 10_000
 
 const hintedMax = 1_024
 
+/** How long a certificate is kept for a peer that is no member. A new one can connect before gossip lists it. */
+const unlistedMs = 60_000
+
 interface LastSeen {
+  readonly atMs: number
   readonly identity: PeerIdentity
   isSuspect: boolean
 }
@@ -59,8 +63,13 @@ export class StandingHints {
 
   /** Records the identity of a new connection. Null forgets it, because the process has ended. */
   remember(nodeId: NodeId, identity: PeerIdentity | null): void {
+    const atMs = this.#clock.nowMs()
+    for (const [id, seen] of this.#lastSeen) {
+      if (atMs - seen.atMs > unlistedMs && this.#ports.membership.get(id) === undefined)
+        this.#lastSeen.delete(id)
+    }
     if (identity === null) this.#lastSeen.delete(nodeId)
-    else this.#lastSeen.setNewest(nodeId, { identity, isSuspect: false })
+    else this.#lastSeen.setNewest(nodeId, { identity, isSuspect: false, atMs })
   }
 
   /** Lists the last identity of each member that has not connected since a hint about it. */

@@ -63,6 +63,7 @@ export class PostgresRegistry implements NodeRegistry {
   async list(limit: number): Promise<readonly RegisteredNode[]> {
     const rows = await this.#run(
       `SELECT boot_id, node_id, hosts, port, key_ids, member::text, client_host,
+        extract(epoch FROM renewed)::text AS renewal,
         (extract(epoch FROM clock_timestamp() - renewed) * 1000)::text AS age_ms
       FROM (SELECT *, row_number() OVER (PARTITION BY member ORDER BY renewed DESC) AS rank
         FROM ${this.#table} WHERE cluster = $1::text) ranked
@@ -124,6 +125,7 @@ function parseRow(row: SqlRow): RegisteredNode {
     port: Number(row.port),
     keyIds: String(row.key_ids).split(' '),
     isMember: row.member === 'true',
+    renewal: String(row.renewal),
     // After the clock is set back, a dead node's row must not count as fresh until the clock catches up.
     ageMs: Math.abs(Number(row.age_ms)),
   }

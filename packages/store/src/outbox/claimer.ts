@@ -55,7 +55,7 @@ interface Queue {
 }
 
 export interface ClaimerDependencies
-  extends Pick<OutboxDependencies, 'store' | 'options' | 'scheduler'> {
+  extends Pick<OutboxDependencies, 'store' | 'options' | 'scheduler' | 'onlyEnqueues'> {
   readonly state: OutboxState
   readonly lease: Lease
   readonly workers: Pick<Workers<never>, 'open'>
@@ -133,6 +133,7 @@ export class Claimer {
   tryClaimNew(route: string, bytes: number, isUrgent: boolean): Claim | null {
     const queue = this.#queue(route)
     if (this.#capacity <= 0 || this.#isStopped) return null
+    if (!isUrgent && this.#dependencies.onlyEnqueues?.()) return null
     let slot: Slot | undefined
     let lacksSlot = false
     if (!isUrgent && route !== singleQueue.route) {
@@ -305,6 +306,7 @@ export class Claimer {
 
   #serve(queue: Queue, mayClaim = false): void {
     const { workers, prefetch } = queue
+    if (this.#dependencies.onlyEnqueues?.()) queue.waiting = 0
     const mode = queue.waiting + prefetch.ahead === 0 || this.#isStopped ? 'none' : workers.mode()
     if (prefetch.buffer.length > 0) {
       const mayStart = mode === 'slots' && queue.returning === 0 && !prefetch.isUnwinding

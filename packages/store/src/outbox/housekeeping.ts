@@ -9,7 +9,7 @@ const retryMs = 5_000
 const batchSize = 1_000
 
 interface HousekeepingDependencies
-  extends Pick<OutboxDependencies, 'store' | 'options' | 'scheduler' | 'logger'> {
+  extends Pick<OutboxDependencies, 'store' | 'options' | 'scheduler' | 'logger' | 'onlyEnqueues'> {
   readonly failures: TaskFailures
 }
 
@@ -42,7 +42,9 @@ export class Housekeeping {
   async #run(): Promise<void> {
     const { options, scheduler, failures } = this.#dependencies
     let isWell = true
-    for (const [name, task] of Object.entries(this.#tasks)) {
+    for (const [name, task] of this.#dependencies.onlyEnqueues?.()
+      ? []
+      : Object.entries(this.#tasks)) {
       try {
         await task()
         failures.succeeded(name)

@@ -79,9 +79,10 @@ export class PeerDialer {
     peer: NodeId,
     routes: readonly DialRoute[],
     signal: AbortSignal,
+    isCounted = true,
   ): Promise<Connection> {
     const { transports, expectIdentity, scheduler, settings, counters, errors } = this.#dependencies
-    counters.dialed += 1
+    if (isCounted) counters.dialed += 1
     const startedMs = scheduler.nowMs()
     const share = startedMs < this.#shortDelayUntilMs ? afterStall.share : 1
     let hasResponded = false
@@ -111,6 +112,7 @@ export class PeerDialer {
       this.#recordSuccess(peer, connection.kind, preferred)
       return connection
     } catch (error) {
+      if (!isCounted) throw error
       counters.dialFailed += 1
       if (signal.aborted) counters.dialCancelled += 1
       else errors.add(error)

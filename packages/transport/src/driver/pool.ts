@@ -85,6 +85,8 @@ export class ConnectionPool {
    * silent connection is broken, whatever the TCP probe shows.
    */
   isSuspected: ((peer: NodeId) => boolean) | null = null
+  /** Whether a peer has most likely ended for good. Dials to it are not counted, and its breaker is not reported. */
+  isGone: (peer: NodeId) => boolean = () => false
   readonly #dependencies: PoolDependencies
   readonly #settings: PoolSettings
   readonly #connections = new Map<object, PooledConnection>()
@@ -333,7 +335,8 @@ export class ConnectionPool {
     const nowMs = this.#dependencies.scheduler.nowMs()
     return {
       connections: [...this.#connections.values()].map((pooled) => pooled.snapshot(nowMs)),
-      breakers: [...this.#breakers.values()]
+      breakers: [...this.#breakers]
+        .flatMap(([peer, breaker]) => (this.isGone(peer as NodeId) ? [] : [breaker]))
         .filter((breaker) => !breaker.isPristine)
         .map((breaker) => breaker.snapshot()),
     }
@@ -438,7 +441,7 @@ export class ConnectionPool {
     signal: AbortSignal,
   ): Promise<Connection> {
     const credentials = this.#credentials
-    const connection = await this.#dialer.connect(peer, routes, signal)
+    const connection = await this.#dialer.connect(peer, routes, signal, !this.isGone(peer))
     this.#dialedWith.set(connection, credentials)
     return connection
   }

@@ -1,0 +1,238 @@
+import {
+  type BootId,
+  type ControlChannel,
+  formatHostPort,
+  type HealthCheck,
+  healthCheck,
+  isNodosumError,
+  type NodeId,
+  NodosumError,
+  type TimerHandle,
+} from '@nodosum/kernel'
+import type { PacketAddress } from '../core/effects.ts'
+import { changeKind, isDown, isWildcardAddress, type Member } from '../core/member.ts'
+import { type MemberList, readMemberList } from './member-list.ts'
+import { MembershipService, type MembershipServiceOptions } from './membership-service.ts'
+
+const refreshMs = 500
+/** The pause between lookups while the table has a fresh row whose renewal this client has yet to see. */
+const confirmMs = 50
+/** The start goes on without a member after this long, because jobs and locks need none. */
+const startMsMax = 4_000
+const greetedMax = 4
+
+const noMembers: MemberList = { hash: 0, members: [] }
+
+/** How a client reaches members. */
+export interface ClientRoutes {
+  readonly channel: Pick<ControlChannel, 'request'>
+  /** Asks the member at an address to accept this client, without opening a session. @throws its refusal */
+  greet(
+    address: PacketAddress,
+    signal: AbortSignal,
+  ): Promise<{ readonly nodeId: NodeId; readonly bootId: BootId }>
+}
+
+/** The membership of a client. It never gossips, so no member lists it; it copies the list of one member. */
+export class ClientMembership extends MembershipService {
+  /** Why this client knows no member, or null if it knows one. */
+  problem: NodosumError | null = unreachable('no member has responded in time')
+  readonly #settings: MembershipServiceOptions
+  readonly #closing = new AbortController()
+  readonly #started = Promise.withResolvers<void>()
+  #routes: ClientRoutes | null = null
+  #list = noMembers
+  #members = new Map<string, Member>()
+  /** The member that is asked, at the address at which this client has reached it. */
+  #source: Member | null = null
+  #timer: TimerHandle | null = null
+
+  constructor(settings: MembershipServiceOptions) {
+    super(settings)
+    this.#settings = settings
+  }
+
+  /** Call it before `start`. */
+  useClientRoutes(routes: ClientRoutes): void {
+    this.#routes = routes
+  }
+
+  /** Resolves once the members are known, or none can be reached. @throws `CANCELLED` */
+  override async start(options: {
+    timeoutMs: number
+    signal: AbortSignal | undefined
+  }): Promise<void> {
+    const { timeoutMs, signal } = options
+    const stop = (): void => this.#started.resolve()
+    const timer = this.#settings.scheduler.after(Math.min(timeoutMs, startMsMax), stop)
+    signal?.addEventListener('abort', stop, { once: true })
+    if (signal?.aborted) stop()
+    else void this.#round()
+    await this.#started.promise
+    timer.cancel()
+    signal?.removeEventListener('abort', stop)
+    if (signal?.aborted) throw new NodosumError('ERR_NODOSUM_CANCELLED', 'the start was aborted')
+  }
+
+  override get waitsFor(): null {
+    return null
+  }
+
+  /** Returns this client, which the other layers expect in first place, and then the members. */
+  override members(): readonly Member[] {
+    return [...super.members(), ...this.#members.values()]
+  }
+
+  override get(nodeId: string): Member | undefined {
+    return this.#members.get(nodeId) ?? super.get(nodeId)
+  }
+
+  override missing(): readonly Member[] {
+    return [...this.#members.values()].filter(
+      ({ state, isGone, hasDataDirectory }) =>
+        state === 'suspect' || (state === 'failed' && (!isGone || hasDataDirectory)),
+    )
+  }
+
+  /** A client announces no application, so that not even its own calls choose it. */
+  override setApplications(): void {}
+
+  override remove(): never {
+    const message = 'a client cannot remove a member; do it on a member, or with the CLI'
+    throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
+  }
+
+  override health(): HealthCheck {
+    const detail = this.problem?.message
+    const title = 'A client reaches no member'
+    const remedy = 'Start a server, and allow TCP from the client to it. Jobs and locks need none.'
+    const present = [...this.#members.values()].filter(({ state }) => !isDown(state)).length
+    const problems = detail === undefined ? [] : [{ title, detail, remedy }]
+    return healthCheck('membership', `client of ${present} members`, problems)
+  }
+
+  override close(): Promise<void> {
+    this.#closing.abort()
+    this.#timer?.cancel()
+    return super.close()
+  }
+
+  async #round(): Promise<void> {
+    const { scheduler, options } = this.#settings
+    let delayMs = refreshMs
+    try {
+      // The source may have ended, and then another member takes its place.
+      const isCurrent = await this.#refresh().catch(() => false)
+      if (!isCurrent && !(await this.#findSource())) delayMs = confirmMs
+      else this.#started.resolve()
+    } catch (error) {
+      if (this.#closing.signal.aborted) return
+      this.problem = isNodosumError(error) ? error : unreachable(String(error))
+      this.#source = null
+      this.#show([])
+      this.#started.resolve()
+      delayMs = options.joinRetryMs
+    }
+    if (!this.#closing.signal.aborted)
+      this.#timer = scheduler.after(delayMs, () => void this.#round())
+  }
+
+  /** Resolves with false if there is no source. */
+  async #refresh(): Promise<boolean> {
+    const source = this.#source
+    if (source === null || this.#routes === null) return false
+    const { signal } = this.#closing
+    const list = await readMemberList(this.#routes.channel, source.nodeId, this.#list, signal)
+    this.problem = null
+    if (list === this.#list) return true
+    this.#list = list
+    // A member that has never had a peer does not know its own address.
+    const located = (member: Member): Member =>
+      member.bootId === source.bootId && member.addresses.some(isWildcardAddress)
+        ? { ...member, addresses: source.addresses }
+        : member
+    this.#show(list.members.map(located))
+    return true
+  }
+
+  /** Resolves with false if discovery is about to find a member. @throws why no member can be used */
+  async #findSource(): Promise<boolean> {
+    const { discovery, expectsPeers, random } = this.#settings
+    const lost = this.#source
+    this.#source = null
+    this.#list = noMembers
+    // Known members come first, so that a client outlasts an outage of discovery.
+    const known = [...this.#members.values()]
+      .filter(({ state }) => state === 'alive')
+      .flatMap(({ addresses }) => addresses.map(({ host, tcpPort: port }) => ({ host, port })))
+    let source = lost && (await this.#greetAny(random.shuffle(known)).catch(() => null))
+    if (source === null) {
+      const { addresses, detail } = await discovery.find(this.#closing.signal)
+      if (addresses.length === 0 && expectsPeers?.() === true) return false
+      if (addresses.length === 0) throw unreachable(detail)
+      source = await this.#greetAny(random.shuffle([...addresses]))
+    }
+    this.#source = source
+    const listed = this.#members.get(source.nodeId)
+    if (listed?.bootId !== source.bootId || isDown(listed.state))
+      this.#show([...this.#members.values(), source])
+    return await this.#refresh()
+  }
+
+  async #greetAny(addresses: readonly PacketAddress[]): Promise<Member> {
+    const errors: NodosumError[] = []
+    for (let at = 0; at < addresses.length; at += greetedMax) {
+      try {
+        return await Promise.any(
+          addresses.slice(at, at + greetedMax).map((one) => this.#greet(one)),
+        )
+      } catch (error) {
+        errors.push(...(error as AggregateError).errors)
+      }
+    }
+    const refusal = errors.find(({ code }) => code !== 'ERR_NODOSUM_NOT_CONNECTED')
+    throw refusal ?? errors[0] ?? unreachable('no address is known')
+  }
+
+  async #greet(address: PacketAddress): Promise<Member> {
+    const { host, port } = address
+    try {
+      // A signal per call, because many listeners on one cause a warning.
+      const signal = AbortSignal.any([this.#closing.signal])
+      const { nodeId, bootId } = await (this.#routes as ClientRoutes).greet(address, signal)
+      const addresses = [{ host, udpPort: port, tcpPort: port }]
+      const incarnation = { epoch: 0, counter: 0 }
+      return { nodeId, bootId, incarnation, addresses, state: 'alive', tags: {}, applications: [] }
+    } catch (error) {
+      if (isNodosumError(error) && ['permanent', 'security'].includes(error.class)) throw error
+      throw unreachable(`${formatHostPort(address)}: ${(error as Error).message}`)
+    }
+  }
+
+  #show(members: readonly Member[]): void {
+    const before = this.#members
+    const others = members.filter(({ nodeId }) => nodeId !== this.#settings.nodeId)
+    this.#members = new Map(others.map((member) => [member.nodeId, member]))
+    for (const member of before.values()) {
+      if (this.#members.has(member.nodeId)) continue
+      if (!isDown(member.state))
+        this.notify({ kind: 'failed', member: { ...member, state: 'failed' } })
+      this.onDeparture?.(member)
+    }
+    for (const member of this.#members.values()) {
+      const known = before.get(member.nodeId)
+      const kind = changeKind(known, member, JSON.stringify(known) !== JSON.stringify(member))
+      if (kind !== null) this.notify({ kind, member })
+      if (kind === 'failed' || kind === 'left') void this.#confirmEnd(member)
+    }
+  }
+
+  /** Lets the calls to a killed member be rerouted at once. */
+  async #confirmEnd({ nodeId, bootId }: Member): Promise<void> {
+    if ((await this.probePort(nodeId)) === 'refused') this.onEnded?.(nodeId, bootId)
+  }
+}
+
+function unreachable(cause: string): NodosumError {
+  return new NodosumError('ERR_NODOSUM_NOT_CONNECTED', `this client reaches no member: ${cause}`)
+}

@@ -1,0 +1,35 @@
+import { type BootId, type NodeId, NodosumError } from '@nodosum/kernel'
+import type { MembershipService } from '@nodosum/membership'
+import { ClientMembership, serveMemberList } from '@nodosum/membership/internal'
+import { decodeAnswer, encodeQuestion } from '../diagnosis/peer-question.ts'
+import type { Base } from './base.ts'
+import { membersApplication } from './internal-applications.ts'
+import type { Messaging } from './messaging.ts'
+import type { Network } from './system-network.ts'
+
+/** Lets a member serve its list of members, or a client read one. */
+export function connectClients(
+  { config, nodeId, bootId }: Base,
+  network: Network,
+  membership: MembershipService,
+  { messaging, directory }: Messaging,
+): void {
+  const channel = messaging.application(membersApplication)
+  if (!(membership instanceof ClientMembership)) return serveMemberList(channel, membership)
+  directory.client = membership
+  const question = encodeQuestion({ port: 0, client: { nodeId, bootId, tags: config.tags } })
+  membership.useClientRoutes({
+    channel,
+    greet: async (address, signal) => {
+      const bytes = await network.ask?.(address, question, signal)
+      const answer = bytes ? decodeAnswer(bytes) : null
+      if (answer?.clientRefusal === undefined) {
+        const message = `${answer?.nodeId ?? address.host} runs a release without clients; upgrade the servers`
+        throw new NodosumError('ERR_NODOSUM_VERSION_INCOMPATIBLE', message)
+      }
+      if (answer.clientRefusal !== null)
+        throw new NodosumError(answer.clientRefusal.code, answer.clientRefusal.message)
+      return { nodeId: answer.nodeId as NodeId, bootId: answer.bootId as BootId }
+    },
+  })
+}
