@@ -344,6 +344,8 @@
   status: done
   where: packages/membership
   tests:
+    - chaos/test/guarantees/disposable.test.ts
+    - packages/nodosum/test/disposable/departures.test.ts
     - chaos/test/delivery/real-faults.test.ts
     - chaos/test/simulate/stack.test.ts
     - packages/membership/test/cluster.test.ts

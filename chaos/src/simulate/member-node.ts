@@ -103,7 +103,7 @@ export class MemberNode {
       nodeId: parseNodeId(options.nodeId),
       bootId: newBootId(process.random.stream('boot id')),
       addresses: [{ host: process.host, udpPort: gossipPort, tcpPort: listens ? tcpPort : 0 }],
-      handles: ['checkPort'],
+      handles: ['checkPort', 'departure'],
       tags: {},
       formation: options.formation,
       options: options.options,
@@ -182,6 +182,7 @@ export class MemberNode {
       case 'refused':
       case 'away':
       case 'indirect':
+      case 'departure':
       case 'removed':
         return
       default:

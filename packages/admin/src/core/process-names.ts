@@ -9,8 +9,8 @@ export function isGeneratedName(name: string): boolean {
 }
 
 /** Returns `(web-1, pid 7) `, to follow a generated name. Empty for other names and unknown processes. */
-export function processPrefix(name: string, process: NodeRow['process']): string {
-  return process && isGeneratedName(name) ? `(${process.host}, pid ${process.pid}) ` : ''
+export function processPrefix(name: string, place: NodeRow['process']): string {
+  return place && isGeneratedName(name) ? `(${place.host}, pid ${place.pid}) ` : ''
 }
 
 /** Adds the host name and process id to the first mention of each generated name. */

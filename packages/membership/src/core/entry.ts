@@ -121,7 +121,7 @@ export class Entry {
 
   get member(): Member {
     if (this.#member !== null) return this.#member
-    const process = declaredProcess(this.extension)
+    const location = declaredProcess(this.extension)
     const hasFailed = this.shownState === 'failed'
     this.#member = {
       nodeId: this.nodeId,
@@ -132,7 +132,7 @@ export class Entry {
       tags: this.metadata.tags,
       applications: this.metadata.applications,
       ...(this.heldBack !== null && !isDown(this.state) && { heldBack: this.heldBack }),
-      ...(process !== undefined && { process }),
+      ...(location !== undefined && { process: location }),
       ...(hasFailed && this.departure?.gone != null && { isGone: true }),
       ...(hasFailed && this.hasDisk && { hasDataDirectory: true }),
     }

@@ -94,8 +94,8 @@ export function changeKind(
 }
 
 /** Names a member for an operator, who must find its pod or machine. */
-export function describeMember({ nodeId, process }: Member): string {
-  return process === undefined ? nodeId : `${nodeId} on ${process.host}, pid ${process.pid}`
+export function describeMember({ nodeId, process: place }: Member): string {
+  return place === undefined ? nodeId : `${nodeId} on ${place.host}, pid ${place.pid}`
 }
 
 /** Whether the host is a wildcard address, which peers cannot send to. */

@@ -94,11 +94,11 @@ export class RegistryWitness {
     )
   }
 
-  #isUnreached(process: { readonly nodeId: string; readonly bootId: string }): boolean {
-    const entry = this.#state.table.process(process)
+  #isUnreached(row: { readonly nodeId: string; readonly bootId: string }): boolean {
+    const entry = this.#state.table.process(row)
     if (entry !== undefined && (entry.state !== 'failed' || entry.excludedAs !== null)) return false
-    const nodeId = process.nodeId as NodeId
-    const denial = this.#state.admission.keptOut(nodeId, process.bootId as BootId, undefined)
+    const nodeId = row.nodeId as NodeId
+    const denial = this.#state.admission.keptOut(nodeId, row.bootId as BootId, undefined)
     return denial === null && !this.isExcluded(nodeId)
   }
 }

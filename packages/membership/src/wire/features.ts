@@ -24,13 +24,13 @@ export interface ProcessFacts {
   readonly process?: ProcessLocation | undefined
 }
 
-export function encodeExtension({ hasDisk, process }: ProcessFacts): Uint8Array {
+export function encodeExtension({ hasDisk, process: place }: ProcessFacts): Uint8Array {
   const writer = new ByteWriter()
   const disk = hasDisk === undefined ? 0 : hasDisk ? diskBit : disklessBit
   writer.u8(quarantineNoticeBit | disk)
-  if (process !== undefined) {
-    writer.varint(process.pid)
-    writer.text(printable(process.host).slice(0, hostLengthMax))
+  if (place !== undefined) {
+    writer.varint(place.pid)
+    writer.text(printable(place.host).slice(0, hostLengthMax))
   }
   return writer.finish()
 }

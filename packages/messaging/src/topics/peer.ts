@@ -1,4 +1,4 @@
-import type { NodeId } from '@nodosum/kernel'
+import type { NodeId, TimerHandle } from '@nodosum/kernel'
 
 /** One process of a member, as a possible publisher and subscriber. A restart makes a new `Peer`. */
 export class Peer {
@@ -34,6 +34,8 @@ export class Peer {
   isPublisher = true
   /** The time of the last gap since it was cut off. Null if there was none. */
   reportedMs: number | null = null
+  /** @deprecated Always null: one timer reviews all peers. */
+  reminder: TimerHandle | null = null
   /** When it was cut off. */
   lostMs: number
   /** Whether its port has refused a connection since then. */

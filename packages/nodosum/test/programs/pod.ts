@@ -1,4 +1,6 @@
 /** A server or a script on PostgreSQL: `pod.ts <options as JSON>`. A script makes its calls and exits without closing. */
+
+import { once } from 'node:events'
 import { postgresStore } from '@nodosum/store'
 import { contract, createNode, topic } from 'nodosum'
 import pg from 'pg'
@@ -12,7 +14,7 @@ if (options.client) {
   process.exit(0)
 }
 node.application('stock').onRequest(() => 'tea')
-process.once('SIGTERM', async () => {
+void once(process, 'SIGTERM').then(async () => {
   await node.drain()
   await node.close()
   process.exit(0)
