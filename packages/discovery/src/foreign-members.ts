@@ -1,6 +1,7 @@
 import {
   type HealthCheck,
   healthCheck,
+  isNodosumError,
   type Logger,
   listNames,
   type NodeRegistry,
@@ -52,7 +53,11 @@ export class ForeignMembers {
   /** Reads the table, and does so again for as long as the answer can change. Never rejects. */
   async watch(): Promise<void> {
     const { registry, isDevelopment, keyIds, scheduler, logger } = this.#dependencies
-    const records = await registry.list(recordsMax).catch(() => null)
+    let isOutage = false
+    const records = await registry.list(recordsMax).catch((error: unknown) => {
+      isOutage = isNodosumError(error) && error.class !== 'permanent'
+      return null
+    })
     if (this.#isClosed) return
     this.hasChecked = true
     const wasRefused = this.refusal !== null
@@ -64,8 +69,8 @@ export class ForeignMembers {
     const { refusal } = this
     if (refusal === null) this.#names = []
     else if (!wasRefused) logger.warn({ event: 'store.foreign' }, refusal)
-    if (refusal === null && !isDevelopment) return
-    const delayMs = records === null && refusal === null ? afterErrorMs : intervalMs
+    if (refusal === null && !isDevelopment && !isOutage) return
+    const delayMs = records === null && !isOutage && refusal === null ? afterErrorMs : intervalMs
     this.#timer = scheduler.after(delayMs, () => void this.watch())
   }
 

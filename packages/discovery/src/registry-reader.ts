@@ -8,24 +8,25 @@ import { isRunning, Renewals } from './renewals.ts'
 /** Finds the members for a client: those whose records it sees being renewed. It writes no record itself. */
 export function clientDiscovery(registry: NodeRegistry, clock: Clock): Discovery {
   const renewals = new Renewals()
-  let hasFreshMembers = false
+  let hasUnconfirmed = false
   const find = async (): Promise<Found> => {
     const readMs = clock.nowMs()
     try {
       const records = renewals.observe(await registry.list(recordsMax), readMs)
       const members = records.filter(({ isMember }) => isMember)
-      hasFreshMembers = members.some(isFresh)
+      hasUnconfirmed = members.some((one) => isFresh(one) && !isRunning(one))
       const running = members.filter(isRunning)
       const detail = `running members in ${registry.description}: ${running.length}`
       const addresses = running.flatMap(addressesOf)
       return { addresses, reason: running.length === 0 ? 'empty' : null, detail }
     } catch (error) {
+      hasUnconfirmed = false
       return { addresses: [], reason: 'failed', detail: errorText(error) }
     }
   }
   return {
     find: (signal) => abortable(signal, find),
-    expectsPeers: () => hasFreshMembers,
+    expectsPeers: () => hasUnconfirmed,
     withdraw: () => registry.close(),
   }
 }

@@ -150,11 +150,13 @@ groups:
           runbook_url: https://github.com/nodosum/nodosum/blob/main/docs/runbooks/NodosumCertificateRenewalLate.md
           dashboard_url: /d/nodosum?var-cluster={{ $labels.cluster }}{{ with $labels.namespace }}&var-namespace={{ . }}{{ end }}
           description: It is valid for another {{ $value | humanizeDuration }}.
+      # Connections that no member has dialed come from clients.
       - alert: NodosumConnectionChurn
         expr: >-
           sum by (cluster, namespace) (rate(nodosum_connections_total{state="open"}[15m])) > 0.1
           and 60 * sum by (cluster, namespace) (rate(nodosum_connections_total{state="open"}[15m]))
           > sum by (cluster, namespace) (nodosum_connections_active)
+          unless sum by (cluster, namespace) (rate(nodosum_connections_total{state="dialing"}[15m])) < 0.05
         for: 10m
         labels:
           severity: warning

@@ -94,9 +94,6 @@ export class ClientMembership extends MembershipService {
     )
   }
 
-  /** A client announces no application, so that not even its own calls choose it. */
-  override setApplications(): void {}
-
   override remove(): never {
     const message = 'a client cannot remove a member; do it on a member, or with the CLI'
     throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
@@ -131,6 +128,8 @@ export class ClientMembership extends MembershipService {
       this.#source = null
       this.#show([])
       this.#started.resolve()
+      // It would otherwise take the id while its owner restarts.
+      if (isConflict(error)) return
       delayMs = options.joinRetryMs
     }
     if (!this.#closing.signal.aborted)
@@ -146,6 +145,11 @@ export class ClientMembership extends MembershipService {
     this.problem = null
     if (list === this.#list) return true
     this.#list = list
+    const { nodeId } = this.#settings
+    if (list.members.some((member) => member.nodeId === nodeId && !isDown(member.state))) {
+      const message = `a member has joined as ${nodeId}: give the client a certificate of its own`
+      this.onConflict?.(new NodosumError('ERR_NODOSUM_NODE_ID_CONFLICT', message))
+    }
     // A member that has never had a peer does not know its own address.
     const located = (member: Member): Member =>
       member.bootId === source.bootId && member.addresses.some(isWildcardAddress)
@@ -168,9 +172,14 @@ export class ClientMembership extends MembershipService {
     let source = lost && (await this.#greetAny(random.shuffle(known)).catch(() => null))
     if (source === null) {
       const { addresses, detail } = await discovery.find(this.#closing.signal)
-      if (addresses.length === 0 && expectsPeers?.() === true) return false
-      if (addresses.length === 0) throw unreachable(detail)
-      source = await this.#greetAny(random.shuffle([...addresses]))
+      try {
+        if (addresses.length === 0) throw unreachable(detail)
+        source = await this.#greetAny(random.shuffle([...addresses]))
+      } catch (error) {
+        // During an upgrade, the next member that discovery confirms may accept clients.
+        if (expectsPeers?.() === true && !isConflict(error)) return false
+        throw error
+      }
     }
     this.#source = source
     const listed = this.#members.get(source.nodeId)
@@ -231,6 +240,10 @@ export class ClientMembership extends MembershipService {
   async #confirmEnd({ nodeId, bootId }: Member): Promise<void> {
     if ((await this.probePort(nodeId)) === 'refused') this.onEnded?.(nodeId, bootId)
   }
+}
+
+function isConflict(error: unknown): boolean {
+  return isNodosumError(error, 'ERR_NODOSUM_NODE_ID_CONFLICT')
 }
 
 function unreachable(cause: string): NodosumError {

@@ -119,6 +119,8 @@ export class MessagingService {
     control?: ControlAccess
     /** Opens the store for durable messages on first use. If omitted, durable sends are rejected. */
     openStore?: () => Promise<MessageStore>
+    /** Set if time advances only on request, so that an awaited `publish` must not wait for the network. */
+    hasManualClock?: boolean | undefined
     /** While it returns true, this node leaves the jobs in its shared store to other nodes. */
     onlyEnqueues?: () => boolean
     /** Returns the URI in this node's certificate, by which access rules judge its jobs in a shared store. */
@@ -250,6 +252,7 @@ export class MessagingService {
         links: this.#links,
         channel: this.#applications.topicChannel,
       },
+      isAlwaysPublisher: options.hasManualClock,
       handlersOf: (id) => this.#applications.register(id).handlers,
     })
     this.states = new StateRegistry({

@@ -8,6 +8,8 @@ import type { PeerLinks } from '../session/peer-links.ts'
 export interface TopicDependencies {
   readonly environment: Environment
   readonly links: PeerLinks
+  /** Makes the node count as a publisher from its start, so that its first publish need not announce that. */
+  readonly isAlwaysPublisher?: boolean | undefined
   /** The internal application that carries topics. */
   readonly channel: { readonly application: Application; readonly handlers: Handlers }
   /** @throws `LIMIT_PENDING` past `applicationsMax` */

@@ -51,7 +51,8 @@ export class StatusExchange {
   ) {
     const { self, bootId, scheduler } = deps.environment
     this.#deps = deps
-    this.#mayAwaitAnnouncement = deps.environment.options.sendTimeoutMs >= announceMs
+    this.#mayAwaitAnnouncement =
+      !deps.isAlwaysPublisher && deps.environment.options.sendTimeoutMs >= announceMs
     this.#peers = peers
     this.#topics = topics
     this.#events = events
@@ -106,6 +107,8 @@ export class StatusExchange {
 
   respond(status: unknown, { from, identity }: MessageContext): Status {
     if (isStatus(status) && status.isClient === true) {
+      // A member on an earlier release will report its departure, which is no gap for a known process.
+      if (this.#peers.addDeparted(from as NodeId, status.bootId)) this.#peers.refresh()
       const nowMs = this.#deps.environment.scheduler.nowMs()
       const reply = this.#statusFor(new Peer(from as NodeId, status.bootId, nowMs))
       return { ...reply, departed: [], cutOff: [] }

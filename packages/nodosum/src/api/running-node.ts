@@ -257,6 +257,9 @@ export class RunningNode implements Node {
   #schedules(call: string): ScheduleService {
     // Schedules exist wherever locks do, and are rejected for the same reasons.
     this.#quorum(call)
+    // Only the members know which schedules exist.
+    const problem = this.#layers.directory.client?.problem
+    if (problem) throw problem
     return this.#layers.schedules as ScheduleService
   }
 

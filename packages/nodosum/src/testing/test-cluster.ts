@@ -100,6 +100,7 @@ export class TestCluster implements AsyncDisposable {
         random: random.stream(`node ${id}`),
         network: this.#network,
         book: this.#book,
+        hasManualClock: config.time === 'virtual',
         voterEpoch,
         locks,
       })

@@ -30,6 +30,7 @@ export interface TestMemberDependencies {
   readonly id: NodeId
   readonly address: string
   readonly scheduler: Scheduler
+  readonly hasManualClock?: boolean
   readonly random: Random
   readonly network: MemoryNetwork
   readonly book: DeliveryBook
@@ -76,6 +77,7 @@ export class TestMember {
     let silence = (): void => undefined
     const ports: NodePorts = {
       scheduler: withSharedTimer(process.scheduler),
+      hasManualClock: this.#dependencies.hasManualClock,
       random: process.random,
       findCredentials: async ({ cluster }) =>
         testCredentials(this.id, cluster as ClusterName, process.scheduler),

@@ -6,7 +6,12 @@ import { shownMember } from '../api/member.ts'
 import { usesStoreDiscovery } from '../config/node-config.ts'
 import type { Base } from './base.ts'
 import { ClusterDirectory } from './cluster-directory.ts'
-import { encryptedStoreApplication, isInternal, storeApplication } from './internal-applications.ts'
+import {
+  encryptedStoreApplication,
+  isInternal,
+  isSharedStore,
+  storeApplication,
+} from './internal-applications.ts'
 import type { Sessions } from './sessions.ts'
 import { storeOf } from './store.ts'
 
@@ -44,7 +49,8 @@ export function createMessaging(
     lost: () => membership.lost(),
     seesStrangers: usesStoreDiscovery(config),
     isRefused: (peer) => trust.refuses(peer),
-    announce: (applications) => membership.setApplications(applications),
+    // A client lists only its database, so that not even its own calls choose it.
+    announce: (ids) => membership.setApplications(config.client ? ids.filter(isSharedStore) : ids),
     rttMs: (peer) => membership.rttMs(peer),
     absence: (peer) => membership.heldBackError(peer) ?? trust.errorOf(peer),
   })
@@ -59,6 +65,7 @@ export function createMessaging(
     options: config.layers.messaging,
     messageBytesMax: config.layers.streams.messageBytesMax,
     isControl: isInternal,
+    hasManualClock: ports.hasManualClock,
     onlyEnqueues: () =>
       config.client === true ||
       (foreignMembers !== null && (!foreignMembers.hasChecked || foreignMembers.refusal !== null)),

@@ -14,6 +14,8 @@ import { type Network, type NetworkParts, openNetwork } from './system-network.t
 /** A node's access to the host system. Test clusters substitute their own. */
 export interface NodePorts {
   readonly scheduler: Scheduler
+  /** Set in a test cluster on virtual time. */
+  readonly hasManualClock?: boolean | undefined
   readonly random: Random
   /** Absent in a test cluster, whose runs must not depend on the machine. */
   readonly process?: { readonly host: string; readonly pid: number }

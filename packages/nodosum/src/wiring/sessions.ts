@@ -49,9 +49,10 @@ export async function openSessions(
     void connection.closed.then(({ error }) => {
       if (error !== null && peer !== null) membership.linkLost(peer)
       if (peer === null || membership.get(peer) !== undefined) return
-      // Membership never reports on a client, so its session expires `retentionMs` after its connection.
-      const current = sessions.get(peer)?.attached?.connection ?? connection
-      if (current === connection) sessions.peerFailed(peer, true)
+      // Membership never reports on a client, so it counts as failed until it reconnects.
+      const session = sessions.get(peer)
+      if (session === null || (session.attached?.connection ?? connection) !== connection) return
+      sessions.peerFailed(peer, true)
     })
     return connection
   }

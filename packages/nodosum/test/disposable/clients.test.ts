@@ -15,6 +15,7 @@ import {
   request,
   topic,
 } from '../../src/index.ts'
+import { startMember } from '../member-process.ts'
 import { aliveOf, scratch, seeEachOther, startNode } from '../start-nodes.ts'
 
 vi.setConfig({ testTimeout: 90_000 })
@@ -44,7 +45,7 @@ async function setUp(shared: Partial<NodeOptions> = {}) {
     const applications = [shop.implement({ who: () => nodeId, tell: record, mail: record })]
     return startNode({ ...options, nodeId, applications, ...more })
   }
-  return { owner, start, handled }
+  return { owner, start, handled, host, secret: options.secret }
 }
 
 it('a client with the options of a server calls members, and is none itself', async () => {
@@ -61,6 +62,12 @@ it('a client with the options of a server calls members, and is none itself', as
   await client.broadcast(shop.tell, 1, { confirm: 'handled' })
   await client.broadcast(shop.tell, 2, { guarantee: 'at-least-once', confirm: 'handled' })
   expect(handled.sort()).toEqual(['a 1', 'a 2', 'b 1', 'b 2'])
+
+  const lease = await client.lock('migration')
+  expect(await a.tryLock('migration')).toBeNull()
+  await lease.release()
+  b.schedule('report', { everyMs: 3_600_000 }, () => {})
+  await expect.poll(() => client.schedules.list(), eventually).toMatchObject([{ name: 'report' }])
 
   for (const node of [a, b, client]) expect(aliveOf(node)).toEqual(['a', 'b'])
   expect(client.members()[0]?.process).toEqual({ host: hostname(), pid: process.pid })
@@ -96,6 +103,7 @@ it('without a server, a client enqueues and locks, fails other calls clearly, an
     () => client.send(shop.tell, 1, { to: 'a' }),
     () => client.broadcast(shop.tell, 1),
     () => client.publish(news.said, {}, 1),
+    () => client.schedules.list(),
   ]
   for (const call of calls) await expect(call()).rejects.toThrow('this client reaches no member')
 
@@ -108,6 +116,22 @@ it('without a server, a client enqueues and locks, fails other calls clearly, an
   await start('b')
   await expect.poll(() => client.request(shop.who, null), eventually).toBe('b')
   expect(handled).toEqual(['a 1'])
+})
+
+it('the handler of a killed client is aborted after retentionMs', async () => {
+  const { start, host, secret } = await setUp({ layers: { streams: { retentionMs: 1_000 } } })
+  const a = await start('a')
+  const started = Promise.withResolvers<AbortSignal>()
+  a.application('stock').onRequest((_, { signal }) => {
+    started.resolve(signal)
+    return once(signal, 'abort')
+  })
+  const database = { host, user: 'app', database: 'postgres' }
+  const layers = { messaging: { requestTimeoutMs: 120_000 } }
+  const script = startMember({ cluster: 'test', secret, client: true, database, layers }, 'pod.ts')
+  const signal = await started.promise
+  script.kill('SIGKILL')
+  await expect.poll(() => signal.aborted, eventually).toBe(true)
 })
 
 it('access rules and admit apply to clients', async () => {

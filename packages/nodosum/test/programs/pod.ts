@@ -8,6 +8,9 @@ import pg from 'pg'
 const { database, ...options } = JSON.parse(process.argv[2] as string)
 const node = await createNode({ ...options, store: postgresStore(new pg.Pool(database)) })
 if (options.client) {
+  // On a busy machine, the start can end before a member has responded.
+  while (node.application('stock').nodes().length === 0)
+    await new Promise((resolve) => node.on('member', resolve))
   for (const { nodeId, state } of node.members())
     if (state === 'alive') await node.application('stock').request(nodeId, null)
   await node.publish(contract('news', { said: topic({}) }).said, {}, 'hello')

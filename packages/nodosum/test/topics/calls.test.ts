@@ -97,8 +97,7 @@ test('closing, disposing or aborting ends only that subscription', async () => {
 })
 
 test('an iterator yields what came before a gap and then throws, or ends with its node', async () => {
-  const { cluster, a, b, c } = await start()
-  await say(cluster, c, 0)
+  const { cluster, a, b } = await start()
   const messages = await cluster.run(b.subscribe(chat.said, {}))
   await say(cluster, a, 1)
   await cluster.kill('c')

@@ -50,8 +50,7 @@ test('a node that joins, publishes and leaves at once causes no gap', async () =
 })
 
 test('a killed node causes a gap, and its successor works', async () => {
-  const { cluster, a, b } = await start()
-  await say(cluster, a, 0)
+  const { cluster, b } = await start()
   const { events } = await listen(cluster, b)
   const successor = await cluster.restart('a')
   const other = await listen(cluster, successor)

@@ -205,7 +205,13 @@ describe('with disposable processes', () => {
         'up{instance="a"}': '1x9 0 stale',
       },
     ],
-    ['twenty clients', { [`${connections}{state="open"}`]: '0x9 20x30' }],
+    [
+      'twenty clients',
+      {
+        [`${connections}{state="open"}`]: '0x9 240x30',
+        [`${connections}{state="dialing"}`]: '0x39',
+      },
+    ],
   ])('%s: no alert fires', async (_situation, changes) => {
     const expected = Array.from({ length: 30 }, (_, atMinute) => ({ atMinute, alerts: [] }))
     expect(await firing(changes, expected)).toBe('')
