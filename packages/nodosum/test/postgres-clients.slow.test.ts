@@ -159,7 +159,9 @@ function itWorks(openEmpty: () => Promise<Library>): void {
     for (const isMember of [false, true]) {
       await own?.renew({ ...self, isMember })
       await other?.prune(600_000)
-      expect(await other?.list(1)).toEqual([{ ...self, isMember, ageMs: expect.any(Number) }])
+      expect(await other?.list(1)).toEqual([
+        { ...self, isMember, ageMs: expect.any(Number), renewal: expect.any(String) },
+      ])
     }
     await own?.close()
     expect(await other?.list(1)).toEqual([])

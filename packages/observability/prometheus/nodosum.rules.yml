@@ -156,7 +156,7 @@ groups:
           sum by (cluster, namespace) (rate(nodosum_connections_total{state="open"}[15m])) > 0.1
           and 60 * sum by (cluster, namespace) (rate(nodosum_connections_total{state="open"}[15m]))
           > sum by (cluster, namespace) (nodosum_connections_active)
-          unless sum by (cluster, namespace) (rate(nodosum_connections_total{state="dialing"}[15m])) < 0.05
+          unless sum by (cluster, namespace) (increase(nodosum_connections_total{state="dialing"}[15m])) < 45
         for: 10m
         labels:
           severity: warning

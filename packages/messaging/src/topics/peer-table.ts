@@ -235,8 +235,10 @@ export class PeerTable {
     }
     if (previous === 'present') {
       peer.lostMs = this.#deps.scheduler.nowMs()
+      // Nobody saw the end of a process that a restart has replaced, so it may have run apart before.
+      const isUnobserved = state === 'cutOff' || this.#deps.directory.isPresent(peer.nodeId)
       const mayHavePublished =
-        peer.isPublisher || (this.#lostOf(peer)?.mayHaveRunApart ?? state === 'cutOff')
+        peer.isPublisher || (this.#lostOf(peer)?.mayHaveRunApart ?? isUnobserved)
       if (peer.mayPublish && mayHavePublished) this.#report(peer, 'failed')
     } else this.#reportIfOwed(peer)
     // Passing on a reported departure would give it a later time at each hop.

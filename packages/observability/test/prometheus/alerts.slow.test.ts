@@ -66,7 +66,10 @@ const faults: Readonly<Record<string, { changes: Changes; atMinute?: number }>> 
     changes: { nodosum_certificate_expiry_timestamp_seconds: `900000x${minutes}` },
   },
   NodosumConnectionChurn: {
-    changes: { [`${connections}{state="open"}`]: `0+60x${minutes}` },
+    changes: {
+      [`${connections}{state="open"}`]: `0+60x${minutes}`,
+      [`${connections}{state="dialing"}`]: `0+30x${minutes}`,
+    },
   },
   NodosumMembersFailing: {
     changes: { 'nodosum_member_events_total{event="failure"}': '0x280 1x2 2x2 4x12' },
