@@ -58,6 +58,7 @@ function ambientUse(node: ts.Node): string | undefined {
     return isRandom ? 'Math.random' : undefined
   }
   if (!ambient.has(text)) return undefined
+  if (ts.isBindingElement(parent) && parent.propertyName === node) return undefined
   // The name of a property or of a declaration is not a use of the global.
   const isName =
     'name' in parent && parent.name === node && !ts.isShorthandPropertyAssignment(parent)
