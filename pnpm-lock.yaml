@@ -903,6 +903,15 @@ importers:
         specifier: 7.8.6
         version: 7.8.6
 
+  tools/test-support:
+    devDependencies:
+      '@types/pg':
+        specifier: 8.23.1
+        version: 8.23.1
+      pg:
+        specifier: 8.23.1
+        version: 8.23.1
+
 packages:
 
   '@andrewbranch/untar.js@1.0.4':

@@ -219,7 +219,7 @@
 - id: 2.2.1
   requirement: "atomic broadcast: all members of the frozen view or none; an in-doubt outcome is reported"
   status: done
-  where: packages/quorum/src/driver/atomic-coordinator.ts
+  where: packages/quorum/src/atomic/atomic-coordinator.ts
   tests:
     - packages/quorum/test/atomic.test.ts
     - packages/nodosum/test/atomic-broadcasts.test.ts
@@ -555,17 +555,17 @@
 - id: 4.1.2
   requirement: certificates and CA reload without a restart or message loss
   status: done
-  where: packages/security/src/driver/certificate-reloader.ts
+  where: packages/security/src/service/certificate-reloader.ts
   tests:
     - packages/nodosum/test/certificate-files.test.ts
-    - packages/security/test/adapters/file-watch.test.ts
+    - packages/security/test/files/file-watch.test.ts
     - packages/nodosum/test/connections.test.ts
     - packages/nodosum/test/simultaneous-reload.slow.test.ts
     - packages/transport/test/driver/pool-lifetime.test.ts
 - id: 4.1.3
   requirement: strict certificate validation that no option disables
   status: done
-  where: packages/security/src/adapters/peer-verifier.ts
+  where: packages/security/src/pki/peer-verifier.ts
   tests:
     - packages/transport-h2/test/driver/authentication.test.ts
     - packages/transport-h2/test/conformance.test.ts
@@ -585,20 +585,20 @@
 - id: 4.1.5
   requirement: "revocation: signed CRL or deny list; live connections of a revoked node close within 5 s"
   status: done
-  where: packages/security/src/driver/revocations.ts
+  where: packages/security/src/revocation/revocations.ts
   tests:
     - packages/nodosum/test/revocation.test.ts
-    - packages/security/test/adapters/revocation-list.test.ts
+    - packages/security/test/pki/revocation-list.test.ts
     - packages/nodosum/test/revocation-bundles.test.ts
     - packages/nodosum/test/withdrawn-trust.test.ts
-    - packages/security/test/driver/revocations.test.ts
+    - packages/security/test/revocation/revocations.test.ts
     - packages/nodosum/test/admin-clients.test.ts
 - id: 4.2.1
   requirement: cluster key authenticates gossip, with replay protection
   status: done
-  where: packages/security/src/adapters/packet-seal.ts
+  where: packages/security/src/gossip-keys/packet-seal.ts
   tests:
-    - packages/security/test/adapters/packet-seal.test.ts
+    - packages/security/test/gossip-keys/packet-seal.test.ts
     - packages/nodosum/test/create-node.test.ts
     - packages/transport-quic/test/driver/silent-port.test.ts
     - packages/nodosum/test/refused-packets.test.ts
@@ -616,7 +616,7 @@
 - id: 4.2.3
   requirement: ACL for joining nodes
   status: done
-  where: packages/security/src/driver/access-control.ts
+  where: packages/security/src/access/access-control.ts
   tests:
     - packages/nodosum/test/access.test.ts
     - packages/membership/test/admission.test.ts
@@ -626,10 +626,10 @@
 - id: 4.2.4
   requirement: audit log of every allow, deny, rotation, drain and ban; tamper-evident
   status: done
-  where: packages/security/src/adapters/audit-log.ts
+  where: packages/security/src/audit/audit-log.ts
   tests:
     - packages/nodosum/test/audit.test.ts
-    - packages/security/test/adapters/verify-audit.test.ts
+    - packages/security/test/audit/verify-audit.test.ts
     - apps/cli/test/audit.test.ts
 - id: 4.2.5
   requirement: key rotation without downtime, driven from the CLI
@@ -643,17 +643,17 @@
 - id: 4.3.1
   requirement: all traffic is encrypted, including gossip
   status: done
-  where: packages/security/src/adapters/packet-seal.ts
+  where: packages/security/src/gossip-keys/packet-seal.ts
   note: "Nodes have no unencrypted mode: all traffic uses TLS 1.3 or encrypted packets."
   tests:
     - chaos/test/captured-traffic.test.ts
-    - packages/security/test/adapters/packet-seal.test.ts
+    - packages/security/test/gossip-keys/packet-seal.test.ts
     - packages/transport-h2/test/driver/authentication.test.ts
     - packages/transport-quic/test/conformance.test.ts
 - id: 4.3.2
   requirement: optional end-to-end payload encryption that relays cannot read
   status: done
-  where: packages/store/src/adapters/encrypted-store.ts
+  where: packages/store/src/encryption/encrypted-store.ts
   note: Relays forward TLS between the two endpoints. Payloads stored along the route are encrypted with payloadKeys.
   tests:
     - packages/store/test/encrypted-store.test.ts
@@ -661,7 +661,7 @@
 - id: 4.3.3
   requirement: "secret providers: file, environment, exec, Vault; interface for KMS"
   status: done
-  where: packages/security/src/adapters/secrets/secret-sources.ts
+  where: packages/security/src/secrets/secret-sources.ts
   note: The Vault tests use a mock of its documented API, not a real server. The interface for a KMS is payloadKeys.
   tests: [packages/nodosum/test/secret-sources.test.ts]
 - id: 4.3.4
@@ -707,7 +707,7 @@
 - id: 4.4.5
   requirement: misbehaving nodes are scored and temporarily banned
   status: done
-  where: packages/security/src/driver/bans.ts
+  where: packages/security/src/access/bans.ts
   tests: [packages/nodosum/test/bans.test.ts, chaos/test/simulate/stack.test.ts]
 
 # 5 Performance
@@ -864,7 +864,7 @@
 - id: 6.3.1
   requirement: store backup and restore, online
   status: done
-  where: packages/store/src/adapters/sqlite-store.ts
+  where: packages/store/src/sqlite/sqlite-store.ts
   tests: [packages/store/test/sqlite-store.test.ts, apps/cli/test/dead-letters.test.ts]
 - id: 6.3.2
   requirement: "disaster recovery: rebuild a cluster from nothing, tested"
@@ -877,7 +877,7 @@
   where: packages/store/src/outbox/housekeeping.ts
   note: Dead letters and the audit log have age and count limits. Log lines go to the user's logger, which handles their retention.
   tests:
-    - packages/security/test/adapters/audit-log.test.ts
+    - packages/security/test/audit/audit-log.test.ts
     - packages/messaging/test/durable/dead-letters.test.ts
 - id: 6.4.1
   requirement: capacity calculator with constants from measurements

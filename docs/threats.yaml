@@ -40,19 +40,19 @@
       tests:
         - chaos/test/fuzz/fuzz.test.ts
         - packages/security/test/core/certificate-fields.test.ts
-        - packages/security/test/adapters/peer-verifier-hostile.test.ts
+        - packages/security/test/pki/peer-verifier-hostile.test.ts
 
 - attacker: An attacker on the network path between two nodes
   threats:
     - attack: read or modify traffic
       mitigation: TLS 1.3 and encrypted, authenticated gossip. No option disables them.
       tests:
-        - packages/security/test/adapters/packet-seal.test.ts
+        - packages/security/test/gossip-keys/packet-seal.test.ts
         - packages/nodosum/test/refused-packets.test.ts
     - attack: replay recorded packets
       mitigation: Each packet is accepted once, and by one process only.
       tests:
-        - packages/security/test/adapters/packet-seal.test.ts
+        - packages/security/test/gossip-keys/packet-seal.test.ts
         - packages/transport-quic/test/driver/silent-port.test.ts
         - packages/nodosum/test/refused-packets.test.ts
     - attack: impersonate the node that was dialed
@@ -91,7 +91,7 @@
       mitigation: A [secret](production/secret.md) must be as long as 32 random bytes. Obvious words and patterns are rejected.
       residualRisk: One recorded packet or TLS handshake allows offline guessing, and no check can prove randomness. Always generate the secret.
       tests:
-        - packages/security/test/adapters/cluster-secret.test.ts
+        - packages/security/test/secrets/cluster-secret.test.ts
     - attack: use a stolen secret to join, or to impersonate a node
       mitigation: None. Access rules, revocations and admin client lists that rely on names are rejected, so that they do not suggest otherwise.
       residualRisk: Any holder can take any node's name, call and administer every node, intercept new connections, and read recorded gossip. Mitigations on this page that identify a member do not stop a holder. Use your own certificates if nodes must not trust each other fully.
@@ -101,7 +101,7 @@
       mitigation: A node trusts only the CAs and gossip keys of its configured secrets. It takes no key from a peer or from its disk, and sends none.
       residualRisk: The old secret works until the last process that lists it has stopped.
       tests:
-        - packages/security/test/adapters/cluster-secret.test.ts
+        - packages/security/test/secrets/cluster-secret.test.ts
         - packages/nodosum/test/shared-secret.test.ts
 
 - attacker: A malicious or faulty member
@@ -115,7 +115,7 @@
       mitigation: Identities come from certificates, never from a node's own claims.
       residualRisk: Replicas that share a certificate (`identity.match` is `cluster`) can impersonate each other.
       tests:
-        - packages/security/test/adapters/peer-verifier.test.ts
+        - packages/security/test/pki/peer-verifier.test.ts
         - packages/transport-h2/test/driver/authentication.test.ts
     - attack: remove other members, change voters or gossip keys, or use locks without permission
       mitigation: The affected node checks the [access rules](production/access.md) against the certificate of the node that asks.
@@ -183,10 +183,10 @@
       tests:
         - packages/nodosum/test/secrets.test.ts
         - packages/nodosum/test/admin.test.ts
-        - packages/security/test/adapters/development-authority.test.ts
+        - packages/security/test/secrets/development-authority.test.ts
     - attack: tamper with the audit log
       mitigation: Each line of the [audit log](production/audit.md) is hash-chained to the lines before it.
       residualRisk: Without a key, write access to the file is enough to forge a new log. Store the hash of a line elsewhere.
       tests:
-        - packages/security/test/adapters/verify-audit.test.ts
-        - packages/security/test/adapters/audit-log.test.ts
+        - packages/security/test/audit/verify-audit.test.ts
+        - packages/security/test/audit/audit-log.test.ts

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process'
 import { connect } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { freePort } from '../../tools/check/src/free-ports.ts'
+import { freePort } from '../../tools/test-support/src/free-ports.ts'
 
 const startTimeoutMs = 10_000
 

@@ -2,7 +2,7 @@
 import { Agent, request } from 'node:http'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { freePort } from '../../tools/check/src/free-ports.ts'
+import { freePort } from '../../tools/test-support/src/free-ports.ts'
 import type { Subject } from '../src/subject.ts'
 import { startBroker } from './broker.ts'
 

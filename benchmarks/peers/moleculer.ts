@@ -2,7 +2,7 @@
 import { Server } from 'node:net'
 import os from 'node:os'
 import { ServiceBroker } from 'moleculer'
-import { freePort } from '../../tools/check/src/free-ports.ts'
+import { freePort } from '../../tools/test-support/src/free-ports.ts'
 import type { Subject } from '../src/subject.ts'
 
 const host = '127.0.0.1'

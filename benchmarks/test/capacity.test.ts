@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { requireNamespaces } from '../../tools/check/src/system-programs.ts'
+import { requireNamespaces } from '../../tools/test-support/src/system-programs.ts'
 
 const program = join(import.meta.dirname, '../src/capacity-trial.ts')
 

@@ -1,5 +1,8 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { requireAbilities, requireNamespaces } from '../../tools/check/src/system-programs.ts'
+import {
+  requireAbilities,
+  requireNamespaces,
+} from '../../tools/test-support/src/system-programs.ts'
 import { Pair } from '../src/pair.ts'
 
 it('QUIC over the link sends a request of 16 KiB in packets of at most 1,500 bytes', async () => {

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { flushCompileCache } from 'node:module'
-import { packageFlags } from '../../tools/check/src/test-mode.ts'
+import { packageFlags } from '../../tools/test-support/src/test-mode.ts'
 
 /** A command for a child process; each program defines its own. */
 interface Command {

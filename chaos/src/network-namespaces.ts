@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { requireNamespaces } from '../../tools/check/src/system-programs.ts'
+import { requireNamespaces } from '../../tools/test-support/src/system-programs.ts'
 
 /** Two linked network namespaces with fault injection. */
 export interface Network {

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { checkOut, commitOf, runSync } from '../../tools/check/src/released-api/check-out.ts'
-import { packageFlags } from '../../tools/check/src/test-mode.ts'
+import { packageFlags } from '../../tools/test-support/src/test-mode.ts'
 import type { ChildOptions } from './child.ts'
 
 /** The first release. Every later one must work with its programs, data and protocol. */

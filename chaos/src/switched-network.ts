@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { requireNamespaces } from '../../tools/check/src/system-programs.ts'
+import { requireNamespaces } from '../../tools/test-support/src/system-programs.ts'
 
 /** Packets that a firewall can block: all, UDP, or gossip, which differs from QUIC in its first byte. */
 const packets = { all: '', udp: 'meta l4proto udp', gossip: 'meta l4proto udp @th,64,8 < 0x10' }

@@ -3,7 +3,7 @@ import {
   requireAbilities,
   requireNamespaces,
   requirePrograms,
-} from '../../tools/check/src/system-programs.ts'
+} from '../../tools/test-support/src/system-programs.ts'
 import { auditDiskless } from '../src/diskless/diskless-audit.ts'
 import { runDiskless } from '../src/diskless/run-diskless.ts'
 

@@ -1,6 +1,6 @@
 /** One transport per test; `npm run chaos -- exhaustion` runs both, and for longer. */
 import { expect, it } from 'vitest'
-import { requireAbilities, requirePrograms } from '../../tools/check/src/system-programs.ts'
+import { requireAbilities, requirePrograms } from '../../tools/test-support/src/system-programs.ts'
 import { checkFileExhaustion, checkMemoryPressure } from '../src/exhaustion/exhaustion-checks.ts'
 import { littleMemory } from '../src/exhaustion/little-memory.ts'
 import { withoutFiles } from '../src/exhaustion/without-files.ts'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { requireNamespaces, requirePrograms } from '../../tools/check/src/system-programs.ts'
+import { requireNamespaces, requirePrograms } from '../../tools/test-support/src/system-programs.ts'
 import { auditFailover, type Entry } from '../src/failover/failover-audit.ts'
 import { defaultOutageMs, runFailover } from '../src/failover/run-failover.ts'
 

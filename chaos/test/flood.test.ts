@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { requireAbilities } from '../../tools/check/src/system-programs.ts'
+import { requireAbilities } from '../../tools/test-support/src/system-programs.ts'
 import { type FloodRound, p99FactorOf, problemsOf } from '../src/flood/flood-checks.ts'
 import { floodKinds } from '../src/flood/orders.ts'
 import { withFloodTargets } from '../src/flood/run-flood.ts'

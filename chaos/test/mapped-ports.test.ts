@@ -7,7 +7,7 @@ import {
   seeEachOther,
   startNode,
 } from '../../packages/nodosum/test/start-nodes.ts'
-import { freePorts } from '../../tools/check/src/free-ports.ts'
+import { freePorts } from '../../tools/test-support/src/free-ports.ts'
 import { startTcpProxy, startUdpProxy } from '../src/fault-proxy/index.ts'
 
 const host = '127.0.0.1'

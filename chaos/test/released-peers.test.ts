@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Node, NodeOptions } from 'nodosum'
 import { beforeAll, expect, it, onTestFinished } from 'vitest'
-import { requireAbilities } from '../../tools/check/src/system-programs.ts'
+import { requireAbilities } from '../../tools/test-support/src/system-programs.ts'
 import { secondRelease } from '../src/releases.ts'
 import { type Library, releasedLibrary, workspaceLibrary } from './guarantees/libraries.ts'
 

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { connect as secure } from 'node:tls'
 import { createNode, type Node } from 'nodosum'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { requireAbilities } from '../../tools/check/src/system-programs.ts'
+import { requireAbilities } from '../../tools/test-support/src/system-programs.ts'
 import { issueCredentials } from '../src/issue-credentials.ts'
 import { readCredentials } from '../src/member-options.ts'
 

@@ -15,7 +15,7 @@ import { chaos } from '../../chaos/src/program.ts'
 import { parseCommandLine } from '../../chaos/src/simulate/command-line.ts'
 import { commandsInGroup, commandsOf } from '../../tools/check/src/page-commands.ts'
 import { SourceTree } from '../../tools/check/src/source-tree.ts'
-import { requireAbilities } from '../../tools/check/src/system-programs.ts'
+import { requireAbilities } from '../../tools/test-support/src/system-programs.ts'
 import { output } from './nodosum-command.ts'
 
 const root = join(import.meta.dirname, '../..')

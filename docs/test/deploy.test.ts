@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { validate } from 'dockerfile-utils'
 import { describe, expect, it } from 'vitest'
-import { requirePrograms } from '../../tools/check/src/system-programs.ts'
+import { requirePrograms } from '../../tools/test-support/src/system-programs.ts'
 
 const deploy = join(import.meta.dirname, '../deploy')
 

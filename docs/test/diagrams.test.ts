@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { type Browser, chromium } from 'playwright-core'
 import { afterAll, expect, it } from 'vitest'
 import { SourceTree } from '../../tools/check/src/source-tree.ts'
-import { pathOf, requirePrograms } from '../../tools/check/src/system-programs.ts'
+import { pathOf, requirePrograms } from '../../tools/test-support/src/system-programs.ts'
 
 /** The global that the Mermaid script defines. */
 declare const mermaid: {

@@ -6,10 +6,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { generateSecret } from 'nodosum'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { onePostgres } from '../../packages/store/test/postgres-server.ts'
-import { compiled } from '../../tools/check/src/compiled.ts'
-import { freePorts } from '../../tools/check/src/free-ports.ts'
-import { packageFlags } from '../../tools/check/src/test-mode.ts'
+import { compiled } from '../../tools/test-support/src/compiled.ts'
+import { freePorts } from '../../tools/test-support/src/free-ports.ts'
+import { onePostgres } from '../../tools/test-support/src/postgres-server.ts'
+import { packageFlags } from '../../tools/test-support/src/test-mode.ts'
 
 const docs = join(import.meta.dirname, '..')
 const postgres = onePostgres()

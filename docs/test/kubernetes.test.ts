@@ -12,10 +12,10 @@ import * as core from 'kubernetes-models/v1'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { parseAllDocuments } from 'yaml'
 import { issue } from '../../packages/security/test/certificates.ts'
-import { onePostgres } from '../../packages/store/test/postgres-server.ts'
-import { freePorts } from '../../tools/check/src/free-ports.ts'
-import { requirePrograms } from '../../tools/check/src/system-programs.ts'
-import { packageFlags } from '../../tools/check/src/test-mode.ts'
+import { freePorts } from '../../tools/test-support/src/free-ports.ts'
+import { onePostgres } from '../../tools/test-support/src/postgres-server.ts'
+import { requirePrograms } from '../../tools/test-support/src/system-programs.ts'
+import { packageFlags } from '../../tools/test-support/src/test-mode.ts'
 
 const deploy = join(import.meta.dirname, '../deploy')
 const postgres = onePostgres()

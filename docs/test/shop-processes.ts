@@ -5,8 +5,8 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect } from 'vitest'
-import { freePorts } from '../../tools/check/src/free-ports.ts'
-import { packageFlags } from '../../tools/check/src/test-mode.ts'
+import { freePorts } from '../../tools/test-support/src/free-ports.ts'
+import { packageFlags } from '../../tools/test-support/src/test-mode.ts'
 
 const docs = join(import.meta.dirname, '..')
 

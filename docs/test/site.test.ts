@@ -7,7 +7,7 @@ import { promisify } from 'node:util'
 import { type Browser, chromium, type Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { SourceTree } from '../../tools/check/src/source-tree.ts'
-import { pathOf, requirePrograms } from '../../tools/check/src/system-programs.ts'
+import { pathOf, requirePrograms } from '../../tools/test-support/src/system-programs.ts'
 
 requirePrograms('chromium')
 

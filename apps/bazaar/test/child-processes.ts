@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { requirePrograms } from '../../../tools/check/src/system-programs.ts'
+import { requirePrograms } from '../../../tools/test-support/src/system-programs.ts'
 
 /** Returns the pids of the running children of a process. */
 export function childrenOf(parent: number): readonly number[] {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type Browser, chromium, type Page } from 'playwright-core'
 import { afterEach, expect, it, vi } from 'vitest'
-import { pathOf, requirePrograms } from '../../../tools/check/src/system-programs.ts'
+import { pathOf, requirePrograms } from '../../../tools/test-support/src/system-programs.ts'
 import { buildPage } from '../../dashboard/src/build-page.ts'
 import { Story } from '../src/story.ts'
 

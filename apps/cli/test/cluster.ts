@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createNode, type Node, type NodeOptions } from 'nodosum'
-import { packageFlags } from '../../../tools/check/src/test-mode.ts'
+import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 
 const main = join(import.meta.dirname, '../src/main.ts')
 const flags = [...packageFlags, '--disable-warning=ExperimentalWarning', main]

@@ -3,7 +3,7 @@ import { contract, message, type Node, PermanentError } from 'nodosum'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { z } from 'zod'
 import { createPostgresTables, postgresStore } from '../../../packages/store/src/index.ts'
-import { onePostgres } from '../../../packages/store/test/postgres-server.ts'
+import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { nodosum, type Ran, startCluster } from './cluster.ts'
 
 vi.setConfig({ testTimeout: 120_000 })

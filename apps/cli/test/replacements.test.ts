@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { hostname, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { packageFlags } from '../../../tools/check/src/test-mode.ts'
+import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 import { nodosum, startCluster } from './cluster.ts'
 
 const name = 'node-0123456789ab'

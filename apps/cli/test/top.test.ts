@@ -3,7 +3,10 @@ import { once } from 'node:events'
 import { stripVTControlCharacters } from 'node:util'
 import type { ClusterReport } from '@nodosum/admin'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
-import { requireAbilities, requirePrograms } from '../../../tools/check/src/system-programs.ts'
+import {
+  requireAbilities,
+  requirePrograms,
+} from '../../../tools/test-support/src/system-programs.ts'
 import { frameOf, orders } from '../src/top/frame.ts'
 import { commandLine, nodosum, startCluster, startNodosum, type TestCluster } from './cluster.ts'
 

@@ -5,13 +5,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { chromium } from 'playwright-core'
 import { expect, it, onTestFinished } from 'vitest'
-import { freePortRange } from '../../../tools/check/src/free-ports.ts'
+import { freePortRange } from '../../../tools/test-support/src/free-ports.ts'
 import {
   pathOf,
   requireAbilities,
   requirePrograms,
-} from '../../../tools/check/src/system-programs.ts'
-import { packageFlags } from '../../../tools/check/src/test-mode.ts'
+} from '../../../tools/test-support/src/system-programs.ts'
+import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 import { eventually, longTimeouts } from './instance.ts'
 
 /** Resolves with the URLs of two instances. */

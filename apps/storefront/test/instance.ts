@@ -3,8 +3,8 @@ import { once } from 'node:events'
 import { join } from 'node:path'
 import { io, type Socket } from 'socket.io-client'
 import { expect, onTestFailed, onTestFinished, vi } from 'vitest'
-import { freePort } from '../../../tools/check/src/free-ports.ts'
-import { packageFlags } from '../../../tools/check/src/test-mode.ts'
+import { freePort } from '../../../tools/test-support/src/free-ports.ts'
+import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 
 /** On a saturated machine, a stall must neither fail a request nor count as a crash, which resets rate limits. */
 export const longTimeouts = {

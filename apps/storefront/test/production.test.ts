@@ -1,8 +1,11 @@
 import { generateSecret } from 'nodosum'
 import type pg from 'pg'
 import { expect, it, onTestFinished } from 'vitest'
-import { onePostgres, type PostgresServer } from '../../../packages/store/test/postgres-server.ts'
-import { requireAbilities } from '../../../tools/check/src/system-programs.ts'
+import {
+  onePostgres,
+  type PostgresServer,
+} from '../../../tools/test-support/src/postgres-server.ts'
+import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
 import { eventually, Instance, longTimeouts } from './instance.ts'
 import { Shoppers } from './shoppers.ts'
 

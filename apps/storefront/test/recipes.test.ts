@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { io } from 'socket.io-client'
 import { afterAll, expect, it, onTestFinished } from 'vitest'
-import { compiled } from '../../../tools/check/src/compiled.ts'
-import { freePorts } from '../../../tools/check/src/free-ports.ts'
-import { packageFlags } from '../../../tools/check/src/test-mode.ts'
+import { compiled } from '../../../tools/test-support/src/compiled.ts'
+import { freePorts } from '../../../tools/test-support/src/free-ports.ts'
+import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 import { eventually } from './instance.ts'
 
 const home = mkdtempSync(join(tmpdir(), 'nodosum-recipes-'))

@@ -3,7 +3,7 @@ import { execFileSync, spawn } from 'node:child_process'
 import { chownSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { freePort } from '../../../tools/check/src/free-ports.ts'
+import { freePort } from '../../../tools/test-support/src/free-ports.ts'
 import { canReadUsage, familyCpuUsOf } from '../process-usage.ts'
 
 export interface DatabaseServer {

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { freePorts } from '../../../tools/check/src/free-ports.ts'
+import { freePorts } from '../../../tools/test-support/src/free-ports.ts'
 import { Child } from '../child.ts'
 import {
   startTcpProxy,

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { PostgresServer } from '../../../packages/store/test/postgres-server.ts'
+import type { PostgresServer } from '../../../tools/test-support/src/postgres-server.ts'
 import type { Deployment } from './deployment.ts'
 import type { Breakpoint } from './diskless-process.ts'
 

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { PostgresServer } from '../../../packages/store/test/postgres-server.ts'
+import { PostgresServer } from '../../../tools/test-support/src/postgres-server.ts'
 import { Deployment } from './deployment.ts'
 import { type Audit, auditDiskless, type Entry, type Evidence } from './diskless-audit.ts'
 import { faults } from './diskless-faults.ts'

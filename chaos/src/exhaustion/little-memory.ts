@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { packageFlags } from '../../../tools/check/src/test-mode.ts'
+import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 import { Child } from '../child.ts'
 import { residentMib, watchPeak } from '../process-facts.ts'
 import type { MemoryOrder, Outcomes } from './memory-node.ts'

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { PostgresServer } from '../../../packages/store/test/postgres-server.ts'
+import { PostgresServer } from '../../../tools/test-support/src/postgres-server.ts'
 import type { SwitchedNetwork } from '../switched-network.ts'
 
 export const primaryHost = 0

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { generateSecret } from 'nodosum'
-import { PostgresServer } from '../../../packages/store/test/postgres-server.ts'
+import { PostgresServer } from '../../../tools/test-support/src/postgres-server.ts'
 import { Child } from '../child.ts'
 import { nowMs, readJournals } from '../diskless/journal.ts'
 import { makeSwitchedNetwork } from '../switched-network.ts'

@@ -1,5 +1,5 @@
 import type { Random } from '@nodosum/kernel'
-import { element } from '../../../packages/security/src/adapters/der-writer.ts'
+import { element } from '../../../packages/security/src/pki/der-writer.ts'
 import { mutateBytes, oneOf } from './mutations.ts'
 
 /** Changes, retags, repeats or removes one DER element, and corrects the lengths of those around it. */

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { packageFlags } from '../../../tools/check/src/test-mode.ts'
+import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 import { Child } from '../child.ts'
 import type { VoterOrder } from './voter-process.ts'
 

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { freePorts } from '../../../tools/check/src/free-ports.ts'
+import { freePorts } from '../../../tools/test-support/src/free-ports.ts'
 import { Child } from '../child.ts'
 import { issueCredentials } from '../issue-credentials.ts'
 import type { NodeEndpoint } from '../member-options.ts'

@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { createPostgresTables } from '@nodosum/store'
-import { PostgresServer } from '../../../packages/store/test/postgres-server.ts'
+import { PostgresServer } from '../../../tools/test-support/src/postgres-server.ts'
 import { percentile } from '../statistics.ts'
 import { KilledProcesses, pause } from './killed-processes.ts'
 import { journalsIn } from './run-stored.ts'

@@ -8,7 +8,7 @@ import {
   requireAbilities,
   requireNamespaces,
   requirePrograms,
-} from '../../../tools/check/src/system-programs.ts'
+} from '../../../tools/test-support/src/system-programs.ts'
 import type { FaultName } from '../../src/cluster/faults.ts'
 import { runCluster } from '../../src/cluster/run-cluster.ts'
 

@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { sized } from '../../../tools/check/src/test-mode.ts'
+import { sized } from '../../../tools/test-support/src/test-mode.ts'
 import { transportKinds } from '../../src/conformance/transports.ts'
 import { runUpgrade } from '../../src/delivery/upgrade.ts'
 import { buildRelease, firstRelease, lastRelease } from '../../src/releases.ts'

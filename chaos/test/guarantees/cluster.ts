@@ -10,7 +10,7 @@ import {
   type Undelivered,
 } from 'nodosum'
 import pg from 'pg'
-import { freePort } from '../../../tools/check/src/free-ports.ts'
+import { freePort } from '../../../tools/test-support/src/free-ports.ts'
 import { issueCredentials } from '../../src/issue-credentials.ts'
 import { memberOptions } from '../../src/member-options.ts'
 import { Journal } from './application.ts'

@@ -1,4 +1,4 @@
-import { onePostgres } from '../../../packages/store/test/postgres-server.ts'
+import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 
 /** Returns a function that creates a database, so that no cluster inherits the jobs and leases of another. */
 export function emptyDatabases() {

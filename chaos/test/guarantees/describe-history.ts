@@ -1,5 +1,5 @@
 import { describe, it } from 'vitest'
-import { requireAbilities } from '../../../tools/check/src/system-programs.ts'
+import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
 import { useVirtualClock } from './clock.ts'
 import { Cluster } from './cluster.ts'
 import { emptyDatabases } from './databases.ts'

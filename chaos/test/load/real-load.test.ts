@@ -1,6 +1,6 @@
 /** Short runs; `npm run chaos -- load` runs longer and also checks latency and memory. */
 import { describe, expect, it } from 'vitest'
-import { requireAbilities } from '../../../tools/check/src/system-programs.ts'
+import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
 import { type LoadScenarioName, loadScenarios } from '../../src/load/scenarios.ts'
 
 requireAbilities('facts in /proc')

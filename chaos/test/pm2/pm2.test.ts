@@ -9,9 +9,9 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { generateSecret } from 'nodosum'
 import { expect, it, onTestFinished } from 'vitest'
-import { freePort, freePortRange } from '../../../tools/check/src/free-ports.ts'
-import { requireAbilities } from '../../../tools/check/src/system-programs.ts'
-import { packageFlags } from '../../../tools/check/src/test-mode.ts'
+import { freePort, freePortRange } from '../../../tools/test-support/src/free-ports.ts'
+import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
+import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 
 const require = createRequire(import.meta.url)
 // PM2 is licensed under the AGPL, so it is only run as a program, and never imported or published.

@@ -1,7 +1,7 @@
 import type { FaultKind } from '@nodosum/testkit'
 import { describe, expect, it, vi } from 'vitest'
 import { withBug } from '../../../packages/membership/test/planted-bugs.ts'
-import { sized } from '../../../tools/check/src/test-mode.ts'
+import { sized } from '../../../tools/test-support/src/test-mode.ts'
 import { type RunResult, runScenario } from '../../src/simulate/run-scenario.ts'
 import { scenarios } from '../../src/simulate/scenarios/all.ts'
 import { startCluster } from '../../src/simulate/scenarios/start-cluster.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { sized } from '../../../tools/check/src/test-mode.ts'
+import { sized } from '../../../tools/test-support/src/test-mode.ts'
 import { searchBugs } from '../../src/simulate/bug-search.ts'
 import { runSessions } from '../../src/simulate/sessions/run-sessions.ts'
 import { sessionBugs } from '../../src/simulate/sessions/session-bugs.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { sized } from '../../../tools/check/src/test-mode.ts'
+import { sized } from '../../../tools/test-support/src/test-mode.ts'
 import { searchBugs } from '../../src/simulate/bug-search.ts'
 import { runStack } from '../../src/simulate/stack/run-stack.ts'
 import { stackBugs } from '../../src/simulate/stack/stack-bugs.ts'

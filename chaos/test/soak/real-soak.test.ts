@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { requireAbilities } from '../../../tools/check/src/system-programs.ts'
+import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
 import { runSoak } from '../../src/soak/run-soak.ts'
 
 requireAbilities('facts in /proc')

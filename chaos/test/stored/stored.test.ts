@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { requirePrograms } from '../../../tools/check/src/system-programs.ts'
+import { requirePrograms } from '../../../tools/test-support/src/system-programs.ts'
 import { runStored } from '../../src/stored/run-stored.ts'
 import { runTransactions } from '../../src/stored/run-transactions.ts'
 import { auditStored } from '../../src/stored/stored-audit.ts'

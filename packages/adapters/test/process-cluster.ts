@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Member, NodeOptions } from 'nodosum'
 import { expect } from 'vitest'
-import { requireAbilities } from '../../../tools/check/src/system-programs.ts'
-import { packageFlags } from '../../../tools/check/src/test-mode.ts'
+import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
+import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 
 /** Copies of a program from `programs/`, each with a node and an HTTP server. See `programs/cluster-member.ts`. */
 export class ProcessCluster {

@@ -6,7 +6,7 @@ import { developmentTls } from '@nodosum/security'
 import { openSessions } from '@nodosum/streams'
 import { createH2Transport } from '@nodosum/transport-h2'
 import { expect, it, onTestFinished } from 'vitest'
-import { freePort } from '../../../tools/check/src/free-ports.ts'
+import { freePort } from '../../../tools/test-support/src/free-ports.ts'
 import { type ClusterReport, openAdmin } from '../src/index.ts'
 
 it('reports, drains and detects the failure of fixed peers without the facade', async () => {

@@ -4,8 +4,8 @@ import { once } from 'node:events'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import { freePort } from '../../../tools/check/src/free-ports.ts'
-import { requirePrograms } from '../../../tools/check/src/system-programs.ts'
+import { freePort } from '../../../tools/test-support/src/free-ports.ts'
+import { requirePrograms } from '../../../tools/test-support/src/system-programs.ts'
 import { temporaryDirectory } from './temporary-directory.ts'
 
 /** A real name server for the domain `test` on a loopback port. Stops when the test ends. */

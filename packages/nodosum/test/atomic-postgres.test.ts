@@ -2,8 +2,8 @@ import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
+import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { createPostgresTables, postgresStore, type SqlClient } from '../../store/src/index.ts'
-import { onePostgres } from '../../store/test/postgres-server.ts'
 import {
   contract,
   type MessageContext,

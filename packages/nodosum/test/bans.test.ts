@@ -1,6 +1,6 @@
 import { MessagingService } from '@nodosum/messaging'
 import { expect, it, vi } from 'vitest'
-import type { PeerBans } from '../../security/src/driver/bans.ts'
+import type { PeerBans } from '../../security/src/access/bans.ts'
 import type { Node, NodeOptions } from '../src/index.ts'
 import { scratch, seeEachOther, startNode, until } from './start-nodes.ts'
 

@@ -1,7 +1,7 @@
 import { settle } from '@nodosum/testkit'
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
-import { requireAbilities } from '../../../tools/check/src/system-programs.ts'
+import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
 import { contract, type Node, request } from '../src/index.ts'
 import { ready, startMember } from './member-process.ts'
 import { simulatedPair } from './simulated-pair.ts'

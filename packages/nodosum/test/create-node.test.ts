@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { freePorts } from '../../../tools/check/src/free-ports.ts'
+import { freePorts } from '../../../tools/test-support/src/free-ports.ts'
 import { generateGossipKey, type NodeOptions } from '../src/index.ts'
 import {
   aliveOf,

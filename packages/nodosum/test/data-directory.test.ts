@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { type LogFields, type Logger, silentLogger } from '@nodosum/kernel'
 import { describe, expect, it } from 'vitest'
-import { requireNamespaces } from '../../../tools/check/src/system-programs.ts'
+import { requireNamespaces } from '../../../tools/test-support/src/system-programs.ts'
 import { generateGossipKey, type NodeOptions } from '../src/index.ts'
 import { certificateFor, cluster, scratch, seeEachOther, startNode, until } from './start-nodes.ts'
 

@@ -6,8 +6,8 @@ import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import type { LogFields, Logger } from '@nodosum/kernel'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { freePorts } from '../../../tools/check/src/free-ports.ts'
-import { requirePrograms } from '../../../tools/check/src/system-programs.ts'
+import { freePorts } from '../../../tools/test-support/src/free-ports.ts'
+import { requirePrograms } from '../../../tools/test-support/src/system-programs.ts'
 import { anyNode, generateGossipKey, type Node, type NodeOptions, nearest } from '../src/index.ts'
 import {
   certificateFor,

@@ -1,6 +1,6 @@
 import type { LogFields, Logger } from '@nodosum/kernel'
 import { describe, expect, it } from 'vitest'
-import { freePorts } from '../../../tools/check/src/free-ports.ts'
+import { freePorts } from '../../../tools/test-support/src/free-ports.ts'
 import { anyNode, generateGossipKey, type Node, type NodeOptions } from '../src/index.ts'
 import {
   aliveOf,

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
-import { requireAbilities } from '../../../tools/check/src/system-programs.ts'
+import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
 import { contract, type Node, type NodeOptions, request } from '../src/index.ts'
 import { ready, startMember } from './member-process.ts'
 import { cluster, scratch, seeEachOther, startNode, until } from './start-nodes.ts'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
+import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { postgresStore } from '../../store/src/index.ts'
-import { onePostgres } from '../../store/test/postgres-server.ts'
 import { collectingLogger, linkTo, poolOn } from '../../store/test/postgres-set-up.ts'
 import { generateSecret } from '../src/index.ts'
 import { rejection, startNode } from './start-nodes.ts'

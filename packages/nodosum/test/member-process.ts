@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import { requireAbilities } from '../../../tools/check/src/system-programs.ts'
-import { packageFlags } from '../../../tools/check/src/test-mode.ts'
+import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
+import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 import { until } from './start-nodes.ts'
 
 /** A node in a child process, and its output so far. */

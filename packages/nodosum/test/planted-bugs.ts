@@ -1,5 +1,5 @@
 import { type PlantedBug, replaced } from '@nodosum/testkit'
-import { PeerBans } from '../../security/src/driver/bans.ts'
+import { PeerBans } from '../../security/src/access/bans.ts'
 import { Session } from '../../streams/src/driver/session.ts'
 import { RunningNode } from '../src/api/running-node.ts'
 import { ClusterDirectory } from '../src/wiring/cluster-directory.ts'

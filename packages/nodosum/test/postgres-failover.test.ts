@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
+import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { createPostgresTables, postgresStore } from '../../store/src/index.ts'
-import { onePostgres } from '../../store/test/postgres-server.ts'
 import { contract, message } from '../src/index.ts'
 import { scratch, startNode, until } from './start-nodes.ts'
 

@@ -2,7 +2,10 @@ import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { requireNamespaces, requirePrograms } from '../../../tools/check/src/system-programs.ts'
+import {
+  requireNamespaces,
+  requirePrograms,
+} from '../../../tools/test-support/src/system-programs.ts'
 import { scratch, until } from './start-nodes.ts'
 
 interface Container {

@@ -5,7 +5,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { onTestFinished, vi } from 'vitest'
-import { freePort } from '../../../tools/check/src/free-ports.ts'
+import { freePort } from '../../../tools/test-support/src/free-ports.ts'
 import { metricsText, type Node } from '../src/index.ts'
 import { scratch } from './start-nodes.ts'
 

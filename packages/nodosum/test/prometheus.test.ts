@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, it, onTestFinished, vi } from 'vitest'
-import { requirePrograms } from '../../../tools/check/src/system-programs.ts'
+import { requirePrograms } from '../../../tools/test-support/src/system-programs.ts'
 import { contract, type Node, topic } from '../src/index.ts'
 import { keyedState } from '../src/state/index.ts'
 import { serveMetrics, startPrometheus } from './prometheus-server.ts'

@@ -5,7 +5,7 @@ import { systemRandom } from '@nodosum/kernel/node'
 import { createMembershipCore, membershipOptions } from '@nodosum/membership'
 import { createPacketSeal, GossipKeyRing, type PacketSeal, parseGossipKey } from '@nodosum/security'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { requireAbilities } from '../../../tools/check/src/system-programs.ts'
+import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
 import { generateGossipKey } from '../src/index.ts'
 import { certificateFor, cluster, scratch, startNode, until } from './start-nodes.ts'
 

@@ -4,7 +4,7 @@ import { jsonLogger } from '@nodosum/kernel/node'
 import { createAuthority, issueNodeCertificate, secretIds } from '@nodosum/security'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { z } from 'zod'
-import { requireAbilities } from '../../../tools/check/src/system-programs.ts'
+import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
 import { diagnose, explainConfiguration } from '../src/diagnosis/index.ts'
 import {
   contract,

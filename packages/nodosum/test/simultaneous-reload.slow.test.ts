@@ -2,7 +2,7 @@ import type { Random } from '@nodosum/kernel'
 import { type SimulatedScheduler, settle } from '@nodosum/testkit'
 import { poolOptions } from '@nodosum/transport'
 import { describe, expect, it } from 'vitest'
-import { sized } from '../../../tools/check/src/test-mode.ts'
+import { sized } from '../../../tools/test-support/src/test-mode.ts'
 import { type SimulatedNode, simulatedPair } from './simulated-pair.ts'
 
 const seeds = sized({ short: 12, long: 60 })

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { type LogFields, type Logger, silentLogger } from '@nodosum/kernel'
 import { openSqliteStore } from '@nodosum/store'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { freePorts } from '../../../tools/check/src/free-ports.ts'
+import { freePorts } from '../../../tools/test-support/src/free-ports.ts'
 import { createNode, generateGossipKey, type NodeOptions } from '../src/index.ts'
 import {
   certificateFor,

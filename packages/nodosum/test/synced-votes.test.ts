@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { traceSyncs } from '../../../tools/check/src/trace-syncs.ts'
+import { traceSyncs } from '../../../tools/test-support/src/trace-syncs.ts'
 import { scratch } from './start-nodes.ts'
 
 describe('a vote', () => {

@@ -1,8 +1,11 @@
 import { join } from 'node:path'
 import { describe, expect, it, vi } from 'vitest'
 import { z } from 'zod'
+import {
+  onePostgres,
+  type PostgresServer,
+} from '../../../tools/test-support/src/postgres-server.ts'
 import { createPostgresTables, postgresStore } from '../../store/src/index.ts'
-import { onePostgres, type PostgresServer } from '../../store/test/postgres-server.ts'
 import {
   contract,
   type MessageContext,

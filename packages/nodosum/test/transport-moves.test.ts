@@ -1,6 +1,6 @@
 import { silentLogger } from '@nodosum/kernel'
 import { expect, it } from 'vitest'
-import { requireAbilities } from '../../../tools/check/src/system-programs.ts'
+import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
 import { metricsText, type Node } from '../src/index.ts'
 import { scratch, seeEachOther, startNode, until } from './start-nodes.ts'
 

@@ -1,7 +1,10 @@
 import { spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { requireAbilities, requireNamespaces } from '../../../tools/check/src/system-programs.ts'
+import {
+  requireAbilities,
+  requireNamespaces,
+} from '../../../tools/test-support/src/system-programs.ts'
 import { generateGossipKey, type NodeOptions } from '../src/index.ts'
 import { certificateFor, cluster, scratch, until } from './start-nodes.ts'
 

@@ -5,7 +5,7 @@ import { promisify } from 'node:util'
 import { type LogFields, type Logger, silentLogger } from '@nodosum/kernel'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { z } from 'zod'
-import { freePortRange } from '../../../tools/check/src/free-ports.ts'
+import { freePortRange } from '../../../tools/test-support/src/free-ports.ts'
 import {
   anyNode,
   contract,

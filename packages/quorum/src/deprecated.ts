@@ -1,6 +1,6 @@
 import type { PaxosRequest, PaxosResponse } from './core/voter.ts'
 import type { VoterSetRecord } from './core/voter-set.ts'
-import type { SingletonContext } from './driver/singleton.ts'
+import type { SingletonContext } from './locks/singleton.ts'
 
 /** @deprecated Use `PaxosRequest`. */
 export type Question = PaxosRequest

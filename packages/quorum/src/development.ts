@@ -1,1 +1,1 @@
-export { isFirstDevelopmentEpoch, startEpochRecord } from './adapters/development-epochs.ts'
+export { isFirstDevelopmentEpoch, startEpochRecord } from './voters/development-epochs.ts'

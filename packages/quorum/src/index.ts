@@ -1,56 +1,53 @@
 export {
-  type AtomicMessage,
-  type AtomicRefusal,
-  type AtomicRequest,
-  readAtomic,
-} from './adapters/atomic-messages.ts'
-export { readMessage, type VoterRequest } from './adapters/messages.ts'
-export type { Change } from './core/attempt.ts'
-export type { Ballot } from './core/ballot.ts'
-export { decodeLease, type LeaseRecord } from './core/lease-record.ts'
-export type { PaxosRequest, PaxosResponse, Versioned, Vote } from './core/voter.ts'
-export type { VoterSetRecord } from './core/voter-set.ts'
-export type { Answer, ElectorateFacts, Question, Turn } from './deprecated.ts'
-export {
   AtomicCoordinator,
   type AtomicCoordinatorDependencies as AtomicCoordinatorParts,
   type Committed,
   type Conclusion,
   decisionsKeptMs,
   type FrozenMember,
-} from './driver/atomic-coordinator.ts'
+} from './atomic/atomic-coordinator.ts'
+export {
+  type AtomicMessage,
+  type AtomicRefusal,
+  type AtomicRequest,
+  readAtomic,
+} from './atomic/atomic-messages.ts'
 export {
   AtomicParticipant,
   type AtomicParticipantDependencies as AtomicParticipantParts,
   type HeldMessage,
-} from './driver/atomic-participant.ts'
-export { Decisions } from './driver/decisions.ts'
-export {
-  ElectionService,
-  type ElectionServiceDependencies as ElectionServiceParts,
-} from './driver/election-service.ts'
-export type { Lease } from './driver/lease.ts'
-export type { HeldLock } from './driver/lock-service.ts'
+} from './atomic/atomic-participant.ts'
+export { Decisions } from './atomic/decisions.ts'
+export type { Changed } from './backends/backend.ts'
+export type { Change } from './core/attempt.ts'
+export type { Ballot } from './core/ballot.ts'
+export { decodeLease, type LeaseRecord } from './core/lease-record.ts'
+export type { PaxosRequest, PaxosResponse, Versioned, Vote } from './core/voter.ts'
+export type { VoterSetRecord } from './core/voter-set.ts'
+export type { Answer, ElectorateFacts, Question, Turn } from './deprecated.ts'
+export type { Lease } from './locks/lease.ts'
+export type { HeldLock } from './locks/lock-service.ts'
 export {
   Locks,
   type LocksDependencies as LocksParts,
-} from './driver/locks.ts'
-export type { LockSnapshot, Quorum, QuorumSnapshot, SingletonHandle } from './driver/quorum.ts'
-export type { Register } from './driver/register.ts'
-export {
-  type Changed,
-  Registers,
-  type RegistersDependencies as RegistersParts,
-} from './driver/registers.ts'
+} from './locks/locks.ts'
 export {
   Singleton,
   type SingletonContext,
   type SingletonDependencies as SingletonParts,
-} from './driver/singleton.ts'
-export {
-  VoterService,
-  type VoterServiceDependencies as VoterServiceParts,
-} from './driver/voter-service.ts'
+} from './locks/singleton.ts'
 export { type OpenQuorumOptions, openQuorum } from './open-quorum.ts'
 export { type QuorumOptions, quorumOptions } from './options.ts'
 export type { VoterDisk, VoterFacts } from './ports.ts'
+export type { LockSnapshot, Quorum, QuorumSnapshot, SingletonHandle } from './quorum.ts'
+export type { Register } from './registers/register.ts'
+export {
+  ElectionService,
+  type ElectionServiceDependencies as ElectionServiceParts,
+} from './voters/election-service.ts'
+export { readMessage, type VoterRequest } from './voters/messages.ts'
+export { Registers, type RegistersDependencies as RegistersParts } from './voters/registers.ts'
+export {
+  VoterService,
+  type VoterServiceDependencies as VoterServiceParts,
+} from './voters/voter-service.ts'

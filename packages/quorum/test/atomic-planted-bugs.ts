@@ -1,8 +1,8 @@
 import { isNodosumError, NodosumError } from '@nodosum/kernel'
 import { type PlantedBug, replaced } from '@nodosum/testkit'
-import { AtomicCoordinator } from '../src/driver/atomic-coordinator.ts'
-import { AtomicParticipant } from '../src/driver/atomic-participant.ts'
-import { Decisions } from '../src/driver/decisions.ts'
+import { AtomicCoordinator } from '../src/atomic/atomic-coordinator.ts'
+import { AtomicParticipant } from '../src/atomic/atomic-participant.ts'
+import { Decisions } from '../src/atomic/decisions.ts'
 
 /** Known two-phase commit mistakes. The simulation must detect each. */
 export const atomicBugs: readonly PlantedBug[] = [

@@ -4,12 +4,12 @@
  */
 import { isNodosumError, NodosumError, silentLogger } from '@nodosum/kernel'
 import { type SimulatedScheduler, settle, simulatedScheduler } from '@nodosum/testkit'
+import { AtomicCoordinator, type Committed } from '../src/atomic/atomic-coordinator.ts'
+import { AtomicParticipant, type HeldMessage } from '../src/atomic/atomic-participant.ts'
+import { Decisions } from '../src/atomic/decisions.ts'
 import type { Change } from '../src/core/attempt.ts'
 import { DecisionLog } from '../src/core/decision-log.ts'
 import type { Versioned } from '../src/core/voter.ts'
-import { AtomicCoordinator, type Committed } from '../src/driver/atomic-coordinator.ts'
-import { AtomicParticipant, type HeldMessage } from '../src/driver/atomic-participant.ts'
-import { Decisions } from '../src/driver/decisions.ts'
 
 const deadlineMs = 2_000
 const restartMs = 700

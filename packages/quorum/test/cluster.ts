@@ -7,17 +7,17 @@ import {
   silentLogger,
 } from '@nodosum/kernel'
 import { type SimulatedScheduler, settle, simulatedScheduler } from '@nodosum/testkit'
-import { readMessage, type VoterRequest } from '../src/adapters/messages.ts'
 import type { Vote } from '../src/core/voter.ts'
 import { encodeVoterSet, voterSetKey } from '../src/core/voter-set.ts'
-import { ElectionService } from '../src/driver/election-service.ts'
-import type { Lease } from '../src/driver/lease.ts'
-import { Locks } from '../src/driver/locks.ts'
-import { Registers } from '../src/driver/registers.ts'
-import { Singleton, type SingletonContext } from '../src/driver/singleton.ts'
-import { VoterService } from '../src/driver/voter-service.ts'
+import type { Lease } from '../src/locks/lease.ts'
+import { Locks } from '../src/locks/locks.ts'
+import { Singleton, type SingletonContext } from '../src/locks/singleton.ts'
 import { type QuorumOptions, quorumOptions } from '../src/options.ts'
 import type { VoterDisk, VoterFacts } from '../src/ports.ts'
+import { ElectionService } from '../src/voters/election-service.ts'
+import { readMessage, type VoterRequest } from '../src/voters/messages.ts'
+import { Registers } from '../src/voters/registers.ts'
+import { VoterService } from '../src/voters/voter-service.ts'
 
 const passMs = 1
 

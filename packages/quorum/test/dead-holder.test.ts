@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { Lease } from '../src/driver/lease.ts'
+import type { Lease } from '../src/locks/lease.ts'
 import { QuorumCluster, type TestNode } from './cluster.ts'
 
 const leaseMs = 8_000

@@ -1,10 +1,10 @@
 import { settle, simulatedScheduler } from '@nodosum/testkit'
 import { describe, expect, it } from 'vitest'
+import { AtomicCoordinator, decisionsKeptMs } from '../src/atomic/atomic-coordinator.ts'
+import { Decisions } from '../src/atomic/decisions.ts'
 import type { Change } from '../src/core/attempt.ts'
 import { transactionId } from '../src/core/transaction-id.ts'
 import type { Versioned } from '../src/core/voter.ts'
-import { AtomicCoordinator, decisionsKeptMs } from '../src/driver/atomic-coordinator.ts'
-import { Decisions } from '../src/driver/decisions.ts'
 
 const bootId = 'ab'.repeat(16)
 const empty: Versioned = { version: 0, value: null, writers: [] }

@@ -1,6 +1,6 @@
 /** Voters that return with empty disks: never two holders, and fencing tokens only grow. */
 import { describe, expect, it } from 'vitest'
-import type { Lease } from '../src/driver/lease.ts'
+import type { Lease } from '../src/locks/lease.ts'
 import { hasSettled, QuorumCluster, type TestNode } from './cluster.ts'
 
 const leaseMs = 8_000

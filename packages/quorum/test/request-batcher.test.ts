@@ -1,6 +1,6 @@
 import { simulatedScheduler } from '@nodosum/testkit'
 import { expect, it } from 'vitest'
-import { RequestBatcher } from '../src/driver/request-batcher.ts'
+import { RequestBatcher } from '../src/voters/request-batcher.ts'
 
 it('batches the requests of one turn, matches the responses, and fails only the affected batch', async () => {
   const scheduler = simulatedScheduler()

@@ -1,9 +1,9 @@
 import { parseNodeId, seededRandom, silentLogger } from '@nodosum/kernel'
 import { expect, it } from 'vitest'
 import type { PaxosRequest } from '../src/core/voter.ts'
-import { Locks } from '../src/driver/locks.ts'
-import { Registers } from '../src/driver/registers.ts'
+import { Locks } from '../src/locks/locks.ts'
 import { quorumOptions } from '../src/options.ts'
+import { Registers } from '../src/voters/registers.ts'
 import { QuorumCluster, type TestNode } from './cluster.ts'
 
 it('a renewal counts as new when a failed renewal had the same version', async () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { sized } from '../../../tools/check/src/test-mode.ts'
+import { sized } from '../../../tools/test-support/src/test-mode.ts'
 import { problemsOf, type Seen } from './history.ts'
 import { collectionBugs, plantedBugs } from './planted-bugs.ts'
 import { simulate } from './simulation.ts'

@@ -1,7 +1,7 @@
 import { type LockStore, seededRandom } from '@nodosum/kernel'
 import { settle, simulatedScheduler } from '@nodosum/testkit'
 import { expect, it } from 'vitest'
-import { StoreBackend } from '../src/driver/store-backend.ts'
+import { StoreBackend } from '../src/backends/store-backend.ts'
 import { quorumOptions } from '../src/options.ts'
 
 const value = Uint8Array.of(1)

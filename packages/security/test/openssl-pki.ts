@@ -4,7 +4,7 @@ import { generateKeyPairSync, X509Certificate } from 'node:crypto'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { requirePrograms } from '../../../tools/check/src/system-programs.ts'
+import { requirePrograms } from '../../../tools/test-support/src/system-programs.ts'
 
 export interface Certificate {
   readonly file: string

@@ -14,18 +14,18 @@ export type {
   StoreSource,
   StoreStats,
 } from '@nodosum/kernel'
-export { encryptedStore } from './adapters/encrypted-store.ts'
 export { type OpenOutboxOptions, openOutbox } from './adapters/open-outbox.ts'
-export { openSqliteStore } from './adapters/open-sqlite-store.ts'
+export { encryptedStore } from './encryption/encrypted-store.ts'
+export { type StoreOptions, storeOptions } from './options.ts'
+export type { Outbox } from './outbox/outbox.ts'
 export {
   createPostgresTables,
   movePostgresJobs,
   type PostgresStoreOptions,
   postgresStore,
-} from './adapters/postgres-source.ts'
-export { sqliteLocks } from './adapters/sqlite-locks.ts'
-export type { SqliteStore } from './adapters/sqlite-store.ts'
-export { SqliteError, SqliteThread } from './adapters/sqlite-thread.ts'
-export { openVoterDisk } from './adapters/voter-disk.ts'
-export { type StoreOptions, storeOptions } from './options.ts'
-export type { Outbox } from './outbox/outbox.ts'
+} from './postgres/postgres-source.ts'
+export { openSqliteStore } from './sqlite/open-sqlite-store.ts'
+export { sqliteLocks } from './sqlite/sqlite-locks.ts'
+export type { SqliteStore } from './sqlite/sqlite-store.ts'
+export { SqliteError, SqliteThread } from './sqlite/sqlite-thread.ts'
+export { openVoterDisk } from './sqlite/voter-disk.ts'

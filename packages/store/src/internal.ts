@@ -1,2 +1,2 @@
 /** For Nodosum's own packages. Nothing here is covered by the compatibility promises. */
-export { StoreWait } from './adapters/store-wait.ts'
+export { StoreWait } from './postgres/store-wait.ts'

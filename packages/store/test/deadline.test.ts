@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { expect, it, vi } from 'vitest'
-import { withDeadline } from '../src/adapters/deadline.ts'
+import { withDeadline } from '../src/postgres/deadline.ts'
 
 it('reports no timeout for a result that arrives in the turn of its deadline', async () => {
   const { promise, resolve } = Promise.withResolvers<string>()

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { StoredMessage as Kept, KeyProvider, MessageStore } from '@nodosum/kernel'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { storeConformanceTests } from '../src/conformance/index.ts'
 import { message, text } from '../src/conformance/messages.ts'
 import {
@@ -12,7 +13,6 @@ import {
   openSqliteStore,
   postgresStore,
 } from '../src/index.ts'
-import { onePostgres } from './postgres-server.ts'
 import { scratch } from './scratch.ts'
 
 /** A key provider whose keys a test can remove, replace and rotate. */

@@ -1,8 +1,8 @@
 /** The store shares a pool with the application, and the database may stop responding or accepting writes. */
 import type pg from 'pg'
 import { expect, it, onTestFinished } from 'vitest'
+import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { createPostgresTables, postgresStore } from '../src/index.ts'
-import { onePostgres } from './postgres-server.ts'
 import { linkTo, poolOn, runningOutbox } from './postgres-set-up.ts'
 
 const server = onePostgres()

@@ -1,8 +1,8 @@
 import pg from 'pg'
 import { expect, it, onTestFinished } from 'vitest'
-import { freePorts } from '../../../tools/check/src/free-ports.ts'
-import { postgresError, sqlStateOf } from '../src/adapters/postgres-errors.ts'
+import { freePorts } from '../../../tools/test-support/src/free-ports.ts'
 import { createPostgresTables, postgresStore } from '../src/index.ts'
+import { postgresError, sqlStateOf } from '../src/postgres/postgres-errors.ts'
 
 const code = 'ERR_NODOSUM_STORE_FAILED'
 

@@ -1,7 +1,7 @@
 /** The periodic tasks that every node runs on a shared store. */
 import { expect, it, onTestFinished } from 'vitest'
+import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { createPostgresTables, movePostgresJobs, postgresStore } from '../src/index.ts'
-import { onePostgres } from './postgres-server.ts'
 import { poolOn, runningOutbox } from './postgres-set-up.ts'
 
 const server = onePostgres()

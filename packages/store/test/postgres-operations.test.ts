@@ -4,9 +4,9 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import pg from 'pg'
 import { expect, it, onTestFinished, vi } from 'vitest'
+import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { message } from '../src/conformance/messages.ts'
 import { createPostgresTables, openOutbox, postgresStore, type StoreSource } from '../src/index.ts'
-import { onePostgres } from './postgres-server.ts'
 import { version1Schema } from './version-1-schema.ts'
 
 const server = onePostgres()

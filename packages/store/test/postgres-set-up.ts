@@ -6,8 +6,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { type Logger, silentLogger } from '@nodosum/kernel'
 import pg from 'pg'
 import { onTestFinished } from 'vitest'
+import type { PostgresServer } from '../../../tools/test-support/src/postgres-server.ts'
 import { type OpenOutboxOptions, type Outbox, openOutbox, type StoreSource } from '../src/index.ts'
-import type { PostgresServer } from './postgres-server.ts'
 
 export function poolOn({ directory }: PostgresServer, options: pg.PoolConfig = {}): pg.Pool {
   const pool = new pg.Pool({ host: directory, user: 'app', database: 'postgres', ...options })

@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type pg from 'pg'
 import { describe, expect, it } from 'vitest'
-import { postgresSchema } from '../src/adapters/postgres-schema.ts'
+import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { message } from '../src/conformance/messages.ts'
 import { createPostgresTables, postgresStore, type SqlClient } from '../src/index.ts'
-import { onePostgres } from './postgres-server.ts'
+import { postgresSchema } from '../src/postgres/postgres-schema.ts'
 
 const server = onePostgres()
 

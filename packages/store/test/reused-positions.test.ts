@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto'
 import type { KeyProvider, MessageStore, Settlement, StoredMessage } from '@nodosum/kernel'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { message, text } from '../src/conformance/messages.ts'
 import { createPostgresTables, encryptedStore, postgresStore } from '../src/index.ts'
-import { onePostgres } from './postgres-server.ts'
 
 const server = onePostgres()
 const secret = randomBytes(32)

@@ -1,10 +1,10 @@
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { expect, it, onTestFinished } from 'vitest'
-import { creation, statements } from '../src/adapters/message-table.ts'
-import { queueMigration, queueStatements } from '../src/adapters/queue-table.ts'
 import { message } from '../src/conformance/messages.ts'
 import { openSqliteStore } from '../src/index.ts'
+import { creation, statements } from '../src/sqlite/message-table.ts'
+import { queueMigration, queueStatements } from '../src/sqlite/queue-table.ts'
 import { scratch } from './scratch.ts'
 
 const states = ['waiting', 'delayed', 'running', 'retrying'] as const

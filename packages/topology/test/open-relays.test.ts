@@ -6,7 +6,7 @@ import { developmentTls } from '@nodosum/security'
 import { openSessions } from '@nodosum/streams'
 import { createH2OverStreams, createH2Transport } from '@nodosum/transport-h2'
 import { expect, it, onTestFinished } from 'vitest'
-import { freePorts } from '../../../tools/check/src/free-ports.ts'
+import { freePorts } from '../../../tools/test-support/src/free-ports.ts'
 import { errorOfReset, openRelays } from '../src/index.ts'
 
 it('relays over real sockets to a peer whose address is wrong, and dials the others directly', async () => {

@@ -1,6 +1,6 @@
 import { type ConformanceHarness, conformanceTestsFor } from '@nodosum/transport/conformance'
 import { afterAll, describe, expect, it } from 'vitest'
-import { sized } from '../../../tools/check/src/test-mode.ts'
+import { sized } from '../../../tools/test-support/src/test-mode.ts'
 import { makeCertificates } from '../../transport/test/certificates.ts'
 import { h2Harness } from './conformance-harness.ts'
 import { createOverSockets } from './over-sockets.ts'

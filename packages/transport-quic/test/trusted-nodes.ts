@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { isNodosumError } from '@nodosum/kernel'
 import type { TransportCredentials } from '@nodosum/transport'
 import { afterAll, afterEach } from 'vitest'
-import { requireAbilities } from '../../../tools/check/src/system-programs.ts'
+import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
 import { type Certificates, makeCertificates } from '../../transport/test/certificates.ts'
 import { connectPair, startNode, type TestNode } from './harness.ts'
 

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { TransportCredentials } from '@nodosum/transport'
-import { requirePrograms } from '../../../tools/check/src/system-programs.ts'
+import { requirePrograms } from '../../../tools/test-support/src/system-programs.ts'
 
 /** Real certificates, made with openssl in a temporary directory. */
 export interface Certificates {

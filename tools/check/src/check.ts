@@ -11,7 +11,7 @@ import { coreTsconfig } from './rules/core-tsconfig.ts'
 import { countedTables } from './rules/counted-tables.ts'
 import { errorCodes } from './rules/error-codes.ts'
 import { fileShape } from './rules/file-shape.ts'
-import { importCycles } from './rules/import-cycles.ts'
+import { folderCycles, importCycles } from './rules/import-cycles.ts'
 import { knownDependencies } from './rules/known-dependencies.ts'
 import { licences } from './rules/licences.ts'
 import { logEvents } from './rules/log-events.ts'
@@ -40,6 +40,7 @@ const rules: readonly Rule[] = [
   purity,
   coreTsconfig,
   importCycles,
+  folderCycles,
   fileShape,
   testHygiene,
   errorCodes,

@@ -1,5 +1,5 @@
+import { isInstalled, missingPackages } from '../../test-support/src/system-programs.ts'
 import { run } from './stage.ts'
-import { isInstalled, missingPackages } from './system-programs.ts'
 
 /** Without a network, apt-get fails well before this timeout. */
 const timeoutMs = 300_000

@@ -26,7 +26,7 @@ export const serialTests: readonly string[] = [
 const unitTests = [
   'packages/*/test/{core,wire}/**/*.test.ts',
   'packages/{kernel,membership,messaging,streams,testkit}/test/**/*.test.ts',
-  'packages/{security,topology,transport}/test/driver/**/*.test.ts',
+  'packages/{topology,transport}/test/driver/**/*.test.ts',
   'packages/store/test/outbox/**/*.test.ts',
   'apps/dashboard/test/*/*.test.ts',
   'tools/check/test/rules/*.test.ts',

@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { requireAbilities } from '../src/system-programs.ts'
+import { requireAbilities } from '../../test-support/src/system-programs.ts'
 
 requireAbilities('shell scripts as programs')
 

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { requireAbilities } from '../src/system-programs.ts'
+import { requireAbilities } from '../../test-support/src/system-programs.ts'
 
 requireAbilities('shell scripts as programs')
 

@@ -3,8 +3,8 @@ import { globSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join, sep } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { requireAbilities } from '../../test-support/src/system-programs.ts'
 import { SourceTree } from '../src/source-tree.ts'
-import { requireAbilities } from '../src/system-programs.ts'
 import { oldestNodeFilters, serialTests, suiteOf, testProjects } from '../src/test-suites.ts'
 
 const root = join(import.meta.dirname, '../../..')

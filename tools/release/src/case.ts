@@ -1,4 +1,4 @@
-import { MissingFromSystem } from '../../check/src/system-programs.ts'
+import { MissingFromSystem } from '../../test-support/src/system-programs.ts'
 
 /** One user scenario of the rehearsal. */
 export interface Case {

@@ -6,7 +6,7 @@ import {
   pathOf,
   requireNamespaces,
   requirePrograms,
-} from '../../check/src/system-programs.ts'
+} from '../../test-support/src/system-programs.ts'
 import { outputOf, type Program, start } from './child-process.ts'
 
 type Variables = Readonly<Record<string, string>>

@@ -1,6 +1,6 @@
 /** Starts the third-party servers that the programs of a page need. */
-import { freePort } from '../../check/src/free-ports.ts'
-import { isInstalled, MissingFromSystem } from '../../check/src/system-programs.ts'
+import { freePort } from '../../test-support/src/free-ports.ts'
+import { isInstalled, MissingFromSystem } from '../../test-support/src/system-programs.ts'
 import { start } from './child-process.ts'
 
 export type ServerName = 'nats-server' | 'redis-server'

@@ -6,7 +6,7 @@ import { generateGossipKey, type Node, type NodeOptions } from 'nodosum'
 import { expect } from 'vitest'
 import { scratch } from '../../../../packages/nodosum/test/start-nodes.ts'
 import { createPostgresTables, postgresStore } from '../../../../packages/store/src/index.ts'
-import { onePostgres } from '../../../../packages/store/test/postgres-server.ts'
+import { onePostgres } from '../../../../tools/test-support/src/postgres-server.ts'
 import { type BadState, failureOf, warningOf } from './bad-state.ts'
 
 type Start = (options: Partial<NodeOptions>) => Promise<Node>

@@ -13,9 +13,9 @@ import {
   objectId,
   sequence,
   time,
-} from '../../../../packages/security/src/adapters/der-writer.ts'
-import { createPeerVerifier } from '../../../../packages/security/src/adapters/peer-verifier.ts'
-import { readRevocationLists } from '../../../../packages/security/src/adapters/revocation-list.ts'
+} from '../../../../packages/security/src/pki/der-writer.ts'
+import { createPeerVerifier } from '../../../../packages/security/src/pki/peer-verifier.ts'
+import { readRevocationLists } from '../../../../packages/security/src/pki/revocation-list.ts'
 import { mutateDer } from '../der-mutations.ts'
 import { oneOf } from '../mutations.ts'
 import type { FuzzTarget, FuzzTargets } from '../target.ts'

@@ -7,10 +7,10 @@ import {
 } from '../../../../packages/membership/src/wire/packet-codec.ts'
 import { packetVersions as protocol } from '../../../../packages/membership/src/wire/packet-versions.ts'
 import type { MetadataRun, Update } from '../../../../packages/membership/src/wire/update.ts'
-import { gossipKeyOf } from '../../../../packages/security/src/adapters/gossip-key.ts'
-import { GossipKeyRing } from '../../../../packages/security/src/adapters/gossip-key-ring.ts'
-import { createPacketSeal } from '../../../../packages/security/src/adapters/packet-seal.ts'
 import { encodeSharedKeys } from '../../../../packages/security/src/core/key-ring-codec.ts'
+import { gossipKeyOf } from '../../../../packages/security/src/gossip-keys/gossip-key.ts'
+import { GossipKeyRing } from '../../../../packages/security/src/gossip-keys/gossip-key-ring.ts'
+import { createPacketSeal } from '../../../../packages/security/src/gossip-keys/packet-seal.ts'
 import { boundary, mutateBytes, oneOf } from '../mutations.ts'
 import type { FuzzTargets } from '../target.ts'
 

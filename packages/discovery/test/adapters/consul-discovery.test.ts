@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { requirePrograms } from '../../../../tools/check/src/system-programs.ts'
+import { requirePrograms } from '../../../../tools/test-support/src/system-programs.ts'
 import {
   type ConsulDiscoveryOptions,
   consulDiscovery,

@@ -6,7 +6,10 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { newBootId, parseNodeId, seededRandom } from '@nodosum/kernel'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { requireAbilities, requirePrograms } from '../../../../tools/check/src/system-programs.ts'
+import {
+  requireAbilities,
+  requirePrograms,
+} from '../../../../tools/test-support/src/system-programs.ts'
 import { developmentDirectoryDiscovery } from '../../src/adapters/development-directory-discovery.ts'
 import { recordText } from '../../src/adapters/node-record.ts'
 import type { Announcement, Found } from '../../src/discovery.ts'

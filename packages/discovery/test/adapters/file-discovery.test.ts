@@ -2,7 +2,10 @@ import { execFileSync } from 'node:child_process'
 import { rename, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { requireAbilities, requirePrograms } from '../../../../tools/check/src/system-programs.ts'
+import {
+  requireAbilities,
+  requirePrograms,
+} from '../../../../tools/test-support/src/system-programs.ts'
 import { fileDiscovery } from '../../src/adapters/file-discovery.ts'
 import type { Found } from '../../src/discovery.ts'
 import type { DiscoveryOptions } from '../../src/options.ts'

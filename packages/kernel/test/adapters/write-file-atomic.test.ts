@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { requireAbilities } from '../../../../tools/check/src/system-programs.ts'
+import { requireAbilities } from '../../../../tools/test-support/src/system-programs.ts'
 import { writeFileAtomic } from '../../src/node.ts'
 
 let directory = ''

@@ -8,12 +8,12 @@ import { promisify } from 'node:util'
 import { silentLogger } from '@nodosum/kernel'
 import { checkTcpPort } from '@nodosum/membership'
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest'
-import { freePorts } from '../../../../tools/check/src/free-ports.ts'
+import { freePorts } from '../../../../tools/test-support/src/free-ports.ts'
 import {
   requireAbilities,
   requireNamespaces,
   requirePrograms,
-} from '../../../../tools/check/src/system-programs.ts'
+} from '../../../../tools/test-support/src/system-programs.ts'
 import { startNameServer } from '../../../discovery/test/name-server.ts'
 import { type Conclusion, diagnose, type Finding } from '../../src/diagnosis/index.ts'
 import { createNode, generateGossipKey, type Node, type NodeOptions } from '../../src/index.ts'

@@ -4,8 +4,8 @@ import { hostname } from 'node:os'
 import pg from 'pg'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { z } from 'zod'
+import { onePostgres } from '../../../../tools/test-support/src/postgres-server.ts'
 import { postgresStore } from '../../../store/src/index.ts'
-import { onePostgres } from '../../../store/test/postgres-server.ts'
 import {
   contract,
   generateSecret,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
+import { onePostgres } from '../../../../tools/test-support/src/postgres-server.ts'
 import { createPostgresTables, postgresStore } from '../../../store/src/index.ts'
-import { onePostgres } from '../../../store/test/postgres-server.ts'
 import { type DeadLetter, ownerOf, PermanentError, RetryAfterError } from '../../src/index.ts'
 import { jobCluster, mail, numbered, postgresStores, sqliteStores, work } from './job-cluster.ts'
 

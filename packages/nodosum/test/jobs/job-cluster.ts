@@ -2,8 +2,8 @@
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { z } from 'zod'
+import type { PostgresServer } from '../../../../tools/test-support/src/postgres-server.ts'
 import { createPostgresTables, openSqliteStore, postgresStore } from '../../../store/src/index.ts'
-import type { PostgresServer } from '../../../store/test/postgres-server.ts'
 import {
   type Contract,
   contract,

@@ -1,7 +1,7 @@
 import type { LetterCount, LetterPage } from '@nodosum/admin'
 import { expect, it, vi } from 'vitest'
+import { onePostgres } from '../../../../tools/test-support/src/postgres-server.ts'
 import { createPostgresTables, postgresStore } from '../../../store/src/index.ts'
-import { onePostgres } from '../../../store/test/postgres-server.ts'
 import { adminHandler, PermanentError, type StoreSource } from '../../src/index.ts'
 import type { TestCluster } from '../../src/testing/index.ts'
 import { jobCluster, numbered } from './job-cluster.ts'

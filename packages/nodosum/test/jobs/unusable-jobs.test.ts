@@ -1,7 +1,7 @@
 /** Jobs that a deploy has left without a method, or with an invalid payload. */
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { z } from 'zod'
-import { onePostgres } from '../../../store/test/postgres-server.ts'
+import { onePostgres } from '../../../../tools/test-support/src/postgres-server.ts'
 import { collectingLogger } from '../../../store/test/postgres-set-up.ts'
 import { contract, message, PermanentError, type StoreSource } from '../../src/index.ts'
 import { createTestCluster } from '../../src/testing/index.ts'

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { requirePrograms } from '../../../../tools/check/src/system-programs.ts'
+import { requirePrograms } from '../../../../tools/test-support/src/system-programs.ts'
 import { alerts, type Changes, firing, minutes } from './rule-test.ts'
 
 beforeAll(() => requirePrograms('promtool'))

@@ -1,5 +1,5 @@
 import { type AbortSignal, NodosumError } from '@nodosum/kernel'
-import { isTransient } from '../driver/backend.ts'
+import { isTransient } from '../backends/backend.ts'
 import { withLinkedSignal } from '../driver/polled-signal.ts'
 import { sleep } from '../driver/sleep.ts'
 import type { Definition, ScheduleContext } from './definition.ts'

@@ -1,6 +1,6 @@
 import { bytes, flag, integer, lazyZod as z } from '@nodosum/kernel/options'
 import type { ZodType } from 'zod'
-import type { AuditLogOptions } from '../adapters/audit-log.ts'
+import type { AuditLogOptions } from '../audit/audit-log.ts'
 
 /** The settings of the audit log. Only `file` is required. */
 export type AuditOptions = Pick<AuditLogOptions, 'file'> & Partial<AuditLogOptions>

@@ -1,6 +1,6 @@
 import type { SecretSource } from '@nodosum/kernel'
 import type { z } from 'zod'
-import type { AuditLogOptions } from '../adapters/audit-log.ts'
+import type { AuditLogOptions } from '../audit/audit-log.ts'
 import { type SecurityOptions, securityOptions } from '../options.ts'
 import { type AccessOptions, accessSchema, checkCallers } from './access.ts'
 import { auditOptions } from './audit.ts'

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import { onTestFinished } from 'vitest'
-import { requireNamespaces } from '../../../../tools/check/src/system-programs.ts'
+import { requireNamespaces } from '../../../../tools/test-support/src/system-programs.ts'
 
 /** A child process that runs a script from this directory. It is killed when the test ends. */
 export interface Child {

@@ -1,5 +1,5 @@
 /** Acquires the lock file named on the command line, reports that, and holds it until killed. */
-import { withFileLock } from '../../src/adapters/file-lock.ts'
+import { withFileLock } from '../../src/files/file-lock.ts'
 
 const [, , path = ''] = process.argv
 await withFileLock(path, 10_000, async () => {

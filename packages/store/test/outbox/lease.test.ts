@@ -1,9 +1,9 @@
 import { simulatedScheduler } from '@nodosum/testkit'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { onePostgres } from '../../../../tools/test-support/src/postgres-server.ts'
 import { message } from '../../src/conformance/messages.ts'
 import { createPostgresTables, postgresStore } from '../../src/index.ts'
 import { Lease } from '../../src/outbox/lease.ts'
-import { onePostgres } from '../postgres-server.ts'
 
 const server = onePostgres()
 const renewEveryMs = 10_000

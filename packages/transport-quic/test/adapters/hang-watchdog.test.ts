@@ -6,7 +6,10 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest'
-import { requireAbilities, requireNamespaces } from '../../../../tools/check/src/system-programs.ts'
+import {
+  requireAbilities,
+  requireNamespaces,
+} from '../../../../tools/test-support/src/system-programs.ts'
 import { makeCertificates } from '../../../transport/test/certificates.ts'
 
 const certificates = makeCertificates()

@@ -1,6 +1,6 @@
 import { isNodosumError, type NodosumError } from '@nodosum/kernel'
 import { afterAll, describe, expect, it } from 'vitest'
-import { requireAbilities } from '../../../../tools/check/src/system-programs.ts'
+import { requireAbilities } from '../../../../tools/test-support/src/system-programs.ts'
 import { makeCertificates } from '../../../transport/test/certificates.ts'
 import { type EngineSettings, loadEngine } from '../../src/adapters/quiche-binding.ts'
 

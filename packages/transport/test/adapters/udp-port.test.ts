@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { isNodosumError, type NodosumError } from '@nodosum/kernel'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { requireAbilities } from '../../../../tools/check/src/system-programs.ts'
+import { requireAbilities } from '../../../../tools/test-support/src/system-programs.ts'
 import { bindUdpPort, type HostPort, type UdpPort } from '../../src/index.ts'
 
 async function bind(host = '127.0.0.1'): Promise<UdpPort> {

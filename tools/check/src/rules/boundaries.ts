@@ -1,4 +1,4 @@
-import { builtinModules } from 'node:module'
+import { dirname, join } from 'node:path/posix'
 import ts from 'typescript'
 import type { Problem, Rule } from '../rule.ts'
 import type { SourceTree } from '../source-tree.ts'
@@ -8,19 +8,25 @@ const extraEdges: Readonly<Record<string, readonly string[]>> = {
   // Transports implement the contract in `transport`.
   'transport-h2': ['transport'],
   'transport-quic': ['transport'],
-  // `new MessagingService({ openStore })` must deliver durable messages with any store, so it brings the outbox.
-  messaging: ['store'],
+  // `new MessagingService({ openStore })` is released, and runs jobs without being given an engine.
+  messaging: ['jobs'],
 }
 /** The facade composes every layer, so it may import all of them. */
 const facade = 'nodosum'
 /** Adapters for other libraries sit above the facade, and use only what an application can use. */
 const aboveFacade = 'adapters'
-const builtins = new Set(builtinModules)
+/** The files that keep released exports working after their code has moved, and the package that has it now. */
+const reExports: Readonly<Record<string, string>> = {
+  'packages/quorum/src/schedules.ts': 'jobs',
+  'packages/store/src/index.ts': 'jobs',
+  'packages/store/src/options.ts': 'jobs',
+  'packages/store/src/outbox.ts': 'jobs',
+  'packages/testkit/src/index.ts': 'store',
+}
+const pureEntries = ['@nodosum/kernel', '@nodosum/kernel/internal']
+const pureFolders = ['core', 'wire', 'contracts', 'options']
 
-/**
- * A layer imports the kernel and no other layer. Only `adapters/` imports `node:` or third-party modules
- * (options may also import zod). `core/` and `wire/` import neither, nor driver code.
- */
+/** A layer imports the kernel and no other layer. `core/` and `wire/` import nothing that has I/O. */
 export const boundaries: Rule = {
   name: 'package boundaries',
   check: (tree) => tree.packageSources.flatMap((file) => checkFile(tree, file)),
@@ -46,7 +52,9 @@ function wrongImport(
 ): string | undefined {
   const isPure = part === 'core' || part === 'wire'
   if (specifier.startsWith('.')) {
-    return isPure && /\/(driver|adapters)\//.test(specifier)
+    const [, owner, , folder = '', name] = join(dirname(file), specifier).split('/')
+    if (owner !== layer) return `${specifier} is in another package`
+    return isPure && name !== undefined && !pureFolders.includes(folder)
       ? `${part}/ is pure and may not import ${specifier}`
       : undefined
   }
@@ -59,22 +67,17 @@ function wrongImport(
   if (workspaceName !== undefined || specifier === 'nodosum') {
     const target = workspaceName ?? facade
     if (target === 'kernel') {
-      return isPure && specifier !== '@nodosum/kernel'
+      return isPure && !pureEntries.includes(specifier)
         ? `${part}/ may import only the pure entry "@nodosum/kernel", not "${specifier}"`
         : undefined
     }
     const allowed =
-      (layer === facade && target !== aboveFacade) || extraEdges[layer]?.includes(target) === true
+      (layer === facade && target !== aboveFacade) ||
+      extraEdges[layer]?.includes(target) === true ||
+      reExports[file] === target
     return allowed && !isPure
       ? undefined
       : `"${layer}" may not import "${specifier}"; declare what it needs in its ports.ts`
   }
-  if (part === 'adapters') return undefined
-  if (specifier === 'zod' && (/(^|\/)options(\.ts$|\/)/.test(file) || layer === facade)) {
-    return isPure ? `${part}/ may not import zod` : undefined
-  }
-  const isNode = specifier.startsWith('node:') || builtins.has(specifier)
-  // The facade is the composition root and reads files and the environment itself.
-  if (isNode && layer === facade) return undefined
-  return `only adapters/ import ${isNode ? 'Node modules' : 'third parties'}: "${specifier}"`
+  return isPure ? `${part}/ is pure and may not import "${specifier}"` : undefined
 }

@@ -1,6 +1,6 @@
-import { dirname, join } from 'node:path/posix'
+import { basename, dirname, join } from 'node:path/posix'
 import ts from 'typescript'
-import type { Rule } from '../rule.ts'
+import type { Problem, Rule } from '../rule.ts'
 import type { SourceTree } from '../source-tree.ts'
 
 /** Forbids import cycles, including type-only imports. Move shared code to a file that imports neither side. */
@@ -11,6 +11,48 @@ export const importCycles: Rule = {
       file: cycle[0] as string,
       message: `these files import each other: ${cycle.join(' ')}`,
     })),
+}
+
+/** The folders that already import each other. Remove one when it is untangled, and add none. */
+const tangledFolders: Readonly<Record<string, readonly string[]>> = {
+  admin: ['adapters', 'driver'],
+  kernel: ['contracts', 'core'],
+  membership: ['core', 'wire'],
+  nodosum: ['api', 'config', 'diagnosis', 'lifecycle', 'wiring'],
+}
+
+/** The folders of a package are floors: each imports only from those below it, and `service/` is the top. */
+export const folderCycles: Rule = {
+  name: 'cycles between folders',
+  check: (tree) => {
+    const folders = new Map<string, string[]>()
+    const problems: Problem[] = []
+    for (const [file, targets] of importsOf(tree)) {
+      const from = folderOf(file)
+      if (from === undefined) continue
+      const others = targets
+        .flatMap((target) => folderOf(target) ?? [])
+        .filter((to) => to !== from && dirname(to) === dirname(from))
+      folders.set(from, [...(folders.get(from) ?? []), ...others])
+      if (others.some((to) => basename(to) === 'service'))
+        problems.push({
+          file,
+          message: 'service/ composes the package, so no folder may import it',
+        })
+    }
+    for (const cycle of findCycles(folders)) {
+      const [file = ''] = cycle
+      const names = cycle.map((folder) => basename(folder))
+      const known = tangledFolders[file.split('/')[1] ?? ''] ?? []
+      if (!names.every((name) => known.includes(name)))
+        problems.push({ file, message: `these folders import each other: ${names.join(' ')}` })
+    }
+    return problems
+  },
+}
+
+function folderOf(file: string): string | undefined {
+  return /^(packages\/[^/]+\/src\/[^/]+)\//.exec(file)?.[1]
 }
 
 type Imports = ReadonlyMap<string, readonly string[]>

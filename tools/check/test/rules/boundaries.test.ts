@@ -47,22 +47,23 @@ describe('package boundaries', () => {
     expect(importing('packages/streams/src/driver/a.ts', 'nodosum')).toHaveLength(1)
   })
 
-  it('allows Node.js and third-party imports only in adapters', () => {
-    expect(importing('packages/streams/src/adapters/a.ts', 'node:net')).toEqual([])
-    expect(importing('packages/streams/src/driver/a.ts', 'node:net')).toHaveLength(1)
-    expect(importing('packages/streams/src/driver/a.ts', 'fs')).toHaveLength(1)
-    expect(importing('packages/messaging/src/adapters/a.ts', 'cbor-x')).toEqual([])
-    expect(importing('packages/messaging/src/driver/a.ts', 'cbor-x')).toHaveLength(1)
+  it('allows Node.js and third-party imports everywhere but in core/ and wire/', () => {
+    for (const specifier of ['node:net', 'fs', 'zod']) {
+      expect(importing('packages/store/src/sqlite/a.ts', specifier)).toEqual([])
+      expect(importing('packages/streams/src/core/a.ts', specifier)).toHaveLength(1)
+      expect(importing('packages/streams/src/wire/a.ts', specifier)).toHaveLength(1)
+    }
   })
 
-  it('lets options import zod', () => {
-    expect(importing('packages/streams/src/options.ts', 'zod')).toEqual([])
-    expect(importing('packages/streams/src/driver/a.ts', 'zod')).toHaveLength(1)
+  it('lets only a released entry import the package to which its code has moved', () => {
+    expect(importing('packages/store/src/outbox.ts', '@nodosum/jobs/internal')).toEqual([])
+    expect(importing('packages/store/src/sqlite/a.ts', '@nodosum/jobs')).toHaveLength(1)
+    expect(importing('packages/store/src/a.ts', '../../jobs/src/index.ts')).toHaveLength(1)
   })
 
   it('keeps driver code and the impure entries of the kernel out of core/ and wire/', () => {
     expect(importing('packages/streams/src/core/a.ts', '../driver/session.ts')).toHaveLength(1)
-    expect(importing('packages/streams/src/wire/a.ts', '../adapters/b.ts')).toHaveLength(1)
+    expect(importing('packages/streams/src/wire/a.ts', '../pki/b.ts')).toHaveLength(1)
     expect(importing('packages/streams/src/core/a.ts', '@nodosum/kernel/node')).toHaveLength(1)
     expect(importing('packages/streams/src/core/a.ts', '../wire/frame.ts')).toEqual([])
   })

@@ -1,6 +1,6 @@
 /** The multi-process scenarios of the manual: copies that join, and the production setup. */
 import { SourceTree } from '../../../check/src/source-tree.ts'
-import { requirePrograms } from '../../../check/src/system-programs.ts'
+import { requirePrograms } from '../../../test-support/src/system-programs.ts'
 import type { Case } from '../case.ts'
 import type { Manager, Project } from '../project.ts'
 

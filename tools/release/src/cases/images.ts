@@ -2,7 +2,7 @@
 import { copyFileSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { freePorts } from '../../../check/src/free-ports.ts'
+import { freePorts } from '../../../test-support/src/free-ports.ts'
 import type { Case } from '../case.ts'
 import { buildImage, type Image, makeBase, startContainer } from '../image.ts'
 import type { Manager, Project } from '../project.ts'

@@ -1,7 +1,7 @@
 /** Runs every program in a page unchanged, with only the packages that the page installs. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { compiled } from '../../../check/src/compiled.ts'
+import { compiled } from '../../../test-support/src/compiled.ts'
 import type { Case } from '../case.ts'
 import type { Example, Page } from '../examples.ts'
 import type { Manager, Project } from '../project.ts'

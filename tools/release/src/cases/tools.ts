@@ -1,6 +1,6 @@
 /** Tries the published packages with common compilers and test runners. */
 import ts from 'typescript'
-import { compiled } from '../../../check/src/compiled.ts'
+import { compiled } from '../../../test-support/src/compiled.ts'
 import type { Case } from '../case.ts'
 import type { Page } from '../examples.ts'
 import type { NewToolProject } from '../tool-project.ts'

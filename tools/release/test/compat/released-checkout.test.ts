@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { expect, it } from 'vitest'
-import { requireAbilities } from '../../../check/src/system-programs.ts'
 import { fixtureTree } from '../../../check/test/fixture-tree.ts'
+import { requireAbilities } from '../../../test-support/src/system-programs.ts'
 import { installBuild } from '../../src/compat/install-build.ts'
 import { selectPublicTests } from '../../src/compat/public-tests.ts'
 import { replaceSources } from '../../src/compat/replace-sources.ts'

@@ -1,0 +1,258 @@
+import {
+  isNodosumError,
+  type Logger,
+  type NodeId,
+  NodosumError,
+  type Scheduler,
+  type TableSizes,
+} from '@nodosum/kernel'
+import { PayloadCodec } from '@nodosum/kernel/codec'
+import type { QuorumOptions } from '../options.ts'
+import type { AtomicDependencies, AtomicMethod, AtomicOptions, Sender } from '../ports.ts'
+import type { Registers } from '../voters/registers.ts'
+import { AtomicCoordinator, type Committed, type FrozenMember } from './atomic-coordinator.ts'
+import {
+  type AtomicMessage,
+  type AtomicRefusal,
+  type AtomicRequest,
+  readAtomic,
+} from './atomic-messages.ts'
+import { AtomicParticipant, type HeldMessage } from './atomic-participant.ts'
+import { Decisions } from './decisions.ts'
+
+interface LocalNode {
+  readonly self: NodeId
+  /** The boot id of this process. */
+  readonly process: string
+  /** The internal application that carries two-phase commit and stores undecided messages. */
+  readonly application: string
+  readonly registers: Pick<Registers, 'change'>
+  readonly options: Pick<QuorumOptions, 'valueBytesMax'>
+  readonly messageBytesMax: number
+  readonly scheduler: Scheduler
+  readonly logger: Logger
+}
+
+const deadlineMsDefault = 5_000
+const deadlineMsMax = 86_400_000
+
+/** Limits of held messages: their share of the delivery slots, and their total size. */
+const heldShare = 0.1
+const heldBytesMax = 4_194_304
+
+/** How long a message is held. Decisions are kept longer, so a held message can always find its decision. */
+const heldMs = 604_800_000
+
+/** Delivery limit of a held message. It is high because each restart uses up one attempt. */
+const heldDeliveriesMax = 1_000_000
+
+const decodeLimits = { depthMax: 8, itemsMax: 64 }
+
+/**
+ * Atomic broadcasts over messaging. A member stores an undecided message in its outbox, addressed to itself.
+ * The handler of that message waits for the decision, also after a restart.
+ */
+export class AtomicBroadcasts {
+  readonly #dependencies: AtomicDependencies
+  readonly #node: LocalNode
+  readonly #decisions: Decisions
+  readonly #coordinator: AtomicCoordinator<AtomicMessage>
+  readonly #participant: AtomicParticipant<AtomicMessage>
+  readonly #codec: PayloadCodec
+
+  constructor(dependencies: AtomicDependencies, node: LocalNode) {
+    this.#dependencies = dependencies
+    this.#node = node
+    const { messaging, options } = dependencies
+    const { process, registers, scheduler, logger } = node
+    this.#codec = new PayloadCodec({ ...decodeLimits, bytesMax: node.messageBytesMax })
+    const decisions = new Decisions(registers, scheduler, node.options.valueBytesMax)
+    this.#decisions = decisions
+    const application = messaging.application(this.#node.application)
+    const ask = (node: string, request: AtomicRequest, leftMs: number): Promise<unknown> =>
+      application.request(node, request, { timeoutMs: Math.max(1, leftMs) })
+    this.#coordinator = new AtomicCoordinator<AtomicMessage>({
+      decisions,
+      process,
+      prepare: async (member, { id, leftMs }, message) => {
+        const request = { kind: 'prepare', id, bootId: member.bootId, leftMs, message } as const
+        const reply = await ask(member.nodeId, request, leftMs).catch((error: unknown) => {
+          throw explainNoHandler(error)
+        })
+        const refusal = readAtomic.refusal(reply)
+        if (refusal !== null) throw new NodosumError(refusal.code, refusal.message)
+      },
+      verify: (members, id) => this.#verifySharedStore(members, id),
+      conclude: async (node, { id, isCommitted, leftMs }) =>
+        readAtomic.conclusion(await ask(node, { kind: 'conclude', id, isCommitted }, leftMs)),
+      scheduler,
+    })
+    const messagesMax = Math.max(1, Math.floor(options.deliveringMax * heldShare))
+    this.#participant = new AtomicParticipant<AtomicMessage>({
+      decisions,
+      hold: (held) => this.#hold(held),
+      wasHeld: (id) => this.#wasHeld(id),
+      release: (held) => this.#release(held),
+      limits: { messagesMax, bytesMax: heldBytesMax },
+      scheduler,
+      logger,
+    })
+    application.configure({ handlerConcurrencyMax: messagesMax })
+    application.onRequest((payload, { from, identity }) =>
+      this.#handle(readAtomic.request(payload), { from, identity }),
+    )
+    application.onMessage(async (payload, { from, identity }) => {
+      const held = readAtomic.held(payload)
+      // If another node hands over a held message, check that the node is authorized to send it.
+      if (from !== node.self) this.#check(held.message, { from, identity })
+      await this.#participant.resume(held)
+    })
+  }
+
+  async broadcast(
+    method: AtomicMethod,
+    payload: unknown,
+    options: AtomicOptions = {},
+  ): Promise<Committed> {
+    const { messaging } = this.#dependencies
+    const deadlineMs = options?.deadlineMs ?? deadlineMsDefault
+    const captured = await messaging.captureMessage(method, payload, { ...options, deadlineMs })
+    const { application, name } = method
+    const members = selectMembers(this.#dependencies.members(application), application, options.to)
+    const { broadcastMax } = this.#dependencies.options
+    if (members.length > broadcastMax) {
+      const text = `${members.length} members run ${application} (layers.messaging.broadcastMax is ${broadcastMax})`
+      throw new NodosumError('ERR_NODOSUM_LIMIT_FAN_OUT', text)
+    }
+    const { bytes, cbor } = captured
+    const message = { application, method: name, cbor, payload: bytes }
+    return await this.#coordinator.broadcast(members, message, deadlineMs)
+  }
+
+  async outcomeOf(id: string): Promise<'committed' | 'aborted'> {
+    // The deadline has passed, so abort the transaction if it is still open.
+    const state = await this.#decisions.stateOf(String(id), true)
+    return state === 'committed' ? state : 'aborted'
+  }
+
+  countTables(tables: TableSizes): void {
+    this.#participant.countTables(tables)
+  }
+
+  close(): void {
+    this.#participant.close()
+  }
+
+  async #handle(request: AtomicRequest, sender: Sender): Promise<unknown> {
+    if (request.kind === 'conclude') {
+      const { id, isCommitted } = request
+      return await this.#participant.conclude(id, isCommitted, sender.from)
+    }
+    const { id, bootId, leftMs, message } = request
+    try {
+      if (bootId !== this.#node.process) {
+        throw new NodosumError('ERR_NODOSUM_PEER_UNKNOWN', 'the member has restarted')
+      }
+      this.#check(message, sender)
+      const endMs = this.#node.scheduler.wallMs() + Math.min(leftMs, deadlineMsMax)
+      const held = { id, coordinator: sender.from, endMs, message }
+      await this.#participant.prepare(held, message.payload.length)
+      return null
+    } catch (error) {
+      if (!isNodosumError(error)) throw error
+      return { code: error.code, message: error.message } satisfies AtomicRefusal
+    }
+  }
+
+  /** Throws if this node must not or cannot handle the message. */
+  #check({ application, method, payload: bytes, cbor }: AtomicMessage, sender: Sender): void {
+    const { messaging, isDurable } = this.#dependencies
+    messaging.checkLeftMessage(application, { method, ...sender, payload: { bytes, cbor } })
+    if (isDurable) return
+    const message = 'the member has no durable store: set its option dataDirectory or store'
+    throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
+  }
+
+  async #hold(held: HeldMessage<AtomicMessage>): Promise<void> {
+    const { messaging } = this.#dependencies
+    const outbox = await messaging.openOutbox()
+    const { bytes, cbor } = this.#codec.encode(held)
+    const call = { ...this.#localCall(cbor, null), deliveriesMax: heldDeliveriesMax }
+    const pinned = { application: this.#node.application, isPinned: true }
+    await outbox.keys.once({ ...pinned, key: held.id, fingerprint: 'held' }, () =>
+      outbox.enqueue({ ...pinned, call, payload: bytes, expiresInMs: heldMs }),
+    )
+  }
+
+  async #wasHeld(id: string): Promise<boolean> {
+    const { keys } = await this.#dependencies.messaging.openOutbox()
+    if (await keys.has(this.#node.application, id, this.#node.self)) return true
+    // Also check the unpinned key: before its restart, this node may have run an earlier release.
+    return await keys.has(this.#node.application, id)
+  }
+
+  /**
+   * On a shared store, members on a release without pinned keys all use the same idempotency key, so only one
+   * of them would handle the message.
+   *
+   * @throws `VERSION_INCOMPATIBLE` if there may be two such members
+   */
+  async #verifySharedStore(members: readonly FrozenMember[], id: string): Promise<void> {
+    const { messaging } = this.#dependencies
+    if (!messaging.isStoreShared) return
+    const { keys } = await messaging.openOutbox()
+    if (!(await keys.has(this.#node.application, id))) return
+    const unpinned: string[] = []
+    for (const { nodeId } of members) {
+      if (!(await keys.has(this.#node.application, id, nodeId))) unpinned.push(nodeId)
+    }
+    if (unpinned.length < 2) return
+    const message = `at most one member on a shared store may run an earlier release; update ${unpinned.sort().join(', ')}`
+    throw new NodosumError('ERR_NODOSUM_VERSION_INCOMPATIBLE', message)
+  }
+
+  async #release({ id, message }: HeldMessage<AtomicMessage>): Promise<void> {
+    const { messaging, options } = this.#dependencies
+    const { application, method, cbor, payload } = message
+    const { deliveriesMax, expiresInMs } = options
+    // The key prevents a second delivery if the process crashes before the held message is deleted.
+    const call = { ...this.#localCall(cbor, method), deliveriesMax, idempotencyKey: id }
+    const outbox = await messaging.openOutbox()
+    await outbox.enqueue({
+      application,
+      call,
+      payload,
+      expiresInMs,
+      isPinned: true,
+      isReplacement: true,
+    })
+  }
+
+  #localCall(cbor: boolean, method: string | null) {
+    return { to: this.#node.self, lane: 'default', class: 'interactive', method, cbor } as const
+  }
+}
+
+/** @throws `NO_TARGET` */
+function selectMembers(
+  ready: readonly FrozenMember[],
+  application: string,
+  to: readonly string[] | undefined,
+): readonly FrozenMember[] {
+  const missing = to?.find((node) => !ready.some(({ nodeId }) => nodeId === node))
+  if (missing !== undefined) {
+    const message = `${missing} is not a ready member that runs ${application}`
+    throw new NodosumError('ERR_NODOSUM_NO_TARGET', message)
+  }
+  const members = ready.filter(({ nodeId }) => to?.includes(nodeId) ?? true)
+  if (members.length > 0) return members
+  throw new NodosumError('ERR_NODOSUM_NO_TARGET', `no ready member runs ${application}`)
+}
+
+/** Explains the `NO_HANDLER` of a member that does not support atomic broadcasts. */
+function explainNoHandler(error: unknown): unknown {
+  if (!isNodosumError(error, 'ERR_NODOSUM_NO_HANDLER')) return error
+  const message =
+    'the member is still starting, differs in the voters option, or runs an earlier release'
+  return new NodosumError('ERR_NODOSUM_NO_HANDLER', message, { cause: error })
+}

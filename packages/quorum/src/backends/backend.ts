@@ -1,0 +1,54 @@
+import {
+  type DatabaseClient,
+  isNodosumError,
+  type LockAttempt,
+  type LockClaim,
+} from '@nodosum/kernel'
+import type { Change } from '../core/attempt.ts'
+import type { Versioned } from '../core/voter.ts'
+
+/** An attempt to acquire a lock, and a time before it took effect, from which a lease is counted. */
+export type TimedAttempt = LockAttempt & { readonly startMs: number }
+
+/** Holds the locks and registers: the voters, or a store. Methods reject like `Registers.change`. */
+export interface Backend {
+  /** Resolves with null if the outcome is unknown. Another attempt with the same claim finds out. */
+  acquire(claim: LockClaim): Promise<TimedAttempt | null>
+  /** Resolves with false if the claim no longer holds the lock. */
+  renew(claim: LockClaim): Promise<boolean>
+  release(claim: LockClaim): Promise<void>
+  /** Returns undefined if the locks are not in the transaction's database. */
+  check?(claim: LockClaim, transaction: DatabaseClient): Promise<boolean> | undefined
+  change(key: string, change: Change): Promise<Changed>
+}
+
+const transientCodes: ReadonlySet<string> = new Set([
+  'ERR_NODOSUM_NO_QUORUM',
+  'ERR_NODOSUM_QUORUM_UNKNOWN',
+  'ERR_NODOSUM_LIMIT_PENDING',
+])
+
+/** Whether an error of a back end may go away by itself. */
+export function isTransient(error: unknown): boolean {
+  return isNodosumError(error) && transientCodes.has(error.code)
+}
+
+/** The state of a register after a read or write. */
+export interface Changed {
+  readonly now: Versioned
+  /** The version that was written; null if nothing was written. */
+  readonly changedTo: number | null
+}
+
+/** The result of contacting the voters or the store. */
+export interface BackendProbe {
+  /** Names the database. Null if the voters hold the locks. */
+  readonly store: string | null
+  /** A `waiting` voter responds, but the others have not admitted it yet. */
+  readonly voters: readonly {
+    readonly node: string
+    readonly state: 'voting' | 'waiting' | 'unreachable'
+  }[]
+  /** The reason why no lock can be acquired or renewed, if any. */
+  readonly problem: string | null
+}

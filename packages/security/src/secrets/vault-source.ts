@@ -1,0 +1,226 @@
+import type { RequestOptions } from 'node:https'
+import type { SecretSource } from '@nodosum/kernel'
+import { readSecret } from '@nodosum/kernel/node'
+import { defineOptions, secretSource, lazyZod as z } from '@nodosum/kernel/options'
+import { parseJsonObject } from '../core/parse-json.ts'
+import { readSmallFile } from '../files/read-limited.ts'
+import { fromFile } from './secret-sources.ts'
+
+/** A secret in the KV engine of HashiCorp Vault or OpenBao. */
+export interface VaultOptions {
+  /** Default: `http://127.0.0.1:8200`, a Vault Agent. Over `http:` the secret travels in clear text. */
+  readonly url?: string | undefined
+  /** The mount path of the engine. Default: `secret`. */
+  readonly mount?: string | undefined
+  /** The version of the KV engine, as `vault secrets list -detailed` shows it. Default: 2. */
+  readonly kvVersion?: 1 | 2 | undefined
+  /** Path of the secret in the engine, such as `shop/cluster`. */
+  readonly path: string
+  /** The key of the value within the secret. */
+  readonly field: string
+  readonly namespace?: string | undefined
+  /** A PEM file with the CAs to trust. Default: Node's built-in CAs. */
+  readonly caFile?: string | undefined
+  /** A Vault token. It is renewed on use once half of its lease has passed. */
+  readonly token?: string | SecretSource | undefined
+  /** Logs in with the pod's service account instead of a token. */
+  readonly kubernetes?:
+    | {
+        readonly role: string
+        /** The mount path of the auth method. Default: `kubernetes`. */
+        readonly mount?: string | undefined
+        /** The token of the service account. Default: the one that Kubernetes mounts. */
+        readonly tokenFile?: string | undefined
+      }
+    | undefined
+}
+
+const serviceAccountFile = '/var/run/secrets/kubernetes.io/serviceaccount/token'
+
+const pathSchema = z
+  .string()
+  .refine((path) => /^[^/?#\s][^?#\s]*$/.test(path), 'must be a path without a leading slash')
+
+const vaultOptions = defineOptions({
+  name: 'fromVault',
+  schema: z.strictObject({
+    url: z.url({ protocol: /^https?$/ }).default('http://127.0.0.1:8200'),
+    mount: pathSchema.default('secret'),
+    kvVersion: z.literal([1, 2]).default(2),
+    path: pathSchema,
+    field: z.string().min(1),
+    namespace: z.string().min(1).optional(),
+    caFile: z.string().min(1).optional(),
+    token: z.union([z.string().min(1), secretSource]).optional(),
+    kubernetes: z
+      .strictObject({
+        role: z.string().min(1),
+        mount: pathSchema.default('kubernetes'),
+        tokenFile: z.string().min(1).default(serviceAccountFile),
+      })
+      .optional(),
+  }),
+})
+
+const responseBytesMax = 2_097_152
+const errorTextMax = 200
+
+/** Reads a secret from HashiCorp Vault or OpenBao. @throws `CONFIG_INVALID` */
+export function fromVault(options: VaultOptions): SecretSource {
+  const vault = new Vault(options)
+  return { read: (signal) => vault.read(signal) }
+}
+
+/** A Vault token and the time at which to renew it. */
+interface Lease {
+  readonly token: string
+  readonly renewAtMs: number
+}
+
+type VaultResponse = { readonly status: number; readonly body: Record<string, unknown> }
+
+class Vault {
+  readonly #options: ReturnType<typeof vaultOptions.parse>
+  #lease: Lease | null = null
+
+  constructor(options: VaultOptions) {
+    this.#options = vaultOptions.parse(options)
+    const { url, caFile, token, kubernetes } = this.#options
+    // A secret source has no logger.
+    if (caFile !== undefined && !/^https:/i.test(url)) {
+      process.emitWarning('fromVault: caFile has no effect, because url is not an https URL')
+    }
+    if (token !== undefined && kubernetes !== undefined) {
+      process.emitWarning('fromVault: token has no effect, because kubernetes is set')
+    }
+  }
+
+  async read(signal: AbortSignal): Promise<string> {
+    const { mount, path, field, kvVersion } = this.#options
+    const apiPath = kvVersion === 1 ? `${mount}/${path}` : `${mount}/data/${path}`
+    const before = this.#lease
+    let response = await this.#request('GET', apiPath, { token: await this.#token(signal) }, signal)
+    if (response.status === 403 && before !== null) {
+      // Discard the cached token, because it may have been revoked.
+      this.#lease = null
+      response = await this.#request('GET', apiPath, { token: await this.#token(signal) }, signal)
+    }
+    const { status, body } = response
+    if (status !== 200) {
+      const { message } = responseError(apiPath, status, body)
+      // The other version has other paths, so Vault finds no secret or no policy for this one.
+      const other = kvVersion === 1 ? 2 : 1
+      const hint = `; if ${mount} is a KV version ${other} engine, set kvVersion: ${other}`
+      throw new Error(status === 403 || status === 404 ? message + hint : message)
+    }
+    const fields = kvVersion === 1 ? body.data : (body.data as { data?: unknown } | null)?.data
+    const found = (fields as Record<string, unknown> | null | undefined)?.[field]
+    if (typeof found === 'string') return found
+    throw new Error(`${apiPath} in Vault has no string field ${field}`)
+  }
+
+  /** Returns the token, or undefined if a Vault Agent adds it. */
+  async #token(signal: AbortSignal): Promise<string | undefined> {
+    const { token, kubernetes } = this.#options
+    const lease = this.#lease
+    if (kubernetes !== undefined) {
+      if (lease !== null && performance.now() < lease.renewAtMs) return lease.token
+      const renewed = lease && (await this.#renew(lease.token, signal))
+      this.#lease = renewed ?? (await this.#logIn(kubernetes, signal))
+      return this.#lease.token
+    }
+    if (token === undefined) return undefined
+    // Read the token each time, because its source may have rotated it.
+    const text = await readSecret(token, 'the token for Vault')
+    if (lease?.token !== text || performance.now() >= lease.renewAtMs) {
+      const renewed = await this.#renew(text, signal)
+      // Some tokens need no renewal, or are not renewable.
+      this.#lease = renewed ?? { token: text, renewAtMs: Infinity }
+    }
+    return text
+  }
+
+  async #logIn(
+    { role, mount, tokenFile }: { role: string; mount: string; tokenFile: string },
+    signal: AbortSignal,
+  ): Promise<Lease> {
+    const jwt = (await fromFile(tokenFile).read(signal)).trim()
+    const apiPath = `auth/${mount}/login`
+    const { status, body } = await this.#request('POST', apiPath, { send: { role, jwt } }, signal)
+    const lease = leaseOf(body)
+    if (status === 200 && lease !== null) return lease
+    throw responseError(apiPath, status, body)
+  }
+
+  /** Renews a token. Resolves to null if it cannot be renewed. */
+  async #renew(token: string, signal: AbortSignal): Promise<Lease | null> {
+    const input = { token, send: {} }
+    const { status, body } = await this.#request('POST', 'auth/token/renew-self', input, signal)
+    return status === 200 ? leaseOf(body) : null
+  }
+
+  async #request(
+    method: 'GET' | 'POST',
+    path: string,
+    { token, send }: { readonly token?: string | undefined; readonly send?: object },
+    signal: AbortSignal,
+  ): Promise<VaultResponse> {
+    const { url, namespace, caFile } = this.#options
+    const target = new URL(`v1/${path}`, url.endsWith('/') ? url : `${url}/`)
+    const ca = caFile === undefined ? {} : { ca: await readSmallFile(caFile) }
+    const headers = {
+      'X-Vault-Request': 'true',
+      ...(token === undefined ? {} : { 'X-Vault-Token': token }),
+      ...(namespace === undefined ? {} : { 'X-Vault-Namespace': namespace }),
+    }
+    const text = send === undefined ? '' : JSON.stringify(send)
+    return await sendRequest(target, { method, headers, signal, agent: false, ...ca }, text)
+  }
+}
+
+/** Sends one request. Redirects are not followed, because their target would receive the token. */
+async function sendRequest(
+  url: URL,
+  options: RequestOptions,
+  text: string,
+): Promise<VaultResponse> {
+  const { request } =
+    url.protocol === 'https:' ? await import('node:https') : await import('node:http')
+  return await new Promise((resolve, reject) => {
+    const failed = (error: Error): void => {
+      reject(new Error(`the request to Vault at ${url.origin} failed: ${error.message}`))
+    }
+    const outgoing = request(url, options, (response) => {
+      const chunks: Buffer[] = []
+      let length = 0
+      response.on('error', failed)
+      response.on('data', (chunk: Buffer) => {
+        chunks.push(chunk)
+        length += chunk.length
+        if (length > responseBytesMax)
+          response.destroy(new Error('the response is larger than 2 MiB'))
+      })
+      response.on('end', () => {
+        const body = parseJsonObject(Buffer.concat(chunks).toString())
+        resolve({ status: response.statusCode ?? 0, body })
+      })
+    })
+    outgoing.on('error', failed)
+    outgoing.end(text)
+  })
+}
+
+function leaseOf({ auth }: VaultResponse['body']): Lease | null {
+  const { client_token: token, lease_duration: seconds } = (auth ?? {}) as Record<string, unknown>
+  if (typeof token !== 'string' || typeof seconds !== 'number') return null
+  // A lease of 0 s never expires.
+  return { token, renewAtMs: seconds === 0 ? Infinity : performance.now() + seconds * 500 }
+}
+
+/** Builds an error from the `errors` field of Vault's response. */
+function responseError(path: string, status: number, { errors }: VaultResponse['body']): Error {
+  const joined = Array.isArray(errors) ? errors.join('; ') : ''
+  const text = joined.replace(/[^\x20-\x7e]+/g, ' ').slice(0, errorTextMax)
+  const why = text === '' && status === 404 ? 'there is no such secret' : text
+  return new Error(`Vault responded with ${status} for ${path}${why === '' ? '' : `: ${why}`}`)
+}

@@ -1,0 +1,442 @@
+import {
+  BoundedMap,
+  type DeadLetter,
+  type DeadLetterFilter,
+  type FailedDelivery,
+  type HandledKey,
+  type JobQueues,
+  type KeyProvider,
+  type MessageStore,
+  type MessageToStore,
+  NodosumError,
+  parseNodeId,
+  type Settlement,
+  type SqlClient,
+  type StoredJob,
+  type StoredMessage,
+  type StoreStats,
+  type TableSizes,
+} from '@nodosum/kernel'
+import type { FailedSettlement } from '../failure-history.ts'
+import { storeOptions } from '../options.ts'
+import { JobOffers } from '../outbox/job-offers.ts'
+import { type DerivedKey, PayloadKeys } from './payload-keys.ts'
+import {
+  type Binding,
+  open,
+  openText,
+  originOf,
+  type SealOrigin,
+  seal,
+  sealBytes,
+  sealText,
+} from './sealed-text.ts'
+
+/** Retry delay for a message whose encryption key is missing. */
+const missingKeyRetryMs = 5_000
+
+/** Bounds the statements of one claim that finds only jobs whose key is missing. */
+const claimRoundsMax = 32
+
+/** Maximum number of reported missing keys, and how long a key is reported after it was last needed. */
+const missingKeysMax = 10
+const missingKeyReportMs = 30_000
+
+/** Size of the dead-letter cache, which saves a lookup when a payload is read. */
+const cachedDeadLettersMax = 1_000
+
+/** The optional methods that touch nothing encrypted. */
+const unencrypted = [
+  'firstTime',
+  'isTransaction',
+  'undoRecord',
+  'prune',
+  'trimDeadLetters',
+] as const
+
+/** The header of an encrypted text and its decryption key, or the reason why the key is unavailable. */
+interface KeyLookup {
+  readonly origin: SealOrigin
+  readonly key: DerivedKey | string
+}
+
+/**
+ * Wraps a store so that payloads, envelopes, failure messages and fingerprints are encrypted at rest. Ids,
+ * application names, times, sizes, error codes and idempotency keys stay in plaintext. Messages that were
+ * written without a key stay unencrypted and are still delivered.
+ *
+ * A message whose key is missing stays pending; `figures.problem` names the key.
+ *
+ * @param keys if null, nothing is encrypted or decrypted, and encrypted messages stay pending
+ * @param sender id of the writing node
+ * @param timeoutMs limits each call to `keys`. Default: 10 s
+ */
+export function encryptedStore(
+  store: MessageStore,
+  keys: KeyProvider | null,
+  sender: string,
+  timeoutMs: number = storeOptions.defaults().keyProviderTimeoutMs,
+): MessageStore {
+  const payloadKeys = keys === null ? null : new PayloadKeys(keys, timeoutMs)
+  return new EncryptedStore(store, payloadKeys, parseNodeId(sender, 'encryptedStore(…, sender)'))
+}
+
+class EncryptedStore implements MessageStore {
+  readonly firstTime?: NonNullable<MessageStore['firstTime']>
+  readonly isTransaction?: NonNullable<MessageStore['isTransaction']>
+  readonly undoRecord?: NonNullable<MessageStore['undoRecord']>
+  readonly prune?: NonNullable<MessageStore['prune']>
+  readonly trimDeadLetters?: NonNullable<MessageStore['trimDeadLetters']>
+  readonly #store: MessageStore
+  readonly #keys: PayloadKeys | null
+  readonly #sender: string
+  readonly #missingKeys = new BoundedMap<string, { reason: string; atMs: number }>(missingKeysMax)
+  /** Keyed by message id, because a store can reuse positions. */
+  readonly #deadLetterCache = new BoundedMap<string, DeadLetter>(cachedDeadLettersMax)
+  /** Settlements that could not be written. The next claim retries them first, so at most one batch. */
+  readonly #unwrittenSettlements = new Map<StoredMessage, Settlement>()
+  readonly #offers = new JobOffers()
+  #lastClaimMs = 0
+
+  constructor(store: MessageStore, keys: PayloadKeys | null, sender: string) {
+    this.#store = store
+    this.#keys = keys
+    this.#sender = sender
+    for (const name of unencrypted) {
+      if (store[name] !== undefined) Object.assign(this, { [name]: store[name].bind(store) })
+    }
+  }
+
+  get leaseMs(): number | null {
+    return this.#store.leaseMs
+  }
+
+  get queues(): JobQueues | undefined {
+    return this.#store.queues
+  }
+
+  async jobs(
+    ...query: Parameters<NonNullable<MessageStore['jobs']>>
+  ): Promise<readonly StoredJob[]> {
+    const jobs = (await this.#store.jobs?.(...query)) ?? []
+    return await Promise.all(
+      jobs.map(async (job) => ({
+        ...(await this.#decryptSummary(job)),
+        ...(job.payload && { payload: await this.#decryptPayload(job.payload, job) }),
+      })),
+    )
+  }
+
+  get figures(): StoreStats {
+    const { figures } = this.#store
+    const own = this.#keys?.problem ?? null
+    return {
+      ...figures,
+      problem: figures.problem ?? this.#missingKeyProblem(figures.pending) ?? own,
+    }
+  }
+
+  countTables(tables: TableSizes): void {
+    this.#store.countTables?.(tables)
+    this.#keys?.countTables(tables)
+    this.#offers.countTables(tables)
+    tables.add('missing_payload_keys', this.#missingKeys)
+    tables.add('encrypted_dead_letters', this.#deadLetterCache)
+  }
+
+  append(message: MessageToStore, transaction?: SqlClient): Promise<number> {
+    if (this.#keys === null) return this.#store.append(message, transaction)
+    return this.#appendSealed(message, this.#keys, transaction)
+  }
+
+  async #appendSealed(
+    message: MessageToStore,
+    keys: PayloadKeys,
+    transaction?: SqlClient,
+  ): Promise<number> {
+    const key = keys.current()
+    // Encrypt synchronously, because the caller may reuse the buffer once this returns.
+    if (!(key instanceof Promise)) {
+      return await this.#store.append(this.#encrypt(message, key), transaction)
+    }
+    const copy = { ...message, payload: Uint8Array.from(message.payload) }
+    return await this.#store.append(this.#encrypt(copy, await key), transaction)
+  }
+
+  async due(wanted: Parameters<MessageStore['due']>[0]): Promise<readonly StoredMessage[]> {
+    this.#lastClaimMs = wanted.nowMs
+    for (const [message, settlement] of this.#unwrittenSettlements) {
+      await this.#store.settle(message.position, settlement)
+      this.#unwrittenSettlements.delete(message)
+    }
+    // In a shared store, further rounds would delay a backlog that other nodes can decrypt.
+    const roundsMax = wanted.queue !== undefined && this.leaseMs === null ? claimRoundsMax : 1
+    for (let round = 0; round < roundsMax; round++) {
+      const claimed = await this.#store.due(wanted)
+      if (!claimed.some(isEncrypted)) return claimed
+      const opened = await Promise.all(claimed.map((message) => this.#decrypt(message, wanted)))
+      const readable = opened.filter((message) => message !== null)
+      if (readable.length > 0 || this.#unwrittenSettlements.size > 0) return readable
+    }
+    return []
+  }
+
+  settle(position: number, settlement: Settlement): Promise<boolean> {
+    const hasFailures = settlement.kind !== 'delivered' && settlement.failures.length > 0
+    if (!hasFailures || this.#keys === null) return this.#store.settle(position, settlement)
+    return this.#settleSealed(position, settlement, this.#keys)
+  }
+
+  async #settleSealed(
+    position: number,
+    settlement: FailedSettlement,
+    keys: PayloadKeys,
+  ): Promise<boolean> {
+    const key = await keys.current()
+    const failures = settlement.failures.map((failure): FailedDelivery => {
+      // This text is still encrypted, because its key was missing when the message was claimed.
+      if (originOf(failure.message) !== null) return failure
+      const binding = ['failure', position]
+      return { ...failure, message: sealText(failure.message, key, this.#sender, binding) }
+    })
+    return await this.#store.settle(position, { ...settlement, failures })
+  }
+
+  async deadLetters(
+    filter: DeadLetterFilter,
+    page: { readonly after: number; readonly limit: number },
+  ): Promise<readonly DeadLetter[]> {
+    const letters = await this.#store.deadLetters(filter, page)
+    for (const letter of letters) {
+      if (originOf(letter.envelope) !== null) this.#deadLetterCache.setNewest(letter.id, letter)
+    }
+    return await Promise.all(letters.map((letter) => this.#decryptSummary(letter)))
+  }
+
+  async payloadOf(position: number, id?: string): Promise<Uint8Array | null> {
+    const cached = id === undefined ? undefined : this.#deadLetterCache.get(id)
+    const letter = cached?.position === position ? cached : await this.#letterAt(position)
+    if (letter === undefined || letter.id !== (id ?? letter.id)) return null
+    const payload = await this.#store.payloadOf(position, letter.id)
+    return payload === null ? null : await this.#decryptPayload(payload, letter)
+  }
+
+  async #decryptPayload(payload: Uint8Array, stored: DeadLetter | StoredJob): Promise<Uint8Array> {
+    const found = await this.#findKey(stored.envelope)
+    if (found === null) return payload
+    const { key, origin } = found
+    if (typeof key === 'string') throw missingKeyError([[origin.keyId, key]])
+    try {
+      return open(payload, key, origin.sender, bindingOf('payload', stored))
+    } catch {
+      // Corrupt payload: return the raw bytes so that an operator can inspect them.
+      return payload
+    }
+  }
+
+  async fingerprintOf(application: string, key: string, sinceMs: number): Promise<string | null> {
+    const known = await this.#store.fingerprintOf(application, key, sinceMs)
+    return await this.#decryptFingerprint(known, application, key)
+  }
+
+  async recordKey(
+    handled: HandledKey,
+    times: { readonly nowMs: number; readonly sinceMs: number },
+    transaction?: SqlClient,
+  ): Promise<string | null> {
+    const { application, key } = handled
+    const payloadKey = await this.#keys?.current()
+    const fingerprint =
+      payloadKey === undefined
+        ? handled.fingerprint
+        : sealText(handled.fingerprint, payloadKey, this.#sender, ['key', application, key])
+    const known = await this.#store.recordKey({ ...handled, fingerprint }, times, transaction)
+    return await this.#decryptFingerprint(known, application, key)
+  }
+
+  async forgetKeys(untilMs: number): Promise<void> {
+    await this.#store.forgetKeys?.(untilMs)
+  }
+
+  revive(position: number, dueMs: number, expiresMs: number, id?: string): Promise<boolean> {
+    return this.#store.revive(position, dueMs, expiresMs, id)
+  }
+
+  purge(filter: DeadLetterFilter): Promise<number> {
+    return this.#store.purge(filter)
+  }
+
+  remove(positions: readonly number[], ids?: readonly string[]): Promise<number> {
+    return this.#store.remove(positions, ids)
+  }
+
+  /** The backup is encrypted like the store itself. */
+  backUp(path: string): Promise<void> {
+    return this.#store.backUp(path)
+  }
+
+  async close(): Promise<void> {
+    // Earlier writes may still be waiting for the current key.
+    await this.#keys?.settled()
+    await this.#store.close()
+  }
+
+  #encrypt(message: MessageToStore, key: DerivedKey): MessageToStore {
+    const envelope = bindingOf('envelope', message)
+    return {
+      ...message,
+      // Failure texts are bound to a position, which a new row does not have yet.
+      failures: message.failures?.map((one) => ({ ...one, message: 'omitted in a handoff' })),
+      envelope: sealText(message.envelope, key, this.#sender, envelope),
+      payload: seal(message.payload, key, this.#sender, bindingOf('payload', message)),
+    }
+  }
+
+  /** Decrypts a claimed message. Returns null if it was rescheduled or dead-lettered instead. */
+  async #decrypt(
+    message: StoredMessage,
+    { nowMs, queue, isAttempt = true }: Parameters<MessageStore['due']>[0],
+  ): Promise<StoredMessage | null> {
+    const failures = await this.#decryptFailures(message)
+    const found = await this.#findKey(message.envelope)
+    if (found === null) return { ...message, failures }
+    const { key, origin } = found
+    if (typeof key === 'string') {
+      this.#missingKeys.setNewest(origin.keyId, { reason: key, atMs: nowMs })
+      // A missing key does not count as a delivery attempt.
+      const attempts = message.attempts - Number(isAttempt)
+      const isShared = queue !== undefined && this.leaseMs !== null
+      const isOffered = isShared && this.#offers.offer(message.id, attempts, nowMs)
+      const dueMs = isOffered ? 0 : nowMs + missingKeyRetryMs
+      const again = { dueMs, attempts, failures: message.failures }
+      await this.#settleOrDefer(message, { kind: 'postponed', ...again })
+      return null
+    }
+    try {
+      const { sender } = origin
+      return {
+        ...message,
+        envelope: openText(message.envelope, key, sender, bindingOf('envelope', message)),
+        payload: open(message.payload, key, sender, bindingOf('payload', message)),
+        failures,
+      }
+    } catch {
+      const code = 'ERR_NODOSUM_STORE_CORRUPT'
+      const text = 'cannot decrypt the message: it was modified, or swapped with another message'
+      await this.#settleOrDefer(message, {
+        kind: 'dead',
+        diedMs: nowMs,
+        reason: code,
+        failures: [...message.failures, { atMs: Math.round(nowMs), code, message: text }],
+      })
+      return null
+    }
+  }
+
+  /** Writes a settlement. A failed write is deferred, not thrown, so that the rest of the batch continues. */
+  async #settleOrDefer(message: StoredMessage, outcome: Settlement): Promise<void> {
+    const { position, id, attempts, dueMs } = message
+    const settlement = { ...outcome, claim: { id, attempts, untilMs: dueMs } }
+    try {
+      await this.#store.settle(position, settlement)
+    } catch {
+      this.#unwrittenSettlements.set(message, settlement)
+    }
+  }
+
+  async #decryptSummary<Summary extends DeadLetter | StoredJob>(letter: Summary): Promise<Summary> {
+    const failures = await this.#decryptFailures(letter)
+    const found = await this.#findKey(letter.envelope)
+    if (found === null) return { ...letter, failures }
+    const { key, origin } = found
+    const payloadBytes = Math.max(0, letter.payloadBytes - sealBytes)
+    const rest = { ...letter, payloadBytes, failures }
+    if (typeof key === 'string') return { ...rest, envelope: '', missingKey: origin.keyId }
+    try {
+      const binding = bindingOf('envelope', letter)
+      return { ...rest, envelope: openText(letter.envelope, key, origin.sender, binding) }
+    } catch {
+      return { ...rest, envelope: '' }
+    }
+  }
+
+  /** Decrypts failure messages. A message whose key is missing is returned encrypted. */
+  async #decryptFailures(
+    stored: Pick<StoredMessage, 'position' | 'failures'>,
+  ): Promise<readonly FailedDelivery[]> {
+    const { position, failures } = stored
+    if (!failures.some(({ message }) => originOf(message) !== null)) return failures
+    return await Promise.all(
+      failures.map(async (failure) => {
+        const message = await this.#decryptText(failure.message, ['failure', position])
+        return { ...failure, message }
+      }),
+    )
+  }
+
+  /** Returns the text unchanged if it cannot be decrypted. */
+  async #decryptText(text: string, binding: Binding): Promise<string> {
+    const found = await this.#findKey(text)
+    if (found === null || typeof found.key === 'string') return text
+    try {
+      return openText(text, found.key, found.origin.sender, binding)
+    } catch {
+      return text
+    }
+  }
+
+  async #decryptFingerprint(
+    known: string | null,
+    application: string,
+    key: string,
+  ): Promise<string | null> {
+    const found = known === null ? null : await this.#findKey(known)
+    if (known === null || found === null) return known
+    const { origin } = found
+    if (typeof found.key === 'string') throw missingKeyError([[origin.keyId, found.key]])
+    return openText(known, found.key, origin.sender, ['key', application, key])
+  }
+
+  /** Looks up the decryption key. Returns null for plaintext. */
+  async #findKey(text: string): Promise<KeyLookup | null> {
+    const origin = originOf(text)
+    if (origin === null) return null
+    const { keyId, mark } = origin
+    const key =
+      (await this.#keys?.find(keyId, mark)) ?? 'payloadKeys is not configured on this node'
+    return { origin, key }
+  }
+
+  async #letterAt(position: number): Promise<DeadLetter | undefined> {
+    const [letter] = await this.#store.deadLetters({}, { after: position - 1, limit: 1 })
+    return letter?.position === position ? letter : undefined
+  }
+
+  /** Returns an error that lists the keys that messages have recently been waiting for. */
+  #missingKeyProblem(pending: number): NodosumError | null {
+    if (this.#missingKeys.size === 0) return null
+    const fromMs = this.#lastClaimMs - missingKeyReportMs
+    const recent = [...this.#missingKeys.entries()].filter(([, { atMs }]) => atMs > fromMs)
+    if (pending === 0 || recent.length === 0) return null
+    return missingKeyError(recent.map(([id, { reason }]) => [id, reason]))
+  }
+}
+
+function isEncrypted({ envelope, failures }: StoredMessage): boolean {
+  return originOf(envelope) !== null || failures.some(({ message }) => originOf(message) !== null)
+}
+
+/** Binds a ciphertext to its message, so that it cannot be decrypted as part of another message. */
+function bindingOf(
+  part: 'envelope' | 'payload',
+  { id, application }: Pick<MessageToStore, 'id' | 'application'>,
+): Binding {
+  return [part, application, id]
+}
+
+function missingKeyError(keys: readonly (readonly [id: string, reason: string])[]): NodosumError {
+  const listed = keys.map(([id, reason]) => `${id} (${reason})`).join(', ')
+  const message = `missing encryption key for stored messages: ${listed}`
+  const details = { keys: keys.map(([id]) => id) }
+  return new NodosumError('ERR_NODOSUM_PAYLOAD_KEY_MISSING', message, { details })
+}

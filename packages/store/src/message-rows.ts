@@ -1,0 +1,101 @@
+/** The row format that the SQLite and PostgreSQL stores share. */
+import type {
+  DeadLetter,
+  DeadLetterFilter,
+  FailedDelivery,
+  JobCounts,
+  JobState,
+  MessageToStore,
+  QueueName,
+  StoredJob,
+  StoredMessage,
+} from '@nodosum/kernel'
+import { mergeCounts, noJobs } from './outbox/job-counts.ts'
+import type { SqlRow } from './postgres/sql-client.ts'
+
+/** The smallest value of the `priority` column. */
+export const lowestPriority = -2_147_483_648
+
+/** Omitted filter fields are bound as null. */
+export function filterValues(filter: DeadLetterFilter): (string | number | null)[] {
+  const { id, application, reason, beforeMs } = filter
+  return [
+    id ?? null,
+    application ?? null,
+    reason ?? null,
+    beforeMs === undefined ? null : Math.ceil(beforeMs),
+  ]
+}
+
+/** A claim from a queue omits the columns that its caller knows. */
+export function messageOf(
+  row: SqlRow,
+  application: string = row.application as string,
+  dueMs: number = Number(row.due_ms),
+): StoredMessage {
+  const message = commonOf(row) as { -readonly [Name in keyof StoredMessage]: StoredMessage[Name] }
+  message.application = application
+  message.payload = row.payload as Uint8Array
+  message.dueMs = dueMs
+  if (row.run_at_ms) message.runAtMs = Number(row.run_at_ms)
+  return message
+}
+
+/** Returns the new value of `run_at_ms`, or null if the job is not being delayed. */
+export function runAtOf({
+  dueMs,
+  placement,
+}: Pick<MessageToStore, 'dueMs' | 'placement'>): number | null {
+  return placement?.isRunning === false && dueMs > 0 ? Math.round(dueMs) : null
+}
+
+/** The SQL expression for the state of a pending row. */
+export function jobStateSql(nowMs: string): string {
+  return `CASE WHEN running THEN 'running' WHEN due_ms = 0 OR coalesce(run_at_ms, due_ms) <= ${nowMs} THEN 'waiting'
+    WHEN attempts > 0 THEN 'retrying' ELSE 'delayed' END`
+}
+
+export function jobOf(row: SqlRow): StoredJob {
+  const [payloadBytes, runAtMs] = [Number(row.payload_bytes), Number(row.run_at_ms)]
+  const job = { ...commonOf(row), payloadBytes, runAtMs, state: row.state as JobState }
+  return row.payload ? { ...job, payload: row.payload as Uint8Array } : job
+}
+
+export function queueHeadOf(row: SqlRow): QueueName & { priority: number; position: number } {
+  const [application, route] = [row.application as string, row.route as string]
+  return { application, route, priority: Number(row.priority), position: Number(row.position) }
+}
+
+/** Sums rows with the columns `application`, `state`, `count` and `oldest`. */
+export function countsOf(rows: readonly SqlRow[]): readonly JobCounts[] {
+  return mergeCounts(
+    rows.map(({ application, state, count, oldest }) => ({
+      ...noJobs(application as string),
+      [state as JobState]: Number(count),
+      oldestDueMs: state === 'waiting' ? Number(oldest) : null,
+    })),
+  )
+}
+
+export function deadLetterOf(row: SqlRow): DeadLetter {
+  return {
+    ...commonOf(row),
+    payloadBytes: Number(row.payload_bytes),
+    diedMs: Number(row.died_ms),
+    reason: row.reason as string,
+  }
+}
+
+/** Converts the shared columns of a row. PostgreSQL clients return bigint columns as strings. */
+function commonOf(row: SqlRow): Omit<StoredMessage, 'payload' | 'dueMs'> {
+  return {
+    position: Number(row.position),
+    id: row.id as string,
+    application: row.application as string,
+    envelope: row.envelope as string,
+    acceptedMs: Number(row.accepted_ms),
+    expiresMs: Number(row.expires_ms),
+    attempts: Number(row.attempts),
+    failures: row.failures === '[]' ? [] : (JSON.parse(row.failures as string) as FailedDelivery[]),
+  }
+}

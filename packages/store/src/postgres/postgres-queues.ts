@@ -1,0 +1,216 @@
+import type {
+  JobCounts,
+  JobQueues,
+  MessageStore,
+  MessageToStore,
+  QueueName,
+  Settlement,
+  StoredJob,
+  StoredMessage,
+} from '@nodosum/kernel'
+import {
+  countsOf,
+  jobOf,
+  lowestPriority,
+  messageOf,
+  queueHeadOf,
+  runAtOf,
+} from '../message-rows.ts'
+import {
+  type PostgresConnection,
+  patientWaitFactor,
+  type RunOptions,
+} from './postgres-connection.ts'
+import { asciiJson, keyColumn, type QueueSql } from './postgres-sql.ts'
+import type { SqlRow } from './sql-client.ts'
+
+/** Rows that one poll makes ready, or finds expired. */
+const updateRows = 2_000
+
+/** A job that waits for its ordering key is checked again after this, in case a crash lost its wake-up. */
+const parkedMs = 60_000
+
+/** Bounds the statements of one claim that keeps finding jobs whose key is busy. */
+const claimRoundsMax = 8
+
+export interface Retry {
+  readonly position: number
+  readonly settlement: Settlement & { readonly kind: 'postponed' }
+}
+
+interface PostgresQueuesDependencies {
+  readonly connection: PostgresConnection
+  readonly sql: QueueSql
+  readonly cluster: string
+  readonly sharedId: string
+  counted(counts: readonly JobCounts[], bytes: number): void
+}
+
+/** The job queues of one cluster in a PostgreSQL store. */
+export class PostgresQueues implements JobQueues {
+  readonly sharedId: string
+  readonly supportsOrdering = true
+  /** Whether this node has claimed a job with an ordering key. */
+  hasSeenKeys = false
+  readonly #store: PostgresQueuesDependencies
+
+  constructor(store: PostgresQueuesDependencies) {
+    this.#store = store
+    this.sharedId = store.sharedId
+  }
+
+  /** Inserts messages in one statement, and resolves with their positions. */
+  async insert(messages: readonly MessageToStore[], options: RunOptions): Promise<number[]> {
+    let start = 1
+    const rows = messages.map((message) => {
+      const { id, application, envelope, payload, attempts, placement, failures = [] } = message
+      const times = [message.acceptedMs, message.expiresMs, message.dueMs].map(Math.round)
+      const { route = 'unrouted', priority = 0, isRunning = false, orderingKey } = placement ?? {}
+      const bytes = [start, payload.length]
+      start += payload.length
+      const key = orderingKey === undefined ? null : keyColumn(orderingKey)
+      const placed = [route, priority, isRunning, runAtOf(message), key]
+      const history = [attempts, asciiJson(JSON.stringify(failures))]
+      return [id, application, envelope, ...bytes, ...times, ...history, ...placed]
+    })
+    const { connection, sql, cluster } = this.#store
+    const values = [
+      cluster,
+      Buffer.concat(messages.map(({ payload }) => payload)),
+      JSON.stringify(rows),
+    ]
+    const [row] = await connection.run(sql.insert, values, options)
+    return String(row?.positions).split(',').map(Number)
+  }
+
+  async poll(nowMs: number): ReturnType<JobQueues['poll']> {
+    // Read first: most polls find nothing to update.
+    let rows = await this.#run('heads', [])
+    if (Number(rows[0]?.next ?? Number.POSITIVE_INFINITY) <= nowMs) {
+      await this.#run('promote', [nowMs, updateRows])
+      rows = await this.#run('heads', [])
+    }
+    const next = rows[0]?.next ?? null
+    const ready = rows.filter(({ route }) => route !== null).map(queueHeadOf)
+    return { ready, nextDueMs: next === null ? null : Number(next) }
+  }
+
+  async claim(
+    { application, route }: QueueName,
+    {
+      nowMs,
+      untilMs,
+      limit,
+      bytesMax,
+      isAttempt = true,
+      priorityMin = lowestPriority,
+    }: Parameters<MessageStore['due']>[0],
+  ): Promise<readonly StoredMessage[]> {
+    const { connection, sql, cluster } = this.#store
+    const step = Number(isAttempt)
+    const onLate = (late: readonly SqlRow[]): void => {
+      if (isAttempt) this.#run('unclaim', [positionsOf(late), untilMs]).catch(() => undefined)
+    }
+    const claimed: SqlRow[] = []
+    for (let round = 0; round < claimRoundsMax && claimed.length === 0; round++) {
+      const values = [cluster, application, route, limit, bytesMax, untilMs, step, priorityMin]
+      const rows = await connection.run(sql.claim, values, { onLate })
+      const parked = isAttempt ? await this.#park(application, rows, nowMs) : new Set()
+      claimed.push(...rows.filter(({ id }) => !parked.has(id)))
+      if (parked.size === 0) break
+    }
+    return claimed.map((row) => messageOf(row, application, untilMs))
+  }
+
+  /** Resolves with whether each claim was still held. */
+  async retry(retries: readonly Retry[]): Promise<boolean[]> {
+    const rows = retries.map(({ position, settlement }) => {
+      const { claim, dueMs, attempts, failures, placement } = settlement
+      const { route, priority, isRunning = false, orderingKey } = placement ?? {}
+      const match = [position, claim?.id, claim?.attempts, claim && Math.round(claim.untilMs)]
+      const key = orderingKey === undefined ? null : keyColumn(orderingKey)
+      const placed = [route, priority, isRunning, runAtOf(settlement), key]
+      return [...match, Math.round(dueMs), attempts, asciiJson(JSON.stringify(failures)), ...placed]
+    })
+    const changed = await this.#run('retry', [JSON.stringify(rows), positionsOf(retries)])
+    const positions = new Set(changed.map(({ position }) => Number(position)))
+    return retries.map(({ position }) => positions.has(position))
+  }
+
+  async renew(
+    ...[claims, untilMs]: Parameters<NonNullable<JobQueues['renew']>>
+  ): Promise<readonly string[]> {
+    const held = JSON.stringify(Object.fromEntries(claims.map((one) => [one.id, one.attempts])))
+    const rows = await this.#run('renew', [positionsOf(claims), held, untilMs])
+    return rows.map(({ id }) => id as string)
+  }
+
+  /** Makes the next job of each row's ordering key ready. Call it after the rows have left their queue. */
+  async advanceKeys(rows: readonly SqlRow[]): Promise<void> {
+    const keys = rows.flatMap((row) =>
+      row.ordering_key ? [[row.application, row.ordering_key]] : [],
+    )
+    // If this fails, the jobs become due after `parkedMs`.
+    if (keys.length > 0) await this.#run('advance', [JSON.stringify(keys)]).catch(() => undefined)
+  }
+
+  async count(nowMs: number): Promise<readonly JobCounts[]> {
+    const rows = await this.#run('count', [nowMs])
+    const counts = countsOf(rows.filter(({ state }) => state !== 'bytes'))
+    this.#store.counted(counts, Number(rows.find(({ state }) => state === 'bytes')?.count))
+    return counts
+  }
+
+  async list(
+    ...[filter, { after, limit }]: Parameters<NonNullable<MessageStore['jobs']>>
+  ): Promise<readonly StoredJob[]> {
+    const { id, application = null, state = null, nowMs } = filter
+    const isIndexed = application !== null && state !== null && state !== 'dead'
+    const rows = await (id === undefined
+      ? this.#run(isIndexed ? `${state}Jobs` : 'list', [nowMs, application, state, after, limit])
+      : this.#run(filter.withPayload ? 'read' : 'find', [nowMs, id]))
+    return rows.map(jobOf)
+  }
+
+  async cancel(id: string): Promise<boolean> {
+    const rows = await this.#run('cancel', [id])
+    await this.advanceKeys(rows)
+    return rows.length > 0
+  }
+
+  async reschedule(id: string, dueMs: number): Promise<boolean> {
+    return (await this.#run('reschedule', [id, dueMs])).length > 0
+  }
+
+  async abandoned(nowMs: number): ReturnType<NonNullable<JobQueues['abandoned']>> {
+    // A store without a cluster name runs the jobs of all clusters.
+    const rows = this.#store.cluster === '' ? [] : await this.#run('abandoned', [nowMs])
+    return rows.map(({ name, count }) => ({ cluster: String(name), count: Number(count) }))
+  }
+
+  /**
+   * Releases the claimed rows whose ordering key is busy, and returns their ids. This runs after the claim has
+   * committed, so that of two nodes that claim at once, at least one sees the other.
+   */
+  async #park(application: string, rows: readonly SqlRow[], nowMs: number): Promise<Set<unknown>> {
+    const keyed = rows.filter((row) => row.ordering_key)
+    if (keyed.length === 0) return new Set()
+    this.hasSeenKeys = true
+    const parked = await this.#run('park', [application, positionsOf(keyed), nowMs + parkedMs])
+    // The job that held the key may have finished meanwhile.
+    await this.advanceKeys(parked)
+    return new Set(parked.map(({ id }) => id))
+  }
+
+  #run(name: keyof QueueSql, values: readonly unknown[]): Promise<readonly SqlRow[]> {
+    const { connection, sql, cluster } = this.#store
+    const isLease = name === 'renew' || name === 'retry' || name === 'park'
+    const waitMs = isLease ? patientWaitFactor * connection.timeoutMs : undefined
+    return connection.run(sql[name], [cluster, ...values], { waitMs })
+  }
+}
+
+/** Formats an array literal, because clients disagree on how to bind arrays. */
+export function positionsOf(rows: readonly { readonly position?: unknown }[]): string {
+  return `{${rows.map(({ position }) => Number(position)).join()}}`
+}

@@ -1,0 +1,313 @@
+/** The statements of the PostgreSQL store. */
+import type { JobState } from '@nodosum/kernel'
+import { jobStateSql } from '../message-rows.ts'
+
+const columns = 'id, application, envelope, payload, accepted_ms, expires_ms'
+const filter =
+  'id = coalesce($1, id) AND application = coalesce($2, application) ' +
+  'AND reason = coalesce($3, reason) AND died_ms < coalesce($4, died_ms + 1)'
+
+/**
+ * Builds the SQL condition that matches a claimed row, using four parameters from `$first`. The position
+ * alone is not enough, because a failover or restore can rewind the sequence. The condition also fails after
+ * a later claim, which raises `attempts` and `due_ms`.
+ */
+function matchClaim(first: number): string {
+  return `position = $${first} AND id = coalesce($${first + 1}, id)
+    AND attempts = coalesce($${first + 2}, attempts) AND due_ms <= coalesce($${first + 3}, due_ms)`
+}
+
+const requeuedColumns = 'id, application, envelope, payload, accepted_ms, failures'
+
+export type StoreSql = Readonly<
+  Record<
+    | 'count'
+    | 'append'
+    | 'due'
+    | 'delivered'
+    | 'deliveredInOrder'
+    | 'postponed'
+    | 'dead'
+    | 'list'
+    | 'payload'
+    | 'revive'
+    | 'purge'
+    | 'remove'
+    | 'trim'
+    | 'isInTransaction'
+    | 'undoFirstTime'
+    | 'undoKey'
+    | 'firstTime'
+    | 'fingerprint'
+    | 'recordKey'
+    | 'forget'
+    | 'forgetKeys',
+    string
+  >
+>
+
+/**
+ * @param schema a quoted identifier
+ * @param cluster a validated cluster name; empty for all clusters, null for a schema of version 1
+ */
+export function storeSql(schema: string, cluster: string | null): StoreSql {
+  const own = cluster ? `cluster IN ('${cluster}', '')` : 'true'
+  const scope = cluster === null ? '' : ', cluster'
+  const key = cluster === null ? '' : ', application, ordering_key'
+  // Without it, the job would return to the delay in its envelope.
+  const [runAt, runAtValue] = cluster === null ? ['', ''] : [', run_at_ms', ', due_ms']
+  const delivered = `DELETE FROM ${schema}.messages WHERE position = ANY ($1::text::bigint[])
+    AND jsonb_exists_any((SELECT $2::text::jsonb), ARRAY[position || ' ' || id, position || ' '])
+    RETURNING position, id${key}`
+  return {
+    count: `SELECT (SELECT count(*) FROM ${schema}.messages WHERE ${own}) AS pending,
+    (SELECT count(*) FROM ${schema}.dead_letters WHERE ${own}) AS dead,
+    pg_total_relation_size('${schema}.messages') + pg_total_relation_size('${schema}.dead_letters') AS bytes`,
+    append: `INSERT INTO ${schema}.messages (${columns}, due_ms, attempts)
+    VALUES ($1, $2, $3, $4, $5, $6, $7, $8) RETURNING position`,
+    due: `WITH due AS MATERIALIZED (
+      SELECT position, octet_length(payload) AS bytes FROM ${schema}.messages
+      WHERE ${own} AND due_ms <= $1 AND (id NOT LIKE 'pin-%' OR starts_with(id, $2) OR expires_ms <= $3)
+      ORDER BY position LIMIT $4 FOR UPDATE SKIP LOCKED),
+    few AS (SELECT position FROM (
+      SELECT position, bytes, sum(bytes) OVER (ORDER BY position) AS total FROM due) AS sums
+      WHERE total = bytes OR total <= $5)
+    UPDATE ${schema}.messages AS m SET due_ms = $6, attempts = attempts + 1
+    FROM few WHERE m.position = few.position RETURNING m.*`,
+    delivered,
+    // Also wakes the next job of each ordering key, so that a crash cannot come between the two.
+    deliveredInOrder: `WITH gone AS (${delivered}, cluster),
+      woken AS (UPDATE ${schema}.messages SET due_ms = 0, parked = false WHERE parked AND position = ANY (ARRAY(
+        SELECT (SELECT position FROM ${schema}.messages WHERE cluster = gone.cluster AND application = gone.application
+          AND ordering_key = gone.ordering_key AND position > gone.position ORDER BY position LIMIT 1) FROM gone)))
+      SELECT * FROM gone`,
+    postponed: `UPDATE ${schema}.messages SET due_ms = $1, attempts = $2, failures = $3
+    WHERE ${matchClaim(4)} RETURNING position`,
+    // If a restore rewinds the sequence, a dead letter may already have this position. Then pick a new one.
+    dead: `WITH gone AS (DELETE FROM ${schema}.messages WHERE ${matchClaim(1)} RETURNING *),
+    letter AS (INSERT INTO ${schema}.dead_letters (position, ${columns}${scope}, attempts, died_ms, reason, failures)
+    SELECT CASE WHEN EXISTS (SELECT FROM ${schema}.dead_letters WHERE position = gone.position)
+        THEN (SELECT max(position) + 1 FROM ${schema}.dead_letters) ELSE position END,
+      ${columns}${scope}, attempts, $5::bigint, $6::text, $7::text FROM gone)
+    SELECT position${key} FROM gone`,
+    list: `SELECT position, id, application, envelope, octet_length(payload) AS payload_bytes, accepted_ms,
+      expires_ms, attempts, failures, died_ms, reason
+    FROM ${schema}.dead_letters WHERE ${own} AND ${filter} AND position > $5 ORDER BY position LIMIT $6`,
+    payload: `SELECT payload FROM ${schema}.dead_letters WHERE position = $1 AND id = coalesce($2, id)`,
+    // Keep the position if it is free, because encrypted failure messages are bound to it.
+    revive: `WITH gone AS (
+      DELETE FROM ${schema}.dead_letters AS letter WHERE position = $1 AND id = coalesce($2, id)
+      RETURNING position, ${requeuedColumns}${scope}, $3::bigint AS expires_ms, $4::bigint AS due_ms,
+        EXISTS (SELECT FROM ${schema}.messages WHERE position = letter.position) AS is_taken),
+    kept AS (INSERT INTO ${schema}.messages (position, ${requeuedColumns}${scope}, expires_ms, due_ms, attempts${runAt})
+      OVERRIDING SYSTEM VALUE
+      SELECT position, ${requeuedColumns}${scope}, expires_ms, due_ms, 0${runAtValue} FROM gone WHERE NOT is_taken),
+    moved AS (INSERT INTO ${schema}.messages (${requeuedColumns}${scope}, expires_ms, due_ms, attempts${runAt})
+      SELECT ${requeuedColumns}${scope}, expires_ms, due_ms, 0${runAtValue} FROM gone WHERE is_taken)
+    SELECT position FROM gone`,
+    purge: `WITH gone AS (DELETE FROM ${schema}.dead_letters WHERE ${own} AND ${filter} RETURNING 1)
+    SELECT count(*) AS count FROM gone`,
+    remove: `DELETE FROM ${schema}.dead_letters
+    WHERE position IN (SELECT json_array_elements_text($1::text::json)::bigint)
+      AND coalesce(id = ANY (nullif(ARRAY(SELECT json_array_elements_text($2::text::json)), '{}')), true)
+    RETURNING position`,
+    // The statement itself finds the newest letter to delete, so any number of nodes can run it at once.
+    trim: `DELETE FROM ${schema}.dead_letters WHERE position = ANY (ARRAY(
+      SELECT position FROM ${schema}.dead_letters WHERE ${own} AND position <= (
+        SELECT position FROM ${schema}.dead_letters WHERE ${own} ORDER BY position DESC OFFSET $1 LIMIT 1)
+      ORDER BY position LIMIT $2 FOR UPDATE SKIP LOCKED)) RETURNING 1 AS gone`,
+    // A write gives its transaction an id.
+    isInTransaction: 'SELECT 1 AS open WHERE txid_current_if_assigned() IS NOT NULL',
+    undoFirstTime: `DELETE FROM ${schema}.handled WHERE application = $1 AND id = $2 RETURNING 1 AS gone`,
+    undoKey: `DELETE FROM ${schema}.keys WHERE application = $1 AND key = $2 RETURNING 1 AS gone`,
+    firstTime: `INSERT INTO ${schema}.handled (application, id, handled_ms) VALUES ($1, $2, $3)
+    ON CONFLICT DO NOTHING RETURNING 1 AS first`,
+    fingerprint: `SELECT fingerprint FROM ${schema}.keys
+    WHERE application = $1 AND key = $2 AND handled_ms > $3`,
+    recordKey: `INSERT INTO ${schema}.keys AS known (application, key, fingerprint, handled_ms)
+    VALUES ($1, $2, $3, $4) ON CONFLICT (application, key) DO UPDATE
+    SET fingerprint = excluded.fingerprint, handled_ms = excluded.handled_ms
+    WHERE known.handled_ms <= $5 RETURNING 1 AS first`,
+    // Delete in small batches, because large ones could block each other.
+    forget: `DELETE FROM ${schema}.handled WHERE (application, id) IN (
+    SELECT application, id FROM ${schema}.handled WHERE handled_ms < $1
+    ORDER BY handled_ms LIMIT $2 FOR UPDATE SKIP LOCKED) RETURNING 1 AS gone`,
+    forgetKeys: `DELETE FROM ${schema}.keys WHERE (application, key) IN (
+    SELECT application, key FROM ${schema}.keys WHERE handled_ms < $1
+    ORDER BY handled_ms LIMIT $2 FOR UPDATE SKIP LOCKED) RETURNING 1 AS gone`,
+  }
+}
+
+export type QueueSql = Readonly<
+  Record<
+    | 'insert'
+    | 'heads'
+    | 'promote'
+    | 'claim'
+    | 'unclaim'
+    | 'retry'
+    | 'renew'
+    | 'park'
+    | 'advance'
+    | 'count'
+    | 'list'
+    | `${Exclude<JobState, 'dead'>}Jobs`
+    | 'find'
+    | 'read'
+    | 'cancel'
+    | 'reschedule'
+    | 'abandoned',
+    string
+  >
+>
+
+/** A claimed or parked row is due within a minute. The rest of this margin is for clock skew. */
+const heldMaxMs = 600_000
+
+/** A node renews its row in the table `nodes` several times within this time. */
+const abandonedMs = 60_000
+
+/** In each statement, `$1` is the cluster. A batch is a JSON array of rows, which every client can bind. */
+export function queueSql(schema: string): QueueSql {
+  const messages = `${schema}.messages`
+  const own = "cluster IN ($1, '')"
+  // The last conditions select the index. The statistics of a queue table are often too stale for that.
+  const ready = 'cluster = $1 AND due_ms = 0 AND attempts >= 0'
+  const expiring = 'cluster = $1 AND due_ms = 0 AND expires_ms >= 0'
+  const sameKey = 'cluster = $1 AND application = $2 AND ordering_key = job.ordering_key'
+  const givenKey = 'cluster = $1 AND application = r->>0 AND ordering_key = r->>1'
+  const heldAttempts = '((SELECT $3::text::jsonb) ->> id)::int'
+  const state = jobStateSql('$2::bigint')
+  const jobColumns = `position, id, application, envelope, octet_length(payload) AS payload_bytes, accepted_ms,
+      expires_ms, attempts, failures, coalesce(run_at_ms, accepted_ms) AS run_at_ms, ${state} AS state`
+  const jobs = `SELECT ${jobColumns} FROM ${messages} WHERE ${own}`
+  const held = `due_ms > 0 AND due_ms <= $2::bigint + ${heldMaxMs}`
+  const timed = 'due_ms > 0 AND NOT running'
+  // Each condition matches an index, so that listing a few jobs does not scan the backlog.
+  const listAmong = (...conditions: readonly string[]): string => {
+    const page = 'ORDER BY position LIMIT $6'
+    const wanted = `application = $3 AND ${state} = $4 AND position > $5`
+    const parts = conditions.map((condition) => `(${jobs} AND ${condition} AND ${wanted} ${page})`)
+    return `SELECT * FROM (${parts.join(' UNION ALL ')}) AS jobs ${page}`
+  }
+  const head = (
+    after: string,
+  ): string => `SELECT application, route, priority, position FROM ${messages}
+    WHERE ${ready} ${after} ORDER BY application, route, priority DESC, position LIMIT 1`
+  const due = (cluster: string): string => `ARRAY(SELECT position FROM ${messages}
+    WHERE cluster = ${cluster} AND due_ms > 0 AND due_ms <= $2::bigint
+    ORDER BY due_ms LIMIT $3 FOR UPDATE SKIP LOCKED)`
+  const nextCluster = (index: string): string => `(SELECT cluster FROM ${messages}
+    WHERE cluster > clusters.name AND ${index} ORDER BY cluster LIMIT 1)`
+  const isRegistered = (cluster: string): string => `EXISTS (SELECT FROM ${schema}.nodes
+    WHERE cluster = ${cluster} AND renewed > clock_timestamp() - interval '${abandonedMs} ms')`
+  return {
+    insert: `WITH added AS (
+        INSERT INTO ${messages} (cluster, ${columns}, due_ms, attempts, failures, route, priority, running,
+          run_at_ms, ordering_key)
+        SELECT $1::text, r->>0, r->>1, r->>2, substring($2::bytea FROM (r->3)::int FOR (r->4)::int),
+          (r->5)::bigint, (r->6)::bigint, (r->7)::bigint, (r->8)::int, r->>9, r->>10, (r->11)::int,
+          (r->12)::boolean, (r->>13)::bigint, r->>14
+        FROM jsonb_array_elements($3::text::jsonb) AS r RETURNING position)
+      SELECT string_agg(position::text, ',' ORDER BY position) AS positions FROM added`,
+    // A loose index scan, which reads one row per queue.
+    heads: `WITH RECURSIVE heads AS ((${head('')}) UNION ALL SELECT later.* FROM heads, LATERAL (
+          (${head('AND application = heads.application AND route > heads.route')})
+          UNION ALL (${head('AND application > heads.application')}) LIMIT 1) AS later)
+      SELECT heads.*, next FROM (SELECT least(
+        (SELECT due_ms FROM ${messages} WHERE cluster = $1 AND due_ms > 0 ORDER BY due_ms LIMIT 1),
+        (SELECT due_ms FROM ${messages} WHERE cluster = '' AND due_ms > 0 ORDER BY due_ms LIMIT 1),
+        (SELECT expires_ms FROM ${messages} WHERE ${expiring} ORDER BY expires_ms LIMIT 1)) AS next
+      ) AS times LEFT JOIN heads ON true`,
+    // Rows of an earlier release have no cluster. The first cluster that finds them due adopts them.
+    promote: `UPDATE ${messages} SET cluster = $1, due_ms = 0, parked = false,
+        route = CASE WHEN running THEN 'lost' WHEN due_ms = 0 THEN 'unrouted' ELSE route END
+      WHERE position = ANY (${due('$1')} || ${due("''")} || ARRAY(
+        SELECT position FROM ${messages} WHERE ${expiring} AND expires_ms <= $2::bigint
+        ORDER BY expires_ms LIMIT $3 FOR UPDATE SKIP LOCKED))`,
+    claim: `UPDATE ${messages} SET due_ms = $6, attempts = attempts + $7::int, running = running OR $7::int > 0
+      WHERE position = ANY (ARRAY(SELECT position FROM (
+        SELECT position, bytes, sum(bytes) OVER (ROWS UNBOUNDED PRECEDING) AS total FROM (
+          SELECT position, octet_length(payload) AS bytes FROM ${messages}
+          WHERE ${ready} AND application = $2 AND route = $3 AND priority >= $8
+          ORDER BY priority DESC, position LIMIT $4 FOR UPDATE SKIP LOCKED) AS oldest) AS sums
+        WHERE total = bytes OR total <= $5))
+      RETURNING position, id, envelope, payload, accepted_ms, expires_ms, attempts, failures, run_at_ms,
+        ordering_key`,
+    unclaim: `UPDATE ${messages} SET due_ms = 0, attempts = attempts - 1, running = false
+      WHERE ${own} AND position = ANY ($2::text::bigint[]) AND running AND due_ms = $3`,
+    retry: `UPDATE ${messages} SET due_ms = (r->4)::bigint, attempts = (r->5)::int, failures = r->>6,
+        route = coalesce(r->>7, route), priority = coalesce((r->>8)::int, priority), running = (r->9)::boolean,
+        run_at_ms = coalesce((r->>10)::bigint, run_at_ms), ordering_key = coalesce(r->>11, ordering_key),
+        cluster = coalesce(nullif(cluster, ''), $1)
+      FROM jsonb_array_elements($2::text::jsonb) AS r
+      WHERE position = ANY ($3::text::bigint[]) AND position = (r->0)::bigint AND id = coalesce(r->>1, id)
+        AND attempts = coalesce((r->>2)::int, attempts) AND due_ms <= coalesce((r->>3)::bigint, due_ms)
+      RETURNING position`,
+    // Skips locked rows, because waiting for them could deadlock with a batch of acks.
+    renew: `WITH renewed AS (UPDATE ${messages} SET due_ms = $4 WHERE position = ANY (ARRAY(
+        SELECT position FROM ${messages} WHERE position = ANY ($2::text::bigint[])
+          AND running AND attempts = ${heldAttempts} FOR UPDATE SKIP LOCKED)))
+      SELECT id FROM ${messages} WHERE ${own} AND position = ANY ($2::text::bigint[])
+        AND ${heldAttempts} <> CASE WHEN running THEN attempts ELSE -1 END`,
+    // Also parks the key's other ready jobs, so that claims need not skip them one by one.
+    park: `WITH blocked AS MATERIALIZED (
+        SELECT position, id, application, ordering_key FROM ${messages} AS job
+        WHERE position = ANY ($3::text::bigint[]) AND (
+          position > (SELECT position FROM ${messages} WHERE ${sameKey} ORDER BY position LIMIT 1)
+          OR EXISTS (SELECT FROM ${messages} WHERE ${sameKey} AND running
+            AND position <> ALL ($3::text::bigint[])))),
+      parked AS (UPDATE ${messages} SET due_ms = $4, attempts = attempts - running::int, running = false,
+          parked = true, run_at_ms = coalesce(run_at_ms, accepted_ms)
+        WHERE position = ANY (ARRAY(SELECT position FROM blocked) || ARRAY(
+          SELECT later.position
+          FROM (SELECT ordering_key, min(position) AS first FROM blocked GROUP BY 1) AS job, LATERAL (
+            SELECT position FROM ${messages} WHERE ${sameKey} AND position > first AND due_ms = 0 AND NOT running
+            LIMIT 10000 FOR UPDATE SKIP LOCKED) AS later)))
+      SELECT id, application, ordering_key FROM blocked`,
+    advance: `UPDATE ${messages} SET due_ms = 0, parked = false WHERE parked AND position = ANY (ARRAY(
+      SELECT (SELECT position FROM ${messages} WHERE ${givenKey} ORDER BY position LIMIT 1)
+      FROM jsonb_array_elements($2::text::jsonb) AS r
+      WHERE NOT EXISTS (SELECT FROM ${messages} WHERE ${givenKey} AND running)))`,
+    // The last condition is not parallel safe, which keeps this background scan to one of the server's cores.
+    count: `SELECT application, ${state} AS state, count(*) AS count, min(coalesce(run_at_ms, accepted_ms)) AS oldest
+        FROM ${messages} WHERE ${own} GROUP BY 1, 2
+      UNION ALL SELECT application, 'dead', count(*), 0 FROM ${schema}.dead_letters WHERE ${own} GROUP BY 1
+      UNION ALL SELECT '', 'bytes',
+        pg_total_relation_size('${messages}') + pg_total_relation_size('${schema}.dead_letters'), 0
+        WHERE true OR txid_current_if_assigned() IS NULL`,
+    list: `SELECT * FROM (${jobs}) AS jobs WHERE application = coalesce($3, application)
+      AND state = coalesce($4, state) AND position > $5 ORDER BY position LIMIT $6`,
+    waitingJobs: listAmong(ready, held),
+    delayedJobs: listAmong(`${timed} AND attempts = 0`),
+    retryingJobs: listAmong(`${timed} AND attempts > 0`),
+    runningJobs: listAmong(`${ready} AND route = 'lost'`, held),
+    find: `${jobs} AND id = $3`,
+    read: `SELECT ${jobColumns}, payload FROM ${messages} WHERE ${own} AND id = $3`,
+    cancel: `DELETE FROM ${messages} WHERE ${own} AND id = $2 AND NOT running
+      RETURNING application, ordering_key`,
+    reschedule: `UPDATE ${messages} SET due_ms = $3, run_at_ms = $3, parked = false,
+        expires_ms = expires_ms + greatest(0, $3::bigint - coalesce(run_at_ms, accepted_ms))
+      WHERE ${own} AND id = $2 AND NOT running RETURNING position`,
+    // Any running node makes due jobs ready. The table of nodes counts only where this cluster uses it too.
+    abandoned: `WITH RECURSIVE clusters (name) AS (SELECT ''::text COLLATE "C" UNION ALL
+        SELECT least(${nextCluster('due_ms > 0')}, ${nextCluster('due_ms = 0 AND expires_ms >= 0')})
+        FROM clusters WHERE name IS NOT NULL)
+      SELECT name, (SELECT count(*) FROM ${messages} WHERE cluster = name)::text AS count FROM clusters
+      WHERE name NOT IN ($1, '') AND NOT ${isRegistered('name')} AND (${isRegistered('$1')} OR EXISTS (
+        SELECT FROM ${messages} WHERE cluster = name AND due_ms > 0 AND due_ms < $2::bigint - ${heldMaxMs}))
+      LIMIT 10`,
+  }
+}
+
+/** Hex-encodes a key that contains NUL, which PostgreSQL rejects. Padding prevents collisions. */
+export function keyColumn(key: string): string {
+  return key.includes('\0') ? Buffer.from(key).toString('hex').padStart(512, '-') : key
+}
+
+/** Escapes all but ASCII in a JSON text, so that a database of any encoding can store it. */
+export function asciiJson(json: string): string {
+  return json.replace(/[\u0080-\uffff]/g, (unit) => {
+    return `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`
+  })
+}

@@ -1,0 +1,333 @@
+import {
+  type DatabaseClient,
+  type DeadLetter,
+  type DeadLetterFilter,
+  type HandledKey,
+  type MessageStore,
+  type MessageToStore,
+  NodosumError,
+  type Settlement,
+  type StoredJob,
+  type StoredMessage,
+  type StoreStats,
+} from '@nodosum/kernel'
+import { deadLetterOf, filterValues, messageOf } from '../message-rows.ts'
+import { isBadData, type PostgresConnection, patientWaitFactor } from './postgres-connection.ts'
+import { PostgresQueues, positionsOf, type Retry } from './postgres-queues.ts'
+import { asciiJson, keyColumn, queueSql, type StoreSql, storeSql } from './postgres-sql.ts'
+import { checkClient, isInTransaction, type SqlRow, withOptionalRows } from './sql-client.ts'
+import { WriteBatcher } from './write-batcher.ts'
+
+/** Lease duration: other nodes may claim a message after this time unless the lease is renewed. */
+const leaseMs = 30_000
+
+/** Maximum number of concurrent inserts per node. */
+const appendsMax = 10_000
+
+const pruneBatchSize = 1_000
+const pruneIntervalMs = 60_000
+
+/** How often messages are recounted, because other nodes also add and remove them. */
+const countIntervalMs = 10_000
+
+/** The least time that an insert waits for a connection, also if it has queued behind a slow batch. */
+const insertWaitMinMs = 1_000
+
+interface StoreSettings {
+  readonly schema: string
+  readonly cluster: string
+  readonly handledKeptMs: number
+  /** The id of the store. Null if its schema is still of version 1. */
+  readonly sharedId: string | null
+  /** The reason why a migration is missing. */
+  readonly outdated: NodosumError | null
+  readonly isUtf8: boolean
+}
+
+interface Insert {
+  readonly message: MessageToStore
+  /** On the monotonic clock. */
+  readonly sinceMs: number
+}
+
+interface Ack {
+  readonly position: number
+  readonly id: string | null
+}
+
+/** The messages of one cluster in PostgreSQL. */
+export class PostgresStore implements MessageStore {
+  readonly leaseMs: number = leaseMs
+  readonly queues: PostgresQueues | undefined
+  readonly #connection: PostgresConnection
+  readonly #sql: StoreSql
+  readonly #handledKeptMs: number
+  readonly #outdated: NodosumError | null
+  readonly #isUtf8: boolean
+  readonly #acks = new WriteBatcher((acks: readonly Ack[]) => this.#ack(acks))
+  readonly #inserts: WriteBatcher<Insert, number> | undefined
+  readonly #retries: WriteBatcher<Retry, boolean> | undefined
+  #stats = { pending: 0, dead: 0, bytes: 0 }
+  #appending = 0
+  #insertFailedMs = 0
+  #countedMs = 0
+  #prunedMs = Number.NEGATIVE_INFINITY
+
+  constructor(
+    connection: PostgresConnection,
+    { schema, cluster, handledKeptMs, sharedId, outdated, isUtf8 }: StoreSettings,
+  ) {
+    this.#connection = connection
+    this.#handledKeptMs = handledKeptMs
+    this.#outdated = outdated
+    this.#isUtf8 = isUtf8
+    this.#sql = storeSql(schema, sharedId === null ? null : cluster)
+    if (sharedId === null) return
+    const queues = new PostgresQueues({
+      connection,
+      cluster,
+      sql: queueSql(schema),
+      sharedId,
+      counted: (counts, bytes) => {
+        this.#stats = { pending: 0, dead: 0, bytes }
+        for (const { waiting, delayed, running, retrying, dead } of counts) {
+          this.#stats.pending += waiting + delayed + running + retrying
+          this.#stats.dead += dead
+        }
+      },
+    })
+    this.queues = queues
+    this.#inserts = new WriteBatcher((inserts) => this.#insert(queues, inserts), isBadData)
+    this.#retries = new WriteBatcher((retries) => queues.retry(retries), isBadData)
+  }
+
+  get figures(): StoreStats {
+    // Between two counts, a node can remove more messages than it knew of.
+    const [pending, dead] = [Math.max(0, this.#stats.pending), Math.max(0, this.#stats.dead)]
+    const problem = this.#connection.problem ?? this.#outdated
+    return { pending, dead, bytes: this.#stats.bytes, bytesMax: Number.MAX_SAFE_INTEGER, problem }
+  }
+
+  async append(message: MessageToStore, transaction?: DatabaseClient): Promise<number> {
+    if (transaction !== undefined) checkClient('send(…, { transaction })', transaction)
+    if (this.#appending >= appendsMax) {
+      const message = `too many pending PostgreSQL inserts (limit: ${appendsMax})`
+      throw new NodosumError('ERR_NODOSUM_LIMIT_PENDING', message)
+    }
+    const copy = { ...message, payload: Buffer.from(message.payload) }
+    if (!this.#isUtf8 && copy.envelope.startsWith('{')) copy.envelope = asciiJson(copy.envelope)
+    this.#appending += 1
+    try {
+      const position = await (transaction === undefined && this.#inserts !== undefined
+        ? this.#inserts.add({ message: copy, sinceMs: performance.now() }, copy.payload.length)
+        : this.#insertOne(copy, transaction && withOptionalRows(transaction)))
+      this.#stats.pending += 1
+      return position
+    } finally {
+      this.#appending -= 1
+    }
+  }
+
+  async #insert(queues: PostgresQueues, inserts: readonly Insert[]): Promise<number[]> {
+    const { timeoutMs } = this.#connection
+    // The deadline is that of the caller who has waited longest.
+    const { sinceMs } = inserts[0] as Insert
+    const leftMs = timeoutMs - (performance.now() - sinceMs)
+    const waitMs = Math.min(timeoutMs, Math.max(insertWaitMinMs, leftMs))
+    const messages = inserts.map(({ message }) => message)
+    try {
+      return await queues.insert(messages, {
+        waitMs,
+        isAfterTimeout: sinceMs < this.#insertFailedMs,
+      })
+    } catch (error) {
+      this.#insertFailedMs = performance.now()
+      throw error
+    }
+  }
+
+  async #insertOne(message: MessageToStore, transaction?: DatabaseClient): Promise<number> {
+    if (this.queues !== undefined)
+      return (await this.queues.insert([message], { client: transaction }))[0] as number
+    const { id, application, envelope, payload, acceptedMs, expiresMs, dueMs, attempts } = message
+    const times = [acceptedMs, expiresMs, dueMs].map(Math.round)
+    const values = [id, application, envelope, payload, ...times, attempts]
+    return Number((await this.#run('append', values, transaction))[0]?.position)
+  }
+
+  async due(wanted: Parameters<MessageStore['due']>[0]): Promise<readonly StoredMessage[]> {
+    const { limit, bytesMax, pinnedPrefix = '', queue } = wanted
+    if (queue !== undefined && this.queues !== undefined)
+      return await this.queues.claim(queue, wanted)
+    const [nowMs, untilMs] = [Math.round(wanted.nowMs), Math.round(wanted.untilMs)]
+    const rows = await this.#run('due', [nowMs, pinnedPrefix, nowMs, limit, bytesMax, untilMs])
+    if (performance.now() - this.#countedMs > countIntervalMs) this.count().catch(() => undefined)
+    if (performance.now() - this.#prunedMs > pruneIntervalMs) this.prune().catch(() => undefined)
+    return rows.map((row) => messageOf(row)).sort((one, other) => one.position - other.position)
+  }
+
+  async settle(position: number, settlement: Settlement): Promise<boolean> {
+    const { claim } = settlement
+    const id = claim?.id ?? null
+    if (settlement.kind === 'delivered') return await this.#acks.add({ position, id })
+    const row = [position, id, claim?.attempts ?? null, claim ? Math.round(claim.untilMs) : null]
+    const failures = asciiJson(JSON.stringify(settlement.failures))
+    if (settlement.kind === 'postponed') {
+      if (this.#retries !== undefined)
+        return await this.#retries.add({ position, settlement }, failures.length)
+      const values = [Math.round(settlement.dueMs), settlement.attempts, failures, ...row]
+      return (await this.#run('postponed', values)).length > 0
+    }
+    const gone = await this.#run('dead', [
+      ...row,
+      Math.round(settlement.diedMs),
+      settlement.reason,
+      failures,
+    ])
+    this.#stats.dead += gone.length
+    this.#stats.pending -= gone.length
+    await this.queues?.advanceKeys(gone)
+    return gone.length > 0
+  }
+
+  async #ack(acks: readonly Ack[]): Promise<boolean[]> {
+    // After a failover, two messages in flight can have the same position.
+    const keys = acks.map(({ position, id }) => `${position} ${id ?? ''}`)
+    const wanted = `{${keys.map((key) => `${JSON.stringify(key)}:0`).join()}}`
+    const gone = await this.#run(this.queues?.hasSeenKeys ? 'deliveredInOrder' : 'delivered', [
+      positionsOf(acks),
+      wanted,
+    ])
+    this.#stats.pending -= gone.length
+    await this.queues?.advanceKeys(gone)
+    const ids = new Map(gone.map((row) => [Number(row.position), row.id]))
+    return acks.map(
+      ({ position, id }) => (id === null || ids.get(position) === id) && ids.delete(position),
+    )
+  }
+
+  async jobs(...query: Parameters<PostgresQueues['list']>): Promise<readonly StoredJob[]> {
+    return (await this.queues?.list(...query)) ?? []
+  }
+
+  async deadLetters(
+    query: DeadLetterFilter,
+    { after, limit }: { readonly after: number; readonly limit: number },
+  ): Promise<readonly DeadLetter[]> {
+    return (await this.#run('list', [...filterValues(query), after, limit])).map(deadLetterOf)
+  }
+
+  async payloadOf(position: number, id?: string): Promise<Uint8Array | null> {
+    const [row] = await this.#run('payload', [position, id ?? null])
+    return row === undefined ? null : (row.payload as Uint8Array)
+  }
+
+  async revive(position: number, dueMs: number, expiresMs: number, id?: string): Promise<boolean> {
+    const values = [position, id ?? null, Math.round(expiresMs), Math.round(dueMs)]
+    const changed = (await this.#run('revive', values)).length
+    this.#stats.pending += changed
+    this.#stats.dead -= changed
+    return changed > 0
+  }
+
+  async purge(query: DeadLetterFilter): Promise<number> {
+    const [row] = await this.#run('purge', filterValues(query))
+    const count = Number(row?.count)
+    this.#stats.dead -= count
+    return count
+  }
+
+  async remove(positions: readonly number[], ids: readonly string[] = []): Promise<number> {
+    const { length } = await this.#run('remove', [JSON.stringify(positions), JSON.stringify(ids)])
+    this.#stats.dead -= length
+    return length
+  }
+
+  async trimDeadLetters(keep: number, limit: number): Promise<number> {
+    const { length } = await this.#run('trim', [keep, limit])
+    this.#stats.dead -= length
+    return length
+  }
+
+  async isTransaction(client: DatabaseClient, mayAsk: boolean): Promise<boolean> {
+    const known = isInTransaction(client)
+    return known ?? (!mayAsk || (await this.#run('isInTransaction', [], client)).length > 0)
+  }
+
+  async undoRecord(
+    application: string,
+    record: { readonly id: string } | { readonly key: string },
+  ): Promise<void> {
+    if ('id' in record) await this.#run('undoFirstTime', [application, record.id])
+    else await this.#run('undoKey', [application, keyColumn(record.key)])
+  }
+
+  async firstTime(transaction: DatabaseClient, application: string, id: string): Promise<boolean> {
+    checkClient('context.firstTime(transaction)', transaction)
+    const values = [application, id, Date.now()]
+    return (await this.#run('firstTime', values, transaction)).length > 0
+  }
+
+  async fingerprintOf(
+    application: string,
+    key: string,
+    sinceMs: number,
+    transaction?: DatabaseClient,
+  ): Promise<string | null> {
+    const values = [application, keyColumn(key), Math.round(sinceMs)]
+    const [row] = await this.#run('fingerprint', values, transaction)
+    return row === undefined ? null : (row.fingerprint as string)
+  }
+
+  async recordKey(
+    { application, key, fingerprint }: HandledKey,
+    times: { readonly nowMs: number; readonly sinceMs: number },
+    transaction?: DatabaseClient,
+  ): Promise<string | null> {
+    if (transaction !== undefined) checkClient('context.firstTime(transaction)', transaction)
+    const [nowMs, sinceMs] = [Math.round(times.nowMs), Math.round(times.sinceMs)]
+    const values = [application, keyColumn(key), fingerprint, nowMs, sinceMs]
+    const rows = await this.#run('recordKey', values, transaction)
+    if (rows.length > 0) return null
+    // The conflicting row comes from a committed transaction or from this one.
+    return await this.fingerprintOf(application, key, sinceMs, transaction)
+  }
+
+  async backUp(): Promise<void> {
+    const message = 'cannot back up a PostgreSQL store: use a database backup, such as pg_dump'
+    throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
+  }
+
+  /** Does not close the client, which the caller owns. */
+  async close(): Promise<void> {
+    const batchers = [this.#inserts, this.#acks, this.#retries]
+    await this.#connection.close(Promise.all(batchers.map(async (one) => await one?.flushed)))
+  }
+
+  #run(
+    name: keyof StoreSql,
+    values: readonly unknown[],
+    client?: DatabaseClient,
+  ): Promise<readonly SqlRow[]> {
+    const endsLease = /^(delivered|postponed|dead$)/.test(name)
+    const waitMs = endsLease ? patientWaitFactor * this.#connection.timeoutMs : undefined
+    return this.#connection.run(this.#sql[name], values, { client, waitMs })
+  }
+
+  async prune(): Promise<void> {
+    const beforeMs = Date.now() - this.#handledKeptMs
+    this.#prunedMs = performance.now()
+    for (const name of ['forget', 'forgetKeys'] as const) {
+      let gone: readonly SqlRow[]
+      do gone = await this.#run(name, [beforeMs, pruneBatchSize])
+      while (gone.length === pruneBatchSize)
+    }
+  }
+
+  async count(): Promise<void> {
+    this.#countedMs = performance.now()
+    const [row = {}] = await this.#run('count', [])
+    const { pending, dead, bytes } = row
+    this.#stats = { pending: Number(pending), dead: Number(dead), bytes: Number(bytes) }
+  }
+}

@@ -1,0 +1,182 @@
+// No named import of `crc32`: early releases of Node 20 lack it, and must get as far as the version check.
+import zlib from 'node:zlib'
+import type { MessageToStore } from '@nodosum/kernel'
+import { runAtOf } from '../message-rows.ts'
+import type { SqlRow } from '../postgres/sql-client.ts'
+import { type QueueStatement, queuedRow, queuedRowIf } from './queue-table.ts'
+import type { Operation, SqlValue } from './sqlite-worker.ts'
+
+/** Schema version. Files of this version and of all earlier versions can be opened. */
+export const formatVersion = 1
+
+/** SQLite `application_id` that identifies a message store: "Nodo". */
+export const formatId = 0x4e_6f_64_6f
+
+/** A row without `died_ms` is waiting or in flight; a row with it is a dead letter. */
+const columns =
+  'position, id, application, envelope, payload, accepted_ms, expires_ms, due_ms, attempts, failures, checksum'
+
+const newRow = "(?, ?, ?, ?, ?, ?, ?, ?, ?, '[]', ?)"
+
+/** Omitted filter fields are bound as null. */
+const filter =
+  'died_ms IS NOT NULL AND id = coalesce(?, id) AND application = coalesce(?, application) ' +
+  'AND reason = coalesce(?, reason) AND died_ms < coalesce(?, died_ms + 1)'
+
+/** Bytes in use, excluding free pages. */
+export const usedBytes =
+  'SELECT (p.page_count - f.freelist_count) * s.page_size FROM pragma_page_count p, pragma_freelist_count f, pragma_page_size s'
+
+export type StatementName = keyof typeof statements | QueueStatement
+
+/** All statements, by name. Node 22 does not bind numbered parameters, so each `?` takes its own value. */
+export const statements = {
+  // Wait for the lock, because the previous process may still be closing the file.
+  busyTimeout: 'PRAGMA busy_timeout = 2000',
+  lock: 'PRAGMA locking_mode = EXCLUSIVE',
+  log: 'PRAGMA journal_mode = WAL',
+  // A write must be on disk before its promise resolves.
+  sync: 'PRAGMA synchronous = FULL',
+  // Fewer, larger checkpoints: measured 2.4 times as fast with 4 KiB messages.
+  checkpoint: 'PRAGMA wal_autocheckpoint = 16000',
+  id: 'PRAGMA application_id',
+  version: 'PRAGMA user_version',
+  check: 'PRAGMA quick_check(1)',
+  createTable: `CREATE TABLE IF NOT EXISTS messages (
+    position INTEGER PRIMARY KEY, id TEXT NOT NULL, application TEXT NOT NULL, envelope TEXT NOT NULL,
+    payload BLOB NOT NULL, accepted_ms INTEGER NOT NULL, expires_ms INTEGER NOT NULL,
+    due_ms INTEGER NOT NULL, attempts INTEGER NOT NULL, failures TEXT NOT NULL, checksum INTEGER NOT NULL,
+    died_ms INTEGER, reason TEXT) STRICT`,
+  createDue: 'CREATE INDEX IF NOT EXISTS due ON messages (due_ms) WHERE died_ms IS NULL',
+  createDead: 'CREATE INDEX IF NOT EXISTS dead ON messages (died_ms) WHERE died_ms IS NOT NULL',
+  setId: `PRAGMA application_id = ${formatId}`,
+  setVersion: `PRAGMA user_version = ${formatVersion}`,
+  // Releases the previous process's claims. Also makes undelayed messages due, in case the clock went back.
+  release: `UPDATE messages SET due_ms = ? WHERE position IN (
+    SELECT position FROM messages INDEXED BY due WHERE died_ms IS NULL AND due_ms > ? AND position <= ?
+      AND (attempts > 0 OR due_ms = accepted_ms) LIMIT ?)`,
+  count:
+    'SELECT count(*) - count(died_ms) AS pending, count(died_ms) AS dead, coalesce(max(position), 0) AS last FROM messages',
+  append: `INSERT INTO messages (${columns}) VALUES ${newRow} ON CONFLICT (position) DO NOTHING`,
+  // Checks the size here, because max_page_count would also reject the updates needed to drain the store.
+  appendIfFits: `INSERT INTO messages (${columns}) SELECT ${newRow.slice(1, -1)} WHERE (${usedBytes}) <= ?`,
+  // The position conflicts only when an append is repeated after its reply was lost.
+  appendAlways: `INSERT INTO messages (${columns}) VALUES ${newRow} ON CONFLICT (position) DO NOTHING`,
+  appendQueued: `${queuedRow} ON CONFLICT (position) DO NOTHING`,
+  appendQueuedIfFits: `${queuedRowIf} WHERE (${usedBytes}) <= ?`,
+  appendQueuedAlways: `${queuedRow} ON CONFLICT (position) DO NOTHING`,
+  due: `UPDATE messages SET due_ms = ?, attempts = attempts + 1 WHERE position IN (
+      SELECT position FROM (
+        SELECT position, length(payload) AS bytes,
+          sum(length(payload)) OVER (ORDER BY due_ms, position ROWS UNBOUNDED PRECEDING) AS total
+        FROM (SELECT position, due_ms, payload FROM messages WHERE died_ms IS NULL AND due_ms <= ?
+          ORDER BY due_ms, position LIMIT ?))
+      WHERE total = bytes OR total <= ?)
+    RETURNING *`,
+  delivered: 'DELETE FROM messages WHERE position = ? AND died_ms IS NULL',
+  postponed:
+    'UPDATE messages SET due_ms = ?, attempts = ?, failures = ? WHERE position = ? AND died_ms IS NULL',
+  dead: 'UPDATE messages SET died_ms = ?, reason = ?, failures = ? WHERE position = ? AND died_ms IS NULL',
+  // Force the dead-letter index, to avoid scanning what may be a million pending messages.
+  list: `SELECT position, id, application, envelope, length(payload) AS payload_bytes, accepted_ms, expires_ms,
+      attempts, failures, died_ms, reason FROM messages
+    WHERE ${filter} AND position IN (SELECT position FROM messages INDEXED BY dead
+      WHERE died_ms IS NOT NULL AND position > ?) ORDER BY position LIMIT ?`,
+  payload: 'SELECT payload FROM messages WHERE position = ? AND died_ms IS NOT NULL',
+  revive: `UPDATE messages SET due_ms = ?, expires_ms = ?, attempts = 0, died_ms = NULL, reason = NULL
+    WHERE position = ? AND died_ms IS NOT NULL`,
+  purge: `DELETE FROM messages WHERE rowid IN (SELECT rowid FROM messages WHERE ${filter} LIMIT ?)`,
+  // Runs every minute, so it must read only the rows that it deletes.
+  purgeOld: `DELETE FROM messages WHERE rowid IN (
+    SELECT rowid FROM messages WHERE died_ms < ? LIMIT ?)`,
+  remove: `DELETE FROM messages WHERE rowid IN (SELECT rowid FROM messages
+    WHERE died_ms IS NOT NULL AND position IN (SELECT value FROM json_each(?)) LIMIT ?)`,
+  // Files from the first release lack this table, so it is created on demand. That release ignores it.
+  createKeys: `CREATE TABLE IF NOT EXISTS keys (
+    application TEXT NOT NULL, key TEXT NOT NULL, fingerprint TEXT NOT NULL, handled_ms INTEGER NOT NULL,
+    PRIMARY KEY (application, key)) STRICT`,
+  createHandled: 'CREATE INDEX IF NOT EXISTS handled ON keys (handled_ms)',
+  fingerprint: 'SELECT fingerprint FROM keys WHERE application = ? AND key = ? AND handled_ms > ?',
+  recordKey: `INSERT INTO keys (application, key, fingerprint, handled_ms) VALUES (?, ?, ?, ?)
+    ON CONFLICT (application, key) DO UPDATE
+    SET fingerprint = excluded.fingerprint, handled_ms = excluded.handled_ms WHERE handled_ms <= ?
+    RETURNING key`,
+  forgetKeys: `DELETE FROM keys WHERE rowid IN (
+    SELECT rowid FROM keys WHERE handled_ms <= ? ORDER BY handled_ms LIMIT ?)`,
+}
+
+/** Statements that add data. A nearly full disk rejects them, to leave space for the others. */
+export const needReserve: readonly StatementName[] = [
+  'appendQueued',
+  'appendQueuedIfFits',
+  'append',
+  'appendIfFits',
+  'recordKey',
+]
+
+/**
+ * Statements that create the schema. Add new tables last, so that each table has the same root page in every
+ * file. The version is set last, so that an interrupted creation is completed on the next start.
+ */
+export const creation: readonly StatementName[] = [
+  'createTable',
+  'createDue',
+  'createDead',
+  'createKeys',
+  'createHandled',
+  'setId',
+  'setVersion',
+]
+
+/** Statements that read rows from a damaged file without relying on its indexes. */
+export const salvaging: Readonly<Record<string, string>> = {
+  attach: 'ATTACH ? AS damaged',
+  detach: 'DETACH damaged',
+  usual: `SELECT count(*) AS count FROM main.sqlite_schema JOIN damaged.sqlite_schema USING (name, rootpage)
+    WHERE name IN ('messages', 'due', 'dead')`,
+  lastMessage: 'SELECT max(position) AS last FROM damaged.messages NOT INDEXED',
+  lastDue:
+    'SELECT max(position) AS last FROM damaged.messages INDEXED BY due WHERE died_ms IS NULL',
+  lastDead:
+    'SELECT max(position) AS last FROM damaged.messages INDEXED BY dead WHERE died_ms IS NOT NULL',
+  copyMessages: `INSERT OR IGNORE INTO main.messages
+    SELECT ${columns}, died_ms, reason FROM damaged.messages NOT INDEXED WHERE position BETWEEN ? AND ?`,
+  hasKeys: "SELECT count(*) AS count FROM damaged.sqlite_schema WHERE name IN ('keys', 'handled')",
+  lastKey: 'SELECT max(rowid) AS last FROM damaged.keys NOT INDEXED',
+  lastHandled:
+    'SELECT max(rowid) AS last FROM damaged.keys INDEXED BY handled WHERE handled_ms > 0',
+  // Check the type: in a file from the first release, this table's root page may hold other data.
+  copyKeys: `INSERT OR IGNORE INTO main.keys SELECT * FROM damaged.keys NOT INDEXED
+    WHERE rowid BETWEEN ? AND ? AND typeof(handled_ms) = 'integer'`,
+}
+
+export function appendOperation(position: number, message: MessageToStore): Operation {
+  const { id, application, envelope, acceptedMs, expiresMs, dueMs, attempts } = message
+  // Copy, because the caller may modify the buffer before the next transaction begins.
+  const payload = Buffer.from(message.payload)
+  const { placement, failures = [] } = message
+  const statement = placement === undefined ? 'append' : 'appendQueued'
+  const operation: [string, ...SqlValue[]] = [
+    statement,
+    position,
+    id,
+    application,
+    envelope,
+    payload,
+  ]
+  operation.push(Math.round(acceptedMs), Math.round(expiresMs), Math.round(dueMs))
+  operation.push(attempts, checksum(envelope, payload))
+  if (placement === undefined) return operation
+  const { route, priority, isRunning } = placement
+  const history = failures.length === 0 ? '[]' : JSON.stringify(failures)
+  operation.push(history, route, priority, Number(isRunning), runAtOf(message))
+  return operation
+}
+
+export function hasValidChecksum(row: SqlRow): boolean {
+  return checksum(row.envelope as string, row.payload as Uint8Array) === row.checksum
+}
+
+function checksum(envelope: string, payload: Uint8Array): number {
+  return zlib.crc32(payload, zlib.crc32(envelope))
+}

@@ -1,0 +1,140 @@
+/** The SQLite statements of the job queues. Earlier releases ignore the columns and indexes that they add. */
+import type { JobState } from '@nodosum/kernel'
+import { jobStateSql } from '../message-rows.ts'
+
+/** The due time of a claimed row. */
+const claimed = Number.MAX_SAFE_INTEGER
+/** A row with a later due time is claimed, or a handoff has skipped it because its key was missing. */
+const maxDateMs = 8_640_000_000_000_000
+
+const ready = 'due_ms = 0 AND died_ms IS NULL'
+const timed = `due_ms BETWEEN 1 AND ${claimed - 1} AND died_ms IS NULL`
+/** The state of a timed row until it is due: 0 for delayed, 1 for retrying, 2 for running. */
+const phase = 'CASE WHEN running THEN 2 ELSE attempts > 0 END'
+const runAt = 'coalesce(run_at_ms, due_ms)'
+const pendingId = `id = ? AND running = 0 AND died_ms IS NULL AND due_ms < ${claimed}`
+
+const newColumns = `position, id, application, envelope, payload, accepted_ms, expires_ms, due_ms, attempts,
+  checksum, failures, route, priority, running, run_at_ms`
+
+const newValues = '?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?'
+
+export const queuedRow: string = `INSERT INTO messages (${newColumns}) VALUES (${newValues})`
+/** Takes a WHERE clause, but is slower. */
+export const queuedRowIf: string = `INSERT INTO messages (${newColumns}) SELECT ${newValues}`
+
+const jobColumns = `position, id, application, envelope, length(payload) AS payload_bytes, accepted_ms,
+  expires_ms, attempts, failures, coalesce(run_at_ms, accepted_ms) AS run_at_ms, ${jobStateSql('?')} AS state`
+
+const head = `SELECT position FROM messages INDEXED BY ready WHERE ${ready}`
+const headOrder = 'ORDER BY application, route, priority DESC, position LIMIT 1'
+
+/** Selects a page of one application's jobs in one state from the rows that a query on indexes yields. */
+function listAmong(...sources: readonly string[]): string {
+  const pages = sources.map(
+    (source) => `SELECT * FROM (SELECT position FROM messages INDEXED BY ${source}
+      AND application = (SELECT name FROM given) AND position > (SELECT last FROM given)
+      ORDER BY position LIMIT (SELECT most FROM given))`,
+  )
+  return `WITH given (now, name, wanted, last, most) AS (VALUES (?, ?, ?, ?, ?))
+    SELECT ${jobColumns} FROM messages WHERE position IN (${pages.join(' UNION ALL ')})
+    ORDER BY position LIMIT (SELECT most FROM given)`
+}
+
+const now = '(SELECT now FROM given)'
+const inState = `${jobStateSql(now)} = (SELECT wanted FROM given)`
+/** These two have few rows, so each is read to find its state. */
+const claimedRows = `due WHERE died_ms IS NULL AND due_ms = ${claimed} AND ${inState}`
+const lostRows = `ready WHERE ${ready} AND route = 'lost' AND ${inState}`
+const timedRows = `timed WHERE ${timed} AND ${phase}`
+
+export const queueMigration: Readonly<Record<string, string>> = {
+  route: "ALTER TABLE messages ADD COLUMN route TEXT NOT NULL DEFAULT 'unrouted'",
+  priority: 'ALTER TABLE messages ADD COLUMN priority INTEGER NOT NULL DEFAULT 0',
+  running: 'ALTER TABLE messages ADD COLUMN running INTEGER NOT NULL DEFAULT 0',
+  run_at_ms: 'ALTER TABLE messages ADD COLUMN run_at_ms INTEGER',
+  ready: `CREATE INDEX ready ON messages (application, route, priority DESC) WHERE ${ready}`,
+  expiry: `CREATE INDEX expiry ON messages (expires_ms) WHERE ${ready}`,
+  // Omits claimed rows, so that a job that starts at once is in no index but `due`.
+  ids: `CREATE INDEX ids ON messages (id) WHERE due_ms < ${claimed}`,
+  timed: `CREATE INDEX timed ON messages (application, ${phase}, ${runAt}) WHERE ${timed}`,
+}
+
+export type QueueStatement =
+  | 'schemaNames'
+  | 'releaseQueued'
+  | 'claim'
+  | 'place'
+  | 'unroute'
+  | 'promote'
+  | 'expire'
+  | 'heads'
+  | 'nextDue'
+  | 'pageEnd'
+  | 'countJobs'
+  | 'listJobs'
+  | `${Exclude<JobState, 'dead'>}Jobs`
+  | 'findJob'
+  | 'cancel'
+  | 'reschedule'
+
+export const queueStatements: Readonly<Record<QueueStatement, string>> = {
+  schemaNames:
+    "SELECT name FROM pragma_table_info('messages') UNION SELECT name FROM sqlite_schema",
+  // Like `release`, but a routed job keeps its backoff.
+  releaseQueued: `UPDATE messages SET due_ms = max(1, ?) WHERE position IN (
+    SELECT position FROM messages INDEXED BY due WHERE died_ms IS NULL AND due_ms > max(1, ?) AND position <= ?
+      AND (due_ms > ${maxDateMs} OR route = 'lost' OR route = 'unrouted'
+        AND (attempts > 0 OR due_ms = accepted_ms OR due_ms > run_at_ms)) LIMIT ?)`,
+  claim: `UPDATE messages SET due_ms = ?, attempts = attempts + ?, running = max(running, ?) WHERE position IN (
+      SELECT position FROM (
+        SELECT position, bytes, sum(bytes) OVER (ROWS UNBOUNDED PRECEDING) AS total
+        FROM (SELECT position, length(payload) AS bytes FROM messages INDEXED BY ready
+          WHERE ${ready} AND application = ? AND route = ? AND priority >= ?
+          ORDER BY priority DESC, position LIMIT ?))
+      WHERE total = bytes OR total <= ?)
+    RETURNING position, id, envelope, payload, accepted_ms, expires_ms, attempts, failures, checksum, run_at_ms`,
+  place: `UPDATE messages SET due_ms = ?, attempts = ?, failures = ?, route = coalesce(?, route),
+      priority = coalesce(?, priority), running = ?, run_at_ms = coalesce(?, run_at_ms)
+    WHERE position = ? AND died_ms IS NULL`,
+  unroute: `UPDATE messages SET route = 'unrouted', running = 0, run_at_ms = ?
+    WHERE position = ? AND died_ms IS NOT NULL`,
+  promote: `UPDATE messages SET due_ms = 0, route = iif(running, 'lost', route) WHERE position IN (
+    SELECT position FROM messages INDEXED BY due WHERE died_ms IS NULL AND due_ms BETWEEN 1 AND ? LIMIT ?)`,
+  expire: `UPDATE messages SET route = 'unrouted' WHERE route NOT IN ('unrouted', 'lost') AND position IN (
+    SELECT position FROM messages INDEXED BY expiry WHERE ${ready} AND expires_ms <= ? LIMIT ?)`,
+  // A loose index scan, which reads one row per queue.
+  heads: `WITH RECURSIVE heads (position) AS (
+      SELECT (${head} ${headOrder})
+      UNION ALL SELECT coalesce(
+        (${head} AND application = last.application AND route > last.route ${headOrder}),
+        (${head} AND application > last.application ${headOrder}))
+      FROM heads CROSS JOIN messages AS last USING (position))
+    SELECT application, route, priority, position FROM heads CROSS JOIN messages USING (position)`,
+  nextDue: `SELECT min(due_ms) AS next FROM messages INDEXED BY due
+    WHERE died_ms IS NULL AND due_ms BETWEEN 1 AND ${claimed - 1}`,
+  pageEnd: `SELECT max(position) AS last, count(*) AS count FROM (
+    SELECT position FROM messages WHERE position > ? ORDER BY position LIMIT ?)`,
+  countJobs: `SELECT application, iif(died_ms IS NULL, ${jobStateSql('?')}, 'dead') AS state,
+      count(*) AS count, min(coalesce(run_at_ms, accepted_ms)) AS oldest
+    FROM messages WHERE position > ? AND position <= ? GROUP BY 1, 2`,
+  listJobs: `SELECT ${jobColumns} FROM messages NOT INDEXED
+    WHERE position > ? AND position <= ? AND died_ms IS NULL
+      AND application = coalesce(?, application) AND state = coalesce(?, state) ORDER BY position LIMIT ?`,
+  waitingJobs: listAmong(
+    claimedRows,
+    lostRows,
+    `ready WHERE ${ready} AND route <> 'lost'`,
+    `${timedRows} IN (0, 1) AND ${runAt} <= ${now}`,
+  ),
+  delayedJobs: listAmong(claimedRows, `${timedRows} = 0 AND ${runAt} > ${now}`),
+  retryingJobs: listAmong(claimedRows, `${timedRows} = 1 AND ${runAt} > ${now}`),
+  runningJobs: listAmong(claimedRows, lostRows, `${timedRows} = 2`),
+  findJob: `SELECT ${jobColumns}, iif(?, payload, NULL) AS payload FROM messages WHERE died_ms IS NULL AND position IN (
+    SELECT position FROM messages INDEXED BY ids WHERE id = ? AND due_ms < ${claimed}
+    UNION ALL SELECT position FROM messages INDEXED BY due
+      WHERE died_ms IS NULL AND due_ms = ${claimed} AND id = ?)`,
+  cancel: `DELETE FROM messages INDEXED BY ids WHERE ${pendingId}`,
+  reschedule: `UPDATE messages INDEXED BY ids SET due_ms = ?, run_at_ms = ?,
+    expires_ms = expires_ms + max(0, ? - coalesce(run_at_ms, accepted_ms)) WHERE ${pendingId}`,
+}

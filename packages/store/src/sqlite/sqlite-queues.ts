@@ -1,0 +1,94 @@
+import type { JobCounts, JobQueues, MessageStore, StoredJob } from '@nodosum/kernel'
+import { countsOf, jobOf, queueHeadOf } from '../message-rows.ts'
+import type { SqlRow } from '../postgres/sql-client.ts'
+import type { QueueStatement } from './queue-table.ts'
+import { runWithinSpace } from './row-batches.ts'
+import type { SqlValue } from './sqlite-worker.ts'
+
+/** Rows per statement of a scan or a bulk update, so that other writes wait only a few milliseconds. */
+const scanRows = 4_000
+const updateRows = 2_000
+
+interface SqliteQueuesDependencies {
+  run(statement: QueueStatement, values: readonly SqlValue[]): Promise<unknown>
+  /** Resolves when the previous process's claims have been released. */
+  opened(): Promise<void>
+  deleted(count: number): void
+}
+
+/** The job queues of a SQLite store. */
+export class SqliteQueues implements JobQueues {
+  readonly sharedId = null
+  /** Each sender has its own file, so there is no order among the jobs of different senders. */
+  readonly supportsOrdering = false
+  readonly #store: SqliteQueuesDependencies
+
+  constructor(store: SqliteQueuesDependencies) {
+    this.#store = store
+  }
+
+  async poll(nowMs: number): ReturnType<JobQueues['poll']> {
+    await this.#store.opened()
+    const [[, expired, heads, [due]]] = await runWithinSpace(updateRows, (limit) =>
+      Promise.all([
+        this.#store.run('promote', [nowMs, limit]),
+        this.#store.run('expire', [nowMs, limit]),
+        this.#rows('heads', []),
+        this.#rows('nextDue', []),
+      ]),
+    )
+    const nextDueMs = expired === 0 ? (due?.next as number | null) : nowMs
+    return { ready: heads.map(queueHeadOf), nextDueMs }
+  }
+
+  async count(nowMs: number): Promise<readonly JobCounts[]> {
+    const rows: SqlRow[] = []
+    for await (const range of this.#ranges(0)) {
+      rows.push(...(await this.#rows('countJobs', [nowMs, ...range])))
+    }
+    return countsOf(rows)
+  }
+
+  async list(
+    ...[filter, page]: Parameters<NonNullable<MessageStore['jobs']>>
+  ): Promise<readonly StoredJob[]> {
+    const { id, application = null, state = null, nowMs, withPayload = false } = filter
+    if (id !== undefined)
+      return (await this.#rows('findJob', [nowMs, Number(withPayload), id, id])).map(jobOf)
+    const rows: SqlRow[] = []
+    for await (const range of this.#ranges(page.after)) {
+      const values = [nowMs, ...range, application, state, page.limit - rows.length]
+      if (rows.push(...(await this.#rows('listJobs', values))) === page.limit) break
+      if (application === null || state === null || state === 'dead') continue
+      // Matches are rare here, so the indexes find the rest sooner than a scan.
+      const given = [nowMs, application, state, range[1], page.limit - rows.length]
+      rows.push(...(await this.#rows(`${state}Jobs`, [...given, nowMs])))
+      break
+    }
+    return rows.map(jobOf)
+  }
+
+  async cancel(id: string): Promise<boolean> {
+    const count = (await this.#store.run('cancel', [id])) as number
+    this.#store.deleted(count)
+    return count > 0
+  }
+
+  async reschedule(id: string, dueMs: number): Promise<boolean> {
+    return (await this.#store.run('reschedule', [dueMs, dueMs, dueMs, id])) !== 0
+  }
+
+  async *#ranges(from: number): AsyncGenerator<[after: number, last: number]> {
+    for (let after = from; ; ) {
+      const [page] = await this.#rows('pageEnd', [after, scanRows])
+      if (typeof page?.last !== 'number') return
+      yield [after, page.last]
+      if (page.count !== scanRows) return
+      after = page.last
+    }
+  }
+
+  #rows(statement: QueueStatement, values: readonly SqlValue[]): Promise<readonly SqlRow[]> {
+    return this.#store.run(statement, values) as Promise<readonly SqlRow[]>
+  }
+}

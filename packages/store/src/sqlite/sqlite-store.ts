@@ -1,0 +1,425 @@
+import {
+  type DeadLetter,
+  type DeadLetterFilter,
+  type FailedDelivery,
+  type HandledKey,
+  isNodosumError,
+  type JobQueues,
+  type MessageStore,
+  type MessageToStore,
+  NodosumError,
+  type Settlement,
+  type StoredJob,
+  type StoredMessage,
+  type StoreStats,
+  type TableSizes,
+} from '@nodosum/kernel'
+import { type FailedSettlement, minimalHistory, shortenHistory } from '../failure-history.ts'
+import { deadLetterOf, filterValues, lowestPriority, messageOf, runAtOf } from '../message-rows.ts'
+import type { StoreOptions } from '../options.ts'
+import { appendOperation, hasValidChecksum, type StatementName } from './message-table.ts'
+import { changeAllRows, runWithinSpace } from './row-batches.ts'
+import { storeError } from './sqlite-errors.ts'
+import { SqliteQueues } from './sqlite-queues.ts'
+import type { SqliteThread } from './sqlite-thread.ts'
+import type { Operation, SqliteResult, SqlValue } from './sqlite-worker.ts'
+
+type Rows = readonly Readonly<Record<string, SqlValue>>[]
+
+/** Row counts at the time the file was opened. */
+export interface OpenedTable {
+  readonly pending: number
+  readonly dead: number
+  /** The highest message position in the file. */
+  readonly last: number
+  /** False if a full disk prevented the migration of a file from an earlier release. */
+  readonly hasQueues?: boolean
+}
+
+/** An open database file and its worker thread. */
+export interface OpenedFile {
+  readonly thread: SqliteThread
+  readonly table: OpenedTable
+  /** Releases the previous process's claims. Set only if a full disk prevented that at open time. */
+  readonly releaseClaims: (() => Promise<unknown>) | null
+}
+
+/** Minimum delay before retrying a failed worker restart. */
+const restartDelayMs = 1_000
+
+/**
+ * The store can outgrow `bytesMax`, because deliveries also write. These multiples of `bytesMax` limit the
+ * growth: above the first, failure histories are shortened; above the second, idempotency keys are rejected.
+ */
+const fullHistoryShare = 1.25
+const keysShare = 1.5
+
+/** Worst-case ratio of disk space to row size: a row can leave up to half of its page unused. */
+const pageWasteFactor = 2
+
+/** Each new key deletes up to this many expired keys, which avoids both a backlog and large deletes. */
+const keysPrunedPerKey = 4
+
+/** A message store in a SQLite file. Only one process at a time can open it. */
+export class SqliteStore implements MessageStore {
+  /** The corruption error if the file was damaged and replaced on open; otherwise null. */
+  readonly problem: NodosumError | null
+  readonly leaseMs = null
+  readonly #queues: SqliteQueues | undefined
+  #thread: SqliteThread
+  #releaseClaims: OpenedFile['releaseClaims']
+  readonly #reopen: () => Promise<OpenedFile>
+  /** The worker restart in progress. Stays set briefly after a failure, to rate-limit retries. */
+  #restarting: Promise<void> | null = null
+  #restarts = 0
+  readonly #path: string
+  readonly #options: StoreOptions
+  #last: number
+  #pending: number
+  #dead: number
+  /** Bytes of failure histories waiting to be written. */
+  #waitingHistoryBytes = 0
+  #isClosed = false
+  #keys: Promise<unknown> | null = null
+
+  constructor(file: {
+    readonly path: string
+    readonly options: StoreOptions
+    readonly problem: NodosumError | null
+    readonly opened: OpenedFile
+    readonly reopen: () => Promise<OpenedFile>
+  }) {
+    const { thread, table, releaseClaims } = file.opened
+    this.#releaseClaims = releaseClaims
+    this.#thread = thread
+    this.#reopen = file.reopen
+    this.#path = file.path
+    this.#options = file.options
+    this.problem = file.problem
+    this.#last = table.last
+    this.#pending = table.pending
+    this.#dead = table.dead
+    if (table.hasQueues !== true) return
+    this.#queues = new SqliteQueues({
+      run: (statement, values) => this.#run(statement, values),
+      opened: () => this.#finishOpening(),
+      deleted: this.#onDeleted,
+    })
+  }
+
+  get queues(): JobQueues | undefined {
+    return this.#queues
+  }
+
+  async jobs(
+    ...query: Parameters<NonNullable<MessageStore['jobs']>>
+  ): Promise<readonly StoredJob[]> {
+    return (await this.#queues?.list(...query)) ?? []
+  }
+
+  get figures(): StoreStats {
+    return {
+      pending: this.#pending,
+      dead: this.#dead,
+      bytes: this.#thread.measured,
+      bytesMax: this.#options.bytesMax,
+      restarts: this.#restarts,
+    }
+  }
+
+  countTables(tables: TableSizes): void {
+    this.#thread.countTables(tables)
+  }
+
+  append(message: MessageToStore): Promise<number> {
+    const { bytesMax, waitingBytesMax } = this.#options
+    if (this.#thread.waitingBytes >= waitingBytesMax) {
+      const text = `the write queue of ${this.#path} is full (layers.store.waitingBytesMax is ${waitingBytesMax})`
+      const details = { option: 'layers.store.waitingBytesMax', limit: waitingBytesMax }
+      return Promise.reject(new NodosumError('ERR_NODOSUM_LIMIT_PENDING', text, { details }))
+    }
+    this.#last += 1
+    const position = this.#last
+    const bytes = message.payload.length + message.envelope.length
+    let operation = appendOperation(position, message)
+    if (message.isReplacement === true) operation = withoutLimits(operation)
+    else if (this.#projectedBytes(bytes) > bytesMax) {
+      // Near the limit, only the worker can check whether the message fits.
+      operation = [`${operation[0]}IfFits`, ...operation.slice(1), bytesMax - bytes]
+    }
+    return this.#execute(operation, bytes, (added, [statement]) => {
+      if (added === 0 && statement.endsWith('IfFits'))
+        throw this.#fullError(`a message of ${bytes} bytes`)
+      // `added` is 0 if a crashed worker had written the row, which was then counted at the restart.
+      this.#pending += added as number
+      return position
+    })
+  }
+
+  async due(wanted: Parameters<MessageStore['due']>[0]): Promise<readonly StoredMessage[]> {
+    const { nowMs, untilMs, limit, bytesMax, queue, isAttempt = true } = wanted
+    const step = Number(isAttempt)
+    const which = queue
+      ? [step, step, queue.application, queue.route, wanted.priorityMin ?? lowestPriority]
+      : [Math.round(nowMs)]
+    if (this.#releaseClaims !== null) await this.#finishOpening()
+    const [rows] = await runWithinSpace(limit, (most) =>
+      this.#run(queue ? 'claim' : 'due', [Math.round(untilMs), ...which, most, bytesMax]),
+    )
+    const messages: StoredMessage[] = []
+    for (const row of rows as Rows) {
+      if (hasValidChecksum(row))
+        messages.push(messageOf(row, queue?.application, Math.round(untilMs)))
+      else await this.#deadLetterCorrupt(row.position as number, nowMs)
+    }
+    return messages.sort((one, other) => one.position - other.position)
+  }
+
+  settle(position: number, settlement: Settlement): Promise<boolean> {
+    if (settlement.kind !== 'delivered') return this.#settleFailed(position, settlement)
+    return this.#execute(['delivered', position], 0, this.#onDeleted)
+  }
+
+  readonly #onDeleted = (changed: SqliteResult): boolean => {
+    this.#pending -= changed as number
+    return changed !== 0
+  }
+
+  async #settleFailed(position: number, settlement: FailedSettlement): Promise<boolean> {
+    const failures = JSON.stringify(this.#historyOf(settlement))
+    this.#waitingHistoryBytes += failures.length
+    try {
+      return await this.#writeFailures(position, settlement, failures)
+    } catch (error) {
+      if (!isNodosumError(error, 'ERR_NODOSUM_STORE_FULL')) throw error
+      const minimal = JSON.stringify(minimalHistory(settlement))
+      return await this.#writeFailures(position, settlement, minimal)
+    } finally {
+      this.#waitingHistoryBytes -= failures.length
+    }
+  }
+
+  #historyOf(settlement: FailedSettlement): readonly FailedDelivery[] {
+    if (this.#thread.isDiskLow) return minimalHistory(settlement)
+    const { failures, kind } = settlement
+    const bytes = this.#thread.measured + this.#waitingHistoryBytes
+    const isOverLimit = bytes > this.#options.bytesMax * fullHistoryShare
+    return isOverLimit ? shortenHistory(failures, kind === 'dead') : failures
+  }
+
+  async #writeFailures(
+    position: number,
+    settlement: FailedSettlement,
+    failures: string,
+  ): Promise<boolean> {
+    if (settlement.kind === 'postponed') {
+      const values = [Math.round(settlement.dueMs), settlement.attempts, failures]
+      if (this.#queues === undefined)
+        return (await this.#run('postponed', [...values, position])) !== 0
+      const { route = null, priority = null, isRunning = false } = settlement.placement ?? {}
+      const placed = [route, priority, Number(isRunning), runAtOf(settlement)]
+      return (await this.#run('place', [...values, ...placed, position])) !== 0
+    }
+    const { diedMs, reason } = settlement
+    const values = [Math.round(diedMs), reason, failures, position]
+    const changed = (await this.#run('dead', values)) as number
+    this.#pending -= changed
+    this.#dead += changed
+    return changed > 0
+  }
+
+  async fingerprintOf(application: string, key: string, sinceMs: number): Promise<string | null> {
+    await this.#ensureKeyTable()
+    const [row] = (await this.#run('fingerprint', [application, key, Math.round(sinceMs)])) as Rows
+    return row === undefined ? null : (row.fingerprint as string)
+  }
+
+  async recordKey(
+    { application, key, fingerprint }: HandledKey,
+    times: { readonly nowMs: number; readonly sinceMs: number },
+  ): Promise<string | null> {
+    await this.#ensureKeyTable()
+    const [nowMs, sinceMs] = [Math.round(times.nowMs), Math.round(times.sinceMs)]
+    if (this.#thread.measured > this.#options.bytesMax * keysShare) {
+      const known = await this.fingerprintOf(application, key, sinceMs)
+      if (known === null) throw this.#fullError('an idempotency key')
+      return known
+    }
+    const [rows] = await Promise.all([
+      this.#run('recordKey', [application, key, fingerprint, nowMs, sinceMs]),
+      this.#run('forgetKeys', [sinceMs, keysPrunedPerKey]),
+    ])
+    return (rows as Rows).length > 0 ? null : await this.fingerprintOf(application, key, sinceMs)
+  }
+
+  async forgetKeys(untilMs: number): Promise<void> {
+    await this.#ensureKeyTable()
+    await changeAllRows(
+      async (limit) => (await this.#run('forgetKeys', [Math.round(untilMs), limit])) as number,
+    )
+  }
+
+  async deadLetters(
+    filter: DeadLetterFilter,
+    { after, limit }: { readonly after: number; readonly limit: number },
+  ): Promise<readonly DeadLetter[]> {
+    const rows = await this.#run('list', [...filterValues(filter), after, limit])
+    return (rows as Rows).map(deadLetterOf)
+  }
+
+  async payloadOf(position: number): Promise<Uint8Array | null> {
+    const [row] = (await this.#run('payload', [position])) as Rows
+    return row === undefined ? null : (row.payload as Uint8Array)
+  }
+
+  async revive(position: number, dueMs: number, expiresMs: number): Promise<boolean> {
+    const values = [Math.round(dueMs), Math.round(expiresMs), position]
+    if (this.#queues !== undefined) await this.#run('unroute', [Math.round(dueMs), position])
+    const changed = (await this.#run('revive', values)) as number
+    this.#pending += changed
+    this.#dead -= changed
+    return changed > 0
+  }
+
+  async purge(filter: DeadLetterFilter): Promise<number> {
+    const { beforeMs, ...others } = filter
+    const isOnlyByTime = Object.values(others).every((value) => value === undefined)
+    return beforeMs !== undefined && isOnlyByTime
+      ? await this.#delete('purgeOld', [beforeMs])
+      : await this.#delete('purge', filterValues(filter))
+  }
+
+  async remove(positions: readonly number[]): Promise<number> {
+    return await this.#delete('remove', [JSON.stringify(positions)])
+  }
+
+  async backUp(path: string): Promise<void> {
+    await this.#thread.backUp(path).catch((error: unknown) => {
+      throw storeError(path, error)
+    })
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true
+    await this.#thread.close(closedError(this.#path))
+  }
+
+  #delete(statement: StatementName, values: readonly SqlValue[]): Promise<number> {
+    return changeAllRows(async (limit) => {
+      const changed = (await this.#run(statement, [...values, limit])) as number
+      this.#dead -= changed
+      return changed
+    })
+  }
+
+  /** An upper estimate of the bytes in use after all waiting statements and a row of this size. */
+  #projectedBytes(rowBytes: number): number {
+    return this.#thread.measured + pageWasteFactor * (this.#thread.waitingBytes + rowBytes)
+  }
+
+  #fullError(rejected: string): NodosumError {
+    const [path, limit, option] = [this.#path, this.#options.bytesMax, 'layers.store.bytesMax']
+    const text = `${path} is full and cannot store ${rejected}: ${this.#thread.measured} bytes are in use, and ${option} is ${limit}`
+    return new NodosumError('ERR_NODOSUM_STORE_FULL', text, { details: { path, option, limit } })
+  }
+
+  async #finishOpening(): Promise<void> {
+    try {
+      if (this.#thread.isLost && !this.#isClosed) await this.#restart()
+      await this.#releaseClaims?.()
+      this.#releaseClaims = null
+    } catch (error) {
+      throw storeError(this.#path, error)
+    }
+  }
+
+  #run(statement: StatementName, values: readonly SqlValue[]): Promise<SqliteResult> {
+    return this.#execute([statement, ...values], 0, (result) => result)
+  }
+
+  /** Avoids extra promises, as it runs twice per message: it is not async, and `read` maps the result. */
+  #execute<Result>(
+    operation: Operation,
+    payloadBytes: number,
+    read: (result: SqliteResult, operation: Operation) => Result,
+    isRepeat = false,
+  ): Promise<Result> {
+    if (this.#isClosed) return Promise.reject(closedError(this.#path))
+    const thread = this.#thread
+    if (thread.isLost) {
+      return this.#replace(thread).then(() =>
+        this.#execute(operation, payloadBytes, read, isRepeat),
+      )
+    }
+    return thread.run(operation, payloadBytes).then(
+      (result) => read(result, operation),
+      (error: unknown) => {
+        // The worker crashed, so the append is in doubt. Retrying is safe, because the position is unique.
+        const isInDoubt = operation[0].startsWith('append') && thread.isLost && !this.#isClosed
+        if (!isInDoubt || isRepeat) throw storeError(this.#path, error)
+        return this.#replace(thread).then(() =>
+          this.#execute(withoutLimits(operation), payloadBytes, read, true),
+        )
+      },
+    )
+  }
+
+  /** Resolves when a new worker has replaced the crashed one. */
+  async #replace(lost: SqliteThread): Promise<void> {
+    try {
+      if (this.#thread === lost) await this.#restart()
+    } catch (error) {
+      throw storeError(this.#path, error)
+    }
+  }
+
+  /** Reopens the file in a new worker. Unacknowledged messages become due again. */
+  #restart(): Promise<void> {
+    this.#restarting ??= this.#reopen().then(
+      ({ thread, table, releaseClaims }) => {
+        this.#restarting = null
+        if (this.#isClosed) return thread.close(closedError(this.#path))
+        this.#thread = thread
+        this.#releaseClaims = releaseClaims
+        this.#restarts += 1
+        this.#pending = table.pending
+        this.#dead = table.dead
+        this.#last = Math.max(this.#last, table.last)
+      },
+      (error: unknown) => {
+        setTimeout(() => {
+          this.#restarting = null
+        }, restartDelayMs).unref()
+        throw error
+      },
+    )
+    return this.#restarting
+  }
+
+  /** Creates the idempotency key table. If that fails on a full disk, the next call retries. */
+  async #ensureKeyTable(): Promise<void> {
+    this.#keys ??= Promise.all([this.#run('createKeys', []), this.#run('createHandled', [])])
+    await this.#keys.catch((error: unknown) => {
+      this.#keys = null
+      throw error
+    })
+  }
+
+  /** Dead-letters a message that failed its checksum, so that an operator can inspect it. */
+  async #deadLetterCorrupt(position: number, diedMs: number): Promise<void> {
+    const message = 'the stored message is corrupt: checksum mismatch'
+    const reason = 'ERR_NODOSUM_STORE_CORRUPT'
+    const failures = [{ atMs: Math.round(diedMs), code: reason, message }]
+    await this.settle(position, { kind: 'dead', diedMs, reason, failures })
+  }
+}
+
+/** Converts an append to one that skips the size and disk space checks. */
+function withoutLimits([statement, ...values]: Operation): Operation {
+  const name = statement.replace(/(IfFits|Always)?$/, 'Always')
+  return [name, ...(statement.endsWith('IfFits') ? values.slice(0, -1) : values)]
+}
+
+function closedError(path: string): NodosumError {
+  return new NodosumError('ERR_NODOSUM_SHUT_DOWN', `${path} is closed`)
+}

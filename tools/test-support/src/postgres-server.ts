@@ -1,0 +1,177 @@
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import {
+  appendFileSync,
+  chmodSync,
+  chownSync,
+  existsSync,
+  mkdtempSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import pg from 'pg'
+import { afterAll } from 'vitest'
+import { requirePrograms } from './system-programs.ts'
+
+/** PostgreSQL refuses to run as root, so root runs it as the user `nobody`. */
+const nobody = 65_534
+const isRoot = process.getuid?.() === 0
+const user = isRoot ? { uid: nobody, gid: nobody } : {}
+
+/** Selects another version of the server. It lacks the prefix NODOSUM_, which nodes read as options. */
+const { TEST_POSTGRES_BIN } = process.env
+
+interface ServerOptions {
+  /** A command that enters a private network namespace, where the server also listens on TCP. Needs root. */
+  readonly enter?: readonly string[]
+  /** Makes the server a streaming standby of this one. */
+  readonly standbyOf?: PostgresServer
+}
+
+/** Debian does not put the PostgreSQL binaries on the PATH. */
+function programOf(name: string): string {
+  if (TEST_POSTGRES_BIN) return join(TEST_POSTGRES_BIN, name)
+  const found = [15, 16, 17, 18]
+    .map((version) => `/usr/lib/postgresql/${version}/bin/${name}`)
+    .find(existsSync)
+  return found ?? name
+}
+
+/** Resolves when the server prints `when` to stderr. */
+async function started(name: string, server: ChildProcess, when: string): Promise<void> {
+  let said = ''
+  await new Promise<void>((resolve, reject) => {
+    server.stderr?.on('data', (chunk) => {
+      said += chunk
+      if (said.includes(when)) resolve()
+    })
+    server.once('exit', () => reject(new Error(`${name} did not start: ${said}`)))
+  })
+}
+
+function spawnOptions(directory: string) {
+  return { ...user, cwd: directory, env: { ...process.env, HOME: directory } }
+}
+
+async function startServer(directory: string, { enter }: ServerOptions): Promise<ChildProcess> {
+  const data = join(directory, 'data')
+  const settings = ['-c', `listen_addresses=${enter ? '*' : ''}`, '-c', 'fsync=off']
+  // Only root may enter the namespace, so the user changes afterwards.
+  const wrapper = enter ? [...enter, 'unshare', `--setuid=${nobody}`, `--setgid=${nobody}`] : []
+  const [command = '', ...args] = [...wrapper, programOf('postgres')]
+  const server = spawn(command, [...args, '-D', data, '-k', directory, ...settings], {
+    ...spawnOptions(directory),
+    ...(enter && { uid: 0, gid: 0 }),
+    stdio: ['ignore', 'ignore', 'pipe'],
+  })
+  await started('PostgreSQL', server, 'database system is ready to accept')
+  return server
+}
+
+/** A private PostgreSQL server in a temporary directory, by default reachable only through a Unix socket. */
+export class PostgresServer {
+  readonly directory: string
+  readonly pool: pg.Pool
+  readonly #options: ServerOptions
+  #server: ChildProcess
+  #bouncer: Promise<{ readonly port: number; readonly process: ChildProcess }> | null = null
+
+  private constructor(directory: string, server: ChildProcess, options: ServerOptions) {
+    this.directory = directory
+    this.#options = options
+    this.pool = new pg.Pool({ host: directory, user: 'app', database: 'postgres', max: 20 })
+    this.#server = server
+  }
+
+  static async start(connectionsMax = 50, options: ServerOptions = {}): Promise<PostgresServer> {
+    const directory = mkdtempSync(join(tmpdir(), 'nodosum-postgres-'))
+    chmodSync(directory, 0o755)
+    if (isRoot) chownSync(directory, nobody, nobody)
+    const data = join(directory, 'data')
+    const plain = ['--no-sync', '--auth=trust', '--username=app', '--locale=C', '--encoding=UTF8']
+    const copy = ['--no-sync', '--username=app', '--checkpoint=fast', '--write-recovery-conf']
+    const [program, args] = options.standbyOf
+      ? ['pg_basebackup', [...copy, `--host=${options.standbyOf.directory}`]]
+      : ['initdb', plain]
+    execFileSync(programOf(program), ['-D', data, ...args], {
+      ...spawnOptions(directory),
+      stdio: ['ignore', 'ignore', 'pipe'],
+    })
+    if (options.enter) appendFileSync(join(data, 'pg_hba.conf'), 'host all all samenet trust\n')
+    appendFileSync(join(data, 'postgresql.conf'), `max_connections = ${connectionsMax}\n`)
+    return new PostgresServer(directory, await startServer(directory, options), options)
+  }
+
+  /** Stops the server without a checkpoint, so that it recovers from its log after `downMs`. */
+  async crashAndRestart(downMs: number): Promise<void> {
+    const restart = await this.crash()
+    await sleep(downMs)
+    await restart()
+  }
+
+  /** Resolves with a function that starts the server again. */
+  async crash(): Promise<() => Promise<void>> {
+    if (this.pool.listenerCount('error') === 0) this.pool.on('error', () => undefined)
+    await this.#quit()
+    return async () => {
+      this.#server = await startServer(this.directory, this.#options)
+    }
+  }
+
+  /** Starts PgBouncer in transaction mode in front of the server. Resolves with its port. */
+  readonly startBouncer = (): Promise<number> => {
+    this.#bouncer ??= this.#startBouncer()
+    return this.#bouncer.then(({ port }) => port)
+  }
+
+  async #startBouncer(): Promise<{ port: number; process: ChildProcess }> {
+    requirePrograms('pgbouncer')
+    const port = 6_432
+    const settings = {
+      ...{ unix_socket_dir: this.directory, listen_addr: '', listen_port: port },
+      ...{ auth_type: 'any', pool_mode: 'transaction' },
+      // Smaller than the client pools, so that clients share connections.
+      default_pool_size: 3,
+    }
+    const lines = Object.entries(settings).map(([name, value]) => `${name} = ${value}`)
+    const database = `postgres = host=${this.directory} user=app`
+    const file = join(this.directory, 'pgbouncer.ini')
+    writeFileSync(file, ['[databases]', database, '[pgbouncer]', ...lines, ''].join('\n'))
+    const bouncer = spawn('pgbouncer', [file], { ...user, stdio: ['ignore', 'ignore', 'pipe'] })
+    await started('PgBouncer', bouncer, 'process up')
+    return { port, process: bouncer }
+  }
+
+  async stop(): Promise<void> {
+    await this.pool.end()
+    const bouncer = await this.#bouncer?.catch(() => null)
+    bouncer?.process.kill('SIGKILL')
+    await this.#quit()
+    rmSync(this.directory, { recursive: true, force: true })
+  }
+
+  async #quit(): Promise<void> {
+    if (this.#server.exitCode !== null) return
+    const ended = once(this.#server, 'exit')
+    // Immediate shutdown, without waiting for clients.
+    this.#server.kill('SIGQUIT')
+    await ended
+  }
+}
+
+/** Shares one server among the tests of a file: starts on first use and stops after the last test. */
+export function onePostgres(): () => Promise<PostgresServer> {
+  let started: Promise<PostgresServer> | null = null
+  afterAll(async () => {
+    const server = await started?.catch(() => null)
+    await server?.stop()
+  })
+  return () => {
+    if (!TEST_POSTGRES_BIN) requirePrograms('pg_ctlcluster')
+    started ??= PostgresServer.start()
+    return started
+  }
+}
