@@ -504,6 +504,18 @@ importers:
         specifier: 4.6.7
         version: 4.6.7
 
+  packages/jobs:
+    dependencies:
+      '@nodosum/kernel':
+        specifier: workspace:^
+        version: link:../kernel
+      croner:
+        specifier: 11.2.0
+        version: 11.2.0
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
+
   packages/kernel:
     dependencies:
       zod:
@@ -532,12 +544,12 @@ importers:
 
   packages/messaging:
     dependencies:
+      '@nodosum/jobs':
+        specifier: workspace:^
+        version: link:../jobs
       '@nodosum/kernel':
         specifier: workspace:^
         version: link:../kernel
-      '@nodosum/store':
-        specifier: workspace:^
-        version: link:../store
       '@standard-schema/spec':
         specifier: 1.1.0
         version: 1.1.0
@@ -548,6 +560,9 @@ importers:
       '@nodosum/security':
         specifier: workspace:^
         version: link:../security
+      '@nodosum/store':
+        specifier: workspace:^
+        version: link:../store
       '@nodosum/streams':
         specifier: workspace:^
         version: link:../streams
@@ -569,6 +584,9 @@ importers:
       '@nodosum/discovery':
         specifier: workspace:^
         version: link:../discovery
+      '@nodosum/jobs':
+        specifier: workspace:^
+        version: link:../jobs
       '@nodosum/kernel':
         specifier: workspace:^
         version: link:../kernel
@@ -701,12 +719,12 @@ importers:
 
   packages/quorum:
     dependencies:
+      '@nodosum/jobs':
+        specifier: workspace:^
+        version: link:../jobs
       '@nodosum/kernel':
         specifier: workspace:^
         version: link:../kernel
-      croner:
-        specifier: 11.2.0
-        version: 11.2.0
       zod:
         specifier: 4.6.7
         version: 4.6.7
@@ -736,6 +754,9 @@ importers:
 
   packages/store:
     dependencies:
+      '@nodosum/jobs':
+        specifier: workspace:^
+        version: link:../jobs
       '@nodosum/kernel':
         specifier: workspace:^
         version: link:../kernel
@@ -743,9 +764,6 @@ importers:
         specifier: 4.6.7
         version: 4.6.7
     devDependencies:
-      '@nodosum/testkit':
-        specifier: workspace:^
-        version: link:../testkit
       '@types/pg':
         specifier: 8.23.1
         version: 8.23.1
@@ -774,6 +792,9 @@ importers:
       '@nodosum/kernel':
         specifier: workspace:^
         version: link:../kernel
+      '@nodosum/store':
+        specifier: workspace:^
+        version: link:../store
 
   packages/topology:
     dependencies:

@@ -90,14 +90,14 @@
     - packages/messaging/test/send/sending.test.ts
     - packages/messaging/test/request/requests.test.ts
     - packages/messaging/test/receive/isolation.test.ts
-    - packages/messaging/test/receive/overload.test.ts
-    - packages/messaging/test/receive/handler-pacing.test.ts
+    - packages/messaging/test/overload/overload.test.ts
+    - packages/messaging/test/overload/handler-pacing.test.ts
     - packages/nodosum/test/state/entries.test.ts
     - packages/adapters/test/rate-limit.test.ts
 - id: 1.3.2
   requirement: memory budget per node; near it the node sheds bulk traffic first, rejects with MEMORY_PRESSURE, reports degraded, and recovers
   status: done
-  where: packages/messaging/src/receive/memory-budget.ts
+  where: packages/messaging/src/overload/memory-budget.ts
   note: "There are two budgets: one for in-flight work and one for connection buffers. The second signals BACKPRESSURE."
   tests:
     - packages/messaging/test/receive/isolation.test.ts
@@ -153,14 +153,14 @@
 - id: 2.1.1
   requirement: "no silent drops: bounded queues with backpressure to the sender; every message has exactly one counted outcome"
   status: done
-  where: packages/messaging/src/send/outbound-messages.ts
+  where: packages/messaging/src/links/outbound-messages.ts
   note: "A topic reports lost messages to its subscribers as a gap."
   tests:
     - packages/messaging/test/send/outcomes.test.ts
     - chaos/test/delivery/real-faults.test.ts
     - chaos/test/delivery/delivery-audit.test.ts
     - chaos/test/guarantees/setups.test.ts
-    - packages/messaging/test/receive/quotas.test.ts
+    - packages/messaging/test/policy/quotas.test.ts
     - packages/nodosum/test/process-crashes.test.ts
     - packages/nodosum/test/topics/failures.test.ts
     - packages/adapters/test/socket-io.test.ts
@@ -168,7 +168,7 @@
 - id: 2.1.2
   requirement: "at-least-once: durable until handled, expired or dead-lettered, across crashes of either side"
   status: done
-  where: packages/store/src/outbox/outbox.ts
+  where: packages/jobs/src/engine/outbox.ts
   tests:
     - chaos/test/stored/stored.test.ts
     - packages/messaging/test/durable/stored-messages.test.ts
@@ -199,7 +199,7 @@
 - id: 2.1.5
   requirement: idempotency keys and deduplication with a documented window
   status: done
-  where: packages/messaging/src/receive/idempotent-calls.ts
+  where: packages/messaging/src/environment/idempotent-calls.ts
   note: The owner of a key caches it for 10 minutes. For requests the cache is in memory, so after a crash the next owner can run the handler again. With PostgreSQL, effects are deduplicated for 30 days.
   tests:
     - packages/nodosum/test/idempotency-keys.test.ts
@@ -299,7 +299,7 @@
 - id: 2.3.5
   requirement: error budget per peer and application; the burn rate drives circuit breakers and alerts
   status: done
-  where: packages/messaging/src/request/error-budget.ts
+  where: packages/messaging/src/policy/error-budget.ts
   note: "A breaker opens on the burn rate of the last ten seconds: breakerErrorShare is 50 times the default errorBudgetShare. It ignores the long window, because a node that serves most requests is better than none."
   tests:
     - packages/messaging/test/request/breakers.test.ts
@@ -464,7 +464,7 @@
 - id: 3.2.2
   requirement: W3C trace context crosses nodes and relays
   status: done
-  where: packages/messaging/src/stats/tracing.ts
+  where: packages/messaging/src/receive/tracing.ts
   tests: [chaos/test/relays.test.ts, packages/nodosum/test/tracing.test.ts]
 - id: 3.2.3
   requirement: "span attributes: node, application, size, stream"
@@ -492,7 +492,7 @@
 - id: 3.3.3
   requirement: correlation ids across nodes
   status: done
-  where: packages/messaging/src/receive/handler-calls.ts
+  where: packages/messaging/src/contracts/handler-calls.ts
   tests: [packages/nodosum/test/correlation.test.ts]
 - id: 3.3.4
   requirement: sampling and rate limiting of high-volume logs
@@ -672,9 +672,9 @@
 - id: 4.4.1
   requirement: rate limits per peer and application
   status: done
-  where: packages/messaging/src/receive/quotas.ts
+  where: packages/messaging/src/policy/quotas.ts
   tests:
-    - packages/messaging/test/receive/quotas.test.ts
+    - packages/messaging/test/policy/quotas.test.ts
     - packages/messaging/test/contracts/load.test.ts
 - id: 4.4.2
   requirement: message size limit, checked before allocation, locally and remotely
@@ -874,7 +874,7 @@
 - id: 6.3.3
   requirement: retention options for dead letters, audit and logs
   status: done
-  where: packages/store/src/outbox/housekeeping.ts
+  where: packages/jobs/src/engine/cleaner.ts
   note: Dead letters and the audit log have age and count limits. Log lines go to the user's logger, which handles their retention.
   tests:
     - packages/security/test/audit/audit-log.test.ts
@@ -892,8 +892,8 @@
 - id: 6.4.3
   requirement: quotas per application
   status: done
-  where: packages/messaging/src/service/application-policy.ts
-  tests: [packages/messaging/test/receive/quotas.test.ts]
+  where: packages/messaging/src/policy/application-policy.ts
+  tests: [packages/messaging/test/policy/quotas.test.ts]
 - id: 6.4.4
   requirement: sizing tables
   status: done

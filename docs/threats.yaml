@@ -147,7 +147,7 @@
     - attack: starve other callers by flooding or by never reading
       mitigation: Quotas per node and application. A stalled reader blocks only its own lane.
       tests:
-        - packages/messaging/test/receive/quotas.test.ts
+        - packages/messaging/test/policy/quotas.test.ts
         - chaos/test/stopped-reader.test.ts
 
 - attacker: A member that acts as a relay

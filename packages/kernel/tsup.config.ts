@@ -3,6 +3,8 @@ import { packageBuild } from '../../tools/build/src/package-build.ts'
 export default packageBuild({
   entry: {
     index: 'src/index.ts',
+    'node-internal': 'src/node-internal.ts',
+    internal: 'src/internal.ts',
     node: 'src/node.ts',
     options: 'src/options.ts',
     codec: 'src/codec.ts',

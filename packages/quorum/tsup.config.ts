@@ -5,6 +5,6 @@ export default packageBuild({
     index: 'src/index.ts',
     development: 'src/development.ts',
     options: 'src/options.ts',
-    schedules: 'src/schedules/index.ts',
+    schedules: 'src/schedules.ts',
   },
 })

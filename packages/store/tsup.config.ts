@@ -3,7 +3,8 @@ import { packageBuild } from '../../tools/build/src/package-build.ts'
 export default packageBuild({
   entry: {
     index: 'src/index.ts',
-    outbox: 'src/outbox/index.ts',
+    memory: 'src/memory/memory-store.ts',
+    outbox: 'src/outbox.ts',
     internal: 'src/internal.ts',
     conformance: 'src/conformance/index.ts',
     options: 'src/options.ts',

@@ -1,3 +1,4 @@
+import { type OutboxOptions, outboxFields } from '@nodosum/jobs/internal'
 import {
   bytes,
   decimal,
@@ -5,9 +6,8 @@ import {
   duration,
   integer,
   type OptionTable,
-  lazyZod as z,
 } from '@nodosum/kernel/options'
-import { type OutboxOptions, outboxFields } from '@nodosum/store/options'
+import { z } from 'zod'
 
 /** The options that an application can override. See `messagingOptions` for descriptions and ranges. */
 export interface ApplicationOptions {

@@ -6,6 +6,12 @@ export type {
   FindSeeds,
   KubernetesSource,
 } from '@nodosum/discovery'
+export type {
+  ScheduleContext,
+  ScheduleOptions,
+  ScheduleStatus,
+  Schedules,
+} from '@nodosum/jobs/schedules'
 export type { HealthCheck, HealthProblem } from '@nodosum/kernel'
 export {
   type DatabaseClient,
@@ -98,12 +104,6 @@ export type {
   SingletonHandle,
   Turn,
 } from '@nodosum/quorum'
-export type {
-  ScheduleContext,
-  ScheduleOptions,
-  ScheduleStatus,
-  Schedules,
-} from '@nodosum/quorum/schedules'
 export {
   type AccessRule,
   type Ban,

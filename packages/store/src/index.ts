@@ -1,3 +1,5 @@
+export type { Outbox } from '@nodosum/jobs'
+export { type OpenOutboxOptions, openOutbox } from '@nodosum/jobs'
 export type {
   DatabaseClient,
   DeadLetter,
@@ -14,10 +16,8 @@ export type {
   StoreSource,
   StoreStats,
 } from '@nodosum/kernel'
-export { type OpenOutboxOptions, openOutbox } from './adapters/open-outbox.ts'
 export { encryptedStore } from './encryption/encrypted-store.ts'
 export { type StoreOptions, storeOptions } from './options.ts'
-export type { Outbox } from './outbox/outbox.ts'
 export {
   createPostgresTables,
   movePostgresJobs,

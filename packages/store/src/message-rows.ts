@@ -1,4 +1,6 @@
 /** The row format that the SQLite and PostgreSQL stores share. */
+
+import { mergeCounts, noJobs } from '@nodosum/jobs/internal'
 import type {
   DeadLetter,
   DeadLetterFilter,
@@ -10,7 +12,6 @@ import type {
   StoredJob,
   StoredMessage,
 } from '@nodosum/kernel'
-import { mergeCounts, noJobs } from './outbox/job-counts.ts'
 import type { SqlRow } from './postgres/sql-client.ts'
 
 /** The smallest value of the `priority` column. */
@@ -47,12 +48,6 @@ export function runAtOf({
   placement,
 }: Pick<MessageToStore, 'dueMs' | 'placement'>): number | null {
   return placement?.isRunning === false && dueMs > 0 ? Math.round(dueMs) : null
-}
-
-/** The SQL expression for the state of a pending row. */
-export function jobStateSql(nowMs: string): string {
-  return `CASE WHEN running THEN 'running' WHEN due_ms = 0 OR coalesce(run_at_ms, due_ms) <= ${nowMs} THEN 'waiting'
-    WHEN attempts > 0 THEN 'retrying' ELSE 'delayed' END`
 }
 
 export function jobOf(row: SqlRow): StoredJob {

@@ -1,12 +1,5 @@
-import {
-  bytes,
-  defineOptions,
-  duration,
-  integer,
-  type OptionTable,
-  lazyZod as z,
-} from '@nodosum/kernel/options'
-import type { ZodDefault, ZodNumber } from 'zod'
+import { bytes, defineOptions, duration, type OptionTable } from '@nodosum/kernel/options'
+import { z } from 'zod'
 
 /** Options of a SQLite store. See `storeOptions` for defaults, ranges and descriptions. */
 export interface StoreOptions {
@@ -42,92 +35,4 @@ export const storeOptions: OptionTable<StoreOptions> = defineOptions({
   }),
 })
 
-/** Options of an outbox. See `outboxFields` for defaults, ranges and descriptions. */
-export interface OutboxOptions {
-  readonly expiresInMs: number
-  readonly deliveriesMax: number
-  readonly redeliveryMaxMs: number
-  readonly deliveringMax: number
-  readonly deadLettersMax: number
-  readonly deadLettersKeptMs: number
-  readonly deadLettersTolerated: number
-  readonly backlogToleratedMs: number
-  readonly idempotencyWindowMs: number
-}
-
-/** The schemas of the outbox options, for use in an option table. */
-export const outboxFields: Readonly<Record<keyof OutboxOptions, ZodDefault<ZodNumber>>> = {
-  expiresInMs: duration({
-    default: 604_800_000,
-    min: 1,
-    max: 31_536_000_000,
-    description:
-      'How long delivery of a message with `guarantee` is retried before it becomes a dead letter. A call can override it.',
-    reload: 'hot',
-  }),
-  deliveriesMax: integer({
-    default: 25,
-    min: 1,
-    max: 100,
-    description:
-      'Maximum number of attempts of a job before it becomes a dead letter. With the default backoff, 25 attempts span at least 9 hours. A method or a call can override it. An attempt does not count if no node is available, or if a node is draining or closing.',
-    reload: 'hot',
-  }),
-  redeliveryMaxMs: duration({
-    default: 3_600_000,
-    min: 100,
-    max: 86_400_000,
-    description:
-      'Maximum backoff before redelivering a message with `guarantee` after a handler failure: a random delay from this value to twice this value. The backoff starts at 100 ms and doubles with each attempt. A method or a call can override it.',
-    reload: 'hot',
-  }),
-  deliveringMax: integer({
-    default: 1_024,
-    min: 1,
-    max: 65_536,
-    description:
-      'Maximum number of running jobs per application that this node has dispatched. Other jobs wait in the store.',
-    reload: 'hot',
-  }),
-  deadLettersMax: integer({
-    default: 100_000,
-    min: 0,
-    max: 100_000_000,
-    description:
-      'Maximum number of dead letters in a store. Above the limit, those that were enqueued first are deleted and the count is logged.',
-    reload: 'hot',
-  }),
-  deadLettersKeptMs: duration({
-    default: 2_592_000_000,
-    min: 1_000,
-    max: 315_360_000_000,
-    description:
-      'Retention period of dead letters. Older ones are deleted and the count is logged.',
-    reload: 'hot',
-  }),
-  deadLettersTolerated: integer({
-    default: 0,
-    min: 0,
-    max: 100_000_000,
-    description:
-      'Number of dead letters in a store above which the `dead-letters` health check is degraded.',
-    reload: 'hot',
-  }),
-  backlogToleratedMs: duration({
-    default: 300_000,
-    min: 1_000,
-    max: 31_536_000_000,
-    description:
-      'How long a due job may wait for a worker before the `jobs` health check is degraded. Raise it if you enqueue large batches.',
-    reload: 'hot',
-  }),
-  idempotencyWindowMs: duration({
-    default: 600_000,
-    min: 1_000,
-    max: 2_592_000_000,
-    description:
-      'How long this node caches the outcome of a call with `idempotencyKey` after its handler finishes. Within this window, the handler does not run again for the same key.',
-    source: 'the duplicate detection window of Azure Service Bus',
-    reload: 'hot',
-  }),
-}
+export { type OutboxOptions, outboxFields } from '@nodosum/jobs/internal'

@@ -1,3 +1,4 @@
+export { memoryStore } from '@nodosum/store/memory'
 export {
   type Fault,
   type FaultKind,
@@ -13,7 +14,6 @@ export {
   type Violation,
 } from './invariant-checks.ts'
 export type { LinkQuality } from './link-quality.ts'
-export { memoryStore } from './memory-store.ts'
 export { type Minimised, minimise } from './minimise.ts'
 export { everyNth, type PlantedBug, replaced } from './planted-bug.ts'
 export { randomFaults } from './random-faults.ts'

@@ -4,9 +4,6 @@ import { age, count, text } from '../format/quantities.ts'
 import type { ApplicationJobs } from '../live/jobs.ts'
 import type { Notice } from './notices.ts'
 
-/** Fewer failed attempts are ordinary retries. */
-const failuresMin = 5
-const failingMinutes = 5
 const recentMs = 3_000
 
 export interface JobProblem {
@@ -30,20 +27,15 @@ export function jobProblems({ applications }: JobOverview, countedMs: number): J
 }
 
 function* problemsOf(jobs: ApplicationJobs, countedMs: number): Generator<JobProblem> {
-  const { application, counts, workers } = jobs
-  for (const minutes of [1, failingMinutes]) {
-    const [failed, completed] = [
-      sum(jobs.failed.slice(-minutes)),
-      sum(jobs.completed.slice(-minutes)),
-    ]
-    if (failed < failuresMin || failed <= completed) continue
+  const { application, counts, workers, verdicts = [] } = jobs
+  if (verdicts.includes('failing')) {
+    const failed = sum(jobs.failed)
     yield {
       application,
       kind: 'failing',
       title: `Jobs of ${application} are failing`,
-      text: `failed ${count(failed)} of ${plural(failed + completed, 'attempt')} in the last ${minutes}\u00a0min.`,
+      text: `failed ${count(failed)} of ${plural(failed + sum(jobs.completed), 'attempt')} in the last 15\u00a0min.`,
     }
-    break
   }
   if (counts === null) return
   const waitedMs = countedMs - (counts.oldestDueMs ?? countedMs)
@@ -55,7 +47,7 @@ function* problemsOf(jobs: ApplicationJobs, countedMs: number): Generator<JobPro
       title: `${application} has no worker`,
       text: `${waiting}, and no node runs it.`,
     }
-  } else if (countedMs > (jobs.backlogFromMs ?? countedMs)) {
+  } else if (verdicts.includes('backlog')) {
     yield {
       application,
       kind: 'backlog',

@@ -12,11 +12,15 @@ it.each<[string, JobOverview]>([
     '2 jobs running, 1 retrying',
     overviewOf({ running: 2, retrying: 1 }, { completed: [90], failed: [6] }),
   ],
-  ['Jobs of mail are failing', overviewOf({ dead: 1 }, { completed: [900, 0], failed: [0, 6] })],
+  [
+    'Jobs of mail are failing',
+    overviewOf({ dead: 1 }, { completed: [900, 0], failed: [0, 6], verdicts: ['failing'] }),
+  ],
+  ['No jobs are pending', overviewOf({}, { completed: [0, 1], failed: [60, 0] })],
   ['mail has no worker', overviewOf({ waiting: 1 }, { workers: 0 })],
   [
     'mail has a backlog',
-    overviewOf({ waiting: 1, oldestDueMs: 560_000 }, { backlogFromMs: 590_000 }),
+    overviewOf({ waiting: 1, oldestDueMs: 560_000 }, { verdicts: ['backlog'] }),
   ],
   ['1 job waiting', overviewOf({ waiting: 1, oldestDueMs: 0 }, { backlogFromMs: 3_600_000 })],
   ['mail has 7 dead jobs', overviewOf({ dead: 7 })],

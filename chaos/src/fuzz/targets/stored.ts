@@ -1,14 +1,11 @@
 import assert from 'node:assert/strict'
 import { parseNodeId } from '@nodosum/kernel'
-import type { StoredCall } from '../../../../packages/messaging/src/durable/stored-call.ts'
+import { parseHandoff } from '../../../../packages/jobs/src/engine/handoff.ts'
+import { eligibleNodes, parseRoute } from '../../../../packages/jobs/src/workers/worker-route.ts'
+import type { StoredCall } from '../../../../packages/messaging/src/base/stored-call.ts'
+import { routeOf } from '../../../../packages/messaging/src/durable/job-route.ts'
 import { parseStoredCall } from '../../../../packages/messaging/src/durable/stored-json.ts'
-import {
-  eligibleNodes,
-  parseRoute,
-  routeOf,
-} from '../../../../packages/messaging/src/jobs/job-route.ts'
 import type { Directory } from '../../../../packages/messaging/src/ports.ts'
-import { parseHandoff } from '../../../../packages/store/src/outbox/handoff.ts'
 import { mutateValue } from '../mutations.ts'
 import type { FuzzTarget, FuzzTargets } from '../target.ts'
 import { cborTarget } from './messages.ts'

@@ -18,6 +18,8 @@ export interface ApplicationJobs extends Omit<Activity, 'errors'> {
   readonly counts: Omit<JobCounts, 'application'> | null
   /** The time from which a waiting job exceeds the `backlogToleratedMs` of its store; null if no job is waiting. */
   readonly backlogFromMs: number | null
+  /** What the `jobs` health check of any node says of it. Absent if none names it. */
+  readonly verdicts?: readonly ('failing' | 'backlog')[] | undefined
   readonly errors: readonly (Omit<Activity['errors'][number], 'group'> & {
     readonly node: string
   })[]
@@ -58,6 +60,7 @@ export function mergeJobReports(
   const isCounted = stores.some(({ countedAgoMs }) => countedAgoMs !== null)
   const counts = byApplication(stores.flatMap((store) => store.counts))
   const backlogs = backlogTimes(byStore.values())
+  const verdicts = byApplication(reports.flatMap((report) => report.verdicts ?? []))
   const activity = byApplication(
     reports.flatMap(({ node, activity }) => activity.map((one) => ({ ...one, node }))),
   )
@@ -71,6 +74,9 @@ export function mergeJobReports(
           : working.filter(({ applications }) => applications.includes(application)).length,
         counts: isCounted ? sumCounts(counts.get(application) ?? []) : null,
         backlogFromMs: backlogs.get(application) ?? null,
+        ...(verdicts.has(application) && {
+          verdicts: [...new Set(verdicts.get(application)?.map(({ verdict }) => verdict))],
+        }),
         ...sumActivity(activity.get(application) ?? []),
       })),
     stores: stores.map(({ node, sharedId, countedAgoMs, problem }) => ({

@@ -12,6 +12,11 @@ export interface JobReport {
   readonly problem: string | null
   /** This node's option of the same name. Earlier releases do not report it. */
   readonly backlogToleratedMs?: number
+  /** The applications that this node's `jobs` health check names. Earlier releases do not report them. */
+  readonly verdicts?: readonly {
+    readonly application: string
+    readonly verdict: 'failing' | 'backlog'
+  }[]
   /** The attempts that this process has dispatched in the last 15 minutes. */
   readonly activity: readonly {
     readonly application: string

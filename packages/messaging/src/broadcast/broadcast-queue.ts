@@ -1,12 +1,12 @@
 import type { ErrorCode, NodosumError, TimerHandle } from '@nodosum/kernel'
 import type { EncodedPayload } from '@nodosum/kernel/codec'
+import type { Outcome } from '../base/call-options.ts'
+import { limitReached } from '../base/failure.ts'
+import type { Environment } from '../environment/environment.ts'
+import type { LaneLinks } from '../links/peer-links.ts'
+import { copyOverheadBytes, type SharedPayload } from '../overload/broadcast-budget.ts'
 import type { Handlers } from '../receive/handlers.ts'
 import type { PeerLane, SendSettings } from '../send/peer-lane.ts'
-import type { Outcome } from '../service/call-options.ts'
-import type { Environment } from '../service/environment.ts'
-import { limitReached } from '../service/failure.ts'
-import type { LaneLinks } from '../session/peer-links.ts'
-import { copyOverheadBytes, type SharedPayload } from './broadcast-budget.ts'
 import { GapNotifier, type GapNotifierDependencies } from './gap-notifier.ts'
 
 /** A receiver that keeps up for this long regains its full grace period for delaying broadcasts. */

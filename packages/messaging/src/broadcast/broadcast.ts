@@ -1,8 +1,8 @@
 import { type EncodedPayload, toOwnedPayload } from '@nodosum/kernel/codec'
-import { waitingFor } from '../adapters/current-handler.ts'
+import type { Outcome } from '../base/call-options.ts'
+import { waitingFor } from '../base/current-handler.ts'
+import type { Environment } from '../environment/environment.ts'
 import type { SendSettings } from '../send/peer-lane.ts'
-import type { Outcome } from '../service/call-options.ts'
-import type { Environment } from '../service/environment.ts'
 import type { BroadcastQueue, PendingCopy, QueuedBroadcast } from './broadcast-queue.ts'
 
 /**

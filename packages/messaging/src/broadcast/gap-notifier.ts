@@ -1,7 +1,7 @@
 import { isNodosumError } from '@nodosum/kernel'
+import type { Environment } from '../environment/environment.ts'
+import type { LaneLinks } from '../links/peer-links.ts'
 import type { PeerLane, SendSettings } from '../send/peer-lane.ts'
-import type { Environment } from '../service/environment.ts'
-import type { LaneLinks } from '../session/peer-links.ts'
 import { encodeHeaders, envelopeBit } from '../wire/envelope.ts'
 import { encodeGapNotice, gapMethod } from '../wire/gap-notice.ts'
 

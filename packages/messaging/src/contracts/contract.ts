@@ -1,6 +1,6 @@
 import { parseApplicationId } from '@nodosum/kernel'
 import { described } from '@nodosum/kernel/options'
-import { invalid } from '../service/failure.ts'
+import { invalid } from '../base/failure.ts'
 import { ContractError, isContractError } from './contract-error.ts'
 import type { Definition, ErrorSchemas, TopicDefinition } from './definitions.ts'
 import { type HandlersOf, type Implementation, implementation } from './implement.ts'

@@ -1,4 +1,4 @@
-import { copyOf } from '../service/copied-options.ts'
+import { copyOf } from '../base/copied-options.ts'
 import type { MessageMethod } from './method.ts'
 import type { TypedSendOptions } from './typed-calls.ts'
 

@@ -1,7 +1,7 @@
+import { checkBackoff, type JobOptions, jobOptions } from '@nodosum/jobs/internal'
 import { checkCallOptions, described } from '@nodosum/kernel/options'
-import { isSchema, type Schema } from '../adapters/standard-schema.ts'
-import { checkBackoff, type JobOptions, jobOptions } from '../jobs/job-options.ts'
-import { invalid } from '../service/failure.ts'
+import { invalid } from '../base/failure.ts'
+import { isSchema, type Schema } from '../base/standard-schema.ts'
 
 /** A method's declared errors: the schema of each error's data, by code. */
 export type ErrorSchemas = Readonly<Record<string, Schema>>

@@ -1,18 +1,17 @@
+import { type ClusterLimits, workerOptions } from '@nodosum/jobs/internal'
 import { NodosumError } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
-import { checkCallOptions, described } from '@nodosum/kernel/options'
+import { type CallOptions, checkCallOptions, described } from '@nodosum/kernel/options'
+import { DeclaredFailure, inputRefused, invalid } from '../base/failure.ts'
 import {
   type InputOf,
   type OutputOf,
   type Schema,
   type ValidationResult,
   validate,
-} from '../adapters/standard-schema.ts'
-import { type ClusterLimits, implementOptions } from '../jobs/job-options.ts'
-import type { MethodHandler, RequestHandler } from '../receive/handler.ts'
-import { callHandler, HandlerContext, type MessageContext } from '../receive/handler-context.ts'
-import { DeclaredFailure, inputRefused, invalid } from '../service/failure.ts'
-import { isThenable } from '../service/thenable.ts'
+} from '../base/standard-schema.ts'
+import { isKeyedState } from '../base/state-brand.ts'
+import { isThenable } from '../base/thenable.ts'
 import { isContractError } from './contract-error.ts'
 import type {
   Definition,
@@ -20,8 +19,15 @@ import type {
   RequestDefinition,
   StreamingDefinition,
 } from './definitions.ts'
+import type { MethodHandler, RequestHandler } from './handler.ts'
+import { callHandler, HandlerContext, type MessageContext } from './handler-context.ts'
 import { KeyedQueue } from './keyed-queue.ts'
 import type { Definitions, MethodName, MethodOf, TopicMethod } from './method.ts'
+
+const implementOptions: CallOptions = new Map([
+  ...workerOptions,
+  ['state', { takes: 'the result of keyedState()', accepts: isKeyedState }],
+])
 
 /** The type of a method's handler. The handler receives the input as parsed by its schema. */
 export type HandlerOf<D> =

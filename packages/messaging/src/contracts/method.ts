@@ -1,4 +1,4 @@
-import type { InputOf, OutputOf, Schema } from '../adapters/standard-schema.ts'
+import type { InputOf, OutputOf, Schema } from '../base/standard-schema.ts'
 import type { ContractError } from './contract-error.ts'
 import type {
   Definition,

@@ -1,4 +1,4 @@
-import type { InputOf, Schema } from '../adapters/standard-schema.ts'
+import type { InputOf, Schema } from '../base/standard-schema.ts'
 import type { TopicMethod } from './method.ts'
 
 /** Options of `node.publish`. */

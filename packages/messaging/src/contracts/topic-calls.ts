@@ -1,5 +1,5 @@
-import type { OutputOf, Schema } from '../adapters/standard-schema.ts'
-import type { MessageContext } from '../receive/handler-context.ts'
+import type { OutputOf, Schema } from '../base/standard-schema.ts'
+import type { MessageContext } from './handler-context.ts'
 import type { TopicMethod } from './method.ts'
 import type { PublishCall } from './publish-call.ts'
 

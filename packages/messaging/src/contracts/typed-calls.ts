@@ -1,12 +1,12 @@
-import type { InputOf, OutputOf, Schema } from '../adapters/standard-schema.ts'
-import type { MessageIds, Target, TargetRule } from '../routing/target.ts'
 import type {
   BroadcastOptions,
   Outcome,
   RequestOptions,
   SendOptions,
   StreamOptions,
-} from '../service/call-options.ts'
+} from '../base/call-options.ts'
+import type { InputOf, OutputOf, Schema } from '../base/standard-schema.ts'
+import type { MessageIds, Target, TargetRule } from '../base/target.ts'
 import type { ErrorSchemas } from './definitions.ts'
 import type { MessageMethod, RequestMethod, StreamingMethod } from './method.ts'
 

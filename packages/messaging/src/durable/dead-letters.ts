@@ -1,8 +1,8 @@
+import type { DeadLetterFormat, DeadLetters as DeadLetterQueue } from '@nodosum/jobs/internal'
 import type { FailedDelivery } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
-import type { DeadLetterFormat, DeadLetters as DeadLetterQueue } from '@nodosum/store/outbox'
-import type { Target } from '../routing/target.ts'
-import type { StoredCall } from './stored-call.ts'
+import type { StoredCall } from '../base/stored-call.ts'
+import type { Target } from '../base/target.ts'
 import { parseStoredCall } from './stored-json.ts'
 
 /** A durable message that could not be delivered. Times are milliseconds since the Unix epoch. */

@@ -1,9 +1,9 @@
 import { type ErrorCode, isNodosumError, NodosumError } from '@nodosum/kernel'
-import { waitingFor } from '../adapters/current-handler.ts'
+import type { BroadcastOptions, Outcome } from '../base/call-options.ts'
+import { waitingFor } from '../base/current-handler.ts'
+import { allOrThrow } from '../base/send-to-each.ts'
+import type { Waits } from '../base/waits.ts'
 import { outcomeOf } from '../broadcast/broadcast-queue.ts'
-import { allOrThrow } from '../send/send-to-each.ts'
-import type { Waits } from '../send/waits.ts'
-import type { BroadcastOptions, Outcome } from '../service/call-options.ts'
 
 /** At-least-once broadcasts. The outbox stores a separate message for each receiver. */
 export class DurableBroadcasts {

@@ -1,4 +1,11 @@
 import {
+  DeadLetters,
+  Handoff,
+  type HandoffChannel,
+  Outbox,
+  type ScopedKey,
+} from '@nodosum/jobs/internal'
+import {
   type Audit,
   errorFields,
   type HealthCheck,
@@ -11,18 +18,17 @@ import {
   type TableSizes,
 } from '@nodosum/kernel'
 import { inRootContext } from '@nodosum/kernel/node'
-import { DeadLetters, Handoff, Outbox, type ScopedKey } from '@nodosum/store/outbox'
-import { JobSender, type JobSenderDependencies } from '../jobs/job-sender.ts'
+import { copiedOptions } from '../base/copied-options.ts'
+import { invalid, keyReused } from '../base/failure.ts'
+import type { DurableMessage, OutboxPort, StoredCall } from '../base/stored-call.ts'
+import { isRule } from '../base/target.ts'
+import type { MessageContext } from '../contracts/handler-context.ts'
+import type { Environment } from '../environment/environment.ts'
 import type { AccessRules } from '../ports.ts'
-import type { MessageContext } from '../receive/handler-context.ts'
-import { isRule } from '../routing/target.ts'
-import type { Application } from '../service/application.ts'
-import { copiedOptions } from '../service/copied-options.ts'
-import type { Environment } from '../service/environment.ts'
-import { invalid, keyReused } from '../service/failure.ts'
 import { type DeadLetter, deadLetterFormat } from './dead-letters.ts'
+import type { JobLane } from './job-envelope.ts'
+import { JobSender, type JobSenderDependencies } from './job-sender.ts'
 import { classifyError } from './redelivery.ts'
-import type { DurableMessage, OutboxPort, StoredCall } from './stored-call.ts'
 import { parseStoredCall } from './stored-json.ts'
 
 /** The outbox of a messaging service. */
@@ -37,13 +43,15 @@ interface DurableMessagesDependencies
   readonly onlyEnqueues?: (() => boolean) | undefined
   readonly openStore: (() => Promise<MessageStore>) | null
   readonly audit: Audit
-  application(id: string): Application
+  application(
+    id: string,
+  ): JobLane & { lane(name: string, options: Pick<JobLane, 'class'>): JobLane }
   access(): AccessRules | null
   /** Returns the error for a message that is too large to deliver, or null. */
   sizeError(message: DurableMessage): NodosumError | null
 }
 
-/** Connects messaging to the outbox of `@nodosum/store`, which it opens on first use. */
+/** Connects messaging to the engine of `@nodosum/jobs`, which it opens on first use. */
 export class DurableMessages implements OutboxPort {
   readonly deadLetters: DeadLetters<DeadLetter> = DeadLetters.lazy(() => this.open())
   /** `store` and `outbox` are null until the store is open. */
@@ -66,6 +74,11 @@ export class DurableMessages implements OutboxPort {
 
   get hasStore(): boolean {
     return this.#dependencies.openStore !== null
+  }
+
+  /** The id of the store, if it is open and shared. */
+  get sharedId(): string | null {
+    return this.store?.queues?.sharedId ?? null
   }
 
   open(): Promise<CallOutbox> {
@@ -121,7 +134,7 @@ export class DurableMessages implements OutboxPort {
     else await (await this.open()).keys.once(handled, run, keyReused)
   }
 
-  enableHandoff(channel: Application): void {
+  enableHandoff(channel: HandoffChannel<MessageContext>): void {
     const { self, access } = this.#dependencies
     this.#handoff = new Handoff<MessageContext>(channel, async (message, { from, identity }) => {
       // Reject handoffs while draining, because this node could not pass the message on.

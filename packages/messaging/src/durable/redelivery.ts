@@ -1,10 +1,10 @@
-import { type ErrorCode, isNodosumError, type StoredMessage } from '@nodosum/kernel'
 import {
   delivererDeniedCode,
   keyMovedCode,
   permanentCode,
   retryAfterCode,
-} from '../jobs/job-errors.ts'
+} from '@nodosum/jobs/internal'
+import { type ErrorCode, isNodosumError, type StoredMessage } from '@nodosum/kernel'
 
 /** Failures after which the handler may have started. */
 const inDoubtCodes: ReadonlySet<string> = new Set<ErrorCode>([

@@ -2,32 +2,14 @@
  * Parses the JSON of stored messages, which comes from a database or another node. Only types are checked,
  * because other releases may write more fields and have other limits.
  */
-import type { Group } from '../routing/target.ts'
-import type { StoredCall } from './stored-call.ts'
+import { type Check, isRecord, isText, isTextMap, parseRecord } from '@nodosum/jobs/internal'
+import type { StoredCall } from '../base/stored-call.ts'
 
-type Check = (value: unknown) => boolean
-
-const isText: Check = (value) => typeof value === 'string'
 const isNumber: Check = (value) =>
   typeof value === 'number' && Math.abs(value) <= Number.MAX_SAFE_INTEGER
-const isTextMap: Check = (value) => isRecord(value) && Object.values(value).every(isText)
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-}
 
 function isAbsentOr(check: Check, ...values: unknown[]): boolean {
   return values.every((value) => value === undefined || value === null || check(value))
-}
-
-/** Returns an empty object unless the text is a JSON object. */
-export function parseRecord(text: string): Record<string, unknown> {
-  try {
-    const value: unknown = JSON.parse(text)
-    return isRecord(value) ? value : {}
-  } catch {
-    return {}
-  }
 }
 
 /** Returns null for a malformed envelope. */
@@ -45,12 +27,6 @@ export function parseStoredCall(envelope: string): StoredCall | null {
     isAbsentOr(isTextMap, call.headers) &&
     isAbsentOr(isSender, call.sender)
   return isValid ? (call as unknown as StoredCall) : null
-}
-
-export function isGroup(group: unknown): group is Group {
-  return (
-    isRecord(group) && isTextMap(group.match) && (group.except === null || isTextMap(group.except))
-  )
 }
 
 function isSender(sender: unknown): boolean {

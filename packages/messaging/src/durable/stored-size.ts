@@ -1,11 +1,12 @@
 import type { ApplicationId, NodeId, NodosumError } from '@nodosum/kernel'
+import { hasTags } from '@nodosum/kernel/internal'
+import { isTooLarge, sizeLimitOf, tooLarge } from '../base/size-limit.ts'
+import type { DurableMessage, StoredCall } from '../base/stored-call.ts'
+import { groupOf, isRule, keyOf } from '../base/target.ts'
+import type { Environment } from '../environment/environment.ts'
+import type { PeerLinks } from '../links/peer-links.ts'
 import type { Directory } from '../ports.ts'
-import { groupOf, hasTags, isRule, keyOf } from '../routing/target.ts'
-import { isTooLarge, sizeLimitOf, tooLarge } from '../send/size-limit.ts'
-import type { Environment } from '../service/environment.ts'
-import type { PeerLinks } from '../session/peer-links.ts'
 import { encodeHeaders } from '../wire/envelope.ts'
-import type { DurableMessage, StoredCall } from './stored-call.ts'
 
 /** The lowest `messageBytesMax` that a node can have. */
 const messageBytesMin = 1_024

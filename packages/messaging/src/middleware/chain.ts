@@ -1,4 +1,4 @@
-import { invalid } from '../service/failure.ts'
+import { invalid } from '../base/failure.ts'
 
 /** Runs the remaining middleware and then the handler or call, and settles with their outcome. */
 export type Next = () => Promise<unknown>

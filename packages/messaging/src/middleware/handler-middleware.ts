@@ -1,12 +1,12 @@
 import { errorFields, type Logger } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
-import { type AsyncScope, captureScope } from '../adapters/async-scope.ts'
+import { type AsyncScope, captureScope } from '../base/async-scope.ts'
+import { isThenable } from '../base/thenable.ts'
 import type {
   HandlerContext,
   HandlerInterceptor,
   MessageContext,
-} from '../receive/handler-context.ts'
-import { isThenable } from '../service/thenable.ts'
+} from '../contracts/handler-context.ts'
 import { Chain, type Next } from './chain.ts'
 import { InterceptedStream } from './intercepted-stream.ts'
 

@@ -1,5 +1,5 @@
-import { type AsyncScope, captureScope } from '../adapters/async-scope.ts'
-import { invalid } from '../service/failure.ts'
+import { type AsyncScope, captureScope } from '../base/async-scope.ts'
+import { invalid } from '../base/failure.ts'
 
 const done: IteratorReturnResult<undefined> = { done: true, value: undefined }
 

@@ -1,9 +1,9 @@
+import { checkContractCall, checkMetadata } from '../base/call-checks.ts'
+import type { SendOptions } from '../base/call-options.ts'
+import { copiedOptions } from '../base/copied-options.ts'
 import { withGuarantee } from '../contracts/declared-guarantee.ts'
 import type { MessageMethod, MethodName } from '../contracts/method.ts'
 import type { TypedCalls } from '../contracts/typed-calls.ts'
-import { checkContractCall, checkMetadata } from '../service/call-checks.ts'
-import type { SendOptions } from '../service/call-options.ts'
-import { copiedOptions } from '../service/copied-options.ts'
 import { Chain, type Next } from './chain.ts'
 import { InterceptedStream } from './intercepted-stream.ts'
 

@@ -1,25 +1,30 @@
 import { type ApplicationId, errorFields, type NodeId } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
+import { CallingHandler } from '../base/calling-handler.ts'
+import { DeclaredFailure, invalid, ReadyFailure, refusal } from '../base/failure.ts'
+import type {
+  MessageHandler,
+  MethodHandler,
+  RequestHandler,
+  StreamHandler,
+} from '../contracts/handler.ts'
+import type { HandlerContext, MessageContext } from '../contracts/handler-context.ts'
 import type { Implementation } from '../contracts/implement.ts'
 import type { PublishCall } from '../contracts/publish-call.ts'
 import type { TypedCalls } from '../contracts/typed-calls.ts'
+import type { Environment } from '../environment/environment.ts'
 import type { HandlerMiddleware } from '../middleware/handler-middleware.ts'
 import type { OutgoingChain } from '../middleware/outgoing-middleware.ts'
+import { ConcurrencyLimiter, trackingThreshold } from '../overload/concurrency-limiter.ts'
+import { HandlerPacer } from '../overload/handler-pacer.ts'
+import type { Importance } from '../overload/memory-budget.ts'
+import { Shedding } from '../overload/shedding.ts'
+import { StreamPacing } from '../overload/stream-pacing.ts'
+import type { ApplicationPolicy } from '../policy/application-policy.ts'
 import type { AccessDecision, AccessRules, ArrivedCall } from '../ports.ts'
-import type { ApplicationPolicy } from '../service/application-policy.ts'
-import type { Environment } from '../service/environment.ts'
-import { DeclaredFailure, invalid, ReadyFailure, refusal } from '../service/failure.ts'
 import { ApplicationTraffic } from '../stats/application-traffic.ts'
 import { HandlerFailures } from '../stats/handler-failures.ts'
 import type { Failure } from '../wire/message-frames.ts'
-import { CallingHandler } from './calling-handler.ts'
-import { ConcurrencyLimiter, trackingThreshold } from './concurrency-limiter.ts'
-import type { MessageHandler, MethodHandler, RequestHandler, StreamHandler } from './handler.ts'
-import type { HandlerContext, MessageContext } from './handler-context.ts'
-import { HandlerPacer } from './handler-pacer.ts'
-import type { Importance } from './memory-budget.ts'
-import { Shedding } from './shedding.ts'
-import { StreamPacing } from './stream-pacing.ts'
 
 /** Maximum number of methods listed in a `NO_HANDLER` error, so that its message is not truncated. */
 const namesMax = 10
@@ -208,6 +213,10 @@ export class Handlers {
 
   streamFinished(): void {
     this.#streams -= 1
+  }
+
+  get freeMessageSlots(): number {
+    return this.policy.settings.handlerConcurrencyMax - this.#messages
   }
 
   get messagesAreFull(): boolean {

@@ -1,15 +1,16 @@
 import { ByteReader, isNodosumError } from '@nodosum/kernel'
-import { runHandler } from '../adapters/current-handler.ts'
-import { payloadView } from '../adapters/payload-view.ts'
-import { JobIntake, type JobIntakeDependencies } from '../jobs/job-intake.ts'
+import { type CallEntry, CallTable } from '../base/call-table.ts'
+import { runHandler } from '../base/current-handler.ts'
+import { handlerFailure, ReadyFailure, refusal } from '../base/failure.ts'
+import { payloadView } from '../base/payload-view.ts'
+import { isThenable } from '../base/thenable.ts'
+import type { MessageHandler } from '../contracts/handler.ts'
+import { HandlerContext, type Origin, originOf } from '../contracts/handler-context.ts'
+import type { Environment } from '../environment/environment.ts'
+import { type HandlerPacer, untimed } from '../overload/handler-pacer.ts'
 import type { IncomingLane } from '../ports.ts'
-import { type CallEntry, CallTable } from '../send/call-table.ts'
-import type { Environment } from '../service/environment.ts'
-import { handlerFailure, ReadyFailure, refusal } from '../service/failure.ts'
-import { isThenable } from '../service/thenable.ts'
 import type { PeerChannel } from '../session/peer-channel.ts'
 import type { CountOutcome } from '../stats/canary-counters.ts'
-import { runTraced, traceRejection } from '../stats/tracing.ts'
 import {
   decodeHeaders,
   type Envelope,
@@ -20,11 +21,10 @@ import {
 import { decodeGapNotice } from '../wire/gap-notice.ts'
 import { type Failure, messageFrame } from '../wire/message-frames.ts'
 import { Admission, type AdmissionDependencies } from './admission.ts'
-import type { MessageHandler } from './handler.ts'
-import { HandlerContext, type Origin, originOf } from './handler-context.ts'
-import { type HandlerPacer, untimed } from './handler-pacer.ts'
 import type { Handlers } from './handlers.ts'
+import type { IncomingJobs } from './incoming-jobs.ts'
 import { LanePauses, type LanePausesDependencies } from './lane-pauses.ts'
+import { runTraced, traceRejection } from './tracing.ts'
 
 /** The session is closed after this many consecutive undecodable payloads. */
 const undecodableMax = 16
@@ -41,7 +41,6 @@ interface Running extends CallEntry {
 }
 
 type InboundMessagesDependencies = AdmissionDependencies &
-  JobIntakeDependencies &
   LanePausesDependencies &
   Pick<
     Environment,
@@ -54,7 +53,6 @@ type InboundMessagesDependencies = AdmissionDependencies &
     | 'loop'
     | 'tracing'
     | 'canary'
-    | 'unusableJobs'
     | 'self'
   >
 
@@ -68,7 +66,7 @@ export class InboundMessages {
   readonly #sends: Admission
   readonly #broadcasts: Admission
   readonly #pauses: LanePauses
-  readonly #jobs: JobIntake
+  readonly #jobs: IncomingJobs
   readonly #headers = new HeaderDecoder()
   readonly #running = new CallTable<Running>()
   #startedSequence = 0
@@ -82,6 +80,7 @@ export class InboundMessages {
     lane: IncomingLane,
     handlers: Handlers,
     deps: InboundMessagesDependencies,
+    jobs: IncomingJobs,
   ) {
     const { session } = channel
     this.#lane = lane
@@ -89,7 +88,7 @@ export class InboundMessages {
     this.#handlers = handlers
     this.#deps = deps
     this.#pauses = new LanePauses(lane, session.peer, handlers, deps)
-    this.#jobs = new JobIntake(session, handlers, deps)
+    this.#jobs = jobs
     this.#origin = originOf(session, lane, handlers, deps)
     this.#sends = new Admission({ verb: 'send', session }, handlers, deps)
     this.#broadcasts = new Admission({ verb: 'broadcast', session }, handlers, deps)
@@ -186,7 +185,7 @@ export class InboundMessages {
     if (this.#hasBroadcasts && this.#pauses.isPaused) this.#missedBroadcasts(0)
     this.#pauses.close()
     for (const { context } of this.#running.all()) {
-      if (!this.#deps.jobs.outlivesSession(context)) context.abort()
+      if (!this.#jobs.running.outlivesSession(context)) context.abort()
     }
   }
 
@@ -270,7 +269,7 @@ export class InboundMessages {
       const context = given as HandlerContext
       const failed = (error: unknown): Promise<never> => {
         if (error instanceof ReadyFailure)
-          this.#deps.unusableJobs.rejected(error.failure, context, payload)
+          this.#jobs.unusable.rejected(error.failure, context, payload)
         const undoing = context.undoFirstTime()
         if (undoing === null) throw error
         return undoing.then(() => Promise.reject(error as Error))
@@ -288,7 +287,7 @@ export class InboundMessages {
   #reject(sequence: number, envelope: Envelope, payloadBytes: number, failure: Failure): void {
     const { method, job, storedId } = envelope
     if (storedId !== null && this.#handlers.isRunning && !this.#handlers.policy.isControl)
-      this.#deps.unusableJobs.rejected(
+      this.#jobs.unusable.rejected(
         failure,
         new HandlerContext(this.#origin, sequence, envelope, null),
       )

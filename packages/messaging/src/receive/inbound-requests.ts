@@ -1,29 +1,29 @@
 import { ByteReader, type TableSizes, type Tracing } from '@nodosum/kernel'
 import { type EncodedPayload, toOwnedPayload } from '@nodosum/kernel/codec'
-import { runHandler } from '../adapters/current-handler.ts'
-import { payloadView } from '../adapters/payload-view.ts'
-import type { IncomingLane } from '../ports.ts'
-import { type CallEntry, CallTable } from '../send/call-table.ts'
-import { isTooLarge, type SizeLimit, tooLarge } from '../send/size-limit.ts'
-import type { Environment } from '../service/environment.ts'
+import { type CallEntry, CallTable } from '../base/call-table.ts'
+import type { CallingHandler } from '../base/calling-handler.ts'
+import { runHandler } from '../base/current-handler.ts'
 import {
   declaredFailure,
   expiredInBuffers,
   handlerFailure,
   refusal,
   withinLimit,
-} from '../service/failure.ts'
-import { isThenable } from '../service/thenable.ts'
+} from '../base/failure.ts'
+import { payloadView } from '../base/payload-view.ts'
+import { isTooLarge, type SizeLimit, tooLarge } from '../base/size-limit.ts'
+import { isThenable } from '../base/thenable.ts'
+import type { RequestHandler } from '../contracts/handler.ts'
+import { HandlerContext, type Origin, originOf } from '../contracts/handler-context.ts'
+import type { Environment } from '../environment/environment.ts'
+import type { MethodQueue, QueuedRequest } from '../overload/method-queue.ts'
+import type { IncomingLane } from '../ports.ts'
 import type { PeerChannel } from '../session/peer-channel.ts'
-import { runTraced, traceRejection } from '../stats/tracing.ts'
 import { envelopeBit, HeaderDecoder, plainEnvelope } from '../wire/envelope.ts'
 import { type Failure, messageFrame } from '../wire/message-frames.ts'
 import { Admission, type AdmissionDependencies } from './admission.ts'
-import type { CallingHandler } from './calling-handler.ts'
-import type { RequestHandler } from './handler.ts'
-import { HandlerContext, type Origin, originOf } from './handler-context.ts'
 import type { Handlers } from './handlers.ts'
-import type { MethodQueue, QueuedRequest } from './method-queue.ts'
+import { runTraced, traceRejection } from './tracing.ts'
 
 /** Estimated memory overhead of a request, excluding its payload. */
 const contextBytes = 512

@@ -1,7 +1,7 @@
 import type { TimerHandle } from '@nodosum/kernel'
+import type { Environment } from '../environment/environment.ts'
+import type { HandlerPacer } from '../overload/handler-pacer.ts'
 import type { IncomingLane } from '../ports.ts'
-import type { Environment } from '../service/environment.ts'
-import type { HandlerPacer } from './handler-pacer.ts'
 import type { Handlers } from './handlers.ts'
 
 /** Bit flags for the reasons a message lane is paused. The lane resumes when all are cleared. */

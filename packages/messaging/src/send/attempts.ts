@@ -1,14 +1,14 @@
 import { fullJitter, isNodosumError, type NodeId, NodosumError } from '@nodosum/kernel'
+import { notConnected, reasonOf, withoutStack } from '../base/failure.ts'
+import { messagingLimit } from '../base/limit.ts'
+import { classifyFailure } from '../base/retry-rule.ts'
+import type { Avoided, Target } from '../base/target.ts'
+import type { Environment } from '../environment/environment.ts'
+import type { PeerLinks } from '../links/peer-links.ts'
+import type { ApplicationPolicy } from '../policy/application-policy.ts'
 import type { Session } from '../ports.ts'
-import { chooseNode, type RoutingDependencies } from '../routing/choose-node.ts'
 import { noLoad } from '../routing/node-load.ts'
-import type { Avoided, Target } from '../routing/target.ts'
-import type { ApplicationPolicy } from '../service/application-policy.ts'
-import type { Environment } from '../service/environment.ts'
-import { notConnected, reasonOf, withoutStack } from '../service/failure.ts'
-import { messagingLimit } from '../service/limit.ts'
-import type { PeerLinks } from '../session/peer-links.ts'
-import { classifyFailure } from './retry-rule.ts'
+import { chooseNode, type RoutingDependencies } from './choose-node.ts'
 
 /** Error codes after which the handler may have run. */
 const mayHaveRun: ReadonlySet<string> = new Set([

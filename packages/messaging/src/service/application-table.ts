@@ -1,3 +1,4 @@
+import { jobsApplication } from '@nodosum/jobs/internal'
 import {
   type ApplicationId,
   BoundedMap,
@@ -5,19 +6,18 @@ import {
   healthCheck,
   type TableSizes,
 } from '@nodosum/kernel'
+import { Application } from '../application/application.ts'
+import { limitReached } from '../base/failure.ts'
+import { messagingLimit } from '../base/limit.ts'
 import type { PublishCall } from '../contracts/publish-call.ts'
 import type { TypedCalls } from '../contracts/typed-calls.ts'
-import { jobsApplication } from '../jobs/job-channel.ts'
+import type { Environment } from '../environment/environment.ts'
+import type { PeerLinks } from '../links/peer-links.ts'
+import { ApplicationPolicy } from '../policy/application-policy.ts'
+import type { ApplicationSnapshot } from '../policy/application-snapshot.ts'
 import { Handlers } from '../receive/handlers.ts'
-import { inFlight } from '../send/delivery-ledger.ts'
-import type { PeerLinks } from '../session/peer-links.ts'
-import type { ApplicationSnapshot } from '../stats/application-snapshot.ts'
+import { inFlight } from '../stats/delivery-ledger.ts'
 import { topicsApplication } from '../wire/topics-application.ts'
-import { Application } from './application.ts'
-import { ApplicationPolicy } from './application-policy.ts'
-import type { Environment } from './environment.ts'
-import { limitReached } from './failure.ts'
-import { messagingLimit } from './limit.ts'
 
 interface Registered {
   readonly application: Application

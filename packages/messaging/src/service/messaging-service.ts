@@ -1,73 +1,54 @@
+import type { StoredSnapshot } from '@nodosum/jobs/internal'
 import {
-  type Audit,
-  type BootId,
-  type ControlAccess,
+  type JobInspector,
+  type Jobs,
+  jobsApplication,
+  sharedStoreApplication,
+} from '@nodosum/jobs/internal'
+import {
   type HealthCheck,
-  healthCheck,
-  type Logger,
   type NodeId,
   NodosumError,
   parseApplicationId,
-  type Random,
-  type Scheduler,
   silentAudit,
   type TableSizes,
   type Tracing,
 } from '@nodosum/kernel'
 import { type EncodedPayload, PayloadCodec } from '@nodosum/kernel/codec'
-import type { StoredSnapshot } from '@nodosum/store/outbox'
-import { DeadLetters as DeadLetterQueue } from '@nodosum/store/outbox'
-import { BroadcastBudget } from '../broadcast/broadcast-budget.ts'
-import { GapListeners } from '../broadcast/gap-listeners.ts'
-import { type AtomicBroadcastOptions, captureMessage } from '../contracts/captured-message.ts'
-import { contractCalls } from '../contracts/contract-calls.ts'
+import type { Application } from '../application/application.ts'
+import { type AtomicBroadcastOptions, captureMessage } from '../application/captured-message.ts'
+import { contractCalls } from '../application/contract-calls.ts'
+import { type NamedCall, requestByName } from '../application/request-by-name.ts'
+import { controlLimits } from '../base/size-limit.ts'
 import type { Implementation } from '../contracts/implement.ts'
 import type { MessageMethod } from '../contracts/method.ts'
 import type { PublishCall } from '../contracts/publish-call.ts'
-import { type NamedCall, requestByName } from '../contracts/request-by-name.ts'
 import type { TypedCalls } from '../contracts/typed-calls.ts'
 import type { DeadLetter, DeadLetters } from '../durable/dead-letters.ts'
 import { type CallOutbox, DurableMessages } from '../durable/durable-messages.ts'
+import { JobIntake } from '../durable/job-intake.ts'
+import { type NamedJobs, namedJobs } from '../durable/named-jobs.ts'
+import { NodeJobs } from '../durable/node-jobs.ts'
 import { storedSizeError } from '../durable/stored-size.ts'
-import {
-  type JobChannel,
-  jobsApplication,
-  sharedStoreApplication,
-  withLoopback,
-} from '../jobs/job-channel.ts'
-import { JobControl } from '../jobs/job-control.ts'
-import { JobInspector } from '../jobs/job-inspector.ts'
-import { ClusterJobs, type Jobs } from '../jobs/jobs.ts'
-import { type NamedJobs, namedJobs } from '../jobs/named-jobs.ts'
-import { RunningJobs } from '../jobs/running-jobs.ts'
-import { UnusableJobs } from '../jobs/unusable-jobs.ts'
-import {
-  type ErrorHook,
-  HandlerMiddleware,
-  type Middleware,
-} from '../middleware/handler-middleware.ts'
-import { OutgoingChain, type OutgoingMiddleware } from '../middleware/outgoing-middleware.ts'
+import type { Environment } from '../environment/environment.ts'
+import { createEnvironment } from '../environment/environment.ts'
+import { handledMin } from '../environment/handled-messages.ts'
+import { PeerLinks } from '../links/peer-links.ts'
+import { HandlerMiddleware } from '../middleware/handler-middleware.ts'
+import { OutgoingChain } from '../middleware/outgoing-middleware.ts'
 import { applicationDefaults, type MessagingOptions } from '../options.ts'
-import type { AccessRules, Directory, MessageStore, Session, Sessions } from '../ports.ts'
-import { EventLoopMonitor } from '../receive/event-loop-monitor.ts'
-import { HandledMessages, handledMin } from '../receive/handled-messages.ts'
-import { HandlerTimeSlice } from '../receive/handler-time-slice.ts'
+import type { MemorySnapshot } from '../overload/memory-budget.ts'
+import type { ApplicationSnapshot, Undelivered } from '../policy/application-snapshot.ts'
+import type { AccessRules, MessageStore, Session } from '../ports.ts'
 import { checkLeftMessage, type LeftMessage } from '../receive/handoff-check.ts'
-import { IdempotentCalls } from '../receive/idempotent-calls.ts'
-import { MemoryBudget, type MemorySnapshot } from '../receive/memory-budget.ts'
-import { controlLimits } from '../send/size-limit.ts'
-import { Waits } from '../send/waits.ts'
-import { PeerLinks } from '../session/peer-links.ts'
-import type { ApplicationSnapshot, Undelivered } from '../stats/application-snapshot.ts'
-import { CanaryCounters, type CanaryCounts, type CanaryWatch } from '../stats/canary-counters.ts'
+import { StateRegistry } from '../state/state-registry.ts'
+import type { CanaryCounts, CanaryWatch } from '../stats/canary-counters.ts'
 import { joinedTracing } from '../stats/joined-tracing.ts'
 import type { PendingRequest } from '../stats/oldest-requests.ts'
+import { LazyTopics, loadTopics } from '../topics/lazy-topics.ts'
 import { topicsApplication } from '../wire/topics-application.ts'
-import type { Application } from './application.ts'
 import { ApplicationTable } from './application-table.ts'
-import type { Environment } from './environment.ts'
-import { LazyTopics, loadTopics } from './lazy-topics.ts'
-import { type StateCluster, StateRegistry } from './state-registry.ts'
+import type { MessagingDependencies } from './dependencies.ts'
 
 /** How often `close` checks whether the handlers of all sent messages have started. */
 const flushCheckMs = 5
@@ -89,7 +70,7 @@ export class MessagingService {
   readonly namedJobs: NamedJobs
   readonly topics: LazyTopics
   readonly states: StateRegistry
-  readonly #jobControl: JobControl
+  readonly #jobs: NodeJobs
   readonly #environment: Environment
   readonly #options: MessagingOptions
   readonly #links: PeerLinks
@@ -101,38 +82,9 @@ export class MessagingService {
   #tap: Tracing | null = null
   #closing: Promise<void> | null = null
 
-  constructor(options: {
-    self: { nodeId: NodeId; bootId: BootId }
-    sessions: Sessions
-    directory: Directory
-    scheduler: Scheduler
-    random: Random
-    logger: Logger
-    options: MessagingOptions
-    /** Maximum size of a frame body. */
-    messageBytesMax: number
-    /** Identifies the node's internal applications, which are exempt from limits. */
-    isControl?: (application: string) => boolean
-    /** Records replays and purges of dead letters. Default: no audit log. */
-    audit?: Audit
-    /** Authorizes changes to jobs and dead letters. Default: all are allowed. */
-    control?: ControlAccess
-    /** Opens the store for durable messages on first use. If omitted, durable sends are rejected. */
-    openStore?: () => Promise<MessageStore>
-    /** Set if time advances only on request, so that an awaited `publish` must not wait for the network. */
-    hasManualClock?: boolean | undefined
-    /** While it returns true, this node leaves the jobs in its shared store to other nodes. */
-    onlyEnqueues?: () => boolean
-    /** Returns the URI in this node's certificate, by which access rules judge its jobs in a shared store. */
-    identity?: () => string
-    /** The cluster in which state per key moves. If omitted, applications cannot have a state. */
-    cluster?: StateCluster
-    middleware?: readonly Middleware[] | undefined
-    outgoingMiddleware?: readonly OutgoingMiddleware[] | undefined
-    onError?: ErrorHook | undefined
-  }) {
+  constructor(options: MessagingDependencies) {
     const { self, directory, scheduler, random, logger, messageBytesMax } = options
-    const { payloadDepthMax, payloadItemsMax, memoryBytesMax, handlerTurnMs } = options.options
+    const { payloadDepthMax, payloadItemsMax } = options.options
     this.#options = { ...options.options }
     const limits = {
       depthMax: payloadDepthMax,
@@ -143,13 +95,18 @@ export class MessagingService {
     const { audit = silentAudit, sessions, control } = options
     const isControl = (id: string): boolean =>
       id === jobsApplication || id === topicsApplication || options.isControl?.(id) === true
-    const channel = (): JobChannel => jobChannel
+    const context = {
+      ...{ self: self.nodeId, bootId: self.bootId, options: this.#options },
+      ...{ directory, scheduler, random, logger, messageBytesMax, codec },
+    }
     const outbox = new DurableMessages({
-      ...{ directory, channel, audit, isControl },
+      ...context,
+      audit,
+      isControl,
+      channel: () => this.#jobs.channel,
       identity: () => options.identity?.() ?? null,
       hasFreeSlot: (id) => this.#applications.get(id)?.handlers.messagesAreFull === false,
       opened: () => this.#announce(),
-      ...{ self: self.nodeId, options: this.#options, codec, scheduler, random, logger },
       openStore: options.openStore ?? null,
       onlyEnqueues: options.onlyEnqueues,
       application: (id) => this.application(id),
@@ -157,46 +114,19 @@ export class MessagingService {
       sizeError: (message) => storedSizeError(message, this.#links, this.#environment),
     })
     this.#durable = outbox
-    const calls = { options: this.#options, scheduler, codec, messageBytesMax, outbox }
-    const handled = new HandledMessages()
-    const isLosingLeases = (): boolean => outbox.outbox?.isLosingLeases === true
     const { middleware = [], outgoingMiddleware = [], onError } = options
     const hasHooks = middleware.length > 0 || onError !== undefined
-    const hooks = hasHooks ? new HandlerMiddleware({ middleware, onError, codec, logger }) : null
-    this.#environment = {
-      self: self.nodeId,
-      bootId: self.bootId,
-      directory,
-      scheduler,
-      random,
-      logger,
-      options: this.#options,
-      messageBytesMax,
-      codec,
-      controlCodec: new PayloadCodec(controlLimits(limits)),
-      memory: new MemoryBudget(memoryBytesMax),
-      broadcasts: new BroadcastBudget(memoryBytesMax),
-      gaps: new GapListeners(logger, scheduler),
-      turn: new HandlerTimeSlice(scheduler, handlerTurnMs),
-      loop: new EventLoopMonitor(scheduler, handlerTurnMs),
-      canary: new CanaryCounters(directory, scheduler, isControl),
-      waits: new Waits(scheduler),
-      handled,
-      jobs: new RunningJobs({ directory, scheduler, sessions, handled, isLosingLeases }),
-      keyed: new IdempotentCalls(calls),
+    const parts = {
       outbox,
-      unusableJobs: new UnusableJobs({
-        ...{ self: self.nodeId, directory, scheduler, logger, channel },
-        middleware: hooks,
-        jobs: () => this.jobs,
-      }),
-      middleware: hooks,
+      controlCodec: new PayloadCodec(controlLimits(limits)),
+      middleware: hasHooks ? new HandlerMiddleware({ middleware, onError, codec, logger }) : null,
       outgoing: outgoingMiddleware.length > 0 ? new OutgoingChain(outgoingMiddleware) : null,
-      access: null,
-      tracing: null,
     }
+    this.#environment = createEnvironment({ ...context, ...parts }, isControl)
     this.#links = new PeerLinks(this.#environment, options.sessions, {
       handlersOf: (id) => this.#applications.handlersForPeer(id),
+      jobIntake: (session, handlers) =>
+        new JobIntake(session, handlers, this.#environment, this.#jobs),
       topicReceiver: (peer, lane) => this.topics.service?.receiver(peer, lane) ?? null,
       undelivered: (message) => {
         if (message.application !== jobsApplication) this.onUndelivered?.(message)
@@ -205,15 +135,6 @@ export class MessagingService {
       closed: ({ session }) => this.#sessionLost(session.peer),
     })
     this.deadLetters = outbox.deadLetters
-    const authorize = (what: string): void => {
-      const denial = control?.authorizeControl(
-        'manageJobs',
-        { from: self.nodeId, identity: null },
-        what,
-      )
-      if (denial) throw denial
-    }
-    this.guardedDeadLetters = DeadLetterQueue.lazy(async () => outbox, authorize)
     // Look up `application` on each call, because the test cluster replaces that method to record sends.
     const typed = contractCalls(this.#environment, (id) => this.application(id))
     this.calls = {
@@ -227,25 +148,15 @@ export class MessagingService {
       isControl,
       handlersChanged: () => this.#announce(),
     })
-    const jobQueries = {
-      timeoutMs: this.#options.jobQueryTimeoutMs,
-      directory,
-      authorize,
-      channel,
-      sharedId: () => this.#sharedStoreId,
-    }
-    this.jobs = new ClusterJobs(jobQueries)
-    this.jobInspector = new JobInspector({ ...jobQueries, durable: outbox, codec })
-    this.namedJobs = namedJobs(outbox, codec, (id) => this.application(id))
-    this.#jobControl = new JobControl({
-      ...{ environment: this.#environment, durable: outbox, audit, control, channel },
+    this.#jobs = new NodeJobs({
+      ...{ environment: this.#environment, durable: outbox, sessions, audit, control },
+      application: this.#applications.jobChannel.application,
       handlersOf: (id) => this.#applications.get(id)?.handlers,
     })
-    const jobApplication = this.#applications.jobChannel.application
-    const jobChannel = withLoopback(jobApplication, self.nodeId, (message) =>
-      this.#jobControl.onMessage(message, { from: self.nodeId, identity: null }),
-    )
-    jobApplication.onMessage(this.#jobControl.onMessage).onRequest(this.#jobControl.onRequest)
+    this.jobs = this.#jobs.queries
+    this.jobInspector = this.#jobs.inspector
+    this.guardedDeadLetters = this.#jobs.guardedDeadLetters
+    this.namedJobs = namedJobs(outbox, codec, (id) => this.application(id))
     this.topics = new LazyTopics({
       ...{
         environment: this.#environment,
@@ -282,7 +193,7 @@ export class MessagingService {
     if (state !== undefined) this.states.open(id, state)
     handlers.implement(implementation)
     if (handlerConcurrencyMax !== undefined) handlers.policy.configure({ handlerConcurrencyMax })
-    this.#jobControl.limit(id, clusterLimits)
+    this.#jobs.control.limit(id, clusterLimits)
     this.#announce()
   }
 
@@ -413,7 +324,7 @@ export class MessagingService {
     tables.add('queued_broadcast_bytes', { size: bytes, max: maxBytes })
     this.#environment.keyed.countTables(tables)
     this.#durable.countTables(tables)
-    this.#jobControl.countTables(tables)
+    this.#jobs.countTables(tables)
     this.#links.countTables(tables)
     this.topics.service?.countTables(tables)
     this.states.countTables(tables)
@@ -436,10 +347,7 @@ export class MessagingService {
 
   /** Returns the checks of the stored jobs; without an open store, only if this worker has got unusable ones. */
   jobHealth(): HealthCheck[] {
-    const unusable = this.#environment.unusableJobs.problems()
-    const { outbox } = this.#durable
-    if (outbox !== null) return outbox.jobHealth(unusable)
-    return unusable.length === 0 ? [] : [healthCheck('jobs', '', unusable)]
+    return this.#jobs.health()
   }
 
   /** Reports the methods whose handlers throw on most calls. */
@@ -513,8 +421,7 @@ export class MessagingService {
       // Reject incoming calls after the flush, so that senders get a definite outcome, not an unknown one.
       this.#closing = this.#flushed().then(() => this.#refuseAll(error))
       this.#durable.stop(error)
-      this.#environment.jobs.isClosing = true
-      this.#jobControl.close()
+      this.#jobs.stop()
       this.#links.close(error)
       this.topics.close()
       this.#environment.waits.close(error)
@@ -581,7 +488,7 @@ export class MessagingService {
 
   /** Closes the store. Call this after `close`, once the sessions have ended. */
   closeStore(): Promise<void> {
-    this.#environment.jobs.close()
+    this.#jobs.running.close()
     return this.#durable.closeStore()
   }
 
@@ -597,15 +504,12 @@ export class MessagingService {
     })
   }
 
-  get #sharedStoreId(): string | null {
-    return this.#durable.store?.queues?.sharedId ?? null
-  }
-
   #announce(): void {
+    const { sharedId } = this.#durable
     const running = [...this.#applications.values()]
       .filter(({ handlers }) => handlers.isRunning)
       .map(({ handlers }) => handlers.application)
-      .concat(this.#sharedStoreId === null ? [] : sharedStoreApplication(this.#sharedStoreId))
+      .concat(sharedId === null ? [] : sharedStoreApplication(sharedId))
       .sort()
     const text = running.join(' ')
     if (text === this.#announced) return
@@ -619,7 +523,7 @@ export class MessagingService {
     this.#environment.scheduler.immediate(() => {
       if (this.#closing !== null) return
       for (const { application } of this.#applications.all) application.sessionLost(peer)
-      this.#jobControl.sessionLost(peer)
+      this.#jobs.control.sessionLost(peer)
       this.topics.service?.feeds.sessionLost(peer)
     })
   }

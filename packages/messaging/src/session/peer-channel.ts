@@ -1,8 +1,8 @@
 import { NodosumError, type Scheduler, varintLength, writeVarint } from '@nodosum/kernel'
+import { type SizeLimit, sizeLimitOf } from '../base/size-limit.ts'
 import type { Session } from '../ports.ts'
-import { ReplyQueue } from '../receive/reply-queue.ts'
-import { type SizeLimit, sizeLimitOf } from '../send/size-limit.ts'
 import { type Failure, failureBody, messageFrame } from '../wire/message-frames.ts'
+import { ReplyQueue } from './reply-queue.ts'
 import { SessionClock } from './session-clock.ts'
 
 /** Sends control frames on one session, on behalf of its lanes. */

@@ -1,5 +1,5 @@
 import { isNodosumError, type NodeId } from '@nodosum/kernel'
-import { type Schema, validate } from '../adapters/standard-schema.ts'
+import { type Schema, validate } from '../base/standard-schema.ts'
 import { rendezvousOwner } from '../routing/rendezvous.ts'
 import type { Entry, EntryTable } from './entry-table.ts'
 import type { Page, PageValue, Pull } from './messages.ts'

@@ -1,7 +1,7 @@
 import { type Clock, type ErrorCode, NodosumError } from '@nodosum/kernel'
-import { type AsyncScope, captureScope } from '../adapters/async-scope.ts'
+import { type AsyncScope, captureScope } from '../base/async-scope.ts'
+import { isThenable } from '../base/thenable.ts'
 import { ContractError } from '../contracts/contract-error.ts'
-import { isThenable } from '../service/thenable.ts'
 import type { Entry, EntryTable } from './entry-table.ts'
 import type { StateCounters, StateEntry } from './types.ts'
 

@@ -1,7 +1,7 @@
 import type { ApplicationId, ControlChannel, NodeId, TableSizes } from '@nodosum/kernel'
-import type { Schema } from '../adapters/standard-schema.ts'
-import type { MessageContext } from '../receive/handler-context.ts'
-import type { Environment } from '../service/environment.ts'
+import type { Schema } from '../base/standard-schema.ts'
+import type { MessageContext } from '../contracts/handler-context.ts'
+import type { Environment } from '../environment/environment.ts'
 
 /** The options of `keyedState`. */
 export interface KeyedStateOptions<T> {

@@ -7,7 +7,7 @@ import {
   type StoredMessage,
   sizeBoundsBytes,
 } from '@nodosum/kernel'
-import { type DeliveryCounters, newDeliveryCounters } from '../send/delivery-ledger.ts'
+import { type DeliveryCounters, newDeliveryCounters } from './delivery-ledger.ts'
 
 /** Cumulative counters for messages, excluding requests. */
 export interface MessageSnapshot {

@@ -1,5 +1,5 @@
 import type { Clock, HealthProblem } from '@nodosum/kernel'
-import { RollingCounts } from './rolling-counts.ts'
+import { RollingCounts } from '@nodosum/kernel/internal'
 
 const windowMs = 300_000
 const slots = 10

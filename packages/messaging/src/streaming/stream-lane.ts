@@ -8,17 +8,8 @@ import {
   writeVarint,
 } from '@nodosum/kernel'
 import type { EncodedPayload } from '@nodosum/kernel/codec'
-import { runHandler } from '../adapters/current-handler.ts'
-import type { AccessRules, IncomingLane, LaneRefusal, OutgoingLane } from '../ports.ts'
-import { Admission, type AdmissionDependencies, drainingFailure } from '../receive/admission.ts'
-import { CallingHandler } from '../receive/calling-handler.ts'
-import type { StreamHandler } from '../receive/handler.ts'
-import { HandlerContext, originOf } from '../receive/handler-context.ts'
-import type { Handlers } from '../receive/handlers.ts'
-import { CallCost } from '../routing/node-load.ts'
-import { fitsFrame, fitsTimestamp, type SizeLimit, tooLarge } from '../send/size-limit.ts'
-import { notSent, withdraw } from '../send/withdrawal.ts'
-import type { Environment } from '../service/environment.ts'
+import { CallingHandler } from '../base/calling-handler.ts'
+import { runHandler } from '../base/current-handler.ts'
 import {
   errorOf,
   expiredInBuffers,
@@ -26,10 +17,19 @@ import {
   limitReached,
   neverSent,
   refusal,
-} from '../service/failure.ts'
-import { messagingLimit } from '../service/limit.ts'
+} from '../base/failure.ts'
+import { messagingLimit } from '../base/limit.ts'
+import { fitsFrame, fitsTimestamp, type SizeLimit, tooLarge } from '../base/size-limit.ts'
+import { notSent, withdraw } from '../base/withdrawal.ts'
+import type { StreamHandler } from '../contracts/handler.ts'
+import { HandlerContext, originOf } from '../contracts/handler-context.ts'
+import type { Environment } from '../environment/environment.ts'
+import type { AccessRules, IncomingLane, LaneRefusal, OutgoingLane } from '../ports.ts'
+import { Admission, type AdmissionDependencies, drainingFailure } from '../receive/admission.ts'
+import type { Handlers } from '../receive/handlers.ts'
+import { runTraced, traceRejection } from '../receive/tracing.ts'
+import { CallCost } from '../routing/node-load.ts'
 import type { PeerChannel } from '../session/peer-channel.ts'
-import { runTraced, traceRejection } from '../stats/tracing.ts'
 import { decodeHeaders, envelopeBit, plainEnvelope, withTimestamp } from '../wire/envelope.ts'
 import { decodeFailure, type Failure, messageFrame, writeFailure } from '../wire/message-frames.ts'
 import type { ConsumerHost } from './stream-consumer.ts'

@@ -1,8 +1,8 @@
 import type { ApplicationId } from '@nodosum/kernel'
+import type { Application } from '../application/application.ts'
+import type { Environment } from '../environment/environment.ts'
+import type { PeerLinks } from '../links/peer-links.ts'
 import type { Handlers } from '../receive/handlers.ts'
-import type { Application } from '../service/application.ts'
-import type { Environment } from '../service/environment.ts'
-import type { PeerLinks } from '../session/peer-links.ts'
 
 /** The parts of messaging on which topics are built. */
 export interface TopicDependencies {

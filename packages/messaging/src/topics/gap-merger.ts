@@ -1,6 +1,6 @@
 import type { TimerHandle } from '@nodosum/kernel'
 import type { Gap } from '../contracts/topic-calls.ts'
-import type { Environment } from '../service/environment.ts'
+import type { Environment } from '../environment/environment.ts'
 import type { BaseSubscription } from './subscription.ts'
 import type { Topic } from './topic-table.ts'
 

@@ -1,9 +1,9 @@
 import { errorFields } from '@nodosum/kernel'
 import { inRootContext } from '@nodosum/kernel/node'
+import { isThenable } from '../base/thenable.ts'
+import { callHandler, HandlerContext, type MessageContext } from '../contracts/handler-context.ts'
 import type { Gap, SubscribeOptions } from '../contracts/topic-calls.ts'
-import { callHandler, HandlerContext, type MessageContext } from '../receive/handler-context.ts'
-import { isThenable } from '../service/thenable.ts'
-import { runTraced } from '../stats/tracing.ts'
+import { runTraced } from '../receive/tracing.ts'
 import {
   BaseSubscription,
   type Delivery,

@@ -1,6 +1,6 @@
 import { type NodeId, NodosumError } from '@nodosum/kernel'
 import { inRootContext } from '@nodosum/kernel/node'
-import type { MessageContext } from '../receive/handler-context.ts'
+import type { MessageContext } from '../contracts/handler-context.ts'
 import type { TopicDependencies } from './dependencies.ts'
 import { Peer } from './peer.ts'
 import type { PeerTable } from './peer-table.ts'

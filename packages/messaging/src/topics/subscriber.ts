@@ -5,10 +5,10 @@ import {
   checkCallOptions,
   checkFunction,
 } from '@nodosum/kernel/options'
-import { BroadcastBudget } from '../broadcast/broadcast-budget.ts'
 import type { TopicMethod } from '../contracts/method.ts'
 import type { Gap, SubscribeOptions, Subscription } from '../contracts/topic-calls.ts'
-import type { Environment } from '../service/environment.ts'
+import type { Environment } from '../environment/environment.ts'
+import { BroadcastBudget } from '../overload/broadcast-budget.ts'
 import { HandlerSubscription, type TopicHandler } from './handler-subscription.ts'
 import { IteratorSubscription } from './iterator-subscription.ts'
 import type { Peer } from './peer.ts'

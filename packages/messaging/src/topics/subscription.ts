@@ -1,12 +1,12 @@
+import type { Origin } from '../contracts/handler-context.ts'
+import type { TopicMethod } from '../contracts/method.ts'
+import type { Gap, Subscription } from '../contracts/topic-calls.ts'
+import type { Environment } from '../environment/environment.ts'
 import {
   type BroadcastBudget,
   copyOverheadBytes,
   type SharedPayload,
-} from '../broadcast/broadcast-budget.ts'
-import type { TopicMethod } from '../contracts/method.ts'
-import type { Gap, Subscription } from '../contracts/topic-calls.ts'
-import type { Origin } from '../receive/handler-context.ts'
-import type { Environment } from '../service/environment.ts'
+} from '../overload/broadcast-budget.ts'
 import type { Envelope } from '../wire/envelope.ts'
 import type { KeyPattern } from './topic-key.ts'
 import type { Topic } from './topic-table.ts'

@@ -1,6 +1,6 @@
 import { described } from '@nodosum/kernel/options'
+import { invalid } from '../base/failure.ts'
 import type { TopicMethod } from '../contracts/method.ts'
-import { invalid } from '../service/failure.ts'
 
 export const keyPartLengthMax = 1_024
 

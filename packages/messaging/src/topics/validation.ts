@@ -1,6 +1,6 @@
-import { type ValidationResult, validate } from '../adapters/standard-schema.ts'
+import { type ValidationResult, validate } from '../base/standard-schema.ts'
+import type { Waits } from '../base/waits.ts'
 import type { TopicMethod } from '../contracts/method.ts'
-import type { Waits } from '../send/waits.ts'
 import type { Topic } from './topic-table.ts'
 
 /** Validates a payload. An async schema gets a deadline, because later messages wait for it. Never rejects. */

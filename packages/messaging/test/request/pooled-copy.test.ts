@@ -1,10 +1,10 @@
 import fc from 'fast-check'
 import { expect, it, vi } from 'vitest'
-import { PooledCopy } from '../../src/adapters/pooled-copy.ts'
+import { PooledCopy } from '../../src/base/pooled-copy.ts'
 
 it('keeps copying after the first copy of the process was empty', async () => {
   vi.resetModules()
-  const fresh = await import('../../src/adapters/pooled-copy.ts')
+  const fresh = await import('../../src/base/pooled-copy.ts')
   const empty = new fresh.PooledCopy(new Uint8Array(0))
   const bytes = new Uint8Array(1_000).fill(7)
   const copies = [new fresh.PooledCopy(bytes)]

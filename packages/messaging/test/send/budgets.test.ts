@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { MemoryBudget } from '../../src/receive/memory-budget.ts'
-import { ErrorBudget } from '../../src/request/error-budget.ts'
-import { RetryBudget } from '../../src/send/retry-budget.ts'
+import { MemoryBudget } from '../../src/overload/memory-budget.ts'
+import { ErrorBudget } from '../../src/policy/error-budget.ts'
+import { RetryBudget } from '../../src/policy/retry-budget.ts'
 
 describe('a retry budget', () => {
   const settings = { retryShare: 0.1, retriesPerSecondMin: 0 }

@@ -1,3 +1,4 @@
+import type { ScheduleContext, ScheduleOptions, Schedules } from '@nodosum/jobs/schedules'
 import type { ErrorCode } from '@nodosum/kernel'
 import type {
   ApplicationOptions,
@@ -24,7 +25,6 @@ import type {
 import type { KeyedState, LocalState } from '@nodosum/messaging/state'
 import type { Health, Probe } from '@nodosum/observability/health'
 import type { Committed, Lease, Register, SingletonContext, SingletonHandle } from '@nodosum/quorum'
-import type { ScheduleContext, ScheduleOptions, Schedules } from '@nodosum/quorum/schedules'
 import type { Bans, GossipKeys, IdentityOptions } from '@nodosum/security'
 import type { NodeOptions } from '../config/node-options.ts'
 import type { WebServer } from '../lifecycle/close-server.ts'

@@ -1,3 +1,4 @@
+import type { ScheduleService, Schedules } from '@nodosum/jobs/schedules'
 import { errorFields, NodosumError, parseNodeId } from '@nodosum/kernel'
 import { inRootContext } from '@nodosum/kernel/node'
 import {
@@ -27,7 +28,6 @@ import type {
   SingletonContext,
   SingletonHandle,
 } from '@nodosum/quorum'
-import type { ScheduleService, Schedules } from '@nodosum/quorum/schedules'
 import type { Bans, GossipKeys, IdentityOptions } from '@nodosum/security'
 import type { NodeConfig, NodeOptions } from '../config/node-options.ts'
 import { nodeOptions } from '../config/node-schema.ts'

@@ -1,6 +1,6 @@
+import { ScheduleService } from '@nodosum/jobs/schedules'
 import { NodosumError } from '@nodosum/kernel'
 import type { Quorum } from '@nodosum/quorum'
-import { ScheduleService } from '@nodosum/quorum/schedules'
 import type { NodeSecurity } from '@nodosum/security'
 import type { Base } from './base.ts'
 import { memoryStoreApplication } from './internal-applications.ts'
@@ -24,7 +24,7 @@ export function createSchedules(
     }
     // Memory is enough, because the planner replaces the jobs that a restart loses.
     messaging.useVolatileStore(async () =>
-      (await import('./memory-store.ts')).openMemoryStore(config.cluster),
+      (await import('@nodosum/store/memory')).memoryStore().open({ cluster: config.cluster }),
     )
     messaging.relayStored(memoryStoreApplication)
     hasStore = true

@@ -1,7 +1,7 @@
 import type { ForeignMembers } from '@nodosum/discovery/internal'
+import type { ScheduleService } from '@nodosum/jobs/schedules'
 import type { Logger } from '@nodosum/kernel'
 import type { Quorum } from '@nodosum/quorum'
-import type { ScheduleService } from '@nodosum/quorum/schedules'
 import type { NodeSecurity, PeerSecurity } from '@nodosum/security'
 import type { NodeConfig } from '../config/node-options.ts'
 import { type Base, createBase } from './base.ts'

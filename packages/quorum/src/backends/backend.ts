@@ -1,9 +1,4 @@
-import {
-  type DatabaseClient,
-  isNodosumError,
-  type LockAttempt,
-  type LockClaim,
-} from '@nodosum/kernel'
+import type { DatabaseClient, LockAttempt, LockClaim } from '@nodosum/kernel'
 import type { Change } from '../core/attempt.ts'
 import type { Versioned } from '../core/voter.ts'
 
@@ -20,17 +15,6 @@ export interface Backend {
   /** Returns undefined if the locks are not in the transaction's database. */
   check?(claim: LockClaim, transaction: DatabaseClient): Promise<boolean> | undefined
   change(key: string, change: Change): Promise<Changed>
-}
-
-const transientCodes: ReadonlySet<string> = new Set([
-  'ERR_NODOSUM_NO_QUORUM',
-  'ERR_NODOSUM_QUORUM_UNKNOWN',
-  'ERR_NODOSUM_LIMIT_PENDING',
-])
-
-/** Whether an error of a back end may go away by itself. */
-export function isTransient(error: unknown): boolean {
-  return isNodosumError(error) && transientCodes.has(error.code)
 }
 
 /** The state of a register after a read or write. */

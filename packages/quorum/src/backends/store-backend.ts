@@ -10,9 +10,9 @@ import {
   type Scheduler,
   type SqlClient,
 } from '@nodosum/kernel'
+import { sleep } from '@nodosum/kernel/internal'
 import type { Change } from '../core/attempt.ts'
 import { driftFactor } from '../core/lease-expiry.ts'
-import { sleep } from '../driver/sleep.ts'
 import type { QuorumOptions } from '../options.ts'
 import type { Backend, BackendProbe, Changed, TimedAttempt } from './backend.ts'
 import type { BackendGuard } from './backend-guard.ts'

@@ -10,8 +10,8 @@ import {
   type Scheduler,
   type TimerHandle,
 } from '@nodosum/kernel'
+import { newPolledController } from '@nodosum/kernel/node/internal'
 import type { Backend } from '../backends/backend.ts'
-import { newPolledController } from '../driver/polled-signal.ts'
 
 /** A lock that this node holds. */
 export interface Lease {

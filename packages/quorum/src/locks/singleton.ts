@@ -7,11 +7,11 @@ import {
   newAbortController,
   type Scheduler,
 } from '@nodosum/kernel'
+import { sleep } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node'
+import { withLinkedSignal } from '@nodosum/kernel/node/internal'
 import { described } from '@nodosum/kernel/options'
 import { FailureStreak } from '../core/failure-streak.ts'
-import { withLinkedSignal } from '../driver/polled-signal.ts'
-import { sleep } from '../driver/sleep.ts'
 import type { Lease } from './lease.ts'
 import type { Locks } from './locks.ts'
 

@@ -7,10 +7,10 @@ import {
   type Scheduler,
   type TimerHandle,
 } from '@nodosum/kernel'
+import { isTransient, sleep } from '@nodosum/kernel/internal'
 import { type CallOptions, callSignal, checkCallOptions, described } from '@nodosum/kernel/options'
-import { type Backend, isTransient } from '../backends/backend.ts'
+import type { Backend } from '../backends/backend.ts'
 import type { Versioned } from '../core/voter.ts'
-import { sleep } from '../driver/sleep.ts'
 import type { QuorumOptions } from '../options.ts'
 import type { Register } from './register.ts'
 import type { RegisterCodec } from './register-codec.ts'

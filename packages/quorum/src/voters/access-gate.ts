@@ -1,8 +1,8 @@
 import { type ControlAccess, type ControlCaller, NodosumError } from '@nodosum/kernel'
 import { isLockKey, lockKey } from '../core/lease-record.ts'
 import type { VoterSet } from '../core/voter-set.ts'
-import { scheduleApplicationOf } from '../schedules/keys.ts'
 import type { Intent, VoterRequest } from './messages.ts'
+import { scheduleApplicationOf } from './schedule-keys.ts'
 
 /** The decisions of atomic broadcasts, which every participant must be able to read and abort. */
 const decisionKey = /^tx\/\d{1,5}$/

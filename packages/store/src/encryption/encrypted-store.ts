@@ -1,3 +1,4 @@
+import { JobOffers } from '@nodosum/jobs/internal'
 import {
   BoundedMap,
   type DeadLetter,
@@ -19,7 +20,6 @@ import {
 } from '@nodosum/kernel'
 import type { FailedSettlement } from '../failure-history.ts'
 import { storeOptions } from '../options.ts'
-import { JobOffers } from '../outbox/job-offers.ts'
 import { type DerivedKey, PayloadKeys } from './payload-keys.ts'
 import {
   type Binding,

@@ -1,6 +1,6 @@
 /** The statements of the PostgreSQL store. */
 import type { JobState } from '@nodosum/kernel'
-import { jobStateSql } from '../message-rows.ts'
+import { jobStateSql } from '../job-state.ts'
 
 const columns = 'id, application, envelope, payload, accepted_ms, expires_ms'
 const filter =

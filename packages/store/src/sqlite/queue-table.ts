@@ -1,6 +1,6 @@
 /** The SQLite statements of the job queues. Earlier releases ignore the columns and indexes that they add. */
 import type { JobState } from '@nodosum/kernel'
-import { jobStateSql } from '../message-rows.ts'
+import { jobStateSql } from '../job-state.ts'
 
 /** The due time of a claimed row. */
 const claimed = Number.MAX_SAFE_INTEGER

@@ -68,6 +68,10 @@ export const overview: z.ZodType<JobOverview> = z.object({
       backlogFromMs: at
         .nullable()
         .describe('When a waiting job exceeds `layers.messaging.backlogToleratedMs`'),
+      verdicts: z
+        .array(z.enum(['failing', 'backlog']))
+        .optional()
+        .describe('What the `jobs` health check of any node reports'),
       completed: perMinute,
       failed: perMinute,
       errors: z

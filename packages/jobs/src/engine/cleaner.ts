@@ -1,0 +1,111 @@
+import type { HealthProblem, TimerHandle } from '@nodosum/kernel'
+import type { OutboxDependencies } from '../ports.ts'
+import type { TaskFailures } from '../stats/task-failures.ts'
+import { removeDeadLetters } from './dead-letters.ts'
+
+const intervalMs = 60_000
+/** The interval while something is wrong, so that health follows it closely. */
+const retryMs = 5_000
+const batchSize = 1_000
+
+interface CleanerDependencies
+  extends Pick<OutboxDependencies, 'store' | 'options' | 'scheduler' | 'logger' | 'onlyEnqueues'> {
+  readonly failures: TaskFailures
+}
+
+/** The periodic tasks of a store. Every node that shares it runs them, so each must be idempotent. */
+export class Cleaner {
+  /** Jobs that other clusters have left in a shared store. */
+  abandoned: readonly HealthProblem[] = []
+  readonly #dependencies: CleanerDependencies
+  readonly #tasks: Readonly<Record<string, () => Promise<unknown>>> = {
+    'delete old idempotency records': () => this.#pruneRecords(),
+    'delete old dead letters': () => this.#pruneDeadLetters(),
+    'look for the jobs of other clusters': () => this.#findAbandoned(),
+  }
+  #timer: TimerHandle | null = null
+  #running: Promise<void>
+  #isClosed = false
+
+  constructor(dependencies: CleanerDependencies) {
+    this.#dependencies = dependencies
+    this.#running = this.#run()
+  }
+
+  /** Resolves when the current run has finished. */
+  close(): Promise<void> {
+    this.#isClosed = true
+    this.#timer?.cancel()
+    return this.#running
+  }
+
+  async #run(): Promise<void> {
+    const { options, scheduler, failures } = this.#dependencies
+    let isWell = true
+    for (const [name, task] of this.#dependencies.onlyEnqueues?.()
+      ? []
+      : Object.entries(this.#tasks)) {
+      try {
+        await task()
+        failures.succeeded(name)
+      } catch (error) {
+        isWell = false
+        if (!this.#isClosed) failures.failed(name, error)
+      }
+      if (this.#isClosed) return
+    }
+    const delayMs = Math.min(isWell ? intervalMs : retryMs, options.idempotencyWindowMs)
+    this.#timer = scheduler.after(delayMs, () => {
+      this.#running = this.#run()
+    })
+  }
+
+  async #pruneRecords(): Promise<void> {
+    const { store, options, scheduler } = this.#dependencies
+    // Expired keys are otherwise deleted only when new keys are recorded.
+    if (store.figures.bytes > store.figures.bytesMax / 2) {
+      await store.forgetKeys?.(scheduler.wallMs() - options.idempotencyWindowMs)
+    }
+    await store.prune?.()
+  }
+
+  async #pruneDeadLetters(): Promise<void> {
+    const { store, options, scheduler } = this.#dependencies
+    if (store.figures.dead === 0) return
+    const beforeMs = scheduler.wallMs() - options.deadLettersKeptMs
+    this.#logPruned(await store.purge({ beforeMs }), 'layers.messaging.deadLettersKeptMs')
+    let removed = 0
+    while (!this.#isClosed && store.figures.dead > options.deadLettersMax) {
+      const count = await this.#trim(options.deadLettersMax)
+      if (count === 0) break
+      removed += count
+    }
+    this.#logPruned(removed, 'layers.messaging.deadLettersMax')
+  }
+
+  async #trim(keep: number): Promise<number> {
+    const { store } = this.#dependencies
+    if (store.trimDeadLetters !== undefined) return await store.trimDeadLetters(keep, batchSize)
+    const limit = Math.min(batchSize, store.figures.dead - keep)
+    return await removeDeadLetters(store, await store.deadLetters({}, { after: 0, limit }))
+  }
+
+  async #findAbandoned(): Promise<void> {
+    const { store, scheduler, logger } = this.#dependencies
+    const found = (await store.queues?.abandoned?.(Math.floor(scheduler.wallMs()))) ?? []
+    this.abandoned = found.map(({ cluster, count }) => {
+      const title = `Jobs of the cluster ${cluster} are stranded`
+      const detail = `the database has ${count} jobs of the cluster ${cluster}, which has no running node`
+      const remedy = `Start that cluster, or move its jobs with movePostgresJobs(client, { from: '${cluster}', to }) of @nodosum/store. Access rules must still allow the nodes that sent them.`
+      if (!this.abandoned.some((known) => known.title === title))
+        logger.warn({ event: 'message.stranded', count }, `${detail}. ${remedy}`)
+      return { title, detail, remedy, severity: 'minor' }
+    })
+  }
+
+  #logPruned(count: number, option: string): void {
+    if (count === 0) return
+    const fields = { event: 'message.forgotten', count, option }
+    this.#dependencies.logger.warn(fields, `deleted ${count} dead letters that exceeded ${option}`)
+  }
+}

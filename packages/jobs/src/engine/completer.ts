@@ -1,0 +1,174 @@
+import { NodosumError, type Settlement, type StoredMessage } from '@nodosum/kernel'
+import { sleep } from '@nodosum/kernel/internal'
+import type { DeliveryFailure, Envelope, OutboxDependencies } from '../ports.ts'
+import { JobOffers } from './job-offers.ts'
+import { type Requeue, storedState } from './job-state.ts'
+import type { Lease } from './lease.ts'
+import type { OutboxState } from './outbox-state.ts'
+import type { Poller } from './poller.ts'
+import { afterFailure, isolationOf } from './retry-policy.ts'
+import type { Workers } from './workers.ts'
+
+/** Delay before a failed store write is retried. */
+const settleRetryMs = 1_000
+/** Each delivery that reached no handler delays the next claim, so that a backlog does not spin. */
+const pausePerFailureMs = 1
+/** The pause in claims after a job is offered to other nodes: more than their poll interval. */
+const offerPauseMs = 750
+
+const acked: Settlement = { kind: 'delivered' }
+
+interface CompleterDependencies<Call>
+  extends Pick<
+    OutboxDependencies<Call>,
+    'options' | 'random' | 'scheduler' | 'logger' | 'onDeadLetter' | 'parseEnvelope'
+  > {
+  readonly state: OutboxState
+  readonly lease: Lease
+  readonly poller: Poller
+  readonly workers: Workers<Call>
+  nowMs(): number
+}
+
+/** Ends claims: completes, retries or dead-letters a job, and repeats the write until it succeeds. */
+export class Completer<Call extends Envelope> {
+  readonly offers: JobOffers = new JobOffers()
+  readonly #dependencies: CompleterDependencies<Call>
+  readonly #startedMs: number
+
+  constructor(dependencies: CompleterDependencies<Call>) {
+    this.#dependencies = dependencies
+    this.#startedMs = dependencies.nowMs()
+  }
+
+  /** Returns null if the envelope is malformed. End the claim with `deadLetterMalformed` then. */
+  callOf({ envelope }: StoredMessage): Call | null {
+    const { parseEnvelope = parseObject } = this.#dependencies
+    return parseEnvelope(envelope) as Call | null
+  }
+
+  /** Returns the route of a job's next attempt. @param route its current route */
+  routeOf(
+    { id, application, failures }: Pick<StoredMessage, 'id' | 'application' | 'failures'>,
+    call: Call,
+    attempts: number,
+    route = '',
+  ): string {
+    const { workers } = this.#dependencies
+    const isolation = isolationOf(failures, attempts, call.deliveriesMax)
+    return workers.routeOf({ id, application, attempts, route }, call, isolation)
+  }
+
+  ack(message: StoredMessage, call?: Call): Promise<unknown> {
+    const settled = this.#settle(message, acked)
+    if (call?.orderingKey === undefined) return settled
+    // The key's next job is ready now, most likely in the same queue.
+    const queue = { application: message.application, route: this.routeOf(message, call, 0) }
+    return settled.then(() => this.#dependencies.poller.placed(queue, 0, call.priority))
+  }
+
+  /** Retries or dead-letters a job after a failed attempt, as `afterFailure` decides. */
+  async fail(
+    message: StoredMessage,
+    call: Call,
+    { needsOtherNode, ...failure }: DeliveryFailure,
+  ): Promise<void> {
+    const { state, poller, workers, options, random } = this.#dependencies
+    const { deliveriesMax, notBeforeMs = 0, redeliveryMinMs: waitMinMs } = call
+    const waitMaxMs = call.redeliveryMaxMs ?? Math.max(options.redeliveryMaxMs, waitMinMs ?? 0)
+    const sinceMs = Math.max(message.acceptedMs, notBeforeMs, this.#startedMs)
+    const next = afterFailure(
+      message,
+      failure,
+      { deliveriesMax, waitMinMs, waitMaxMs },
+      sinceMs,
+      random,
+    )
+    if (!needsOtherNode) state.activity.failed(message, call, failure)
+    if (next.kind === 'dead') return await this.deadLetter(message, next)
+    const retry = { to: 'queued', attempts: next.attempts, failures: next.failures } as const
+    if (needsOtherNode && this.offers.offer(message.id, next.attempts, failure.atMs)) {
+      poller.claimer(message.application).pause(offerPauseMs)
+      return await this.requeue(message, call, retry)
+    }
+    // Its new queue excludes the worker that has rejected it, so the others can take it at once.
+    const isSetAside =
+      failure.code === 'ERR_NODOSUM_NO_HANDLER' &&
+      !needsOtherNode &&
+      workers.isSetAside?.(message.application, call) === true
+    if (failure.mayHaveRun) state.jobs.retried(message.application, next.attempts)
+    else if (!isSetAside) poller.claimer(message.application).pause(pausePerFailureMs)
+    const dueMs = isSetAside ? 0 : next.dueMs
+    await this.requeue(message, call, { ...retry, dueMs })
+  }
+
+  async requeue(message: StoredMessage, call: Call, requeue: Requeue): Promise<void> {
+    const { to, attempts, failures = message.failures } = requeue
+    const { id, application } = message
+    const { priority = 0, orderingKey } = call
+    const dueMs = Math.ceil(requeue.dueMs ?? 0)
+    const stored = storedState(to, () =>
+      this.routeOf({ id, application, failures }, call, attempts),
+    )
+    const placement = { ...stored, priority, orderingKey }
+    await this.#settle(message, { kind: 'postponed', attempts, failures, dueMs, placement })
+    this.#dependencies.poller.placed({ application, route: stored.route }, dueMs, priority)
+  }
+
+  async deadLetter(
+    message: StoredMessage,
+    settlement: Settlement & { readonly kind: 'dead' },
+  ): Promise<void> {
+    if (!(await this.#settle(message, settlement))) return
+    const { state, logger, onDeadLetter } = this.#dependencies
+    const { application, id, attempts, position, envelope, acceptedMs, payload } = message
+    const { reason, diedMs, failures } = settlement
+    state.counters.deadLettered += 1
+    state.jobs.of(application).deadLettered += 1
+    logger.warn(
+      { event: 'message.dead', application, message_id: id, error_code: reason },
+      `dead-lettered a message for ${application} after ${attempts} attempts: ${reason}`,
+    )
+    const job = { messageId: id, application, position, acceptedMs, payloadBytes: payload.length }
+    onDeadLetter?.({ ...job, attempts, reason, diedMs, failures }, envelope)
+  }
+
+  async deadLetterMalformed(message: StoredMessage): Promise<void> {
+    // A node with the key, or of a later release, can still deliver an encrypted message.
+    if (message.envelope.startsWith('nodosum-sealed-')) {
+      const text = `cannot decrypt stored message ${message.id}`
+      throw new NodosumError('ERR_NODOSUM_PAYLOAD_KEY_MISSING', text)
+    }
+    const diedMs = this.#dependencies.nowMs()
+    const reason = 'ERR_NODOSUM_STORE_CORRUPT'
+    const failure = { atMs: diedMs, code: reason, message: 'the stored envelope is malformed' }
+    const failures = [...message.failures, failure]
+    await this.deadLetter(message, { kind: 'dead', diedMs, reason, failures })
+  }
+
+  /** Returns false if this node has definitely lost its claim. */
+  async #settle(message: StoredMessage, settlement: Settlement): Promise<boolean> {
+    const { state, lease, scheduler } = this.#dependencies
+    for (let isRetry = false; ; isRetry = true) {
+      try {
+        const isSettled = await lease.settle(message, settlement)
+        state.writeSucceeded()
+        // After a retry, assume success, because the write that failed may still have taken effect.
+        return isSettled || isRetry
+      } catch (error) {
+        if (state.isClosed) throw error
+        state.reportError(error)
+      }
+      await sleep(scheduler, settleRetryMs)
+    }
+  }
+}
+
+function parseObject(text: string): object | null {
+  try {
+    const value: unknown = JSON.parse(text)
+    return typeof value === 'object' ? value : null
+  } catch {
+    return null
+  }
+}

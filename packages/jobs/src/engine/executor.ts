@@ -1,0 +1,151 @@
+import type { StoredMessage } from '@nodosum/kernel'
+import type { DeliveryFailure, Envelope, OutboxDependencies } from '../ports.ts'
+import type { Claim } from './claimer.ts'
+import type { Completer } from './completer.ts'
+import type { Lease } from './lease.ts'
+import type { OutboxState } from './outbox-state.ts'
+import type { Poller } from './poller.ts'
+import type { Queues } from './queues.ts'
+import { Rescuer } from './rescuer.ts'
+import { isInDoubt, markInDoubt, unknownOutcome } from './retry-policy.ts'
+import { RunningAttempts } from './running-attempts.ts'
+import type { Workers } from './workers.ts'
+
+interface ExecutorDependencies<Call extends Envelope>
+  extends Pick<OutboxDependencies<Call>, 'scheduler' | 'deliver' | 'classifyError'> {
+  readonly state: OutboxState
+  readonly queues: Queues
+  readonly lease: Lease
+  readonly poller: Poller
+  readonly completer: Completer<Call>
+  readonly workers: Workers<Call>
+  nowMs(): number
+}
+
+/** Runs the attempt of a claimed job, or puts the job back if it cannot start. */
+export class Executor<Call extends Envelope> {
+  readonly running: RunningAttempts = new RunningAttempts()
+  readonly #dependencies: ExecutorDependencies<Call>
+  readonly #rescuer: Rescuer<Call>
+  /** Consecutive jobs mostly have the same envelope (benchmark `sqlite-jobs`). */
+  #parsed: { readonly envelope: string; readonly call: Call | null } | null = null
+
+  constructor(dependencies: ExecutorDependencies<Call>) {
+    this.#dependencies = dependencies
+    this.#rescuer = new Rescuer({ ...dependencies, running: this.running })
+  }
+
+  /** Resolves when the message is settled. Never rejects. */
+  dispatch(message: StoredMessage, claim: Claim): Promise<void> {
+    const { state, poller, completer, deliver } = this.#dependencies
+    let work: Promise<unknown>
+    try {
+      const { envelope, application, attempts } = message
+      if (this.#parsed?.envelope !== envelope)
+        this.#parsed = { envelope, call: completer.callOf(message) }
+      const { call } = this.#parsed
+      if (call === null) {
+        claim.slot?.release()
+        return completer.deadLetterMalformed(message).catch(state.reportError)
+      }
+      if (attempts >= call.deliveriesMax)
+        poller.claimer(application).forbidPrefetch(claim.route.text)
+      if (this.#mayStart(message, call, claim)) {
+        const run = this.#run(message, call, claim, () => deliver(message, call, claim.slot))
+        return run.catch(state.reportError)
+      }
+      work =
+        claim.route.state === 'lost'
+          ? this.#rescuer.rescue(message, call, (attach) => this.#run(message, call, claim, attach))
+          : this.#putBack(message, call, claim)
+    } catch (error) {
+      // The message stays claimed until a restart or the end of its lease.
+      work = Promise.reject(error as Error)
+    }
+    claim.slot?.release()
+    return work.then(() => undefined, state.reportError)
+  }
+
+  #mayStart(message: StoredMessage, call: Call, { route, isAttempt, lacksSlot }: Claim): boolean {
+    const { nowMs, completer } = this.#dependencies
+    const atMs = nowMs()
+    if (!isAttempt || lacksSlot || atMs < earliestMs(message, call) || atMs >= message.expiresMs)
+      return false
+    if (message.attempts > call.deliveriesMax) return false
+    return completer.routeOf(message, call, message.attempts - 1, route.text) === route.text
+  }
+
+  async #run(
+    message: StoredMessage,
+    call: Call,
+    { slot }: Claim,
+    start: () => Promise<unknown>,
+  ): Promise<void> {
+    const { state, lease, completer, scheduler, nowMs, classifyError } = this.#dependencies
+    const totals = state.jobs.of(message.application)
+    const startedMs = scheduler.nowMs()
+    let failure: DeliveryFailure | null = null
+    const attempt = this.running.add(message, slot)
+    try {
+      await lease.renewDuring(message, start())
+    } catch (error) {
+      failure = { ...classifyError(error), atMs: nowMs() }
+    }
+    this.running.remove(attempt)
+    slot?.release()
+    if (failure?.mayHaveRun !== false) totals.runMs.add(scheduler.nowMs() - startedMs)
+    if (failure === null) {
+      state.counters.delivered += 1
+      totals.completed += 1
+      totals.failedInARow = 0
+      state.activity.completed(message, call, startedMs)
+      return void (await completer.ack(message, call))
+    }
+    state.counters.failed += 1
+    const isLost = failure.code === unknownOutcome && this.#dependencies.queues.only === null
+    await (isLost
+      ? this.#rescuer.abandon(message, call, failure)
+      : completer.fail(message, call, failure))
+  }
+
+  /** Handles a message that cannot start now. */
+  async #putBack(message: StoredMessage, call: Call, claim: Claim): Promise<void> {
+    const { workers, completer, poller, nowMs } = this.#dependencies
+    const { application, failures, expiresMs } = message
+    const attempts = message.attempts - Number(claim.isAttempt)
+    const dueMs = earliestMs(message, call)
+    if (nowMs() < dueMs) {
+      // Attempts without a failure stem from a process that exited while it was handing the message off.
+      const wasHandedOff = attempts > 0 && failures.every(({ code }) => code === unknownOutcome)
+      const history = wasHandedOff
+        ? { attempts: attempts - 1, failures: markInDoubt(failures, nowMs()) }
+        : { attempts }
+      return await completer.requeue(message, call, { to: 'queued', dueMs, ...history })
+    }
+    const mayBeRunning = claim.route.state === 'unrouted' && isInDoubt(failures)
+    if (mayBeRunning && (await this.#rescuer.findHandedOff(message, call))) return
+    const diedMs = nowMs()
+    if (claim.isAttempt && !claim.lacksSlot && workers.isSetAside?.(application, call))
+      poller.claimer(application).sweep(claim.route.text)
+    if (diedMs < expiresMs && attempts < call.deliveriesMax)
+      return await completer.requeue(message, call, { to: 'queued', attempts })
+    // The attempts are used up only if a process exited before recording their outcome.
+    const reason = diedMs < expiresMs ? unknownOutcome : 'ERR_NODOSUM_EXPIRED'
+    const unclaimed = {
+      atMs: diedMs,
+      code: reason,
+      message: 'no worker started the job before it expired',
+    }
+    const isUnexplained = failures.length === 0 && reason !== unknownOutcome
+    await completer.deadLetter(message, {
+      kind: 'dead',
+      diedMs,
+      reason,
+      failures: isUnexplained ? [unclaimed] : failures,
+    })
+  }
+}
+
+export function earliestMs({ runAtMs }: StoredMessage, { notBeforeMs = 0 }: Envelope): number {
+  return runAtMs ?? notBeforeMs
+}

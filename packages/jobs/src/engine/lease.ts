@@ -1,0 +1,123 @@
+import type {
+  MessageStore,
+  Scheduler,
+  Settlement,
+  StoredMessage,
+  TimerHandle,
+} from '@nodosum/kernel'
+
+/** A lease expiry that never arrives. It exceeds any Date, so it is never mistaken for a due time. */
+const neverMs = Number.MAX_SAFE_INTEGER
+
+const renewalsPerLease = 3
+
+/** Renews the claims on in-flight messages, so that other nodes that share the store do not take them. */
+export class Lease {
+  /** Whether other nodes can claim a message whose lease has expired. */
+  readonly isShared: boolean
+  /** Called when another node has taken over a message in flight. */
+  onLost: ((message: StoredMessage) => void) | null = null
+  readonly #durationMs: number
+  readonly #store: MessageStore
+  readonly #rows: Pick<MessageStore, 'settle'>
+  readonly #scheduler: Scheduler
+  readonly #nowMs: () => number
+  readonly #onError: (error: unknown) => void
+  readonly #held = new Set<StoredMessage>()
+  /** The latest lease expiry that a renewal may have written, by payload, which copies of a message share. */
+  readonly #renewedUntilMs = new WeakMap<Uint8Array, number>()
+  #timer: TimerHandle | null = null
+  /** Consecutive renewals that have not succeeded. */
+  #unconfirmed = 0
+  #isRenewing = false
+
+  /** @param nowMs returns milliseconds since the Unix epoch */
+  constructor(
+    store: MessageStore,
+    scheduler: Scheduler,
+    nowMs: () => number,
+    onError: (error: unknown) => void,
+    rows: Pick<MessageStore, 'settle'> = store,
+  ) {
+    this.#rows = rows
+    this.#store = store
+    this.#scheduler = scheduler
+    this.#nowMs = nowMs
+    this.#onError = onError
+    this.isShared = store.leaseMs !== null
+    this.#durationMs = store.leaseMs ?? neverMs
+  }
+
+  /** Whether the leases may end before the next renewal. */
+  get isLapsing(): boolean {
+    return this.#held.size > 0 && this.#unconfirmed >= renewalsPerLease - 1
+  }
+
+  /** Returns the expiry of a lease that is acquired or renewed now. */
+  untilMs(nowMs: number): number {
+    return this.isShared ? nowMs + this.#durationMs : neverMs
+  }
+
+  /** Settles a message that this node has claimed. Returns false if the message is gone or was reclaimed. */
+  settle(message: StoredMessage, settlement: Settlement): Promise<boolean> {
+    const { position, id, attempts, dueMs } = message
+    const claim = { id, attempts, untilMs: this.#renewedUntilMs.get(message.payload) ?? dueMs }
+    return this.#rows.settle(
+      position,
+      // Every job is acked, and a literal is cheaper than a spread (benchmark `h2-stored-64`).
+      settlement.kind === 'delivered' ? { kind: 'delivered', claim } : { ...settlement, claim },
+    )
+  }
+
+  /** Renews the lease of a message until `work` settles. */
+  renewDuring<Result>(message: StoredMessage, work: Promise<Result>): Promise<Result> {
+    if (!this.isShared) return work
+    this.#held.add(message)
+    this.#renewLater()
+    return work.finally(() => this.#held.delete(message))
+  }
+
+  /** Cancels the renewal timer. Call it when no message is in flight. */
+  close(): void {
+    this.#timer?.cancel()
+  }
+
+  #renewLater(): void {
+    if (this.#timer !== null || this.#held.size === 0) return
+    this.#timer = this.#scheduler.after(this.#durationMs / renewalsPerLease, () => {
+      this.#timer = null
+      const dueMs = this.untilMs(this.#nowMs())
+      if (this.#store.queues?.renew !== undefined) this.#renewAll(dueMs).catch(this.#onError)
+      else for (const message of this.#held) this.#renew(message, dueMs).catch(this.#onError)
+      this.#renewLater()
+    })
+  }
+
+  async #renewAll(dueMs: number): Promise<void> {
+    const held = [...this.#held]
+    this.#unconfirmed = held.length === 0 ? 0 : this.#unconfirmed + 1
+    // A node that examines a lapsed lease extends it, so from now on only the attempt identifies the claim.
+    for (const { payload } of held) this.#renewedUntilMs.set(payload, neverMs)
+    if (this.#isRenewing || held.length === 0) return
+    this.#isRenewing = true
+    try {
+      const taken = new Set(await this.#store.queues?.renew?.(held, dueMs))
+      this.#unconfirmed = 0
+      for (const message of held) {
+        if (taken.has(message.id) && this.#held.delete(message)) this.onLost?.(message)
+      }
+    } finally {
+      this.#isRenewing = false
+    }
+  }
+
+  async #renew(message: StoredMessage, dueMs: number): Promise<void> {
+    const { attempts, failures } = message
+    const renewal = this.settle(message, { kind: 'postponed', dueMs, attempts, failures })
+    // Record the expiry before awaiting, because the write can take effect even if its response is lost.
+    this.#renewedUntilMs.set(message.payload, dueMs)
+    if (await renewal) return
+    this.#held.delete(message)
+    this.#renewedUntilMs.delete(message.payload)
+  }
+}

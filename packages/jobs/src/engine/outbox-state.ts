@@ -1,0 +1,103 @@
+import {
+  errorFields,
+  isNodosumError,
+  type Logger,
+  type MessageStore,
+  type NodosumError,
+  type Scheduler,
+} from '@nodosum/kernel'
+import { JobActivity } from '../stats/job-activity.ts'
+import { JobStats } from '../stats/job-stats.ts'
+import type { OutboxCounters, StoredSnapshot } from '../stats/snapshot.ts'
+import { TaskFailures } from '../stats/task-failures.ts'
+
+/** The state that the parts of an outbox share: counters, in-flight messages and the last store error. */
+export class OutboxState {
+  readonly counters: OutboxCounters = { accepted: 0, delivered: 0, deadLettered: 0, failed: 0 }
+  readonly jobs: JobStats
+  readonly activity: JobActivity
+  readonly taskFailures: TaskFailures
+  inFlight = 0
+  #claims = 0
+  /** Whether claiming is paused, because the node is handing off its backlog. */
+  isPaused = false
+  isClosed = false
+  problem: NodosumError | null = null
+  /** The size of the store when the problem occurred. */
+  #problemBytes = 0
+  #idle: PromiseWithResolvers<void> | null = null
+  readonly #store: MessageStore
+  readonly #logger: Logger
+
+  constructor(store: MessageStore, logger: Logger, scheduler: Scheduler) {
+    this.taskFailures = new TaskFailures(logger, scheduler)
+    this.jobs = new JobStats({ store, scheduler, failures: this.taskFailures })
+    this.activity = new JobActivity(scheduler)
+    this.#store = store
+    this.#logger = logger
+  }
+
+  delivering(change: number): void {
+    this.inFlight += change
+    if (this.inFlight + this.#claims === 0) this.#idle?.resolve()
+  }
+
+  claiming(change: number): void {
+    this.#claims += change
+    this.delivering(0)
+  }
+
+  writeSucceeded(): void {
+    this.problem = null
+    this.jobs.changed()
+  }
+
+  /** A full store can still be read. */
+  readSucceeded(): void {
+    if (this.problem?.code !== 'ERR_NODOSUM_STORE_FULL') this.problem = null
+  }
+
+  /** Resolves when no message is in flight. Call it only after closing. */
+  async idle(): Promise<void> {
+    if (this.inFlight + this.#claims === 0) return
+    this.#idle ??= Promise.withResolvers()
+    await this.#idle.promise
+  }
+
+  recordError(error: unknown): void {
+    if (!isNodosumError(error)) return
+    this.problem = error
+    this.#problemBytes = this.#store.figures.bytes
+  }
+
+  /** Records and logs a store error that no caller receives. */
+  readonly reportError = (error: unknown): void => {
+    if (this.isClosed && isNodosumError(error, 'ERR_NODOSUM_SHUT_DOWN')) return
+    // A failed batch rejects all its writes with one error.
+    if (error === this.problem) return
+    this.recordError(error)
+    const fields = { event: 'store.failed', ...errorFields(error) }
+    this.#logger.error(fields, 'store operation failed; stored messages stay pending')
+  }
+
+  snapshot(): StoredSnapshot {
+    const { figures } = this.#store
+    const { pending, dead, bytes, bytesMax, restarts = 0 } = figures
+    // Clear the error if the store has shrunk: a purge frees space without a write that would clear it.
+    if (this.problem?.code === 'ERR_NODOSUM_STORE_FULL' && bytes < this.#problemBytes)
+      this.problem = null
+    const [delivering, problem] = [this.inFlight, this.problem ?? figures.problem ?? null]
+    return {
+      pending,
+      dead,
+      bytes,
+      bytesMax,
+      restarts,
+      isShared: this.#store.leaseMs !== null,
+      ...this.counters,
+      delivering,
+      problem,
+      jobs: this.jobs.snapshot(),
+    }
+  }
+}

@@ -1,0 +1,457 @@
+import {
+  type DatabaseClient,
+  type HealthCheck,
+  type HealthProblem,
+  hashText,
+  type JobQueues,
+  type JobReport,
+  type MessageStore,
+  NodosumError,
+  newBootId,
+  type QueueName,
+  type SqlClient,
+  type StoredMessage,
+  type TableSizes,
+} from '@nodosum/kernel'
+import type { DeadLetterSummary, Envelope, OutboxDependencies } from '../ports.ts'
+import { deadLettersHealth, jobsHealth, judgeQueue, storeHealth } from '../stats/health.ts'
+import type { StoredSnapshot } from '../stats/snapshot.ts'
+import type { Claim } from './claimer.ts'
+import { Cleaner } from './cleaner.ts'
+import { Completer } from './completer.ts'
+import { DeadLetters } from './dead-letters.ts'
+import { Executor, earliestMs } from './executor.ts'
+import type { HandoffMessage } from './handoff.ts'
+import { IdempotencyKeys, type ScopedKey } from './idempotency-keys.ts'
+import { Lease } from './lease.ts'
+import { moveMessages } from './move-messages.ts'
+import { OutboxState } from './outbox-state.ts'
+import { Poller } from './poller.ts'
+import { openQueues, type Queues } from './queues.ts'
+import { markInDoubt } from './retry-policy.ts'
+import { type OnAutocommit, TransactionCheck } from './transaction-check.ts'
+import { afterTransaction } from './transaction-end.ts'
+import { localWorkers, type NewJobs, type Workers } from './workers.ts'
+
+/** The latest time that a Date can hold. Every waiting message is due by then. */
+const maxDateMs = 8_640_000_000_000_000
+const handoffBatch = { limit: 256, bytesMax: 4_194_304 }
+
+/** How long `close` waits for a shared store. What stays claimed is recovered when its lease ends. */
+const sharedCloseTimeoutMs = 5_000
+
+/** A message to deliver at least once. */
+export interface NewMessage<Call> {
+  /** Up to 64 printable ASCII characters. The store does not check that it is unique. Default: a new id. */
+  readonly id?: string | undefined
+  readonly application: string
+  /** Must not be modified until the message is delivered. */
+  readonly payload: Uint8Array
+  /** The envelope. Default: `deliveriesMax` from the options, and no delay. */
+  readonly call?: Call | undefined
+  /** Default: `expiresInMs` from the options. */
+  readonly expiresInMs?: number | undefined
+  /** Stores the message only if this transaction commits. Requires the PostgreSQL store. */
+  readonly transaction?: DatabaseClient | undefined
+  /** See `MessageToStore.isReplacement`. */
+  readonly isReplacement?: boolean | undefined
+  /** In a shared store, restricts the message's delivery and its idempotency key to this node. */
+  readonly isPinned?: boolean | undefined
+  /** The caller is waiting for the outcome, so this node delivers the message even if the store is shared. */
+  readonly isAwaited?: boolean | undefined
+}
+
+type Give = (message: StoredMessage, nowMs: number) => Promise<void>
+
+/** A durable queue that retries each message until it is delivered or dead-lettered. */
+export class Outbox<
+  Call extends Envelope = Envelope,
+  Letter extends DeadLetterSummary = DeadLetterSummary,
+> {
+  readonly deadLetters: DeadLetters<Letter>
+  readonly keys: IdempotencyKeys
+  /** Settles when the messages that `handOver` has claimed have moved or are back in their queues. @internal */
+  handoffInFlight: Promise<unknown> | null = null
+  readonly #dependencies: OutboxDependencies<Call, Letter>
+  readonly #nowMs: () => number
+  readonly #state: OutboxState
+  readonly #rows: Queues['rows']
+  readonly #lease: Lease
+  readonly #poller: Poller
+  readonly #executor: Executor<Call>
+  readonly #completer: Completer<Call>
+  readonly #workers: Workers<Call>
+  readonly #cleaner: Cleaner
+  readonly #transactions: TransactionCheck
+  /** Message id prefix. Random for each outbox, so that ids do not repeat after a store is restored. */
+  readonly #idPrefix: string
+  /** The id prefix of pinned messages. Ids are never encrypted, so no extra column is needed. */
+  readonly #pinnedPrefix: string
+  #sequence = 0
+  #closing: Promise<void> | null = null
+
+  constructor(dependencies: OutboxDependencies<Call, Letter>) {
+    const { store, self, scheduler, random, logger } = dependencies
+    // Round down, so that nothing is due early.
+    const nowMs = (): number => Math.floor(scheduler.wallMs())
+    const pinnedPrefix = `pin-${hashText(self).toString(16)}.`
+    const state = new OutboxState(store, logger, scheduler)
+    const given = dependencies.workers ?? localWorkers(pinnedPrefix)
+    const { queues, workers } = openQueues<Call>(store, given, pinnedPrefix, nowMs)
+    const lease = new Lease(store, scheduler, nowMs, state.reportError, queues.rows)
+    const shared = { ...dependencies, queues, workers, state, lease, nowMs }
+    const dispatch = (message: StoredMessage, claim: Claim): Promise<void> =>
+      this.#executor.dispatch(message, claim)
+    const poller = new Poller({ ...shared, dispatch })
+    this.#rows = queues.rows
+    this.#workers = workers
+    this.#completer = new Completer<Call>({ ...shared, poller })
+    this.#executor = new Executor<Call>({ ...shared, poller, completer: this.#completer })
+    lease.onLost = (message) => this.#executor.running.find(message)?.slot?.abort?.()
+    this.deadLetters = new DeadLetters(async () => ({ ...dependencies, wake: () => this.wake() }))
+    const transactions = new TransactionCheck(shared)
+    this.#transactions = transactions
+    this.keys = new IdempotencyKeys({ ...shared, transactions, onError: state.reportError })
+    this.#dependencies = dependencies
+    this.#nowMs = nowMs
+    this.#state = state
+    this.#lease = lease
+    this.#poller = poller
+    this.#idPrefix = newBootId(random)
+    this.#pinnedPrefix = pinnedPrefix
+    void poller.poll()
+    this.#cleaner = new Cleaner({ ...dependencies, failures: state.taskFailures })
+  }
+
+  /**
+   * Stores a message, and resolves with its id when it is on disk.
+   *
+   * @throws `STORE_FULL`, `STORE_FAILED`, `LIMIT_PENDING`; `CONFIG_INVALID` if the store has no transactions
+   */
+  async enqueue(message: NewMessage<Call>): Promise<string> {
+    const { store, options } = this.#dependencies
+    const { application, payload, expiresInMs = options.expiresInMs, transaction } = message
+    if (transaction !== undefined && store.firstTime === undefined) {
+      throw noTransactionsError('send(…, { transaction })')
+    }
+    const call = message.call ?? ({ deliveriesMax: options.deliveriesMax } as Call)
+    const { priority = 0, orderingKey, notBeforeMs = 0 } = call
+    checkSupport(store.queues, call)
+    const { isShared } = this.#lease
+    this.#sequence += 1
+    const pin = message.isPinned === true && isShared ? this.#pinnedPrefix : ''
+    const id = message.id ?? `${pin}${this.#idPrefix}.${this.#sequence}`
+    const nowMs = this.#nowMs()
+    const fromMs = Math.max(nowMs, notBeforeMs)
+    const route = this.#completer.routeOf({ id, application, failures: [] }, call, 0)
+    const claimer = this.#poller.claimer(application)
+    if (call.deliveriesMax === 1) claimer.forbidPrefetch(route)
+    const isReady = fromMs === nowMs && transaction === undefined
+    const isUrgent = isShared && message.isAwaited === true
+    const mayStart = isReady && orderingKey === undefined && (this.#poller.hasPolled || isUrgent)
+    const claim = mayStart ? claimer.tryClaimNew(route, payload.length, isUrgent) : null
+    const dueMs = fromMs === nowMs ? 0 : fromMs
+    const stored = {
+      id,
+      application,
+      envelope: JSON.stringify(call),
+      payload,
+      acceptedMs: nowMs,
+      expiresMs: fromMs + expiresInMs,
+      dueMs: claim === null ? dueMs : this.#lease.untilMs(nowMs),
+      attempts: claim === null ? 0 : 1,
+      isReplacement: message.isReplacement,
+      placement: { route, priority, orderingKey, isRunning: claim !== null },
+      failures: [],
+      position: 0,
+    }
+    // A local store runs statements in order, so the job can be claimed before its write has finished.
+    const isCounted = isReady && !isShared
+    if (isCounted && claim === null) claimer.wake(route, 1, { priority })
+    const { shortClaims } = claimer
+    try {
+      stored.position = await this.#rows.append(stored, transaction as SqlClient | undefined)
+    } catch (error) {
+      this.#state.recordError(error)
+      if (claim !== null) claimer.stored(stored, claim, false)
+      throw error
+    }
+    this.#state.counters.accepted += 1
+    this.#state.writeSucceeded()
+    if (claim !== null) claimer.stored(stored, claim, true)
+    else if (!isCounted || claimer.shortClaims !== shortClaims) {
+      const placed = (isUncommitted = false): void =>
+        this.#poller.placed({ application, route }, dueMs, priority, isUncommitted)
+      if (transaction === undefined) placed()
+      else if (!afterTransaction(transaction, () => this.#state.isClosed || placed())) placed(true)
+    }
+    this.#poller.pollWithin()
+    if (transaction !== undefined) await this.#transactions.enqueued(transaction)
+    return id
+  }
+
+  /** @deprecated Use `enqueue`. */
+  keep(message: NewMessage<Call>): Promise<string> {
+    return this.enqueue(message)
+  }
+
+  /** Stores a message that another node has handed off. */
+  async adopt({ leftMs, history, ...message }: HandoffMessage): Promise<void> {
+    const nowMs = this.#nowMs()
+    const call = JSON.parse(message.envelope) as Envelope
+    const { notBeforeMs = 0, priority = 0, orderingKey, deliveriesMax } = call
+    const dueMs = Math.max(nowMs, notBeforeMs)
+    // The failure history marks the redelivery, so the sender's extra attempt is taken back.
+    const queued = {
+      ...message,
+      expiresMs: nowMs + leftMs,
+      acceptedMs: nowMs - (history?.ageMs ?? 0),
+      envelope: JSON.stringify({ ...call, deliveriesMax: deliveriesMax - 1 }),
+      attempts: message.attempts - 1,
+      failures: markInDoubt(history?.failures ?? [], nowMs),
+      dueMs: dueMs === nowMs ? 0 : dueMs,
+      placement: { route: 'unrouted', priority, orderingKey, isRunning: false },
+    }
+    await this.#rows.append(queued)
+    this.#state.writeSucceeded()
+    this.#poller.placed({ application: message.application, route: 'unrouted' }, queued.dueMs)
+  }
+
+  /**
+   * Moves the pending messages of a store whose node has stopped to this outbox, and resolves with their count.
+   *
+   * @throws the errors of either store; the remaining messages stay in `source`
+   */
+  adoptAll(source: MessageStore, isOver: () => boolean): Promise<number> {
+    const claim = { nowMs: maxDateMs, untilMs: Number.MAX_SAFE_INTEGER, ...handoffBatch }
+    const adopt = (message: HandoffMessage): Promise<void> => this.adopt(message)
+    return moveMessages(source, { claim, adopt, isOver, nowMs: this.#nowMs })
+  }
+
+  /**
+   * Hands waiting messages off to other nodes, until none is left or no node accepts one. What remains is
+   * delivered as before.
+   *
+   * @param give resolves when another node has stored the message
+   * @param isOver returns true when the time for the handoff is up
+   */
+  async handOver(give: Give, isOver: () => boolean): Promise<void> {
+    const state = this.#state
+    state.isPaused = true
+    this.#poller.reconsider()
+    // A shared store needs no handoff, because other nodes claim from it directly.
+    if (this.#lease.isShared) return
+    const handOff = async (message: StoredMessage): Promise<boolean> => {
+      const call = this.#completer.callOf(message)
+      if (call === null) {
+        await this.#completer.deadLetterMalformed(message)
+        return true
+      }
+      if (await this.#give(message, give)) return true
+      const failures = markInDoubt(message.failures, this.#nowMs())
+      await this.#completer.requeue(message, call, {
+        to: 'unrouted',
+        attempts: message.attempts - 1,
+        dueMs: earliestMs(message, call),
+        failures,
+      })
+      return false
+    }
+    const claim = { nowMs: maxDateMs, untilMs: this.#lease.untilMs(this.#nowMs()), ...handoffBatch }
+    try {
+      while (!isOver()) {
+        const batch = this.#dependencies.store
+          .due(claim)
+          .then((waiting) => Promise.all(waiting.map(handOff)))
+        this.handoffInFlight = batch
+        // Continue after a partial failure: one node may be full while the next has capacity.
+        if (!(await batch).includes(true)) return
+      }
+    } finally {
+      this.handoffInFlight = null
+      state.isPaused = false
+      this.#poller.reconsider()
+    }
+  }
+
+  /** Claims jobs from a shared store again. Call it only after `handOver` has resolved. */
+  resume(): void {
+    this.#state.isPaused = false
+    this.#poller.reconsider()
+    this.#poller.pollWithin(0)
+  }
+
+  /** Hands off the jobs that are running. Their workers continue, and report to the node that takes them. */
+  async handOverRunning(give: Give): Promise<void> {
+    if (this.#lease.isShared) return
+    const { running } = this.#executor
+    await Promise.all(
+      running.all.map(async ({ message }) => {
+        const hasStarted = typeof (await this.#workers.locate(message)) === 'object'
+        if (hasStarted && running.find(message) !== undefined) await this.#give(message, give)
+      }),
+    )
+  }
+
+  async #give(message: StoredMessage, give: Give): Promise<boolean> {
+    try {
+      // The next node counts the attempt when it starts it, or finds it running.
+      await give({ ...message, attempts: message.attempts - 1 }, this.#nowMs())
+    } catch {
+      return false
+    }
+    await this.#completer.ack(message)
+    return true
+  }
+
+  /** Whether jobs are about to be delivered, or their outcomes are being written. */
+  get hasWork(): boolean {
+    return this.#poller.hasWork || this.#state.inFlight > this.#executor.running.all.length
+  }
+
+  /** Whether other nodes may soon claim this node's running jobs, because their leases cannot be renewed. */
+  get isLosingLeases(): boolean {
+    return this.#lease.isLapsing
+  }
+
+  /** Returns the ids of the jobs whose outcome this node is waiting for. */
+  runningIds(): ReadonlySet<string> {
+    return new Set(this.#executor.running.all.map(({ message }) => message.id))
+  }
+
+  /** Marks a message as handled in a transaction. Returns false for a duplicate. @throws `CONFIG_INVALID` */
+  async firstTime(
+    transaction: DatabaseClient,
+    application: string,
+    id: string,
+    onAutocommit?: OnAutocommit,
+  ): Promise<boolean> {
+    const isFirst = await this.#dependencies.store.firstTime?.(
+      transaction as SqlClient,
+      application,
+      id,
+    )
+    if (isFirst === undefined) throw noTransactionsError('context.firstTime(transaction)')
+    if (isFirst) await this.#transactions.recorded(transaction, application, { id }, onAutocommit)
+    return isFirst
+  }
+
+  /** Like `firstTime`, for a call with an idempotency key. @throws `IDEMPOTENCY_KEY_REUSED` */
+  async firstTimeOfKey(
+    transaction: DatabaseClient,
+    handled: ScopedKey,
+    onAutocommit?: OnAutocommit,
+  ): Promise<boolean> {
+    const { store } = this.#dependencies
+    if (store.firstTime !== undefined)
+      return await this.keys.firstTime(transaction, handled, onAutocommit)
+    throw noTransactionsError('context.firstTime(transaction)')
+  }
+
+  /** Schedules a poll, or a claim from one queue. Call it after making messages due directly in the store. */
+  wake(queue?: QueueName & NewJobs): void {
+    if (queue !== undefined) {
+      const claimer = this.#poller.claimer(queue.application)
+      claimer.added(queue.route, queue)
+      // Older jobs, whose wake-ups went to a worker that has died, would otherwise use up the count.
+      return claimer.wake(queue.route)
+    }
+    this.#state.jobs.changed()
+    this.#poller.pollWithin(0)
+  }
+
+  /** Call this when workers may have appeared. */
+  workersChanged(): void {
+    this.#poller.reconsider()
+  }
+
+  countTables(tables: TableSizes): void {
+    this.#state.jobs.countTables(tables)
+    this.#state.activity.countTables(tables)
+    this.#completer.offers.countTables(tables)
+  }
+
+  /**
+   * Reports the latest counts and the recent attempts, without waiting for the store.
+   *
+   * @param detailed the application whose completed jobs to include
+   * @param wantsRecount brings the next count forward
+   */
+  jobReport(detailed: string | undefined, wantsRecount: boolean): JobReport {
+    const { jobs, activity, problem } = this.#state
+    if (wantsRecount) jobs.watched()
+    return {
+      sharedId: this.#dependencies.store.queues?.sharedId ?? null,
+      ...jobs.latest(),
+      ...(problem?.code === 'ERR_NODOSUM_STORE_FAILED' && { problem: problem.message }),
+      backlogToleratedMs: this.#dependencies.options.backlogToleratedMs,
+      verdicts: jobs.progress().flatMap((queue) => {
+        const verdict = judgeQueue(queue, this.#dependencies.options)
+        return verdict === null ? [] : { application: queue.application, verdict }
+      }),
+      activity: activity.report(detailed),
+    }
+  }
+
+  snapshot(): StoredSnapshot {
+    return this.#state.snapshot()
+  }
+
+  /** Reports `degraded` after a store error, for a missing encryption key, or if the store is over 90% full. */
+  health(): HealthCheck {
+    return storeHealth(this.snapshot(), this.#state.taskFailures.problems())
+  }
+
+  /** Reports failing jobs, an ageing backlog and dead letters. It uses the last count, and never queries the store. */
+  jobHealth(others: readonly HealthProblem[] = []): HealthCheck[] {
+    const { store, options } = this.#dependencies
+    const queues = this.#state.jobs.progress()
+    return [
+      jobsHealth(queues, options, this.#lease.isShared, [...others, ...this.#cleaner.abandoned]),
+      deadLettersHealth(store.figures.dead, queues, options),
+    ]
+  }
+
+  /** Stops claiming messages, and resolves when those in flight have finished. Does not close the store. */
+  close(): Promise<void> {
+    this.#closing ??= this.#close()
+    return this.#closing
+  }
+
+  async #close(): Promise<void> {
+    const { scheduler } = this.#dependencies
+    this.#state.isClosed = true
+    this.#state.jobs.close()
+    this.#poller.close()
+    const finished = Promise.all([this.#cleaner.close(), this.#state.idle()])
+    if (!this.#lease.isShared) await finished
+    for (let isOver = !this.#lease.isShared; !isOver; ) {
+      const { promise, resolve } = Promise.withResolvers<boolean>()
+      const awaitsOnlyStore = this.#executor.running.all.length === 0
+      const timer = scheduler.after(sharedCloseTimeoutMs, () => resolve(awaitsOnlyStore))
+      isOver = await Promise.race([finished.then(() => true), promise])
+      timer.cancel()
+    }
+    this.#lease.close()
+  }
+}
+
+function checkSupport(
+  queues: JobQueues | undefined,
+  { priority = 0, orderingKey }: Envelope,
+): void {
+  let message: string
+  if (queues === undefined && (priority !== 0 || orderingKey !== undefined)) {
+    message =
+      'priority and orderingKey require a store with queues; this one is a custom store, or was not migrated'
+  } else if (orderingKey !== undefined && queues?.supportsOrdering === false) {
+    message =
+      'orderingKey requires a shared store, because with dataDirectory each sender has its own queue: createNode({ store: postgresStore(pool) })'
+  } else return
+  throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
+}
+
+function noTransactionsError(call: string): NodosumError {
+  const message = `${call} requires a store in your database: createNode({ store: postgresStore(pool) })`
+  return new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
+}

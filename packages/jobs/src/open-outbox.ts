@@ -1,0 +1,48 @@
+import {
+  type Logger,
+  type MessageStore,
+  type StoredMessage,
+  silentAudit,
+  silentLogger,
+} from '@nodosum/kernel'
+import { systemRandom, systemScheduler } from '@nodosum/kernel/node'
+import { checkFunction, defineOptions } from '@nodosum/kernel/options'
+import { z } from 'zod'
+import { Outbox } from './engine/outbox.ts'
+import { type OutboxOptions, outboxFields } from './options.ts'
+
+/** The argument of `openOutbox`. */
+export interface OpenOutboxOptions extends Partial<OutboxOptions> {
+  readonly store: MessageStore
+  /** Handles a message. Return to ack it, or throw to retry with backoff, up to `deliveriesMax` attempts. */
+  deliver(message: StoredMessage): unknown
+  /** Receives store errors and dead-letter warnings. Default: no logging. */
+  readonly logger?: Logger | undefined
+}
+
+/**
+ * Opens a durable queue on a store and starts delivering messages, including those left by an earlier
+ * process. The queue keeps the process alive until `close` is called.
+ *
+ * @throws `CONFIG_INVALID`
+ */
+export function openOutbox(given: OpenOutboxOptions): Outbox {
+  const { store, deliver, logger = silentLogger, ...options } = given
+  checkFunction('openOutbox({ deliver })', deliver, 'which handles one message')
+  const table = defineOptions({ name: 'openOutbox', schema: z.strictObject(outboxFields) })
+  return new Outbox({
+    store,
+    self: crypto.randomUUID(),
+    options: table.parse(options),
+    scheduler: systemScheduler(),
+    random: systemRandom(),
+    logger,
+    audit: silentAudit,
+    format: { describe: (summary) => summary, decode: (payload) => payload },
+    deliver: async (message) => await deliver(message),
+    classifyError: (error) => {
+      const message = error instanceof Error ? error.message : String(error)
+      return { code: 'ERR_NODOSUM_REMOTE_ERROR', message, mayHaveRun: true, isExcused: false }
+    },
+  })
+}

@@ -1,0 +1,94 @@
+import type {
+  Audit,
+  DeadLetter,
+  FailedDelivery,
+  Logger,
+  MessageStore,
+  Random,
+  Scheduler,
+  StoredMessage,
+} from '@nodosum/kernel'
+import type { Slot, Workers } from './engine/workers.ts'
+import type { OutboxOptions } from './options.ts'
+
+/** The envelope fields that the outbox reads. The whole envelope is stored as JSON and passed to `deliver`. */
+export interface Envelope {
+  /** Maximum number of delivery attempts before the message is dead-lettered. */
+  readonly deliveriesMax: number
+  /** Earliest delivery time, in milliseconds since the Unix epoch. */
+  readonly notBeforeMs?: number | undefined
+  /** The first and the longest backoff. Defaults: 100 ms, and `redeliveryMaxMs` from the options. */
+  readonly redeliveryMinMs?: number | undefined
+  readonly redeliveryMaxMs?: number | undefined
+  /** Messages with a higher priority start first. Default: 0. */
+  readonly priority?: number | undefined
+  /** Messages of one application with the same key run one at a time, in order. Requires PostgreSQL. */
+  readonly orderingKey?: string | undefined
+}
+
+/** A failed delivery, classified for the retry policy. */
+export interface DeliveryFailure extends FailedDelivery {
+  /** Whether the handler may have started. If not, the failure does not count as an attempt. */
+  readonly mayHaveRun: boolean
+  /** Whether a graceful shutdown of either node caused the failure. If so, it does not count as an attempt. */
+  readonly isExcused: boolean
+  /** Dead-letters the message at once. */
+  readonly isPermanent?: boolean | undefined
+  /** This node may not deliver the message, but another that shares the store may. */
+  readonly needsOtherNode?: boolean | undefined
+  /** Replaces the backoff. */
+  readonly retryAfterMs?: number | undefined
+}
+
+/** The fields of a listed dead letter that do not depend on its envelope. */
+export interface DeadLetterSummary extends Omit<DeadLetter, 'id' | 'envelope' | 'expiresMs'> {
+  readonly messageId: string
+  /** The method to match against a query's `method`, if the envelope has one. */
+  readonly method?: string | null
+}
+
+/** Interprets the envelopes and payloads of dead letters. An envelope is empty if it cannot be decrypted. */
+export interface DeadLetterFormat<Letter extends DeadLetterSummary> {
+  describe(summary: DeadLetterSummary, envelope: string): Letter
+  /** If this throws, the payload is returned as bytes. */
+  decode(payload: Uint8Array, envelope: string): unknown
+}
+
+export interface OutboxDependencies<
+  Call = never,
+  Letter extends DeadLetterSummary = DeadLetterSummary,
+> {
+  readonly store: MessageStore
+  /** The node id, which identifies this node's pinned messages and keys in a shared store. */
+  readonly self: string
+  /** Read on each use, so changes take effect immediately. */
+  readonly options: OutboxOptions
+  readonly scheduler: Scheduler
+  readonly random: Random
+  readonly logger: Logger
+  readonly audit: Audit
+  readonly format: DeadLetterFormat<Letter>
+  /** While it returns true, the outbox only enqueues, and leaves the store's jobs and upkeep to other nodes. */
+  readonly onlyEnqueues?: (() => boolean) | undefined
+  /** Returns null for a malformed envelope, which dead-letters its message. Default: any JSON object is valid. */
+  readonly parseEnvelope?: ((envelope: string) => Envelope | null) | undefined
+  /** Makes one delivery attempt. The message is acked when the promise resolves. */
+  deliver(message: StoredMessage, call: Call, slot?: Slot): Promise<unknown>
+  /** Default: `deliver` handles the messages, up to `deliveringMax` per application at a time. */
+  readonly workers?: Workers<Call> | undefined
+  readonly onDeadLetter?: ((summary: DeadLetterSummary, envelope: string) => void) | undefined
+  classifyError(error: unknown): Omit<DeliveryFailure, 'atMs'>
+}
+
+/** Reaches the other nodes that have a store. `messaging.application(name)` implements it. */
+export interface HandoffChannel<Sender> {
+  /** Returns the ids of the other nodes that have a store. */
+  nodes(): readonly string[]
+  /** Sends a request to one of these nodes. A failure names the node in `details.node`. */
+  request(
+    to: string | { readonly kind: 'any'; readonly key: null },
+    payload: unknown,
+    options: { readonly attemptsMax: number; readonly timeoutMs: number },
+  ): Promise<unknown>
+  onRequest(handler: (payload: unknown, sender: Sender) => Promise<void>): unknown
+}

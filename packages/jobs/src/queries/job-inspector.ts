@@ -1,0 +1,114 @@
+import { isNodosumError, type JobReport, type MessageStore, type NodeId } from '@nodosum/kernel'
+import type { PayloadCodec } from '@nodosum/kernel/codec'
+import { isUnsupported } from '../workers/job-channel.ts'
+import type { JobQuery } from './job-queries.ts'
+import { ClusterJobs, type ClusterJobsDependencies, type Jobs } from './jobs.ts'
+import type { ParseEnvelope } from './ports.ts'
+import { StoreFinder } from './store-finder.ts'
+
+/** For the queries that a node answers from memory. A page must load within a second. */
+const quickTimeoutMs = 800
+
+/** The nodes that are missing from a result, each with the reason. */
+type Missing = { readonly node: string; readonly reason: string }[]
+
+/** A store, with the nodes to ask for it in order. Without `sharedId`, its node may still share it. */
+interface Store {
+  readonly sharedId: string | null
+  readonly nodes: readonly string[]
+  /** Why none of the nodes can be asked. */
+  readonly problem: string | null
+}
+
+interface JobData {
+  payload: unknown
+  headers: object
+  to: unknown
+}
+
+interface JobInspectorDependencies extends ClusterJobsDependencies {
+  /** This node's store, which is null until it is open. */
+  readonly durable: {
+    readonly store: MessageStore | null
+    readonly deadLetters: { read(id: string): Promise<JobData | null> }
+  }
+  readonly parseEnvelope: ParseEnvelope
+  readonly codec: PayloadCodec
+}
+
+/** Reads jobs for the admin API. Unlike `node.jobs`, it returns partial results when nodes do not respond. */
+export class JobInspector {
+  readonly #dependencies: JobInspectorDependencies
+  readonly #stores: StoreFinder
+
+  constructor(dependencies: JobInspectorDependencies) {
+    this.#dependencies = dependencies
+    this.#stores = new StoreFinder(dependencies)
+  }
+
+  /** Finds the stores of the live nodes. */
+  async stores(): Promise<Store[]> {
+    return (await this.#stores.all()).map(({ id, nodes, error }) => {
+      // Earlier releases and custom stores have dead letters, although they answer no job queries.
+      const isReadable =
+        error === null ||
+        isUnsupported(error) ||
+        isNodosumError(error, 'ERR_NODOSUM_CONFIG_INVALID')
+      const problem = isReadable ? null : reasonOf(nodes[0], error)
+      return { sharedId: id.startsWith('@') ? null : id, nodes, problem }
+    })
+  }
+
+  /** Names the members whose store no live node can read. */
+  unreachable(): Missing {
+    return this.#stores.unreachable()
+  }
+
+  /** Collects the report of each node with a store. @param application includes its completed jobs */
+  async reports(
+    application: string | undefined,
+  ): Promise<{ reports: (JobReport & { readonly node: string })[]; missing: Missing }> {
+    const { channel } = this.#dependencies
+    const query: JobQuery = { kind: 'query', verb: 'report', application }
+    const missing: Missing = []
+    const ask = async (node: NodeId) => {
+      try {
+        const report = await channel().request(node, query, { timeoutMs: quickTimeoutMs })
+        return report === null ? [] : [{ ...(report as JobReport), node }]
+      } catch (error) {
+        missing.push({ node, reason: reasonOf(node, error) })
+        return []
+      }
+    }
+    return { reports: (await Promise.all(this.#stores.nodes().map(ask))).flat(), missing }
+  }
+
+  async list(
+    page: Parameters<Jobs['list']>[0],
+  ): Promise<Awaited<ReturnType<Jobs['list']>> & { missing: Missing }> {
+    const missing = this.unreachable()
+    const jobs = new ClusterJobs({
+      ...this.#dependencies,
+      probeTimeoutMs: quickTimeoutMs,
+      skip: (node, error) => missing.push({ node, reason: reasonOf(node, error) }),
+    })
+    return { ...(await jobs.list(page)), missing }
+  }
+
+  /** Reads the application data of a job in this node's store. Resolves with null if it is not there. */
+  async read(id: string): Promise<JobData | null> {
+    const { durable, codec, parseEnvelope } = this.#dependencies
+    if (durable.store === null) return null
+    const filter = { id, nowMs: 0, withPayload: true }
+    const [job] = (await durable.store.jobs?.(filter, { after: 0, limit: 1 })) ?? []
+    if (job?.payload === undefined) return await durable.deadLetters.read(id)
+    const { cbor = false, headers = {}, to = null } = parseEnvelope(job.envelope) ?? {}
+    return { payload: codec.decode(Buffer.from(job.payload), cbor), headers, to }
+  }
+}
+
+function reasonOf(node: NodeId, error: unknown): string {
+  if (isUnsupported(error)) return 'not supported by its version'
+  if (isNodosumError(error, 'ERR_NODOSUM_REQUEST_TIMEOUT')) return 'not responding'
+  return (error as Error).message.replace(`${node}: `, '')
+}

@@ -1,0 +1,28 @@
+import type { AuditTally, NodeId } from '@nodosum/kernel'
+
+export interface AccessDecision {
+  /** The reason for a denial, or null. */
+  readonly refusal: string | null
+  readonly tally: AuditTally | null
+}
+
+export interface AccessRules {
+  readonly isDryRun: boolean
+  judge(call: {
+    readonly application: string
+    readonly method: string | null
+    readonly verb: 'send' | 'request'
+    readonly from: NodeId
+    readonly identity: string | null
+  }): AccessDecision
+}
+
+/** Reads the fields of an envelope that queries show. Returns null if it is malformed or encrypted. */
+export type ParseEnvelope = (envelope: string) => {
+  readonly method: string | null
+  readonly priority?: number | undefined
+  readonly deliveriesMax: number
+  readonly cbor: boolean
+  readonly headers?: object | undefined
+  readonly to: unknown
+} | null

@@ -1,0 +1,196 @@
+import { type HealthCheck, healthCheck, NodosumError, newAbortController } from '@nodosum/kernel'
+import { schedulePrefix } from '@nodosum/kernel/internal'
+import { checkFunction, described } from '@nodosum/kernel/options'
+import {
+  parseDefinition,
+  type ScheduleContext,
+  type ScheduleOptions,
+  scheduleCall,
+} from './definition.ts'
+import { Planner } from './planner.ts'
+import type { ScheduleDependencies } from './ports.ts'
+import {
+  clockSkewMaxMs,
+  jobIdOf,
+  type State,
+  StateRegister,
+  type TickResult,
+  unfinishedMax,
+} from './state.ts'
+import { TickRunner } from './tick-runner.ts'
+import { ticksOf } from './timing.ts'
+
+/** A schedule as the cluster runs it. Times are milliseconds since the Unix epoch. */
+export interface ScheduleStatus {
+  readonly name: string
+  /** The timing in effect. All three are null until a node has started to plan the schedule. */
+  readonly cron: string | null
+  readonly timeZone: string | null
+  readonly everyMs: number | null
+  readonly isPaused: boolean
+  /** The next tick, which is in the past if the schedule is behind. Null while it is paused. */
+  readonly nextMs: number | null
+  /** The job ids of the ticks that are waiting, running or retrying. */
+  readonly unfinished: readonly string[]
+  readonly last: TickResult | null
+  /** The live nodes that declare the schedule. */
+  readonly nodes: readonly string[]
+}
+
+/**
+ * Manages the schedules that live nodes declare. A call rejects with `CONFIG_INVALID` for any other name, and
+ * with the errors of a register.
+ */
+export interface Schedules {
+  /** Lists the schedules by name. */
+  list(): Promise<readonly ScheduleStatus[]>
+  /**
+   * Adds a tick now, even while paused, and resolves with the id that its job will have.
+   *
+   * @throws `LIMIT_PENDING` if 100 ticks are unfinished
+   */
+  trigger(name: string): Promise<string>
+  /** Stops new ticks on all nodes, across restarts. Unfinished ticks continue. */
+  pause(name: string): Promise<void>
+  /** Continues with the next tick from now. The ticks of the pause do not run. */
+  resume(name: string): Promise<void>
+}
+
+/** The schedules of one node. */
+export class ScheduleService implements Schedules {
+  readonly #dependencies: ScheduleDependencies
+  /** Bounded by the job engine's limit on applications. */
+  readonly #planners = new Map<string, Planner>()
+  readonly #closing = newAbortController()
+
+  constructor(dependencies: ScheduleDependencies) {
+    this.#dependencies = dependencies
+  }
+
+  /** Declares a schedule for the lifetime of the node. @throws `CONFIG_INVALID`, `LIMIT_PENDING` */
+  add(
+    name: string,
+    options: ScheduleOptions,
+    handler: (context: ScheduleContext) => unknown,
+  ): void {
+    const { jobs, quorum, scheduler } = this.#dependencies
+    const definition = parseDefinition(name, options, jobs, scheduler.wallMs())
+    checkFunction(scheduleCall, handler, 'which runs for each tick')
+    if (this.#planners.has(name)) {
+      const message = `${scheduleCall}: this node already has a schedule "${name}"`
+      throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
+    }
+    const planner = new Planner(definition, this.#dependencies)
+    const runner = new TickRunner(definition, handler, this.#dependencies, this.#closing.signal)
+    jobs.work(schedulePrefix + name, async (payload, context) => {
+      await runner.run(payload, context)
+      planner.wake()
+    })
+    this.#planners.set(name, planner)
+    quorum.singleton(`nodosum.schedule/${name}`, ({ signal }) => planner.lead(signal))
+  }
+
+  async list(): Promise<readonly ScheduleStatus[]> {
+    const declared = [...this.#declared()].sort(([one], [other]) => (one < other ? -1 : 1))
+    return await Promise.all(
+      declared.map(async ([name, nodes]) => {
+        const state = await new StateRegister(this.#dependencies.quorum, name).read()
+        const { timing, isPaused, cursorMs, last } = state
+        return {
+          ...{ name, cron: null, timeZone: null, everyMs: null, ...timing, isPaused },
+          nextMs: isPaused || timing === null ? null : ticksOf(timing)(cursorMs),
+          unfinished: state.unfinished.map((tick) => jobIdOf(name, tick)),
+          last,
+          nodes: nodes.sort(),
+        }
+      }),
+    )
+  }
+
+  async trigger(name: string): Promise<string> {
+    const after = await this.#change('trigger', name, (state, nowMs) => {
+      if (state.unfinished.length >= unfinishedMax) {
+        const message = `schedule ${name} has ${unfinishedMax} unfinished ticks, which is the limit; wait for them to finish`
+        throw new NodosumError('ERR_NODOSUM_LIMIT_PENDING', message)
+      }
+      const triggeredMs = Math.max(nowMs, state.triggeredMs + 1)
+      return { ...state, triggeredMs, unfinished: [...state.unfinished, -triggeredMs] }
+    })
+    return jobIdOf(name, -after.triggeredMs)
+  }
+
+  async pause(name: string): Promise<void> {
+    await this.#change('pause', name, (state) => ({ ...state, isPaused: true }))
+  }
+
+  async resume(name: string): Promise<void> {
+    await this.#change('resume', name, (state, nowMs) => {
+      if (!state.isPaused) return state
+      // This is the only way back for a cursor that a wrong clock has moved into the future.
+      const isFarAhead = state.cursorMs - nowMs > clockSkewMaxMs
+      return {
+        ...state,
+        isPaused: false,
+        cursorMs: isFarAhead ? nowMs : Math.max(state.cursorMs, nowMs),
+      }
+    })
+  }
+
+  /** Returns no check on a node without schedules. */
+  health(): HealthCheck[] {
+    if (this.#planners.size === 0) return []
+    const problems = [...this.#planners].flatMap(([name, { problem }]) =>
+      problem === null
+        ? []
+        : {
+            title: `Schedule ${name} is failing or late`,
+            detail: problem,
+            remedy: 'Find its last error and its unfinished jobs with "nodosum schedules list".',
+          },
+    )
+    return [healthCheck('schedules', `${this.#planners.size} declared`, problems)]
+  }
+
+  /** Stops recording results. The planners stop with the quorum's other singletons. */
+  close(): void {
+    this.#closing.abort()
+  }
+
+  async #change(
+    verb: 'trigger' | 'pause' | 'resume',
+    name: string,
+    change: (state: State, nowMs: number) => State,
+  ): Promise<State> {
+    const { quorum, audit, scheduler } = this.#dependencies
+    if (!this.#declared().has(name)) {
+      const message = `unknown schedule ${described(name)}: no live node declares it`
+      throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
+    }
+    await quorum.authorize({ action: 'manageSchedules', what: `${verb} ${name}` })
+    await audit.written({
+      action: `schedule.${verb}`,
+      outcome: 'allow',
+      what: name,
+      uri: null,
+      nodeId: null,
+      reason: '',
+    })
+    const { after } = await new StateRegister(quorum, name).update((state) =>
+      change(state, Math.floor(scheduler.wallMs())),
+    )
+    this.#planners.get(name)?.wake()
+    return after
+  }
+
+  /** Returns the nodes that declare each schedule. */
+  #declared(): Map<string, string[]> {
+    const declared = new Map<string, string[]>()
+    for (const { nodeId, applications } of this.#dependencies.members()) {
+      for (const application of applications.filter((id) => id.startsWith(schedulePrefix))) {
+        const name = application.slice(schedulePrefix.length)
+        declared.set(name, [...(declared.get(name) ?? []), nodeId])
+      }
+    }
+    return declared
+  }
+}

@@ -1,0 +1,204 @@
+import {
+  type ApplicationId,
+  BoundedQueue,
+  errorFields,
+  type NodeId,
+  type TableSizes,
+  type TimerHandle,
+} from '@nodosum/kernel'
+import { type ClusterLimits, rateMax } from '../job-options.ts'
+import { isUnsupported, membersOf } from './job-channel.ts'
+import type {
+  PermitDependencies,
+  PermitLedger,
+  PermitReply,
+  PermitRequest,
+  Usage,
+} from './permit-ledger.ts'
+
+/** A worker that lacks permits asks again after this, in case it has missed a notification. */
+const retryMs = 250
+const requestTimeoutMs = 3_000
+/** Requests fail for a shorter time whenever the coordinator changes. */
+const failingLogMs = 15_000
+
+/** A worker's share of an application's cluster-wide limits. It needs one permit for each slot that it grants. */
+export class ClusterPermits {
+  readonly #application: ApplicationId
+  readonly #limits: ClusterLimits
+  readonly #ledger: PermitLedger
+  readonly #dependencies: PermitDependencies
+  readonly #onChange: () => void
+  /** The start times within the rate's period. */
+  readonly #starts = new BoundedQueue<number>(rateMax)
+  #slots = { reserved: 0, running: 0, wanted: 0 }
+  #spare = 0
+  /** The ledger's epoch at the last grant. */
+  #grantEpoch = -1
+  /** The last report that a coordinator has confirmed. */
+  #reported = '0 0 false'
+  /** When the failing requests are next logged. Null while they succeed. */
+  #logAtMs: number | null = null
+  #isAsking = false
+  #isBackingOff = false
+  #timer: TimerHandle | null = null
+  #isClosed = false
+
+  /** @param onChange must lead to a call of `update` */
+  constructor(
+    application: ApplicationId,
+    limits: ClusterLimits,
+    ledger: PermitLedger,
+    dependencies: PermitDependencies,
+    onChange: () => void,
+  ) {
+    this.#application = application
+    this.#limits = limits
+    this.#ledger = ledger
+    this.#dependencies = dependencies
+    this.#onChange = onChange
+  }
+
+  get usage(): Usage {
+    const sinceMs = this.#dependencies.scheduler.nowMs() - (this.#limits.clusterRate?.perMs ?? 0)
+    while ((this.#starts.peek() ?? Number.POSITIVE_INFINITY) < sinceMs) this.#starts.poll()
+    const unstarted = this.#spare + this.#slots.reserved
+    return { held: unstarted + this.#slots.running, spent: unstarted + this.#starts.size }
+  }
+
+  take(wanted: number): number {
+    const count = Math.min(wanted, this.#spare)
+    this.#spare -= count
+    return count
+  }
+
+  started(): void {
+    if (this.#limits.clusterRate !== undefined)
+      this.#starts.offer(this.#dependencies.scheduler.nowMs())
+  }
+
+  /** Call when a job that had a permit has finished. */
+  finished(): void {
+    const isKept = this.usage.held <= this.#share
+    this.#slots = { ...this.#slots, running: this.#slots.running - 1 }
+    if (isKept) this.#spare += 1
+  }
+
+  /**
+   * The permits that this worker may reuse without asking, so that a slow coordinator does not stop it. A census
+   * may find too many permits in use, so the share then has to be confirmed by a grant.
+   */
+  get #share(): number {
+    const { clusterConcurrencyMax = 0, clusterRate } = this.#limits
+    if (clusterRate !== undefined || this.#grantEpoch !== this.#ledger.epoch) return 0
+    const { length } = membersOf(this.#dependencies.directory, this.#application)
+    return Math.floor(clusterConcurrencyMax / Math.max(1, length))
+  }
+
+  /** Returns the permits that are not needed, and asks for those that are wanted. */
+  update(
+    slots: {
+      readonly reserved: number
+      readonly running: number
+      readonly wanted: number
+    },
+    hasBacklog: boolean,
+  ): void {
+    this.#slots = slots
+    const keptMax = hasBacklog ? this.#share - slots.reserved - slots.running : 0
+    this.#spare = Math.max(0, Math.min(this.#spare, keptMax))
+    if (this.#isAsking || this.#isBackingOff || this.#isClosed) return
+    const { held, spent } = this.usage
+    const report = `${held} ${spent} ${slots.wanted > 0}`
+    if (report !== this.#reported) return void this.#ask({ held, spent }, report)
+    const { scheduler } = this.#dependencies
+    const expiresMs =
+      (this.#starts.peek() ?? Number.POSITIVE_INFINITY) + (this.#limits.clusterRate?.perMs ?? 0)
+    const delayMs = Math.min(
+      expiresMs - scheduler.nowMs() + 1,
+      slots.wanted > 0 ? retryMs : Number.POSITIVE_INFINITY,
+    )
+    if (Number.isFinite(delayMs)) this.#timer ??= scheduler.after(delayMs, this.askAgain)
+  }
+
+  readonly askAgain = (): void => {
+    this.#stopTimer()
+    this.#reported = ''
+    this.#isBackingOff = false
+    this.#onChange()
+  }
+
+  countTables(tables: TableSizes): void {
+    tables.add('job_caches', this.#starts)
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#stopTimer()
+  }
+
+  #stopTimer(): void {
+    this.#timer?.cancel()
+    this.#timer = null
+  }
+
+  async #ask(usage: Usage, report: string): Promise<void> {
+    const { epoch } = this.#ledger
+    this.#isAsking = true
+    this.#reported = report
+    this.#stopTimer()
+    try {
+      const { granted, spent } = await this.#request(usage)
+      this.#ledger.learn(spent)
+      this.#logAtMs = null
+      // After a census, which has not counted these permits, they are void.
+      if (epoch === this.#ledger.epoch) this.#spare += granted
+      if (granted > 0) {
+        this.#reported = ''
+        this.#grantEpoch = epoch
+      }
+    } catch (error) {
+      this.#failed(error)
+      this.#isBackingOff = true
+      if (!this.#isClosed) this.#timer = this.#dependencies.scheduler.after(retryMs, this.askAgain)
+    }
+    this.#isAsking = false
+    this.#onChange()
+  }
+
+  #failed(error: unknown): void {
+    const { scheduler, logger } = this.#dependencies
+    this.#logAtMs ??= scheduler.nowMs() + failingLogMs
+    if (scheduler.nowMs() < this.#logAtMs) return
+    this.#logAtMs = null
+    const application = this.#application
+    logger.error(
+      { event: 'task.failed', task: 'permits', application, ...errorFields(error) },
+      `jobs of ${application} are waiting, because this worker cannot get permits for their cluster-wide limits`,
+    )
+  }
+
+  /** The coordinator is the first worker that knows the protocol. */
+  async #request(usage: Usage): Promise<PermitReply> {
+    const { directory, channel, self } = this.#dependencies
+    const application = this.#application
+    const { wanted } = this.#slots
+    const request: PermitRequest = {
+      kind: 'permits',
+      application,
+      limits: this.#limits,
+      usage,
+      wanted,
+    }
+    const ask = (node: NodeId): Promise<PermitReply> =>
+      channel().request(node, request, { timeoutMs: requestTimeoutMs }) as Promise<PermitReply>
+    for (const node of membersOf(directory, application)) {
+      try {
+        return await ask(node)
+      } catch (error) {
+        if (!isUnsupported(error)) throw error
+      }
+    }
+    return await ask(self)
+  }
+}

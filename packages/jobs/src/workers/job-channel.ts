@@ -1,0 +1,101 @@
+/** The control messages of jobs. The jobs themselves travel on their applications' lanes. */
+import { type ApplicationId, isNodosumError, type NodeId } from '@nodosum/kernel'
+import type { Directory } from './ports.ts'
+
+/** The internal application that carries them. */
+export const jobsApplication = 'nodosum.jobs'
+
+/** A sender repeats an open request for slots this often. A worker drops it after a few silent intervals. */
+export const heartbeatMs = 1_000
+
+/** The longest isolation after a crash. */
+export const isolationMax = 6
+
+export interface Want {
+  readonly kind: 'want'
+  readonly application: ApplicationId
+  readonly isolation: number
+  readonly isWanted: boolean
+  /** Slots that were granted and will not be used. */
+  readonly count: number
+}
+
+/** A queue of the shared store has `count` new jobs. */
+export interface Wake {
+  readonly kind: 'wake'
+  readonly application: ApplicationId
+  readonly route: string
+  readonly priority: number
+  readonly count: number
+  /** Their transactions may still be open. */
+  readonly isUncommitted: boolean
+  /** The workers to try if the receiver has no free slot. */
+  readonly next: readonly NodeId[]
+}
+
+export type JobMessage =
+  | Want
+  /** Reserves slots for the receiver. A count of 0 means that the worker is busy. */
+  | {
+      readonly kind: 'grant'
+      readonly application: ApplicationId
+      readonly isolation: number
+      readonly count: number
+    }
+  | Wake
+  /** Permits of a cluster-wide limit are available. */
+  | { readonly kind: 'permits'; readonly application: ApplicationId }
+  | { readonly kind: 'attach' | 'abort'; readonly application: ApplicationId; readonly id: string }
+
+export interface JobChannel {
+  trySend(to: NodeId, message: JobMessage): string
+  send(
+    to: NodeId,
+    message: JobMessage,
+    options?: { readonly confirm: 'received' },
+  ): Promise<unknown>
+  sendUntilHandled(to: NodeId, message: JobMessage): Promise<unknown>
+  request(to: NodeId, payload: unknown, options: { readonly timeoutMs: number }): Promise<unknown>
+}
+
+/** Sends a wake-up to the first of its next workers that is connected. */
+export function sendWake(channel: JobChannel, wake: Wake): void {
+  for (const [index, node] of wake.next.entries()) {
+    if (channel.trySend(node, { ...wake, next: wake.next.slice(index + 1) }) === 'accepted') return
+  }
+}
+
+/** Passes a node's messages to itself directly, which saves a job from its own store two round trips. */
+export function withLoopback(
+  remote: JobChannel,
+  self: NodeId,
+  receive: (message: JobMessage) => unknown,
+): JobChannel {
+  return {
+    trySend: (to, message) => {
+      if (to !== self) return remote.trySend(to, message)
+      receive(message)
+      return 'accepted'
+    },
+    send: async (to, message, options) =>
+      await (to === self ? receive(message) : remote.send(to, message, options)),
+    sendUntilHandled: (to, message) => remote.sendUntilHandled(to, message),
+    request: (to, payload, options) => remote.request(to, payload, options),
+  }
+}
+
+/** Whether the peer rejected a control message because it does not take part, as earlier releases do not. */
+export function isUnsupported(error: unknown): boolean {
+  return isNodosumError(error, 'ERR_NODOSUM_NO_HANDLER')
+}
+
+/** Returns the members that run an application, including draining ones if the directory knows them. */
+export function membersOf(directory: Directory, application: string): readonly NodeId[] {
+  const id = application as ApplicationId
+  return directory.members?.(id) ?? directory.candidates(id)
+}
+
+/** The application that the nodes of one shared store announce, so that they know each other. */
+export function sharedStoreApplication(storeId: string): ApplicationId {
+  return `nodosum.store.${storeId}` as ApplicationId
+}

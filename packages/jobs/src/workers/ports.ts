@@ -1,0 +1,38 @@
+import type { ApplicationId, Logger, NodeId, Random, Scheduler } from '@nodosum/kernel'
+
+/** The members of the cluster. The optional parts are absent without failure detection. */
+export interface Directory {
+  readonly self: NodeId
+  /** Whether this node has yet to learn who the members are. */
+  readonly isJoining?: boolean
+  /** The sorted ids of the members that run the application and take work. */
+  candidates(application: ApplicationId): readonly NodeId[]
+  /** Like `candidates`, but including draining members. */
+  members?(application: ApplicationId): readonly NodeId[]
+  /** All known members, including those that have failed or left. */
+  processes?(): readonly {
+    readonly nodeId: string
+    readonly state: string
+    readonly applications?: readonly string[]
+  }[]
+  isPresent(node: NodeId): boolean
+  bootId?(node: NodeId): string | undefined
+  tags(node: NodeId): Readonly<Record<string, string>> | undefined
+}
+
+/** The node on which this code runs. */
+export interface Host {
+  readonly self: NodeId
+  readonly directory: Directory
+  readonly scheduler: Scheduler
+  readonly random: Random
+  readonly logger: Logger
+  readonly options: { readonly handlerConcurrencyMax: number }
+}
+
+/** The handlers of one application on this node. Jobs share their slots with plain messages. */
+export interface Handlers {
+  readonly application: ApplicationId
+  readonly draining: boolean
+  readonly freeMessageSlots: number
+}

@@ -1,0 +1,177 @@
+import type { ApplicationId, NodeId, QueueName, TimerHandle } from '@nodosum/kernel'
+import type { Route, Slot } from '../engine/workers.ts'
+import { type JobChannel, sendWake, type Wake } from './job-channel.ts'
+import type { MissingMethods } from './missing-methods.ts'
+import type { Host } from './ports.ts'
+import type { CreditUser, WorkerCredits } from './worker-credits.ts'
+import { eligibleNodes, type JobRoute, parseRoute } from './worker-route.ts'
+
+/** While jobs wait, the number of workers that are asked for slots doubles this often. */
+const widenMs = 25
+/** Workers of a shared store that one batch of jobs wakes. The others find a backlog at their next poll. */
+const wokenMax = 4
+/** How many other workers a wake-up names, to which a busy worker passes it on. */
+const fallbacksMax = 8
+
+export interface QueueWorkersDependencies
+  extends Pick<Host, 'self' | 'directory' | 'scheduler' | 'random'> {
+  readonly missing: MissingMethods
+  channel(): JobChannel
+  /** The nodes that claim from this node's store by themselves. */
+  storePeers(): readonly NodeId[]
+  /** Whether this node has a free slot for the application. */
+  hasFreeSlot(application: string): boolean
+  credits(application: ApplicationId, node: NodeId, isolation: number): WorkerCredits
+}
+
+/** Gets slots for one queue from the workers of its route. */
+export class QueueWorkers implements Route, CreditUser {
+  readonly #name: QueueName
+  readonly #route: JobRoute
+  readonly #dependencies: QueueWorkersDependencies
+  readonly #onSlots: () => void
+  readonly #asked = new Map<NodeId, WorkerCredits>()
+  /** Also has the workers that were asked earlier, whose slots may linger. */
+  readonly #known = new Map<NodeId, WorkerCredits>()
+  /** The route's workers, and those of them that this node delivers to. Updated by `mode`. */
+  #all: readonly NodeId[] = []
+  #served: readonly NodeId[] = []
+  #width = 0
+  #turn: number
+  #widening: TimerHandle | null = null
+  /** The new jobs, until the workers are woken. */
+  readonly #news = { count: 0, priority: 0, isUncommitted: false }
+
+  constructor(name: QueueName, onSlots: () => void, dependencies: QueueWorkersDependencies) {
+    this.#name = name
+    this.#route = parseRoute(name.route)
+    this.#dependencies = dependencies
+    this.#onSlots = onSlots
+    this.#turn = dependencies.random.integer(0, 65_535)
+  }
+
+  mode(): ReturnType<Route['mode']> {
+    const { self, directory, storePeers, missing } = this.#dependencies
+    const { node, chosen, pinned, open, anonymous, method } = this.#route
+    if (directory.isJoining === true || (pinned && node !== self)) return 'none'
+    if (open) return 'open'
+    const eligible = eligibleNodes(this.#route, this.#name.application, directory)
+    if (chosen && (node === undefined ? eligible.length > 0 : !eligible.includes(node)))
+      return 'stale'
+    if (node === undefined) this.#all = eligible
+    else this.#all = eligible.includes(node) || this.#lacksHandler(node) ? [node] : []
+    if (method !== undefined) this.#all = missing.without(this.#name.application, method, this.#all)
+    const peers = anonymous ? [] : storePeers()
+    this.#served =
+      peers.length === 0
+        ? this.#all
+        : this.#all.filter((one) => one === self || !peers.includes(one))
+    return this.#served.length === 0 ? 'none' : 'slots'
+  }
+
+  acquire(max: number): readonly Slot[] {
+    const slots: Slot[] = []
+    while (slots.length < max) {
+      let best: WorkerCredits | undefined
+      for (const credits of this.#known.values()) {
+        const isBetter = credits.free > 0 && (best === undefined || credits.inUse < best.inUse)
+        if (isBetter && this.#served.includes(credits.node)) best = credits
+      }
+      if (best === undefined) break
+      slots.push(best.take(this.#all.length > 1))
+      const { method } = this.#route
+      // A worker that has lacked the method is tried with one job.
+      if (
+        method !== undefined &&
+        this.#dependencies.missing.probe(this.#name.application, method, best.node)
+      )
+        break
+    }
+    return slots
+  }
+
+  demand(jobs: number): void {
+    const { scheduler, credits } = this.#dependencies
+    const { isolation = 0 } = this.#route
+    const served = jobs === 0 ? [] : this.#served
+    // A worker stops taking other jobs for one that must run alone, so only one is asked.
+    const widthMax = Math.min(served.length, isolation > 1 ? 1 : served.length)
+    this.#width = Math.min(widthMax, Math.max(this.#width, Number.isFinite(jobs) ? jobs : 1))
+    for (const [node, one] of this.#known) {
+      if (!served.includes(node) && this.#asked.delete(node)) one.leave(this)
+      if (!this.#served.includes(node)) this.#known.delete(node)
+    }
+    while (this.#asked.size < this.#width) {
+      const node = served[this.#turn++ % served.length] as NodeId
+      if (this.#asked.has(node)) continue
+      const one = credits(this.#name.application as ApplicationId, node, isolation)
+      this.#asked.set(node, one)
+      this.#known.set(node, one)
+      one.join(this)
+    }
+    if (this.#width < widthMax) this.#widening ??= scheduler.after(widenMs, () => this.#widen())
+    else this.#stopWidening()
+  }
+
+  granted(count: number): void {
+    if (count > 0) this.#onSlots()
+    else this.#widen()
+  }
+
+  notify({ priority, isUncommitted }: Pick<Wake, 'priority' | 'isUncommitted'>): void {
+    const news = this.#news
+    news.priority = news.count === 0 ? priority : Math.max(priority, news.priority)
+    news.isUncommitted = isUncommitted || (news.count > 0 && news.isUncommitted)
+    if (news.count++ === 0) this.#dependencies.scheduler.immediate(() => this.#wakePeers())
+  }
+
+  #wakePeers(): void {
+    const { self, channel, storePeers } = this.#dependencies
+    const { count, priority, isUncommitted } = this.#news
+    this.#news.count = 0
+    this.mode()
+    // A second worker would keep looking for the job after this node has taken it.
+    if (
+      isUncommitted &&
+      count === 1 &&
+      this.#all.includes(self) &&
+      this.#dependencies.hasFreeSlot(this.#name.application)
+    )
+      return
+    const all = this.#all.filter((node) => node !== self && storePeers().includes(node))
+    const first = this.#turn++ % all.length
+    const peers = [...all.slice(first), ...all.slice(0, first)]
+    const application = this.#name.application as ApplicationId
+    const wake = {
+      kind: 'wake',
+      application,
+      route: this.#name.route,
+      priority,
+      count,
+      isUncommitted,
+    } as const
+    for (const node of peers.splice(0, Math.min(wokenMax, count))) {
+      sendWake(channel(), { ...wake, next: [node, ...peers.slice(0, fallbacksMax)] })
+    }
+  }
+
+  /** A named node gets the job even then, so that its rejection explains why the job does not run. */
+  #lacksHandler(node: NodeId): boolean {
+    const { directory } = this.#dependencies
+    return (
+      directory.isPresent(node) &&
+      !directory.members?.(this.#name.application as ApplicationId).includes(node)
+    )
+  }
+
+  #widen(): void {
+    this.#stopWidening()
+    this.#width *= 2
+    this.#onSlots()
+  }
+
+  #stopWidening(): void {
+    this.#widening?.cancel()
+    this.#widening = null
+  }
+}

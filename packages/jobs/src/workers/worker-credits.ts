@@ -1,0 +1,208 @@
+import type { ApplicationId, NodeId, TimerHandle } from '@nodosum/kernel'
+import { RollingCounts } from '@nodosum/kernel/internal'
+import type { Slot } from '../engine/workers.ts'
+import { heartbeatMs, isUnsupported, type JobChannel } from './job-channel.ts'
+import type { Host } from './ports.ts'
+
+/** A busy sender keeps unused slots this long, which saves its next jobs a round trip and a write. */
+const lingerMs = 10
+const busyJobs = 32
+const busyWindowMs = 100
+
+/** A queue that wants slots. */
+export interface CreditUser {
+  /** @param count 0 if the worker is busy */
+  granted(count: number): void
+}
+
+export interface CreditDependencies extends Pick<Host, 'scheduler' | 'options'> {
+  channel(): JobChannel
+}
+
+/** One reserved slot of a worker. */
+export class WorkerSlot implements Slot {
+  readonly credits: WorkerCredits
+  /** Whether another worker could take the job if this one does not start it. */
+  readonly hasAlternative: boolean
+  /** The id of the job, once it has been sent. */
+  jobId: string | null = null
+
+  constructor(credits: WorkerCredits, hasAlternative: boolean) {
+    this.credits = credits
+    this.hasAlternative = hasAlternative
+  }
+
+  release(): void {
+    this.credits.release(this.jobId !== null)
+  }
+
+  abort(): void {
+    if (this.jobId !== null) this.credits.abort(this.jobId)
+  }
+}
+
+/** The slots that one worker has reserved for this node's jobs of one application. */
+export class WorkerCredits {
+  readonly node: NodeId
+  readonly isolation: number
+  /** The worker grants no slots, as in earlier releases. Jobs are pushed up to a fixed number. */
+  isUnmetered = false
+  /** Slots that are being claimed for, or whose jobs are running. */
+  inUse = 0
+  readonly #application: ApplicationId
+  readonly #dependencies: CreditDependencies
+  readonly #onIdle: () => void
+  readonly #users = new Set<CreditUser>()
+  readonly #sent = new RollingCounts(busyWindowMs, 4)
+  #free = 0
+  #unsent = 0
+  #returned = 0
+  #isAsking = false
+  #unconfirmed = 0
+  #wasUsed = false
+  #linger: TimerHandle | null = null
+  #heartbeat: TimerHandle | null = null
+  #isClosed = false
+
+  constructor(
+    target: {
+      readonly application: ApplicationId
+      readonly node: NodeId
+      readonly isolation: number
+    },
+    dependencies: CreditDependencies,
+    onIdle: () => void,
+  ) {
+    this.node = target.node
+    this.isolation = target.isolation
+    this.#application = target.application
+    this.#dependencies = dependencies
+    this.#onIdle = onIdle
+  }
+
+  get free(): number {
+    if (this.#isClosed) return 0
+    if (!this.isUnmetered) return this.#free
+    return (this.isolation > 0 ? 1 : this.#dependencies.options.handlerConcurrencyMax) - this.inUse
+  }
+
+  join(user: CreditUser): void {
+    this.#users.add(user)
+    if (this.free > 0) user.granted(this.free)
+    if (!this.#isAsking) this.#ask(true)
+  }
+
+  leave(user: CreditUser): void {
+    this.#users.delete(user)
+    this.#stopIfUnused()
+  }
+
+  granted(count: number): void {
+    this.isUnmetered = false
+    this.#free += count
+    this.#offer(count)
+  }
+
+  take(hasAlternative: boolean): WorkerSlot {
+    if (!this.isUnmetered) this.#free -= 1
+    this.inUse += 1
+    this.#unsent += 1
+    this.#wasUsed = true
+    return new WorkerSlot(this, hasAlternative)
+  }
+
+  sent(nowMs: number): void {
+    this.#unsent -= 1
+    this.#sent.addFirst(nowMs)
+  }
+
+  /** Call when a job has not reached the worker, which therefore still reserves its slot. */
+  undelivered(): void {
+    this.#returned += 1
+  }
+
+  release(wasSent: boolean): void {
+    this.inUse -= 1
+    if (!wasSent) this.#unsent -= 1
+    if (this.isUnmetered) this.#offer(1)
+    else if (!wasSent) this.granted(1)
+  }
+
+  abort(id: string): void {
+    const message = { kind: 'abort', application: this.#application, id } as const
+    this.#dependencies
+      .channel()
+      .send(this.node, message)
+      .catch(() => undefined)
+  }
+
+  /** The worker forgets its reservations with the session, and may come back as another release. */
+  sessionLost(): void {
+    this.#free = 0
+    this.isUnmetered = false
+    if (this.#isAsking) this.#ask(true)
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#linger?.cancel()
+    this.#heartbeat?.cancel()
+  }
+
+  #offer(count: number): void {
+    for (const user of this.#users) user.granted(count)
+    this.#stopIfUnused()
+  }
+
+  #stopIfUnused(): void {
+    if (this.#users.size > 0 || this.#linger !== null || this.#isClosed) return
+    const { scheduler } = this.#dependencies
+    const stop = (): void => {
+      this.#linger = null
+      if (this.#users.size > 0) return
+      if (this.#wasUsed) this.#stopIfUnused()
+      else if (this.#isAsking || this.#free > 0) this.#ask(false)
+    }
+    this.#wasUsed = false
+    const isBusy = this.#isAsking && this.#sent.first(scheduler.nowMs()) >= busyJobs
+    this.#linger = isBusy ? scheduler.after(lingerMs, stop) : scheduler.immediate(stop)
+  }
+
+  #ask(isWanted: boolean, returnsFree = !isWanted): void {
+    if (this.#isClosed) return
+    const { scheduler, channel } = this.#dependencies
+    const count = this.#returned + (returnsFree ? this.#free : 0)
+    if (returnsFree) this.#free = 0
+    this.#returned = 0
+    this.#isAsking = isWanted
+    this.#heartbeat ??= scheduler.after(heartbeatMs, this.#beat)
+    if (this.isUnmetered && !isWanted) return
+    this.#unconfirmed += 1
+    const want = {
+      kind: 'want',
+      application: this.#application,
+      isolation: this.isolation,
+      isWanted,
+      count,
+    } as const
+    void channel()
+      .send(this.node, want, { confirm: 'received' })
+      .catch((error: unknown) => {
+        if (!isUnsupported(error)) return
+        this.isUnmetered = true
+        this.#offer(this.free)
+      })
+      .then(() => {
+        this.#unconfirmed -= 1
+      })
+  }
+
+  readonly #beat = (): void => {
+    this.#heartbeat = null
+    const isNeeded = this.#isAsking || this.#unsent + this.#returned + this.#free > 0
+    if (!isNeeded && this.inUse === 0) return this.#onIdle()
+    // Slots that are still free may be waiting for a slow store, while other senders could use them.
+    if (isNeeded && this.#unconfirmed === 0) this.#ask(this.#isAsking, true)
+    this.#heartbeat ??= this.#dependencies.scheduler.after(heartbeatMs, this.#beat)
+  }
+}

@@ -1,0 +1,62 @@
+/** Routes name the workers that may run a job, so that a job never queues behind one for other workers. */
+import type { ApplicationId, NodeId } from '@nodosum/kernel'
+import { type Group, isInGroup } from '@nodosum/kernel/internal'
+import { isRecord, isTextMap, parseRecord } from '../json-checks.ts'
+import type { Directory } from './ports.ts'
+
+/** Stored as JSON. Without any field, a route is the empty string and stands for all workers. */
+export interface JobRoute {
+  /** The only worker. */
+  node?: NodeId | undefined
+  /** Tag filters. The first that matches a worker applies. */
+  groups?: readonly Group[] | undefined
+  /** `node` was chosen by a rule, and is chosen again when it is no longer eligible. */
+  chosen?: true
+  /** Only `node` may claim the job. */
+  pinned?: true
+  /** The job is pushed without a slot. */
+  open?: true
+  /** The job has no recorded sender, so any node delivers it in its own name. */
+  anonymous?: true
+  isolation?: number
+  /** Some worker lacks the jobs' method, and is not asked for slots. A hash, because envelopes may be encrypted. */
+  method?: number
+}
+
+/** Longer routes would not fit in a database index. */
+const routeLengthMax = 600
+
+export function parseRoute(route: string): JobRoute {
+  if (!route.startsWith('{')) return {}
+  const parsed = parseRecord(route)
+  const { node = '', groups = [], isolation = 0 } = parsed
+  const hasGroups = Array.isArray(groups) && groups.every(isGroup)
+  // The jobs of a damaged route get a new one when they are claimed.
+  return hasGroups && typeof node === 'string' && Number.isInteger(isolation) ? parsed : {}
+}
+
+/** Returns the ready members that a route's tag filters select. */
+export function eligibleNodes(
+  { groups }: JobRoute,
+  application: string,
+  directory: Directory,
+): readonly NodeId[] {
+  const all = directory.candidates(application as ApplicationId)
+  if (groups === undefined) return all
+  const matches = groups.map((group) =>
+    all.filter((node) => isInGroup(directory.tags(node), group)),
+  )
+  return matches.find((nodes) => nodes.length > 0) ?? []
+}
+
+export function formatRoute(route: JobRoute): string {
+  if (Object.keys(route).length === 0) return ''
+  const text = JSON.stringify(route)
+  return text.length > routeLengthMax ? '{"open":true}' : text
+}
+
+function isGroup(group: unknown): group is Group {
+  return (
+    isRecord(group) && isTextMap(group.match) && (group.except === null || isTextMap(group.except))
+  )
+}

@@ -1,0 +1,2 @@
+/** For Nodosum's own packages. Nothing here is covered by the compatibility promises. */
+export { newPolledController, withLinkedSignal } from './adapters/polled-signal.ts'

@@ -1,0 +1,215 @@
+import { isNodosumError } from '@nodosum/kernel'
+import { asksForGuarantee, checkContractCall } from '../base/call-checks.ts'
+import { copiedOptions, copiedTarget } from '../base/copied-options.ts'
+import { declaredCause } from '../base/failure.ts'
+import { type Schema, type ValidationResult, validate } from '../base/standard-schema.ts'
+import type { Target } from '../base/target.ts'
+import { ContractError } from '../contracts/contract-error.ts'
+import { withGuarantee } from '../contracts/declared-guarantee.ts'
+import type { ErrorSchemas } from '../contracts/definitions.ts'
+import { payloadInvalid, unwrap } from '../contracts/implement.ts'
+import type {
+  MessageMethod,
+  MethodName,
+  RequestMethod,
+  StreamingMethod,
+} from '../contracts/method.ts'
+import type {
+  TypedCalls,
+  TypedRequestOptions,
+  TypedSendOptions,
+  TypedStreamOptions,
+} from '../contracts/typed-calls.ts'
+import type { Environment } from '../environment/environment.ts'
+import type { RequestContract, Waiting } from '../request/request-call.ts'
+import type { StreamCall } from '../request/stream-call.ts'
+import type { Application } from './application.ts'
+import type { Lane } from './lane.ts'
+
+/** The default target: any ready member, chosen again for each attempt. */
+const anyNode: Target = { kind: 'any', key: null }
+
+/**
+ * Creates the typed calls of one node.
+ *
+ * Schemas may validate synchronously or asynchronously. With a synchronous schema, a call is sent before the
+ * method returns, so calls keep their order.
+ */
+export function contractCalls(
+  environment: Pick<Environment, 'codec' | 'logger' | 'outbox' | 'scheduler' | 'waits'>,
+  application: (id: string) => Application,
+): TypedCalls {
+  const { codec, logger, outbox, scheduler, waits } = environment
+  const contracts = new WeakMap<RequestMethod, RequestContract>()
+  const warnedNotDurable = new WeakSet<MessageMethod>()
+
+  /** Validates a value. @throws `PAYLOAD_INVALID`, as a rejection if the schema is async */
+  function check(
+    method: MethodName,
+    schema: Schema,
+    value: unknown,
+    root: string,
+    waiting: Waiting,
+  ): unknown {
+    const validation = validate(schema, value, root)
+    if (!(validation instanceof Promise)) return unwrap(method, root, validation)
+    return awaitValidation(method, root, validation, waiting)
+  }
+
+  async function awaitValidation(
+    method: MethodName,
+    root: string,
+    validation: Promise<ValidationResult>,
+    { leftMs, signal }: Waiting,
+  ): Promise<unknown> {
+    try {
+      return unwrap(method, root, await waits.during(validation, leftMs, signal))
+    } catch (error) {
+      if (!isNodosumError(error, 'ERR_NODOSUM_NOT_CONNECTED')) throw error
+      const issue = `${root}: validation timed out after ${Math.round(leftMs)} ms`
+      throw payloadInvalid(method, root, [issue])
+    }
+  }
+
+  /** Converts a remote error to a `ContractError` if the method declares it. */
+  async function explain(
+    method: MethodName & { readonly errors: ErrorSchemas },
+    error: unknown,
+    leftMs: number,
+  ): Promise<unknown> {
+    const declared = declaredCause(error)
+    if (declared === null) return error
+    const { code, data, message, node } = declared
+    // The code may be unknown here, because the peer may run another version of the contract.
+    const schema = Object.hasOwn(method.errors, code) ? method.errors[code] : undefined
+    if (schema === undefined) return error
+    try {
+      const waiting = { leftMs, signal: undefined }
+      const value = codec.decode(data.bytes, data.cbor)
+      const checked = await check(method, schema, value, `${code} data`, waiting)
+      const origin = { application: method.application, method: method.name, node }
+      return new ContractError(origin, code, checked, message)
+    } catch (invalidData) {
+      return invalidData
+    }
+  }
+
+  function newContract(method: RequestMethod): RequestContract {
+    const contract: RequestContract = {
+      idempotent: method.idempotent,
+      read: (reply, waiting) => check(method, method.output, reply, 'reply', waiting),
+      explain: (error, leftMs) => explain(method, error, leftMs),
+    }
+    contracts.set(method, contract)
+    return contract
+  }
+
+  function request(
+    method: RequestMethod,
+    input: unknown,
+    options?: TypedRequestOptions,
+  ): Promise<unknown> {
+    checkContractCall('request', method, options)
+    const endpoint = application(method.application)
+    const to = options?.to ?? anyNode
+    const contract = contracts.get(method) ?? newContract(method)
+    const { name } = method
+    const leftMs = options?.timeoutMs ?? endpoint.policy.settings.requestTimeoutMs
+    const checked = check(method, method.input, input, 'input', { leftMs, signal: options?.signal })
+    if (!(checked instanceof Promise)) return endpoint.request(to, input, options, name, contract)
+    const endMs = scheduler.nowMs() + leftMs
+    const [target, copy] = [copiedTarget(to), copiedOptions(options)]
+    return codec.capture(input, 'input', checked).then((payload) => {
+      const left = { ...copy, timeoutMs: Math.max(1, endMs - scheduler.nowMs()) }
+      return endpoint.request(target, payload, left, name, contract)
+    })
+  }
+
+  function warnNotDurable(method: MessageMethod): void {
+    if (warnedNotDurable.has(method)) return
+    warnedNotDurable.add(method)
+    const { application, name } = method
+    logger.warn(
+      { event: 'message.not_durable', application, method: name },
+      `${application}.${name} is declared at-least-once, but this node has no store, so its broadcasts are not durable: set dataDirectory or store`,
+    )
+  }
+
+  /** Creates `send` or `broadcast`. If the schema is async, the payload and options are copied up front. */
+  function sender<Result>(
+    name: 'send' | 'broadcast',
+    deliver: (
+      lane: Lane,
+      payload: unknown,
+      options: TypedSendOptions | undefined,
+      method: string,
+    ) => Promise<Result>,
+  ): (method: MessageMethod, payload: unknown, options?: TypedSendOptions) => Promise<Result> {
+    return (method, payload, given) => {
+      try {
+        // Programs written before broadcasts could be durable declare the guarantee for `send` alone.
+        const isVolatile = name === 'broadcast' && !outbox.hasStore && !asksForGuarantee(given)
+        const options = isVolatile ? given : withGuarantee(method, given)
+        checkContractCall(name, method, options)
+        if (isVolatile && method.guarantee !== undefined) warnNotDurable(method)
+        const endpoint = application(method.application)
+        const lane = options?.lane === undefined ? endpoint : endpoint.lane(options.lane)
+        const validation = validate(method.payload, payload, 'payload')
+        if (!(validation instanceof Promise)) {
+          if (validation.issues !== null) throw payloadInvalid(method, 'payload', validation.issues)
+          return deliver(lane, payload, options, method.name)
+        }
+        const leftMs = options?.timeoutMs ?? lane.policy.settings.sendTimeoutMs
+        const waiting = { leftMs, signal: options?.signal }
+        const checked = awaitValidation(method, 'payload', validation, waiting)
+        const copy = copiedOptions(options)
+        const captured = codec.capture(payload, 'payload', checked)
+        return captured.then((snapshot) => deliver(lane, snapshot, copy, method.name))
+      } catch (error) {
+        return Promise.reject(error as Error)
+      }
+    }
+  }
+
+  function stream(
+    method: StreamingMethod,
+    input: unknown,
+    options?: TypedStreamOptions,
+  ): StreamCall {
+    checkContractCall('stream', method, options)
+    const endpoint = application(method.application)
+    const copied = copiedOptions(options) ?? {}
+    const leftMs = copied.timeoutMs ?? endpoint.policy.settings.requestTimeoutMs
+    const waiting = { leftMs, signal: copied.signal }
+    const checked = (async () => check(method, method.input, input, 'input', waiting))()
+    const payload = codec.capture(input, 'input', checked)
+    // Avoid an unhandled rejection. The first `next()` reports the error to the caller.
+    payload.catch(() => undefined)
+    return endpoint.stream({
+      method: method.name,
+      to: copied.to ?? anyNode,
+      options: copied,
+      payload,
+      check: async (item) => check(method, method.item, item, 'item', waiting),
+      explain: (error) => explain(method, error, leftMs),
+    })
+  }
+
+  return {
+    // Not an async function, which would add microtask latency to every call.
+    request: (method: RequestMethod, input: unknown, options?: TypedRequestOptions) => {
+      try {
+        return request(method, input, options)
+      } catch (error) {
+        return Promise.reject(error as Error)
+      }
+    },
+    send: sender('send', (lane, payload, options, method) =>
+      lane.send(options?.to ?? anyNode, payload, options, method),
+    ),
+    broadcast: sender('broadcast', (lane, payload, options, method) =>
+      lane.broadcast(payload, options, method),
+    ),
+    stream,
+  } as TypedCalls
+}

@@ -1,0 +1,564 @@
+import {
+  type ApplicationId,
+  BoundedMap,
+  type ErrorCode,
+  isBytes,
+  isNodosumError,
+  type NodeId,
+  NodosumError,
+  parseNodeId,
+  type StoredMessage,
+  type TableSizes,
+  type TracedOutcome,
+  type TracedSending,
+  type Tracing,
+} from '@nodosum/kernel'
+import { type EncodedPayload, toOwnedPayload } from '@nodosum/kernel/codec'
+import { checkBroadcast, checkNode, checkSend } from '../base/call-checks.ts'
+import type { BroadcastOptions, Outcome, SendOptions } from '../base/call-options.ts'
+import { copiedTarget, copyOf } from '../base/copied-options.ts'
+import { currentHandler, waitingFor } from '../base/current-handler.ts'
+import { messagingLimit, withLimit } from '../base/limit.ts'
+import { allOrThrow } from '../base/send-to-each.ts'
+import { isTooLarge, tooLarge } from '../base/size-limit.ts'
+import type { StoredCall } from '../base/stored-call.ts'
+import { isRule, keyOf, type MessageIds, type Target, targetWithKey } from '../base/target.ts'
+import { cancelled } from '../base/waits.ts'
+import { fanOut, queuedCopyMs } from '../broadcast/broadcast.ts'
+import { BroadcastQueue, outcomeOf } from '../broadcast/broadcast-queue.ts'
+import { DurableBroadcasts } from '../durable/durable-broadcast.ts'
+import { attemptEnvelope, type EnvelopeFields, enqueuer } from '../durable/job-envelope.ts'
+import type { Environment } from '../environment/environment.ts'
+import type { PeerLinks } from '../links/peer-links.ts'
+import { type OutgoingChain, untypedCall } from '../middleware/outgoing-middleware.ts'
+import type { ApplicationPolicy } from '../policy/application-policy.ts'
+import type { LaneClass } from '../ports.ts'
+import type { Handlers } from '../receive/handlers.ts'
+import { tracedFailure, withTrace } from '../receive/tracing.ts'
+import { type NodeLoad, noLoad } from '../routing/node-load.ts'
+import { canaryDraw, chooseByRule } from '../send/choose-node.ts'
+import { type LaneIdentity, PeerLane, type SendSettings } from '../send/peer-lane.ts'
+import { encodeHeaders, envelopeBit } from '../wire/envelope.ts'
+import type { JobTerms } from '../wire/job-terms.ts'
+import { type ApplicationHost, hostOf } from './deprecated.ts'
+
+/** Maximum number of peers for which one lane keeps state. */
+const peersMax = 4_096
+
+/** A member discovered this soon after a broadcast may have missed it, and so gets a gap notice. */
+const joinGossipMs = 60_000
+
+/** A named, ordered channel for an application's messages, with independent flow control. */
+export class Lane {
+  readonly name: string
+  readonly class: LaneClass
+  protected readonly handlers: Handlers
+  protected readonly links: PeerLinks
+  protected readonly environment: Environment
+  readonly #identity: LaneIdentity
+  readonly #peers: BoundedMap<string, PeerLane> = new BoundedMap(peersMax)
+  readonly #queues = new WeakMap<PeerLane, BroadcastQueue>()
+  readonly #durable: DurableBroadcasts
+  #flushing: PeerLane[] = []
+  #lastBroadcastMs = Number.NEGATIVE_INFINITY
+
+  constructor(
+    name: string,
+    laneClass: LaneClass,
+    handlers: Handlers,
+    links: PeerLinks,
+    environment: Environment,
+  ) {
+    const { application, traffic, importance } = handlers
+    this.name = name
+    this.class = laneClass
+    this.handlers = handlers
+    this.links = links
+    this.environment = environment
+    this.#durable = new DurableBroadcasts(environment.waits)
+    this.#identity = {
+      application,
+      name,
+      class: laneClass,
+      counters: traffic.messages,
+      importance: importance.messages,
+    }
+  }
+
+  get policy(): ApplicationPolicy {
+    return this.handlers.policy
+  }
+
+  /** @deprecated Use `Application.id`. */
+  protected get applicationId(): ApplicationId {
+    return this.handlers.application
+  }
+
+  /** @deprecated Use the methods of the application, and `MessagingService`. */
+  protected get host(): ApplicationHost {
+    return hostOf(this.environment)
+  }
+
+  /**
+   * Sends a message to one node, to every node in a list, or to the node chosen by a rule. Resolves with the
+   * message id (one per node for a list) once the message reaches the stage that `confirm` selects.
+   *
+   * @throws `NO_TARGET`, `PEER_UNKNOWN`, `PEER_QUARANTINED`, `BACKPRESSURE`, `NOT_CONNECTED`,
+   * `LIMIT_PENDING`, `MEMORY_PRESSURE`, `MESSAGE_TOO_LARGE`, `PAYLOAD_INVALID`, `CANCELLED`, and
+   * `CONFIG_INVALID` for an invalid target or option. With a confirmation, also `DELIVERY_UNKNOWN` and the
+   * receiver's errors. For a list: the first failure, with all failed nodes in `details.failed`.
+   * @param method the contract method; set only by typed calls
+   */
+  send<To extends Target>(
+    to: To,
+    payload: unknown,
+    options?: SendOptions,
+    method: string | null = null,
+  ): Promise<MessageIds<To>> {
+    const { outgoing } = this.handlers
+    try {
+      // Typed calls have already validated their options and passed through the middleware.
+      if (method === null) checkSend(to, options)
+      const sent =
+        outgoing === null || method !== null
+          ? this.#startSend(to, payload, options, method)
+          : this.#sendThrough(outgoing, copiedTarget(to), payload, options)
+      return waitingFor(sent) as Promise<MessageIds<To>>
+    } catch (error) {
+      return Promise.reject(error as Error)
+    }
+  }
+
+  #sendThrough(
+    outgoing: OutgoingChain,
+    to: Target,
+    payload: unknown,
+    options?: SendOptions,
+  ): Promise<unknown> {
+    const call = untypedCall(this.handlers.application, 'send', payload)
+    return outgoing.run(call, options, (changed) => this.#startSend(to, payload, changed, null))
+  }
+
+  #startSend(
+    to: Target,
+    payload: unknown,
+    options: SendOptions | undefined,
+    method: string | null,
+  ): Promise<unknown> {
+    const { tracing } = this.environment
+    if (tracing === null) return this.#send(to, payload, options, method)
+    return this.#sendTraced(tracing, to, payload, options, method)
+  }
+
+  #send(
+    given: Target,
+    payload: unknown,
+    options: SendOptions | undefined,
+    method: string | null,
+  ): Promise<string | readonly string[]> {
+    const { policy, codec } = this.handlers
+    const idempotencyKey = options?.idempotencyKey
+    const to = idempotencyKey === undefined ? given : targetWithKey(given, idempotencyKey)
+    const encoded = codec.encode(payload)
+    const isDurable = options?.guarantee !== undefined || options?.transaction !== undefined
+    if (isDurable) {
+      const enqueue = enqueuer(
+        this,
+        this.handlers,
+        this.environment,
+        toOwnedPayload(encoded),
+        options,
+        method,
+      )
+      return typeof to === 'string' || isRule(to) ? enqueue(to) : Promise.all(to.map(enqueue))
+    }
+    const confirm = options?.confirm ?? 'accepted'
+    const settings = {
+      confirm,
+      timeoutMs: options?.timeoutMs ?? policy.settings.sendTimeoutMs,
+      signal: options?.signal,
+      marks: nestedMark(confirm),
+      isDurable: false,
+    } as const
+    const extra = {
+      method,
+      headers: options?.headers,
+      correlationId: options?.correlationId,
+      idempotencyKey,
+    }
+    return this.#route(to, encoded, extra, settings)
+  }
+
+  /**
+   * Makes one delivery attempt for a stored message. Resolves when its handler has finished.
+   *
+   * @throws the errors of `send` with `confirm: 'handled'`, synchronously or as a rejection
+   */
+  deliver(
+    message: StoredMessage,
+    call: StoredCall,
+    job?: JobTerms,
+    worker?: string,
+  ): Promise<unknown> {
+    // A rule with a key resolves to the same worker, and adds the headers for its ownership check.
+    const to = worker === undefined || keyOf(call.to) !== null ? call.to : worker
+    const delivery = this.#route(
+      to,
+      { bytes: message.payload, cbor: call.cbor },
+      attemptEnvelope(message, call, job),
+      {
+        confirm: 'handled',
+        timeoutMs: this.handlers.policy.settings.sendTimeoutMs,
+        isDurable: true,
+        signal: undefined,
+        marks: call.isBroadcast ? envelopeBit.broadcast : 0,
+      },
+    )
+    this.handlers.traffic.countJobAttempt(message, delivery)
+    if (call.isBroadcast) this.#durable.observe(message.id, delivery)
+    return delivery
+  }
+
+  /** Like `send` with `confirm: 'handled'`, but the handler may take as long as a job's. @internal */
+  sendUntilHandled(to: string, payload: unknown): Promise<unknown> {
+    const { codec, policy } = this.handlers
+    const timeoutMs = policy.settings.sendTimeoutMs
+    const settings = {
+      confirm: 'handled',
+      timeoutMs,
+      isDurable: true,
+      signal: undefined,
+      marks: 0,
+    } as const
+    return this.#peer(to).send(codec.encode(payload), null, settings)
+  }
+
+  #route(
+    to: Target,
+    encoded: EncodedPayload,
+    extra: EnvelopeFields,
+    settings: SendSettings,
+  ): Promise<string | readonly string[]> {
+    if (isRule(to)) {
+      const { environment } = this
+      const { application, policy } = this.handlers
+      // Messages also avoid nodes whose request circuit breaker is open.
+      const draw = canaryDraw(to, environment)
+      const { avoided } = policy
+      const { node, group } = chooseByRule(
+        to,
+        application,
+        environment,
+        avoided,
+        draw,
+        this.#loadOf,
+      )
+      const headers = encodeHeaders({ key: keyOf(to), group, ...extra })
+      return this.#peer(node).send(encoded, headers, settings)
+    }
+    const headers = encodeHeaders(extra)
+    if (typeof to === 'string') return this.#peer(to).send(encoded, headers, settings)
+    return this.#sendToEach(to, encoded, headers, settings)
+  }
+
+  async #sendTraced(
+    tracing: Tracing,
+    to: Target,
+    payload: unknown,
+    options: SendOptions | undefined,
+    method: string | null,
+  ): Promise<string | readonly string[]> {
+    const hasCopies = typeof to !== 'string' && !isRule(to) && to.length > 1
+    const target = { hasCopies, to: typeof to === 'string' ? to : null }
+    return await this.#traced(
+      tracing,
+      payload,
+      options,
+      method,
+      target,
+      async (snapshot, given) => {
+        const sent = await this.#send(to, snapshot, given, method)
+        return [sent, typeof sent === 'string' ? { messageId: sent } : { copies: sent.length }]
+      },
+    )
+  }
+
+  /** Sends a payload with trace headers added. */
+  async #traced<Options extends SendOptions, Result>(
+    tracing: Tracing,
+    payload: unknown,
+    options: Options | undefined,
+    method: string | null,
+    target: Pick<TracedSending, 'hasCopies' | 'to'>,
+    send: (payload: EncodedPayload, options: Options) => Promise<[Result, TracedOutcome]>,
+  ): Promise<Result> {
+    const { application } = this.handlers
+    const correlationId = options?.correlationId
+    const call = { kind: 'message', application, method, correlationId, ...target } as const
+    const trace = tracing.sending(call)
+    let payloadBytes = 0
+    try {
+      const snapshot = this.environment.codec.take(payload, 'payload')
+      payloadBytes = snapshot.bytes.length
+      const headers = withTrace(options?.headers, trace.headers)
+      const given = { ...(options && copyOf(options)), headers } as Options
+      const [result, outcome] = await send(snapshot, given)
+      trace.ended({ ...outcome, payloadBytes }, null)
+      return result
+    } catch (error) {
+      trace.ended({ payloadBytes }, tracedFailure(error))
+      throw error
+    }
+  }
+
+  async #sendToEach(
+    to: readonly string[],
+    encoded: EncodedPayload,
+    headers: Uint8Array | null,
+    settings: SendSettings,
+  ): Promise<readonly string[]> {
+    // Copy the payload once for all nodes, in case some sends are queued.
+    const payload = toOwnedPayload(encoded)
+    const nodes = [...to]
+    const sends = nodes.map((node) => this.#peer(node).send(payload, headers, settings))
+    return await allOrThrow(nodes, sends)
+  }
+
+  /**
+   * Sends synchronously, for hot paths. Returns `accepted` or an error code.
+   *
+   * @throws `PAYLOAD_INVALID`, and `CONFIG_INVALID` for an invalid node id
+   */
+  trySend(to: string, payload: unknown): 'accepted' | ErrorCode {
+    const lane = this.#peers.get(to) ?? this.#checkedPeer(to)
+    const { tracing } = this.environment
+    if (tracing !== null) return this.#trySendTraced(tracing, lane, payload)
+    if (isBytes(payload) && payload.length > 0) return lane.trySend({ bytes: payload, cbor: false })
+    return this.#trySend(lane, payload, null)
+  }
+
+  #trySend(lane: PeerLane, payload: unknown, headers: Uint8Array | null): 'accepted' | ErrorCode {
+    let encoded: EncodedPayload
+    try {
+      encoded = this.handlers.codec.encode(payload)
+    } catch (error) {
+      if (!isNodosumError(error, 'ERR_NODOSUM_MESSAGE_TOO_LARGE')) throw error
+      this.handlers.traffic.messages.refused += 1
+      return error.code
+    }
+    return lane.trySend(encoded, headers)
+  }
+
+  #trySendTraced(tracing: Tracing, lane: PeerLane, payload: unknown): 'accepted' | ErrorCode {
+    const { application } = this.handlers
+    const none = { method: null, correlationId: undefined, hasCopies: false }
+    const trace = tracing.sending({ kind: 'message', application, ...none, to: lane.peer })
+    const outcome = { node: lane.peer }
+    try {
+      const result = this.#trySend(lane, payload, encodeHeaders({ headers: trace.headers }))
+      const message = `the message to ${lane.peer} was refused`
+      trace.ended(outcome, result === 'accepted' ? null : { type: result, message })
+      return result
+    } catch (error) {
+      trace.ended(outcome, tracedFailure(error))
+      throw error
+    }
+  }
+
+  /**
+   * Sends to every member that runs the application, on the same lane as `send`. Resolves with the outcome
+   * for each node. If a node has no session or buffer space, its message is queued. If a queued message is
+   * dropped, this node reports it as undelivered and the receiver gets a gap notice.
+   *
+   * @throws `LIMIT_FAN_OUT` when there are more nodes than `broadcastMax`, `PAYLOAD_INVALID`,
+   * `MESSAGE_TOO_LARGE`, `CONFIG_INVALID`; with `guarantee`, also store errors
+   */
+  async broadcast(
+    payload: unknown,
+    options?: BroadcastOptions,
+    method: string | null = null,
+  ): Promise<ReadonlyMap<string, Outcome>> {
+    if (method === null) checkBroadcast(options)
+    const { outgoing, application } = this.handlers
+    if (outgoing === null || method !== null)
+      return await this.#startBroadcast(payload, options, method)
+    return await outgoing.run(untypedCall(application, 'broadcast', payload), options, (changed) =>
+      this.#startBroadcast(payload, changed, null),
+    )
+  }
+
+  #startBroadcast(
+    payload: unknown,
+    options: BroadcastOptions | undefined,
+    method: string | null,
+  ): Promise<ReadonlyMap<string, Outcome>> {
+    const { tracing } = this.environment
+    if (tracing === null) return this.#broadcast(payload, options, method)
+    const all = { hasCopies: true, to: null }
+    return this.#traced(tracing, payload, options, method, all, async (snapshot, given) => {
+      const outcomes = await this.#broadcast(snapshot, given, method)
+      return [outcomes, { copies: outcomes.size }]
+    })
+  }
+
+  async #broadcast(
+    given: unknown,
+    options: BroadcastOptions = {},
+    method: string | null,
+  ): Promise<ReadonlyMap<string, Outcome>> {
+    const { environment } = this
+    const { directory, self, outbox, messageBytesMax, scheduler } = environment
+    const { application, policy } = this.handlers
+    const payload = environment.codec.encode(given)
+    const { correlationId, signal, confirm = 'accepted' } = options
+    const headers = encodeHeaders({ method, headers: options.headers, correlationId })
+    const headerBytes = headers?.length ?? 0
+    if (isTooLarge(payload.bytes.length, headerBytes, messageBytesMax)) {
+      throw tooLarge('the broadcast', payload.bytes.length, headerBytes, messageBytesMax)
+    }
+    if (directory.client?.problem) throw directory.client.problem
+    const targets = directory
+      .candidates(application)
+      .filter((node) => options.includeSelf === true || node !== self)
+    this.#checkFanOut(targets.length)
+    const isDurable = options.guarantee !== undefined || options.transaction !== undefined
+    if (!isDurable && confirm !== 'accepted' && signal?.aborted === true) {
+      // Already cancelled. Nothing is sent to any receiver, so no gap notices are needed.
+      return new Map(targets.map((node) => [node, outcomeOf(cancelled('send'))]))
+    }
+    // Recently failed nodes may only be paused or restarting, so store the message for them too.
+    const absent = isDurable ? (directory.recentlyFailed?.(application) ?? []) : []
+    this.#lastBroadcastMs = scheduler.nowMs()
+    for (const node of directory.unreachable?.(application) ?? []) {
+      if (!absent.includes(node)) this.#queue(node).skipped(this.#lastBroadcastMs)
+    }
+    const receivers = targets.map((node) => this.#queue(node))
+    for (const receiver of receivers) receiver.addressed()
+    const waitMs = options.timeoutMs ?? policy.settings.sendTimeoutMs
+    if (isDurable) {
+      // Fail if no store is configured, even with no receivers, so that the mistake shows up early.
+      if (targets.length + absent.length === 0) await outbox.open()
+      const enqueue = enqueuer(
+        this,
+        this.handlers,
+        this.environment,
+        toOwnedPayload(payload),
+        options,
+        method,
+        true,
+      )
+      const waiting = { confirm, signal, timeoutMs: waitMs }
+      return await this.#durable.send(targets, absent, enqueue, waiting)
+    }
+    const isLonger = confirm === 'accepted' && options.timeoutMs === undefined
+    const timeoutMs = isLonger ? Math.max(waitMs, queuedCopyMs) : waitMs
+    const marks = envelopeBit.broadcast | nestedMark(confirm)
+    const settings = { confirm, timeoutMs, signal, marks, isDurable }
+    // A call that sets `timeoutMs` has chosen how long it waits for a receiver that pauses.
+    const skipsStuck = options.timeoutMs === undefined
+    return await fanOut(receivers, { payload, headers, settings, waitMs, skipsStuck }, environment)
+  }
+
+  /** Returns a short description for logs. */
+  toString(): string {
+    return `Lane { application: '${this.handlers.application}', name: '${this.name}' }`
+  }
+
+  countTables(tables: TableSizes): void {
+    tables.add('lane_nodes', this.#peers)
+    for (const lane of this.#peers.values()) lane.countTables(tables)
+  }
+
+  /** Called when a session has ended, so that queued sends can try another one. */
+  sessionLost(peer: NodeId): void {
+    this.#peers.get(peer)?.sessionLost()
+  }
+
+  /** Notifies a member of the broadcasts that it missed before this node discovered it. */
+  memberAppeared(peer: NodeId): void {
+    const lane = this.#peers.get(peer)
+    if (lane !== undefined) this.#queues.get(lane)?.returned()
+    const { directory, scheduler, self } = this.environment
+    if (scheduler.nowMs() - this.#lastBroadcastMs > joinGossipMs || peer === self) return
+    if (directory.candidates(this.handlers.application).includes(peer)) {
+      this.#queue(peer).appeared(this.#lastBroadcastMs)
+    }
+  }
+
+  memberDraining(peer: NodeId): void {
+    const lane = this.#peers.get(peer)
+    if (lane !== undefined) this.#queues.get(lane)?.draining()
+  }
+
+  /** Called when a peer is no longer listed as a member. @internal */
+  memberForgotten(peer: NodeId): void {
+    if (this.#peers.get(peer)?.waiting === 0) this.#peers.delete(peer)
+  }
+
+  /** Called when the node is closing. Fails queued sends. Queued broadcasts stay until `closeAll`. */
+  flushAll(error: NodosumError): void {
+    this.#flushing = [...this.#peers.values()]
+    // Clear the map, so that later calls create new peer lanes, which fail because the node is closed.
+    this.#peers.clear()
+    for (const lane of this.#flushing) lane.flush(error)
+  }
+
+  closeAll(error: NodosumError): void {
+    for (const lane of [...this.#flushing.splice(0), ...this.#peers.values()]) lane.close(error)
+    this.#peers.clear()
+  }
+
+  #checkFanOut(nodes: number): void {
+    const { broadcastMax } = this.handlers.policy.settings
+    if (nodes <= broadcastMax) return
+    const limit = messagingLimit('broadcastMax', broadcastMax)
+    const text = `${this.handlers.application} runs on ${nodes} nodes, too many for a broadcast`
+    const details = { nodes, nodesMax: broadcastMax, option: limit.option, limit: limit.value }
+    throw new NodosumError('ERR_NODOSUM_LIMIT_FAN_OUT', withLimit(text, limit), { details })
+  }
+
+  readonly #loadOf = (node: NodeId): NodeLoad => this.#peers.get(node)?.load ?? noLoad
+
+  #checkedPeer(to: unknown): PeerLane {
+    checkNode('trySend(to, payload)', to)
+    return this.#peer(to as string)
+  }
+
+  #queue(to: string): BroadcastQueue {
+    const lane = this.#peer(to)
+    let queue = this.#queues.get(lane)
+    if (queue === undefined) {
+      const lastCallMs = (): number => this.#lastBroadcastMs
+      queue = new BroadcastQueue(lane, this.handlers, this.links, this.environment, lastCallMs)
+      this.#queues.set(lane, queue)
+    }
+    return queue
+  }
+
+  #peer(to: string): PeerLane {
+    let lane = this.#peers.get(to)
+    if (lane === undefined) {
+      const peer = parseNodeId(to, 'to')
+      lane = new PeerLane(peer, this.#identity, this.links, this.environment)
+      if (!this.#peers.set(peer, lane)) {
+        this.#evictIdlePeer()
+        this.#peers.set(peer, lane)
+      }
+    }
+    return lane
+  }
+
+  /** Evicts one peer that has no queued sends. */
+  #evictIdlePeer(): void {
+    for (const [peer, lane] of this.#peers) {
+      if (lane.waiting === 0) return void this.#peers.delete(peer)
+    }
+    const message = `too many destinations: a lane can queue sends for at most ${this.#peers.max} nodes`
+    throw new NodosumError('ERR_NODOSUM_LIMIT_PENDING', message)
+  }
+}
+
+/** Returns the `nested` envelope bit if a handler on this node is awaiting the confirmation. */
+function nestedMark(confirm: SendSettings['confirm']): number {
+  return confirm !== 'accepted' && currentHandler() !== null ? envelopeBit.nested : 0
+}

@@ -1,0 +1,340 @@
+import { checkBackoff, jobOptions } from '@nodosum/jobs/internal'
+import { type NodosumError, parseNodeId } from '@nodosum/kernel'
+import {
+  type CallOption,
+  type CallOptions,
+  callChoice,
+  callDuration,
+  callFlag,
+  callSignal,
+  checkCallOptions,
+  described,
+} from '@nodosum/kernel/options'
+import {
+  correlationBytesMax,
+  headerNameBytesMax,
+  headersMax,
+  headerValueBytesMax,
+  idempotencyKeyBytesMax,
+  isHeaderText,
+} from '../wire/envelope.ts'
+import type { BroadcastOptions, LaneOptions, RequestOptions, SendOptions } from './call-options.ts'
+import { copyOf } from './copied-options.ts'
+import { invalid } from './failure.ts'
+import { checkRule, isRuleLike } from './rule-checks.ts'
+import { isThenable } from './thenable.ts'
+
+const calls = {
+  send: 'send(to, payload, options)',
+  request: 'request(to, payload, options)',
+  broadcast: 'broadcast(payload, options)',
+  lane: 'lane(name, options)',
+} as const
+
+const attemptsLimit = 100
+
+const callAttempts: CallOption = {
+  takes: `an integer from 1 to ${attemptsLimit}`,
+  accepts: (value) => Number.isInteger(value) && isWithin(value as number, 1, attemptsLimit),
+}
+
+const headerName = /^[A-Za-z0-9._-]+$/
+
+const callHeaders: CallOption = {
+  takes:
+    `an object of at most ${headersMax} strings, with names of 1 to ${headerNameBytesMax} characters ` +
+    `from A-Z a-z 0-9 . _ - and values of at most ${headerValueBytesMax} bytes`,
+  accepts: (value) => {
+    // Reject a `Map` or `Headers` object: its entries are not properties, so they would be dropped.
+    if (typeof value !== 'object' || value === null || Symbol.iterator in value) return false
+    const entries = Object.entries(copyOf(value))
+    return entries.length <= headersMax && entries.every(isHeader)
+  },
+}
+
+const callHeaderText = (bytesMax: number): CallOption => ({
+  takes: `a string of 1 to ${bytesMax} bytes`,
+  accepts: (value) => value !== '' && isHeaderText(value, bytesMax),
+})
+const callKey = callHeaderText(idempotencyKeyBytesMax)
+
+/** Metadata options that every call accepts. */
+const metadataOptions: CallOptions = new Map([
+  ['headers', callHeaders],
+  ['correlationId', callHeaderText(correlationBytesMax)],
+])
+
+function isHeader([name, value]: [string, unknown]): boolean {
+  if (!headerName.test(name) || name.length > headerNameBytesMax) return false
+  return isHeaderText(value, headerValueBytesMax)
+}
+
+function isWithin(value: number, min: number, max: number): boolean {
+  return value >= min && value <= max
+}
+
+const jobOnly = [...jobOptions.keys(), 'notBefore', 'orderingKey'] as (keyof SendOptions)[]
+
+const messageKnown: CallOptions = new Map([
+  ['confirm', callChoice('accepted', 'received', 'handled')],
+  ['timeoutMs', callDuration(1)],
+  ['signal', callSignal],
+  ...metadataOptions,
+  ['guarantee', { takes: "'at-least-once'", accepts: (value) => value === 'at-least-once' }],
+  ...jobOptions,
+  [
+    'transaction',
+    {
+      takes: 'the transaction of a SQL client',
+      // The store knows the client libraries, and rejects any other object.
+      accepts: (value) => Object(value) === value,
+    },
+  ],
+  [
+    'notBefore',
+    {
+      takes: 'a Date, such as new Date(Date.now() + 60_000)',
+      // Accept a Date from another realm, but not an invalid Date.
+      accepts: (value) =>
+        Object.prototype.toString.call(value) === '[object Date]' &&
+        Number.isFinite((value as Date).getTime()),
+    },
+  ],
+])
+const sendKnown: CallOptions = new Map([
+  ...messageKnown,
+  ['idempotencyKey', callKey],
+  ['orderingKey', callKey],
+])
+const broadcastKnown: CallOptions = new Map([...messageKnown, ['includeSelf', callFlag]])
+const laneKnown: CallOptions = new Map([['class', callChoice('interactive', 'bulk', 'scheduled')]])
+const requestKnown: CallOptions = new Map([
+  ['timeoutMs', callDuration(1)],
+  ['signal', callSignal],
+  ['idempotent', callFlag],
+  ['attemptsMax', callAttempts],
+  ['idempotencyKey', callKey],
+  ...metadataOptions,
+])
+
+/** Accepts any value, because `checkTarget` validates the target later. */
+const callTarget: CallOption = { takes: 'a target', accepts: () => true }
+const callNodes: CallOption = { takes: 'a list of node ids', accepts: Array.isArray }
+const callText: CallOption = { takes: 'a string', accepts: (value) => typeof value === 'string' }
+
+/** @throws `CONFIG_INVALID` for an invalid target or option */
+export function checkSend(to: unknown, options: SendOptions | undefined): void {
+  if (options !== undefined) {
+    checkCallOptions(calls.send, options, sendKnown)
+    checkGuarantee(calls.send, options)
+    checkKey(calls.send, to, options)
+  }
+  checkTarget(calls.send, to)
+}
+
+/** @throws `CONFIG_INVALID` for invalid headers or an invalid correlation id */
+export function checkMetadata(call: string, metadata: object): void {
+  checkCallOptions(call, metadata, metadataOptions)
+}
+
+/** Whether a call sets an option that only a durable message can honour. */
+export function asksForGuarantee(options: SendOptions | undefined): boolean {
+  if (options?.guarantee !== undefined || options?.transaction !== undefined) return true
+  return jobOnly.some((name) => options?.[name] !== undefined)
+}
+
+/** Rejects combinations of options that conflict. */
+function checkGuarantee(call: string, options: SendOptions): void {
+  const { guarantee, transaction, confirm, timeoutMs, signal } = options
+  if (guarantee === undefined && transaction === undefined) {
+    for (const name of jobOnly) {
+      if (options[name] === undefined) continue
+      throw invalid(`${call}: ${name} requires guarantee: 'at-least-once'`)
+    }
+    return
+  }
+  checkBackoff(call, options)
+  if (confirm === undefined && timeoutMs === undefined && signal === undefined) return
+  throw invalid(
+    `${call}: a call with a guarantee resolves once the message is on disk, so it cannot have a confirmation, timeout or signal`,
+  )
+}
+
+/** Rejects an idempotency key with a list of nodes, because deduplication happens on a single node. */
+function checkKey(call: string, to: unknown, options: Pick<SendOptions, 'idempotencyKey'>): void {
+  if (options.idempotencyKey === undefined || !Array.isArray(to)) return
+  throw invalid(
+    `${call}: idempotencyKey cannot be used with a list of nodes; call each node with a separate key, or use anyNode()`,
+  )
+}
+
+/** @throws `CONFIG_INVALID` for an invalid target or option */
+export function checkRequest(to: unknown, options: RequestOptions | undefined): void {
+  if (options !== undefined) {
+    checkCallOptions(calls.request, options, requestKnown)
+    checkKey(calls.request, to, options)
+  }
+  checkTarget(calls.request, to)
+}
+
+/** @throws `CONFIG_INVALID` for an invalid option */
+export function checkBroadcast(options: BroadcastOptions | undefined): void {
+  if (options === undefined) return
+  checkCallOptions(calls.broadcast, options, broadcastKnown)
+  checkBroadcastGuarantee(calls.broadcast, options)
+}
+
+/** A durable broadcast may wait for confirmations, unless `transaction` or `notBefore` delays delivery. */
+function checkBroadcastGuarantee(call: string, options: BroadcastOptions): void {
+  const { guarantee, transaction, notBefore } = options
+  if (guarantee === undefined || transaction !== undefined || notBefore !== undefined) {
+    checkGuarantee(call, options)
+  } else checkBackoff(call, options)
+}
+
+type ContractCallName =
+  | 'request'
+  | 'send'
+  | 'broadcast'
+  | 'broadcastAtomic'
+  | 'stream'
+  | 'publish'
+  | 'subscribe'
+  | 'subscribers'
+
+interface ContractCall {
+  readonly call: string
+  readonly kind: 'request' | 'message' | 'streaming' | 'topic'
+  readonly known: CallOptions
+}
+
+const typedCallKnown: CallOptions = new Map([
+  ['timeoutMs', callDuration(1)],
+  ['signal', callSignal],
+  ['to', callTarget],
+])
+const typedRequestKnown: CallOptions = new Map([
+  ...typedCallKnown,
+  ['attemptsMax', callAttempts],
+  ['idempotencyKey', callKey],
+  ...metadataOptions,
+])
+const contractCalls: Readonly<Record<ContractCallName, ContractCall>> = {
+  request: {
+    call: 'node.request(method, input, options)',
+    kind: 'request',
+    known: typedRequestKnown,
+  },
+  send: {
+    call: 'node.send(method, payload, options)',
+    kind: 'message',
+    known: new Map([...sendKnown, ['to', callTarget], ['lane', callText]]),
+  },
+  broadcast: {
+    call: 'node.broadcast(method, payload, options)',
+    kind: 'message',
+    known: new Map([...broadcastKnown, ['lane', callText]]),
+  },
+  broadcastAtomic: {
+    call: 'node.broadcastAtomic(method, payload, options)',
+    kind: 'message',
+    known: new Map([
+      ['to', callNodes],
+      ['deadlineMs', callDuration(1)],
+    ]),
+  },
+  publish: {
+    call: 'node.publish(topic, key, payload, options)',
+    kind: 'topic',
+    known: new Map([...metadataOptions, ['includeSelf', callFlag]]),
+  },
+  subscribers: { call: 'node.subscribers(topic)', kind: 'topic', known: new Map() },
+  subscribe: { call: 'node.subscribe(topic, key)', kind: 'topic', known: new Map() },
+  stream: {
+    call: 'node.stream(method, input, options)',
+    kind: 'streaming',
+    known: new Map([...typedCallKnown, ...metadataOptions]),
+  },
+}
+
+/** @throws `CONFIG_INVALID` for an invalid option or target, or if `method` is not of the expected kind */
+export function checkContractCall(
+  name: ContractCallName,
+  method: unknown,
+  options: object | undefined,
+): void {
+  const { call, kind, known } = contractCalls[name]
+  const { kind: given, application } = (method ?? {}) as { kind?: unknown; application?: unknown }
+  if (typeof application !== 'string') {
+    const what = given === undefined ? described(method) : `a definition without a contract`
+    throw invalid(`${call} expects a contract method, such as shop.reserve, not ${what}`)
+  }
+  if (given !== kind) {
+    const { name: its } = method as { name: string }
+    throw invalid(
+      `${call} expects a ${kind} method, but ${application}.${its} is a ${given} method`,
+    )
+  }
+  if (options === undefined) return
+  checkCallOptions(call, options, known)
+  if (name === 'send') checkGuarantee(call, options)
+  if (name === 'broadcast') checkBroadcastGuarantee(call, options)
+  const { to } = options as { to?: unknown }
+  if (to === undefined) return
+  checkKey(call, to, options)
+  checkTarget(call, to)
+}
+
+/** @throws `CONFIG_INVALID` for an invalid option */
+export function checkLane(options: LaneOptions | undefined): void {
+  if (options === undefined) return
+  checkCallOptions(calls.lane, options, laneKnown)
+}
+
+/** @throws `CONFIG_INVALID` unless `to` is a single node id */
+export function checkNode(call: string, to: unknown): void {
+  if (typeof to === 'string') parseNodeId(to, 'to')
+  else if (Array.isArray(to) || isRuleLike(to)) {
+    throw invalid(
+      `${call}: to must be a single node id, not ${described(to)}; use send() for other targets`,
+    )
+  } else throw notATarget(call, 'to', to)
+}
+
+function checkTarget(call: string, to: unknown): void {
+  // A node id is validated later, the first time it is used.
+  if (typeof to === 'string') return
+  if (Array.isArray(to)) {
+    if (to.length === 0) {
+      throw invalid(`${call}: to is an empty list; pass at least one node id`)
+    }
+    for (const [index, node] of to.entries()) {
+      if (typeof node !== 'string') throw notATarget(call, `to[${index}]`, node)
+      parseNodeId(node, `to[${index}]`)
+    }
+    return
+  }
+  if (!isRuleLike(to)) throw notATarget(call, 'to', to)
+  checkRule(call, to)
+}
+
+function notATarget(call: string, where: string, value: unknown): NodosumError {
+  return invalid(`${call}: ${where} ${describeInvalidTarget(value)}`)
+}
+
+const targets = "a node id, a list of node ids, anyNode(), nearest() or ownerOf('key')"
+
+/** Describes an invalid target, with a hint for the common mistakes. */
+function describeInvalidTarget(value: unknown): string {
+  if (typeof value === 'function') {
+    const example = value.name === 'ownerOf' ? "ownerOf('key')" : `${value.name || 'anyNode'}()`
+    return `is a function: call it, as in ${example}`
+  }
+  if (typeof value === 'object' && value !== null) {
+    const { nodeId, id } = value as { nodeId?: unknown; id?: unknown }
+    if (typeof nodeId === 'string') return 'is a member: pass its nodeId'
+    if (typeof id === 'string') return 'is an object with an id: pass the id'
+    if (isThenable(value)) return 'is a Promise: await it first'
+  }
+  return `is ${described(value)}; expected ${targets}`
+}

@@ -1,0 +1,280 @@
+import type { DatabaseClient, DeclaredLocals, HandlerLocals, HandlerTrace } from '@nodosum/kernel'
+import type { PayloadCodec } from '@nodosum/kernel/codec'
+import { inRootContext } from '@nodosum/kernel/node'
+import { messageIdPrefix } from '../base/message-id.ts'
+import type { OutboxPort } from '../base/stored-call.ts'
+import { isPinnedId } from '../base/stored-call.ts'
+import type { IncomingLane, Session } from '../ports.ts'
+import type { Envelope } from '../wire/envelope.ts'
+import { HandlerCalls } from './handler-calls.ts'
+import type { PublishCall } from './publish-call.ts'
+import type { TypedCalls } from './typed-calls.ts'
+
+/** Metadata and helpers passed to a handler with each message or request. */
+export interface MessageContext extends DeclaredLocals {
+  /** The id of the sending node. */
+  readonly from: string
+  /** The URI in the sender's certificate; null if this node is the sender. */
+  readonly identity: string | null
+  readonly messageId: string
+  readonly application: string
+  readonly lane: string
+  /** Aborts when the sender cancels, the deadline passes or the node closes. */
+  readonly signal: AbortSignal
+  /** Milliseconds until the request's deadline; null for a message. */
+  readonly deadlineMs: number | null
+  /** The routing key, if the sender used `ownerOf(key)`; otherwise null. */
+  readonly key: string | null
+  /** 1 for the first attempt, 2 for the second, and so on. */
+  readonly attempt: number
+  /** Whether an earlier attempt may already have been handled. */
+  readonly redelivered: boolean
+  /** The sender's `headers`. Frozen, and empty if there are none. */
+  readonly headers: Readonly<Record<string, string>>
+  /** The sender's `correlationId`, defaulting to `messageId`. Calls made through `node` inherit it. */
+  readonly correlationId: string
+  /** The sender's `idempotencyKey`, or null. */
+  readonly idempotencyKey: string | null
+  /**
+   * Fields for your log lines, named as in Nodosum's logs: `application`, `peer_id`, `message_id`,
+   * `correlation_id`, and with a tracer `trace_id`, `span_id` and `trace_flags`.
+   */
+  readonly logFields: Readonly<Record<string, string>>
+  /**
+   * Records this message as handled, inside your transaction. Resolves to false for a duplicate: return
+   * immediately in that case, and the transaction's effects happen exactly once. The node's `store` option
+   * must use the same database. Records are kept for 30 days. A call with an idempotency key is deduplicated
+   * by that key instead of its message id. A pool is not a transaction: its record is deleted if the handler
+   * throws, but a crash loses the handler's effect.
+   *
+   * @throws `IDEMPOTENCY_KEY_REUSED` if the key was used with a different payload or method
+   */
+  firstTime(transaction: DatabaseClient): Promise<boolean>
+  /** Makes calls to any node, including this one: `request`, `send`, `broadcast`, `stream`, `publish`. */
+  readonly node: TypedCalls & PublishCall
+}
+
+/** Runs handlers inside a node's middleware. */
+export interface HandlerInterceptor {
+  run(
+    kind: 'request' | 'message' | 'schedule',
+    handler: (payload: unknown, context: MessageContext) => unknown,
+    payload: unknown,
+    context: HandlerContext,
+  ): unknown
+  stream(
+    open: () => AsyncIterator<unknown>,
+    payload: unknown,
+    context: HandlerContext,
+  ): AsyncIterator<unknown>
+}
+
+/** Calls a user's handler, inside the middleware of the node that has received the call. */
+export function callHandler(
+  kind: 'request' | 'message' | 'schedule',
+  handler: (payload: unknown, context: MessageContext) => unknown,
+  payload: unknown,
+  context: MessageContext,
+): unknown {
+  const { middleware } = context as HandlerContext
+  return middleware
+    ? middleware.run(kind, handler, payload, context as HandlerContext)
+    : handler(payload, context)
+}
+
+/** Context fields shared by all calls on one incoming lane. */
+export interface Origin extends Pick<MessageContext, 'from' | 'identity' | 'application' | 'lane'> {
+  readonly idPrefix: string
+  readonly node: TypedCalls & PublishCall
+  readonly codec: PayloadCodec
+  readonly outbox: OutboxPort
+  readonly middleware: HandlerInterceptor | null
+}
+
+export function originOf(
+  session: Session,
+  lane: IncomingLane,
+  { node, middleware }: Pick<Origin, 'node' | 'middleware'>,
+  { codec, outbox }: Pick<Origin, 'codec' | 'outbox'>,
+): Origin {
+  return {
+    from: session.peer,
+    identity: session.uri || null,
+    application: lane.application,
+    lane: lane.name,
+    idPrefix: messageIdPrefix(session.peerBootId, lane),
+    node,
+    codec,
+    outbox,
+    middleware,
+  }
+}
+
+/** Implements `MessageContext`. The abort signal is created lazily. */
+export class HandlerContext implements MessageContext {
+  readonly deadlineMs: number | null
+  /** The handler's trace. Null if tracing is off. */
+  trace: HandlerTrace | null = null
+  readonly #origin: Origin
+  #envelope: Envelope & {
+    readonly fingerprint?: string
+    readonly locals?: HandlerLocals
+    readonly undo?: (() => Promise<void>) | undefined
+  }
+  readonly #sequence: number
+  /** Set to `'aborted'` if the call is aborted before `signal` is read, which saves a separate flag. */
+  #controller: AbortController | 'aborted' | null = null
+  #calls: HandlerCalls | null = null
+
+  constructor(origin: Origin, sequence: number, envelope: Envelope, deadlineMs: number | null) {
+    this.deadlineMs = deadlineMs
+    this.#origin = origin
+    this.#envelope = envelope
+    this.#sequence = sequence
+  }
+
+  get from(): string {
+    return this.#origin.from
+  }
+
+  get identity(): string | null {
+    return this.#origin.identity
+  }
+
+  get application(): string {
+    return this.#origin.application
+  }
+
+  get lane(): string {
+    return this.#origin.lane
+  }
+
+  get key(): string | null {
+    return this.#envelope.key
+  }
+
+  get attempt(): number {
+    return this.#envelope.attempt
+  }
+
+  get redelivered(): boolean {
+    return this.#envelope.redelivered
+  }
+
+  get headers(): Readonly<Record<string, string>> {
+    return this.#envelope.headers
+  }
+
+  get correlationId(): string {
+    return this.#envelope.correlationId ?? this.messageId
+  }
+
+  get idempotencyKey(): string | null {
+    return this.#envelope.idempotencyKey
+  }
+
+  get logFields(): Readonly<Record<string, string>> {
+    return {
+      application: this.application,
+      peer_id: this.from,
+      message_id: this.messageId,
+      correlation_id: this.correlationId,
+      ...this.trace?.logFields,
+    }
+  }
+
+  get node(): TypedCalls & PublishCall {
+    this.#calls ??= new HandlerCalls(this.#origin.node, this.correlationId)
+    return this.#calls
+  }
+
+  /** Kept in the envelope, like the fingerprint. */
+  get locals(): HandlerLocals {
+    if (this.#envelope.locals === undefined)
+      this.#envelope = { ...this.#envelope, locals: {} as HandlerLocals }
+    return this.#envelope.locals as HandlerLocals
+  }
+
+  get middleware(): HandlerInterceptor | null {
+    return this.#origin.middleware
+  }
+
+  get isDurable(): boolean {
+    return this.#envelope.storedId !== null
+  }
+
+  /** Bound, so that a handler can destructure it. */
+  get firstTime(): MessageContext['firstTime'] {
+    return (transaction) => this.#firstTime(transaction)
+  }
+
+  /** Deletes the record of `firstTime` if it was written outside a transaction. Returns null if there is none. */
+  undoFirstTime(): Promise<void> | null {
+    const { undo } = this.#envelope
+    if (undo === undefined) return null
+    this.#envelope = { ...this.#envelope, undo: undefined }
+    return undo()
+  }
+
+  #firstTime(transaction: DatabaseClient): Promise<boolean> {
+    const { application } = this
+    const onAutocommit = (undo: () => Promise<void>): void => {
+      this.#envelope = { ...this.#envelope, undo }
+    }
+    const { outbox } = this.#origin
+    const { idempotencyKey: key, fingerprint, storedId } = this.#envelope
+    if (key === null || fingerprint === undefined) {
+      return outbox.firstTime(transaction, application, this.messageId, onAutocommit)
+    }
+    const isPinned = isPinnedId(storedId)
+    return outbox.firstTimeOfKey(
+      transaction,
+      { application, key, fingerprint, isPinned },
+      onAutocommit,
+    )
+  }
+
+  /** Stores the payload fingerprint. It goes in the envelope to save a field that few calls would use. */
+  identify(fingerprint: string): void {
+    this.#envelope = { ...this.#envelope, fingerprint }
+  }
+
+  get messageId(): string {
+    return this.#envelope.storedId ?? this.#origin.idPrefix + this.#sequence
+  }
+
+  get signal(): AbortSignal {
+    const known = this.#controller
+    if (known !== null && known !== 'aborted') return known.signal
+    const controller = new AbortController()
+    if (known === 'aborted') controller.abort()
+    this.#controller = controller
+    return controller.signal
+  }
+
+  /** The contract method, or null for an untyped call. */
+  get method(): string | null {
+    return this.#envelope.method
+  }
+
+  /** Returns the codec for the handler's output. Internal: not for use by handlers. */
+  static codecOf(context: MessageContext): PayloadCodec {
+    return (context as HandlerContext).#origin.codec
+  }
+
+  /** Returns the receiving node, and the group within which the call was routed. Internal. */
+  static routeOf(context: HandlerContext): { node: object; group: Envelope['group'] } {
+    return { node: context.#origin.node, group: context.#envelope.group }
+  }
+
+  get aborted(): boolean {
+    const controller = this.#controller
+    return controller === 'aborted' || controller?.signal.aborted === true
+  }
+
+  abort(): void {
+    const controller = this.#controller
+    if (controller === null) this.#controller = 'aborted'
+    else if (controller !== 'aborted') inRootContext(() => controller.abort())
+  }
+}

@@ -1,0 +1,241 @@
+import type { ClusterLimits, LocateReply, LocateRequest } from '@nodosum/jobs/internal'
+import {
+  answerQuery,
+  ClusterPermits,
+  isolationMax,
+  type JobChannel,
+  type JobMessage,
+  type JobQuery,
+  membersOf,
+  type PermitDependencies,
+  PermitLedger,
+  type PermitRequest,
+  type SuspectGate,
+  sendWake,
+  sharedStoreApplication,
+  type Want,
+  WorkerSlots,
+} from '@nodosum/jobs/internal'
+import {
+  type ApplicationId,
+  type Audit,
+  type ControlAccess,
+  isNodosumError,
+  type NodeId,
+  type TableSizes,
+} from '@nodosum/kernel'
+import { ReadyFailure, refusal } from '../base/failure.ts'
+import type { MessageContext } from '../contracts/handler-context.ts'
+import type { Environment } from '../environment/environment.ts'
+import type { Handlers } from '../receive/handlers.ts'
+import type { DurableMessages } from './durable-messages.ts'
+import type { RunningJobs } from './running-jobs.ts'
+import { parseStoredCall } from './stored-json.ts'
+import type { HandlesRequest } from './unusable-jobs.ts'
+
+type JobRequest =
+  | LocateRequest
+  | PermitRequest
+  | JobQuery
+  | HandlesRequest
+  | { readonly kind: 'census'; readonly application: ApplicationId }
+
+type Caller = Pick<MessageContext, 'from' | 'identity'>
+
+export interface JobControlDependencies {
+  readonly environment: Environment
+  readonly durable: DurableMessages
+  readonly running: RunningJobs
+  readonly audit: Audit
+  readonly control: ControlAccess | undefined
+  channel(): JobChannel
+  handlersOf(application: string): Handlers | undefined
+}
+
+/** Handles the control messages of jobs that other nodes, and this one, send to this node. */
+export class JobControl {
+  readonly #dependencies: JobControlDependencies & PermitDependencies
+  /** By application. Only those that this node runs get here. */
+  readonly #workers = new Map<
+    string,
+    { readonly slots: WorkerSlots; readonly ledger: PermitLedger }
+  >()
+  readonly #gate: SuspectGate = {
+    holder: null,
+    opened: () => {
+      for (const { slots } of this.#workers.values()) slots.schedule()
+    },
+  }
+
+  constructor(dependencies: JobControlDependencies) {
+    const { self, directory, scheduler, logger } = dependencies.environment
+    this.#dependencies = { ...dependencies, self, directory, scheduler, logger }
+  }
+
+  limit(application: ApplicationId, limits: ClusterLimits): void {
+    if (limits.clusterConcurrencyMax === undefined && limits.clusterRate === undefined) return
+    const { slots, ledger } = this.#worker(application)
+    slots.permits = new ClusterPermits(
+      application,
+      limits,
+      ledger,
+      this.#dependencies,
+      slots.schedule,
+    )
+  }
+
+  readonly onMessage = (payload: unknown, context: Caller): Promise<void> | undefined => {
+    const { running, durable, handlersOf, channel } = this.#dependencies
+    const message = payload as JobMessage
+    const from = context.from as NodeId
+    if (message.kind === 'attach') return running.attach(message.id, from)
+    if (message.kind === 'abort') running.abort(message.id, from)
+    else if (message.kind === 'permits')
+      this.#workers.get(message.application)?.slots.permits?.askAgain()
+    else if (message.kind === 'wake') {
+      const { application, route, priority, count, isUncommitted } = checked({
+        ...message,
+        isolation: 0,
+      })
+      const handlers = handlersOf(application)
+      if (handlers?.isRunning !== true || handlers.draining || handlers.messagesAreFull)
+        sendWake(channel(), message)
+      if (handlers?.isRunning)
+        durable.outbox?.wake({
+          application,
+          route: String(route),
+          priority: priority | 0,
+          count,
+          isUncommitted,
+        })
+    } else if (message.kind === 'want') this.#want(checked(message), context)
+    else if (message.kind === 'grant') {
+      const { application, isolation, count } = checked(message)
+      durable.sender?.granted(application, from, isolation, count)
+    } else throw unsupported('unknown job control message')
+    return undefined
+  }
+
+  readonly onRequest = (payload: unknown, context: MessageContext): unknown => {
+    const request = payload as JobRequest
+    const from = context.from as NodeId
+    if (request.kind === 'locate') return this.#locate(request)
+    if (request.kind === 'query') return this.#query(request, context).catch(keepCode)
+    if (request.kind === 'handles')
+      return Boolean(
+        this.#dependencies.handlersOf(request.application)?.messageHandler(request.method),
+      )
+    const { slots, ledger } = this.#worker(request.application)
+    if (request.kind === 'permits') return ledger.request(from, request).catch(keepCode)
+    if (request.kind !== 'census') throw unsupported('unknown job control request')
+    slots.permits?.askAgain()
+    return ledger.answerCensus(from, slots.permits?.usage)
+  }
+
+  sessionLost(peer: NodeId): void {
+    for (const { slots } of this.#workers.values()) slots.sessionLost(peer)
+    this.#dependencies.durable.sender?.sessionLost(peer)
+  }
+
+  countTables(tables: TableSizes): void {
+    for (const { slots } of this.#workers.values()) slots.permits?.countTables(tables)
+  }
+
+  close(): void {
+    for (const { slots } of this.#workers.values()) slots.close()
+  }
+
+  /** A node without rights must not hold slots. Rejected here, it pushes its jobs, which are then denied. */
+  #want(want: Want, context: Caller): void {
+    const { environment, running, handlersOf, self } = this.#dependencies
+    const { access } = environment
+    if (running.isClosing) return
+    const { application } = want
+    const caller = { application, from: context.from as NodeId, identity: context.identity }
+    const isAllowed = (method: string | null): boolean =>
+      (['send', 'broadcast'] as const).some(
+        (verb) => access?.judge({ ...caller, method, verb }).refusal === null,
+      )
+    const isChecked = access?.isDryRun === false && caller.from !== self
+    if (isChecked && handlersOf(application)?.messageMethods.some(isAllowed) !== true) {
+      throw unsupported(`${caller.from} may not send to ${application}`)
+    }
+    this.#worker(application).slots.want(caller.from, want)
+  }
+
+  #locate({ jobs }: LocateRequest): LocateReply {
+    const { running, durable } = this.#dependencies
+    const held = durable.outbox?.runningIds()
+    return {
+      found: jobs.filter(([id, attempt]) => running.has(id, attempt)).map(([id]) => id),
+      held: jobs.map(([id]) => id).filter((id) => held?.has(id)),
+    }
+  }
+
+  async #query(query: JobQuery, { from, identity }: MessageContext): Promise<unknown> {
+    const { environment, durable, audit, self, scheduler } = this.#dependencies
+    const { store, outbox } = durable
+    if (store === null || outbox === null) return null
+    const caller = { from: from as NodeId, identity }
+    const nowMs = Math.floor(scheduler.wallMs())
+    const answer = await answerQuery(query, {
+      self,
+      store,
+      parseEnvelope: parseStoredCall,
+      nowMs,
+      access: environment.access,
+      audit,
+      control: this.#dependencies.control,
+      caller,
+      report: (application) => outbox.jobReport(application, this.#isCounter()),
+      handoffInFlight: () => outbox.handoffInFlight,
+      locate: async (job) =>
+        (await durable.sender?.locate({ ...job, attempts: job.attempts + 1 })) ?? 'unknown',
+    })
+    if (answer === true) outbox.wake()
+    return answer
+  }
+
+  /** Of the nodes that share a store, only the first recounts it for dashboards. */
+  #isCounter(): boolean {
+    const { durable, directory, self } = this.#dependencies
+    const id = durable.store?.queues?.sharedId
+    return !id || membersOf(directory, sharedStoreApplication(id)).every((node) => node >= self)
+  }
+
+  /** @throws `NO_HANDLER` if this node does not run the application */
+  #worker(application: ApplicationId): {
+    readonly slots: WorkerSlots
+    readonly ledger: PermitLedger
+  } {
+    let worker = this.#workers.get(application)
+    if (worker === undefined) {
+      const handlers = this.#dependencies.handlersOf(application)
+      if (handlers?.isRunning !== true) throw unsupported('this node does not run the application')
+      const slots = new WorkerSlots(handlers, { ...this.#dependencies, gate: this.#gate })
+      handlers.slots = slots
+      worker = { slots, ledger: new PermitLedger(application, this.#dependencies) }
+      this.#workers.set(application, worker)
+    }
+    return worker
+  }
+}
+
+function checked<Message extends Pick<Want, 'isolation' | 'count'>>(message: Message): Message {
+  const { isolation, count } = message
+  if (
+    [isolation, count].every((one) => Number.isSafeInteger(one) && one >= 0) &&
+    isolation <= isolationMax
+  )
+    return message
+  throw new ReadyFailure(refusal('ERR_NODOSUM_PAYLOAD_INVALID', 'malformed job control message'))
+}
+
+function unsupported(reason: string): ReadyFailure {
+  return new ReadyFailure(refusal('ERR_NODOSUM_NO_HANDLER', reason))
+}
+
+/** Passes an error's code on to the caller, which would otherwise get `REMOTE_ERROR`. */
+function keepCode(error: unknown): never {
+  throw isNodosumError(error) ? new ReadyFailure(refusal(error.code, error.message)) : error
+}

@@ -1,0 +1,63 @@
+/** Turns the target of a job into the route of its queue. */
+import { eligibleNodes, formatRoute, type JobRoute, parseRoute } from '@nodosum/jobs/internal'
+import { hashText, type NodeId } from '@nodosum/kernel'
+import { isPinnedId, type StoredCall } from '../base/stored-call.ts'
+import { groupOf, isRule, otherGroup } from '../base/target.ts'
+import type { Directory } from '../ports.ts'
+import { findNearest } from '../routing/nearest.ts'
+import { rendezvousOwner, shareOf } from '../routing/rendezvous.ts'
+
+export function methodHash(method: string | null): number {
+  return hashText(method ?? '')
+}
+
+export function routeOf(
+  job: {
+    readonly id: string
+    readonly application: string
+    readonly attempts: number
+    readonly route?: string
+  },
+  { to, sender, method }: StoredCall,
+  terms: {
+    readonly isolation: number
+    readonly isShared: boolean
+    readonly isControl: boolean
+    readonly isSetAside: boolean
+  },
+  directory: Directory,
+): string {
+  const route: JobRoute = {}
+  if (!isRule(to)) route.node = to as NodeId
+  else {
+    // Every node must draw the same for one attempt.
+    const group = groupOf(to, (key) => shareOf(key ?? `${job.id} ${job.attempts}`))
+    if (group !== null) route.groups = [group, otherGroup(to, group)].filter((one) => one !== null)
+    if (to.kind !== 'any') {
+      const nodes = eligibleNodes(route, job.application, directory)
+      route.chosen = true
+      route.node =
+        typeof to.key !== 'string'
+          ? nearestOf(nodes, parseRoute(job.route ?? '').node, directory)
+          : rendezvousOwner(to.key, nodes)
+    }
+  }
+  if (isPinnedId(job.id)) route.pinned = true
+  else if (terms.isShared && sender === undefined) route.anonymous = true
+  if (terms.isControl) route.open = true
+  else if (terms.isolation > 0) route.isolation = terms.isolation
+  // A worker that has the method does not know why another has set the job aside, and must not move it back.
+  const wasSetAside = job.route?.includes('"method":') && parseRoute(job.route).method !== undefined
+  if (terms.isSetAside || wasSetAside) route.method = methodHash(method)
+  return formatRoute(route)
+}
+
+/** Keeps an earlier choice, because the nodes of a shared store would each choose another. */
+function nearestOf(
+  nodes: readonly NodeId[],
+  before: NodeId | undefined,
+  directory: Directory,
+): NodeId | undefined {
+  if (before !== undefined && nodes.includes(before)) return before
+  return findNearest(nodes, (node) => directory.rttMs(node))
+}

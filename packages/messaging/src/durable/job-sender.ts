@@ -1,0 +1,165 @@
+import type { Located, Route, Slot, Workers } from '@nodosum/jobs/internal'
+import {
+  type Attempt,
+  delivererDeniedCode,
+  isolationMax,
+  type JobChannel,
+  JobLocator,
+  MissingMethods,
+  membersOf,
+  QueueWorkers,
+  type QueueWorkersDependencies,
+  sharedStoreApplication,
+  WorkerCredits,
+  type WorkerSlot,
+} from '@nodosum/jobs/internal'
+import {
+  type ApplicationId,
+  isNodosumError,
+  type MessageStore,
+  type NodeId,
+  type QueueName,
+  type StoredMessage,
+  type TableSizes,
+} from '@nodosum/kernel'
+import { isPinnedId, type StoredCall } from '../base/stored-call.ts'
+import type { Environment } from '../environment/environment.ts'
+import type { JobLane } from './job-envelope.ts'
+import { methodHash, routeOf } from './job-route.ts'
+
+/** A worker returns a job that it has not started within this time, if another worker could take it. */
+const takeBackMs = 1_000
+const startWithinMsMax = 86_400_000
+
+const anonymous = { from: '', identity: null }
+
+export interface JobSenderDependencies
+  extends Pick<Environment, 'self' | 'directory' | 'scheduler' | 'random' | 'options'> {
+  channel(): JobChannel
+  isControl(application: string): boolean
+  hasFreeSlot(application: string): boolean
+}
+
+/** Connects an outbox to the workers of the cluster. */
+export class JobSender implements Workers<StoredCall> {
+  readonly #store: MessageStore
+  readonly #dependencies: JobSenderDependencies & QueueWorkersDependencies
+  readonly #locator: JobLocator
+  /** By application, worker and isolation. An idle entry removes itself. */
+  readonly #credits = new Map<string, WorkerCredits>()
+  #isClosed = false
+
+  constructor(store: MessageStore, dependencies: JobSenderDependencies) {
+    const { directory } = dependencies
+    const storeId = directory.members === undefined ? null : (store.queues?.sharedId ?? null)
+    const shared = storeId === null ? null : sharedStoreApplication(storeId)
+    this.#store = store
+    this.#dependencies = {
+      ...dependencies,
+      missing: new MissingMethods(dependencies.scheduler),
+      storePeers: () => (shared === null ? [] : membersOf(directory, shared)),
+      credits: (...target) => this.credits(...target),
+    }
+    this.#locator = new JobLocator(this.#dependencies)
+  }
+
+  routeOf(...[job, call, crashes]: Parameters<Workers<StoredCall>['routeOf']>): string {
+    const { directory, isControl } = this.#dependencies
+    const isolation = Math.min(isolationMax, crashes)
+    const isShared = this.#store.leaseMs !== null
+    return routeOf(
+      job,
+      call,
+      {
+        isolation,
+        isShared,
+        isControl: isControl(job.application),
+        isSetAside: this.isSetAside(job.application, call),
+      },
+      directory,
+    )
+  }
+
+  isSetAside(application: string, { method }: StoredCall): boolean {
+    const { missing } = this.#dependencies
+    return !missing.isEmpty && missing.has(application, methodHash(method))
+  }
+
+  open(queue: QueueName, onSlots: () => void): Route {
+    return new QueueWorkers(queue, onSlots, this.#dependencies)
+  }
+
+  locate(message: Attempt): Promise<Located> {
+    return this.#locator.locate(message)
+  }
+
+  /** Makes one attempt. Resolves when the handler has finished. */
+  deliver(lane: JobLane, message: StoredMessage, call: StoredCall, given?: Slot): Promise<unknown> {
+    if (this.#store.queues === undefined || lane.policy.isControl)
+      return lane.deliver(message, call)
+    const { scheduler, self } = this.#dependencies
+    const slot = given as WorkerSlot | undefined
+    const isOwn =
+      this.#store.leaseMs === null || call.sender?.from === self || isPinnedId(message.id)
+    const leftMs = Math.max(0, Math.ceil(message.expiresMs - scheduler.wallMs()))
+    const nowMs = scheduler.nowMs()
+    const terms = {
+      hasSlot: slot?.credits.isUnmetered === false,
+      isolation: slot?.credits.isolation ?? 0,
+      sentMs: Math.floor(nowMs),
+      startWithinMs: Math.min(leftMs, slot?.hasAlternative ? takeBackMs : startWithinMsMax),
+      timeoutMs: Math.ceil(call.handlerTimeoutMs ?? 0),
+      sender: isOwn ? null : (call.sender ?? anonymous),
+    }
+    const delivery = lane.deliver(message, call, terms, slot?.credits.node)
+    if (slot === undefined) return delivery
+    slot.jobId = message.id
+    slot.credits.sent(nowMs)
+    delivery.catch((error: unknown) => {
+      if (!isNodosumError(error) || error.details.node === undefined) slot.credits.undelivered()
+      else if (
+        error.code === 'ERR_NODOSUM_NO_HANDLER' &&
+        error.details.remoteCode !== delivererDeniedCode
+      )
+        this.#dependencies.missing.add(
+          message.application,
+          methodHash(call.method),
+          slot.credits.node,
+        )
+    })
+    return delivery
+  }
+
+  credits(application: ApplicationId, node: NodeId, isolation: number): WorkerCredits {
+    const key = `${application} ${node} ${isolation}`
+    let credits = this.#credits.get(key)
+    if (credits === undefined) {
+      credits = new WorkerCredits({ application, node, isolation }, this.#dependencies, () => {
+        this.#credits.get(key)?.close()
+        this.#credits.delete(key)
+      })
+      if (this.#isClosed) credits.close()
+      else this.#credits.set(key, credits)
+    }
+    return credits
+  }
+
+  granted(application: ApplicationId, node: NodeId, isolation: number, count: number): void {
+    this.#credits.get(`${application} ${node} ${isolation}`)?.granted(count)
+  }
+
+  sessionLost(peer: NodeId): void {
+    this.#dependencies.missing.forget(peer)
+    for (const credits of this.#credits.values()) if (credits.node === peer) credits.sessionLost()
+  }
+
+  countTables(tables: TableSizes): void {
+    this.#locator.countTables(tables)
+    this.#dependencies.missing.countTables(tables)
+  }
+
+  close(): void {
+    this.#isClosed = true
+    for (const credits of this.#credits.values()) credits.close()
+  }
+}

@@ -1,0 +1,147 @@
+import {
+  BoundedMap,
+  type NodeId,
+  type Scheduler,
+  type TableSizes,
+  type TimerHandle,
+} from '@nodosum/kernel'
+import { handlerFailure, ReadyFailure, refusal } from '../base/failure.ts'
+import { isThenable } from '../base/thenable.ts'
+import type { HandlerContext } from '../contracts/handler-context.ts'
+import type { HandledMessages } from '../environment/handled-messages.ts'
+import type { Directory, Session, Sessions } from '../ports.ts'
+import type { Failure } from '../wire/message-frames.ts'
+
+/** Failed attempts that are remembered, in case their sender has missed the outcome. */
+const failuresMax = 4_096
+
+const checkIntervalMs = 1_000
+/** Checks for which a job's holder may be disconnected before the job is aborted. */
+const absentChecksMax = 20
+
+interface RunningJob {
+  readonly context: HandlerContext
+  readonly outcome: PromiseLike<unknown>
+  /** The session with the node that holds the job's claim. */
+  holder: Session
+  absentChecks: number
+}
+
+interface RunningJobsDependencies {
+  readonly directory: Directory
+  readonly scheduler: Scheduler
+  readonly sessions: Sessions
+  readonly handled: HandledMessages
+  isLosingLeases(): boolean
+}
+
+/**
+ * The jobs that run on this node. They outlive the session with their sender: the next holder of a job's claim
+ * attaches to it. A job is aborted only if this node is cut off, so that the holder could not find it.
+ */
+export class RunningJobs {
+  /** Set when the node closes. Jobs then end with their sessions. */
+  isClosing = false
+  readonly #dependencies: RunningJobsDependencies
+  /** By id. Bounded by the handler concurrency limits. */
+  readonly #running = new Map<string, RunningJob>()
+  readonly #failures = new BoundedMap<string, { attempt: number; failure: Failure }>(failuresMax)
+  #timer: TimerHandle | null = null
+
+  constructor(dependencies: RunningJobsDependencies) {
+    this.#dependencies = dependencies
+  }
+
+  /** Runs a handler, and returns its result. */
+  run(
+    context: HandlerContext,
+    holder: Session,
+    handler: () => unknown,
+    onEnd: () => void,
+  ): unknown {
+    const id = context.messageId
+    const ended = (): void => {
+      this.#running.delete(id)
+      onEnd()
+    }
+    const failed = (error: unknown): void => {
+      this.#failures.setNewest(id, { attempt: context.attempt, failure: handlerFailure(error) })
+      ended()
+    }
+    let result: unknown
+    try {
+      result = handler()
+    } catch (error) {
+      failed(error)
+      throw error
+    }
+    if (!isThenable(result)) return onEnd()
+    this.#running.set(id, { context, outcome: result, holder, absentChecks: 0 })
+    this.#timer ??= this.#dependencies.scheduler.after(checkIntervalMs, this.#check)
+    result.then(ended, failed)
+    return result
+  }
+
+  /** Whether a handler continues after its session has ended. */
+  outlivesSession(context: HandlerContext): boolean {
+    return !this.isClosing && this.#running.has(context.messageId)
+  }
+
+  /** Whether this node is running the attempt or knows its outcome. */
+  has(id: string, attempt: number): boolean {
+    return (
+      this.#running.has(id) ||
+      this.#dependencies.handled.has(id) ||
+      this.#failures.get(id)?.attempt === attempt
+    )
+  }
+
+  /** Settles with a job's outcome. */
+  async attach(id: string, holder: NodeId): Promise<void> {
+    const { handled, sessions } = this.#dependencies
+    const job = this.#running.get(id)
+    if (job !== undefined) {
+      job.holder = sessions.get(holder) ?? job.holder
+      // The handler's own lane has already logged the error.
+      await job.outcome.then(undefined, (error: unknown) =>
+        Promise.reject(new ReadyFailure(handlerFailure(error))),
+      )
+    } else if (!handled.has(id)) {
+      const unknown = refusal('ERR_NODOSUM_DELIVERY_UNKNOWN', 'the job is no longer running here')
+      throw new ReadyFailure(this.#failures.get(id)?.failure ?? unknown)
+    }
+  }
+
+  abort(id: string, holder: NodeId): void {
+    const job = this.#running.get(id)
+    if (job?.holder.peer === holder) job.context.abort()
+  }
+
+  countTables(tables: TableSizes): void {
+    tables.add('job_caches', this.#failures)
+  }
+
+  close(): void {
+    this.#timer?.cancel()
+    for (const { context } of this.#running.values()) context.abort()
+  }
+
+  readonly #check = (): void => {
+    const { directory, scheduler, isLosingLeases } = this.#dependencies
+    let isCutOff: boolean | undefined
+    for (const job of this.#running.values()) {
+      const { peer, closed, isUnreachable, isPeerAway } = job.holder
+      // A holder behind a partition runs the job elsewhere when the session expires.
+      const isSilent =
+        !closed && isUnreachable !== true && (isPeerAway ?? !directory.isPresent(peer))
+      job.absentChecks = isSilent ? job.absentChecks + 1 : 0
+      if (job.absentChecks >= absentChecksMax) job.context.abort()
+      if (peer === directory.self ? isLosingLeases() : closed) {
+        isCutOff ??= directory.isCutOff?.() === true
+        if (isCutOff) job.context.abort()
+      }
+    }
+    const isNeeded = this.#running.size > 0 && !this.isClosing
+    this.#timer = isNeeded ? scheduler.after(checkIntervalMs, this.#check) : null
+  }
+}

@@ -1,0 +1,64 @@
+import type { Tracing } from '@nodosum/kernel'
+import type { PayloadCodec } from '@nodosum/kernel/codec'
+import type { NodeContext } from '../base/node-context.ts'
+import type { OutboxPort } from '../base/stored-call.ts'
+import { Waits } from '../base/waits.ts'
+import type { HandlerMiddleware } from '../middleware/handler-middleware.ts'
+import type { OutgoingChain } from '../middleware/outgoing-middleware.ts'
+import { BroadcastBudget } from '../overload/broadcast-budget.ts'
+import { EventLoopMonitor } from '../overload/event-loop-monitor.ts'
+import { HandlerTimeSlice } from '../overload/handler-time-slice.ts'
+import { MemoryBudget } from '../overload/memory-budget.ts'
+import type { AccessRules } from '../ports.ts'
+import { CanaryCounters } from '../stats/canary-counters.ts'
+import { GapListeners } from './gap-listeners.ts'
+import { HandledMessages } from './handled-messages.ts'
+import { IdempotentCalls } from './idempotent-calls.ts'
+
+/** The state that the applications of one node share. */
+export interface Environment extends NodeContext {
+  /** The codec of internal applications, which are exempt from the limits on user payloads. */
+  readonly controlCodec: PayloadCodec
+  readonly memory: MemoryBudget
+  readonly broadcasts: BroadcastBudget
+  readonly gaps: GapListeners
+  readonly turn: HandlerTimeSlice
+  readonly loop: EventLoopMonitor
+  readonly waits: Waits
+  readonly canary: CanaryCounters
+  readonly handled: HandledMessages
+  /** Deduplicates calls with idempotency keys. */
+  readonly keyed: IdempotentCalls
+  /** Stores durable messages. */
+  readonly outbox: OutboxPort
+  /** Null without middleware and an error hook. */
+  readonly middleware: HandlerMiddleware | null
+  /** Null without outgoing middleware. */
+  readonly outgoing: OutgoingChain | null
+  /** Null if access control is off. */
+  access: AccessRules | null
+  /** Null if tracing is off. */
+  tracing: Tracing | null
+}
+
+export function createEnvironment(
+  given: NodeContext & Pick<Environment, 'controlCodec' | 'outbox' | 'middleware' | 'outgoing'>,
+  isControl: (application: string) => boolean,
+): Environment {
+  const { directory, scheduler, logger } = given
+  const { memoryBytesMax, handlerTurnMs } = given.options
+  return {
+    ...given,
+    memory: new MemoryBudget(memoryBytesMax),
+    broadcasts: new BroadcastBudget(memoryBytesMax),
+    gaps: new GapListeners(logger, scheduler),
+    turn: new HandlerTimeSlice(scheduler, handlerTurnMs),
+    loop: new EventLoopMonitor(scheduler, handlerTurnMs),
+    canary: new CanaryCounters(directory, scheduler, isControl),
+    waits: new Waits(scheduler),
+    handled: new HandledMessages(),
+    keyed: new IdempotentCalls(given),
+    access: null,
+    tracing: null,
+  }
+}

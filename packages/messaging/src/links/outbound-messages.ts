@@ -1,0 +1,233 @@
+import {
+  type ByteReader,
+  type Clock,
+  type ErrorCode,
+  NodosumError,
+  type TableSizes,
+} from '@nodosum/kernel'
+import type { EncodedPayload } from '@nodosum/kernel/codec'
+import { errorOf, laneError } from '../base/failure.ts'
+import { messageIdPrefix } from '../base/message-id.ts'
+import { fitsFrame, type SizeLimit, tooLarge } from '../base/size-limit.ts'
+import type { Environment } from '../environment/environment.ts'
+import type { Undelivered } from '../policy/application-snapshot.ts'
+import type { LaneRefusal, OutgoingLane } from '../ports.ts'
+import type { Handlers } from '../receive/handlers.ts'
+import { CallCost } from '../routing/node-load.ts'
+import type { PeerChannel } from '../session/peer-channel.ts'
+import type { ApplicationTraffic } from '../stats/application-traffic.ts'
+import { type Confirmation, LaneLedger } from '../stats/delivery-ledger.ts'
+import { envelopeBit } from '../wire/envelope.ts'
+import { jobTermsBytesMax } from '../wire/job-terms.ts'
+import { decodeFailure, messageFrame } from '../wire/message-frames.ts'
+
+type OutboundMessagesDependencies = Pick<Environment, 'bootId' | 'options' | 'scheduler'>
+
+/** The outgoing messages of one lane within one session. */
+export class OutboundMessages {
+  readonly lane: OutgoingLane
+  readonly application: string
+  readonly isControl: boolean
+  /** Samples the time until a message's handler starts. */
+  readonly cost: CallCost = new CallCost()
+  /** Called when the peer rejects the lane, so that queued sends can be failed. */
+  onRefused: ((error: NodosumError) => void) | null = null
+  /** Called if the lane ends while it has broadcasts whose handlers may not have started. */
+  onBroadcastsLost: ((peerBootId: string) => void) | null = null
+  readonly #channel: PeerChannel
+  readonly #clock: Clock
+  readonly #ledger: LaneLedger
+  readonly #inFlightMax: number
+  readonly #limit: SizeLimit
+  readonly #idPrefix: string
+  readonly #undelivered: (message: Undelivered) => void
+  readonly #traffic: ApplicationTraffic
+  /** The sequence of the message sampled for latency (0 for none), and when it was accepted. */
+  #timed = 0
+  #timedMs = 0
+  /** The sequence of the last non-durable broadcast message. */
+  #lastBroadcast = 0
+  /** Messages up to this sequence already have the outcome `unknown`. Late confirmations are ignored. */
+  #abandoned = 0
+
+  constructor(
+    channel: PeerChannel,
+    lane: OutgoingLane,
+    { application, traffic, policy }: Handlers,
+    { options, bootId, scheduler }: OutboundMessagesDependencies,
+    undelivered: (message: Undelivered) => void,
+  ) {
+    this.#clock = scheduler
+    this.lane = lane
+    this.isControl = policy.isControl
+    this.#channel = channel
+    this.application = application
+    this.#undelivered = undelivered
+    this.#traffic = traffic
+    this.#inFlightMax = options.inFlightMax
+    this.#limit = channel.sizeLimit(policy)
+    this.#idPrefix = messageIdPrefix(bootId, lane)
+    // The OPEN frame used the lane's first sequence number.
+    this.#ledger = new LaneLedger(traffic.messages, lane.sequence + 1)
+  }
+
+  get inFlight(): number {
+    return this.#ledger.inFlight
+  }
+
+  get notStarted(): number {
+    return this.#ledger.notStarted
+  }
+
+  get isIdle(): boolean {
+    return this.#ledger.inFlight === 0
+  }
+
+  countTables(tables: TableSizes): void {
+    tables.add('messages_in_flight', { size: this.#ledger.held, max: this.#inFlightMax })
+  }
+
+  /** The id of the most recently accepted message. */
+  get lastId(): string {
+    return this.#idPrefix + this.lane.sequence
+  }
+
+  /** Writes one message to the lane. Returns `accepted` or an error code. */
+  offer(
+    { bytes, cbor }: EncodedPayload,
+    headers: Uint8Array | null,
+    confirm: 'accepted' | 'received' | 'handled' = 'accepted',
+    confirmation: Confirmation | null = null,
+    marks = 0,
+  ): 'accepted' | ErrorCode {
+    const { lane } = this
+    if (lane.closed) return 'ERR_NODOSUM_NOT_CONNECTED'
+    const headerLength = headers === null ? 0 : headers.length
+    const length = 1 + headerLength + bytes.length
+    if (
+      !fitsFrame(bytes.length, headers, this.#limit.bytesMax) &&
+      !this.#fitsAsJob(length, confirmation)
+    ) {
+      return 'ERR_NODOSUM_MESSAGE_TOO_LARGE'
+    }
+    if (this.#ledger.held >= this.#inFlightMax || !lane.hasRoom(length)) {
+      return 'ERR_NODOSUM_BACKPRESSURE'
+    }
+    let at = lane.frame(messageFrame.message, 0, length)
+    const { buffer } = lane
+    buffer[at++] =
+      (cbor ? envelopeBit.cbor : 0) |
+      (confirm === 'handled' ? envelopeBit.confirmHandled : 0) |
+      (headers === null ? 0 : envelopeBit.headers) |
+      marks
+    if (headers !== null) {
+      buffer.set(headers, at)
+      at += headers.length
+    }
+    buffer.set(bytes, at)
+    const when = confirm === 'handled' ? 'handled' : 'started'
+    this.#ledger.accept(lane.sequence, when, confirmation)
+    if ((marks & envelopeBit.broadcast) !== 0 && confirmation?.isDurable !== true) {
+      this.#lastBroadcast = lane.sequence
+    }
+    this.#traffic.payloadBytes.add(bytes.length)
+    // Sample one message at a time, so the clock is read once per batch of confirmations.
+    if (this.#timed === 0) {
+      this.#timed = lane.sequence
+      this.#timedMs = this.#clock.nowMs()
+    }
+    return 'accepted'
+  }
+
+  /** A job's size was checked when it was stored. The header of an attempt may use the peer's reserve. */
+  #fitsAsJob(length: number, confirmation: Confirmation | null): boolean {
+    const reserveBytes = this.#channel.session.peerMessageLimit?.reserveBytes ?? 0
+    return (
+      confirmation?.isDurable === true &&
+      length <= this.#limit.bytesMax + Math.min(jobTermsBytesMax, reserveBytes)
+    )
+  }
+
+  /** Builds the full error after `offer` has returned `MESSAGE_TOO_LARGE`. */
+  tooLarge(payload: EncodedPayload, headers: Uint8Array | null): NodosumError {
+    const what = `the message to ${this.#channel.session.peer}`
+    const { bytesMax, where } = this.#limit
+    return tooLarge(what, payload.bytes.length, headers?.length ?? 0, bytesMax, where)
+  }
+
+  control(type: number, sequence: number, reader: ByteReader): string | null {
+    if (sequence <= this.#abandoned && this.#abandoned > 0) return null
+    if (type === messageFrame.started) {
+      if (!this.#ledger.settle(sequence)) return 'refers to a message that is not in flight'
+      if (this.#timed !== 0 && sequence >= this.#timed) this.#timedStarted()
+    } else if (type === messageFrame.handled && reader.remaining === 0) {
+      if (!this.#ledger.handle(sequence, null)) return null
+    } else {
+      const failure = decodeFailure(reader)
+      if (failure === null) return 'is malformed'
+      const error = errorOf(failure, this.#channel.session.peer)
+      this.cost.record(0, true, this.#clock.nowMs())
+      if (type === messageFrame.handled) {
+        if (!this.#ledger.handle(sequence, error)) return null
+      } else if (type !== messageFrame.refused) return 'is not valid for a message lane'
+      else {
+        const isDurable = this.#ledger.isDurable(sequence)
+        if (!this.#ledger.reject(sequence, error))
+          return 'refers to a message that is not in flight'
+        if (sequence === this.#timed) this.#timed = 0
+        if (!isDurable) this.#reportUndelivered(sequence, error)
+      }
+    }
+    // Wake queued sends, because finished messages no longer count towards the in-flight limit.
+    this.lane.onRoom?.()
+    return null
+  }
+
+  failOver(reason: NodosumError): void {
+    this.#ledger.failStored(this.#unconfirmed('it became unreachable', reason))
+  }
+
+  abandon(reason: NodosumError): void {
+    this.#abandoned = this.#ledger.accepted
+    this.#timed = 0
+    this.#lose('unknown', this.#unconfirmed('it became unreachable', reason))
+  }
+
+  lost(reason: NodosumError): void {
+    this.#lose('unknown', this.#unconfirmed('its session ended', reason))
+  }
+
+  laneRefused(refusal: LaneRefusal, isUntouched: boolean): void {
+    const reason = laneError(refusal, this.#channel.session.peer)
+    if (isUntouched) this.#lose('rejected', reason)
+    else this.#lose('unknown', this.#unconfirmed('it rejected the lane', reason))
+    this.onRefused?.(reason)
+  }
+
+  #timedStarted(): void {
+    const nowMs = this.#clock.nowMs()
+    this.#traffic.latencyMs.add(nowMs - this.#timedMs)
+    this.cost.record(nowMs - this.#timedMs, false, nowMs)
+    this.#timed = 0
+  }
+
+  #unconfirmed(event: string, reason: NodosumError): NodosumError {
+    const { peer } = this.#channel.session
+    const message = `${peer} did not confirm before ${event}: ${reason.message}`
+    return new NodosumError('ERR_NODOSUM_DELIVERY_UNKNOWN', message, { cause: reason })
+  }
+
+  #lose(as: 'unknown' | 'rejected', error: NodosumError): void {
+    if (this.#lastBroadcast > this.#ledger.settled) {
+      this.onBroadcastsLost?.(this.#channel.session.peerBootId)
+    }
+    for (const sequence of this.#ledger.lose(as, error)) this.#reportUndelivered(sequence, error)
+  }
+
+  #reportUndelivered(sequence: number, error: NodosumError): void {
+    this.#traffic.dropped.add(error)
+    const messageId = this.#idPrefix + sequence
+    const to = this.#channel.session.peer
+    this.#undelivered({ application: this.application, messageId, to, code: error.code })
+  }
+}

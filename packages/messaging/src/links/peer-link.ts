@@ -1,0 +1,311 @@
+import {
+  type ApplicationId,
+  ByteReader,
+  isApplicationId,
+  type NodosumError,
+  type TableSizes,
+} from '@nodosum/kernel'
+import type { Environment } from '../environment/environment.ts'
+import type { Undelivered } from '../policy/application-snapshot.ts'
+import type {
+  AccessRules,
+  IncomingLane,
+  LaneClass,
+  LaneRefusal,
+  OutgoingLane,
+  Session,
+} from '../ports.ts'
+import type { Handlers } from '../receive/handlers.ts'
+import { InboundMessages } from '../receive/inbound-messages.ts'
+import { InboundRequests } from '../receive/inbound-requests.ts'
+import type { IncomingJobs } from '../receive/incoming-jobs.ts'
+import { type NodeLoad, noLoad } from '../routing/node-load.ts'
+import { PeerChannel } from '../session/peer-channel.ts'
+import type { OldestRequests } from '../stats/oldest-requests.ts'
+import { StreamLane } from '../streaming/stream-lane.ts'
+import { messageFrame } from '../wire/message-frames.ts'
+import { topicsApplication } from '../wire/topics-application.ts'
+import { OutboundMessages } from './outbound-messages.ts'
+import { OutboundRequests } from './outbound-requests.ts'
+
+/** Callbacks from a link to the messaging service. */
+export interface LinkEvents {
+  /** Returns the handlers of an application, or null if the node has reached `applicationsMax`. */
+  handlersOf(application: ApplicationId): Handlers | null
+  /** Returns the receiver for a lane of topic messages, or null if topics are not in use. */
+  topicReceiver(channel: PeerChannel, lane: IncomingLane): Receiver | null
+  jobIntake(session: Session, handlers: Handlers): IncomingJobs
+  readonly undelivered: (message: Undelivered) => void
+  /** Called when the peer becomes unreachable. The link accepts no new work until its session resumes. */
+  unreachable(link: PeerLink): void
+  closed(link: PeerLink): void
+}
+
+/** The sending side of a lane that this node opened. Outcomes of its frames arrive on the control lane. */
+interface Sender {
+  /** Whether the sender is idle, in which case the session may close its lane. */
+  readonly isIdle: boolean
+  readonly inFlight: number
+  readonly notStarted: number
+  /** Handles a control frame for this lane. Returns a description of a protocol violation, or null. */
+  control(type: number, sequence: number, reader: ByteReader, chunk: Uint8Array): string | null
+  /** Called when the peer rejects the lane, either when it is opened or later. */
+  laneRefused(refusal: LaneRefusal, isUntouched: boolean): void
+  /** Called when the peer is unreachable. Fails the calls that can be retried on another node. */
+  failOver(reason: NodosumError): void
+  /** Fails all calls, even though the session may resume and the peer may still answer them. */
+  abandon(reason: NodosumError): void
+  /** Called when the session has ended. */
+  lost(reason: NodosumError): void
+}
+
+/** The receiving side of a lane that the peer opened. */
+interface Receiver {
+  readonly isIdle: boolean
+  frame(type: number, sequence: number, bytes: Uint8Array, start: number, end: number): void
+  /** Called when the caller cancels a request or times out. */
+  cancel?(sequence: number): void
+  countTables?(tables: TableSizes): void
+  /** Called when the session has ended. */
+  closed(): void
+}
+
+/** The messaging state of one session. */
+export class PeerLink {
+  readonly session: Session
+  readonly #channel: PeerChannel
+  readonly #environment: Environment
+  readonly #events: LinkEvents
+  readonly #messages = new Map<string, OutboundMessages>()
+  readonly #requests = new Map<string, OutboundRequests>()
+  readonly #streams = new Map<string, StreamLane>()
+  readonly #senders = new Map<number, Sender>()
+  readonly #receivers = new Map<number, Receiver>()
+  /** Receivers whose lane the peer closed while handlers were still running. */
+  readonly #ended = new Set<Receiver>()
+  /** The highest lane number that this node has opened. Used to recognise late frames for closed lanes. */
+  #lastStream = 0
+
+  constructor(session: Session, environment: Environment, events: LinkEvents) {
+    this.session = session
+    this.#channel = new PeerChannel(session, environment.scheduler, environment.messageBytesMax)
+    this.#environment = environment
+    this.#events = events
+    session.handler = {
+      control: this.#received,
+      lane: (lane) => this.#opened(lane),
+      idle: () => this.#isIdle,
+      unreachable: (reason) => {
+        events.unreachable(this)
+        for (const sender of [...this.#senders.values()]) sender.failOver(reason)
+      },
+      graceExpired: (reason) => {
+        for (const sender of [...this.#senders.values()]) sender.abandon(reason)
+      },
+      closed: (reason) => this.#closed(reason),
+    }
+  }
+
+  /** The number of messages and requests in flight on this session. */
+  get inFlight(): number {
+    let sum = 0
+    for (const sender of this.#awaitedSenders()) sum += sender.inFlight
+    return sum
+  }
+
+  /** The number of sent messages whose handlers are not known to have started. */
+  get notStarted(): number {
+    let sum = 0
+    for (const sender of this.#awaitedSenders()) sum += sender.notStarted
+    return sum
+  }
+
+  /** A shutdown does not wait for control messages to a failed member, which have no timeout and no caller. */
+  #awaitedSenders(): Iterable<Sender> {
+    // Topics flush themselves, and a draining node may keep publishing until it closes.
+    const senders = [...this.#senders.values()].filter(
+      (one) => !(one instanceof OutboundMessages && one.application === topicsApplication),
+    )
+    if (this.#environment.directory.isPresent(this.session.peer)) return senders
+    return senders.filter((one) => !(one instanceof OutboundMessages && one.isControl))
+  }
+
+  requestLoad(application: ApplicationId, nowMs: number): NodeLoad {
+    const lane = this.#requests.get(application)
+    return lane === undefined ? noLoad : { pending: lane.inFlight, costMs: lane.cost.ms(nowMs) }
+  }
+
+  streamLoad(application: ApplicationId, nowMs: number): NodeLoad {
+    const lane = this.#streams.get(application)
+    return lane === undefined ? noLoad : { pending: lane.consumed, costMs: lane.cost.ms(nowMs) }
+  }
+
+  /** Adds an application's pending requests on this session to `oldest`. */
+  addRequestsTo(oldest: OldestRequests, application: string): void {
+    this.#requests.get(application)?.addTo(oldest)
+  }
+
+  countTables(tables: TableSizes): void {
+    for (const all of [this.#messages, this.#requests, this.#streams]) {
+      for (const one of all.values()) one.countTables(tables)
+    }
+    for (const receiver of this.#receivers.values()) receiver.countTables?.(tables)
+  }
+
+  /** Finds or opens a message lane. @throws `LIMIT_STREAMS`, or the error that ended the session */
+  messages(application: ApplicationId, name: string, laneClass: LaneClass): OutboundMessages {
+    // The key is unambiguous, because application ids contain no spaces.
+    const key = `${application} ${name}`
+    let messages = this.#messages.get(key)
+    if (messages === undefined) {
+      const lane = this.session.openLane('messages', application, name, laneClass)
+      const handlers = this.#handlers(application)
+      const { undelivered } = this.#events
+      messages = new OutboundMessages(this.#channel, lane, handlers, this.#environment, undelivered)
+      this.#messages.set(key, messages)
+      this.#own(lane, messages, () => this.#messages.delete(key))
+    }
+    return messages
+  }
+
+  /** Finds or opens a request lane. @throws `LIMIT_STREAMS`, or the error that ended the session */
+  requests(application: ApplicationId): OutboundRequests {
+    let requests = this.#requests.get(application)
+    if (requests === undefined) {
+      const lane = this.session.openLane('requests', application, 'requests', 'interactive')
+      const handlers = this.#handlers(application)
+      requests = new OutboundRequests(this.#channel, lane, handlers, this.#environment)
+      this.#requests.set(application, requests)
+      this.#own(lane, requests, () => this.#requests.delete(application))
+    }
+    return requests
+  }
+
+  /** The streaming replies of an application, in both directions. */
+  streams(application: ApplicationId): StreamLane {
+    const known = this.#streams.get(application)
+    if (known !== undefined) return known
+    const handlers = this.#handlers(application)
+    const streams: StreamLane = new StreamLane(this.#channel, handlers, this.#environment, () => {
+      const lane = this.session.openLane('streams', application, 'streams', 'interactive')
+      // Streams are identified by this lane's sequence numbers, so the lane must stay open.
+      this.#own(lane, streams, null)
+      return lane
+    })
+    this.#streams.set(application, streams)
+    return streams
+  }
+
+  /** Stops the streaming replies, because the node is draining. */
+  drain(): void {
+    for (const streams of this.#streams.values()) streams.drain()
+  }
+
+  /** Applies new access rules to open streams. Other calls need no recheck; they are checked on arrival. */
+  reauthorize(rules: AccessRules): void {
+    for (const streams of this.#streams.values()) streams.reauthorize(rules)
+  }
+
+  get #isIdle(): boolean {
+    for (const sender of this.#senders.values()) if (!sender.isIdle) return false
+    for (const receiver of this.#receivers.values()) if (!receiver.isIdle) return false
+    this.#forgetEnded()
+    return this.#ended.size === 0
+  }
+
+  /** `handlersOf` cannot return null here, because a sending application is already registered. */
+  #handlers(application: ApplicationId): Handlers {
+    return this.#events.handlersOf(application) as Handlers
+  }
+
+  /** @param forget called when the lane closes; null keeps the lane open while it is idle */
+  #own(lane: OutgoingLane, sender: Sender, forget: (() => void) | null): void {
+    this.#senders.set(lane.stream, sender)
+    this.#lastStream = lane.stream
+    lane.owner = {
+      get isIdle() {
+        return forget !== null && sender.isIdle
+      },
+      closed: (refusal, isUntouched) => {
+        this.#senders.delete(lane.stream)
+        forget?.()
+        if (refusal !== null) sender.laneRefused(refusal, isUntouched)
+      },
+    }
+  }
+
+  #forgetEnded(): void {
+    for (const receiver of this.#ended) if (receiver.isIdle) this.#ended.delete(receiver)
+  }
+
+  #opened(lane: IncomingLane): void {
+    this.#forgetEnded()
+    const receiver = this.#receiverOf(lane)
+    if (receiver === null) {
+      const message = `cannot register application ${lane.application}: this node has too many applications`
+      lane.refusal = { code: 'ERR_NODOSUM_LIMIT_PENDING', message }
+      return
+    }
+    this.#receivers.set(lane.stream, receiver)
+    lane.receiver = {
+      frame: receiver.frame.bind(receiver),
+      ended: () => {
+        this.#receivers.delete(lane.stream)
+        if (!receiver.isIdle) this.#ended.add(receiver)
+      },
+      closed: () => {
+        this.#receivers.delete(lane.stream)
+        receiver.closed()
+      },
+    }
+  }
+
+  #receiverOf(lane: IncomingLane): Receiver | null {
+    const { application, kind } = lane
+    if (!isApplicationId(application)) return null
+    if (application === topicsApplication && kind === 'messages')
+      return this.#events.topicReceiver(this.#channel, lane)
+    const handlers = this.#events.handlersOf(application)
+    if (handlers === null) return null
+    if (kind === 'messages')
+      return new InboundMessages(
+        this.#channel,
+        lane,
+        handlers,
+        this.#environment,
+        this.#events.jobIntake(this.session, handlers),
+      )
+    if (kind === 'requests')
+      return new InboundRequests(this.#channel, lane, handlers, this.#environment)
+    const streams = this.streams(application)
+    return streams.bind(lane) ? streams : null
+  }
+
+  /** Dispatches a control frame to the lane that it refers to. */
+  readonly #received = (type: number, bytes: Uint8Array, start: number, end: number): void => {
+    const reader = new ByteReader(bytes, start, end)
+    const stream = reader.varint()
+    const sequence = reader.varint()
+    if (reader.failed) return this.#channel.broken(`malformed control frame of type ${type}`)
+    if (type === messageFrame.cancel) return this.#receivers.get(stream)?.cancel?.(sequence)
+    const sender = this.#senders.get(stream)
+    if (sender === undefined) {
+      // A late reply to a cancelled request may arrive after its lane has closed.
+      if (stream > 0 && stream <= this.#lastStream) return
+      return this.#channel.broken(`control frame type ${type} refers to an unknown lane`)
+    }
+    const wrong = sender.control(type, sequence, reader, bytes)
+    if (wrong !== null) this.#channel.broken(`control frame type ${type} ${wrong}`)
+  }
+
+  #closed(reason: NodosumError): void {
+    const senders = new Set([...this.#senders.values(), ...this.#streams.values()])
+    const receivers = [...this.#receivers.values(), ...this.#ended]
+    for (const all of [this.#senders, this.#messages, this.#requests, this.#streams]) all.clear()
+    this.#receivers.clear()
+    this.#ended.clear()
+    this.#events.closed(this)
+    for (const sender of senders) sender.lost(reason)
+    for (const receiver of receivers) receiver.closed()
+  }
+}

@@ -1,0 +1,139 @@
+import { type ApplicationId, type NodeId, NodosumError, type TableSizes } from '@nodosum/kernel'
+import { inRootContext } from '@nodosum/kernel/node'
+import { messageIdPrefix } from '../base/message-id.ts'
+import type { Environment } from '../environment/environment.ts'
+import type { AccessRules, Session, Sessions } from '../ports.ts'
+import type { NodeLoad } from '../routing/node-load.ts'
+import { OldestRequests, type PendingRequest } from '../stats/oldest-requests.ts'
+import { type LinkEvents, PeerLink } from './peer-link.ts'
+
+/** The part of `PeerLinks` through which a message lane reaches its peer. */
+export type LaneLinks = Pick<PeerLinks, 'get' | 'open' | 'problem' | 'reportDropped'>
+
+/** Holds one `PeerLink` for each session of this node. */
+export class PeerLinks {
+  readonly #environment: Environment
+  readonly #sessions: Sessions
+  readonly #events: LinkEvents
+  readonly #links = new Map<Session, PeerLink>()
+  /** The number of calls that are waiting for a session, by peer. */
+  readonly #opening = new Map<NodeId, number>()
+  #closed: NodosumError | null = null
+  #droppedCopies = 0
+
+  constructor(environment: Environment, sessions: Sessions, events: LinkEvents) {
+    this.#environment = environment
+    this.#sessions = sessions
+    this.#events = {
+      ...events,
+      closed: (link) => {
+        this.#links.delete(link.session)
+        events.closed(link)
+      },
+    }
+  }
+
+  /** Adopts a new session. Call this before any frame arrives on it. */
+  attach(session: Session): void {
+    this.#links.set(session, new PeerLink(session, this.#environment, this.#events))
+  }
+
+  /** Returns the link to a peer, or null if there is no session or the peer is unreachable. */
+  get(peer: NodeId): PeerLink | null {
+    if (this.#closed !== null) return null
+    const session = this.#sessions.get(peer)
+    if (session === null || session.closed || session.isUnreachable === true) return null
+    return this.#links.get(session) ?? null
+  }
+
+  /** Returns the link to a peer, opening a session if needed. */
+  async open(peer: NodeId): Promise<PeerLink> {
+    let link: PeerLink | undefined
+    this.#countOpening(peer, 1)
+    try {
+      // The session outlives this call, so it must not retain the caller's async context.
+      link = this.#links.get(await inRootContext(() => this.#sessions.ensure(peer)))
+    } finally {
+      this.#countOpening(peer, -1)
+    }
+    if (this.#closed !== null) throw this.#closed
+    if (link !== undefined) return link
+    const message = `the session to ${peer} closed right after opening`
+    throw new NodosumError('ERR_NODOSUM_CONNECTION_LOST', message)
+  }
+
+  #countOpening(peer: NodeId, change: number): void {
+    const count = (this.#opening.get(peer) ?? 0) + change
+    if (count === 0) this.#opening.delete(peer)
+    else this.#opening.set(peer, count)
+  }
+
+  readonly requestLoad = (peer: NodeId, application: ApplicationId): NodeLoad =>
+    this.get(peer)?.requestLoad(application, this.#environment.scheduler.nowMs()) ??
+    this.#openingLoad(peer)
+
+  readonly streamLoad = (peer: NodeId, application: ApplicationId): NodeLoad =>
+    this.get(peer)?.streamLoad(application, this.#environment.scheduler.nowMs()) ??
+    this.#openingLoad(peer)
+
+  #openingLoad(peer: NodeId): NodeLoad {
+    return { pending: this.#opening.get(peer) ?? 0, costMs: 0 }
+  }
+
+  /** Returns an error if nothing can be sent to the node; otherwise null. */
+  problem(peer: NodeId): NodosumError | null {
+    if (this.#closed !== null) return this.#closed
+    const { directory } = this.#environment
+    if (directory.isPresent(peer)) return null
+    const absence = directory.client?.problem ?? directory.absence?.(peer) ?? null
+    if (absence !== null) return absence
+    const message = `unknown or dead member "${peer}"; see node.members()`
+    return new NodosumError('ERR_NODOSUM_PEER_UNKNOWN', message)
+  }
+
+  /** Reports a broadcast as undelivered to one receiver, because it never reached a session. */
+  reportDropped(application: string, to: NodeId, code: string): void {
+    // Use lane serial number 0, which no lane has, so that this id cannot match a real message id.
+    const messageId =
+      messageIdPrefix(this.#environment.bootId, { serial: 0 }) + ++this.#droppedCopies
+    this.#events.undelivered({ application, messageId, to, code })
+  }
+
+  /** Blocks new outgoing calls. Replies and confirmations are still sent. */
+  close(error: NodosumError): void {
+    this.#closed = error
+  }
+
+  /** Returns the application's requests that have waited longest for a reply. */
+  oldestRequests(application: string): readonly PendingRequest[] {
+    const oldest = new OldestRequests()
+    for (const link of this.#links.values()) link.addRequestsTo(oldest, application)
+    return oldest.all
+  }
+
+  reauthorize(rules: AccessRules): void {
+    for (const link of this.#links.values()) link.reauthorize(rules)
+  }
+
+  drain(): void {
+    for (const link of this.#links.values()) link.drain()
+  }
+
+  countTables(tables: TableSizes): void {
+    for (const link of this.#links.values()) link.countTables(tables)
+  }
+
+  /** The number of outgoing messages and requests in flight. */
+  get inFlight(): number {
+    let sum = this.#environment.broadcasts.copies
+    for (const link of this.#links.values()) sum += link.inFlight
+    return sum
+  }
+
+  /** The number of outgoing messages whose handlers are not known to have started. */
+  get notStarted(): number {
+    let sum = this.#environment.broadcasts.copies
+    for (const link of this.#links.values()) sum += link.notStarted
+    return sum
+  }
+}

@@ -1,0 +1,182 @@
+import {
+  type ApplicationId,
+  ErrorCounts,
+  Histogram,
+  type HistogramSnapshot,
+  isNodosumError,
+  latencyBoundsMs,
+  type NodeId,
+  type Random,
+  type Scheduler,
+} from '@nodosum/kernel'
+import { invalid } from '../base/failure.ts'
+import type { Avoided } from '../base/target.ts'
+import { type ApplicationOptions, applicationDefaults, applicationOptions } from '../options.ts'
+import { type SlowCall, SlowestCalls } from '../stats/slowest-calls.ts'
+import { ApplicationBreakers } from './application-breakers.ts'
+import {
+  ErrorBudget,
+  type ErrorBudgetSnapshot,
+  type PeerErrorBudgetSnapshot,
+} from './error-budget.ts'
+import { Quotas } from './quotas.ts'
+import type { RequestBreaker, RequestBreakerSnapshot } from './request-breaker.ts'
+import { RetryBudget } from './retry-budget.ts'
+
+/** Retry, request and circuit breaker stats of an application. */
+export interface PolicySnapshot {
+  /** Total number of retries. */
+  readonly retries: number
+  /** Retries skipped because the retry budget was exhausted. */
+  readonly retriesRefused: number
+  /** Requests made by this node. */
+  readonly requests: {
+    /** Requests in flight. */
+    readonly pending: number
+    /** Requests that received a reply. */
+    readonly answered: number
+    /** Failed requests, by error code. */
+    readonly failed: Readonly<Record<string, number>>
+    /** Duration of finished requests, including all attempts. */
+    readonly durationMs: HistogramSnapshot
+  }
+  /** This node's slowest requests of the last 15 minutes, slowest first. */
+  readonly slowest: readonly SlowCall[]
+  readonly errorBudget: ErrorBudgetSnapshot
+  /** The error budget of each node that left requests unanswered within the window. */
+  readonly peerErrorBudgets: readonly PeerErrorBudgetSnapshot[]
+  /** Circuit breakers that are open or half-open, or have opened before. */
+  readonly breakers: readonly RequestBreakerSnapshot[]
+}
+
+/** Errors caused by the caller. They do not count against the error budget. */
+const callerErrors: ReadonlySet<string> = new Set([
+  'ERR_NODOSUM_CANCELLED',
+  'ERR_NODOSUM_CONFIG_INVALID',
+  'ERR_NODOSUM_PAYLOAD_INVALID',
+  'ERR_NODOSUM_MESSAGE_TOO_LARGE',
+  'ERR_NODOSUM_SHUT_DOWN',
+  'ERR_NODOSUM_ACL_DENIED',
+])
+
+/** The settings, budgets, breakers and quotas of one application. */
+export class ApplicationPolicy {
+  readonly application: ApplicationId
+  /** True for an internal application, which is exempt from all limits. */
+  readonly isControl: boolean
+  readonly retries: RetryBudget = new RetryBudget()
+  readonly breakers: ApplicationBreakers
+  readonly quotas: Quotas
+  /** The nodes that a call avoids on its first attempt. */
+  readonly avoided: Avoided
+  readonly slowest: SlowestCalls = new SlowestCalls()
+  readonly #errors: ErrorBudget
+  #pending = 0
+  #answered = 0
+  readonly #failed = new ErrorCounts()
+  readonly #durationMs = new Histogram(latencyBoundsMs)
+  readonly #scheduler: Scheduler
+  #settings: ApplicationOptions
+  #defaults: ApplicationOptions
+  /** Per-application overrides set with `configure`. */
+  #own: Partial<ApplicationOptions> = {}
+
+  constructor(options: {
+    application: ApplicationId
+    isControl: boolean
+    settings: ApplicationOptions
+    scheduler: Scheduler
+    random: Random
+  }) {
+    const { application, scheduler, random } = options
+    this.application = application
+    this.isControl = options.isControl
+    this.#scheduler = scheduler
+    this.#defaults = applicationDefaults(options.settings)
+    this.#settings = this.#defaults
+    this.#errors = new ErrorBudget(this.#settings.errorBudgetWindowMs)
+    this.quotas = new Quotas(this.#settings, scheduler.nowMs())
+    const nobody = new Set<NodeId>()
+    this.avoided = { failed: nobody, busy: nobody, isOpen: (node) => this.avoids(node) }
+    const settings = this.#settings
+    this.breakers = new ApplicationBreakers({ application, settings, scheduler, random })
+  }
+
+  get settings(): ApplicationOptions {
+    return this.#settings
+  }
+
+  /** @throws `CONFIG_INVALID`, listing every problem */
+  configure(given: Partial<ApplicationOptions>): void {
+    if (typeof given !== 'object' || given === null) {
+      throw invalid('application.configure(options) expects an object')
+    }
+    const own = { ...this.#own, ...given }
+    const settings = applicationOptions.parse({ ...this.#defaults, ...own })
+    this.#own = own
+    this.#use(settings)
+  }
+
+  /** Replaces the defaults. Per-application overrides are kept. */
+  useDefaults(defaults: ApplicationOptions): void {
+    this.#defaults = defaults
+    this.#use({ ...defaults, ...this.#own })
+  }
+
+  #use(settings: ApplicationOptions): void {
+    this.#settings = settings
+    this.#errors.useWindow(settings.errorBudgetWindowMs)
+    this.quotas.use(settings, this.#scheduler.nowMs())
+    this.breakers.use(settings)
+  }
+
+  /** Returns the circuit breaker for a peer, or null for an internal application. */
+  breaker(peer: string): RequestBreaker | null {
+    return this.isControl ? null : this.breakers.of(peer)
+  }
+
+  /** @deprecated Use `Application.request`, which applies the breaker itself. */
+  attempt<T>(peer: string, request: () => Promise<T>): Promise<T> {
+    return this.isControl ? request() : this.breakers.run(peer, request)
+  }
+
+  /** Whether the peer's circuit breaker is currently rejecting requests. */
+  avoids(peer: string): boolean {
+    return !this.isControl && this.breakers.pauseMs(peer) > 0
+  }
+
+  requestBegan(): void {
+    this.#pending += 1
+  }
+
+  /** Records a finished request. `error` is undefined if it received a reply. */
+  requestEnded(error: unknown, startMs: number, nowMs: number, isManual = false): void {
+    this.#pending -= 1
+    this.#durationMs.add(nowMs - startMs)
+    if (error === undefined) {
+      this.#answered += 1
+      return this.#errors.ended(nowMs, false)
+    }
+    this.#failed.add(error)
+    if (isManual) return
+    const code = isNodosumError(error) ? error.code : ''
+    if (!callerErrors.has(code)) this.#errors.ended(nowMs, code !== 'ERR_NODOSUM_REMOTE_ERROR')
+  }
+
+  snapshot(): PolicySnapshot {
+    return {
+      retries: this.retries.retries,
+      retriesRefused: this.retries.refused,
+      requests: {
+        pending: this.#pending,
+        answered: this.#answered,
+        failed: this.#failed.snapshot(),
+        durationMs: this.#durationMs.snapshot(),
+      },
+      slowest: this.slowest.snapshot(this.#scheduler.nowMs()),
+      errorBudget: this.#errors.snapshot(this.#scheduler.nowMs(), this.#settings),
+      peerErrorBudgets: this.breakers.errorBudgets(),
+      breakers: this.breakers.snapshot(),
+    }
+  }
+}

@@ -1,0 +1,17 @@
+import type { MessageHandler } from '../contracts/handler.ts'
+import type { HandlerContext, Origin } from '../contracts/handler-context.ts'
+import type { JobTerms } from '../wire/job-terms.ts'
+import type { Failure } from '../wire/message-frames.ts'
+
+/** The steps that a lane adds for a message that is a job. `JobIntake` implements and describes them. */
+export interface IncomingJobs {
+  readonly running: { outlivesSession(context: HandlerContext): boolean }
+  readonly unusable: {
+    rejected(failure: Failure, context: HandlerContext, payload?: unknown): void
+  }
+  admit(job: JobTerms, method: string | null, verb: 'send' | 'broadcast'): Failure | null
+  timeLeftMs(job: JobTerms, nowMs: number): number
+  originOf(job: JobTerms, lane: Origin): Origin
+  withTimeout(job: JobTerms, handler: MessageHandler): MessageHandler
+  track(job: JobTerms, handler: MessageHandler): MessageHandler
+}

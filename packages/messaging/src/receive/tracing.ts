@@ -1,0 +1,83 @@
+import {
+  errorFields,
+  type TracedCall,
+  type TracedFailure,
+  type TracedRefusal,
+  type Tracing,
+} from '@nodosum/kernel'
+import type { CallingHandler } from '../base/calling-handler.ts'
+import { runHandler } from '../base/current-handler.ts'
+import { DeclaredFailure, ReadyFailure } from '../base/failure.ts'
+import { isThenable } from '../base/thenable.ts'
+import type { HandlerContext } from '../contracts/handler-context.ts'
+import { headersMax } from '../wire/envelope.ts'
+import type { Handlers } from './handlers.ts'
+
+/** Trace attributes of an incoming call that are not in its context. */
+interface Arrival {
+  readonly kind: TracedCall['kind']
+  readonly payloadBytes: number
+  readonly waitedMs: number
+}
+
+/** Like `runHandler`, but inside a span that ends when the handler does. */
+export function runTraced<Payload, Result>(
+  tracing: Tracing,
+  arrival: Arrival,
+  caller: CallingHandler | null,
+  handler: (payload: Payload, context: HandlerContext) => Result,
+  payload: Payload,
+  context: HandlerContext,
+): Result {
+  const { application, method, lane, from, messageId, correlationId, attempt, headers } = context
+  const ids = { application, method, lane, from, messageId, correlationId, attempt, headers }
+  const trace = tracing.handling({ ...ids, ...arrival, payload })
+  context.trace = trace
+  const threw = (error: unknown): void => {
+    trace.failed(tracedFailure(error))
+    trace.ended()
+  }
+  try {
+    const run = (given: Payload, its: HandlerContext): Result =>
+      trace.run(() => handler(given, its))
+    const result = runHandler(caller, run, payload, context)
+    if (isThenable(result)) result.then(() => trace.ended(), threw)
+    else trace.ended()
+    return result
+  } catch (error) {
+    threw(error)
+    throw error
+  }
+}
+
+/** Reports to the tracer that an incoming call was rejected before its handler ran. */
+export function traceRejection(
+  tracing: Tracing | null,
+  { application, policy }: Handlers,
+  refusal: Omit<TracedRefusal, 'application'>,
+): void {
+  if (tracing === null || policy.isControl) return
+  tracing.refused?.({ application, ...refusal })
+}
+
+/** Adds trace headers. The caller's headers take precedence, so that it can continue its own trace. */
+export function withTrace(
+  given: Readonly<Record<string, string>> | undefined,
+  trace: Readonly<Record<string, string>>,
+): Readonly<Record<string, string>> {
+  const all = { ...trace, ...given }
+  return Object.keys(all).length <= headersMax ? all : (given ?? {})
+}
+
+export function tracedFailure(error: unknown): TracedFailure {
+  if (error instanceof ReadyFailure) {
+    const { code, remoteCode, name, message } = error.failure
+    // Omit the validation issues, which may contain secrets.
+    return code === 'ERR_NODOSUM_PAYLOAD_INVALID'
+      ? { type: code, message: 'the payload failed contract validation' }
+      : { type: code || remoteCode || name, message }
+  }
+  const { error_code, err } = errorFields(error)
+  const declared = error instanceof DeclaredFailure ? error.code : undefined
+  return { type: error_code ?? declared ?? err.name, message: err.message }
+}

@@ -1,0 +1,141 @@
+import {
+  type ApplicationId,
+  isNodosumError,
+  type NodeId,
+  NodosumError,
+  parseNodeId,
+} from '@nodosum/kernel'
+import { type Group, isInGroup } from '@nodosum/kernel/internal'
+import {
+  type Avoided,
+  groupOf,
+  isRule,
+  otherGroup,
+  type Target,
+  type TargetRule,
+} from '../base/target.ts'
+import type { Environment } from '../environment/environment.ts'
+import type { PeerLinks } from '../links/peer-links.ts'
+import type { Directory } from '../ports.ts'
+import { findNearest } from '../routing/nearest.ts'
+import { type NodeLoad, pickLeastLoaded } from '../routing/node-load.ts'
+import { rendezvousOwner, shareOf } from '../routing/rendezvous.ts'
+
+/** The node chosen for a call. */
+export interface Choice {
+  readonly node: NodeId
+  /** The subset of members among which the routing key's owner is computed. */
+  readonly group: Group | null
+}
+
+type LoadOf = (node: NodeId, application: ApplicationId) => NodeLoad
+
+export type RoutingDependencies = Pick<Environment, 'directory' | 'random'>
+
+/** Draws a random number from 0 to 1, once per call. It decides whether the call goes to the canary. */
+export function canaryDraw(to: Target, { random }: RoutingDependencies): number {
+  return isRule(to) && to.canary !== undefined ? random.float() : 0
+}
+
+/**
+ * Chooses the node for the next attempt of a call.
+ *
+ * @param draw the call's result of `canaryDraw`
+ * @param loadOf returns a node's load for this kind of call
+ * @param last the error of the previous attempt, if any
+ * @throws `NO_TARGET`, `last`, or the reason the named nodes are unavailable
+ */
+export function chooseNode(
+  to: Target,
+  application: ApplicationId,
+  links: Pick<PeerLinks, 'problem'>,
+  deps: RoutingDependencies,
+  avoided: Avoided,
+  draw: number,
+  loadOf: LoadOf,
+  last?: unknown,
+): Choice {
+  if (isRule(to)) return chooseByRule(to, application, deps, avoided, draw, loadOf)
+  // Fast path: the id of a known member is already valid, so skip parsing it.
+  if (typeof to === 'string' && avoided.busy.size === 0 && links.problem(to as NodeId) === null) {
+    return { node: to as NodeId, group: null }
+  }
+  const nodes = (typeof to === 'string' ? [to] : to).map((id) => parseNodeId(id, 'to'))
+  const present = nodes.filter((node) => links.problem(node) === null)
+  const node = pickPreferred(present, (some) => deps.random.pick(some), avoided)
+  if (node !== undefined) return { node, group: null }
+  const [first] = nodes
+  const problem = first === undefined ? null : links.problem(first)
+  if (problem !== null) throw problem
+  if (isNodosumError(last)) throw last
+  throw new NodosumError('ERR_NODOSUM_NO_TARGET', 'none of the target nodes is available')
+}
+
+/** Chooses a member by a rule. @throws `NO_TARGET` if no matching member runs the application */
+export function chooseByRule(
+  rule: TargetRule,
+  application: ApplicationId,
+  { directory, random }: RoutingDependencies,
+  avoided: Avoided,
+  draw: number,
+  loadOf: LoadOf,
+): Choice {
+  const all = directory.candidates(application)
+  const membersOf = (group: Group | null): readonly NodeId[] =>
+    group === null ? all : all.filter((node) => isInGroup(directory.tags(node), group))
+  let group = groupOf(rule, (key) => (key === null ? draw : shareOf(key)))
+  let members = membersOf(group)
+  if (members.length === 0 && group !== null) {
+    const other = otherGroup(rule, group)
+    if (other !== null) {
+      group = other
+      members = membersOf(group)
+    }
+  }
+  if (rule.kind === 'owner' && rule.key !== null) {
+    const owner = rendezvousOwner(rule.key, members)
+    if (owner === undefined || avoided.busy.has(owner)) throw noTarget(rule, application, directory)
+    return { node: owner, group }
+  }
+  const pick = (some: readonly NodeId[]): NodeId | undefined =>
+    rule.kind === 'nearest'
+      ? findNearest(some, (node) => directory.rttMs(node))
+      : pickLeastLoaded(some, (node) => loadOf(node, application), random)
+  const node = pickPreferred(members, pick, avoided)
+  if (node === undefined || avoided.busy.has(node)) throw noTarget(rule, application, directory)
+  return { node, group: null }
+}
+
+/** Picks a node that is not overloaded. Nodes that failed or have an open breaker are a last resort. */
+function pickPreferred(
+  nodes: readonly NodeId[],
+  pick: (nodes: readonly NodeId[]) => NodeId | undefined,
+  avoided: Avoided,
+): NodeId | undefined {
+  const { failed, busy } = avoided
+  const first = pick(nodes)
+  if (first === undefined) return undefined
+  if (!failed.has(first) && !busy.has(first) && !avoided.isOpen(first)) return first
+  const free = nodes.filter((node) => !busy.has(node))
+  const closed = free.filter((node) => !avoided.isOpen(node))
+  const fresh = closed.filter((node) => !failed.has(node))
+  return pick(fresh.length > 0 ? fresh : closed.length > 0 ? closed : free)
+}
+
+function noTarget(
+  { tags }: TargetRule,
+  application: ApplicationId,
+  directory: Directory,
+): NodosumError {
+  const problem = directory.client?.problem
+  if (problem) return problem
+  const wanted = Object.entries(tags ?? {}).map(([name, value]) => `${name}=${value}`)
+  const filter = wanted.length === 0 ? '' : ` with the tags ${wanted.join(', ')}`
+  const absences = directory.absences?.(application) ?? []
+  const reason =
+    absences.length > 0
+      ? absences.map(({ message }) => message).join('; ')
+      : 'no known member implements its contract or has registered an onMessage or onRequest handler'
+  const message = `no ready member${filter} runs ${application}: ${reason}`
+  return new NodosumError('ERR_NODOSUM_NO_TARGET', message)
+}

@@ -1,0 +1,108 @@
+import { parseApplicationId, type TableSizes } from '@nodosum/kernel'
+import { invalid } from '../base/failure.ts'
+import { isKeyedState, openState } from '../base/state-brand.ts'
+import type {
+  HandoverResult,
+  KeyedState,
+  LocalState,
+  OpenState,
+  StateHost,
+  StateMember,
+  StateStats,
+} from './types.ts'
+
+interface StateFactory {
+  /** @param node identifies the node in the contexts of its handlers */
+  [openState](host: StateHost, node: object): OpenState
+}
+
+export interface StateCluster extends Pick<StateHost, 'membership' | 'pauseMs' | 'identityOf'> {
+  /** Marks this node as draining, in gossip and in the directory. */
+  announceDrain(): void
+}
+
+interface StateDependencies extends Pick<StateHost, 'environment' | 'channel'> {
+  readonly cluster: StateCluster | undefined
+  readonly node: object
+  readonly methodsOf: (application: string) => ReturnType<StateHost['methods']>
+}
+
+/** The state per key of a node's applications. Each definition brings the code, so other nodes load none. */
+export class StateRegistry {
+  /** Bounded by `applicationsMax`, because each state registers a channel. */
+  readonly #states = new Map<string, OpenState>()
+  readonly #deps: StateDependencies
+
+  constructor(deps: StateDependencies) {
+    this.#deps = deps
+  }
+
+  /** @throws `CONFIG_INVALID` if the application has a different state */
+  open<T>(id: string, definition: KeyedState<T> | object): LocalState<T> {
+    const application = parseApplicationId(id, 'application')
+    if (!isKeyedState(definition))
+      throw invalid(`the state of ${id} must be created with keyedState()`)
+    const { cluster, environment, channel, node, methodsOf } = this.#deps
+    if (cluster === undefined)
+      throw invalid(`the state of ${id} needs membership; use createNode()`)
+    const state =
+      this.#states.get(id) ??
+      (definition as unknown as StateFactory)[openState](
+        { ...cluster, application, environment, channel, methods: () => methodsOf(id) },
+        node,
+      )
+    if (state.definition !== definition)
+      throw invalid(`${id} already has a different state on this node`)
+    this.#states.set(id, state)
+    return state.local as LocalState<T>
+  }
+
+  get isBusy(): boolean {
+    return [...this.#states.values()].some((state) => state.isBusy)
+  }
+
+  /** Call this after the directory shows the change. */
+  memberChanged(member: StateMember): void {
+    for (const state of this.#states.values()) state.memberChanged(member)
+  }
+
+  stats(): Record<string, StateStats> {
+    return Object.fromEntries([...this.#states].map(([id, state]) => [id, state.stats()]))
+  }
+
+  countTables(tables: TableSizes): void {
+    for (const state of this.#states.values()) state.countTables(tables)
+  }
+
+  /** Call this when a drain starts. The returned function logs and sums up its losses at the end. */
+  watchHandover(): () => HandoverResult {
+    const watches = [...this.#states].map(([id, state]) => [id, state.watchHandover()] as const)
+    return () => {
+      const total = { lost: 0, remaining: 0 }
+      for (const [application, read] of watches) {
+        const { lost, remaining } = read()
+        total.lost += lost
+        total.remaining += remaining
+        if (lost === 0) continue
+        this.#deps.environment.logger.warn(
+          { event: 'state.lost', application, count: lost },
+          `the drain could not hand over ${lost} entries of ${application}; their new owners load them again`,
+        )
+      }
+      return total
+    }
+  }
+
+  /** Lets the peers take this node's keys, if necessary, and closes. */
+  async leave(): Promise<void> {
+    if (this.isBusy) {
+      this.#deps.cluster?.announceDrain()
+      await Promise.all([...this.#states.values()].map((state) => state.handOver()))
+    }
+    this.close()
+  }
+
+  close(): void {
+    for (const state of this.#states.values()) state.close()
+  }
+}

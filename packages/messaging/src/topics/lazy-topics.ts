@@ -1,0 +1,174 @@
+import { type HealthCheck, type NodeId, NodosumError } from '@nodosum/kernel'
+import { inRootContext } from '@nodosum/kernel/node'
+import { checkContractCall } from '../base/call-checks.ts'
+import { copiedOptions } from '../base/copied-options.ts'
+import { invalid, limitReached } from '../base/failure.ts'
+import type { TopicMethod } from '../contracts/method.ts'
+import type { PublishOptions } from '../contracts/publish-call.ts'
+import type { TopicCalls, TopicSnapshot } from '../contracts/topic-calls.ts'
+import { copyOverheadBytes } from '../overload/broadcast-budget.ts'
+import type { TopicDependencies } from './dependencies.ts'
+import type { TopicService } from './topic-service.ts'
+
+let Service: typeof TopicService | null = null
+
+export async function loadTopics(): Promise<void> {
+  Service ??= (await import('./topic-service.ts')).TopicService
+}
+
+/** Loads and starts topics when this node or a peer first uses them. */
+export class LazyTopics {
+  /** Null until first use. */
+  service: TopicService | null = null
+  readonly #deps: TopicDependencies
+  #loading: Promise<void> | null = null
+  /** Memory held by the calls that wait for the code. While there are any, new calls queue behind them. */
+  #waitingBytes = 0
+  #isClosed = false
+  /** False once the node has left or closed without having used topics. */
+  #mayStart = true
+
+  constructor(deps: TopicDependencies) {
+    this.#deps = deps
+    deps.channel.application.onRequest((status, context) =>
+      this.#call(0, (service) => service.respond(status, context)),
+    )
+  }
+
+  readonly publish = ((
+    topic: TopicMethod,
+    key: object,
+    payload: unknown,
+    options?: PublishOptions,
+  ) => {
+    try {
+      checkContractCall('publish', topic, options)
+      if (this.#isClosed) throw closed()
+      return (
+        this.#ready()?.publisher.publish(topic, key, payload, options) ??
+        this.#publishLater(topic, key, payload, options)
+      )
+    } catch (error) {
+      return Promise.reject(error as Error)
+    }
+  }) as TopicCalls['publish']
+
+  /** Not readonly, because the test cluster wraps it to record deliveries. */
+  subscribe = (async (topic: TopicMethod, key: object, handler: unknown, options: unknown) => {
+    checkContractCall('subscribe', topic, undefined)
+    if (this.#isClosed) throw closed()
+    if (this.#deps.environment.directory.client !== undefined)
+      throw invalid(
+        'a client cannot subscribe, because no member knows it; remove the option client',
+      )
+    const copy = copiedKey(key)
+    return await this.#call(0, (service) =>
+      service.subscriber.subscribe(topic, copy, handler, options),
+    )
+  }) as TopicCalls['subscribe']
+
+  readonly subscribers: TopicCalls['subscribers'] = (topic) => {
+    checkContractCall('subscribers', topic, undefined)
+    return this.service?.subscribers(topic) ?? []
+  }
+
+  /** Call this after the directory has changed. */
+  membersChanged(): void {
+    this.service?.peers.refresh()
+  }
+
+  /** Call this when the port of a failed member refuses connections. */
+  memberExited(peer: NodeId, bootId: string): void {
+    this.service?.peers.exited(peer, bootId)
+  }
+
+  /** Call this when the cluster accepts this node again after declaring it failed. */
+  returned(): void {
+    this.service?.subscriber.reportToAll('back', this.#deps.environment.self)
+  }
+
+  /** Returns the stats by contract and topic. */
+  snapshot(): Record<string, Record<string, TopicSnapshot>> {
+    return this.service?.topics.snapshot() ?? {}
+  }
+
+  /** Returns the contracts whose topics are in use. Gossip does not list them. */
+  contracts(): string[] {
+    return this.service?.contracts() ?? []
+  }
+
+  health(): HealthCheck[] {
+    return this.service?.health() ?? []
+  }
+
+  /** Flushes the published messages and signs off, so that this node's departure causes no gap. */
+  async leave(): Promise<void> {
+    this.#isClosed = true
+    if (this.service !== null || this.#waitingBytes > 0)
+      await this.#call(0, (service) => service.leave())
+    else this.#mayStart = false
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#mayStart = false
+    this.service?.close()
+  }
+
+  /** Copies the arguments, because the caller may reuse them while the code loads. */
+  #publishLater(
+    topic: TopicMethod,
+    key: object,
+    payload: unknown,
+    options?: PublishOptions,
+  ): Promise<void> {
+    const { codec, memory, options: limits } = this.#deps.environment
+    if (this.#waitingBytes >= limits.memoryBytesMax) {
+      throw limitReached('ERR_NODOSUM_BACKPRESSURE', 'too many publishes are waiting', memory.limit)
+    }
+    const { bytes, cbor } = codec.take(payload, 'payload')
+    const [keyCopy, optionsCopy] = [copiedKey(key), copiedOptions(options)]
+    return this.#call(bytes.length, (service) =>
+      service.publisher.publish(topic, keyCopy, codec.decode(bytes, cbor), optionsCopy),
+    )
+  }
+
+  #ready(): TopicService | null {
+    return Service === null || this.#waitingBytes > 0 ? null : (this.service ?? this.#start())
+  }
+
+  #start(): TopicService {
+    if (!this.#mayStart) throw closed()
+    this.service = inRootContext(() => new (Service as typeof TopicService)(this.#deps))
+    return this.service
+  }
+
+  async #call<Result>(
+    bytes: number,
+    run: (service: TopicService) => Result | Promise<Result>,
+  ): Promise<Result> {
+    if (this.#ready() === null) {
+      this.#waitingBytes += bytes + copyOverheadBytes
+      this.#loading ??= loadTopics()
+      try {
+        await this.#loading
+      } catch (error) {
+        // The next call tries again.
+        this.#loading = null
+        throw error
+      } finally {
+        this.#waitingBytes -= bytes + copyOverheadBytes
+      }
+    }
+    return await run(this.service ?? this.#start())
+  }
+}
+
+/** Leaves anything but an ordinary object unchanged, for validation to reject. */
+function copiedKey(key: object): object {
+  return Object.prototype.toString.call(key) === '[object Object]' ? { ...key } : key
+}
+
+function closed(): NodosumError {
+  return new NodosumError('ERR_NODOSUM_SHUT_DOWN', 'this node is closed')
+}

@@ -1,0 +1,105 @@
+/** The job queues of `memoryStore`. */
+
+import type { DeadLetter, JobQueues, Placement, StoredJob, StoredMessage } from '@nodosum/kernel'
+import { jobStateOf } from '../job-state.ts'
+
+export interface Row extends StoredMessage {
+  readonly death: Pick<DeadLetter, 'diedMs' | 'reason'> | null
+  readonly queue: Placement
+  readonly isClaimed: boolean
+}
+
+export const unrouted: Placement = { route: 'unrouted', priority: 0, isRunning: false }
+
+/** Returns the fields of a row that is inserted or retried. */
+export function placed(
+  before: Placement,
+  placement: Placement | undefined,
+  dueMs: number,
+): Pick<Row, 'queue' | 'isClaimed' | 'runAtMs'> {
+  const queue = placement ?? (before.isRunning ? { ...before, isRunning: false } : before)
+  const isDelayed = placement?.isRunning === false && dueMs > 0
+  return { queue, isClaimed: queue.isRunning, ...(isDelayed && { runAtMs: dueMs }) }
+}
+
+/** Returns the rows that can be claimed, in the order of claiming. */
+export function readyRows(rows: ReadonlyMap<number, Row>): Row[] {
+  const keyOf = ({ application, queue }: Row): string => `${application} ${queue.orderingKey}`
+  const pending = [...rows.values()].filter(({ death }) => death === null)
+  const busyKeys = new Set(pending.filter(({ queue }) => queue.isRunning).map(keyOf))
+  const ready = pending.filter((row) => {
+    if (row.queue.orderingKey === undefined || row.queue.isRunning) return row.dueMs === 0
+    const isFirst = !busyKeys.has(keyOf(row))
+    busyKeys.add(keyOf(row))
+    return isFirst && row.dueMs === 0
+  })
+  return ready.sort((one, other) => other.queue.priority - one.queue.priority)
+}
+
+export function jobOf(row: Row, nowMs: number): StoredJob {
+  const { position, id, application, envelope, acceptedMs, expiresMs, attempts, failures } = row
+  return {
+    ...{ position, id, application, envelope, acceptedMs, expiresMs, attempts, failures },
+    payloadBytes: row.payload.length,
+    runAtMs: row.runAtMs ?? acceptedMs,
+    state: row.death === null ? jobStateOf(row, row.queue.isRunning, nowMs) : 'dead',
+  }
+}
+
+/** @param check throws if the store is closed */
+export function memoryQueues(rows: Map<number, Row>, check: () => void): JobQueues {
+  const pending = (): Row[] => {
+    check()
+    return [...rows.values()].filter(({ death }) => death === null)
+  }
+  const find = (id: string): Row | undefined =>
+    pending().find((row) => row.id === id && !row.isClaimed && !row.queue.isRunning)
+  return {
+    sharedId: null,
+    supportsOrdering: true,
+    poll: async (nowMs) => {
+      let nextDueMs: number | null = null
+      for (const row of pending()) {
+        if (row.dueMs > nowMs) {
+          nextDueMs = Math.min(nextDueMs ?? row.dueMs, row.dueMs)
+          continue
+        }
+        const { isRunning, route: before } = row.queue
+        const route = isRunning ? 'lost' : row.expiresMs <= nowMs ? 'unrouted' : before
+        if (row.dueMs === 0 && route === before) continue
+        rows.set(row.position, {
+          ...row,
+          dueMs: 0,
+          isClaimed: false,
+          queue: { ...row.queue, route },
+        })
+      }
+      const queues = Map.groupBy(readyRows(rows), (row) => `${row.application} ${row.queue.route}`)
+      const ready = [...queues.values()].map((all) => {
+        const { application, position, queue } = all[0] as Row
+        return { application, position, route: queue.route, priority: queue.priority }
+      })
+      return { ready, nextDueMs }
+    },
+    count: async (nowMs) => {
+      check()
+      return [...Map.groupBy(rows.values(), (row) => row.application)].map(([application, all]) => {
+        const counts = { waiting: 0, delayed: 0, running: 0, retrying: 0, dead: 0 }
+        let oldestDueMs: number | null = null
+        for (const { state, runAtMs } of all.map((row) => jobOf(row, nowMs))) {
+          counts[state] += 1
+          if (state === 'waiting') oldestDueMs = Math.min(oldestDueMs ?? runAtMs, runAtMs)
+        }
+        return { application, ...counts, oldestDueMs }
+      })
+    },
+    cancel: async (id) => rows.delete(find(id)?.position ?? 0),
+    reschedule: async (id, dueMs) => {
+      const row = find(id)
+      if (row === undefined) return false
+      const expiresMs = row.expiresMs + Math.max(0, dueMs - (row.runAtMs ?? row.acceptedMs))
+      rows.set(row.position, { ...row, dueMs, runAtMs: dueMs, expiresMs })
+      return true
+    },
+  }
+}

@@ -1,0 +1,20 @@
+/** The released entry for the engine that is now in `@nodosum/jobs`. */
+export type {
+  DeadLetterFormat,
+  Located,
+  Route,
+  ScopedKey,
+  Slot,
+  StoredSnapshot,
+  Workers,
+} from '@nodosum/jobs/internal'
+export {
+  type DeadLetterPage,
+  type DeadLetterQuery,
+  DeadLetters,
+  Handoff,
+  mergeCounts,
+  type NewMessage,
+  Outbox,
+  type ReplayOptions,
+} from '@nodosum/jobs/internal'
