@@ -27,7 +27,7 @@ const unitTests = [
   'packages/*/test/{core,wire}/**/*.test.ts',
   'packages/{kernel,membership,messaging,streams,testkit}/test/**/*.test.ts',
   'packages/{topology,transport}/test/driver/**/*.test.ts',
-  'packages/store/test/outbox/**/*.test.ts',
+  'packages/jobs/test/*/*.test.ts',
   'apps/dashboard/test/*/*.test.ts',
   'tools/check/test/rules/*.test.ts',
 ]
@@ -134,10 +134,11 @@ export function startRank(file: string, project: string): number {
 const shortOldestNodeSubsets: typeof oldestNodeSubsets = {
   ...oldestNodeSubsets,
   admin: ['adapters', 'http-api', 'open-admin'],
+  jobs: ['open-outbox', 'schedules/plan'],
   membership: ['adapters'],
-  messaging: ['adapters', 'open-messaging', 'request/requests.', 'durable/stored-messages'],
+  messaging: ['base', 'open-messaging', 'request/requests.', 'durable/stored-messages'],
   nodosum: ['callback-contexts', 'calls', 'corporate-pki', 'create-node', 'testing/test-cluster'],
-  quorum: ['open-quorum', 'schedules/plan'],
+  quorum: ['open-quorum'],
   store: ['conformance', 'damaged-files', 'encrypted-store', 'sqlite-thread', 'voter-disk'],
   streams: ['wire'],
   topology: ['open-relays'],

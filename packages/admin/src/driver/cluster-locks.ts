@@ -1,4 +1,5 @@
 import type { Scheduler } from '@nodosum/kernel'
+import { within } from '@nodosum/kernel/internal'
 import {
   type LockBackend,
   type LockPage,
@@ -10,7 +11,6 @@ import { isDisposed } from '../core/node-report.ts'
 import type { LocksRequest } from '../core/peer-protocol.ts'
 import type { AdminMember, AdminNode, NodeLocks } from '../ports.ts'
 import { responseOrReason } from './response-or-reason.ts'
-import { within } from './within.ts'
 
 const timeoutMs = 4_000
 

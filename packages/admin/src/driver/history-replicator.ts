@@ -1,4 +1,5 @@
 import { isNodosumError, type Scheduler, type TableSizes } from '@nodosum/kernel'
+import { within } from '@nodosum/kernel/internal'
 import { HistoryArchive, type HistoryCopy } from '../core/history-archive.ts'
 import { isPresent } from '../core/node-report.ts'
 import {
@@ -98,16 +99,13 @@ export class HistoryReplicator {
   /** Resolves once a peer has confirmed each history, or after `handoffTimeoutMs`. */
   async handOff(node: AdminNode, own: ProcessHistory): Promise<void> {
     this.#state = 'closing'
-    const timeout = Promise.withResolvers<void>()
-    const timer = this.#scheduler.after(handoffTimeoutMs, timeout.resolve)
     const peers = this.#peers(node)
     const handoffs = [
       this.#sendToAny(node, this.#successors(node), own),
       // Earlier confirmations do not count: those peers may be closing too.
       ...this.departed(node).map((copy) => this.#sendToAny(node, this.#heirs(peers, copy), copy)),
     ]
-    await Promise.race([Promise.allSettled(handoffs), timeout.promise])
-    timer.cancel()
+    await within(this.#scheduler, handoffTimeoutMs, Promise.allSettled(handoffs))
     this.close()
   }
 

@@ -1,3 +1,4 @@
+import { within } from '@nodosum/kernel/internal'
 import { isPresent } from '../core/node-report.ts'
 import { redactSchedule } from '../core/redaction.ts'
 import type { ScheduleReport } from '../core/schedule.ts'
@@ -5,7 +6,6 @@ import type { Scope } from '../options.ts'
 import type { AdminNode } from '../ports.ts'
 import type { AdminService } from './admin-service.ts'
 import { redactJobs } from './job-redaction.ts'
-import { within } from './within.ts'
 
 const applicationPrefix = 'schedule.'
 

@@ -6,6 +6,7 @@ import {
   type MessageStore,
   NodosumError,
 } from '@nodosum/kernel'
+import { sleep } from '@nodosum/kernel/internal'
 import {
   type CallOption,
   type CallOptions,
@@ -161,7 +162,7 @@ export class DeadLetters<Letter extends DeadLetterSummary> {
         count += letters.length
         continue
       }
-      if (pauseMs > 0) await new Promise<void>((resolve) => void scheduler.after(pauseMs, resolve))
+      if (pauseMs > 0) await sleep(scheduler, pauseMs)
       const nowMs = Math.floor(scheduler.wallMs())
       const expiresMs = nowMs + queue.options.expiresInMs
       const results = await Promise.all(

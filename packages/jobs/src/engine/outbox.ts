@@ -13,6 +13,7 @@ import {
   type StoredMessage,
   type TableSizes,
 } from '@nodosum/kernel'
+import { within } from '@nodosum/kernel/internal'
 import type { DeadLetterSummary, Envelope, OutboxDependencies } from '../ports.ts'
 import { deadLettersHealth, jobsHealth, judgeQueue, storeHealth } from '../stats/health.ts'
 import type { StoredSnapshot } from '../stats/snapshot.ts'
@@ -426,11 +427,8 @@ export class Outbox<
     const finished = Promise.all([this.#cleaner.close(), this.#state.idle()])
     if (!this.#lease.isShared) await finished
     for (let isOver = !this.#lease.isShared; !isOver; ) {
-      const { promise, resolve } = Promise.withResolvers<boolean>()
       const awaitsOnlyStore = this.#executor.running.all.length === 0
-      const timer = scheduler.after(sharedCloseTimeoutMs, () => resolve(awaitsOnlyStore))
-      isOver = await Promise.race([finished.then(() => true), promise])
-      timer.cancel()
+      isOver = (await within(scheduler, sharedCloseTimeoutMs, finished)) !== null || awaitsOnlyStore
     }
     this.#lease.close()
   }

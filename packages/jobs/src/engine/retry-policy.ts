@@ -1,4 +1,5 @@
 import type { FailedDelivery, Random, Settlement, StoredMessage } from '@nodosum/kernel'
+import { backoffMs } from '@nodosum/kernel/internal'
 import type { DeliveryFailure } from '../ports.ts'
 
 export const unknownOutcome = 'ERR_NODOSUM_DELIVERY_UNKNOWN'
@@ -48,7 +49,7 @@ export function afterFailure(
   const isLast =
     message.attempts >= deliveriesMax || isPoison || isPermanent || permanentCodes.has(code)
   if (countsAsAttempt && isLast) return { kind: 'dead', diedMs: atMs, reason: code, failures }
-  let waitMs = Math.min(waitMaxMs, waitMinMs * 2 ** (message.attempts - 1))
+  let waitMs = backoffMs(waitMinMs, waitMaxMs, message.attempts - 1)
   if (!countsAsAttempt)
     waitMs = Math.min(shortWaitMaxMs, Math.max(waitMinMsDefault, atMs - sinceMs))
   else if (failure.isCrash) waitMs = waitMinMsDefault * crashesOf(failures, message.attempts)

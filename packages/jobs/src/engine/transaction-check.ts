@@ -1,4 +1,5 @@
 import type { DatabaseClient } from '@nodosum/kernel'
+import { sleep } from '@nodosum/kernel/internal'
 import type { OutboxDependencies } from '../ports.ts'
 import type { OutboxState } from './outbox-state.ts'
 
@@ -55,7 +56,7 @@ export class TransactionCheck {
           state.reportError(error)
           if (state.isClosed) return
         }
-        await new Promise<void>((resolve) => void scheduler.after(undoRetryMs, resolve))
+        await sleep(scheduler, undoRetryMs)
       }
     })
   }

@@ -4,7 +4,7 @@ import {
   isNodosumError,
   newAbortController,
 } from '@nodosum/kernel'
-import { schedulePrefix, sleep } from '@nodosum/kernel/internal'
+import { LogThrottle, schedulePrefix, sleep } from '@nodosum/kernel/internal'
 import type { Definition } from './definition.ts'
 import { plan, type Skipped } from './plan.ts'
 import type { ScheduleDependencies } from './ports.ts'
@@ -47,7 +47,11 @@ export class Planner {
   readonly #declaredMs: number
   /** Bounded by `unfinishedMax`. */
   readonly #jobs = new Map<Tick, TrackedJob>()
-  readonly #warnedMs = new Map<string, number>()
+  readonly #warnings = {
+    failing: new LogThrottle(warningIntervalMs),
+    missed: new LogThrottle(warningIntervalMs),
+    overlap: new LogThrottle(warningIntervalMs),
+  }
   #wakeUp = newAbortController()
   #enqueuedMs = 0
 
@@ -200,11 +204,7 @@ export class Planner {
   }
 
   #mayWarn(topic: 'failing' | Skipped['reason']): boolean {
-    const nowMs = this.#dependencies.scheduler.nowMs()
-    const lastMs = this.#warnedMs.get(topic)
-    if (lastMs !== undefined && nowMs - lastMs < warningIntervalMs) return false
-    this.#warnedMs.set(topic, nowMs)
-    return true
+    return this.#warnings[topic].allows(this.#dependencies.scheduler.nowMs())
   }
 
   #wallMs(): number {

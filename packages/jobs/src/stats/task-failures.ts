@@ -1,4 +1,5 @@
 import { errorFields, type HealthProblem, type Logger, type Scheduler } from '@nodosum/kernel'
+import { LogThrottle } from '@nodosum/kernel/internal'
 
 /** Fewer failures in a row are a passing fault. */
 const lastingFailures = 3
@@ -6,7 +7,7 @@ const logIntervalMs = 60_000
 
 interface Failing {
   count: number
-  loggedMs: number
+  readonly log: LogThrottle
   message: string
 }
 
@@ -25,12 +26,15 @@ export class TaskFailures {
   /** @param task completes the sentence "cannot …" */
   failed(task: string, error: unknown): void {
     const nowMs = this.#scheduler.nowMs()
-    const failing = this.#failing.get(task) ?? { count: 0, loggedMs: -logIntervalMs, message: '' }
+    const failing = this.#failing.get(task) ?? {
+      count: 0,
+      log: new LogThrottle(logIntervalMs),
+      message: '',
+    }
     this.#failing.set(task, failing)
     failing.count += 1
     failing.message = (error as Error).message
-    if (failing.count > 1 && nowMs - failing.loggedMs < logIntervalMs) return
-    failing.loggedMs = nowMs
+    if (!failing.log.allows(nowMs)) return
     this.#logger.error({ event: 'store.failed', ...errorFields(error) }, `cannot ${task}`)
   }
 

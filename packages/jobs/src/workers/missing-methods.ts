@@ -1,4 +1,5 @@
 import { BoundedMap, type NodeId, type Scheduler, type TableSizes } from '@nodosum/kernel'
+import { backoffMs } from '@nodosum/kernel/internal'
 
 const methodsMax = 1_024
 
@@ -35,7 +36,7 @@ export class MissingMethods {
     const key = `${application} ${method}`
     const nodes = this.#methods.get(key) ?? new Map<NodeId, Lack>()
     const known = nodes.get(node)
-    const waitMs = Math.min(probeMaxMs, (known?.waitMs ?? probeMinMs) * (known?.isProbed ? 2 : 1))
+    const waitMs = backoffMs(known?.waitMs ?? probeMinMs, probeMaxMs, known?.isProbed ? 1 : 0)
     nodes.set(node, { waitMs, untilMs: this.#scheduler.nowMs() + waitMs, isProbed: false })
     this.#methods.setNewest(key, nodes)
   }

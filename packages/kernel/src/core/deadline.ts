@@ -14,3 +14,18 @@ export function sleep(timers: Timers, delayMs: number, ...signals: AbortSignal[]
     if (signals.some(({ aborted }) => aborted)) end()
   })
 }
+
+/** Resolves with null if `work` takes longer than `timeoutMs`. The work itself continues. */
+export async function within<Result>(
+  timers: Timers,
+  timeoutMs: number,
+  work: Promise<Result>,
+): Promise<Result | null> {
+  const { promise: timeout, resolve } = Promise.withResolvers<null>()
+  const timer = timers.after(timeoutMs, () => resolve(null))
+  try {
+    return await Promise.race([work, timeout])
+  } finally {
+    timer.cancel()
+  }
+}

@@ -1,3 +1,4 @@
+import { backoffMs } from '@nodosum/kernel/internal'
 import type { Entry } from './entry.ts'
 
 /** Quarantine durations, in milliseconds. */
@@ -107,8 +108,8 @@ export class Quarantine {
     history.returnedMs = nowMs
     const isHeldAtOnce = entry.isDeaf && this.#isAlone(entry, nowMs, observer, suspects)
     if (!isHeldAtOnce && (history.returns < 2 || isOneOfMany(history, observer))) return
-    const grownMs = quarantineMs * 2 ** Math.max(0, history.returns - 2)
-    const heldMs = Math.min(Math.max(quarantineMs, quarantineMaxMs), grownMs)
+    const maxMs = Math.max(quarantineMs, quarantineMaxMs)
+    const heldMs = backoffMs(quarantineMs, maxMs, Math.max(0, history.returns - 2))
     const reason =
       history.returns > 1
         ? `it failed and returned ${history.returns} times`

@@ -1,3 +1,4 @@
+import { LogThrottle } from '@nodosum/kernel/internal'
 import type { Member } from '../core/member.ts'
 
 /** This many refutations within `windowMs` indicate a persistent problem. */
@@ -15,16 +16,14 @@ export class FrequentRefutations {
   /** The times of the latest refutations, oldest first. */
   #refutedMs: number[] = []
   #refutations = 0
-  #warnedMs = Number.NEGATIVE_INFINITY
+  readonly #warnings = new LogThrottle(warnAgainMs)
 
   /** @param refutations the total number of refutations since startup */
   shouldWarn(nowMs: number, refutations: number): boolean {
     for (; this.#refutations < refutations; this.#refutations += 1) {
       this.#refutedMs = [...this.#refutedMs, nowMs].slice(-refutationsNeeded)
     }
-    if (!this.isOngoing(nowMs) || nowMs - this.#warnedMs < warnAgainMs) return false
-    this.#warnedMs = nowMs
-    return true
+    return this.isOngoing(nowMs) && this.#warnings.allows(nowMs)
   }
 
   /** Whether this node is currently being suspected frequently. */

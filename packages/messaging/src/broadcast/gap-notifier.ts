@@ -1,4 +1,5 @@
 import { isNodosumError } from '@nodosum/kernel'
+import { backoffMs } from '@nodosum/kernel/internal'
 import type { Environment } from '../environment/environment.ts'
 import type { LaneLinks } from '../links/peer-links.ts'
 import type { PeerLane, SendSettings } from '../send/peer-lane.ts'
@@ -70,15 +71,16 @@ export class GapNotifier {
     const { waits } = this.#deps
     // Defer sending, because the lane may be in the middle of modifying its queue.
     await Promise.resolve()
-    let retryMs = firstRetryMs
+    let retries = 0
     while (this.#gap !== null && this.#links.problem(this.#lane.peer) === null) {
       const gap = this.#gap
       this.#gap = null
       if (await this.#send(gap)) continue
       this.#gap ??= gap
       // The pause rejects when the node closes. Ignore that: the loop condition then fails.
-      await waits.pause(retryMs, undefined).catch(() => undefined)
-      retryMs = Math.min(retryMaxMs, retryMs * 2)
+      await waits
+        .pause(backoffMs(firstRetryMs, retryMaxMs, retries++), undefined)
+        .catch(() => undefined)
     }
     this.#isSending = false
   }

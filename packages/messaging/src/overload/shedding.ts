@@ -1,4 +1,5 @@
 import type { Logger } from '@nodosum/kernel'
+import { LogThrottle } from '@nodosum/kernel/internal'
 import { refusal } from '../base/failure.ts'
 import type { Failure } from '../wire/message-frames.ts'
 
@@ -13,7 +14,7 @@ export class Shedding {
   count = 0
   readonly #application: string
   readonly #logger: Logger
-  #loggedMs = Number.NEGATIVE_INFINITY
+  readonly #warnings = new LogThrottle(logIntervalMs)
   #last: { readonly method: string | null; readonly atMs: number; failure: Failure } | null = null
 
   constructor(application: string, logger: Logger) {
@@ -28,8 +29,7 @@ export class Shedding {
     const application = this.#application
     const name = method === null ? application : `${application}.${method}`
     const message = `${name} is overloaded and ${reason}; add nodes or lower the call rate`
-    if (nowMs - this.#loggedMs >= logIntervalMs) {
-      this.#loggedMs = nowMs
+    if (this.#warnings.allows(nowMs)) {
       this.#logger.warn({ event: 'request.shed', application, method, count: this.count }, message)
     }
     this.#last = { method, atMs: nowMs, failure: refusal('ERR_NODOSUM_OVERLOAD', message) }

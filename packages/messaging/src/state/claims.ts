@@ -1,4 +1,5 @@
 import { type NodeId, NodosumError, type TimerHandle } from '@nodosum/kernel'
+import { within } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node'
 import { rendezvousOwner } from '../routing/rendezvous.ts'
 import type { Entry, EntryTable } from './entry-table.ts'
@@ -358,10 +359,7 @@ export class Claims {
       own !== null &&
       (own.isPulling || own.stamp < stamp || (own.stamp === stamp && this.#self < from))
     if (!goesFirst) return reply('granted')
-    const { promise, resolve } = Promise.withResolvers<void>()
-    const timer = host.environment.scheduler.after(deferMs, resolve)
-    await Promise.race([own.ended, promise])
-    timer.cancel()
+    await within(host.environment.scheduler, deferMs, own.ended)
     return reply(this.#claim === own ? 'wait' : 'granted')
   }
 

@@ -1,4 +1,5 @@
 import { isNodosumError, type NodeId } from '@nodosum/kernel'
+import { LogThrottle } from '@nodosum/kernel/internal'
 import { type Schema, validate } from '../base/standard-schema.ts'
 import { rendezvousOwner } from '../routing/rendezvous.ts'
 import type { Entry, EntryTable } from './entry-table.ts'
@@ -22,7 +23,7 @@ export class Handover {
   readonly #table: EntryTable
   readonly #counters: StateCounters
   readonly #schema: Schema | undefined
-  #warnedMs = Number.NEGATIVE_INFINITY
+  readonly #warnings = new LogThrottle(warnIntervalMs)
 
   constructor(
     host: StateHost,
@@ -107,8 +108,7 @@ export class Handover {
     const { application, environment } = this.#host
     this.#counters.lost += count
     const nowMs = environment.scheduler.nowMs()
-    if (nowMs - this.#warnedMs < warnIntervalMs) return
-    this.#warnedMs = nowMs
+    if (!this.#warnings.allows(nowMs)) return
     environment.logger.warn(
       { event: 'state.lost', application },
       `cannot hand over state of ${application}: ${reason}`,

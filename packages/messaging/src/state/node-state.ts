@@ -1,4 +1,5 @@
 import type { NodeId, TableSizes, TimerHandle } from '@nodosum/kernel'
+import { sleep } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node'
 import { checkFunction } from '@nodosum/kernel/options'
 import { checkKey } from '../base/rule-checks.ts'
@@ -157,7 +158,7 @@ export class NodeState implements OpenState {
     let untilMs = scheduler.nowMs() + closeTimeoutMs
     while (this.isBusy && scheduler.nowMs() < untilMs) {
       const { size } = this.#table
-      await new Promise<void>((resolve) => scheduler.after(closePollMs, resolve))
+      await sleep(scheduler, closePollMs)
       if (this.#table.size < size) untilMs = scheduler.nowMs() + closeTimeoutMs
     }
     if (this.isBusy)

@@ -1,4 +1,5 @@
 import { type NodeId, NodosumError } from '@nodosum/kernel'
+import { backoffMs } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node'
 import type { MessageContext } from '../contracts/handler-context.ts'
 import type { TopicDependencies } from './dependencies.ts'
@@ -148,14 +149,15 @@ export class StatusExchange {
 
   async #syncWith(peer: Peer): Promise<void> {
     peer.isSyncing = true
-    let retryMs = firstRetryMs
+    let retries = 0
     while (this.#isDue(peer)) {
       // Every failure has the same remedy. Health reports a peer that stays unconfirmed.
       const isDone = await this.#exchange(peer).catch(() => false)
       this.#wake()
       if (isDone) continue
-      await this.#deps.environment.waits.pause(retryMs, undefined).catch(() => undefined)
-      retryMs = Math.min(retryMaxMs, 2 * retryMs)
+      await this.#deps.environment.waits
+        .pause(backoffMs(firstRetryMs, retryMaxMs, retries++), undefined)
+        .catch(() => undefined)
     }
     peer.isSyncing = false
   }

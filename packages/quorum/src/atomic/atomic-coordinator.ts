@@ -1,4 +1,5 @@
 import { type ErrorCode, isNodosumError, NodosumError, type Scheduler } from '@nodosum/kernel'
+import { sleep } from '@nodosum/kernel/internal'
 import { nextPlacement, type Placement, probesMax, transactionId } from '../core/transaction-id.ts'
 import type { Decisions } from './decisions.ts'
 
@@ -219,7 +220,7 @@ export class AtomicCoordinator<Message> {
   }
 
   #pause(ms: number): Promise<void> {
-    return new Promise((resolve) => void this.#dependencies.scheduler.after(ms, resolve))
+    return sleep(this.#dependencies.scheduler, ms)
   }
 }
 

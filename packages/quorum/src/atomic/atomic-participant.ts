@@ -5,6 +5,7 @@ import {
   type Scheduler,
   type TableSizes,
 } from '@nodosum/kernel'
+import { sleep } from '@nodosum/kernel/internal'
 import type { Conclusion } from './atomic-coordinator.ts'
 import type { Decisions } from './decisions.ts'
 import { InDoubtResolver } from './in-doubt-resolver.ts'
@@ -142,7 +143,7 @@ export class AtomicParticipant<Message> {
         const fields = { event: 'store.failed', ...errorFields(error) }
         logger.error(fields, 'cannot deliver committed message: store write failed')
       }
-      await new Promise<void>((resolve) => void scheduler.after(retryDelayMs, resolve))
+      await sleep(scheduler, retryDelayMs)
     }
   }
 }

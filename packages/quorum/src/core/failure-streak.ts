@@ -1,4 +1,5 @@
 import type { Clock } from '@nodosum/kernel'
+import { backoffMs, LogThrottle } from '@nodosum/kernel/internal'
 
 const firstDelayMs = 1_000
 /** The number of failures in a row that counts as a lasting problem. */
@@ -13,7 +14,7 @@ export class FailureStreak {
   readonly #delayMaxMs: number
   #count = 0
   #last = { problem: '', atMs: 0 }
-  #warnedMs = Number.NEGATIVE_INFINITY
+  readonly #warnings = new LogThrottle(warningIntervalMs)
 
   constructor(clock: Clock, delayMaxMs: number) {
     this.#clock = clock
@@ -28,9 +29,8 @@ export class FailureStreak {
     const atMs = this.#clock.nowMs()
     this.#count = this.#failures() + 1
     this.#last = { problem, atMs }
-    const isWarningDue = this.problem !== null && atMs - this.#warnedMs >= warningIntervalMs
-    if (isWarningDue) this.#warnedMs = atMs
-    const delayMs = Math.min(this.#delayMaxMs, firstDelayMs * 2 ** (this.#count - 1))
+    const isWarningDue = this.problem !== null && this.#warnings.allows(atMs)
+    const delayMs = backoffMs(firstDelayMs, this.#delayMaxMs, this.#count - 1)
     return { delayMs, isWarningDue }
   }
 

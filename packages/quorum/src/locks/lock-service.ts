@@ -1,4 +1,5 @@
 import { type AbortSignal, NodosumError, type TableSizes } from '@nodosum/kernel'
+import { within } from '@nodosum/kernel/internal'
 import type { LockHint } from '../core/hints.ts'
 import type { HeldLease, Lease } from './lease.ts'
 import { inviteNext, LockQueue, type LockQueueDependencies, type Waiter } from './lock-queue.ts'
@@ -148,10 +149,8 @@ export class LockService {
     this.rejectCallers()
     for (const lease of this.#leases()) lease.abort(`lock ${lease.name}: this node is closing`)
     if (waitMs > 0 && this.#queues.size > 0) {
-      const { promise: timeout, resolve } = Promise.withResolvers<void>()
-      const timer = this.#dependencies.scheduler.after(waitMs, resolve)
-      await Promise.race([Promise.all([...this.#queues.values()].map(({ idle }) => idle)), timeout])
-      timer.cancel()
+      const released = Promise.all([...this.#queues.values()].map(({ idle }) => idle))
+      await within(this.#dependencies.scheduler, waitMs, released)
     }
     this.loseAll('the node closed before lease.release(), so the lock stays taken until it expires')
   }

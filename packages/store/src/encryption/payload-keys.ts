@@ -1,6 +1,7 @@
 import { createSecretKey, hkdfSync, type KeyObject, randomBytes } from 'node:crypto'
 import { BoundedMap, type KeyProvider, NodosumError, type TableSizes } from '@nodosum/kernel'
-import { inRootContext } from '@nodosum/kernel/node'
+import { within } from '@nodosum/kernel/internal'
+import { inRootContext, systemScheduler } from '@nodosum/kernel/node'
 
 /** How often the current key is refreshed from the provider. */
 const refreshIntervalMs = 60_000
@@ -163,14 +164,8 @@ async function callWithTimeout<Result>(
   timeoutMs: number,
   call: () => Result | PromiseLike<Result>,
 ): Promise<Result> {
-  const timeout = Promise.withResolvers<never>()
-  const timer = setTimeout(() => {
-    timeout.reject(new Error(`timed out after ${timeoutMs / 1_000} s`))
-  }, timeoutMs)
-  try {
-    // All senders share the result, so the provider must not run in the first sender's async context.
-    return await Promise.race([inRootContext(call), timeout.promise])
-  } finally {
-    clearTimeout(timer)
-  }
+  // All senders share the result, so the provider must not run in the first sender's async context.
+  const results = await within(systemScheduler(), timeoutMs, Promise.all([inRootContext(call)]))
+  if (results === null) throw new Error(`timed out after ${timeoutMs / 1_000} s`)
+  return results[0]
 }

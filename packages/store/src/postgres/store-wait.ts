@@ -6,6 +6,7 @@ import {
   type Scheduler,
   type StoreSource,
 } from '@nodosum/kernel'
+import { LogThrottle } from '@nodosum/kernel/internal'
 import { storeFailed } from './postgres-errors.ts'
 
 const retryMs = 500
@@ -27,7 +28,7 @@ export class StoreWait {
   readonly #dependencies: StoreWaitDependencies
   #leftMs: number
   #hasExpired = false
-  #loggedMs = Number.NEGATIVE_INFINITY
+  readonly #warnings = new LogThrottle(logIntervalMs)
   #lastError: NodosumError | null = null
 
   constructor(dependencies: StoreWaitDependencies) {
@@ -105,8 +106,7 @@ export class StoreWait {
 
   #log(): void {
     const { scheduler, logger } = this.#dependencies
-    if (scheduler.nowMs() - this.#loggedMs < logIntervalMs) return
-    this.#loggedMs = scheduler.nowMs()
+    if (!this.#warnings.allows(scheduler.nowMs())) return
     const fields = { event: 'store.waiting', ...(this.#lastError && errorFields(this.#lastError)) }
     logger.warn(fields, `waiting for the database: ${this.#cause}`)
   }

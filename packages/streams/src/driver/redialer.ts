@@ -1,4 +1,5 @@
 import { errorFields, type Logger, type NodeId, type Random, type Scheduler } from '@nodosum/kernel'
+import { backoffMs } from '@nodosum/kernel/internal'
 import type { PeerEntry } from './peer-entry.ts'
 import type { Session } from './session.ts'
 
@@ -33,10 +34,10 @@ export class Redialer {
     if (entry.dial !== null || entry.redial !== null || entry.isAccepting) return
     const { scheduler, random, backoffMaxMs } = this.#dependencies
     const graceMs = session.wasDialedByPeer ? dialedGraceMs : 0
-    const most = Math.min(baseMs * 2 ** entry.redials, backoffMaxMs)
-    const backoffMs = entry.redials === 0 ? 0 : random.float() * most
+    const most = backoffMs(baseMs, backoffMaxMs, entry.redials)
+    const jitteredMs = entry.redials === 0 ? 0 : random.float() * most
     entry.redials += 1
-    entry.redial = scheduler.after(graceMs + backoffMs, () => {
+    entry.redial = scheduler.after(graceMs + jitteredMs, () => {
       entry.redial = null
       this.dial(session, entry)
     })

@@ -8,6 +8,7 @@ import {
   type Scheduler,
   type TimerHandle,
 } from '@nodosum/kernel'
+import { backoffMs } from '@nodosum/kernel/internal'
 import type { TopologyOptions } from '../options.ts'
 import type { Dial } from '../ports.ts'
 
@@ -101,6 +102,6 @@ export class DirectUpgrades {
       logger.debug(fields, `cannot connect to ${peer} directly yet`)
     }
     if (this.#upgrades.get(peer) !== known) return
-    this.#schedule(peer, Math.min(known.delayMs * 2, options.directRetryMaxMs))
+    this.#schedule(peer, backoffMs(known.delayMs, options.directRetryMaxMs, 1))
   }
 }

@@ -1,3 +1,4 @@
+import { backoffMs } from '@nodosum/kernel/internal'
 /**
  * Path MTU discovery (RFC 8899). Each answered probe raises the datagram size. Packet loss triggers
  * revalidation, because the path can change during a connection.
@@ -167,6 +168,6 @@ export class PacketSize {
     if (this.#tries < triesMax) return
     this.#probedBytes = null
     this.#searchMs = nowMs + this.#pauseMs
-    this.#pauseMs = Math.min(2 * this.#pauseMs, pauseMsMax)
+    this.#pauseMs = backoffMs(this.#pauseMs, pauseMsMax, 1)
   }
 }

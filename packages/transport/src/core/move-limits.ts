@@ -1,4 +1,5 @@
 import { type Random, TokenBucket } from '@nodosum/kernel'
+import { backoffMs } from '@nodosum/kernel/internal'
 
 /** The first hold time, and the limit up to which it doubles. */
 interface HoldTimes {
@@ -50,7 +51,7 @@ export class MoveBackoff {
     // Jitter separates the links that one network fault has hit together.
     const jitter = 1 + this.#random.float() / 4
     const { moveHoldMs, moveHoldMaxMs } = this.#times
-    hold.untilMs = nowMs + Math.min(moveHoldMaxMs, moveHoldMs * 2 ** hold.count) * jitter
+    hold.untilMs = nowMs + backoffMs(moveHoldMs, moveHoldMaxMs, hold.count) * jitter
     hold.count += 1
   }
 }
