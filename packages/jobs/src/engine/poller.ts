@@ -6,8 +6,8 @@ const dueDelayMinMs = 10
 
 /** Polls the store for queues with ready jobs, and keeps a claimer for each of their applications. */
 export class Poller {
-  /** False until the backlog of an earlier process is known. */
-  hasPolled = false
+  /** False until the backlog of an earlier process is known, if a poll can show it. */
+  hasPolled: boolean
   readonly #dependencies: ClaimerDependencies
   readonly #claimers = new Map<string, Claimer>()
   #timer: TimerHandle | null = null
@@ -17,6 +17,7 @@ export class Poller {
 
   constructor(dependencies: ClaimerDependencies) {
     this.#dependencies = dependencies
+    this.hasPolled = dependencies.queues.only !== null
   }
 
   get hasWork(): boolean {

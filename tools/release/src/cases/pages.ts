@@ -8,7 +8,7 @@ import type { Manager, Project } from '../project.ts'
 import { startServer } from '../servers.ts'
 
 /** The first program of these pages must work without the facade. */
-const standalonePages = ['admin', 'messaging', 'quorum', 'store', 'topology'].map(
+const standalonePages = ['admin', 'jobs', 'messaging', 'quorum', 'store', 'topology'].map(
   (name) => `packages/${name}/README.md`,
 )
 
