@@ -1,9 +1,9 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { onePostgres } from '../../../../tools/test-support/src/postgres-server.ts'
-import { message } from '../../../store/src/conformance/messages.ts'
-import { createPostgresTables, postgresStore } from '../../../store/src/index.ts'
-import { simulatedScheduler } from '../../../testkit/src/index.ts'
-import { Lease } from '../../src/engine/lease.ts'
+import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
+import { message } from '../../store/src/conformance/messages.ts'
+import { createPostgresTables, postgresStore } from '../../store/src/index.ts'
+import { simulatedScheduler } from '../../testkit/src/index.ts'
+import { Lease } from '../src/engine/lease.ts'
 
 const server = onePostgres()
 const renewEveryMs = 10_000
