@@ -7,7 +7,6 @@ export {
 } from './engine/dead-letters.ts'
 export { Handoff } from './engine/handoff.ts'
 export type { ScopedKey } from './engine/idempotency-keys.ts'
-export { JobOffers } from './engine/job-offers.ts'
 export { type NewMessage, Outbox } from './engine/outbox.ts'
 export type { Located, Route, Slot, Workers } from './engine/workers.ts'
 export {
@@ -31,7 +30,6 @@ export type { DeadLetterFormat, HandoffChannel } from './ports.ts'
 export { JobInspector } from './queries/job-inspector.ts'
 export { answerQuery, type Job, type JobQuery } from './queries/job-queries.ts'
 export { ClusterJobs, type Jobs } from './queries/jobs.ts'
-export { mergeCounts, noJobs } from './stats/job-counts.ts'
 export type { StoredSnapshot } from './stats/snapshot.ts'
 export { ClusterPermits } from './workers/cluster-permits.ts'
 export {

@@ -1,7 +1,9 @@
 /** For Nodosum's own packages. Nothing here is covered by the compatibility promises. */
 export { isTransient, schedulePrefix } from './contracts/coordination.ts'
+export { mergeCounts, noJobs } from './contracts/job-counts.ts'
 export { backoffMs } from './core/backoff.ts'
 export { sleep, within } from './core/deadline.ts'
+export { JobOffers } from './core/job-offers.ts'
 export { LogThrottle } from './core/log-throttle.ts'
 export { RollingCounts } from './core/rolling-counts.ts'
 export { type Group, hasTags, isInGroup, type TagFilter } from './core/tag-group.ts'

@@ -1,6 +1,5 @@
 /** The row format that the SQLite and PostgreSQL stores share. */
 
-import { mergeCounts, noJobs } from '@nodosum/jobs/internal'
 import type {
   DeadLetter,
   DeadLetterFilter,
@@ -12,6 +11,7 @@ import type {
   StoredJob,
   StoredMessage,
 } from '@nodosum/kernel'
+import { mergeCounts, noJobs } from '@nodosum/kernel/internal'
 import type { SqlRow } from './postgres/sql-client.ts'
 
 /** The smallest value of the `priority` column. */

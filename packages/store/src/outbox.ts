@@ -13,8 +13,8 @@ export {
   type DeadLetterQuery,
   DeadLetters,
   Handoff,
-  mergeCounts,
   type NewMessage,
   Outbox,
   type ReplayOptions,
 } from '@nodosum/jobs/internal'
+export { mergeCounts } from '@nodosum/kernel/internal'

@@ -1,7 +1,6 @@
 import { NodosumError, type Settlement, type StoredMessage } from '@nodosum/kernel'
-import { sleep } from '@nodosum/kernel/internal'
+import { JobOffers, sleep } from '@nodosum/kernel/internal'
 import type { DeliveryFailure, Envelope, OutboxDependencies } from '../ports.ts'
-import { JobOffers } from './job-offers.ts'
 import { type Requeue, storedState } from './job-state.ts'
 import type { Lease } from './lease.ts'
 import type { OutboxState } from './outbox-state.ts'

@@ -1,7 +1,7 @@
 import { isApplicationId, type JobCounts, type JobState, type NodeId } from '@nodosum/kernel'
+import { mergeCounts } from '@nodosum/kernel/internal'
 import { type CallOptions, callChoice, checkCallOptions, described } from '@nodosum/kernel/options'
 import { invalid } from '../job-errors.ts'
-import { mergeCounts } from '../stats/job-counts.ts'
 import type { Job, JobQuery, StoredJobPage } from './job-queries.ts'
 import { type FoundStore, StoreFinder, type StoreFinderDependencies } from './store-finder.ts'
 

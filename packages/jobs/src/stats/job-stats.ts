@@ -7,8 +7,8 @@ import {
   type TableSizes,
   type TimerHandle,
 } from '@nodosum/kernel'
+import { noJobs } from '@nodosum/kernel/internal'
 import type { OutboxDependencies } from '../ports.ts'
-import { noJobs } from './job-counts.ts'
 import type { TaskFailures } from './task-failures.ts'
 
 const countTask = 'count the jobs'

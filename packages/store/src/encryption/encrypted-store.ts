@@ -1,4 +1,3 @@
-import { JobOffers } from '@nodosum/jobs/internal'
 import {
   BoundedMap,
   type DeadLetter,
@@ -18,6 +17,7 @@ import {
   type StoreStats,
   type TableSizes,
 } from '@nodosum/kernel'
+import { JobOffers } from '@nodosum/kernel/internal'
 import type { FailedSettlement } from '../failure-history.ts'
 import { storeOptions } from '../options.ts'
 import { type DerivedKey, PayloadKeys } from './payload-keys.ts'

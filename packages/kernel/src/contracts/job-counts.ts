@@ -1,4 +1,4 @@
-import type { JobCounts } from '@nodosum/kernel'
+import type { JobCounts } from './job-queues.ts'
 
 export function noJobs(application: string): JobCounts {
   return {

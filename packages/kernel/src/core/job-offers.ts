@@ -1,4 +1,5 @@
-import { BoundedMap, type TableSizes } from '@nodosum/kernel'
+import { BoundedMap } from './bounded-map.ts'
+import type { TableSizes } from './table-sizes.ts'
 
 /** How long a job stays ready for other nodes: two of their poll intervals. */
 const offerMs = 1_000

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { JobOffers } from '../../src/engine/job-offers.ts'
+import { JobOffers } from '../../src/core/job-offers.ts'
 
 it('delays jobs after an offer that no node took, and later offers them again', () => {
   const offers = new JobOffers()
