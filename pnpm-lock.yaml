@@ -242,9 +242,6 @@ importers:
 
   benchmarks:
     dependencies:
-      '@matrixai/logger':
-        specifier: 4.0.3
-        version: 4.0.3
       '@matrixai/quic':
         specifier: 2.0.9
         version: 2.0.9
@@ -537,6 +534,9 @@ importers:
       '@nodosum/kernel':
         specifier: workspace:^
         version: link:../kernel
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
     devDependencies:
       '@nodosum/testkit':
         specifier: workspace:^
@@ -776,6 +776,9 @@ importers:
       '@nodosum/kernel':
         specifier: workspace:^
         version: link:../kernel
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
     devDependencies:
       '@nodosum/security':
         specifier: workspace:^
@@ -801,6 +804,9 @@ importers:
       '@nodosum/kernel':
         specifier: workspace:^
         version: link:../kernel
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
     devDependencies:
       '@nodosum/security':
         specifier: workspace:^
@@ -839,6 +845,9 @@ importers:
       '@nodosum/transport':
         specifier: workspace:^
         version: link:../transport
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
     devDependencies:
       '@nodosum/security':
         specifier: workspace:^
@@ -855,6 +864,9 @@ importers:
       '@nodosum/transport':
         specifier: workspace:^
         version: link:../transport
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
     devDependencies:
       '@matrixai/quic':
         specifier: 2.0.9

@@ -2,7 +2,6 @@ import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, it } from 'vitest'
-import { requirePrograms } from '../../../tools/test-support/src/system-programs.ts'
 import { alternatives, type SchemaNode } from '../../kernel/src/options/schema-node.ts'
 import { generateGossipKey, type NodeOptions, nodeOptions } from '../src/index.ts'
 import { certificateFor, cluster, scratch } from './start-nodes.ts'
@@ -22,22 +21,19 @@ const profiles: Readonly<Record<string, () => Promise<Partial<NodeOptions>>>> = 
 }
 
 it.each(Object.entries(profiles))(
-  'a %s node starts without topics, state, adapters, zod or another large library, and can still load zod after EMFILE',
+  'a %s node starts without topics, state, adapters or a library that it does not need, and loads one build of zod',
   async (_, optionsOf) => {
-    requirePrograms('prlimit')
-    const { stdout } = await promisify(execFile)('prlimit', [
-      '--nofile=256',
-      process.execPath,
+    const { stdout } = await promisify(execFile)(process.execPath, [
       '--conditions=nodosum-source',
       join(import.meta.dirname, 'programs/loaded-libraries.ts'),
       JSON.stringify({ cluster, ...(await optionsOf()) }),
     ])
-    const { libraries, modules, afterShortage } = JSON.parse(stdout)
-    expect(libraries).toEqual(['cbor-x', 'opossum', 'p-queue'])
+    const { libraries, modules, zodBuilds } = JSON.parse(stdout)
+    expect(libraries).toEqual(['cbor-x', 'opossum', 'p-queue', 'zod'])
     expect(modules).toContain('messaging/src/index.ts')
     const optional = /^adapters\/|\/src\/(topics|state)\//
     expect((modules as string[]).filter((path) => optional.test(path))).toEqual([])
-    expect(afterShortage).toBe('ERR_NODOSUM_CONFIG_INVALID')
+    expect(zodBuilds).toEqual(['.js'])
   },
 )
 

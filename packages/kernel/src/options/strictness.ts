@@ -1,7 +1,7 @@
 import type { z } from 'zod'
 import { invariant } from '../core/invariant.ts'
 
-type AnySchema = z.core.$ZodType
+type AnySchema = z.ZodType
 
 interface Definition {
   readonly type: string
@@ -24,7 +24,7 @@ interface Definition {
 export function assertStrict(schema: AnySchema, seen: Set<AnySchema> = new Set()): void {
   if (seen.has(schema)) return
   seen.add(schema)
-  const definition = schema._zod.def as unknown as Definition
+  const definition = schema.def as unknown as Definition
   if (definition.type === 'object') {
     invariant(
       definition.catchall !== undefined,
