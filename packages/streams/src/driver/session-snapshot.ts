@@ -1,4 +1,5 @@
 import type { LaneSnapshot, TrafficTotals } from '../core/lane-record.ts'
+import type { SessionCore } from '../core/session-core.ts'
 
 /** The state of one session. */
 export interface SessionSnapshot {
@@ -24,4 +25,24 @@ export interface SessionSnapshot {
   readonly lanesReaped: number
   /** The open lanes and the last closed ones, up to the requested number. */
   readonly lanes: readonly LaneSnapshot[]
+}
+
+/** Returns the part of a snapshot that describes the lanes and their traffic. */
+export function snapshotLanes(
+  core: SessionCore,
+  nowMs: number,
+  lanesMax: number,
+): Omit<SessionSnapshot, 'peer' | 'peerBootId' | 'id' | 'isConnected'> {
+  const { totals } = core.lifecycle
+  return {
+    traffic: totals.traffic(core.streams()),
+    bufferedBytes: core.bufferedBytes,
+    heldBytes: core.heldBytes,
+    lanesOpen: core.lanes,
+    lanesClosedIdle: totals.closedIdle,
+    lanesRefused: totals.refusedLanes,
+    lanesRefusedByPeer: totals.refusedByPeer,
+    lanesReaped: totals.reaped,
+    lanes: core.lifecycle.snapshots(nowMs, lanesMax),
+  }
 }

@@ -4,7 +4,6 @@ import {
   NodosumError,
   type Scheduler,
   type TableSizes,
-  type TimerHandle,
 } from '@nodosum/kernel'
 import { inRootContext } from '@nodosum/kernel/node'
 import type { BudgetsSnapshot, NodeBudgets, SessionBudgets } from '../core/byte-budget.ts'
@@ -18,21 +17,18 @@ import type { ByteStream, ConnectionCloseReason, PortAnswer } from '../ports.ts'
 import { connectionFrame, frameType } from '../wire/frame.ts'
 import { encodeGoodbye, helloFeatures } from '../wire/hello.ts'
 import type { LaneClass, LaneKind } from '../wire/open.ts'
-import { AttachedConnection, type ConnectionHost, type Tunnel } from './attached-connection.ts'
+import type { AttachedConnection, ConnectionHost, Tunnel } from './attached-connection.ts'
 import type { FlushQueue } from './flush-queue.ts'
 import type { Established } from './handshake.ts'
-import { PortWatch } from './port-watch.ts'
-import type { SessionSnapshot } from './session-snapshot.ts'
+import { PeerOutage } from './peer-outage.ts'
+import { PeerSilence } from './peer-silence.ts'
+import { SessionConnections } from './session-connections.ts'
+import { connectionLost, endingError } from './session-errors.ts'
+import { type SessionSnapshot, snapshotLanes } from './session-snapshot.ts'
 import { SessionTimer } from './session-timer.ts'
 
 /** Close reason of an idle connection. The peer compares this text, so it is part of the protocol. */
 const notInUse = 'not in use'
-
-/** Minimum interval between `onHeard` calls. */
-const heardIntervalMs = 100
-
-/** How long before a session expires to dial one last time, ignoring backoff. Allows for a TCP fallback. */
-const lastDialMs = 2_000
 
 /** Dependencies shared by all sessions of a node. */
 export interface SessionDependencies {
@@ -68,40 +64,18 @@ export class Session implements ConnectionHost {
   /** The stream for replies and confirmations. */
   readonly control: SendStream
   #id: string
-  #attached: AttachedConnection | null = null
-  /** The previous connection, kept until both ends have switched to the new one. */
-  #previous: AttachedConnection | null = null
-  #uri: string | null = null
-  #isConfirmed = false
-  #lastDialer: NodeId | null = null
-  /** Whether the connection was closed for being idle. */
-  #wasClosedIdle = false
-  #attachedMs = 0
-  #receivedMs = Number.NEGATIVE_INFINITY
-  /** When data last arrived. Unlike `#receivedMs`, it is updated for every chunk. */
-  #lastChunkMs = Number.NEGATIVE_INFINITY
-  #longestSilenceMs = 0
-  /** When this end began waiting for an acknowledgement; null if everything is acknowledged. */
-  #waitsSinceMs: number | null = null
-  #detachedMs = 0
-  /** When the peer's port refused a connection; null once the peer has responded again. */
-  #refusedMs: number | null = null
-  /** The grace period timer. Non-null while the peer is unreachable, even after the timer has fired. */
-  #grace: TimerHandle | null = null
-  #lastDial: TimerHandle | null = null
   #closed: NodosumError | null = null
   /** Whether the peer's process has announced its shutdown. */
   #hasPeerLeft = false
-  /** The ping in flight. */
-  #ping: Promise<boolean> | null = null
   /** Size of the largest control frame written since the control buffer was last empty. */
   #largestControlBytes = 0
   readonly #budgets: SessionBudgets
   readonly #core: SessionCore
-  readonly #self: NodeId
   readonly #shared: SessionDependencies
   readonly #timer: SessionTimer
-  readonly #portWatch: PortWatch
+  readonly #connections: SessionConnections
+  readonly #silence: PeerSilence
+  readonly #outage: PeerOutage
 
   constructor(established: Established, self: NodeId, shared: SessionDependencies) {
     this.#id = established.session
@@ -110,7 +84,7 @@ export class Session implements ConnectionHost {
     this.peerMessageLimit = established.peer.messageLimit
     this.takesTunnels = (established.peer.features & helloFeatures.tunnels) !== 0
     this.takesTopics = (established.peer.features & helloFeatures.topics) !== 0
-    this.#self = self
+    this.#connections = new SessionConnections(self)
     this.#shared = shared
     this.#budgets = shared.budgets.ofSession()
     this.#core = new SessionCore({
@@ -121,14 +95,16 @@ export class Session implements ConnectionHost {
       peerWindowBytes: established.peer.windowBytes,
       laneCounts: shared.laneCounts,
       nextSerial: shared.nextSerial,
-      onDirty: () => shared.flushes.add(this, this.#attached?.carriesBulk),
+      onDirty: () => shared.flushes.add(this, this.#connections.active?.carriesBulk),
     })
     this.control = this.#core.control
-    this.#portWatch = new PortWatch(
-      shared.scheduler,
-      async () => (this.needsConnection ? await shared.probePort(this.peer) : 'silent'),
-      () => shared.redial(this),
-    )
+    this.#silence = new PeerSilence(this.#core)
+    this.#outage = new PeerOutage(this, this.#silence, {
+      scheduler: shared.scheduler,
+      options: shared.options,
+      probePort: () => shared.probePort(this.peer),
+      redial: () => shared.redial(this),
+    })
     this.#timer = new SessionTimer(shared.scheduler, (nowMs) => {
       this.#core.advance(nowMs)
       this.flush()
@@ -143,7 +119,7 @@ export class Session implements ConnectionHost {
   /** Adopts the session id that the peer chose. Returns false if the peer already uses the current id. */
   takeId(id: string): boolean {
     if (id === this.#id) return true
-    if (this.#isConfirmed || this.#core.hasReceived) return false
+    if (this.#connections.isConfirmed || this.#core.hasReceived) return false
     this.#id = id
     return true
   }
@@ -191,17 +167,17 @@ export class Session implements ConnectionHost {
 
   /** The active connection, if any. */
   get attached(): AttachedConnection | null {
-    return this.#attached
+    return this.#connections.active
   }
 
   /** @deprecated Use `attached`. */
   get carriage(): AttachedConnection | null {
-    return this.#attached
+    return this.#connections.active
   }
 
   /** Whether an ACK is pending and the peer has been silent for `forMs`, so new data may be delayed. */
   isUnanswered(forMs: number): boolean {
-    const sinceMs = this.#unansweredSinceMs
+    const sinceMs = this.#silence.unansweredSinceMs
     return sinceMs !== null && this.#shared.scheduler.nowMs() - sinceMs > forMs
   }
 
@@ -212,36 +188,33 @@ export class Session implements ConnectionHost {
 
   /** Whether there is no connection and the port of the peer refuses new ones. */
   get isUnreachable(): boolean {
-    return this.#grace !== null
+    return this.#outage.isUnreachable
   }
 
   /** Pings the peer. Resolves with false if the connection closes before the response. */
   isPeerAlive(): Promise<boolean> {
-    this.#ping ??= this.#sendPing().finally(() => {
-      this.#ping = null
-    })
-    return this.#ping
+    return this.#connections.ping()
   }
 
   /** The URI in the peer's first certificate. Later connections must present the same URI. */
   get uri(): string | null {
-    return this.#uri
+    return this.#connections.uri
   }
 
   /** Whether the peer has confirmed this session. If so, the peer must recognize it on resume. */
   get isConfirmed(): boolean {
-    return this.#isConfirmed
+    return this.#connections.isConfirmed
   }
 
   /** Whether the session is disconnected and should reconnect. */
   get needsConnection(): boolean {
-    if (this.#closed !== null || this.#attached !== null) return false
-    return !this.#wasClosedIdle || this.#core.bufferedBytes > 0
+    if (this.#closed !== null || this.#connections.active !== null) return false
+    return !this.#connections.wasClosedIdle || this.#core.bufferedBytes > 0
   }
 
   /** Whether the peer dialed the last connection. If so, the peer redials first. */
   get wasDialedByPeer(): boolean {
-    return this.#lastDialer === this.peer
+    return this.#connections.lastDialer === this.peer
   }
 
   /** Bytes that the peer has not acknowledged. */
@@ -292,23 +265,10 @@ export class Session implements ConnectionHost {
     if (problem !== null) {
       throw new NodosumError('ERR_NODOSUM_LIMIT_STREAMS', `lanes to ${this.peer}: ${problem}`)
     }
-    const bytes = this.#openByteStream()
+    const bytes = this.#connections.openByteStream()
     const lane = this.#core.openLane(kind, application, name, laneClass)
-    if (bytes !== undefined) this.#attached?.carry(lane.stream, bytes)
+    if (bytes !== undefined) this.#connections.active?.carry(lane.stream, bytes)
     return lane
-  }
-
-  /** Returns undefined if the connection is missing or closing. The lane then starts on the next one. */
-  #openByteStream(): ByteStream | undefined {
-    const connection = this.#attached?.connection
-    try {
-      // Use the root async context, because the byte stream outlives the call that opens the lane.
-      return connection && inRootContext(() => connection.openStream())
-    } catch (error) {
-      if (error instanceof NodosumError && error.code === 'ERR_NODOSUM_CONNECTION_LOST')
-        return undefined
-      throw error
-    }
   }
 
   /**
@@ -318,7 +278,7 @@ export class Session implements ConnectionHost {
    * @throws `NOT_CONNECTED`; the error of the connection, such as `LIMIT_STREAMS`
    */
   openTunnel(head: Uint8Array): ByteStream {
-    const connection = this.#attached?.connection
+    const connection = this.#connections.active?.connection
     if (connection === undefined || !this.takesTunnels) {
       const message = `${this.peer} is not connected, or its version does not support tunnels`
       throw new NodosumError('ERR_NODOSUM_NOT_CONNECTED', message)
@@ -332,8 +292,8 @@ export class Session implements ConnectionHost {
   sweep(nowMs: number): Reaped[] {
     if (this.#closed !== null) return []
     const { leakAfterMs } = this.#shared.options
-    const byteStreams = this.#attached?.sweep(nowMs, leakAfterMs) ?? []
-    const mayWrite = this.#attached?.state.peerHasResumed === true
+    const byteStreams = this.#connections.active?.sweep(nowMs, leakAfterMs) ?? []
+    const mayWrite = this.#connections.active?.state.peerHasResumed === true
     return [...byteStreams, ...this.#core.lifecycle.sweep(nowMs, mayWrite)]
   }
 
@@ -343,23 +303,9 @@ export class Session implements ConnectionHost {
 
   /** Returns the session's state, with at most `lanesMax` lanes. */
   snapshot(lanesMax: number): SessionSnapshot {
-    const core = this.#core
-    const { totals } = core.lifecycle
-    return {
-      peer: this.peer,
-      peerBootId: this.peerBootId,
-      id: this.#id,
-      isConnected: this.#attached !== null,
-      traffic: totals.traffic(core.streams()),
-      bufferedBytes: core.bufferedBytes,
-      heldBytes: core.heldBytes,
-      lanesOpen: core.lanes,
-      lanesClosedIdle: totals.closedIdle,
-      lanesRefused: totals.refusedLanes,
-      lanesRefusedByPeer: totals.refusedByPeer,
-      lanesReaped: totals.reaped,
-      lanes: core.lifecycle.snapshots(this.#shared.scheduler.nowMs(), lanesMax),
-    }
+    const { peer, peerBootId, id } = this
+    const lanes = snapshotLanes(this.#core, this.#shared.scheduler.nowMs(), lanesMax)
+    return { peer, peerBootId, id, isConnected: this.#connections.active !== null, ...lanes }
   }
 
   /** Whether the peer reads replies so slowly that its new requests should be rejected. */
@@ -389,17 +335,9 @@ export class Session implements ConnectionHost {
 
   /** Makes this the active connection. */
   attach(established: Established): void {
-    this.#previous?.close('a third connection took over')
-    this.#previous = this.#attached
-    this.#lastDialer = established.attachment.dialer
-    this.#wasClosedIdle = false
-    this.peerAlive()
-    this.#portWatch.stop()
-    this.#lastDial?.cancel()
-    this.#attachedMs = this.#shared.scheduler.nowMs()
-    this.#uri ??= established.connection.peer.uri
-    this.#attached = new AttachedConnection(established, this.#core, this)
-    this.#attached.start(established)
+    this.#outage.reconnected()
+    this.#silence.attachedMs = this.#shared.scheduler.nowMs()
+    this.#connections.attach(established, this.#core, this)
     this.#shared.flushes.add(this)
   }
 
@@ -412,15 +350,12 @@ export class Session implements ConnectionHost {
   /** Reports a refused connection. Unless the peer has left, the session stays: a proxy may be restarting. */
   peerRefused(): void {
     if (this.#hasPeerLeft) return this.peerEnded()
-    this.#refusedMs ??= this.#shared.scheduler.nowMs()
-    this.#checkUnreachable()
+    this.#outage.refused()
   }
 
   /** Reports that the peer is responding again. */
   peerAlive(): void {
-    this.#refusedMs = null
-    this.#grace?.cancel()
-    this.#grace = null
+    this.#outage.peerAlive()
   }
 
   /** Reports that the peer's process has exited. The session ends once it is disconnected. */
@@ -432,7 +367,7 @@ export class Session implements ConnectionHost {
   /** Reports that the peer's process has announced its shutdown. Its GOODBYE may not arrive. */
   peerLeft(): void {
     this.#hasPeerLeft = true
-    if (this.#refusedMs !== null) this.peerEnded()
+    if (this.#outage.wasRefused) this.peerEnded()
   }
 
   /** Asks the peer that dialed this connection to dial a new one. */
@@ -450,14 +385,12 @@ export class Session implements ConnectionHost {
    * arrived. A silence counts when it ends. Those under 100 ms may be missed.
    */
   takeSilenceMs(): number {
-    const silenceMs = this.#longestSilenceMs - this.#shared.options.acknowledgeWithinMs
-    this.#longestSilenceMs = 0
-    return Math.max(0, silenceMs)
+    return Math.max(0, this.#silence.takeLongestMs() - this.#shared.options.acknowledgeWithinMs)
   }
 
   /** Closes a connection unless this end still uses it. Returns true if it was closed. */
   retire(connection: AttachedConnection): boolean {
-    if (connection === this.#attached && !this.isIdle) return false
+    if (connection === this.#connections.active && !this.isIdle) return false
     connection.close(notInUse)
     return true
   }
@@ -483,8 +416,7 @@ export class Session implements ConnectionHost {
 
   /** Ends the session because the peer has lost its state or has not reconnected. */
   endWithoutPeer(why: string): void {
-    const details = { isOrderly: this.#hasPeerLeft }
-    this.end(new NodosumError('ERR_NODOSUM_CONNECTION_LOST', why, { details }))
+    this.end(connectionLost(why, this.#hasPeerLeft))
   }
 
   /** Sends buffered frames. */
@@ -493,16 +425,8 @@ export class Session implements ConnectionHost {
     const core = this.#core
     const nowMs = this.#shared.scheduler.nowMs()
     core.turn(nowMs)
-    if (this.#waitsSinceMs === null && core.bufferedBytes > 0) this.#waitsSinceMs = nowMs
-    const attached = this.#attached
-    if (attached !== null) {
-      if (attached.state.peerHasResumed) this.#settle(attached)
-      try {
-        attached.flush()
-      } catch (error) {
-        attached.close(error instanceof NodosumError ? error.code : 'ERR_NODOSUM_CONNECTION_LOST')
-      }
-    }
+    this.#silence.flushed(nowMs)
+    this.#connections.flush()
     if (core.ending !== null) return this.#endAs(core.ending)
     if (this.needsConnection) this.#shared.onDetached(this, 0)
     this.#timer.arm(core.nextDeadlineMs())
@@ -515,19 +439,15 @@ export class Session implements ConnectionHost {
 
   received(): void {
     const nowMs = this.#shared.scheduler.nowMs()
-    if (nowMs - this.#receivedMs >= heardIntervalMs) {
-      this.#receivedMs = nowMs
-      const sinceMs = Math.max(this.#waitsSinceMs ?? nowMs, this.#lastChunkMs, this.#attachedMs)
-      this.#longestSilenceMs = Math.max(this.#longestSilenceMs, nowMs - sinceMs)
-      if (this.#attached !== null) this.#refusedMs = null
+    if (this.#silence.received(nowMs)) {
+      if (this.#connections.active !== null) this.#outage.peerAlive()
       this.#shared.onHeard(this.peer)
     }
-    this.#lastChunkMs = nowMs
     if (this.#closed !== null) return
     this.#shared.flushes.arrived()
     const core = this.#core
     if (core.ending !== null) return this.#endAs(core.ending)
-    if (core.bufferedBytes === 0) this.#waitsSinceMs = null
+    if (core.bufferedBytes === 0) this.#silence.acknowledged()
     core.received(nowMs)
     this.#timer.arm(core.nextDeadlineMs())
   }
@@ -537,95 +457,31 @@ export class Session implements ConnectionHost {
   }
 
   lost(connection: AttachedConnection, reason: ConnectionCloseReason): void {
-    if (this.#previous === connection) this.#previous = null
-    if (this.#attached !== connection) return
-    this.#attached = null
+    if (!this.#connections.remove(connection)) return
     const nowMs = this.#shared.scheduler.nowMs()
-    this.#detachedMs = nowMs
+    this.#outage.detachedMs = nowMs
     this.#core.detach(nowMs, connection.state)
     this.#armExpiry()
-    this.#wasClosedIdle = reason.reason === notInUse && this.isIdle
-    if (this.needsConnection) this.#shared.onDetached(this, nowMs - this.#attachedMs)
-    if (this.needsConnection) this.#portWatch.start(false)
-    this.#checkUnreachable()
+    this.#connections.wasClosedIdle = reason.reason === notInUse && this.isIdle
+    if (this.needsConnection) this.#shared.onDetached(this, nowMs - this.#silence.attachedMs)
+    this.#outage.watch()
   }
 
   #armExpiry(): void {
     const deadlineMs = this.#core.nextDeadlineMs()
     this.#timer.arm(deadlineMs)
-    this.#lastDial?.cancel()
-    if (this.#attached !== null || this.#closed !== null || deadlineMs === null) return
-    const { scheduler, redial } = this.#shared
-    const inMs = deadlineMs - lastDialMs - scheduler.nowMs()
-    if (inMs > 0) this.#lastDial = scheduler.after(inMs, () => redial(this))
-  }
-
-  #checkUnreachable(): void {
-    if (this.#refusedMs === null || this.#attached !== null) return
-    if (this.#grace !== null || this.#closed !== null) return
-    const { scheduler, options } = this.#shared
-    const sinceMs = this.#unansweredSinceMs ?? Math.min(this.#refusedMs, this.#detachedMs)
-    const graceMs = Math.max(0, sinceMs + options.refusalGraceMs - scheduler.nowMs())
-    const why = `the port of ${this.peer} refuses connections`
-    const reason = new NodosumError('ERR_NODOSUM_CONNECTION_LOST', why)
-    this.#grace = scheduler.after(graceMs, () => this.handler?.graceExpired?.(reason))
-    this.#portWatch.start(true)
-    this.handler?.unreachable?.(reason)
-  }
-
-  /** When the peer went silent with an acknowledgement pending; null if none is pending. */
-  get #unansweredSinceMs(): number | null {
-    if (this.#waitsSinceMs === null || this.#core.bufferedBytes === 0) return null
-    return Math.max(this.#waitsSinceMs, this.#receivedMs, this.#attachedMs)
-  }
-
-  async #sendPing(): Promise<boolean> {
-    const connection = this.#attached?.connection
-    if (connection === undefined) return false
-    try {
-      await connection.ping?.()
-      return true
-    } catch {
-      return false
-    }
-  }
-
-  /** Closes the previous connection once both ends use the new one. Only the dialer does this. */
-  #settle(attached: AttachedConnection): void {
-    this.#isConfirmed = true
-    if (this.#previous === null || attached.attachment.dialer !== this.#self) return
-    const older = this.#previous
-    this.#previous = null
-    older.close('another connection took over')
+    this.#outage.dialBefore(deadlineMs)
   }
 
   #endAs(ending: SessionEnding): void {
-    const { peer } = this
-    if (ending.kind === 'broken') {
-      const what = `session to ${peer}: ${ending.what}`
-      this.end(new NodosumError('ERR_NODOSUM_DECODE_FAILED', what))
-    } else if (ending.kind === 'expired') {
-      this.endWithoutPeer(`no connection to ${peer} in time`)
-    } else if (ending.kind === 'peerEnded') {
-      this.endWithoutPeer(`the process of ${peer} has ended`)
-    } else {
-      const { code, message } = ending.goodbye
-      const why = code === '' ? '' : `: ${code}: ${message}`
-      const what = `${peer} closed the session${why}`
-      const details = { isOrderly: code === '' }
-      this.end(new NodosumError('ERR_NODOSUM_CONNECTION_LOST', what, { details }))
-    }
+    this.end(endingError(this.peer, ending, this.#hasPeerLeft))
   }
 
   async #finish(error: NodosumError, code: string, message: string): Promise<void> {
     this.#closed = error
     this.#timer.cancel()
-    this.#lastDial?.cancel()
-    this.#grace?.cancel()
-    this.#portWatch.stop()
-    const [attached, older] = [this.#attached, this.#previous]
-    this.#attached = null
-    this.#previous = null
+    this.#outage.stop()
+    const [attached, older] = this.#connections.removeAll()
     if (attached !== null && this.#core.ending?.kind !== 'goodbye') {
       const bytes = connectionFrame(frameType.goodbye, encodeGoodbye({ code, message }))
       attached.write({ stream: 0, bytes, tail: null })
