@@ -37,7 +37,8 @@ export {
   type MembershipCoreOptions,
 } from './core/membership-core.ts'
 export type { UserEvent } from './core/user-events.ts'
-export { MembershipService, type MembershipServiceOptions } from './driver/membership-service.ts'
+export { MembershipService } from './driver/membership-service.ts'
+export type { MembershipServiceOptions } from './driver/service-options.ts'
 export { SessionFallback, type SessionFallbackDependencies } from './driver/session-fallback.ts'
 export { type MembershipOptions, membershipOptions } from './options.ts'
 export type {

@@ -12,7 +12,8 @@ import {
 import type { PacketAddress } from '../core/effects.ts'
 import { changeKind, isDown, isWildcardAddress, type Member } from '../core/member.ts'
 import { type MemberList, readMemberList } from './member-list.ts'
-import { MembershipService, type MembershipServiceOptions } from './membership-service.ts'
+import { MembershipService } from './membership-service.ts'
+import type { MembershipServiceOptions } from './service-options.ts'
 
 const refreshMs = 500
 /** The pause between lookups while the table has a fresh row whose renewal this client has yet to see. */

@@ -1,6 +1,6 @@
 import { type Clock, type NodeId, NodosumError } from '@nodosum/kernel'
 import type { ConnectionDenial } from '../core/admission.ts'
-import type { Formation, Refusal } from '../core/effects.ts'
+import type { Effect, Formation, Refusal } from '../core/effects.ts'
 import type { QuarantineStatus } from '../core/member.ts'
 
 /** The state of a node that is waiting to join a cluster. */
@@ -88,4 +88,19 @@ export function joinRefused({ code, reason, from }: Refusal): NodosumError {
   return new NodosumError(codes[code === 'version' ? 'version' : 'admission'], message, {
     details: { from, reason },
   })
+}
+
+/** Returns the error for a node that must shut down, because its id is in use or it was removed. */
+export function fatalError(
+  nodeId: NodeId,
+  effect: Effect & { kind: 'conflict' | 'removed' },
+): NodosumError {
+  if (effect.kind === 'conflict') {
+    const where = `${effect.address.host}:${effect.address.port}`
+    const message = `node id ${nodeId} is already in use by a live process at ${where}: stop one of them, or give each node its own id and certificate`
+    return new NodosumError('ERR_NODOSUM_NODE_ID_CONFLICT', message)
+  }
+  const reporter = effect.by === null ? '' : ` (reported by ${effect.by})`
+  const message = `${nodeId} was removed from the cluster by removeMember() or a revocation${reporter}: restart its process to rejoin`
+  return new NodosumError('ERR_NODOSUM_REMOVED', message)
 }

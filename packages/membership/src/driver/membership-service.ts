@@ -1,97 +1,30 @@
 import {
   type BootId,
   type HealthCheck,
-  type LogEvent,
-  type Logger,
-  logEvents,
   type NodeId,
-  NodosumError,
-  type Random,
-  type Scheduler,
+  type NodosumError,
   Supervisor,
   type TableSizes,
-  type TimerHandle,
   unreachable,
 } from '@nodosum/kernel'
-import type { Admission } from '../core/admission.ts'
 import type { MembershipCounters } from '../core/counters.ts'
-import { CrashLoops } from '../core/crash-loops.ts'
 import type { LostProcess } from '../core/departure.ts'
-import type { Effect, Formation, MembershipView, PacketAddress, Refusal } from '../core/effects.ts'
-import type {
-  Member,
-  MemberAddress,
-  MemberChange,
-  PortAnswer,
-  QuarantineStatus,
-} from '../core/member.ts'
-import { describeMember } from '../core/member.ts'
+import type { Effect, MembershipView, PacketAddress } from '../core/effects.ts'
+import type { Member, MemberChange, PortAnswer, QuarantineStatus } from '../core/member.ts'
 import { MembershipCore } from '../core/membership-core.ts'
 import type { RegistryReading } from '../core/registry-witness.ts'
 import type { UserEvent } from '../core/user-events.ts'
-import type { MembershipOptions } from '../options.ts'
-import type {
-  CheckPort,
-  Discovery,
-  Forwarding,
-  PacketPort,
-  Seal,
-  SnapshotStore,
-  TcpFallback,
-} from '../ports.ts'
-import { FrequentRefutations, unreachableAddress } from './frequent-refutations.ts'
-import { denialError, heldBackError, joinRefused } from './join-errors.ts'
+import type { Forwarding, TcpFallback } from '../ports.ts'
+import { denialError, fatalError, heldBackError } from './join-errors.ts'
+import { MembershipDiagnostics } from './membership-diagnostics.ts'
 import { membershipHealth } from './membership-health.ts'
 import { NodeSearch } from './node-search.ts'
 import { PacketPaths, type TcpFallbackCounters } from './packet-paths.ts'
+import { PendingJoin } from './pending-join.ts'
+import { ProtocolTimer } from './protocol-timer.ts'
+import type { MembershipServiceOptions } from './service-options.ts'
 import { SnapshotWriter } from './snapshot-writer.ts'
-import { SuspendDetector } from './suspend-detector.ts'
-
-const changeEvents = {
-  joined: 'member.joined',
-  suspect: 'member.suspect',
-  alive: 'member.alive',
-  failed: 'member.failed',
-  left: 'member.left',
-  draining: 'member.draining',
-  updated: 'member.updated',
-  restarted: 'member.restarted',
-} as const satisfies Readonly<Record<MemberChange['kind'], LogEvent>>
-
-/** The identity, ports and options of a {@link MembershipService}. */
-export interface MembershipServiceOptions {
-  readonly cluster: string
-  readonly nodeId: NodeId
-  readonly bootId: BootId
-  readonly addresses: readonly MemberAddress[]
-  readonly tags: Readonly<Record<string, string>>
-  readonly formation: Formation
-  /** The host name and process id that other members show beside this node's id. */
-  readonly process?: Member['process'] | undefined
-  /** Whether jobs may outlast this process where no other member can read them. Default: with `snapshots`. */
-  readonly hasDisk?: boolean | undefined
-  /** Whether `discovery` reads a table of nodes, and reports it to `registryRead`. */
-  readonly usesRegistry?: boolean | undefined
-  /** Whether being alone degrades health. By default it does, unless `formation` allows a cluster of one. */
-  readonly expectsPeers?: (() => boolean) | undefined
-  readonly packets: PacketPort
-  readonly seal: Seal
-  /** Sends packets over connections where UDP is blocked. If omitted, such packets are lost. */
-  readonly detour?: TcpFallback
-  /** Forwards packets to members that this node may not contact directly. Default: no forwarding. */
-  readonly forwarding?: Forwarding
-  /** Probes a TCP port to tell a killed process from a slow one. If omitted, crashes are detected later. */
-  readonly checkPort?: CheckPort
-  readonly discovery: Discovery
-  /** Returns the reason to reject a member, or null. By default all nodes are admitted. */
-  readonly admit?: Admission
-  /** Persists the epoch across restarts. Without it, the node learns its epoch from the cluster. */
-  readonly snapshots?: SnapshotStore
-  readonly scheduler: Scheduler
-  readonly random: Random
-  readonly logger: Logger
-  readonly options: MembershipOptions
-}
+import { Subscriptions } from './subscriptions.ts'
 
 /** Runs the membership protocol with real packets and timers. */
 export class MembershipService {
@@ -111,31 +44,24 @@ export class MembershipService {
   readonly #core: MembershipCore
   readonly #settings: MembershipServiceOptions
   readonly #supervisor: Supervisor
-  readonly #listeners = new Set<(change: MemberChange) => void>()
-  readonly #viewListeners = new Set<(view: MembershipView) => void>()
-  readonly #eventListeners = new Set<(event: UserEvent) => void>()
-  readonly #awayListeners = new Set<(durationMs: number) => void>()
+  readonly #subscriptions: Subscriptions
   readonly #snapshots: SnapshotWriter | null
   readonly #abort = new AbortController()
-  #timer: TimerHandle | null = null
-  #dueMs = 0
-  #formed: (() => void) | null = null
-  #failed: ((error: NodosumError) => void) | null = null
+  readonly #timer: ProtocolTimer
+  readonly #join: PendingJoin
   /** The core must not tick before `start`; otherwise it would form a cluster without looking for peers. */
   #isStarted = false
   #closed = false
   readonly #paths: PacketPaths
   readonly #search: NodeSearch
-  readonly #refutations = new FrequentRefutations()
-  readonly #crashes = new CrashLoops()
-  readonly #sleep: SuspendDetector
+  readonly #diagnostics: MembershipDiagnostics
   #isFarAddress: (address: PacketAddress) => boolean = () => false
 
   constructor(settings: MembershipServiceOptions) {
     this.#settings = settings
     const { logger, scheduler } = settings
     this.#supervisor = new Supervisor({ logger, name: 'membership' })
-    this.#sleep = new SuspendDetector(scheduler)
+    this.#subscriptions = new Subscriptions(this.#supervisor)
     this.#core = new MembershipCore({
       ...settings,
       nowMs: scheduler.nowMs(),
@@ -148,6 +74,8 @@ export class MembershipService {
         ...(settings.checkPort ? (['checkPort'] as const) : []),
       ],
     })
+    this.#timer = new ProtocolTimer(this.#core, scheduler, () => this.#perform())
+    this.#diagnostics = new MembershipDiagnostics(this.#core, scheduler, logger)
     this.#paths = new PacketPaths({
       ...settings,
       detour: settings.detour ?? null,
@@ -175,6 +103,7 @@ export class MembershipService {
       tcpProblem: () => this.#paths.lastProblem,
       refusedPackets: () => this.#paths.refusals.last,
     })
+    this.#join = new PendingJoin(settings, this.#search)
     const { snapshots: store } = settings
     const supervisor = this.#supervisor
     this.#snapshots = store ? new SnapshotWriter({ store, supervisor, scheduler, logger }) : null
@@ -198,32 +127,14 @@ export class MembershipService {
    * node, `VERSION_INCOMPATIBLE`, `CANCELLED`. The caller must then call `close`.
    */
   async start(options: { timeoutMs: number; signal: AbortSignal | undefined }): Promise<void> {
-    const { scheduler } = this.#settings
     await this.#restore()
     this.#paths.start()
-    const { signal } = options
-    const joined = new Promise<void>((resolve, reject) => {
-      this.#formed = resolve
-      this.#failed = reject
+    await this.#join.run(options, () => {
+      this.#isStarted = true
+      this.#core.start(this.#nowMs)
+      this.#search.start()
+      this.#perform()
     })
-    const abort = (): void => {
-      this.#failed?.(new NodosumError('ERR_NODOSUM_CANCELLED', 'joining was aborted'))
-    }
-    signal?.addEventListener('abort', abort, { once: true })
-    if (signal?.aborted) abort()
-    const timer = scheduler.after(options.timeoutMs, () => this.#failed?.(this.#onTimeout(options)))
-    this.#isStarted = true
-    this.#core.start(this.#nowMs)
-    this.#search.start()
-    this.#perform()
-    try {
-      await joined
-    } finally {
-      timer.cancel()
-      signal?.removeEventListener('abort', abort)
-      this.#formed = null
-      this.#failed = null
-    }
   }
 
   /** Forms a cluster with the nodes found so far, unless this node has already joined one. */
@@ -289,7 +200,7 @@ export class MembershipService {
       members: this.members(),
       missing: this.missing(),
       split: this.#core.split(this.#nowMs),
-      crashLoop: this.#crashes.find(this.#nowMs),
+      crashLoop: this.#diagnostics.crashLoop,
       quarantinedBy: this.holders,
       suspicionCause: this.doubts,
       fallbackPeers: this.detoured.filter((id) => !relayed.some(({ peer }) => peer === id)),
@@ -305,12 +216,12 @@ export class MembershipService {
 
   /** Subscribes to member changes. A listener's error is logged and counted; other listeners still run. */
   onChange(listener: (change: MemberChange) => void): () => void {
-    return this.#subscribe(this.#listeners, listener)
+    return this.#subscriptions.add('change', listener)
   }
 
   /** Subscribes to published views. A burst of changes produces one view. */
   onView(listener: (view: MembershipView) => void): () => void {
-    return this.#subscribe(this.#viewListeners, listener)
+    return this.#subscriptions.add('view', listener)
   }
 
   /**
@@ -318,12 +229,12 @@ export class MembershipService {
    * been accepted again. The listener receives the duration in milliseconds.
    */
   onAway(listener: (durationMs: number) => void): () => void {
-    return this.#subscribe(this.#awayListeners, listener)
+    return this.#subscriptions.add('away', listener)
   }
 
   /** Subscribes to the events that members `emit`. They arrive in order per sender, at most once. */
   onEvent(listener: (event: UserEvent) => void): () => void {
-    return this.#subscribe(this.#eventListeners, listener)
+    return this.#subscriptions.add('event', listener)
   }
 
   /** Reports the sizes of the internal tables. */
@@ -360,7 +271,7 @@ export class MembershipService {
 
   /** If peers frequently suspect this node, the likely cause; otherwise null. */
   get doubts(): string | null {
-    return this.#refutations.isOngoing(this.#nowMs) ? unreachableAddress(this.#core.self) : null
+    return this.#diagnostics.suspicionCause
   }
 
   /** The error of the last snapshot write, or null. */
@@ -495,26 +406,17 @@ export class MembershipService {
   async close(): Promise<void> {
     if (this.#closed) return
     this.#closed = true
-    this.#timer?.cancel()
+    this.#timer.close()
     this.#search.close()
     this.#snapshots?.close()
     this.#paths.close()
     this.#abort.abort()
     await this.#supervisor.close()
-    this.#listeners.clear()
-    this.#viewListeners.clear()
-    this.#eventListeners.clear()
-    this.#awayListeners.clear()
+    this.#subscriptions.clear()
   }
 
   get #nowMs(): number {
     return this.#settings.scheduler.nowMs()
-  }
-
-  #subscribe<T>(listeners: Set<(value: T) => void>, listener: (value: T) => void): () => void {
-    const guarded = this.#supervisor.guard('listener', listener)
-    listeners.add(guarded)
-    return () => listeners.delete(guarded)
   }
 
   async #restore(): Promise<void> {
@@ -522,79 +424,42 @@ export class MembershipService {
     if (snapshot !== null && !this.#closed) this.#core.restored(this.#nowMs, snapshot)
   }
 
-  readonly #tick = (): void => {
-    this.#timer = null
-    const sleptMs = this.#sleep.sleptMs()
-    if (sleptMs > 0) this.#core.slept(this.#nowMs, sleptMs)
-    // Use this tick's lateness as the event loop delay; ticks are frequent enough for that.
-    this.#core.loopDelayed(this.#nowMs - this.#dueMs)
-    // Node runs timers before it polls sockets, so defer the tick until pending acks have been read.
-    this.#settings.scheduler.immediate(() => {
-      if (this.#closed) return
-      this.#core.tick(this.#nowMs)
-      this.#perform()
-      this.#settings.scheduler.alignCoarse?.()
-    })
-  }
-
   #perform(): void {
     if (this.#closed || !this.#isStarted) return
     for (let effect = this.#core.poll(); effect !== undefined; effect = this.#core.poll()) {
       this.#performOne(effect)
     }
-    this.#warnIfSuspected()
-    const deadlineMs = this.#core.nextDeadlineMs()
-    if (this.#timer !== null && deadlineMs === this.#dueMs && deadlineMs > this.#nowMs) return
-    this.#timer?.cancel()
-    this.#timer = null
-    // Nothing is due after this node has left.
-    if (!Number.isFinite(deadlineMs)) return
-    this.#dueMs = Math.max(this.#nowMs + 1, deadlineMs)
-    this.#timer = this.#settings.scheduler.after(this.#dueMs - this.#nowMs, this.#tick)
+    this.#diagnostics.warnIfSuspected()
+    this.#timer.arm()
   }
 
   #performOne(effect: Effect): void {
-    const { logger } = this.#settings
     switch (effect.kind) {
       case 'send':
         return this.#paths.send(effect.bytes, effect.to)
       case 'formed':
-        return this.#formed?.()
-      case 'conflict': {
-        const where = `${effect.address.host}:${effect.address.port}`
-        const message = `node id ${this.#settings.nodeId} is already in use by a live process at ${where}: stop one of them, or give each node its own id and certificate`
-        return this.#failFatally(new NodosumError('ERR_NODOSUM_NODE_ID_CONFLICT', message))
-      }
+        return this.#join.formed()
+      case 'conflict':
       case 'removed': {
-        const reporter = effect.by === null ? '' : ` (reported by ${effect.by})`
-        const message = `${this.#settings.nodeId} was removed from the cluster by removeMember() or a revocation${reporter}: restart its process to rejoin`
-        return this.#failFatally(new NodosumError('ERR_NODOSUM_REMOVED', message))
+        const error = fatalError(this.#settings.nodeId, effect)
+        return this.#join.isPending ? this.#join.fail(error) : this.onConflict?.(error)
       }
       case 'refused':
-        return this.#refused(effect.refusal)
-      case 'change': {
-        const { kind, member } = effect.change
-        this.#paths.memberChanged(member)
-        const event = changeEvents[kind]
-        const fields = { event, peer_id: member.nodeId }
-        logger[logEvents[event].levels[0]](fields, `member ${describeMember(member)}: ${kind}`)
-        this.#crashes.memberChanged(this.#nowMs, effect.change)
+        return this.#join.refused(effect.refusal)
+      case 'change':
+        this.#paths.memberChanged(effect.change.member)
+        this.#diagnostics.memberChanged(effect.change)
         return this.notify(effect.change)
-      }
       case 'departure':
         return this.#departed(effect)
       case 'view':
-        for (const listener of [...this.#viewListeners]) listener(effect.view)
-        return
+        return this.#subscriptions.emit('view', effect.view)
       case 'event':
-        for (const listener of [...this.#eventListeners]) listener(effect.event)
-        return
+        return this.#subscriptions.emit('event', effect.event)
       case 'away': {
         const durationMs = Math.round(effect.durationMs)
-        const message = `this node was absent for ${Math.round(durationMs / 1_000)} s: it was paused or partitioned`
-        logger.warn({ event: 'self.away', duration_ms: durationMs }, message)
-        for (const listener of [...this.#awayListeners]) listener(durationMs)
-        return
+        this.#diagnostics.wasAway(durationMs)
+        return this.#subscriptions.emit('away', durationMs)
       }
       case 'persist':
         return this.#snapshots?.save(effect.snapshot)
@@ -610,23 +475,14 @@ export class MembershipService {
   }
 
   protected notify(change: MemberChange): void {
-    for (const listener of [...this.#listeners]) listener(change)
+    this.#subscriptions.emit('change', change)
   }
 
   #departed({ member, reason }: Effect & { kind: 'departure' }): void {
     this.#paths.memberChanged(member)
     if (this.get(member.nodeId) === undefined) this.#paths.forget(member)
-    if (reason !== null && reason !== 'left') {
-      this.#crashes.memberGone(member)
-      const fields = { event: 'member.gone', peer_id: member.nodeId, reason }
-      this.#settings.logger.info(fields, `member ${describeMember(member)}: gone (${reason})`)
-    }
+    if (reason !== null && reason !== 'left') this.#diagnostics.memberGone(member, reason)
     this.onDeparture?.(member)
-  }
-
-  #failFatally(error: NodosumError): void {
-    if (this.#failed !== null) this.#failed(error)
-    else this.onConflict?.(error)
   }
 
   async #probeAddress(address: PacketAddress): Promise<PortAnswer> {
@@ -643,31 +499,5 @@ export class MembershipService {
       this.#core.portChecked(this.#nowMs, check, answer)
       this.#perform()
     })
-  }
-
-  #refused(refusal: Refusal): void {
-    const error = joinRefused(refusal)
-    const fields = { event: 'join.refused', peer_id: refusal.from, code: refusal.code }
-    this.#settings.logger.warn(fields, error.message)
-    this.#search.detail = error.message
-    if (refusal.code !== 'full') this.#failed?.(error)
-  }
-
-  #warnIfSuspected(): void {
-    const { refutations } = this.#core.counters
-    if (!this.#refutations.shouldWarn(this.#nowMs, refutations)) return
-    const message = `this node is frequently suspected although it is running: ${unreachableAddress(this.#core.self)}`
-    this.#settings.logger.warn({ event: 'self.suspected', refutations }, message)
-  }
-
-  #onTimeout({ timeoutMs }: { timeoutMs: number }): NodosumError {
-    const { nodeId } = this.#settings
-    const message = `${nodeId} did not join a cluster within ${timeoutMs} ms: ${this.#search.waitsFor}`
-    const details = {
-      seen: this.members().flatMap((one) => (one.nodeId === nodeId ? [] : [one.nodeId])),
-      discovery: this.#search.detail ?? 'not queried yet',
-      refusedPackets: this.#paths.refusals.last,
-    }
-    return new NodosumError('ERR_NODOSUM_JOIN_TIMEOUT', message, { details })
   }
 }

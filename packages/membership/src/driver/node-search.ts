@@ -4,6 +4,7 @@ import {
   isError,
   type Logger,
   type NodeId,
+  NodosumError,
   type Random,
   type Scheduler,
   type Supervisor,
@@ -95,6 +96,18 @@ export class NodeSearch {
       tcpProblem: tcpProblem(),
       refusedPackets: refusedPackets(),
     })
+  }
+
+  /** Returns `JOIN_TIMEOUT` with what the search has found so far. */
+  timeoutError(timeoutMs: number): NodosumError {
+    const { nodeId, members, refusedPackets } = this.#deps
+    const message = `${nodeId} did not join a cluster within ${timeoutMs} ms: ${this.waitsFor}`
+    const details = {
+      seen: members().flatMap((one) => (one.nodeId === nodeId ? [] : [one.nodeId])),
+      discovery: this.detail ?? 'not queried yet',
+      refusedPackets: refusedPackets(),
+    }
+    return new NodosumError('ERR_NODOSUM_JOIN_TIMEOUT', message, { details })
   }
 
   /** Polls discovery every `joinRetryMs` while alone and every `syncPeriodMs` afterwards, with jitter. */

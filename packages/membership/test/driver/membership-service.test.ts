@@ -12,10 +12,8 @@ import { systemScheduler } from '@nodosum/kernel/node'
 import { settle, simulatedScheduler } from '@nodosum/testkit'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import type { MembershipSnapshot } from '../../src/core/effects.ts'
-import {
-  MembershipService,
-  type MembershipServiceOptions,
-} from '../../src/driver/membership-service.ts'
+import { MembershipService } from '../../src/driver/membership-service.ts'
+import type { MembershipServiceOptions } from '../../src/driver/service-options.ts'
 import { membershipOptions } from '../../src/options.ts'
 import type { Forwarding, PacketPort } from '../../src/ports.ts'
 

@@ -1,0 +1,58 @@
+import type { Scheduler, TimerHandle } from '@nodosum/kernel'
+import type { MembershipCore } from '../core/membership-core.ts'
+import { SuspendDetector } from './suspend-detector.ts'
+
+/** Ticks the core at its deadlines, and tells it when the process was stalled or the machine suspended. */
+export class ProtocolTimer {
+  #timer: TimerHandle | null = null
+  #dueMs = 0
+  #closed = false
+  readonly #core: MembershipCore
+  readonly #scheduler: Scheduler
+  readonly #onTick: () => void
+  readonly #sleep: SuspendDetector
+
+  /** @param onTick performs the effects of a tick, and calls `arm` again */
+  constructor(core: MembershipCore, scheduler: Scheduler, onTick: () => void) {
+    this.#core = core
+    this.#scheduler = scheduler
+    this.#onTick = onTick
+    this.#sleep = new SuspendDetector(scheduler)
+  }
+
+  /** Sets the timer to the core's next deadline. */
+  arm(): void {
+    const deadlineMs = this.#core.nextDeadlineMs()
+    if (this.#timer !== null && deadlineMs === this.#dueMs && deadlineMs > this.#nowMs) return
+    this.#timer?.cancel()
+    this.#timer = null
+    // Nothing is due after this node has left.
+    if (!Number.isFinite(deadlineMs)) return
+    this.#dueMs = Math.max(this.#nowMs + 1, deadlineMs)
+    this.#timer = this.#scheduler.after(this.#dueMs - this.#nowMs, this.#tick)
+  }
+
+  close(): void {
+    this.#closed = true
+    this.#timer?.cancel()
+  }
+
+  get #nowMs(): number {
+    return this.#scheduler.nowMs()
+  }
+
+  readonly #tick = (): void => {
+    this.#timer = null
+    const sleptMs = this.#sleep.sleptMs()
+    if (sleptMs > 0) this.#core.slept(this.#nowMs, sleptMs)
+    // Use this tick's lateness as the event loop delay; ticks are frequent enough for that.
+    this.#core.loopDelayed(this.#nowMs - this.#dueMs)
+    // Node runs timers before it polls sockets, so defer the tick until pending acks have been read.
+    this.#scheduler.immediate(() => {
+      if (this.#closed) return
+      this.#core.tick(this.#nowMs)
+      this.#onTick()
+      this.#scheduler.alignCoarse?.()
+    })
+  }
+}
