@@ -242,6 +242,9 @@ importers:
 
   benchmarks:
     dependencies:
+      '@matrixai/logger':
+        specifier: 4.0.3
+        version: 4.0.3
       '@matrixai/quic':
         specifier: 2.0.9
         version: 2.0.9

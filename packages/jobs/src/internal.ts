@@ -25,7 +25,6 @@ export {
   workerOptions,
 } from './job-options.ts'
 export { type Check, isRecord, isText, isTextMap, parseRecord } from './json-checks.ts'
-export { type OutboxOptions, outboxFields } from './options.ts'
 export type { DeadLetterFormat, HandoffChannel } from './ports.ts'
 export { JobInspector } from './queries/job-inspector.ts'
 export { answerQuery, type Job, type JobQuery } from './queries/job-queries.ts'

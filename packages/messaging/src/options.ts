@@ -1,4 +1,4 @@
-import { type OutboxOptions, outboxFields } from '@nodosum/jobs/internal'
+import { type OutboxOptions, outboxFields } from '@nodosum/jobs/options'
 import {
   bytes,
   decimal,

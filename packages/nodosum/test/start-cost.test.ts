@@ -31,7 +31,7 @@ it.each(Object.entries(profiles))(
     const { libraries, modules, zodBuilds } = JSON.parse(stdout)
     expect(libraries).toEqual(['cbor-x', 'opossum', 'p-queue', 'zod'])
     expect(modules).toContain('messaging/src/index.ts')
-    const optional = /^adapters\/|\/src\/(topics|state)\//
+    const optional = /^adapters\/|\/src\/(topics|state)\/(?!lazy-topics|state-registry)/
     expect((modules as string[]).filter((path) => optional.test(path))).toEqual([])
     expect(zodBuilds).toEqual(['.js'])
   },

@@ -35,4 +35,4 @@ export const storeOptions: OptionTable<StoreOptions> = defineOptions({
   }),
 })
 
-export { type OutboxOptions, outboxFields } from '@nodosum/jobs/internal'
+export { type OutboxOptions, outboxFields } from '@nodosum/jobs/options'
