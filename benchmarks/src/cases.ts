@@ -271,7 +271,7 @@ interface Server {
 export function serverOf(subject: string): Server | null {
   const isNats = subject.startsWith('nats') || subject.startsWith('jetstream')
   if (isNats) return { command: 'nats-server', debian: 'nats-server' }
-  const database = jobSubjects[subject]?.server
+  const database = jobSubjects[subject.replace(/\?.*/, '')]?.server
   if (database === 'postgres' || subject.startsWith('postgres-'))
     return { command: postgresProgram('initdb'), debian: 'postgresql' }
   if (subject.startsWith('redis') || database === 'redis')
@@ -296,6 +296,13 @@ export function casesWithBaseline(release: string): Case[] {
         },
       ),
     ),
+    ...jobCases
+      .filter(({ isPeer }) => !isPeer)
+      .map((one) => ({
+        ...one,
+        name: `baseline-${one.name}`,
+        subject: `${one.subject}?release=${release}`,
+      })),
     ...restCases('baseline-', pathToFileURL(join(facade, 'dist/index.js')).href),
   ]
   return cases.flatMap((one) => [
@@ -326,8 +333,8 @@ const comparisons: Readonly<Record<string, readonly string[]>> = {
     'store',
   ],
   nodosum: ['redis-tls'],
-  sqlite: ['bullmq'],
-  postgres: ['bullmq', 'graphile-worker-bulk', 'postgres-rows'],
+  sqlite: ['baseline-sqlite', 'bullmq'],
+  postgres: ['baseline-postgres', 'bullmq', 'graphile-worker-bulk', 'postgres-rows'],
   'auto-mtu1500': ['h2-mtu1500', 'nats-tls-mtu1500'],
   'h2-mtu1500': ['nats-tls-mtu1500'],
   'quic-mtu1500': ['h2-mtu1500', 'nats-tls-mtu1500'],

@@ -6,7 +6,8 @@ interface JobSubject {
   readonly server: 'postgres' | 'redis' | null
   /** A competing product. It has a second case, which enqueues in bulk. */
   readonly isPeer: boolean
-  load(): Promise<JobQueue>
+  /** @param release the directory of another version of Nodosum */
+  load(release?: string): Promise<JobQueue>
 }
 
 /** Peers are not part of the workspace; a computed path keeps the compiler from following the import. */
@@ -19,13 +20,13 @@ export const jobSubjects: Readonly<Record<string, JobSubject>> = {
     title: '**Nodosum, SQLite**',
     server: null,
     isPeer: false,
-    load: async () => (await import('./nodosum-queue.ts')).nodosumQueue('sqlite'),
+    load: async (release) => (await import('./nodosum-queue.ts')).nodosumQueue('sqlite', release),
   },
   postgres: {
     title: '**Nodosum, PostgreSQL**',
     server: 'postgres',
     isPeer: false,
-    load: async () => (await import('./nodosum-queue.ts')).nodosumQueue('postgres'),
+    load: async (release) => (await import('./nodosum-queue.ts')).nodosumQueue('postgres', release),
   },
   bullmq: { title: 'BullMQ', server: 'redis', isPeer: true, load: () => loadPeer('bullmq') },
   'graphile-worker': {
@@ -42,8 +43,10 @@ export const jobSubjects: Readonly<Record<string, JobSubject>> = {
   },
 }
 
-export function jobSubjectNamed(name: string): JobSubject {
+/** @param text a name, which `?release=DIRECTORY` may follow */
+export function jobSubjectNamed(text: string): JobSubject {
+  const [name = '', release] = text.split('?release=')
   const subject = jobSubjects[name]
   if (subject === undefined) throw new Error(`Unknown job queue: ${name}`)
-  return subject
+  return { ...subject, load: () => subject.load(release) }
 }
