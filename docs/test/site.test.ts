@@ -67,6 +67,14 @@ it('links to the repository for files that are not pages', () => {
   expect(content).toContain('href="/nodosum/decisions/"')
 })
 
+it('generates the API pages of the layers, and links to its own copies', () => {
+  const read = (name: string): string => readFileSync(join(built, `api/${name}.html`), 'utf8')
+  for (const name of new SourceTree(join(docs, '..')).packages) {
+    expect(read(name).includes(`${repository}/blob/main/docs/api/`), name).toBe(name === 'nodosum')
+  }
+  expect(read('nodosum')).toContain('href="/nodosum/api/kernel.html#')
+})
+
 it('draws a diagram after navigation, and again in dark mode', async () => {
   await page.goto(site)
   await page.locator('.VPSidebar').getByRole('link', { name: 'Concepts' }).click()

@@ -1,17 +1,48 @@
 import { existsSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { join, posix } from 'node:path'
+import { apiPageAt, isSiteOnly, siteUrlOf } from '../api/site-pages.ts'
 import type { Problem, Rule } from '../rule.ts'
 import type { SourceTree } from '../source-tree.ts'
+
+interface Link {
+  readonly file: string
+  readonly line: number
+  /** The link as it is written. */
+  readonly target: string
+  /** The file that it points to, relative to the repository. */
+  readonly page: string
+  readonly anchor: string | undefined
+}
 
 /** Relative Markdown links point to existing files, and their anchors to existing headings. */
 export const markdownLinks: Rule = {
   name: 'links between pages',
-  check: (tree) =>
-    tree.files.filter((file) => file.endsWith('.md')).flatMap((file) => checkPage(tree, file)),
+  check: (tree) => checkLinks(tree, (link) => !needsSitePages(link)),
 }
 
-function checkPage(tree: SourceTree, file: string): Problem[] {
-  const problems: Problem[] = []
+/** The same for links to and from uncommitted API pages. `npm run reference` runs it on a tree that has them. */
+export const siteOnlyLinks: Rule = {
+  name: 'links of API pages',
+  check: (tree) => checkLinks(tree, needsSitePages),
+}
+
+function needsSitePages({ file, page }: Link): boolean {
+  return isSiteOnly(file) || isSiteOnly(page)
+}
+
+function checkLinks(tree: SourceTree, isSelected: (link: Link) => boolean): Problem[] {
+  return tree.files
+    .filter((file) => file.endsWith('.md'))
+    .flatMap((file) => linksOf(tree, file))
+    .filter(isSelected)
+    .flatMap((link) => {
+      const message = brokenLink(tree, link)
+      return message === undefined ? [] : [{ file: link.file, line: link.line, message }]
+    })
+}
+
+function linksOf(tree: SourceTree, file: string): Link[] {
+  const links: Link[] = []
   let isCode = false
   tree
     .read(file)
@@ -20,18 +51,25 @@ function checkPage(tree: SourceTree, file: string): Problem[] {
       if (/^\s*```/.test(text)) isCode = !isCode
       if (isCode) return
       for (const [, target = ''] of text.replaceAll(/`[^`]*`/g, '').matchAll(/\]\(([^)\s]+)\)/g)) {
-        const message = brokenLink(tree, file, target)
-        if (message !== undefined) problems.push({ file, line: index + 1, message })
+        const [path = '', anchor] = target.split('#')
+        const page = pageAt(path, file)
+        if (page !== undefined) links.push({ file, line: index + 1, target, page, anchor })
       }
     })
-  return problems
+  return links
 }
 
-function brokenLink(tree: SourceTree, file: string, target: string): string | undefined {
-  if (/^[a-z]+:/.test(target)) return undefined
-  const [path = '', anchor] = target.split('#')
-  const page = path === '' ? file : join(dirname(file), path)
-  if (!existsSync(join(tree.root, page))) return `${target} does not exist`
+function pageAt(path: string, from: string): string | undefined {
+  if (/^[a-z]+:/.test(path)) return apiPageAt(path)
+  return path === '' ? from : posix.join(posix.dirname(from), path)
+}
+
+function brokenLink(tree: SourceTree, { file, target, page, anchor }: Link): string | undefined {
+  const exists = isSiteOnly(page) ? tree.files.includes(page) : existsSync(join(tree.root, page))
+  if (!exists) return `${target} does not exist`
+  if (isSiteOnly(page) && !isSiteOnly(file) && !target.startsWith(siteUrlOf(page))) {
+    return `${page} is not committed; link to ${siteUrlOf(page)}`
+  }
   if (anchor === undefined || !page.endsWith('.md')) return undefined
   const titles = [...tree.read(page).matchAll(/^#+ (.*)$/gm)].map(([, title = '']) => title)
   return anchorsOf(titles).includes(anchor) ? undefined : `${page} has no heading #${anchor}`
