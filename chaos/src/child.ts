@@ -3,7 +3,7 @@ import { flushCompileCache } from 'node:module'
 import { packageFlags } from '../../tools/test-support/src/test-mode.ts'
 
 /** A command for a child process; each program defines its own. */
-interface Command {
+export interface Command {
   readonly order: string
 }
 
@@ -25,7 +25,7 @@ export interface ChildOptions {
 const readyWithinMs = 60_000
 const stopWithinMs = 10_000
 
-/** A child process that runs a program of this package and handles commands; see `answerParent`. */
+/** A child process that runs a program of this package and handles commands; see `answerParent`. `ProcessHarness` starts it. */
 export class Child<Order extends Command> {
   /** Resolves with the value passed to `answerParent`; rejects if the process exits first. */
   readonly ready: Promise<unknown>
@@ -65,22 +65,6 @@ export class Child<Order extends Command> {
     child.on('error', (error) => {
       if (child.pid === undefined) end(String(error))
     })
-  }
-
-  /** Resolves when the program is ready; kills the process if it fails to start. */
-  static async start<Order extends Command>(
-    program: string,
-    args: readonly string[],
-    options?: ChildOptions,
-  ): Promise<Child<Order>> {
-    const child = new Child<Order>(program, args, options)
-    try {
-      await child.ready
-      return child
-    } catch (error) {
-      await child.kill()
-      throw error
-    }
   }
 
   get pid(): number {

@@ -1,9 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { Child } from '../src/child.ts'
+import type { Child } from '../src/child.ts'
 import type { VoterOrder } from '../src/locks/voter-process.ts'
+import { ProcessHarness } from '../src/process-harness.ts'
 import { buildRelease, releaseOptions, secondRelease } from '../src/releases.ts'
 
 const program = join(import.meta.dirname, '../src/locks/voter-process.ts')
@@ -16,16 +15,11 @@ const lock = async (node: Child<VoterOrder>, from: number, to = from + 1) =>
 
 test('votes.db keeps its registers and tokens through an upgrade and a rollback', async () => {
   const released = buildRelease(secondRelease)
-  const directory = mkdtempSync(join(tmpdir(), 'nodosum-votes-'))
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
+  const harness = new ProcessHarness<VoterOrder>(program)
+  onTestFinished(() => harness.end())
   const start = async (id: string, release: string | null, quorum = {}) => {
     const options = { voters: ['a'], layers: { quorum: { timeoutMs: 20_000, ...quorum } } }
-    const node = await Child.start<VoterOrder>(
-      program,
-      [id, directory, JSON.stringify(options)],
-      releaseOptions(release),
-    )
-    onTestFinished(() => node.kill())
+    const node = await harness.start(id, [id, harness.directory, options], releaseOptions(release))
     await vi.waitFor(() => node.ask({ order: 'get' }), patiently)
     return node
   }

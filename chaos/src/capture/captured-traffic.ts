@@ -1,13 +1,12 @@
 /** Captures all traffic in an isolated network namespace with tcpdump. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { requirePrograms } from '../../../tools/test-support/src/system-programs.ts'
-import { Child } from '../child.ts'
 import { makeNetwork } from '../network-namespaces.ts'
+import { ProcessHarness } from '../process-harness.ts'
 import type { TalkOrder, Words } from './talking-nodes.ts'
 
 export interface CapturedTraffic {
@@ -31,64 +30,60 @@ export async function captureTraffic(
   orders: readonly TalkOrder[],
 ): Promise<CapturedTraffic> {
   requirePrograms('tcpdump')
-  const directory = mkdtempSync(join(tmpdir(), 'nodosum-captured-'))
+  const program = join(import.meta.dirname, 'talking-nodes.ts')
+  await using harness = new ProcessHarness<TalkOrder>(program)
+  const { directory } = harness
   const file = join(directory, 'traffic.pcap')
   const network = makeNetwork(`nc${process.pid}`, 1)
+  harness.defer(() => network.remove())
+  const [ip = '', ...enter] = network.enter(0)
+  // Stay root, because tcpdump's default user cannot write here. Use a 64 MiB buffer.
+  const flags = [
+    '-i',
+    'lo',
+    '--immediate-mode',
+    '-s',
+    '0',
+    '-U',
+    '-B',
+    '65536',
+    '-Z',
+    'root',
+    '-w',
+    file,
+  ]
+  const recorder = spawn(ip, [...enter, 'tcpdump', ...flags], {
+    stdio: ['ignore', 'ignore', 'pipe'],
+  })
+  const ended = once(recorder, 'exit')
+  let said = ''
+  const listening = new Promise<void>((resolve, reject) => {
+    recorder.stderr.setEncoding('utf8').on('data', (text: string) => {
+      said += text
+      if (said.includes('listening on lo')) resolve()
+    })
+    recorder.on('exit', () => reject(new Error(`tcpdump exited: ${said}`)))
+  })
   try {
-    const [ip = '', ...enter] = network.enter(0)
-    // Stay root, because tcpdump's default user cannot write here. Use a 64 MiB buffer.
-    const flags = [
-      '-i',
-      'lo',
-      '--immediate-mode',
-      '-s',
-      '0',
-      '-U',
-      '-B',
-      '65536',
-      '-Z',
-      'root',
-      '-w',
-      file,
-    ]
-    const recorder = spawn(ip, [...enter, 'tcpdump', ...flags], {
-      stdio: ['ignore', 'ignore', 'pipe'],
-    })
-    const ended = once(recorder, 'exit')
-    let said = ''
-    const listening = new Promise<void>((resolve, reject) => {
-      recorder.stderr.setEncoding('utf8').on('data', (text: string) => {
-        said += text
-        if (said.includes('listening on lo')) resolve()
-      })
-      recorder.on('exit', () => reject(new Error(`tcpdump exited: ${said}`)))
-    })
+    await listening
+    const child = await harness.start('nodes', [words], { wrapper: network.enter(0) })
     try {
-      await listening
-      const program = join(import.meta.dirname, 'talking-nodes.ts')
-      const options = { wrapper: network.enter(0) }
-      const child = await Child.start<TalkOrder>(program, [JSON.stringify(words)], options)
-      try {
-        for (const order of orders) await child.ask(order)
-        await child.ask({ order: 'shout', text: endMarker })
-        await recorded(file)
-      } finally {
-        await child.kill()
-      }
+      for (const order of orders) await child.ask(order)
+      await child.ask({ order: 'shout', text: endMarker })
+      await recorded(file)
     } finally {
-      recorder.kill('SIGINT')
-      await ended
-    }
-    const count = (what: string): number =>
-      Number(new RegExp(`(\\d+) packets? ${what}`).exec(said)?.[1])
-    return {
-      bytes: readFileSync(file),
-      packets: count('captured'),
-      missed: count('dropped by kernel'),
+      await child.kill()
     }
   } finally {
-    network.remove()
-    rmSync(directory, { recursive: true, force: true })
+    recorder.kill('SIGINT')
+    await ended
+  }
+  const count = (what: string): number =>
+    Number(new RegExp(`(\\d+) packets? ${what}`).exec(said)?.[1])
+  return {
+    bytes: readFileSync(file),
+    packets: count('captured'),
+    missed: count('dropped by kernel'),
   }
 }
 

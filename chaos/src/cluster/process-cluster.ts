@@ -1,11 +1,10 @@
-import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freePorts } from '../../../tools/test-support/src/free-ports.ts'
 import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
-import { Child } from '../child.ts'
-import { issueCredentials } from '../issue-credentials.ts'
+import type { Child } from '../child.ts'
 import type { NodeEndpoint } from '../member-options.ts'
 import type { Network } from '../network-namespaces.ts'
+import { ProcessHarness } from '../process-harness.ts'
 import type { MemberOrder, MemberSettings, Usage } from './member-settings.ts'
 import { plainProgram } from './plain-program.ts'
 import { type Action, writeAction } from './view-journal.ts'
@@ -26,20 +25,20 @@ export class ProcessCluster {
   readonly directory: string
   readonly #settings: ClusterSettings
   readonly #groups: readonly { readonly side: number; readonly nodes: readonly NodeEndpoint[] }[]
-  readonly #program: string
-  readonly #children = new Map<number, Child<MemberOrder>>()
+  readonly #harness: ProcessHarness<MemberOrder>
 
   private constructor(settings: ClusterSettings, places: readonly NodeEndpoint[]) {
     this.directory = settings.directory
     this.#settings = settings
     this.#groups = groupsOf(settings, places)
-    this.#program =
+    const program =
       settings.from === 'dist' ? plainProgram() : join(import.meta.dirname, 'member-process.ts')
+    this.#harness = new ProcessHarness(program, settings.directory)
   }
 
   /** Assigns ports and credentials; starts no process yet. */
   static async make(settings: ClusterSettings): Promise<ProcessCluster> {
-    const { nodes, network, directory } = settings
+    const { nodes, network } = settings
     const half = Math.ceil(nodes / 2)
     const ports = network === null ? await freePorts(nodes) : []
     const places = Array.from({ length: nodes }, (_, at): NodeEndpoint => {
@@ -47,10 +46,9 @@ export class ProcessCluster {
       const host = network?.hostOf(side, at - side * half) ?? '127.0.0.1'
       return { nodeId: `n${at}`, host, port: ports[at] ?? 6_969 }
     })
-    await issueCredentials(directory, idsOf(places))
-    const seeds = places.map(({ host, port }) => `${host}:${port}`)
-    writeFileSync(join(directory, 'seeds'), `${seeds.join('\n')}\n`)
-    return new ProcessCluster(settings, places)
+    const cluster = new ProcessCluster(settings, places)
+    await cluster.#harness.provision(places)
+    return cluster
   }
 
   get processes(): number {
@@ -110,7 +108,7 @@ export class ProcessCluster {
   /** Kills all remaining processes. */
   async end(): Promise<void> {
     this.#did({ kind: 'end' })
-    await Promise.all([...this.#children.values()].map((child) => child.kill()))
+    await this.#harness.end()
   }
 
   #spawn(index: number): void {
@@ -124,17 +122,14 @@ export class ProcessCluster {
       expect: Math.floor(nodes / 2) + 1,
       joinTimeoutMs: 120_000,
     }
-    const child = new Child<MemberOrder>(this.#program, [JSON.stringify(settings)], {
+    this.#harness.spawn(String(index), [settings], {
       flags: from === 'source' ? packageFlags : [],
       wrapper: network?.enter(group.side) ?? [],
     })
-    this.#children.set(index, child)
   }
 
   #child(process: number): Child<MemberOrder> {
-    const child = this.#children.get(process)
-    if (child === undefined) throw new Error(`process ${process} was not started`)
-    return child
+    return this.#harness.get(String(process))
   }
 
   #nodesOf(processes: readonly number[]): string[] {

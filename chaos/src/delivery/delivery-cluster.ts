@@ -1,8 +1,6 @@
-import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { freePorts } from '../../../tools/test-support/src/free-ports.ts'
-import { Child } from '../child.ts'
 import {
   startTcpProxy,
   startUdpProxy,
@@ -10,8 +8,8 @@ import {
   type UdpFaults,
   type UdpProxy,
 } from '../fault-proxy/index.ts'
-import { issueCredentials } from '../issue-credentials.ts'
 import { makeNetwork, type Network } from '../network-namespaces.ts'
+import { ProcessHarness } from '../process-harness.ts'
 import { releaseOptions, workspace } from '../releases.ts'
 import type { RunHistory } from './delivery-audit.ts'
 import type { DeliveryOrder, DeliverySettings } from './delivery-settings.ts'
@@ -29,16 +27,17 @@ export interface NetworkConditions {
 /** A node across its restarts. */
 interface Member {
   settings: DeliverySettings
-  child: Child<DeliveryOrder> | null
   /** Unconfirmed messages sent by the current process and by its predecessors. */
   fires: number
   firesBefore: number
 }
 
+const program = join(import.meta.dirname, 'delivery-process.ts')
 const endWithinMs = 60_000
 
 /** A cluster of processes that exchange messages, with fault injection. */
 export class DeliveryCluster {
+  readonly #harness: ProcessHarness<DeliveryOrder>
   readonly #members: Map<string, Member>
   readonly #proxies: (UdpProxy | TcpProxy)[]
   readonly #killed = new Set<string>()
@@ -50,19 +49,18 @@ export class DeliveryCluster {
   #started = 0
 
   private constructor(
+    harness: ProcessHarness<DeliveryOrder>,
     settings: readonly DeliverySettings[],
     proxies: (UdpProxy | TcpProxy)[],
     isOrderly: boolean,
     network: Network | null,
   ) {
+    this.#harness = harness
     this.#network = network
     this.#isOrderly = isOrderly
     this.#proxies = proxies
     this.#members = new Map(
-      settings.map((each) => [
-        each.nodeId,
-        { settings: each, child: null, fires: 0, firesBefore: 0 },
-      ]),
+      settings.map((each) => [each.nodeId, { settings: each, fires: 0, firesBefore: 0 }]),
     )
   }
 
@@ -72,14 +70,15 @@ export class DeliveryCluster {
     wanted: readonly Omit<DeliverySettings, 'directory' | 'host' | 'port' | 'advertise'>[],
     { links, isOrderly = false, needsNetwork = false }: NetworkConditions,
   ): Promise<DeliveryCluster> {
-    await issueCredentials(
-      directory,
-      wanted.map(({ nodeId }) => nodeId),
-    )
+    const harness = new ProcessHarness<DeliveryOrder>(program, directory)
     const ports = await freePorts(wanted.length)
     const half = Math.ceil(wanted.length / 2)
     const network = needsNetwork ? makeNetwork(`nt${process.pid}`, half) : null
     const proxies: (UdpProxy | TcpProxy)[] = []
+    harness.defer(async () => {
+      for (const proxy of proxies) await proxy.close()
+      network?.remove()
+    })
     const settings: DeliverySettings[] = []
     for (const [index, each] of wanted.entries()) {
       const port = ports[index] ?? 0
@@ -95,9 +94,9 @@ export class DeliveryCluster {
       proxies.push(await startUdpProxy({ listen, to, faults: links, seed: index }))
       proxies.push(await startTcpProxy({ listen, to, faults: { delayMs, jitterMs }, seed: index }))
     }
-    const seeds = settings.map(({ advertise, host, port }) => `${advertise ?? host}:${port}`)
-    writeFileSync(join(directory, 'seeds'), `${seeds.join('\n')}\n`)
-    return new DeliveryCluster(settings, proxies, isOrderly, network)
+    const seeds = settings.map((each) => ({ ...each, host: each.advertise ?? each.host }))
+    await harness.setUp(() => harness.provision(settings, seeds))
+    return new DeliveryCluster(harness, settings, proxies, isOrderly, network)
   }
 
   get ids(): readonly string[] {
@@ -114,8 +113,8 @@ export class DeliveryCluster {
   /** Counts the unconfirmed messages accepted so far. */
   async countFires(): Promise<number> {
     let sum = 0
-    for (const member of this.#members.values()) {
-      member.fires = Number(await member.child?.ask({ order: 'count' }))
+    for (const [nodeId, member] of this.#members) {
+      member.fires = Number(await this.#harness.get(nodeId).ask({ order: 'count' }))
       sum += member.fires + member.firesBefore
     }
     return sum
@@ -133,12 +132,11 @@ export class DeliveryCluster {
     member.firesBefore += member.fires
     member.fires = 0
     this.#started += 1
-    const program = join(import.meta.dirname, 'delivery-process.ts')
-    member.child = new Child<DeliveryOrder>(program, [JSON.stringify(member.settings)], {
+    const child = this.#harness.spawn(nodeId, [member.settings], {
       ...releaseOptions(member.settings.release),
       wrapper: this.#network?.enter(this.#sideOf(nodeId)) ?? [],
     })
-    const loaded = String(await member.child.ready)
+    const loaded = String(await child.ready)
     const wanted = pathToFileURL(join(member.settings.release ?? workspace, 'packages')).href
     if (!loaded.startsWith(wanted)) throw new Error(`${nodeId} runs ${loaded}, not ${wanted}`)
   }
@@ -146,27 +144,27 @@ export class DeliveryCluster {
   async kill(nodeId: string): Promise<void> {
     this.#killed.add(nodeId)
     this.#kills += 1
-    await this.#child(nodeId).kill()
+    await this.#harness.get(nodeId).kill()
   }
 
   /** Drains and closes a node, as on SIGTERM. Rejects if it does not exit. */
   async leave(nodeId: string): Promise<void> {
     const member = this.#get(nodeId)
-    member.fires = Number(await this.#child(nodeId).ask({ order: 'count' }))
-    await this.#child(nodeId).stop({ order: 'leave' }, endWithinMs)
+    member.fires = Number(await this.#harness.get(nodeId).ask({ order: 'count' }))
+    await this.#harness.get(nodeId).stop({ order: 'leave' }, endWithinMs)
   }
 
   /** Replaces the gossip key of the whole cluster. */
   async replaceGossipKey(): Promise<void> {
-    await this.#child(this.ids[0] ?? '').ask({ order: 'replace-gossip-key' })
+    await this.#harness.get(this.ids[0] ?? '').ask({ order: 'replace-gossip-key' })
   }
 
   pause(nodeId: string): void {
-    this.#child(nodeId).signal('SIGSTOP')
+    this.#harness.get(nodeId).signal('SIGSTOP')
   }
 
   resume(nodeId: string): void {
-    this.#child(nodeId).signal('SIGCONT')
+    this.#harness.get(nodeId).signal('SIGCONT')
   }
 
   /** Partitions the second half of the nodes from the first until `heal`. */
@@ -192,9 +190,8 @@ export class DeliveryCluster {
 
   /** Stops the load and closes all nodes. Rejects if one does not exit. */
   async finish(): Promise<void> {
-    const children = this.ids.map((nodeId) => this.#child(nodeId))
-    await Promise.all(children.map((child) => child.ask({ order: 'rest' })))
-    await Promise.all(children.map((child) => child.stop({ order: 'close' }, endWithinMs)))
+    await this.#harness.askAll({ order: 'rest' })
+    await this.#harness.stopAll({ order: 'close' }, endWithinMs)
   }
 
   /** How often each link fault has fired, by name. */
@@ -211,10 +208,8 @@ export class DeliveryCluster {
   }
 
   /** Kills all remaining processes. */
-  async end(): Promise<void> {
-    await Promise.all([...this.#members.values()].map(async ({ child }) => child?.kill()))
-    for (const proxy of this.#proxies) await proxy.close()
-    this.#network?.remove()
+  end(): Promise<void> {
+    return this.#harness.end()
   }
 
   #sideOf(nodeId: string): 0 | 1 {
@@ -225,11 +220,5 @@ export class DeliveryCluster {
     const member = this.#members.get(nodeId)
     if (member === undefined) throw new Error(`unknown node ${nodeId}`)
     return member
-  }
-
-  #child(nodeId: string): Child<DeliveryOrder> {
-    const { child } = this.#get(nodeId)
-    if (child === null) throw new Error(`${nodeId} was not started`)
-    return child
   }
 }

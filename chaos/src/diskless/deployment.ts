@@ -1,20 +1,21 @@
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { generateSecret } from 'nodosum'
-import { Child } from '../child.ts'
+import type { Child } from '../child.ts'
+import { compileCache, ProcessHarness } from '../process-harness.ts'
 import { makeSwitchedNetwork, type SwitchedNetwork } from '../switched-network.ts'
 import type { Breakpoint, DisklessOrder, DisklessSettings } from './diskless-process.ts'
 
 type Replica = Child<DisklessOrder>
 
 const program = join(import.meta.dirname, 'diskless-process.ts')
-const env = { NODE_COMPILE_CACHE: join(import.meta.dirname, '../../../.nodosum/compile-cache') }
 const timeoutMs = 60_000
 
 /** Processes with random names and a network namespace each, like the pods of a Kubernetes Deployment. */
 export class Deployment {
   started = 0
   readonly #settings: Pick<DisklessSettings, 'directory' | 'leaseMs'>
+  readonly #harness: ProcessHarness<DisklessOrder>
   readonly #hosts = new Map<Replica, number>()
   readonly #freeHosts: number[]
   readonly #network: SwitchedNetwork
@@ -27,6 +28,8 @@ export class Deployment {
     // A replacement gets a new address or that of a dead process.
     this.#freeHosts = Array.from({ length: nodes + 1 }, (_, host) => host)
     this.#network = makeSwitchedNetwork(`nd${process.pid}`, nodes + 1, ipv6 ? 'ip6' : 'ip')
+    this.#harness = new ProcessHarness(program, directory)
+    this.#harness.defer(() => this.#network.remove())
     this.#settings = { directory, leaseMs }
   }
 
@@ -81,17 +84,16 @@ export class Deployment {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.kill()
-    this.#network.remove()
+    await this.#harness.end()
   }
 
   #spawn(variables = { NODOSUM_SECRET: this.#secret }, isForeign = false): Replica {
     const host = this.#freeHosts.shift() as number
     const settings: DisklessSettings = { ...this.#settings, isForeign }
     const DATABASE_URL = `postgres://app@/postgres?host=${settings.directory}`
-    const replica: Replica = new Child(program, [JSON.stringify(settings)], {
+    const replica = this.#harness.spawn(`host${host}`, [settings], {
       wrapper: this.#network.enter(host),
-      env: { ...env, ...variables, DATABASE_URL },
+      env: { ...compileCache, ...variables, DATABASE_URL },
     })
     this.#hosts.set(replica, host)
     this.started += 1

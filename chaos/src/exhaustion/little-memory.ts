@@ -1,9 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
-import { Child } from '../child.ts'
+import type { Child } from '../child.ts'
 import { residentMib, watchPeak } from '../process-facts.ts'
+import { ProcessHarness } from '../process-harness.ts'
 import type { MemoryOrder, Outcomes } from './memory-node.ts'
 
 /** Outcomes of requests to and from a memory-constrained node. */
@@ -28,10 +27,10 @@ const few = 20
  * Overloads a node with several times its capacity, then has it overload a peer. Rejects if a process exits.
  */
 export async function littleMemory(transport: 'h2' | 'quic', forMs: number): Promise<LittleMemory> {
-  const directory = mkdtempSync(join(tmpdir(), 'nodosum-memory-'))
   const program = join(import.meta.dirname, 'memory-node.ts')
-  const children: Child<MemoryOrder>[] = []
-  const start = async (
+  await using harness = new ProcessHarness<MemoryOrder>(program)
+  const { directory } = harness
+  const start = (
     id: string,
     flags: readonly string[],
     cluster = 'measured',
@@ -40,34 +39,23 @@ export async function littleMemory(transport: 'h2' | 'quic', forMs: number): Pro
       flags: [...packageFlags, ...flags],
       env: { NODE_COMPILE_CACHE: join(directory, 'compile-cache') },
     }
-    const child = await Child.start<MemoryOrder>(
-      program,
-      [id, join(directory, cluster), transport],
-      options,
-    )
-    children.push(child)
-    return child
+    return harness.start(id, [id, join(directory, cluster), transport], options)
   }
+  // Stripping types takes about 20 MiB that a built service does not need, so fill the compile cache first.
+  await (await start('small', heapFlags, 'warm-up')).kill()
+  const small = await start('small', heapFlags)
+  const large = await start('large', [])
+  const memory = watchPeak(() => residentMib(small.pid))
   try {
-    // Stripping types takes about 20 MiB that a built service does not need, so fill the compile cache first.
-    await (await start('small', heapFlags, 'warm-up')).kill()
-    const small = await start('small', heapFlags)
-    const large = await start('large', [])
-    const memory = watchPeak(() => residentMib(small.pid))
-    try {
-      const asked = await offer(large, 'small', tooMany, forMs)
-      const asking = await offer(small, 'large', tooMany, forMs)
-      const afterwards = [
-        await offer(large, 'small', few, 1_000),
-        await offer(small, 'large', few, 1_000),
-      ] as const
-      return { asked, asking, afterwards, peakMib: Math.round(memory.stop()) }
-    } finally {
-      memory.stop()
-    }
+    const asked = await offer(large, 'small', tooMany, forMs)
+    const asking = await offer(small, 'large', tooMany, forMs)
+    const afterwards = [
+      await offer(large, 'small', few, 1_000),
+      await offer(small, 'large', few, 1_000),
+    ] as const
+    return { asked, asking, afterwards, peakMib: Math.round(memory.stop()) }
   } finally {
-    await Promise.all(children.map((child) => child.kill()))
-    rmSync(directory, { recursive: true, force: true })
+    memory.stop()
   }
 }
 

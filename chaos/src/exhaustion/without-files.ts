@@ -1,10 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Health } from 'nodosum'
-import { freePorts } from '../../../tools/test-support/src/free-ports.ts'
-import { Child } from '../child.ts'
-import { issueCredentials } from '../issue-credentials.ts'
+import type { Child } from '../child.ts'
+import { loopbackEndpoints, ProcessHarness } from '../process-harness.ts'
 import { limitFreeFiles, restoreFileLimit } from './file-limit.ts'
 import type { FilesOrder } from './files-node.ts'
 
@@ -31,51 +29,38 @@ const codePrefix = 'ERR_NODOSUM_'
  * exits, an error has no code, or the node cannot communicate with its peers.
  */
 export async function withoutFiles(transport: 'h2' | 'quic'): Promise<WithoutFiles> {
-  const run = mkdtempSync(join(tmpdir(), 'nodosum-files-'))
-  const children: Child<FilesOrder>[] = []
-  try {
-    await issueCredentials(run, ids)
-    const ports = await freePorts(ids.length)
-    writeFileSync(join(run, 'seeds'), ports.map((port) => `127.0.0.1:${port}\n`).join(''))
-    revoke(run, [])
-    const program = join(import.meta.dirname, 'files-node.ts')
-    const started = ids.map((id, at) => {
-      const child = new Child<FilesOrder>(program, [id, String(ports[at]), run, transport])
-      children.push(child)
-      return child.ready
-    })
-    await Promise.all(started)
-    const [starved, founder, late] = children as [
-      Child<FilesOrder>,
-      Child<FilesOrder>,
-      Child<FilesOrder>,
-    ]
-    await mustWork(founder, { order: 'start' })
-    const starts = await startWithFewFiles(starved)
-    // The node may have started without a session. Open one now that stays open.
-    restoreFileLimit(starved.pid)
-    await untilWorks(starved, { order: 'ask', to: 'n2' })
-    limitFreeFiles(starved.pid, 0)
-    await mustWork(late, { order: 'start' })
-    // Succeeds through a relay, or once one of the node's sockets is free.
-    await untilWorks(starved, { order: 'ask', to: 'n3' })
-    await untilWorks(late, { order: 'ask', to: 'n1' })
-    const stored = await codeOf(starved, { order: 'store', to: 'n3' })
-    revoke(run, ['n4'])
-    const complaints = await untilHealth(starved, (all) => all.some(isOfRevocations))
-    const startMs = performance.now()
-    restoreFileLimit(starved.pid)
-    await untilWorks(starved, { order: 'ask', to: 'n3' })
-    await untilWorks(late, { order: 'ask', to: 'n1' })
-    await untilWorks(starved, { order: 'store', to: 'n3' })
-    await untilHealth(starved, (all) => !all.some((one) => isOfFiles(one) || isOfRevocations(one)))
-    const recoveredMs = Math.round(performance.now() - startMs)
-    await mustWork(starved, { order: 'close' })
-    return { starts, stored, complaints, recoveredMs }
-  } finally {
-    await Promise.all(children.map((child) => child.kill()))
-    rmSync(run, { recursive: true, force: true })
-  }
+  const program = join(import.meta.dirname, 'files-node.ts')
+  await using harness = new ProcessHarness<FilesOrder>(program)
+  const run = harness.directory
+  const places = await loopbackEndpoints(ids)
+  await harness.provision(places)
+  revoke(run, [])
+  for (const { nodeId, port } of places)
+    harness.spawn(nodeId, [nodeId, String(port), run, transport])
+  await harness.ready()
+  const [starved, founder, late] = [harness.get('n1'), harness.get('n2'), harness.get('n3')]
+  await mustWork(founder, { order: 'start' })
+  const starts = await startWithFewFiles(starved)
+  // The node may have started without a session. Open one now that stays open.
+  restoreFileLimit(starved.pid)
+  await untilWorks(starved, { order: 'ask', to: 'n2' })
+  limitFreeFiles(starved.pid, 0)
+  await mustWork(late, { order: 'start' })
+  // Succeeds through a relay, or once one of the node's sockets is free.
+  await untilWorks(starved, { order: 'ask', to: 'n3' })
+  await untilWorks(late, { order: 'ask', to: 'n1' })
+  const stored = await codeOf(starved, { order: 'store', to: 'n3' })
+  revoke(run, ['n4'])
+  const complaints = await untilHealth(starved, (all) => all.some(isOfRevocations))
+  const startMs = performance.now()
+  restoreFileLimit(starved.pid)
+  await untilWorks(starved, { order: 'ask', to: 'n3' })
+  await untilWorks(late, { order: 'ask', to: 'n1' })
+  await untilWorks(starved, { order: 'store', to: 'n3' })
+  await untilHealth(starved, (all) => !all.some((one) => isOfFiles(one) || isOfRevocations(one)))
+  const recoveredMs = Math.round(performance.now() - startMs)
+  await mustWork(starved, { order: 'close' })
+  return { starts, stored, complaints, recoveredMs }
 }
 
 /** Replaces the revocation file, which every node reloads on change. */

@@ -2,8 +2,8 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { generateSecret } from 'nodosum'
 import { PostgresServer } from '../../../tools/test-support/src/postgres-server.ts'
-import { Child } from '../child.ts'
 import { nowMs, readJournals } from '../diskless/journal.ts'
+import { compileCache, ProcessHarness } from '../process-harness.ts'
 import { makeSwitchedNetwork } from '../switched-network.ts'
 import {
   auditFailover,
@@ -34,7 +34,6 @@ export interface FailoverRun {
 export const defaultOutageMs = 33_000
 
 const program = join(import.meta.dirname, 'failover-process.ts')
-const compileCache = join(import.meta.dirname, '../../../.nodosum/compile-cache')
 /** Well above `resumeMsMax`, so that a failed run tells a slow recovery from none. */
 const waitMsMax = 150_000
 const pollIntervalMs = 500
@@ -55,17 +54,15 @@ export async function runFailover(run: FailoverRun): Promise<FailoverAudit> {
     DATABASE_URL: `postgres://app@${network.addressOf(primaryHost)}/postgres`,
     NODOSUM_SECRET: generateSecret(),
     NODOSUM_LOG_LEVEL: run.logLevel,
-    NODE_COMPILE_CACHE: compileCache,
+    ...compileCache,
   }
   const launchedMs = nowMs()
-  const children = nodeHosts.map((host) => {
-    const options = { wrapper: network.enter(host), env }
-    const child = new Child<FailoverOrder>(program, [primary.directory], options)
-    cleanup.defer(() => child.kill())
-    return child
-  })
-  await Promise.all(children.map(({ ready }) => ready))
-  const pids = children.map(({ pid }) => pid)
+  const harness = cleanup.use(new ProcessHarness<FailoverOrder>(program, primary.directory))
+  for (const host of nodeHosts) {
+    harness.spawn(`host${host}`, [primary.directory], { wrapper: network.enter(host), env })
+  }
+  await harness.ready()
+  const pids = harness.all.map(({ pid }) => pid)
   const read = (): Entry[] => readJournals(primary.directory)
   const worksSince = (sinceMs: number): Promise<boolean> =>
     until(() => Object.values(resumeTimes(read(), pids, sinceMs)).every(Number.isFinite))
@@ -81,7 +78,7 @@ export async function runFailover(run: FailoverRun): Promise<FailoverAudit> {
   // The audit reports what these waits did not see.
   await worksSince(endMs)
   // This rejects if a process has crashed.
-  await Promise.all(children.map((child) => child.ask({ order: 'stop' })))
+  await harness.askAll({ order: 'stop' })
   let entries: Entry[] = []
   await until(() => {
     entries = read()

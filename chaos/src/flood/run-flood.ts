@@ -1,9 +1,9 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { constants, setPriority, tmpdir } from 'node:os'
+import { constants, setPriority } from 'node:os'
 import { join } from 'node:path'
-import { Child } from '../child.ts'
+import type { Child } from '../child.ts'
 import { issueCredentials } from '../issue-credentials.ts'
 import { droppedDatagrams, residentMib, watchPeak } from '../process-facts.ts'
+import { ProcessHarness } from '../process-harness.ts'
 import { percentile } from '../statistics.ts'
 import type { FloodRound } from './flood-checks.ts'
 import type {
@@ -37,24 +37,18 @@ export interface FloodRun {
 export async function withFloodTargets<Result>(
   work: (flood: (run: FloodRun) => Promise<FloodRound>) => Promise<Result>,
 ): Promise<Result> {
-  const directory = mkdtempSync(join(tmpdir(), 'nodosum-flood-'))
-  const children: Child<never>[] = []
-  const start = async <Order extends NodeOrder | AttackerOrder>(
-    program: string,
-    ...given: readonly string[]
-  ): Promise<Child<Order>> => {
-    const child = new Child<Order>(join(import.meta.dirname, program), given)
-    children.push(child)
-    await child.ready
-    return child
-  }
+  const program = join(import.meta.dirname, 'flood-node.ts')
+  await using harness = new ProcessHarness<NodeOrder | AttackerOrder>(program)
+  const { directory } = harness
+  const start = (file: string, ...args: readonly string[]) =>
+    harness.start(`${file} ${args[0]}`, args, { program: join(import.meta.dirname, file) })
   const startParties = async (
     nodeProgram: string,
     startAttacker: (victimPort: string) => Promise<Child<AttackerOrder>>,
   ): Promise<Parties> => {
-    const victim = await start<NodeOrder>(nodeProgram, 'victim', directory)
+    const victim = await start(nodeProgram, 'victim', directory)
     const victimPort = Number(await victim.ready)
-    const peer = await start<NodeOrder>(nodeProgram, 'peer', directory, String(victimPort))
+    const peer = await start(nodeProgram, 'peer', directory, String(victimPort))
     return { victim, victimPort, peer, attacker: await startAttacker(String(victimPort)) }
   }
   const ofCluster = (): Promise<Parties> =>
@@ -71,13 +65,8 @@ export async function withFloodTargets<Result>(
     setPriority(parties.attacker.pid, constants.priority.PRIORITY_LOW)
     return parties
   }
-  try {
-    await issueCredentials(directory, ['victim', 'peer', 'stranger'])
-    return await work(async (run) => measured(run, await partiesOf(run.kind)))
-  } finally {
-    await Promise.all(children.map((child) => child.kill()))
-    rmSync(directory, { recursive: true, force: true })
-  }
+  await issueCredentials(directory, ['victim', 'peer', 'stranger'])
+  return await work(async (run) => measured(run, await partiesOf(run.kind)))
 }
 
 interface Parties {

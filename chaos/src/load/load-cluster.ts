@@ -1,15 +1,12 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { NodeOptions } from 'nodosum'
-import { freePorts } from '../../../tools/test-support/src/free-ports.ts'
-import { Child } from '../child.ts'
+import type { Child } from '../child.ts'
 import { auditViews, type Finding, promises } from '../cluster/view-audit.ts'
 import { ViewJournals, writeAction } from '../cluster/view-journal.ts'
 import type { DeliveryAudit } from '../delivery/delivery-audit.ts'
 import type { DeliveryCounters } from '../delivery/delivery-journal.ts'
-import { issueCredentials } from '../issue-credentials.ts'
 import type { NodeEndpoint } from '../member-options.ts'
+import { loopbackEndpoints, ProcessHarness } from '../process-harness.ts'
 import { auditChapters } from './chapters.ts'
 import type { LinkCounts, LoadOrder, LoadSettings } from './load-orders.ts'
 import { MemoryWatch } from './memory-watch.ts'
@@ -41,14 +38,19 @@ const joinTimeoutMs = 60_000
 /** A cluster of processes that send to each other on command. */
 export class LoadCluster {
   readonly memory = new MemoryWatch()
-  readonly #directory: string
+  readonly #harness: ProcessHarness<LoadOrder>
   readonly #wanted: ClusterWanted
   readonly #slots: readonly NodeEndpoint[]
+  /** The processes that are ready for commands. */
   readonly #processes: LoadProcess[] = []
   #loaded: readonly LoadProcess[] = []
 
-  private constructor(directory: string, wanted: ClusterWanted, places: readonly NodeEndpoint[]) {
-    this.#directory = directory
+  private constructor(
+    harness: ProcessHarness<LoadOrder>,
+    wanted: ClusterWanted,
+    places: readonly NodeEndpoint[],
+  ) {
+    this.#harness = harness
     this.#wanted = wanted
     this.#slots = places
   }
@@ -58,28 +60,17 @@ export class LoadCluster {
     wanted: ClusterWanted,
     work: (cluster: LoadCluster) => Promise<Result>,
   ): Promise<{ result: Result; audits: Audits }> {
-    const directory = mkdtempSync(join(tmpdir(), 'nodosum-load-'))
-    const count = wanted.loaded + (wanted.idle?.nodes ?? 0)
-    const ports = await freePorts(count)
-    const host = '127.0.0.1'
-    const places = ports.map((port, at): NodeEndpoint => ({ nodeId: `n${at}`, host, port }))
-    const cluster = new LoadCluster(directory, wanted, places)
+    await using harness = new ProcessHarness<LoadOrder>(program)
+    const places = await loopbackEndpoints(wanted.loaded + (wanted.idle?.nodes ?? 0))
+    const founders = places.slice(0, wanted.loaded)
+    await harness.provision(places, founders)
+    const cluster = new LoadCluster(harness, wanted, places)
     try {
-      await issueCredentials(
-        directory,
-        places.map(({ nodeId }) => nodeId),
-      )
-      const seeds = places.slice(0, wanted.loaded).map(({ port }) => `${host}:${port}\n`)
-      writeFileSync(join(directory, 'seeds'), seeds.join(''))
-      const started = places.slice(0, wanted.loaded).map((place) => cluster.#start([place], true))
-      // If one fails, wait for the others too, so that no process is leaked.
-      await Promise.allSettled(started)
-      cluster.#loaded = await Promise.all(started)
+      cluster.#loaded = await Promise.all(founders.map((place) => cluster.#start([place], true)))
       const result = await work(cluster)
       return { result, audits: await cluster.#finish() }
     } finally {
-      await cluster.#end()
-      rmSync(directory, { recursive: true, force: true })
+      cluster.memory.stop()
     }
   }
 
@@ -125,7 +116,7 @@ export class LoadCluster {
 
   /** How long `createNode` took, in milliseconds, in the order of the starts. */
   joinTimes(): number[] {
-    const { views } = new ViewJournals(this.#directory).read()
+    const { views } = new ViewJournals(this.#harness.directory).read()
     return views
       .filter(({ kind }) => kind === 'starting')
       .toSorted((a, b) => a.atMs - b.atMs)
@@ -139,15 +130,16 @@ export class LoadCluster {
     const { loaded, layers, workMs = 0 } = this.#wanted
     const settings: LoadSettings = {
       nodes,
-      directory: this.#directory,
+      directory: this.#harness.directory,
       expect: isLoaded ? loaded : null,
       joinTimeoutMs,
       isLoaded,
       layers,
       workMs,
     }
-    writeAction(this.#directory, { kind: 'start', nodes: nodes.map(({ nodeId }) => nodeId) })
-    const started = await Child.start<LoadOrder>(program, [JSON.stringify(settings)])
+    const ids = nodes.map(({ nodeId }) => nodeId)
+    writeAction(this.#harness.directory, { kind: 'start', nodes: ids })
+    const started = await this.#harness.start(ids.join(), [settings])
     this.#processes.push(started)
     this.memory.add(started.pid)
     return started
@@ -159,16 +151,14 @@ export class LoadCluster {
     const views = this.#auditViews()
     const counters = await Promise.all(this.loaded.map((each) => each.ask({ order: 'rest' })))
     await Promise.all(this.loaded.map((each) => each.stop({ order: 'close' })))
-    return { messages: auditChapters(this.#directory, counters as DeliveryCounters[]), views }
+    return {
+      messages: auditChapters(this.#harness.directory, counters as DeliveryCounters[]),
+      views,
+    }
   }
 
   #auditViews(): Finding[] {
     const rightWithinMs = this.#wanted.isBrief ? Number.POSITIVE_INFINITY : promises.rightWithinMs
-    return auditViews(new ViewJournals(this.#directory).read(), rightWithinMs)
-  }
-
-  async #end(): Promise<void> {
-    this.memory.stop()
-    await Promise.all(this.#processes.map((each) => each.kill()))
+    return auditViews(new ViewJournals(this.#harness.directory).read(), rightWithinMs)
   }
 }

@@ -1,14 +1,12 @@
 /** Voters in separate network namespaces that compete for one lock. */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { QuorumSnapshot } from 'nodosum'
-import { Child } from '../child.ts'
-import { issueCredentials } from '../issue-credentials.ts'
-import type { NodeEndpoint } from '../member-options.ts'
+import { ProcessHarness } from '../process-harness.ts'
 import { makeSwitchedNetwork, type SwitchedNetwork } from '../switched-network.ts'
 import type { Timed, WorkerOrder, WorkerSettings } from './worker.ts'
 
+const program = join(import.meta.dirname, 'worker.ts')
 const port = 6_969
 
 /** Log of the protected resource, which rejects fencing tokens lower than the last one. */
@@ -22,46 +20,30 @@ export interface Work {
 export class LockCluster {
   readonly nodes: readonly string[]
   readonly #network: SwitchedNetwork
-  readonly #directory: string
-  readonly #members: ReadonlyMap<string, Child<WorkerOrder>>
+  readonly #harness: ProcessHarness<WorkerOrder>
 
-  private constructor(
-    nodes: readonly string[],
-    network: SwitchedNetwork,
-    directory: string,
-    members: ReadonlyMap<string, Child<WorkerOrder>>,
-  ) {
+  private constructor(nodes: readonly string[]) {
     this.nodes = nodes
-    this.#network = network
-    this.#directory = directory
-    this.#members = members
+    this.#network = makeSwitchedNetwork(`nl${process.pid}`, nodes.length)
+    this.#harness = new ProcessHarness(program)
+    this.#harness.defer(() => this.#network.remove())
   }
 
   static async start(nodes: readonly string[], leaseMs: number): Promise<LockCluster> {
-    const directory = mkdtempSync(join(tmpdir(), 'nodosum-locks-'))
-    const network = makeSwitchedNetwork(`nl${process.pid}`, nodes.length)
-    const members = new Map<string, Child<WorkerOrder>>()
-    const cluster = new LockCluster(nodes, network, directory, members)
-    try {
-      await issueCredentials(directory, nodes)
-      const places = nodes.map(
-        (nodeId, at): NodeEndpoint => ({ nodeId, host: network.addressOf(at), port }),
-      )
-      const seeds = places.map(({ host }) => `${host}:${port}`).join('\n')
-      writeFileSync(join(directory, 'seeds'), seeds)
-      const journal = join(directory, 'journal')
+    const cluster = new LockCluster(nodes)
+    const [harness, network] = [cluster.#harness, cluster.#network]
+    const { directory } = harness
+    const journal = join(directory, 'journal')
+    const places = nodes.map((nodeId, at) => ({ nodeId, host: network.addressOf(at), port }))
+    await harness.setUp(async () => {
+      await harness.provision(places)
       for (const [at, place] of places.entries()) {
         const settings: WorkerSettings = { place, directory, voters: nodes, leaseMs, journal }
-        const program = join(import.meta.dirname, 'worker.ts')
-        const wrapper = network.enter(at)
-        members.set(place.nodeId, new Child(program, [JSON.stringify(settings)], { wrapper }))
+        harness.spawn(place.nodeId, [settings], { wrapper: network.enter(at) })
       }
-      await Promise.all([...members.values()].map((member) => member.ready))
-      return cluster
-    } catch (error) {
-      await cluster.end()
-      throw error
-    }
+      await harness.ready()
+    })
+    return cluster
   }
 
   /** Partitions the nodes into these groups. */
@@ -79,30 +61,30 @@ export class LockCluster {
   }
 
   async work(): Promise<void> {
-    await Promise.all(this.nodes.map((node) => this.#member(node).ask({ order: 'work' })))
+    await this.#harness.askAll({ order: 'work' })
   }
 
   /** Updates a register; returns `done` or the error code. */
   async try(node: string): Promise<string> {
-    return (await this.#member(node).ask({ order: 'try' })) as string
+    return (await this.#harness.get(node).ask({ order: 'try' })) as string
   }
 
   /** Repeatedly acquires and releases an uncontended lock for this long. */
   async time(node: string, ms: number): Promise<Timed> {
-    return (await this.#member(node).ask({ order: 'time', ms })) as Timed
+    return (await this.#harness.get(node).ask({ order: 'time', ms })) as Timed
   }
 
   async look(node: string): Promise<QuorumSnapshot> {
-    return (await this.#member(node).ask({ order: 'look' })) as QuorumSnapshot
+    return (await this.#harness.get(node).ask({ order: 'look' })) as QuorumSnapshot
   }
 
   signal(node: string, name: NodeJS.Signals): void {
-    this.#member(node).signal(name)
+    this.#harness.get(node).signal(name)
   }
 
   /** Returns the work done so far. */
   done(): Work {
-    const file = join(this.#directory, 'journal')
+    const file = join(this.#harness.directory, 'journal')
     const turns: { node: string; token: number }[] = []
     const refused: Record<string, number> = {}
     for (const line of existsSync(file) ? readFileSync(file, 'utf8').split('\n') : []) {
@@ -116,15 +98,7 @@ export class LockCluster {
     return { turns, refused }
   }
 
-  async end(): Promise<void> {
-    await Promise.all([...this.#members.values()].map((member) => member.kill()))
-    this.#network.remove()
-    rmSync(this.#directory, { recursive: true, force: true })
-  }
-
-  #member(node: string): Child<WorkerOrder> {
-    const member = this.#members.get(node)
-    if (member === undefined) throw new Error(`unknown node ${node}`)
-    return member
+  end(): Promise<void> {
+    return this.#harness.end()
   }
 }

@@ -1,9 +1,8 @@
-import { mkdtempSync, rmSync, statSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
-import { Child } from '../child.ts'
+import { ProcessHarness } from '../process-harness.ts'
 import type { VoterOrder } from './voter-process.ts'
 
 /** Sizes are those of the largest voter. */
@@ -24,27 +23,21 @@ const settleMs = 5_000
 
 /** Acquires and releases distinct locks on three new voters, and measures what is left. */
 export async function measureNames(names: number): Promise<Footprint> {
-  const directory = mkdtempSync(join(tmpdir(), 'nodosum-names-'))
   const program = join(import.meta.dirname, 'voter-process.ts')
+  await using harness = new ProcessHarness<VoterOrder>(program)
+  const { directory } = harness
   const flags = [...packageFlags, '--expose-gc']
-  const nodes = voters.map(
-    (id) => new Child<VoterOrder>(program, [id, directory, JSON.stringify(options)], { flags }),
-  )
+  const nodes = voters.map((id) => harness.spawn(id, [id, directory, options], { flags }))
   const largest = async (order: 'stored' | 'memory'): Promise<number> =>
-    Math.max(...(await Promise.all(nodes.map((node) => node.ask({ order })))).map(Number))
-  try {
-    await Promise.all(nodes.map((node) => node.ready))
-    await setTimeout(settleMs)
-    const startMs = performance.now()
-    await nodes.at(-1)?.ask({ order: 'lock', from: 0, to: names })
-    const locksPerSecond = Math.round((names * 1_000) / (performance.now() - startMs))
-    await setTimeout(settleMs)
-    const [stored, heapBytes] = [await largest('stored'), await largest('memory')]
-    await Promise.all(nodes.map((node) => node.stop({ order: 'close' })))
-    const sizes = voters.map((id) => statSync(join(directory, id, 'votes.db')).size)
-    return { names, locksPerSecond, stored, heapBytes, diskBytes: Math.max(...sizes) }
-  } finally {
-    await Promise.all(nodes.map((node) => node.kill()))
-    rmSync(directory, { recursive: true, force: true })
-  }
+    Math.max(...(await harness.askAll({ order })).map(Number))
+  await harness.ready()
+  await setTimeout(settleMs)
+  const startMs = performance.now()
+  await nodes.at(-1)?.ask({ order: 'lock', from: 0, to: names })
+  const locksPerSecond = Math.round((names * 1_000) / (performance.now() - startMs))
+  await setTimeout(settleMs)
+  const [stored, heapBytes] = [await largest('stored'), await largest('memory')]
+  await harness.stopAll({ order: 'close' })
+  const sizes = voters.map((id) => statSync(join(directory, id, 'votes.db')).size)
+  return { names, locksPerSecond, stored, heapBytes, diskBytes: Math.max(...sizes) }
 }

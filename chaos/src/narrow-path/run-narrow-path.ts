@@ -1,10 +1,9 @@
 /** QUIC over the minimum IPv6 MTU: two network namespaces joined by a 1,280-byte link. */
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { Child } from '../child.ts'
+import type { Child } from '../child.ts'
 import { issueCredentials } from '../issue-credentials.ts'
 import { makeNetwork, type Network } from '../network-namespaces.ts'
+import { ProcessHarness } from '../process-harness.ts'
 import type { NarrowNode, NarrowOrder, NarrowReport } from './narrow-node.ts'
 
 /** One connection over the path. */
@@ -30,32 +29,24 @@ const withoutFragments =
 /** @throws without permission to create namespaces, or if `ip` or `nft` is missing */
 export async function runNarrowPath(run: NarrowRun): Promise<NarrowReport> {
   const { packetBytes, dropsFragments, bytes } = run
-  const directory = mkdtempSync(join(tmpdir(), 'nodosum-narrow-'))
+  const program = join(import.meta.dirname, 'narrow-node.ts')
+  await using harness = new ProcessHarness<NarrowOrder>(program)
+  const { directory } = harness
   const network = makeNetwork(`nn${process.pid}`, 1)
-  const children: Child<NarrowOrder>[] = []
-  const start = async (end: typeof dialer): Promise<Child<NarrowOrder>> => {
-    const program = join(import.meta.dirname, 'narrow-node.ts')
+  harness.defer(() => network.remove())
+  const start = (end: typeof dialer): Promise<Child<NarrowOrder>> => {
     const settings: NarrowNode = { ...end, directory, packetBytes }
     const wrapper = network.enter(ends.indexOf(end))
-    const child = new Child<NarrowOrder>(program, [JSON.stringify(settings)], { wrapper })
-    children.push(child)
-    await child.ready
-    return child
+    return harness.start(end.nodeId, [settings], { wrapper })
   }
-  try {
-    narrow(network, dropsFragments)
-    await issueCredentials(
-      directory,
-      ends.map(({ nodeId }) => nodeId),
-    )
-    const port = Number(await (await start(listener)).ready)
-    const remote = { host: listener.host, port }
-    return (await (await start(dialer)).ask({ order: 'echo', remote, bytes })) as NarrowReport
-  } finally {
-    await Promise.all(children.map((child) => child.kill()))
-    network.remove()
-    rmSync(directory, { recursive: true, force: true })
-  }
+  narrow(network, dropsFragments)
+  await issueCredentials(
+    directory,
+    ends.map(({ nodeId }) => nodeId),
+  )
+  const port = Number(await (await start(listener)).ready)
+  const remote = { host: listener.host, port }
+  return (await (await start(dialer)).ask({ order: 'echo', remote, bytes })) as NarrowReport
 }
 
 function narrow({ configure, cable }: Network, dropsFragments: boolean): void {

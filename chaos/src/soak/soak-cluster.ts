@@ -1,28 +1,21 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
-import { freePorts } from '../../../tools/test-support/src/free-ports.ts'
 import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
-import { Child } from '../child.ts'
-import { issueCredentials } from '../issue-credentials.ts'
+import type { Child } from '../child.ts'
+import { loopbackEndpoints, ProcessHarness } from '../process-harness.ts'
 import type { Sample, SoakOrder, SoakSettings } from './soak-orders.ts'
 
 const program = join(import.meta.dirname, 'soak-process.ts')
 const options = { flags: [...packageFlags, '--expose-gc'] }
-const host = '127.0.0.1'
 const answerMs = 60_000
 
 /** The processes of a soak test, by node id. */
 export class SoakCluster {
-  readonly #directory: string
-  readonly #settings: ReadonlyMap<string, SoakSettings>
+  readonly #harness = new ProcessHarness<SoakOrder>(program)
+  readonly #settings = new Map<string, SoakSettings>()
   readonly #running = new Map<string, Child<SoakOrder>>()
 
-  private constructor(directory: string, settings: ReadonlyMap<string, SoakSettings>) {
-    this.#directory = directory
-    this.#settings = settings
-  }
+  private constructor() {}
 
   /** @param leakMib leak to plant in the first process */
   static async start(
@@ -30,26 +23,22 @@ export class SoakCluster {
     transport: SoakSettings['transport'],
     leakMib: number,
   ): Promise<SoakCluster> {
-    const directory = mkdtempSync(join(tmpdir(), 'nodosum-soak-'))
-    const ports = await freePorts(nodes)
-    const settings = ports.map((port, at): [string, SoakSettings] => {
-      const nodeId = `n${at}`
-      const own = { nodeId, host, port, leakMib: at === 0 ? leakMib : 0 }
-      return [nodeId, { ...own, directory, nodes, transport }]
+    const cluster = new SoakCluster()
+    const harness = cluster.#harness
+    await harness.setUp(async () => {
+      const places = await loopbackEndpoints(nodes)
+      await harness.provision(places)
+      const shared = { directory: harness.directory, nodes, transport }
+      for (const [at, place] of places.entries()) {
+        cluster.#settings.set(place.nodeId, {
+          ...place,
+          ...shared,
+          leakMib: at === 0 ? leakMib : 0,
+        })
+      }
+      await Promise.all(cluster.ids.map((id) => cluster.start(id)))
     })
-    writeFileSync(join(directory, 'seeds'), ports.map((port) => `${host}:${port}\n`).join(''))
-    const cluster = new SoakCluster(directory, new Map(settings))
-    try {
-      await issueCredentials(directory, cluster.ids)
-      const started = cluster.ids.map((id) => cluster.start(id))
-      // If one fails, the others still have to be stopped.
-      await Promise.allSettled(started)
-      await Promise.all(started)
-      return cluster
-    } catch (error) {
-      await cluster.end()
-      throw error
-    }
+    return cluster
   }
 
   get ids(): readonly string[] {
@@ -62,8 +51,8 @@ export class SoakCluster {
   }
 
   async start(id: string): Promise<void> {
-    const settings = JSON.stringify(this.#settings.get(id))
-    this.#running.set(id, await Child.start<SoakOrder>(program, [settings], options))
+    const settings = this.#settings.get(id) as SoakSettings
+    this.#running.set(id, await this.#harness.start(id, [settings], options))
   }
 
   async kill(id: string): Promise<void> {
@@ -94,8 +83,7 @@ export class SoakCluster {
   }
 
   /** Kills all remaining processes. */
-  async end(): Promise<void> {
-    await Promise.all([...this.#running.values()].map((child) => child.kill()))
-    rmSync(this.#directory, { recursive: true, force: true })
+  end(): Promise<void> {
+    return this.#harness.end()
   }
 }

@@ -1,8 +1,7 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { NodeOptions } from 'nodosum'
-import { Child } from '../child.ts'
+import type { Child } from '../child.ts'
+import { ProcessHarness } from '../process-harness.ts'
 import type { Order, Report } from './standstill-node.ts'
 
 /** Result of a run. */
@@ -24,29 +23,20 @@ export async function runStandstill(
   forMs: number,
   options: Partial<NodeOptions> = {},
 ): Promise<Standstill> {
-  const directory = mkdtempSync(join(tmpdir(), 'nodosum-standstill-'))
-  const children: Child<Order>[] = []
-  try {
-    for (const id of ids) children.push(await start(id, directory, options))
-    await untilAllHave(children, messagesBetween)
-    for (const child of children) {
-      const before = await leastReceived(children)
-      await child.ask({ order: 'stand-still', forMs })
-      await untilAllHave(children, before + messagesBetween)
-    }
-    for (const child of children) await child.ask({ order: 'finish' })
-    return await settled(children)
-  } finally {
-    await Promise.all(children.map((child) => child.kill()))
-    rmSync(directory, { recursive: true, force: true })
-  }
-}
-
-function start(id: string, directory: string, more: object): Promise<Child<Order>> {
-  const quic = { idleTimeoutMs, keepAliveMs: 3_000 }
-  const options = JSON.stringify({ layers: { quic }, transport: 'quic', ...more })
   const program = join(import.meta.dirname, 'standstill-node.ts')
-  return Child.start(program, [id, directory, options])
+  await using harness = new ProcessHarness<Order>(program)
+  const quic = { idleTimeoutMs, keepAliveMs: 3_000 }
+  const nodeOptions = { layers: { quic }, transport: 'quic', ...options }
+  for (const id of ids) await harness.start(id, [id, harness.directory, nodeOptions])
+  const children = harness.all
+  await untilAllHave(children, messagesBetween)
+  for (const child of children) {
+    const before = await leastReceived(children)
+    await child.ask({ order: 'stand-still', forMs })
+    await untilAllHave(children, before + messagesBetween)
+  }
+  for (const child of children) await child.ask({ order: 'finish' })
+  return await settled(children)
 }
 
 async function reportsOf(children: readonly Child<Order>[]): Promise<Report[]> {

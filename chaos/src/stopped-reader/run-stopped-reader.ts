@@ -1,9 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
-import { Child } from '../child.ts'
+import type { Child } from '../child.ts'
 import type { TransportKind } from '../conformance/transports.ts'
+import { ProcessHarness } from '../process-harness.ts'
 import { percentile, slopePerMinute } from '../statistics.ts'
 import type { Memory, Order } from './stopped-reader-node.ts'
 
@@ -54,57 +53,57 @@ const sampleMs = 500
 /** One sample in 20 follows a garbage collection, which takes about 20 ms. */
 const collectedOneOf = 20
 const mebibyte = 1_048_576
+/**
+ * V8 grows its young generation by 100 MiB during a process's first half hour. A fixed size ensures that any
+ * growth is retained memory.
+ */
+const oneSize = ['--min-semi-space-size=16', '--max-semi-space-size=16']
 
 /**
  * Times small messages between two processes: alone, with bulk traffic at full rate, and with a stalled
  * reader.
  */
 export async function runStoppedReader(run: StoppedReaderRun): Promise<StoppedReader> {
-  const directory = mkdtempSync(join(tmpdir(), 'nodosum-stopped-reader-'))
-  const children: Child<Order>[] = []
-  try {
-    const reader = await start('reader', directory, run.transport)
-    children.push(reader)
-    const writer = await start('writer', directory, run.transport)
-    children.push(writer)
-    await ping(writer, Math.min(run.quietMs, 2_000))
-    const quiet = timesOf(await ping(writer, run.quietMs))
+  const program = join(import.meta.dirname, 'stopped-reader-node.ts')
+  await using harness = new ProcessHarness<Order>(program)
+  const { directory } = harness
+  const flags = [...packageFlags, ...oneSize]
+  const reader = await harness.start('reader', ['reader', directory, run.transport], { flags })
+  const writer = await harness.start('writer', ['writer', directory, run.transport], { flags })
+  await ping(writer, Math.min(run.quietMs, 2_000))
+  const quiet = timesOf(await ping(writer, run.quietMs))
 
-    await writer.ask({ order: 'write', application: 'flowing' })
-    await ping(writer, Math.min(run.quietMs, 2_000))
-    const [before, startedMs] = [await memoryOf(reader), performance.now()]
-    const besideBulk = timesOf(await ping(writer, run.quietMs))
-    const flowed = (await memoryOf(reader)).flowedBytes - before.flowedBytes
-    const bulkMBPerSecond = flowed / 1_000 / (performance.now() - startedMs)
-    await writer.ask({ order: 'rest' })
+  await writer.ask({ order: 'write', application: 'flowing' })
+  await ping(writer, Math.min(run.quietMs, 2_000))
+  const [before, startedMs] = [await memoryOf(reader), performance.now()]
+  const besideBulk = timesOf(await ping(writer, run.quietMs))
+  const flowed = (await memoryOf(reader)).flowedBytes - before.flowedBytes
+  const bulkMBPerSecond = flowed / 1_000 / (performance.now() - startedMs)
+  await writer.ask({ order: 'rest' })
 
-    const atStop = await memoryOf(writer)
-    await writer.ask({ order: 'write', application: 'stopped' })
-    const samples = sample([writer, reader], run.stoppedMs)
-    const besideStopped = timesOf(await ping(writer, run.stoppedMs))
-    const [ofWriter = [], ofReader = []] = await samples
-    const last = await memoryOf(writer)
-    await writer.ask({ order: 'rest' })
-    return {
-      transport: run.transport,
-      quiet,
-      besideBulk,
-      bulkMBPerSecond: round(bulkMBPerSecond),
-      besideStopped,
-      writerSlope: growthOf(ofWriter),
-      readerSlope: growthOf(ofReader),
-      writerMiBs: collectedOf(ofWriter).map(([, mib]) => Math.round(mib)),
-      readerMiBs: collectedOf(ofReader).map(([, mib]) => Math.round(mib)),
-      writerMiB: mostOf(ofWriter),
-      readerMiB: mostOf(ofReader),
-      bufferedBytesMax: Math.max(...ofWriter.map(({ memory }) => memory.bufferedBytes)),
-      grantedBytesMax: Math.max(...ofReader.map(({ memory }) => memory.grantedBytes)),
-      refused: last.refused - atStop.refused,
-      acceptedByStopped: last.accepted - atStop.accepted,
-    }
-  } finally {
-    await Promise.all(children.map((child) => child.kill()))
-    rmSync(directory, { recursive: true, force: true })
+  const atStop = await memoryOf(writer)
+  await writer.ask({ order: 'write', application: 'stopped' })
+  const samples = sample([writer, reader], run.stoppedMs)
+  const besideStopped = timesOf(await ping(writer, run.stoppedMs))
+  const [ofWriter = [], ofReader = []] = await samples
+  const last = await memoryOf(writer)
+  await writer.ask({ order: 'rest' })
+  return {
+    transport: run.transport,
+    quiet,
+    besideBulk,
+    bulkMBPerSecond: round(bulkMBPerSecond),
+    besideStopped,
+    writerSlope: growthOf(ofWriter),
+    readerSlope: growthOf(ofReader),
+    writerMiBs: collectedOf(ofWriter).map(([, mib]) => Math.round(mib)),
+    readerMiBs: collectedOf(ofReader).map(([, mib]) => Math.round(mib)),
+    writerMiB: mostOf(ofWriter),
+    readerMiB: mostOf(ofReader),
+    bufferedBytesMax: Math.max(...ofWriter.map(({ memory }) => memory.bufferedBytes)),
+    grantedBytesMax: Math.max(...ofReader.map(({ memory }) => memory.grantedBytes)),
+    refused: last.refused - atStop.refused,
+    acceptedByStopped: last.accepted - atStop.accepted,
   }
 }
 
@@ -149,19 +148,6 @@ function timesOf(tookMs: readonly number[]): Times {
 
 function round(value: number): number {
   return Math.round(value * 1_000) / 1_000
-}
-
-/**
- * V8 grows its young generation by 100 MiB during a process's first half hour. A fixed size ensures that any
- * growth is retained memory.
- */
-const oneSize = ['--min-semi-space-size=16', '--max-semi-space-size=16']
-
-function start(id: string, directory: string, transport: TransportKind): Promise<Child<Order>> {
-  const program = join(import.meta.dirname, 'stopped-reader-node.ts')
-  return Child.start<Order>(program, [id, directory, transport], {
-    flags: [...packageFlags, ...oneSize],
-  })
 }
 
 async function ping(child: Child<Order>, forMs: number): Promise<number[]> {

@@ -1,9 +1,5 @@
-import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { freePorts } from '../../../tools/test-support/src/free-ports.ts'
-import { Child } from '../child.ts'
-import { issueCredentials } from '../issue-credentials.ts'
 import type { NodeEndpoint } from '../member-options.ts'
+import { compileCache, loopbackEndpoints, ProcessHarness } from '../process-harness.ts'
 
 /** JSON settings passed to a program of `KilledProcesses`. */
 export interface ProcessSettings extends NodeEndpoint {
@@ -23,40 +19,31 @@ const roles = { s0: 'sender', r0: 'receiver', s1: 'sender', r1: 'receiver' } as 
 export const nodeIds: readonly string[] = Object.keys(roles)
 /** One in this many kills does not wait for the restarted processes to be ready. */
 const earlyOneOf = 5
-/** Saves each restart from stripping the types of every source file, which a built package does not need. */
-const env = { NODE_COMPILE_CACHE: join(import.meta.dirname, '../../../.nodosum/compile-cache') }
 
 /** Two senders and two receivers, which are killed under load and start again. */
 export class KilledProcesses {
   kills = 0
-  readonly #program: string
+  readonly #harness: ProcessHarness<ProcessOrder>
   readonly #all: readonly ProcessSettings[]
-  readonly #children = new Map<string, Child<ProcessOrder>>()
   #strikes = 0
 
-  private constructor(program: string, all: readonly ProcessSettings[]) {
-    this.#program = program
+  private constructor(harness: ProcessHarness<ProcessOrder>, all: readonly ProcessSettings[]) {
+    this.#harness = harness
     this.#all = all
   }
 
   /** Resolves when all have joined. */
   static async start(program: string, directory: string): Promise<KilledProcesses> {
-    await issueCredentials(directory, nodeIds)
-    const ports = await freePorts(nodeIds.length)
-    const all = Object.entries(roles).map(([nodeId, role], index): ProcessSettings => {
-      const port = ports[index] ?? 0
-      return { nodeId, role, directory, host: '127.0.0.1', port, expect: nodeIds.length }
+    const harness = new ProcessHarness<ProcessOrder>(program, directory)
+    const all = (await loopbackEndpoints(nodeIds)).map((place): ProcessSettings => {
+      const role = roles[place.nodeId as keyof typeof roles]
+      return { ...place, role, directory, expect: nodeIds.length }
     })
-    writeFileSync(join(directory, 'seeds'), all.map(({ port }) => `127.0.0.1:${port}\n`).join(''))
-    const processes = new KilledProcesses(program, all)
+    await harness.provision(all)
+    const processes = new KilledProcesses(harness, all)
     for (const settings of all) processes.#start(settings)
-    try {
-      await processes.#ready(all)
-      return processes
-    } catch (error) {
-      await processes.kill()
-      throw error
-    }
+    await harness.setUp(() => harness.ready())
+    return processes
   }
 
   /** Kills and restarts one process, or a sender and a receiver together. */
@@ -64,9 +51,10 @@ export class KilledProcesses {
     const first = this.#strikes % this.#all.length
     const count = Math.min(killsMax, this.#strikes % 3 === 0 ? 2 : 1)
     const struck = this.#all.slice(first, first + count)
-    if (this.#strikes % earlyOneOf > 0) await this.#ready(struck)
+    const children = struck.map(({ nodeId }) => this.#harness.get(nodeId))
+    if (this.#strikes % earlyOneOf > 0) await Promise.all(children.map(({ ready }) => ready))
     await pause(afterMs)
-    await Promise.all(struck.map((settings) => this.#childOf(settings).kill()))
+    await Promise.all(children.map((child) => child.kill()))
     for (const settings of struck) this.#start(settings)
     this.#strikes += 1
     this.kills += struck.length
@@ -74,32 +62,21 @@ export class KilledProcesses {
 
   /** Waits until all processes are up, and stops the senders. */
   async rest(): Promise<void> {
-    await this.#ready(this.#all)
-    await Promise.all(this.#all.map((settings) => this.#childOf(settings).ask({ order: 'rest' })))
+    await this.#harness.ready()
+    await this.#harness.askAll({ order: 'rest' })
   }
 
   async close(): Promise<void> {
-    await Promise.all([...this.#children.values()].map((child) => child.stop({ order: 'close' })))
+    await this.#harness.stopAll({ order: 'close' })
   }
 
   /** Kills all processes. */
   async kill(): Promise<void> {
-    await Promise.all([...this.#children.values()].map((child) => child.kill()))
+    await this.#harness.end()
   }
 
   #start(settings: ProcessSettings): void {
-    const child = new Child<ProcessOrder>(this.#program, [JSON.stringify(settings)], { env })
-    // Some are killed before they are ready.
-    child.ready.catch(() => undefined)
-    this.#children.set(settings.nodeId, child)
-  }
-
-  #childOf({ nodeId }: ProcessSettings): Child<ProcessOrder> {
-    return this.#children.get(nodeId) as Child<ProcessOrder>
-  }
-
-  async #ready(all: readonly ProcessSettings[]): Promise<void> {
-    await Promise.all(all.map((settings) => this.#childOf(settings).ready))
+    this.#harness.spawn(settings.nodeId, [settings], { env: compileCache })
   }
 }
 

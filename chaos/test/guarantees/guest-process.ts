@@ -2,8 +2,9 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { NodeOptions } from 'nodosum'
-import { Child } from '../../src/child.ts'
+import type { Child } from '../../src/child.ts'
 import type { NodeEndpoint } from '../../src/member-options.ts'
+import { ProcessHarness } from '../../src/process-harness.ts'
 
 export interface GuestSettings {
   readonly endpoint: NodeEndpoint
@@ -34,7 +35,8 @@ export class GuestProcess {
 
   static async start(settings: GuestSettings): Promise<GuestProcess> {
     const program = join(import.meta.dirname, 'guest-program.ts')
-    return new GuestProcess(settings, await Child.start(program, [JSON.stringify(settings)]))
+    const harness = new ProcessHarness<{ order: 'close' }>(program, settings.directory)
+    return new GuestProcess(settings, await harness.start('guest', [settings]))
   }
 
   pause(): void {

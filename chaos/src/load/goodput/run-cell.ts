@@ -1,14 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { NodeOptions } from 'nodosum'
-import { freePorts } from '../../../../tools/test-support/src/free-ports.ts'
-import { Child } from '../../child.ts'
+import type { Child } from '../../child.ts'
 import { ViewJournals, writeAction } from '../../cluster/view-journal.ts'
 import { ViewTimeline } from '../../cluster/view-timeline.ts'
 import { type CpuQuota, limitCpu, type Throttle } from '../../cpu-quota.ts'
-import { issueCredentials } from '../../issue-credentials.ts'
+import { compileCache, loopbackEndpoints, ProcessHarness } from '../../process-harness.ts'
 import type { Cell } from './cells.ts'
 import {
   type GoodputOrder,
@@ -42,9 +39,6 @@ export interface CellResult extends NodeStats {
 type Process = Child<GoodputOrder>
 
 const program = join(import.meta.dirname, 'goodput-process.ts')
-const host = '127.0.0.1'
-/** The matrix starts a hundred processes from source. Tests use the same cache. */
-const env = { NODE_COMPILE_CACHE: join(import.meta.dirname, '../../../../.nodosum/compile-cache') }
 
 /**
  * Starts a caller and the servers of a cell, measures their capacity, and runs the steps.
@@ -56,11 +50,11 @@ export async function runCell(
   run: CellRun,
   whenWarm: () => Promise<void>,
 ): Promise<CellResult> {
-  const directory = mkdtempSync(join(tmpdir(), 'nodosum-goodput-'))
-  const processes: Process[] = []
+  await using harness = new ProcessHarness<GoodputOrder>(program)
+  const { directory } = harness
   const quotas: CpuQuota[] = []
   try {
-    const { caller, servers } = await startCluster(cell, run, directory, processes)
+    const { caller, servers } = await startCluster(cell, run, harness)
     // Compiling under a quota would take most of the run.
     await caller.ask({ order: 'warm-up', requests: run.warmUpRequests })
     await whenWarm()
@@ -72,13 +66,13 @@ export async function runCell(
     await servers[0]?.ask({ order: 'slow-down', factor })
     const capacityPerSecond = others.reduce((sum, rate) => sum + rate, first / factor)
     if (capacityPerSecond === 0) throw new Error(`${cell.name}: no server answered a request`)
-    const before = await sumStats(processes)
+    const before = await sumStats(harness)
     const offer = { order: 'offer', capacityPerSecond, steps: run.steps } as const
     const steps = (await caller.ask(offer)) as StepResult[]
     // The caller does not wait for the handlers of unconfirmed messages.
     if (cell.call === 'message') await sleep(timeoutMs)
     for (const quota of quotas) quota.release()
-    const after = await sumStats(processes)
+    const after = await sumStats(harness)
     return {
       cell,
       throttle: quotas[0]?.throttle ?? null,
@@ -89,8 +83,6 @@ export async function runCell(
     }
   } finally {
     for (const quota of quotas) quota.release()
-    await Promise.all(processes.map((each) => each.kill()))
-    rmSync(directory, { recursive: true, force: true })
   }
 }
 
@@ -108,18 +100,15 @@ async function measureCapacity(caller: Process, run: CellRun): Promise<number[]>
   return best
 }
 
-/** @param started receives each process as it is spawned, so that a failed start leaks none */
 async function startCluster(
   cell: Cell,
   { transport }: CellRun,
-  directory: string,
-  started: Process[],
+  harness: ProcessHarness<GoodputOrder>,
 ): Promise<{ caller: Process; servers: Process[] }> {
-  const ports = await freePorts(cell.servers + 1)
-  const nodes = ports.map((port, at) => ({ nodeId: `n${at}`, host, port }))
+  const { directory } = harness
+  const nodes = await loopbackEndpoints(cell.servers + 1)
   const ids = nodes.map(({ nodeId }) => nodeId)
-  await issueCredentials(directory, ids)
-  writeFileSync(join(directory, 'seeds'), ports.map((port) => `${host}:${port}\n`).join(''))
+  await harness.provision(nodes)
   writeAction(directory, { kind: 'start', nodes: ids })
   for (const [at, node] of nodes.entries()) {
     const settings: GoodputSettings = {
@@ -132,18 +121,16 @@ async function startCluster(
       servers: ids.slice(1),
       transport,
     }
-    started.push(new Child(program, [JSON.stringify(settings)], { env }))
+    harness.spawn(node.nodeId, [settings], { env: compileCache })
   }
-  await Promise.all(started.map(({ ready }) => ready))
-  const [caller, ...servers] = started
+  await harness.ready()
+  const [caller, ...servers] = harness.all
   if (caller === undefined) throw new Error(`${cell.name} has no caller`)
   return { caller, servers }
 }
 
-async function sumStats(processes: readonly Process[]): Promise<NodeStats> {
-  const all = (await Promise.all(
-    processes.map((one) => one.ask({ order: 'stats' })),
-  )) as NodeStats[]
+async function sumStats(harness: ProcessHarness<GoodputOrder>): Promise<NodeStats> {
+  const all = (await harness.askAll({ order: 'stats' })) as NodeStats[]
   return mapStats((name) => all.reduce((sum, stats) => sum + stats[name], 0))
 }
 
