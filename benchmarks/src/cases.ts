@@ -213,9 +213,6 @@ export const redisCases: readonly Case[] = [
   ...casesOf('redis-tls', web, { isPeer: true }),
 ]
 
-/** Products that are measured only with durable messages. */
-const storePeers = ['jetstream', 'jetstream-synced']
-
 export const cases: readonly Case[] = [
   ...casesOf('quic', { ...ours, ...stored }),
   ...casesOf('h2', { ...ours, ...stored }),
@@ -232,18 +229,15 @@ export const cases: readonly Case[] = [
   ...casesOf('streams-quic', messages),
   ...casesOf('streams-h2', messages),
   ...casesOf('messaging-inside', messages),
-  ...casesOf('streams-inside', { ...messages, move: own('ms', 500) }),
+  ...casesOf('streams-inside', messages),
   ...casesOf('frames-inside', messages),
   ...transportCases('h2'),
   ...transportCases('quic'),
-  ...casesOf('transport-quic-1350', messages, { subject: 'transport-quic?packetBytes=1350' }),
   ...casesOf('limit-h2', bare),
   ...casesOf('limit-tls', bare),
   ...casesOf('limit-quic', bare),
-  ...casesOf('limit-quic-1350', messages),
-  ...casesOf('shipped-quic', messages, { isPeer: true }),
   ...peers.flatMap((peer) => casesOf(peer, products, { isPeer: true })),
-  ...storePeers.flatMap((peer) => casesOf(peer, stored, { isPeer: true })),
+  ...casesOf('jetstream', stored, { isPeer: true }),
   ...casesOf('etcd', locks, { isPeer: true }),
   ...jobCases,
   ...redisCases,
@@ -257,7 +251,7 @@ export const tableCases: ReadonlySet<string> = new Set([
   ...['limit-h2', 'limit-quic'].flatMap((subject) =>
     ['oneway', 'request-64', 'latency'].map((work) => `${subject}-${work}`),
   ),
-  ...['h2', 'quic', 'store', ...storePeers].map((subject) => `${subject}-stored-64`),
+  ...['h2', 'quic', 'store', 'jetstream'].map((subject) => `${subject}-stored-64`),
   ...['h2', 'etcd'].map((subject) => `${subject}-lock-64`),
   ...clusterCases.map(({ name }) => name),
 ])
@@ -269,7 +263,7 @@ interface Server {
 }
 
 export function serverOf(subject: string): Server | null {
-  const isNats = subject.startsWith('nats') || subject.startsWith('jetstream')
+  const isNats = subject.startsWith('nats') || subject === 'jetstream'
   if (isNats) return { command: 'nats-server', debian: 'nats-server' }
   const database = jobSubjects[subject.replace(/\?.*/, '')]?.server
   if (database === 'postgres' || subject.startsWith('postgres-'))
@@ -313,25 +307,8 @@ export function casesWithBaseline(release: string): Case[] {
 
 /** The subjects that each subject is compared with, in every workload that both support. */
 const comparisons: Readonly<Record<string, readonly string[]>> = {
-  h2: [
-    'baseline-h2',
-    'nats-tls',
-    'ws',
-    'limit-h2',
-    'jetstream',
-    'jetstream-synced',
-    'store',
-    'etcd',
-  ],
-  quic: [
-    'baseline-quic',
-    'nats-tls',
-    'shipped-quic',
-    'limit-quic',
-    'jetstream',
-    'jetstream-synced',
-    'store',
-  ],
+  h2: ['baseline-h2', 'nats-tls', 'ws', 'limit-h2', 'jetstream', 'store', 'etcd'],
+  quic: ['baseline-quic', 'nats-tls', 'limit-quic', 'jetstream', 'store'],
   nodosum: ['redis-tls'],
   sqlite: ['baseline-sqlite', 'bullmq'],
   postgres: ['baseline-postgres', 'bullmq', 'graphile-worker-bulk', 'postgres-rows'],
@@ -347,7 +324,6 @@ const comparisons: Readonly<Record<string, readonly string[]>> = {
   'streams-quic': ['limit-quic'],
   'transport-h2': ['limit-h2', 'limit-tls'],
   'transport-quic': ['limit-quic'],
-  'transport-quic-1350': ['limit-quic-1350', 'shipped-quic'],
   'messaging-inside': ['streams-inside'],
   'streams-inside': ['frames-inside'],
 }

@@ -1,17 +1,11 @@
 /** Subjects with both ends in the sending process, so that a round measures only their own cost. */
 import { parseNodeId } from '@nodosum/kernel'
-import type { Connection } from '@nodosum/streams'
-import { type MemoryConnection, memoryConnections } from './memory-connections.ts'
+import type { Connection, SessionTable } from '@nodosum/streams'
+import { memoryConnections } from './memory-connections.ts'
 import { MessageWriter, readMessages } from './messages.ts'
 import { messagingOf } from './messaging-services.ts'
 import { handlerOf, laneToReceiver, rejectDial, sessionsOf, writerOf } from './session-lanes.ts'
 import type { Client, Subject } from './subject.ts'
-
-/** The unacknowledged messages at each connection replacement. They fit within the initial credit. */
-const messagesInFlight = 500
-const movedBytes = 128
-/** The lane has little credit during the first replacements. */
-const lowCreditMoves = 40
 
 const [near, far] = ['sender', 'receiver'].map((nodeId) => ({
   nodeId: parseNodeId(nodeId),
@@ -52,16 +46,20 @@ export const framesInside: Subject = inside(async (onMessage) => {
   }
 })
 
+function senderTo(taking: SessionTable): SessionTable {
+  return sessionsOf('sender', async () => {
+    const [one, other] = memoryConnections(near, far)
+    setImmediate(() => taking.accept(other))
+    return one
+  })
+}
+
 /** Messages of an application over a lane of a session. */
 export const messagingInside: Subject = inside(async (onMessage) => {
   const to = parseNodeId('receiver')
   const taking = sessionsOf('receiver', rejectDial)
   messagingOf('receiver', taking).application('benchmark').onMessage(onMessage)
-  const sending = sessionsOf('sender', async () => {
-    const [one, other] = memoryConnections(near, far)
-    setImmediate(() => taking.accept(other))
-    return one
-  })
+  const sending = senderTo(taking)
   const application = messagingOf('sender', sending).application('benchmark')
   await sending.ensure(to)
   return {
@@ -73,58 +71,16 @@ export const messagingInside: Subject = inside(async (onMessage) => {
   }
 })
 
-/** One lane of one session over the same byte streams. Its custom measurement is a connection replacement. */
+/** One lane of one session over the same byte streams. */
 export const sessionInside: Subject = inside(async (onMessage) => {
-  let left = 0
-  let moved: () => void = () => undefined
   const taking = sessionsOf('receiver', rejectDial)
   taking.onSession = (session) => {
-    session.handler = handlerOf(() => {
-      if (left === 0) return onMessage()
-      left -= 1
-      if (left === 0) moved()
-    })
+    session.handler = handlerOf(onMessage)
   }
-  let carrying: MemoryConnection | null = null
-  const connect = (): Connection => {
-    const [one, other] = memoryConnections(near, far)
-    setImmediate(() => taking.accept(other))
-    carrying = one
-    return one
-  }
-  const sending = sessionsOf('sender', async () => connect())
-  const { session, lane } = await laneToReceiver(sending)
-  const write = writerOf(lane)
-  const retransmitted = (): number => session.snapshot(0).traffic.retransmittedFrames
-  const body = new Uint8Array(movedBytes).fill(1)
-  const move = async (): Promise<void> => {
-    left = messagesInFlight
-    const all = new Promise<void>((resolve) => {
-      moved = resolve
-    })
-    for (let sent = 0; sent < messagesInFlight; sent += 1) await write(body)
-    session.flush()
-    // The messages have been sent, and must be retransmitted on the next connection.
-    carrying?.stall()
-    const isMoved = await sending.moveTo(session, connect())
-    if (!isMoved) throw new Error('the session did not move')
-    await all
-  }
-
+  const sending = senderTo(taking)
+  const lane = await laneToReceiver(sending)
   return {
-    send: write,
-    async own(count) {
-      for (let done = 0; done < lowCreditMoves; done += 1) await move()
-      const before = retransmitted()
-      const startedMs = performance.now()
-      for (let done = 0; done < count; done += 1) await move()
-      const value = (performance.now() - startedMs) / count
-      const framesSentAgain = (retransmitted() - before) / count
-      if (framesSentAgain < 0.9 * messagesInFlight) {
-        throw new Error(`${framesSentAgain} of ${messagesInFlight} frames were retransmitted`)
-      }
-      return { value, more: { framesSentAgain } }
-    },
+    send: writerOf(lane),
     close: async () => {
       await Promise.all([sending.close(), taking.close()])
     },

@@ -21,7 +21,7 @@ import { measureIdle } from './idle.ts'
 import { linkProblem } from './link.ts'
 import { machine } from './machine.ts'
 import { measure } from './measure.ts'
-import { buildPackages, canSyncWrites, installPeers, isInstalled } from './prepare.ts'
+import { buildPackages, installPeers, isInstalled } from './prepare.ts'
 import { canReadUsage } from './process-usage.ts'
 import {
   saveHeadline,
@@ -109,10 +109,6 @@ function isChosen({ name, subject, isPeer, isLong, isVariant }: Case): boolean {
   if (server !== null && !isInstalled(server.command)) {
     const { command, debian } = server
     progress(`skipped ${name}: ${command} is not installed; on Debian: apt-get install ${debian}`)
-    return false
-  }
-  if (subject === 'jetstream-synced' && !canSyncWrites()) {
-    progress(`skipped ${name}: chattr +S does not work in the temporary directory`)
     return false
   }
   if (subject === 'idle' && !canReadUsage) {

@@ -11,8 +11,6 @@ class MemoryStream implements ByteStream {
   onEnd: (() => void) | null = null
   onReset: ((code: number) => void) | null = null
   other: MemoryStream | null = null
-  /** Whether delivery to this end has stalled. */
-  isStalled = false
   #arrived: Uint8Array[] = []
   #arrivedBytes = 0
   #isScheduled = false
@@ -69,7 +67,6 @@ class MemoryStream implements ByteStream {
 
   readonly #deliver = (): void => {
     this.#isScheduled = false
-    if (this.isStalled) return
     const arrived = this.#arrived
     this.#arrived = []
     this.#arrivedBytes = 0
@@ -85,7 +82,7 @@ class MemoryStream implements ByteStream {
   }
 }
 
-export class MemoryConnection implements Connection {
+class MemoryConnection implements Connection {
   readonly kind = 'memory'
   readonly remote = { host: '127.0.0.1', port: 1 }
   readonly peer: Connection['peer']
@@ -109,13 +106,6 @@ export class MemoryConnection implements Connection {
     other.#streams.push(far)
     setImmediate(() => other.onStream?.(far))
     return near
-  }
-
-  /** Stops delivery in both directions, like a network path that has just failed. */
-  stall(): void {
-    const { other } = this
-    for (const stream of this.#streams) stream.isStalled = true
-    if (other !== null) for (const stream of other.#streams) stream.isStalled = true
   }
 
   async close(reason: { code?: number; reason?: string } = {}): Promise<void> {

@@ -1,7 +1,5 @@
 /** Set-up steps that some cases need. Each is fast if it has already been done. */
 import { execFileSync, spawnSync } from 'node:child_process'
-import { mkdtempSync, rmdirSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
 const root = join(import.meta.dirname, '../..')
@@ -17,14 +15,6 @@ export function installPeers(): void {
 
 export function isInstalled(command: string): boolean {
   return spawnSync(command, ['--version'], { stdio: 'ignore' }).error === undefined
-}
-
-/** Whether the temporary directory supports synchronous writes. An in-memory file system does not. */
-export function canSyncWrites(): boolean {
-  const directory = mkdtempSync(join(tmpdir(), 'nodosum-benchmark-'))
-  const { status } = spawnSync('chattr', ['+S', directory], { stdio: 'ignore' })
-  rmdirSync(directory)
-  return status === 0
 }
 
 /** Builds to JavaScript, because stripping types at run time costs each process 40 MiB and half a second. */

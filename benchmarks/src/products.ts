@@ -13,7 +13,6 @@ const names: Readonly<Record<string, string>> = {
   redis: 'Redis, unencrypted',
   moleculer: 'Moleculer, unencrypted',
   jetstream: 'NATS JetStream, mTLS',
-  'jetstream-synced': 'NATS JetStream, mTLS, every write synced',
   etcd: 'etcd, unencrypted, over HTTP',
   store: 'the store of Nodosum alone',
   'limit-h2': 'bare HTTP/2, mTLS',

@@ -4,7 +4,6 @@ import { systemRandom, systemScheduler } from '@nodosum/kernel/node'
 import {
   type Dial,
   type OutgoingLane,
-  type Session,
   type SessionHandler,
   SessionTable,
   streamsOptions,
@@ -53,16 +52,14 @@ export function handlerOf(onMessage: (body: Uint8Array) => void): SessionHandler
 }
 
 /** Opens a session and one lane to the receiver. */
-export async function laneToReceiver(
-  table: SessionTable,
-): Promise<{ session: Session; lane: OutgoingLane }> {
+export async function laneToReceiver(table: SessionTable): Promise<OutgoingLane> {
   table.onSession = (session) => {
     session.handler = handlerOf(() => undefined)
   }
   const session = await table.ensure(receiver)
   const lane = session.openLane('messages', 'benchmark', 'default')
   lane.owner = { isIdle: false, closed: () => undefined }
-  return { session, lane }
+  return lane
 }
 
 /** Writes messages. If the lane is full, the returned promise resolves when the message is accepted. */
@@ -98,7 +95,7 @@ export function lanesOver(start: StartTransport): Subject {
       const table = sessionsOf('sender', (_peer, { signal }) =>
         transport.connect(at(port), { signal }),
       )
-      const { lane } = await laneToReceiver(table)
+      const lane = await laneToReceiver(table)
       return { send: writerOf(lane), close: () => table.close().then(close) }
     },
   }

@@ -59,14 +59,11 @@ const subjects: Readonly<Record<string, Load>> = {
   'limit-h2': async () => (await import('./limit-h2.ts')).limitH2,
   'limit-tls': async () => (await import('./limit-tls.ts')).limitTls,
   'limit-quic': async () => (await import('./limit-quic.ts')).limitQuic(16_383),
-  'limit-quic-1350': async () => (await import('./limit-quic.ts')).limitQuic(1_350),
 
   // Competing products.
-  'shipped-quic': async () => (await import('./shipped-quic.ts')).shippedQuic,
   'nats-tls': async (_, host) => (await peer('nats')).nats('tls', host),
   nats: async () => (await peer('nats')).nats('plain'),
-  jetstream: async () => (await peer('jetstream')).natsJetstream(false),
-  'jetstream-synced': async () => (await peer('jetstream')).natsJetstream(true),
+  jetstream: async () => (await peer('jetstream')).natsJetstream,
   etcd: async () => (await peer('etcd')).etcd,
   redis: async () => (await peer('redis')).redis,
   moleculer: async () => (await peer('moleculer')).moleculer,
