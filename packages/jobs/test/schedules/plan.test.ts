@@ -89,3 +89,50 @@ describe('planning', () => {
     ).toBeLessThan(4_096)
   })
 })
+
+describe('planning a tick every second', () => {
+  const timing = { everyMs: 1_000 }
+  const definition: Definition = { ...hourly, timing, missed: 'latest' }
+  const started = { ...initialState, timing }
+  const period = (reason: string, fromMs: number, untilMs: number) => [{ reason, fromMs, untilMs }]
+
+  it.each<[Partial<Definition>, number[], number[], unknown[]]>([
+    [{ overlap: 'allow' }, [0], [0, 1_000, 2_000, 3_000], []],
+    [{ overlap: 'wait' }, [], [1_000], []],
+    [{ overlap: 'wait', missedAfterMs: 1_000 }, [0], [0], []],
+    [{ overlap: 'skip' }, [0], [0], period('overlap', 1_000, 3_000)],
+    [{ overlap: 'skip' }, [], [3_000], period('overlap', 1_000, 2_000)],
+    [{ missedAfterMs: 2_000 }, [], [2_000, 3_000], period('missed', 1_000, 1_000)],
+    [{ missedAfterMs: 2_001 }, [], [1_000, 2_000, 3_000], []],
+  ])('applies %o to three due ticks behind %j', (options, unfinished, planned, skipped) => {
+    expect(plan({ ...started, unfinished }, { ...definition, ...options }, 0, 3_000)).toMatchObject(
+      { state: { unfinished: planned }, skipped },
+    )
+  })
+
+  it.each([
+    ['no tick is due', { ...started, cursorMs: 3_000 }],
+    ['the schedule is paused', { ...started, isPaused: true }],
+    ['a tick has to wait', { ...started, unfinished: [0] }],
+  ])('returns the same state if %s', (_, state) => {
+    const planned = plan(state, { ...definition, overlap: 'wait' }, 0, 3_500)
+    expect(planned.state).toBe(state)
+    expect(planned.skipped).toEqual([])
+  })
+
+  it('starts a new schedule when it was declared, but not in the future', () => {
+    expect(plan(initialState, definition, 1_500, 3_000).state.unfinished).toEqual([2_000, 3_000])
+    expect(plan(initialState, definition, 9_000, 3_000).state.cursorMs).toBe(3_000)
+  })
+
+  it('keeps the old timing until its remaining ticks fit in the register', () => {
+    const changed: Definition = { ...hourly, overlap: 'wait' }
+    expect(plan(started, changed, 0, 101_000).state).toMatchObject({ timing, unfinished: [1_000] })
+    expect(plan(started, changed, 0, 100_000).state.timing).toEqual(hourly.timing)
+  })
+
+  it('plans nothing for a paused schedule whose timing changes', () => {
+    const { state } = plan({ ...started, isPaused: true }, hourly, 0, 3_000)
+    expect(state).toMatchObject({ timing: hourly.timing, unfinished: [] })
+  })
+})

@@ -2,8 +2,9 @@ import { expect, it } from 'vitest'
 import { simulatedScheduler } from '../../../testkit/src/index.ts'
 import type { Definition } from '../../src/schedules/definition.ts'
 import type { JobContext, ScheduleDependencies } from '../../src/schedules/ports.ts'
-import { initialState, jobIdOf, type State } from '../../src/schedules/state.ts'
+import { initialState, jobIdOf } from '../../src/schedules/state.ts'
 import { TickRunner } from '../../src/schedules/tick-runner.ts'
+import { memoryRegister } from './memory-register.ts'
 
 const plannedMs = 60_000
 const { signal } = new AbortController()
@@ -11,15 +12,7 @@ const { signal } = new AbortController()
 it.each(['wait', 'allow'] as const)(
   'runs a tick once if a lost store returns its job while the replacement runs (overlap: %s)',
   async (overlap) => {
-    let stored = { version: 1, value: { ...initialState, unfinished: [plannedMs] } as State }
-    const register = {
-      get: async () => stored,
-      compareAndSet: async (version: number, value: State) => {
-        const isSet = version === stored.version
-        if (isSet) stored = { version: version + 1, value }
-        return { isSet, ...stored }
-      },
-    }
+    const register = memoryRegister({ ...initialState, unfinished: [plannedMs] })
     const contended = Promise.withResolvers<void>()
     const lastReleases = new Map<string, Promise<void>>()
     const lock = async (name: string) => {
@@ -52,6 +45,9 @@ it.each(['wait', 'allow'] as const)(
     await started.promise
     await Promise.all([replacement, runOn('returned')])
     expect(runs).toEqual(['replacement'])
-    expect(stored.value).toMatchObject({ unfinished: [], last: { outcome: 'succeeded' } })
+    expect((await register.get()).value).toMatchObject({
+      unfinished: [],
+      last: { outcome: 'succeeded' },
+    })
   },
 )

@@ -1,0 +1,75 @@
+import {
+  type FailedDelivery,
+  type MessageStore,
+  NodosumError,
+  type Random,
+  type Scheduler,
+  type StoredMessage,
+  seededRandom,
+  silentAudit,
+  silentLogger,
+} from '@nodosum/kernel'
+import { z } from 'zod'
+import { type OutboxOptions, outboxFields } from '../src/options.ts'
+import type { DeliveryFailure, Envelope, OutboxDependencies } from '../src/ports.ts'
+
+export const defaults: OutboxOptions = z.object(outboxFields).parse({})
+export const noJitter: Random = { ...seededRandom('jobs'), float: () => 0 }
+export const firstPage = { after: 0, limit: 10_000 }
+
+export const job: StoredMessage = {
+  id: 'job',
+  application: 'mail',
+  envelope: '{"deliveriesMax":3}',
+  payload: Uint8Array.of(1),
+  acceptedMs: 0,
+  expiresMs: 1e9,
+  dueMs: 0,
+  attempts: 0,
+  position: 1,
+  failures: [],
+}
+
+/** Entries of a failure history. */
+export const thrown: FailedDelivery = {
+  atMs: 1_000,
+  code: 'ERR_NODOSUM_REMOTE_ERROR',
+  message: 'no such product',
+}
+export const inDoubt: FailedDelivery = {
+  atMs: 1_000,
+  code: 'ERR_NODOSUM_DELIVERY_UNKNOWN',
+  message: 'connection lost',
+}
+export const crash: FailedDelivery = { ...inDoubt, isCrash: true }
+
+/** The outcomes of deliveries. */
+export const threw: DeliveryFailure = { ...thrown, mayHaveRun: true, isExcused: false }
+export const lostContact: DeliveryFailure = { ...threw, ...inDoubt }
+export const noTarget: DeliveryFailure = {
+  ...threw,
+  code: 'ERR_NODOSUM_NO_TARGET',
+  mayHaveRun: false,
+}
+
+export function storeFailure(): NodosumError {
+  return new NodosumError('ERR_NODOSUM_STORE_FAILED', 'the disk has failed')
+}
+
+/** `deliver` fails by rejecting with a `DeliveryFailure`. */
+export function outboxDependencies(
+  store: MessageStore,
+  scheduler: Scheduler,
+): Omit<OutboxDependencies<Envelope>, 'deliver'> {
+  return {
+    store,
+    scheduler,
+    self: 'a',
+    options: defaults,
+    random: seededRandom('jobs'),
+    logger: silentLogger,
+    audit: silentAudit,
+    format: { describe: (summary) => summary, decode: (payload) => payload },
+    classifyError: (error) => error as DeliveryFailure,
+  }
+}

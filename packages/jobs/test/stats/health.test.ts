@@ -1,0 +1,64 @@
+import { describe, expect, it, vi } from 'vitest'
+import { memoryStore } from '../../../testkit/src/index.ts'
+import { Outbox } from '../../src/engine/outbox.ts'
+import { judgeQueue } from '../../src/stats/health.ts'
+import type { QueueProgress } from '../../src/stats/job-stats.ts'
+import { defaults, job, outboxDependencies, threw } from '../fixtures.ts'
+import { virtualTime } from '../virtual-time.ts'
+
+const options = {
+  ...defaults,
+  backlogToleratedMs: 5_000,
+  redeliveryMaxMs: 200,
+  deliveriesMax: 100,
+  deliveringMax: 1,
+}
+
+describe('judgeQueue', () => {
+  it.each([
+    [9, 60_000, 0, null],
+    [100, 9_999, 0, null],
+    [10, 10_000, 0, 'failing'],
+    [0, 0, 5_000, null],
+    [0, 0, 5_001, 'backlog'],
+    [10, 10_000, 5_001, 'failing'],
+  ])(
+    'judges %i failures in %i ms and a wait of %i ms as %s',
+    (failedInARow, failingMs, waitedMs, verdict) => {
+      expect(judgeQueue({ failedInARow, failingMs, waitedMs } as QueueProgress, options)).toBe(
+        verdict,
+      )
+    },
+  )
+
+  it.each([
+    ['failing', 'are failing'],
+    ['backlog', 'are waiting too long'],
+  ])(
+    'gives the job report and the health check the verdict %s until the jobs complete',
+    async (verdict, title) => {
+      const { scheduler, advance } = virtualTime(1_000)
+      const stuck = Promise.withResolvers<void>()
+      const deliver = vi.fn(() => (verdict === 'failing' ? Promise.reject(threw) : stuck.promise))
+      const outbox = new Outbox({
+        ...outboxDependencies(await memoryStore().open(), scheduler),
+        options,
+        deliver,
+      })
+      const judgedAfter = async (ms: number) => {
+        await advance(ms)
+        const isUnhealthy = JSON.stringify(outbox.jobHealth()).includes(`Jobs of mail ${title}`)
+        return { verdicts: outbox.jobReport(undefined, false).verdicts, isUnhealthy }
+      }
+      for (const id of ['one', 'two']) await outbox.enqueue({ ...job, id })
+      expect(await judgedAfter(4_000)).toEqual({ verdicts: [], isUnhealthy: false })
+      expect(await judgedAfter(7_000)).toEqual({
+        verdicts: [{ application: 'mail', verdict }],
+        isUnhealthy: true,
+      })
+      deliver.mockResolvedValue()
+      stuck.resolve()
+      expect(await judgedAfter(2_000)).toEqual({ verdicts: [], isUnhealthy: false })
+    },
+  )
+})
