@@ -14,7 +14,7 @@ const mebibyte = 1_048_576
 const upTo = (last: number) => Array.from({ length: last }, (_, index) => index + 1)
 
 const usual = {
-  /** Free slots, which all queues share. The route `nobody` has no workers. */
+  /** Free slots, which all queues share. The route `nobody` has no workers, and `busy` gets no slots. */
   slots: 0,
   reusesSlots: true,
   mode: 'slots' as ReturnType<Route['mode']>,
@@ -52,7 +52,7 @@ async function claiming(given: Partial<World> = {}) {
   const open = ({ route }: { route: string }): Route => ({
     mode: () => (route === 'nobody' ? 'none' : world.mode),
     acquire: (max) => {
-      const slots = upTo(Math.min(max, world.slots)).map(() => ({ release }))
+      const slots = upTo(route === 'busy' ? 0 : Math.min(max, world.slots)).map(() => ({ release }))
       world.slots -= slots.length
       return slots
     },
@@ -273,6 +273,24 @@ describe('Claimer', () => {
     expect([await startedAfter(1), examined]).toEqual([[1, 2], upTo(256)])
   })
 
+  it('does not sweep while a claim is in flight', async () => {
+    const { claimer, add, advance, limits } = await claiming({ slots: 1, claimMs: 5 })
+    add(3)
+    await advance()
+    claimer.sweep('any')
+    claimer.schedule()
+    await advance(4)
+    expect(limits()).toEqual([1])
+  })
+
+  it('withdraws its demand for a queue that it forgets', async () => {
+    const { claimer, advance, poll, demands } = await claiming()
+    claimer.wake('any')
+    await advance()
+    await poll()
+    expect([claimer.prune(), demands.any]).toEqual([true, 0])
+  })
+
   it('has work until its last job has started, and keeps the queue until that job has finished', async () => {
     const { claimer, add, offer, advance } = await claiming({ claimMs: 5 })
     const after = (ms: number) =>
@@ -318,8 +336,8 @@ describe('Claimer', () => {
   it('wakes the workers on other nodes', async () => {
     const { claimer, notify } = await claiming()
     const jobs = { count: 2, priority: 1, isUncommitted: false }
-    claimer.notify('any', jobs)
-    expect(notify).toHaveBeenCalledWith(jobs)
+    for (const route of ['any', 'lost']) claimer.notify(route, jobs)
+    expect(notify).toHaveBeenCalledExactlyOnceWith(jobs)
   })
 })
 
@@ -342,6 +360,79 @@ describe('Claimer, with several queues', () => {
     claimer.wake('b')
     await poll()
     expect(await startedAfter(100)).toEqual([1, 2])
+  })
+
+  it('leaves its less urgent jobs while a queue of equal rank waits', async () => {
+    const { add, startedAfter } = await claiming({ slots: 2 })
+    add(1, 'a', 5)
+    add(1, 'a', 1)
+    add(1, 'b', 5)
+    expect(await startedAfter(0)).toEqual([1, 3])
+  })
+
+  it.each([
+    ['keeps a new slot for an urgent queue whose claim is in flight', 2, 10],
+    ['gives a new slot away at once if the urgent queue needs no more', 1, 5],
+  ])('%s', async (_, urgent, ms) => {
+    const { add, advance, offer, startedAfter } = await claiming({
+      slots: 1,
+      claimMs: 5,
+      leaseMs: 300,
+    })
+    add(urgent, 'a', 9)
+    add(1, 'b', 1)
+    await advance()
+    offer(1)
+    expect(await startedAfter(ms)).toEqual([1, 2])
+  })
+
+  it.each([1, undefined])(
+    'keeps the rank of a queue that gets an urgent job during a short claim (count: %s)',
+    async (count) => {
+      const { claimer, add, write, advance, startedAfter } = await claiming({
+        slots: 2,
+        claimMs: 5,
+      })
+      add(1, 'a', 9)
+      add(1, 'a', 1)
+      add(1, 'b', 5)
+      await advance()
+      write(1, 'a', 9)
+      claimer.wake('a', count, { priority: 9 })
+      expect(await startedAfter(100)).toEqual([1, 4, 3, 2])
+    },
+  )
+
+  it('does not rank a queue by a poll that began before its short claim', async () => {
+    const { claimer, add, advance, startedAfter } = await claiming({ slots: 9 })
+    add(1, 'a', 9)
+    add(1, 'a', 3)
+    add(1, 'b', 5)
+    const end = claimer.beginPoll()
+    await advance()
+    end()
+    add(1, 'c', 1)
+    expect(await startedAfter(100)).toEqual([1, 3, 2, 4])
+  })
+
+  it('lets a queue that has run empty delay no other', async () => {
+    const { claimer, add, advance, startedAfter, limits } = await claiming({ slots: 1 })
+    add(1, 'a', 9)
+    await advance(10)
+    add(1, 'a', 1)
+    add(1, 'b', 5)
+    expect([await startedAfter(20), limits()]).toEqual([
+      [1, 3, 2],
+      [1, 1, 1],
+    ])
+    expect(claimer.tryClaimNew('b', 1, false)).not.toBeNull()
+  })
+
+  it('does not wait for a more urgent queue whose workers are busy', async () => {
+    const { add, startedAfter } = await claiming({ slots: 1 })
+    add(1, 'busy', 9)
+    add(1, 'a', 1)
+    expect(await startedAfter(0)).toEqual([2])
   })
 
   it('ranks a queue by its most urgent job', async () => {
@@ -371,7 +462,7 @@ describe('Claimer, for a new job', () => {
       expect(claimer.tryClaimNew('any', 1, true)).toBeNull()
       claimer.stored({ ...job, payload }, claim, false)
       expect(await startedAfter(0)).toEqual([])
-      expect(claimer.tryClaimNew('any', 1, false)).not.toBeNull()
+      expect(claimer.tryClaimNew('any', 1, false)).toMatchObject({ lacksSlot: false })
     },
   )
 
@@ -406,24 +497,25 @@ describe('Claimer, for a new job', () => {
 
 describe('Claimer, with fast handlers', () => {
   it('claims ahead, but starts each job only with a slot', async () => {
-    const { counts, offer, startedAfter, demands } = await prefetching(250)
-    expect([await counts(), demands.any]).toMatchObject([{ running: 100, waiting: 50 }, 150])
+    const { counts, offer, startedAfter, demands } = await prefetching(300)
+    expect([await counts(), demands.any]).toMatchObject([{ running: 100, waiting: 100 }, 200])
     offer(3)
     expect(await startedAfter(0)).toEqual(upTo(103))
   })
 
   it('puts prefetched jobs back when the handlers slow down, and lets no job overtake them', async () => {
-    const { claimer, advance, counts, offer, startedAfter, world } = await prefetching(110)
+    const { claimer, advance, counts, offer, startedAfter, world } = await prefetching(102)
     world.returnMs = 5
     await advance(200)
-    expect(await counts()).toMatchObject({ running: 1, waiting: 9 })
+    expect(await counts()).toMatchObject({ running: 1, waiting: 1 })
     offer(20)
     expect(claimer.tryClaimNew('any', 1, false)).toBeNull()
-    expect(await startedAfter(5)).toEqual(upTo(110))
+    expect(await startedAfter(5)).toEqual(upTo(102))
   })
 
   it('does not start jobs that were claimed while earlier ones were being put back', async () => {
     const { advance, offer, startedAfter, world } = await prefetching(250)
+    await advance(100)
     world.claimMs = 300
     offer(10)
     await advance(299)
@@ -443,6 +535,40 @@ describe('Claimer, with fast handlers', () => {
       expect(await counts()).toMatchObject({ running: 0, waiting: 10 })
     },
   )
+
+  it('gives a free slot to a prefetched job rather than to a new one', async () => {
+    const { claimer, offer } = await prefetching(200)
+    offer(1)
+    expect(claimer.tryClaimNew('any', 1, false)).toBeNull()
+  })
+
+  it('continues after a pause has put its prefetched jobs back', async () => {
+    const { claimer, offer, startedAfter } = await prefetching(110)
+    claimer.pause(5)
+    offer(10)
+    expect([await startedAfter(4), await startedAfter(1)]).toEqual([100, 110].map(upTo))
+  })
+
+  it('neither holds nor asks for slots after a short claim', async () => {
+    const { claimer, write, offer, startedAfter, world, demands } = await prefetching(100)
+    write(2)
+    offer(5)
+    claimer.wake('any')
+    expect([await startedAfter(0), world.slots, demands.any]).toEqual([upTo(102), 3, 0])
+  })
+
+  it.each(['close', 'prune'] as const)('leaves no timer after %s', async (method) => {
+    const { claimer, scheduler } = await prefetching(100)
+    claimer[method]()
+    expect(scheduler.pendingTimers).toBe(0)
+  })
+
+  it('starts its prefetched jobs when the workers no longer need slots', async () => {
+    const { claimer, world, startedAfter } = await prefetching(110)
+    world.mode = 'open'
+    claimer.schedule()
+    expect(await startedAfter(0)).toEqual(upTo(110))
+  })
 
   it('does not claim ahead once that is forbidden', async () => {
     const { claimer, add, advance, counts } = await prefetching(100)

@@ -65,6 +65,13 @@ describe('Completer', () => {
     expect(claimer.pause.mock.calls).toEqual(runAtMs === 0 ? [] : [[1]])
   })
 
+  it('tells the workers which job and attempt to route', async () => {
+    const { completer, message, call, workers } = await claimedJob()
+    workers.routeOf = ({ id, application, attempts, route }) =>
+      `${id} ${application} ${attempts} ${route}`
+    expect(completer.routeOf(message, call, 2, 'old')).toBe('job mail 2 old')
+  })
+
   it('leaves a job that it may not deliver to the other nodes', async () => {
     const { completer, message, call, stored, claimer, state } = await claimedJob()
     await completer.fail(message, call, { ...noHandler, needsOtherNode: true })

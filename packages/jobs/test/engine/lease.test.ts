@@ -25,6 +25,7 @@ describe('Lease', () => {
     const { lease, scheduler } = leasing({ leaseMs: null })
     void lease.renewDuring(message, new Promise(() => {}))
     expect([lease.untilMs(5), scheduler.pendingTimers]).toEqual([Number.MAX_SAFE_INTEGER, 0])
+    expect(() => lease.close()).not.toThrow()
   })
 
   it('renews all running jobs together, three times per lease, until they finish', async () => {

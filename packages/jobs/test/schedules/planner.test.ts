@@ -135,6 +135,22 @@ describe('Planner', () => {
     expect((await register.read()).last?.outcome).toBe(outcome)
   })
 
+  it('searches for a job once a second, however often it is woken', async () => {
+    const { advance, jobs, planner } = leading({}, inherited)
+    for (let wakeUps = 0; wakeUps < 20; wakeUps++) {
+      planner.wake()
+      await advance(100)
+    }
+    expect(jobs.get).toHaveBeenCalledTimes(2)
+  })
+
+  it('reads the register of a paused schedule once a second', async () => {
+    const { advance, stored } = leading({}, { isPaused: true, cursorMs: 0 })
+    stored.get = vi.fn(stored.get)
+    await advance(3_000)
+    expect(stored.get).toHaveBeenCalledTimes(3)
+  })
+
   it('does not take its own job for cancelled because another node is unreachable', async () => {
     const { enqueuedAfter, jobs, register } = leading()
     jobs.get.mockRejectedValueOnce(unreachable)
@@ -211,7 +227,9 @@ describe('Planner', () => {
     await advance()
     expect(planner.problem).toBeNull()
     jobs.get.mockResolvedValue({ ...running, failures: [thrown, thrown, thrown] })
-    await advance(2_000)
+    await advance(1_000)
+    expect(logger.lines).toHaveLength(1)
+    await advance(1_000)
     expect(planner.problem).toBe(`report keeps failing: see job ${jobIdOf('report', 10_000)}`)
     await succeed(10_000)
     await advance(500)
