@@ -242,9 +242,6 @@ importers:
 
   benchmarks:
     dependencies:
-      '@matrixai/logger':
-        specifier: 4.0.3
-        version: 4.0.3
       '@matrixai/quic':
         specifier: 2.0.9
         version: 2.0.9
@@ -563,9 +560,6 @@ importers:
       '@nodosum/security':
         specifier: workspace:^
         version: link:../security
-      '@nodosum/store':
-        specifier: workspace:^
-        version: link:../store
       '@nodosum/streams':
         specifier: workspace:^
         version: link:../streams

@@ -69,14 +69,6 @@ export class MessageWriter {
   }
 }
 
-/** Frames one message for `readMessages`. */
-export function framed(body: Uint8Array): Uint8Array {
-  const frame = Buffer.allocUnsafe(headBytes + body.length)
-  frame.writeUInt32LE(body.length)
-  frame.set(body, headBytes)
-  return frame
-}
-
 /** Splits incoming bytes into messages and calls `onMessage` for each. */
 export function readMessages(lane: Lane, onMessage: (body: Uint8Array) => void): void {
   let chunks: Buffer[] = []
