@@ -43,7 +43,7 @@ const byPackage: Readonly<Record<string, readonly FixedLimit[]>> = {
     ['Bytes of a header value', 'CONFIG_INVALID', 'envelope.ts', 'headerValueBytesMax'],
     ['Tags of a target', 'CONFIG_INVALID', 'envelope.ts', 'filterTagsMax'],
   ],
-  store: [
+  jobs: [
     [
       'Bytes of durable messages in flight, per application',
       'The others wait on disk',
@@ -56,6 +56,8 @@ const byPackage: Readonly<Record<string, readonly FixedLimit[]>> = {
       'retry-policy.ts',
       'failuresMax',
     ],
+  ],
+  store: [
     ['Pending PostgreSQL inserts per node', 'LIMIT_PENDING', 'postgres-store.ts', 'appendsMax'],
     [
       'Cached keys from payloadKeys',
@@ -253,7 +255,19 @@ const timeouts: typeof byPackage = {
       'pingTimeoutMs',
     ],
   ],
-  messaging: [
+  jobs: [
+    [
+      'The longest wait for one receiver of a job in a drain',
+      'The job goes to another node, or stays in the store',
+      'handoff.ts',
+      'timeoutMaxMs',
+    ],
+    [
+      'Closing a shared store',
+      'Leases recover what stays claimed',
+      'outbox.ts',
+      'sharedCloseTimeoutMs',
+    ],
     [
       'Asking a worker whether a job is running',
       'The request is repeated',
@@ -295,12 +309,6 @@ const timeouts: typeof byPackage = {
   ],
   store: [
     [
-      'The longest wait for one receiver of a job in a drain',
-      'The job goes to another node, or stays in the store',
-      'handoff.ts',
-      'timeoutMaxMs',
-    ],
-    [
       'The lease of a job in PostgreSQL',
       'Renewed while the job runs',
       'postgres-store.ts',
@@ -311,12 +319,6 @@ const timeouts: typeof byPackage = {
       '`postgres/schema.sql` does the same without a limit',
       'postgres-migrations.ts',
       'migrationTimeoutMs',
-    ],
-    [
-      'Closing a shared store',
-      'Leases recover what stays claimed',
-      'outbox.ts',
-      'sharedCloseTimeoutMs',
     ],
   ],
   security: [

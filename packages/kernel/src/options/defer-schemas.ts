@@ -7,4 +7,6 @@ export function deferSchemas<Schemas>(build: (zod: typeof z) => Schemas): () => 
 }
 
 /** @deprecated Use `import { z } from 'zod'`, of which this is an alias. */
-export const lazyZod: typeof z = z
+export const lazyZod: Omit<typeof z, 'record'> & {
+  record<Value extends z.ZodType>(keys: z.ZodString, values: Value): z.ZodRecord<z.ZodString, Value>
+} = z

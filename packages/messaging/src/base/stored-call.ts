@@ -37,6 +37,8 @@ export function isPinnedId(storedId: string | null): boolean {
 export interface OutboxPort {
   /** False on a node without `dataDirectory` or `store`. */
   readonly hasStore: boolean
+  /** Whether other nodes may soon claim this node's running jobs. */
+  readonly isLosingLeases: boolean
   /** Opens the store. @throws `CONFIG_INVALID` if no store is configured */
   open(): Promise<unknown>
   /** Resolves with the id of the message when it is on disk. */

@@ -76,6 +76,10 @@ export class DurableMessages implements OutboxPort {
     return this.#dependencies.openStore !== null
   }
 
+  get isLosingLeases(): boolean {
+    return this.outbox?.isLosingLeases === true
+  }
+
   /** The id of the store, if it is open and shared. */
   get sharedId(): string | null {
     return this.store?.queues?.sharedId ?? null

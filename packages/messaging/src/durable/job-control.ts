@@ -27,9 +27,9 @@ import {
 import { ReadyFailure, refusal } from '../base/failure.ts'
 import type { MessageContext } from '../contracts/handler-context.ts'
 import type { Environment } from '../environment/environment.ts'
+import type { RunningJobs } from '../environment/running-jobs.ts'
 import type { Handlers } from '../receive/handlers.ts'
 import type { DurableMessages } from './durable-messages.ts'
-import type { RunningJobs } from './running-jobs.ts'
 import { parseStoredCall } from './stored-json.ts'
 import type { HandlesRequest } from './unusable-jobs.ts'
 

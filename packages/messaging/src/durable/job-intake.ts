@@ -5,12 +5,12 @@ import { isThenable } from '../base/thenable.ts'
 import type { MessageHandler } from '../contracts/handler.ts'
 import type { HandlerContext, Origin } from '../contracts/handler-context.ts'
 import type { Environment } from '../environment/environment.ts'
+import type { RunningJobs } from '../environment/running-jobs.ts'
 import type { Session } from '../ports.ts'
 import type { Handlers } from '../receive/handlers.ts'
 import type { IncomingJobs } from '../receive/incoming-jobs.ts'
 import type { JobTerms } from '../wire/job-terms.ts'
 import type { Failure } from '../wire/message-frames.ts'
-import type { RunningJobs } from './running-jobs.ts'
 import type { UnusableJobs } from './unusable-jobs.ts'
 
 /** How fast the smallest delay is forgotten, as a share of the elapsed time. It covers clock drift. */

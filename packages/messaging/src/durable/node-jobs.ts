@@ -8,16 +8,14 @@ import {
 } from '@nodosum/jobs/internal'
 import { type HealthCheck, healthCheck, type TableSizes } from '@nodosum/kernel'
 import { errorOf, ReadyFailure } from '../base/failure.ts'
-import type { Sessions } from '../ports.ts'
+import type { RunningJobs } from '../environment/running-jobs.ts'
 import type { DeadLetters } from './dead-letters.ts'
 import type { DurableMessages } from './durable-messages.ts'
 import { JobControl, type JobControlDependencies } from './job-control.ts'
-import { RunningJobs } from './running-jobs.ts'
 import { parseStoredCall } from './stored-json.ts'
 import { UnusableJobs } from './unusable-jobs.ts'
 
 interface NodeJobsDependencies extends Omit<JobControlDependencies, 'channel' | 'running'> {
-  readonly sessions: Sessions
   /** The internal application for the control messages of jobs. */
   readonly application: JobChannel & {
     onMessage(handler: JobControl['onMessage']): unknown
@@ -37,8 +35,8 @@ export class NodeJobs {
   readonly #durable: DurableMessages
 
   constructor(dependencies: NodeJobsDependencies) {
-    const { environment, durable, sessions, application, control } = dependencies
-    const { self, directory, scheduler, logger, codec, handled, middleware } = environment
+    const { environment, durable, application, control } = dependencies
+    const { self, directory, scheduler, logger, codec, middleware } = environment
     const own = { from: self, identity: null }
     const channel = (): JobChannel => this.channel
     const authorize = (what: string): void => {
@@ -47,7 +45,6 @@ export class NodeJobs {
     }
     const timeoutMs = environment.options.jobQueryTimeoutMs
     const queries = { timeoutMs, directory, authorize, channel, sharedId: () => durable.sharedId }
-    const isLosingLeases = (): boolean => durable.outbox?.isLosingLeases === true
     this.#durable = durable
     this.queries = new ClusterJobs(queries)
     this.inspector = new JobInspector({
@@ -57,7 +54,7 @@ export class NodeJobs {
       parseEnvelope: parseStoredCall,
     })
     this.guardedDeadLetters = DeadLetterQueue.lazy(async () => durable, authorize)
-    this.running = new RunningJobs({ directory, scheduler, sessions, handled, isLosingLeases })
+    this.running = environment.jobs
     this.unusable = new UnusableJobs({
       self,
       directory,

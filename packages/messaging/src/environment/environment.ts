@@ -9,11 +9,12 @@ import { BroadcastBudget } from '../overload/broadcast-budget.ts'
 import { EventLoopMonitor } from '../overload/event-loop-monitor.ts'
 import { HandlerTimeSlice } from '../overload/handler-time-slice.ts'
 import { MemoryBudget } from '../overload/memory-budget.ts'
-import type { AccessRules } from '../ports.ts'
+import type { AccessRules, Sessions } from '../ports.ts'
 import { CanaryCounters } from '../stats/canary-counters.ts'
 import { GapListeners } from './gap-listeners.ts'
 import { HandledMessages } from './handled-messages.ts'
 import { IdempotentCalls } from './idempotent-calls.ts'
+import { RunningJobs } from './running-jobs.ts'
 
 /** The state that the applications of one node share. */
 export interface Environment extends NodeContext {
@@ -27,6 +28,7 @@ export interface Environment extends NodeContext {
   readonly waits: Waits
   readonly canary: CanaryCounters
   readonly handled: HandledMessages
+  readonly jobs: RunningJobs
   /** Deduplicates calls with idempotency keys. */
   readonly keyed: IdempotentCalls
   /** Stores durable messages. */
@@ -43,10 +45,13 @@ export interface Environment extends NodeContext {
 
 export function createEnvironment(
   given: NodeContext & Pick<Environment, 'controlCodec' | 'outbox' | 'middleware' | 'outgoing'>,
+  sessions: Sessions,
   isControl: (application: string) => boolean,
 ): Environment {
   const { directory, scheduler, logger } = given
   const { memoryBytesMax, handlerTurnMs } = given.options
+  const handled = new HandledMessages()
+  const isLosingLeases = (): boolean => given.outbox.isLosingLeases
   return {
     ...given,
     memory: new MemoryBudget(memoryBytesMax),
@@ -56,7 +61,8 @@ export function createEnvironment(
     loop: new EventLoopMonitor(scheduler, handlerTurnMs),
     canary: new CanaryCounters(directory, scheduler, isControl),
     waits: new Waits(scheduler),
-    handled: new HandledMessages(),
+    handled,
+    jobs: new RunningJobs({ directory, scheduler, sessions, handled, isLosingLeases }),
     keyed: new IdempotentCalls(given),
     access: null,
     tracing: null,

@@ -122,7 +122,7 @@ export class MessagingService {
       middleware: hasHooks ? new HandlerMiddleware({ middleware, onError, codec, logger }) : null,
       outgoing: outgoingMiddleware.length > 0 ? new OutgoingChain(outgoingMiddleware) : null,
     }
-    this.#environment = createEnvironment({ ...context, ...parts }, isControl)
+    this.#environment = createEnvironment({ ...context, ...parts }, sessions, isControl)
     this.#links = new PeerLinks(this.#environment, options.sessions, {
       handlersOf: (id) => this.#applications.handlersForPeer(id),
       jobIntake: (session, handlers) =>
@@ -149,7 +149,7 @@ export class MessagingService {
       handlersChanged: () => this.#announce(),
     })
     this.#jobs = new NodeJobs({
-      ...{ environment: this.#environment, durable: outbox, sessions, audit, control },
+      ...{ environment: this.#environment, durable: outbox, audit, control },
       application: this.#applications.jobChannel.application,
       handlersOf: (id) => this.#applications.get(id)?.handlers,
     })

@@ -8,9 +8,9 @@ import {
 import { handlerFailure, ReadyFailure, refusal } from '../base/failure.ts'
 import { isThenable } from '../base/thenable.ts'
 import type { HandlerContext } from '../contracts/handler-context.ts'
-import type { HandledMessages } from '../environment/handled-messages.ts'
 import type { Directory, Session, Sessions } from '../ports.ts'
 import type { Failure } from '../wire/message-frames.ts'
+import type { HandledMessages } from './handled-messages.ts'
 
 /** Failed attempts that are remembered, in case their sender has missed the outcome. */
 const failuresMax = 4_096
