@@ -23,7 +23,7 @@ export class TaskFailures {
     this.#scheduler = scheduler
   }
 
-  /** @param task completes the sentence "cannot …" */
+  /** @param task completes the sentence that starts with "cannot" */
   failed(task: string, error: unknown): void {
     const nowMs = this.#scheduler.nowMs()
     const failing = this.#failing.get(task) ?? {

@@ -108,7 +108,7 @@ export class NodeState {
     this.push({ kind: 'persist', snapshot: { peers: [], ...this.former, epoch } })
   }
 
-  /** Adds ±25 % jitter, so that nodes do not synchronize. */
+  /** Adds up to 25 % of jitter either way, so that nodes do not synchronize. */
   jittered(ms: number): number {
     return ms * (0.75 + 0.5 * this.random.jitter.float())
   }
