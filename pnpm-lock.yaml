@@ -534,9 +534,6 @@ importers:
       '@nodosum/kernel':
         specifier: workspace:^
         version: link:../kernel
-      zod:
-        specifier: 4.6.7
-        version: 4.6.7
     devDependencies:
       '@nodosum/testkit':
         specifier: workspace:^
@@ -773,9 +770,6 @@ importers:
       '@nodosum/kernel':
         specifier: workspace:^
         version: link:../kernel
-      zod:
-        specifier: 4.6.7
-        version: 4.6.7
     devDependencies:
       '@nodosum/security':
         specifier: workspace:^
@@ -801,9 +795,6 @@ importers:
       '@nodosum/kernel':
         specifier: workspace:^
         version: link:../kernel
-      zod:
-        specifier: 4.6.7
-        version: 4.6.7
     devDependencies:
       '@nodosum/security':
         specifier: workspace:^
@@ -842,9 +833,6 @@ importers:
       '@nodosum/transport':
         specifier: workspace:^
         version: link:../transport
-      zod:
-        specifier: 4.6.7
-        version: 4.6.7
     devDependencies:
       '@nodosum/security':
         specifier: workspace:^
@@ -861,9 +849,6 @@ importers:
       '@nodosum/transport':
         specifier: workspace:^
         version: link:../transport
-      zod:
-        specifier: 4.6.7
-        version: 4.6.7
     devDependencies:
       '@matrixai/quic':
         specifier: 2.0.9

@@ -5,11 +5,10 @@ export default packageBuild({
     index: 'src/index.ts',
     'node-internal': 'src/node-internal.ts',
     internal: 'src/internal.ts',
-    'zod-internal': 'src/zod-internal.ts',
     node: 'src/node.ts',
     options: 'src/options.ts',
     codec: 'src/codec.ts',
     breaker: 'src/breaker.ts',
   },
-  bundled: ['cbor-x', 'opossum', 'zod'],
+  bundled: ['cbor-x', 'opossum'],
 })

@@ -1,6 +1,11 @@
 import { NodosumError, type SecretSource } from '@nodosum/kernel'
-import { defineOptions, integer, type OptionTable, secretSource } from '@nodosum/kernel/options'
-import { z } from 'zod'
+import {
+  defineOptions,
+  integer,
+  type OptionTable,
+  secretSource,
+  lazyZod as z,
+} from '@nodosum/kernel/options'
 
 /**
  * `read` grants read access to everything except payloads. `operate` also allows draining nodes, calling

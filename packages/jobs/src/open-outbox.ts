@@ -6,8 +6,7 @@ import {
   silentLogger,
 } from '@nodosum/kernel'
 import { systemRandom, systemScheduler } from '@nodosum/kernel/node'
-import { checkFunction, defineOptions } from '@nodosum/kernel/options'
-import { z } from 'zod'
+import { checkFunction, defineOptions, lazyZod as z } from '@nodosum/kernel/options'
 import { Outbox } from './engine/outbox.ts'
 import { type OutboxOptions, outboxFields } from './options.ts'
 

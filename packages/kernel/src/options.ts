@@ -11,13 +11,13 @@ export {
   described,
 } from './options/call-options.ts'
 export { closestKey } from './options/closest-key.ts'
-export { deferSchemas, lazyZod } from './options/defer-schemas.ts'
 export {
   defineOptions,
   type OptionsOf,
   type OptionTable,
   problemsMax,
 } from './options/define-options.ts'
+export { deferSchemas, lazyZod } from './options/lazy-zod.ts'
 export {
   type BytesOption,
   bytes,

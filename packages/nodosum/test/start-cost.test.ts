@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, it } from 'vitest'
+import { requirePrograms } from '../../../tools/test-support/src/system-programs.ts'
 import { alternatives, type SchemaNode } from '../../kernel/src/options/schema-node.ts'
 import { generateGossipKey, type NodeOptions, nodeOptions } from '../src/index.ts'
 import { certificateFor, cluster, scratch } from './start-nodes.ts'
@@ -21,19 +22,22 @@ const profiles: Readonly<Record<string, () => Promise<Partial<NodeOptions>>>> = 
 }
 
 it.each(Object.entries(profiles))(
-  'a %s node starts without topics, state, adapters or a library that it does not need, and loads one build of zod',
+  'a %s node starts without topics, state, adapters, zod or another large library, and can still load zod after EMFILE',
   async (_, optionsOf) => {
-    const { stdout } = await promisify(execFile)(process.execPath, [
+    requirePrograms('prlimit')
+    const { stdout } = await promisify(execFile)('prlimit', [
+      '--nofile=256',
+      process.execPath,
       '--conditions=nodosum-source',
       join(import.meta.dirname, 'programs/loaded-libraries.ts'),
       JSON.stringify({ cluster, ...(await optionsOf()) }),
     ])
-    const { libraries, modules, zodBuilds } = JSON.parse(stdout)
-    expect(libraries).toEqual(['cbor-x', 'opossum', 'p-queue', 'zod'])
+    const { libraries, modules, afterShortage } = JSON.parse(stdout)
+    expect(libraries).toEqual(['cbor-x', 'opossum', 'p-queue'])
     expect(modules).toContain('messaging/src/index.ts')
     const optional = /^adapters\/|\/src\/(topics|state)\/(?!lazy-topics|state-registry)/
     expect((modules as string[]).filter((path) => optional.test(path))).toEqual([])
-    expect(zodBuilds).toEqual(['.js'])
+    expect(afterShortage).toBe('ERR_NODOSUM_CONFIG_INVALID')
   },
 )
 

@@ -1,5 +1,10 @@
-import { defineOptions, duration, integer, type OptionTable } from '@nodosum/kernel/options'
-import { z } from 'zod'
+import {
+  defineOptions,
+  duration,
+  integer,
+  type OptionTable,
+  lazyZod as z,
+} from '@nodosum/kernel/options'
 
 /** See `securityOptions` for defaults, ranges and meanings. */
 export interface SecurityOptions {

@@ -1,5 +1,10 @@
-import { bytes, defineOptions, duration, type OptionTable } from '@nodosum/kernel/options'
-import { z } from 'zod'
+import {
+  bytes,
+  defineOptions,
+  duration,
+  type OptionTable,
+  lazyZod as z,
+} from '@nodosum/kernel/options'
 
 /** Options of a SQLite store. See `storeOptions` for defaults, ranges and descriptions. */
 export interface StoreOptions {

@@ -1,5 +1,11 @@
-import { bytes, defineOptions, duration, integer, type OptionTable } from '@nodosum/kernel/options'
-import { z } from 'zod'
+import {
+  bytes,
+  defineOptions,
+  duration,
+  integer,
+  type OptionTable,
+  lazyZod as z,
+} from '@nodosum/kernel/options'
 import type { SessionLimits } from './core/session-types.ts'
 import type { MessageLimit } from './wire/hello.ts'
 

@@ -1,13 +1,13 @@
 /** The tsup options shared by all published packages. */
 import type { Options } from 'tsup'
 import { embeddedPage } from './embedded-page.ts'
-import { ownCommonJs, requiredBuiltins, thirdParties, zodFromKernel } from './third-parties.ts'
+import { ownCommonJs, requiredBuiltins, thirdParties } from './third-parties.ts'
 
 interface PackageBuild {
   /** Entry points: output name in `dist` to source file. */
   readonly entry: Record<string, string>
   /**
-   * Libraries to copy into `dist`. `npm audit` and `overrides` cannot reach them, so each needs a
+   * devDependencies to copy into `dist`. `npm audit` and `overrides` cannot reach them, so each needs a
    * reason in docs/decisions/0050.
    */
   readonly bundled?: readonly string[]
@@ -21,8 +21,6 @@ export function packageBuild({ entry, bundled = [], optional = [] }: PackageBuil
     format: ['esm'],
     dts: optional.length === 0 || { resolve: optional },
     clean: true,
-    // Otherwise tsup leaves a dependency alone before the plugins see it.
-    noExternal: ['zod'],
     target: 'node22',
     platform: 'node',
     // Bundlers do not recognise every built-in module without the `node:` prefix.
@@ -30,12 +28,6 @@ export function packageBuild({ entry, bundled = [], optional = [] }: PackageBuil
     esbuildOptions: (options) => {
       options.external = [...(options.external ?? []), ...optional]
     },
-    esbuildPlugins: [
-      embeddedPage,
-      ownCommonJs,
-      requiredBuiltins,
-      thirdParties(bundled),
-      ...(bundled.includes('zod') ? [] : [zodFromKernel]),
-    ],
+    esbuildPlugins: [embeddedPage, ownCommonJs, requiredBuiltins, thirdParties(bundled)],
   }
 }

@@ -35,17 +35,6 @@ export const ownCommonJs: Plugin = {
   },
 }
 
-/** zod loads from the kernel's one file instead of its own 95, which saves a tenth of the CPU time of a start. */
-export const zodFromKernel: Plugin = {
-  name: 'zod from the kernel',
-  setup(build) {
-    build.onResolve({ filter: /^zod$/ }, () => ({
-      path: '@nodosum/kernel/zod/internal',
-      external: true,
-    }))
-  },
-}
-
 /** Writes the licences of bundled libraries to `dist`, and fails the build if one is not in `allowed`. */
 export function thirdParties(
   allowed: readonly string[],

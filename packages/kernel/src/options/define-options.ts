@@ -1,11 +1,10 @@
 import type { z } from 'zod'
 import { NodosumError } from '../core/nodosum-error.ts'
 import { freezeParsed } from './freeze-parsed.ts'
-import { jsonSchemaOf, outlineOf } from './json-schema.ts'
+import { jsonSchemaOf, LazySchema, rejected } from './lazy-schema.ts'
 import { describeProblems } from './option-problems.ts'
 import { type OptionReference, referenceOf } from './option-reference.ts'
 import type { SchemaNode } from './schema-node.ts'
-import { assertStrict } from './strictness.ts'
 
 /** Maximum number of problems listed in one error. */
 export const problemsMax = 100
@@ -55,14 +54,15 @@ export function defineOptions<S extends z.ZodObject>(definition: {
   readonly schema: S
 }): OptionTable<z.output<S>, z.input<S>> {
   const { name, schema } = definition
-  assertStrict(schema)
+  const recipe = LazySchema.recipeOf(schema)
 
   const jsonSchema = (): Record<string, unknown> => jsonSchemaOf(schema)
 
   const parse = (input: unknown, context: { readonly path?: string } = {}): z.output<S> => {
     const given = input === undefined ? {} : input
-    // Options are parsed a few times, so compiling a parser for each object costs more than it saves.
-    const result = schema.safeParse(given, { jitless: true })
+    const output = LazySchema.isLazy(schema) ? recipe.parse(given) : rejected
+    if (output !== rejected) return freezeParsed(output as z.output<S>, given)
+    const result = schema.safeParse(given)
     if (result.success) return freezeParsed(result.data, given)
     const node = jsonSchema() as SchemaNode
     const problems = describeProblems(result.error.issues, given, node, context.path ?? '')
@@ -75,7 +75,7 @@ export function defineOptions<S extends z.ZodObject>(definition: {
     parse,
     defaults: () => parse({}),
     jsonSchema,
-    outline: () => outlineOf(schema),
+    outline: recipe.outline,
     reference: () => referenceOf(jsonSchema() as SchemaNode),
   }
 }

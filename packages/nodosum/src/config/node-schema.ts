@@ -21,6 +21,7 @@ import {
   integer,
   type OptionTable,
   secretSource,
+  lazyZod as z,
 } from '@nodosum/kernel/options'
 import { membershipOptions } from '@nodosum/membership'
 import {
@@ -38,7 +39,7 @@ import { streamsOptions } from '@nodosum/streams'
 import { topologyOptions } from '@nodosum/topology'
 import { poolOptions } from '@nodosum/transport'
 import { h2Options } from '@nodosum/transport-h2'
-import { type RefinementCtx, type ZodType, z } from 'zod'
+import type { RefinementCtx, ZodType } from 'zod'
 import { reservedTags } from '../api/member.ts'
 import { isInternal, mayHaveRules } from '../wiring/internal-applications.ts'
 import type { Admit, NodeConfig, NodeOptions } from './node-options.ts'

@@ -1,12 +1,11 @@
 /**
  * `loaded-libraries.ts <options as JSON>` starts a node, sends a request, and prints the libraries and modules
- * that were loaded. It also prints the file extensions of the builds of zod that were loaded.
+ * that were loaded. Then it passes an invalid option with and without free file descriptors.
  */
+import { closeSync, openSync } from 'node:fs'
 import { registerHooks } from 'node:module'
-import { extname } from 'node:path'
 
 const loaded = new Set<string>()
-const zodBuilds = new Set<string>()
 const modules: string[] = []
 const hooks = registerHooks({
   load: (url, context, next) => {
@@ -14,11 +13,10 @@ const hooks = registerHooks({
     // The QUIC binding's package differs by platform.
     if (name !== undefined && !name.startsWith('@matrixai/')) loaded.add(name)
     if (name === undefined) modules.push(...(/(?<=\/packages\/)[^/]+\/src\/.*/.exec(url) ?? []))
-    if (name === 'zod') zodBuilds.add(extname(url))
     return next(url, context)
   },
 })
-const { createNode } = await import('../../src/index.ts')
+const { createNode, nodeOptions } = await import('../../src/index.ts')
 const node = await createNode(JSON.parse(process.argv[2] ?? '{}'), {
   env: { PORT: '80', NODOSUM_LISTEN__PORT: '0', NODOSUM_TAGS__RACK: '7' },
 })
@@ -31,6 +29,21 @@ node.health()
 await node.close()
 hooks.deregister()
 
+function errorCode(): unknown {
+  try {
+    return nodeOptions.parse({ cluster: 7 })
+  } catch (error) {
+    return (error as { code?: string }).code
+  }
+}
+
+const descriptors: number[] = []
+try {
+  for (;;) descriptors.push(openSync('/dev/null', 'r'))
+} catch {
+  errorCode()
+}
+for (const descriptor of descriptors) closeSync(descriptor)
 process.stdout.write(
-  JSON.stringify({ libraries: [...loaded].sort(), modules, zodBuilds: [...zodBuilds] }),
+  JSON.stringify({ libraries: [...loaded].sort(), modules, afterShortage: errorCode() }),
 )
