@@ -67,7 +67,8 @@ export class RunbookCluster {
 
   async #startTroubled(): Promise<void> {
     const program = join(import.meta.dirname, 'troubled-shop.ts')
-    this.#troubled = await Child.start(program, [JSON.stringify(this.#ports)])
+    this.#troubled = new Child(program, [JSON.stringify(this.#ports)])
+    await this.#troubled.ready
   }
 
   async trouble(trouble: Trouble): Promise<void> {

@@ -50,8 +50,9 @@ it('every order is decided once, even if a node is killed mid-run', async () => 
       .catch((error) => {
         // An order that has waited for the killed node may be shed, and placing it again is safe.
         const code = isNodosumError(error) && (error.details?.remoteCode ?? error.code)
-        // After an attempt that timed out, or two calls deep, only the message names the shedding.
-        const isShedLate = code !== false && error.message.includes('is overloaded')
+        // After an attempt that timed out, or two calls deep, only the message names the shedding or the breaker.
+        const isShedLate =
+          code !== false && /is overloaded|circuit breaker is open/.test(error.message)
         if (code !== 'ERR_NODOSUM_OVERLOAD' && !isShedLate) throw error
         return place(order)
       })
