@@ -13,6 +13,7 @@ const slowSuffix = '.slow.test.ts'
 /** They measure time and CPU usage, so they run one at a time after all others. */
 export const serialTests: readonly string[] = [
   'chaos/test/flood.test.ts',
+  'chaos/test/locks.test.ts',
   'chaos/test/lost-gossip.test.ts',
   'chaos/test/cluster/real-clusters.test.ts',
   'chaos/test/load/real-load.test.ts',

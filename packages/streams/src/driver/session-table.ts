@@ -413,6 +413,12 @@ export class SessionTable {
 
   #adopt(established: Established): Session | null {
     const { peer, connection } = established
+    // The peer may have been revoked since the handshake began. A quarantine lets open sessions continue.
+    const refusal = this.#refuses(peer.nodeId, peer.bootId)
+    if (refusal !== null && refusal.code !== 'ERR_NODOSUM_PEER_QUARANTINED') {
+      void connection.close({ reason: refusal.code })
+      throw refusal
+    }
     const entry = this.#peers.take(peer.nodeId)
     if (entry === null || this.#closed) {
       void connection.close({ reason: 'shutting down' })

@@ -30,6 +30,21 @@ describe('a refused peer', () => {
     expect(world.connections.filter(({ closedWith }) => closedWith === null)).toEqual([])
   })
 
+  it.each(['dials', 'is dialed'])(
+    'gets no session if it is refused during the handshake when it %s',
+    async (role) => {
+      const { world, a, b } = refusing()
+      let checks = 0
+      Object.defineProperty(a, 'refused', {
+        get: () => (checks++ === 0 ? null : { peer: 'b', error }),
+      })
+      await Promise.allSettled([role === 'dials' ? b.ensure('a') : a.ensure('b')])
+      await settle()
+      expect(a.sessions).toEqual([])
+      expect(world.connections.filter(({ closedWith }) => closedWith === null)).toEqual([])
+    },
+  )
+
   it('is not dialed', async () => {
     const { a } = refusing()
     await expect(a.ensure('b')).rejects.toBe(error)
