@@ -68,3 +68,19 @@ describe('openOutbox', () => {
     expect(() => openOutbox({ store } as never)).toThrow(/takes a function/)
   })
 })
+
+it("applies the queue's limit on attempts to a job that gives only a priority", async () => {
+  const store = await openSqliteStore(`${scratch()}/messages.db`)
+  const outbox = openOutbox({
+    store,
+    deliveriesMax: 1,
+    deliver: () => Promise.reject(new Error('no')),
+  })
+  onTestFinished(() => outbox.close().then(() => store.close()))
+  await outbox.enqueue({
+    application: 'mail',
+    payload: new Uint8Array(1),
+    call: { priority: 1 } as never,
+  })
+  await expect.poll(() => outbox.deadLetters.list()).toMatchObject([{ attempts: 1 }])
+})

@@ -135,7 +135,10 @@ export class Outbox<
     if (transaction !== undefined && store.firstTime === undefined) {
       throw noTransactionsError('send(…, { transaction })')
     }
-    const call = message.call ?? ({ deliveriesMax: options.deliveriesMax } as Call)
+    const call =
+      message.call?.deliveriesMax === undefined
+        ? ({ ...message.call, deliveriesMax: options.deliveriesMax } as Call)
+        : message.call
     const { priority = 0, orderingKey, notBeforeMs = 0 } = call
     checkSupport(store.queues, call)
     const { isShared } = this.#lease
