@@ -44,3 +44,29 @@ differences:
     what: A job that fails counts as a sent message, as in 6894512.
     failures:
       - apps/cli/test/dead-letters.test.ts:50 > failed jobs count as failures, not as delivered, and are one event
+
+  - reason: added field
+    what: A listed node has `renewal`, which changes whenever its row is renewed.
+    failures:
+      - packages/nodosum/test/postgres-clients.test.ts:80 > PostgreSQL directly > with pg > registers, lists and deletes nodes
+      - packages/nodosum/test/postgres-clients.test.ts:80 > PostgreSQL directly > with postgres.js > registers, lists and deletes nodes
+      - packages/nodosum/test/postgres-clients.test.ts:80 > PostgreSQL directly > with Kysely > registers, lists and deletes nodes
+      - packages/nodosum/test/postgres-clients.test.ts:80 > PostgreSQL directly > with Drizzle > registers, lists and deletes nodes
+      - packages/nodosum/test/postgres-clients.test.ts:80 > PostgreSQL directly > with Prisma > registers, lists and deletes nodes
+      - packages/nodosum/test/postgres-clients.test.ts:80 > PostgreSQL through PgBouncer in transaction mode > with pg > registers, lists and deletes nodes
+      - packages/nodosum/test/postgres-clients.test.ts:80 > PostgreSQL through PgBouncer in transaction mode > with postgres.js > registers, lists and deletes nodes
+      - packages/nodosum/test/postgres-clients.test.ts:80 > PostgreSQL through PgBouncer in transaction mode > with Kysely > registers, lists and deletes nodes
+      - packages/nodosum/test/postgres-clients.test.ts:80 > PostgreSQL through PgBouncer in transaction mode > with Drizzle > registers, lists and deletes nodes
+      - packages/nodosum/test/postgres-clients.test.ts:80 > PostgreSQL through PgBouncer in transaction mode > with Prisma > registers, lists and deletes nodes
+
+  - reason: requested change
+    what: A process that is gone for good causes no further gap.
+    failures:
+      - packages/nodosum/test/topics/cut-off.test.ts:29 > a gap follows a cut-off publisher that no running node has seen alive
+      - packages/nodosum/test/topics/cut-off.test.ts:45 > a failed member whose port refuses connections causes a gap every hour
+
+  - reason: requested change
+    what: Discovery returns only the members whose rows it sees being renewed.
+    failures:
+      - packages/discovery/test/registry-discovery.test.ts:115 > waits for a silent member to expire if its port is open
+      - packages/discovery/test/registry-discovery.test.ts:115 > waits for a silent member to expire if its secret differs
