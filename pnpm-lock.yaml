@@ -754,9 +754,6 @@ importers:
       '@nodosum/kernel':
         specifier: workspace:^
         version: link:../kernel
-      zod:
-        specifier: 4.6.7
-        version: 4.6.7
     devDependencies:
       '@types/pg':
         specifier: 8.23.1
