@@ -8,29 +8,60 @@ export {
 export { Handoff } from './engine/handoff.ts'
 export type { ScopedKey } from './engine/idempotency-keys.ts'
 export { type NewMessage, Outbox } from './engine/outbox.ts'
+export { appendWithOwnId, type OwnIdTerms, withOwnId } from './engine/own-ids.ts'
+export { Pauses } from './engine/pauses.ts'
 export type { Located, Route, Slot, Workers } from './engine/workers.ts'
 export {
   delivererDeniedCode,
   keyMovedCode,
   PermanentError,
   permanentCode,
+  postponedCode,
   RetryAfterError,
   retryAfterCode,
+  stoppedCode,
 } from './job-errors.ts'
 export {
   type ClusterLimits,
   checkBackoff,
   type JobOptions,
   jobOptions,
+  transactionOptions,
   workerOptions,
 } from './job-options.ts'
 export { type Check, isRecord, isText, isTextMap, parseRecord } from './json-checks.ts'
-export type { DeadLetterFormat, HandoffChannel } from './ports.ts'
+export type { DeadLetterFormat, DeliveryFailure, HandoffChannel, JobEvent } from './ports.ts'
+export {
+  type AccessContext,
+  authorizeChange,
+  authorizeJob,
+  authorizeSend,
+  denialOf,
+} from './queries/job-access.ts'
+export type {
+  JobLookups,
+  Jobs,
+  QueuedMethod,
+  StoredSchedule,
+  StoredScheduleOptions,
+} from './queries/job-api.ts'
 export { JobInspector } from './queries/job-inspector.ts'
-export { answerQuery, type Job, type JobQuery } from './queries/job-queries.ts'
-export { ClusterJobs, type Jobs } from './queries/jobs.ts'
+export { type JobLookupsDependencies, jobLookups } from './queries/job-lookups.ts'
+export { answerQuery, type JobQuery, type QueryContext } from './queries/job-queries.ts'
+export { answerRequest, type JobRequest } from './queries/job-requests.ts'
+export { nodeJobs } from './queries/node-api.ts'
+export type { ControlRequest } from './queries/queue-control.ts'
+export { ownIdOption } from './records/job-ids.ts'
+export type { Job, JobFeatures, JobStatus } from './records/job-status.ts'
+export { encodeValue, progressBytesMax } from './records/job-values.ts'
+export { checkTransaction, requireRecords, requireShared } from './records/store-support.ts'
+export { JobReporter, RecentResults, type ResultRequest } from './results/job-reporter.ts'
+export { JobWaiters } from './results/job-waiters.ts'
+export { JobWatchers } from './results/job-watchers.ts'
+export { JobWatches, type WatchRequest } from './results/job-watches.ts'
 export type { StoredSnapshot } from './stats/snapshot.ts'
 export { ClusterPermits } from './workers/cluster-permits.ts'
+export { errorStack, stackLengthMax } from './workers/error-stack.ts'
 export {
   isolationMax,
   type JobChannel,
@@ -48,6 +79,7 @@ export {
   type LocateReply,
   type LocateRequest,
 } from './workers/job-locator.ts'
+export { JobSteps } from './workers/job-steps.ts'
 export { MissingMethods } from './workers/missing-methods.ts'
 export {
   type PermitDependencies,
@@ -56,5 +88,11 @@ export {
 } from './workers/permit-ledger.ts'
 export { QueueWorkers, type QueueWorkersDependencies } from './workers/queue-workers.ts'
 export { WorkerCredits, WorkerSlot } from './workers/worker-credits.ts'
-export { eligibleNodes, formatRoute, type JobRoute, parseRoute } from './workers/worker-route.ts'
+export {
+  eligibleNodes,
+  formatRoute,
+  type JobRoute,
+  parseRoute,
+  upgradedWorker,
+} from './workers/worker-route.ts'
 export { type SuspectGate, WorkerSlots } from './workers/worker-slots.ts'

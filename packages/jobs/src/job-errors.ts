@@ -11,6 +11,10 @@ export const delivererDeniedCode = 'NODOSUM_DELIVERER_DENIED'
 /** Marks a job that could not use its state, because its key moved while the handler was running. */
 export const keyMovedCode = 'NODOSUM_KEY_MOVED'
 
+/** Marks an attempt that its handler has postponed, and one that `jobs.stop` has ended. */
+export const postponedCode = 'NODOSUM_POSTPONED'
+export const stoppedCode = 'NODOSUM_STOPPED'
+
 const yearMs = 31_536_000_000
 
 /** Throw this from a job's handler to dead-letter the job without further attempts. */

@@ -25,7 +25,7 @@ export interface ClusterLimits {
   readonly clusterRate?: { readonly max: number; readonly perMs: number } | undefined
 }
 
-function integer(min: number, max: number): CallOption {
+export function integer(min: number, max: number): CallOption {
   return {
     takes: `an integer from ${min} to ${max}`,
     accepts: (value) =>
@@ -57,6 +57,17 @@ export function checkBackoff(call: string, options: JobOptions): void {
   if (minMs === undefined || maxMs === undefined || minMs <= maxMs) return
   throw invalid(`${call}: redeliveryMinMs (${minMs}) must not exceed redeliveryMaxMs (${maxMs})`)
 }
+
+export const transactionOptions: CallOptions = new Map([
+  [
+    'transaction',
+    {
+      takes: 'the transaction of a SQL client',
+      // The store knows the client libraries, and rejects any other object.
+      accepts: (value) => Object(value) === value,
+    },
+  ],
+])
 
 export const rateMax = 100_000
 

@@ -8,13 +8,18 @@ import type {
   Scheduler,
   StoredMessage,
 } from '@nodosum/kernel'
+import type { Pauses } from './engine/pauses.ts'
 import type { Slot, Workers } from './engine/workers.ts'
 import type { OutboxOptions } from './options.ts'
+import type { EncodedStatus, JobFeatures, Progress } from './records/job-status.ts'
 
 /** The envelope fields that the outbox reads. The whole envelope is stored as JSON and passed to `deliver`. */
 export interface Envelope {
   /** Maximum number of delivery attempts before the message is dead-lettered. */
   readonly deliveriesMax: number
+  /** These two are set by messaging. */
+  readonly method?: string | null | undefined
+  readonly features?: JobFeatures | undefined
   /** Earliest delivery time, in milliseconds since the Unix epoch. */
   readonly notBeforeMs?: number | undefined
   /** The first and the longest backoff. Defaults: 100 ms, and `redeliveryMaxMs` from the options. */
@@ -24,6 +29,15 @@ export interface Envelope {
   readonly priority?: number | undefined
   /** Messages of one application with the same key run one at a time, in order. Requires PostgreSQL. */
   readonly orderingKey?: string | undefined
+}
+
+/** Tells waiters of a job's progress or of its end. Only a job that has completed comes with its outcome. */
+export interface JobEvent {
+  readonly id: string
+  readonly application: string
+  readonly method: string | null
+  readonly progress?: Progress | undefined
+  readonly outcome?: EncodedStatus | undefined
 }
 
 /** A failed delivery, classified for the retry policy. */
@@ -36,6 +50,8 @@ export interface DeliveryFailure extends FailedDelivery {
   readonly isPermanent?: boolean | undefined
   /** This node may not deliver the message, but another that shares the store may. */
   readonly needsOtherNode?: boolean | undefined
+  /** The attempt did not fail: its handler has asked for a later one, or `jobs.stop` has deleted the job. */
+  readonly interruption?: 'postponed' | 'stopped' | undefined
   /** Replaces the backoff. */
   readonly retryAfterMs?: number | undefined
 }
@@ -72,6 +88,11 @@ export interface OutboxDependencies<
   readonly onlyEnqueues?: (() => boolean) | undefined
   /** Returns null for a malformed envelope, which dead-letters its message. Default: any JSON object is valid. */
   readonly parseEnvelope?: ((envelope: string) => Envelope | null) | undefined
+  /** Default: `JSON.stringify`. */
+  readonly formatEnvelope?: ((call: Envelope) => string) | undefined
+  /** Receives the store's pauses with each poll. `workers` must obey them. */
+  readonly pauses?: Pauses | undefined
+  readonly onJobEvent?: ((event: JobEvent) => void) | undefined
   /** Makes one delivery attempt. The message is acked when the promise resolves. */
   deliver(message: StoredMessage, call: Call, slot?: Slot): Promise<unknown>
   /** Default: `deliver` handles the messages, up to `deliveringMax` per application at a time. */

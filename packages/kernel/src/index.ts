@@ -29,13 +29,9 @@ export type { LockAttempt, LockClaim, LockStore } from './contracts/lock-store.t
 export type {
   DeadLetter,
   DeadLetterFilter,
-  FailedDelivery,
   HandledKey,
   MessageStore,
-  MessageToStore,
   Settlement,
-  StoredJob,
-  StoredMessage,
   StoreFigures,
   StoreSource,
   StoreStats,
@@ -44,6 +40,12 @@ export type { NodeRegistration, NodeRegistry, RegisteredNode } from './contracts
 export type { SecretSource } from './contracts/secret-source.ts'
 export type { LaneClass, LaneKind, LaneRefusal, UnknownOutcome } from './contracts/session.ts'
 export type { DatabaseClient, SqlClient } from './contracts/sql-client.ts'
+export type {
+  FailedDelivery,
+  MessageToStore,
+  StoredJob,
+  StoredMessage,
+} from './contracts/stored-messages.ts'
 export type {
   HandlerTrace,
   SendingTrace,

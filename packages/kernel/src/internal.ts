@@ -1,6 +1,15 @@
 /** For Nodosum's own packages. Nothing here is covered by the compatibility promises. */
 export { isTransient, schedulePrefix } from './contracts/coordination.ts'
 export { mergeCounts, noJobs } from './contracts/job-counts.ts'
+export type {
+  JobRecord,
+  JobRecords,
+  ScheduleRow,
+  ScheduleTick,
+  SharedJobs,
+  UniqueKey,
+} from './contracts/job-records.ts'
+export { asciiJson } from './core/ascii-json.ts'
 export { backoffMs } from './core/backoff.ts'
 export { sleep, within } from './core/deadline.ts'
 export { JobOffers } from './core/job-offers.ts'

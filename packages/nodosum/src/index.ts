@@ -40,14 +40,21 @@ export {
   type DeadLetterPage,
   type DeadLetterQuery,
   type DeadLetters,
+  type Enqueued,
+  type EnqueueOptions,
   type ErrorHook,
   type Gap,
   type HandlersOf,
   type Implementation,
   type IncomingCall,
   type Job,
+  type JobContext,
+  type JobDefinition,
+  type JobMethod,
   type JobOptions,
+  type JobStatus,
   type Jobs,
+  job,
   type LaneClass,
   type LaneOptions,
   type MessageContext,
@@ -71,6 +78,8 @@ export {
   type Schema,
   type SendOptions,
   type StateStats,
+  type StoredSchedule,
+  type StoredScheduleOptions,
   type StoredSnapshot as StoredMetrics,
   type StreamingDefinition,
   type StreamingMethod,
@@ -93,6 +102,7 @@ export {
   topic,
   type Undelivered,
 } from '@nodosum/messaging'
+export type { JobClient } from '@nodosum/messaging/internal'
 export type { Health, Probe, ProbeCheck, StartingHealth } from '@nodosum/observability/health'
 export type {
   Committed,
@@ -121,6 +131,7 @@ export {
   type IdentityOptions,
   type VaultOptions,
 } from '@nodosum/security'
+export { createJobClient, type JobClientOptions } from './api/create-job-client.ts'
 export { createNode } from './api/create-node.ts'
 export type { Member, MemberChange } from './api/member.ts'
 export type {

@@ -24,7 +24,7 @@ export function shortenHistory(
     const keepsText =
       keepsLastText && failure === latest.at(-1) && originOf(failure.message) === null
     const message = keepsText ? failure.message.slice(0, lastTextLengthMax) : omitted
-    return { ...failure, message }
+    return { ...failure, message, stack: undefined }
   })
 }
 
@@ -37,5 +37,7 @@ export function minimalHistory(settlement: FailedSettlement): readonly FailedDel
   const last = settlement.failures.findLast(
     ({ code }) => code === 'ERR_NODOSUM_REMOTE_ERROR' || code === 'ERR_NODOSUM_DELIVERY_UNKNOWN',
   )
-  return last === undefined ? [] : [{ ...last, message: omitted }]
+  return last === undefined
+    ? []
+    : [{ ...last, message: omitted, name: undefined, stack: undefined }]
 }

@@ -11,7 +11,7 @@ import type {
   StoredJob,
   StoredMessage,
 } from '@nodosum/kernel'
-import { mergeCounts, noJobs } from '@nodosum/kernel/internal'
+import { type JobRecord, mergeCounts, noJobs } from '@nodosum/kernel/internal'
 import type { SqlRow } from './postgres/sql-client.ts'
 
 /** The smallest value of the `priority` column. */
@@ -52,8 +52,26 @@ export function runAtOf({
 
 export function jobOf(row: SqlRow): StoredJob {
   const [payloadBytes, runAtMs] = [Number(row.payload_bytes), Number(row.run_at_ms)]
-  const job = { ...commonOf(row), payloadBytes, runAtMs, state: row.state as JobState }
+  const job = {
+    ...commonOf(row),
+    payloadBytes,
+    runAtMs,
+    state: row.state as JobState,
+    ...attemptOf(row),
+  }
   return row.payload ? { ...job, payload: row.payload as Uint8Array } : job
+}
+
+/** An earlier release does not write `claimed`, which may therefore describe an earlier attempt. */
+function attemptOf({ claimed, state, attempts }: SqlRow): Pick<StoredJob, 'worker' | 'startedMs'> {
+  if (state !== 'running' || typeof claimed !== 'string') return {}
+  const [attempt, startedMs, worker] = claimed.split(' ')
+  if (Number(attempt) !== Number(attempts)) return {}
+  return { startedMs: Number(startedMs), ...(worker && { worker }) }
+}
+
+export function recordOf({ id, name, value, expires_ms }: SqlRow): JobRecord {
+  return { id, name, value, expiresMs: Number(expires_ms) } as JobRecord
 }
 
 export function queueHeadOf(row: SqlRow): QueueName & { priority: number; position: number } {

@@ -55,7 +55,7 @@ interface Queue {
 }
 
 export interface ClaimerDependencies
-  extends Pick<OutboxDependencies, 'store' | 'options' | 'scheduler' | 'onlyEnqueues'> {
+  extends Pick<OutboxDependencies, 'store' | 'options' | 'scheduler' | 'onlyEnqueues' | 'pauses'> {
   readonly state: OutboxState
   readonly lease: Lease
   readonly workers: Pick<Workers<never>, 'open'>
@@ -367,7 +367,7 @@ export class Claimer {
     const untilMs =
       isAttempt || route.state === 'lost' ? lease.untilMs(nowMs) : nowMs + rerouteLeaseMs
     const priorityMin = isAttempt ? this.#nextPriority(queue) : undefined
-    const which = { queue: name, isAttempt, priorityMin }
+    const which = { queue: name, isAttempt, priorityMin, worker: queue.workers.onlyWorker }
     queue.waiting -= limit
     queue.claims += 1
     if (lacksSlot) queue.prefetch.ahead += limit

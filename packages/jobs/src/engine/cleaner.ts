@@ -21,6 +21,10 @@ export class Cleaner {
   readonly #tasks: Readonly<Record<string, () => Promise<unknown>>> = {
     'delete old idempotency records': () => this.#pruneRecords(),
     'delete old dead letters': () => this.#pruneDeadLetters(),
+    'delete old results': async () => {
+      const { store, scheduler } = this.#dependencies
+      await store.records?.prune(Math.floor(scheduler.wallMs()))
+    },
     'look for the jobs of other clusters': () => this.#findAbandoned(),
   }
   #timer: TimerHandle | null = null

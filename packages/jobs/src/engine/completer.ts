@@ -1,15 +1,17 @@
 import { NodosumError, type Settlement, type StoredMessage } from '@nodosum/kernel'
-import { JobOffers, sleep } from '@nodosum/kernel/internal'
+import { JobOffers } from '@nodosum/kernel/internal'
 import type { DeliveryFailure, Envelope, OutboxDependencies } from '../ports.ts'
+import type { EncodedStatus } from '../records/job-status.ts'
 import { type Requeue, storedState } from './job-state.ts'
 import type { Lease } from './lease.ts'
 import type { OutboxState } from './outbox-state.ts'
+import { dropIfReplaced } from './own-ids.ts'
 import type { Poller } from './poller.ts'
 import { afterFailure, isolationOf } from './retry-policy.ts'
 import type { Workers } from './workers.ts'
 
-/** Delay before a failed store write is retried. */
-const settleRetryMs = 1_000
+/** A longer postponement also defers the job's expiry, which takes a second write. */
+const shortPostponementMs = 60_000
 /** Each delivery that reached no handler delays the next claim, so that a backlog does not spin. */
 const pausePerFailureMs = 1
 /** The pause in claims after a job is offered to other nodes: more than their poll interval. */
@@ -20,7 +22,14 @@ const acked: Settlement = { kind: 'delivered' }
 interface CompleterDependencies<Call>
   extends Pick<
     OutboxDependencies<Call>,
-    'options' | 'random' | 'scheduler' | 'logger' | 'onDeadLetter' | 'parseEnvelope'
+    | 'options'
+    | 'random'
+    | 'scheduler'
+    | 'logger'
+    | 'onDeadLetter'
+    | 'parseEnvelope'
+    | 'store'
+    | 'onJobEvent'
   > {
   readonly state: OutboxState
   readonly lease: Lease
@@ -41,7 +50,7 @@ export class Completer<Call extends Envelope> {
   }
 
   /** Returns null if the envelope is malformed. End the claim with `deadLetterMalformed` then. */
-  callOf({ envelope }: StoredMessage): Call | null {
+  callOf({ envelope }: Pick<StoredMessage, 'envelope'>): Call | null {
     const { parseEnvelope = parseObject } = this.#dependencies
     return parseEnvelope(envelope) as Call | null
   }
@@ -58,19 +67,23 @@ export class Completer<Call extends Envelope> {
     return workers.routeOf({ id, application, attempts, route }, call, isolation)
   }
 
-  ack(message: StoredMessage, call?: Call): Promise<unknown> {
+  /** Resolves with false if the job was already gone. */
+  ack(message: StoredMessage, call?: Call): Promise<boolean> {
     const settled = this.#settle(message, acked)
     if (call?.orderingKey === undefined) return settled
     // The key's next job is ready now, most likely in the same queue.
     const queue = { application: message.application, route: this.routeOf(message, call, 0) }
-    return settled.then(() => this.#dependencies.poller.placed(queue, 0, call.priority))
+    return settled.then((isSettled) => {
+      this.#dependencies.poller.placed(queue, 0, call.priority)
+      return isSettled
+    })
   }
 
   /** Retries or dead-letters a job after a failed attempt, as `afterFailure` decides. */
   async fail(
     message: StoredMessage,
     call: Call,
-    { needsOtherNode, ...failure }: DeliveryFailure,
+    { needsOtherNode, interruption: _, ...failure }: DeliveryFailure,
   ): Promise<void> {
     const { state, poller, workers, options, random } = this.#dependencies
     const { deliveriesMax, notBeforeMs = 0, redeliveryMinMs: waitMinMs } = call
@@ -99,6 +112,36 @@ export class Completer<Call extends Envelope> {
     else if (!isSetAside) poller.claimer(message.application).pause(pausePerFailureMs)
     const dueMs = isSetAside ? 0 : next.dueMs
     await this.requeue(message, call, { ...retry, dueMs })
+    if (call.features?.id !== undefined) await this.#dropIfReplaced(message, call)
+  }
+
+  /** Runs a job again later, without counting the attempt or recording a failure. */
+  async postpone(message: StoredMessage, call: Call, delayMs: number): Promise<void> {
+    const { store, state, nowMs } = this.#dependencies
+    const { queues } = store
+    const atMs = nowMs()
+    const firstMs = queues === undefined ? delayMs : Math.min(delayMs, shortPostponementMs)
+    await this.requeue(message, call, {
+      to: 'queued',
+      attempts: message.attempts - 1,
+      dueMs: atMs + firstMs,
+    })
+    if (queues !== undefined && firstMs < delayMs)
+      await state.persist(() => queues.reschedule(message.id, atMs + delayMs))
+    await this.#dropIfReplaced(message, call)
+  }
+
+  /** Tells the job's waiters that it has left its queue. */
+  ended({ id, application }: StoredMessage, call: Call | null, outcome?: EncodedStatus): void {
+    if (call?.features?.keepMs)
+      this.#dependencies.onJobEvent?.({ id, application, method: call.method ?? null, outcome })
+  }
+
+  async #dropIfReplaced(message: StoredMessage, call: Call): Promise<void> {
+    const { store, poller, nowMs } = this.#dependencies
+    if (!(await dropIfReplaced(store, message.id, nowMs()))) return
+    poller.pollWithin(0)
+    this.ended(message, call)
   }
 
   async requeue(message: StoredMessage, call: Call, requeue: Requeue): Promise<void> {
@@ -130,6 +173,7 @@ export class Completer<Call extends Envelope> {
     )
     const job = { messageId: id, application, position, acceptedMs, payloadBytes: payload.length }
     onDeadLetter?.({ ...job, attempts, reason, diedMs, failures }, envelope)
+    this.ended(message, this.callOf(message))
   }
 
   async deadLetterMalformed(message: StoredMessage): Promise<void> {
@@ -146,20 +190,13 @@ export class Completer<Call extends Envelope> {
   }
 
   /** Returns false if this node has definitely lost its claim. */
-  async #settle(message: StoredMessage, settlement: Settlement): Promise<boolean> {
-    const { state, lease, scheduler } = this.#dependencies
-    for (let isRetry = false; ; isRetry = true) {
-      try {
-        const isSettled = await lease.settle(message, settlement)
-        state.writeSucceeded()
-        // After a retry, assume success, because the write that failed may still have taken effect.
-        return isSettled || isRetry
-      } catch (error) {
-        if (state.isClosed) throw error
-        state.reportError(error)
-      }
-      await sleep(scheduler, settleRetryMs)
-    }
+  #settle(message: StoredMessage, settlement: Settlement): Promise<boolean> {
+    const { state, lease } = this.#dependencies
+    return state.persist((isRetry) => {
+      const settled = lease.settle(message, settlement)
+      // After a retry, assume success, because the write that failed may still have taken effect.
+      return isRetry ? settled.then(() => true) : settled
+    })
   }
 }
 

@@ -6,6 +6,7 @@ import type { Lease } from './lease.ts'
 import type { OutboxState } from './outbox-state.ts'
 import type { Poller } from './poller.ts'
 import type { Queues } from './queues.ts'
+import type { Recorder } from './recorder.ts'
 import { Rescuer } from './rescuer.ts'
 import { isInDoubt, markInDoubt, unknownOutcome } from './retry-policy.ts'
 import { RunningAttempts } from './running-attempts.ts'
@@ -19,6 +20,7 @@ interface ExecutorDependencies<Call extends Envelope>
   readonly poller: Poller
   readonly completer: Completer<Call>
   readonly workers: Workers<Call>
+  readonly recorder: Recorder
   nowMs(): number
 }
 
@@ -67,11 +69,12 @@ export class Executor<Call extends Envelope> {
   }
 
   #mayStart(message: StoredMessage, call: Call, { route, isAttempt, lacksSlot }: Claim): boolean {
-    const { nowMs, completer } = this.#dependencies
+    const { nowMs, completer, workers } = this.#dependencies
     const atMs = nowMs()
     if (!isAttempt || lacksSlot || atMs < earliestMs(message, call) || atMs >= message.expiresMs)
       return false
-    if (message.attempts > call.deliveriesMax) return false
+    if (message.attempts > call.deliveriesMax || workers.isPaused?.(message.application, call))
+      return false
     return completer.routeOf(message, call, message.attempts - 1, route.text) === route.text
   }
 
@@ -81,11 +84,13 @@ export class Executor<Call extends Envelope> {
     { slot }: Claim,
     start: () => Promise<unknown>,
   ): Promise<void> {
-    const { state, lease, completer, scheduler, nowMs, classifyError } = this.#dependencies
+    const { state, lease, completer, recorder, scheduler, nowMs, classifyError } =
+      this.#dependencies
     const totals = state.jobs.of(message.application)
     const startedMs = scheduler.nowMs()
     let failure: DeliveryFailure | null = null
-    const attempt = this.running.add(message, slot)
+    const attempt = this.running.add(message, slot, startedMs)
+    const kept = call.features?.keepMs ? recorder.begin(message, call, slot?.worker) : null
     try {
       await lease.renewDuring(message, start())
     } catch (error) {
@@ -99,7 +104,21 @@ export class Executor<Call extends Envelope> {
       totals.completed += 1
       totals.failedInARow = 0
       state.activity.completed(message, call, startedMs)
-      return void (await completer.ack(message, call))
+      if (kept === null) return void (await completer.ack(message, call))
+      const outcome = await lease.renewDuring(message, recorder.completed(kept))
+      // If the job was stopped meanwhile, the store has its true outcome.
+      return completer.ended(
+        message,
+        call,
+        (await completer.ack(message, call)) ? outcome : undefined,
+      )
+    }
+    if (kept !== null) recorder.failed(kept)
+    if (failure.interruption === 'postponed')
+      return await completer.postpone(message, call, failure.retryAfterMs ?? 0)
+    if (failure.interruption === 'stopped') {
+      await completer.ack(message, call)
+      return completer.ended(message, call)
     }
     state.counters.failed += 1
     const isLost = failure.code === unknownOutcome && this.#dependencies.queues.only === null

@@ -6,10 +6,13 @@ import {
   type NodosumError,
   type Scheduler,
 } from '@nodosum/kernel'
+import { sleep } from '@nodosum/kernel/internal'
 import { JobActivity } from '../stats/job-activity.ts'
 import { JobStats } from '../stats/job-stats.ts'
 import type { OutboxCounters, StoredSnapshot } from '../stats/snapshot.ts'
 import { TaskFailures } from '../stats/task-failures.ts'
+
+const writeRetryMs = 1_000
 
 /** The state that the parts of an outbox share: counters, in-flight messages and the last store error. */
 export class OutboxState {
@@ -28,6 +31,7 @@ export class OutboxState {
   #idle: PromiseWithResolvers<void> | null = null
   readonly #store: MessageStore
   readonly #logger: Logger
+  readonly #scheduler: Scheduler
 
   constructor(store: MessageStore, logger: Logger, scheduler: Scheduler) {
     this.taskFailures = new TaskFailures(logger, scheduler)
@@ -35,6 +39,7 @@ export class OutboxState {
     this.activity = new JobActivity(scheduler)
     this.#store = store
     this.#logger = logger
+    this.#scheduler = scheduler
   }
 
   delivering(change: number): void {
@@ -50,6 +55,21 @@ export class OutboxState {
   writeSucceeded(): void {
     this.problem = null
     this.jobs.changed()
+  }
+
+  /** Repeats a write until it succeeds, or the outbox closes. */
+  async persist<Result>(write: (isRetry: boolean) => Promise<Result>): Promise<Result> {
+    for (let isRetry = false; ; isRetry = true) {
+      try {
+        const result = await write(isRetry)
+        this.writeSucceeded()
+        return result
+      } catch (error) {
+        if (this.isClosed) throw error
+        this.reportError(error)
+      }
+      await sleep(this.#scheduler, writeRetryMs)
+    }
   }
 
   /** A full store can still be read. */

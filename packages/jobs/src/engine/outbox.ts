@@ -10,11 +10,13 @@ import {
   newBootId,
   type QueueName,
   type SqlClient,
+  type StoredJob,
   type StoredMessage,
   type TableSizes,
 } from '@nodosum/kernel'
 import { within } from '@nodosum/kernel/internal'
 import type { DeadLetterSummary, Envelope, OutboxDependencies } from '../ports.ts'
+import { checkTransaction, noTransactionsError } from '../records/store-support.ts'
 import { deadLettersHealth, jobsHealth, judgeQueue, storeHealth } from '../stats/health.ts'
 import type { StoredSnapshot } from '../stats/snapshot.ts'
 import type { Claim } from './claimer.ts'
@@ -27,9 +29,12 @@ import { IdempotencyKeys, type ScopedKey } from './idempotency-keys.ts'
 import { Lease } from './lease.ts'
 import { moveMessages } from './move-messages.ts'
 import { OutboxState } from './outbox-state.ts'
+import { appendWithOwnId, type OwnIdTerms, withOwnId } from './own-ids.ts'
 import { Poller } from './poller.ts'
 import { openQueues, type Queues } from './queues.ts'
+import { Recorder } from './recorder.ts'
 import { markInDoubt } from './retry-policy.ts'
+import { Ticker } from './ticker.ts'
 import { type OnAutocommit, TransactionCheck } from './transaction-check.ts'
 import { afterTransaction } from './transaction-end.ts'
 import { localWorkers, type NewJobs, type Workers } from './workers.ts'
@@ -60,6 +65,8 @@ export interface NewMessage<Call> {
   readonly isPinned?: boolean | undefined
   /** The caller is waiting for the outcome, so this node delivers the message even if the store is shared. */
   readonly isAwaited?: boolean | undefined
+  /** Required if the envelope has the caller's own id. @internal */
+  readonly ownId?: OwnIdTerms | undefined
 }
 
 type Give = (message: StoredMessage, nowMs: number) => Promise<void>
@@ -71,6 +78,8 @@ export class Outbox<
 > {
   readonly deadLetters: DeadLetters<Letter>
   readonly keys: IdempotencyKeys
+  /** @internal */
+  readonly recorder: Recorder
   /** Settles when the messages that `handOver` has claimed have moved or are back in their queues. @internal */
   handoffInFlight: Promise<unknown> | null = null
   readonly #dependencies: OutboxDependencies<Call, Letter>
@@ -107,7 +116,11 @@ export class Outbox<
     this.#rows = queues.rows
     this.#workers = workers
     this.#completer = new Completer<Call>({ ...shared, poller })
-    this.#executor = new Executor<Call>({ ...shared, poller, completer: this.#completer })
+    this.recorder = new Recorder(shared)
+    const parts = { ...shared, poller, completer: this.#completer, recorder: this.recorder }
+    this.#executor = new Executor<Call>(parts)
+    const ticker = new Ticker<Call>({ ...parts, newId: () => this.#newId() })
+    poller.onPolled = (nextTickMs) => ticker.polled(nextTickMs)
     lease.onLost = (message) => this.#executor.running.find(message)?.slot?.abort?.()
     this.deadLetters = new DeadLetters(async () => ({ ...dependencies, wake: () => this.wake() }))
     const transactions = new TransactionCheck(shared)
@@ -130,21 +143,19 @@ export class Outbox<
    * @throws `STORE_FULL`, `STORE_FAILED`, `LIMIT_PENDING`; `CONFIG_INVALID` if the store has no transactions
    */
   async enqueue(message: NewMessage<Call>): Promise<string> {
-    const { store, options } = this.#dependencies
-    const { application, payload, expiresInMs = options.expiresInMs, transaction } = message
-    if (transaction !== undefined && store.firstTime === undefined) {
-      throw noTransactionsError('send(…, { transaction })')
-    }
-    const call =
+    const { store, options, formatEnvelope = JSON.stringify } = this.#dependencies
+    const { application, payload, ownId, expiresInMs = options.expiresInMs, transaction } = message
+    checkTransaction(store, transaction, 'send(…, { transaction })')
+    const given =
       message.call?.deliveriesMax === undefined
         ? ({ ...message.call, deliveriesMax: options.deliveriesMax } as Call)
         : message.call
-    const { priority = 0, orderingKey, notBeforeMs = 0 } = call
-    checkSupport(store.queues, call)
+    checkSupport(store.queues, given)
     const { isShared } = this.#lease
-    this.#sequence += 1
     const pin = message.isPinned === true && isShared ? this.#pinnedPrefix : ''
-    const id = message.id ?? `${pin}${this.#idPrefix}.${this.#sequence}`
+    const named = { id: message.id ?? pin + this.#newId(), call: given }
+    let { id, call } = ownId === undefined ? named : withOwnId(application, named.id, given)
+    const { priority = 0, orderingKey, notBeforeMs = 0 } = call
     const nowMs = this.#nowMs()
     const fromMs = Math.max(nowMs, notBeforeMs)
     const route = this.#completer.routeOf({ id, application, failures: [] }, call, 0)
@@ -158,7 +169,7 @@ export class Outbox<
     const stored = {
       id,
       application,
-      envelope: JSON.stringify(call),
+      envelope: formatEnvelope(call),
       payload,
       acceptedMs: nowMs,
       expiresMs: fromMs + expiresInMs,
@@ -174,13 +185,14 @@ export class Outbox<
     if (isCounted && claim === null) claimer.wake(route, 1, { priority })
     const { shortClaims } = claimer
     try {
-      stored.position = await this.#rows.append(stored, transaction as SqlClient | undefined)
+      if (ownId !== undefined) id = await appendWithOwnId(store, stored, ownId, transaction)
+      else stored.position = await this.#rows.append(stored, transaction as SqlClient | undefined)
     } catch (error) {
       this.#state.recordError(error)
       if (claim !== null) claimer.stored(stored, claim, false)
       throw error
     }
-    this.#state.counters.accepted += 1
+    if (ownId?.status !== 'kept') this.#state.counters.accepted += 1
     this.#state.writeSucceeded()
     if (claim !== null) claimer.stored(stored, claim, true)
     else if (!isCounted || claimer.shortClaims !== shortClaims) {
@@ -192,6 +204,10 @@ export class Outbox<
     this.#poller.pollWithin()
     if (transaction !== undefined) await this.#transactions.enqueued(transaction)
     return id
+  }
+
+  #newId(): string {
+    return `${this.#idPrefix}.${++this.#sequence}`
   }
 
   /** @deprecated Use `enqueue`. */
@@ -323,6 +339,14 @@ export class Outbox<
     return new Set(this.#executor.running.all.map(({ message }) => message.id))
   }
 
+  /** Returns the worker and the start of an attempt whose outcome this node is waiting for. @internal */
+  attemptOf(id: string): Pick<StoredJob, 'worker' | 'startedMs'> {
+    const attempt = this.#executor.running.all.find(({ message }) => message.id === id)
+    if (attempt?.slot === undefined) return {}
+    const ageMs = this.#dependencies.scheduler.nowMs() - attempt.startedMs
+    return { worker: attempt.slot.worker, startedMs: Math.round(this.#nowMs() - ageMs) }
+  }
+
   /** Marks a message as handled in a transaction. Returns false for a duplicate. @throws `CONFIG_INVALID` */
   async firstTime(
     transaction: DatabaseClient,
@@ -409,7 +433,12 @@ export class Outbox<
   /** Reports failing jobs, an ageing backlog and dead letters. It uses the last count, and never queries the store. */
   jobHealth(others: readonly HealthProblem[] = []): HealthCheck[] {
     const { store, options } = this.#dependencies
-    const queues = this.#state.jobs.progress()
+    const queues = this.#state.jobs
+      .progress()
+      .map((queue) => ({
+        ...queue,
+        isPaused: this.#dependencies.pauses?.affects(queue.application),
+      }))
     return [
       jobsHealth(queues, options, this.#lease.isShared, [...others, ...this.#cleaner.abandoned]),
       deadLettersHealth(store.figures.dead, queues, options),
@@ -450,9 +479,4 @@ function checkSupport(
       'orderingKey requires a shared store, because with dataDirectory each sender has its own queue: createNode({ store: postgresStore(pool) })'
   } else return
   throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
-}
-
-function noTransactionsError(call: string): NodosumError {
-  const message = `${call} requires a store in your database: createNode({ store: postgresStore(pool) })`
-  return new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
 }

@@ -8,6 +8,8 @@ const dueDelayMinMs = 10
 export class Poller {
   /** False until the backlog of an earlier process is known, if a poll can show it. */
   hasPolled: boolean
+  /** Gets the time of the next stored schedule after each poll. */
+  onPolled: ((nextTickMs?: number) => void) | null = null
   readonly #dependencies: ClaimerDependencies
   readonly #claimers = new Map<string, Claimer>()
   #timer: TimerHandle | null = null
@@ -98,7 +100,10 @@ export class Poller {
   async #findReady(): Promise<void> {
     const { queues, state, nowMs } = this.#dependencies
     const endings = [...this.#claimers.values()].map((claimer) => claimer.beginPoll())
-    const { ready, nextDueMs } = await queues.poll(nowMs())
+    const setPauses = this.#dependencies.pauses?.beginRead()
+    const { ready, nextDueMs, nextTickMs, pauses } = await queues.poll(nowMs())
+    setPauses?.(pauses)
+    this.onPolled?.(nextTickMs)
     this.hasPolled = true
     if (queues.only === null) state.readSucceeded()
     state.jobs.polled()

@@ -6,6 +6,8 @@ export const unknownOutcome = 'ERR_NODOSUM_DELIVERY_UNKNOWN'
 
 /** Maximum number of entries in a message's failure history. */
 const failuresMax = 100
+/** The characters of all stacks in one history. */
+const stacksLengthMax = 32_768
 const waitMinMsDefault = 100
 /** Maximum backoff after a delivery that reached no handler. A receiver may appear at any time. */
 const shortWaitMaxMs = 5_000
@@ -43,7 +45,7 @@ export function afterFailure(
   // Collapse repeated failures to find a receiver into one entry.
   const isRepeat = !mayHaveRun && message.failures.at(-1)?.code === code
   const before = isRepeat ? message.failures.slice(0, -1) : message.failures
-  const failures = [...before, failure].slice(-failuresMax)
+  const failures = withinStackLimit([...before, failure].slice(-failuresMax))
   const isPoison =
     deliveriesMax < deliveriesLimit && crashesOf(failures, message.attempts) >= crashesMax
   const isLast =
@@ -56,6 +58,20 @@ export function afterFailure(
   const dueMs = Math.min(atMs + (retryAfterMs ?? waitMs * (1 + random.float())), message.expiresMs)
   const attempts = countsAsAttempt ? message.attempts : message.attempts - 1
   return { kind: 'postponed', dueMs, attempts, failures }
+}
+
+/** Drops the oldest stacks. */
+function withinStackLimit(failures: readonly FailedDelivery[]): readonly FailedDelivery[] {
+  let length = failures.reduce((sum, { stack = '' }) => sum + stack.length, 0)
+  return failures.map((failure) => {
+    if (length <= stacksLengthMax) return failure
+    length -= failure.stack?.length ?? 0
+    return withoutStack(failure)
+  })
+}
+
+export function withoutStack({ stack: _, ...failure }: FailedDelivery): FailedDelivery {
+  return failure
 }
 
 /** Counts the crashes since the handler last returned an error. A replay resets `attempts`, and so the count. */

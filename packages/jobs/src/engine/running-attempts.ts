@@ -4,6 +4,8 @@ import type { Slot } from './workers.ts'
 interface Attempt {
   readonly message: StoredMessage
   readonly slot: Slot | undefined
+  /** On the monotonic clock. */
+  readonly startedMs: number
   index: number
 }
 
@@ -19,8 +21,8 @@ export class RunningAttempts {
     return this.#attempts
   }
 
-  add(message: StoredMessage, slot: Slot | undefined): Attempt {
-    const attempt = { message, slot, index: this.#attempts.length }
+  add(message: StoredMessage, slot: Slot | undefined, startedMs = 0): Attempt {
+    const attempt = { message, slot, startedMs, index: this.#attempts.length }
     this.#attempts.push(attempt)
     return attempt
   }

@@ -3,6 +3,8 @@ import type { QueueName, StoredMessage } from '@nodosum/kernel'
 
 /** A worker's capacity for one job. */
 export interface Slot {
+  /** The id of the worker's node. */
+  readonly worker?: string
   /** Call this once, when the job has ended or if there was no job for the slot. */
   release(): void
   /** Aborts the job, because another node has claimed it. */
@@ -20,6 +22,8 @@ export interface NewJobs {
 
 /** The workers of one queue. */
 export interface Route {
+  /** The worker of all jobs that this node claims, if there is only one. */
+  readonly onlyWorker?: string | undefined
   /**
    * `slots`: a job needs a slot. `open`: jobs are delivered at once. `stale`: jobs need a new route. `none`: this
    * node has no worker for them.
@@ -58,8 +62,11 @@ export interface Workers<Call> {
   /** @param onSlots called when `acquire` may return slots again */
   open(queue: QueueName, onSlots: () => void): Route
   locate(message: StoredMessage): Promise<Located>
-  /** Whether such jobs now get a queue of their own, because a worker has turned out to lack their handler. */
+  /** Whether such jobs now get a queue of their own, because a worker lacks their handler or they are paused. */
   isSetAside?(application: string, call: Call): boolean
+  isPaused?(application: string, call: Call): boolean
+  /** Asks the workers for the result of a job that has completed without a report. */
+  fetchResult?(message: StoredMessage): Promise<string | undefined>
 }
 
 /** Returns a route that needs no slots. */

@@ -1,13 +1,21 @@
 import { isNodosumError, type JobReport, type MessageStore, type NodeId } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
+import type { JobStatus } from '../records/job-status.ts'
+import { decodeValue } from '../records/job-values.ts'
+import type { FoundJob } from '../results/job-waiters.ts'
 import { isUnsupported } from '../workers/job-channel.ts'
+import type { Jobs } from './job-api.ts'
+import { checkMessageId } from './job-arguments.ts'
 import type { JobQuery } from './job-queries.ts'
-import { ClusterJobs, type ClusterJobsDependencies, type Jobs } from './jobs.ts'
+import type { JobAddress } from './job-requests.ts'
+import { ClusterJobs, type ClusterJobsDependencies } from './jobs.ts'
 import type { ParseEnvelope } from './ports.ts'
 import { StoreFinder } from './store-finder.ts'
 
 /** For the queries that a node answers from memory. A page must load within a second. */
 const quickTimeoutMs = 800
+
+const stepsShown = 100
 
 /** The nodes that are missing from a result, each with the reason. */
 type Missing = { readonly node: string; readonly reason: string }[]
@@ -93,6 +101,35 @@ export class JobInspector {
       skip: (node, error) => missing.push({ node, reason: reasonOf(node, error) }),
     })
     return { ...(await jobs.list(page)), missing }
+  }
+
+  /** Finds a job in any store, also one that has finished. Its values are decoded, but not validated. */
+  async status(address: JobAddress): Promise<JobStatus | null> {
+    const { codec } = this.#dependencies
+    if (address.of === undefined && !checkMessageId('get', address.id)) return null
+    const [found] = await new ClusterJobs(this.#dependencies).ask({
+      kind: 'manage',
+      verb: 'find',
+      ...address,
+    })
+    if (found === undefined) return null
+    const { isShared: _, progressOrder: _order, progress, result, ...status } = found as FoundJob
+    return {
+      ...status,
+      progress: progress && decodeValue(codec, progress),
+      result: result && decodeValue(codec, result),
+    }
+  }
+
+  /** Reads the last finished steps of a job in this node's store, oldest first. */
+  async steps(messageId: string): Promise<{ name: string; result: unknown }[]> {
+    const { durable, codec } = this.#dependencies
+    return ((await durable.store?.shared?.steps(messageId, stepsShown)) ?? []).map(
+      ({ name, value }) => ({
+        name: decodeURIComponent(name.replace('step ', '')),
+        result: decodeValue(codec, value),
+      }),
+    )
   }
 
   /** Reads the application data of a job in this node's store. Resolves with null if it is not there. */

@@ -1,44 +1,29 @@
 /** Answers the calls of `node.jobs` from this node's store. */
 
 import {
-  type Audit,
-  type ControlAccess,
+  type DatabaseClient,
   type DeadLetter,
-  type FailedDelivery,
+  isNodosumError,
+  type JobQueues,
   type JobReport,
   type JobState,
   type MessageStore,
-  type NodeId,
   NodosumError,
   type StoredJob,
 } from '@nodosum/kernel'
-import { isInDoubt } from '../engine/retry-policy.ts'
+import { isInDoubt, withoutStack } from '../engine/retry-policy.ts'
 import type { Located } from '../engine/workers.ts'
-import type { AccessDecision, AccessRules, ParseEnvelope } from './ports.ts'
-
-/** A job that has not finished. Times are milliseconds since the Unix epoch. */
-export interface Job {
-  /** The id that `send` resolved with. */
-  readonly messageId: string
-  readonly application: string
-  /** The contract method; null for an untyped message. */
-  readonly method: string | null
-  readonly state: JobState
-  /** The node that read the job from its store. */
-  readonly node: string
-  readonly priority: number
-  /** The attempts so far, including a running one. */
-  readonly attempts: number
-  /** Null if the job's encryption key is missing. */
-  readonly deliveriesMax: number | null
-  /** Oldest first. A list has only the last one. */
-  readonly failures: readonly FailedDelivery[]
-  readonly acceptedMs: number
-  /** When the next attempt is or was due. Null for a running or dead job. */
-  readonly runAtMs: number | null
-  readonly expiresMs: number
-  readonly payloadBytes: number
-}
+import { invalid } from '../job-errors.ts'
+import { finishedStatus, type Job, jobOf, outcomeRecord } from '../records/job-status.ts'
+import { requireShared } from '../records/store-support.ts'
+import {
+  type AccessContext,
+  authorizeChange,
+  authorizeJob,
+  denialOf,
+  writeAudit,
+} from './job-access.ts'
+import type { ParseEnvelope } from './ports.ts'
 
 export type JobQuery = { readonly kind: 'query' } & (
   | { readonly verb: 'store' | 'count' }
@@ -64,56 +49,50 @@ export interface StoredJobPage {
 /** Jobs per reply. */
 export const storePageMax = 100
 
-interface QueryContext {
-  readonly self: NodeId
+export interface QueryContext extends AccessContext {
   readonly store: MessageStore
   readonly parseEnvelope: ParseEnvelope
   readonly nowMs: number
-  readonly access: AccessRules | null
-  readonly audit: Audit
-  readonly control: ControlAccess | undefined
+  /** The lifetime of a dead letter that is retried. */
+  readonly expiresInMs: number
+  /** Only for a call of this node. */
+  readonly transaction?: DatabaseClient | undefined
+  /** Describes an attempt that this node has started. */
+  attemptOf(id: string): Pick<Job, 'worker' | 'startedMs'>
   /** Asks the workers for the job's next attempt. */
   locate(job: StoredJob | DeadLetter): Promise<Located>
   /** Returns the batch that a drain is handing off, if any. */
   handoffInFlight(): Promise<unknown> | null
-  report(application: string | undefined): JobReport
-  readonly caller: { readonly from: NodeId; readonly identity: string | null }
+  /** Absent in a process that runs no jobs. */
+  report?(application: string | undefined): JobReport
 }
 
 export async function answerQuery(query: JobQuery, context: QueryContext): Promise<unknown> {
-  const { store, self, nowMs, audit, caller } = context
-  const { queues } = store
-  if (queues === undefined) {
-    const message =
-      'node.jobs requires a store with queues; this one is a custom store, or was not migrated'
-    throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
-  }
+  const { store, self, nowMs } = context
+  const queues = queuesOf(context)
   if (query.verb === 'list') return await list(query, context)
-  if (query.verb === 'report') return permittedPart(context.report(query.application), context)
+  if (query.verb === 'report')
+    return context.report && permittedPart(context.report(query.application), context)
   if (!('id' in query))
     return query.verb === 'store' ? (queues.sharedId ?? `@${self}`) : await queues.count(nowMs)
   const id = String(query.id)
   const page = { after: 0, limit: 1 }
   const stored =
     (await store.jobs?.({ id, nowMs }, page))?.[0] ?? (await store.deadLetters({ id }, page))[0]
-  if (stored === undefined) return null
-  const job = jobOf(stored, context)
-  const denial = denialOf(job, context)
-  denial?.tally?.add()
-  if (denial !== null) throw new NodosumError('ERR_NODOSUM_ACL_DENIED', String(denial.refusal))
-  // `ClusterJobs` has already authorized this node's own calls.
-  if (query.verb !== 'get' && caller.from !== self) {
-    const error = context.control?.authorizeControl('manageJobs', caller, `${query.verb} ${id}`)
-    if (error) throw error
-  }
-  // After its sender has left, a running job waits in the store until its next holder has found it.
-  const mayBeRunning = job.runAtMs !== null && isInDoubt(job.failures)
-  const located = mayBeRunning ? await context.locate(stored) : 'gone'
-  if (located === 'unknown' && query.verb !== 'get') {
-    const message = `cannot ${query.verb} ${id}: a worker that may be running it has not responded; try again`
-    throw new NodosumError('ERR_NODOSUM_REQUEST_TIMEOUT', message)
-  }
-  if (located !== 'gone') {
+  return stored === undefined ? null : await answerFor(stored, query, context)
+}
+
+/** Answers a query for a job that has been found. */
+export async function answerFor(
+  stored: StoredJob | DeadLetter,
+  query: JobQuery & { readonly id: string },
+  context: QueryContext,
+): Promise<Job | boolean | null> {
+  const { id } = stored
+  const job = shownJob(stored, context)
+  authorizeJob(job, context)
+  if (query.verb !== 'get') authorizeChange(`${query.verb} ${id}`, context)
+  if ((await locateInDoubt(stored, query.verb, context)) !== 'gone')
     return (
       query.verb === 'get' && {
         ...job,
@@ -122,34 +101,65 @@ export async function answerQuery(query: JobQuery, context: QueryContext): Promi
         attempts: job.attempts + 1,
       }
     )
-  }
   if (query.verb === 'get') return job
-  const action = query.verb === 'cancel' ? 'job.cancel' : 'job.reschedule'
-  const nodeId = caller.from === self ? null : caller.from
-  await audit.written({
-    action,
-    outcome: 'allow',
-    what: id,
-    uri: caller.identity,
-    nodeId,
-    reason: '',
-  })
+  await writeAudit(query.verb === 'cancel' ? 'job.cancel' : 'job.reschedule', id, context)
   if (job.state === 'dead') return false
-  return await changeJob(id, context, () =>
-    query.verb === 'reschedule'
-      ? queues.reschedule(id, Math.max(1, nowMs, Math.ceil(query.dueMs ?? 0)))
-      : queues.cancel(id),
+  const dueMs =
+    query.verb === 'reschedule' ? Math.max(1, context.nowMs, Math.ceil(query.dueMs ?? 0)) : null
+  const isChanged = await changeJob(id, dueMs, context)
+  if (isChanged && dueMs === null) await recordCancelled(stored, context)
+  return isChanged
+}
+
+export function queuesOf({ store }: QueryContext): JobQueues {
+  if (store.queues !== undefined) return store.queues
+  throw invalid(
+    'node.jobs requires a store with queues; this one is a custom store, or was not migrated',
   )
+}
+
+/** After its sender has left, a running job waits in the store until its next holder has found it. */
+export async function locateInDoubt(
+  stored: StoredJob | DeadLetter,
+  verb: string,
+  context: QueryContext,
+): Promise<Located> {
+  const mayBeRunning = 'state' in stored && stored.state !== 'running' && isInDoubt(stored.failures)
+  const located = mayBeRunning ? await context.locate(stored) : 'gone'
+  if (located !== 'unknown' || verb === 'get') return located
+  const message = `cannot ${verb} ${stored.id}: a worker that may be running it has not responded; try again`
+  throw new NodosumError('ERR_NODOSUM_REQUEST_TIMEOUT', message)
+}
+
+export async function recordCancelled(
+  stored: StoredJob | DeadLetter,
+  context: QueryContext,
+): Promise<void> {
+  const features = context.parseEnvelope(stored.envelope)?.features
+  if (!features?.keepMs) return
+  const status = finishedStatus(shownJob(stored, context), features, 'cancelled', context.nowMs)
+  await context.store.records
+    ?.write(outcomeRecord(status, features), true, context.transaction)
+    .catch((error: unknown) => {
+      // Cancelling jobs is a way out of a full disk.
+      if (!isNodosumError(error, 'ERR_NODOSUM_STORE_FULL')) throw error
+    })
 }
 
 /** A job cannot be changed while it is being handed off, so this waits. Returns null if it has left the store. */
 async function changeJob(
   id: string,
+  dueMs: number | null,
   context: QueryContext,
-  change: () => Promise<boolean>,
 ): Promise<boolean | null> {
-  const { store, nowMs } = context
-  while (!(await change())) {
+  const { store, nowMs, transaction } = context
+  if (transaction !== undefined)
+    return (
+      (await requireShared(store, 'the option transaction').change([id], dueMs, transaction))
+        .length > 0
+    )
+  const queues = queuesOf(context)
+  while (!(await (dueMs === null ? queues.cancel(id) : queues.reschedule(id, dueMs)))) {
     const handoff = context.handoffInFlight()
     const [job] = (await store.jobs?.({ id, nowMs }, { after: 0, limit: 1 })) ?? []
     if (job === undefined) return null
@@ -170,7 +180,9 @@ async function list(
     state === 'dead'
       ? await store.deadLetters({ application }, page)
       : ((await store.jobs?.({ application, state, nowMs }, page)) ?? [])
-  const jobs = stored.map((one) => jobOf({ ...one, failures: one.failures.slice(-1) }, context))
+  const jobs = stored.map((one) =>
+    shownJob({ ...one, failures: one.failures.slice(-1).map(withoutStack) }, context),
+  )
   return {
     jobs: jobs.filter((job) => denialOf(job, context) === null),
     last: stored[page.limit - 1]?.position ?? null,
@@ -187,37 +199,7 @@ function permittedPart(report: JobReport, context: QueryContext): JobReport {
   return { ...report, activity }
 }
 
-/** A node may manage the jobs that it could have sent. A node that may use the admin API may manage all. */
-function denialOf(
-  { application, method }: Pick<Job, 'application' | 'method'>,
-  { access, caller }: QueryContext,
-): AccessDecision | null {
-  if (access === null || access.isDryRun) return null
-  const decision = access.judge({ application, method, verb: 'send', ...caller })
-  const admin = { application: 'nodosum.admin', method: null, verb: 'request' } as const
-  return decision.refusal === null || access.judge({ ...admin, ...caller }).refusal === null
-    ? null
-    : decision
-}
-
-function jobOf(stored: StoredJob | DeadLetter, { self: node, parseEnvelope }: QueryContext): Job {
-  const { id, application, envelope, attempts, failures, acceptedMs, expiresMs, payloadBytes } =
-    stored
-  const { method = null, priority = 0, deliveriesMax = null } = parseEnvelope(envelope) ?? {}
-  const state = 'state' in stored ? stored.state : 'dead'
-  const runAtMs = 'state' in stored && state !== 'running' ? stored.runAtMs : null
-  return {
-    ...{
-      messageId: id,
-      application,
-      method,
-      state,
-      node,
-      priority,
-      attempts,
-      deliveriesMax,
-      failures,
-    },
-    ...{ acceptedMs, runAtMs, expiresMs, payloadBytes },
-  } as Job
+export function shownJob(stored: StoredJob | DeadLetter, context: QueryContext): Job {
+  const job = jobOf(stored, context.parseEnvelope(stored.envelope), context.self)
+  return job.state === 'running' ? { ...job, ...context.attemptOf(stored.id) } : job
 }

@@ -1,48 +1,19 @@
-import { isApplicationId, type JobCounts, type JobState, type NodeId } from '@nodosum/kernel'
+import type { DatabaseClient, JobCounts, NodeId } from '@nodosum/kernel'
 import { mergeCounts } from '@nodosum/kernel/internal'
-import { type CallOptions, callChoice, checkCallOptions, described } from '@nodosum/kernel/options'
-import { invalid } from '../job-errors.ts'
-import type { Job, JobQuery, StoredJobPage } from './job-queries.ts'
+import { type CallOptions, callChoice, checkCallOptions } from '@nodosum/kernel/options'
+import { isGeneratedId } from '../records/job-ids.ts'
+import type { Job } from '../records/job-status.ts'
+import type { Jobs } from './job-api.ts'
+import { applicationOption } from './job-arguments.ts'
+import type { JobLookupsDependencies } from './job-lookups.ts'
+import type { JobQuery, StoredJobPage } from './job-queries.ts'
+import type { JobRequest } from './job-requests.ts'
 import { type FoundStore, StoreFinder, type StoreFinderDependencies } from './store-finder.ts'
 
-/**
- * Looks up and changes the jobs in the stores of all live nodes. A call rejects if a store that may have the job
- * cannot be read, and with `ACL_DENIED` if this node may neither send the job nor use the admin API.
- * Changes must also be allowed by the rules for `nodosum.jobs`.
- */
-export interface Jobs {
-  /** Resolves with null if the job has finished, was cancelled or never existed. */
-  get(messageId: string): Promise<Job | null>
-  /** Lists jobs store by store, oldest first. `next` is null on the last page. */
-  list(page?: {
-    readonly application?: string | undefined
-    /** Default: all but `dead`. */
-    readonly state?: JobState | undefined
-    /** Default: 100; at most 1,000. */
-    readonly limit?: number | undefined
-    /** The `next` of the previous page. */
-    readonly after?: string | undefined
-  }): Promise<{ readonly jobs: readonly Job[]; readonly next: string | null }>
-  /** Counts the jobs of each application that has any. */
-  count(filter?: { readonly application?: string | undefined }): Promise<readonly JobCounts[]>
-  /** Deletes a job. Resolves with false if it is running, dead or unknown. */
-  cancel(messageId: string): Promise<boolean>
-  /** Sets the time of a job's next attempt. A later time defers its expiry too. Resolves like `cancel`. */
-  reschedule(messageId: string, notBefore: Date): Promise<boolean>
-  /** Ends a job's delay or backoff. Resolves like `cancel`. */
-  runNow(messageId: string): Promise<boolean>
-}
+const firstTimeoutMs = 2_000
 
 const cursor = /^(\d+):(.+)$/
-const countOptions: CallOptions = new Map([
-  [
-    'application',
-    {
-      takes: 'an application id',
-      accepts: (value) => typeof value === 'string' && isApplicationId(value),
-    },
-  ],
-])
+const countOptions: CallOptions = new Map([['application', applicationOption]])
 const listOptions: CallOptions = new Map([
   ...countOptions,
   ['state', callChoice('waiting', 'delayed', 'running', 'retrying', 'dead')],
@@ -65,50 +36,21 @@ const listOptions: CallOptions = new Map([
 
 export interface ClusterJobsDependencies extends StoreFinderDependencies {
   readonly timeoutMs: number
-  /** @throws `ACL_DENIED` unless this node may change jobs */
-  authorize(what: string): void
+  /** Answers from this node's store. */
+  answerHere(request: JobRequest, transaction: DatabaseClient | undefined): Promise<unknown>
   readonly probeTimeoutMs?: number
   /** If set, a list skips the stores that cannot be read, and reports a node of each here. */
   readonly skip?: (node: NodeId, error: unknown) => void
 }
 
-export class ClusterJobs implements Jobs {
+/** Sends queries to the stores of the live nodes. */
+export class ClusterJobs {
   readonly #dependencies: ClusterJobsDependencies
   readonly #stores: StoreFinder
 
   constructor(dependencies: ClusterJobsDependencies) {
     this.#dependencies = dependencies
     this.#stores = new StoreFinder(dependencies)
-  }
-
-  async get(messageId: string): Promise<Job | null> {
-    return ((await this.#byId('get', { kind: 'query', verb: 'get', id: messageId }))[0] ??
-      null) as Job | null
-  }
-
-  async cancel(messageId: string): Promise<boolean> {
-    return isDone(await this.#byId('cancel', { kind: 'query', verb: 'cancel', id: messageId }))
-  }
-
-  async reschedule(messageId: string, notBefore: Date): Promise<boolean> {
-    const dueMs =
-      Object.prototype.toString.call(notBefore) === '[object Date]'
-        ? notBefore.getTime()
-        : Number.NaN
-    if (Number.isNaN(dueMs)) {
-      throw invalid(
-        `jobs.reschedule(messageId, notBefore) takes a valid Date, not ${described(notBefore)}`,
-      )
-    }
-    return isDone(
-      await this.#byId('reschedule', { kind: 'query', verb: 'reschedule', id: messageId, dueMs }),
-    )
-  }
-
-  async runNow(messageId: string): Promise<boolean> {
-    return isDone(
-      await this.#byId('runNow', { kind: 'query', verb: 'reschedule', id: messageId, dueMs: null }),
-    )
   }
 
   async count(filter: Parameters<Jobs['count']>[0] = {}): Promise<readonly JobCounts[]> {
@@ -150,18 +92,29 @@ export class ClusterJobs implements Jobs {
   }
 
   /** Returns the answers of the stores that have the job. After a handoff, there can be several. */
-  async #byId(call: string, query: JobQuery & { readonly id: string }): Promise<unknown[]> {
-    const { id } = query
-    if (typeof id !== 'string')
-      throw invalid(`jobs.${call}(messageId) takes a string, not ${described(id)}`)
-    if (!/^[!-~]{1,64}$/.test(id)) return []
-    if (query.verb !== 'get') this.#dependencies.authorize(`${query.verb} ${id}`)
+  async ask(...[query, where = {}]: Parameters<JobLookupsDependencies['ask']>): Promise<unknown[]> {
+    const { answerHere, channel, sharedId, directory } = this.#dependencies
+    const { transaction, node = directory.self } = where
+    // Most lookups end at the first store, and then no other node can delay them.
+    if (
+      query.kind === 'manage' &&
+      (query.verb === 'find' || sharedId() !== null || transaction !== undefined)
+    ) {
+      const answer = await (node === directory.self
+        ? answerHere(query, transaction)
+        : channel()
+            .request(node as NodeId, query, { timeoutMs: firstTimeoutMs })
+            .catch(() => null))
+      if (answer !== null) return [answer]
+      const isOwnId = query.of !== undefined && !isGeneratedId(query.id)
+      if (transaction !== undefined || (isOwnId && sharedId() !== null)) return []
+    }
     const answers = await this.#askStores(query)
     // A handoff may have moved the job to a store that had already answered.
     return answers.length > 0 ? answers : await this.#askStores(query)
   }
 
-  async #askStores(query: JobQuery): Promise<unknown[]> {
+  async #askStores(query: JobQuery | JobRequest): Promise<unknown[]> {
     const results = await Promise.allSettled(
       this.#stores.each().map(async (finding) => {
         const store = await finding
@@ -183,11 +136,7 @@ export class ClusterJobs implements Jobs {
     return null
   }
 
-  #ask(store: FoundStore, query: JobQuery): Promise<unknown> {
+  #ask(store: FoundStore, query: JobQuery | JobRequest): Promise<unknown> {
     return this.#stores.ask(store, query, this.#dependencies.timeoutMs)
   }
-}
-
-function isDone(answers: readonly unknown[]): boolean {
-  return answers.length > 0 && answers.every((answer) => answer === true)
 }

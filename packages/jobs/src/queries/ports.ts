@@ -1,4 +1,5 @@
 import type { AuditTally, NodeId } from '@nodosum/kernel'
+import type { JobFeatures } from '../records/job-status.ts'
 
 export interface AccessDecision {
   /** The reason for a denial, or null. */
@@ -25,4 +26,5 @@ export type ParseEnvelope = (envelope: string) => {
   readonly cbor: boolean
   readonly headers?: object | undefined
   readonly to: unknown
+  readonly features?: JobFeatures | undefined
 } | null

@@ -8,6 +8,7 @@ import {
 } from '../workers/job-channel.ts'
 import type { Directory } from '../workers/ports.ts'
 import type { JobQuery } from './job-queries.ts'
+import type { JobRequest } from './job-requests.ts'
 
 /** The applications that nodes with a store announce, for handoffs. */
 const memoryStoreApplication = 'nodosum.store.memory'
@@ -92,7 +93,7 @@ export class StoreFinder {
   }
 
   /** Asks one node of the store after another, until one answers. @throws the first node's error */
-  async ask(store: FoundStore, query: JobQuery, timeoutMs: number): Promise<unknown> {
+  async ask(store: FoundStore, query: JobQuery | JobRequest, timeoutMs: number): Promise<unknown> {
     const { channel, directory, sharedId } = this.#dependencies
     if (store.error !== null) {
       // Earlier releases and fixed peers announce no store id. They are taken to share this node's database.
@@ -102,20 +103,22 @@ export class StoreFinder {
       const message = `${store.nodes[0]} has a store, but runs a release without node.jobs; upgrade it`
       throw new NodosumError('ERR_NODOSUM_VERSION_INCOMPATIBLE', message)
     }
-    const isChange = query.verb === 'cancel' || query.verb === 'reschedule'
+    const isChange = ['cancel', 'reschedule', 'stop'].includes(query.verb)
     const errors: unknown[] = []
     for (const node of store.nodes.slice(0, readersMax)) {
       try {
         const answer = await channel().request(node, query, { timeoutMs })
         // A node that failed may still have made the change, so only a success counts after it.
-        if (errors.length === 0 || !isChange || answer === true) return answer
+        if (errors.every(isUnsupported) || !isChange || answer) return answer
         break
       } catch (error) {
         if (isNodosumError(error, 'ERR_NODOSUM_ACL_DENIED')) throw error
         errors.push(error)
       }
     }
-    throw errors[0]
+    if (query.kind === 'query' || !isUnsupported(errors[0])) throw errors[0]
+    const message = `${store.nodes[0]} has a store, but its release does not support this call; upgrade it`
+    throw new NodosumError('ERR_NODOSUM_VERSION_INCOMPATIBLE', message)
   }
 
   /** Groups the live nodes by the shared store that they announce. This node comes first. */

@@ -55,7 +55,7 @@ function text(meaning: string, lengthMax: number): CallOption {
   }
 }
 
-const scheduleOptions: CallOptions = new Map([
+export const timingOptions: CallOptions = new Map([
   ['cron', text('a cron expression', 256)],
   [
     'everyMs',
@@ -66,6 +66,10 @@ const scheduleOptions: CallOptions = new Map([
     },
   ],
   ['timeZone', text('an IANA time zone', 64)],
+])
+
+const scheduleOptions: CallOptions = new Map([
+  ...timingOptions,
   ['missed', callChoice('latest', 'all', 'skip')],
   ['missedAfterMs', callDuration(1_000)],
   ['overlap', callChoice('wait', 'skip', 'allow')],
@@ -96,12 +100,18 @@ export function parseDefinition(
   }
 }
 
-function parseTiming({ cron, everyMs, timeZone }: ScheduleOptions, nowMs: number): Timing {
+export function parseTiming(
+  { cron, everyMs, timeZone }: ScheduleOptions,
+  nowMs: number,
+  call: string = scheduleCall,
+): Timing {
   if (cron === undefined && everyMs !== undefined) {
-    if (timeZone !== undefined) throw invalid('takes timeZone only with cron, not with everyMs')
+    if (timeZone !== undefined)
+      throw invalid('takes timeZone only with cron, not with everyMs', call)
     return { everyMs }
   }
-  if (cron === undefined || everyMs !== undefined) throw invalid('takes either cron or everyMs')
+  if (cron === undefined || everyMs !== undefined)
+    throw invalid('takes either cron or everyMs', call)
   const timing = { cron, timeZone: timeZone ?? 'UTC' }
   let reason = 'it matches no date'
   try {
@@ -109,9 +119,9 @@ function parseTiming({ cron, everyMs, timeZone }: ScheduleOptions, nowMs: number
   } catch (error) {
     reason = (error as Error).message
   }
-  throw invalid(`cannot use ${describeTiming(timing)}: ${reason}`)
+  throw invalid(`cannot use ${describeTiming(timing)}: ${reason}`, call)
 }
 
-function invalid(problem: string): NodosumError {
-  return new NodosumError('ERR_NODOSUM_CONFIG_INVALID', `${scheduleCall} ${problem}`)
+function invalid(problem: string, call: string = scheduleCall): NodosumError {
+  return new NodosumError('ERR_NODOSUM_CONFIG_INVALID', `${call} ${problem}`)
 }

@@ -94,9 +94,14 @@ export function jobsHealth(
           'Find the error with "nodosum jobs list" and fix its cause. The jobs are retried automatically.',
       }
     }
+    const detail = `${waiting} jobs of ${application} are waiting${where}, the oldest for ${Math.round(waitedMs / 1_000)} s, and ${running} are running`
+    if (queue.isPaused) {
+      const remedy = 'Resume them with "nodosum jobs resume" before they expire.'
+      return { title: `Jobs of ${application} are paused`, detail, remedy }
+    }
     return {
       title: `Jobs of ${application} are waiting too long`,
-      detail: `${waiting} jobs of ${application} are waiting${where}, the oldest for ${Math.round(waitedMs / 1_000)} s, and ${running} are running`,
+      detail,
       remedy:
         running === 0
           ? `Start a node that handles ${application}, or check the jobs' target and rate limit.`

@@ -40,6 +40,8 @@ export interface QueueProgress extends JobCounts {
   /** Failed attempts since this node last saw one succeed, and the time since the first of them. */
   readonly failedInARow: number
   readonly failingMs: number
+  /** Whether the application, or one of its methods, is paused. */
+  readonly isPaused?: boolean | undefined
 }
 
 interface Totals {

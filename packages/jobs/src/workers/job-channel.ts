@@ -1,5 +1,6 @@
 /** The control messages of jobs. The jobs themselves travel on their applications' lanes. */
 import { type ApplicationId, isNodosumError, type NodeId } from '@nodosum/kernel'
+import type { JobEvent } from '../ports.ts'
 import type { Directory } from './ports.ts'
 
 /** The internal application that carries them. */
@@ -41,7 +42,17 @@ export type JobMessage =
       readonly application: ApplicationId
       readonly isolation: number
       readonly count: number
+      /** Absent if the worker's release cannot run `upgraded` jobs. */
+      readonly isUpgraded?: true
     }
+  /** From a worker to the node that has claimed the job. The values come from `encodeValue`. */
+  | {
+      readonly kind: 'report'
+      readonly id: string
+      readonly progress?: string | undefined
+      readonly result?: string | undefined
+    }
+  | ({ readonly kind: 'event' } & JobEvent)
   | Wake
   /** Permits of a cluster-wide limit are available. */
   | { readonly kind: 'permits'; readonly application: ApplicationId }

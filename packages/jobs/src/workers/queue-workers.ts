@@ -1,4 +1,5 @@
 import type { ApplicationId, NodeId, QueueName, TimerHandle } from '@nodosum/kernel'
+import type { Pauses } from '../engine/pauses.ts'
 import type { Route, Slot } from '../engine/workers.ts'
 import { type JobChannel, sendWake, type Wake } from './job-channel.ts'
 import type { MissingMethods } from './missing-methods.ts'
@@ -16,6 +17,9 @@ const fallbacksMax = 8
 export interface QueueWorkersDependencies
   extends Pick<Host, 'self' | 'directory' | 'scheduler' | 'random'> {
   readonly missing: MissingMethods
+  readonly pauses?: Pauses
+  /** Whether this node's store and the worker's release can both handle `upgraded` jobs. */
+  readonly isUpgraded?: (worker: NodeId) => boolean
   channel(): JobChannel
   /** The nodes that claim from this node's store by themselves. */
   storePeers(): readonly NodeId[]
@@ -50,10 +54,15 @@ export class QueueWorkers implements Route, CreditUser {
     this.#turn = dependencies.random.integer(0, 65_535)
   }
 
+  get onlyWorker(): NodeId | undefined {
+    return this.#served.length === 1 ? this.#served[0] : undefined
+  }
+
   mode(): ReturnType<Route['mode']> {
-    const { self, directory, storePeers, missing } = this.#dependencies
-    const { node, chosen, pinned, open, anonymous, method } = this.#route
+    const { self, directory, storePeers, missing, pauses, isUpgraded } = this.#dependencies
+    const { node, chosen, pinned, open, anonymous, method, upgraded } = this.#route
     if (directory.isJoining === true || (pinned && node !== self)) return 'none'
+    if (pauses?.stops(this.#name.application, method)) return 'none'
     if (open) return 'open'
     const eligible = eligibleNodes(this.#route, this.#name.application, directory)
     if (chosen && (node === undefined ? eligible.length > 0 : !eligible.includes(node)))
@@ -61,6 +70,7 @@ export class QueueWorkers implements Route, CreditUser {
     if (node === undefined) this.#all = eligible
     else this.#all = eligible.includes(node) || this.#lacksHandler(node) ? [node] : []
     if (method !== undefined) this.#all = missing.without(this.#name.application, method, this.#all)
+    if (upgraded && isUpgraded !== undefined) this.#all = this.#all.filter(isUpgraded)
     const peers = anonymous ? [] : storePeers()
     this.#served =
       peers.length === 0

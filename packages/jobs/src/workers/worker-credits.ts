@@ -1,6 +1,7 @@
-import type { ApplicationId, NodeId, TimerHandle } from '@nodosum/kernel'
+import type { ApplicationId, NodeId, NodosumError, TimerHandle } from '@nodosum/kernel'
 import { RollingCounts } from '@nodosum/kernel/internal'
 import type { Slot } from '../engine/workers.ts'
+import { delivererDeniedCode } from '../job-errors.ts'
 import { heartbeatMs, isUnsupported, type JobChannel } from './job-channel.ts'
 import type { Host } from './ports.ts'
 
@@ -17,6 +18,8 @@ export interface CreditUser {
 
 export interface CreditDependencies extends Pick<Host, 'scheduler' | 'options'> {
   channel(): JobChannel
+  /** The workers whose release cannot run `upgraded` jobs. */
+  readonly outdated?: Set<NodeId>
 }
 
 /** One reserved slot of a worker. */
@@ -30,6 +33,10 @@ export class WorkerSlot implements Slot {
   constructor(credits: WorkerCredits, hasAlternative: boolean) {
     this.credits = credits
     this.hasAlternative = hasAlternative
+  }
+
+  get worker(): NodeId {
+    return this.credits.node
   }
 
   release(): void {
@@ -189,6 +196,8 @@ export class WorkerCredits {
       .send(this.node, want, { confirm: 'received' })
       .catch((error: unknown) => {
         if (!isUnsupported(error)) return
+        if ((error as NodosumError).details.remoteCode !== delivererDeniedCode)
+          this.#dependencies.outdated?.add(this.node)
         this.isUnmetered = true
         this.#offer(this.free)
       })

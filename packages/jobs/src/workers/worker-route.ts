@@ -19,16 +19,28 @@ export interface JobRoute {
   /** The job has no recorded sender, so any node delivers it in its own name. */
   anonymous?: true
   isolation?: number
-  /** Some worker lacks the jobs' method, and is not asked for slots. A hash, because envelopes may be encrypted. */
+  /** The jobs' method, if it is paused or some worker lacks it. A hash, because envelopes may be encrypted. */
   method?: number
+  /** The jobs use features that earlier releases lack. */
+  upgraded?: true
 }
+
+/** Earlier releases see this as the only worker of an `upgraded` job, and so leave the job alone. */
+export const upgradedWorker = 'nodosum.upgraded-worker' as NodeId
 
 /** Longer routes would not fit in a database index. */
 const routeLengthMax = 600
 
 export function parseRoute(route: string): JobRoute {
   if (!route.startsWith('{')) return {}
-  const parsed = parseRecord(route)
+  let parsed = parseRecord(route)
+  if (parsed.node === upgradedWorker) {
+    // An earlier release that has rescued or replayed the job writes no `for`, so the job needs a new route.
+    parsed = {
+      ...(isRecord(parsed.for) ? parsed.for : { node: upgradedWorker, chosen: true }),
+      upgraded: true,
+    }
+  }
   const { node = '', groups = [], isolation = 0 } = parsed
   const hasGroups = Array.isArray(groups) && groups.every(isGroup)
   // The jobs of a damaged route get a new one when they are claimed.
@@ -50,6 +62,10 @@ export function eligibleNodes(
 }
 
 export function formatRoute(route: JobRoute): string {
+  if (route.upgraded) {
+    const { upgraded: _, ...workers } = route
+    return `{"node":"${upgradedWorker}","for":${formatRoute(workers) || '{}'}}`
+  }
   if (Object.keys(route).length === 0) return ''
   const text = JSON.stringify(route)
   return text.length > routeLengthMax ? '{"open":true}' : text

@@ -209,6 +209,7 @@ export class WorkerSlots {
       application: this.#handlers.application,
       isolation,
       count,
+      isUpgraded: true,
     } as const
     demand.isAnswered = true
     // After a failure, the sender's next heartbeat renews its demand.

@@ -43,7 +43,7 @@ function jobsWith(peers: Record<string, Peer>, { hasMembership = true } = {}) {
     directory: { self: 'self', ...view } as unknown as Directory,
     channel: () => ({ request }) as unknown as JobChannel,
     sharedId: () => own,
-    authorize: () => undefined,
+    answerHere: async () => null,
     timeoutMs: 1_000,
   }
   return {

@@ -46,6 +46,9 @@ export interface JobQueues {
       readonly position: number
     })[]
     readonly nextDueMs: number | null
+    /** In a store with `shared`: the paused queues and the time of the next stored schedule, if there are any. */
+    readonly pauses?: readonly string[] | undefined
+    readonly nextTickMs?: number | undefined
   }>
   /** Extends the claims of running jobs in a shared store. Resolves with the ids that others have taken. */
   renew?(

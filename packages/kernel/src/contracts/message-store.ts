@@ -3,67 +3,11 @@
 import type { NodosumError } from '../core/nodosum-error.ts'
 import type { TableSizes } from '../core/table-sizes.ts'
 import type { JobQueues, JobState, Placement, QueueName } from './job-queues.ts'
+import type { JobRecords, SharedJobs } from './job-records.ts'
 import type { LockStore } from './lock-store.ts'
 import type { NodeRegistry } from './node-registry.ts'
 import type { DatabaseClient, SqlClient } from './sql-client.ts'
-
-/** A message to store until its handler has finished. */
-export interface MessageToStore {
-  /** Stays the same across redeliveries. The caller must make it unique. */
-  readonly id: string
-  /** The application that handles the message. */
-  readonly application: string
-  /** Delivery metadata, opaque to the store. */
-  readonly envelope: string
-  readonly payload: Uint8Array
-  readonly acceptedMs: number
-  readonly expiresMs: number
-  /** The earliest time at which `due` may claim the message. */
-  readonly dueMs: number
-  /**
-   * Number of delivery attempts started. Pass 1 to deliver the message right away, without claiming it
-   * through `due`.
-   */
-  readonly attempts: number
-  /** True if the message replaces one that is deleted afterwards. Size limits must not reject it. */
-  readonly isReplacement?: boolean | undefined
-  /** For a store with `queues`. Default: the route `unrouted`. */
-  readonly placement?: Placement | undefined
-  /** With `placement`: the failed attempts on the node that handed the message off. */
-  readonly failures?: readonly FailedDelivery[] | undefined
-}
-
-/** A failed delivery attempt. */
-export interface FailedDelivery {
-  readonly atMs: number
-  /** An error code. */
-  readonly code: string
-  readonly message: string
-  /** Set if the worker was lost during the attempt. */
-  readonly isCrash?: true | undefined
-}
-
-/** A message as read from the store. */
-export interface StoredMessage extends MessageToStore {
-  /**
-   * Insertion order: later messages have higher positions. After a failover or a restore, a database can
-   * assign the same position to another message, so only `id` identifies a message.
-   */
-  readonly position: number
-  /** Failed attempts, oldest first. */
-  readonly failures: readonly FailedDelivery[]
-  /** In a store with `queues`: the due time of the latest delay, retry or reschedule. */
-  readonly runAtMs?: number | undefined
-}
-
-/** A pending message without its payload. */
-export interface StoredJob extends Omit<StoredMessage, 'payload' | 'dueMs'> {
-  readonly payloadBytes: number
-  /** Only if the query has `withPayload`. */
-  readonly payload?: Uint8Array | undefined
-  readonly state: JobState
-  readonly runAtMs: number
-}
+import type { FailedDelivery, MessageToStore, StoredJob, StoredMessage } from './stored-messages.ts'
 
 /** A message in the dead-letter queue. It is no longer retried. */
 export interface DeadLetter extends Omit<StoredMessage, 'payload' | 'dueMs'> {
@@ -159,6 +103,10 @@ export interface MessageStore {
   readonly leaseMs: number | null
   /** Without this, all applications share one queue, whose messages are pushed to the workers. */
   readonly queues?: JobQueues | undefined
+  /** Without this, jobs cannot keep a result or progress. */
+  readonly records?: JobRecords | undefined
+  /** With `records`, in a store that all nodes share. */
+  readonly shared?: SharedJobs | undefined
   /** Lists the pending messages after a position, or finds one by `id`. Required with `queues`. */
   jobs?(
     filter: {
@@ -232,6 +180,8 @@ export interface MessageStore {
     readonly priorityMin?: number | undefined
     /** With `queue`: false claims the messages without counting an attempt or marking them as running. */
     readonly isAttempt?: boolean | undefined
+    /** With `queue`: the node that will run the messages, if it is known. */
+    readonly worker?: string | undefined
   }): Promise<readonly StoredMessage[]>
   /**
    * Acks, reschedules or dead-letters a message. Resolves with false if the message is no longer pending or
@@ -281,7 +231,11 @@ export interface StoreSource {
    * @param scope separates the messages of clusters that share a database
    * @throws `STORE_FAILED` if the store is unavailable
    */
-  open(scope?: { readonly cluster: string }): Promise<MessageStore>
+  open(scope?: {
+    readonly cluster: string
+    /** Leaves `figures` at zero, because counting reads every row. */
+    readonly skipsCount?: boolean | undefined
+  }): Promise<MessageStore>
   /** Resolves when the store's server responds. A starting node waits for this. @throws `STORE_FAILED` */
   ping?(signal: { addEventListener(type: 'abort', listener: () => void): void }): Promise<void>
   /** Returns the locks and registers of a store that all nodes share. `timeoutMs` limits each statement. */

@@ -371,6 +371,22 @@ const entries = {
     remedy:
       "The dead letter's `failures` list the attempts. Replay it once a receiver is available, and raise `layers.messaging.expiresInMs` for longer outages.",
   },
+  ERR_NODOSUM_JOB_NOT_FOUND: {
+    class: 'permanent',
+    meaning: 'No store has the job or its result.',
+    remedy:
+      "Check the id, and commit the transaction that enqueues the job before you await it. A result is kept for the method's `keepMs`.",
+  },
+  ERR_NODOSUM_JOB_FAILED: {
+    class: 'permanent',
+    meaning: 'The awaited job was dead-lettered.',
+    remedy: "The error's `cause` has the last failure. Fix it, and retry the job.",
+  },
+  ERR_NODOSUM_JOB_CANCELLED: {
+    class: 'permanent',
+    meaning: 'The job was cancelled or stopped, or another attempt has finished it.',
+    remedy: 'Enqueue it again if its work is still needed.',
+  },
   ERR_NODOSUM_STORE_FULL: {
     class: 'overload',
     meaning:

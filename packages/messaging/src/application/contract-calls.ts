@@ -3,11 +3,14 @@ import { asksForGuarantee, checkContractCall } from '../base/call-checks.ts'
 import { copiedOptions, copiedTarget } from '../base/copied-options.ts'
 import { declaredCause } from '../base/failure.ts'
 import { type Schema, type ValidationResult, validate } from '../base/standard-schema.ts'
+import type { JobTicket } from '../base/stored-call.ts'
 import type { Target } from '../base/target.ts'
 import { ContractError } from '../contracts/contract-error.ts'
 import { withGuarantee } from '../contracts/declared-guarantee.ts'
 import type { ErrorSchemas } from '../contracts/definitions.ts'
+import { type EnqueueCall, enqueuedOf, parseEnqueue, ticketOf } from '../contracts/enqueue-call.ts'
 import { payloadInvalid, unwrap } from '../contracts/implement.ts'
+import { isJob } from '../contracts/job-definition.ts'
 import type {
   MessageMethod,
   MethodName,
@@ -36,10 +39,13 @@ const anyNode: Target = { kind: 'any', key: null }
  * method returns, so calls keep their order.
  */
 export function contractCalls(
-  environment: Pick<Environment, 'codec' | 'logger' | 'outbox' | 'scheduler' | 'waits'>,
+  environment: Pick<
+    Environment,
+    'codec' | 'logger' | 'outbox' | 'scheduler' | 'waits' | 'outgoing'
+  >,
   application: (id: string) => Application,
-): TypedCalls {
-  const { codec, logger, outbox, scheduler, waits } = environment
+): TypedCalls & EnqueueCall {
+  const { codec, logger, outbox, scheduler, waits, outgoing } = environment
   const contracts = new WeakMap<RequestMethod, RequestContract>()
   const warnedNotDurable = new WeakSet<MessageMethod>()
 
@@ -144,13 +150,21 @@ export function contractCalls(
       options: TypedSendOptions | undefined,
       method: string,
     ) => Promise<Result>,
-  ): (method: MessageMethod, payload: unknown, options?: TypedSendOptions) => Promise<Result> {
-    return (method, payload, given) => {
+  ): (
+    method: MessageMethod,
+    payload: unknown,
+    options?: TypedSendOptions,
+    ticket?: JobTicket,
+  ) => Promise<Result> {
+    return (method, payload, given, ticket) => {
       try {
         // Programs written before broadcasts could be durable declare the guarantee for `send` alone.
         const isVolatile = name === 'broadcast' && !outbox.hasStore && !asksForGuarantee(given)
         const options = isVolatile ? given : withGuarantee(method, given)
         checkContractCall(name, method, options)
+        // The options of a job are a copy by now.
+        if (name === 'send' && (ticket !== undefined || isJob(method)))
+          Object.assign(options as object, { ticket: ticket ?? ticketOf(method) })
         if (isVolatile && method.guarantee !== undefined) warnNotDurable(method)
         const endpoint = application(method.application)
         const lane = options?.lane === undefined ? endpoint : endpoint.lane(options.lane)
@@ -169,6 +183,26 @@ export function contractCalls(
         return Promise.reject(error as Error)
       }
     }
+  }
+
+  const send = sender('send', (lane, payload, options, method) =>
+    lane.send(options?.to ?? anyNode, payload, options, method),
+  )
+
+  const enqueue: EnqueueCall['enqueue'] = async (method, payload, given) => {
+    const { options, ticket } = parseEnqueue(method, given, scheduler.wallMs())
+    const store = (changed: TypedSendOptions): Promise<unknown> =>
+      send(method, payload, changed, ticket)
+    const call = {
+      kind: 'send',
+      application: method.application,
+      method: method.name,
+      payload,
+    } as const
+    return enqueuedOf(
+      (await (outgoing?.run(call, options, store) ?? store(options))) as string,
+      ticket,
+    )
   }
 
   function stream(
@@ -204,12 +238,12 @@ export function contractCalls(
         return Promise.reject(error as Error)
       }
     },
-    send: sender('send', (lane, payload, options, method) =>
-      lane.send(options?.to ?? anyNode, payload, options, method),
-    ),
+    send: (method: MessageMethod, payload: unknown, options?: TypedSendOptions) =>
+      send(method, payload, options),
+    enqueue,
     broadcast: sender('broadcast', (lane, payload, options, method) =>
       lane.broadcast(payload, options, method),
     ),
     stream,
-  } as TypedCalls
+  } as TypedCalls & EnqueueCall
 }

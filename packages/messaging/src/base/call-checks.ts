@@ -1,4 +1,4 @@
-import { checkBackoff, jobOptions } from '@nodosum/jobs/internal'
+import { checkBackoff, jobOptions, transactionOptions } from '@nodosum/jobs/internal'
 import { type NodosumError, parseNodeId } from '@nodosum/kernel'
 import {
   type CallOption,
@@ -82,14 +82,7 @@ const messageKnown: CallOptions = new Map([
   ...metadataOptions,
   ['guarantee', { takes: "'at-least-once'", accepts: (value) => value === 'at-least-once' }],
   ...jobOptions,
-  [
-    'transaction',
-    {
-      takes: 'the transaction of a SQL client',
-      // The store knows the client libraries, and rejects any other object.
-      accepts: (value) => Object(value) === value,
-    },
-  ],
+  ...transactionOptions,
   [
     'notBefore',
     {
@@ -195,6 +188,7 @@ function checkBroadcastGuarantee(call: string, options: BroadcastOptions): void 
 type ContractCallName =
   | 'request'
   | 'send'
+  | 'enqueue'
   | 'broadcast'
   | 'broadcastAtomic'
   | 'stream'
@@ -219,6 +213,16 @@ const typedRequestKnown: CallOptions = new Map([
   ['idempotencyKey', callKey],
   ...metadataOptions,
 ])
+const typedSendKnown: CallOptions = new Map([...sendKnown, ['to', callTarget], ['lane', callText]])
+const onlyForSend = ['guarantee', 'confirm', 'timeoutMs', 'signal']
+
+/** Has the options that `enqueue` shares with `send`. */
+export const enqueueCall: ContractCall = {
+  call: 'node.enqueue(method, payload, options)',
+  kind: 'message',
+  known: new Map([...typedSendKnown].filter(([name]) => !onlyForSend.includes(name))),
+}
+
 const contractCalls: Readonly<Record<ContractCallName, ContractCall>> = {
   request: {
     call: 'node.request(method, input, options)',
@@ -228,8 +232,9 @@ const contractCalls: Readonly<Record<ContractCallName, ContractCall>> = {
   send: {
     call: 'node.send(method, payload, options)',
     kind: 'message',
-    known: new Map([...sendKnown, ['to', callTarget], ['lane', callText]]),
+    known: typedSendKnown,
   },
+  enqueue: enqueueCall,
   broadcast: {
     call: 'node.broadcast(method, payload, options)',
     kind: 'message',
@@ -278,6 +283,7 @@ export function checkContractCall(
   if (options === undefined) return
   checkCallOptions(call, options, known)
   if (name === 'send') checkGuarantee(call, options)
+  if (name === 'enqueue') checkBackoff(call, options)
   if (name === 'broadcast') checkBroadcastGuarantee(call, options)
   const { to } = options as { to?: unknown }
   if (to === undefined) return

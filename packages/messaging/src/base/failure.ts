@@ -1,4 +1,10 @@
-import { delivererDeniedCode, retryAfterCode } from '@nodosum/jobs/internal'
+import {
+  delivererDeniedCode,
+  errorStack,
+  postponedCode,
+  retryAfterCode,
+  stoppedCode,
+} from '@nodosum/jobs/internal'
 import type { HandledKey } from '@nodosum/kernel'
 import {
   type ErrorCode,
@@ -14,6 +20,9 @@ import { type Failure, failureTextBytes } from '../wire/message-frames.ts'
 import { type Limit, withLimit } from './limit.ts'
 import { isTooLarge, type SizeLimit, tooLarge } from './size-limit.ts'
 import { issuesMax } from './standard-schema.ts'
+
+/** The codes by which a worker explains a rejection to the holder of a job. */
+const jobCodes = [delivererDeniedCode, postponedCode, stoppedCode]
 
 /** Wraps a failure that is ready to send: a rejection before the handler ran, or a cached failure. */
 export class ReadyFailure extends Error {
@@ -47,7 +56,7 @@ export class DeclaredFailure extends Error {
 /** An error thrown by a handler on another node. It is the `cause` of a `REMOTE_ERROR`. */
 export class RemoteError extends Error {
   readonly code: string
-  /** The data of a declared error. */
+  /** The data of a declared error, or the stack of a job's error. */
   readonly data: EncodedPayload | undefined
 
   constructor(failure: Failure) {
@@ -138,6 +147,12 @@ export function handlerFailure(error: unknown): Failure {
   }
 }
 
+/** Like `handlerFailure`, with the error's stack and causes as the data. */
+export function jobFailure(error: unknown): Failure {
+  if (error instanceof ReadyFailure) return error.failure
+  return { ...handlerFailure(error), data: { bytes: utf8Encode(errorStack(error)), cbor: false } }
+}
+
 /** A rethrown Nodosum error is never retryable: it comes from a nested request that was already retried. */
 function isDeclaredRetryable(error: object): boolean {
   if (isNodosumError(error)) return false
@@ -213,7 +228,7 @@ export function errorOf(failure: Failure, peer: string): NodosumError {
       node: peer,
       ...dataOf(failure),
       ...(retryAfterMs > 0 && { retryAfterMs }),
-      ...(remoteCode === delivererDeniedCode && { remoteCode }),
+      ...(jobCodes.includes(remoteCode) && { remoteCode }),
     }
     return withoutStack(() => new NodosumError(code, `${peer}: ${failure.message}`, { details }))
   }

@@ -1,4 +1,11 @@
-import type { JobOptions, NewMessage, Outbox, ScopedKey } from '@nodosum/jobs/internal'
+import type {
+  JobFeatures,
+  JobOptions,
+  NewMessage,
+  Outbox,
+  OwnIdTerms,
+  ScopedKey,
+} from '@nodosum/jobs/internal'
 import type { LaneClass } from '../ports.ts'
 import type { Target } from './target.ts'
 
@@ -24,6 +31,13 @@ export interface StoredCall extends Omit<JobOptions, 'expiresInMs'> {
   readonly sender?: { readonly from: string; readonly identity: string | null } | undefined
   /** Set if the message is part of a broadcast, so that the access rules for broadcasts apply. */
   readonly isBroadcast?: true | undefined
+  readonly features?: JobFeatures | undefined
+}
+
+/** What `job()` and `enqueue` add to the options of a send, once those have been checked. */
+export interface JobTicket {
+  readonly features: JobFeatures
+  readonly ownId?: OwnIdTerms | undefined
 }
 
 export type DurableMessage = NewMessage<StoredCall> & { readonly call: StoredCall }

@@ -186,7 +186,7 @@ export function topic<
   return Object.freeze({ kind: 'topic', key: [...key], payload })
 }
 
-function checkProperties(
+export function checkProperties(
   call: string,
   definition: unknown,
   schemas: readonly string[],

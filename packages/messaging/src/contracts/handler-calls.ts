@@ -1,4 +1,5 @@
 import { copyOf } from '../base/copied-options.ts'
+import type { EnqueueCall } from './enqueue-call.ts'
 import type { PublishCall } from './publish-call.ts'
 import type { TypedCalls } from './typed-calls.ts'
 
@@ -6,11 +7,11 @@ import type { TypedCalls } from './typed-calls.ts'
  * Implements `context.node`. Calls inherit the correlation id of the message being handled unless they set
  * their own. The methods are bound, so `const { request } = context.node` works.
  */
-export class HandlerCalls implements TypedCalls, PublishCall {
-  readonly #calls: TypedCalls & PublishCall
+export class HandlerCalls implements TypedCalls, PublishCall, EnqueueCall {
+  readonly #calls: TypedCalls & PublishCall & EnqueueCall
   readonly #own: { readonly correlationId: string }
 
-  constructor(calls: TypedCalls & PublishCall, correlationId: string) {
+  constructor(calls: TypedCalls & PublishCall & EnqueueCall, correlationId: string) {
     this.#calls = calls
     this.#own = { correlationId }
   }
@@ -21,6 +22,10 @@ export class HandlerCalls implements TypedCalls, PublishCall {
 
   get send(): TypedCalls['send'] {
     return (method, payload, options) => this.#calls.send(method, payload, this.#with(options))
+  }
+
+  get enqueue(): EnqueueCall['enqueue'] {
+    return (method, payload, options) => this.#calls.enqueue(method, payload, this.#with(options))
   }
 
   get broadcast(): TypedCalls['broadcast'] {

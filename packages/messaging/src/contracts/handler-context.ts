@@ -6,6 +6,7 @@ import type { OutboxPort } from '../base/stored-call.ts'
 import { isPinnedId } from '../base/stored-call.ts'
 import type { IncomingLane, Session } from '../ports.ts'
 import type { Envelope } from '../wire/envelope.ts'
+import type { EnqueueCall } from './enqueue-call.ts'
 import { HandlerCalls } from './handler-calls.ts'
 import type { PublishCall } from './publish-call.ts'
 import type { TypedCalls } from './typed-calls.ts'
@@ -50,8 +51,8 @@ export interface MessageContext extends DeclaredLocals {
    * @throws `IDEMPOTENCY_KEY_REUSED` if the key was used with a different payload or method
    */
   firstTime(transaction: DatabaseClient): Promise<boolean>
-  /** Makes calls to any node, including this one: `request`, `send`, `broadcast`, `stream`, `publish`. */
-  readonly node: TypedCalls & PublishCall
+  /** Makes calls to any node, including this one: `request`, `send`, `enqueue`, `broadcast`, `stream`, `publish`. */
+  readonly node: TypedCalls & PublishCall & EnqueueCall
 }
 
 /** Runs handlers inside a node's middleware. */
@@ -85,7 +86,7 @@ export function callHandler(
 /** Context fields shared by all calls on one incoming lane. */
 export interface Origin extends Pick<MessageContext, 'from' | 'identity' | 'application' | 'lane'> {
   readonly idPrefix: string
-  readonly node: TypedCalls & PublishCall
+  readonly node: TypedCalls & PublishCall & EnqueueCall
   readonly codec: PayloadCodec
   readonly outbox: OutboxPort
   readonly middleware: HandlerInterceptor | null
@@ -183,7 +184,7 @@ export class HandlerContext implements MessageContext {
     }
   }
 
-  get node(): TypedCalls & PublishCall {
+  get node(): TypedCalls & PublishCall & EnqueueCall {
     this.#calls ??= new HandlerCalls(this.#origin.node, this.correlationId)
     return this.#calls
   }

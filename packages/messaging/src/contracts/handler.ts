@@ -22,5 +22,5 @@ export interface StreamHandler {
 
 /** The handler of one contract method, wrapped with payload validation. */
 export type MethodHandler =
-  | { readonly kind: 'request' | 'message'; readonly handle: RequestHandler }
+  | { readonly kind: 'request' | 'message'; readonly handle: RequestHandler; readonly isJob?: true }
   | StreamHandler

@@ -21,6 +21,8 @@ import type {
 } from './definitions.ts'
 import type { MethodHandler, RequestHandler } from './handler.ts'
 import { callHandler, HandlerContext, type MessageContext } from './handler-context.ts'
+import type { JobAttempt, JobContext } from './job-context.ts'
+import { isJob, type JobDefinition } from './job-definition.ts'
 import { KeyedQueue } from './keyed-queue.ts'
 import type { Definitions, MethodName, MethodOf, TopicMethod } from './method.ts'
 
@@ -35,9 +37,14 @@ export type HandlerOf<D> =
     ? (input: OutputOf<In>, context: MessageContext) => InputOf<Out> | Promise<InputOf<Out>>
     : D extends StreamingDefinition<infer In, infer Item, infer _Errors>
       ? (input: OutputOf<In>, context: MessageContext) => AsyncIterable<InputOf<Item>>
-      : D extends MessageDefinition<infer Payload>
-        ? (payload: OutputOf<Payload>, context: MessageContext) => void | Promise<void>
-        : never
+      : D extends JobDefinition<infer Payload, infer Result, infer Progress>
+        ? (
+            payload: OutputOf<Payload>,
+            context: JobContext<InputOf<Progress>>,
+          ) => InputOf<Result> | Promise<InputOf<Result>>
+        : D extends MessageDefinition<infer Payload>
+          ? (payload: OutputOf<Payload>, context: MessageContext) => void | Promise<void>
+          : never
 
 /** A handler for every method but the topics. */
 export type HandlersOf<Methods extends Definitions> = {
@@ -128,6 +135,11 @@ export function implementation(
 function wrapHandler(method: AnyMethod, handler: RequestHandler): MethodHandler {
   if (method.kind === 'request')
     return { kind: 'request', handle: wrapRequestHandler(method, handler) }
+  if (method.kind === 'message' && isJob(method)) {
+    const run: RequestHandler = (payload, context) =>
+      (context as JobAttempt).run(method, () => handler(payload, context))
+    return { kind: 'message', handle: wrapMessageHandler(method, run), isJob: true }
+  }
   if (method.kind === 'message')
     return { kind: 'message', handle: wrapMessageHandler(method, handler) }
   return {

@@ -8,6 +8,7 @@ import type {
   StreamingDefinition,
   TopicDefinition,
 } from './definitions.ts'
+import type { JobDefinition } from './job-definition.ts'
 
 /**
  * The methods of a contract, by name. Only `kind` is constrained: otherwise TypeScript would infer omitted
@@ -54,6 +55,14 @@ export interface MessageMethod<Payload extends Schema = Schema>
   extends MessageDefinition<Payload>,
     MethodName {}
 
+/** A job method of a contract. Pass it to `node.enqueue` and `node.jobs`. */
+export interface JobMethod<
+  Payload extends Schema = Schema,
+  Result extends Schema = Schema,
+  Progress extends Schema = Schema,
+> extends JobDefinition<Payload, Result, Progress>,
+    MethodName {}
+
 /** A streaming method of a contract. Pass it to `node.stream`. */
 export interface StreamingMethod<
   In extends Schema = Schema,
@@ -74,8 +83,10 @@ export type MethodOf<D> =
     ? RequestMethod<In, Out, Errors>
     : D extends StreamingDefinition<infer In, infer Item, infer Errors>
       ? StreamingMethod<In, Item, Errors>
-      : D extends MessageDefinition<infer Payload>
-        ? MessageMethod<Payload>
-        : D extends TopicDefinition<infer Part, infer Payload>
-          ? TopicMethod<Part, Payload>
-          : never
+      : D extends JobDefinition<infer Payload, infer Result, infer Progress>
+        ? JobMethod<Payload, Result, Progress>
+        : D extends MessageDefinition<infer Payload>
+          ? MessageMethod<Payload>
+          : D extends TopicDefinition<infer Part, infer Payload>
+            ? TopicMethod<Part, Payload>
+            : never

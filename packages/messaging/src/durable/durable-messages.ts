@@ -1,8 +1,13 @@
 import {
+  authorizeSend,
   DeadLetters,
   Handoff,
   type HandoffChannel,
+  type JobEvent,
   Outbox,
+  Pauses,
+  requireRecords,
+  requireShared,
   type ScopedKey,
 } from '@nodosum/jobs/internal'
 import {
@@ -29,7 +34,7 @@ import { type DeadLetter, deadLetterFormat } from './dead-letters.ts'
 import type { JobLane } from './job-envelope.ts'
 import { JobSender, type JobSenderDependencies } from './job-sender.ts'
 import { classifyError } from './redelivery.ts'
-import { parseStoredCall } from './stored-json.ts'
+import { formatStoredCall, parseStoredCall } from './stored-json.ts'
 
 /** The outbox of a messaging service. */
 export type CallOutbox = Outbox<StoredCall, DeadLetter>
@@ -59,6 +64,7 @@ export class DurableMessages implements OutboxPort {
   outbox: CallOutbox | null = null
   sender: JobSender | null = null
   readonly deadLetterListeners: Set<(letter: DeadLetter) => void> = new Set()
+  onJobEvent: ((event: JobEvent) => void) | null = null
   /** Opens a store for named jobs only, on a node that has no durable one. */
   openVolatileStore: (() => Promise<MessageStore>) | null = null
   readonly #dependencies: DurableMessagesDependencies
@@ -107,7 +113,41 @@ export class DurableMessages implements OutboxPort {
       : this.#enqueue(this.outbox, message)
   }
 
-  #enqueue(outbox: CallOutbox, message: DurableMessage): Promise<string> {
+  /** Makes this node obey the pauses of a store. Returns false if it has another store. */
+  async readPauses(sharedId: string | null): Promise<boolean> {
+    if (this.store?.shared === undefined || sharedId !== this.sharedId) return false
+    await this.sender?.pauses.read(this.store.shared)
+    this.outbox?.workersChanged()
+    this.outbox?.wake()
+    return true
+  }
+
+  /** This node, as the access rules of a worker see it. */
+  get signature(): NonNullable<StoredCall['sender']> {
+    return { from: this.#dependencies.self, identity: this.#dependencies.identity() }
+  }
+
+  /** Rejects the features that the store lacks. A job that needs none of them is stored as a plain one. */
+  #supported(message: DurableMessage): DurableMessage {
+    const { application, call } = message
+    if (call.features === undefined) return message
+    const store = this.store as MessageStore
+    const { self, access } = this.#dependencies
+    if (call.features.keepMs > 0) requireRecords(store)
+    if (message.ownId !== undefined) {
+      requireShared(store, 'enqueue(…, { id })')
+      authorizeSend(
+        { application, method: call.method },
+        { access: access(), caller: { from: self, identity: null } },
+      )
+    }
+    return store.records === undefined
+      ? { ...message, call: { ...call, features: undefined } }
+      : message
+  }
+
+  #enqueue(outbox: CallOutbox, given: DurableMessage): Promise<string> {
+    const message = this.#supported(given)
     if (message.call.handlerTimeoutMs !== undefined && this.store?.queues === undefined) {
       const text =
         'handlerTimeoutMs requires a store with queues; this one is a custom store, or was not migrated'
@@ -121,8 +161,7 @@ export class DurableMessages implements OutboxPort {
   /** Records the sender if another node may deliver the message. */
   #signed<Message extends Pick<DurableMessage, 'call'>>(message: Message): Message {
     if (this.store?.leaseMs === null) return message
-    const { self, identity } = this.#dependencies
-    return { ...message, call: { ...message.call, sender: { from: self, identity: identity() } } }
+    return { ...message, call: { ...message.call, sender: this.signature } }
   }
 
   async firstTime(...call: Parameters<Outbox['firstTime']>): Promise<boolean> {
@@ -154,7 +193,7 @@ export class DurableMessages implements OutboxPort {
       authorizeHandoff(access(), application, received, { from: self, identity: null })
       const outbox = await this.open()
       const { call } = this.#signed({ call: received })
-      await outbox.adopt({ ...message, envelope: JSON.stringify(call) })
+      await outbox.adopt({ ...message, envelope: formatStoredCall(call) })
     })
   }
 
@@ -220,11 +259,22 @@ export class DurableMessages implements OutboxPort {
     const { self, options, codec, scheduler, random, logger, audit } = this.#dependencies
     const openStore = this.#dependencies.openStore ?? this.openVolatileStore
     if (openStore === null) throw noStore()
-    this.store = await openStore()
-    const sender = new JobSender(this.store, {
-      ...this.#dependencies,
-      random: random.stream('jobs'),
-    })
+    const [store, pauses] = [await openStore(), new Pauses()]
+    // Before the first claim, which a wake-up can cause sooner than a poll.
+    if (store.shared !== undefined)
+      await pauses.read(store.shared).catch(async (error: unknown) => {
+        await store.close()
+        throw error
+      })
+    this.store = store
+    const sender = new JobSender(
+      this.store,
+      {
+        ...this.#dependencies,
+        random: random.stream('jobs'),
+      },
+      pauses,
+    )
     const format = deadLetterFormat(codec)
     this.sender = sender
     this.outbox = new Outbox<StoredCall, DeadLetter>({
@@ -232,6 +282,9 @@ export class DurableMessages implements OutboxPort {
       random: random.stream('outbox'),
       format,
       parseEnvelope: parseStoredCall,
+      formatEnvelope: formatStoredCall,
+      pauses,
+      onJobEvent: (event) => this.onJobEvent?.(event),
       workers: sender,
       onlyEnqueues: this.#dependencies.onlyEnqueues,
       onDeadLetter: (summary, envelope) => this.#reportDead(format.describe(summary, envelope)),

@@ -1,39 +1,42 @@
 import type { ClusterLimits, LocateReply, LocateRequest } from '@nodosum/jobs/internal'
 import {
-  answerQuery,
+  type AccessContext,
+  authorizeChange,
+  authorizeJob,
   ClusterPermits,
+  type ControlRequest,
+  delivererDeniedCode,
   isolationMax,
   type JobChannel,
   type JobMessage,
   type JobQuery,
-  membersOf,
+  type JobRequest,
   type PermitDependencies,
   PermitLedger,
   type PermitRequest,
+  type ResultRequest,
   type SuspectGate,
   sendWake,
-  sharedStoreApplication,
   type Want,
+  type WatchRequest,
   WorkerSlots,
 } from '@nodosum/jobs/internal'
-import {
-  type ApplicationId,
-  type Audit,
-  type ControlAccess,
-  isNodosumError,
-  type NodeId,
-  type TableSizes,
-} from '@nodosum/kernel'
+import { type ApplicationId, isNodosumError, type NodeId, type TableSizes } from '@nodosum/kernel'
 import { ReadyFailure, refusal } from '../base/failure.ts'
 import type { MessageContext } from '../contracts/handler-context.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { RunningJobs } from '../environment/running-jobs.ts'
 import type { Handlers } from '../receive/handlers.ts'
 import type { DurableMessages } from './durable-messages.ts'
-import { parseStoredCall } from './stored-json.ts'
+import type { JobEvents } from './job-events.ts'
+import type { StoreQueries } from './store-queries.ts'
 import type { HandlesRequest } from './unusable-jobs.ts'
 
-type JobRequest =
+type Request =
+  | JobRequest
+  | ControlRequest
+  | ResultRequest
+  | WatchRequest
   | LocateRequest
   | PermitRequest
   | JobQuery
@@ -46,8 +49,8 @@ export interface JobControlDependencies {
   readonly environment: Environment
   readonly durable: DurableMessages
   readonly running: RunningJobs
-  readonly audit: Audit
-  readonly control: ControlAccess | undefined
+  readonly queries: StoreQueries
+  readonly events: JobEvents
   channel(): JobChannel
   handlersOf(application: string): Handlers | undefined
 }
@@ -109,18 +112,27 @@ export class JobControl {
           isUncommitted,
         })
     } else if (message.kind === 'want') this.#want(checked(message), context)
-    else if (message.kind === 'grant') {
-      const { application, isolation, count } = checked(message)
-      durable.sender?.granted(application, from, isolation, count)
-    } else throw unsupported('unknown job control message')
+    else if (message.kind === 'grant') durable.sender?.granted(from, checked(message))
+    else if (message.kind === 'report') durable.outbox?.recorder.report(message.id, from, message)
+    else if (message.kind === 'event') this.#dependencies.events.receive(message, from)
+    else throw unsupported('unknown job control message')
     return undefined
   }
 
   readonly onRequest = (payload: unknown, context: MessageContext): unknown => {
-    const request = payload as JobRequest
+    const request = payload as Request
     const from = context.from as NodeId
     if (request.kind === 'locate') return this.#locate(request)
-    if (request.kind === 'query') return this.#query(request, context).catch(keepCode)
+    const caller = { from, identity: context.identity }
+    if (request.kind === 'watch') return this.#dependencies.events.watch(request, caller)
+    switch (request.kind) {
+      case 'query':
+      case 'manage':
+      case 'pauses':
+      case 'stop':
+      case 'result':
+        return this.#answer(request, caller).catch(keepCode)
+    }
     if (request.kind === 'handles')
       return Boolean(
         this.#dependencies.handlersOf(request.application)?.messageHandler(request.method),
@@ -172,35 +184,18 @@ export class JobControl {
     }
   }
 
-  async #query(query: JobQuery, { from, identity }: MessageContext): Promise<unknown> {
-    const { environment, durable, audit, self, scheduler } = this.#dependencies
-    const { store, outbox } = durable
-    if (store === null || outbox === null) return null
-    const caller = { from: from as NodeId, identity }
-    const nowMs = Math.floor(scheduler.wallMs())
-    const answer = await answerQuery(query, {
-      self,
-      store,
-      parseEnvelope: parseStoredCall,
-      nowMs,
-      access: environment.access,
-      audit,
-      control: this.#dependencies.control,
-      caller,
-      report: (application) => outbox.jobReport(application, this.#isCounter()),
-      handoffInFlight: () => outbox.handoffInFlight,
-      locate: async (job) =>
-        (await durable.sender?.locate({ ...job, attempts: job.attempts + 1 })) ?? 'unknown',
-    })
-    if (answer === true) outbox.wake()
-    return answer
-  }
-
-  /** Of the nodes that share a store, only the first recounts it for dashboards. */
-  #isCounter(): boolean {
-    const { durable, directory, self } = this.#dependencies
-    const id = durable.store?.queues?.sharedId
-    return !id || membersOf(directory, sharedStoreApplication(id)).every((node) => node >= self)
+  /** Answers the requests whose errors keep their codes. */
+  async #answer(
+    request: JobQuery | JobRequest | ControlRequest | ResultRequest,
+    caller: AccessContext['caller'],
+  ): Promise<unknown> {
+    const { queries, durable, events, running } = this.#dependencies
+    if (request.kind === 'pauses') return await durable.readPauses(request.sharedId)
+    if (request.kind === 'result') return events.resultOf(request, caller)
+    if (request.kind !== 'stop') return await queries.answer(request, caller)
+    authorizeJob(request, queries.accessOf(caller))
+    authorizeChange(`stop ${request.messageId}`, queries.accessOf(caller))
+    return running.stop(request)
   }
 
   /** @throws `NO_HANDLER` if this node does not run the application */
@@ -231,8 +226,12 @@ function checked<Message extends Pick<Want, 'isolation' | 'count'>>(message: Mes
   throw new ReadyFailure(refusal('ERR_NODOSUM_PAYLOAD_INVALID', 'malformed job control message'))
 }
 
+/** The remote code tells this rejection from that of a release without control messages. */
 function unsupported(reason: string): ReadyFailure {
-  return new ReadyFailure(refusal('ERR_NODOSUM_NO_HANDLER', reason))
+  return new ReadyFailure({
+    ...refusal('ERR_NODOSUM_NO_HANDLER', reason),
+    remoteCode: delivererDeniedCode,
+  })
 }
 
 /** Passes an error's code on to the caller, which would otherwise get `REMOTE_ERROR`. */

@@ -2,7 +2,7 @@
 import type { StoredMessage } from '@nodosum/kernel'
 import type { EncodedPayload } from '@nodosum/kernel/codec'
 import type { SendOptions } from '../base/call-options.ts'
-import type { StoredCall } from '../base/stored-call.ts'
+import type { DurableMessage, JobTicket, StoredCall } from '../base/stored-call.ts'
 import type { Target } from '../base/target.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { LaneClass } from '../ports.ts'
@@ -31,41 +31,65 @@ export function enqueuer(
   { name, class: laneClass }: JobLane,
   { application, traffic }: Handlers,
   environment: Pick<Environment, 'options' | 'outbox'>,
-  { bytes, cbor }: EncodedPayload,
+  payload: EncodedPayload,
   options: SendOptions,
   method: string | null,
   isBroadcast?: true,
 ): (to: Target) => Promise<string> {
-  const { headers, correlationId, idempotencyKey, transaction } = options
-  const { redeliveryMinMs, redeliveryMaxMs, handlerTimeoutMs, priority, orderingKey } = options
-  const isAwaited = (options.confirm ?? 'accepted') !== 'accepted'
-  const notBeforeMs = options.notBefore?.getTime()
-  const { expiresInMs = environment.options.expiresInMs } = options
-  const { deliveriesMax = environment.options.deliveriesMax } = options
+  const lane = { application, name, class: laneClass }
   return (to) => {
-    const call: StoredCall = {
-      to,
-      lane: name,
-      class: laneClass,
+    const message = durableMessage(
+      lane,
+      environment.options,
+      payload,
+      options,
       method,
-      cbor,
-      deliveriesMax,
-      notBeforeMs,
-      headers,
-      correlationId,
-      idempotencyKey,
+      to,
       isBroadcast,
-      redeliveryMinMs,
-      redeliveryMaxMs,
-      handlerTimeoutMs,
-      priority,
-      orderingKey,
-    }
-    const message = { application, call, payload: bytes, expiresInMs, transaction, isAwaited }
+    )
     return environment.outbox.enqueue(message).catch((error: unknown) => {
       traffic.countNotStored()
       throw error
     })
+  }
+}
+
+export function durableMessage(
+  lane: Pick<JobLane, 'name' | 'class'> & { readonly application: string },
+  defaults: Environment['options'],
+  { bytes, cbor }: EncodedPayload,
+  options: SendOptions & { readonly ticket?: JobTicket | undefined },
+  method: string | null,
+  to: Target,
+  isBroadcast?: true,
+): DurableMessage & { readonly expiresInMs: number } {
+  const call: StoredCall = {
+    to,
+    lane: lane.name,
+    class: lane.class,
+    method,
+    cbor,
+    deliveriesMax: options.deliveriesMax ?? defaults.deliveriesMax,
+    notBeforeMs: options.notBefore?.getTime(),
+    headers: options.headers,
+    correlationId: options.correlationId,
+    idempotencyKey: options.idempotencyKey,
+    isBroadcast,
+    redeliveryMinMs: options.redeliveryMinMs,
+    redeliveryMaxMs: options.redeliveryMaxMs,
+    handlerTimeoutMs: options.handlerTimeoutMs,
+    priority: options.priority,
+    orderingKey: options.orderingKey,
+    features: options.ticket?.features,
+  }
+  return {
+    application: lane.application,
+    call,
+    payload: bytes,
+    expiresInMs: options.expiresInMs ?? defaults.expiresInMs,
+    transaction: options.transaction,
+    isAwaited: (options.confirm ?? 'accepted') !== 'accepted',
+    ownId: options.ticket?.ownId,
   }
 }
 

@@ -3,14 +3,16 @@ import type { NodeId } from '@nodosum/kernel'
 import { refusal } from '../base/failure.ts'
 import { isThenable } from '../base/thenable.ts'
 import type { MessageHandler } from '../contracts/handler.ts'
-import type { HandlerContext, Origin } from '../contracts/handler-context.ts'
+import { HandlerContext, type Origin } from '../contracts/handler-context.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { RunningJobs } from '../environment/running-jobs.ts'
 import type { Session } from '../ports.ts'
 import type { Handlers } from '../receive/handlers.ts'
 import type { IncomingJobs } from '../receive/incoming-jobs.ts'
+import type { Envelope } from '../wire/envelope.ts'
 import type { JobTerms } from '../wire/job-terms.ts'
 import type { Failure } from '../wire/message-frames.ts'
+import { JobRun, type JobRunDependencies } from './job-run.ts'
 import type { UnusableJobs } from './unusable-jobs.ts'
 
 /** How fast the smallest delay is forgotten, as a share of the elapsed time. It covers clock drift. */
@@ -22,6 +24,7 @@ type JobIntakeDependencies = Pick<Environment, 'self' | 'access' | 'scheduler'>
 export class JobIntake implements IncomingJobs {
   readonly running: RunningJobs
   readonly unusable: UnusableJobs
+  readonly #runs: JobRunDependencies
   readonly #session: Session
   readonly #handlers: Handlers
   readonly #dependencies: JobIntakeDependencies
@@ -33,10 +36,11 @@ export class JobIntake implements IncomingJobs {
     session: Session,
     handlers: Handlers,
     dependencies: JobIntakeDependencies,
-    jobs: Pick<JobIntake, 'running' | 'unusable'>,
+    jobs: Pick<JobIntake, 'running' | 'unusable'> & { readonly runs: JobRunDependencies },
   ) {
     this.running = jobs.running
     this.unusable = jobs.unusable
+    this.#runs = jobs.runs
     this.#session = session
     this.#handlers = handlers
     this.#dependencies = dependencies
@@ -69,9 +73,14 @@ export class JobIntake implements IncomingJobs {
     return startWithinMs - (nowMs - sentMs - this.#offsetMs)
   }
 
-  /** The original sender is trusted only if this node has read it from the store itself. */
-  originOf({ sender }: JobTerms, lane: Origin): Origin {
-    return sender?.from && this.#isLocal ? { ...lane, ...sender } : lane
+  contextOf(lane: Origin, sequence: number, envelope: Envelope): HandlerContext {
+    const sender = envelope.job?.sender
+    // The original sender is trusted only if this node has read it from the store itself.
+    const origin = sender?.from && this.#isLocal ? { ...lane, ...sender } : lane
+    const method = this.#handlers.methods.get(envelope.method ?? '')
+    return method !== undefined && 'isJob' in method
+      ? new JobRun(origin, sequence, envelope, this.#session.peer, this.#runs)
+      : new HandlerContext(origin, sequence, envelope, null)
   }
 
   withTimeout({ timeoutMs }: JobTerms, handler: MessageHandler): MessageHandler {

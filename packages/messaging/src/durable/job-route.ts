@@ -18,7 +18,7 @@ export function routeOf(
     readonly attempts: number
     readonly route?: string
   },
-  { to, sender, method }: StoredCall,
+  { to, sender, method, features }: StoredCall,
   terms: {
     readonly isolation: number
     readonly isShared: boolean
@@ -49,6 +49,7 @@ export function routeOf(
   // A worker that has the method does not know why another has set the job aside, and must not move it back.
   const wasSetAside = job.route?.includes('"method":') && parseRoute(job.route).method !== undefined
   if (terms.isSetAside || wasSetAside) route.method = methodHash(method)
+  if (features) route.upgraded = true
   return formatRoute(route)
 }
 

@@ -5,8 +5,10 @@ import {
   isolationMax,
   type JobChannel,
   JobLocator,
+  type JobMessage,
   MissingMethods,
   membersOf,
+  type Pauses,
   QueueWorkers,
   type QueueWorkersDependencies,
   sharedStoreApplication,
@@ -18,6 +20,7 @@ import {
   isNodosumError,
   type MessageStore,
   type NodeId,
+  notNeeded,
   type QueueName,
   type StoredMessage,
   type TableSizes,
@@ -31,6 +34,8 @@ import { methodHash, routeOf } from './job-route.ts'
 const takeBackMs = 1_000
 const startWithinMsMax = 86_400_000
 
+const resultTimeoutMs = 10_000
+
 const anonymous = { from: '', identity: null }
 
 export interface JobSenderDependencies
@@ -42,20 +47,28 @@ export interface JobSenderDependencies
 
 /** Connects an outbox to the workers of the cluster. */
 export class JobSender implements Workers<StoredCall> {
+  readonly pauses: Pauses
   readonly #store: MessageStore
-  readonly #dependencies: JobSenderDependencies & QueueWorkersDependencies
+  readonly #dependencies: JobSenderDependencies &
+    QueueWorkersDependencies & { readonly outdated: Set<NodeId> }
   readonly #locator: JobLocator
   /** By application, worker and isolation. An idle entry removes itself. */
   readonly #credits = new Map<string, WorkerCredits>()
+  /** An entry ends with the worker's session, because it may come back as another release. */
+  readonly #outdated = new Set<NodeId>()
   #isClosed = false
 
-  constructor(store: MessageStore, dependencies: JobSenderDependencies) {
+  constructor(store: MessageStore, dependencies: JobSenderDependencies, pauses: Pauses) {
     const { directory } = dependencies
     const storeId = directory.members === undefined ? null : (store.queues?.sharedId ?? null)
     const shared = storeId === null ? null : sharedStoreApplication(storeId)
     this.#store = store
+    this.pauses = pauses
     this.#dependencies = {
       ...dependencies,
+      pauses,
+      outdated: this.#outdated,
+      isUpgraded: (worker) => store.records !== undefined && !this.#outdated.has(worker),
       missing: new MissingMethods(dependencies.scheduler),
       storePeers: () => (shared === null ? [] : membersOf(directory, shared)),
       credits: (...target) => this.credits(...target),
@@ -82,7 +95,27 @@ export class JobSender implements Workers<StoredCall> {
 
   isSetAside(application: string, { method }: StoredCall): boolean {
     const { missing } = this.#dependencies
-    return !missing.isEmpty && missing.has(application, methodHash(method))
+    if (missing.isEmpty && this.pauses.isEmpty) return false
+    const hash = methodHash(method)
+    return missing.has(application, hash) || this.pauses.hasMethod(application, hash)
+  }
+
+  isPaused(application: string, { method }: StoredCall): boolean {
+    return !this.pauses.isEmpty && this.pauses.stops(application, methodHash(method))
+  }
+
+  fetchResult({ id, application }: StoredMessage): Promise<string | undefined> {
+    const { channel, directory } = this.#dependencies
+    const ask = async (worker: NodeId): Promise<string> => {
+      const result = await channel().request(
+        worker,
+        { kind: 'result', id },
+        { timeoutMs: resultTimeoutMs },
+      )
+      if (typeof result !== 'string') throw notNeeded
+      return result
+    }
+    return Promise.any(membersOf(directory, application).map(ask)).catch(() => undefined)
   }
 
   open(queue: QueueName, onSlots: () => void): Route {
@@ -110,6 +143,12 @@ export class JobSender implements Workers<StoredCall> {
       startWithinMs: Math.min(leftMs, slot?.hasAlternative ? takeBackMs : startWithinMsMax),
       timeoutMs: Math.ceil(call.handlerTimeoutMs ?? 0),
       sender: isOwn ? null : (call.sender ?? anonymous),
+      isLast: message.attempts >= call.deliveriesMax,
+      features: call.features && {
+        isKept: call.features.keepMs > 0,
+        id: call.features.schedule?.id ?? call.features.id ?? '',
+        plannedMs: call.features.schedule?.plannedMs ?? 0,
+      },
     }
     const delivery = lane.deliver(message, call, terms, slot?.credits.node)
     if (slot === undefined) return delivery
@@ -144,12 +183,18 @@ export class JobSender implements Workers<StoredCall> {
     return credits
   }
 
-  granted(application: ApplicationId, node: NodeId, isolation: number, count: number): void {
+  granted(
+    node: NodeId,
+    { application, isolation, count, isUpgraded }: JobMessage & { kind: 'grant' },
+  ): void {
+    if (isUpgraded) this.#outdated.delete(node)
+    else this.#outdated.add(node)
     this.#credits.get(`${application} ${node} ${isolation}`)?.granted(count)
   }
 
   sessionLost(peer: NodeId): void {
     this.#dependencies.missing.forget(peer)
+    this.#outdated.delete(peer)
     for (const credits of this.#credits.values()) if (credits.node === peer) credits.sessionLost()
   }
 

@@ -1,21 +1,33 @@
 import {
-  ClusterJobs,
   DeadLetters as DeadLetterQueue,
   type JobChannel,
   JobInspector,
+  type JobRequest,
   type Jobs,
+  nodeJobs,
   withLoopback,
 } from '@nodosum/jobs/internal'
-import { type HealthCheck, healthCheck, type TableSizes } from '@nodosum/kernel'
+import {
+  type DatabaseClient,
+  type HealthCheck,
+  healthCheck,
+  type TableSizes,
+} from '@nodosum/kernel'
 import { errorOf, ReadyFailure } from '../base/failure.ts'
 import type { RunningJobs } from '../environment/running-jobs.ts'
 import type { DeadLetters } from './dead-letters.ts'
 import type { DurableMessages } from './durable-messages.ts'
 import { JobControl, type JobControlDependencies } from './job-control.ts'
+import { JobEvents } from './job-events.ts'
+import type { JobRunDependencies } from './job-run.ts'
+import { jobSchemas } from './job-schemas.ts'
+import { StoreQueries, type StoreQueriesDependencies } from './store-queries.ts'
 import { parseStoredCall } from './stored-json.ts'
 import { UnusableJobs } from './unusable-jobs.ts'
 
-interface NodeJobsDependencies extends Omit<JobControlDependencies, 'channel' | 'running'> {
+interface NodeJobsDependencies
+  extends Omit<JobControlDependencies, 'channel' | 'running' | 'queries' | 'events'>,
+    StoreQueriesDependencies {
   /** The internal application for the control messages of jobs. */
   readonly application: JobChannel & {
     onMessage(handler: JobControl['onMessage']): unknown
@@ -32,6 +44,8 @@ export class NodeJobs {
   readonly queries: Jobs
   readonly inspector: JobInspector
   readonly guardedDeadLetters: DeadLetters
+  readonly runs: JobRunDependencies
+  readonly #events: JobEvents
   readonly #durable: DurableMessages
 
   constructor(dependencies: NodeJobsDependencies) {
@@ -44,9 +58,21 @@ export class NodeJobs {
       if (denial) throw denial
     }
     const timeoutMs = environment.options.jobQueryTimeoutMs
-    const queries = { timeoutMs, directory, authorize, channel, sharedId: () => durable.sharedId }
+    const store = new StoreQueries(dependencies)
+    const events = new JobEvents(environment, durable, channel)
+    const queries = {
+      ...{ timeoutMs, directory, authorize, channel, sharedId: () => durable.sharedId },
+      answerHere: (request: JobRequest, transaction?: DatabaseClient) =>
+        store.answer(request, own, transaction),
+    }
+    this.#events = events
     this.#durable = durable
-    this.queries = new ClusterJobs(queries)
+    this.queries = nodeJobs({
+      ...{ ...queries, scheduler, logger, codec, waiters: events.waiters },
+      ...jobSchemas({ ...environment, sender: () => durable.signature }),
+      random: environment.random.stream('schedules'),
+      context: async () => store.contextOf(own),
+    })
     this.inspector = new JobInspector({
       ...queries,
       durable,
@@ -64,7 +90,13 @@ export class NodeJobs {
       middleware,
       jobs: this.queries,
     })
-    this.control = new JobControl({ ...dependencies, channel, running: this.running })
+    this.control = new JobControl({
+      ...dependencies,
+      channel,
+      running: this.running,
+      queries: store,
+      events,
+    })
     this.channel = withLoopback(application, self, (message) => {
       try {
         return this.control.onMessage(message, own)
@@ -72,6 +104,14 @@ export class NodeJobs {
         throw error instanceof ReadyFailure ? errorOf(error.failure, self) : error
       }
     })
+    this.runs = {
+      codec,
+      scheduler,
+      durable,
+      jobs: this.running,
+      channel: this.channel,
+      results: events.results,
+    }
     application.onMessage(this.control.onMessage)
     application.onRequest(this.control.onRequest)
   }
@@ -84,11 +124,13 @@ export class NodeJobs {
   }
 
   countTables(tables: TableSizes): void {
-    for (const part of [this.running, this.unusable, this.control]) part.countTables(tables)
+    for (const part of [this.running, this.unusable, this.control, this.#events])
+      part.countTables(tables)
   }
 
   /** Grants no more slots. Running jobs end with their sessions. */
-  stop(): void {
+  stop(error: Error): void {
+    this.#events.waiters.close(error)
     this.running.isClosing = true
     this.unusable.close()
     this.control.close()

@@ -1,10 +1,15 @@
 import {
+  type DeliveryFailure,
   delivererDeniedCode,
   keyMovedCode,
   permanentCode,
+  postponedCode,
   retryAfterCode,
+  stackLengthMax,
+  stoppedCode,
 } from '@nodosum/jobs/internal'
-import { type ErrorCode, isNodosumError, type StoredMessage } from '@nodosum/kernel'
+import { type ErrorCode, isNodosumError, type StoredMessage, utf8Decode } from '@nodosum/kernel'
+import { RemoteError } from '../base/failure.ts'
 
 /** Failures after which the handler may have started. */
 const inDoubtCodes: ReadonlySet<string> = new Set<ErrorCode>([
@@ -30,21 +35,18 @@ const returnedCodes: ReadonlySet<string> = new Set<ErrorCode>([
 ])
 const returnedDelayMs = 100
 
+const interruptions = new Map<unknown, DeliveryFailure['interruption']>([
+  [postponedCode, 'postponed'],
+  [stoppedCode, 'stopped'],
+])
+
 /** Whether a handler may have received this message before. */
 export function isRedelivered({ attempts, failures }: StoredMessage): boolean {
   return attempts > 1 || failures.some(({ code }) => inDoubtCodes.has(code))
 }
 
 /** Classifies a failed send for the retry policy of the outbox. */
-export function classifyError(error: unknown): {
-  code: ErrorCode
-  message: string
-  mayHaveRun: boolean
-  isExcused: boolean
-  isPermanent?: boolean
-  needsOtherNode?: boolean
-  retryAfterMs?: number | undefined
-} {
+export function classifyError(error: unknown): Omit<DeliveryFailure, 'atMs'> {
   if (!isNodosumError(error)) {
     const code = 'ERR_NODOSUM_INVARIANT_VIOLATED'
     return { code, message: String(error), mayHaveRun: true, isExcused: false }
@@ -57,7 +59,9 @@ export function classifyError(error: unknown): {
   const isPermanent = details.remoteCode === permanentCode
   let retryAfterMs =
     returnedCodes.has(code) && details.option === undefined ? returnedDelayMs : undefined
-  if (details.remoteCode === retryAfterCode) retryAfterMs = Number(details.retryAfterMs ?? 0)
+  const interruption = code === 'ERR_NODOSUM_CANCELLED' && interruptions.get(details.remoteCode)
+  if (details.remoteCode === retryAfterCode || interruption)
+    retryAfterMs = Number(details.retryAfterMs ?? 0)
   return {
     code,
     message,
@@ -67,5 +71,11 @@ export function classifyError(error: unknown): {
     ...(code === 'ERR_NODOSUM_NO_HANDLER' &&
       details.remoteCode === delivererDeniedCode && { needsOtherNode: true }),
     retryAfterMs,
+    ...(interruption && { interruption }),
+    ...(cause instanceof RemoteError &&
+      cause.data && {
+        name: cause.name,
+        stack: utf8Decode(cause.data.bytes)?.slice(0, stackLengthMax),
+      }),
   }
 }

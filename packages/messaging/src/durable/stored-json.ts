@@ -2,7 +2,14 @@
  * Parses the JSON of stored messages, which comes from a database or another node. Only types are checked,
  * because other releases may write more fields and have other limits.
  */
-import { type Check, isRecord, isText, isTextMap, parseRecord } from '@nodosum/jobs/internal'
+import {
+  type Check,
+  isRecord,
+  isText,
+  isTextMap,
+  parseRecord,
+  upgradedWorker,
+} from '@nodosum/jobs/internal'
 import type { StoredCall } from '../base/stored-call.ts'
 
 const isNumber: Check = (value) =>
@@ -15,6 +22,7 @@ function isAbsentOr(check: Check, ...values: unknown[]): boolean {
 /** Returns null for a malformed envelope. */
 export function parseStoredCall(envelope: string): StoredCall | null {
   const call = parseRecord(envelope)
+  if (call.to === upgradedWorker) call.to = call.target
   const { method, correlationId, idempotencyKey, orderingKey } = call
   const { notBeforeMs, redeliveryMinMs, redeliveryMaxMs, handlerTimeoutMs } = call
   const isValid =
@@ -25,8 +33,27 @@ export function parseStoredCall(envelope: string): StoredCall | null {
     isAbsentOr(isNumber, notBeforeMs, redeliveryMinMs, redeliveryMaxMs, handlerTimeoutMs) &&
     isAbsentOr(Number.isSafeInteger, call.priority) &&
     isAbsentOr(isTextMap, call.headers) &&
+    isAbsentOr(isFeatures, call.features) &&
     isAbsentOr(isSender, call.sender)
   return isValid ? (call as unknown as StoredCall) : null
+}
+
+/** A job with features names a worker that does not exist, so that no earlier release delivers it. */
+export function formatStoredCall(
+  call: Pick<StoredCall, 'features'> & { readonly to?: unknown },
+): string {
+  return JSON.stringify(call.features ? { ...call, to: upgradedWorker, target: call.to } : call)
+}
+
+function isFeatures(features: unknown): boolean {
+  const isTick: Check = (tick) =>
+    isRecord(tick) && isText(tick.id) && Number.isSafeInteger(tick.plannedMs)
+  return (
+    isRecord(features) &&
+    isNumber(features.keepMs) &&
+    isAbsentOr(isText, features.id) &&
+    isAbsentOr(isTick, features.schedule)
+  )
 }
 
 function isSender(sender: unknown): boolean {

@@ -32,7 +32,13 @@ export function storedSizeError(
   return tooLarge('the message', payload.length, headerBytes, limit.bytesMax, limit.where)
 }
 
-function headerBytesOf({ to, method, headers, correlationId, idempotencyKey }: StoredCall): number {
+export function headerBytesOf({
+  to,
+  method,
+  headers,
+  correlationId,
+  idempotencyKey,
+}: StoredCall): number {
   // For a canary rule, assume the non-canary group, because its header is the longer one.
   const group = isRule(to) ? groupOf(to, () => 1) : null
   const envelope = { key: keyOf(to), group, method, headers, correlationId, idempotencyKey }

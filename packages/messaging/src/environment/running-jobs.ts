@@ -1,3 +1,4 @@
+import { stoppedCode } from '@nodosum/jobs/internal'
 import {
   BoundedMap,
   type NodeId,
@@ -5,7 +6,7 @@ import {
   type TableSizes,
   type TimerHandle,
 } from '@nodosum/kernel'
-import { handlerFailure, ReadyFailure, refusal } from '../base/failure.ts'
+import { jobFailure, ReadyFailure, refusal } from '../base/failure.ts'
 import { isThenable } from '../base/thenable.ts'
 import type { HandlerContext } from '../contracts/handler-context.ts'
 import type { Directory, Session, Sessions } from '../ports.ts'
@@ -15,12 +16,16 @@ import type { HandledMessages } from './handled-messages.ts'
 /** Failed attempts that are remembered, in case their sender has missed the outcome. */
 const failuresMax = 4_096
 
+const stoppedMax = 1_024
+
 const checkIntervalMs = 1_000
 /** Checks for which a job's holder may be disconnected before the job is aborted. */
 const absentChecksMax = 20
 
 interface RunningJob {
-  readonly context: HandlerContext
+  readonly context: HandlerContext & { drain?(): void }
+  /** Ends the attempt without waiting for its handler. */
+  readonly end: (error: Error) => void
   readonly outcome: PromiseLike<unknown>
   /** The session with the node that holds the job's claim. */
   holder: Session
@@ -42,10 +47,13 @@ interface RunningJobsDependencies {
 export class RunningJobs {
   /** Set when the node closes. Jobs then end with their sessions. */
   isClosing = false
+  isDraining = false
   readonly #dependencies: RunningJobsDependencies
   /** By id. Bounded by the handler concurrency limits. */
   readonly #running = new Map<string, RunningJob>()
   readonly #failures = new BoundedMap<string, { attempt: number; failure: Failure }>(failuresMax)
+  /** The methods of the stopped jobs, by id. A job that was claimed before its stop may still arrive. */
+  readonly #stopped = new BoundedMap<string, string>(stoppedMax)
   #timer: TimerHandle | null = null
 
   constructor(dependencies: RunningJobsDependencies) {
@@ -65,21 +73,52 @@ export class RunningJobs {
       onEnd()
     }
     const failed = (error: unknown): void => {
-      this.#failures.setNewest(id, { attempt: context.attempt, failure: handlerFailure(error) })
+      this.#failures.setNewest(id, { attempt: context.attempt, failure: jobFailure(error) })
       ended()
     }
     let result: unknown
     try {
+      if (this.#isStopped(context)) throw stopped()
       result = handler()
     } catch (error) {
       failed(error)
       throw error
     }
     if (!isThenable(result)) return onEnd()
-    this.#running.set(id, { context, outcome: result, holder, absentChecks: 0 })
+    const { promise: outcome, resolve, reject: end } = Promise.withResolvers()
+    result.then(resolve, end)
+    this.#running.set(id, { context, outcome, end, holder, absentChecks: 0 })
     this.#timer ??= this.#dependencies.scheduler.after(checkIntervalMs, this.#check)
-    result.then(ended, failed)
-    return result
+    outcome.then(ended, failed)
+    return outcome
+  }
+
+  holderOf(id: string): NodeId | undefined {
+    return this.#running.get(id)?.holder.peer
+  }
+
+  /** Aborts a job and frees its slot. Returns false if it is not running. */
+  stop({
+    messageId,
+    application,
+    method,
+  }: Pick<HandlerContext, 'messageId' | 'application' | 'method'>): boolean {
+    this.#stopped.setNewest(messageId, `${application} ${method}`)
+    const job = this.#running.get(messageId)
+    if (job === undefined || !this.#isStopped(job.context)) return false
+    job.end(stopped())
+    job.context.abort()
+    return true
+  }
+
+  /** Tells the handlers that they should stop soon. */
+  drain(): void {
+    this.isDraining = true
+    for (const { context } of this.#running.values()) context.drain?.()
+  }
+
+  #isStopped({ messageId, application, method }: HandlerContext): boolean {
+    return this.#stopped.size > 0 && this.#stopped.get(messageId) === `${application} ${method}`
   }
 
   /** Whether a handler continues after its session has ended. */
@@ -104,7 +143,7 @@ export class RunningJobs {
       job.holder = sessions.get(holder) ?? job.holder
       // The handler's own lane has already logged the error.
       await job.outcome.then(undefined, (error: unknown) =>
-        Promise.reject(new ReadyFailure(handlerFailure(error))),
+        Promise.reject(new ReadyFailure(jobFailure(error))),
       )
     } else if (!handled.has(id)) {
       const unknown = refusal('ERR_NODOSUM_DELIVERY_UNKNOWN', 'the job is no longer running here')
@@ -119,6 +158,7 @@ export class RunningJobs {
 
   countTables(tables: TableSizes): void {
     tables.add('job_caches', this.#failures)
+    tables.add('job_caches', this.#stopped)
   }
 
   close(): void {
@@ -144,4 +184,11 @@ export class RunningJobs {
     const isNeeded = this.#running.size > 0 && !this.isClosing
     this.#timer = isNeeded ? scheduler.after(checkIntervalMs, this.#check) : null
   }
+}
+
+function stopped(): ReadyFailure {
+  return new ReadyFailure({
+    ...refusal('ERR_NODOSUM_CANCELLED', 'the job was stopped'),
+    remoteCode: stoppedCode,
+  })
 }

@@ -2,6 +2,7 @@ import { type ApplicationId, errorFields, type NodeId } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
 import { CallingHandler } from '../base/calling-handler.ts'
 import { DeclaredFailure, invalid, ReadyFailure, refusal } from '../base/failure.ts'
+import type { EnqueueCall } from '../contracts/enqueue-call.ts'
 import type {
   MessageHandler,
   MethodHandler,
@@ -59,7 +60,7 @@ export class Handlers {
   readonly traffic: ApplicationTraffic = new ApplicationTraffic()
   readonly failures: HandlerFailures
   /** The typed calls behind `context.node`. */
-  readonly node: TypedCalls & PublishCall
+  readonly node: TypedCalls & PublishCall & EnqueueCall
   /** Null for an internal application, as is `outgoing`. */
   readonly middleware: HandlerMiddleware | null
   readonly outgoing: OutgoingChain | null
@@ -73,6 +74,8 @@ export class Handlers {
   slots: JobSlots | null = null
   /** Whether the node is draining and rejects new work. */
   draining = false
+  /** Whether the contract has a `job()`. */
+  hasJobs = false
   /** Calls denied by the access rules, or that would have been denied in a dry run. */
   readonly denied: { refused: number; dryRun: number } = { refused: 0, dryRun: 0 }
   #methods: ReadonlyMap<string, MethodHandler> = new Map()
@@ -88,7 +91,7 @@ export class Handlers {
   constructor(
     policy: ApplicationPolicy,
     deps: HandlersDependencies,
-    node: TypedCalls & PublishCall,
+    node: TypedCalls & PublishCall & EnqueueCall,
   ) {
     this.application = policy.application
     this.#deps = deps
@@ -145,6 +148,7 @@ export class Handlers {
     }
     this.#methods = methods
     this.#topics = topics
+    this.hasJobs = [...methods.values()].some((method) => 'isJob' in method)
   }
 
   /** @param method the contract method, or null for an untyped call */

@@ -1,7 +1,7 @@
 import { ByteReader, isNodosumError } from '@nodosum/kernel'
 import { type CallEntry, CallTable } from '../base/call-table.ts'
 import { runHandler } from '../base/current-handler.ts'
-import { handlerFailure, ReadyFailure, refusal } from '../base/failure.ts'
+import { handlerFailure, jobFailure, ReadyFailure, refusal } from '../base/failure.ts'
 import { payloadView } from '../base/payload-view.ts'
 import { isThenable } from '../base/thenable.ts'
 import type { MessageHandler } from '../contracts/handler.ts'
@@ -34,6 +34,8 @@ const undecodableMax = 16
  * confirms them all. A write after each chunk costs both ends more than the chunk's messages.
  */
 const bulkMessages = 32
+
+const stackFrameBytes = 16_384
 
 /** A message whose handler has returned a promise. */
 interface Running extends CallEntry {
@@ -135,8 +137,10 @@ export class InboundMessages {
         return this.#undecoded(sequence, envelope, end - at, error)
       }
     }
-    const origin = job === null ? this.#origin : this.#jobs.originOf(job, this.#origin)
-    const context = new HandlerContext(origin, sequence, envelope, null)
+    const context =
+      job === null && !this.#handlers.hasJobs
+        ? new HandlerContext(this.#origin, sequence, envelope, null)
+        : this.#jobs.contextOf(this.#origin, sequence, envelope)
     const confirm = (bits & envelopeBit.confirmHandled) !== 0
     const caller = this.#handlers.trackMessageHandler((bits & envelopeBit.nested) !== 0)
     const isOrdinary = envelope.storedId === null && envelope.idempotencyKey === null
@@ -349,7 +353,11 @@ export class InboundMessages {
     this.#handlers.failed('message', context, error)
     if (!confirm) return
     const { stream } = this.#lane
-    this.#channel.failure(messageFrame.handled, stream, sequence, handlerFailure(error))
+    // A peer of the first releases reserves no space beyond its message limit, which a stack could exceed.
+    const hasStack =
+      context.isDurable && this.#channel.sizeLimit({ isControl: true }).bytesMax > stackFrameBytes
+    const failure = hasStack ? jobFailure(error) : handlerFailure(error)
+    this.#channel.failure(messageFrame.handled, stream, sequence, failure)
   }
 }
 

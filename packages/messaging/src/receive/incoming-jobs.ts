@@ -1,5 +1,6 @@
 import type { MessageHandler } from '../contracts/handler.ts'
 import type { HandlerContext, Origin } from '../contracts/handler-context.ts'
+import type { Envelope } from '../wire/envelope.ts'
 import type { JobTerms } from '../wire/job-terms.ts'
 import type { Failure } from '../wire/message-frames.ts'
 
@@ -11,7 +12,7 @@ export interface IncomingJobs {
   }
   admit(job: JobTerms, method: string | null, verb: 'send' | 'broadcast'): Failure | null
   timeLeftMs(job: JobTerms, nowMs: number): number
-  originOf(job: JobTerms, lane: Origin): Origin
+  contextOf(lane: Origin, sequence: number, envelope: Envelope): HandlerContext
   withTimeout(job: JobTerms, handler: MessageHandler): MessageHandler
   track(job: JobTerms, handler: MessageHandler): MessageHandler
 }

@@ -20,6 +20,7 @@ import { type AtomicBroadcastOptions, captureMessage } from '../application/capt
 import { contractCalls } from '../application/contract-calls.ts'
 import { type NamedCall, requestByName } from '../application/request-by-name.ts'
 import { controlLimits } from '../base/size-limit.ts'
+import type { EnqueueCall } from '../contracts/enqueue-call.ts'
 import type { Implementation } from '../contracts/implement.ts'
 import type { MessageMethod } from '../contracts/method.ts'
 import type { PublishCall } from '../contracts/publish-call.ts'
@@ -57,7 +58,7 @@ const flushCheckMs = 5
 export class MessagingService {
   onUndelivered: ((message: Undelivered) => void) | null = null
   /** Typed calls to contract methods. */
-  readonly calls: TypedCalls & PublishCall
+  readonly calls: TypedCalls & PublishCall & EnqueueCall
   /** Durable messages that could not be delivered. */
   readonly deadLetters: DeadLetters
   /** Like `deadLetters`, but `control` must allow this node to replay or purge. */
@@ -139,6 +140,7 @@ export class MessagingService {
     const typed = contractCalls(this.#environment, (id) => this.application(id))
     this.calls = {
       ...(this.#environment.outgoing?.wrap(typed) ?? typed),
+      enqueue: typed.enqueue,
       publish: (...args) => this.topics.publish(...args),
     }
     this.#applications = new ApplicationTable({
@@ -376,6 +378,7 @@ export class MessagingService {
    */
   drain(): void {
     this.#drainedMs ??= this.#environment.scheduler.nowMs()
+    this.#jobs.running.drain()
     for (const { handlers } of this.#applications.values()) {
       if (!handlers.policy.isControl) handlers.draining = true
     }
@@ -391,6 +394,7 @@ export class MessagingService {
       handlers.slots?.schedule()
     }
     this.#durable.undrain()
+    this.#jobs.running.isDraining = false
     const { gaps, scheduler } = this.#environment
     const sinceMs = this.#drainedMs
     this.#drainedMs = null
@@ -421,7 +425,7 @@ export class MessagingService {
       // Reject incoming calls after the flush, so that senders get a definite outcome, not an unknown one.
       this.#closing = this.#flushed().then(() => this.#refuseAll(error))
       this.#durable.stop(error)
-      this.#jobs.stop()
+      this.#jobs.stop(error)
       this.#links.close(error)
       this.topics.close()
       this.#environment.waits.close(error)
@@ -477,6 +481,7 @@ export class MessagingService {
     leftMs?: () => number,
   ): Promise<void> {
     this.#drainedMs ??= this.#environment.scheduler.nowMs()
+    this.#jobs.running.drain()
     return this.#durable.handOff(isOver, includesRunning, leftMs)
   }
 

@@ -12,25 +12,40 @@ export interface JobTerms {
   readonly timeoutMs: number
   /** The node that enqueued the job, if another node delivers it. `from` is empty if it was not recorded. */
   readonly sender: { readonly from: string; readonly identity: string | null } | null
+  /** Whether a failure dead-letters the job. Earlier releases neither send nor read this and `features`. */
+  readonly isLast?: boolean | undefined
+  /** `id` is the caller's own id or empty. If `plannedMs` is above 0, it is the id of the job's stored schedule. */
+  readonly features?:
+    | { readonly isKept: boolean; readonly id: string; readonly plannedMs: number }
+    | undefined
 }
 
 /** The bytes by which a job may exceed the message size limit, for this header. */
-export const jobTermsBytesMax = 512
+export const jobTermsBytesMax = 768
 
 const senderBytesMax = 2_048
 const slotBit = 0x10
 const senderBit = 0x20
+const lastBit = 0x40
+const featuresBit = 0x80
+const idBytesMax = 256
 const isolationMask = 0x0f
 
 export function writeJobTerms(entry: ByteWriter, terms: JobTerms): void {
-  const { hasSlot, isolation, sender } = terms
-  entry.u8(isolation | (hasSlot ? slotBit : 0) | (sender === null ? 0 : senderBit))
+  const { hasSlot, isolation, sender, isLast, features } = terms
+  const added = (isLast ? lastBit : 0) | (features ? featuresBit : 0)
+  entry.u8(isolation | (hasSlot ? slotBit : 0) | (sender === null ? 0 : senderBit) | added)
   entry.varint(terms.sentMs)
   entry.varint(terms.startWithinMs)
   entry.varint(terms.timeoutMs)
-  if (sender === null) return
-  entry.text(sender.from)
-  entry.text(sender.identity ?? '')
+  if (sender !== null) {
+    entry.text(sender.from)
+    entry.text(sender.identity ?? '')
+  }
+  if (features === undefined) return
+  entry.u8(Number(features.isKept))
+  entry.text(features.id)
+  entry.varint(features.plannedMs)
 }
 
 export function readJobTerms(entry: ByteReader): JobTerms {
@@ -45,5 +60,10 @@ export function readJobTerms(entry: ByteReader): JobTerms {
       (bits & senderBit) === 0
         ? null
         : { from: entry.text(senderBytesMax), identity: entry.text(senderBytesMax) || null },
+    isLast: (bits & lastBit) !== 0 || undefined,
+    features:
+      (bits & featuresBit) === 0
+        ? undefined
+        : { isKept: (entry.u8() & 1) === 1, id: entry.text(idBytesMax), plannedMs: entry.varint() },
   }
 }

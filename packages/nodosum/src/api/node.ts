@@ -6,6 +6,7 @@ import type {
   BroadcastOptions,
   DeadLetter,
   DeadLetters,
+  EnqueueCall,
   InputOf,
   Jobs,
   LaneClass,
@@ -118,7 +119,7 @@ export interface CloseReason {
 }
 
 /** A running node, as returned by `createNode`. */
-export interface Node extends TypedCalls, TopicCalls {
+export interface Node extends TypedCalls, TopicCalls, EnqueueCall {
   readonly id: string
   readonly bootId: string
   readonly cluster: string

@@ -64,6 +64,7 @@ export class RunningNode implements Node {
   readonly closed: Promise<CloseReason>
   readonly request: Node['request']
   readonly send: Node['send']
+  readonly enqueue: Node['enqueue']
   readonly broadcast: Node['broadcast']
   readonly stream: Node['stream']
   readonly publish: Node['publish']
@@ -95,6 +96,7 @@ export class RunningNode implements Node {
     const { calls, topics } = layers.messaging
     this.request = calls.request
     this.send = calls.send
+    this.enqueue = calls.enqueue
     this.broadcast = calls.broadcast
     this.stream = calls.stream
     this.publish = topics.publish

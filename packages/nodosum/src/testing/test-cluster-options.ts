@@ -49,6 +49,11 @@ export interface TestClusterOptions {
    * same run.
    */
   readonly time?: 'real' | 'virtual' | undefined
+  /**
+   * Gives all nodes one store in memory, as PostgreSQL would, instead of one each. Default: true if a list of
+   * `applications` implements a `job()`.
+   */
+  readonly sharedStore?: boolean | undefined
   /** Seed for all randomness. Default: 1. */
   readonly seed?: number | string | undefined
   /** Network conditions. Default: 1 ms one-way delay, no loss. */
@@ -66,7 +71,8 @@ export interface TestClusterOptions {
   readonly logger?: Logger | undefined
 }
 
-export interface TestClusterConfig extends Pick<TestClusterOptions, 'applications' | 'timeoutMs'> {
+export interface TestClusterConfig
+  extends Pick<TestClusterOptions, 'applications' | 'timeoutMs' | 'sharedStore'> {
   readonly nodes: number | readonly string[]
   readonly time: 'real' | 'virtual'
   readonly seed: number | string
@@ -102,6 +108,7 @@ export const testClusterOptions: OptionTable<TestClusterConfig> = defineOptions(
       )
       .optional(),
     time: z.enum(['real', 'virtual']).default('real'),
+    sharedStore: z.boolean().optional(),
     seed: z.union([z.number(), z.string()]).default(1),
     network: z
       .strictObject({

@@ -24,6 +24,7 @@ import {
   testClusterOptions,
 } from './test-cluster-options.ts'
 import { TestMember, testPort } from './test-member.ts'
+import { TestStores } from './test-stores.ts'
 import { disagreements } from './views-agree.ts'
 
 /** Options of the methods that wait. */
@@ -91,6 +92,7 @@ export class TestCluster implements AsyncDisposable {
         ? Array.from({ length: nodes }, (_, index) => `node-${index + 1}`)
         : nodes
     const voterEpoch = {}
+    const stores = new TestStores(config)
     const locks = new MemoryLocks(scheduler)
     for (const [index, id] of ids.entries()) {
       const member = new TestMember({
@@ -103,6 +105,7 @@ export class TestCluster implements AsyncDisposable {
         hasManualClock: config.time === 'virtual',
         voterEpoch,
         locks,
+        stores,
       })
       this.#members.set(id, member)
     }
@@ -345,7 +348,6 @@ export class TestCluster implements AsyncDisposable {
     const membership = { ...(time === 'real' && quickMembership), ...given.layers?.membership }
     const seeds = [...this.#members.values()].map(({ address }) => `${address}:${testPort}`)
     const node = await member.start({
-      store: member.store,
       ...given,
       voters: areForeign ? undefined : voters,
       applications:

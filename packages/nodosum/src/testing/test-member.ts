@@ -5,10 +5,9 @@ import {
   NodosumError,
   type Random,
   type Scheduler,
-  type StoreSource,
   withSharedTimer,
 } from '@nodosum/kernel'
-import { memoryStore, SimulatedHost } from '@nodosum/testkit'
+import { SimulatedHost } from '@nodosum/testkit'
 import type { Node } from '../api/node.ts'
 import type { RunningNode } from '../api/running-node.ts'
 import type { NodeOptions } from '../config/node-options.ts'
@@ -19,6 +18,7 @@ import type { DeliveryBook } from './delivery-book.ts'
 import type { MemoryLocks } from './memory-locks.ts'
 import type { MemoryNetwork } from './memory-network.ts'
 import { testCredentials } from './test-credentials.ts'
+import type { TestStores } from './test-stores.ts'
 import { watchMessaging } from './watch-messaging.ts'
 
 export const testPort = 6_969
@@ -37,6 +37,7 @@ export interface TestMemberDependencies {
   /** Holds the first epoch of the cluster's voters. Shared by all members. */
   readonly voterEpoch: { first?: number }
   readonly locks: MemoryLocks
+  readonly stores: TestStores
 }
 
 interface Running {
@@ -50,8 +51,6 @@ interface Running {
 export class TestMember {
   readonly id: NodeId
   readonly address: string
-  /** The store for durable messages, which survives a kill. */
-  readonly store: StoreSource = memoryStore()
   isPaused = false
   readonly #dependencies: TestMemberDependencies
   #running: Running | null = null
@@ -70,7 +69,7 @@ export class TestMember {
 
   /** Starts a process with a node. Resolves when the node has joined. */
   async start(options: NodeOptions & { readonly logger: Logger }): Promise<Node> {
-    const { network, book, voterEpoch, locks } = this.#dependencies
+    const { network, book, voterEpoch, locks, stores } = this.#dependencies
     const host = this.#newHost()
     const process = host.start(() => undefined)
     let isKilled = false
@@ -98,7 +97,10 @@ export class TestMember {
       },
     }
     try {
-      const config = nodeOptions.parse(options)
+      const config = nodeOptions.parse({
+        store: stores.sourceOf(this.id, options, () => isKilled),
+        ...options,
+      })
       const { node, layers } = await startNode(config, options.logger, ports)
       const running: Running = { host, node, silence, stopSessions: () => layers.sessions.close() }
       this.#running = running

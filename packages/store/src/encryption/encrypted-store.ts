@@ -17,9 +17,10 @@ import {
   type StoreStats,
   type TableSizes,
 } from '@nodosum/kernel'
-import { JobOffers } from '@nodosum/kernel/internal'
+import { JobOffers, type JobRecords, type SharedJobs } from '@nodosum/kernel/internal'
 import type { FailedSettlement } from '../failure-history.ts'
 import { storeOptions } from '../options.ts'
+import { type Cipher, encryptedRecords, encryptedSharedJobs } from './encrypted-records.ts'
 import { type DerivedKey, PayloadKeys } from './payload-keys.ts'
 import {
   type Binding,
@@ -87,6 +88,8 @@ class EncryptedStore implements MessageStore {
   readonly undoRecord?: NonNullable<MessageStore['undoRecord']>
   readonly prune?: NonNullable<MessageStore['prune']>
   readonly trimDeadLetters?: NonNullable<MessageStore['trimDeadLetters']>
+  readonly records: JobRecords | undefined
+  readonly shared: SharedJobs | undefined
   readonly #store: MessageStore
   readonly #keys: PayloadKeys | null
   readonly #sender: string
@@ -105,6 +108,15 @@ class EncryptedStore implements MessageStore {
     for (const name of unencrypted) {
       if (store[name] !== undefined) Object.assign(this, { [name]: store[name].bind(store) })
     }
+    const cipher: Cipher = {
+      seal: async (text, binding) =>
+        keys === null ? text : sealText(text, await keys.current(), sender, binding),
+      open: (text, binding) => this.#openText(text, binding),
+      sealJob: async (job) => (keys === null ? job : this.#encrypt(job, await keys.current())),
+      openJob: (job) => this.#decryptSummary(job),
+    }
+    this.records = store.records && encryptedRecords(store.records, cipher)
+    this.shared = store.shared && encryptedSharedJobs(store.shared, cipher)
   }
 
   get leaseMs(): number | null {
@@ -193,12 +205,16 @@ class EncryptedStore implements MessageStore {
     keys: PayloadKeys,
   ): Promise<boolean> {
     const key = await keys.current()
-    const failures = settlement.failures.map((failure): FailedDelivery => {
-      // This text is still encrypted, because its key was missing when the message was claimed.
-      if (originOf(failure.message) !== null) return failure
-      const binding = ['failure', position]
-      return { ...failure, message: sealText(failure.message, key, this.#sender, binding) }
-    })
+    // A text is still encrypted if its key was missing when the message was claimed.
+    const sealed = (text: string): string =>
+      originOf(text) === null ? sealText(text, key, this.#sender, ['failure', position]) : text
+    const failures = settlement.failures.map(
+      (failure): FailedDelivery => ({
+        ...failure,
+        message: sealed(failure.message),
+        ...(failure.stack && { stack: sealed(failure.stack) }),
+      }),
+    )
     return await this.#store.settle(position, { ...settlement, failures })
   }
 
@@ -286,7 +302,11 @@ class EncryptedStore implements MessageStore {
     return {
       ...message,
       // Failure texts are bound to a position, which a new row does not have yet.
-      failures: message.failures?.map((one) => ({ ...one, message: 'omitted in a handoff' })),
+      failures: message.failures?.map((one) => ({
+        ...one,
+        message: 'omitted in a handoff',
+        stack: undefined,
+      })),
       envelope: sealText(message.envelope, key, this.#sender, envelope),
       payload: seal(message.payload, key, this.#sender, bindingOf('payload', message)),
     }
@@ -369,20 +389,16 @@ class EncryptedStore implements MessageStore {
     return await Promise.all(
       failures.map(async (failure) => {
         const message = await this.#decryptText(failure.message, ['failure', position])
-        return { ...failure, message }
+        const stack =
+          failure.stack && (await this.#decryptText(failure.stack, ['failure', position]))
+        return { ...failure, message, ...(stack && { stack }) }
       }),
     )
   }
 
   /** Returns the text unchanged if it cannot be decrypted. */
-  async #decryptText(text: string, binding: Binding): Promise<string> {
-    const found = await this.#findKey(text)
-    if (found === null || typeof found.key === 'string') return text
-    try {
-      return openText(text, found.key, found.origin.sender, binding)
-    } catch {
-      return text
-    }
+  #decryptText(text: string, binding: Binding): Promise<string> {
+    return this.#openText(text, binding).catch(() => text)
   }
 
   async #decryptFingerprint(
@@ -390,11 +406,20 @@ class EncryptedStore implements MessageStore {
     application: string,
     key: string,
   ): Promise<string | null> {
-    const found = known === null ? null : await this.#findKey(known)
-    if (known === null || found === null) return known
-    const { origin } = found
-    if (typeof found.key === 'string') throw missingKeyError([[origin.keyId, found.key]])
-    return openText(known, found.key, origin.sender, ['key', application, key])
+    return known && (await this.#openText(known, ['key', application, key]))
+  }
+
+  async #openText(text: string, binding: Binding): Promise<string> {
+    const found = await this.#findKey(text)
+    if (found === null) return text
+    const { key, origin } = found
+    if (typeof key === 'string') throw missingKeyError([[origin.keyId, key]])
+    try {
+      return openText(text, key, origin.sender, binding)
+    } catch (cause) {
+      const message = `cannot decrypt a stored ${binding[0]}: it was modified, or swapped with another`
+      throw new NodosumError('ERR_NODOSUM_STORE_CORRUPT', message, { cause })
+    }
   }
 
   /** Looks up the decryption key. Returns null for plaintext. */

@@ -7,6 +7,8 @@ export interface Row extends StoredMessage {
   readonly death: Pick<DeadLetter, 'diedMs' | 'reason'> | null
   readonly queue: Placement
   readonly isClaimed: boolean
+  /** Only in a shared store. */
+  readonly attempt?: Pick<StoredJob, 'worker' | 'startedMs'> | undefined
 }
 
 export const unrouted: Placement = { route: 'unrouted', priority: 0, isRunning: false }
@@ -36,10 +38,16 @@ export function readyRows(rows: ReadonlyMap<number, Row>): Row[] {
   return ready.sort((one, other) => other.queue.priority - one.queue.priority)
 }
 
+export function rescheduled(row: Row, dueMs: number): Row {
+  const expiresMs = row.expiresMs + Math.max(0, dueMs - (row.runAtMs ?? row.acceptedMs))
+  return { ...row, dueMs, runAtMs: dueMs, expiresMs }
+}
+
 export function jobOf(row: Row, nowMs: number): StoredJob {
   const { position, id, application, envelope, acceptedMs, expiresMs, attempts, failures } = row
   return {
     ...{ position, id, application, envelope, acceptedMs, expiresMs, attempts, failures },
+    ...(row.queue.isRunning && row.attempt),
     payloadBytes: row.payload.length,
     runAtMs: row.runAtMs ?? acceptedMs,
     state: row.death === null ? jobStateOf(row, row.queue.isRunning, nowMs) : 'dead',
@@ -97,8 +105,7 @@ export function memoryQueues(rows: Map<number, Row>, check: () => void): JobQueu
     reschedule: async (id, dueMs) => {
       const row = find(id)
       if (row === undefined) return false
-      const expiresMs = row.expiresMs + Math.max(0, dueMs - (row.runAtMs ?? row.acceptedMs))
-      rows.set(row.position, { ...row, dueMs, runAtMs: dueMs, expiresMs })
+      rows.set(row.position, rescheduled(row, dueMs))
       return true
     },
   }

@@ -1,27 +1,59 @@
 import {
   type DeadLetterFilter,
   type MessageStore,
+  type MessageToStore,
   NodosumError,
+  type Settlement,
   type StoredMessage,
   type StoreSource,
 } from '@nodosum/kernel'
 import { jobOf, memoryQueues, placed, type Row, readyRows, unrouted } from './memory-queues.ts'
+import {
+  type MemoryTables,
+  memoryRecords,
+  memorySharedJobs,
+  sharedQueues,
+} from './memory-records.ts'
 
 /**
  * An in-memory message store that implements the contract of `@nodosum/store`. Its data survives closing and
  * reopening, so a test can simulate restarts.
  */
 export function memoryStore(): StoreSource {
+  const open = memoryDatabase(null)
+  return { open: async () => open(() => false) }
+}
+
+/**
+ * An in-memory store that several nodes share, as they would share PostgreSQL. It has no transactions.
+ *
+ * @param leaseMs how long the jobs of a killed node stay claimed
+ * @returns a function that returns one node's source, whose calls fail once `isKilled` returns true
+ */
+export function sharedMemoryStore(leaseMs: number): (isKilled: () => boolean) => StoreSource {
+  const open = memoryDatabase(leaseMs)
+  return (isKilled) => ({ open: async () => open(isKilled) })
+}
+
+function memoryDatabase(leaseMs: number | null): (isKilled: () => boolean) => MessageStore {
+  const isShared = leaseMs !== null
   const messages = new Map<number, Row>()
+  const all: MemoryTables = {
+    messages,
+    records: new Map(),
+    pauses: new Set(),
+    schedules: new Map(),
+  }
   const keys = new Map<string, { readonly fingerprint: string; readonly handledMs: number }>()
   let last = 0
   let opened = 0
 
-  const open = async (): Promise<MessageStore> => {
+  return (isKilled) => {
+    let isClosed = false
     // Invalidate the previous handle, which a node that the test has killed may still be using.
     opened += 1
     const own = opened
-    for (const [position, message] of messages) {
+    for (const [position, message] of isShared ? [] : messages) {
       const { attempts, dueMs, acceptedMs, queue, isClaimed } = message
       const isReleased = isClaimed || (queue === unrouted && (attempts > 0 || dueMs === acceptedMs))
       if (message.death !== null || !isReleased) continue
@@ -29,7 +61,7 @@ export function memoryStore(): StoreSource {
       messages.set(position, { ...message, dueMs: 0, isClaimed: false, queue: { ...queue, route } })
     }
     const check = (): void => {
-      if (own === opened) return
+      if (!isClosed && !isKilled() && (isShared || own === opened)) return
       throw new NodosumError('ERR_NODOSUM_SHUT_DOWN', 'the store is closed')
     }
     const change = (position: number, isDead: boolean, next: (row: Row) => Row | null): boolean => {
@@ -44,15 +76,31 @@ export function memoryStore(): StoreSource {
     const dead = (filter: DeadLetterFilter): Row[] =>
       [...messages.values()].filter((row) => matches(row, filter))
 
+    const append = ({ placement, failures = [], ...message }: MessageToStore): number => {
+      check()
+      last += 1
+      const payload = Uint8Array.from(message.payload)
+      const row = { ...message, payload, position: last, failures, death: null }
+      messages.set(last, { ...row, ...placed(unrouted, placement, message.dueMs) })
+      return last
+    }
+    const tables = (): MemoryTables => {
+      check()
+      return all
+    }
+    const queues = memoryQueues(messages, check)
+
     return {
-      leaseMs: null,
+      leaseMs,
+      records: memoryRecords(tables),
+      shared: isShared ? memorySharedJobs(tables, append) : undefined,
       get figures() {
         const all = [...messages.values()]
         const pending = all.filter(({ death }) => death === null).length
         const bytes = all.reduce((sum, { payload }) => sum + payload.length, 0)
         return { pending, dead: all.length - pending, bytes, bytesMax: Number.MAX_SAFE_INTEGER }
       },
-      queues: memoryQueues(messages, check),
+      queues: isShared ? sharedQueues(queues, tables) : queues,
       jobs: async ({ nowMs, id, application, state, withPayload }, { after, limit }) => {
         check()
         return [...messages.values()]
@@ -62,14 +110,7 @@ export function memoryStore(): StoreSource {
           .filter((job) => job.state === (state ?? job.state))
           .slice(0, limit)
       },
-      append: async ({ placement, failures = [], ...message }) => {
-        check()
-        last += 1
-        const payload = Uint8Array.from(message.payload)
-        const row = { ...message, payload, position: last, failures, death: null }
-        messages.set(last, { ...row, ...placed(unrouted, placement, message.dueMs) })
-        return last
-      },
+      append: async (message) => append(message),
       due: async ({
         nowMs,
         untilMs,
@@ -78,6 +119,7 @@ export function memoryStore(): StoreSource {
         queue,
         isAttempt = true,
         priorityMin = -Infinity,
+        worker,
       }) => {
         check()
         const claimed: StoredMessage[] = []
@@ -93,15 +135,23 @@ export function memoryStore(): StoreSource {
             dueMs: untilMs,
             attempts: row.attempts + Number(isAttempt),
             isClaimed: true,
+            ...(isShared && isAttempt && { attempt: { worker, startedMs: nowMs } }),
           }
           if (queue && isAttempt) next.queue = { ...row.queue, isRunning: true }
           messages.set(row.position, next)
-          const { death: _death, queue: _queue, isClaimed: _isClaimed, ...message } = next
+          const {
+            death: _death,
+            queue: _queue,
+            isClaimed: _isClaimed,
+            attempt: _attempt,
+            ...message
+          } = next
           claimed.push(message)
         }
         return claimed
       },
       settle: async (position, settlement) =>
+        !(isShared && isStale(messages.get(position), settlement)) &&
         change(position, false, (row) => {
           if (settlement.kind === 'delivered') return null
           const { failures } = settlement
@@ -126,6 +176,7 @@ export function memoryStore(): StoreSource {
               dueMs: _,
               queue: _queue,
               isClaimed: _isClaimed,
+              attempt: _attempt,
               runAtMs: _runAtMs,
               death,
               ...rest
@@ -174,11 +225,15 @@ export function memoryStore(): StoreSource {
         throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', 'cannot back up an in-memory store')
       },
       close: async () => {
-        if (own === opened) opened += 1
+        isClosed = true
       },
     }
   }
-  return { open }
+}
+
+function isStale(row: Row | undefined, { kind, claim }: Settlement): boolean {
+  if (row === undefined || claim === undefined || kind === 'delivered') return false
+  return row.attempts !== claim.attempts || row.dueMs > claim.untilMs
 }
 
 function matches({ id, application, death }: Row, filter: DeadLetterFilter): boolean {

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { type DatabaseClient, NodosumError } from '@nodosum/kernel'
 import { withDeadline } from './deadline.ts'
 import { type Pool, PoolAccess } from './pool-access.ts'
-import { postgresError, sqlStateOf, storeFailed } from './postgres-errors.ts'
+import { lockTimeoutState, postgresError, sqlStateOf, storeFailed } from './postgres-errors.ts'
 import { poolOf, runSql, type SqlRow } from './sql-client.ts'
 
 /** A statement that keeps a lease or ends one waits this many timeouts for a busy pool. */
@@ -141,7 +141,7 @@ export class PostgresConnection {
       return rows
     } catch (error) {
       // Unless the statement itself is the cause, the connection may be silent or lead to a former primary.
-      release(!isConflict(error) && !isBadData(error))
+      release(!isConflict(error) && !isBadData(error) && sqlStateOf(error) !== lockTimeoutState)
       throw error
     }
   }

@@ -203,3 +203,6 @@ function messageOf(error: ClientError): string {
 function all(kind: ErrorClass, codes: readonly string[]): [string, ErrorClass][] {
   return codes.map((code) => [code, kind])
 }
+
+/** The SQLSTATE of a statement that has waited too long for another transaction's lock. */
+export const lockTimeoutState = '55P03'

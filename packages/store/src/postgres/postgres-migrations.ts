@@ -3,6 +3,7 @@ import { type DatabaseClient, NodosumError } from '@nodosum/kernel'
 import { PostgresConnection } from './postgres-connection.ts'
 import { sqlStateOf } from './postgres-errors.ts'
 import { type Migration, migrations, postgresVersion, tables } from './postgres-schema.ts'
+import type { SchemaFeatures } from './postgres-sql.ts'
 
 /** The first migration may build indexes on a table of any size. */
 const migrationTimeoutMs = 600_000
@@ -78,4 +79,19 @@ export async function readStoreId(connection: PostgresConnection, schema: string
   if (Number(row?.version) <= postgresVersion) return String(row?.id)
   const message = `the tables of postgresStore have schema version ${Number(row?.version)}, but this release supports ${postgresVersion}`
   throw new NodosumError('ERR_NODOSUM_STORE_FAILED', message)
+}
+
+/** Finds the optional parts of the schema that exist, and that this role may use. */
+export async function readFeatures(
+  connection: PostgresConnection,
+  schema: string,
+): Promise<SchemaFeatures> {
+  const rows = await connection.run(
+    `SELECT attname::text AS name FROM pg_attribute WHERE has_table_privilege(attrelid, 'DELETE')
+      AND (attrelid, attname) IN ((to_regclass($1::text || '.job_records'), 'written'),
+        (to_regclass($1::text || '.schedules'), 'tick_ms'), (to_regclass($1::text || '.messages'), 'claimed'))`,
+    [schema],
+  )
+  const has = (column: string): boolean => rows.some(({ name }) => name === column)
+  return { hasRecords: has('written') && has('tick_ms'), hasWorkers: has('claimed') }
 }

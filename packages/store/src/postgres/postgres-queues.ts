@@ -1,4 +1,5 @@
 import type {
+  DatabaseClient,
   JobCounts,
   JobQueues,
   MessageStore,
@@ -8,6 +9,7 @@ import type {
   StoredJob,
   StoredMessage,
 } from '@nodosum/kernel'
+import { asciiJson } from '@nodosum/kernel/internal'
 import {
   countsOf,
   jobOf,
@@ -21,7 +23,7 @@ import {
   patientWaitFactor,
   type RunOptions,
 } from './postgres-connection.ts'
-import { asciiJson, keyColumn, type QueueSql } from './postgres-sql.ts'
+import { keyColumn, type QueueSql } from './postgres-sql.ts'
 import type { SqlRow } from './sql-client.ts'
 
 /** Rows that one poll makes ready, or finds expired. */
@@ -43,6 +45,7 @@ interface PostgresQueuesDependencies {
   readonly sql: QueueSql
   readonly cluster: string
   readonly sharedId: string
+  readonly hasWorkers: boolean
   counted(counts: readonly JobCounts[], bytes: number): void
 }
 
@@ -61,24 +64,8 @@ export class PostgresQueues implements JobQueues {
 
   /** Inserts messages in one statement, and resolves with their positions. */
   async insert(messages: readonly MessageToStore[], options: RunOptions): Promise<number[]> {
-    let start = 1
-    const rows = messages.map((message) => {
-      const { id, application, envelope, payload, attempts, placement, failures = [] } = message
-      const times = [message.acceptedMs, message.expiresMs, message.dueMs].map(Math.round)
-      const { route = 'unrouted', priority = 0, isRunning = false, orderingKey } = placement ?? {}
-      const bytes = [start, payload.length]
-      start += payload.length
-      const key = orderingKey === undefined ? null : keyColumn(orderingKey)
-      const placed = [route, priority, isRunning, runAtOf(message), key]
-      const history = [attempts, asciiJson(JSON.stringify(failures))]
-      return [id, application, envelope, ...bytes, ...times, ...history, ...placed]
-    })
     const { connection, sql, cluster } = this.#store
-    const values = [
-      cluster,
-      Buffer.concat(messages.map(({ payload }) => payload)),
-      JSON.stringify(rows),
-    ]
+    const values = [cluster, ...insertValues(messages)]
     const [row] = await connection.run(sql.insert, values, options)
     return String(row?.positions).split(',').map(Number)
   }
@@ -90,9 +77,14 @@ export class PostgresQueues implements JobQueues {
       await this.#run('promote', [nowMs, updateRows])
       rows = await this.#run('heads', [])
     }
-    const next = rows[0]?.next ?? null
+    const { next = null, pauses = null, tick = null } = rows[0] ?? {}
     const ready = rows.filter(({ route }) => route !== null).map(queueHeadOf)
-    return { ready, nextDueMs: next === null ? null : Number(next) }
+    return {
+      ready,
+      nextDueMs: next === null ? null : Number(next),
+      ...(pauses !== null && { pauses: (pauses as string).split(',') }),
+      ...(tick !== null && { nextTickMs: Number(tick) }),
+    }
   }
 
   async claim(
@@ -103,6 +95,7 @@ export class PostgresQueues implements JobQueues {
       limit,
       bytesMax,
       isAttempt = true,
+      worker = '',
       priorityMin = lowestPriority,
     }: Parameters<MessageStore['due']>[0],
   ): Promise<readonly StoredMessage[]> {
@@ -114,6 +107,7 @@ export class PostgresQueues implements JobQueues {
     const claimed: SqlRow[] = []
     for (let round = 0; round < claimRoundsMax && claimed.length === 0; round++) {
       const values = [cluster, application, route, limit, bytesMax, untilMs, step, priorityMin]
+      if (this.#store.hasWorkers) values.push(` ${nowMs} ${worker}`)
       const rows = await connection.run(sql.claim, values, { onLate })
       const parked = isAttempt ? await this.#park(application, rows, nowMs) : new Set()
       claimed.push(...rows.filter(({ id }) => !parked.has(id)))
@@ -146,12 +140,18 @@ export class PostgresQueues implements JobQueues {
   }
 
   /** Makes the next job of each row's ordering key ready. Call it after the rows have left their queue. */
-  async advanceKeys(rows: readonly SqlRow[]): Promise<void> {
+  async advanceKeys(rows: readonly SqlRow[], client?: DatabaseClient): Promise<void> {
     const keys = rows.flatMap((row) =>
       row.ordering_key ? [[row.application, row.ordering_key]] : [],
     )
-    // If this fails, the jobs become due after `parkedMs`.
-    if (keys.length > 0) await this.#run('advance', [JSON.stringify(keys)]).catch(() => undefined)
+    if (keys.length === 0) return
+    const { connection, sql, cluster } = this.#store
+    await connection
+      .run(sql.advance, [cluster, JSON.stringify(keys)], { client })
+      .catch((error: unknown) => {
+        // The jobs become due after `parkedMs` anyway, but a caller must learn that its transaction has failed.
+        if (client !== undefined) throw error
+      })
   }
 
   async count(nowMs: number): Promise<readonly JobCounts[]> {
@@ -213,4 +213,33 @@ export class PostgresQueues implements JobQueues {
 /** Formats an array literal, because clients disagree on how to bind arrays. */
 export function positionsOf(rows: readonly { readonly position?: unknown }[]): string {
   return `{${rows.map(({ position }) => Number(position)).join()}}`
+}
+
+/** Returns the payloads and the rows for `insertRows`. @param terms further values for each row, from index 15 */
+export function insertValues(
+  messages: readonly MessageToStore[],
+  terms: readonly (readonly unknown[])[] = [],
+): [Buffer, string] {
+  let start = 1
+  const rows = messages.map((message, index) => {
+    const { id, application, envelope, payload, attempts, placement, failures = [] } = message
+    const times = [message.acceptedMs, message.expiresMs, message.dueMs].map(Math.round)
+    const { route = 'unrouted', priority = 0, isRunning = false, orderingKey } = placement ?? {}
+    const bytes = [start, payload.length]
+    start += payload.length
+    const key = orderingKey === undefined ? null : keyColumn(orderingKey)
+    const placed = [route, priority, isRunning, runAtOf(message), key]
+    const history = [attempts, asciiJson(JSON.stringify(failures))]
+    return [
+      id,
+      application,
+      envelope,
+      ...bytes,
+      ...times,
+      ...history,
+      ...placed,
+      ...(terms[index] ?? []),
+    ]
+  })
+  return [Buffer.concat(messages.map(({ payload }) => payload)), JSON.stringify(rows)]
 }

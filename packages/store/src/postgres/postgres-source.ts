@@ -7,11 +7,12 @@ import {
 } from '@nodosum/kernel'
 import { type CallOptions, callDuration, checkCallOptions } from '@nodosum/kernel/options'
 import { PostgresConnection } from './postgres-connection.ts'
-import { rethrowIdempotent, sqlStateOf } from './postgres-errors.ts'
+import { lockTimeoutState, rethrowIdempotent, sqlStateOf } from './postgres-errors.ts'
+import { moveRecordsSql } from './postgres-job-sql.ts'
 import { PostgresLocks } from './postgres-locks.ts'
-import { migrate, readSchema, readStoreId } from './postgres-migrations.ts'
+import { migrate, readFeatures, readSchema, readStoreId } from './postgres-migrations.ts'
 import { PostgresRegistry } from './postgres-registry.ts'
-import { PostgresStore } from './postgres-store.ts'
+import { PostgresStore, type StoreSettings } from './postgres-store.ts'
 import { checkClient, probeClient, withOptionalRows } from './sql-client.ts'
 
 /** Default deduplication window of `firstTime`: 30 days. */
@@ -23,9 +24,6 @@ const queryTimeoutMsDefault = 15_000
 const setUpTimeoutMs = 60_000
 
 const moveBatchSize = 5_000
-
-/** The SQLSTATE of a migration that a long transaction has blocked. */
-const lockTimeout = '55P03'
 
 /** Options of `postgresStore`. */
 export interface PostgresStoreOptions {
@@ -84,7 +82,7 @@ export function postgresStore(
       try {
         const found = await prepareSchema(client, connection, schema)
         const store = new PostgresStore(connection, { schema, cluster, handledKeptMs, ...found })
-        await store.count()
+        if (scope?.skipsCount !== true) await store.count()
         return store
       } catch (error) {
         connection.abandon()
@@ -124,7 +122,7 @@ export async function createPostgresTables(
 }
 
 /**
- * Moves the jobs and dead letters of one cluster to another that uses the same tables, as after a blue/green
+ * Moves the jobs, dead letters and stored schedules of one cluster to another that uses the same tables, as after a blue/green
  * deployment or a change of the cluster's name. Both clusters may be running. Resolves with the counts.
  *
  * @throws `CONFIG_INVALID`; `STORE_FAILED`, after which another call moves the rest
@@ -153,10 +151,16 @@ export async function movePostgresJobs(
       if (length < moveBatchSize) return total
     }
   }
-  return await PostgresConnection.during(client, setUpTimeoutMs, async (connection) => ({
-    jobs: await move(connection, 'messages'),
-    deadLetters: await move(connection, 'dead_letters'),
-  })).catch(rethrowIdempotent)
+  return await PostgresConnection.during(client, setUpTimeoutMs, async (connection) => {
+    const schema = quotedSchema(rest)
+    // First, so that no further tick is left behind, and no paused job starts.
+    if ((await readFeatures(connection, schema)).hasRecords)
+      await connection.run(moveRecordsSql(schema), names)
+    return {
+      jobs: await move(connection, 'messages'),
+      deadLetters: await move(connection, 'dead_letters'),
+    }
+  }).catch(rethrowIdempotent)
 }
 
 function quotedSchema({ schema }: PostgresStoreOptions): string {
@@ -168,7 +172,7 @@ async function prepareSchema(
   client: DatabaseClient,
   connection: PostgresConnection,
   schema: string,
-): Promise<{ sharedId: string | null; outdated: NodosumError | null; isUtf8: boolean }> {
+): Promise<Pick<StoreSettings, 'sharedId' | 'outdated' | 'isUtf8' | 'features'>> {
   await probeClient((text, values) => connection.run(text, values))
   const { missingTables, pending } = await readSchema(connection, schema)
   if (missingTables.includes('messages')) {
@@ -181,7 +185,7 @@ async function prepareSchema(
   const outdated = await migrate(client, schema, wanted).then(
     () => null,
     (cause: NodosumError) => {
-      if (cause.class !== 'permanent' && sqlStateOf(cause) !== lockTimeout) throw cause
+      if (cause.class !== 'permanent' && sqlStateOf(cause) !== lockTimeoutState) throw cause
       const effect = isVersion1 ? ', so all jobs share one queue' : ''
       const message = `cannot migrate the schema ${schema} (${cause.message})${effect}; run postgres/schema.sql as its owner, and restart`
       const details = { needsMigration: true }
@@ -190,5 +194,6 @@ async function prepareSchema(
   )
   const sharedId = isVersion1 && outdated !== null ? null : await readStoreId(connection, schema)
   const [row] = await connection.run(`SELECT current_setting('server_encoding') AS encoding`)
-  return { sharedId, outdated, isUtf8: row?.encoding === 'UTF8' }
+  const features = await readFeatures(connection, schema)
+  return { sharedId, outdated, features, isUtf8: row?.encoding === 'UTF8' }
 }

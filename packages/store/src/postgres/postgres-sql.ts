@@ -167,8 +167,33 @@ const heldMaxMs = 600_000
 /** A node renews its row in the table `nodes` several times within this time. */
 const abandonedMs = 60_000
 
+/** The optional migrations that a schema has. */
+export interface SchemaFeatures {
+  readonly hasRecords: boolean
+  readonly hasWorkers: boolean
+}
+
+/** Inserts the jobs of `insertValues`. A FROM clause must follow that yields each row as `r`. */
+export function insertRows(schema: string): string {
+  return `INSERT INTO ${schema}.messages (cluster, ${columns}, due_ms, attempts, failures, route, priority, running,
+      run_at_ms, ordering_key)
+    SELECT $1::text, r->>0, r->>1, r->>2, substring($2::bytea FROM (r->3)::int FOR (r->4)::int),
+      (r->5)::bigint, (r->6)::bigint, (r->7)::bigint, (r->8)::int, r->>9, r->>10, (r->11)::int,
+      (r->12)::boolean, (r->>13)::bigint, r->>14`
+}
+
+export function jobColumns(nowMs: string, hasWorkers: boolean): string {
+  return `position, id, application, envelope, octet_length(payload) AS payload_bytes, accepted_ms, expires_ms,
+    attempts, failures, coalesce(run_at_ms, accepted_ms) AS run_at_ms, ${jobStateSql(nowMs)} AS state
+    ${hasWorkers ? ', claimed' : ''}`
+}
+
+/** Makes a job due at `$3`. */
+export const rescheduling = `due_ms = $3, run_at_ms = $3, parked = false,
+  expires_ms = expires_ms + greatest(0, $3::bigint - coalesce(run_at_ms, accepted_ms))`
+
 /** In each statement, `$1` is the cluster. A batch is a JSON array of rows, which every client can bind. */
-export function queueSql(schema: string): QueueSql {
+export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatures): QueueSql {
   const messages = `${schema}.messages`
   const own = "cluster IN ($1, '')"
   // The last conditions select the index. The statistics of a queue table are often too stale for that.
@@ -178,9 +203,8 @@ export function queueSql(schema: string): QueueSql {
   const givenKey = 'cluster = $1 AND application = r->>0 AND ordering_key = r->>1'
   const heldAttempts = '((SELECT $3::text::jsonb) ->> id)::int'
   const state = jobStateSql('$2::bigint')
-  const jobColumns = `position, id, application, envelope, octet_length(payload) AS payload_bytes, accepted_ms,
-      expires_ms, attempts, failures, coalesce(run_at_ms, accepted_ms) AS run_at_ms, ${state} AS state`
-  const jobs = `SELECT ${jobColumns} FROM ${messages} WHERE ${own}`
+  const shown = jobColumns('$2::bigint', hasWorkers)
+  const jobs = `SELECT ${shown} FROM ${messages} WHERE ${own}`
   const held = `due_ms > 0 AND due_ms <= $2::bigint + ${heldMaxMs}`
   const timed = 'due_ms > 0 AND NOT running'
   // Each condition matches an index, so that listing a few jobs does not scan the backlog.
@@ -201,23 +225,25 @@ export function queueSql(schema: string): QueueSql {
     WHERE cluster > clusters.name AND ${index} ORDER BY cluster LIMIT 1)`
   const isRegistered = (cluster: string): string => `EXISTS (SELECT FROM ${schema}.nodes
     WHERE cluster = ${cluster} AND renewed > clock_timestamp() - interval '${abandonedMs} ms')`
+  const claimed = `, claimed = CASE WHEN $7::int > 0 THEN (attempts + 1) || $9::text ELSE claimed END`
+  // These come with each poll, so that an idle node needs no further statement.
+  const pausesAndTick = `,
+    (SELECT string_agg(name, ',') FROM ${schema}.job_records WHERE id = 'paused ' || $1::text) AS pauses,
+    (SELECT due_ms FROM ${schema}.schedules WHERE cluster = $1 AND due_ms > 0 ORDER BY due_ms LIMIT 1) AS tick`
   return {
     insert: `WITH added AS (
-        INSERT INTO ${messages} (cluster, ${columns}, due_ms, attempts, failures, route, priority, running,
-          run_at_ms, ordering_key)
-        SELECT $1::text, r->>0, r->>1, r->>2, substring($2::bytea FROM (r->3)::int FOR (r->4)::int),
-          (r->5)::bigint, (r->6)::bigint, (r->7)::bigint, (r->8)::int, r->>9, r->>10, (r->11)::int,
-          (r->12)::boolean, (r->>13)::bigint, r->>14
+        ${insertRows(schema)}
         FROM jsonb_array_elements($3::text::jsonb) AS r RETURNING position)
       SELECT string_agg(position::text, ',' ORDER BY position) AS positions FROM added`,
     // A loose index scan, which reads one row per queue.
     heads: `WITH RECURSIVE heads AS ((${head('')}) UNION ALL SELECT later.* FROM heads, LATERAL (
           (${head('AND application = heads.application AND route > heads.route')})
           UNION ALL (${head('AND application > heads.application')}) LIMIT 1) AS later)
-      SELECT heads.*, next FROM (SELECT least(
+      SELECT heads.*, times.* FROM (SELECT least(
         (SELECT due_ms FROM ${messages} WHERE cluster = $1 AND due_ms > 0 ORDER BY due_ms LIMIT 1),
         (SELECT due_ms FROM ${messages} WHERE cluster = '' AND due_ms > 0 ORDER BY due_ms LIMIT 1),
         (SELECT expires_ms FROM ${messages} WHERE ${expiring} ORDER BY expires_ms LIMIT 1)) AS next
+        ${hasRecords ? pausesAndTick : ''}
       ) AS times LEFT JOIN heads ON true`,
     // Rows of an earlier release have no cluster. The first cluster that finds them due adopts them.
     promote: `UPDATE ${messages} SET cluster = $1, due_ms = 0, parked = false,
@@ -226,6 +252,7 @@ export function queueSql(schema: string): QueueSql {
         SELECT position FROM ${messages} WHERE ${expiring} AND expires_ms <= $2::bigint
         ORDER BY expires_ms LIMIT $3 FOR UPDATE SKIP LOCKED))`,
     claim: `UPDATE ${messages} SET due_ms = $6, attempts = attempts + $7::int, running = running OR $7::int > 0
+        ${hasWorkers ? claimed : ''}
       WHERE position = ANY (ARRAY(SELECT position FROM (
         SELECT position, bytes, sum(bytes) OVER (ROWS UNBOUNDED PRECEDING) AS total FROM (
           SELECT position, octet_length(payload) AS bytes FROM ${messages}
@@ -283,11 +310,10 @@ export function queueSql(schema: string): QueueSql {
     retryingJobs: listAmong(`${timed} AND attempts > 0`),
     runningJobs: listAmong(`${ready} AND route = 'lost'`, held),
     find: `${jobs} AND id = $3`,
-    read: `SELECT ${jobColumns}, payload FROM ${messages} WHERE ${own} AND id = $3`,
+    read: `SELECT ${shown}, payload FROM ${messages} WHERE ${own} AND id = $3`,
     cancel: `DELETE FROM ${messages} WHERE ${own} AND id = $2 AND NOT running
       RETURNING application, ordering_key`,
-    reschedule: `UPDATE ${messages} SET due_ms = $3, run_at_ms = $3, parked = false,
-        expires_ms = expires_ms + greatest(0, $3::bigint - coalesce(run_at_ms, accepted_ms))
+    reschedule: `UPDATE ${messages} SET ${rescheduling}
       WHERE ${own} AND id = $2 AND NOT running RETURNING position`,
     // Any running node makes due jobs ready. The table of nodes counts only where this cluster uses it too.
     abandoned: `WITH RECURSIVE clusters (name) AS (SELECT ''::text COLLATE "C" UNION ALL
@@ -303,11 +329,4 @@ export function queueSql(schema: string): QueueSql {
 /** Hex-encodes a key that contains NUL, which PostgreSQL rejects. Padding prevents collisions. */
 export function keyColumn(key: string): string {
   return key.includes('\0') ? Buffer.from(key).toString('hex').padStart(512, '-') : key
-}
-
-/** Escapes all but ASCII in a JSON text, so that a database of any encoding can store it. */
-export function asciiJson(json: string): string {
-  return json.replace(/[\u0080-\uffff]/g, (unit) => {
-    return `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`
-  })
 }

@@ -11,10 +11,20 @@ import {
   type StoredMessage,
   type StoreStats,
 } from '@nodosum/kernel'
+import { asciiJson } from '@nodosum/kernel/internal'
 import { deadLetterOf, filterValues, messageOf } from '../message-rows.ts'
 import { isBadData, type PostgresConnection, patientWaitFactor } from './postgres-connection.ts'
+import { jobSql } from './postgres-job-sql.ts'
 import { PostgresQueues, positionsOf, type Retry } from './postgres-queues.ts'
-import { asciiJson, keyColumn, queueSql, type StoreSql, storeSql } from './postgres-sql.ts'
+import { PostgresRecords } from './postgres-records.ts'
+import { PostgresSharedJobs } from './postgres-shared-jobs.ts'
+import {
+  keyColumn,
+  queueSql,
+  type SchemaFeatures,
+  type StoreSql,
+  storeSql,
+} from './postgres-sql.ts'
 import { checkClient, isInTransaction, type SqlRow, withOptionalRows } from './sql-client.ts'
 import { WriteBatcher } from './write-batcher.ts'
 
@@ -33,7 +43,8 @@ const countIntervalMs = 10_000
 /** The least time that an insert waits for a connection, also if it has queued behind a slow batch. */
 const insertWaitMinMs = 1_000
 
-interface StoreSettings {
+export interface StoreSettings {
+  readonly features: SchemaFeatures
   readonly schema: string
   readonly cluster: string
   readonly handledKeptMs: number
@@ -59,6 +70,8 @@ interface Ack {
 export class PostgresStore implements MessageStore {
   readonly leaseMs: number = leaseMs
   readonly queues: PostgresQueues | undefined
+  readonly records: PostgresRecords | undefined
+  readonly shared: PostgresSharedJobs | undefined
   readonly #connection: PostgresConnection
   readonly #sql: StoreSql
   readonly #handledKeptMs: number
@@ -75,7 +88,7 @@ export class PostgresStore implements MessageStore {
 
   constructor(
     connection: PostgresConnection,
-    { schema, cluster, handledKeptMs, sharedId, outdated, isUtf8 }: StoreSettings,
+    { schema, cluster, handledKeptMs, sharedId, outdated, isUtf8, features }: StoreSettings,
   ) {
     this.#connection = connection
     this.#handledKeptMs = handledKeptMs
@@ -86,7 +99,8 @@ export class PostgresStore implements MessageStore {
     const queues = new PostgresQueues({
       connection,
       cluster,
-      sql: queueSql(schema),
+      sql: queueSql(schema, features),
+      hasWorkers: features.hasWorkers,
       sharedId,
       counted: (counts, bytes) => {
         this.#stats = { pending: 0, dead: 0, bytes }
@@ -99,6 +113,14 @@ export class PostgresStore implements MessageStore {
     this.queues = queues
     this.#inserts = new WriteBatcher((inserts) => this.#insert(queues, inserts), isBadData)
     this.#retries = new WriteBatcher((retries) => queues.retry(retries), isBadData)
+    if (!features.hasRecords) return
+    const sql = jobSql(schema, features)
+    this.records = new PostgresRecords(connection, sql, cluster)
+    this.shared = new PostgresSharedJobs({
+      ...{ connection, sql, cluster, queues, records: this.records },
+      storable: (message) => this.#storable(message),
+      limited: (insert) => this.#limited(insert),
+    })
   }
 
   get figures(): StoreStats {
@@ -110,19 +132,30 @@ export class PostgresStore implements MessageStore {
 
   async append(message: MessageToStore, transaction?: DatabaseClient): Promise<number> {
     if (transaction !== undefined) checkClient('send(…, { transaction })', transaction)
+    const copy = this.#storable(message)
+    const position = await this.#limited(() =>
+      transaction === undefined && this.#inserts !== undefined
+        ? this.#inserts.add({ message: copy, sinceMs: performance.now() }, copy.payload.length)
+        : this.#insertOne(copy, transaction && withOptionalRows(transaction)),
+    )
+    this.#stats.pending += 1
+    return position
+  }
+
+  #storable(message: MessageToStore): MessageToStore {
+    const copy = { ...message, payload: Buffer.from(message.payload) }
+    if (!this.#isUtf8 && copy.envelope.startsWith('{')) copy.envelope = asciiJson(copy.envelope)
+    return copy
+  }
+
+  async #limited<Result>(insert: () => Promise<Result>): Promise<Result> {
     if (this.#appending >= appendsMax) {
       const message = `too many pending PostgreSQL inserts (limit: ${appendsMax})`
       throw new NodosumError('ERR_NODOSUM_LIMIT_PENDING', message)
     }
-    const copy = { ...message, payload: Buffer.from(message.payload) }
-    if (!this.#isUtf8 && copy.envelope.startsWith('{')) copy.envelope = asciiJson(copy.envelope)
     this.#appending += 1
     try {
-      const position = await (transaction === undefined && this.#inserts !== undefined
-        ? this.#inserts.add({ message: copy, sinceMs: performance.now() }, copy.payload.length)
-        : this.#insertOne(copy, transaction && withOptionalRows(transaction)))
-      this.#stats.pending += 1
-      return position
+      return await insert()
     } finally {
       this.#appending -= 1
     }

@@ -4,6 +4,7 @@ import type { MessageToStore } from '@nodosum/kernel'
 import { runAtOf } from '../message-rows.ts'
 import type { SqlRow } from '../postgres/sql-client.ts'
 import { type QueueStatement, queuedRow, queuedRowIf } from './queue-table.ts'
+import type { RecordStatement } from './sqlite-records.ts'
 import type { Operation, SqlValue } from './sqlite-worker.ts'
 
 /** Schema version. Files of this version and of all earlier versions can be opened. */
@@ -27,7 +28,7 @@ const filter =
 export const usedBytes =
   'SELECT (p.page_count - f.freelist_count) * s.page_size FROM pragma_page_count p, pragma_freelist_count f, pragma_page_size s'
 
-export type StatementName = keyof typeof statements | QueueStatement
+export type StatementName = keyof typeof statements | QueueStatement | RecordStatement
 
 /** All statements, by name. Node 22 does not bind numbered parameters, so each `?` takes its own value. */
 export const statements = {
@@ -112,6 +113,7 @@ export const needReserve: readonly StatementName[] = [
   'append',
   'appendIfFits',
   'recordKey',
+  'writeRecord',
 ]
 
 /**

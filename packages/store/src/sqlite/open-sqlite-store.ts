@@ -16,6 +16,7 @@ import { queueMigration, queueStatements } from './queue-table.ts'
 import { changeAllRows } from './row-batches.ts'
 import { salvage } from './salvage.ts'
 import { isCorrupt, isFull, storeError } from './sqlite-errors.ts'
+import { recordStatements } from './sqlite-records.ts'
 import { type OpenedFile, type OpenedTable, SqliteStore } from './sqlite-store.ts'
 import { queryValue, SqliteError, SqliteThread } from './sqlite-thread.ts'
 import { repairLog } from './write-ahead-log.ts'
@@ -66,7 +67,7 @@ export async function openSqliteStore(
 async function openThread(path: string, nowMs: number): Promise<OpenedFile> {
   const thread = await SqliteThread.open({
     path,
-    statements: { ...statements, ...queueStatements, ...queueMigration },
+    statements: { ...statements, ...queueStatements, ...queueMigration, ...recordStatements },
     needReserve,
     isExclusive: true,
     measure: usedBytes,

@@ -14,6 +14,7 @@ import {
   type StoreStats,
   type TableSizes,
 } from '@nodosum/kernel'
+import type { JobRecords } from '@nodosum/kernel/internal'
 import { type FailedSettlement, minimalHistory, shortenHistory } from '../failure-history.ts'
 import { deadLetterOf, filterValues, lowestPriority, messageOf, runAtOf } from '../message-rows.ts'
 import type { StoreOptions } from '../options.ts'
@@ -21,6 +22,7 @@ import { appendOperation, hasValidChecksum, type StatementName } from './message
 import { changeAllRows, runWithinSpace } from './row-batches.ts'
 import { storeError } from './sqlite-errors.ts'
 import { SqliteQueues } from './sqlite-queues.ts'
+import { SqliteRecords } from './sqlite-records.ts'
 import type { SqliteThread } from './sqlite-thread.ts'
 import type { Operation, SqliteResult, SqlValue } from './sqlite-worker.ts'
 
@@ -54,6 +56,9 @@ const restartDelayMs = 1_000
 const fullHistoryShare = 1.25
 const keysShare = 1.5
 
+/** Above this share of `bytesMax`, kept results are deleted early. */
+const recordsShare = 0.8
+
 /** Worst-case ratio of disk space to row size: a row can leave up to half of its page unused. */
 const pageWasteFactor = 2
 
@@ -65,6 +70,7 @@ export class SqliteStore implements MessageStore {
   /** The corruption error if the file was damaged and replaced on open; otherwise null. */
   readonly problem: NodosumError | null
   readonly leaseMs = null
+  readonly records?: JobRecords | undefined
   readonly #queues: SqliteQueues | undefined
   #thread: SqliteThread
   #releaseClaims: OpenedFile['releaseClaims']
@@ -104,6 +110,10 @@ export class SqliteStore implements MessageStore {
       run: (statement, values) => this.#run(statement, values),
       opened: () => this.#finishOpening(),
       deleted: this.#onDeleted,
+    })
+    this.records = new SqliteRecords({
+      run: (statement, values) => this.#run(statement, values),
+      isNearlyFull: () => this.#thread.measured > this.#options.bytesMax * recordsShare,
     })
   }
 

@@ -1,0 +1,46 @@
+import { hashText } from '@nodosum/kernel'
+import type { SharedJobs } from '@nodosum/kernel/internal'
+
+/** This node's copy of the paused queues of a shared store. */
+export class Pauses {
+  /** The paused methods of each application, as the hashes that routes hold. Null stands for all. */
+  #paused = new Map<string, (number | null)[]>()
+  #reads = 0
+  #applied = 0
+
+  get isEmpty(): boolean {
+    return this.#paused.size === 0
+  }
+
+  /** Whether the application, or its method with this hash, is paused. */
+  stops(application: string, method?: number): boolean {
+    return this.#paused.get(application)?.some((one) => one === null || one === method) === true
+  }
+
+  hasMethod(application: string, method: number): boolean {
+    return this.#paused.get(application)?.includes(method) === true
+  }
+
+  affects(application: string): boolean {
+    return this.#paused.has(application)
+  }
+
+  async read(shared: SharedJobs): Promise<void> {
+    const set = this.beginRead()
+    set(await shared.pauses())
+  }
+
+  /** Call before reading the store. The returned function takes the result, unless a later read was faster. */
+  beginRead(): (names?: readonly string[]) => void {
+    const read = ++this.#reads
+    return (names = []) => {
+      if (read < this.#applied) return
+      this.#applied = read
+      this.#paused = new Map()
+      for (const [application = '', method] of names.map((name) => name.split(' '))) {
+        const others = this.#paused.get(application) ?? []
+        this.#paused.set(application, [...others, method === undefined ? null : hashText(method)])
+      }
+    }
+  }
+}

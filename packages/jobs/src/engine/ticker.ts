@@ -1,0 +1,117 @@
+import { NodosumError } from '@nodosum/kernel'
+import type { ScheduleRow, ScheduleTick, SharedJobs } from '@nodosum/kernel/internal'
+import type { Envelope, OutboxDependencies } from '../ports.ts'
+import { bytesOf } from '../records/job-values.ts'
+import { type JobTemplate, namesOf } from '../records/stored-schedule.ts'
+import { lastTick, ticksOf } from '../schedules/timing.ts'
+import type { Completer } from './completer.ts'
+import type { OutboxState } from './outbox-state.ts'
+import type { Poller } from './poller.ts'
+
+const batchSize = 250
+/** If a node dies with a claim, its ticks are this much late. */
+const claimMs = 5_000
+/** Of the ticks that an outage has delayed by more than this, only the last one runs. */
+const missedAfterMs = 60_000
+const task = 'run the stored schedules'
+
+type Times = { readonly plannedMs: number; readonly nextMs: number }
+
+interface TickerDependencies<Call extends Envelope>
+  extends Pick<OutboxDependencies, 'store' | 'onlyEnqueues' | 'formatEnvelope'> {
+  readonly state: OutboxState
+  readonly poller: Poller
+  readonly completer: Completer<Call>
+  newId(): string
+  nowMs(): number
+}
+
+/** Turns the due ticks of stored schedules into jobs. Every node does so, because the store lets only one win. */
+export class Ticker<Call extends Envelope> {
+  readonly #dependencies: TickerDependencies<Call>
+  #isRunning = false
+  #failedMs = 0
+
+  constructor(dependencies: TickerDependencies<Call>) {
+    this.#dependencies = dependencies
+  }
+
+  /** Call after each poll, with the time of the store's next tick. */
+  polled(nextMs: number = Number.POSITIVE_INFINITY): void {
+    const { store, state, poller, onlyEnqueues, nowMs } = this.#dependencies
+    if (store.shared === undefined || this.#isRunning || onlyEnqueues?.()) return
+    // A row that fails comes back with each claim, so a longer silence means that it is mended or gone.
+    if (nowMs() - this.#failedMs > missedAfterMs) state.taskFailures.succeeded(task)
+    if (nextMs > nowMs()) poller.pollWithin(nextMs - nowMs())
+    else void this.#run(store.shared)
+  }
+
+  async #run(shared: SharedJobs): Promise<void> {
+    const { state, poller, nowMs } = this.#dependencies
+    // Many schedules have the same timing, and finding a cron tick costs more than storing its job.
+    const known = new Map<string, Times>()
+    this.#isRunning = true
+    state.claiming(1)
+    try {
+      while (!state.isClosed && !state.isPaused) {
+        const rows = await shared.claimSchedules(nowMs(), nowMs() + claimMs, batchSize)
+        if (rows.length === 0) break
+        if (known.size > batchSize) known.clear()
+        const ticks = rows.flatMap((row) => this.#tickOf(row, known))
+        await shared.fire(ticks)
+        state.writeSucceeded()
+        for (const { application, placement } of ticks.map(({ job }) => job))
+          poller.placed({ application, route: placement?.route ?? '' }, 0, placement?.priority)
+      }
+    } catch (error) {
+      state.reportError(error)
+    }
+    state.claiming(-1)
+    this.#isRunning = false
+  }
+
+  #tickOf(schedule: ScheduleRow, known: Map<string, Times>): ScheduleTick | [] {
+    const { state, completer, newId, formatEnvelope = JSON.stringify } = this.#dependencies
+    const nowMs = this.#dependencies.nowMs()
+    try {
+      const { application, method, id } = namesOf(schedule)
+      if (!schedule.value.startsWith('{')) {
+        const message = `cannot decrypt a schedule of ${application}.${method}: add its key to payloadKeys, or set it again`
+        throw new NodosumError('ERR_NODOSUM_PAYLOAD_KEY_MISSING', message)
+      }
+      const template = JSON.parse(schedule.value) as JobTemplate
+      const timing = `${schedule.tickMs} ${schedule.timing}`
+      const { plannedMs, nextMs } = known.get(timing) ?? timesOf(schedule, nowMs)
+      known.set(timing, { plannedMs, nextMs })
+      const given = completer.callOf(template) as Call
+      const call = {
+        ...given,
+        features: { keepMs: 0, ...given.features, schedule: { id, plannedMs } },
+      }
+      const { priority = 0, orderingKey } = call
+      const names = { id: newId(), application, failures: [] }
+      const job = {
+        ...{ ...names, envelope: formatEnvelope(call), payload: bytesOf(template.payload) },
+        ...{ acceptedMs: nowMs, expiresMs: nowMs + template.expiresInMs, dueMs: 0, attempts: 0 },
+        placement: {
+          route: completer.routeOf(names, call, 0),
+          priority,
+          orderingKey,
+          isRunning: false,
+        },
+      }
+      return { schedule, nextMs, job }
+    } catch (error) {
+      this.#failedMs = nowMs
+      state.taskFailures.failed(task, error)
+      return []
+    }
+  }
+}
+
+function timesOf({ timing, tickMs }: ScheduleRow, nowMs: number): Times {
+  const next = ticksOf(JSON.parse(timing))
+  const skips = nowMs - tickMs > missedAfterMs && next(tickMs) <= nowMs
+  const plannedMs = skips ? lastTick(next, tickMs, nowMs) : tickMs
+  return { plannedMs, nextMs: Math.min(Number.MAX_SAFE_INTEGER, next(plannedMs)) }
+}

@@ -1,0 +1,69 @@
+/** Decides who may read and change jobs, and audits the changes. */
+import {
+  type Audit,
+  type AuditAction,
+  type ControlAccess,
+  type NodeId,
+  NodosumError,
+} from '@nodosum/kernel'
+import type { Job } from '../records/job-status.ts'
+import type { AccessDecision, AccessRules } from './ports.ts'
+
+export interface AccessContext {
+  readonly self: NodeId
+  readonly access: AccessRules | null
+  readonly audit: Audit
+  readonly control: ControlAccess | undefined
+  readonly caller: { readonly from: NodeId; readonly identity: string | null }
+}
+
+type Method = Pick<Job, 'application' | 'method'>
+
+/** A node may manage the jobs that it could have sent. A node that may use the admin API may manage all. */
+export function denialOf(
+  { application, method }: Method,
+  { access, caller }: Pick<AccessContext, 'access' | 'caller'>,
+): AccessDecision | null {
+  if (access === null || access.isDryRun) return null
+  const { from, identity } = caller
+  const decision = access.judge({ application, method, verb: 'send', from, identity })
+  const admin = { application: 'nodosum.admin', method: null, verb: 'request' } as const
+  return decision.refusal === null || access.judge({ ...admin, from, identity }).refusal === null
+    ? null
+    : decision
+}
+
+/** @throws `ACL_DENIED` */
+export function authorizeJob(job: Method, context: Pick<AccessContext, 'access' | 'caller'>): void {
+  enforce(denialOf(job, context))
+}
+
+/** For a job that would be denied only later, by its worker, after it had displaced another. @throws `ACL_DENIED` */
+export function authorizeSend(
+  { application, method }: Method,
+  { access, caller }: Pick<AccessContext, 'access' | 'caller'>,
+): void {
+  if (access?.isDryRun === false)
+    enforce(access.judge({ application, method, verb: 'send', ...caller }))
+}
+
+function enforce(decision: AccessDecision | null): void {
+  if (decision === null || decision.refusal === null) return
+  decision.tally?.add()
+  throw new NodosumError('ERR_NODOSUM_ACL_DENIED', decision.refusal)
+}
+
+/** Checks the rules for `nodosum.jobs`. This node's own calls were checked when they were made. */
+export function authorizeChange(what: string, { self, caller, control }: AccessContext): void {
+  const error = caller.from !== self && control?.authorizeControl('manageJobs', caller, what)
+  if (error) throw error
+}
+
+export async function writeAudit(
+  action: AuditAction,
+  what: string,
+  { self, caller, audit }: AccessContext,
+): Promise<void> {
+  const nodeId = caller.from === self ? null : caller.from
+  await audit.written({ action, outcome: 'allow', what, uri: caller.identity, nodeId, reason: '' })
+}

@@ -1,0 +1,173 @@
+/** The types of `node.jobs`. */
+import type { AbortSignal, DatabaseClient, JobCounts, JobState } from '@nodosum/kernel'
+import type { Job, JobStatus } from '../records/job-status.ts'
+
+/** The part of a Standard Schema that carries its types. */
+interface Typed<Input, Output> {
+  readonly '~standard': {
+    readonly types?: { readonly input: Input; readonly output: Output } | undefined
+  }
+}
+
+/** A job or message method of a contract, such as `reports.export`. */
+export interface QueuedMethod<Payload = unknown, Result = unknown, Progress = unknown> {
+  readonly kind: 'message'
+  readonly application: string
+  readonly name: string
+  readonly payload: Typed<Payload, unknown>
+  readonly result?: Typed<unknown, Result> | undefined
+  readonly progress?: Typed<unknown, Progress> | undefined
+  readonly keepMs?: number | undefined
+}
+
+export interface InTransaction {
+  /** Runs the call in your PostgreSQL transaction. */
+  readonly transaction?: DatabaseClient | undefined
+}
+
+/** A contract, one of its methods, or their names. */
+export type JobQueue =
+  | { readonly id: string; readonly implement: unknown }
+  | QueuedMethod
+  | { readonly application: string; readonly method?: string | undefined }
+
+export interface BulkOptions<State> {
+  readonly state?: State | undefined
+  /** Counts the matches without changing them. */
+  readonly dryRun?: boolean | undefined
+}
+
+/** The timing of a stored schedule: either `cron` or `everyMs`. Its jobs have the options of their method. */
+export interface StoredScheduleOptions extends InTransaction {
+  /** Unique within the method, such as a tenant's id. */
+  readonly id: string
+  /** A cron expression of five fields, or six with leading seconds. */
+  readonly cron?: string | undefined
+  /** The IANA time zone of `cron`. Default: `UTC`. */
+  readonly timeZone?: string | undefined
+  /** An interval from a second to a year. Ticks fall on its multiples since the Unix epoch. */
+  readonly everyMs?: number | undefined
+  /** Ticks with the same key run one at a time, in order. */
+  readonly orderingKey?: string | undefined
+  readonly headers?: Readonly<Record<string, string>> | undefined
+}
+
+/** A schedule that `jobs.setSchedule` has stored. */
+export interface StoredSchedule<Payload = unknown> {
+  readonly id: string
+  readonly application: string
+  readonly method: string
+  readonly cron: string | null
+  readonly timeZone: string | null
+  readonly everyMs: number | null
+  /** The next tick, in milliseconds since the Unix epoch. */
+  readonly nextMs: number
+  readonly payload: Payload
+}
+
+/** The calls for single jobs and stored schedules. An `id` is the one that `enqueue` resolved with. */
+export interface JobLookups {
+  /** Resolves with null if the job is unknown, or has finished longer ago than its method's `keepMs`. */
+  get<Result, Progress>(
+    method: QueuedMethod<unknown, Result, Progress>,
+    id: string,
+    options?: InTransaction,
+  ): Promise<JobStatus<Result, Progress> | null>
+  /** Resolves with null if the job has finished, was cancelled or never existed. */
+  get(messageId: string): Promise<Job | null>
+  /**
+   * Resolves with the job's result, however many attempts it takes, and waits through outages of the store.
+   *
+   * @throws `JOB_FAILED`, `JOB_CANCELLED`, `JOB_NOT_FOUND`; `CANCELLED` when `signal` aborts; an error of `onProgress`
+   */
+  result<Result, Progress>(
+    method: QueuedMethod<unknown, Result, Progress>,
+    id: string,
+    options?: {
+      readonly signal?: AbortSignal | undefined
+      /** Gets the current progress, and then each change. It may miss values, but never goes back. */
+      readonly onProgress?: ((progress: Progress) => unknown) | undefined
+    },
+  ): Promise<Result>
+  /** Deletes a job. Resolves with false if it is running, finished or unknown. */
+  cancel(method: QueuedMethod, id: string, options?: InTransaction): Promise<boolean>
+  cancel(messageId: string): Promise<boolean>
+  /** Sets the time of a job's next attempt. A later time defers its expiry too. Resolves like `cancel`. */
+  reschedule(
+    method: QueuedMethod,
+    id: string,
+    notBefore: Date,
+    options?: InTransaction,
+  ): Promise<boolean>
+  reschedule(messageId: string, notBefore: Date): Promise<boolean>
+  /** Ends a job's delay or backoff. Resolves like `cancel`. */
+  runNow(method: QueuedMethod, id: string, options?: InTransaction): Promise<boolean>
+  runNow(messageId: string): Promise<boolean>
+  /** Creates or changes a schedule that enqueues a job at each tick. Setting it again never adds or skips a tick. */
+  setSchedule<Payload>(
+    method: QueuedMethod<Payload>,
+    payload: NoInfer<Payload>,
+    options: StoredScheduleOptions,
+  ): Promise<void>
+  /** Resolves with false if the schedule is unknown. The jobs of its past ticks stay. */
+  removeSchedule(method: QueuedMethod, id: string, options?: InTransaction): Promise<boolean>
+  getSchedule<Payload>(
+    method: QueuedMethod<Payload>,
+    id: string,
+  ): Promise<StoredSchedule<Payload> | null>
+  /** Lists stored schedules by method and id. `next` is null on the last page. */
+  listSchedules(page?: {
+    readonly application?: string | undefined
+    /** With `application`. */
+    readonly method?: string | undefined
+    /** Default: 100; at most 1,000. */
+    readonly limit?: number | undefined
+    /** The `next` of the previous page. */
+    readonly after?: string | undefined
+  }): Promise<{ readonly schedules: readonly StoredSchedule[]; readonly next: string | null }>
+}
+
+/**
+ * Looks up and changes the jobs in the stores of all live nodes. A call rejects if a store that may have the job
+ * cannot be read, and with `ACL_DENIED` if this node may neither send the job nor use the admin API.
+ * Changes must also be allowed by the rules for `nodosum.jobs`.
+ */
+export interface Jobs extends JobLookups {
+  /** Lists jobs store by store, oldest first. `next` is null on the last page. */
+  list(page?: {
+    readonly application?: string | undefined
+    /** Default: all but `dead`. */
+    readonly state?: JobState | undefined
+    /** Default: 100; at most 1,000. */
+    readonly limit?: number | undefined
+    /** The `next` of the previous page. */
+    readonly after?: string | undefined
+  }): Promise<{ readonly jobs: readonly Job[]; readonly next: string | null }>
+  /** Counts the jobs of each application that has any. */
+  count(filter?: { readonly application?: string | undefined }): Promise<readonly JobCounts[]>
+  /**
+   * Like `cancel`, but also for a running job: its handler's `signal` aborts, and its slot is freed.
+   *
+   * @throws `DELIVERY_UNKNOWN` if the job is deleted, but its worker has not confirmed the abort
+   */
+  stop(method: QueuedMethod, id: string): Promise<boolean>
+  stop(messageId: string): Promise<boolean>
+  /** Runs jobs now, and resolves with their count. Default: the `retrying` and the `dead` ones. */
+  retryAll(queue: JobQueue, options?: BulkOptions<'retrying' | 'dead' | 'delayed'>): Promise<number>
+  /** Deletes jobs, and resolves with their count. Default: all that are neither running nor dead. */
+  cancelAll(
+    queue: JobQueue,
+    options?: BulkOptions<'waiting' | 'retrying' | 'delayed'>,
+  ): Promise<number>
+  /** Starts no further jobs of the queue on any node, across restarts. Running jobs continue. */
+  pause(queue: JobQueue): Promise<{
+    /** The nodes that keep starting its jobs: those of an earlier release, and those with another store. */
+    readonly ignoredBy: readonly string[]
+    /** The nodes that did not respond. They learn of the pause from the store. */
+    readonly unconfirmed: readonly string[]
+  }>
+  /** Ends a pause. Resolves with false if this very queue was not paused. */
+  resume(queue: JobQueue): Promise<boolean>
+  /** Lists the paused queues. `method` is absent if the whole application is paused. */
+  paused(): Promise<readonly { readonly application: string; readonly method?: string }[]>
+}

@@ -1,0 +1,191 @@
+/** The calls that address a job by its method and id. A node and a client of the database share them. */
+import { type DatabaseClient, NodosumError } from '@nodosum/kernel'
+import { type CallOptions, callSignal, checkCallOptions } from '@nodosum/kernel/options'
+import { invalid } from '../job-errors.ts'
+import { transactionOptions } from '../job-options.ts'
+import type { EncodedStatus, Job, JobStatus } from '../records/job-status.ts'
+import { decodeValue } from '../records/job-values.ts'
+import type { FoundJob, JobWaiters } from '../results/job-waiters.ts'
+import type { InTransaction, JobLookups, QueuedMethod } from './job-api.ts'
+import { addressOf, checkMessageId, dueMsOf, isMethod } from './job-arguments.ts'
+import type { JobQuery } from './job-queries.ts'
+import type { JobAddress, JobRequest } from './job-requests.ts'
+import { StoredSchedules, type StoredSchedulesDependencies } from './stored-schedules.ts'
+
+const resultOptions: CallOptions = new Map([
+  ['signal', callSignal],
+  ['onProgress', { takes: 'a function', accepts: (value) => typeof value === 'function' }],
+])
+
+/** Reports that wait for an asynchronous schema or listener. Beyond this, the oldest are dropped. */
+const queuedReportsMax = 100
+
+type Change =
+  | { readonly verb: 'cancel' }
+  | { readonly verb: 'reschedule'; readonly dueMs: number | null }
+
+export interface JobLookupsDependencies extends StoredSchedulesDependencies {
+  readonly waiters: JobWaiters
+  /** Returns the answers of the stores that have the job. @param node likely to have it */
+  ask(
+    request: (JobQuery | JobRequest) & JobAddress,
+    where?: {
+      readonly transaction?: DatabaseClient | undefined
+      readonly node?: string | undefined
+    },
+  ): Promise<unknown[]>
+  /** Returns the output of the method's schema. @throws `PAYLOAD_INVALID` */
+  parse(method: QueuedMethod, part: 'result' | 'progress', value: unknown): Promise<unknown>
+}
+
+export function jobLookups(dependencies: JobLookupsDependencies): JobLookups {
+  const { ask, authorize, codec, parse, waiters } = dependencies
+  const schedules = new StoredSchedules(dependencies)
+
+  async function read(
+    method: QueuedMethod,
+    part: 'result' | 'progress',
+    text?: string,
+  ): Promise<unknown> {
+    return text === undefined ? undefined : await parse(method, part, decodeValue(codec, text))
+  }
+
+  async function find(
+    address: JobAddress,
+    where?: Parameters<typeof ask>[1],
+  ): Promise<FoundJob | null> {
+    const all = (await ask({ kind: 'manage', verb: 'find', ...address }, where)) as FoundJob[]
+    // After a handoff, two stores can have the job.
+    return all.find(({ state }) => state === 'completed') ?? all[0] ?? null
+  }
+
+  async function get(
+    method: QueuedMethod | string,
+    id?: string,
+    options?: InTransaction,
+  ): Promise<JobStatus | Job | null> {
+    if (!isMethod(method)) {
+      if (!checkMessageId('get', method)) return null
+      return ((await ask({ kind: 'query', verb: 'get', id: method }))[0] ?? null) as Job | null
+    }
+    const call = 'jobs.get(method, id, options)'
+    checkCallOptions(call, options, transactionOptions)
+    const found = await find(addressOf(call, method, id), options)
+    if (found === null) return null
+    const { isShared: _, progressOrder: _order, progress, result, ...status } = found
+    return {
+      ...status,
+      progress: await read(method, 'progress', progress),
+      result: await read(method, 'result', result),
+    }
+  }
+
+  async function change(
+    name: string,
+    terms: Change,
+    method: QueuedMethod | string,
+    id?: unknown,
+    options?: InTransaction,
+  ): Promise<boolean> {
+    const call = `jobs.${name}(method, id, …)`
+    if (isMethod(method)) checkCallOptions(call, options, transactionOptions)
+    else if (!checkMessageId(name, method)) return false
+    const request = isMethod(method)
+      ? ({ kind: 'manage', ...terms, ...addressOf(call, method, id) } as const)
+      : ({ kind: 'query', ...terms, id: method } as const)
+    authorize(`${terms.verb} ${request.id}`)
+    const answers = await ask(request, isMethod(method) ? options : undefined)
+    return answers.length > 0 && answers.every((answer) => answer === true)
+  }
+
+  async function result(
+    ...[method, id, options]: Parameters<JobLookups['result']>
+  ): Promise<unknown> {
+    const call = 'jobs.result(method, id, options)'
+    const address = addressOf(call, method, id)
+    checkCallOptions(call, options, resultOptions)
+    const methodName = `${method.application}.${method.name}`
+    if (!method.keepMs)
+      throw invalid(
+        `${call}: ${methodName} keeps nothing; declare it with job({ result }) or job({ keepMs })`,
+      )
+    const name = `job ${id} of ${methodName}`
+    const { signal, onProgress } = options ?? {}
+    const reports: string[] = []
+    let reporting: Promise<void> | null = null
+    const report = async (): Promise<void> => {
+      while (reports.length > 0) {
+        const progress = await read(method, 'progress', reports.shift())
+        if (!signal?.aborted) await onProgress?.(progress)
+      }
+      reporting = null
+    }
+    const status = await waiters.wait({
+      name,
+      signal,
+      // The waiter stays with the run that it has found, and follows the id only if that run is replaced.
+      lookUp: async (last) => {
+        const same = last && (await find({ ...address, id: last.messageId }, { node: last.node }))
+        return same !== null || last?.messageId === id ? same : await find(address)
+      },
+      onProgress: (progress, fail) => {
+        if (onProgress === undefined) return
+        if (reports.push(progress) > queuedReportsMax) reports.shift()
+        if (reporting !== null) return
+        reporting = report()
+        reporting.catch(fail)
+      },
+    })
+    await reporting
+    if (status.state !== 'completed') throw failureOf(name, status)
+    if (method.result === undefined || status.result !== undefined)
+      return await read(method, 'result', status.result)
+    const message = `${name} has completed, but its result is missing: its worker declares none, or ended before it could report it`
+    throw new NodosumError('ERR_NODOSUM_JOB_NOT_FOUND', message)
+  }
+
+  type Addressed = [method: QueuedMethod | string, id?: string, options?: InTransaction]
+  return {
+    get,
+    result,
+    cancel: (...job: Addressed) => change('cancel', { verb: 'cancel' }, ...job),
+    runNow: (...job: Addressed) => change('runNow', { verb: 'reschedule', dueMs: null }, ...job),
+    reschedule: async (
+      method: QueuedMethod | string,
+      id: unknown,
+      notBefore?: Date,
+      options?: InTransaction,
+    ) => {
+      const dueMs = isMethod(method)
+        ? dueMsOf('jobs.reschedule(method, id, notBefore)', notBefore as Date)
+        : dueMsOf('jobs.reschedule(messageId, notBefore)', id as Date)
+      return await change('reschedule', { verb: 'reschedule', dueMs }, method, id, options)
+    },
+    setSchedule: (...given) => schedules.set(...given),
+    removeSchedule: (...given) => schedules.remove(...given),
+    getSchedule: (...given) => schedules.get(...given),
+    listSchedules: (page) => schedules.list(page),
+  } as JobLookups
+}
+
+/** The handler's text is only in the cause, because it may quote the payload. */
+function failureOf(
+  name: string,
+  { state, messageId, attempts, failures }: EncodedStatus,
+): NodosumError {
+  const details = { messageId, attempts }
+  if (state === 'cancelled')
+    return new NodosumError('ERR_NODOSUM_JOB_CANCELLED', `${name} was cancelled`, { details })
+  const {
+    code,
+    message = '',
+    name: type = 'Error',
+    stack = `${type}: ${message}`,
+  } = failures.at(-1) ?? {}
+  const cause = Object.assign(new Error(message), { name: type, code, stack })
+  return new NodosumError(
+    'ERR_NODOSUM_JOB_FAILED',
+    `${name} was dead-lettered after ${attempts} attempts`,
+    { cause, details },
+  )
+}

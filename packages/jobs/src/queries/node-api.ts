@@ -1,0 +1,24 @@
+import type { Jobs, QueuedMethod } from './job-api.ts'
+import { type JobLookupsDependencies, jobLookups } from './job-lookups.ts'
+import { ClusterJobs, type ClusterJobsDependencies } from './jobs.ts'
+import { QueueControl, type QueueControlDependencies } from './queue-control.ts'
+
+/** Composes `node.jobs`. */
+export function nodeJobs(
+  given: Omit<JobLookupsDependencies & QueueControlDependencies & ClusterJobsDependencies, 'ask'>,
+): Jobs {
+  const stores = new ClusterJobs(given)
+  const dependencies = { ...given, ask: stores.ask.bind(stores) }
+  const control = new QueueControl(dependencies)
+  return {
+    ...jobLookups(dependencies),
+    list: (page) => stores.list(page),
+    count: (filter) => stores.count(filter),
+    stop: (method: QueuedMethod | string, id?: string) => control.stop(method, id),
+    retryAll: (queue, options) => control.changeAll('retryAll', queue, options),
+    cancelAll: (queue, options) => control.changeAll('cancelAll', queue, options),
+    pause: (queue) => control.pause(queue),
+    resume: (queue) => control.resume(queue),
+    paused: () => control.paused(),
+  }
+}

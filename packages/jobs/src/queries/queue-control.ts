@@ -1,0 +1,200 @@
+/** The operator's calls: pause and resume, stop, and changes to all jobs of a queue. */
+import {
+  type JobState,
+  listNames,
+  type NodeId,
+  NodosumError,
+  type Scheduler,
+} from '@nodosum/kernel'
+import { callChoice, callFlag, checkCallOptions } from '@nodosum/kernel/options'
+import { invalid } from '../job-errors.ts'
+import type { Job } from '../records/job-status.ts'
+import { requireShared } from '../records/store-support.ts'
+import { isUnsupported, membersOf } from '../workers/job-channel.ts'
+import { authorizeJob, writeAudit } from './job-access.ts'
+import type { BulkOptions, JobQueue, Jobs, QueuedMethod } from './job-api.ts'
+import { addressOf, checkMessageId, isMethod, type QueueNames, queueOf } from './job-arguments.ts'
+import type { JobLookupsDependencies } from './job-lookups.ts'
+import type { QueryContext } from './job-queries.ts'
+import type { BulkAnswer, BulkRequest } from './job-requests.ts'
+import { StoreFinder, type StoreFinderDependencies } from './store-finder.ts'
+
+/** Each poll reads all pauses. */
+const pausesMax = 1_000
+const confirmTimeoutMs = 3_000
+
+/** In this order, a job whose time comes during the call is not missed. */
+const defaultStates = {
+  retryAll: ['retrying', 'dead'],
+  cancelAll: ['delayed', 'retrying', 'waiting'],
+} as const
+
+export type ControlRequest =
+  /** Makes a node read the pauses. It replies whether it obeys those of this store. */
+  | { readonly kind: 'pauses'; readonly sharedId: string | null }
+  /** Aborts a job's handler. The worker replies whether it was running. */
+  | ({ readonly kind: 'stop' } & Pick<Job, 'messageId' | 'application' | 'method'>)
+
+export interface QueueControlDependencies
+  extends StoreFinderDependencies,
+    Pick<JobLookupsDependencies, 'ask' | 'authorize' | 'context'> {
+  readonly scheduler: Scheduler
+  readonly timeoutMs: number
+}
+
+export class QueueControl {
+  readonly #dependencies: QueueControlDependencies
+  readonly #stores: StoreFinder
+
+  constructor(dependencies: QueueControlDependencies) {
+    this.#dependencies = dependencies
+    this.#stores = new StoreFinder(dependencies)
+  }
+
+  async pause(queue: JobQueue): ReturnType<Jobs['pause']> {
+    await this.#setPaused('pause', queue)
+    return await this.#announcePauses()
+  }
+
+  async resume(queue: JobQueue): Promise<boolean> {
+    const wasPaused = await this.#setPaused('resume', queue)
+    await this.#announcePauses()
+    return wasPaused
+  }
+
+  async paused(): ReturnType<Jobs['paused']> {
+    const context = await this.#dependencies.context()
+    const names = await requireShared(context?.store ?? null, 'jobs.paused()').pauses()
+    return names
+      .map((name) => name.split(' '))
+      .map(([application = '', method]) => ({ application, ...(method && { method }) }))
+  }
+
+  async stop(method: QueuedMethod | string, id?: string): Promise<boolean> {
+    const { ask, authorize } = this.#dependencies
+    if (!isMethod(method) && !checkMessageId('stop', method)) return false
+    const address = isMethod(method)
+      ? addressOf('jobs.stop(method, id)', method, id)
+      : { id: method }
+    authorize(`stop ${address.id}`)
+    const jobs = ((await ask({ kind: 'manage', verb: 'stop', ...address })) as Job[][]).flat()
+    await Promise.all(jobs.map((job) => this.#abort(job)))
+    return jobs.length > 0
+  }
+
+  async changeAll(
+    verb: BulkRequest['verb'],
+    queue: JobQueue,
+    options: BulkOptions<JobState> = {},
+  ): Promise<number> {
+    const { authorize, scheduler, timeoutMs } = this.#dependencies
+    const call = `jobs.${verb}(queue, options)`
+    const { application, method } = queueOf(call, queue)
+    const states = callChoice(...new Set([...defaultStates[verb], 'delayed']))
+    checkCallOptions(
+      call,
+      options,
+      new Map([
+        ['state', states],
+        ['dryRun', callFlag],
+      ]),
+    )
+    const { dryRun = false } = options
+    if (!dryRun) authorize(`${verb} ${application}`)
+    const startedMs = scheduler.nowMs()
+    let total = 0
+    for (const store of await this.#stores.all()) {
+      for (const state of options.state === undefined ? defaultStates[verb] : [options.state]) {
+        for (let after: number | null = 0; after !== null; ) {
+          const elapsedMs = Math.floor(scheduler.nowMs() - startedMs)
+          const page: BulkRequest = { verb, application, method, state, dryRun, after, elapsedMs }
+          const answer = (await this.#stores.ask(
+            store,
+            { kind: 'manage', ...page },
+            timeoutMs,
+          )) as BulkAnswer | null
+          total += answer?.count ?? 0
+          after = answer?.last ?? null
+        }
+      }
+    }
+    return total
+  }
+
+  /** Returns whether the queue was paused before. */
+  async #setPaused(verb: 'pause' | 'resume', queue: JobQueue): Promise<boolean> {
+    const call = `jobs.${verb}(queue)`
+    const names = queueOf(call, queue)
+    const { application, method = null } = names
+    const found = await this.#dependencies.context()
+    const shared = requireShared(found?.store ?? null, call)
+    const context = found as QueryContext
+    const name = method === null ? application : `${application} ${method}`
+    const what = name.replace(' ', '.')
+    this.#dependencies.authorize(`${verb} ${what}`)
+    authorizeJob({ application, method }, context)
+    const paused = await shared.pauses()
+    if (verb === 'pause' && !paused.includes(name)) {
+      if (names.isText && !(await this.#exists(names, context)))
+        throw invalid(`${call}: no worker has ${what}; check the name`)
+      if (paused.length >= pausesMax)
+        throw new NodosumError(
+          'ERR_NODOSUM_LIMIT_PENDING',
+          `${pausesMax} queues are paused, which is the limit`,
+        )
+    }
+    await writeAudit(`queue.${verb}`, what, context)
+    await shared.setPaused(name, verb === 'pause')
+    return paused.includes(name)
+  }
+
+  /** The pause of a misspelt name would seem to work, and stop nothing. */
+  async #exists(
+    { application, method }: QueueNames,
+    { store, nowMs }: QueryContext,
+  ): Promise<boolean> {
+    const workers = membersOf(this.#dependencies.directory, application)
+    if (workers.length === 0)
+      return (await store.jobs?.({ application, nowMs }, { after: 0, limit: 1 }))?.length === 1
+    if (method === undefined) return true
+    const answers = await this.#askAll(workers, { kind: 'handles', application, method })
+    return answers.some(({ answer }) => answer !== false)
+  }
+
+  async #announcePauses(): ReturnType<Jobs['pause']> {
+    const request: ControlRequest = { kind: 'pauses', sharedId: this.#dependencies.sharedId() }
+    const answers = await this.#askAll(this.#stores.nodes(), request)
+    const nodesWith = (...wanted: unknown[]): string[] =>
+      answers.flatMap(({ node, answer }) => (wanted.includes(answer) ? node : [])).sort()
+    return { ignoredBy: nodesWith(false, 'outdated'), unconfirmed: nodesWith('silent') }
+  }
+
+  /** Tells all workers, because a job that was waiting may have been claimed just before it was deleted. */
+  async #abort({ messageId, application, method, state, worker }: Job): Promise<void> {
+    const request: ControlRequest = { kind: 'stop', messageId, application, method }
+    const answers = await this.#askAll(
+      membersOf(this.#dependencies.directory, application),
+      request,
+    )
+    if (state !== 'running' || answers.some(({ answer }) => answer === true)) return
+    const unsure = answers.filter(
+      ({ node, answer }) => answer !== false && node === (worker ?? node),
+    )
+    if (unsure.length === 0) return
+    const nodes = unsure.map(
+      ({ node, answer }) =>
+        `${node} (${answer === 'silent' ? 'no response' : 'an earlier release'})`,
+    )
+    const message = `job ${messageId} is deleted and will not be retried, but its handler may still be running on ${listNames(nodes)}`
+    throw new NodosumError('ERR_NODOSUM_DELIVERY_UNKNOWN', message)
+  }
+
+  #askAll(nodes: readonly NodeId[], request: object): Promise<{ node: NodeId; answer: unknown }[]> {
+    const ask = (node: NodeId): Promise<unknown> =>
+      this.#dependencies
+        .channel()
+        .request(node, request, { timeoutMs: confirmTimeoutMs })
+        .catch((error: unknown) => (isUnsupported(error) ? 'outdated' : 'silent'))
+    return Promise.all(nodes.map(async (node) => ({ node, answer: await ask(node) })))
+  }
+}

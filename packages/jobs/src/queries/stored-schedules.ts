@@ -1,0 +1,157 @@
+import { type Logger, newBootId, type Random } from '@nodosum/kernel'
+import type { PayloadCodec } from '@nodosum/kernel/codec'
+import { asciiJson, type ScheduleRow, type SharedJobs } from '@nodosum/kernel/internal'
+import { type CallOptions, checkCallOptions } from '@nodosum/kernel/options'
+import { invalid } from '../job-errors.ts'
+import { integer, transactionOptions } from '../job-options.ts'
+import { ownIdOption } from '../records/job-ids.ts'
+import { decodeValue } from '../records/job-values.ts'
+import { checkTransaction, requireShared } from '../records/store-support.ts'
+import { type JobTemplate, namesOf, scheduleKeyOf } from '../records/stored-schedule.ts'
+import { parseTiming, timingOptions } from '../schedules/definition.ts'
+import { ticksOf } from '../schedules/timing.ts'
+import { authorizeJob, authorizeSend, denialOf, writeAudit } from './job-access.ts'
+import type {
+  InTransaction,
+  JobLookups,
+  QueuedMethod,
+  StoredSchedule,
+  StoredScheduleOptions,
+} from './job-api.ts'
+import { addressOf, queueOptions } from './job-arguments.ts'
+import type { QueryContext } from './job-queries.ts'
+
+const yearMs = 31_536_000_000
+/** Sorts after every character of a key. */
+const keyEnd = '\x7f'
+
+const checkedByTemplate = { takes: 'what enqueue takes', accepts: () => true }
+const setOptions: CallOptions = new Map([
+  ['id', ownIdOption],
+  ...timingOptions,
+  ['everyMs', integer(1_000, yearMs)],
+  ['orderingKey', checkedByTemplate],
+  ['headers', checkedByTemplate],
+  ...transactionOptions,
+])
+const pageOptions: CallOptions = new Map([
+  ...queueOptions,
+  ['limit', integer(1, 1_000)],
+  [
+    'after',
+    {
+      takes: 'the `next` of a page',
+      accepts: (value) => typeof value === 'string' && /^[!-~]+$/.test(value),
+    },
+  ],
+])
+
+export interface StoredSchedulesDependencies {
+  readonly codec: PayloadCodec
+  readonly random: Random
+  readonly logger: Logger
+  /** Resolves with null if this process has no open store. */
+  context(): Promise<QueryContext | null>
+  /** @throws `ACL_DENIED` unless this process may change jobs */
+  authorize(what: string): void
+  /** Validates the payload and the options. */
+  template(
+    call: string,
+    method: QueuedMethod,
+    payload: unknown,
+    options: Pick<StoredScheduleOptions, 'headers' | 'orderingKey'>,
+  ): Promise<JobTemplate>
+}
+
+/** Reads and writes the rows of stored schedules. The engine's `Ticker` runs them. */
+export class StoredSchedules {
+  readonly #dependencies: StoredSchedulesDependencies
+
+  constructor(dependencies: StoredSchedulesDependencies) {
+    this.#dependencies = dependencies
+  }
+
+  async set(method: QueuedMethod, payload: unknown, options: StoredScheduleOptions): Promise<void> {
+    const call = 'jobs.setSchedule(method, payload, options)'
+    const { template, random, authorize } = this.#dependencies
+    checkCallOptions(call, options ?? null, setOptions)
+    const { id, headers, orderingKey, transaction, ...given } = options
+    const { of } = addressOf(call, method, id)
+    const value = asciiJson(
+      JSON.stringify(await template(call, method, payload, { headers, orderingKey })),
+    )
+    const { key, shared, context } = await this.#open(call, method, id, { transaction })
+    const timing = parseTiming(given, context.nowMs, call)
+    authorizeSend(of, context)
+    authorize(`set schedule ${key}`)
+    await writeAudit('schedule.set', key, context)
+    const times = {
+      timing: asciiJson(JSON.stringify(timing)),
+      tickMs: ticksOf(timing)(context.nowMs),
+    }
+    await shared.setSchedule(
+      { key, value, revision: newBootId(random), ...times },
+      context.nowMs,
+      transaction,
+    )
+  }
+
+  async remove(method: QueuedMethod, id: string, options?: InTransaction): Promise<boolean> {
+    const call = 'jobs.removeSchedule(method, id, options)'
+    const { key, shared, context } = await this.#open(call, method, id, options)
+    this.#dependencies.authorize(`remove schedule ${key}`)
+    await writeAudit('schedule.remove', key, context)
+    return await shared.removeSchedule(key, options?.transaction)
+  }
+
+  async get(method: QueuedMethod, id: string): Promise<StoredSchedule | null> {
+    const { key, shared } = await this.#open('jobs.getSchedule(method, id)', method, id)
+    const [row] = await shared.schedules(key, key, 1)
+    return row === undefined ? null : this.#describe(row)
+  }
+
+  async list(
+    ...[page = {}]: Parameters<JobLookups['listSchedules']>
+  ): ReturnType<JobLookups['listSchedules']> {
+    const call = 'jobs.listSchedules(page)'
+    checkCallOptions(call, page, pageOptions)
+    const { application, method, limit = 100, after = '' } = page
+    if (application === undefined && method !== undefined)
+      throw invalid(`${call} takes method only with application`)
+    const context = await this.#dependencies.context()
+    const prefix = [application, method]
+      .map((name) => (name === undefined ? '' : `${name}/`))
+      .join('')
+    const shared = requireShared(context?.store ?? null, call)
+    const rows = await shared.schedules(after.startsWith(prefix) ? after : prefix, prefix + keyEnd, limit + 1)
+    const readable = rows
+      .slice(0, limit)
+      .filter((row) => denialOf(namesOf(row), context as QueryContext) === null)
+    return { schedules: readable.map((row) => this.#describe(row)), next: rows[limit]?.key ?? null }
+  }
+
+  async #open(
+    call: string,
+    method: QueuedMethod,
+    id: string,
+    options?: InTransaction,
+  ): Promise<{ key: string; shared: SharedJobs; context: QueryContext }> {
+    const { of } = addressOf(call, method, id)
+    checkCallOptions(call, options, transactionOptions)
+    const found = await this.#dependencies.context()
+    const shared = requireShared(found?.store ?? null, call)
+    const context = found as QueryContext
+    checkTransaction(context.store, options?.transaction, `${call} with a transaction`)
+    authorizeJob(of, context)
+    return { key: scheduleKeyOf(of.application, of.method, id), shared, context }
+  }
+
+  #describe(row: ScheduleRow): StoredSchedule {
+    const payload = decodeValue(
+      this.#dependencies.codec,
+      (JSON.parse(row.value) as JobTemplate).payload,
+    )
+    const timing = { cron: null, timeZone: null, everyMs: null, ...JSON.parse(row.timing) }
+    return { ...namesOf(row), ...timing, nextMs: row.tickMs, payload }
+  }
+}

@@ -1,0 +1,33 @@
+/** Maps the caller's own id of a job to the start of its message id, which the store has an index for. */
+import { createHash } from 'node:crypto'
+import type { CallOption } from '@nodosum/kernel/options'
+
+const idBytesMax = 200
+const keyLength = 33
+const messageIdLengthMax = 64
+
+export const ownIdOption: CallOption = {
+  takes: `a string of 1 to ${idBytesMax} bytes`,
+  accepts: (value) =>
+    typeof value === 'string' && value !== '' && Buffer.byteLength(value) <= idBytesMax,
+}
+
+export function uniqueKeyOf(application: string, method: string | null, id: string): string {
+  const hash = createHash('sha256').update(`${application} ${method} ${id}`).digest('hex')
+  return `${hash.slice(0, keyLength - 1)}~`
+}
+
+/** Each run gets its own message id, because workers and `firstTime` skip an id that they have handled. */
+export function messageIdWith(key: string, generated: string): string {
+  return key + generated.slice(keyLength - messageIdLengthMax)
+}
+
+/** Returns null unless the job has the caller's own id. */
+export function uniqueKeyIn(messageId: string): string | null {
+  return messageId[keyLength - 1] === '~' ? messageId.slice(0, keyLength) : null
+}
+
+/** Whether the text has the form of the ids that `enqueue` generates. */
+export function isGeneratedId(id: string): boolean {
+  return /^[0-9a-f]{32}(~[0-9a-f]+)?\.\d+$/.test(id)
+}

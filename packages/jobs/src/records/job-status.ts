@@ -1,0 +1,118 @@
+/** What users see of a job, and how that is kept once the job has finished. */
+import type { DeadLetter, FailedDelivery, JobState, StoredJob } from '@nodosum/kernel'
+import { asciiJson, type JobRecord } from '@nodosum/kernel/internal'
+
+/** A job that has not finished. Times are milliseconds since the Unix epoch. */
+export interface Job {
+  /** The id that `send` resolved with. */
+  readonly messageId: string
+  readonly application: string
+  /** The contract method; null for an untyped message. */
+  readonly method: string | null
+  readonly state: JobState
+  /** The node that read the job from its store. */
+  readonly node: string
+  /** For a running job: the node that runs it, and when this attempt started. Absent if they are not known. */
+  readonly worker?: string | undefined
+  readonly startedMs?: number | undefined
+  readonly priority: number
+  /** The attempts so far, including a running one. */
+  readonly attempts: number
+  /** Null if the job's encryption key is missing. */
+  readonly deliveriesMax: number | null
+  /** Oldest first. A list has only the last one, without its stack. */
+  readonly failures: readonly FailedDelivery[]
+  readonly acceptedMs: number
+  /** When the next attempt is or was due. Null for a running or dead job. */
+  readonly runAtMs: number | null
+  readonly expiresMs: number
+  readonly payloadBytes: number
+}
+
+/** A job that is unfinished, or has finished within its method's `keepMs`. */
+export interface JobStatus<Result = unknown, Progress = unknown> extends Omit<Job, 'state'> {
+  /** The caller's own id, or else `messageId`. */
+  readonly id: string
+  readonly state: JobState | 'completed' | 'cancelled'
+  /** The last value that the handler has reported. */
+  readonly progress?: Progress | undefined
+  readonly result?: Result | undefined
+  /** When the job completed, was cancelled or was dead-lettered. */
+  readonly finishedMs: number | null
+}
+
+/** A status as it is stored and sent. Its values come from `encodeValue`. */
+export interface EncodedStatus extends JobStatus<string, string> {
+  /** Grows with each report, so that a waiter never goes back to an older one. */
+  readonly progressOrder?: number | undefined
+}
+
+export type Progress = Pick<EncodedStatus, 'progress' | 'progressOrder'>
+
+/** The part of an envelope that marks a job of `job()`, or one with the caller's own id. */
+export interface JobFeatures {
+  /** How long the finished job is kept. */
+  readonly keepMs: number
+  readonly hasResult?: true | undefined
+  /** The caller's own id. */
+  readonly id?: string | undefined
+  /** For a tick of a stored schedule. */
+  readonly schedule?: { readonly id: string; readonly plannedMs: number } | undefined
+}
+
+/** The fields of an envelope that a status shows. */
+export interface ShownEnvelope {
+  readonly method?: string | null | undefined
+  readonly priority?: number | undefined
+  readonly deliveriesMax: number
+  readonly features?: JobFeatures | undefined
+}
+
+/** The time after which the cleaner first checks whether a record's job still needs it. */
+export const recordGraceMs = 60_000
+
+const keptFailuresMax = 25
+
+/** @param call null if the envelope is malformed or encrypted */
+export function jobOf(
+  stored: StoredJob | DeadLetter,
+  call: ShownEnvelope | null,
+  node: string,
+): Job {
+  const { id, application, attempts, failures, acceptedMs, expiresMs, payloadBytes } = stored
+  const { method = null, priority = 0, deliveriesMax = null } = call ?? {}
+  const { state = 'dead', worker, startedMs } = stored as Partial<StoredJob>
+  const runAtMs = 'state' in stored && state !== 'running' ? stored.runAtMs : null
+  return {
+    ...{ messageId: id, application, method, state, node, priority, attempts, deliveriesMax },
+    ...{ failures, acceptedMs, runAtMs, expiresMs, payloadBytes },
+    ...(worker !== undefined && { worker }),
+    ...(startedMs !== undefined && { startedMs }),
+  }
+}
+
+export function finishedStatus(
+  job: Job,
+  { id = job.messageId }: JobFeatures,
+  state: 'completed' | 'cancelled',
+  finishedMs: number,
+): EncodedStatus {
+  return {
+    ...job,
+    id,
+    state,
+    finishedMs,
+    runAtMs: null,
+    failures: job.failures.slice(-keptFailuresMax),
+  }
+}
+
+export function outcomeRecord(status: EncodedStatus, { keepMs }: JobFeatures): JobRecord {
+  const expiresMs = Math.ceil(Number(status.finishedMs) + keepMs)
+  return {
+    id: status.messageId,
+    name: 'outcome',
+    value: asciiJson(JSON.stringify(status)),
+    expiresMs,
+  }
+}

@@ -1,0 +1,37 @@
+import type { MessageStore } from '@nodosum/kernel'
+import type { SharedJobs } from '@nodosum/kernel/internal'
+import { invalid } from '../job-errors.ts'
+
+const migrationRemedy =
+  'requires the tables job_records and schedules: run postgres/schema.sql as the owner of the schema, let this role use them, and restart'
+
+/** @param feature names what the caller has asked for @throws `CONFIG_INVALID` with the remedy */
+export function requireShared(store: MessageStore | null, feature: string): SharedJobs {
+  if (store?.shared !== undefined) return store.shared
+  if (store?.firstTime !== undefined) throw invalid(`${feature} ${migrationRemedy}`)
+  throw invalid(
+    `${feature} requires a store that all nodes share: createNode({ store: postgresStore(pool) }), or in tests createTestCluster({ sharedStore: true })`,
+  )
+}
+
+/** @throws `CONFIG_INVALID` unless the store can keep finished jobs */
+export function requireRecords(store: MessageStore): void {
+  if (store.records !== undefined) return
+  const remedy = store.firstTime ? migrationRemedy : 'requires dataDirectory or postgresStore(pool)'
+  throw invalid(`a job with result, progress or keepMs ${remedy}`)
+}
+
+/** @throws `CONFIG_INVALID` if a transaction is given, and the store is not in the caller's database */
+export function checkTransaction(
+  store: MessageStore | null,
+  transaction: unknown,
+  call: string,
+): void {
+  if (transaction !== undefined && store?.firstTime === undefined) throw noTransactionsError(call)
+}
+
+export function noTransactionsError(call: string): Error {
+  return invalid(
+    `${call} requires a store in your database: createNode({ store: postgresStore(pool) })`,
+  )
+}

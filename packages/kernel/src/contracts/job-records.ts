@@ -1,0 +1,91 @@
+/** What a store keeps beside its jobs. Values are ASCII text, and opaque to the store. */
+
+import type { DatabaseClient } from './sql-client.ts'
+import type { MessageToStore, StoredJob } from './stored-messages.ts'
+
+/** A fact about a job: its `outcome`, its `progress`, or the result of a step, named `step <name>`. */
+export interface JobRecord {
+  /** The job's message id. */
+  readonly id: string
+  readonly name: string
+  readonly value: string
+  /** An outcome is deleted at this time. Other records also last while their job is stored or has an outcome. */
+  readonly expiresMs: number
+}
+
+/** The records of a store's jobs. */
+export interface JobRecords {
+  /** Reads a job's outcome and progress. */
+  read(id: string, transaction?: DatabaseClient): Promise<readonly JobRecord[]>
+  /** @param overwrites false keeps an existing record */
+  write(record: JobRecord, overwrites: boolean, transaction?: DatabaseClient): Promise<void>
+  prune(nowMs: number): Promise<void>
+}
+
+/** The terms of a job with the caller's own id. */
+export interface UniqueKey {
+  /** Ends with `~`. The message ids of all jobs with this key start with it. */
+  readonly key: string
+  /** Deletes the key's jobs that are not running, instead of keeping the first. */
+  readonly replaces: boolean
+  /** `latestOf` knows the job at least until then. */
+  readonly expiresMs: number
+}
+
+/** A schedule that is stored as a row. */
+export interface ScheduleRow {
+  readonly key: string
+  /** Equal texts mean equal ticks. */
+  readonly timing: string
+  readonly value: string
+  /** The next tick. */
+  readonly tickMs: number
+  /** Changes whenever the schedule is set. */
+  readonly revision: string
+}
+
+/** A due schedule, and what becomes of it. */
+export interface ScheduleTick {
+  readonly schedule: ScheduleRow
+  readonly nextMs: number
+  readonly job: MessageToStore
+}
+
+/** The operations that need one store for the whole cluster. */
+export interface SharedJobs {
+  /** Inserts a job unless its key has an unfinished one. Resolves with the message id of the job that stays. */
+  appendUnique(
+    message: MessageToStore,
+    unique: UniqueKey,
+    transaction?: DatabaseClient,
+  ): Promise<{ readonly id: string; readonly status: 'added' | 'kept' | 'replaced' }>
+  /** Returns the message id of the last job that was stored with a key. */
+  latestOf(key: string, transaction?: DatabaseClient): Promise<string | null>
+  /** Finds the pending jobs with a message id or a unique key, oldest first. */
+  find(id: string, nowMs: number, transaction?: DatabaseClient): Promise<readonly StoredJob[]>
+  /** Reschedules the jobs that are not running, or deletes them if `dueMs` is null. Resolves with their ids. */
+  change(
+    ids: readonly string[],
+    dueMs: number | null,
+    transaction?: DatabaseClient,
+  ): Promise<readonly string[]>
+  /**
+   * Locks a step's record until the transaction ends. Resolves with its value, which is empty if the step has not
+   * finished, or with null if the job is not pending.
+   */
+  beginStep(step: Omit<JobRecord, 'value'>, transaction?: DatabaseClient): Promise<string | null>
+  /** Reads the last finished steps of a job, oldest first. */
+  steps(id: string, limit: number): Promise<readonly JobRecord[]>
+  /** Lists the paused queues: an application, or an application and a method with a space between them. */
+  pauses(): Promise<readonly string[]>
+  setPaused(name: string, isPaused: boolean): Promise<void>
+  /** Keeps the next tick of an existing schedule if the timing is the same, or if that tick is due. */
+  setSchedule(schedule: ScheduleRow, nowMs: number, transaction?: DatabaseClient): Promise<void>
+  removeSchedule(key: string, transaction?: DatabaseClient): Promise<boolean>
+  /** Lists schedules by key. Both ends of the range are included. */
+  schedules(from: string, to: string, limit: number): Promise<readonly ScheduleRow[]>
+  /** Returns due schedules, and hides them from other claims until `untilMs`. */
+  claimSchedules(nowMs: number, untilMs: number, limit: number): Promise<readonly ScheduleRow[]>
+  /** Advances each schedule and inserts its job atomically, unless the row has changed since it was claimed. */
+  fire(ticks: readonly ScheduleTick[]): Promise<void>
+}

@@ -1,0 +1,67 @@
+/** The rows of a message store. Times are milliseconds since the Unix epoch. */
+import type { JobState, Placement } from './job-queues.ts'
+
+/** A message to store until its handler has finished. */
+export interface MessageToStore {
+  /** Stays the same across redeliveries. The caller must make it unique. */
+  readonly id: string
+  /** The application that handles the message. */
+  readonly application: string
+  /** Delivery metadata, opaque to the store. */
+  readonly envelope: string
+  readonly payload: Uint8Array
+  readonly acceptedMs: number
+  readonly expiresMs: number
+  /** The earliest time at which `due` may claim the message. */
+  readonly dueMs: number
+  /**
+   * Number of delivery attempts started. Pass 1 to deliver the message right away, without claiming it
+   * through `due`.
+   */
+  readonly attempts: number
+  /** True if the message replaces one that is deleted afterwards. Size limits must not reject it. */
+  readonly isReplacement?: boolean | undefined
+  /** For a store with `queues`. Default: the route `unrouted`. */
+  readonly placement?: Placement | undefined
+  /** With `placement`: the failed attempts on the node that handed the message off. */
+  readonly failures?: readonly FailedDelivery[] | undefined
+}
+
+/** A failed delivery attempt. */
+export interface FailedDelivery {
+  readonly atMs: number
+  /** An error code. */
+  readonly code: string
+  readonly message: string
+  /** Set if the worker was lost during the attempt. */
+  readonly isCrash?: true | undefined
+  /** The type of the handler's error, such as `TypeError`. */
+  readonly name?: string | undefined
+  /** The stack trace of the handler's error, followed by those of its causes. */
+  readonly stack?: string | undefined
+}
+
+/** A message as read from the store. */
+export interface StoredMessage extends MessageToStore {
+  /**
+   * Insertion order: later messages have higher positions. After a failover or a restore, a database can
+   * assign the same position to another message, so only `id` identifies a message.
+   */
+  readonly position: number
+  /** Failed attempts, oldest first. */
+  readonly failures: readonly FailedDelivery[]
+  /** In a store with `queues`: the due time of the latest delay, retry or reschedule. */
+  readonly runAtMs?: number | undefined
+}
+
+/** A pending message without its payload. */
+export interface StoredJob extends Omit<StoredMessage, 'payload' | 'dueMs'> {
+  readonly payloadBytes: number
+  /** Only if the query has `withPayload`. */
+  readonly payload?: Uint8Array | undefined
+  readonly state: JobState
+  readonly runAtMs: number
+  /** For a running job in a shared store: the `worker` of its claim, and the time of the claim. */
+  readonly worker?: string | undefined
+  readonly startedMs?: number | undefined
+}

@@ -1,0 +1,105 @@
+import { ownIdOption } from '@nodosum/jobs/internal'
+import { type CallOptions, callFlag, checkCallOptions } from '@nodosum/kernel/options'
+import { checkContractCall, enqueueCall } from '../base/call-checks.ts'
+import { copyOf } from '../base/copied-options.ts'
+import { invalid } from '../base/failure.ts'
+import type { InputOf, Schema } from '../base/standard-schema.ts'
+import type { JobTicket } from '../base/stored-call.ts'
+import type { TargetRule } from '../base/target.ts'
+import { attemptsOption, isJob, withAttempts } from './job-definition.ts'
+import type { MessageMethod } from './method.ts'
+import type { TypedSendOptions } from './typed-calls.ts'
+
+/** Options of `node.enqueue`. They override those of the method. */
+export interface EnqueueOptions
+  extends Omit<
+    TypedSendOptions<string | TargetRule>,
+    'guarantee' | 'confirm' | 'timeoutMs' | 'signal'
+  > {
+  /** Your own id, of up to 200 bytes. While a job of this method with this id is unfinished, no second is added. */
+  readonly id?: string | undefined
+  /** With `id`: replaces a job that is not running, and runs after one that is. Default: the first job is kept. */
+  readonly replace?: boolean | undefined
+  /** Maximum number of attempts, 1 to 100. */
+  readonly attempts?: number | undefined
+  /** Delays the first attempt. A negative delay counts as 0. */
+  readonly delayMs?: number | undefined
+}
+
+/** The result of `node.enqueue`. */
+export interface Enqueued {
+  /** Your own id, or else `messageId`. Pass it to `node.jobs`, with the method. */
+  readonly id: string
+  /** Identifies this run of the job in logs, the dashboard and the CLI. */
+  readonly messageId: string
+  /** `kept` if an unfinished job has the id, so that this call's payload was dropped. */
+  readonly status: 'added' | 'kept' | 'replaced'
+}
+
+export interface EnqueueCall {
+  /**
+   * Stores a job, and resolves when it is on disk or written in your transaction.
+   *
+   * @throws `PAYLOAD_INVALID`, `CONFIG_INVALID`, `ACL_DENIED` and the errors of the store
+   */
+  enqueue<Payload extends Schema>(
+    method: MessageMethod<Payload>,
+    payload: InputOf<Payload>,
+    options?: EnqueueOptions,
+  ): Promise<Enqueued>
+}
+
+const delayMsMax = 3_153_600_000_000
+
+const enqueueOptions: CallOptions = new Map([
+  ['id', ownIdOption],
+  ['replace', callFlag],
+  ['attempts', attemptsOption],
+  [
+    'delayMs',
+    {
+      takes: 'a number of milliseconds, up to 100 years',
+      accepts: (value) => typeof value === 'number' && value <= delayMsMax,
+    },
+  ],
+  ...enqueueCall.known,
+])
+
+/** Translates the arguments of `enqueue` into those of `send`. @throws `CONFIG_INVALID` */
+export function parseEnqueue(
+  method: MessageMethod,
+  given: EnqueueOptions | undefined,
+  wallMs: number,
+  call: string = enqueueCall.call,
+): { readonly options: TypedSendOptions; readonly ticket: JobTicket | undefined } {
+  checkCallOptions(call, given, enqueueOptions)
+  const { id, replace = false, delayMs, ...rest } = withAttempts(call, copyOf(given ?? {}))
+  checkContractCall('enqueue', method, rest)
+  if (replace && id === undefined) throw invalid(`${call}: replace requires id`)
+  if (id !== undefined && rest.idempotencyKey !== undefined)
+    throw invalid(`${call} takes either id or idempotencyKey`)
+  if (delayMs !== undefined && rest.notBefore !== undefined)
+    throw invalid(`${call} takes either delayMs or notBefore`)
+  if (Array.isArray(rest.to))
+    throw invalid(`${call}: to cannot be a list; enqueue one job for each node`)
+  const notBefore =
+    Number(delayMs) > 0 ? new Date(Math.ceil(wallMs + Number(delayMs))) : rest.notBefore
+  const options = { ...rest, notBefore, guarantee: 'at-least-once' } as const
+  const ticket = ticketOf(method)
+  if (id === undefined) return { options, ticket }
+  const features = { keepMs: 0, ...ticket?.features, id: id.toWellFormed() }
+  return { options, ticket: { features, ownId: { replaces: replace, status: 'added' } } }
+}
+
+export function ticketOf(method: MessageMethod): JobTicket | undefined {
+  if (!isJob(method)) return undefined
+  return { features: { keepMs: method.keepMs, hasResult: method.result && true } }
+}
+
+export function enqueuedOf(messageId: string, ticket: JobTicket | undefined): Enqueued {
+  return {
+    id: ticket?.features.id ?? messageId,
+    messageId,
+    status: ticket?.ownId?.status ?? 'added',
+  }
+}

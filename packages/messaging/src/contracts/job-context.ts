@@ -1,0 +1,35 @@
+import type { DatabaseClient } from '@nodosum/kernel'
+import type { MessageContext } from './handler-context.ts'
+import type { JobMethod } from './method.ts'
+
+/** The context of a handler of `job()`. Its functions are bound. */
+export interface JobContext<Progress = unknown> extends MessageContext {
+  /** The id that `enqueue` resolved with. */
+  readonly jobId: string
+  /** The stored schedule that this job is a tick of, or null. */
+  readonly schedule: { readonly id: string; readonly plannedAt: Date } | null
+  /** Whether a failure now dead-letters the job. */
+  readonly isLastAttempt: boolean
+  /** Aborts when this node drains. `draining.throwIfAborted()` moves the job on, without using an attempt. */
+  readonly draining: AbortSignal
+  /** Reports progress to all who await the job. @throws `PAYLOAD_INVALID`, `MESSAGE_TOO_LARGE` */
+  readonly progress: (progress: Progress) => void
+  /** Ends this run by throwing, and runs the job again after the delay, without using an attempt. */
+  readonly postpone: (delayMs: number) => never
+  /**
+   * Calls `run` and stores its result, or returns the result that an earlier attempt has stored under this name.
+   * With `transaction`, the step's writes take effect exactly once. During a drain, the job moves to another node
+   * instead of starting a step. Requires a shared store.
+   */
+  readonly step: <Result>(
+    name: string,
+    run: () => Result | PromiseLike<Result>,
+    options?: { readonly transaction?: DatabaseClient | undefined },
+  ) => Promise<Result>
+}
+
+/** One attempt on its worker. `JobRun` implements and describes it. */
+export interface JobAttempt extends JobContext {
+  run(method: JobMethod, handler: () => unknown): unknown
+  drain(): void
+}

@@ -1,0 +1,88 @@
+import { checkBackoff, type JobOptions, jobOptions } from '@nodosum/jobs/internal'
+import { type CallOption, type CallOptions, checkCallOptions } from '@nodosum/kernel/options'
+import { invalid } from '../base/failure.ts'
+import type { Schema } from '../base/standard-schema.ts'
+import { checkProperties, type MessageDefinition } from './definitions.ts'
+
+/** A job: a stored message whose handler can report progress, run steps and return a result. */
+export interface JobDefinition<
+  Payload extends Schema = Schema,
+  Result extends Schema = Schema,
+  Progress extends Schema = Schema,
+> extends MessageDefinition<Payload> {
+  readonly result: Result | undefined
+  readonly progress: Progress | undefined
+  readonly keepMs: number
+}
+
+const dayMs = 86_400_000
+const yearMs = 365 * dayMs
+
+export const attemptsOption = jobOptions.get('deliveriesMax') as CallOption
+
+const definitionOptions: CallOptions = new Map([
+  ['attempts', attemptsOption],
+  [
+    'keepMs',
+    {
+      takes: `a number of milliseconds from 0 to ${yearMs}`,
+      accepts: (value) => typeof value === 'number' && value >= 0 && value <= yearMs,
+    },
+  ],
+  ...jobOptions,
+])
+
+/**
+ * Defines a job for `node.enqueue`. It is stored, and runs at least once.
+ *
+ * @throws `CONFIG_INVALID`, naming the invalid property
+ */
+export function job<
+  Payload extends Schema,
+  Result extends Schema = Schema<void>,
+  Progress extends Schema = Schema<never>,
+>(
+  definition: {
+    /** The schema of the payload, from any Standard Schema library. */
+    readonly payload: Payload
+    /** The schema of what the handler returns, for `jobs.result`. */
+    readonly result?: Result
+    /** The schema of what the handler passes to `context.progress`. */
+    readonly progress?: Progress
+    /** Maximum number of attempts, 1 to 100. Default: the node's `deliveriesMax` (25). */
+    readonly attempts?: number | undefined
+    /** How long a finished job is kept, up to a year. Default: a day with `result` or `progress`, and otherwise 0. */
+    readonly keepMs?: number | undefined
+  } & JobOptions,
+): JobDefinition<Payload, NoInfer<Result>, NoInfer<Progress>> {
+  const call = 'job({ payload, result, progress, attempts })'
+  const kept = ['result', 'progress'].filter((name) => name in Object(definition))
+  checkProperties(call, definition, ['payload', ...kept], Object.keys(Object(definition)))
+  const { payload, result, progress, ...given } = definition
+  checkCallOptions(call, given, definitionOptions)
+  const { keepMs = kept.length > 0 ? dayMs : 0, ...options } = withAttempts(call, given)
+  checkBackoff(call, options)
+  if (keepMs === 0 && kept.length > 0)
+    throw invalid(`${call}: ${kept[0]} requires a keepMs above 0`)
+  const message = {
+    kind: 'message',
+    guarantee: 'at-least-once',
+    job: Object.freeze(options),
+  } as const
+  return Object.freeze({ ...message, payload, result, progress, keepMs })
+}
+
+export function isJob<Method extends MessageDefinition>(
+  method: Method,
+): method is Method & JobDefinition {
+  return 'keepMs' in method
+}
+
+/** Renames `attempts` to the engine's `deliveriesMax`. */
+export function withAttempts<
+  Options extends JobOptions & { readonly attempts?: number | undefined },
+>(call: string, { attempts, ...options }: Options): Omit<Options, 'attempts'> {
+  if (attempts === undefined) return options
+  if (options.deliveriesMax === undefined) return { ...options, deliveriesMax: attempts }
+  throw invalid(`${call}: attempts and deliveriesMax are the same option; give only one`)
+}

@@ -1,0 +1,67 @@
+/** Applies a contract's schemas and options for `@nodosum/jobs`, which does not know contracts. */
+import { encodeValue, type JobLookupsDependencies } from '@nodosum/jobs/internal'
+import type { PayloadCodec } from '@nodosum/kernel/codec'
+import { type Schema, validate } from '../base/standard-schema.ts'
+import type { DurableMessage, StoredCall } from '../base/stored-call.ts'
+import { withGuarantee } from '../contracts/declared-guarantee.ts'
+import { type EnqueueOptions, parseEnqueue } from '../contracts/enqueue-call.ts'
+import { unwrap } from '../contracts/implement.ts'
+import type { MessageMethod } from '../contracts/method.ts'
+import type { Environment } from '../environment/environment.ts'
+import { durableMessage } from './job-envelope.ts'
+import { formatStoredCall } from './stored-json.ts'
+
+interface JobSchemasDependencies extends Pick<Environment, 'options' | 'scheduler'> {
+  readonly codec: PayloadCodec
+  sender(): StoredCall['sender']
+}
+
+/** Builds a job that does not pass through a lane before it is stored. */
+export async function buildJob(
+  { codec, options: defaults, scheduler, sender }: JobSchemasDependencies,
+  call: string,
+  method: MessageMethod,
+  payload: unknown,
+  given: EnqueueOptions | undefined,
+): Promise<DurableMessage & { readonly expiresInMs: number }> {
+  const parsed = parseEnqueue(method, given, scheduler.wallMs(), call)
+  const options = { ...withGuarantee(method, parsed.options), ticket: parsed.ticket }
+  const validated = (async () =>
+    unwrap(method, 'payload', await validate(method.payload, payload, 'payload')))()
+  const encoded = await codec.capture(payload, 'payload', validated)
+  const lane = {
+    application: method.application,
+    name: options.lane ?? 'default',
+    class: 'interactive',
+  } as const
+  const job = durableMessage(
+    lane,
+    defaults,
+    encoded,
+    options,
+    method.name,
+    options.to ?? { kind: 'any', key: null },
+  )
+  return { ...job, call: { ...job.call, sender: sender() } }
+}
+
+export function jobSchemas(
+  dependencies: JobSchemasDependencies,
+): Pick<JobLookupsDependencies, 'parse' | 'template'> {
+  return {
+    parse: async (method, part, value) => {
+      const schema = method[part] as Schema | undefined
+      return schema && unwrap(method, part, await validate(schema, value, part))
+    },
+    template: async (name, method, payload, options) => {
+      const job = await buildJob(dependencies, name, method as MessageMethod, payload, options)
+      const { codec } = dependencies
+      const text = encodeValue(
+        codec,
+        codec.decode(job.payload, job.call.cbor),
+        "a schedule's payload",
+      )
+      return { envelope: formatStoredCall(job.call), payload: text, expiresInMs: job.expiresInMs }
+    },
+  }
+}

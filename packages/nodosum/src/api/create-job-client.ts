@@ -1,0 +1,55 @@
+import {
+  type KeyProvider,
+  type Logger,
+  NodosumError,
+  parseClusterName,
+  type StoreSource,
+  silentLogger,
+} from '@nodosum/kernel'
+import { type CallOption, type CallOptions, checkCallOptions } from '@nodosum/kernel/options'
+import { type JobClient, jobClient } from '@nodosum/messaging/internal'
+import { encryptedStore } from '@nodosum/store'
+
+/** The options of `createJobClient`. They must match those of the cluster's nodes. */
+export interface JobClientOptions {
+  readonly cluster: string
+  /** The cluster's database: `postgresStore(pool)`. */
+  readonly store: StoreSource
+  readonly payloadKeys?: KeyProvider | undefined
+  /** A pino-compatible logger for warnings. Default: none. */
+  readonly logger?: Logger | undefined
+}
+
+const withMethod = (takes: string, method: string): CallOption => ({
+  takes,
+  accepts: (value) => typeof Object(value)[method] === 'function',
+})
+
+const clientOptions: CallOptions = new Map([
+  ['cluster', { takes: 'a string', accepts: (value) => typeof value === 'string' }],
+  ['store', withMethod('postgresStore(pool)', 'open')],
+  ['payloadKeys', withMethod('an object with the methods current and byId', 'byId')],
+  ['logger', withMethod('a logger', 'warn')],
+])
+
+/**
+ * Creates a client that enqueues, looks up and awaits jobs through the database alone, as in a serverless function.
+ * It needs no secret and no port, and leaves no timer running between calls.
+ *
+ * @throws `CONFIG_INVALID`
+ */
+export function createJobClient(options: JobClientOptions): JobClient {
+  const call = 'createJobClient(options)'
+  checkCallOptions(call, options ?? null, clientOptions)
+  const { store, payloadKeys = null, logger = silentLogger } = options
+  if (store === undefined)
+    throw new NodosumError(
+      'ERR_NODOSUM_CONFIG_INVALID',
+      `${call} requires store: postgresStore(pool)`,
+    )
+  const scope = { cluster: parseClusterName(options.cluster, 'cluster'), skipsCount: true }
+  return jobClient(
+    async (name) => encryptedStore(await store.open(scope), payloadKeys, name),
+    logger,
+  )
+}

@@ -1,0 +1,35 @@
+import type { StoreSource } from '@nodosum/kernel'
+import { memoryStore, sharedMemoryStore } from '@nodosum/store/memory'
+import type { NodeOptions } from '../config/node-options.ts'
+import type { TestClusterConfig } from './test-cluster-options.ts'
+
+/** On virtual time, a lease lasts as long as in PostgreSQL. */
+const leaseMs = { virtual: 30_000, real: 3_000 }
+
+/** The in-memory stores of a test cluster. They survive a kill. */
+export class TestStores {
+  readonly #own = new Map<string, StoreSource>()
+  readonly #shared: ReturnType<typeof sharedMemoryStore>
+  #isShared: boolean | undefined
+  #hasJobs = false
+
+  constructor({ sharedStore, time }: TestClusterConfig) {
+    this.#shared = sharedMemoryStore(leaseMs[time])
+    this.#isShared = sharedStore
+  }
+
+  sourceOf(id: string, { applications }: NodeOptions, isKilled: () => boolean): StoreSource {
+    // The options are not validated yet.
+    for (const one of Array.isArray(applications) ? applications : [])
+      for (const method of one?.methods?.values() ?? []) this.#hasJobs ||= 'isJob' in method
+    const own = this.#own.get(id) ?? memoryStore()
+    this.#own.set(id, own)
+    return {
+      open: (scope) => {
+        // The nodes start together, so all have named their applications before the first opens its store.
+        this.#isShared ??= this.#hasJobs
+        return (this.#isShared ? this.#shared(isKilled) : own).open(scope)
+      },
+    }
+  }
+}

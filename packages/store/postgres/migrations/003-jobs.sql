@@ -1,0 +1,60 @@
+DO $$
+DECLARE writer regrole;
+BEGIN
+-- Serializes nodes that start at the same time.
+PERFORM pg_advisory_xact_lock(1315923055);
+-- Other statements queue behind a lock request, so wait only briefly, and try again for 10 s.
+SET LOCAL lock_timeout = '100ms';
+LOOP BEGIN
+  IF to_regclass('nodosum.migrations') IS NOT NULL THEN
+    IF EXISTS (SELECT FROM nodosum.migrations WHERE number = 3) THEN RETURN; END IF;
+  END IF;
+  -- Results, progress and steps by message id; the latest job of each own id; paused queues.
+  CREATE TABLE IF NOT EXISTS nodosum.job_records (
+    id text COLLATE "C", name text COLLATE "C", value text NOT NULL, expires_ms bigint NOT NULL,
+    written timestamptz NOT NULL DEFAULT clock_timestamp(), PRIMARY KEY (id, name));
+  CREATE INDEX IF NOT EXISTS job_records_expiry ON nodosum.job_records (expires_ms);
+
+  -- Stored schedules. due_ms equals tick_ms, except while a node has claimed the row.
+  CREATE TABLE IF NOT EXISTS nodosum.schedules (
+    cluster text COLLATE "C", key text COLLATE "C", timing text NOT NULL, value text NOT NULL,
+    revision text NOT NULL, tick_ms bigint NOT NULL, due_ms bigint NOT NULL, PRIMARY KEY (cluster, key));
+  CREATE INDEX IF NOT EXISTS schedules_due ON nodosum.schedules (cluster, due_ms) WHERE due_ms > 0;
+
+  -- Returns added or replaced if the caller may insert its job, and otherwise the id of the job that stays.
+  -- Unlike one statement, a function sees the jobs that were committed while it waited for the lock on the key.
+  CREATE OR REPLACE FUNCTION nodosum.reserve_job_id(
+      scope text, prefix text, new_id text, replaces boolean, until_ms bigint, may_wait boolean)
+    RETURNS text LANGUAGE plpgsql SET enable_seqscan = off AS $body$
+  DECLARE status text;
+  BEGIN
+    IF NOT may_wait THEN PERFORM set_config('lock_timeout', '100ms', true); END IF;
+    INSERT INTO nodosum.job_records AS known (id, name, value, expires_ms)
+      VALUES (prefix, 'latest ' || scope, new_id, until_ms) ON CONFLICT (id, name) DO UPDATE
+      SET value = new_id, expires_ms = until_ms;
+    IF replaces THEN
+      DELETE FROM nodosum.messages WHERE cluster = scope AND id BETWEEN prefix AND prefix || '~' AND NOT running;
+      RETURN CASE WHEN FOUND THEN 'replaced' ELSE 'added' END;
+    END IF;
+    -- The job that stays must not start before the transaction of the caller has committed its data.
+    PERFORM FROM nodosum.messages WHERE cluster = scope AND id BETWEEN prefix AND prefix || '~' AND NOT running
+      FOR SHARE;
+    SELECT id INTO status FROM nodosum.messages WHERE cluster = scope AND id BETWEEN prefix AND prefix || '~'
+      ORDER BY position + 0 DESC LIMIT 1;
+    IF NOT FOUND THEN RETURN 'added'; END IF;
+    UPDATE nodosum.job_records SET value = status WHERE id = prefix AND name = 'latest ' || scope;
+    RETURN status;
+  END $body$;
+  GRANT EXECUTE ON FUNCTION nodosum.reserve_job_id TO PUBLIC;
+
+  FOR writer IN SELECT grantee::regrole FROM pg_class, aclexplode(coalesce(relacl, acldefault('r', relowner)))
+      WHERE oid = to_regclass('nodosum.messages') AND privilege_type = 'DELETE' AND grantee <> 0 LOOP
+    EXECUTE format('GRANT SELECT, INSERT, UPDATE, DELETE ON nodosum.job_records, nodosum.schedules TO %s', writer);
+  END LOOP;
+  INSERT INTO nodosum.migrations (number, name) VALUES (3, 'jobs');
+  RETURN;
+EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
+  IF clock_timestamp() > statement_timestamp() + interval '10 s' THEN RAISE; END IF;
+  PERFORM pg_sleep(0.5);
+END; END LOOP;
+END $$;

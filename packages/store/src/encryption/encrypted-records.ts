@@ -1,0 +1,75 @@
+/** Encrypts results, progress, steps and the payloads of stored schedules. */
+import type { MessageToStore, StoredJob } from '@nodosum/kernel'
+import type { JobRecord, JobRecords, ScheduleRow, SharedJobs } from '@nodosum/kernel/internal'
+import type { Binding } from './sealed-text.ts'
+
+/** Without keys, each function returns plaintext unchanged. */
+export interface Cipher {
+  seal(text: string, binding: Binding): Promise<string>
+  /** @throws `PAYLOAD_KEY_MISSING`, `STORE_CORRUPT` */
+  open(text: string, binding: Binding): Promise<string>
+  sealJob(job: MessageToStore): Promise<MessageToStore>
+  openJob(job: StoredJob): Promise<StoredJob>
+}
+
+export function encryptedRecords(records: JobRecords, cipher: Cipher): JobRecords {
+  return {
+    read: async (...query) => await openRecords(await records.read(...query), cipher),
+    write: async (record, ...terms) => {
+      const value = await cipher.seal(record.value, bindingOf(record))
+      await records.write({ ...record, value }, ...terms)
+    },
+    prune: (nowMs) => records.prune(nowMs),
+  }
+}
+
+export function encryptedSharedJobs(shared: SharedJobs, cipher: Cipher): SharedJobs {
+  const sealed = async (row: ScheduleRow): Promise<ScheduleRow> => ({
+    ...row,
+    value: await cipher.seal(row.value, ['schedule', row.key]),
+  })
+  const opened = async (row: ScheduleRow): Promise<ScheduleRow> => ({
+    ...row,
+    value: await cipher.open(row.value, ['schedule', row.key]),
+  })
+  return {
+    appendUnique: async (job, ...terms) =>
+      await shared.appendUnique(await cipher.sealJob(job), ...terms),
+    latestOf: (...query) => shared.latestOf(...query),
+    find: async (...query) => await Promise.all((await shared.find(...query)).map(cipher.openJob)),
+    change: (...change) => shared.change(...change),
+    beginStep: async (step, transaction) => {
+      const value = await shared.beginStep(step, transaction)
+      return value && (await cipher.open(value, bindingOf(step)))
+    },
+    steps: async (...query) => await openRecords(await shared.steps(...query), cipher),
+    pauses: () => shared.pauses(),
+    setPaused: (...change) => shared.setPaused(...change),
+    setSchedule: async (row, ...terms) => await shared.setSchedule(await sealed(row), ...terms),
+    removeSchedule: (...change) => shared.removeSchedule(...change),
+    schedules: async (...range) =>
+      await Promise.all((await shared.schedules(...range)).map(opened)),
+    // A row that cannot be opened stays sealed, so that it does not hold up the rest of its batch.
+    claimSchedules: async (...claim) => {
+      const rows = await shared.claimSchedules(...claim)
+      return await Promise.all(rows.map((row) => opened(row).catch(() => row)))
+    },
+    // Each tick seals its schedule again, so that an old key can be retired.
+    fire: async (ticks) => {
+      const all = ticks.map(async ({ schedule, job, nextMs }) => {
+        return { schedule: await sealed(schedule), job: await cipher.sealJob(job), nextMs }
+      })
+      await shared.fire(await Promise.all(all))
+    },
+  }
+}
+
+function openRecords(records: readonly JobRecord[], cipher: Cipher): Promise<JobRecord[]> {
+  return Promise.all(
+    records.map(async (one) => ({ ...one, value: await cipher.open(one.value, bindingOf(one)) })),
+  )
+}
+
+function bindingOf({ id, name }: Pick<JobRecord, 'id' | 'name'>): Binding {
+  return ['record', id, name]
+}

@@ -1,0 +1,119 @@
+/** The job records of `memoryStore`, and what a shared one adds. */
+import type { JobQueues, MessageToStore } from '@nodosum/kernel'
+import type { JobRecord, JobRecords, ScheduleRow, SharedJobs } from '@nodosum/kernel/internal'
+import { jobOf, type Row, rescheduled } from './memory-queues.ts'
+
+export interface MemoryTables {
+  readonly messages: Map<number, Row>
+  /** By id and name. */
+  readonly records: Map<string, JobRecord>
+  readonly pauses: Set<string>
+  readonly schedules: Map<string, ScheduleRow & { readonly dueMs: number }>
+}
+
+/** @param tables throws if the store is closed */
+export function memoryRecords(tables: () => MemoryTables): JobRecords {
+  return {
+    read: async (id) =>
+      ['outcome', 'progress'].flatMap((name) => tables().records.get(`${id} ${name}`) ?? []),
+    write: async (record, overwrites) => {
+      const [{ records }, key] = [tables(), `${record.id} ${record.name}`]
+      if (overwrites || !records.has(key)) records.set(key, record)
+    },
+    prune: async (nowMs) => {
+      const { records, messages } = tables()
+      const stored = new Set([...messages.values()].map(({ id }) => id))
+      for (const [key, { id, name, value, expiresMs }] of records) {
+        const job = name === 'latest' ? value : id
+        const isNeeded = stored.has(job) || (records.get(`${job} outcome`)?.expiresMs ?? 0) > nowMs
+        if (expiresMs <= nowMs && (name === 'outcome' || !isNeeded)) records.delete(key)
+      }
+    },
+  }
+}
+
+export function memorySharedJobs(
+  tables: () => MemoryTables,
+  append: (message: MessageToStore) => void,
+): SharedJobs {
+  const pending = (wanted: string): Row[] =>
+    [...tables().messages.values()].filter(
+      ({ id, death }) =>
+        death === null && (wanted.endsWith('~') ? id.startsWith(wanted) : id === wanted),
+    )
+  const idle = (id: string): Row[] => pending(id).filter(({ queue }) => !queue.isRunning)
+  return {
+    appendUnique: async (message, { key, replaces, expiresMs }) => {
+      const { messages, records } = tables()
+      const kept = replaces ? undefined : pending(key).at(-1)
+      if (kept !== undefined) return { id: kept.id, status: 'kept' }
+      const replaced = idle(key).filter(({ position }) => messages.delete(position))
+      append(message)
+      records.set(`${key} latest`, { id: key, name: 'latest', value: message.id, expiresMs })
+      return { id: message.id, status: replaced.length > 0 ? 'replaced' : 'added' }
+    },
+    latestOf: async (key) => tables().records.get(`${key} latest`)?.value ?? null,
+    find: async (id, nowMs) => pending(id).map((row) => jobOf(row, nowMs)),
+    change: async (ids, dueMs) =>
+      ids.flatMap(idle).map((row) => {
+        if (dueMs === null) tables().messages.delete(row.position)
+        else tables().messages.set(row.position, rescheduled(row, dueMs))
+        return row.id
+      }),
+    beginStep: async ({ id, name }) =>
+      pending(id).length === 0 ? null : (tables().records.get(`${id} ${name}`)?.value ?? ''),
+    steps: async (id, limit) =>
+      [...tables().records.values()]
+        .filter((record) => record.id === id && record.name.startsWith('step '))
+        .slice(-limit),
+    pauses: async () => [...tables().pauses].sort(),
+    setPaused: async (name, isPaused) => void tables().pauses[isPaused ? 'add' : 'delete'](name),
+    setSchedule: async (row, nowMs) => {
+      const old = tables().schedules.get(row.key) ?? row
+      const { tickMs } = old.timing === row.timing || old.tickMs <= nowMs ? old : row
+      tables().schedules.set(row.key, { ...row, tickMs, dueMs: tickMs })
+    },
+    removeSchedule: async (key) => tables().schedules.delete(key),
+    schedules: async (from, to, limit) =>
+      [...tables().schedules.values()]
+        .filter(({ key }) => key >= from && key <= to)
+        .sort((one, other) => (one.key < other.key ? -1 : 1))
+        .slice(0, limit),
+    claimSchedules: async (nowMs, untilMs, limit) => {
+      const { schedules } = tables()
+      const due = [...schedules.values()].filter(({ dueMs }) => dueMs <= nowMs).slice(0, limit)
+      for (const row of due) schedules.set(row.key, { ...row, dueMs: untilMs })
+      return due
+    },
+    fire: async (ticks) => {
+      const { schedules } = tables()
+      for (const { schedule, nextMs, job } of ticks) {
+        const row = schedules.get(schedule.key)
+        if (row?.revision !== schedule.revision || row.tickMs !== schedule.tickMs) continue
+        schedules.set(row.key, { ...schedule, tickMs: nextMs, dueMs: nextMs })
+        append(job)
+      }
+    },
+  }
+}
+
+/** Adds leases, pauses and schedules to the queues of one process. */
+export function sharedQueues(queues: JobQueues, tables: () => MemoryTables): JobQueues {
+  return {
+    ...queues,
+    sharedId: '00000000',
+    poll: async (nowMs) => {
+      const { pauses, schedules } = tables()
+      const [next] = [...schedules.values()].sort((one, other) => one.dueMs - other.dueMs)
+      return { pauses: [...pauses], nextTickMs: next?.dueMs, ...(await queues.poll(nowMs)) }
+    },
+    renew: async (claims, dueMs) =>
+      claims.flatMap(({ position, id, attempts }) => {
+        const row = tables().messages.get(position)
+        if (row?.death !== null) return []
+        if (!row.queue.isRunning || row.attempts !== attempts) return id
+        tables().messages.set(position, { ...row, dueMs })
+        return []
+      }),
+  }
+}

@@ -1,0 +1,113 @@
+/** The statements for job records, the callers' own ids, pauses and stored schedules. */
+import { insertRows, jobColumns, rescheduling, type SchemaFeatures } from './postgres-sql.ts'
+
+export type JobSql = Readonly<
+  Record<
+    | 'read'
+    | 'keep'
+    | 'overwrite'
+    | 'prune'
+    | 'appendUnique'
+    | 'find'
+    | 'cancel'
+    | 'reschedule'
+    | 'beginStep'
+    | 'steps'
+    | 'pauses'
+    | 'resume'
+    | 'setSchedule'
+    | 'removeSchedule'
+    | 'schedules'
+    | 'claimSchedules'
+    | 'fire',
+    string
+  >
+>
+
+/** The records of an unfinished job are examined again after this time. */
+const renewalMs = 3_600_000
+
+/** A batch is a JSON array. Message ids are unique across clusters, so records need no cluster column. */
+export function jobSql(schema: string, { hasWorkers }: SchemaFeatures): JobSql {
+  const [messages, records] = [`${schema}.messages`, `${schema}.job_records`]
+  const schedules = `${schema}.schedules`
+  const texts = (parameter: string): string =>
+    `jsonb_array_elements_text(${parameter}::text::jsonb)`
+  const idle = `cluster IN ($1, '') AND id = ANY (ARRAY(SELECT ${texts('$2')})) AND NOT running`
+  const insertRecord = `INSERT INTO ${records} AS old (id, name, value, expires_ms)`
+  const write = `${insertRecord} SELECT r->>0, r->>1, r->>2, (r->3)::bigint
+    FROM jsonb_array_elements($1::text::jsonb) AS r ON CONFLICT (id, name)`
+  const nextTick = `CASE WHEN old.timing = excluded.timing OR old.tick_ms <= $7::bigint
+    THEN old.tick_ms ELSE excluded.tick_ms END`
+  const scheduleColumns = 'key, timing, value, tick_ms, revision'
+  return {
+    read: `SELECT * FROM ${records} WHERE id = ANY (ARRAY(SELECT ${texts('$1')}))
+      AND name IN ('outcome', 'progress', $2::text)`,
+    keep: `${write} DO NOTHING`,
+    overwrite: `${write} DO UPDATE SET value = excluded.value, expires_ms = excluded.expires_ms`,
+    prune: `WITH old AS MATERIALIZED (
+        SELECT id, name, CASE WHEN name LIKE 'latest %' THEN value ELSE id END COLLATE "C" AS job FROM ${records}
+        WHERE expires_ms <= $1::bigint ORDER BY expires_ms LIMIT $2 FOR UPDATE SKIP LOCKED),
+      dead AS MATERIALIZED (SELECT id FROM ${schema}.dead_letters WHERE id IN (SELECT job FROM old)),
+      judged AS MATERIALIZED (SELECT id, name, CASE WHEN name = 'outcome' THEN 0
+        WHEN EXISTS (SELECT FROM ${messages} WHERE id = job) OR job IN (SELECT id FROM dead)
+          THEN $1::bigint + ${renewalMs}
+        ELSE coalesce((SELECT expires_ms FROM ${records} WHERE id = job AND name = 'outcome'), 0) END AS until_ms
+        FROM old),
+      renewed AS (UPDATE ${records} AS r SET expires_ms = until_ms FROM judged
+        WHERE (r.id, r.name) = (judged.id, judged.name) AND until_ms > $1::bigint),
+      gone AS (DELETE FROM ${records} AS r USING judged
+        WHERE (r.id, r.name) = (judged.id, judged.name) AND until_ms <= $1::bigint)
+      SELECT count(*) AS count FROM old`,
+    appendUnique: `WITH given AS MATERIALIZED (SELECT r, ${schema}.reserve_job_id(
+          $1::text, r->>15, r->>0, (r->16)::boolean, (r->17)::bigint, $4::int > 0) AS status
+        FROM jsonb_array_elements($3::text::jsonb) AS r),
+      added AS (${insertRows(schema)} FROM given WHERE status IN ('added', 'replaced'))
+      SELECT r->>0 AS id, status FROM given`,
+    // OFFSET keeps the planner to one index lookup per id.
+    find: `SELECT wanted, job.* FROM ${texts('$3')} AS wanted, LATERAL (
+        SELECT ${jobColumns('$2::bigint', hasWorkers)} FROM ${messages} AS job WHERE cluster IN ($1, '')
+          AND id BETWEEN wanted AND wanted || CASE WHEN wanted LIKE '%~' THEN '~' ELSE '' END OFFSET 0) AS job
+      ORDER BY position`,
+    cancel: `DELETE FROM ${messages} WHERE ${idle} RETURNING id, application, ordering_key`,
+    reschedule: `UPDATE ${messages} SET ${rescheduling} WHERE ${idle} RETURNING id`,
+    beginStep: `${insertRecord} SELECT $1::text, $2::text, '', $3::bigint
+      WHERE EXISTS (SELECT FROM ${messages} WHERE id = $1::text)
+      ON CONFLICT (id, name) DO UPDATE SET expires_ms = old.expires_ms RETURNING value`,
+    steps: `SELECT * FROM ${records} WHERE id = $1 AND name LIKE 'step %' AND value <> ''
+      ORDER BY written DESC LIMIT $2`,
+    pauses: `SELECT name FROM ${records} WHERE id = $1 ORDER BY name`,
+    resume: `DELETE FROM ${records} WHERE id = $1 AND name = $2 RETURNING name`,
+    setSchedule: `INSERT INTO ${schedules} AS old (cluster, ${scheduleColumns}, due_ms)
+      VALUES ($1, $2, $3, $4, $5::bigint, $6, $5::bigint) ON CONFLICT (cluster, key) DO UPDATE
+      SET timing = excluded.timing, value = excluded.value, revision = excluded.revision,
+        tick_ms = ${nextTick}, due_ms = ${nextTick} RETURNING key`,
+    removeSchedule: `DELETE FROM ${schedules} WHERE cluster = $1 AND key = $2 RETURNING key`,
+    schedules: `SELECT ${scheduleColumns} FROM ${schedules} WHERE cluster = $1 AND key BETWEEN $2 AND $3
+      ORDER BY key LIMIT $4`,
+    claimSchedules: `UPDATE ${schedules} SET due_ms = $3 WHERE cluster = $1 AND key = ANY (ARRAY(
+        SELECT key FROM ${schedules} WHERE cluster = $1 AND due_ms > 0 AND due_ms <= $2
+        ORDER BY due_ms LIMIT $4 FOR UPDATE SKIP LOCKED)) RETURNING ${scheduleColumns}`,
+    // A row that a user's transaction has locked is skipped, and is due again when its claim ends.
+    fire: `WITH due AS MATERIALIZED (SELECT r, key FROM jsonb_array_elements($3::text::jsonb) AS r, LATERAL (
+          SELECT key FROM ${schedules} WHERE cluster = $1 AND key = r->>15 AND revision = r->>16
+            AND tick_ms = (r->17)::bigint FOR UPDATE SKIP LOCKED) AS locked),
+      advanced AS (UPDATE ${schedules} AS s SET tick_ms = (r->18)::bigint, due_ms = (r->18)::bigint, value = r->>19
+        FROM due WHERE cluster = $1 AND s.key = due.key),
+      added AS (${insertRows(schema)} FROM due)
+      SELECT count(*) AS count FROM due`,
+  }
+}
+
+/** Gives the cluster `$2` the schedules, pauses and own ids of `$1`. Where it has one already, that stays. */
+export function moveRecordsSql(schema: string): string {
+  return `WITH gone AS (DELETE FROM ${schema}.schedules WHERE cluster = $1 RETURNING *),
+    moved AS (INSERT INTO ${schema}.schedules (cluster, key, timing, value, revision, tick_ms, due_ms)
+      SELECT $2::text, key, timing, value, revision, tick_ms, tick_ms FROM gone ON CONFLICT DO NOTHING),
+    copied AS (INSERT INTO ${schema}.job_records (id, name, value, expires_ms)
+      SELECT id, 'latest ' || $2::text, value, expires_ms FROM ${schema}.job_records WHERE name = 'latest ' || $1::text
+      UNION ALL
+      SELECT 'paused ' || $2::text, name, value, expires_ms FROM ${schema}.job_records WHERE id = 'paused ' || $1::text
+      ON CONFLICT DO NOTHING)
+    SELECT count(*) AS count FROM gone`
+}

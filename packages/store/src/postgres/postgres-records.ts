@@ -1,0 +1,65 @@
+import type { DatabaseClient } from '@nodosum/kernel'
+import type { JobRecord, JobRecords } from '@nodosum/kernel/internal'
+import { recordOf } from '../message-rows.ts'
+import { type PostgresConnection, patientWaitFactor } from './postgres-connection.ts'
+import type { JobSql } from './postgres-job-sql.ts'
+import { withOptionalRows } from './sql-client.ts'
+import { WriteBatcher } from './write-batcher.ts'
+
+const pruneBatchSize = 5_000
+
+/** The table `job_records`. Calls outside a transaction are batched. */
+export class PostgresRecords implements JobRecords {
+  readonly #connection: PostgresConnection
+  readonly #sql: JobSql
+  readonly #cluster: string
+  readonly #reads = new WriteBatcher((ids: readonly string[]) => this.#read(ids))
+  readonly #keeps = new WriteBatcher((all: readonly JobRecord[]) => this.#write(all, false))
+  readonly #overwrites = new WriteBatcher((all: readonly JobRecord[]) => this.#write(all, true))
+
+  constructor(connection: PostgresConnection, sql: JobSql, cluster: string) {
+    this.#connection = connection
+    this.#sql = sql
+    this.#cluster = cluster
+  }
+
+  /** For a unique key, this reads the record that names its latest job. */
+  async read(id: string, transaction?: DatabaseClient): Promise<readonly JobRecord[]> {
+    if (transaction === undefined) return await this.#reads.add(id)
+    return (await this.#read([id], transaction)).flat()
+  }
+
+  async write(record: JobRecord, overwrites: boolean, transaction?: DatabaseClient): Promise<void> {
+    if (transaction !== undefined)
+      await this.#write([record], overwrites, withOptionalRows(transaction))
+    else await (overwrites ? this.#overwrites : this.#keeps).add(record, record.value.length)
+  }
+
+  async prune(nowMs: number): Promise<void> {
+    for (;;) {
+      const [row] = await this.#connection.run(this.#sql.prune, [nowMs, pruneBatchSize])
+      if (Number(row?.count) !== pruneBatchSize) return
+    }
+  }
+
+  async #read(ids: readonly string[], client?: DatabaseClient): Promise<JobRecord[][]> {
+    const values = [JSON.stringify(ids), `latest ${this.#cluster}`]
+    const rows = await this.#connection.run(this.#sql.read, values, { client })
+    const found = Map.groupBy(rows.map(recordOf), ({ id }) => id)
+    return ids.map((id) => found.get(id) ?? [])
+  }
+
+  async #write(
+    records: readonly JobRecord[],
+    overwrites: boolean,
+    client?: DatabaseClient,
+  ): Promise<undefined[]> {
+    // One statement cannot update a row twice.
+    const last = new Map(records.map((record) => [`${record.id} ${record.name}`, record]))
+    const rows = [...last.values()].map((one) => [one.id, one.name, one.value, one.expiresMs])
+    const waitMs = patientWaitFactor * this.#connection.timeoutMs
+    const text = overwrites ? this.#sql.overwrite : this.#sql.keep
+    await this.#connection.run(text, [JSON.stringify(rows)], { client, waitMs })
+    return []
+  }
+}

@@ -1,0 +1,186 @@
+import type { DatabaseClient, MessageToStore, StoredJob } from '@nodosum/kernel'
+import type {
+  JobRecord,
+  ScheduleRow,
+  ScheduleTick,
+  SharedJobs,
+  UniqueKey,
+} from '@nodosum/kernel/internal'
+import { jobOf, recordOf } from '../message-rows.ts'
+import { isBadData, type PostgresConnection } from './postgres-connection.ts'
+import { lockTimeoutState, sqlStateOf } from './postgres-errors.ts'
+import type { JobSql } from './postgres-job-sql.ts'
+import { insertValues, type PostgresQueues } from './postgres-queues.ts'
+import type { PostgresRecords } from './postgres-records.ts'
+import { checkClient, type SqlRow } from './sql-client.ts'
+import { WriteBatcher } from './write-batcher.ts'
+
+type Appended = Awaited<ReturnType<SharedJobs['appendUnique']>>
+
+interface Insert extends UniqueKey {
+  readonly message: MessageToStore
+}
+
+interface Lookup {
+  readonly id: string
+  readonly nowMs: number
+}
+
+interface SharedJobsDependencies {
+  readonly connection: PostgresConnection
+  readonly sql: JobSql
+  readonly cluster: string
+  readonly queues: PostgresQueues
+  readonly records: PostgresRecords
+  /** Returns a copy that the database's encoding can hold. */
+  storable(message: MessageToStore): MessageToStore
+  /** Runs an insert within the limit on pending ones. */
+  limited<Result>(insert: () => Promise<Result>): Promise<Result>
+}
+
+export class PostgresSharedJobs implements SharedJobs {
+  readonly #store: SharedJobsDependencies
+  readonly #lookups = new WriteBatcher((all: readonly Lookup[]) => this.#find(all))
+  readonly #inserts = new WriteBatcher(
+    (all: readonly Insert[]) => this.#insert(all, false),
+    isBadData,
+  )
+  /** The last pending insert of each key, so that calls take effect in their order. */
+  readonly #lastInserts = new Map<string, Promise<unknown>>()
+
+  constructor(store: SharedJobsDependencies) {
+    this.#store = store
+  }
+
+  appendUnique(
+    message: MessageToStore,
+    unique: UniqueKey,
+    transaction?: DatabaseClient,
+  ): Promise<Appended> {
+    const insert = { ...unique, message: this.#store.storable(message) }
+    const alone = async (): Promise<Appended> =>
+      (await this.#insert([insert], true, transaction))[0] as Appended
+    // A batch does not wait for a key that someone's transaction holds, because that would hold up all keys.
+    const batched = (): Promise<Appended> =>
+      this.#inserts.add(insert, message.payload.length).catch((error: unknown) => {
+        if (sqlStateOf(error) !== lockTimeoutState) throw error
+        return alone()
+      })
+    return this.#store.limited(async () => {
+      if (transaction !== undefined) return await alone()
+      const own = this.#lastInserts.get(unique.key)?.then(batched, batched) ?? batched()
+      this.#lastInserts.set(unique.key, own)
+      try {
+        return await own
+      } finally {
+        if (this.#lastInserts.get(unique.key) === own) this.#lastInserts.delete(unique.key)
+      }
+    })
+  }
+
+  async latestOf(key: string, transaction?: DatabaseClient): Promise<string | null> {
+    return (await this.#store.records.read(key, transaction))[0]?.value ?? null
+  }
+
+  async find(id: string, nowMs: number, transaction?: DatabaseClient): Promise<StoredJob[]> {
+    if (transaction === undefined) return await this.#lookups.add({ id, nowMs })
+    return (await this.#find([{ id, nowMs }], transaction)).flat()
+  }
+
+  async change(...[ids, dueMs, transaction]: Parameters<SharedJobs['change']>): Promise<string[]> {
+    const values = [this.#store.cluster, JSON.stringify(ids)]
+    const rows = await (dueMs === null
+      ? this.#run('cancel', values, transaction)
+      : this.#run('reschedule', [...values, dueMs], transaction))
+    await this.#store.queues.advanceKeys(rows, transaction)
+    return rows.map(({ id }) => id as string)
+  }
+
+  async beginStep(
+    ...[{ id, name, expiresMs }, transaction]: Parameters<SharedJobs['beginStep']>
+  ): Promise<string | null> {
+    const [row] = await this.#run('beginStep', [id, name, expiresMs], transaction)
+    return row === undefined ? null : (row.value as string)
+  }
+
+  async steps(id: string, limit: number): Promise<JobRecord[]> {
+    return (await this.#run('steps', [id, limit])).map(recordOf).reverse()
+  }
+
+  async pauses(): Promise<string[]> {
+    const rows = await this.#run('pauses', [`paused ${this.#store.cluster}`])
+    return rows.map(({ name }) => name as string)
+  }
+
+  async setPaused(name: string, isPaused: boolean): Promise<void> {
+    const id = `paused ${this.#store.cluster}`
+    const record = { id, name, value: '', expiresMs: Number.MAX_SAFE_INTEGER }
+    await (isPaused ? this.#store.records.write(record, false) : this.#run('resume', [id, name]))
+  }
+
+  async setSchedule(
+    ...[row, nowMs, transaction]: Parameters<SharedJobs['setSchedule']>
+  ): Promise<void> {
+    const values = [row.key, row.timing, row.value, row.tickMs, row.revision, nowMs]
+    await this.#run('setSchedule', [this.#store.cluster, ...values], transaction)
+  }
+
+  async removeSchedule(key: string, transaction?: DatabaseClient): Promise<boolean> {
+    return (await this.#run('removeSchedule', [this.#store.cluster, key], transaction)).length > 0
+  }
+
+  async schedules(...range: Parameters<SharedJobs['schedules']>): Promise<ScheduleRow[]> {
+    return (await this.#run('schedules', [this.#store.cluster, ...range])).map(scheduleOf)
+  }
+
+  async claimSchedules(...claim: Parameters<SharedJobs['claimSchedules']>): Promise<ScheduleRow[]> {
+    return (await this.#run('claimSchedules', [this.#store.cluster, ...claim])).map(scheduleOf)
+  }
+
+  async fire(ticks: readonly ScheduleTick[]): Promise<void> {
+    const { cluster, storable } = this.#store
+    const jobs = ticks.map(({ job }) => storable(job))
+    const terms = ticks.map(({ schedule: { key, revision, tickMs, value }, nextMs }) => {
+      return [key, revision, tickMs, nextMs, value]
+    })
+    await this.#run('fire', [cluster, ...insertValues(jobs, terms)])
+  }
+
+  async #insert(
+    inserts: readonly Insert[],
+    mayWait: boolean,
+    client?: DatabaseClient,
+  ): Promise<Appended[]> {
+    const messages = inserts.map(({ message }) => message)
+    const terms = inserts.map(({ key, replaces, expiresMs }) => [key, replaces, expiresMs])
+    const values = [this.#store.cluster, ...insertValues(messages, terms), Number(mayWait)]
+    const rows = await this.#run('appendUnique', values, client)
+    const statuses = new Map(rows.map(({ id, status }) => [id, status as string]))
+    return messages.map(({ id }) => {
+      const status = statuses.get(id) as string
+      return status === 'added' || status === 'replaced'
+        ? { id, status }
+        : { id: status, status: 'kept' }
+    })
+  }
+
+  async #find(lookups: readonly Lookup[], client?: DatabaseClient): Promise<StoredJob[][]> {
+    const ids = JSON.stringify([...new Set(lookups.map(({ id }) => id))])
+    const rows = await this.#run('find', [this.#store.cluster, lookups.at(-1)?.nowMs, ids], client)
+    const found = Map.groupBy(rows, ({ wanted }) => wanted)
+    return lookups.map(({ id }) => found.get(id)?.map(jobOf) ?? [])
+  }
+
+  #run(
+    name: keyof JobSql,
+    values: readonly unknown[],
+    client?: DatabaseClient,
+  ): Promise<readonly SqlRow[]> {
+    if (client !== undefined) checkClient('the option transaction', client)
+    return this.#store.connection.run(this.#store.sql[name], values, { client })
+  }
+}
+
+function scheduleOf({ key, timing, value, revision, tick_ms }: SqlRow): ScheduleRow {
+  return { key, timing, value, revision, tickMs: Number(tick_ms) } as ScheduleRow
+}
