@@ -192,12 +192,16 @@ function useConnection({ connection, reportedAt, retryAt }: LiveState) {
   latest.current = reportedAt
   const isOpen = connection === 'open'
   useEffect(() => {
+    let overdue: number | null = null
     // Each report already triggers a render, so the timer renders only when reports stop arriving.
-    const timer = setInterval(() => {
-      const isLate = performance.now() - latest.current > staleAfterS * 1_000
-      if (isLate || !isOpen) setNow(performance.now())
-    }, 1_000)
-    return () => clearInterval(timer)
+    const check = (): void => {
+      // After a pause of the browser, reports may be waiting to be read. They get until the next check.
+      if (overdue === latest.current || !isOpen) setNow(performance.now())
+      if (performance.now() - latest.current > (staleAfterS - 1) * 1_000) overdue = latest.current
+      timer = setTimeout(check, 1_000)
+    }
+    let timer = setTimeout(check, 1_000)
+    return () => clearTimeout(timer)
   }, [isOpen])
   const seconds = (fromMs: number, toMs: number): number =>
     Math.max(0, Math.round((toMs - fromMs) / 1_000))

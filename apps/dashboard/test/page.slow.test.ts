@@ -400,6 +400,19 @@ describe('dead letters', () => {
       .waitFor()
   })
 
+  it('keep a typed confirmation when the browser is too busy to read the reports', async () => {
+    await decide()
+    const name = orders().getByRole('textbox', { name: ': Replay 5' })
+    await name.fill('shop')
+    await page.evaluate(() => {
+      const untilMs = performance.now() + 7_000
+      while (performance.now() < untilMs);
+    })
+    server.send('report', recordCluster('well', 6).report)
+    await page.getByRole('heading', { name: 'All 6 nodes are healthy' }).waitFor()
+    expect(await name.inputValue()).toBe('shop')
+  }, 60_000)
+
   it('are counted, then replayed or deleted once their application is typed', async () => {
     await decide()
     const nameFor = (verb: string) => orders().getByRole('textbox', { name: `: ${verb} 5` })
