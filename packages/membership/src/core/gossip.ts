@@ -1,8 +1,8 @@
 import type { NodeState } from './node-state.ts'
 import type { Timer } from './timers.ts'
 
-/** A leaving node notifies this many members directly. The others find out by gossip. */
-const leaveFanout = 32
+/** A draining or leaving node notifies this many members directly. The others find out by gossip. */
+const announceFanout = 32
 /** New updates are delayed by up to this long, so that several share a packet. */
 const coalesceMs = 20
 /** About this many members contact a paused one in each reconnect period, however large the cluster is. */
@@ -34,13 +34,18 @@ export class Gossip {
     this.#gossipTimer.set(Math.max(soonMs, this.#nextMs))
   }
 
-  /** Notifies some members that this node is leaving, then stops gossiping. */
-  leave(): void {
+  /** Sends this node's state to some members now. The next round can be later than the end of a drain's notice. */
+  announce(): void {
     const { table, random, packetQueue, self } = this.#state
     const update = self.stateUpdate
-    for (const entry of table.pick(random.targets, leaveFanout)) {
+    for (const entry of table.pick(random.targets, announceFanout)) {
       packetQueue.send(entry, { kind: 'gossip' }, [update])
     }
+  }
+
+  /** Notifies some members that this node is leaving, then stops gossiping. */
+  leave(): void {
+    this.announce()
     this.#gossipTimer.cancel()
     this.#reconnectTimer.cancel()
   }

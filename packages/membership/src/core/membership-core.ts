@@ -378,6 +378,7 @@ export class MembershipCore {
   drain(nowMs: number): void {
     if (this.#closed) return
     this.#own.announce(nowMs, 'draining')
+    this.#gossip.announce()
     this.#gossip.arm(nowMs)
   }
 
