@@ -58,7 +58,7 @@ export interface Registrant {
   members(): readonly { readonly bootId: string }[]
   /** Whether it needs all records, every second, to learn the fate of a process. */
   isInDoubt?(): boolean
-  /** Receives the other members' records after each renewal of its own, and null after each failure. */
+  /** Receives the other nodes' records after each renewal of its own, and null after each failure. */
   onRead?(reading: Reading | null): void
   /** Probes a TCP port. Never rejects. */
   checkPort(address: HostPort, signal: AbortSignal): Promise<'open' | 'refused' | 'silent'>
@@ -189,9 +189,7 @@ export class RegistryDiscovery implements Discovery {
   #report(atMs: number, dueMs: number): void {
     const nowMs = this.#self.scheduler.nowMs()
     if (this.#unbrokenSinceMs === null || nowMs - dueMs > stallMs) this.#unbrokenSinceMs = nowMs
-    const rows = this.#others
-      .filter(({ isMember }) => isMember)
-      .map((one) => ({ ...one, host: one.hosts[0] ?? '' }))
+    const rows = this.#others.map((one) => ({ ...one, host: one.hosts[0] ?? '' }))
     this.#self.onRead?.({ atMs, unbrokenSinceMs: this.#unbrokenSinceMs, rows })
   }
 

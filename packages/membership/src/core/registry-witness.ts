@@ -2,7 +2,7 @@ import type { BootId, NodeId } from '@nodosum/kernel'
 import type { Entry } from './entry.ts'
 import type { NodeState } from './node-state.ts'
 
-/** The members' rows in the table of nodes, read just after this node has renewed its own. */
+/** The rows in the table of nodes, read just after this node has renewed its own. */
 export interface RegistryReading {
   readonly atMs: number
   /** Since when this node has renewed its own row without a failure or a stall. */
@@ -12,6 +12,8 @@ export interface RegistryReading {
     readonly nodeId: string
     readonly bootId: string
     readonly host: string
+    /** False until the first renewal after its join, so a member that dies young never sets it. */
+    readonly isMember: boolean
     /** When it was last seen to be renewed. Null if it has not changed since this node first read it. */
     readonly renewedMs: number | null
   }[]
@@ -53,10 +55,11 @@ export class RegistryWitness {
     this.#last = reading && { atMs: reading.atMs, unbrokenSinceMs: reading.unbrokenSinceMs }
     if (reading === null) return
     const { table, options, packetQueue } = this.#state
-    for (const { renewedMs, ...row } of reading.rows) {
+    for (const { renewedMs, isMember, ...row } of reading.rows) {
       const entry = table.process(row)
       if (entry !== undefined) entry.renewedMs = renewedMs ?? entry.renewedMs ?? -Infinity
-      if (renewedMs === null || !packetQueue.formed || !this.#isUnreached(row)) continue
+      if (!isMember || renewedMs === null || !packetQueue.formed || !this.#isUnreached(row))
+        continue
       if (entry !== undefined && renewedMs <= entry.sinceMs) continue
       const before = this.#unreached.get(row.bootId)
       if (before === undefined && this.#unreached.size >= options.membersMax) continue

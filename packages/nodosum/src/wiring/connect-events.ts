@@ -52,7 +52,10 @@ export function connectEvents(
     sessions.peerRefused(peer, boot)
     messaging.topics.memberExited(peer, boot)
   }
-  pool.isGone = (peer) => membership.get(peer)?.isGone === true
+  pool.isGone = (peer) => {
+    const member = membership.get(peer)
+    return member?.isGone === true || member?.state === 'left'
+  }
   if (relays !== null) relays.pool.isGone = pool.isGone
   membership.onWitness = () => messaging.topics.membersChanged()
   membership.onDeparture = ({ nodeId: peer }) => {

@@ -23,6 +23,8 @@ async function setUp(cluster: string) {
   const listen = { host: '127.0.0.1', port: 0 }
   const options = { cluster, secret: generateSecret(), listen, logLevel: 'silent' } as const
   const pool = new pg.Pool(database)
+  // `end` resolves before the connections have closed, and the server may stop first.
+  pool.on('error', () => undefined)
   onTestFinished(() => pool.end())
   let cut = () => {}
   const onBegin = (listener: () => void) => {
@@ -44,12 +46,17 @@ async function setUp(cluster: string) {
   await expect.poll(() => query('nodosum_cluster_size'), eventually).toHaveLength(2)
   const first = nodes[0] as Node
   const spawn = (more = {}) => startMember({ ...options, database, ...more }, 'pod.ts')
+  let peers = nodes.length - 1
   const startPod = async () => {
     const pod = spawn()
     await ready(pod)
     const id = pod.facts[0]?.ready as string
     for (const node of nodes)
       await expect.poll(() => node.application('stock').request(id, null), eventually).toBe('tea')
+    // A refusal counts only from a port that was once open. The table takes 20 s, which these rules read as 4 minutes.
+    peers += 1
+    for (const node of nodes)
+      await expect.poll(() => node.metrics().membership.checkedPorts, eventually).toBe(peers)
     const end = async (signal: NodeJS.Signals) => {
       pod.kill(signal)
       await pod.ended

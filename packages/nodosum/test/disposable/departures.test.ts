@@ -63,6 +63,47 @@ describe('a process that ends', () => {
     },
   )
 
+  it('is gone after 25 s if it dies before its row shows that it has joined', async () => {
+    const fleet = new Fleet()
+    const [a] = await fleet.startAll(2)
+    const c = await fleet.start()
+    await fleet.kill(c)
+    expect(fleet.table.get(c.id)?.isMember).toBe(false)
+    await fleet.time.advance(25_000)
+    expect(seen(a, c)).toMatchObject({ state: 'failed', isGone: true })
+    expect(problemsOf(a)).toEqual([])
+  })
+
+  it('causes no failed dials or open breakers if it leaves without closing its session', async () => {
+    const fleet = new Fleet()
+    const [a] = await fleet.startAll(2)
+    const b = await fleet.start()
+    b.application('stock').onRequest(() => 'tea')
+    await fleet.time.until(() => a.application('stock').nodes().length > 0, 5_000)
+    await fleet.run(a.application('stock').request(b.id, null))
+    fleet.network.mesh.cut(b.address.host, a.address.host)
+    await fleet.run(b.close())
+    await fleet.vanish(b)
+    for (let second = 0; second < 120; second++) {
+      await fleet.time.advance(1_000)
+      expect(seen(a, b)?.state).toBe('left')
+      expect(a.metrics().connections).toMatchObject({ breakers: [], counters: { dialFailed: 0 } })
+    }
+  })
+
+  it('announces its drain without waiting for the next round of gossip', async () => {
+    const fleet = new Fleet()
+    const layers = { membership: { gossipPeriodMs: 1_000 } }
+    const [a, b] = await fleet.startAll(2, () => ({ layers }))
+    // The round that announces this application delays the next one.
+    b.application('stock').onRequest(() => 'tea')
+    await fleet.time.until(() => a.application('stock').nodes().length > 0, 5_000)
+    const drained = b.drain()
+    await fleet.time.advance(50)
+    expect(seen(a, b)?.state).toBe('draining')
+    await fleet.run(drained)
+  })
+
   it('stays missing if it has a disk, until it is removed', async () => {
     const fleet = new Fleet({ hasTable: false })
     const [a, , c] = await fleet.startAll(3, () => ({ store: memoryStore() }))
