@@ -184,6 +184,9 @@ export const guarantees = [
         : null,
     async check(scene) {
       const { journal } = scene
+      // The call selects its members a few microtasks later, after validation. The virtual clock fires the
+      // timers of a tick together, so in a timer's turn the sender could begin to drain in between.
+      if (scene.isRestarting) await setImmediate()
       await each(scene.newIds(5), async (id) => {
         const members = membersOf(scene)
         if (await isCommitted(scene, id)) {
