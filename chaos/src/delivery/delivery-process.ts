@@ -21,6 +21,9 @@ const requestsMax = 4
 const broadcastEveryMs = 100
 /** How long messages in flight may take at the end. */
 const restMs = 15_000
+/** Confirmed calls after which a process is past its slow start. */
+const warmUpCalls = 50
+const warmUpMsMax = 60_000
 
 const journal = new JournalWriter(directory, nodeId)
 const node = await createNode({
@@ -48,6 +51,7 @@ if (settings.isReceiver) {
 node.on('undelivered', ({ messageId, to, code }) => journal.undelivered(messageId, to, code))
 
 let fires = 0
+let confirmed = 0
 const resting = new AbortController()
 const following = settings.isSender ? followStream(node, journal, resting.signal) : undefined
 if (!settings.isSender) resting.abort()
@@ -60,7 +64,10 @@ function ask(way: 'handled' | 'request', to: string): void {
   if (running >= (way === 'handled' ? confirmsMax : requestsMax)) return
   busy.set(key, running + 1)
   const asked = way === 'handled' ? calls.handled(to) : calls.requestAnywhere(to)
-  void asked.then(() => busy.set(key, (busy.get(key) ?? 1) - 1))
+  void asked.then((outcome) => {
+    busy.set(key, (busy.get(key) ?? 1) - 1)
+    if (outcome === 'handled' || outcome === 'replied') confirmed += 1
+  })
 }
 
 const trading = setInterval(() => {
@@ -93,6 +100,14 @@ async function close(): Promise<void> {
   journal.closed(countersOf(node, application))
 }
 
+async function warmUp(): Promise<void> {
+  const untilMs = performance.now() + warmUpMsMax
+  while (confirmed < warmUpCalls) {
+    if (performance.now() > untilMs) throw new Error(`only ${confirmed} calls were confirmed`)
+    await new Promise((resolve) => setTimeout(resolve, settings.turnMs))
+  }
+}
+
 /** Stops sending and waits for all outcomes. */
 async function rest(): Promise<void> {
   resting.abort()
@@ -121,6 +136,7 @@ async function leave(): Promise<void> {
 const does: Readonly<Record<DeliveryOrder['order'], () => Promise<unknown>>> = {
   count: async () => fires,
   'replace-gossip-key': replaceGossipKey,
+  'warm-up': warmUp,
   rest,
   close,
   leave,

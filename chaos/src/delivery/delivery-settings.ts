@@ -30,5 +30,5 @@ export interface DeliverySettings extends NodeEndpoint {
  * shuts down as a service does on SIGTERM.
  */
 export interface DeliveryOrder {
-  readonly order: 'count' | 'replace-gossip-key' | 'rest' | 'close' | 'leave'
+  readonly order: 'count' | 'replace-gossip-key' | 'warm-up' | 'rest' | 'close' | 'leave'
 }

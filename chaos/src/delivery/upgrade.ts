@@ -46,6 +46,7 @@ async function replace(
   release: string | null,
 ): Promise<void> {
   for (const nodeId of ids) {
+    await cluster.warmUp()
     await cluster.leave(nodeId)
     await cluster.start(nodeId, { release })
     await cluster.pass(sideBySideMs)
