@@ -33,6 +33,8 @@ async function setUp(shared: Partial<NodeOptions> = {}) {
   const { pool: owner, directory: host } = await server()
   await owner.query('DROP SCHEMA IF EXISTS nodosum CASCADE')
   const pool = new pg.Pool({ host, user: 'app', database: 'postgres', max: 8 })
+  // `end` resolves before the connections have closed, and the server may stop first.
+  pool.on('error', () => undefined)
   onTestFinished(() => pool.end())
   const options = {
     ...{ secret: generateSecret(), store: postgresStore(pool), ...shared },
@@ -81,7 +83,8 @@ it('a publish of a client resolves when every subscriber has it, also one that h
   const { start } = await setUp()
   const a = await start('a')
   const client = await start('script', { client: true })
-  await expect.poll(() => aliveOf(client), eventually).toEqual(['a'])
+  // A client lists its first member before it has read the member list, which a publish needs.
+  await expect.poll(() => client.application('shop').nodes(), eventually).toEqual(['a'])
   await client.publish(news.said, {}, -1)
   const events: unknown[] = []
   const record = (event: unknown) => void events.push(event)
