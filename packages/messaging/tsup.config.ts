@@ -1,3 +1,5 @@
 import { packageBuild } from '../../tools/build/src/package-build.ts'
 
-export default packageBuild({ entry: { index: 'src/index.ts', state: 'src/state/index.ts', internal: 'src/internal.ts' } })
+export default packageBuild({
+  entry: { index: 'src/index.ts', state: 'src/state/index.ts', internal: 'src/internal.ts' },
+})

@@ -433,12 +433,10 @@ export class Outbox<
   /** Reports failing jobs, an ageing backlog and dead letters. It uses the last count, and never queries the store. */
   jobHealth(others: readonly HealthProblem[] = []): HealthCheck[] {
     const { store, options } = this.#dependencies
-    const queues = this.#state.jobs
-      .progress()
-      .map((queue) => ({
-        ...queue,
-        isPaused: this.#dependencies.pauses?.affects(queue.application),
-      }))
+    const queues = this.#state.jobs.progress().map((queue) => ({
+      ...queue,
+      isPaused: this.#dependencies.pauses?.affects(queue.application),
+    }))
     return [
       jobsHealth(queues, options, this.#lease.isShared, [...others, ...this.#cleaner.abandoned]),
       deadLettersHealth(store.figures.dead, queues, options),

@@ -123,7 +123,11 @@ export class StoredSchedules {
       .map((name) => (name === undefined ? '' : `${name}/`))
       .join('')
     const shared = requireShared(context?.store ?? null, call)
-    const rows = await shared.schedules(after.startsWith(prefix) ? after : prefix, prefix + keyEnd, limit + 1)
+    const rows = await shared.schedules(
+      after.startsWith(prefix) ? after : prefix,
+      prefix + keyEnd,
+      limit + 1,
+    )
     const readable = rows
       .slice(0, limit)
       .filter((row) => denialOf(namesOf(row), context as QueryContext) === null)
