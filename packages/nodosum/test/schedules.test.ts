@@ -195,6 +195,79 @@ describe('node.schedule', () => {
     expect(attempts.slice(0, 2)).toEqual([1, 2])
   })
 
+  it('continues after a timeout, although the handler hangs', async () => {
+    const { cluster, runs, declare } = await start()
+    let starts = 0
+    await declare(
+      'a',
+      { ...everySecond, handlerTimeoutMs: 500 },
+      () => ++starts === 1 && new Promise(() => undefined),
+    )
+    await cluster.advance(5_000)
+    expect(runs.length).toBeGreaterThan(3)
+  })
+
+  /** Starts a tick with a single attempt on `a`. `b` could take it over. */
+  async function startLongTick() {
+    const started = await start()
+    const { cluster, declare, schedules } = started
+    const gate = Promise.withResolvers<void>()
+    const contexts: ScheduleContext[] = []
+    const handler = (context: ScheduleContext): Promise<void> =>
+      new Promise((resolve, reject) => {
+        contexts.push(context)
+        context.signal.addEventListener('abort', () => reject(new Error('stopped')))
+        void gate.promise.then(resolve)
+      })
+    const options = { cron: '0 0 29 2 *', deliveriesMax: 1 }
+    await declare('a', options, handler)
+    await cluster.run(schedules.trigger('tick'))
+    await cluster.until('the tick runs', () => contexts.length === 1)
+    await declare('b', options, handler)
+    return { ...started, contexts, finish: gate.resolve }
+  }
+
+  it('finishes a tick once although its node is blocked for longer than a lease', async () => {
+    const { cluster, contexts, finish, status } = await startLongTick()
+    cluster.pause('a')
+    await cluster.advance(12_000)
+    cluster.resume('a')
+    await cluster.advance(30_000)
+    expect(contexts.map(({ signal }) => signal.aborted)).toEqual([false])
+    finish()
+    await cluster.advance(2_000)
+    expect(await status()).toMatchObject({ unfinished: [], last: { outcome: 'succeeded' } })
+  })
+
+  it('aborts a tick that is cut off before its replacement starts', async () => {
+    const { cluster, contexts } = await startLongTick()
+    cluster.partition(['a'], ['voter', 'b'])
+    await cluster.until('it runs again', () => contexts.length === 2, { withinMs: 40_000 })
+    expect(contexts[0]?.signal.aborted).toBe(true)
+  })
+
+  it('does not wait for a killed node as it does for a blocked one', async () => {
+    const { cluster, contexts } = await startLongTick()
+    await cluster.kill('a')
+    await cluster.advance(21_000)
+    expect(contexts).toHaveLength(2)
+  })
+
+  it('charges no attempt to a tick whose node closes', async () => {
+    const { cluster, runs, finish } = await startLongTick()
+    await cluster.run(cluster.node('a').close())
+    finish()
+    await cluster.advance(5_000)
+    expect(runs).toHaveLength(1)
+    expect(await cluster.run((await cluster.restart('a')).deadLetters.list())).toEqual([])
+  })
+
+  it('warns of an expression for AWS', async () => {
+    const { declare, warnings } = await start()
+    await declare('a', { cron: '0 12 * * ? *' })
+    expect(warnings).toContain('schedule.ambiguous')
+  })
+
   it('continues after the job of a tick is cancelled', async () => {
     const { cluster, runs, declare, jobs, status } = await start()
     let first: string | undefined

@@ -19,6 +19,8 @@ const failuresTolerated = 2
 /** Ticks in a row that `overlap: 'skip'` may drop before the schedule counts as behind. */
 const skipsTolerated = 2
 const retryDelayMs = 500
+/** How long a job may be missing while a node is silent. That node may be blocked by the tick's own handler. */
+const silenceToleratedMs = 15_000
 const warningIntervalMs = 60_000
 const unreachableCodes: ReadonlySet<string> = new Set<ErrorCode>([
   'ERR_NODOSUM_NOT_CONNECTED',
@@ -35,6 +37,7 @@ interface TrackedJob {
   /** Whether it is in the store that this node uses, where it cannot get lost with another node. */
   readonly isLocal: boolean
   readonly problem: string | null
+  readonly missingSinceMs?: number
 }
 
 /** Plans the ticks of one schedule and sees that each has a job. It runs as a singleton. */
@@ -132,7 +135,8 @@ export class Planner {
   async #check(tick: Tick, signal: AbortSignal): Promise<void> {
     const { jobs, scheduler, nodeId } = this.#dependencies
     const known = this.#jobs.get(tick)
-    if (known !== undefined && scheduler.nowMs() - known.checkedMs < pollIntervalMs) return
+    const startedMs = scheduler.nowMs()
+    if (known !== undefined && startedMs - known.checkedMs < pollIntervalMs) return
     const job = await jobs.get(jobIdOf(this.#definition.name, tick)).catch((error: unknown) => {
       // Do not wait for a store that cannot be searched. If it has the job, the worker drops the duplicate.
       if (isNodosumError(error, 'ERR_NODOSUM_VERSION_INCOMPATIBLE')) return null
@@ -157,7 +161,16 @@ export class Planner {
         finish(state, tick, { outcome, error, finishedMs: this.#wallMs() }),
       )
       this.wake()
-    } else if ((await this.#register.read()).unfinished.includes(tick)) await this.#enqueue(tick)
+    } else await this.#replace(tick, known?.missingSinceMs ?? startedMs)
+  }
+
+  async #replace(tick: Tick, missingSinceMs: number): Promise<void> {
+    const { scheduler, hasSharedStore, hasSilentNode } = this.#dependencies
+    const checkedMs = scheduler.nowMs()
+    const mayReturn = !hasSharedStore && hasSilentNode?.(schedulePrefix + this.#definition.name)
+    if (mayReturn && checkedMs - missingSinceMs < silenceToleratedMs)
+      this.#jobs.set(tick, { checkedMs, missingSinceMs, isLocal: false, problem: null })
+    else if ((await this.#register.read()).unfinished.includes(tick)) await this.#enqueue(tick)
   }
 
   /** Skipping keeps the cursor current, so a hung run shows only in the age of its own tick. */

@@ -16,13 +16,15 @@ export interface ScheduleRegister<T> {
   ): Promise<{ readonly isSet: boolean; readonly version: number; readonly value: T | undefined }>
 }
 
+export interface ScheduleLease {
+  readonly signal: AbortSignal
+  release(): Promise<void>
+}
+
 /** Satisfied by `Quorum`. */
 interface ScheduleQuorum {
   singleton(name: string, run: (context: { readonly signal: AbortSignal }) => unknown): unknown
-  lock(
-    name: string,
-    options: { readonly signal: AbortSignal },
-  ): Promise<{ readonly signal: AbortSignal; release(): Promise<void> }>
+  lock(name: string, options: { readonly signal: AbortSignal }): Promise<ScheduleLease>
   authorize(intent: { readonly action: 'manageSchedules'; readonly what: string }): Promise<void>
   register<T>(name: string): ScheduleRegister<T>
 }
@@ -75,6 +77,10 @@ export interface ScheduleDependencies {
   readonly jobs: ScheduleJobs
   /** The members that have not failed or left, including this node. */
   members(): readonly { readonly nodeId: string; readonly applications: readonly string[] }[]
+  /** Whether the jobs are in a store that all nodes use, so that none is lost with its node. */
+  readonly hasSharedStore?: boolean
+  /** Whether a node with this application has stopped responding, but may only be blocked. */
+  hasSilentNode?(application: string): boolean
   readonly audit: Audit
   readonly scheduler: Scheduler
   readonly logger: Logger

@@ -1,6 +1,7 @@
 import { type HealthCheck, healthCheck, NodosumError, newAbortController } from '@nodosum/kernel'
 import { schedulePrefix } from '@nodosum/kernel/internal'
 import { checkFunction, described } from '@nodosum/kernel/options'
+import { cronWarning } from './cron.ts'
 import {
   parseDefinition,
   type ScheduleContext,
@@ -73,13 +74,16 @@ export class ScheduleService implements Schedules {
     options: ScheduleOptions,
     handler: (context: ScheduleContext) => unknown,
   ): void {
-    const { jobs, quorum, scheduler } = this.#dependencies
+    const { jobs, quorum, scheduler, logger } = this.#dependencies
     const definition = parseDefinition(name, options, jobs, scheduler.wallMs())
     checkFunction(scheduleCall, handler, 'which runs for each tick')
     if (this.#planners.has(name)) {
       const message = `${scheduleCall}: this node already has a schedule "${name}"`
       throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
     }
+    const warning = options.cron === undefined ? null : cronWarning(options.cron)
+    if (warning !== null)
+      logger.warn({ event: 'schedule.ambiguous', schedule: name }, `schedule ${name}: ${warning}`)
     const planner = new Planner(definition, this.#dependencies)
     const runner = new TickRunner(definition, handler, this.#dependencies, this.#closing.signal)
     jobs.work(schedulePrefix + name, async (payload, context) => {

@@ -1,4 +1,5 @@
 /** The register of a schedule. It decides which ticks exist and which have finished; jobs only run them. */
+import { isExtendedCron } from './cron.ts'
 import type { ScheduleDependencies, ScheduleRegister } from './ports.ts'
 import type { Timing } from './timing.ts'
 
@@ -79,25 +80,40 @@ export function finish(
   }
 }
 
+/** Earlier releases would fail on newer cron syntax, even after a rollback. They see no timing, and set their own. */
+interface StoredState extends State {
+  readonly extendedTiming?: Timing
+}
+
+function toStored(state: State): StoredState {
+  const { timing } = state
+  const isExtended = timing !== null && 'cron' in timing && isExtendedCron(timing.cron)
+  return isExtended ? { ...state, timing: null, extendedTiming: timing } : state
+}
+
+function fromStored({ extendedTiming, ...state }: StoredState): State {
+  return { ...state, timing: state.timing ?? extendedTiming ?? null }
+}
+
 export class StateRegister {
-  readonly #register: ScheduleRegister<State>
+  readonly #register: ScheduleRegister<StoredState>
 
   constructor(quorum: ScheduleDependencies['quorum'], name: string) {
     this.#register = quorum.register(`nodosum.schedule/${name}`)
   }
 
   async read(): Promise<State> {
-    return (await this.#register.get()).value ?? initialState
+    return fromStored((await this.#register.get()).value ?? initialState)
   }
 
   /** Applies `change` atomically, calling it again after a conflict. Returning its argument writes nothing. */
   async update(change: (state: State) => State): Promise<{ before: State; after: State }> {
     let current = await this.#register.get()
     for (;;) {
-      const before = current.value ?? initialState
+      const before = fromStored(current.value ?? initialState)
       const after = change(before)
       if (after === before) return { before, after }
-      const result = await this.#register.compareAndSet(current.version, after)
+      const result = await this.#register.compareAndSet(current.version, toStored(after))
       if (result.isSet) return { before, after }
       current = result
     }

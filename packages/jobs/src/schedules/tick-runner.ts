@@ -1,9 +1,10 @@
-import { type AbortSignal, NodosumError } from '@nodosum/kernel'
+import { type AbortSignal, isNodosumError, NodosumError } from '@nodosum/kernel'
 import { isTransient, sleep } from '@nodosum/kernel/internal'
 import { withLinkedSignal } from '@nodosum/kernel/node/internal'
 import type { Definition, ScheduleContext } from './definition.ts'
-import type { JobContext, ScheduleDependencies } from './ports.ts'
+import type { JobContext, ScheduleDependencies, ScheduleLease } from './ports.ts'
 import { finish, jobIdOf, mayRun, StateRegister, type Tick } from './state.ts'
+import { aborted, TickLock } from './tick-lock.ts'
 
 const retryDelayMs = 250
 
@@ -32,34 +33,61 @@ export class TickRunner {
   }
 
   async run(payload: unknown, job: JobContext): Promise<void> {
-    const { quorum, scheduler } = this.#dependencies
-    const { name, overlap, retry } = this.#definition
-    const { signal } = job
-    const tick = tickOf(name, payload, job)
-    const lockName = `nodosum.schedule.run/${overlap === 'allow' ? job.messageId : name}`
+    const tick = tickOf(this.#definition.name, payload, job)
+    const lease = await this.#retry(() => this.#acquire(tick, job.signal), job.signal).catch(
+      (error: unknown) => fail(job, error, error),
+    )
+    if (lease === null) return
+    const lock = new TickLock(lease, (signal) => this.#reacquire(tick, signal))
+    try {
+      await this.#runLocked(tick, job, lock).finally(() => lock.release())
+    } catch (error) {
+      await fail(job, error, lock.signal.reason)
+    }
+  }
+
+  /** Resolves with null if the tick has succeeded. */
+  async #acquire(tick: Tick, signal: AbortSignal): Promise<ScheduleLease | null> {
+    const { name, overlap } = this.#definition
+    const lockName = `nodosum.schedule.run/${overlap === 'allow' ? jobIdOf(name, tick) : name}`
     for (;;) {
-      const lease = await this.#retry(() => quorum.lock(lockName, { signal }), signal)
+      const lease = await this.#dependencies.quorum.lock(lockName, { signal })
+      let isKept = false
       try {
-        if (!mayRun(await this.#retry(() => this.#register.read(), signal), tick)) return
+        if (!mayRun(await this.#register.read(), tick)) return null
         if (signal.aborted) throw signal.reason
-        if (lease.signal.aborted) continue
-        await this.#call(tick, job, lease.signal)
-        // The job engine has already failed an attempt that timed out.
-        if (signal.aborted && retry.handlerTimeoutMs !== undefined) throw signal.reason
-        const result = {
-          outcome: 'succeeded',
-          error: null,
-          finishedMs: Math.floor(scheduler.wallMs()),
-        } as const
-        await this.#retry(
-          () => this.#register.update((state) => finish(state, tick, result)),
-          this.#closed,
-        )
-        return
+        isKept = !lease.signal.aborted
+        if (isKept) return lease
       } finally {
-        await lease.release()
+        if (!isKept) await lease.release()
       }
     }
+  }
+
+  async #reacquire(tick: Tick, signal: AbortSignal): Promise<ScheduleLease> {
+    const acquire = (): Promise<ScheduleLease | null> => this.#acquire(tick, signal)
+    // Without a shared store, the planner replaces the job of a node that is cut off, so this run has to stop.
+    const lease = await (this.#dependencies.hasSharedStore
+      ? this.#retry(acquire, signal)
+      : acquire())
+    if (lease !== null) return lease
+    throw new NodosumError('ERR_NODOSUM_LOCK_LOST', 'another node has finished this tick')
+  }
+
+  async #runLocked(tick: Tick, job: JobContext, lock: TickLock): Promise<void> {
+    const call = this.#call(tick, job, lock.signal)
+    if (this.#definition.retry.handlerTimeoutMs === undefined) await call
+    else {
+      // The job engine fails an attempt that times out, and its retry needs the lock even if the handler hangs.
+      await Promise.race([call, aborted(job.signal)])
+      if (job.signal.aborted) throw job.signal.reason
+    }
+    const finishedMs = Math.floor(this.#dependencies.scheduler.wallMs())
+    const result = { outcome: 'succeeded', error: null, finishedMs } as const
+    await this.#retry(
+      () => this.#register.update((state) => finish(state, tick, result)),
+      this.#closed,
+    )
   }
 
   async #call(tick: Tick, job: JobContext, lockLost: AbortSignal): Promise<void> {
@@ -90,6 +118,12 @@ export class TickRunner {
       }
     }
   }
+}
+
+/** A closing node ends its locks before its jobs. An error in between would cost the tick an attempt. */
+async function fail(job: JobContext, error: unknown, lockError: unknown): Promise<never> {
+  if (isNodosumError(lockError, 'ERR_NODOSUM_SHUT_DOWN')) await aborted(job.signal)
+  throw error
 }
 
 function tickOf(name: string, payload: unknown, { messageId }: JobContext): Tick {

@@ -225,6 +225,10 @@ const events = {
     meaning:
       'The CRLs cannot be saved in `dataDirectory`. They stay in effect, and the write is retried.',
   },
+  'schedule.ambiguous': {
+    levels: ['warn'],
+    meaning: 'A cron expression looks like one for AWS, whose six fields mean something else.',
+  },
   'schedule.failing': {
     levels: ['warn'],
     meaning: 'A schedule keeps failing or has fallen behind.',

@@ -6,12 +6,14 @@ import type { Base } from './base.ts'
 import { memoryStoreApplication } from './internal-applications.ts'
 import type { Membership } from './membership.ts'
 import type { Messaging } from './messaging.ts'
+import type { Sessions } from './sessions.ts'
 
 export function createSchedules(
   { config, nodeId, scheduler, logger, cleanup }: Base,
   { audit }: NodeSecurity,
   { membership }: Membership,
   { messaging }: Messaging,
+  { sessions }: Sessions,
   quorum: Quorum,
 ): ScheduleService {
   let hasStore = config.store !== undefined || config.dataDirectory !== undefined
@@ -33,6 +35,16 @@ export function createSchedules(
     ...{ nodeId, quorum, audit, scheduler, logger },
     members: () =>
       membership.members().filter(({ state }) => state !== 'failed' && state !== 'left'),
+    hasSharedStore: config.store?.openLocks !== undefined,
+    hasSilentNode: (application) =>
+      membership
+        .members()
+        .some(
+          ({ nodeId: peer, state, applications }) =>
+            (state === 'suspect' || state === 'failed') &&
+            applications.some((id) => id === application) &&
+            sessions.get(peer)?.isUnreachable === false,
+        ),
     jobs: {
       ...messaging.namedJobs,
       get: (id) => messaging.jobs.get(id),

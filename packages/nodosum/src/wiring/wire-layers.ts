@@ -77,7 +77,8 @@ export async function wireLayers(
     if (mayHaveMessages(config)) await whenAvailable(() => messaging.messaging.openOutbox())
     await foreignMembers?.watch()
     await startTracing(base, membership, messaging.messaging)
-    const schedules = quorum && createSchedules(base, security, members, messaging, quorum)
+    const schedules =
+      quorum && createSchedules(base, security, members, messaging, sessions, quorum)
     const layers = { ...base, ...members, ...sessions, ...messaging }
     return { ...layers, security, peerSecurity, network, quorum, schedules, foreignMembers }
   } catch (error) {
