@@ -5,8 +5,12 @@ import {
   NodosumError,
   type SqlClient,
 } from '@nodosum/kernel'
+import { sleep } from '@nodosum/kernel/internal'
 import type { OutboxDependencies } from '../ports.ts'
 import type { OnAutocommit, TransactionCheck } from './transaction-check.ts'
+
+const recordRetryMs = 500
+const recordAttemptsMax = 60
 
 /** An idempotency key and its scope. */
 export interface ScopedKey extends HandledKey {
@@ -15,7 +19,7 @@ export interface ScopedKey extends HandledKey {
 }
 
 interface IdempotencyKeysDependencies
-  extends Pick<OutboxDependencies, 'store' | 'self' | 'options'> {
+  extends Pick<OutboxDependencies, 'store' | 'self' | 'options' | 'scheduler'> {
   readonly transactions: TransactionCheck
   nowMs(): number
   onError(error: unknown): void
@@ -39,14 +43,28 @@ export class IdempotencyKeys {
     run: () => unknown,
     reuseError: (handled: HandledKey) => Error = keyReusedError,
   ): Promise<void> {
-    const { store, nowMs, onError } = this.#dependencies
+    const { store, onError } = this.#dependencies
     const row = this.#rowOf(handled)
     const known = await store.fingerprintOf(row.application, row.key, this.#sinceMs)
     if (known === handled.fingerprint) return
     if (known !== null) throw reuseError(handled)
     await run()
     // The handler has finished, so a failed write must not fail the delivery.
-    await store.recordKey(row, { nowMs: nowMs(), sinceMs: this.#sinceMs }).catch(onError)
+    await this.#record(row).catch(onError)
+  }
+
+  /** Waits out a short outage of a shared store, because a duplicate can start on another worker after the ack. */
+  async #record(row: HandledKey): Promise<void> {
+    const { store, nowMs, scheduler } = this.#dependencies
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return void (await store.recordKey(row, { nowMs: nowMs(), sinceMs: this.#sinceMs }))
+      } catch (error) {
+        const isOutage = store.leaseMs !== null && isNodosumError(error, 'ERR_NODOSUM_STORE_FAILED')
+        if (!isOutage || attempt === recordAttemptsMax) throw error
+        await sleep(scheduler, recordRetryMs)
+      }
+    }
   }
 
   /** Whether the key is recorded. @param pinnedTo the node id, for a pinned key */

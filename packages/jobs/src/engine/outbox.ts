@@ -54,6 +54,8 @@ export interface NewMessage<Call> {
   readonly expiresInMs?: number | undefined
   /** Stores the message only if this transaction commits. Requires the PostgreSQL store. */
   readonly transaction?: DatabaseClient | undefined
+  /** A delayed job takes its ordering key only when it is due, so that it holds up no other until then. */
+  readonly isOrderedWhenDue?: boolean | undefined
   /** See `MessageToStore.isReplacement`. */
   readonly isReplacement?: boolean | undefined
   /** In a shared store, restricts the message's delivery and its idempotency key to this node. */
@@ -165,7 +167,10 @@ export class Outbox<
       dueMs: claim === null ? dueMs : this.#lease.untilMs(nowMs),
       attempts: claim === null ? 0 : 1,
       isReplacement: message.isReplacement,
-      placement: { route, priority, orderingKey, isRunning: claim !== null },
+      placement:
+        message.isOrderedWhenDue && dueMs > 0
+          ? { route: 'unrouted', priority, isRunning: false }
+          : { route, priority, orderingKey, isRunning: claim !== null },
       failures: [],
       position: 0,
     }

@@ -21,6 +21,8 @@ const retryMs = 250
 const requestTimeoutMs = 3_000
 /** Requests fail for a shorter time whenever the coordinator changes. */
 const failingLogMs = 15_000
+/** Starts are reported in this many groups per period, which keeps a report small at any rate. */
+const groupsPerPeriod = 16
 
 /** A worker's share of an application's cluster-wide limits. It needs one permit for each slot that it grants. */
 export class ClusterPermits {
@@ -31,6 +33,7 @@ export class ClusterPermits {
   readonly #onChange: () => void
   /** The start times within the rate's period. */
   readonly #starts = new BoundedQueue<number>(rateMax)
+  readonly #groups: { count: number; lastMs: number }[] = []
   #slots = { reserved: 0, running: 0, wanted: 0 }
   #spare = 0
   /** The ledger's epoch at the last grant. */
@@ -60,10 +63,18 @@ export class ClusterPermits {
   }
 
   get usage(): Usage {
-    const sinceMs = this.#dependencies.scheduler.nowMs() - (this.#limits.clusterRate?.perMs ?? 0)
-    while ((this.#starts.peek() ?? Number.POSITIVE_INFINITY) < sinceMs) this.#starts.poll()
+    const nowMs = this.#dependencies.scheduler.nowMs()
+    const sinceMs = nowMs - (this.#limits.clusterRate?.perMs ?? 0)
+    while ((this.#starts.peek() ?? Number.POSITIVE_INFINITY) < sinceMs) {
+      this.#starts.poll()
+      const [oldest] = this.#groups
+      if (oldest !== undefined && --oldest.count === 0) this.#groups.shift()
+    }
     const unstarted = this.#spare + this.#slots.reserved
-    return { held: unstarted + this.#slots.running, spent: unstarted + this.#starts.size }
+    const starts = this.#groups.map(
+      ({ count, lastMs }) => [count, Math.floor(nowMs - lastMs)] as const,
+    )
+    return { held: unstarted + this.#slots.running, spent: unstarted + this.#starts.size, starts }
   }
 
   take(wanted: number): number {
@@ -73,8 +84,16 @@ export class ClusterPermits {
   }
 
   started(): void {
-    if (this.#limits.clusterRate !== undefined)
-      this.#starts.offer(this.#dependencies.scheduler.nowMs())
+    const { clusterRate } = this.#limits
+    if (clusterRate === undefined) return
+    const nowMs = this.#dependencies.scheduler.nowMs()
+    if (!this.#starts.offer(nowMs)) return
+    const groupOf = (ms: number): number => Math.floor((ms * groupsPerPeriod) / clusterRate.perMs)
+    const newest = this.#groups.at(-1)
+    if (newest !== undefined && groupOf(newest.lastMs) === groupOf(nowMs)) {
+      newest.count += 1
+      newest.lastMs = nowMs
+    } else this.#groups.push({ count: 1, lastMs: nowMs })
   }
 
   /** Call when a job that had a permit has finished. */
@@ -108,9 +127,9 @@ export class ClusterPermits {
     const keptMax = hasBacklog ? this.#share - slots.reserved - slots.running : 0
     this.#spare = Math.max(0, Math.min(this.#spare, keptMax))
     if (this.#isAsking || this.#isBackingOff || this.#isClosed) return
-    const { held, spent } = this.usage
-    const report = `${held} ${spent} ${slots.wanted > 0}`
-    if (report !== this.#reported) return void this.#ask({ held, spent }, report)
+    const { usage } = this
+    const report = `${usage.held} ${usage.spent} ${slots.wanted > 0}`
+    if (report !== this.#reported) return void this.#ask(usage, report)
     const { scheduler } = this.#dependencies
     const expiresMs =
       (this.#starts.peek() ?? Number.POSITIVE_INFINITY) + (this.#limits.clusterRate?.perMs ?? 0)

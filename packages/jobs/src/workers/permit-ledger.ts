@@ -2,6 +2,7 @@ import type { ApplicationId, NodeId } from '@nodosum/kernel'
 import type { ClusterLimits } from '../job-options.ts'
 import { isUnsupported, type JobChannel, membersOf } from './job-channel.ts'
 import type { Host } from './ports.ts'
+import { type RateRegisters, type Spent, type Starts, StoredRate } from './stored-rate.ts'
 
 /** A waiting worker loses its turn if it has not asked again within this time. */
 const waiterMs = 1_000
@@ -11,6 +12,8 @@ const censusTimeoutMs = 2_000
 export interface Usage {
   readonly held: number
   readonly spent: number
+  /** Lets the starts of a worker expire on time after it has gone. Earlier releases omit it. */
+  readonly starts?: Starts
 }
 
 export interface PermitRequest {
@@ -21,9 +24,6 @@ export interface PermitRequest {
   readonly wanted: number
 }
 
-/** The spent permits by process, so that a later coordinator knows of the workers that have gone. */
-type Spent = readonly (readonly [process: string, spent: number, ageMs: number])[]
-
 export interface PermitReply {
   readonly granted: number
   readonly spent: Spent
@@ -32,6 +32,8 @@ export interface PermitReply {
 export interface PermitDependencies
   extends Pick<Host, 'self' | 'directory' | 'scheduler' | 'logger'> {
   channel(): JobChannel
+  /** Resolves with undefined on a node without a shared store. */
+  registers?(): Promise<RateRegisters | undefined>
 }
 
 /**
@@ -50,6 +52,7 @@ export class PermitLedger {
   /** The processes that answered this node's census. Null unless it is the coordinator. */
   #counted: string | null = null
   #deposals = 0
+  #stored: StoredRate | undefined
   #census: Promise<void> | null = null
 
   constructor(application: ApplicationId, dependencies: PermitDependencies) {
@@ -71,13 +74,13 @@ export class PermitLedger {
     this.#merge(spent)
   }
 
-  /** @throws if a worker does not answer the census */
+  /** @throws if a worker does not answer the census, or the shared store fails */
   async request(from: NodeId, { limits, usage, wanted }: PermitRequest): Promise<PermitReply> {
     const { directory, scheduler, channel } = this.#dependencies
     const workers = membersOf(directory, this.#application)
     const processes = workers.map((node) => this.#processOf(node))
     if (this.#counted !== processes.join()) {
-      this.#census ??= this.#takeCensus(workers, processes).finally(() => {
+      this.#census ??= this.#takeCensus(workers, processes, limits).finally(() => {
         this.#census = null
       })
       await this.#census
@@ -85,6 +88,7 @@ export class PermitLedger {
     if (this.#counted !== processes.join() || !workers.includes(from))
       return { granted: 0, spent: this.#spent() }
     const atMs = scheduler.nowMs()
+    const spentBefore = this.#usage.get(this.#processOf(from))?.spent
     this.#usage.set(this.#processOf(from), { ...usage, atMs })
     if (wanted > 0) this.#waiting.set(from, atMs)
     else this.#waiting.delete(from)
@@ -98,6 +102,7 @@ export class PermitLedger {
         : 0
     if (granted > 0) this.#waiting.delete(from)
     this.#usage.set(this.#processOf(from), {
+      ...usage,
       held: usage.held + granted,
       spent: usage.spent + granted,
       atMs,
@@ -106,7 +111,27 @@ export class PermitLedger {
     if (next !== undefined && available > granted) {
       channel().trySend(next, { kind: 'permits', application: this.#application })
     }
-    return { granted, spent: limits.clusterRate === undefined ? [] : this.#spent() }
+    if (limits.clusterRate === undefined) return { granted, spent: [] }
+    // Saved before the jobs start, so that a kill cannot lose them.
+    if (granted > 0 || usage.spent !== spentBefore) await this.#save()
+    return { granted, spent: this.#spent() }
+  }
+
+  async #save(): Promise<void> {
+    await this.#stored
+      ?.save(() => this.#spent())
+      .catch((error: unknown) => {
+        // The next census reads the register again.
+        this.#counted = null
+        throw error
+      })
+  }
+
+  async #load(): Promise<Spent> {
+    const registers = await this.#dependencies.registers?.()
+    if (registers === undefined) return []
+    this.#stored ??= new StoredRate(registers, this.#application, this.#dependencies.scheduler)
+    return await this.#stored.load()
   }
 
   #available(
@@ -116,15 +141,20 @@ export class PermitLedger {
     const sinceMs = this.#dependencies.scheduler.nowMs() - (clusterRate?.perMs ?? 0) - waiterMs
     let slots = clusterConcurrencyMax ?? Number.MAX_SAFE_INTEGER
     let starts = clusterRate?.max ?? Number.MAX_SAFE_INTEGER
-    for (const [process, { held, spent, atMs }] of this.#usage) {
+    for (const [process, { held, spent, atMs, starts: groups = [] }] of this.#usage) {
       if (processes.includes(process)) slots -= held
       else if (atMs < sinceMs || spent === 0) this.#usage.delete(process)
+      else for (const [count, ageMs] of groups) if (atMs - ageMs < sinceMs) starts += count
       if (this.#usage.has(process)) starts -= spent
     }
     return Math.min(slots, starts)
   }
 
-  async #takeCensus(workers: readonly NodeId[], processes: readonly string[]): Promise<void> {
+  async #takeCensus(
+    workers: readonly NodeId[],
+    processes: readonly string[],
+    { clusterRate }: ClusterLimits,
+  ): Promise<void> {
     const { channel, scheduler } = this.#dependencies
     const deposals = this.#deposals
     const census = { kind: 'census', application: this.#application }
@@ -140,6 +170,7 @@ export class PermitLedger {
         }
       }),
     )
+    if (clusterRate !== undefined) this.#merge(await this.#load())
     for (const { spent } of answers) this.#merge(spent)
     for (const [index, { usage }] of answers.entries()) {
       this.#usage.set(processes[index] as string, { ...usage, atMs: scheduler.nowMs() })
@@ -148,16 +179,20 @@ export class PermitLedger {
   }
 
   #merge(all: Spent): void {
-    for (const [process, spent, ageMs] of all) {
+    for (const [process, spent, ageMs, starts] of all) {
       const atMs = this.#dependencies.scheduler.nowMs() - ageMs
       if (atMs >= (this.#usage.get(process)?.atMs ?? atMs))
-        this.#usage.set(process, { held: 0, spent, atMs })
+        this.#usage.set(process, { held: 0, spent, atMs, ...(starts && { starts }) })
     }
   }
 
   #spent(): Spent {
     const nowMs = this.#dependencies.scheduler.nowMs()
-    return [...this.#usage].map(([process, { spent, atMs }]) => [process, spent, nowMs - atMs])
+    return [...this.#usage].map(([process, { spent, atMs, starts }]) =>
+      starts === undefined
+        ? [process, spent, nowMs - atMs]
+        : [process, spent, nowMs - atMs, starts],
+    )
   }
 
   #processOf(node: NodeId): string {

@@ -170,7 +170,7 @@ export class Lane {
         options,
         method,
       )
-      return typeof to === 'string' || isRule(to) ? enqueue(to) : Promise.all(to.map(enqueue))
+      return typeof to === 'string' || isRule(to) ? enqueue(given) : Promise.all(to.map(enqueue))
     }
     const confirm = options?.confirm ?? 'accepted'
     const settings = {

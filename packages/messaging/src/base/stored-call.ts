@@ -8,6 +8,8 @@ export const deliveryMsMax = 86_400_000
 /** The envelope of a durable message, stored as JSON beside the payload. */
 export interface StoredCall extends Omit<JobOptions, 'expiresInMs'> {
   readonly to: Target
+  /** Set if `to` names an owner only because of the idempotency key. */
+  readonly isOwnerImplied?: true | undefined
   readonly lane: string
   readonly class: LaneClass
   readonly method: string | null

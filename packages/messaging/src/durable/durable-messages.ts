@@ -27,6 +27,7 @@ import type { Environment } from '../environment/environment.ts'
 import type { AccessRules } from '../ports.ts'
 import { type DeadLetter, deadLetterFormat } from './dead-letters.ts'
 import type { JobLane } from './job-envelope.ts'
+import { orderingKeyOf } from './job-route.ts'
 import { JobSender, type JobSenderDependencies } from './job-sender.ts'
 import { classifyError } from './redelivery.ts'
 import { parseStoredCall } from './stored-json.ts'
@@ -261,14 +262,14 @@ function noStore(): NodosumError {
   return invalid("guarantee: 'at-least-once' requires a store: set dataDirectory or store")
 }
 
-/** Runs duplicates one after another, because the owner of their key can change while they wait. */
+/** Runs duplicates one after another, so that each finds the key of the one before, on whichever worker. */
 function inKeyOrder(message: DurableMessage): DurableMessage {
-  const { to, idempotencyKey, orderingKey, notBeforeMs } = message.call
-  if (idempotencyKey === undefined || (orderingKey ?? notBeforeMs) !== undefined || !isRule(to))
-    return message
+  const { to, idempotencyKey, orderingKey } = message.call
+  if (idempotencyKey === undefined || orderingKey !== undefined || !isRule(to)) return message
   return {
     ...message,
-    call: { ...message.call, orderingKey: `nodosum.idempotency ${idempotencyKey}` },
+    isOrderedWhenDue: true,
+    call: { ...message.call, orderingKey: orderingKeyOf(idempotencyKey) },
   }
 }
 

@@ -42,7 +42,7 @@ type JobRequest =
 
 type Caller = Pick<MessageContext, 'from' | 'identity'>
 
-export interface JobControlDependencies {
+export interface JobControlDependencies extends Pick<PermitDependencies, 'registers'> {
   readonly environment: Environment
   readonly durable: DurableMessages
   readonly running: RunningJobs

@@ -3,7 +3,7 @@ import type { StoredMessage } from '@nodosum/kernel'
 import type { EncodedPayload } from '@nodosum/kernel/codec'
 import type { SendOptions } from '../base/call-options.ts'
 import type { StoredCall } from '../base/stored-call.ts'
-import type { Target } from '../base/target.ts'
+import { type Target, targetWithKey } from '../base/target.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { LaneClass } from '../ports.ts'
 import type { Handlers } from '../receive/handlers.ts'
@@ -42,9 +42,11 @@ export function enqueuer(
   const notBeforeMs = options.notBefore?.getTime()
   const { expiresInMs = environment.options.expiresInMs } = options
   const { deliveriesMax = environment.options.deliveriesMax } = options
-  return (to) => {
+  return (given) => {
+    const to = idempotencyKey === undefined ? given : targetWithKey(given, idempotencyKey)
     const call: StoredCall = {
       to,
+      isOwnerImplied: to !== given || undefined,
       lane: name,
       class: laneClass,
       method,

@@ -11,6 +11,11 @@ export function methodHash(method: string | null): number {
   return hashText(method ?? '')
 }
 
+/** The ordering key that keeps the duplicates of a job apart in a shared store. */
+export function orderingKeyOf(idempotencyKey: string): string {
+  return `nodosum.idempotency ${idempotencyKey}`
+}
+
 export function routeOf(
   job: {
     readonly id: string

@@ -23,9 +23,10 @@ import {
   type TableSizes,
 } from '@nodosum/kernel'
 import { isPinnedId, type StoredCall } from '../base/stored-call.ts'
+import { isRule } from '../base/target.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { JobLane } from './job-envelope.ts'
-import { methodHash, routeOf } from './job-route.ts'
+import { methodHash, orderingKeyOf, routeOf } from './job-route.ts'
 
 /** A worker returns a job that it has not started within this time, if another worker could take it. */
 const takeBackMs = 1_000
@@ -67,17 +68,29 @@ export class JobSender implements Workers<StoredCall> {
     const { directory, isControl } = this.#dependencies
     const isolation = Math.min(isolationMax, crashes)
     const isShared = this.#store.leaseMs !== null
-    return routeOf(
-      job,
-      call,
-      {
-        isolation,
-        isShared,
-        isControl: isControl(job.application),
-        isSetAside: this.isSetAside(job.application, call),
-      },
-      directory,
-    )
+    const terms = {
+      isolation,
+      isShared,
+      isControl: isControl(job.application),
+      isSetAside: this.isSetAside(job.application, call),
+    }
+    const route = routeOf(job, call, terms, directory)
+    // Earlier releases move a keyed job to its owner. Moving it back could go on forever.
+    if (route === job.route) return route
+    const freed = this.#withoutOwner(job.application, call)
+    return freed === call ? route : routeOf(job, freed, terms, directory)
+  }
+
+  /** An idempotency key needs no owner if its jobs run one at a time, and every worker reads this store's keys. */
+  #withoutOwner(application: string, call: StoredCall): StoredCall {
+    const { to, isOwnerImplied, idempotencyKey = '', orderingKey } = call
+    if (!isOwnerImplied || !isRule(to) || orderingKey !== orderingKeyOf(idempotencyKey)) return call
+    const { directory, storePeers } = this.#dependencies
+    const peers = storePeers()
+    const workers = directory.candidates(application as ApplicationId)
+    return workers.every((node) => peers.includes(node))
+      ? { ...call, to: { ...to, kind: 'any' } }
+      : call
   }
 
   isSetAside(application: string, { method }: StoredCall): boolean {
@@ -111,7 +124,12 @@ export class JobSender implements Workers<StoredCall> {
       timeoutMs: Math.ceil(call.handlerTimeoutMs ?? 0),
       sender: isOwn ? null : (call.sender ?? anonymous),
     }
-    const delivery = lane.deliver(message, call, terms, slot?.credits.node)
+    const delivery = lane.deliver(
+      message,
+      this.#withoutOwner(message.application, call),
+      terms,
+      slot?.credits.node,
+    )
     if (slot === undefined) return delivery
     slot.jobId = message.id
     slot.credits.sent(nowMs)

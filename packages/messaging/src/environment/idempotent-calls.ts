@@ -1,4 +1,4 @@
-import type { HandledKey, Scheduler, TableSizes } from '@nodosum/kernel'
+import { BoundedMap, type HandledKey, type Scheduler, type TableSizes } from '@nodosum/kernel'
 import type { EncodedPayload, PayloadCodec } from '@nodosum/kernel/codec'
 import { declaredFailure, keyReused, ReadyFailure, refusal } from '../base/failure.ts'
 import { fingerprintOf } from '../base/fingerprint.ts'
@@ -12,6 +12,8 @@ import type { MessagingOptions } from '../options.ts'
 import type { Envelope } from '../wire/envelope.ts'
 import type { Failure } from '../wire/message-frames.ts'
 import { IdempotencyCache } from './idempotency-cache.ts'
+
+const recentJobsMax = 10_000
 
 /** A handler's result, shared by all calls with the same key. */
 type CallResult = { readonly reply: EncodedPayload | undefined } | { readonly failure: Failure }
@@ -36,6 +38,10 @@ interface IdempotencyDependencies {
 /** Runs a handler once per idempotency key, and returns its result to every call with that key. */
 export class IdempotentCalls {
   readonly #calls = new IdempotencyCache<CallResult>()
+  /** The store has the keys of finished jobs. The latest are also here, for calls that do not read the store. */
+  readonly #recentJobs = new BoundedMap<string, { fingerprint: string; finishedMs: number }>(
+    recentJobsMax,
+  )
   readonly #deps: IdempotencyDependencies
 
   constructor(deps: IdempotencyDependencies) {
@@ -48,6 +54,7 @@ export class IdempotentCalls {
     // Estimate the capacity from the average entry size.
     const max = (size * this.#deps.options.idempotencyBytesMax) / Math.max(1, bytes)
     tables.add('idempotency_keys', { size, max })
+    tables.add('job_caches', this.#recentJobs)
   }
 
   /** Wraps a handler with deduplication by idempotency key. */
@@ -76,10 +83,24 @@ export class IdempotentCalls {
   /** @throws `ReadyFailure` if the call is rejected */
   #handle(call: IdempotentCall): Promise<unknown> {
     this.#evictExpired()
-    const known = this.#calls.get(idOf(call))
+    const known = this.#calls.get(idOf(call)) ?? this.#recentJob(call)
     if (known === undefined) return this.#runFirst(call)
     if (known.fingerprint !== call.fingerprint) throw keyReused(call)
     return this.#replay(call, known.outcome)
+  }
+
+  #recentJob(
+    call: IdempotentCall,
+  ): { fingerprint: string; outcome: Promise<CallResult> } | undefined {
+    const { options, scheduler } = this.#deps
+    const job = this.#recentJobs.get(idOf(call))
+    if (job === undefined || scheduler.nowMs() - job.finishedMs >= options.idempotencyWindowMs)
+      return undefined
+    return { fingerprint: job.fingerprint, outcome: Promise.resolve({ reply: undefined }) }
+  }
+
+  #isKeyStored({ isStored }: IdempotentCall): boolean {
+    return isStored && this.#deps.outbox.hasStore
   }
 
   async #replay(call: IdempotentCall, outcome: Promise<CallResult | null>): Promise<unknown> {
@@ -98,7 +119,7 @@ export class IdempotentCalls {
 
   #runFirst(call: IdempotentCall): Promise<unknown> {
     const { idempotencyBytesMax } = this.#deps.options
-    if (this.#calls.bytes >= idempotencyBytesMax) {
+    if (this.#calls.bytes >= idempotencyBytesMax && !this.#isKeyStored(call)) {
       const limit = messagingLimit('idempotencyBytesMax', idempotencyBytesMax)
       const message = 'idempotency cache is full'
       throw new ReadyFailure(refusal('ERR_NODOSUM_OVERLOAD', message, { limit }))
@@ -130,8 +151,15 @@ export class IdempotentCalls {
       (encoded) => ({ reply: compact(encoded) }),
       (error: unknown) => this.#failureOf(call, error),
     )
-    const bytes = outcome === null ? null : bytesOf(outcome)
-    this.#calls.ended(idOf(call), bytes, this.#deps.scheduler.nowMs())
+    const finishedMs = this.#deps.scheduler.nowMs()
+    const isKeyStored = this.#isKeyStored(call)
+    if (outcome !== null && isKeyStored)
+      this.#recentJobs.setNewest(idOf(call), { fingerprint: call.fingerprint, finishedMs })
+    this.#calls.ended(
+      idOf(call),
+      outcome === null || isKeyStored ? null : bytesOf(outcome),
+      finishedMs,
+    )
     return outcome
   }
 

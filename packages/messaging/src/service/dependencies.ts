@@ -2,6 +2,7 @@ import type {
   Audit,
   BootId,
   ControlAccess,
+  LockStore,
   Logger,
   NodeId,
   Random,
@@ -32,6 +33,8 @@ export interface MessagingDependencies {
   control?: ControlAccess
   /** Opens the store for durable messages on first use. If omitted, durable sends are rejected. */
   openStore?: () => Promise<MessageStore>
+  /** Returns the registers of a shared store, in which `clusterRate` outlives the workers. */
+  storeRegisters?: () => Pick<LockStore, 'read' | 'write'> | undefined
   /** Set if time advances only on request, so that an awaited `publish` must not wait for the network. */
   hasManualClock?: boolean | undefined
   /** While it returns true, this node leaves the jobs in its shared store to other nodes. */

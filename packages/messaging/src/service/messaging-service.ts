@@ -150,6 +150,12 @@ export class MessagingService {
     })
     this.#jobs = new NodeJobs({
       ...{ environment: this.#environment, durable: outbox, audit, control },
+      registers: async () => {
+        if (options.storeRegisters === undefined) return undefined
+        await outbox.open()
+        // Tables that were never migrated have neither an id nor registers.
+        return outbox.sharedId === null ? undefined : options.storeRegisters()
+      },
       application: this.#applications.jobChannel.application,
       handlersOf: (id) => this.#applications.get(id)?.handlers,
     })

@@ -1,4 +1,5 @@
 import type { ForeignMembers } from '@nodosum/discovery/internal'
+import type { LockStore } from '@nodosum/kernel'
 import type { MembershipService } from '@nodosum/membership'
 import { MessagingService } from '@nodosum/messaging'
 import type { NodeSecurity } from '@nodosum/security'
@@ -55,6 +56,14 @@ export function createMessaging(
     absence: (peer) => membership.heldBackError(peer) ?? trust.errorOf(peer),
   })
   const openStore = storeOf(config, nodeId, logger)
+  let registers: LockStore | undefined
+  const storeRegisters = (): LockStore | undefined => {
+    registers ??= config.store?.openLocks?.({
+      cluster: config.cluster,
+      timeoutMs: config.layers.quorum.timeoutMs,
+    })
+    return registers
+  }
   const messaging = new MessagingService({
     self: { nodeId, bootId },
     sessions,
@@ -85,11 +94,13 @@ export function createMessaging(
       },
     },
     ...(openStore === null ? {} : { openStore }),
+    ...(config.store?.openLocks === undefined ? {} : { storeRegisters }),
   })
   beforeLeave.add(() => messaging.leave())
   cleanup.add(() => messaging.close())
   // Close the store after the sessions, so that it can record the outcome of in-flight messages.
   afterSessions.add(() => messaging.closeStore())
+  afterSessions.add(() => registers?.close())
   tableOwners.add(messaging)
   messaging.access = accessRules
   ports.watch?.(messaging)
