@@ -40,8 +40,10 @@ export class TickRunner {
     if (lease === null) return
     const lock = new TickLock(lease, (signal) => this.#reacquire(tick, signal))
     try {
-      await this.#runLocked(tick, job, lock).finally(() => lock.release())
+      await this.#runLocked(tick, job, lock)
+      await lock.release()
     } catch (error) {
+      await lock.release()
       await fail(job, error, lock.signal.reason)
     }
   }
