@@ -8,6 +8,7 @@ import { ownIdOption } from '../records/job-ids.ts'
 import { decodeValue } from '../records/job-values.ts'
 import { checkTransaction, requireShared } from '../records/store-support.ts'
 import { type JobTemplate, namesOf, scheduleKeyOf } from '../records/stored-schedule.ts'
+import { cronWarning } from '../schedules/cron.ts'
 import { parseTiming, timingOptions } from '../schedules/definition.ts'
 import { ticksOf } from '../schedules/timing.ts'
 import { authorizeJob, authorizeSend, denialOf, writeAudit } from './job-access.ts'
@@ -73,7 +74,7 @@ export class StoredSchedules {
 
   async set(method: QueuedMethod, payload: unknown, options: StoredScheduleOptions): Promise<void> {
     const call = 'jobs.setSchedule(method, payload, options)'
-    const { template, random, authorize } = this.#dependencies
+    const { template, random, authorize, logger } = this.#dependencies
     checkCallOptions(call, options ?? null, setOptions)
     const { id, headers, orderingKey, transaction, ...given } = options
     const { of } = addressOf(call, method, id)
@@ -82,6 +83,9 @@ export class StoredSchedules {
     )
     const { key, shared, context } = await this.#open(call, method, id, { transaction })
     const timing = parseTiming(given, context.nowMs, call)
+    const warning = given.cron === undefined ? null : cronWarning(given.cron)
+    if (warning !== null)
+      logger.warn({ event: 'schedule.ambiguous', schedule: key }, `schedule ${key}: ${warning}`)
     authorizeSend(of, context)
     authorize(`set schedule ${key}`)
     await writeAudit('schedule.set', key, context)

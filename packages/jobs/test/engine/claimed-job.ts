@@ -7,6 +7,7 @@ import { Lease } from '../../src/engine/lease.ts'
 import { OutboxState } from '../../src/engine/outbox-state.ts'
 import type { Poller } from '../../src/engine/poller.ts'
 import { openQueues } from '../../src/engine/queues.ts'
+import { Recorder } from '../../src/engine/recorder.ts'
 import { fixedRoute, type Workers } from '../../src/engine/workers.ts'
 import type { Envelope, OutboxDependencies } from '../../src/ports.ts'
 import { firstPage, job, noJitter, outboxDependencies } from '../fixtures.ts'
@@ -69,6 +70,7 @@ export async function claimedJob({
   }
   return {
     ...{ ...parts, message, call, claimer, placed },
+    recorder: new Recorder(parts),
     completer: new Completer(parts),
     stored: async () => {
       const [letter] = await store.deadLetters({}, firstPage)

@@ -45,7 +45,7 @@ type Request =
 
 type Caller = Pick<MessageContext, 'from' | 'identity'>
 
-export interface JobControlDependencies {
+export interface JobControlDependencies extends Pick<PermitDependencies, 'registers'> {
   readonly environment: Environment
   readonly durable: DurableMessages
   readonly running: RunningJobs

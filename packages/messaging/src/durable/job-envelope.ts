@@ -3,7 +3,7 @@ import type { StoredMessage } from '@nodosum/kernel'
 import type { EncodedPayload } from '@nodosum/kernel/codec'
 import type { SendOptions } from '../base/call-options.ts'
 import type { DurableMessage, JobTicket, StoredCall } from '../base/stored-call.ts'
-import type { Target } from '../base/target.ts'
+import { type Target, targetWithKey } from '../base/target.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { LaneClass } from '../ports.ts'
 import type { Handlers } from '../receive/handlers.ts'
@@ -60,11 +60,14 @@ export function durableMessage(
   { bytes, cbor }: EncodedPayload,
   options: SendOptions & { readonly ticket?: JobTicket | undefined },
   method: string | null,
-  to: Target,
+  given: Target,
   isBroadcast?: true,
 ): DurableMessage & { readonly expiresInMs: number } {
+  const { idempotencyKey } = options
+  const to = idempotencyKey === undefined ? given : targetWithKey(given, idempotencyKey)
   const call: StoredCall = {
     to,
+    isOwnerImplied: to !== given || undefined,
     lane: lane.name,
     class: lane.class,
     method,
@@ -73,7 +76,7 @@ export function durableMessage(
     notBeforeMs: options.notBefore?.getTime(),
     headers: options.headers,
     correlationId: options.correlationId,
-    idempotencyKey: options.idempotencyKey,
+    idempotencyKey,
     isBroadcast,
     redeliveryMinMs: options.redeliveryMinMs,
     redeliveryMaxMs: options.redeliveryMaxMs,

@@ -37,7 +37,7 @@ export interface TestMemberDependencies {
   /** Holds the first epoch of the cluster's voters. Shared by all members. */
   readonly voterEpoch: { first?: number }
   readonly locks: MemoryLocks
-  readonly stores: TestStores
+  readonly stores?: TestStores
 }
 
 interface Running {
@@ -98,7 +98,7 @@ export class TestMember {
     }
     try {
       const config = nodeOptions.parse({
-        store: stores.sourceOf(this.id, options, () => isKilled),
+        store: stores?.sourceOf(this.id, options, () => isKilled),
         ...options,
       })
       const { node, layers } = await startNode(config, options.logger, ports)
