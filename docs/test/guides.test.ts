@@ -154,4 +154,23 @@ describe('on PostgreSQL', () => {
     const paid = 'SELECT id FROM orders JOIN payments ON order_id = id'
     await expect.poll(async () => (await pool.query(paid)).rows).toEqual([{ id: '1' }])
   })
+
+  it.each([
+    ['job-ids.md', ['kept', 'true', 'indexed the final text']],
+    ['long-jobs.md', ['intro.mp4, encoded on attempt 1, uploaded on attempt 2']],
+    ['schedules.md', ['Asia/Tokyo', 'true']],
+    ['clients.md', ['export-ada']],
+  ])('the program in %s prints what its comments say, and exits', async (guide, lines) => {
+    const { pool, directory } = await postgres()
+    await pool.query(readFileSync(join(docs, '../packages/store/postgres/schema.sql'), 'utf8'))
+    const program = programsOf(`guide/${guide}`).find((code) => code.includes('postgresStore('))
+    const { child, printed } = start(program ?? '', {
+      PGHOST: directory,
+      PGUSER: 'app',
+      PGDATABASE: 'postgres',
+    })
+    await once(child, 'close')
+    expect(await endOf(child), printed()).toBe('exit 0')
+    expect(printed().split('\n')).toEqual(expect.arrayContaining(lines))
+  })
 })

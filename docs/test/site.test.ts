@@ -98,7 +98,7 @@ it('puts the right page first in the search results', async () => {
     throughput: 'production/tuning',
     CPU: 'production/tuning',
     retry: 'guide/requests',
-    'dead-letter queue': 'guide/jobs',
+    'dead-letter queue': 'guide/managing-jobs',
     outbox: 'guide/outbox',
     'pub/sub': 'guide/topics',
     'rate limit': 'recipes/rate-limits',

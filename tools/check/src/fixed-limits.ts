@@ -42,6 +42,7 @@ const byPackage: Readonly<Record<string, readonly FixedLimit[]>> = {
     ['Headers of a message', 'CONFIG_INVALID', 'envelope.ts', 'headersMax'],
     ['Bytes of a header value', 'CONFIG_INVALID', 'envelope.ts', 'headerValueBytesMax'],
     ['Tags of a target', 'CONFIG_INVALID', 'envelope.ts', 'filterTagsMax'],
+    ['Bytes of a job from a job client', 'MESSAGE_TOO_LARGE', 'job-client.ts', 'bytesMax'],
   ],
   jobs: [
     [
@@ -56,6 +57,54 @@ const byPackage: Readonly<Record<string, readonly FixedLimit[]>> = {
       'retry-policy.ts',
       'failuresMax',
     ],
+    [
+      'Bytes of a job result, a step result or the payload of a stored schedule',
+      'The job is dead-lettered; MESSAGE_TOO_LARGE for a schedule',
+      'job-values.ts',
+      'valueBytesMax',
+    ],
+    ['Bytes of a progress value', 'MESSAGE_TOO_LARGE', 'job-values.ts', 'progressBytesMax'],
+    [
+      'Bytes of a job id, a schedule id or a step name',
+      'CONFIG_INVALID',
+      'job-ids.ts',
+      'idBytesMax',
+    ],
+    ['Steps of a job', 'The job is dead-lettered', 'job-steps.ts', 'stepsMax'],
+    [
+      'Characters of a stack with its causes',
+      'It is truncated',
+      'error-stack.ts',
+      'stackLengthMax',
+    ],
+    [
+      'Characters of all stacks of a job',
+      'The oldest failures lose theirs',
+      'retry-policy.ts',
+      'stacksLengthMax',
+    ],
+    [
+      'Failures kept with a finished job',
+      'The oldest are dropped',
+      'job-status.ts',
+      'keptFailuresMax',
+    ],
+    ['Paused queues', 'LIMIT_PENDING', 'queue-control.ts', 'pausesMax'],
+    ['Calls that await jobs, per node', 'LIMIT_PENDING', 'job-waiters.ts', 'waitersMax'],
+    [
+      'Progress values queued for one listener',
+      'The oldest is dropped',
+      'job-lookups.ts',
+      'queuedReportsMax',
+    ],
+    [
+      'Jobs whose events a node sends to waiters',
+      'The oldest is evicted; its waiters still poll',
+      'job-watchers.ts',
+      'watchedMax',
+    ],
+    ['Recent results cached by a worker', 'The oldest is evicted', 'job-reporter.ts', 'resultsMax'],
+    ['Bytes of those results', 'The oldest is evicted', 'job-reporter.ts', 'resultBytesMax'],
   ],
   store: [
     ['Pending PostgreSQL inserts per node', 'LIMIT_PENDING', 'postgres-store.ts', 'appendsMax'],
@@ -222,6 +271,14 @@ const byPackage: Readonly<Record<string, readonly FixedLimit[]>> = {
 
 /** The second text of each is the reason why it is not an option. */
 const timeouts: typeof byPackage = {
+  messaging: [
+    [
+      'Asking a worker for an unreported job result',
+      'The worker replies from memory',
+      'job-sender.ts',
+      'resultTimeoutMs',
+    ],
+  ],
   admin: [
     [
       'Receiving the headers of an admin request',
@@ -291,6 +348,18 @@ const timeouts: typeof byPackage = {
       'Does not grow with the store',
       'store-finder.ts',
       'probeTimeoutMs',
+    ],
+    [
+      'Confirming a pause or a stop',
+      'The caller learns which nodes did not confirm',
+      'queue-control.ts',
+      'confirmTimeoutMs',
+    ],
+    [
+      'The claim on a due stored schedule',
+      'Another node then enqueues the tick',
+      'ticker.ts',
+      'claimMs',
     ],
   ],
   discovery: [
