@@ -10,8 +10,8 @@ import type { Poller } from './poller.ts'
 import { afterFailure, isolationOf } from './retry-policy.ts'
 import type { Workers } from './workers.ts'
 
-/** A longer postponement also defers the job's expiry, which takes a second write. */
-const shortPostponementMs = 60_000
+/** This much of each postponement counts towards the job's expiry. */
+const shortPostponementMs = 5_000
 /** Each delivery that reached no handler delays the next claim, so that a backlog does not spin. */
 const pausePerFailureMs = 1
 /** The pause in claims after a job is offered to other nodes: more than their poll interval. */
@@ -120,6 +120,7 @@ export class Completer<Call extends Envelope> {
     const { store, state, nowMs } = this.#dependencies
     const { queues } = store
     const atMs = nowMs()
+    // Only a reschedule defers the expiry, so a longer delay takes two writes.
     const firstMs = queues === undefined ? delayMs : Math.min(delayMs, shortPostponementMs)
     await this.requeue(message, call, {
       to: 'queued',

@@ -127,7 +127,7 @@ export class JobInspector {
     return ((await durable.store?.shared?.steps(messageId, stepsShown)) ?? []).map(
       ({ name, value }) => ({
         name: decodeURIComponent(name.replace('step ', '')),
-        result: decodeValue(codec, value),
+        result: decodeValue(codec, value.split(' ')[0] as string),
       }),
     )
   }

@@ -43,6 +43,7 @@ export interface BulkAnswer {
   readonly last: number | null
 }
 
+const stopMarkMs = 3_600_000
 const bulkPageSize = 500
 /** A job that is replaced while it is being changed has a new message id. */
 const changeRoundsMax = 3
@@ -154,6 +155,9 @@ async function stop(address: JobAddress, context: QueryContext): Promise<Job[] |
     const claim = { id, attempts, untilMs: Number.MAX_SAFE_INTEGER }
     if (!(await context.store.settle(position, { kind: 'delivered', claim }))) continue
     await recordCancelled(stored, context)
+    // A worker that the caller cannot reach finds this when it renews its lease.
+    const mark = { id, name: 'stopped', value: '', expiresMs: context.nowMs + stopMarkMs }
+    if (context.store.shared !== undefined) await context.store.records?.write(mark, false)
     stopped.push({ ...job, failures: [] })
   }
   return stopped.length === 0 ? null : stopped

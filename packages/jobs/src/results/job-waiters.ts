@@ -106,14 +106,16 @@ export class JobWaiters {
     for (let lookups = 1; this.#all.has(waiter); lookups++) {
       const last = waiter.found
       waiter.wakeUp = Promise.withResolvers()
-      const found = await waiter.wait.lookUp(last).catch(ignoreOutage)
+      const found = await waiter.wait
+        .lookUp(last)
+        .catch((error: unknown) => ignoreOutage(error, last !== null))
       if (!this.#all.has(waiter)) return
       if (found !== null) seenMs = scheduler.nowMs()
       else if (
         last === null ||
         scheduler.nowMs() - seenMs > missingMaxMs[last.isShared ? 'shared' : 'local']
       ) {
-        const message = `${waiter.wait.name} is unknown: it was never stored, its transaction has not committed, or it is no longer kept`
+        const message = `${waiter.wait.name} is unknown: its transaction has not committed, it is no longer kept, or no live node has its store`
         throw new NodosumError('ERR_NODOSUM_JOB_NOT_FOUND', message)
       }
       if (found) {
@@ -144,11 +146,11 @@ export class JobWaiters {
   }
 }
 
-/** A store can be away for a while, or be with a node that has yet to be upgraded. */
-const passingCodes = /_(STORE_FAILED|PEER_UNKNOWN|VERSION_INCOMPATIBLE|SHUT_DOWN)$/
+/** Once a job has been found, its store can be away for a while, or move to a node that has yet to be upgraded. */
+const outageCodes = /_(STORE_FAILED|PEER_UNKNOWN|VERSION_INCOMPATIBLE|SHUT_DOWN)$/
 
-function ignoreOutage(error: unknown): undefined {
-  if (!isNodosumError(error)) throw error
+function ignoreOutage(error: unknown, wasFound: boolean): undefined {
+  if (!isNodosumError(error) || error.code === 'ERR_NODOSUM_PAYLOAD_KEY_MISSING') throw error
   const isLasting = error.class === 'permanent' || error.class === 'security'
-  if (isLasting && !passingCodes.test(error.code)) throw error
+  if (isLasting && !(wasFound && outageCodes.test(error.code))) throw error
 }

@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto'
 import { type DatabaseClient, type MessageStore, NodosumError } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
 import { checkCallOptions, checkFunction, described } from '@nodosum/kernel/options'
@@ -23,7 +24,11 @@ interface JobStepsDependencies {
 export class JobSteps {
   readonly #id: string
   readonly #dependencies: JobStepsDependencies
-  readonly #steps = new Map<string, Promise<string> | 'finished'>()
+  /** Marks this attempt's records. It may run a step again after a rollback, but not after a commit. */
+  readonly #mark = randomBytes(6).toString('hex')
+  readonly #running = new Map<string, Promise<string>>()
+  readonly #replayed = new Set<string>()
+  #calls = 0
 
   constructor(messageId: string, dependencies: JobStepsDependencies) {
     this.#id = messageId
@@ -39,36 +44,31 @@ export class JobSteps {
       throw invalid(`${call}: name takes ${ownIdOption.takes}, not ${described(name)}`)
     checkFunction(call, run, 'which does the work of the step')
     checkCallOptions(call, options, transactionOptions)
-    const before = this.#steps.get(name)
-    if (before instanceof Promise) throw repeated(name)
-    if (before === undefined && this.#steps.size === stepsMax)
+    if (this.#running.has(name) || this.#replayed.has(name)) throw repeated(name)
+    if (++this.#calls > stepsMax)
       throw new PermanentError(
         `a job may have ${stepsMax} steps: do more work in each, or split the job`,
       )
-    const running = this.#runOnce(name, run, options?.transaction, before === 'finished')
-    this.#steps.set(name, running)
+    const running = this.#runOnce(name, run, options?.transaction)
+    this.#running.set(name, running)
     try {
       const value = await running
-      this.#steps.set(name, 'finished')
       // The first attempt gets what a later one would get.
       return decodeValue(this.#dependencies.codec, value)
-    } catch (error) {
-      this.#steps.delete(name)
-      throw error
+    } finally {
+      this.#running.delete(name)
     }
   }
 
   /** Resolves when the running steps have ended. */
   async idle(): Promise<void> {
-    await Promise.allSettled(this.#steps.values())
+    await Promise.allSettled(this.#running.values())
   }
 
-  /** @param isRepeat this attempt has run the step before, which is right only if that was rolled back */
   async #runOnce(
     name: string,
     run: () => unknown,
     transaction: DatabaseClient | undefined,
-    isRepeat: boolean,
   ): Promise<string> {
     const { store, codec, wallMs, checkpoint } = this.#dependencies
     const shared = requireShared(store, call)
@@ -83,8 +83,10 @@ export class JobSteps {
       const message = `cannot run the step ${name}: the job was stopped, has finished elsewhere, or is not in this node's store`
       throw new NodosumError('ERR_NODOSUM_JOB_CANCELLED', message)
     }
-    if (known !== '' && isRepeat) throw repeated(name)
-    if (known !== '') return known
+    const [stored, mark] = known.split(' ')
+    if (mark === this.#mark) throw repeated(name)
+    if (stored && transaction === undefined) this.#replayed.add(name)
+    if (stored) return stored
     if (transaction !== undefined && (await store?.isTransaction?.(transaction, true)) === false)
       throw invalid(
         `${call} was given a pool or a client outside a transaction: pass the client of your open transaction`,
@@ -98,7 +100,7 @@ export class JobSteps {
       // A retry would repeat the step's effect, and fail again.
       throw new PermanentError((cause as Error).message, { cause })
     }
-    await store?.records?.write({ ...step, value }, true, transaction)
+    await store?.records?.write({ ...step, value: `${value} ${this.#mark}` }, true, transaction)
     return value
   }
 }

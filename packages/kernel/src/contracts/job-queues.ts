@@ -50,7 +50,7 @@ export interface JobQueues {
     readonly pauses?: readonly string[] | undefined
     readonly nextTickMs?: number | undefined
   }>
-  /** Extends the claims of running jobs in a shared store. Resolves with the ids that others have taken. */
+  /** Extends the claims of running jobs in a shared store. Resolves with the ids that others have taken or stopped. */
   renew?(
     claims: readonly {
       readonly position: number

@@ -3,7 +3,7 @@
 import type { DatabaseClient } from './sql-client.ts'
 import type { MessageToStore, StoredJob } from './stored-messages.ts'
 
-/** A fact about a job: its `outcome`, its `progress`, or the result of a step, named `step <name>`. */
+/** A fact about a job: its `outcome`, its `progress`, that it was `stopped`, or the result of a step, named `step <name>`. */
 export interface JobRecord {
   /** The job's message id. */
   readonly id: string

@@ -110,7 +110,7 @@ export function sharedQueues(queues: JobQueues, tables: () => MemoryTables): Job
     renew: async (claims, dueMs) =>
       claims.flatMap(({ position, id, attempts }) => {
         const row = tables().messages.get(position)
-        if (row?.death !== null) return []
+        if (row?.death !== null) return tables().records.has(`${id} stopped`) ? id : []
         if (!row.queue.isRunning || row.attempts !== attempts) return id
         tables().messages.set(position, { ...row, dueMs })
         return []

@@ -226,6 +226,8 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
   const isRegistered = (cluster: string): string => `EXISTS (SELECT FROM ${schema}.nodes
     WHERE cluster = ${cluster} AND renewed > clock_timestamp() - interval '${abandonedMs} ms')`
   const claimed = `, claimed = CASE WHEN $7::int > 0 THEN (attempts + 1) || $9::text ELSE claimed END`
+  const stopped = `UNION ALL SELECT id FROM ${schema}.job_records
+    WHERE name = 'stopped' AND id = ANY (ARRAY(SELECT jsonb_object_keys($3::text::jsonb)))`
   // These come with each poll, so that an idle node needs no further statement.
   const pausesAndTick = `,
     (SELECT string_agg(name, ',') FROM ${schema}.job_records WHERE id = 'paused ' || $1::text) AS pauses,
@@ -276,7 +278,8 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
         SELECT position FROM ${messages} WHERE position = ANY ($2::text::bigint[])
           AND running AND attempts = ${heldAttempts} FOR UPDATE SKIP LOCKED)))
       SELECT id FROM ${messages} WHERE ${own} AND position = ANY ($2::text::bigint[])
-        AND ${heldAttempts} <> CASE WHEN running THEN attempts ELSE -1 END`,
+        AND ${heldAttempts} <> CASE WHEN running THEN attempts ELSE -1 END
+      ${hasRecords ? stopped : ''}`,
     // Also parks the key's other ready jobs, so that claims need not skip them one by one.
     park: `WITH blocked AS MATERIALIZED (
         SELECT position, id, application, ordering_key FROM ${messages} AS job
