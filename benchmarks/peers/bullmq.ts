@@ -1,27 +1,59 @@
-/** BullMQ on Redis, without TLS. Its workers fetch one job at a time; batches need BullMQ Pro. */
-import { Queue, Worker } from 'bullmq'
+/** BullMQ on Redis or PostgreSQL, without TLS. Its workers fetch one job at a time; batches need BullMQ Pro. */
+import { createPostgresBackend, Queue, Worker, withBackend } from 'bullmq'
 import { Redis } from 'ioredis'
-import { type Job, type JobQueue, workerSlots } from '../src/jobs/job-queue.ts'
+import {
+  type Job,
+  type JobQueue,
+  keepMs,
+  postgresUrl,
+  type QueueSettings,
+  workerSlots,
+} from '../src/jobs/job-queue.ts'
 
 const name = 'benchmark'
-const connect = (port: number): Redis =>
+const postgres = withBackend(createPostgresBackend)
+
+const redisClient = ({ port }: QueueSettings): Redis =>
   new Redis({ host: '127.0.0.1', port, maxRetriesPerRequest: null })
 
-export const jobQueue: JobQueue = {
-  async startProducer({ port }) {
-    const queue = new Queue<Job>(name, {
-      connection: connect(port),
-      defaultJobOptions: { removeOnComplete: true },
-    })
-    await queue.waitUntilReady()
-    return {
-      enqueue: (job) => queue.add(name, job),
-      enqueueBulk: (jobs) => queue.addBulk(jobs.map((data) => ({ name, data }))),
-    }
-  },
+const poolConfig = ({ port, database }: QueueSettings) => ({
+  connectionString: postgresUrl(port, database),
+  // Otherwise each round would start with new connections, which must compile BullMQ's SQL functions again.
+  idleTimeoutMillis: 0,
+})
 
-  async startWorker({ port }, handle) {
-    const options = { connection: connect(port), concurrency: workerSlots }
-    await new Worker<Job>(name, ({ data }) => handle(data), options).waitUntilReady()
-  },
+function bullmq(server: 'redis' | 'postgres', keepsResults: boolean): JobQueue {
+  return {
+    async startProducer(settings) {
+      const defaultJobOptions = { removeOnComplete: keepsResults ? { age: keepMs / 1_000 } : true }
+      const queue =
+        server === 'redis'
+          ? new Queue<Job>(name, { connection: redisClient(settings), defaultJobOptions })
+          : new postgres.Queue<Job>(name, {
+              connection: { ...poolConfig(settings), migrate: true },
+              defaultJobOptions,
+            })
+      await queue.waitUntilReady()
+      return {
+        enqueue: (job) => queue.add(name, job),
+        enqueueBulk: (jobs) => queue.addBulk(jobs.map((data) => ({ name, data }))),
+        resultOf: async ({ id }) => (await queue.getJob(id))?.returnvalue,
+      }
+    },
+
+    async startWorker(settings, handle) {
+      const run = ({ data }: { data: Job }): Promise<unknown> =>
+        keepsResults ? handle(data).then(() => data.id) : handle(data)
+      const concurrency = workerSlots
+      const worker =
+        server === 'redis'
+          ? new Worker<Job>(name, run, { connection: redisClient(settings), concurrency })
+          : new postgres.Worker<Job>(name, run, { connection: poolConfig(settings), concurrency })
+      await worker.waitUntilReady()
+    },
+  }
 }
+
+export const jobQueue: JobQueue = bullmq('redis', false)
+export const onPostgres: JobQueue = bullmq('postgres', false)
+export const onPostgresWithResults: JobQueue = bullmq('postgres', true)

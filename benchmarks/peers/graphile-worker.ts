@@ -9,8 +9,8 @@ const logger = new Logger(() => (level, message) => {
 })
 
 export const jobQueue: JobQueue = {
-  async startProducer({ port }) {
-    const utils = await makeWorkerUtils({ connectionString: postgresUrl(port), logger })
+  async startProducer({ port, database }) {
+    const utils = await makeWorkerUtils({ connectionString: postgresUrl(port, database), logger })
     await utils.migrate()
     return {
       enqueue: (job) => utils.addJob(identifier, job),
@@ -18,7 +18,7 @@ export const jobQueue: JobQueue = {
     }
   },
 
-  async startWorker({ port }, handle) {
+  async startWorker({ port, database }, handle) {
     await run({
       logger,
       noHandleSignals: true,
@@ -26,7 +26,7 @@ export const jobQueue: JobQueue = {
       parsedCronItems: [],
       preset: {
         worker: {
-          connectionString: postgresUrl(port),
+          connectionString: postgresUrl(port, database),
           concurrentJobs: workerSlots,
           localQueue: { size: 500 },
           completeJobBatchDelay: 0,

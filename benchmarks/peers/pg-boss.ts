@@ -7,8 +7,8 @@ const name = 'benchmark'
 const pollSeconds = 0.5
 
 export const jobQueue: JobQueue = {
-  async startProducer({ port }) {
-    const boss = await new PgBoss(postgresUrl(port)).start()
+  async startProducer({ port, database }) {
+    const boss = await new PgBoss(postgresUrl(port, database)).start()
     await boss.createQueue(name, { notify: true })
     return {
       enqueue: (job) => boss.send(name, job),
@@ -20,9 +20,9 @@ export const jobQueue: JobQueue = {
     }
   },
 
-  async startWorker({ port }, handle) {
+  async startWorker({ port, database }, handle) {
     const boss = await new PgBoss({
-      connectionString: postgresUrl(port),
+      connectionString: postgresUrl(port, database),
       useListenNotify: true,
     }).start()
     const options = {

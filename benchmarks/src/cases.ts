@@ -3,7 +3,7 @@ import { pathToFileURL } from 'node:url'
 import { jobSubjects } from './jobs/job-subjects.ts'
 import { postgresProgram } from './jobs/servers.ts'
 import type { LinkKind } from './link.ts'
-import type { Work } from './subject.ts'
+import type { SchedulesWork, Work } from './subject.ts'
 
 /** A case: `<subject>-<work>`, in its own pair of processes. */
 export interface Case {
@@ -15,7 +15,7 @@ export interface Case {
   readonly isPeer: boolean
   /** Omitted by `--brief`, and measured in fewer rounds. */
   readonly isLong?: boolean
-  /** Omitted by `--brief`, because another case runs the same code, or it is slow to start and in no goal. */
+  /** Omitted by `--brief`, because another case runs the same code, or it is slow to start and has no floor. */
   readonly isVariant?: boolean
   /** The link between the two processes. Without it, they use loopback. */
   readonly link?: LinkKind
@@ -29,6 +29,9 @@ export interface Case {
     | 'jobs/s'
     | 'connections/s'
     | 'streams/s'
+    | 'statements/s'
+    | '% of a core'
+    | 's'
     | 'KiB'
     | 'MiB'
     | 'µs'
@@ -192,12 +195,45 @@ const jobs = (isBulk: boolean): Measure => ({
   work: { kind: 'jobs', ms: 2 * roundMs, bytes: 128, inFlight: 64, isBulk },
 })
 
-export const jobCases: readonly Case[] = Object.entries(jobSubjects).flatMap(
-  ([subject, { isPeer }]) => {
-    const measures = { jobs: jobs(false), ...(isPeer && { 'bulk-jobs': jobs(true) }) }
-    return casesOf(subject, measures, { isPeer, group: 'jobs', isVariant: subject === 'pg-boss' })
-  },
+const queueCases = Object.entries(jobSubjects).flatMap(
+  ([subject, { isPeer, isVariant = false, works = isPeer ? ['jobs', 'bulk-jobs'] : ['jobs'] }]) =>
+    works.flatMap((work) =>
+      casesOf(
+        subject,
+        { [work]: jobs(work === 'bulk-jobs') },
+        { isPeer, isVariant, group: 'jobs' },
+      ),
+    ),
 )
+
+/** Each is a group of its own, so that nothing runs beside it. */
+function scheduleCase(name: string, unit: Case['unit'], work: Omit<SchedulesWork, 'kind'>): Case {
+  const isVariant = work.measure !== 'due'
+  return {
+    name,
+    subject: name,
+    group: name,
+    isPeer: false,
+    isVariant,
+    unit,
+    work: { kind: 'schedules', ...work },
+  }
+}
+
+export const jobCases: readonly Case[] = [
+  ...queueCases,
+  scheduleCase('stored-schedules-idle', '% of a core', {
+    measure: 'cpu',
+    count: 100_000,
+    ms: 5_000,
+  }),
+  scheduleCase('stored-schedules-due', 's', { measure: 'due', count: 100_000, ms: 2_000 }),
+  scheduleCase('declared-schedules-idle', 'statements/s', {
+    measure: 'statements',
+    count: 30,
+    ms: 5_000,
+  }),
+]
 
 const web: Readonly<Record<string, Measure>> = {
   publish: { unit: 'msg/s', work: { kind: 'web', load: 'publish', ms: roundMs } },
@@ -266,7 +302,7 @@ export function serverOf(subject: string): Server | null {
   const isNats = subject.startsWith('nats') || subject === 'jetstream'
   if (isNats) return { command: 'nats-server', debian: 'nats-server' }
   const database = jobSubjects[subject.replace(/\?.*/, '')]?.server
-  if (database === 'postgres' || subject.startsWith('postgres-'))
+  if (database === 'postgres' || subject.startsWith('postgres-') || subject.includes('-schedules-'))
     return { command: postgresProgram('initdb'), debian: 'postgresql' }
   if (subject.startsWith('redis') || database === 'redis')
     return { command: 'redis-server', debian: 'redis-server' }
@@ -290,8 +326,8 @@ export function casesWithBaseline(release: string): Case[] {
         },
       ),
     ),
-    ...jobCases
-      .filter(({ isPeer }) => !isPeer)
+    ...queueCases
+      .filter(({ isPeer, subject }) => !isPeer && !jobSubjects[subject]?.keepsResults)
       .map((one) => ({
         ...one,
         name: `baseline-${one.name}`,
@@ -311,7 +347,16 @@ const comparisons: Readonly<Record<string, readonly string[]>> = {
   quic: ['baseline-quic', 'nats-tls', 'limit-quic', 'jetstream', 'store'],
   nodosum: ['redis-tls'],
   sqlite: ['baseline-sqlite', 'bullmq'],
-  postgres: ['baseline-postgres', 'bullmq', 'graphile-worker-bulk', 'postgres-rows'],
+  postgres: [
+    'baseline-postgres',
+    'bullmq',
+    'bullmq-postgres',
+    'bullmq-postgres-bulk',
+    'sql-bulk',
+    'graphile-worker-bulk',
+    'postgres-rows',
+  ],
+  'postgres-results': ['bullmq-postgres-results'],
   'auto-mtu1500': ['h2-mtu1500', 'nats-tls-mtu1500'],
   'h2-mtu1500': ['nats-tls-mtu1500'],
   'quic-mtu1500': ['h2-mtu1500', 'nats-tls-mtu1500'],
@@ -351,6 +396,7 @@ export function scaled(work: Work, share: number): Work {
 export function brief(work: Work): Work {
   if (work.kind === 'own' || work.kind === 'subscriptions')
     return { ...work, count: Math.ceil(work.count / 50) }
+  if (work.kind === 'schedules') return { ...work, ms: 50, count: Math.ceil(work.count / 100) }
   if (work.kind === 'idle') return { ...work, ms: 20, peers: 1 }
   return 'ms' in work ? { ...work, ms: Math.min(work.ms, roundMs) / 20 } : work
 }

@@ -9,7 +9,7 @@ Runs every case by default, each in separate processes on this machine.
   --case NAME        Only this case and what it is compared with. May be repeated.
   --headline         Only the cases at MTU 1,500, and those of the goals for messaging, idling and start-up.
   --table            Only the cases of the loopback table in benchmarks/README.md.
-  --jobs             Only the job queues: Nodosum on both stores, BullMQ, graphile-worker and pg-boss.
+  --jobs             Only schedules and the job queues: Nodosum, BullMQ, graphile-worker, pg-boss and bare SQL.
   --redis            Only topics, Socket.IO and rate limits, beside Redis with TLS. With --case, only that one.
   --capacity         Only the cases behind \`nodosum capacity\`; updates its constants. With --case,
                      only that one is replaced.

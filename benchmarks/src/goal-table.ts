@@ -32,7 +32,7 @@ function valueText({ value, quartiles: [low, high] }: GoalResult): string {
 }
 
 function floorText({ goal }: GoalResult): string {
-  if ('atMost' in goal) return `at most ${goal.atMost}`
+  if ('atMost' in goal) return Number.isFinite(goal.atMost) ? `at most ${goal.atMost}` : 'none'
   return goal.atLeast === 0 ? 'none' : `at least ${goal.atLeast}`
 }
 

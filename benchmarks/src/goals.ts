@@ -168,7 +168,7 @@ export const goals: readonly Goal[] = [
     isDurable: true,
   },
   {
-    title: 'jobs on SQLite ÷ BullMQ',
+    title: 'jobs on SQLite ÷ BullMQ on Redis',
     of: 'sqlite-jobs',
     to: 'bullmq-jobs',
     atLeast: 2,
@@ -176,11 +176,43 @@ export const goals: readonly Goal[] = [
     isDurable: true,
   },
   {
-    title: 'jobs on PostgreSQL ÷ BullMQ',
+    title: 'jobs on PostgreSQL ÷ BullMQ on Redis',
     of: 'postgres-jobs',
     to: 'bullmq-jobs',
     atLeast: 1,
-    aim: 2,
+    aim: 2.5,
+    isDurable: true,
+  },
+  {
+    title: 'jobs on PostgreSQL ÷ BullMQ on PostgreSQL',
+    of: 'postgres-jobs',
+    to: 'bullmq-postgres-jobs',
+    atLeast: 8,
+    aim: 25,
+    isDurable: true,
+  },
+  {
+    title: 'jobs on PostgreSQL ÷ BullMQ on PostgreSQL with bulk enqueue',
+    of: 'postgres-jobs',
+    to: 'bullmq-postgres-bulk-jobs',
+    atLeast: 4,
+    aim: 15,
+    isDurable: true,
+  },
+  {
+    title: 'jobs on PostgreSQL ÷ BullMQ on PostgreSQL, both keeping results',
+    of: 'postgres-results-jobs',
+    to: 'bullmq-postgres-results-jobs',
+    atLeast: 0,
+    aim: 15,
+    isDurable: true,
+  },
+  {
+    title: 'jobs on PostgreSQL ÷ one statement per batch to insert, claim and delete',
+    of: 'postgres-jobs',
+    to: 'sql-bulk-jobs',
+    atLeast: 0,
+    aim: 0.75,
     isDurable: true,
   },
   {
@@ -189,6 +221,25 @@ export const goals: readonly Goal[] = [
     to: 'graphile-worker-bulk-jobs',
     atLeast: 0,
     aim: 1,
+    isDurable: true,
+  },
+  {
+    title: '% of a core that PostgreSQL uses with 100,000 idle stored schedules',
+    of: 'stored-schedules-idle',
+    atMost: 1,
+    isDurable: true,
+  },
+  {
+    title: 'seconds until 10,000 stored schedules that are due at once have started',
+    of: 'stored-schedules-due',
+    atMost: 15,
+    isDurable: true,
+  },
+  {
+    title: 'statements per second of an idle node with 30 declared schedules',
+    of: 'declared-schedules-idle',
+    atMost: Number.POSITIVE_INFINITY,
+    aim: 2,
     isDurable: true,
   },
   {
@@ -231,7 +282,7 @@ export function isRedisGoal({ of }: Goal): boolean {
 }
 
 export function isJobGoal({ of }: Goal): boolean {
-  return of.endsWith('-jobs')
+  return of.endsWith('-jobs') || of.includes('-schedules-')
 }
 
 export function casesOfGoal({ of, to }: Goal): string[] {

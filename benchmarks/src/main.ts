@@ -111,7 +111,7 @@ function isChosen({ name, subject, isPeer, isLong, isVariant }: Case): boolean {
     progress(`skipped ${name}: ${command} is not installed; on Debian: apt-get install ${debian}`)
     return false
   }
-  if (subject === 'idle' && !canReadUsage) {
+  if ((subject === 'idle' || subject === 'stored-schedules-idle') && !canReadUsage) {
     progress(`skipped ${name}: it reads /proc, which only Linux has`)
     return false
   }

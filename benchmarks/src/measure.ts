@@ -4,6 +4,8 @@ import { join } from 'node:path'
 import { brief, type Case, scaled } from './cases.ts'
 import { clusterRound } from './cluster.ts'
 import { JobCluster } from './jobs/job-cluster.ts'
+import { ScheduleCluster } from './jobs/schedule-cluster.ts'
+import { SharedPostgres } from './jobs/servers.ts'
 import { Pair, type Round } from './pair.ts'
 import { topFunctions } from './profile.ts'
 import { WebCluster } from './redis/web-cluster.ts'
@@ -40,7 +42,7 @@ const gossipPercentMax = 2
 interface Running {
   readonly one: Case
   /** Null for workloads that start new processes in each round. */
-  processes: Pair | JobCluster | WebCluster | null
+  processes: Pair | JobCluster | ScheduleCluster | WebCluster | null
   readonly done: Round[]
   hasFailed: boolean
 }
@@ -68,6 +70,8 @@ async function runRounds(
   const pairs = new Map<string, Pair>()
   const jobClusters = new Map<string, JobCluster>()
   const webClusters = new Map<string, WebCluster>()
+  const scheduleClusters: ScheduleCluster[] = []
+  const postgres = new SharedPostgres()
   let movingRounds = 0
   const forEach = async (
     runs: readonly Running[],
@@ -89,9 +93,15 @@ async function runRounds(
       // Process start-up dominates a brief run, so there the cases of a subject share their processes.
       const key = isBrief ? `${subject} ${link}` : name
       if (work.kind === 'jobs') {
-        run.processes = jobClusters.get(key) ?? (await JobCluster.start(subject, isBuilt))
+        run.processes = jobClusters.get(key) ?? (await JobCluster.start(subject, isBuilt, postgres))
         jobClusters.set(key, run.processes)
         if (!isBrief) await run.processes.warmUp(work)
+        return
+      }
+      if (work.kind === 'schedules') {
+        run.processes = await ScheduleCluster.start(work, isBuilt)
+        scheduleClusters.push(run.processes)
+        if (!isBrief) await run.processes.round(work)
         return
       }
       if (work.kind === 'web') {
@@ -113,7 +123,7 @@ async function runRounds(
     })
     for (let slice = 0; slice < warmUpSlices && !isBrief; slice++) {
       await forEach(running, async ({ one, processes }) => {
-        if (processes === null || processes instanceof JobCluster) return
+        if (processes === null || one.work.kind === 'jobs' || one.work.kind === 'schedules') return
         const load = warmUpWork(one.work)
         // A workload without a duration cannot be sliced.
         if (slice > 0 && !('ms' in load)) return
@@ -135,13 +145,15 @@ async function runRounds(
     if (profiles !== null) {
       mkdirSync(profiles, { recursive: true })
       await forEach(running, async ({ one, processes }) => {
+        if (processes instanceof ScheduleCluster) return
         const files = await processes?.profile(one.work, join(profiles, one.name))
         for (const file of files ?? []) progress(`\n${topFunctions(file, functionsShown)}`)
       })
     }
   } finally {
     const all = [...pairs.values(), ...jobClusters.values(), ...webClusters.values()]
-    await Promise.all(all.map((one) => one.close()))
+    await Promise.all([...all, ...scheduleClusters].map((one) => one.close()))
+    await postgres.close()
   }
 }
 

@@ -19,6 +19,7 @@ export type Work =
       readonly inFlight: number
     }
   | JobsWork
+  | SchedulesWork
   | WebWork
   /** The memory of `count` topic subscriptions, each with its own key and handler. */
   | { readonly kind: 'subscriptions'; readonly count: number }
@@ -56,6 +57,19 @@ export interface JobsWork {
   readonly inFlight: number
   /** Whether the jobs in flight are enqueued with one call. */
   readonly isBulk: boolean
+}
+
+/** `count` daily schedules on PostgreSQL. */
+export interface SchedulesWork {
+  readonly kind: 'schedules'
+  /**
+   * - `cpu`: the database's CPU time while stored schedules idle for `ms`.
+   * - `due`: the time to start a tenth of the stored schedules, which are all due in `ms`.
+   * - `statements`: the statements of a node whose declared schedules idle for `ms`.
+   */
+  readonly measure: 'cpu' | 'due' | 'statements'
+  readonly count: number
+  readonly ms: number
 }
 
 /** Three servers that share events or counters, through Nodosum or Redis. */

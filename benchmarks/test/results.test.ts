@@ -124,9 +124,16 @@ it('chart and table show each product that was measured, and no other', () => {
 it('the jobs table shows the measured queues, and only their goals', () => {
   const cases = [result('postgres-jobs', 9_000), result('bullmq-jobs', 10_000)]
   const page = jobsPage({ machine, cases })
-  expect(page).toContain('| BullMQ | 10,000 |')
-  expect(page).toMatch(/PostgreSQL ÷ BullMQ \| 0\.900 .*missed/)
+  expect(page).toContain('| BullMQ on Redis | 10,000 |')
+  expect(page).toMatch(/PostgreSQL ÷ BullMQ on Redis \| 0\.900 .*missed/)
   expect(page).not.toMatch(/pg-boss|NATS/)
+})
+
+it('the jobs table judges schedules too, and a cost that has only an aim is never missed', () => {
+  const cases = [result('stored-schedules-due', 16), result('declared-schedules-idle', 20)]
+  const page = jobsPage({ machine, cases })
+  expect(page).toMatch(/have started \| 16\.00 .*at most 15: \*\*missed/)
+  expect(page).toMatch(/declared schedules \| 20\.00 .*\| none \| 2: needs 90 % less/)
 })
 
 it('a doubled job fails, also in a later round, and does not hide a lost one', () => {

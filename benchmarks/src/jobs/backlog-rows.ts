@@ -1,7 +1,6 @@
 /** Builds a backlog by copying a store's first job with SQL. Each copy has its own position and id. */
 import { DatabaseSync } from 'node:sqlite'
-import pg from 'pg'
-import { postgresUrl } from './job-queue.ts'
+import { queryRow } from './servers.ts'
 
 export interface BacklogRows {
   count(): Promise<number>
@@ -43,25 +42,17 @@ export function sqliteRows(file: string): BacklogRows {
 
 export function postgresRows(port: number): BacklogRows {
   const table = 'nodosum.messages'
-  const queryRow = async (sql: string): Promise<Record<string, unknown> | undefined> => {
-    const client = new pg.Client(postgresUrl(port))
-    await client.connect()
-    try {
-      return (await client.query(sql)).rows[0]
-    } finally {
-      await client.end()
-    }
-  }
-  const count = async (): Promise<number> => Number((await queryRow(countSql(table)))?.count)
+  const count = async (): Promise<number> => Number((await queryRow(port, countSql(table)))?.count)
   return {
     count,
     async growTo(size) {
       await queryRow(
-        copySql(table, await queryRow(`SELECT * FROM ${table} LIMIT 1`), await count(), size),
+        port,
+        copySql(table, await queryRow(port, `SELECT * FROM ${table} LIMIT 1`), await count(), size),
       )
       // Otherwise the server would do this work while it should be idle.
-      await queryRow(`VACUUM ANALYZE ${table}`)
-      await queryRow('CHECKPOINT')
+      await queryRow(port, `VACUUM ANALYZE ${table}`)
+      await queryRow(port, 'CHECKPOINT')
     },
   }
 }

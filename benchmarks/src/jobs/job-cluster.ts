@@ -1,7 +1,6 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { Child, compileCache } from '../child.ts'
 import type { Round } from '../pair.ts'
 import type { JobsWork, Work } from '../subject.ts'
@@ -9,7 +8,7 @@ import { JobLedger } from './job-ledger.ts'
 import type { Command, Reply } from './job-process.ts'
 import type { QueueSettings } from './job-queue.ts'
 import { jobSubjectNamed } from './job-subjects.ts'
-import { type DatabaseServer, startPostgres, startRedis } from './servers.ts'
+import { type DatabaseServer, type SharedPostgres, startRedis } from './servers.ts'
 
 const workerNames = ['worker1', 'worker2'] as const
 const processNames = ['producer', ...workerNames] as const
@@ -17,9 +16,6 @@ type ProcessName = (typeof processNames)[number]
 
 const jobsPerRoundMin = 100
 const warmUpMs = 4_500
-const collectIntervalMs = 50
-/** Pending jobs count as lost when no handler has run for this long. */
-const lostAfterMs = 15_000
 
 /** The producer, the two workers and the server of one jobs case. */
 export class JobCluster {
@@ -43,12 +39,16 @@ export class JobCluster {
     }
   }
 
-  static async start(subject: string, isBuilt: boolean): Promise<JobCluster> {
+  static async start(
+    subject: string,
+    isBuilt: boolean,
+    postgres: SharedPostgres,
+  ): Promise<JobCluster> {
     const { server } = jobSubjectNamed(subject)
     const cluster = new JobCluster(subject, isBuilt)
     try {
       if (server !== null)
-        cluster.#server = await (server === 'redis' ? startRedis() : startPostgres())
+        cluster.#server = await (server === 'redis' ? startRedis() : postgres.createDatabase())
       await cluster.#startRole('producer', 'start-producer')
       await Promise.all(workerNames.map((name) => cluster.#startRole(name, 'start-worker')))
       return cluster
@@ -79,7 +79,10 @@ export class JobCluster {
       { command: 'enqueue', work, firstId, count },
       'enqueued',
     )
-    const handledNs = await this.#waitUntilHandled()
+    const handledNs = await this.#ledger.waitUntilHandled(() =>
+      workerNames.map((name) => this.#processes[name].request({ command: 'collect' }, 'handled')),
+    )
+    await this.#processes.producer.request({ command: 'check-result' }, 'done')
     const used = [...(await this.#cpuUsage())].map(([name, us]) => ({
       name,
       us: us - (before.get(name) ?? 0),
@@ -122,35 +125,9 @@ export class JobCluster {
       name,
       directory: this.#directory,
       port: this.#server?.port ?? 0,
+      database: this.#server?.database,
     }
     await this.#processes[name].request({ command, settings }, 'done')
-  }
-
-  /** Resolves to the time at which the last handler ran. */
-  async #waitUntilHandled(): Promise<bigint> {
-    let progressMs = performance.now()
-    while (this.#ledger.pending > 0) {
-      const { pending } = this.#ledger
-      await this.#collect()
-      if (this.#ledger.pending < pending) progressMs = performance.now()
-      if (performance.now() - progressMs > lostAfterMs) {
-        throw new Error(`${pending} jobs are lost: no handler has run for ${lostAfterMs} ms`)
-      }
-      await sleep(collectIntervalMs)
-    }
-    // The last interval lets the final acks finish, and late duplicates arrive.
-    return this.#collect()
-  }
-
-  /** Settles the handled jobs, and resolves to the time of the latest one. */
-  async #collect(): Promise<bigint> {
-    let latestNs = 0n
-    for (const name of workerNames) {
-      const { ids, lastNs } = await this.#processes[name].request({ command: 'collect' }, 'handled')
-      this.#ledger.settle(ids)
-      if (lastNs > latestNs) latestNs = lastNs
-    }
-    return latestNs
   }
 
   async #cpuUsage(): Promise<ReadonlyMap<string, number>> {

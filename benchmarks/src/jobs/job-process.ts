@@ -1,7 +1,9 @@
 /** The producer or a worker of a jobs case: `job-process.ts <subject>`. */
+import { setTimeout as sleep } from 'node:timers/promises'
 import { handleCommands } from '../child.ts'
 import { saveProfile, startProfile } from '../profile.ts'
 import type { JobsWork } from '../subject.ts'
+import { type Handled, lostAfterMs } from './job-ledger.ts'
 import { type Job, type Producer, paddingFor, type QueueSettings } from './job-queue.ts'
 import { jobSubjectNamed } from './job-subjects.ts'
 
@@ -13,18 +15,19 @@ export type Command =
       readonly firstId: number
       readonly count: number
     }
-  | { readonly command: 'collect' | 'usage' | 'profile' | 'close' }
+  | { readonly command: 'collect' | 'check-result' | 'usage' | 'profile' | 'close' }
   | { readonly command: 'save-profile'; readonly file: string }
 
 export type Reply =
   | { readonly reply: 'done' }
   | { readonly reply: 'enqueued'; readonly startedNs: bigint; readonly endedNs: bigint }
-  /** The jobs handled since the previous `collect`, and the time of the latest one. */
-  | { readonly reply: 'handled'; readonly ids: readonly number[]; readonly lastNs: bigint }
+  | ({ readonly reply: 'handled' } & Handled)
   | { readonly reply: 'usage'; readonly cpuUs: number }
 
-const queue = jobSubjectNamed(process.argv[2] ?? '').load()
+const { load, keepsResults } = jobSubjectNamed(process.argv[2] ?? '')
+const queue = load()
 let producer: Producer | undefined
+let lastJob: { readonly id: number; readonly enqueued: unknown } | undefined
 const handledIds: number[] = []
 let lastNs = 0n
 
@@ -51,9 +54,23 @@ async function enqueue(
     return
   }
   const runCaller = async (): Promise<void> => {
-    while (taken < count) await enqueueOne(nextJob())
+    while (taken < count) {
+      const job = nextJob()
+      lastJob = { id: job.id, enqueued: await enqueueOne(job) }
+    }
   }
   await Promise.all(Array.from({ length: inFlight }, runCaller))
+}
+
+/** A queue that dropped its results would look faster than it is. */
+async function checkResult(): Promise<void> {
+  if (lastJob === undefined) throw new Error('no job was enqueued')
+  const { id, enqueued } = lastJob
+  const endMs = performance.now() + lostAfterMs
+  while ((await producer?.resultOf?.(enqueued as { id: string })) !== id) {
+    if (performance.now() > endMs) throw new Error(`the result of job ${id} was not kept`)
+    await sleep(50)
+  }
 }
 
 handleCommands(async (command: Command): Promise<Reply> => {
@@ -71,6 +88,9 @@ handleCommands(async (command: Command): Promise<Reply> => {
     }
     case 'collect':
       return { reply: 'handled', ids: handledIds.splice(0), lastNs }
+    case 'check-result':
+      if (keepsResults) await checkResult()
+      return { reply: 'done' }
     case 'usage': {
       const { user, system } = process.cpuUsage()
       return { reply: 'usage', cpuUs: user + system }

@@ -10,8 +10,10 @@ export interface QueueSettings {
   readonly name: string
   /** Shared by all processes of the case, and removed afterwards. */
   readonly directory: string
-  /** The loopback port of the case's own server; 0 if it has none. */
+  /** The loopback port of the case's server; 0 if it has none. */
   readonly port: number
+  /** The case's database, if it shares a PostgreSQL server. */
+  readonly database?: string | undefined
 }
 
 export interface Producer {
@@ -19,6 +21,8 @@ export interface Producer {
   enqueue(job: Job): Promise<unknown>
   /** Stores several jobs with one call. */
   enqueueBulk?(jobs: readonly Job[]): Promise<unknown>
+  /** Reads a kept result, given what `enqueue` resolved with. A job's result is its `Job.id`. */
+  resultOf?(enqueued: { readonly id: string }): Promise<unknown>
 }
 
 /** Nothing is closed: the processes exit, and their data is deleted. */
@@ -31,11 +35,14 @@ export interface JobQueue {
 /** The number of handlers that one worker process may run at a time. */
 export const workerSlots = 50
 
+/** How long the cases with results keep them. */
+export const keepMs = 86_400_000
+
 /** Returns the text that gives a job with a six-digit id this size as JSON. */
 export function paddingFor(bytes: number): string {
   return Buffer.alloc(bytes - JSON.stringify({ id: 100_000, text: '' }).length, 'x').toString()
 }
 
-export function postgresUrl(port: number): string {
-  return `postgres://benchmark@127.0.0.1:${port}/postgres`
+export function postgresUrl(port: number, database = 'postgres'): string {
+  return `postgres://benchmark@127.0.0.1:${port}/${database}`
 }

@@ -4,15 +4,19 @@ import type { JobQueue } from './job-queue.ts'
 interface JobSubject {
   readonly title: string
   readonly server: 'postgres' | 'redis' | null
-  /** A competing product. It has a second case, which enqueues in bulk. */
   readonly isPeer: boolean
+  /** Its cases: `jobs` enqueues each job with its own call. Default: both for a peer, and otherwise `jobs`. */
+  readonly works?: readonly ('jobs' | 'bulk-jobs')[]
+  readonly keepsResults?: boolean
+  /** Omitted by `--brief`. */
+  readonly isVariant?: boolean
   /** @param release the directory of another version of Nodosum */
   load(release?: string): Promise<JobQueue>
 }
 
 /** Peers are not part of the workspace; a computed path keeps the compiler from following the import. */
-async function loadPeer(name: string): Promise<JobQueue> {
-  return (await import(new URL(`../../peers/${name}.ts`, import.meta.url).href)).jobQueue
+async function loadPeer(name: string, queue = 'jobQueue'): Promise<JobQueue> {
+  return (await import(new URL(`../../peers/${name}.ts`, import.meta.url).href))[queue]
 }
 
 export const jobSubjects: Readonly<Record<string, JobSubject>> = {
@@ -20,15 +24,36 @@ export const jobSubjects: Readonly<Record<string, JobSubject>> = {
     title: '**Nodosum, SQLite**',
     server: null,
     isPeer: false,
-    load: async (release) => (await import('./nodosum-queue.ts')).nodosumQueue('sqlite', release),
+    load: async (release) =>
+      (await import('./nodosum-queue.ts')).nodosumQueue('sqlite', { release }),
   },
   postgres: {
     title: '**Nodosum, PostgreSQL**',
     server: 'postgres',
     isPeer: false,
-    load: async (release) => (await import('./nodosum-queue.ts')).nodosumQueue('postgres', release),
+    load: async (release) =>
+      (await import('./nodosum-queue.ts')).nodosumQueue('postgres', { release }),
   },
-  bullmq: { title: 'BullMQ', server: 'redis', isPeer: true, load: () => loadPeer('bullmq') },
+  bullmq: {
+    title: 'BullMQ on Redis',
+    server: 'redis',
+    isPeer: true,
+    load: () => loadPeer('bullmq'),
+  },
+  'bullmq-postgres': {
+    title: 'BullMQ on PostgreSQL',
+    server: 'postgres',
+    isPeer: true,
+    load: () => loadPeer('bullmq', 'onPostgres'),
+  },
+  sql: {
+    title: 'bare SQL',
+    server: 'postgres',
+    isPeer: true,
+    works: ['bulk-jobs'],
+    isVariant: true,
+    load: async () => (await import('./sql-queue.ts')).sqlQueue,
+  },
   'graphile-worker': {
     title: 'graphile-worker',
     server: 'postgres',
@@ -39,7 +64,26 @@ export const jobSubjects: Readonly<Record<string, JobSubject>> = {
     title: 'pg-boss',
     server: 'postgres',
     isPeer: true,
+    isVariant: true,
     load: () => loadPeer('pg-boss'),
+  },
+  'postgres-results': {
+    title: '**Nodosum, PostgreSQL**, keeping results',
+    server: 'postgres',
+    isPeer: false,
+    keepsResults: true,
+    isVariant: true,
+    load: async () =>
+      (await import('./nodosum-queue.ts')).nodosumQueue('postgres', { keepsResults: true }),
+  },
+  'bullmq-postgres-results': {
+    title: 'BullMQ on PostgreSQL, keeping results',
+    server: 'postgres',
+    isPeer: true,
+    works: ['jobs'],
+    keepsResults: true,
+    isVariant: true,
+    load: () => loadPeer('bullmq', 'onPostgresWithResults'),
   },
 }
 

@@ -3,9 +3,18 @@ import { pathToFileURL } from 'node:url'
 import type { NodeOptions } from 'nodosum'
 import pg from 'pg'
 import { z } from 'zod'
-import { type JobQueue, postgresUrl, type QueueSettings, workerSlots } from './job-queue.ts'
+import {
+  type Job,
+  type JobQueue,
+  keepMs,
+  postgresUrl,
+  type QueueSettings,
+  workerSlots,
+} from './job-queue.ts'
 
 export type StoreKind = 'sqlite' | 'postgres'
+
+export const payload: z.ZodType<Job, Job> = z.object({ id: z.number(), text: z.string() })
 
 function load<Module>(specifier: string, release: string | undefined): Promise<Module> {
   if (release === undefined) return import(specifier)
@@ -15,7 +24,7 @@ function load<Module>(specifier: string, release: string | undefined): Promise<M
 /** With SQLite, only the producer has a store. With PostgreSQL, every node has one; the producer creates the tables. */
 export async function prepareNode(
   store: StoreKind,
-  { name, directory, port }: QueueSettings,
+  { name, directory, port, database }: QueueSettings,
   release?: string,
 ): Promise<NodeOptions> {
   const isProducer = name === 'producer'
@@ -34,16 +43,44 @@ export async function prepareNode(
     '@nodosum/store',
     release,
   )
-  const pool = new pg.Pool({ connectionString: postgresUrl(port) })
+  const pool = new pg.Pool({ connectionString: postgresUrl(port, database) })
   if (isProducer) await createPostgresTables(pool)
   return { ...options, store: postgresStore(pool) }
 }
 
-export async function nodosumQueue(store: StoreKind, release?: string): Promise<JobQueue> {
+export async function nodosumQueue(
+  store: StoreKind,
+  {
+    release,
+    keepsResults,
+  }: { readonly release?: string | undefined; readonly keepsResults?: boolean },
+): Promise<JobQueue> {
+  if (release !== undefined) return releasedQueue(store, release)
+  const { contract, createNode, job } = await import('nodosum')
+  const plain = contract('benchmark-jobs', { run: job({ payload }) })
+  const kept = contract('benchmark-jobs', { run: job({ payload, result: z.number(), keepMs }) })
+  const method = keepsResults ? kept.run : plain.run
+  return {
+    async startProducer(settings) {
+      const node = await createNode(await prepareNode(store, settings))
+      return {
+        enqueue: (one) => node.enqueue(method, one),
+        resultOf: async ({ id }) => (await node.jobs.get(kept.run, id))?.result,
+      }
+    },
+    async startWorker(settings, handle) {
+      const worker = keepsResults
+        ? kept.implement({ run: (one) => handle(one).then(() => one.id) })
+        : plain.implement({ run: handle })
+      await createNode({ ...(await prepareNode(store, settings)), applications: [worker] })
+    },
+  }
+}
+
+/** Uses `send`, because not every release has `job()` and `enqueue`. */
+async function releasedQueue(store: StoreKind, release: string): Promise<JobQueue> {
   const { contract, createNode, message } = await load<typeof import('nodosum')>('nodosum', release)
-  const jobs = contract('benchmark-jobs', {
-    run: message({ payload: z.object({ id: z.number(), text: z.string() }) }),
-  })
+  const jobs = contract('benchmark-jobs', { run: message({ payload }) })
   return {
     async startProducer(settings) {
       const node = await createNode(await prepareNode(store, settings, release))

@@ -3,11 +3,15 @@ import { execFileSync, spawn } from 'node:child_process'
 import { chownSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import pg from 'pg'
 import { freePort } from '../../../tools/test-support/src/free-ports.ts'
 import { canReadUsage, familyCpuUsOf } from '../process-usage.ts'
+import { postgresUrl } from './job-queue.ts'
 
 export interface DatabaseServer {
   readonly port: number
+  /** The caller's database, if the server is shared. */
+  readonly database?: string
   /** The CPU time of all its processes since the start; 0 without /proc. */
   cpuUs(): number
   /** Stops the server and deletes its data. */
@@ -25,7 +29,7 @@ export function postgresProgram(name: string): string {
 }
 
 /** Starts PostgreSQL with its default durability: each commit is synced. */
-export async function startPostgres(): Promise<DatabaseServer> {
+export async function startPostgres(settings: readonly string[] = []): Promise<DatabaseServer> {
   const [directory, port] = [createDirectory(), await freePort()]
   // `--no-sync` applies only to the files that initdb writes.
   const init = [
@@ -41,7 +45,40 @@ export async function startPostgres(): Promise<DatabaseServer> {
     stdio: 'pipe',
   })
   const args = ['-D', directory, '-h', '127.0.0.1', '-p', String(port), '-k', '']
+  args.push(...settings.map((setting) => `--${setting}`))
   return startServer(postgresProgram('postgres'), args, directory, port)
+}
+
+/** Starts one PostgreSQL server on first use, and gives each case a database on it. */
+export class SharedPostgres {
+  #server: DatabaseServer | undefined
+  #databases = 0
+
+  /** Stopping the result does nothing; `close` stops the server. */
+  async createDatabase(): Promise<DatabaseServer> {
+    this.#server ??= await startPostgres(['max_connections=500'])
+    const database = `case_${this.#databases++}`
+    await queryRow(this.#server.port, `CREATE DATABASE ${database}`)
+    return { ...this.#server, database, stop: async () => undefined }
+  }
+
+  async close(): Promise<void> {
+    await this.#server?.stop()
+  }
+}
+
+/** Runs a statement on a new connection, and resolves with its first row. */
+export async function queryRow(
+  port: number,
+  sql: string,
+): Promise<Record<string, unknown> | undefined> {
+  const client = new pg.Client(postgresUrl(port))
+  await client.connect()
+  try {
+    return (await client.query(sql)).rows[0]
+  } finally {
+    await client.end()
+  }
 }
 
 /** Starts Redis with an append-only file that is synced once a second. */
