@@ -3,6 +3,7 @@ import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { createInterface } from 'node:readline'
 import { createNode, type Node, type NodeOptions } from 'nodosum'
 import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 
@@ -41,7 +42,7 @@ export function nodosum(
 export function startNodosum(
   argv: readonly string[],
   env: Record<string, string> = {},
-): ChildProcess & { readonly text: () => string } {
+): ChildProcess & { readonly text: () => string; readonly jsonLines: () => unknown[] } {
   const child = spawn(process.execPath, [...flags, ...argv], {
     env: { ...inherited, NO_COLOR: '1', ...env },
     stdio: ['pipe', 'pipe', 'pipe'],
@@ -52,7 +53,11 @@ export function startNodosum(
       text += chunk.toString()
     })
   }
-  return Object.assign(child, { text: () => text })
+  // Without the notices on stderr, such as the one about a slow node, and without an unfinished line.
+  const lines: string[] = []
+  createInterface(child.stdout).on('line', (line) => lines.push(line))
+  const jsonLines = () => lines.map((line) => JSON.parse(line))
+  return Object.assign(child, { text: () => text, jsonLines })
 }
 
 export interface TestCluster {

@@ -6,12 +6,7 @@ test('lists past events and follows new ones', async () => {
   const follower = startNodosum(['events', '--follow', '--json', '--url', cluster.url])
   try {
     const second = await cluster.add('shop-2')
-    const lines = () =>
-      follower
-        .text()
-        .split('\n')
-        .filter(Boolean)
-        .map((line) => JSON.parse(line))
+    const lines = follower.jsonLines
     await expect.poll(lines).toContainEqual(expect.objectContaining({ node: 'shop-2' }))
     await second.close()
     await expect.poll(lines).toContainEqual(expect.objectContaining({ event: 'member.left' }))
