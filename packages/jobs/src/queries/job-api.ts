@@ -89,7 +89,7 @@ export interface JobLookups {
       readonly onProgress?: ((progress: Progress) => unknown) | undefined
     },
   ): Promise<Result>
-  /** Deletes a job. Resolves with false if it is running, finished or unknown. */
+  /** Deletes a job, or the replacement of a running one. Resolves with false if nothing was waiting. */
   cancel(method: QueuedMethod, id: string, options?: InTransaction): Promise<boolean>
   cancel(messageId: string): Promise<boolean>
   /** Sets the time of a job's next attempt. A later time defers its expiry too. Resolves like `cancel`. */

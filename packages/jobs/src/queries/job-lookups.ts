@@ -66,7 +66,8 @@ export function jobLookups(dependencies: JobLookupsDependencies): JobLookups {
   ): Promise<JobStatus | Job | null> {
     if (!isMethod(method)) {
       if (!checkMessageId('get', method)) return null
-      return ((await ask({ kind: 'query', verb: 'get', id: method }))[0] ?? null) as Job | null
+      const [found] = await ask({ kind: 'query', verb: 'get', id: method, withStacks: true })
+      return (found ?? null) as Job | null
     }
     const call = 'jobs.get(method, id, options)'
     checkCallOptions(call, options, transactionOptions)

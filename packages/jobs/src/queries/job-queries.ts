@@ -28,7 +28,7 @@ import type { ParseEnvelope } from './ports.ts'
 export type JobQuery = { readonly kind: 'query' } & (
   | { readonly verb: 'store' | 'count' }
   | { readonly verb: 'report'; readonly application: string | undefined }
-  | { readonly verb: 'get' | 'cancel'; readonly id: string }
+  | { readonly verb: 'get' | 'cancel'; readonly id: string; readonly withStacks?: true }
   /** `dueMs` is null for now. */
   | { readonly verb: 'reschedule'; readonly id: string; readonly dueMs: number | null }
   | {
@@ -79,7 +79,10 @@ export async function answerQuery(query: JobQuery, context: QueryContext): Promi
   const page = { after: 0, limit: 1 }
   const stored =
     (await store.jobs?.({ id, nowMs }, page))?.[0] ?? (await store.deadLetters({ id }, page))[0]
-  return stored === undefined ? null : await answerFor(stored, query, context)
+  if (stored === undefined) return null
+  // The admin API of earlier releases would show stacks without the payloads scope.
+  const failures = 'withStacks' in query ? stored.failures : stored.failures.map(withoutStack)
+  return await answerFor({ ...stored, failures }, query, context)
 }
 
 /** Answers a query for a job that has been found. */

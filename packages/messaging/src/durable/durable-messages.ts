@@ -107,6 +107,8 @@ export class DurableMessages implements OutboxPort {
     const message = { ...given, call: copiedOptions(given.call) }
     const error = this.#dependencies.sizeError(message)
     if (error !== null) return Promise.reject(error)
+    if (!this.hasStore && message.call.features !== undefined)
+      return Promise.reject(invalid('a job requires a store: set dataDirectory or store'))
     if (this.openVolatileStore !== null && message.id === undefined)
       return Promise.reject(noStore())
     return this.outbox === null || this.#closeError !== null

@@ -74,6 +74,7 @@ export class TestMember {
     const process = host.start(() => undefined)
     let isKilled = false
     let silence = (): void => undefined
+    const openLocks = () => locks.open(() => isKilled)
     const ports: NodePorts = {
       scheduler: withSharedTimer(process.scheduler),
       hasManualClock: this.#dependencies.hasManualClock,
@@ -84,7 +85,7 @@ export class TestMember {
         voterEpoch.first ??= epoch
         return voterEpoch.first === epoch
       },
-      openLocks: () => locks.open(() => isKilled),
+      openLocks,
       // Event loop delay is not monitored, because all nodes share one event loop.
       watch: (messaging) => watchMessaging(messaging, this.id, book),
       openNetwork: async (dependencies) => {
@@ -98,7 +99,7 @@ export class TestMember {
     }
     try {
       const config = nodeOptions.parse({
-        store: stores?.sourceOf(this.id, options, () => isKilled),
+        store: stores?.sourceOf(this.id, options, () => isKilled, openLocks),
         ...options,
       })
       const { node, layers } = await startNode(config, options.logger, ports)

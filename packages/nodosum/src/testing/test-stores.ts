@@ -1,4 +1,4 @@
-import type { StoreSource } from '@nodosum/kernel'
+import type { LockStore, StoreSource } from '@nodosum/kernel'
 import { memoryStore, sharedMemoryStore } from '@nodosum/store/memory'
 import type { NodeOptions } from '../config/node-options.ts'
 import type { TestClusterConfig } from './test-cluster-options.ts'
@@ -18,13 +18,20 @@ export class TestStores {
     this.#isShared = sharedStore
   }
 
-  sourceOf(id: string, { applications }: NodeOptions, isKilled: () => boolean): StoreSource {
+  sourceOf(
+    id: string,
+    { applications }: NodeOptions,
+    isKilled: () => boolean,
+    openLocks: () => LockStore,
+  ): StoreSource {
     // The options are not validated yet.
     for (const one of Array.isArray(applications) ? applications : [])
       for (const method of one?.methods?.values() ?? []) this.#hasJobs ||= 'isJob' in method
     const own = this.#own.get(id) ?? memoryStore()
     this.#own.set(id, own)
     return {
+      // A shared store keeps the budget of `clusterRate` in its registers.
+      ...((this.#isShared ?? this.#hasJobs) && { openLocks }),
       open: (scope) => {
         // The nodes start together, so all have named their applications before the first opens its store.
         this.#isShared ??= this.#hasJobs
