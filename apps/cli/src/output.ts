@@ -25,6 +25,11 @@ export function formatJson(data: unknown): string {
   return keepLines(JSON.stringify(data ?? null, undefined, 2))
 }
 
+/** Splits a stack trace from a node. The margin keeps its lines from passing for the CLI's own. */
+export function stackLines(stack: string | undefined): string[] {
+  return stack?.split('\n').map((line) => `    ${paint('dim', '|')} ${line}`) ?? []
+}
+
 /** Prints a result to stdout. Notices go to stderr. */
 export function write(text: string): void {
   process.stdout.write(`${toTerminal(text)}\n`)

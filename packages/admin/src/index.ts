@@ -21,7 +21,7 @@ export type {
   LetterQuery,
   OpenedLetter,
 } from './core/dead-letter.ts'
-export type { JobPage } from './core/job.ts'
+export type { JobPage, JobResult, KeptJob } from './core/job.ts'
 export type { JobOverview } from './core/job-overview.ts'
 export type { LinkStats } from './core/link-history.ts'
 export type { LockReport } from './core/lock-report.ts'
@@ -36,7 +36,7 @@ export type {
   ResourceUsage,
   SlowRequest,
 } from './core/node-report.ts'
-export type { ScheduleReport } from './core/schedule.ts'
+export type { ScheduleReport, StoredSchedulePage } from './core/schedule.ts'
 export type { TappedCall } from './core/tapped-call.ts'
 export { type Admin, createAdmin } from './create-admin.ts'
 export type { LinkFigures, NodeFigures, ProcessFigures, RoomReport, TapNews } from './deprecated.ts'

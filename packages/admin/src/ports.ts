@@ -1,13 +1,13 @@
 import type { AbortSignal, JobCounts, JobState, LogFields, Tracing } from '@nodosum/kernel'
 import type { CanaryCounts, CanaryWatch } from './core/canary-report.ts'
 import type { DeadLetter, LetterQuery } from './core/dead-letter.ts'
-import type { Job, JobData, JobPage, MissingNode } from './core/job.ts'
+import type { Job, JobData, JobPage, JobResult, KeptJob, MissingNode, Queue } from './core/job.ts'
 import type { NodeJobReport } from './core/job-overview.ts'
 import type { LinkStats } from './core/link-history.ts'
 import type { LockBackend, NodeLockActivity } from './core/lock-report.ts'
 import type { SeenMember } from './core/merge-reports.ts'
 import type { DrainProgress, NodeReport, ProcessStats, ResourceUsage } from './core/node-report.ts'
-import type { Schedule } from './core/schedule.ts'
+import type { Schedule, StoredSchedulePage } from './core/schedule.ts'
 
 /** The data source behind the admin API. It is available before the node has joined. */
 export interface AdminSource {
@@ -151,6 +151,27 @@ export interface ClusterJobs {
   cancel(messageId: string): Promise<boolean>
   reschedule(messageId: string, notBefore: Date): Promise<boolean>
   runNow(messageId: string): Promise<boolean>
+  /** Like `cancel`, but also for a running job. */
+  stop?(messageId: string): Promise<boolean>
+  retryAll?(queue: Queue, options: BulkOptions<'retrying' | 'dead' | 'delayed'>): Promise<number>
+  cancelAll?(
+    queue: Queue,
+    options: BulkOptions<'waiting' | 'retrying' | 'delayed'>,
+  ): Promise<number>
+  pause?(queue: Queue): Promise<Readonly<Record<'ignoredBy' | 'unconfirmed', readonly string[]>>>
+  resume?(queue: Queue): Promise<boolean>
+  paused?(): Promise<readonly Queue[]>
+  listSchedules?(page: {
+    readonly application?: string | undefined
+    readonly method?: string | undefined
+    readonly after?: string | undefined
+    readonly limit: number
+  }): Promise<StoredSchedulePage>
+}
+
+interface BulkOptions<State> {
+  readonly state?: State | undefined
+  readonly dryRun: boolean
 }
 
 /** Job queries that skip the nodes that do not respond. */
@@ -174,6 +195,13 @@ export interface JobInspector extends Pick<ClusterJobs, 'list'> {
   unreachable?(): readonly MissingNode[]
   /** Resolves with null unless this node's store has the job. */
   read(messageId: string): Promise<JobData | null>
+  /** Finds a job in any store, also a finished one. With `of`, `id` may be the caller's own id. */
+  status?(address: {
+    readonly id: string
+    readonly of?: { readonly application: string; readonly method: string }
+  }): Promise<(KeptJob & Omit<JobResult, 'steps'>) | null>
+  /** Reads the finished steps of a job in this node's store. */
+  steps?(messageId: string): Promise<JobResult['steps']>
 }
 
 /** A node's dead-letter queue; see `node.deadLetters`. */

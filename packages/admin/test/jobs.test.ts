@@ -12,6 +12,7 @@ const changes = [
   ['cancel', 'cancel', []],
   ['reschedule', 'reschedule', [new Date(5_000)]],
   ['run', 'runNow', []],
+  ['stop', 'stop', []],
 ] as const
 
 function startApi(jobs?: Partial<ClusterJobs>) {
@@ -97,6 +98,32 @@ it.each(changes)('%s reports why a job was not changed', async (verb, method) =>
       detail: expect.stringContaining(reason),
     })
   }
+})
+
+it.each([
+  ['pause', 'pause'],
+  ['resume', 'resume'],
+  ['retry-all', 'retryAll'],
+  ['cancel-all', 'cancelAll'],
+])('%s requires the operate scope, a valid filter and an audit record', async (verb, method) => {
+  const change = vi.fn(async (_queue: object) => ({}))
+  const { get, written } = startApi({ [method]: change })
+  const post = async (token: string, body = '{"method":"pack"}') =>
+    (await get(`queues/shop/${verb}`, token, { method: 'POST', body })).status
+  expect(await post(tokens.payloads)).toBe(403)
+  expect(await post(tokens.operate, '{"methods":"pack"}')).toBe(400)
+  written.mockRejectedValueOnce(new NodosumError('ERR_NODOSUM_AUDIT_FAILED', 'disk full'))
+  expect(await post(tokens.operate)).toBe(503)
+  expect(await post(tokens.operate)).toBe(200)
+  expect(change.mock.calls.map(([queue]) => queue)).toEqual([
+    { application: 'shop', method: 'pack' },
+  ])
+})
+
+it('tells pauses that cannot be read from none', async () => {
+  const paused = () => Promise.reject(new NodosumError('ERR_NODOSUM_STORE_FAILED', 'no connection'))
+  const { get } = startApi({ count: async () => [], paused })
+  expect(await get('job-counts')).toMatchObject({ status: 200, paused: null })
 })
 
 it('does not report a job as unknown if a store or the job API is unavailable', async () => {

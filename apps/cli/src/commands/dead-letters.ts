@@ -16,7 +16,16 @@ import {
   shortError,
 } from '../format.ts'
 import { fetchProcesses, nodeTable } from '../node-names.ts'
-import { formatJson, joinLines, paint, printNotice, show, toTerminal, write } from '../output.ts'
+import {
+  formatJson,
+  joinLines,
+  paint,
+  printNotice,
+  show,
+  stackLines,
+  toTerminal,
+  write,
+} from '../output.ts'
 import { emptyText, reportSkipped, type Skipped } from '../skipped-nodes.ts'
 
 const path = '/api/v1/dead-letters'
@@ -162,7 +171,7 @@ async function showOne(messageId: string, flags: AdminFlags): Promise<void> {
     throw new Failure('failed', `Dead letter ${messageId} was not found ${where}`)
   }
   const opened = await fetchWithPayload(client, messageId)
-  const whole = typeof opened === 'string' ? letter : opened
+  const whole = typeof opened === 'string' ? letter : { ...opened, failures: letter.failures }
   show(flags, whole, () => describe(letter))
   if (typeof opened === 'string') printNotice(`Payload not shown: ${opened}`)
   else if (flags.json !== true) write(formatJson(opened.payload))
@@ -193,7 +202,10 @@ function describe(letter: Letter): string {
     ['payload', bytes(payloadBytes)],
   ].filter(([, value]) => value !== '')
   const lines = facts.map(([name = '', value = '']) => `${paint('dim', name.padEnd(10))}${value}`)
-  const errors = failures.map(({ atMs, message }) => `  ${paint('dim', timeOf(atMs))}  ${message}`)
+  const errors = failures.flatMap(({ atMs, message, stack }) => [
+    `  ${paint('dim', timeOf(atMs))}  ${message}`,
+    ...stackLines(stack),
+  ])
   return joinLines([...lines, ...errors])
 }
 

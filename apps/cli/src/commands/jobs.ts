@@ -1,8 +1,7 @@
-import type { JobPage as AdminJobPage } from '@nodosum/admin'
+import type { JobResult, KeptJob } from '@nodosum/admin'
 import type { JobCounts, JobState } from '@nodosum/kernel'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import type { Job } from 'nodosum'
-import type { CallOptions } from '../admin-client.ts'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
 import { Failure } from '../failure.ts'
 import {
@@ -14,16 +13,15 @@ import {
   parseDuration,
   shortError,
 } from '../format.ts'
-import { fetchProcesses, nodeTable } from '../node-names.ts'
-import { joinLines, paint, printNotice, show, table } from '../output.ts'
-import { emptyText, reportSkipped, type Skipped } from '../skipped-nodes.ts'
+import { type Missing, request, skippedOf } from '../job-request.ts'
+import { describeNode, fetchProcesses, nodeTable } from '../node-names.ts'
+import { joinLines, paint, printNotice, show, stackLines, table } from '../output.ts'
+import { emptyText, reportSkipped } from '../skipped-nodes.ts'
+import { type Pauses, pauseLines, queueCommands } from './queues.ts'
 
 const path = '/api/v1/jobs'
 const pageMax = 1_000
 const states: readonly JobState[] = ['waiting', 'delayed', 'running', 'retrying', 'dead']
-
-/** The timeout is long because a node may have to scan its whole store. */
-const timeoutMs = 60_000
 
 interface FilterFlags extends AdminFlags {
   readonly application?: string
@@ -34,7 +32,9 @@ interface ListFlags extends FilterFlags {
   readonly limit: number
 }
 
-type Missing = Pick<AdminJobPage, 'missing'>
+interface ShowFlags extends FilterFlags {
+  readonly method?: string
+}
 
 interface JobPage extends Missing {
   readonly jobs: readonly Job[]
@@ -44,7 +44,9 @@ interface JobPage extends Missing {
 export function jobs(program: Command): void {
   const group = program
     .command('jobs')
-    .description('Count, inspect, cancel and reschedule jobs (at-least-once messages).')
+    .description(
+      'Count, inspect, pause, stop, retry, cancel and reschedule jobs (at-least-once messages).',
+    )
   adminCommand(group, {
     usage: 'count',
     description: 'Count the jobs of all nodes by application and state (default).',
@@ -68,11 +70,13 @@ export function jobs(program: Command): void {
     .action(list)
   adminCommand(group, {
     usage: 'show <id>',
-    description: 'Show a job and its failures.',
+    description:
+      'Show a job and its failures. Its progress, result, steps and stacks require the payloads scope.',
     example: 'jobs show 3f2a9c.17',
-  }).action(async (id: string, flags: AdminFlags) =>
-    show(flags, await request<Job>(flags, 'get', pathOf(id)), describe),
-  )
+  })
+    .option('--application <name>', "with --method: look the job up by the caller's own id")
+    .option('--method <name>', 'the contract method of that job')
+    .action(showOne)
   adminCommand(group, {
     usage: 'cancel <id>',
     description: 'Permanently delete a waiting, delayed or retrying job.',
@@ -100,6 +104,14 @@ export function jobs(program: Command): void {
   }).action((id: string, flags: AdminFlags) =>
     change(id, flags, { verb: 'run', done: 'is due now' }),
   )
+  adminCommand(group, {
+    usage: 'stop <id>',
+    description: 'Permanently delete a job, and abort its handler if it is running.',
+    example: 'jobs stop 3f2a9c.17',
+  }).action((id: string, flags: AdminFlags) =>
+    change(id, flags, { verb: 'stop', done: 'was stopped' }),
+  )
+  queueCommands(group)
 }
 
 const dueFormats =
@@ -121,7 +133,7 @@ function isZonedTime(text: string): boolean {
 
 async function count(flags: FilterFlags): Promise<void> {
   const query = { application: flags.application }
-  const counts = await request<Missing & { readonly applications: readonly JobCounts[] }>(
+  const counts = await request<Missing & Pauses & { readonly applications: readonly JobCounts[] }>(
     flags,
     'get',
     '/api/v1/job-counts',
@@ -137,11 +149,8 @@ async function count(flags: FilterFlags): Promise<void> {
   show(flags, counts, () =>
     rows.length === 0 ? emptyText('No jobs.', skipped) : table(head, rows),
   )
+  for (const line of pauseLines(counts)) printNotice(line)
   reportSkipped(skipped)
-}
-
-function skippedOf({ missing = [] }: Missing): Skipped {
-  return Object.fromEntries(missing.map(({ node, reason }) => [node, reason]))
 }
 
 async function list(flags: ListFlags): Promise<void> {
@@ -156,14 +165,19 @@ async function list(flags: ListFlags): Promise<void> {
     missing = page.missing ?? missing
     after = page.next ?? undefined
   } while (after !== undefined && found.length < limit)
+  const hasRunning = found.some((job) => job.state === 'running')
   const head = ['ID', 'TARGET', 'STATE', 'DUE', 'ATTEMPTS', 'NODE', 'ERROR']
+  if (hasRunning) head.push('WORKER', 'RUNNING FOR')
   const skipped = skippedOf({ missing })
   const nodes = await fetchProcesses(
     await createClient(flags),
-    found.map(({ node }) => node),
+    found.flatMap(({ node, worker = node }) => [node, worker]),
   )
+  const attemptOf = ({ worker = '', startedMs }: Job): string[] =>
+    hasRunning ? [describeNode(worker, nodes), startedMs === undefined ? '' : ago(startedMs)] : []
+  const rows = found.map((job) => [...rowOf(job), ...attemptOf(job)])
   show(flags, { jobs: found, next: after ?? null, missing }, () =>
-    found.length === 0 ? emptyText('No jobs.', skipped) : nodeTable(head, found.map(rowOf), nodes),
+    found.length === 0 ? emptyText('No jobs.', skipped) : nodeTable(head, rows, nodes),
   )
   if (after !== undefined) printNotice('There may be more; raise --limit to see them')
   reportSkipped(skipped)
@@ -181,27 +195,65 @@ function dueOf({ runAtMs }: Job): string {
   return leftMs > 0 ? `in ${duration(leftMs)}` : `${duration(-leftMs)} ago`
 }
 
-function attemptsOf({ attempts, deliveriesMax }: Job): string {
+function attemptsOf({ attempts, deliveriesMax }: KeptJob): string {
   return deliveriesMax === null ? String(attempts) : `${attempts} of ${deliveriesMax}`
 }
 
-function describe(job: Job): string {
+async function showOne(id: string, flags: ShowFlags): Promise<void> {
+  const { application, method } = flags
+  if ((application === undefined) !== (method === undefined))
+    throw new Failure(
+      'usage',
+      'To look a job up by its own id, pass both --application and --method',
+    )
+  const job = await (application === undefined
+    ? request<KeptJob>(flags, 'get', pathOf(id))
+    : request<KeptJob>(flags, 'get', '/api/v1/job-by-id', { query: { application, method, id } }))
+  show(flags, { ...job, ...(await fetchResult(job, flags)) }, describe)
+}
+
+/** Says on stderr what cannot be read, because the rest of the job is still worth showing. */
+async function fetchResult(job: KeptJob, flags: AdminFlags): Promise<Partial<JobResult>> {
+  try {
+    const found = await request<JobResult>(flags, 'get', `${pathOf(job.messageId)}/result`)
+    if (found.steps === null) printNotice(`Steps not shown: pass the --url of ${job.node}`)
+    return found
+  } catch (error) {
+    if (!(error instanceof Failure)) throw error
+    printNotice(`Progress, result and steps not shown: ${error.message}`)
+    return {}
+  }
+}
+
+function describe(job: KeptJob & Partial<JobResult>): string {
+  const timeIf = (atMs?: number | null) => (typeof atMs === 'number' ? timeOf(atMs) : undefined)
   const facts = Object.entries({
     id: job.messageId,
+    'own id': job.id === job.messageId ? undefined : job.id,
     target: methodName(job),
     state: job.state,
     node: job.node,
+    worker: job.worker,
     priority: String(job.priority),
     accepted: timeOf(job.acceptedMs),
-    ...(job.runAtMs !== null && { due: timeOf(job.runAtMs) }),
-    expires: timeOf(job.expiresMs),
+    due: timeIf(job.runAtMs),
+    started: timeIf(job.startedMs),
+    ...(job.finishedMs ? { finished: timeOf(job.finishedMs) } : { expires: timeOf(job.expiresMs) }),
     payload: bytes(job.payloadBytes),
-    attempts: attemptsOf(job),
-  }).map(([name, value]) => `${paint('dim', name.padEnd(10))}${value}`)
-  const failures = job.failures.map(
-    ({ atMs, code, message }) => `  ${paint('dim', timeOf(atMs))}  ${message} (${code})`,
-  )
-  return joinLines([...facts, ...failures])
+    progress: JSON.stringify(job.progress),
+    result: JSON.stringify(job.result),
+  })
+  for (const { name, result } of job.steps ?? [])
+    facts.push(['step', result === undefined ? name : `${name}: ${JSON.stringify(result)}`])
+  facts.push(['attempts', attemptsOf(job)])
+  const lines = facts
+    .filter(([, value]) => value !== undefined)
+    .map(([name, value]) => `${paint('dim', name.padEnd(10))}${value}`)
+  const failures = job.failures.flatMap(({ atMs, code, message, stack }) => [
+    `  ${paint('dim', timeOf(atMs))}  ${message} (${code})`,
+    ...stackLines(stack),
+  ])
+  return joinLines([...lines, ...failures])
 }
 
 /** Formats a time as `reschedule` accepts it. An expiry can lie beyond the range of `Date`. */
@@ -221,22 +273,4 @@ async function change(
 
 function pathOf(id: string): string {
   return `${path}/${encodeURIComponent(id)}`
-}
-
-async function request<Response>(
-  flags: AdminFlags,
-  method: 'get' | 'post',
-  to: string,
-  options: CallOptions = {},
-): Promise<Response> {
-  const client = await createClient(flags)
-  try {
-    return await client[method]<Response>(to, { ...options, timeoutMs })
-  } catch (error) {
-    if (!(error instanceof Failure)) throw error
-    const { kind, code, message } = error
-    // Neither is a usage error: an unknown job may have just completed, and a node may await its upgrade.
-    const isResult = code === 'ERR_NODOSUM_NO_TARGET' || code === 'ERR_NODOSUM_VERSION_INCOMPATIBLE'
-    throw new Failure(isResult ? 'failed' : kind, message, { code })
-  }
 }

@@ -1,11 +1,19 @@
-import type { ScheduleReport } from '@nodosum/admin'
+import type { ScheduleReport, StoredSchedulePage } from '@nodosum/admin'
 import type { Command } from 'commander'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
 import { Failure } from '../failure.ts'
-import { shortError } from '../format.ts'
+import { integerIn, methodName, shortError } from '../format.ts'
+import { request } from '../job-request.ts'
 import { printNotice, show, table } from '../output.ts'
 
 const path = '/api/v1/schedules'
+const storedPageMax = 100
+
+interface StoredFlags extends AdminFlags {
+  readonly application?: string
+  readonly method?: string
+  readonly limit: number
+}
 
 type Schedule = ScheduleReport['schedules'][number]
 
@@ -37,6 +45,16 @@ export function schedules(program: Command): void {
     example: 'schedules list',
     isDefault: true,
   }).action(list)
+  adminCommand(group, {
+    usage: 'stored',
+    description:
+      'List the schedules that jobs.setSchedule has stored. Requires the payloads scope.',
+    example: 'schedules stored --application shop',
+  })
+    .option('--application <name>', 'only schedules of this application')
+    .option('--method <name>', 'with --application: only schedules of this contract method')
+    .option('-n, --limit <count>', 'maximum number to list', integerIn(1), 20)
+    .action(listStored)
   for (const { verb, done, description } of changes) {
     adminCommand(group, {
       usage: `${verb} <name>`,
@@ -67,6 +85,30 @@ async function list(flags: AdminFlags): Promise<void> {
     printNotice(`The state of the current run is unknown for ${response.unchecked.join(', ')}`)
 }
 
+async function listStored(flags: StoredFlags): Promise<void> {
+  const { application, method, limit } = flags
+  const found: StoredSchedulePage['schedules'][number][] = []
+  let after: string | undefined
+  do {
+    const query = {
+      application,
+      method,
+      after,
+      limit: Math.min(limit - found.length, storedPageMax),
+    }
+    const page: StoredSchedulePage = await request(flags, 'get', '/api/v1/stored-schedules', {
+      query,
+    })
+    found.push(...page.schedules)
+    after = page.next ?? undefined
+  } while (after !== undefined && found.length < limit)
+  const rows = found.map((one) => [one.id, methodName(one), timingOf(one), timeOf(one.nextMs)])
+  show(flags, { schedules: found, next: after ?? null }, () =>
+    rows.length === 0 ? 'No stored schedules.' : table(['ID', 'TARGET', 'WHEN', 'NEXT'], rows),
+  )
+  if (after !== undefined) printNotice('There may be more; raise --limit to see them')
+}
+
 function rowOf(status: Schedule): string[] {
   const { name, isPaused, nextMs, unfinished, nodes, last, current } = status
   return [
@@ -80,7 +122,11 @@ function rowOf(status: Schedule): string[] {
   ]
 }
 
-function timingOf({ cron, timeZone, everyMs }: Schedule): string {
+function timingOf({
+  cron,
+  timeZone,
+  everyMs,
+}: Pick<Schedule, 'cron' | 'timeZone' | 'everyMs'>): string {
   if (cron !== null) return `${cron} (${timeZone})`
   return everyMs === null ? 'starting' : `every ${everyMs} ms`
 }

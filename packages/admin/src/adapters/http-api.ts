@@ -23,6 +23,7 @@ import { healthRoutes } from './routes/health-routes.ts'
 import { jobRoutes } from './routes/job-routes.ts'
 import { keyRoutes } from './routes/key-routes.ts'
 import { lockRoutes } from './routes/lock-routes.ts'
+import { queueRoutes } from './routes/queue-routes.ts'
 import { scheduleRoutes } from './routes/schedule-routes.ts'
 import { cookieName, sessionRoutes } from './routes/session-routes.ts'
 import { tapRoutes } from './routes/tap-routes.ts'
@@ -32,7 +33,7 @@ import { voterRoutes } from './routes/voter-routes.ts'
 const callsMax = 64
 
 /** Paths with a separate concurrency limit, so that dashboards cannot starve scrapers or operators. */
-const essentialPaths = /\/(?:metrics|canary|drain|undrain|purge|replay)$/
+const essentialPaths = /\/(?:metrics|canary|drain|undrain|purge|replay|pause|resume|stop)$/
 
 /** Probes have no limit: they read no body, wait for nothing, and their response is small. */
 const probePaths = ['/livez', '/readyz', '/healthz']
@@ -75,6 +76,7 @@ export function httpApi(dependencies: HttpApiDependencies): CallHandler {
     ...callRoutes(service),
     ...tapRoutes(service),
     ...jobRoutes(service),
+    ...queueRoutes(service),
     ...scheduleRoutes(service),
     ...deadLetterRoutes(service),
     ...keyRoutes(service),

@@ -13,6 +13,10 @@ export interface DeadLetter {
     readonly atMs: number
     readonly code: string
     readonly message: string
+    /** The type of the handler's error. */
+    readonly name?: string | undefined
+    /** With its causes. A list omits it. */
+    readonly stack?: string | undefined
   }[]
   readonly acceptedMs: number
   readonly diedMs: number

@@ -1,5 +1,5 @@
 import type { JobCounts, JobReport } from '@nodosum/kernel'
-import type { MissingNode } from './job.ts'
+import type { MissingNode, Queue } from './job.ts'
 import { isDisposed, type MemberState, type ProcessFacts } from './node-report.ts'
 
 const errorsMax = 5
@@ -33,6 +33,8 @@ export interface JobOverview {
     readonly isShared: boolean
   })[]
   readonly missing: readonly MissingNode[]
+  /** The paused queues of this node's store. Absent if there are none; null if they could not be read. */
+  readonly paused?: readonly Queue[] | null | undefined
 }
 
 interface Member extends ProcessFacts {

@@ -9,6 +9,9 @@ export interface Job {
   readonly state: JobState
   /** The node that read the job from its store. */
   readonly node: string
+  /** The node that runs the attempt, and when it started. Absent if they are not known. */
+  readonly worker?: string | undefined
+  readonly startedMs?: number | undefined
   readonly priority: number
   readonly attempts: number
   readonly deliveriesMax: number | null
@@ -17,12 +20,39 @@ export interface Job {
     readonly atMs: number
     readonly code: string
     readonly message: string
+    /** The type of the handler's error. */
+    readonly name?: string | undefined
+    /** With its causes. A list omits it. */
+    readonly stack?: string | undefined
   }[]
   readonly acceptedMs: number
   /** When the next attempt is due, if one is scheduled. */
   readonly runAtMs: number | null
   readonly expiresMs: number
   readonly payloadBytes: number
+}
+
+/** A job that is unfinished, or has finished within its method's `keepMs`. */
+export interface KeptJob extends Omit<Job, 'state'> {
+  readonly state: JobState | 'completed' | 'cancelled'
+  /** When the job completed or was cancelled. */
+  readonly finishedMs?: number | null | undefined
+}
+
+/** What a job has produced so far. All of it is application data. */
+export interface JobResult {
+  /** The caller's own id, or else the message id. */
+  readonly id: string
+  readonly progress?: unknown
+  readonly result?: unknown
+  /** The last 100 finished steps, oldest first. Null if they are in a database that this node does not use. */
+  readonly steps: readonly { readonly name: string; readonly result?: unknown }[] | null
+}
+
+/** The jobs of an application, or of one of its methods. */
+export interface Queue {
+  readonly application: string
+  readonly method?: string | undefined
 }
 
 /** One page of the cluster's jobs. */

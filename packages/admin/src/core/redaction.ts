@@ -11,7 +11,12 @@ export function redactFailures<Stored extends Pick<Job, 'failures'>>(stored: Sto
 }
 
 export function redactFailure<Failure extends Job['failures'][number]>(failure: Failure): Failure {
-  return { ...failure, message: `${failure.code} ${redacted}` }
+  return { ...withoutStack(failure), message: `${failure.code} ${redacted}` }
+}
+
+export function withoutStack<Failure extends Job['failures'][number]>(failure: Failure): Failure {
+  const { stack: _, ...rest } = failure
+  return rest as Failure
 }
 
 export function redactLetter(letter: DeadLetter): DeadLetter {

@@ -30,3 +30,16 @@ export interface ScheduleReport {
   /** The schedules whose `current` is null because the lookup failed or was over its limit. */
   readonly unchecked?: readonly string[] | undefined
 }
+
+/** One page of the schedules that `jobs.setSchedule` has stored. */
+export interface StoredSchedulePage {
+  readonly schedules: readonly (Pick<Schedule, 'cron' | 'timeZone' | 'everyMs'> & {
+    readonly id: string
+    readonly application: string
+    readonly method: string
+    readonly nextMs: number
+    readonly payload: unknown
+  })[]
+  /** The `after` cursor for the next page; null on the last page. */
+  readonly next: string | null
+}

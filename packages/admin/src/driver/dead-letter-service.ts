@@ -1,7 +1,7 @@
 import { errorFields, type Logger } from '@nodosum/kernel'
-import type { DeadLetterOperation } from '../core/dead-letter.ts'
+import type { DeadLetterOperation, OpenedLetter } from '../core/dead-letter.ts'
 import type { DeadLettersRequest } from '../core/peer-protocol.ts'
-import { redactLetter } from '../core/redaction.ts'
+import { redactLetter, withoutStack } from '../core/redaction.ts'
 import type { AdminNode, DeadLetterBox } from '../ports.ts'
 
 export const payloadsDisabledReason = 'payload access is disabled; set admin.tokens.payloads'
@@ -50,12 +50,19 @@ export class DeadLetterService {
         const stored = await box.list({ ...query, after, limit })
         const letters =
           operation.payloads === true && this.showsPayloads ? stored : stored.map(redactLetter)
-        // A query for one message returns all of its failures; a listing returns only the last.
-        const shown = query.messageId === undefined ? 1 : letters[0]?.failures.length
-        return letters.map((one) => ({ ...one, failures: one.failures.slice(-(shown ?? 1)) }))
+        if (query.messageId !== undefined) return letters
+        // A page must fit in one message.
+        return letters.map((one) => ({
+          ...one,
+          failures: one.failures.slice(-1).map(withoutStack),
+        }))
       }
-      case 'read':
-        return await box.read(operation.messageId)
+      case 'read': {
+        // The payload alone can fill a message.
+        const letter: Partial<OpenedLetter> | null = await box.read(operation.messageId)
+        if (letter?.failures === undefined) return letter
+        return { ...letter, failures: letter.failures.map(withoutStack) }
+      }
       case 'count':
         return await box.replay({ ...operation.query, dryRun: true })
       case 'purge':

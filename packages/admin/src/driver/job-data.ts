@@ -1,4 +1,4 @@
-import type { Job, JobData } from '../core/job.ts'
+import type { JobData, KeptJob } from '../core/job.ts'
 import type { AdminNode } from '../ports.ts'
 import { responseOrReason } from './response-or-reason.ts'
 
@@ -22,7 +22,7 @@ export async function readLocalJobData(
 export async function readJobData(
   node: AdminNode,
   self: string,
-  { messageId, node: holder }: Job,
+  { messageId, node: holder }: KeptJob,
 ): Promise<JobData | string> {
   const response = await responseOrReason(() =>
     holder === self

@@ -1,4 +1,4 @@
-import type { Job } from '../core/job.ts'
+import type { KeptJob } from '../core/job.ts'
 import type { ApplicationJobs } from '../core/job-overview.ts'
 import { redactFailure, redactFailures } from '../core/redaction.ts'
 import type { Scope } from '../options.ts'
@@ -7,8 +7,8 @@ import { responseOrReason } from './response-or-reason.ts'
 
 const timeoutMs = 5_000
 
-/** Hides a job's error texts, unless both the caller's scopes and the node that stores it allow payloads. */
-export async function redactJobs(
+/** Hides a job's error texts and stacks, unless both the caller's scopes and the node that stores it allow payloads. */
+export async function redactJobs<Job extends KeptJob>(
   service: AdminService,
   jobs: readonly Job[],
   scopes: readonly Scope[],
@@ -32,7 +32,7 @@ export async function redactJobErrors(
   }))
 }
 
-async function nodesAllowingPayloads(
+export async function nodesAllowingPayloads(
   { node, source }: AdminService,
   rows: readonly { readonly node: string }[],
   scopes: readonly Scope[],

@@ -11,6 +11,7 @@ import { jobsHash } from './jobs-hash.ts'
 
 const intervalMs = 2_000
 const failuresShown = 5
+const unchangeable = new Set(['running', 'completed', 'cancelled'])
 
 interface JobDrawerProps {
   readonly messageId: string
@@ -55,7 +56,7 @@ export function JobDrawer({ messageId, view, onChange }: JobDrawerProps) {
           <JobActions
             jobs={[job]}
             state={job.state}
-            isOffered={view.mayOperate && error === null && job.state !== 'running'}
+            isOffered={view.mayOperate && error === null && !unchangeable.has(job.state)}
             onChange={changed}
           />
           <Facts job={job} nowMs={view.report.atMs} />

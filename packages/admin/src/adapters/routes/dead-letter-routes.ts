@@ -5,6 +5,7 @@ import { payloadsDisabledReason } from '../../driver/dead-letter-service.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
 import { jsonDescription as json, toJson } from '../json-values.ts'
 import { invalidRequest, notFound, unavailable } from '../problem.ts'
+import { failure } from './job-schemas.ts'
 
 const path = '/api/v1/dead-letters'
 const pageMax = 100
@@ -25,8 +26,8 @@ const letter = z.object({
   reason: z.string().describe('The error code that caused the message to be dead-lettered'),
   attempts: z.number().int(),
   failures: z
-    .array(z.object({ atMs: at, code: z.string(), message: z.string() }))
-    .describe('The last failure. When filtering by `messageId`, all failures.'),
+    .array(failure)
+    .describe('The last failure. When filtering by `messageId`, all failures with their stacks.'),
   acceptedMs: at,
   diedMs: at,
   payloadBytes: z.number().int(),
@@ -99,7 +100,7 @@ export function deadLetterRoutes(service: AdminService): readonly ApiRoute[] {
       summary: 'Get a dead letter with its payload.',
       answer: {
         description:
-          'The dead letter, with all of its failures. The status is 503 if a store that may have it cannot be read.',
+          'The dead letter, with all of its failures but no stacks. The status is 503 if a store that may have it cannot be read.',
         schema: letter.extend({ payload: z.unknown().describe(json) }),
       },
       run: async ({ path: { message = '' } }) => {

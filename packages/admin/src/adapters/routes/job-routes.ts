@@ -1,24 +1,31 @@
 import { z } from 'zod'
-import type { Job, JobPage } from '../../core/job.ts'
+import type { KeptJob } from '../../core/job.ts'
 import { mergeJobReports } from '../../core/job-overview.ts'
 import type { AdminService } from '../../driver/admin-service.ts'
 import { readJobData } from '../../driver/job-data.ts'
 import { redactJobErrors, redactJobs } from '../../driver/job-redaction.ts'
-import type { ClusterJobs, JobInspector } from '../../ports.ts'
+import { pausedQueues } from '../../driver/paused-queues.ts'
+import type { ClusterJobs } from '../../ports.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
 import { jsonDescription, toJson } from '../json-values.ts'
-import { notFound, Problem } from '../problem.ts'
-import { counts, job, missing, overview, page, state } from './job-schemas.ts'
+import { Problem } from '../problem.ts'
+import { requireJob, requireJobByOwnId, requireResult } from './job-lookup.ts'
+import { failedStores, inspectorOf, jobsOf, unsupported } from './job-ports.ts'
+import { counts, keptJob, missing, overview, page, paused, result, state } from './job-schemas.ts'
 
 const path = '/api/v1/jobs'
 const pageDefault = 100
 const pageMax = 1_000
 const maxDateMs = 8.64e15
+/** The overview must load within a second. */
+const overviewTimeoutMs = 800
 
-const application = z.string().min(1).optional()
+const text = z.string().min(1)
+const application = text.optional()
 
 const changed = {
-  description: 'Done. The status is 404 for an unknown job, and 409 for a running or dead one.',
+  description:
+    'Done. The status is 404 for an unknown job, and 409 for a running, dead or finished one.',
   schema: z.object({ messageId: z.string() }),
 }
 
@@ -30,16 +37,19 @@ export function jobRoutes(service: AdminService): readonly ApiRoute[] {
       path: '/api/v1/job-overview',
       scope: 'read',
       summary:
-        'Get the latest job counts, the throughput and the most frequent errors, from memory.',
+        'Get the latest job counts, the throughput and the most frequent errors from memory, and the paused queues.',
       query: z.object({
         recentOf: application.describe('The application whose last completed jobs to include'),
       }),
       answer: { description: 'The jobs of the nodes that responded', schema: overview },
       run: async ({ query, scopes }) => {
-        const { reports, missing } = await inspectorOf(service).reports(query.recentOf)
+        const [{ reports, missing }, pauses] = await Promise.all([
+          inspectorOf(service).reports(query.recentOf),
+          pausedQueues(service, overviewTimeoutMs),
+        ])
         const found = mergeJobReports(reports, missing, service.node.members())
         const applications = await redactJobErrors(service, found.applications, scopes)
-        return Response.json({ ...found, applications })
+        return Response.json({ ...found, applications, ...pauses })
       },
     }),
     apiRoute({
@@ -50,12 +60,13 @@ export function jobRoutes(service: AdminService): readonly ApiRoute[] {
       query: z.object({ application }),
       answer: {
         description: 'One entry per application',
-        schema: z.object({ applications: z.array(counts), missing: missing.optional() }),
+        schema: z.object({ applications: z.array(counts), missing: missing.optional(), paused }),
       },
       run: async ({ query }) =>
         Response.json({
           applications: await jobsOf(service).count(query),
           ...failedStores(service),
+          ...(await pausedQueues(service)),
         }),
     }),
     apiRoute({
@@ -84,12 +95,37 @@ export function jobRoutes(service: AdminService): readonly ApiRoute[] {
       method: 'get',
       path: `${path}/{message}`,
       scope: 'read',
-      summary: 'Get a job by its message id.',
-      answer: { description: 'The job, with its failures', schema: job },
+      summary: 'Get a job by its message id, also a finished one that is kept.',
+      answer: { description: 'The job, with its failures', schema: keptJob },
       run: async ({ path: { message = '' }, scopes }) => {
         const [found] = await redactJobs(service, [await requireJob(service, message)], scopes)
         return Response.json(found)
       },
+    }),
+    apiRoute({
+      method: 'get',
+      // The id is in the query, because the audit log records paths.
+      path: '/api/v1/job-by-id',
+      scope: 'read',
+      summary: "Get the latest job with the caller's own id.",
+      query: z.object({ application: text, method: text, id: text }),
+      answer: { description: 'The job, with its failures', schema: keptJob },
+      run: async ({ query, scopes }) => {
+        const [found] = await redactJobs(service, [await requireJobByOwnId(service, query)], scopes)
+        return Response.json(found)
+      },
+    }),
+    apiRoute({
+      method: 'get',
+      path: `${path}/{message}/result`,
+      scope: 'payloads',
+      summary: 'Get the own id, progress, result and steps of a job.',
+      answer: {
+        description: 'The data. The status is 409 if the node that stores it shows no payloads.',
+        schema: result,
+      },
+      run: async ({ path: { message = '' } }) =>
+        Response.json(toJson(await requireResult(service, message))),
     }),
     apiRoute({
       method: 'get',
@@ -129,6 +165,19 @@ export function jobRoutes(service: AdminService): readonly ApiRoute[] {
     }),
     apiRoute({
       method: 'post',
+      path: `${path}/{message}/stop`,
+      scope: 'operate',
+      summary: 'Permanently delete a job, and abort its handler if it is running.',
+      answer: {
+        ...changed,
+        description:
+          'Done. The status is 404 for an unknown job, 409 for a dead or finished one, and 504 if its worker has not confirmed the abort.',
+      },
+      run: ({ path: { message = '' } }) =>
+        changeJob(service, message, (jobs) => jobs.stop?.(message) ?? unsupported()),
+    }),
+    apiRoute({
+      method: 'post',
       path: `${path}/{message}/reschedule`,
       scope: 'operate',
       summary: 'Set when a waiting, delayed or retrying job is due.',
@@ -151,32 +200,6 @@ export function jobRoutes(service: AdminService): readonly ApiRoute[] {
   ]
 }
 
-function jobsOf({ node: { jobs } }: AdminService): ClusterJobs {
-  if (jobs !== undefined) return jobs
-  throw notFound('ERR_NODOSUM_NO_HANDLER', "This node's messaging layer has no job API.")
-}
-
-function inspectorOf({ node: { jobInspector } }: AdminService): JobInspector {
-  if (jobInspector !== undefined) return jobInspector
-  throw notFound('ERR_NODOSUM_NO_HANDLER', "This node's messaging layer has no job API.")
-}
-
-/** `node.jobs` covers only the live nodes, so a response names the stores that it leaves out. */
-function failedStores({ node }: AdminService): Pick<JobPage, 'missing'> {
-  const nodes = node.jobInspector?.unreachable?.() ?? []
-  return nodes.length === 0 ? {} : { missing: nodes }
-}
-
-async function requireJob(service: AdminService, messageId: string): Promise<Job> {
-  const found = await jobsOf(service).get(messageId)
-  if (found !== null) return found
-  const detail = `Job ${messageId} was not found. Completed and cancelled jobs are not stored.`
-  const others = (failedStores(service).missing ?? []).map(
-    ({ node, reason }) => ` Not searched on ${node}: ${reason}.`,
-  )
-  throw notFound('ERR_NODOSUM_NO_TARGET', detail + others.join(''))
-}
-
 /** Applies a change. If the store rejects it, looks the job up to report why. */
 async function changeJob(
   service: AdminService,
@@ -189,7 +212,8 @@ async function changeJob(
   throw new Problem(409, 'Conflict', { code: 'ERR_NODOSUM_CONFIG_INVALID', detail })
 }
 
-function describeConflict({ state }: Job): string {
+function describeConflict({ state }: KeptJob): string {
+  if (state === 'completed' || state === 'cancelled') return `it is already ${state}`
   if (state === 'running') return 'it is running'
   if (state === 'dead') return 'it is a dead letter; replay or purge it instead'
   return `its state has just changed to ${state}; try again`

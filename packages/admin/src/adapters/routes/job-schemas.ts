@@ -1,8 +1,9 @@
 /** The responses of the job routes. */
 import type { JobCounts, JobState } from '@nodosum/kernel'
 import { z } from 'zod'
-import type { Job, JobPage, MissingNode } from '../../core/job.ts'
+import type { JobPage, JobResult, KeptJob, MissingNode } from '../../core/job.ts'
 import type { JobOverview } from '../../core/job-overview.ts'
+import { jsonDescription } from '../json-values.ts'
 
 const at = z.number().describe('Unix time in milliseconds')
 export const state: z.ZodType<JobState> = z.enum([
@@ -16,22 +17,59 @@ export const missing: z.ZodType<readonly MissingNode[]> = z
   .array(z.object({ node: z.string(), reason: z.string() }))
   .describe('Nodes missing from the result')
 
-export const job: z.ZodType<Job> = z.object({
+export const paused: z.ZodType<JobOverview['paused']> = z
+  .array(z.object({ application: z.string(), method: z.string().optional() }))
+  .nullish()
+  .describe(
+    "The paused queues of this node's store. Absent if there are none; null if they could not be read.",
+  )
+
+export const failure: z.ZodType<KeptJob['failures'][number]> = z.object({
+  atMs: at,
+  code: z.string(),
+  message: z.string(),
+  name: z.string().optional().describe("The type of the handler's error"),
+  stack: z
+    .string()
+    .optional()
+    .describe('With its causes. It needs the payloads scope, and a list omits it.'),
+})
+
+const job = z.object({
   messageId: z.string(),
   application: z.string(),
   method: z.string().nullable().describe('Null for an application without a contract'),
   state,
   node: z.string().describe('The node that read the job from its store'),
+  worker: z.string().optional().describe('The node that runs the attempt, if it is known'),
+  startedMs: at.optional().describe('When that attempt started'),
   priority: z.int(),
   attempts: z.int(),
   deliveriesMax: z.int().nullable(),
-  failures: z
-    .array(z.object({ atMs: at, code: z.string(), message: z.string() }))
-    .describe('The error texts need the payloads scope'),
+  failures: z.array(failure).describe('The error texts need the payloads scope'),
   acceptedMs: at,
   runAtMs: at.nullable().describe('When the next attempt is due, if one is scheduled'),
   expiresMs: at,
   payloadBytes: z.int(),
+})
+
+export const keptJob: z.ZodType<KeptJob> = job.extend({
+  state: state.or(z.enum(['completed', 'cancelled'])),
+  finishedMs: at.nullish().describe('When the job completed or was cancelled'),
+})
+
+const value = z.unknown().optional().describe(jsonDescription)
+
+export const result: z.ZodType<JobResult> = z.object({
+  id: z.string().describe("The caller's own id, or else the message id"),
+  progress: value,
+  result: value,
+  steps: z
+    .array(z.object({ name: z.string(), result: value }))
+    .nullable()
+    .describe(
+      'The last 100 finished steps; null if they are in a database that this node does not use',
+    ),
 })
 
 export const page: z.ZodType<JobPage> = z.object({
@@ -96,4 +134,5 @@ export const overview: z.ZodType<JobOverview> = z.object({
     }),
   ),
   missing,
+  paused,
 })

@@ -1,0 +1,55 @@
+/** Finds single jobs for the job routes. Each function throws a 404 problem for an unknown job. */
+import { isNodosumError } from '@nodosum/kernel'
+import type { JobResult, KeptJob } from '../../core/job.ts'
+import type { AdminService } from '../../driver/admin-service.ts'
+import { nodesAllowingPayloads } from '../../driver/job-redaction.ts'
+import { notFound, Problem } from '../problem.ts'
+import { failedStores, inspectorOf, jobsOf, unsupported } from './job-ports.ts'
+
+export async function requireJob(service: AdminService, id: string): Promise<KeptJob> {
+  // The stores of earlier releases answer only this query, and keep no finished jobs.
+  const unfinished = await jobsOf(service).get(id)
+  if (unfinished !== null) return unfinished
+  const kept = await service.node.jobInspector?.status?.({ id }).catch((error: unknown) => {
+    if (isNodosumError(error, 'ERR_NODOSUM_VERSION_INCOMPATIBLE')) return null
+    throw error
+  })
+  return withoutResult(kept ?? unknownJob(service, id))
+}
+
+export async function requireJobByOwnId(
+  service: AdminService,
+  { id, ...of }: Readonly<Record<'application' | 'method' | 'id', string>>,
+): Promise<KeptJob> {
+  const found = await (inspectorOf(service).status?.({ id, of }) ?? unsupported())
+  return withoutResult(found ?? unknownJob(service, id))
+}
+
+/** Only for a caller with the `payloads` scope. */
+export async function requireResult(service: AdminService, messageId: string): Promise<JobResult> {
+  const inspector = inspectorOf(service)
+  const found = await (inspector.status?.({ id: messageId }) ?? unsupported())
+  const { id, progress, result, node } = found ?? unknownJob(service, messageId)
+  if (node === service.source.nodeId)
+    return { id, progress, result, steps: (await inspector.steps?.(messageId)) ?? null }
+  if (!(await nodesAllowingPayloads(service, [{ node }], ['payloads'])).has(node)) {
+    const detail = `Cannot read job ${messageId} on ${node}: it has not set admin.tokens.payloads, or is not responding.`
+    throw new Problem(409, 'Conflict', { code: 'ERR_NODOSUM_REMOTE_ERROR', detail })
+  }
+  // Only a shared store can have steps.
+  const store = (await inspector.stores?.())?.find(({ nodes }) => nodes.includes(node))
+  return { id, progress, result, steps: store?.sharedId === null ? [] : null }
+}
+
+function withoutResult(status: KeptJob & Omit<JobResult, 'steps'>): KeptJob {
+  const { id: _id, progress: _progress, result: _result, ...job } = status
+  return job
+}
+
+function unknownJob(service: AdminService, id: string): never {
+  const detail = `Job ${id} was not found. Completed and cancelled jobs are not stored, except for their method's keepMs.`
+  const others = (failedStores(service).missing ?? []).map(
+    ({ node, reason }) => ` Not searched on ${node}: ${reason}.`,
+  )
+  throw notFound('ERR_NODOSUM_NO_TARGET', detail + others.join(''))
+}

@@ -1,0 +1,26 @@
+/** Gives the job routes the node's optional ports. */
+import type { JobPage } from '../../core/job.ts'
+import type { AdminService } from '../../driver/admin-service.ts'
+import type { ClusterJobs, JobInspector } from '../../ports.ts'
+import { notFound } from '../problem.ts'
+
+export function jobsOf({ node }: AdminService): ClusterJobs {
+  return node.jobs ?? unsupported()
+}
+
+export function inspectorOf({ node }: AdminService): JobInspector {
+  return node.jobInspector ?? unsupported()
+}
+
+export function unsupported(): never {
+  throw notFound(
+    'ERR_NODOSUM_NO_HANDLER',
+    "This node's messaging layer has no job API for this route.",
+  )
+}
+
+/** `node.jobs` covers only the live nodes, so a response names the stores that it leaves out. */
+export function failedStores({ node }: AdminService): Pick<JobPage, 'missing'> {
+  const nodes = node.jobInspector?.unreachable?.() ?? []
+  return nodes.length === 0 ? {} : { missing: nodes }
+}

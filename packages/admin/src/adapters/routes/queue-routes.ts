@@ -1,0 +1,90 @@
+import { z } from 'zod'
+import type { AdminService } from '../../driver/admin-service.ts'
+import { pausedQueues } from '../../driver/paused-queues.ts'
+import { type ApiRoute, apiRoute } from '../api-route.ts'
+import { failedStores, jobsOf, unsupported } from './job-ports.ts'
+import { missing, paused } from './job-schemas.ts'
+
+const path = '/api/v1/queues/{application}'
+
+const queue = z.strictObject({
+  method: z.string().min(1).optional().describe('Default: the whole application'),
+})
+const filter = queue.extend({
+  dryRun: z.boolean().default(false).describe('Count the matching jobs without changing them'),
+})
+const nodes = z.array(z.string())
+
+const counted = {
+  description: 'The number of jobs. After an error, some may have been changed.',
+  schema: z.object({ count: z.int(), missing: missing.optional() }),
+}
+
+/** Routes for all jobs of an application, or of one of its methods. */
+export function queueRoutes(service: AdminService): readonly ApiRoute[] {
+  const countOf = async (change: Promise<number> | undefined): Promise<Response> =>
+    Response.json({ count: await (change ?? unsupported()), ...failedStores(service) })
+  return [
+    apiRoute({
+      method: 'post',
+      path: `${path}/pause`,
+      scope: 'operate',
+      summary: 'Start no further jobs on any node. Running jobs continue. Requires a shared store.',
+      body: queue,
+      answer: {
+        description: 'The pause is stored.',
+        schema: z.object({
+          ignoredBy: nodes.describe(
+            'The nodes of an earlier release or with another store, which keep starting jobs',
+          ),
+          unconfirmed: nodes.describe('The nodes that did not respond'),
+        }),
+      },
+      run: async ({ path: { application = '' }, body }) =>
+        Response.json(await (jobsOf(service).pause?.({ application, ...body }) ?? unsupported())),
+    }),
+    apiRoute({
+      method: 'post',
+      path: `${path}/resume`,
+      scope: 'operate',
+      summary: 'End a pause. The pauses of an application and of its methods are separate.',
+      body: queue,
+      answer: {
+        description: 'Whether this very queue was paused, and the pauses that remain',
+        schema: z.object({ wasPaused: z.boolean(), paused }),
+      },
+      run: async ({ path: { application = '' }, body }) =>
+        Response.json({
+          wasPaused: await (jobsOf(service).resume?.({ application, ...body }) ?? unsupported()),
+          ...(await pausedQueues(service)),
+        }),
+    }),
+    apiRoute({
+      method: 'post',
+      path: `${path}/retry-all`,
+      scope: 'operate',
+      summary: 'Make all matching jobs due now.',
+      body: filter.extend({
+        state: z
+          .enum(['retrying', 'dead', 'delayed'])
+          .optional()
+          .describe('Default: `retrying` and `dead`'),
+      }),
+      answer: counted,
+      run: ({ path: { application = '' }, body: { method, ...options } }) =>
+        countOf(jobsOf(service).retryAll?.({ application, method }, options)),
+    }),
+    apiRoute({
+      method: 'post',
+      path: `${path}/cancel-all`,
+      scope: 'operate',
+      summary: 'Permanently delete all matching jobs.',
+      body: filter.extend({
+        state: z.enum(['waiting', 'retrying', 'delayed']).optional().describe('Default: all three'),
+      }),
+      answer: counted,
+      run: ({ path: { application = '' }, body: { method, ...options } }) =>
+        countOf(jobsOf(service).cancelAll?.({ application, method }, options)),
+    }),
+  ]
+}
