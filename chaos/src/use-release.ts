@@ -1,4 +1,4 @@
-/** Preloaded by `releaseOptions`: resolves `nodosum` to the release in CHAOS_RELEASE. */
+/** Preloaded by `releaseOptions`: resolves `nodosum` and its store to the release in CHAOS_RELEASE. */
 import { registerHooks } from 'node:module'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -9,5 +9,8 @@ const parentURL = pathToFileURL(importer).href
 
 registerHooks({
   resolve: (specifier, context, next) =>
-    next(specifier, specifier === 'nodosum' ? { ...context, parentURL } : context),
+    next(
+      specifier,
+      ['nodosum', '@nodosum/store'].includes(specifier) ? { ...context, parentURL } : context,
+    ),
 })

@@ -16,6 +16,7 @@ import { memberOptions } from '../../src/member-options.ts'
 import { Journal } from './application.ts'
 import { timeoutSignal, until } from './clock.ts'
 import { GuestProcess } from './guest-process.ts'
+import { Tasks } from './job-application.ts'
 import { isSecondRelease, type Library, releasedLibrary, workspaceLibrary } from './libraries.ts'
 import { lockClient } from './lock-client.ts'
 import { NetworkSwitch } from './network-switch.ts'
@@ -78,6 +79,7 @@ export class Cluster {
   readonly setup: Setup
   readonly journal = new Journal()
   readonly lists = new Lists()
+  readonly tasks = new Tasks()
   readonly directory = mkdtempSync(join(tmpdir(), 'nodosum-guarantees-'))
   /** Null unless the store is PostgreSQL. */
   readonly database: pg.Pool | null
@@ -108,6 +110,12 @@ export class Cluster {
 
   get receiver(): Process {
     return this.setup.path === 'same node' ? this.sender : (this.processes.at(-1) as Process)
+  }
+
+  get payloadKeysOption() {
+    if (this.setup.encryption === 'plain') return {}
+    const key = { id: 'only', secret: this.#payloadKey }
+    return { payloadKeys: { current: async () => key, byId: async () => key.secret } }
   }
 
   get #transport(): 'quic' | 'h2' {
@@ -244,7 +252,11 @@ export class Cluster {
     const options = {
       ...this.#optionsOf(name, port),
       ...this.#storeOption(library, network),
-      applications: [...applications, ...this.lists.implement(library)],
+      applications: [
+        ...applications,
+        ...this.lists.implement(library),
+        ...this.tasks.implement(library, name),
+      ],
       ...(hasMiddleware(this.setup) && !isSecondRelease(library) && requestIdMiddleware),
       ...more,
     }
@@ -272,8 +284,7 @@ export class Cluster {
   }
 
   #optionsOf(nodeId: string, port: number): NodeOptions {
-    const { size, store, access, encryption } = this.setup
-    const key = { id: 'only', secret: this.#payloadKey }
+    const { size, store, access } = this.setup
     return {
       ...memberOptions({ nodeId, host, port }, this.directory, this.#secret),
       discovery: () => this.#seeds(() => true),
@@ -284,9 +295,7 @@ export class Cluster {
       ...(size === 'above connectAheadMax' && { connectAheadMax }),
       ...(store !== 'no store' && { dataDirectory: this.dataDirectoryOf(nodeId) }),
       ...(access === 'rules' && { access: { join: ['node-*', 'guest-*'], rules } }),
-      ...(encryption === 'encrypted' && {
-        payloadKeys: { current: async () => key, byId: async () => key.secret },
-      }),
+      ...this.payloadKeysOption,
     }
   }
 }
@@ -296,6 +305,7 @@ const rules = [
     application,
     from: ['node-*'],
   })),
+  { application: 'tasks', from: ['node-*', 'database-client'] },
   { application: 'vault', from: ['auditor-*'] },
   { application: 'secrets', from: ['auditor-*'] },
 ]

@@ -10,6 +10,8 @@ export interface Guarantee {
   readonly appliesTo?: (setup: Setup) => boolean
   /** It injects a fault of its own, so it runs alone, after the others. */
   readonly isDisruptive?: true
+  /** It follows a job through several calls, so it runs after a rolling restart instead of during it. */
+  readonly needsSameNodes?: true
   check(scene: Scene): Promise<void>
 }
 
@@ -17,3 +19,6 @@ export interface Rejection {
   readonly code: ErrorCode
   readonly details?: object
 }
+
+export const needsStore = ({ store }: Setup): Rejection | null =>
+  store === 'no store' ? { code: 'ERR_NODOSUM_CONFIG_INVALID' } : null

@@ -9,7 +9,8 @@ import { contractsOf } from './application.ts'
 import { delay, fastForward, until } from './clock.ts'
 import { handlerSlots } from './cluster.ts'
 import { each } from './each.ts'
-import type { Guarantee, Rejection } from './guarantee.ts'
+import { type Guarantee, needsStore } from './guarantee.ts'
+import { jobGuarantees } from './job-guarantees.ts'
 import { isSecondRelease } from './libraries.ts'
 import { lockGuarantees } from './lock-guarantees.ts'
 import { offerCalls } from './offer-calls.ts'
@@ -24,9 +25,6 @@ export const { shop, vault } = contractsOf(nodosum)
 const anyJob = () => nodosum.message({ payload: z.any(), guarantee: 'at-least-once' })
 /** A release that had another method, and accepted more payloads. */
 const earlierShop = nodosum.contract('shop', { enqueue: anyJob(), removed: anyJob() })
-
-const needsStore = ({ store }: Setup): Rejection | null =>
-  store === 'no store' ? { code: 'ERR_NODOSUM_CONFIG_INVALID' } : null
 
 /** The second release lacks the protections against overload. */
 const receiverShedsLoad = ({ release, path }: Setup): boolean =>
@@ -538,6 +536,7 @@ export const guarantees = [
       await until('the message is handled', () => journal.finishedOn(id).includes(to))
     },
   },
+  ...jobGuarantees,
   ...stateGuarantees,
   ...topicGuarantees,
   ...lockGuarantees,

@@ -62,7 +62,7 @@ export class SetupRun {
         await delay(repeatMs)
       }
     }
-    const repeating = Promise.all(shared.map(repeat))
+    const repeating = Promise.all(shared.filter((one) => !one.needsSameNodes).map(repeat))
     try {
       await restarts
     } finally {
