@@ -1,5 +1,6 @@
 /** For Nodosum's own packages. Nothing here is covered by the compatibility promises. */
 export { isTransient, schedulePrefix } from './contracts/coordination.ts'
+export { packFailure, unpackFailure } from './contracts/failure-text.ts'
 export { mergeCounts, noJobs } from './contracts/job-counts.ts'
 export type {
   JobRecord,

@@ -127,3 +127,21 @@ it("an encrypted result cannot be read as another job's", async () => {
   expect(await sealed?.read('mine')).toMatchObject([{ value: 'private' }])
   await expect(sealed?.read('yours')).rejects.toMatchObject({ code: 'ERR_NODOSUM_STORE_CORRUPT' })
 })
+
+it('a stack is stored in the one field that an earlier release hides from readers', async () => {
+  const { store } = await open('memory')
+  const wrapped = encryptedStore(store, null, 'a')
+  const failures = [{ atMs: 1, code: 'x', message: 'a\n\x1eb', stack: 'private' }]
+  await wrapped.settle(await store.append(message('a')), {
+    kind: 'dead',
+    diedMs: 1,
+    reason: 'x',
+    failures,
+  })
+  const read = async (from: MessageStore) =>
+    (await from.deadLetters({}, { after: 0, limit: 1 }))[0]?.failures
+  expect(await read(store)).toEqual([
+    { atMs: 1, code: 'x', message: expect.stringContaining('private') },
+  ])
+  expect(await read(wrapped)).toEqual(failures)
+})

@@ -49,8 +49,17 @@ it('ships each migration as a file, numbered without gaps', () => {
 })
 
 it('later migrations neither remove anything nor scan a table', () => {
-  for (const { sql } of migrations.slice(1))
-    expect(sql).not.toMatch(/\b(DROP|RENAME|TYPE|UPDATE|CREATE (UNIQUE )?INDEX|SET NOT NULL)\b/)
+  for (const { sql } of migrations.slice(1)) {
+    // The body of a function and a grant touch no row, and a table that the migration creates is empty.
+    const statements = sql
+      .replaceAll(/\$body\$.*?\$body\$|'GRANT [^']*'/gs, '')
+      .replaceAll(/CREATE INDEX .* ON (nodosum\.\w+)/g, (index, table) =>
+        sql.includes(`CREATE TABLE IF NOT EXISTS ${table} (`) ? '' : index,
+      )
+    expect(statements).not.toMatch(
+      /\b(DROP|RENAME|TYPE|UPDATE|CREATE (UNIQUE )?INDEX|SET NOT NULL)\b/,
+    )
+  }
 })
 
 it.each(['read\\ committed', 'serializable'])(

@@ -66,6 +66,15 @@ export class Simulation {
     }
   }
 
+  /** False while a process is starting, or has joined without this node knowing of it yet. */
+  knowsAll(node: Node): boolean {
+    const known = new Set(node.members().map(({ bootId }) => bootId))
+    return [...this.#processes].every(
+      ([id, { isDead }]) =>
+        isDead || this.#cluster.nodes.some((one) => one.id === id && known.has(one.bootId)),
+    )
+  }
+
   /** Runs this many loops side by side, until the faults end. Each round gets a unique name. */
   async repeat(loops: number, round: (name: string) => Promise<void>): Promise<void> {
     let count = 0

@@ -1,5 +1,5 @@
 /** One workload for each feature of jobs. Each keeps its own record of what its handlers have done. */
-import { contract, job, NodosumError } from 'nodosum'
+import { contract, job, type Node, NodosumError } from 'nodosum'
 import { expect } from 'vitest'
 import { z } from 'zod'
 import type { Process, Workload } from './simulation.ts'
@@ -184,7 +184,7 @@ export const schedules: Workload = (simulation) => {
       await simulation.repeat(1, (name) => set(name).then(() => simulation.sleep(0, 5_000)))
       const length = Math.ceil((simulation.nowMs - firstMs) / everyMs)
       const due = Array.from({ length }, (_, index) => firstMs + index * everyMs)
-      await simulation.until('every tick has run', () => new Set(due).isSubsetOf(new Set(ticks())))
+      await simulation.until('every tick has run', () => due.every((ms) => ticks().includes(ms)))
       expect(ticks().slice(0, length), 'the ticks of all jobs').toEqual(due)
     },
   }
@@ -205,8 +205,10 @@ export const pauses: Workload = (simulation) => {
     async drive() {
       await simulation.repeat(1, async (name) => {
         const scope = simulation.random.float() < 0.5 ? jobs : jobs.run
-        const pause = () => simulation.call((node) => node.jobs.pause(scope))
-        while ((await pause()).unconfirmed.length > 0) await simulation.sleep(500)
+        // A node that the caller does not know yet learns of the pause only from the store.
+        const pause = async (node: Node) =>
+          simulation.knowsAll(node) && (await node.jobs.pause(scope)).unconfirmed.length === 0
+        while (!(await simulation.call(pause))) await simulation.sleep(500)
         await simulation.call((node) => node.enqueue(jobs.run, 'cancelled'))
         await simulation.call((node) => node.jobs.cancelAll(jobs))
         await simulation.call((node) => node.enqueue(jobs.run, name, { delayMs: 3_600_000 }))

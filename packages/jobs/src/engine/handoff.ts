@@ -7,6 +7,7 @@ import {
   type StoredMessage,
   type TableSizes,
 } from '@nodosum/kernel'
+import { packFailure } from '@nodosum/kernel/internal'
 import type { Envelope, HandoffChannel } from '../ports.ts'
 
 /**
@@ -134,7 +135,7 @@ export function toHandoff(message: StoredMessage, nowMs: number): HandoffMessage
   const leftMs = Math.max(1, expiresMs - nowMs)
   const history = {
     ageMs: Math.max(0, nowMs - message.acceptedMs),
-    failures: message.failures.slice(-failuresMax),
+    failures: message.failures.slice(-failuresMax).map(packFailure),
   }
   return { id, application, envelope, payload, attempts: attempts + 1, leftMs, history }
 }

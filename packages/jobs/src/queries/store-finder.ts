@@ -114,6 +114,8 @@ export class StoreFinder {
       } catch (error) {
         if (isNodosumError(error, 'ERR_NODOSUM_ACL_DENIED')) throw error
         errors.push(error)
+        // Another node's count would lack the jobs that this one has changed.
+        if ('dryRun' in query && !query.dryRun && !isUnsupported(error)) throw error
       }
     }
     if (query.kind === 'query' || !isUnsupported(errors[0])) throw errors[0]

@@ -83,9 +83,14 @@ export class StoredSchedules {
     )
     const { key, shared, context } = await this.#open(call, method, id, { transaction })
     const timing = parseTiming(given, context.nowMs, call)
+    // The id is left out of the log, because it may name a customer.
+    const name = `${of.application}.${of.method}`
     const warning = given.cron === undefined ? null : cronWarning(given.cron)
     if (warning !== null)
-      logger.warn({ event: 'schedule.ambiguous', schedule: key }, `schedule ${key}: ${warning}`)
+      logger.warn(
+        { event: 'schedule.ambiguous', schedule: name },
+        `a schedule of ${name}: ${warning}`,
+      )
     authorizeSend(of, context)
     authorize(`set schedule ${key}`)
     await writeAudit('schedule.set', key, context)

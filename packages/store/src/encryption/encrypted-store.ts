@@ -17,7 +17,13 @@ import {
   type StoreStats,
   type TableSizes,
 } from '@nodosum/kernel'
-import { JobOffers, type JobRecords, type SharedJobs } from '@nodosum/kernel/internal'
+import {
+  JobOffers,
+  type JobRecords,
+  packFailure,
+  type SharedJobs,
+  unpackFailure,
+} from '@nodosum/kernel/internal'
 import type { FailedSettlement } from '../failure-history.ts'
 import { storeOptions } from '../options.ts'
 import { type Cipher, encryptedRecords, encryptedSharedJobs } from './encrypted-records.ts'
@@ -185,7 +191,7 @@ class EncryptedStore implements MessageStore {
     const roundsMax = wanted.queue !== undefined && this.leaseMs === null ? claimRoundsMax : 1
     for (let round = 0; round < roundsMax; round++) {
       const claimed = await this.#store.due(wanted)
-      if (!claimed.some(isEncrypted)) return claimed
+      if (!claimed.some(needsOpening)) return claimed
       const opened = await Promise.all(claimed.map((message) => this.#decrypt(message, wanted)))
       const readable = opened.filter((message) => message !== null)
       if (readable.length > 0 || this.#unwrittenSettlements.size > 0) return readable
@@ -195,8 +201,10 @@ class EncryptedStore implements MessageStore {
 
   settle(position: number, settlement: Settlement): Promise<boolean> {
     const hasFailures = settlement.kind !== 'delivered' && settlement.failures.length > 0
-    if (!hasFailures || this.#keys === null) return this.#store.settle(position, settlement)
-    return this.#settleSealed(position, settlement, this.#keys)
+    if (!hasFailures) return this.#store.settle(position, settlement)
+    const packed = { ...settlement, failures: settlement.failures.map(packFailure) }
+    if (this.#keys === null) return this.#store.settle(position, packed)
+    return this.#settleSealed(position, packed, this.#keys)
   }
 
   async #settleSealed(
@@ -205,16 +213,12 @@ class EncryptedStore implements MessageStore {
     keys: PayloadKeys,
   ): Promise<boolean> {
     const key = await keys.current()
-    // A text is still encrypted if its key was missing when the message was claimed.
-    const sealed = (text: string): string =>
-      originOf(text) === null ? sealText(text, key, this.#sender, ['failure', position]) : text
-    const failures = settlement.failures.map(
-      (failure): FailedDelivery => ({
-        ...failure,
-        message: sealed(failure.message),
-        ...(failure.stack && { stack: sealed(failure.stack) }),
-      }),
-    )
+    const failures = settlement.failures.map((failure): FailedDelivery => {
+      // This text is still encrypted, because its key was missing when the message was claimed.
+      if (originOf(failure.message) !== null) return failure
+      const binding = ['failure', position]
+      return { ...failure, message: sealText(failure.message, key, this.#sender, binding) }
+    })
     return await this.#store.settle(position, { ...settlement, failures })
   }
 
@@ -385,13 +389,12 @@ class EncryptedStore implements MessageStore {
     stored: Pick<StoredMessage, 'position' | 'failures'>,
   ): Promise<readonly FailedDelivery[]> {
     const { position, failures } = stored
-    if (!failures.some(({ message }) => originOf(message) !== null)) return failures
+    if (!failures.some(({ message }) => originOf(message) !== null))
+      return failures.map(unpackFailure)
     return await Promise.all(
       failures.map(async (failure) => {
         const message = await this.#decryptText(failure.message, ['failure', position])
-        const stack =
-          failure.stack && (await this.#decryptText(failure.stack, ['failure', position]))
-        return { ...failure, message, ...(stack && { stack }) }
+        return unpackFailure({ ...failure, message })
       }),
     )
   }
@@ -447,8 +450,8 @@ class EncryptedStore implements MessageStore {
   }
 }
 
-function isEncrypted({ envelope, failures }: StoredMessage): boolean {
-  return originOf(envelope) !== null || failures.some(({ message }) => originOf(message) !== null)
+function needsOpening({ envelope, failures }: StoredMessage): boolean {
+  return originOf(envelope) !== null || failures.length > 0
 }
 
 /** Binds a ciphertext to its message, so that it cannot be decrypted as part of another message. */
