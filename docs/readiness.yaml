@@ -178,6 +178,11 @@
     - packages/nodosum/test/jobs/every-store.slow.test.ts
     - packages/nodosum/test/jobs/simulated-faults.test.ts
     - chaos/test/stored/job-upgrade.test.ts
+    - chaos/test/stored/job-feature-upgrade.test.ts
+    - packages/nodosum/test/jobs/results.test.ts
+    - packages/nodosum/test/jobs/own-ids-and-steps.test.ts
+    - packages/nodosum/test/jobs/queue-control.test.ts
+    - packages/nodosum/test/jobs/job-client.test.ts
     - packages/nodosum/test/schedules.test.ts
     - chaos/test/guarantees/schedules.test.ts
     - packages/nodosum/test/state/jobs.test.ts

@@ -5,7 +5,7 @@ import type { EncodedStatus } from '../records/job-status.ts'
 import { type Requeue, storedState } from './job-state.ts'
 import type { Lease } from './lease.ts'
 import type { OutboxState } from './outbox-state.ts'
-import { dropIfReplaced } from './own-ids.ts'
+import { isReplaced } from './own-ids.ts'
 import type { Poller } from './poller.ts'
 import { afterFailure, isolationOf } from './retry-policy.ts'
 import type { Workers } from './workers.ts'
@@ -138,9 +138,11 @@ export class Completer<Call extends Envelope> {
       this.#dependencies.onJobEvent?.({ id, application, method: call.method ?? null, outcome })
   }
 
+  /** Deletes a requeued job that was replaced while it ran. Its retries would hold up the newer payload. */
   async #dropIfReplaced(message: StoredMessage, call: Call): Promise<void> {
-    const { store, poller, nowMs } = this.#dependencies
-    if (!(await dropIfReplaced(store, message.id, nowMs()))) return
+    const { store, poller } = this.#dependencies
+    if (!(await isReplaced(store, message.id))) return
+    await store.shared?.change([message.id], null)
     poller.pollWithin(0)
     this.ended(message, call)
   }

@@ -15,6 +15,7 @@ import {
   described,
 } from '@nodosum/kernel/options'
 import type { DeadLetterFormat, DeadLetterSummary, OutboxDependencies } from '../ports.ts'
+import { withoutSuperseded } from './own-ids.ts'
 
 /** Selects the dead letters that match all given fields. */
 export interface DeadLetterQuery {
@@ -157,7 +158,8 @@ export class DeadLetters<Letter extends DeadLetterSummary> {
     const pages = pagesOf(queue, { ...options, beforeMs }, dryRun ? pageMax : batchSize)
     let count = 0
     let pauseMs = 0
-    for await (const letters of pages) {
+    for await (const page of pages) {
+      const letters = options.messageId === undefined ? await withoutSuperseded(store, page) : page
       if (dryRun) {
         count += letters.length
         continue

@@ -4,6 +4,7 @@ import type { Claim } from './claimer.ts'
 import type { Completer } from './completer.ts'
 import type { Lease } from './lease.ts'
 import type { OutboxState } from './outbox-state.ts'
+import { isReplaced } from './own-ids.ts'
 import type { Poller } from './poller.ts'
 import type { Queues } from './queues.ts'
 import type { Recorder } from './recorder.ts'
@@ -13,7 +14,7 @@ import { RunningAttempts } from './running-attempts.ts'
 import type { Workers } from './workers.ts'
 
 interface ExecutorDependencies<Call extends Envelope>
-  extends Pick<OutboxDependencies<Call>, 'scheduler' | 'deliver' | 'classifyError'> {
+  extends Pick<OutboxDependencies<Call>, 'store' | 'scheduler' | 'deliver' | 'classifyError'> {
   readonly state: OutboxState
   readonly queues: Queues
   readonly lease: Lease
@@ -53,7 +54,11 @@ export class Executor<Call extends Envelope> {
       if (attempts >= call.deliveriesMax)
         poller.claimer(application).forbidPrefetch(claim.route.text)
       if (this.#mayStart(message, call, claim)) {
-        const run = this.#run(message, call, claim, () => deliver(message, call, claim.slot))
+        const start = (): Promise<unknown> => deliver(message, call, claim.slot)
+        const run =
+          call.features?.id === undefined || message.failures.length > 0
+            ? this.#run(message, call, claim, start)
+            : this.#runUnlessReplaced(message, call, claim, start)
         return run.catch(state.reportError)
       }
       work =
@@ -76,6 +81,24 @@ export class Executor<Call extends Envelope> {
     if (message.attempts > call.deliveriesMax || workers.isPaused?.(message.application, call))
       return false
     return completer.routeOf(message, call, message.attempts - 1, route.text) === route.text
+  }
+
+  /** A replacement does not delete a job that is claimed just then, even if that claim only puts it back. */
+  async #runUnlessReplaced(
+    message: StoredMessage,
+    call: Call,
+    claim: Claim,
+    start: () => Promise<unknown>,
+  ): Promise<void> {
+    const { store, lease, completer } = this.#dependencies
+    // Running the older payload first is harmless, so an outage does not hold the job up.
+    const isStale = await lease
+      .renewDuring(message, isReplaced(store, message.id))
+      .catch(() => false)
+    if (!isStale) return await this.#run(message, call, claim, start)
+    claim.slot?.release()
+    await completer.ack(message, call)
+    completer.ended(message, call)
   }
 
   async #run(

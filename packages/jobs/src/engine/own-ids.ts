@@ -39,14 +39,22 @@ export async function appendWithOwnId(
   return id
 }
 
-/** Deletes a requeued job that was replaced while it ran. Its retries would hold up the newer payload. */
-export async function dropIfReplaced(
-  { shared }: MessageStore,
-  id: string,
-  nowMs: number,
-): Promise<boolean> {
+/** Whether a later job has been stored with the same own id. */
+export async function isReplaced({ shared }: MessageStore, id: string): Promise<boolean> {
   const key = uniqueKeyIn(id)
-  if (key === null || shared === undefined) return false
-  const newest = (await shared.find(key, nowMs)).at(-1)
-  return newest !== undefined && newest.id !== id && (await shared.change([id], null)).length > 0
+  return key !== null && ((await shared?.latestOf(key)) ?? id) !== id
+}
+
+/** Omits the dead letters whose own id has been enqueued again. A replay would run an old payload after a newer one. */
+export async function withoutSuperseded<Letter extends { readonly id: string }>(
+  { shared }: MessageStore,
+  letters: readonly Letter[],
+): Promise<readonly Letter[]> {
+  const latest = await Promise.all(
+    letters.map(async ({ id }) => {
+      const key = uniqueKeyIn(id)
+      return key === null || shared === undefined ? id : await shared.latestOf(key)
+    }),
+  )
+  return letters.filter(({ id }, index) => id === latest[index])
 }

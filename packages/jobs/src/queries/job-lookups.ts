@@ -3,6 +3,7 @@ import { type DatabaseClient, NodosumError } from '@nodosum/kernel'
 import { type CallOptions, callSignal, checkCallOptions } from '@nodosum/kernel/options'
 import { invalid } from '../job-errors.ts'
 import { transactionOptions } from '../job-options.ts'
+import { isGeneratedId } from '../records/job-ids.ts'
 import type { EncodedStatus, Job, JobStatus } from '../records/job-status.ts'
 import { decodeValue } from '../records/job-values.ts'
 import type { FoundJob, JobWaiters } from '../results/job-waiters.ts'
@@ -26,6 +27,7 @@ type Change =
 
 export interface JobLookupsDependencies extends StoredSchedulesDependencies {
   readonly waiters: JobWaiters
+  readonly hasUnreachableStore?: () => boolean
   /** Returns the answers of the stores that have the job. @param node likely to have it */
   ask(
     request: (JobQuery | JobRequest) & JobAddress,
@@ -113,7 +115,7 @@ export function jobLookups(dependencies: JobLookupsDependencies): JobLookups {
     const name = `job ${id} of ${methodName}`
     const { signal, onProgress } = options ?? {}
     const reports: string[] = []
-    let reporting: Promise<void> | null = null
+    let reporting = null as Promise<void> | null
     const report = async (): Promise<void> => {
       while (reports.length > 0) {
         const progress = await read(method, 'progress', reports.shift())
@@ -124,6 +126,7 @@ export function jobLookups(dependencies: JobLookupsDependencies): JobLookups {
     const status = await waiters.wait({
       name,
       signal,
+      mayBeHidden: () => isGeneratedId(id) && dependencies.hasUnreachableStore?.() === true,
       // The waiter stays with the run that it has found, and follows the id only if that run is replaced.
       lookUp: async (last) => {
         const same = last && (await find({ ...address, id: last.messageId }, { node: last.node }))
@@ -186,7 +189,7 @@ function failureOf(
   const cause = Object.assign(new Error(message), { name: type, code, stack })
   return new NodosumError(
     'ERR_NODOSUM_JOB_FAILED',
-    `${name} was dead-lettered after ${attempts} attempts`,
+    `${name} was dead-lettered after attempt ${attempts}`,
     { cause, details },
   )
 }

@@ -1,5 +1,6 @@
 /** Answers the requests that earlier releases lack, from this node's store. They would mistake a new `JobQuery`. */
 import type { DeadLetter, JobState, StoredJob } from '@nodosum/kernel'
+import { withoutSuperseded } from '../engine/own-ids.ts'
 import { isGeneratedId, uniqueKeyOf } from '../records/job-ids.ts'
 import type { EncodedStatus, Job, Progress } from '../records/job-status.ts'
 import type { FoundJob } from '../results/job-waiters.ts'
@@ -65,7 +66,8 @@ export async function answerRequest(request: JobRequest, context: QueryContext):
       const query = { kind: 'query', verb: request.verb, id: job.id, dueMs } as const
       if ((await answerFor(job, query, context)) === true) isChanged = true
     }
-    if (isChanged || pending.every(({ state }) => state === 'running')) return isChanged
+    // A replacement looks running only for a moment, until its claim finds the earlier job.
+    if (isChanged || (pending.length === 1 && pending[0]?.state === 'running')) return isChanged
   }
   return false
 }
@@ -176,7 +178,8 @@ async function changeAll(request: BulkRequest, context: QueryContext): Promise<B
   const older =
     after === 0 ? all : all.filter(({ acceptedMs }) => acceptedMs <= nowMs - request.elapsedMs)
   const last = older.length === 0 ? null : (all[bulkPageSize - 1]?.position ?? null)
-  const matches = older.filter(
+  const current = state === 'dead' ? await withoutSuperseded(store, older) : older
+  const matches = current.filter(
     (one) => method === undefined || shownJob(one, context).method === method,
   )
   for (const one of matches) authorizeJob(shownJob(one, context), context)

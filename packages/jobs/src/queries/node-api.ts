@@ -2,13 +2,18 @@ import type { Jobs, QueuedMethod } from './job-api.ts'
 import { type JobLookupsDependencies, jobLookups } from './job-lookups.ts'
 import { ClusterJobs, type ClusterJobsDependencies } from './jobs.ts'
 import { QueueControl, type QueueControlDependencies } from './queue-control.ts'
+import { StoreFinder } from './store-finder.ts'
 
 /** Composes `node.jobs`. */
 export function nodeJobs(
   given: Omit<JobLookupsDependencies & QueueControlDependencies & ClusterJobsDependencies, 'ask'>,
 ): Jobs {
   const stores = new ClusterJobs(given)
-  const dependencies = { ...given, ask: stores.ask.bind(stores) }
+  const dependencies = {
+    ...given,
+    ask: stores.ask.bind(stores),
+    hasUnreachableStore: () => new StoreFinder(given).unreachable().length > 0,
+  }
   const control = new QueueControl(dependencies)
   return {
     ...jobLookups(dependencies),

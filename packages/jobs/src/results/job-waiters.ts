@@ -20,6 +20,8 @@ export interface Wait {
   /** Names the job in errors. */
   readonly name: string
   readonly signal: AbortSignal | undefined
+  /** Whether the job may be in the store of a node that is down. */
+  mayBeHidden(): boolean
   /** @param last what the previous lookup has found */
   lookUp(last: FoundJob | null): Promise<FoundJob | null>
   /** @param fail ends the wait with an error */
@@ -111,10 +113,7 @@ export class JobWaiters {
         .catch((error: unknown) => ignoreOutage(error, last !== null))
       if (!this.#all.has(waiter)) return
       if (found !== null) seenMs = scheduler.nowMs()
-      else if (
-        last === null ||
-        scheduler.nowMs() - seenMs > missingMaxMs[last.isShared ? 'shared' : 'local']
-      ) {
+      else if (scheduler.nowMs() - seenMs >= patienceMs(waiter)) {
         const message = `${waiter.wait.name} is unknown: its transaction has not committed, it is no longer kept, or no live node has its store`
         throw new NodosumError('ERR_NODOSUM_JOB_NOT_FOUND', message)
       }
@@ -144,6 +143,11 @@ export class JobWaiters {
     const { messageId } = found
     this.#byMessageId.set(messageId, (this.#byMessageId.get(messageId) ?? new Set()).add(waiter))
   }
+}
+
+function patienceMs({ found, wait }: Waiter): number {
+  if (found !== null) return found.isShared ? missingMaxMs.shared : missingMaxMs.local
+  return wait.mayBeHidden() ? missingMaxMs.local : 0
 }
 
 /** Once a job has been found, its store can be away for a while, or move to a node that has yet to be upgraded. */

@@ -1,6 +1,14 @@
 import { randomBytes } from 'node:crypto'
-import { type DatabaseClient, type MessageStore, NodosumError } from '@nodosum/kernel'
+import {
+  type AbortSignal,
+  type DatabaseClient,
+  isNodosumError,
+  type MessageStore,
+  NodosumError,
+  type Scheduler,
+} from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
+import { sleep } from '@nodosum/kernel/internal'
 import { checkCallOptions, checkFunction, described } from '@nodosum/kernel/options'
 import { invalid, PermanentError } from '../job-errors.ts'
 import { transactionOptions } from '../job-options.ts'
@@ -10,12 +18,15 @@ import { decodeValue, encodeValue } from '../records/job-values.ts'
 import { checkTransaction, requireShared } from '../records/store-support.ts'
 
 const call = 'context.step(name, run, options)'
+const retryDelayMs = 500
 const stepsMax = 10_000
 
 interface JobStepsDependencies {
   readonly store: MessageStore | null
   readonly codec: PayloadCodec
-  wallMs(): number
+  readonly scheduler: Scheduler
+  /** Aborts when the attempt no longer belongs to this worker. */
+  readonly signal: AbortSignal
   /** Throws if the attempt should not start another step. */
   checkpoint(): void
 }
@@ -70,15 +81,15 @@ export class JobSteps {
     run: () => unknown,
     transaction: DatabaseClient | undefined,
   ): Promise<string> {
-    const { store, codec, wallMs, checkpoint } = this.#dependencies
+    const { store, codec, scheduler, signal, checkpoint } = this.#dependencies
     const shared = requireShared(store, call)
     checkTransaction(store, transaction, 'context.step(…, { transaction })')
     const step = {
       id: this.#id,
       name: `step ${encodeURIComponent(name.toWellFormed())}`,
-      expiresMs: Math.ceil(wallMs()) + recordGraceMs,
+      expiresMs: Math.ceil(scheduler.wallMs()) + recordGraceMs,
     }
-    const known = await shared.beginStep(step, transaction)
+    const known = await this.#persist(() => shared.beginStep(step, transaction), transaction)
     if (known === null) {
       const message = `cannot run the step ${name}: the job was stopped, has finished elsewhere, or is not in this node's store`
       throw new NodosumError('ERR_NODOSUM_JOB_CANCELLED', message)
@@ -93,15 +104,39 @@ export class JobSteps {
       )
     checkpoint()
     const result = await run()
+    // The caller can still roll back the step of a job that was stopped.
+    if (transaction !== undefined) signal.throwIfAborted()
     let value: string
     try {
       value = encodeValue(codec, result, `the result of step ${name}`)
     } catch (cause) {
       // A retry would repeat the step's effect, and fail again.
-      throw new PermanentError((cause as Error).message, { cause })
+      throw new PermanentError(
+        `${(cause as Error).message}. If the job does not need the result, return nothing`,
+        { cause },
+      )
     }
-    await store?.records?.write({ ...step, value: `${value} ${this.#mark}` }, true, transaction)
+    const record = { ...step, value: `${value} ${this.#mark}` }
+    await this.#persist(
+      async () => await store?.records?.write(record, true, transaction),
+      transaction,
+    )
     return value
+  }
+
+  /** An outage must not fail the attempt, or repeat a step that has run. Only its owner can retry a transaction. */
+  async #persist<Result>(write: () => Promise<Result>, transaction: unknown): Promise<Result> {
+    const { scheduler, signal } = this.#dependencies
+    for (;;) {
+      try {
+        return await write()
+      } catch (error) {
+        const isOutage =
+          isNodosumError(error, 'ERR_NODOSUM_STORE_FAILED') && error.class !== 'permanent'
+        if (!isOutage || transaction !== undefined || signal.aborted) throw error
+      }
+      await sleep(scheduler, retryDelayMs, signal)
+    }
   }
 }
 

@@ -36,6 +36,7 @@ export interface Enqueued {
   readonly status: 'added' | 'kept' | 'replaced'
 }
 
+/** The call that stores a job. */
 export interface EnqueueCall {
   /**
    * Stores a job, and resolves when it is on disk or written in your transaction.

@@ -83,10 +83,10 @@ export type MethodOf<D> =
     ? RequestMethod<In, Out, Errors>
     : D extends StreamingDefinition<infer In, infer Item, infer Errors>
       ? StreamingMethod<In, Item, Errors>
-      : D extends JobDefinition<infer Payload, infer Result, infer Progress>
-        ? JobMethod<Payload, Result, Progress>
-        : D extends MessageDefinition<infer Payload>
-          ? MessageMethod<Payload>
-          : D extends TopicDefinition<infer Part, infer Payload>
-            ? TopicMethod<Part, Payload>
-            : never
+      : D extends MessageDefinition<infer Payload>
+        ? D extends JobDefinition<Payload, infer Result, infer Progress>
+          ? JobMethod<Payload, Result, Progress>
+          : MessageMethod<Payload>
+        : D extends TopicDefinition<infer Part, infer Payload>
+          ? TopicMethod<Part, Payload>
+          : never

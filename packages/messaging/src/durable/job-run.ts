@@ -107,7 +107,7 @@ export class JobRun extends HandlerContext implements JobAttempt {
   readonly step = ((...step: Parameters<JobSteps['run']>) => {
     const { durable, codec, scheduler, jobs } = this.#dependencies
     this.#steps ??= new JobSteps(this.messageId, {
-      ...{ store: durable.store, codec, wallMs: () => scheduler.wallMs() },
+      ...{ store: durable.store, codec, scheduler, signal: this.signal },
       checkpoint: () => {
         if (jobs.isDraining) this.#postponed ??= drained()
         if (this.#postponed !== null) throw this.#postponed

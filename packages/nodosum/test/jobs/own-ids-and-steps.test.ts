@@ -190,3 +190,36 @@ describe("in the caller's transaction", () => {
     await expect(first.context.step('late', () => 1)).rejects.toMatchObject(coded('JOB_CANCELLED'))
   })
 })
+
+it('an old payload never runs after its id was enqueued again', async () => {
+  const { web, run, started, reaches, runs } = await reportCluster()
+  const enqueue = (options: object) =>
+    run(web.enqueue(reports.export, 'held', { id, replace: true, ...options }))
+  await enqueue({ attempts: 1 })
+  ;(await started(1)).end.reject()
+  await reaches(id, 'dead')
+  await enqueue({})
+  const { end } = await started(2)
+  await enqueue({})
+  expect(await run(web.jobs.cancel(reports.export, id))).toBe(true)
+  end.reject()
+  await reaches(id, 'cancelled')
+  expect([await run(web.jobs.retryAll(reports)), await run(web.deadLetters.replay())]).toEqual([
+    0, 0,
+  ])
+  expect(runs).toHaveLength(2)
+})
+
+it('a step that ends while the database is down is stored when it is back', async () => {
+  const [{ web, started }, server] = [await reportCluster({ store: postgres }), await postgres()]
+  await web.enqueue(reports.export, 'held', { id, attempts: 1 })
+  const { context, end } = await started(1)
+  const crashed = Promise.withResolvers<() => Promise<void>>()
+  context
+    .step('mail', async () => crashed.resolve(await server.crash()))
+    .then(end.resolve, end.reject)
+  const restart = await crashed.promise
+  await expect(web.jobs.get(reports.export, id)).rejects.toMatchObject(coded('STORE_FAILED'))
+  await restart()
+  expect(await web.jobs.result(reports.export, id)).toBe('HELD')
+})

@@ -123,8 +123,9 @@ describe.each(['shared', 'separate'] as const)('with %s stores on virtual time',
     await cluster.kill('web')
     end.resolve()
     await cluster.advance(20_000)
+    const late = cluster.node('api').jobs.result(reports.export, id)
     await cluster.restart('web')
-    expect(await run(result)).toBe('HELD')
+    expect(await run(Promise.all([result, late]))).toEqual(['HELD', 'HELD'])
     expect(runs).toHaveLength(1)
   })
 

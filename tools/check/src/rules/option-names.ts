@@ -13,9 +13,11 @@ const limit = /(Max|Ms|Bytes|PerSecond)$/
 
 /** Options of calls, which the options page does not list. */
 const callOptions: ReadonlySet<string> = new Set([
+  'delayMs',
   'entriesMax',
   'everyMs',
   'handlerTimeoutMs',
+  'keepMs',
   'perMs',
   'queryTimeoutMs',
   'redeliveryMinMs',
