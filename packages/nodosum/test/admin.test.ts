@@ -195,8 +195,10 @@ it('exposes no secrets or payloads on any route', async () => {
   await shelf.request('a', data).catch(() => undefined)
   const headers = { Authorization: `Bearer ${tokens.operate}` }
   const document = await json(`${node.adminUrl}/openapi.json`)
-  // These routes expose payloads or heap contents, and need a token with payload access.
-  const isOpen = (path: string): boolean => !/live|heap|profile|debug\/messages|\{/.test(path)
+  // These routes expose payloads or heap contents, and need a token with payload access. The routes for one
+  // job are checked in admin-jobs.test.ts.
+  const isOpen = (path: string): boolean =>
+    !/live|heap|profile|debug\/messages|stored-schedules|job-by-id|\{/.test(path)
   const paths = Object.entries(document.paths ?? {})
     .filter(([path, operations]) => 'get' in (operations as object) && isOpen(path))
     .map(([path]) => (path.endsWith('canary') ? `${path}?id=1&tag=version&value=2` : path))
