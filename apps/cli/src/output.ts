@@ -25,9 +25,11 @@ export function formatJson(data: unknown): string {
   return keepLines(JSON.stringify(data ?? null, undefined, 2))
 }
 
-/** Splits a stack trace from a node. The margin keeps its lines from passing for the CLI's own. */
+/** Splits a stack trace at its frames and causes. Other line breaks are part of a message, and stay escaped. */
 export function stackLines(stack: string | undefined): string[] {
-  return stack?.split('\n').map((line) => `    ${paint('dim', '|')} ${line}`) ?? []
+  return (
+    stack?.split(/\n(?= +at |Caused by: )/).map((line) => `    ${paint('dim', '|')} ${line}`) ?? []
+  )
 }
 
 /** Prints a result to stdout. Notices go to stderr. */
