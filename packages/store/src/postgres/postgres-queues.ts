@@ -55,6 +55,8 @@ export class PostgresQueues implements JobQueues {
   readonly supportsOrdering = true
   /** Whether this node has claimed a job with an ordering key. */
   hasSeenKeys = false
+  /** The last poll found no ready job. Planning `heads` is much of an idle server's work (benchmark `stored-schedules-idle`). */
+  #isIdle = false
   readonly #store: PostgresQueuesDependencies
 
   constructor(store: PostgresQueuesDependencies) {
@@ -72,16 +74,19 @@ export class PostgresQueues implements JobQueues {
 
   async poll(nowMs: number): ReturnType<JobQueues['poll']> {
     // Read first: most polls find nothing to update.
-    let rows = await this.#run('heads', [])
-    if (Number(rows[0]?.next ?? Number.POSITIVE_INFINITY) <= nowMs) {
-      await this.#run('promote', [nowMs, updateRows])
+    let rows = await this.#run(this.#isIdle ? 'times' : 'heads', [])
+    const isDue = nextMsOf(rows) <= nowMs
+    if (isDue) await this.#run('promote', [nowMs, updateRows])
+    // Only a ready job has an expiry here.
+    if (isDue || (rows[0]?.expiry != null && rows[0].route === undefined))
       rows = await this.#run('heads', [])
-    }
-    const { next = null, pauses = null, tick = null } = rows[0] ?? {}
-    const ready = rows.filter(({ route }) => route !== null).map(queueHeadOf)
+    const { pauses = null, tick = null } = rows[0] ?? {}
+    const ready = rows.filter(({ route }) => typeof route === 'string').map(queueHeadOf)
+    const nextMs = nextMsOf(rows)
+    this.#isIdle = ready.length === 0
     return {
       ready,
-      nextDueMs: next === null ? null : Number(next),
+      nextDueMs: Number.isFinite(nextMs) ? nextMs : null,
       ...(pauses !== null && { pauses: (pauses as string).split(',') }),
       ...(tick !== null && { nextTickMs: Number(tick) }),
     }
@@ -208,6 +213,10 @@ export class PostgresQueues implements JobQueues {
     const waitMs = isLease ? patientWaitFactor * connection.timeoutMs : undefined
     return connection.run(sql[name], [cluster, ...values], { waitMs })
   }
+}
+
+function nextMsOf([row]: readonly SqlRow[]): number {
+  return Math.min(...[row?.due, row?.expiry].map((ms) => Number(ms ?? Number.POSITIVE_INFINITY)))
 }
 
 /** Formats an array literal, because clients disagree on how to bind arrays. */

@@ -142,6 +142,7 @@ export type QueueSql = Readonly<
   Record<
     | 'insert'
     | 'heads'
+    | 'times'
     | 'promote'
     | 'claim'
     | 'unclaim'
@@ -232,6 +233,11 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
   const pausesAndTick = `,
     (SELECT string_agg(name, ',') FROM ${schema}.job_records WHERE id = 'paused ' || $1::text) AS pauses,
     (SELECT due_ms FROM ${schema}.schedules WHERE cluster = $1 AND due_ms > 0 ORDER BY due_ms LIMIT 1) AS tick`
+  const times = `SELECT least(
+      (SELECT due_ms FROM ${messages} WHERE cluster = $1 AND due_ms > 0 ORDER BY due_ms LIMIT 1),
+      (SELECT due_ms FROM ${messages} WHERE cluster = '' AND due_ms > 0 ORDER BY due_ms LIMIT 1)) AS due,
+    (SELECT expires_ms FROM ${messages} WHERE ${expiring} ORDER BY expires_ms LIMIT 1) AS expiry
+    ${hasRecords ? pausesAndTick : ''}`
   return {
     insert: `WITH added AS (
         ${insertRows(schema)}
@@ -241,12 +247,8 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
     heads: `WITH RECURSIVE heads AS ((${head('')}) UNION ALL SELECT later.* FROM heads, LATERAL (
           (${head('AND application = heads.application AND route > heads.route')})
           UNION ALL (${head('AND application > heads.application')}) LIMIT 1) AS later)
-      SELECT heads.*, times.* FROM (SELECT least(
-        (SELECT due_ms FROM ${messages} WHERE cluster = $1 AND due_ms > 0 ORDER BY due_ms LIMIT 1),
-        (SELECT due_ms FROM ${messages} WHERE cluster = '' AND due_ms > 0 ORDER BY due_ms LIMIT 1),
-        (SELECT expires_ms FROM ${messages} WHERE ${expiring} ORDER BY expires_ms LIMIT 1)) AS next
-        ${hasRecords ? pausesAndTick : ''}
-      ) AS times LEFT JOIN heads ON true`,
+      SELECT heads.*, times.* FROM (${times}) AS times LEFT JOIN heads ON true`,
+    times,
     // Rows of an earlier release have no cluster. The first cluster that finds them due adopts them.
     promote: `UPDATE ${messages} SET cluster = $1, due_ms = 0, parked = false,
         route = CASE WHEN running THEN 'lost' WHEN due_ms = 0 THEN 'unrouted' ELSE route END
