@@ -73,7 +73,8 @@ export class JobIntake implements IncomingJobs {
     return startWithinMs - (nowMs - sentMs - this.#offsetMs)
   }
 
-  contextOf(lane: Origin, sequence: number, envelope: Envelope): HandlerContext {
+  contextOf(lane: Origin, sequence: number, given: Envelope): HandlerContext {
+    const envelope = given.job?.isKeyImplied ? { ...given, key: given.idempotencyKey } : given
     const sender = envelope.job?.sender
     // The original sender is trusted only if this node has read it from the store itself.
     const origin = sender?.from && this.#isLocal ? { ...lane, ...sender } : lane

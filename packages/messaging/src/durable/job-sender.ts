@@ -156,6 +156,7 @@ export class JobSender implements Workers<StoredCall> {
       startWithinMs: Math.min(leftMs, slot?.hasAlternative ? takeBackMs : startWithinMsMax),
       timeoutMs: Math.ceil(call.handlerTimeoutMs ?? 0),
       sender: isOwn ? null : (call.sender ?? anonymous),
+      isKeyImplied: call.isOwnerImplied,
       isLast: message.attempts >= call.deliveriesMax,
       features: call.features && {
         isKept: call.features.keepMs > 0,

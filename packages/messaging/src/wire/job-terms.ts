@@ -14,6 +14,8 @@ export interface JobTerms {
   readonly sender: { readonly from: string; readonly identity: string | null } | null
   /** Whether a failure dead-letters the job. Earlier releases neither send nor read this and `features`. */
   readonly isLast?: boolean | undefined
+  /** The handler sees the idempotency key as `context.key`, whether or not this worker owns it. */
+  readonly isKeyImplied?: boolean | undefined
   /** `id` is the caller's own id or empty. If `plannedMs` is above 0, it is the id of the job's stored schedule. */
   readonly features?:
     | { readonly isKept: boolean; readonly id: string; readonly plannedMs: number }
@@ -42,10 +44,12 @@ export function writeJobTerms(entry: ByteWriter, terms: JobTerms): void {
     entry.text(sender.from)
     entry.text(sender.identity ?? '')
   }
-  if (features === undefined) return
-  entry.u8(Number(features.isKept))
-  entry.text(features.id)
-  entry.varint(features.plannedMs)
+  if (features !== undefined) {
+    entry.u8(Number(features.isKept))
+    entry.text(features.id)
+    entry.varint(features.plannedMs)
+  }
+  if (terms.isKeyImplied) entry.u8(1)
 }
 
 export function readJobTerms(entry: ByteReader): JobTerms {
@@ -65,5 +69,6 @@ export function readJobTerms(entry: ByteReader): JobTerms {
       (bits & featuresBit) === 0
         ? undefined
         : { isKept: (entry.u8() & 1) === 1, id: entry.text(idBytesMax), plannedMs: entry.varint() },
+    isKeyImplied: (entry.remaining > 0 && (entry.u8() & 1) === 1) || undefined,
   }
 }
