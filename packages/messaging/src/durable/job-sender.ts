@@ -28,6 +28,7 @@ import {
 import { isPinnedId, type StoredCall } from '../base/stored-call.ts'
 import { isRule } from '../base/target.ts'
 import type { Environment } from '../environment/environment.ts'
+import { stateChannelOf } from '../routing/state-channel.ts'
 import type { JobLane } from './job-envelope.ts'
 import { methodHash, orderingKeyOf, routeOf } from './job-route.ts'
 
@@ -99,6 +100,8 @@ export class JobSender implements Workers<StoredCall> {
     const { to, isOwnerImplied, idempotencyKey = '', orderingKey } = call
     if (!isOwnerImplied || !isRule(to) || orderingKey !== orderingKeyOf(idempotencyKey)) return call
     const { directory, storePeers } = this.#dependencies
+    // The handler may use the state of its key.
+    if (directory.candidates(stateChannelOf(application)).length > 0) return call
     const peers = storePeers()
     const workers = directory.candidates(application as ApplicationId)
     return workers.every((node) => peers.includes(node))

@@ -1,5 +1,5 @@
 import type { ApplicationId, ControlChannel, NodeId } from '@nodosum/kernel'
-import { shareOf } from '../routing/rendezvous.ts'
+import { stateChannelOf } from '../routing/state-channel.ts'
 import type { Prepare, Pull } from './messages.ts'
 import type { StateHost } from './types.ts'
 
@@ -15,9 +15,7 @@ export class Peers {
 
   constructor(host: StateHost) {
     this.#host = host
-    // Hashed, because the application's own id may already have the maximum length.
-    const hash = (shareOf(host.application) * 2 ** 32).toString(16).padStart(8, '0')
-    this.channelId = `nodosum.state.${hash}` as ApplicationId
+    this.channelId = stateChannelOf(host.application)
     this.channel = host.channel(this.channelId)
   }
 
