@@ -3,7 +3,7 @@ import type { DeadLetter, JobState, StoredJob } from '@nodosum/kernel'
 import { withoutSuperseded } from '../engine/own-ids.ts'
 import { isGeneratedId, uniqueKeyOf } from '../records/job-ids.ts'
 import type { EncodedStatus, Job, Progress } from '../records/job-status.ts'
-import type { FoundJob } from '../results/job-waiters.ts'
+import type { FoundJob } from '../waiters/job-waiters.ts'
 import { authorizeChange, authorizeJob, writeAudit } from './job-access.ts'
 import {
   answerFor,
