@@ -40,7 +40,7 @@ export class Ticker<Call extends Envelope> {
   polled(nextMs: number = Number.POSITIVE_INFINITY): void {
     const { store, state, poller, onlyEnqueues, nowMs } = this.#dependencies
     if (store.shared === undefined || this.#isRunning || onlyEnqueues?.()) return
-    // A row that fails comes back with each claim, so a longer silence means that it is mended or gone.
+    // A row that fails comes back with each claim, so a longer silence means that it was fixed or removed.
     if (nowMs() - this.#failedMs > missedAfterMs) state.taskFailures.succeeded(task)
     if (nextMs > nowMs()) poller.pollWithin(nextMs - nowMs())
     else void this.#run(store.shared)
