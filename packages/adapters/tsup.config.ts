@@ -6,6 +6,7 @@ export default packageBuild({
     'express-rate-limit': 'src/express-rate-limit.ts',
     'fastify-rate-limit': 'src/fastify-rate-limit.ts',
     'nestjs-throttler': 'src/nestjs-throttler.ts',
+    'rate-limiter-flexible': 'src/rate-limiter-flexible.ts',
     'graphql-subscriptions': 'src/graphql-subscriptions.ts',
     'graphql-yoga': 'src/graphql-yoga.ts',
   },

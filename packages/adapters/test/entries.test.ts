@@ -12,6 +12,7 @@ const entries: Readonly<Record<string, readonly [folder: string, ...libraries: s
   './express-rate-limit': ['rate-limit', 'express-rate-limit'],
   './fastify-rate-limit': ['rate-limit', '@fastify/rate-limit'],
   './nestjs-throttler': ['rate-limit', '@nestjs/throttler'],
+  './rate-limiter-flexible': ['rate-limit', 'rate-limiter-flexible'],
   './graphql-subscriptions': ['graphql', 'graphql-subscriptions'],
   './graphql-yoga': ['graphql', 'graphql-yoga', 'graphql'],
 }

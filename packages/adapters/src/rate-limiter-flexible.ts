@@ -1,0 +1,1 @@
+export type { RateLimitOptions } from './rate-limit/options.ts'
