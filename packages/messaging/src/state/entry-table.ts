@@ -1,6 +1,7 @@
+import type { Expiring, Expiry } from './expiry.ts'
 import type { StateCounters } from './types.ts'
 
-export interface Entry {
+export interface Entry extends Expiring {
   readonly key: string
   value: unknown
   isLoaded: boolean
@@ -15,13 +16,15 @@ export interface Entry {
 /** An LRU table that never evicts a locked entry: only unlocked entries are in the recency list. */
 export class EntryTable {
   readonly max: number
+  readonly expiry: Expiry<Entry> | null
   locked = 0
   readonly #entries = new Map<string, Entry>()
   readonly #counters: StateCounters
   #oldest: Entry | null = null
   #newest: Entry | null = null
 
-  constructor(max: number, counters: StateCounters) {
+  constructor(max: number, counters: StateCounters, expiry: Expiry<Entry> | null = null) {
+    this.expiry = expiry
     this.max = max
     this.#counters = counters
   }
@@ -34,13 +37,44 @@ export class EntryTable {
     return this.#entries.get(key)
   }
 
+  /** Like `get`, but an expired entry counts as absent. */
+  live(key: string): Entry | undefined {
+    const entry = this.#entries.get(key)
+    return entry === undefined || this.expire(entry) ? undefined : entry
+  }
+
+  /** Removes an entry if it has expired and is not in use. Returns whether it did. */
+  expire(entry: Entry): boolean {
+    if (entry.isLocked || !this.expiry?.hasPassed(entry.expiresAtMs)) return false
+    this.remove(entry)
+    this.#counters.expired += 1
+    return true
+  }
+
+  /** Removes up to `limit` expired entries. Returns how many it has removed. */
+  sweep(limit: number): number {
+    let removed = 0
+    while (removed < limit) {
+      const entry = this.expiry?.takeExpired()
+      if (entry === undefined) break
+      // A locked entry gets a new time when its call ends.
+      if (this.expire(entry)) removed += 1
+    }
+    return removed
+  }
+
+  /** Whether an entry can be added without evicting a live one. */
+  makeRoom(): boolean {
+    return this.size < this.max || this.sweep(1) === 1
+  }
+
   values(): Iterator<Entry, undefined> {
     return this.#entries.values()
   }
 
   /** Adds an empty entry. Returns null if the table is full of locked entries. */
   add(key: string): Entry | null {
-    if (this.size >= this.max) {
+    if (!this.makeRoom()) {
       if (this.#oldest === null) return null
       this.remove(this.#oldest)
       this.#counters.evicted += 1
@@ -51,6 +85,8 @@ export class EntryTable {
       isLoaded: false,
       isLocked: false,
       isStale: false,
+      expiresAtMs: Infinity,
+      heapIndex: -1,
       older: null,
       newer: null,
     }
@@ -69,17 +105,18 @@ export class EntryTable {
     entry.isLocked = false
     this.locked -= 1
     if (entry.isLoaded && !entry.isStale) this.#link(entry)
-    else this.#entries.delete(entry.key)
+    else this.#delete(entry)
   }
 
   /** Removes an unlocked entry. */
   remove(entry: Entry): void {
     this.#unlink(entry)
-    this.#entries.delete(entry.key)
+    this.#delete(entry)
   }
 
   /** Discards an entry. A locked one stays until it is unlocked, so that it still excludes other calls. */
   invalidate(entry: Entry): void {
+    if (this.expire(entry)) return
     if (!entry.isStale) this.#counters.invalidated += 1
     if (entry.isLocked) entry.isStale = true
     else this.remove(entry)
@@ -87,6 +124,19 @@ export class EntryTable {
 
   invalidateWhere(matches: (entry: Entry) => boolean): void {
     for (const entry of this.#entries.values()) if (matches(entry)) this.invalidate(entry)
+  }
+
+  /** Discards all entries on the application's request, which is not a loss. */
+  clear(): void {
+    for (const entry of this.#entries.values()) {
+      if (entry.isLocked) entry.isStale = true
+      else this.remove(entry)
+    }
+  }
+
+  #delete(entry: Entry): void {
+    this.#entries.delete(entry.key)
+    this.expiry?.delete(entry)
   }
 
   #link(entry: Entry): void {

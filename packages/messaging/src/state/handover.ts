@@ -58,8 +58,8 @@ export class Handover {
       const entry = cursor.next().value
       // The last page has no values, so that the request for it acknowledges all of them.
       if (entry === undefined) return { values, busy, isLast: values.length === 0 }
-      if (rendezvousOwner(entry.key, pull.view) !== peer) continue
-      bytes += 3 * entry.key.length + 16
+      if (rendezvousOwner(entry.key, pull.view) !== peer || this.#table.expire(entry)) continue
+      bytes += 3 * entry.key.length + 32
       if (entry.isLocked) busy.push(entry.key)
       else if (bytesMax === 0) this.#table.invalidate(entry)
       else {
@@ -77,7 +77,7 @@ export class Handover {
     return { values, busy, isLast: false }
   }
 
-  /** Stores the values of a page, for as long as `isCurrent` holds. Returns how many it has stored. */
+  /** Stores the values of a page, for as long as `isCurrent` holds. Returns how many caused no loss. */
   async take(peer: NodeId, { values }: Page, isCurrent: () => boolean): Promise<number> {
     if (this.#schema === undefined || values.length === 0) return 0
     const denial = this.#authorize(peer)
@@ -86,7 +86,7 @@ export class Handover {
       return 0
     }
     let stored = 0
-    for (const [key, bytes, cbor] of values) {
+    for (const [key, bytes, cbor, sentExpiryMs = Infinity] of values) {
       let decoded: unknown
       try {
         // Copied, because binary values would otherwise retain the whole page.
@@ -98,7 +98,7 @@ export class Handover {
       const { value, issues } = await validate(this.#schema, decoded, 'value')
       if (!isCurrent()) break
       if (issues !== null) this.lose(1, `the handover schema rejects a value from ${peer}`)
-      else if (this.#store(key, value)) stored += 1
+      else if (this.#store(key, value, sentExpiryMs)) stored += 1
     }
     return stored
   }
@@ -115,29 +115,43 @@ export class Handover {
     )
   }
 
-  #store(key: string, value: unknown): boolean {
+  /** Returns false if an entry was lost: either this one, or one that was evicted for it. */
+  #store(key: string, value: unknown, sentExpiryMs: number): boolean {
     const rival = this.#table.get(key)
     // Of two copies, neither is known to be the newer one.
     if (rival !== undefined) {
       this.#table.invalidate(rival)
       return false
     }
-    const entry = this.#table.add(key)
-    if (entry === null) {
-      this.lose(1, 'all entries are in use')
+    const { expiry, max } = this.#table
+    let expiresAtMs = expiry?.hasTtl ? sentExpiryMs : Infinity
+    try {
+      if (expiry !== null) expiresAtMs = Math.min(expiresAtMs, expiry.timeOf(value))
+    } catch {
+      this.lose(1, 'expiresAt failed for a received value')
       return false
     }
+    if (expiry?.hasPassed(expiresAtMs)) {
+      this.#counters.expired += 1
+      return true
+    }
+    const hasRoom = this.#table.makeRoom()
+    if (!hasRoom) this.lose(1, `this node already holds ${max} entries; raise entriesMax`)
+    const entry = this.#table.add(key)
+    if (entry === null) return false
+    expiry?.set(entry, expiresAtMs)
     entry.value = value
     entry.isLoaded = true
     this.#counters.received += 1
-    return true
+    return hasRoom
   }
 
   /** Returns the encoded entry, or the reason why it cannot be sent. */
-  #encode({ key, value }: Entry, bytesMax: number): PageValue | string {
+  #encode({ key, value, expiresAtMs }: Entry, bytesMax: number): PageValue | string {
     try {
       const { bytes, cbor } = this.#host.environment.codec.take(value, 'value')
-      if (bytes.length <= bytesMax) return [key, bytes, cbor]
+      if (bytes.length <= bytesMax)
+        return this.#table.expiry?.hasTtl ? [key, bytes, cbor, expiresAtMs] : [key, bytes, cbor]
     } catch (error) {
       if (!isNodosumError(error, 'ERR_NODOSUM_MESSAGE_TOO_LARGE'))
         return 'a value is not a valid payload: use objects and arrays instead of Map, Set or classes'

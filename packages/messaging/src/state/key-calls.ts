@@ -138,7 +138,7 @@ export class KeyCalls {
 
   #start(call: KeyCall): void {
     const { table } = this.#deps
-    const entry = table.get(call.key) ?? table.add(call.key)
+    const entry = table.live(call.key) ?? table.add(call.key)
     if (entry === null) {
       return this.#reject(call, 'ERR_NODOSUM_OVERLOAD', `all ${table.max} entries are in use`)
     }
@@ -169,31 +169,41 @@ export class KeyCalls {
   }
 
   #run(call: KeyCall, entry: Entry): void {
-    const { table, counters } = this.#deps
-    counters.uses += 1
+    this.#deps.counters.uses += 1
     const handle = new EntryHandle(entry.value)
-    const release = (): void => {
-      entry.value = handle.value
-      entry.isLoaded = !handle.isDeleted
-      table.unlock(entry)
-    }
     this.#settle(
       call.key,
       () => call.run(handle),
       (result) => {
-        release()
+        this.#release(call, entry, handle)
         call.resolve(result)
       },
       (error) => {
         // The value may be half changed, or ahead of a database write that failed.
-        if (!(error instanceof ContractError && error.node === null)) {
-          if (!entry.isStale) this.discarded += 1
-          table.invalidate(entry)
-        }
-        release()
+        if (!(error instanceof ContractError && error.node === null)) this.#discard(entry)
+        this.#release(call, entry, handle)
         call.reject(error)
       },
     )
+  }
+
+  /** Stores what the callback has left. Rejects the call if the value has no valid time of expiry. */
+  #release(call: KeyCall, entry: Entry, { value, isDeleted }: EntryHandle): void {
+    const { table } = this.#deps
+    entry.value = value
+    entry.isLoaded = !isDeleted
+    try {
+      if (!isDeleted && !entry.isStale) table.expiry?.set(entry, table.expiry.timeOf(value))
+    } catch (error) {
+      this.#discard(entry)
+      call.reject(error)
+    }
+    table.unlock(entry)
+  }
+
+  #discard(entry: Entry): void {
+    if (!entry.isStale) this.discarded += 1
+    this.#deps.table.invalidate(entry)
   }
 
   /** Runs user code, and continues synchronously unless it returns a promise. */

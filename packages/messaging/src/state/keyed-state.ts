@@ -12,6 +12,14 @@ import type { KeyedState, KeyedStateOptions, StateEntry, StateHost } from './typ
 
 const stateOptions: CallOptions = new Map([
   ['load', { takes: 'a function', accepts: (value: unknown) => typeof value === 'function' }],
+  ['expiresAt', { takes: 'a function', accepts: (value: unknown) => typeof value === 'function' }],
+  [
+    'ttlMs',
+    {
+      takes: 'a positive number of milliseconds',
+      accepts: (value: unknown) => Number.isFinite(value) && Number(value) > 0,
+    },
+  ],
   ['handover', { takes: 'the schema of a value', accepts: isSchema }],
   [
     'entriesMax',

@@ -30,7 +30,13 @@ export interface Pull {
   readonly stored: number
 }
 
-export type PageValue = readonly [key: string, bytes: Uint8Array, cbor: boolean]
+/** The time is only sent for a state with `ttlMs`. */
+export type PageValue = readonly [
+  key: string,
+  bytes: Uint8Array,
+  cbor: boolean,
+  expiresAtMs?: number,
+]
 
 export interface Page {
   readonly values: readonly PageValue[]
@@ -44,6 +50,10 @@ type Check = (value: unknown) => boolean
 const isText: Check = (value) => typeof value === 'string'
 const isFlag: Check = (value) => typeof value === 'boolean'
 const isCount: Check = (value) => Number.isSafeInteger(value) && Number(value) >= 0
+const optional =
+  (check: Check): Check =>
+  (value) =>
+    value === undefined || check(value)
 const listOf =
   (check: Check): Check =>
   (value) =>
@@ -84,6 +94,8 @@ export function parsePermission(payload: unknown): Permission {
 }
 
 export function parsePage(payload: unknown): Page {
-  const values = listOf(tupleOf(isText, (bytes) => ArrayBuffer.isView(bytes), isFlag))
+  const values = listOf(
+    tupleOf(isText, (bytes) => ArrayBuffer.isView(bytes), isFlag, optional(Number.isFinite)),
+  )
   return parse<Page>(payload, { values, busy: listOf(isText), isLast: isFlag })
 }

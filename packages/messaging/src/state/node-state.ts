@@ -6,7 +6,8 @@ import { checkKey } from '../base/rule-checks.ts'
 import type { HandlerContext } from '../contracts/handler-context.ts'
 import { rendezvousOwner } from '../routing/rendezvous.ts'
 import { Claims } from './claims.ts'
-import { EntryTable } from './entry-table.ts'
+import { type Entry, EntryTable } from './entry-table.ts'
+import { Expiry } from './expiry.ts'
 import { Handover } from './handover.ts'
 import { type Caller, KeyCalls, type KeyStatus, waitingMax } from './key-calls.ts'
 import { Peers } from './peers.ts'
@@ -25,6 +26,8 @@ import type {
 
 const defaultEntriesMax = 100_000
 const tickMs = 200
+/** Bounds the time for which the removal of expired entries blocks the event loop. */
+const sweepMax = 5_000
 /** How long `close` waits without progress of the handover. A drain has its own deadline. */
 const closeTimeoutMs = 5_000
 const closePollMs = 10
@@ -37,6 +40,7 @@ export class NodeState implements OpenState {
     uses: 0,
     loads: 0,
     evicted: 0,
+    expired: 0,
     invalidated: 0,
     sent: 0,
     received: 0,
@@ -59,7 +63,11 @@ export class NodeState implements OpenState {
       environment: { scheduler },
     } = host
     const counters = this.#counters
-    const table = new EntryTable(options.entriesMax ?? defaultEntriesMax, counters)
+    const expiry =
+      (options.expiresAt ?? options.ttlMs) === undefined
+        ? null
+        : new Expiry<Entry>(options, scheduler)
+    const table = new EntryTable(options.entriesMax ?? defaultEntriesMax, counters, expiry)
     const peers = new Peers(host)
     const handover = new Handover(host, table, counters, options.handover)
     const checkAbsence = (): void => this.#staleness.checkAbsence()
@@ -95,6 +103,8 @@ export class NodeState implements OpenState {
         return rendezvousOwner(key, peers.candidates) ?? null
       },
       use: (key, run) => this.use(key, run, null),
+      stats: () => this.stats(),
+      clear: () => table.clear(),
     }
     peers.channel.onRequest((payload, { from }) => claims.handle(payload, from as NodeId))
     this.#timer = scheduler.after(0, () => this.#tick())
@@ -195,5 +205,6 @@ export class NodeState implements OpenState {
     this.#claims.checkNewPeers()
     this.#claims.ensure()
     this.#calls.review()
+    this.#table.sweep(sweepMax)
   }
 }

@@ -14,6 +14,14 @@ export interface KeyedStateOptions<T> {
   readonly handover?: Schema<unknown, T> | undefined
   /** Maximum entries per node, from 1 to 10,000,000. The least recently used is evicted. Default: 100,000. */
   readonly entriesMax?: number | undefined
+  /**
+   * Returns when a value expires, in milliseconds since 1970, or `Infinity`. It is called after each use and
+   * for each value that is handed over. An expired entry counts as absent. If it throws, so does `use`, and
+   * the entry is discarded. Default: entries do not expire.
+   */
+  expiresAt?(value: T): number
+  /** Expires an entry this long after its last use, or at `expiresAt` if that is earlier. Default: never. */
+  readonly ttlMs?: number | undefined
 }
 
 /** The state of one key. Valid only until the callback of `use` ends. */
@@ -50,6 +58,10 @@ export interface LocalState<T> {
    * @throws `NOT_OWNER`, `STATE_UNAVAILABLE`, `OVERLOAD` or `SHUT_DOWN`, without running the callback
    */
   use<R>(key: string, run: (entry: StateEntry<T>) => R | Promise<R>): Promise<R>
+  /** Returns the size and the counters of this node's part of the state. */
+  stats(): StateStats
+  /** Discards the entries on this node. One that is in use is discarded when its callback ends. */
+  clear(): void
 }
 
 /** The size of an application's state on this node, and its counters since start. */
@@ -62,12 +74,14 @@ export interface StateStats {
   readonly loads: number
   /** Entries discarded at `entriesMax`. */
   readonly evicted: number
+  /** Entries removed by `expiresAt` or `ttlMs`. */
+  readonly expired: number
   /** Entries discarded because they might be stale. */
   readonly invalidated: number
   /** Entries handed over to other nodes. */
   readonly sent: number
   readonly received: number
-  /** Entries whose handover failed on a payload limit, the schema or an access rule. */
+  /** Entries whose handover failed on a payload limit, the schema, an access rule or `entriesMax`. */
   readonly lost: number
   /** Uses that were rejected before their callback ran. */
   readonly rejected: number

@@ -14,6 +14,7 @@ export function newCounters(): StateCounters {
     uses: 0,
     loads: 0,
     evicted: 0,
+    expired: 0,
     invalidated: 0,
     sent: 0,
     received: 0,
