@@ -13,7 +13,7 @@ import { worker } from './handler-faults.ts'
 import { countersOf, RecordedCalls, untilDelivered } from './recorded-calls.ts'
 
 const settings = JSON.parse(process.argv[2] ?? '{}') as DeliverySettings
-const { nodeId, directory, burst, firesMax } = settings
+const { nodeId, directory, burst, firesMax, drainNoticeMs } = settings
 const application = 'trade'
 /** Calls in flight to each peer. */
 const confirmsMax = 2
@@ -33,6 +33,7 @@ const node = await createNode({
   dataDirectory: join(directory, 'data', nodeId),
   join: { expect: settings.expect, timeoutMs: 60_000 },
   applications: [countingApplication],
+  ...(drainNoticeMs !== undefined && { layers: { messaging: { drainNoticeMs } } }),
 })
 const trade = node.application(application)
 const calls = new RecordedCalls({ application: trade, nodeId, journalOf: () => journal })

@@ -1,5 +1,7 @@
+import { lastRelease } from '../releases.ts'
 import type { DeliveryCluster } from './delivery-cluster.ts'
 import type { DeliveryFault } from './delivery-faults.ts'
+import type { DeliverySettings } from './delivery-settings.ts'
 import { type DeliveryResult, runDelivery } from './run-delivery.ts'
 
 /** An upgrade from one release to another. */
@@ -25,7 +27,7 @@ export function runUpgrade(upgrade: Upgrade): Promise<DeliveryResult> {
     isOrderly: true,
     // Handlers take time, so that draining has something to wait for. Fewer sends leave cores for
     // the restarts.
-    everyone: { handlerFault: 'works', release: from, transport, turnMs: 10 },
+    everyone: { handlerFault: 'works', ...settingsOf(from), transport, turnMs: 10 },
     strike: async (cluster) => {
       await cluster.pass(sideBySideMs)
       await cluster.replaceGossipKey()
@@ -40,6 +42,17 @@ export function runUpgrade(upgrade: Upgrade): Promise<DeliveryResult> {
   return runDelivery({ fault, nodes, messages, strikes: 1, secondsMax: 300, keep: false })
 }
 
+/**
+ * A sender that stalls for longer than the drain notice gets `undelivered`, as documented. All nodes share one
+ * busy machine here, so they get a longer notice. The earlier releases keep their default.
+ */
+function settingsOf(release: string | null): Pick<DeliverySettings, 'release' | 'drainNoticeMs'> {
+  return {
+    release,
+    drainNoticeMs: release === null || release.includes(lastRelease) ? 2_000 : undefined,
+  }
+}
+
 async function replace(
   cluster: DeliveryCluster,
   ids: readonly string[],
@@ -48,7 +61,7 @@ async function replace(
   for (const nodeId of ids) {
     await cluster.warmUp()
     await cluster.leave(nodeId)
-    await cluster.start(nodeId, { release })
+    await cluster.start(nodeId, settingsOf(release))
     await cluster.pass(sideBySideMs)
   }
 }

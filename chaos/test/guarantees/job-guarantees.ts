@@ -1,6 +1,7 @@
 /** The guarantees of `job()`, `enqueue` and `node.jobs`. */
 import { createJobClient, type Jobs } from 'nodosum'
 import { expect } from 'vitest'
+import { secondRelease } from '../../src/releases.ts'
 import { timeoutSignal, until } from './clock.ts'
 import { each } from './each.ts'
 import { type Guarantee, needsStore, type Rejection } from './guarantee.ts'
@@ -13,6 +14,9 @@ const hourMs = 3_600_000
 const hasDatabase = ({ store }: Setup): boolean => store === 'PostgreSQL'
 const needsDatabase = (setup: Setup): Rejection | null =>
   hasDatabase(setup) ? null : { code: 'ERR_NODOSUM_CONFIG_INVALID' }
+/** The second release claims every due row, and postpones a job that it cannot run with a failure of its own. */
+const leavesJobsUntouched = (setup: Setup): boolean =>
+  !hasDatabase(setup) || setup.release !== secondRelease
 
 export const jobGuarantees = [
   {
@@ -60,6 +64,7 @@ export const jobGuarantees = [
   },
   {
     name: 'each failed attempt keeps its type, stack and cause, and postponing uses no attempt',
+    appliesTo: leavesJobsUntouched,
     rejection: needsStore,
     needsSameNodes: true,
     async check(scene) {
@@ -144,6 +149,7 @@ export const jobGuarantees = [
   },
   {
     name: 'a stored schedule that every node sets has one job for each tick, until it is removed',
+    appliesTo: leavesJobsUntouched,
     rejection: needsDatabase,
     needsSameNodes: true,
     async check(scene) {
@@ -169,6 +175,7 @@ export const jobGuarantees = [
   },
   {
     name: 'a paused method starts no job on any node, and its jobs can be cancelled and run in bulk',
+    appliesTo: leavesJobsUntouched,
     rejection: needsDatabase,
     needsSameNodes: true,
     async check(scene) {

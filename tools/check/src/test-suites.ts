@@ -12,6 +12,7 @@ const slowSuffix = '.slow.test.ts'
 
 /** They measure time and CPU usage, so they run one at a time after all others. */
 export const serialTests: readonly string[] = [
+  'apps/bazaar/test/story.test.ts',
   'chaos/test/flood.test.ts',
   'chaos/test/locks.test.ts',
   'chaos/test/lost-gossip.test.ts',
