@@ -89,7 +89,8 @@ export class QueueControl {
   ): Promise<number> {
     const { authorize, scheduler, timeoutMs } = this.#dependencies
     const call = `jobs.${verb}(queue, options)`
-    const { application, method } = queueOf(call, queue)
+    const names = queueOf(call, queue)
+    const { application, method } = names
     const states = callChoice(...new Set([...defaultStates[verb], 'delayed']))
     checkCallOptions(
       call,
@@ -118,6 +119,7 @@ export class QueueControl {
         }
       }
     }
+    if (total === 0) await this.#checkName(call, names)
     return total
   }
 
@@ -135,8 +137,7 @@ export class QueueControl {
     authorizeJob({ application, method }, context)
     const paused = await shared.pauses()
     if (verb === 'pause' && !paused.includes(name)) {
-      if (names.isText && !(await this.#exists(names, context)))
-        throw invalid(`${call}: no worker has ${what}; check the name`)
+      await this.#checkName(call, names)
       if (paused.length >= pausesMax)
         throw new NodosumError(
           'ERR_NODOSUM_LIMIT_PENDING',
@@ -148,14 +149,19 @@ export class QueueControl {
     return paused.includes(name)
   }
 
-  /** The pause of a misspelt name would seem to work, and stop nothing. */
-  async #exists(
-    { application, method }: QueueNames,
-    { store, nowMs }: QueryContext,
-  ): Promise<boolean> {
+  /** A call with a misspelt name would seem to work, and change nothing. */
+  async #checkName(call: string, names: QueueNames): Promise<void> {
+    if (!names.isText || (await this.#exists(names))) return
+    const what = [names.application, names.method ?? []].flat().join('.')
+    throw invalid(`${call}: no worker has ${what}; check the name`)
+  }
+
+  async #exists({ application, method }: QueueNames): Promise<boolean> {
     const workers = membersOf(this.#dependencies.directory, application)
-    if (workers.length === 0)
-      return (await store.jobs?.({ application, nowMs }, { after: 0, limit: 1 }))?.length === 1
+    if (workers.length === 0) {
+      const { store, nowMs = 0 } = (await this.#dependencies.context()) ?? {}
+      return (await store?.jobs?.({ application, nowMs }, { after: 0, limit: 1 }))?.length === 1
+    }
     if (method === undefined) return true
     const answers = await this.#askAll(workers, { kind: 'handles', application, method })
     return answers.some(({ answer }) => answer !== false)

@@ -99,12 +99,13 @@ describe.each([
   })
 })
 
-it('health names a pause as the cause of a backlog, and a misspelt queue is not paused', async () => {
+it('health names a pause as the cause of a backlog, and a misspelt queue is rejected', async () => {
   const { cluster, web, run, runs } = await reportCluster({
     options: { layers: { messaging: { backlogToleratedMs: 1_000 } } },
   })
   for (const queue of [{ application: 'report' }, { application: 'reports', method: 'mails' }])
-    await expect(run(web.jobs.pause(queue))).rejects.toThrow('check the name')
+    for (const verb of ['pause', 'retryAll', 'cancelAll'] as const)
+      await expect(run<unknown>(web.jobs[verb](queue))).rejects.toThrow('check the name')
   await run(web.jobs.pause(reports))
   await run(web.enqueue(reports.mail, 'a'))
   await cluster.advance(20_000)

@@ -41,3 +41,32 @@ test('a job whose key moves is redelivered to the new owner, and keeps its only 
     keys.map((key) => [key, moved.includes(key)]),
   )
 })
+
+test('on a shared store, a job with an idempotency key still runs where the state of that key is', async () => {
+  const shop = contract('shop', {
+    add: message({ payload: z.string(), guarantee: 'at-least-once', deliveriesMax: 1 }),
+  })
+  const state = keyedState({ load: () => 0 })
+  const [starts, effects]: [string[], string[]] = [[], []]
+  const implementation = shop.implement(
+    {
+      add: async (key, context) => {
+        starts.push(key)
+        await state.use(context, key, () => effects.push(key))
+      },
+    },
+    { state },
+  )
+  await using cluster = await createTestCluster({
+    nodes: ['a', 'b', 'c'],
+    time: 'virtual',
+    seed: 1,
+    sharedStore: true,
+    applications: [implementation],
+  })
+  const keys = [...'abcdefghij']
+  for (const key of keys)
+    await cluster.run(cluster.node('a').send(shop.add, key, { idempotencyKey: key }))
+  await cluster.advance(30_000)
+  expect([starts.toSorted(), effects.toSorted()]).toEqual([keys, keys])
+})
