@@ -11,7 +11,8 @@ export interface ClusterPubSub<Events = Record<string, unknown>> extends PubSubE
   /**
    * Resolves when the event is queued for each node.
    *
-   * @throws `PAYLOAD_INVALID`, and the errors of `node.publish`
+   * @throws `PAYLOAD_INVALID`, and the errors of `node.publish`. `MESSAGE_TOO_LARGE` also causes a gap for the
+   * trigger's subscriptions.
    */
   publish<Trigger extends keyof Events & string>(
     trigger: Trigger,
@@ -23,6 +24,8 @@ export interface ClusterPubSub<Events = Record<string, unknown>> extends PubSubE
     onMessage: (payload: Events[Trigger]) => unknown,
     options?: object,
   ): Promise<number>
+  /** The name of `asyncIterableIterator` before graphql-subscriptions 3. It works with every version. */
+  asyncIterator<Payload>(triggers: string | readonly string[]): AsyncIterableIterator<Payload>
   /** Ignores an unknown id. */
   unsubscribe(id: number): void
   /** Ends all subscriptions with `SHUT_DOWN`, as closing the node does. */
@@ -87,8 +90,15 @@ class Engine extends PubSubEngine {
     triggers: string | readonly string[],
     options?: object,
   ): LibraryIterator<Payload> {
+    return this.asyncIterator(triggers, options) as LibraryIterator<Payload>
+  }
+
+  asyncIterator<Payload>(
+    triggers: string | readonly string[],
+    options?: object,
+  ): AsyncIterableIterator<Payload> {
     const names = [triggers].flat().map((trigger) => parseTrigger(trigger, options))
-    return new EventIterator(this.#bus, names) as unknown as LibraryIterator<Payload>
+    return new EventIterator(this.#bus, names)
   }
 
   close(): void {

@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises'
-import { GraphQLError } from 'graphql'
+import { GraphQLError, versionInfo } from 'graphql'
 import { isNodosumError, type Node } from 'nodosum'
 import { EventBus } from './graphql/event-bus.ts'
 import { EventIterator } from './graphql/event-iterator.ts'
@@ -87,5 +87,8 @@ function tryPush(bus: EventBus, listener: YogaListener, event: CustomEvent): boo
 /** Yoga masks any other error as "Unexpected error". */
 function toGraphqlError(error: Error): Error {
   if (!isNodosumError(error)) return error
-  return new GraphQLError(error.message, { extensions: { code: error.code } })
+  const extensions = { code: error.code }
+  if (versionInfo.major >= 17) return new GraphQLError(error.message, { extensions })
+  // Before graphql 16.3, the extensions can only be the seventh argument.
+  return Reflect.construct(GraphQLError, [error.message, ...Array(5), extensions])
 }

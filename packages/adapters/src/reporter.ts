@@ -30,6 +30,11 @@ export class Reporter {
     this.#merge(isNodosumError(error) ? error.code : 'other', () => onError(error))
   }
 
+  /** Emits a process warning, at most once a second for each `kind`. */
+  warn(kind: string, message: string): void {
+    this.#merge(kind, () => this.#warn(message))
+  }
+
   /** Without this, a listener that emits would fail in the same way, and be called in an endless loop. */
   #merge(code: string, report: () => unknown): void {
     if (this.#recent.has(code)) {

@@ -2,11 +2,29 @@
 import { type Node, NodosumError } from 'nodosum'
 import type { Adapter } from 'socket.io-adapter'
 import { checkOptions } from './check-options.ts'
+import { Reporter } from './reporter.ts'
 import { ClusterServer } from './socket-io/cluster-server.ts'
+import { Emitter, type SocketIoEmitter } from './socket-io/emitter.ts'
+import { EmitterChannel } from './socket-io/emitter-channel.ts'
 import { type Namespace, NamespaceAdapter } from './socket-io/namespace-adapter.ts'
-import type { SocketIoOptions } from './socket-io/options.ts'
+import type { SocketIoEmitterOptions, SocketIoOptions } from './socket-io/options.ts'
 
-export type { SocketIoOptions }
+export type { SocketIoEmitter, SocketIoEmitterOptions, SocketIoOptions }
+
+const defaultName = 'socket-io'
+
+/** Node.js fires a longer timer at once. */
+const timerMaxMs = 2 ** 31 - 1
+
+/** The type of `io.of(name).adapter`. */
+export interface SocketIoNamespaceAdapter extends Adapter {
+  /**
+   * Lists the namespace's rooms on all servers, including the room that each socket has under its id.
+   *
+   * @throws `REQUEST_TIMEOUT`, `SHUT_DOWN`
+   */
+  allRooms(): Promise<Set<string>>
+}
 
 /** The argument of `io.adapter()`. */
 export type SocketIoAdapter = typeof Adapter & {
@@ -27,12 +45,13 @@ const servers = new WeakMap<Node, Map<string, ClusterServer>>()
  * a second open server with the same node and `name`
  */
 export function createAdapter(node: Node, options: SocketIoOptions = {}): SocketIoAdapter {
-  if (typeof (node as Partial<Node> | undefined)?.subscribe !== 'function') {
-    const message = 'createAdapter(node) takes a node: pass the result of await createNode(…)'
+  checkNode('createAdapter', node)
+  checkOptions('createAdapter', options, ['name', 'onGap', 'onError', 'requestTimeoutMs'])
+  const { name = defaultName, requestTimeoutMs = 5_000 } = options
+  if (!(requestTimeoutMs >= 1 && requestTimeoutMs <= timerMaxMs)) {
+    const message = `createAdapter: requestTimeoutMs is ${requestTimeoutMs}, but must be from 1 to ${timerMaxMs}`
     throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
   }
-  checkOptions('createAdapter', options)
-  const { name = 'socket-io' } = options
   const byName = servers.get(node) ?? new Map<string, ClusterServer>()
   const server = byName.get(name) ?? new ClusterServer(node, name, options)
   servers.set(node, byName.set(name, server))
@@ -40,8 +59,37 @@ export function createAdapter(node: Node, options: SocketIoOptions = {}): Socket
     static readonly ready = server.channel.ready
 
     constructor(namespace: Namespace) {
-      super(namespace, server)
+      super(namespace, server, requestTimeoutMs)
       server.reporter.listeners = options
     }
   }
+}
+
+/**
+ * Creates an emitter, for a process that has no Socket.IO server. The node may be a client.
+ *
+ * @throws `CONFIG_INVALID`
+ */
+export async function createEmitter<Events = Record<string, (...args: unknown[]) => void>>(
+  node: Node,
+  options: SocketIoEmitterOptions = {},
+): Promise<SocketIoEmitter<Events>> {
+  checkNode('createEmitter', node)
+  checkOptions('createEmitter', options, ['name', 'onError'])
+  const { name = defaultName } = options
+  const reporter = new Reporter('Socket.IO', options)
+  const channel = new EmitterChannel(
+    node,
+    name,
+    reporter,
+    () => servers.get(node)?.get(name)?.channel,
+  )
+  await channel.open()
+  return new Emitter(channel)
+}
+
+function checkNode(caller: string, node: Partial<Node> | undefined): void {
+  if (typeof node?.subscribe === 'function') return
+  const message = `${caller}(node) takes a node: pass the result of await createNode(…)`
+  throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
 }

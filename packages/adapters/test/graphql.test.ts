@@ -134,6 +134,34 @@ describe.each([
     expect(await events.next()).toMatchObject({ done: true })
   })
 
+  it('ends the subscriptions that miss an oversized event, and warns once with the remedy', async () => {
+    using warning = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
+    const { cluster, a, b } = await start(open, { onError: () => {} })
+    const outcomes = Promise.all(['x', 'x', 'y'].map((trigger) => read(b.subscribe(trigger))))
+    await a.publish('x', 'x'.repeat(1_100_000)).catch(() => {})
+    await cluster.advance(1_000)
+    await a.publish('y', 1)
+    expect(await cluster.run(outcomes)).toEqual([gap, gap, 1])
+    expect(warning.mock.calls.filter(([text]) => String(text).includes('missed: a'))).toEqual([
+      [expect.stringMatching(/ended 2 subscriptions.*pass onGap/), 'NodosumWarning'],
+    ])
+  })
+
+  it('reports an oversized event to onGap on each node, and serves those who stay subscribed', async () => {
+    const onGap = vi.fn()
+    const { cluster, a, b } = await start(open, { onGap, onError: () => {} })
+    const leaving = b.subscribe('x')
+    const outcomes = Promise.all(
+      [a.subscribe('x'), b.subscribe('x'), b.subscribe('x'), leaving].map(read),
+    )
+    await a.publish('x', 'x'.repeat(1_100_000)).catch(() => {})
+    await cluster.advance(1_000)
+    expect(onGap.mock.calls).toEqual(Array(2).fill([{ reason: 'missed', nodes: ['a'] }]))
+    await leaving.return?.()
+    await a.publish('x', 1)
+    expect(await cluster.run(outcomes)).toEqual([1, 1, 1, undefined])
+  })
+
   it('stays open with onGap, and ends when the node closes', async () => {
     const onGap = vi.fn()
     const { cluster, b } = await start(open, { onGap })
@@ -204,6 +232,16 @@ describe('the PubSubEngine', () => {
     expect(warning).toHaveBeenCalledWith(expect.stringContaining('missed events'), 'NodosumWarning')
     b.close()
     expect(cluster.node('b').metrics().topics.graphql?.event?.subscriptions).toBe(0)
+  })
+
+  it('offers asyncIterator, which starts at its first read', async () => {
+    const { cluster, a, b } = await start(createPubSub<{ x: string }>)
+    const events = b.asyncIterator('x')
+    await cluster.run(a.publish('x', 'early'))
+    await cluster.advance(1_000)
+    const first = read(events)
+    await a.publish('x', 'late')
+    expect(await cluster.run(first)).toBe('late')
   })
 
   it('ends an iterator of several triggers with one error', async () => {

@@ -9,9 +9,15 @@ export interface Client {
 }
 
 /** Connects a real client, which acknowledges `who` with its name and disconnects after the test. */
-export async function connect(url: string, name: string, room = 'lobby'): Promise<Client> {
+export async function connect(
+  url: string,
+  name: string,
+  room = 'lobby',
+  parser?: unknown,
+): Promise<Client> {
   const socket = io(url, {
     transports: ['websocket'],
+    parser,
     forceNew: true,
     reconnection: false,
     auth: { name, room },

@@ -34,7 +34,7 @@ it('three Socket.IO processes serve their clients through a pause, a kill and a 
   expect(file.equals(bob.events[500] as Buffer)).toBe(true)
 
   c.pause()
-  const inFlight = Promise.all([a.call('names'), a.call('who')])
+  const inFlight = Promise.all([a.call('names'), a.call('who', [ann.id, bob.id])])
   expect(await a.call('serverCount')).toBe(3)
   const earlierGaps = (await a.call<Gap[]>('gaps')).length
   await c.kill()

@@ -1,17 +1,24 @@
 /** Real Socket.IO servers and clients. Only the network between the nodes is simulated. */
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
+import { mkdtemp, rm } from 'node:fs/promises'
 import { createServer } from 'node:http'
+import { createRequire } from 'node:module'
 import type { AddressInfo } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { contract, type Gap, type Node, topic } from 'nodosum'
+import { contract, createNode, type Gap, type Node, topic } from 'nodosum'
 import { createTestCluster, type TestCluster, type TestNodeOptions } from 'nodosum/testing'
 import { Server, type Socket } from 'socket.io'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { createAdapter } from '../src/socket-io.ts'
+import { createAdapter, createEmitter, type SocketIoNamespaceAdapter } from '../src/socket-io.ts'
 import { connect, range } from './socket-io-client.ts'
 
 const timeoutMs = 60_000
+const patiently = { timeout: timeoutMs }
+const require = createRequire(import.meta.url)
+const msgpack: unknown = require('socket.io-msgpack-parser')
 
 /** Virtual time advances in the background, because the tests also wait for real sockets. */
 async function startCluster(options?: TestNodeOptions): Promise<TestCluster> {
@@ -28,16 +35,17 @@ async function startCluster(options?: TestNodeOptions): Promise<TestCluster> {
   return cluster
 }
 
-function createIo(node: Node, name?: string) {
+function createIo(node: Node, name?: string, parser?: unknown) {
   const gaps: Gap[] = []
   const errors: string[] = []
   const adapter = createAdapter(node, {
     name,
+    requestTimeoutMs: timeoutMs,
     onGap: (gap) => gaps.push(gap),
     onError: (error) => errors.push(String(error)),
   })
   const server = createServer()
-  const io = new Server(server, { adapter, cleanupEmptyChildNamespaces: true })
+  const io = new Server(server, { adapter, parser, cleanupEmptyChildNamespaces: true })
   onTestFinished(() => io.close())
   const welcome = (socket: Socket): void => {
     socket.data.name = socket.handshake.auth.name
@@ -49,8 +57,8 @@ function createIo(node: Node, name?: string) {
   return { node, io, server, adapter, gaps, errors }
 }
 
-async function listen(node: Node, name?: string) {
-  const created = createIo(node, name)
+async function listen(node: Node, name?: string, parser?: unknown) {
+  const created = createIo(node, name, parser)
   await created.adapter.ready
   await once(created.server.listen(0, '127.0.0.1'), 'listening')
   return { ...created, url: `http://127.0.0.1:${(created.server.address() as AddressInfo).port}` }
@@ -82,6 +90,29 @@ async function names(audience: Audience): Promise<string[]> {
 /** Also a barrier: the clients have received all earlier events of this server. */
 async function who(audience: Audience): Promise<string[]> {
   return (await audience.timeout(timeoutMs).emitWithAck('who')).sort()
+}
+
+/** Runs `call` with timeouts that pass only when the test calls `expire`. */
+function withManualTimeout<Result>(call: () => Promise<Result>) {
+  const timers = vi.spyOn(globalThis, 'setTimeout')
+  const outcome = call().catch((error: unknown) => error)
+  const started = timers.mock.calls.flatMap(([callback, ms], index) =>
+    ms === timeoutMs ? [{ callback, timer: timers.mock.results[index]?.value }] : [],
+  )
+  timers.mockRestore()
+  return {
+    expire(): Promise<unknown> {
+      for (const { callback, timer } of started) {
+        clearTimeout(timer)
+        callback()
+      }
+      return outcome
+    },
+  }
+}
+
+function allRooms(io: Server, namespace = '/'): Promise<Set<string>> {
+  return (io.of(namespace).adapter as SocketIoNamespaceAdapter).allRooms()
 }
 
 describe('events', () => {
@@ -123,6 +154,45 @@ describe('events', () => {
     await who(a.io)
     expect(bob.events).toHaveLength(payloads.length)
     expect(bob.events).toEqual(ann.events)
+  })
+
+  it('keep their types under the msgpack parser, also in acknowledgements and from an emitter', async () => {
+    const cluster = await startCluster()
+    const a = await listen(cluster.node('a'), undefined, msgpack)
+    const b = await listen(cluster.node('b'), undefined, msgpack)
+    const ann = await connect(a.url, 'ann', 'lobby', msgpack)
+    const bob = await connect(b.url, 'bob', 'lobby', msgpack)
+    const at = new Date(5)
+    const kept = {
+      dates: [at, at.toJSON(), { constructor: 1, at }],
+      numbers: [Number.NaN, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY, undefined, null],
+      bytes: [Buffer.from('tea'), Uint8Array.of(1).buffer],
+      none: undefined,
+    }
+    const payload = [kept, { toJSON: () => ({ at }) }, Uint16Array.of(2), new Date(Number.NaN)]
+    a.io.emit('event', payload)
+    bob.socket.on('echo', (value, acknowledge) => acknowledge(value))
+    expect(await a.io.to(bob.id).timeout(timeoutMs).emitWithAck('echo', kept)).toStrictEqual([kept])
+    const emitter = await createEmitter(cluster.node('d'))
+    emitter.to(bob.id).emit('event', payload)
+    await expect.poll(() => [ann.events.length, bob.events.length], patiently).toEqual([1, 2])
+    expect(bob.events).toStrictEqual([...ann.events, ...ann.events])
+  })
+
+  it('reach numeric rooms and outgoing listeners, skip their sender, and precede a disconnect', async () => {
+    const { a, b, ann, bob, cy } = await startChat()
+    const outgoing = vi.fn()
+    b.io.sockets.sockets.get(bob.id)?.onAnyOutgoing(outgoing)
+    a.io.in(bob.id).socketsJoin(7 as never)
+    a.io.to(7 as never).emit('event', 'seven')
+    a.io.sockets.sockets.get(ann.id)?.broadcast.emit('event', 'bye')
+    const reasons = [ann, bob, cy].map(
+      ({ socket }) => new Promise((resolve) => socket.on('disconnect', resolve)),
+    )
+    a.io.disconnectSockets(true)
+    expect(await Promise.all(reasons)).toEqual(Array(3).fill('io server disconnect'))
+    expect([ann.events, bob.events, cy.events]).toEqual([[], ['seven', 'bye'], ['bye']])
+    expect(outgoing).toHaveBeenCalledWith('event', 'seven')
   })
 
   it('may exceed the limits of messages and send buffers', async () => {
@@ -217,6 +287,69 @@ describe('requests', () => {
     expect(a.errors).toEqual([])
   })
 
+  it('list the rooms of a namespace, and carry handshakes and binary acknowledgements', async () => {
+    const { a, b, ann, bob, cy } = await startChat()
+    const dee = await connect(`${b.url}/team-1`, 'dee', 'cellar')
+    expect(await allRooms(a.io)).toEqual(new Set(['lobby', 'attic', ann.id, bob.id, cy.id]))
+    expect(await allRooms(a.io, '/team-1')).toEqual(new Set(['cellar', dee.id]))
+    const [remote] = await a.io.in(bob.id).fetchSockets()
+    expect(remote?.handshake).toEqual(b.io.sockets.sockets.get(bob.id)?.handshake)
+    bob.socket.on('file', (acknowledge) => acknowledge(Buffer.from('tea')))
+    expect(await remote?.timeout(timeoutMs).emitWithAck('file')).toEqual(Buffer.from('tea'))
+  })
+
+  it('fail after requestTimeoutMs with the replies so far, unless the silent server closes', async () => {
+    const { a, b, c } = await startChat()
+    b.io.on('ask', (acknowledge) => acknowledge('b'))
+    const first = withManualTimeout(() => a.io.serverSideEmitWithAck('ask'))
+    const second = a.io.serverSideEmitWithAck('ask')
+    await names(a.io)
+    expect(await first.expire()).toMatchObject({
+      message: expect.stringContaining(`from "c" within ${timeoutMs} ms`),
+      responses: ['b'],
+    })
+    await c.io.close()
+    expect(await second).toEqual(['b'])
+  })
+
+  it('do not wait for a node that closes before it can reply', async () => {
+    const { a, c } = await startChat()
+    await c.io.close()
+    const [, ...lists] = await Promise.all([c.node.close(), names(a.io), who(a.io)])
+    expect(lists).toEqual(Array(2).fill(['ann', 'bob']))
+  })
+
+  it.each(['stays away', 'restarts'])(
+    'report no acknowledgement for the clients of a server that dies and %s',
+    async (fate) => {
+      const { cluster, a, ann, bob, cy } = await startChat()
+      const [lost] = await a.io.in(cy.id).fetchSockets()
+      const [healthy] = await a.io.in(bob.id).fetchSockets()
+      const askLost = async () => lost?.timeout(timeoutMs).emitWithAck('who')
+      cluster.pause('c')
+      const failing = [a.io, a.io.to('attic'), a.io.to([bob.id, cy.id])]
+        .map((audience) => withManualTimeout(() => who(audience)))
+        .concat(withManualTimeout(askLost))
+      const unaffected = Promise.all([
+        healthy?.timeout(timeoutMs).emitWithAck('who'),
+        who(a.io.to([ann.id, bob.id])),
+      ])
+      await cluster.kill('c')
+      if (fate === 'restarts') await cluster.restart('c')
+      expect(await unaffected).toEqual(['bob', ['ann', 'bob']])
+      failing.push(withManualTimeout(askLost))
+      expect(await who(a.io)).toEqual(['ann', 'bob'])
+      const message = 'operation has timed out'
+      expect(await Promise.all(failing.map((call) => call.expire()))).toMatchObject([
+        { message, responses: expect.arrayContaining(['ann', 'bob']) },
+        { message, responses: [] },
+        { message, responses: ['bob'] },
+        { message },
+        { message },
+      ])
+    },
+  )
+
   it('work to and from a draining node', async () => {
     const { a, b } = await startChat()
     await b.node.drain()
@@ -227,7 +360,7 @@ describe('requests', () => {
   it('end when a node is cut off, and both sides learn of the gap', async () => {
     const { cluster, a, c } = await startChat()
     cluster.partition(['a', 'b', 'd'], ['c'])
-    expect(await Promise.all([names(a.io), who(a.io)])).toEqual([
+    expect([await names(a.io), await who(a.io)]).toEqual([
       ['ann', 'bob'],
       ['ann', 'bob'],
     ])
@@ -291,6 +424,92 @@ describe('start and shutdown', () => {
   })
 })
 
+describe('an emitter', () => {
+  it.each([
+    ['without', 'd'],
+    ['with', 'a'],
+  ])(
+    'on a node %s a server selects, moves and disconnects clients in call order',
+    async (_, id) => {
+      const { cluster, a, b, ann, bob, cy } = await startChat({
+        layers: { streams: { messageBytesMax: 8_192 } },
+      })
+      const dee = await connect(`${b.url}/team-1`, 'dee')
+      const notes = [a, b].map(({ io }) => once(io.sockets, 'note'))
+      const emitter = await createEmitter<{ event(value: unknown): void }>(cluster.node(id))
+      expect(await b.io.sockets.adapter.serverCount()).toBe(3)
+      const large = 'x'.repeat(50_000)
+      const team = emitter.of('team-1')
+      team.volatile.compress(false).emit('event', 'team')
+      team.emit('event', [new Date(0), Uint8Array.of(1).buffer, { toJSON: () => 4 }])
+      emitter.emit('event', large)
+      emitter.to('attic').to([cy.id, bob.id]).emit('event', 'two')
+      emitter.except(bob.id).except('attic').emit('event', 'ann')
+      emitter.socketsJoin(['vip'])
+      emitter.in('lobby').socketsLeave('vip')
+      emitter.to('vip').emit('event', 'vip')
+      emitter.in('vip').disconnectSockets()
+      emitter.serverSideEmit('note', 1)
+      await emitter.flush()
+      expect(await Promise.all(notes)).toEqual([[1], [1]])
+      await expect.poll(() => cy.socket.connected, patiently).toBe(false)
+      expect([await who(b.io), await who(b.io.of('/team-1'))]).toEqual([['ann', 'bob'], ['dee']])
+      expect([ann.events, bob.events, cy.events]).toEqual([
+        [large, 'ann'],
+        [large, 'two'],
+        [large, 'two', 'vip'],
+      ])
+      expect(dee.events).toEqual(['team', [new Date(0).toJSON(), Buffer.of(1), 4]])
+      expect([...a.errors, ...b.errors, ...b.gaps]).toEqual([])
+    },
+  )
+
+  it('loses nothing when its member closes at once, and reports later events', async () => {
+    const { cluster, b, bob } = await startChat()
+    const [node, onError] = [cluster.node('d'), vi.fn()]
+    const emitter = await createEmitter(node, { onError })
+    for (const index of range(500)) emitter.to(bob.id).emit('event', index, 'x'.repeat(2_000))
+    await node.close()
+    await who(b.io)
+    expect([bob.events, b.gaps]).toEqual([range(500), []])
+    emitter.emit('event', 'late')
+    await expect.poll(() => onError, patiently).toHaveBeenCalled()
+    await expect(emitter.flush()).rejects.toMatchObject({ code: 'ERR_NODOSUM_SHUT_DOWN' })
+  })
+
+  it('on a client node fails without a server, and loses nothing when it closes', async () => {
+    const developmentDirectory = await mkdtemp(join(tmpdir(), 'emitter-'))
+    onTestFinished(() => rm(developmentDirectory, { recursive: true, force: true }))
+    const start = async (client: boolean): Promise<Node> => {
+      const node = await createNode({
+        cluster: 'test',
+        profile: 'development',
+        logLevel: 'silent',
+        developmentDirectory,
+        client,
+        layers: { messaging: { flushTimeoutMs: timeoutMs, sendTimeoutMs: timeoutMs } },
+      })
+      onTestFinished(() => node.close())
+      return node
+    }
+    const script = await start(true)
+    const emitter = await createEmitter(script, { onError: () => {} })
+    const ping = (): Promise<void> => {
+      emitter.emit('ping')
+      return emitter.flush()
+    }
+    await expect(ping()).rejects.toMatchObject({ code: 'ERR_NODOSUM_NOT_CONNECTED' })
+    const { io, url } = await listen(await start(false))
+    const ann = await connect(url, 'ann')
+    await vi.waitFor(ping, patiently)
+    for (const index of range(500)) emitter.emit('event', index, 'x'.repeat(2_000))
+    await emitter.flush()
+    await script.close()
+    await expect.poll(() => ann.events.length, patiently).toBe(500)
+    expect([ann.events, await who(io)]).toEqual([range(500), ['ann']])
+  }, 180_000)
+})
+
 describe('failures', () => {
   it('an event beyond the queue limit is reported on both sides, and later ones arrive', async () => {
     const { a, b, bob } = await startChat()
@@ -302,19 +521,37 @@ describe('failures', () => {
     expect(bob.events).toEqual(['next'])
   })
 
-  it('a paused node misses events, reports that, and never delivers part of one', async () => {
+  it('a paused node reports its absence, and then delivers the events of that time', async () => {
     const { cluster, a, c, bob, cy } = await startChat()
     const file = randomBytes(24_000_000)
     cluster.pause('c')
     a.io.emit('event', file)
-    expect(await who(a.io)).toEqual(['ann', 'bob'])
+    expect(await who(a.io.to(bob.id))).toEqual(['bob'])
     expect(file.equals(bob.events[0] as Buffer)).toBe(true)
     cluster.resume('c')
     await expect.poll(() => a.io.sockets.adapter.serverCount(), { timeout: timeoutMs }).toBe(3)
     await expect.poll(() => c.gaps).not.toEqual([])
     a.io.emit('event', 'x'.repeat(100_000))
     await who(a.io)
-    expect(cy.events.map((event) => (event as string).length)).toEqual([100_000])
+    expect(cy.events.map((event) => (event as string).length)).toEqual([file.length, 100_000])
+    expect(c.errors).toEqual([])
+  })
+
+  it('a paused node that misses part of an event delivers none of it', async () => {
+    const { cluster, a, c, bob, cy } = await startChat({
+      layers: { messaging: { memoryBytesMax: 2_000_000 } },
+    })
+    cluster.pause('c')
+    a.io.to(cy.id).emit('event', Buffer.alloc(24_000_000))
+    await who(a.io.to(bob.id))
+    cluster.resume('c')
+    // Until the node has read what was kept for it, later events are dropped too.
+    await vi.waitFor(() => {
+      a.io.emit('event', 'next')
+      expect(cy.events.length).toBeGreaterThan(0)
+    }, patiently)
+    expect((cy.events[0] as string).length).toBe('next'.length)
+    await expect.poll(() => c.gaps, patiently).not.toEqual([])
     expect(c.errors).toEqual([])
   })
 
@@ -351,6 +588,14 @@ describe('failures', () => {
     expect(() => createAdapter(Promise.resolve(node) as never)).toThrow('await createNode')
     expect(() => createAdapter(node, { key: 'x' } as never)).toThrow('unknown option "key"')
     expect(() => createAdapter(node, { onGap: 1 } as never)).toThrow('onGap must be a function')
+    for (const requestTimeoutMs of [0, Number.NaN, 2 ** 31])
+      expect(() => createAdapter(node, { requestTimeoutMs })).toThrow('must be from 1 to')
+    await expect(createEmitter(undefined as never)).rejects.toThrow('await createNode')
+    await expect(createEmitter(node, { key: 'x' } as never)).rejects.toThrow('unknown option')
+    const emitter = await createEmitter(node)
+    expect(() => emitter.emit('disconnect')).toThrow('reserves this name')
+    expect(() => emitter.serverSideEmit('connection')).toThrow('reserves this name')
+    expect(() => emitter.emit('event', () => {})).toThrow('no acknowledgements')
     const adapter = createAdapter(node)
     expect(() => new Server().adapter(adapter)).toThrow('pass another name')
     expect(() => new Server({ connectionStateRecovery: {} }).adapter(adapter)).toThrow(

@@ -1,8 +1,19 @@
-import { contract, type ErrorCode, type Gap, type Node, NodosumError, topic } from 'nodosum'
+import {
+  contract,
+  type ErrorCode,
+  type Gap,
+  isNodosumError,
+  type Node,
+  NodosumError,
+  topic,
+} from 'nodosum'
 import { checkOptions } from '../check-options.ts'
 import { Reporter } from '../reporter.ts'
 import type { GraphqlOptions } from './options.ts'
 import { decodePayload, encodePayload } from './payload.ts'
+
+/** Published in place of an event that is too large. It is not JSON, so earlier releases report a gap too. */
+const gapNotice = 'gap'
 
 export interface Listener {
   /** @param size the length of the encoded payload */
@@ -56,7 +67,12 @@ export class EventBus {
   /** Throws synchronously where it can, because Yoga cannot pass a rejection to its caller. */
   publish(trigger: string, payload: unknown): Promise<void> {
     this.#closed.signal.throwIfAborted()
-    return this.#node.publish(this.#topic, { trigger }, encodePayload(payload))
+    const publish = (text: string) => this.#node.publish(this.#topic, { trigger }, text)
+    return publish(encodePayload(payload)).catch((error: unknown) => {
+      if (isNodosumError(error, 'ERR_NODOSUM_MESSAGE_TOO_LARGE'))
+        publish(gapNotice).catch((failure: unknown) => this.reporter.error(failure))
+      throw error
+    })
   }
 
   add(trigger: string, listener: Listener): void {
@@ -97,7 +113,8 @@ export class EventBus {
     try {
       payload = decodePayload(text)
     } catch {
-      this.#reportGap({ reason: 'invalid', nodes: [from] }, listeners)
+      const reason = text === gapNotice ? 'missed' : 'invalid'
+      this.#reportGap({ reason, nodes: [from] }, listeners)
       return
     }
     for (const listener of listeners) listener.push(payload, text.length)
@@ -106,9 +123,11 @@ export class EventBus {
   #reportGap(gap: Gap, listeners: readonly Listener[] = this.#allListeners()): void {
     if (!this.#hasOnGap) {
       const error = gapError(gap.reason)
-      for (const listener of listeners) listener.fail?.(error)
-      // Only callbacks need the warning: all others have received the error.
-      if (listeners.every((listener) => listener.fail !== undefined)) return
+      const ended = listeners.filter((listener) => listener.fail !== undefined)
+      for (const listener of ended) listener.fail?.(error)
+      if (ended.length > 0) this.reporter.warn('ended', endedWarning(gap, ended.length))
+      // Callbacks stay subscribed, so they need the general warning.
+      if (ended.length === listeners.length) return
     }
     this.reporter.gap(gap)
   }
@@ -121,6 +140,11 @@ export class EventBus {
 
 function eventTopic(name: string) {
   return contract(name, { event: topic({ key: ['trigger'] }) }).event
+}
+
+function endedWarning({ reason, nodes }: Gap, count: number): string {
+  const subscriptions = count === 1 ? '1 subscription' : `${count} subscriptions`
+  return `a gap (${reason}: ${nodes.join(', ')}) ended ${subscriptions}, and most clients do not subscribe again; pass onGap to keep subscriptions open`
 }
 
 export function gapError(reason: string): NodosumError {

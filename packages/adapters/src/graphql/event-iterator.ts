@@ -71,6 +71,10 @@ export class EventIterator<Payload> implements AsyncIterableIterator<Payload> {
       // A stalled client may never read its backlog, and has to query again anyway.
       this.#backlog.length = 0
       this.#end(gapError('the client is too far behind'))
+      this.#bus.reporter.warn(
+        'behind',
+        `a subscription ended because it fell ${backlogMax} events or ${backlogSizeMax} characters behind; its client must subscribe and query again`,
+      )
     }
   }
 

@@ -9,7 +9,7 @@ export interface GraphqlOptions {
   readonly name?: string | undefined
   /**
    * Called when this node may have missed events; subscriptions then stay open. Default: they end with
-   * `ERR_NODOSUM_TOPIC_GAP`, so that their clients subscribe and query again.
+   * `ERR_NODOSUM_TOPIC_GAP`, and a process warning says so. Most clients do not subscribe again by themselves.
    */
   readonly onGap?: ((gap: Gap) => unknown) | undefined
   /**

@@ -1,9 +1,12 @@
-import { contract, type Node, NodosumError, topic } from 'nodosum'
+import { type Node, NodosumError } from 'nodosum'
 import type { Reporter } from '../reporter.ts'
 import { announcesMore, Reassembler } from './fragments.ts'
-import type { Message } from './messages.ts'
+import { eventsTopic, type Message } from './messages.ts'
 import { decodeRecords, encodeRecord } from './records.ts'
 import { everyServer, SendQueue } from './send-queue.ts'
+
+/** Well above the 100 nodes that topics are designed for. */
+const unfinishedMax = 256
 
 type Receiver = (message: Message, from: string) => void
 
@@ -19,7 +22,7 @@ export class Channel {
   readonly #receiver: Receiver
   readonly #queue: SendQueue
   readonly #reassembler = new Reassembler()
-  /** The members whose latest fragment announced more. */
+  /** The nodes whose latest fragment announced more, from the longest silent one. */
   readonly #unfinished = new Set<string>()
   readonly #report = (error: unknown): void => this.#reporter.error(error)
   /** Set until the subscription is ready, and once the node has closed. */
@@ -28,14 +31,14 @@ export class Channel {
   constructor(node: Node, name: string, reporter: Reporter, receiver: Receiver) {
     this.#reporter = reporter
     this.#receiver = receiver
-    const { events } = contract(name, { events: topic({ key: ['to'] }) })
+    const events = eventsTopic(name)
     this.peers = () => node.subscribers(events)
     const subscribing = node.subscribe(
       events,
       {},
       (fragment, { key, from }) => {
-        if (announcesMore(fragment)) this.#unfinished.add(from)
-        else this.#unfinished.delete(from)
+        this.#unfinished.delete(from)
+        if (announcesMore(fragment)) this.#expectMore(from)
         if (key.to === everyServer || key.to === node.id) this.#receive(fragment, from)
       },
       { onGap: (gap) => reporter.gap(gap) },
@@ -77,18 +80,42 @@ export class Channel {
     )
   }
 
+  /** Sends the records of an emitter on this node, whose id is `self`. Resolves when they are published. */
+  async sendIncludingSelf(batch: Buffer, self: string): Promise<void> {
+    const { promise, resolve, reject } = Promise.withResolvers<void>()
+    this.#queue.add(everyServer, batch, reject)
+    // Deferred, so that a listener that emits cannot overtake the rest of the batch.
+    Promise.resolve()
+      .then(() => this.#deliver(batch, self))
+      .catch(reject)
+    void this.flushed().then(resolve)
+    await promise
+  }
+
   flushed(): Promise<void> {
     return this.#queue.flushed()
+  }
+
+  /** No event reports the end of a client node, so one that exits within a batch is forgotten only here. */
+  #expectMore(from: string): void {
+    if (this.#unfinished.add(from).size <= unfinishedMax) return
+    const [silent = from] = this.#unfinished
+    this.#unfinished.delete(silent)
+    this.#reassembler.forget(silent)
+    this.#reporter.gap({ reason: 'missed', nodes: [silent] })
+  }
+
+  #deliver(batch: Buffer, from: string): void {
+    for (const message of decodeRecords(batch) as Iterable<Message | { kind: 'gap' }>) {
+      if (message.kind === 'gap') this.#reporter.gap({ reason: 'missed', nodes: [from] })
+      else this.#receiver(message, from)
+    }
   }
 
   #receive(fragment: unknown, from: string): void {
     try {
       const batch = this.#reassembler.add(from, fragment)
-      if (batch === null) return
-      for (const message of decodeRecords(batch) as Iterable<Message | { kind: 'gap' }>) {
-        if (message.kind === 'gap') this.#reporter.gap({ reason: 'missed', nodes: [from] })
-        else this.#receiver(message, from)
-      }
+      if (batch !== null) this.#deliver(batch, from)
     } catch (error) {
       this.#reporter.error(error)
       this.#reporter.gap({ reason: 'invalid', nodes: [from] })

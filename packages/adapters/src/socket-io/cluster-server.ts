@@ -4,6 +4,10 @@ import { Channel } from './channel.ts'
 import type { Command, Message, Reply } from './messages.ts'
 import type { SocketIoOptions } from './options.ts'
 import { Requests } from './requests.ts'
+import { restoreTypes, withTypeHints } from './type-hints.ts'
+
+/** Beyond it, the oldest event is forgotten, and its caller times out if this server closes. */
+const unacknowledgedMax = 10_000
 
 /** Runs the commands of other servers in one namespace. */
 export interface CommandHandler {
@@ -18,6 +22,8 @@ export class ClusterServer {
   readonly requests: Requests
   readonly #name: string
   readonly #namespaces = new Map<string, CommandHandler>()
+  /** The events of `serverSideEmit` that the application has yet to acknowledge, by request id. */
+  readonly #unacknowledged = new Map<string, { readonly nsp: string; readonly from: string }>()
 
   constructor(node: Node, name: string, options: SocketIoOptions) {
     this.#name = name
@@ -26,6 +32,9 @@ export class ClusterServer {
       this.#receive(message, from),
     )
     this.requests = new Requests(this.channel)
+    node.on('member', ({ kind, member }) => {
+      if (member.state === 'failed' || kind === 'restarted') this.requests.nodeFailed(member.nodeId)
+    })
     void node.closed.then(() => this.requests.close())
   }
 
@@ -40,11 +49,16 @@ export class ClusterServer {
 
   remove(handler: CommandHandler): void {
     const { name } = handler.nsp
-    if (this.#namespaces.get(name) === handler) this.#namespaces.delete(name)
+    if (this.#namespaces.get(name) !== handler) return
+    this.#namespaces.delete(name)
+    for (const [requestId, { nsp, from }] of this.#unacknowledged) {
+      if (nsp === name) this.#reply({ requestId }, from, { kind: 'absent' })
+    }
   }
 
   #receive(message: Message, from: string): void {
     try {
+      if (message.typeHints !== undefined) restoreTypes(message, message.typeHints)
       if (message.kind === 'reply') this.requests.receive(message.requestId, from, message.reply)
       else this.#handle(message, from)
     } catch (error) {
@@ -55,15 +69,27 @@ export class ClusterServer {
   }
 
   #handle(command: Command, from: string): void {
-    const handler = this.#namespaces.get(command.nsp)
+    const { kind, nsp, requestId } = command
+    if (kind === 'server-event' && requestId !== undefined) {
+      const [oldest = ''] = this.#unacknowledged.keys()
+      if (this.#unacknowledged.size >= unacknowledgedMax) this.#unacknowledged.delete(oldest)
+      this.#unacknowledged.set(requestId, { nsp, from })
+    }
+    const handler = this.#namespaces.get(nsp)
     if (handler === undefined) this.#reply(command, from, { kind: 'absent' })
     else handler.handle(command, (reply) => this.#reply(command, from, reply))
   }
 
-  #reply({ requestId }: Command, to: string, reply: Reply): void {
+  #reply(
+    { requestId, typeHints }: Pick<Command, 'requestId' | 'typeHints'>,
+    to: string,
+    reply: Reply,
+  ): void {
     if (requestId === undefined) return
+    this.#unacknowledged.delete(requestId)
     try {
-      this.channel.send({ kind: 'reply', requestId, reply }, { to })
+      const message: Message = { kind: 'reply', requestId, reply }
+      this.channel.send(typeHints === undefined ? message : withTypeHints(message), { to })
     } catch (cause) {
       const message = `cannot encode socket.data or an acknowledgement as JSON: ${String(cause)}`
       const error = new NodosumError('ERR_NODOSUM_PAYLOAD_INVALID', message, { cause })

@@ -1,5 +1,12 @@
 /** The messages between Socket.IO servers. Releases share them during a rolling upgrade, so only add to them. */
+import { contract, type TopicMethod, topic } from 'nodosum'
 import type { BroadcastFlags, BroadcastOptions, Room } from 'socket.io-adapter'
+import type { TypeHints } from './type-hints.ts'
+
+/** The topic of the servers with this name. `to` is a node id, or empty for all. */
+export function eventsTopic(name: string): TopicMethod<'to'> {
+  return contract(name, { events: topic({ key: ['to'] }) }).events
+}
 
 /** The sockets that a command applies to. */
 export interface Selection {
@@ -16,27 +23,39 @@ export interface Packet {
 }
 
 /** Goes to all servers. With a `requestId`, each of them replies. */
-export type Command = { readonly nsp: string; readonly requestId?: string } & (
+export type Command = {
+  readonly nsp: string
+  readonly requestId?: string
+  /** If present, the replies have hints too. */
+  readonly typeHints?: TypeHints
+} & (
   | { readonly kind: 'broadcast'; readonly to: Selection; readonly packet: Packet }
   | { readonly kind: 'join' | 'leave'; readonly to: Selection; readonly rooms: Room[] }
   | { readonly kind: 'disconnect'; readonly to: Selection; readonly close: boolean }
-  | { readonly kind: 'fetch'; readonly to: Selection }
+  // With `roomsOnly`, one entry may hold the rooms of all sockets. Earlier releases send the sockets instead.
+  | { readonly kind: 'fetch'; readonly to: Selection; readonly roomsOnly?: true }
   | { readonly kind: 'server-event'; readonly args: unknown[] }
 )
 
 /**
  * `result` has the sockets, or the server's acknowledgement. For a broadcast, `clients` has the number of `ack`
- * replies that follow. `absent` means that the server lacks the namespace.
+ * replies that follow, and in `socketIds` the number of selected rooms that are ids of that server's sockets.
+ * `absent` means that the server lacks the namespace, or has closed it.
  */
 export type Reply =
   | { readonly kind: 'result' | 'ack'; readonly value: unknown }
-  | { readonly kind: 'clients'; readonly count: number }
+  | { readonly kind: 'clients'; readonly count: number; readonly socketIds?: number }
   | { readonly kind: 'absent' }
   | { readonly kind: 'error'; readonly reason: string }
 
 export type Message =
   | Command
-  | { readonly kind: 'reply'; readonly requestId: string; readonly reply: Reply }
+  | {
+      readonly kind: 'reply'
+      readonly requestId: string
+      readonly reply: Reply
+      readonly typeHints?: TypeHints
+    }
 
 export function toSelection({ rooms, except, flags = {} }: BroadcastOptions): Selection {
   return { rooms: [...rooms], except: [...(except ?? [])], flags }

@@ -1,15 +1,17 @@
 import { isNodosumError, NodosumError } from 'nodosum'
 import { Adapter, type BroadcastOptions, type Room } from 'socket.io-adapter'
+import { ClientTally } from './client-tally.ts'
 import type { ClusterServer, CommandHandler } from './cluster-server.ts'
 import { type Command, fromSelection, type Packet, type Reply, toSelection } from './messages.ts'
-
-/** The default of Socket.IO's own cluster adapters. */
-const requestTimeoutMs = 5_000
+import { withTypeHints } from './type-hints.ts'
 
 /** The parts of Socket.IO's `Namespace` that adapters use. */
 export interface Namespace {
   readonly name: string
-  readonly server: { readonly opts: { readonly connectionStateRecovery?: unknown } }
+  readonly server: {
+    /** Socket.IO 4.5 sets it only after it has created the main namespace. */
+    readonly opts?: { readonly connectionStateRecovery?: unknown; readonly parser?: unknown }
+  }
   readonly sockets: ReadonlyMap<string, { readonly acks: Map<number | undefined, unknown> }>
   _onServerSideEmit(args: unknown[]): void
 }
@@ -30,15 +32,17 @@ interface SocketDetails {
 export class NamespaceAdapter extends Adapter implements CommandHandler {
   declare readonly nsp: Namespace
   readonly #server: ClusterServer
+  readonly #requestTimeoutMs: number
 
-  constructor(namespace: Namespace, server: ClusterServer) {
+  constructor(namespace: Namespace, server: ClusterServer, requestTimeoutMs: number) {
     super(namespace)
-    if (namespace.server.opts.connectionStateRecovery) {
+    if (namespace.server.opts?.connectionStateRecovery) {
       const message =
         'connectionStateRecovery is not supported, because events are not stored; remove it, and reload state when a client connects'
       throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
     }
     this.#server = server
+    this.#requestTimeoutMs = requestTimeoutMs
     server.add(this)
   }
 
@@ -57,7 +61,7 @@ export class NamespaceAdapter extends Adapter implements CommandHandler {
   }
 
   override broadcast(packet: Packet, options: BroadcastOptions): void {
-    this.#send(options, { kind: 'broadcast', nsp: this.nsp.name, to: toSelection(options), packet })
+    if (!options.flags?.local) this.#server.channel.send(this.#toBroadcast(packet, options))
     this.#broadcastLocally(packet, options)
   }
 
@@ -72,20 +76,26 @@ export class NamespaceAdapter extends Adapter implements CommandHandler {
       void this.serverCount().then((count) => {
         for (let other = 1; other < count; other += 1) onClientCount(0)
       })
-    } else {
-      const to = toSelection(options)
-      const command: Command = { kind: 'broadcast', nsp: this.nsp.name, to, packet }
-      const replied = this.#request(command, options, (reply) => {
-        if (reply.kind === 'ack') onAck(reply.value)
-        else onClientCount(reply.kind === 'clients' ? reply.count : 0)
-      })
-      replied.catch((error: unknown) => {
-        // Socket.IO reports every failure as a timeout, so other causes go to onError.
-        if (!isNodosumError(error, 'ERR_NODOSUM_REQUEST_TIMEOUT'))
-          this.#server.reporter.error(error)
-      })
+      super.broadcastWithAck(packet, options, onClientCount, onAck)
+      return
     }
-    super.broadcastWithAck(packet, options, onClientCount, onAck)
+    const tally = new ClientTally(options, onClientCount)
+    const onReply = (reply: Reply): void => {
+      if (reply.kind === 'ack') onAck(reply.value)
+      else if (reply.kind === 'clients') tally.add(reply.count, reply.socketIds ?? 0)
+      else tally.add(0, 0)
+    }
+    const command = this.#toBroadcast(packet, options)
+    this.#request(command, options, onReply, () => tally.hasFoundAll).catch((error: unknown) => {
+      // Socket.IO reports every failure as a timeout, so other causes go to onError.
+      if (!isNodosumError(error, 'ERR_NODOSUM_REQUEST_TIMEOUT')) this.#server.reporter.error(error)
+    })
+    super.broadcastWithAck(
+      packet,
+      options,
+      (count) => tally.add(count, this.#countSocketIds(options)),
+      onAck,
+    )
   }
 
   override addSockets(options: BroadcastOptions, rooms: Room[]): void {
@@ -117,6 +127,18 @@ export class NamespaceAdapter extends Adapter implements CommandHandler {
   /** Serves the deprecated `allSockets()`. */
   override async sockets(rooms: Set<Room>): Promise<Set<string>> {
     return new Set((await this.fetchSockets({ rooms })).map(({ id }) => id))
+  }
+
+  async allRooms(): Promise<Set<Room>> {
+    const all = new Set(this.rooms.keys())
+    const to = toSelection({ rooms: new Set() })
+    await this.#request({ kind: 'fetch', nsp: this.nsp.name, to, roomsOnly: true }, {}, (reply) => {
+      if (reply.kind !== 'result') return
+      for (const { rooms } of reply.value as Pick<SocketDetails, 'rooms'>[]) {
+        for (const room of rooms) all.add(room)
+      }
+    })
+    return all
   }
 
   override serverSideEmit(args: unknown[]): void {
@@ -153,6 +175,10 @@ export class NamespaceAdapter extends Adapter implements CommandHandler {
         super.disconnectSockets(fromSelection(command.to), command.close)
         break
       case 'fetch':
+        if (command.roomsOnly) {
+          reply({ kind: 'result', value: [{ rooms: [...this.rooms.keys()] }] })
+          break
+        }
         void super.fetchSockets(fromSelection(command.to)).then((sockets) => {
           reply({ kind: 'result', value: sockets.map(toDetails) })
         })
@@ -179,8 +205,25 @@ export class NamespaceAdapter extends Adapter implements CommandHandler {
     command: Command,
     { flags }: Partial<BroadcastOptions>,
     onReply: (reply: Reply) => void,
+    maySkipFailed?: () => boolean,
   ): Promise<void> {
-    return this.#server.requests.send(command, flags?.timeout ?? requestTimeoutMs, onReply)
+    const timeoutMs = flags?.timeout ?? this.#requestTimeoutMs
+    return this.#server.requests.send(command, timeoutMs, onReply, maySkipFailed)
+  }
+
+  #toBroadcast(packet: Packet, options: BroadcastOptions): Command {
+    const command: Command = {
+      kind: 'broadcast',
+      nsp: this.nsp.name,
+      to: toSelection(options),
+      packet,
+    }
+    // The default parser is JSON, so hints would change nothing for its clients.
+    return this.nsp.server.opts?.parser ? withTypeHints(command) : command
+  }
+
+  #countSocketIds({ rooms }: BroadcastOptions): number {
+    return [...rooms].filter((room) => this.sids.has(room)).length
   }
 
   /** The base class encodes a packet even if it has no recipient, which is usual for small rooms. */
@@ -195,7 +238,7 @@ export class NamespaceAdapter extends Adapter implements CommandHandler {
     // Socket.IO removes the callbacks of silent clients only on the emitting server.
     const cleanup = setTimeout(() => {
       for (const socket of this.nsp.sockets.values()) socket.acks.delete(packet.id)
-    }, options.flags?.timeout ?? requestTimeoutMs).unref()
+    }, options.flags?.timeout ?? this.#requestTimeoutMs).unref()
     const forward = (change: number, message: Reply): void => {
       owed += change
       if (owed === 0) clearTimeout(cleanup)
@@ -204,7 +247,8 @@ export class NamespaceAdapter extends Adapter implements CommandHandler {
     super.broadcastWithAck(
       packet,
       options,
-      (count) => forward(count, { kind: 'clients', count }),
+      (count) =>
+        forward(count, { kind: 'clients', count, socketIds: this.#countSocketIds(options) }),
       (value) => forward(-1, { kind: 'ack', value }),
     )
   }

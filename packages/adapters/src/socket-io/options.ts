@@ -7,6 +7,12 @@ export interface SocketIoOptions {
    * Default: `socket-io`.
    */
   readonly name?: string | undefined
+  /**
+   * How long `fetchSockets`, `allRooms` and `serverSideEmit` wait for the other servers before they fail with
+   * `REQUEST_TIMEOUT`, in milliseconds, from 1 to 2,147,483,647. `io.timeout()` overrides it. Default: 5,000, as
+   * in Socket.IO's own adapters.
+   */
+  readonly requestTimeoutMs?: number | undefined
   /** Called when this node's clients may have missed events from other nodes. Default: a process warning. */
   readonly onGap?: ((gap: Gap) => unknown) | undefined
   /**
@@ -15,3 +21,6 @@ export interface SocketIoOptions {
    */
   readonly onError?: ((error: Error) => unknown) | undefined
 }
+
+/** Options of the Socket.IO emitter. `name` must be that of the servers. */
+export type SocketIoEmitterOptions = Pick<SocketIoOptions, 'name' | 'onError'>

@@ -13,6 +13,9 @@ interface Request {
   readonly owed: Map<string, number>
   /** The nodes that have sent their first reply. */
   readonly started: Set<string>
+  /** The nodes that failed or restarted while they owed a reply. */
+  readonly failed: Set<string>
+  readonly maySkipFailed: () => boolean
   readonly onReply: (reply: Reply) => void
   readonly resolve: () => void
   readonly reject: (error: unknown) => void
@@ -31,8 +34,15 @@ export class Requests {
   /**
    * Resolves when all servers have replied. A server that is gone replies `absent`. Throws synchronously only
    * if the command cannot be encoded.
+   *
+   * @param maySkipFailed while it returns false, a failed server still owes its reply
    */
-  send(command: Command, timeoutMs: number, onReply: (reply: Reply) => void): Promise<void> {
+  send(
+    command: Command,
+    timeoutMs: number,
+    onReply: (reply: Reply) => void,
+    maySkipFailed: () => boolean = () => true,
+  ): Promise<void> {
     if (this.#pending.size >= pendingMax) {
       const message = `${pendingMax} Socket.IO requests are waiting for replies; send fewer at once`
       return Promise.reject(new NodosumError('ERR_NODOSUM_LIMIT_PENDING', message))
@@ -41,7 +51,15 @@ export class Requests {
     const { promise, resolve, reject } = Promise.withResolvers<void>()
     this.#channel.send({ ...command, requestId }, { onFailure: reject })
     const owed = new Map<string, number>()
-    this.#pending.set(requestId, { owed, started: new Set(), onReply, resolve, reject })
+    this.#pending.set(requestId, {
+      owed,
+      started: new Set(),
+      failed: new Set(),
+      maySkipFailed,
+      onReply,
+      resolve,
+      reject,
+    })
     this.#channel.recipients().then((nodes) => {
       for (const id of nodes) owed.set(id, 1)
       if (owed.size === 0) resolve()
@@ -71,6 +89,10 @@ export class Requests {
     request.onReply(reply)
   }
 
+  nodeFailed(id: string): void {
+    for (const { owed, failed } of this.#pending.values()) if (owed.has(id)) failed.add(id)
+  }
+
   close(): void {
     const message = 'node closed before all Socket.IO servers replied'
     for (const { reject } of this.#pending.values()) {
@@ -82,10 +104,12 @@ export class Requests {
     if (this.#pending.size === 0) this.#sweeper = undefined
     this.#sweeper?.refresh()
     const peers = new Set(this.#channel.peers())
-    for (const [requestId, { owed, started }] of this.#pending) {
+    for (const [requestId, { owed, started, failed, maySkipFailed }] of this.#pending) {
       for (const id of owed.keys()) {
         // Clients that got an event and never acknowledge it must cause a timeout, not a success.
-        if (!peers.has(id) && !started.has(id)) this.receive(requestId, id, { kind: 'absent' })
+        if (started.has(id)) continue
+        if (failed.has(id) ? maySkipFailed() : !peers.has(id))
+          this.receive(requestId, id, { kind: 'absent' })
       }
     }
   }

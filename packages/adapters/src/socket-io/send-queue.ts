@@ -5,10 +5,10 @@ import { encodeRecord } from './records.ts'
 /** The address of all servers. No node id is empty. */
 export const everyServer = ''
 
-const fullBatchBytes = 32_000
+export const fullBatchBytes = 32_000
 
 /** Fits the lowest `messageBytesMax`. */
-const fragmentBytesMin = 500
+export const fragmentBytesMin = 500
 
 /** An estimate of the heap that a queued record needs besides its bytes. */
 const recordOverheadBytes = 128

@@ -24,7 +24,7 @@ await serve(node, server, {
   errors: () => errors,
   emit: (value: unknown) => io.emit('event', value),
   serverCount: () => io.sockets.adapter.serverCount(),
-  who: async () => (await io.timeout(60_000).emitWithAck('who')).sort(),
+  who: async (ids: string[] = []) => (await io.to(ids).timeout(60_000).emitWithAck('who')).sort(),
   names: async (timeoutMs = 60_000) => {
     const sockets = await io.timeout(timeoutMs).fetchSockets()
     return sockets.map(({ handshake }) => String(handshake.auth.name)).sort()

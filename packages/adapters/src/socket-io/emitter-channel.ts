@@ -1,0 +1,110 @@
+import { isNodosumError, type Node, NodosumError } from 'nodosum'
+import type { Reporter } from '../reporter.ts'
+import type { Channel } from './channel.ts'
+import { batchBytesMax, toFragment } from './fragments.ts'
+import { type Command, eventsTopic } from './messages.ts'
+import { encodeRecord } from './records.ts'
+import { everyServer, fragmentBytesMin, fullBatchBytes } from './send-queue.ts'
+
+/**
+ * Publishes an emitter's commands, without subscribing, so that no request waits for this node.
+ *
+ * Unlike a server's `SendQueue`, it hands everything to the node in the turn of the call, because `node.close()`
+ * sends only what the node has. The node's memory budget bounds the publishes in flight.
+ */
+export class EmitterChannel {
+  readonly #node: Node
+  readonly #topic: ReturnType<typeof eventsTopic>
+  readonly #reporter: Reporter
+  readonly #serverChannel: () => Channel | undefined
+  readonly #records: Buffer[] = []
+  /** Each resolves with its error, if any. */
+  readonly #inFlight = new Set<Promise<unknown>>()
+  #bytes = 0
+  #batchId = 0
+  #fragmentBytes = fullBatchBytes
+  /** The first error that no `flush` has reported. */
+  #failure: unknown
+
+  /** @param serverChannel returns the channel of this node's own server of that name, if it has one */
+  constructor(
+    node: Node,
+    name: string,
+    reporter: Reporter,
+    serverChannel: () => Channel | undefined,
+  ) {
+    this.#node = node
+    this.#topic = eventsTopic(name)
+    this.#reporter = reporter
+    this.#serverChannel = serverChannel
+  }
+
+  /**
+   * Finds a lowered message limit with a fragment that no server reads. A later retry with smaller fragments
+   * would reorder events.
+   */
+  async open(): Promise<void> {
+    for (; this.#fragmentBytes > fragmentBytesMin; this.#fragmentBytes /= 2) {
+      const probe = toFragment(Buffer.alloc(this.#fragmentBytes), 0, 0, this.#fragmentBytes, true)
+      try {
+        return await this.#publish(this.#node.id, probe)
+      } catch (error) {
+        // Other failures may pass, as when a worker starts before the servers.
+        if (!isNodosumError(error, 'ERR_NODOSUM_MESSAGE_TOO_LARGE')) return
+      }
+    }
+  }
+
+  /** Throws only if the command cannot be encoded. */
+  send(command: Command): void {
+    const record = encodeRecord(command)
+    if (this.#bytes + record.length > this.#fragmentBytes) this.#sendBatch()
+    if (this.#records.length === 0) queueMicrotask(() => this.#sendBatch())
+    this.#records.push(record)
+    this.#bytes += record.length
+  }
+
+  async flush(): Promise<void> {
+    this.#sendBatch()
+    const errors = [this.#failure, ...(await Promise.all(this.#inFlight))]
+    if (errors.includes(this.#failure)) this.#failure = undefined
+    for (const error of errors) if (error !== undefined) throw error
+  }
+
+  #sendBatch(): void {
+    if (this.#records.length === 0) return
+    const batch = Buffer.concat(this.#records.splice(0))
+    this.#bytes = 0
+    const outcome: Promise<unknown> = this.#publishBatch(batch)
+      .catch((error: unknown) => {
+        this.#failure ??= error
+        this.#reporter.error(error)
+        // If the notice fails too, only this process learns of the loss.
+        this.#publishBatch(encodeRecord({ kind: 'gap' })).catch(() => {})
+        return error
+      })
+      .finally(() => this.#inFlight.delete(outcome))
+    this.#inFlight.add(outcome)
+  }
+
+  async #publishBatch(batch: Buffer): Promise<void> {
+    // Receivers join one batch per node at a time, so these fragments must not mix with those of a server.
+    const channel = this.#serverChannel()
+    if (channel !== undefined) return await channel.sendIncludingSelf(batch, this.#node.id)
+    if (batch.length > batchBytesMax) {
+      const message = `Socket.IO event not sent: it exceeds ${batchBytesMax} bytes; split it`
+      throw new NodosumError('ERR_NODOSUM_MESSAGE_TOO_LARGE', message)
+    }
+    this.#batchId += 1
+    const published: Promise<void>[] = []
+    for (let offset = 0; offset < batch.length; offset += this.#fragmentBytes) {
+      const fragment = toFragment(batch, this.#batchId, offset, this.#fragmentBytes, true)
+      published.push(this.#publish(everyServer, fragment))
+    }
+    await Promise.all(published)
+  }
+
+  #publish(to: string, fragment: Buffer): Promise<void> {
+    return this.#node.publish(this.#topic, { to }, fragment, { includeSelf: false })
+  }
+}
