@@ -163,6 +163,7 @@
     - packages/messaging/test/policy/quotas.test.ts
     - packages/nodosum/test/process-crashes.test.ts
     - packages/nodosum/test/topics/failures.test.ts
+    - packages/nodosum/test/topics/backpressure.test.ts
     - packages/adapters/test/socket-io.test.ts
     - packages/adapters/test/graphql.test.ts
 - id: 2.1.2

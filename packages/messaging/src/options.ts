@@ -275,7 +275,7 @@ export const messagingOptions: OptionTable<MessagingOptions> = defineOptions({
       min: 65_536,
       max: 68_719_476_736,
       description:
-        'Memory budget for in-flight work: queued sends, requests awaiting a reply, and incoming requests and messages. At 75 %, messages are shed first: sends that would be queued fail with MEMORY_PRESSURE and each lane handles one message at a time. At 100 %, requests are rejected too. Queued broadcast copies have a separate budget of this size, and one lane to one node may use half of it.',
+        'Memory budget for in-flight work: queued sends, requests awaiting a reply, and incoming requests and messages. At 75 %, messages are shed first: sends that would be queued fail with MEMORY_PRESSURE and each lane handles one message at a time. At 100 %, requests are rejected too. Queued broadcast copies have a separate budget of this size, and one lane to one node may use half of it. Queued topic messages have a budget of twice this size.',
     }),
     handlerTurnMs: duration({
       default: 20,

@@ -1,59 +1,101 @@
 import { NodosumError, type TimerHandle } from '@nodosum/kernel'
-import { queuedCopyMs } from '../broadcast/broadcast.ts'
+import type { EncodedPayload } from '@nodosum/kernel/codec'
 import { BroadcastQueue } from '../broadcast/broadcast-queue.ts'
 import type { LaneLinks } from '../links/peer-links.ts'
 import type { BroadcastBudget } from '../overload/broadcast-budget.ts'
-import { PeerLane, type SendSettings } from '../send/peer-lane.ts'
-import { encodeHeaders, envelopeBit } from '../wire/envelope.ts'
+import { PeerLane } from '../send/peer-lane.ts'
+import { encodeHeaders } from '../wire/envelope.ts'
 import type { TopicDependencies } from './dependencies.ts'
+import type { FeedBudget } from './feed-budget.ts'
+import { copySettings, FeedQueue, toNotice } from './feed-queue.ts'
 import type { Peer } from './peer.ts'
+import type { Topic } from './topic-table.ts'
 import { encodePrefix } from './topic-wire.ts'
 
-export const copySettings: SendSettings = {
-  confirm: 'accepted',
-  timeoutMs: queuedCopyMs,
-  signal: undefined,
-  marks: envelopeBit.broadcast,
-  isDurable: false,
-}
+/** Callers stop waiting for a subscriber after this long without progress, as in a broadcast. */
+const patienceMs = 1_000
 
 /** Denials are reported in batches, so that the subscriber cannot count the messages that it may not read. */
 const denialDelayMs = 1_000
 
-/** The messages of one contract to one subscribing process. Its queue follows each drop with a gap notice. */
+export interface FeedDependencies extends TopicDependencies {
+  readonly budget: FeedBudget
+  /** The memory of the messages that a client has queued. */
+  readonly confirmedBudget: BroadcastBudget
+  /** Called when a caller that waits for a feed may be able to continue. */
+  readonly changed: () => void
+}
+
+/** The messages of one contract to one subscribing process. A gap notice follows each drop. */
 export class Feed {
   readonly peer: Peer
-  readonly queue: BroadcastQueue
-  readonly #deps: TopicDependencies
+  readonly lane: PeerLane
+  readonly queue: FeedQueue
+  /** Sends what needs a confirmation: a client's messages, and gap notices that must outlive a session. */
+  readonly confirmed: BroadcastQueue
+  readonly #contract: Topic['handlers']
+  readonly #deps: FeedDependencies
   readonly #denied = new Set<string>()
   #denialTimer: TimerHandle | null = null
   #closed: NodosumError | null = null
 
-  constructor(peer: Peer, contract: string, budget: BroadcastBudget, deps: TopicDependencies) {
+  constructor(peer: Peer, contract: Topic['handlers'], deps: FeedDependencies) {
     const { environment, channel } = deps
     const { application, traffic } = channel.handlers
     const { scheduler, waits, memory } = environment
     this.peer = peer
+    this.#contract = contract
     this.#deps = deps
     const links = this.#processLinks()
     const identity = {
       application,
-      name: contract,
+      name: contract.application,
       class: 'interactive',
       counters: traffic.messages,
       importance: 'control',
     } as const
     const lane = new PeerLane(peer.nodeId, identity, links, environment)
     const directory = { isPresent: () => this.#closed === null, bootId: () => peer.bootId }
-    const queueDeps = { scheduler, waits, memory, directory, broadcasts: budget }
-    this.queue = new BroadcastQueue(lane, channel.handlers, links, queueDeps, () =>
+    const queueDeps = { scheduler, waits, memory, directory, broadcasts: deps.confirmedBudget }
+    this.lane = lane
+    this.confirmed = new BroadcastQueue(lane, channel.handlers, links, queueDeps, () =>
       scheduler.nowMs(),
     )
+    this.queue = new FeedQueue(lane, deps.budget, scheduler, {
+      changed: deps.changed,
+      refused: () => this.confirmed.skipped(scheduler.nowMs()),
+    })
+  }
+
+  /** Whether the subscriber made progress at the last check. */
+  get isReading(): boolean {
+    return this.peer.state === 'present' && this.queue.silentMs === 0
+  }
+
+  /** Whether the subscriber is far behind, but making progress. */
+  get needsTime(): boolean {
+    const { bytes, silentMs } = this.queue
+    return this.#deps.budget.isHigh(bytes) && silentMs < patienceMs && !this.isStalled
+  }
+
+  /** Whether the subscriber may never read its queue, which therefore gets less memory. */
+  get isStalled(): boolean {
+    const { sendTimeoutMs } = this.#contract.policy.settings
+    return this.peer.state !== 'present' || this.queue.silentMs >= sendTimeoutMs
+  }
+
+  get isFull(): boolean {
+    return this.#deps.budget.isFull(this.queue.bytes, this.isStalled)
   }
 
   /** Whether the subscriber has confirmed every message, or a notice in its place. */
   get isSettled(): boolean {
-    return this.#denied.size === 0 && this.queue.isSettled
+    return this.#denied.size === 0 && this.queue.bytes === 0 && this.confirmed.isSettled
+  }
+
+  /** Writes a message directly to the session's buffer. Returns false if it must be queued instead. */
+  offer(payload: EncodedPayload, prefix: Uint8Array): boolean {
+    return this.queue.bytes === 0 && this.lane.offerCopy(payload, prefix, copySettings.marks)
   }
 
   /** Records that access rules withheld a message of this topic. */
@@ -70,20 +112,14 @@ export class Feed {
       `${this.peer.nodeId} no longer subscribes`,
     )
     this.#denialTimer?.cancel()
-    this.queue.lane.close(this.#closed)
+    this.lane.close(this.#closed)
   }
 
   #reportDenials(): void {
     this.#denialTimer = null
-    const payload = { bytes: new Uint8Array(), cbor: false }
     for (const method of this.#denied) {
-      const headers = encodePrefix(encodeHeaders({ method }) as Uint8Array, 'denied')
-      this.queue.enqueue({
-        payload,
-        headers,
-        shared: { bytes: headers.length, copies: 0 },
-        settings: copySettings,
-      })
+      if (this.isFull) this.queue.addGap()
+      else this.queue.add(toNotice(encodePrefix(encodeHeaders({ method }) as Uint8Array, 'denied')))
     }
     this.#denied.clear()
   }

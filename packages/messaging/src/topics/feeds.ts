@@ -1,32 +1,37 @@
 import type { NodeId, TableSizes } from '@nodosum/kernel'
 import { type EncodedPayload, toOwnedPayload } from '@nodosum/kernel/codec'
-import { paceCaller } from '../broadcast/broadcast.ts'
-import type { BroadcastQueue, QueuedBroadcast } from '../broadcast/broadcast-queue.ts'
 import { BroadcastBudget } from '../overload/broadcast-budget.ts'
 import type { TopicDependencies } from './dependencies.ts'
-import { copySettings, Feed } from './feed.ts'
+import { Feed, type FeedDependencies } from './feed.ts'
+import { FeedBudget } from './feed-budget.ts'
+import { copySettings, type QueuedMessage } from './feed-queue.ts'
 import type { Peer } from './peer.ts'
+import { PublishPacer } from './publish-pacer.ts'
 import type { Topic, TopicTable } from './topic-table.ts'
 import { WriteCoalescer } from './write-coalescer.ts'
 
 /** Fans published messages out to the subscribing processes. */
 export class Feeds {
-  readonly #deps: TopicDependencies
+  readonly #deps: FeedDependencies
   readonly #topics: TopicTable
-  /** Separate from that of broadcasts, for whose copies a drain waits. */
-  readonly #budget: BroadcastBudget
-  /** The present subscribers, with their feeds by contract. */
+  /** The subscribers that are present or whose session can resume, with their feeds by contract. */
   readonly #subscribers = new Map<Peer, Map<string, Feed>>()
-  /** Shared by the calls that find all buffers of a topic full. */
-  readonly #waits = new Map<Topic, Promise<void>>()
+  readonly #pacer: PublishPacer
   readonly #routes = new Map<Topic, readonly Feed[]>()
   readonly #coalescer: WriteCoalescer
 
   constructor(deps: TopicDependencies, topics: TopicTable) {
-    this.#deps = deps
+    const { options, scheduler, waits } = deps.environment
     this.#topics = topics
-    this.#coalescer = new WriteCoalescer(deps.environment.scheduler)
-    this.#budget = new BroadcastBudget(deps.environment.options.memoryBytesMax)
+    this.#coalescer = new WriteCoalescer(scheduler)
+    this.#pacer = new PublishPacer(waits)
+    // The budgets are separate from that of broadcasts, for whose copies a drain waits.
+    this.#deps = {
+      ...deps,
+      budget: new FeedBudget(options.memoryBytesMax),
+      confirmedBudget: new BroadcastBudget(options.memoryBytesMax),
+      changed: this.#pacer.review,
+    }
   }
 
   /** Writes or queues a copy for each subscriber. Returns a promise only if the caller should slow down. */
@@ -42,34 +47,29 @@ export class Feeds {
     topic.stats.published += 1
     topic.lastPublishMs = scheduler.nowMs()
     const isFlood = this.#coalescer.published(topic.lastPublishMs)
-    let queued: QueuedBroadcast | undefined
+    let queued: QueuedMessage | undefined
+    let isBehind = false
     for (const feed of feeds) {
       const { peer, queue } = feed
       if (!includeSelf && peer.nodeId === self) continue
-      if (isFlood) this.#coalescer.cork(queue.lane.sessionLane)
+      if (isFlood) this.#coalescer.cork(feed.lane.sessionLane)
       if (topic.authorize(access, 'subscribe', peer) !== null) {
         topic.stats.dropped += 1
         feed.deny(topic.name)
-      } else if (queue.isFull) {
-        topic.stats.dropped += 1
-        queue.skipped(topic.lastPublishMs)
-      } else if (!queue.offer(payload, prefix, copySettings.marks)) {
-        queued ??= toQueued(topic, prefix, payload)
-        queue.enqueue(queued)
+      } else if (!feed.offer(payload, prefix)) {
+        isBehind = true
+        if (this.#makeRoom(feed)) {
+          queued ??= toQueued(topic, prefix, payload)
+          queue.add(queued)
+        } else {
+          topic.stats.dropped += 1
+          queue.addGap()
+        }
       }
     }
-    if (queued === undefined) return null
-    const queues = feeds
-      .filter(({ peer }) => includeSelf || peer.nodeId !== self)
-      .map(({ queue }) => queue)
-    const { sendTimeoutMs } = topic.handlers.policy.settings
-    if (queues.some(({ isEmpty }) => isEmpty))
-      return paceCaller(queues, sendTimeoutMs, undefined, environment)
-    return (
-      this.#waits.get(topic) ??
-      paceCaller(queues, sendTimeoutMs, undefined, environment) ??
-      this.#waitForAny(topic, queues, sendTimeoutMs)
-    )
+    if (!isBehind) return null
+    const addressed = includeSelf ? feeds : feeds.filter(({ peer }) => peer.nodeId !== self)
+    return this.#pacer.pace(topic, addressed)
   }
 
   /** Sends a copy to each subscriber, and resolves with those that did not confirm it. */
@@ -77,11 +77,12 @@ export class Feeds {
     const { access } = this.#deps.environment
     const timeoutMs = topic.handlers.policy.settings.sendTimeoutMs
     const settings = { ...copySettings, confirm: 'received', timeoutMs } as const
-    const queued = { ...toQueued(topic, prefix, payload), settings }
+    const shared = toQueued(topic, prefix, payload)
+    const queued = { payload: shared.payload, headers: prefix, shared, settings }
     topic.stats.published += 1
     const copies = (this.#routes.get(topic) ?? this.#route(topic)).map(async (feed) => {
       const isAllowed = topic.authorize(access, 'subscribe', feed.peer) === null
-      if (isAllowed && (await feed.queue.confirm(queued)).status === 'delivered') return []
+      if (isAllowed && (await feed.confirmed.confirm(queued)).status === 'delivered') return []
       topic.stats.dropped += 1
       if (!isAllowed) feed.deny(topic.name)
       return isAllowed ? [feed.peer] : []
@@ -91,17 +92,18 @@ export class Feeds {
 
   topicsChanged(peer: Peer): void {
     this.#routes.clear()
-    if (peer.state !== 'present' || peer.topics.size === 0) this.#remove(peer)
-    else if (!this.#subscribers.has(peer)) this.#subscribers.set(peer, new Map())
+    if (peer.topics.size === 0 || !this.#mayReceive(peer)) this.#remove(peer)
+    else if (peer.state === 'present' && !this.#subscribers.has(peer)) this.#add(peer)
   }
 
-  /** Nothing is queued for an absent subscriber, so it gets a gap notice when it returns. */
+  /** A subscriber whose messages were not kept during its absence gets a gap notice when it returns. */
   presenceChanged(peer: Peer): void {
+    const wasKept = this.#subscribers.has(peer)
     this.topicsChanged(peer)
-    if (peer.state !== 'present') return
+    if (peer.state !== 'present' || wasKept) return
     for (const topic of this.#topics.byId.values()) {
       if (topic.lastPublishMs !== null && peer.topics.has(topic.id))
-        this.#feed(peer, topic).queue.skipped(topic.lastPublishMs)
+        this.#feed(peer, topic).confirmed.skipped(topic.lastPublishMs)
     }
   }
 
@@ -111,15 +113,20 @@ export class Feeds {
 
   sessionLost(nodeId: NodeId): void {
     for (const peer of this.#subscribers.keys()) {
-      if (peer.nodeId === nodeId)
-        for (const feed of this.#feedsOf(peer)) feed.queue.lane.sessionLost()
+      if (peer.nodeId !== nodeId) continue
+      if (!this.#mayReceive(peer)) this.#remove(peer)
+      for (const feed of this.#feedsOf(peer)) feed.lane.sessionLost()
     }
   }
 
   countTables(tables: TableSizes): void {
-    tables.add('queued_topic_bytes', { size: this.#budget.bytes, max: this.#budget.maxBytes })
+    const { budget, confirmedBudget } = this.#deps
+    tables.add('queued_topic_bytes', {
+      size: budget.bytes + confirmedBudget.bytes,
+      max: budget.maxBytes,
+    })
     for (const peer of this.#subscribers.keys()) {
-      for (const feed of this.#feedsOf(peer)) feed.queue.lane.countTables(tables)
+      for (const feed of this.#feedsOf(peer)) feed.lane.countTables(tables)
     }
   }
 
@@ -129,22 +136,30 @@ export class Feeds {
     for (const peer of this.#subscribers.keys()) this.#remove(peer)
   }
 
-  /** Queuing a copy costs several times more than writing it, and is pointless while no subscriber can take it. */
-  #waitForAny(
-    topic: Topic,
-    queues: readonly BroadcastQueue[],
-    timeoutMs: number,
-  ): Promise<void> | null {
-    const awaited = queues.filter(({ isStalled }) => !isStalled)
-    if (awaited.length === 0) return null
-    const wait = this.#deps.environment.waits
-      .during(Promise.race(awaited.map((queue) => queue.drained())), timeoutMs, undefined)
-      .catch(() => {
-        for (const queue of awaited) queue.markStalled()
-      })
-      .finally(() => this.#waits.delete(topic))
-    this.#waits.set(topic, wait)
-    return wait
+  /** A member that was declared failed may only be paused. A client keeps nothing for it, as its calls would wait. */
+  #mayReceive(peer: Peer): boolean {
+    if (peer.state === 'present') return true
+    const { environment, links } = this.#deps
+    if (!peer.wasListed || environment.directory.client !== undefined) return false
+    return links.get(peer.nodeId)?.session.peerBootId === peer.bootId
+  }
+
+  /** Returns whether the feed can queue a message. Stalled subscribers give up their memory to the others. */
+  #makeRoom(feed: Feed): boolean {
+    if (this.#deps.budget.isExhausted && !feed.isStalled) {
+      for (const feeds of this.#subscribers.values()) {
+        for (const other of feeds.values()) if (other.isStalled) other.queue.shed()
+      }
+    }
+    return !feed.isFull
+  }
+
+  #add(peer: Peer): void {
+    // A process that the peer table has forgotten returns as a new `Peer`, and must not get two copies.
+    for (const known of this.#subscribers.keys()) {
+      if (known.nodeId === peer.nodeId && known.bootId === peer.bootId) this.#remove(known)
+    }
+    this.#subscribers.set(peer, new Map())
   }
 
   #feedsOf(peer: Peer): Feed[] {
@@ -154,6 +169,7 @@ export class Feeds {
   #remove(peer: Peer): void {
     for (const feed of this.#feedsOf(peer)) feed.close()
     this.#subscribers.delete(peer)
+    this.#routes.clear()
   }
 
   #route(topic: Topic): readonly Feed[] {
@@ -164,22 +180,22 @@ export class Feeds {
     return feeds
   }
 
-  #feed(peer: Peer, { handlers: { application } }: Topic): Feed {
+  #feed(peer: Peer, { handlers }: Topic): Feed {
+    const { application } = handlers
     const feeds = this.#subscribers.get(peer) as Map<string, Feed>
-    const feed = feeds.get(application) ?? new Feed(peer, application, this.#budget, this.#deps)
+    const feed = feeds.get(application) ?? new Feed(peer, handlers, this.#deps)
     feeds.set(application, feed)
     return feed
   }
 }
 
-function toQueued({ stats }: Topic, prefix: Uint8Array, payload: EncodedPayload): QueuedBroadcast {
+function toQueued({ stats }: Topic, prefix: Uint8Array, payload: EncodedPayload): QueuedMessage {
   return {
     payload: toOwnedPayload(payload),
-    headers: prefix,
-    shared: { bytes: payload.bytes.length + prefix.length, copies: 0 },
+    prefix,
     settings: copySettings,
-    onDropped: () => {
-      stats.dropped += 1
-    },
+    stats,
+    bytes: payload.bytes.length + prefix.length,
+    copies: 0,
   }
 }

@@ -31,7 +31,7 @@ export class InboundFeed {
   #burstBytes = 0
   #deliveredSequence = 0
   #confirmedSequence = 0
-  #isValidating = false
+  #isWaiting = false
   #isClosed = false
 
   constructor(
@@ -48,7 +48,7 @@ export class InboundFeed {
   }
 
   get isIdle(): boolean {
-    return !this.#isValidating && this.#confirmedSequence === this.#deliveredSequence
+    return !this.#isWaiting && this.#confirmedSequence === this.#deliveredSequence
   }
 
   frame(type: number, sequence: number, bytes: Uint8Array, start: number, end: number): void {
@@ -70,7 +70,7 @@ export class InboundFeed {
     const { budget } = this.#subscriber
     const backlogBytes = budget.bytes
     turn.begin()
-    const validating = subscriptions.receive({
+    const pending = subscriptions.receive({
       caller,
       key,
       sequence,
@@ -79,7 +79,7 @@ export class InboundFeed {
       bytes: payloadView(bytes, reader.offset, end),
       cbor: (bits & envelopeBit.cbor) !== 0,
     })
-    if (validating !== null) return void this.#pauseFor(validating, sequence)
+    if (pending !== null) return void this.#pauseFor(pending, sequence)
     this.#delivered(sequence)
     this.#burstBytes += budget.bytes - backlogBytes
     // Once stalled subscriptions have used up the budget, the others have only their minimum backlog.
@@ -109,11 +109,11 @@ export class InboundFeed {
     return this.#origin
   }
 
-  async #pauseFor(validating: Promise<unknown>, sequence: number): Promise<void> {
-    this.#isValidating = true
+  async #pauseFor(pending: Promise<unknown>, sequence: number): Promise<void> {
+    this.#isWaiting = true
     this.#lane.pause()
-    await validating
-    this.#isValidating = false
+    await pending
+    this.#isWaiting = false
     this.#delivered(sequence)
     const { turn } = this.#environment
     if (turn.returned()) turn.whenNext(this.#resume)

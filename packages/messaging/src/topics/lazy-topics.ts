@@ -3,17 +3,20 @@ import { inRootContext } from '@nodosum/kernel/node'
 import { checkContractCall } from '../base/call-checks.ts'
 import { copiedOptions } from '../base/copied-options.ts'
 import { invalid, limitReached } from '../base/failure.ts'
+import { checkSpareDescriptors } from '../base/spare-descriptors.ts'
 import type { TopicMethod } from '../contracts/method.ts'
 import type { PublishOptions } from '../contracts/publish-call.ts'
 import type { TopicCalls, TopicSnapshot } from '../contracts/topic-calls.ts'
-import { copyOverheadBytes } from '../overload/broadcast-budget.ts'
+import { burstBytesMax, copyOverheadBytes } from '../overload/broadcast-budget.ts'
 import type { TopicDependencies } from './dependencies.ts'
 import type { TopicService } from './topic-service.ts'
 
 let Service: typeof TopicService | null = null
 
 export async function loadTopics(): Promise<void> {
-  Service ??= (await import('./topic-service.ts')).TopicService
+  if (Service !== null) return
+  checkSpareDescriptors()
+  Service = (await import('./topic-service.ts')).TopicService
 }
 
 /** Loads and starts topics when this node or a peer first uses them. */
@@ -123,7 +126,7 @@ export class LazyTopics {
     options?: PublishOptions,
   ): Promise<void> {
     const { codec, memory, options: limits } = this.#deps.environment
-    if (this.#waitingBytes >= limits.memoryBytesMax) {
+    if (this.#waitingBytes >= burstBytesMax(limits.memoryBytesMax)) {
       throw limitReached('ERR_NODOSUM_BACKPRESSURE', 'too many publishes are waiting', memory.limit)
     }
     const { bytes, cbor } = codec.take(payload, 'payload')

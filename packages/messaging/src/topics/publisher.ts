@@ -8,7 +8,7 @@ import { KeyedQueue } from '../contracts/keyed-queue.ts'
 import type { TopicMethod } from '../contracts/method.ts'
 import type { PublishOptions } from '../contracts/publish-call.ts'
 import type { Environment } from '../environment/environment.ts'
-import { copyOverheadBytes } from '../overload/broadcast-budget.ts'
+import { burstBytesMax, copyOverheadBytes } from '../overload/broadcast-budget.ts'
 import { tracedFailure, withTrace } from '../receive/tracing.ts'
 import { encodeHeaders } from '../wire/envelope.ts'
 import type { Feeds } from './feeds.ts'
@@ -218,7 +218,7 @@ export class Publisher {
     send: () => Promise<void> | null,
   ): Promise<void> {
     const { memory, options } = this.#environment
-    if (this.#heldBytes >= options.memoryBytesMax) {
+    if (this.#heldBytes >= burstBytesMax(options.memoryBytesMax)) {
       throw limitReached('ERR_NODOSUM_BACKPRESSURE', 'too many publishes are waiting', memory.limit)
     }
     const bytes = payloadBytes + prefix.length + copyOverheadBytes

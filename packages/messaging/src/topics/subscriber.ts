@@ -9,6 +9,7 @@ import type { TopicMethod } from '../contracts/method.ts'
 import type { Gap, SubscribeOptions, Subscription } from '../contracts/topic-calls.ts'
 import type { Environment } from '../environment/environment.ts'
 import { BroadcastBudget } from '../overload/broadcast-budget.ts'
+import { addAbortListener, removeAbortListener } from './abort-listeners.ts'
 import { HandlerSubscription, type TopicHandler } from './handler-subscription.ts'
 import { IteratorSubscription } from './iterator-subscription.ts'
 import type { Peer } from './peer.ts'
@@ -164,8 +165,9 @@ function parseOptions(third: unknown, fourth: unknown): SubscribeOptions {
 }
 
 async function untilAborted(work: Promise<void>, signal: AbortSignal): Promise<void> {
-  const { promise, resolve } = Promise.withResolvers<unknown>()
-  signal.addEventListener('abort', resolve)
+  const { promise, resolve } = Promise.withResolvers<void>()
+  const listener = { handleEvent: resolve }
+  addAbortListener(signal, listener)
   await Promise.race([work, promise])
-  signal.removeEventListener('abort', resolve)
+  removeAbortListener(signal, listener)
 }

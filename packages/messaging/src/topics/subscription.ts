@@ -8,12 +8,17 @@ import {
   type SharedPayload,
 } from '../overload/broadcast-budget.ts'
 import type { Envelope } from '../wire/envelope.ts'
+import { addAbortListener, removeAbortListener } from './abort-listeners.ts'
+import { CatchUp } from './catch-up.ts'
 import type { KeyPattern } from './topic-key.ts'
 import type { Topic } from './topic-table.ts'
 
 /** How far one subscription may fall behind, in unread messages or unfinished handlers. */
 const backlogMax = 10_000
 const backlogBytesMax = 16 * 1_048_576
+
+/** The share of those limits at which a full subscription has room again. */
+const resumeShare = 0.95
 
 /** The backlog that a subscription keeps when stalled ones have used up the node's budget. */
 const backlogBytesMin = 65_536
@@ -51,13 +56,16 @@ export abstract class BaseSubscription implements Subscription {
   readonly #signal: AbortSignal | undefined
   #backlog = 0
   #backlogBytes = 0
+  /** Whether it has finished a message since it fell behind. */
+  #hasProgressed = false
+  #catchUp: CatchUp | null = null
 
   constructor(owner: SubscriptionOwner, { method, pattern, signal }: SubscriptionTerms) {
     this.#owner = owner
     this.method = method
     this.pattern = pattern
     this.#signal = signal
-    signal?.addEventListener('abort', this)
+    if (signal !== undefined) addAbortListener(signal, this)
   }
 
   protected get owner(): SubscriptionOwner {
@@ -71,7 +79,18 @@ export abstract class BaseSubscription implements Subscription {
   get isFull(): boolean {
     if (!this.isBehind) return false
     const { bytes, maxBytes } = this.#owner.budget
-    return this.#backlog >= backlogMax || this.#backlogBytes >= backlogBytesMax || bytes >= maxBytes
+    // During a wait, each publisher's lane delivers one more message before it pauses too.
+    return bytes >= maxBytes || (this.#exceeds(1) && this.#catchUp?.pending == null)
+  }
+
+  /** Returns a promise if the next message should wait for this subscription instead of being dropped. */
+  whenRoom(): Promise<void> | null {
+    if (!this.#exceeds(1)) return null
+    const { topic, environment } = this.#owner
+    const isShared = topic.stats.subscriptions > 1
+    if (isShared && !this.#hasProgressed && this.#catchUp === null) return null
+    this.#catchUp ??= new CatchUp(environment.scheduler)
+    return this.#catchUp.wait(isShared)
   }
 
   abstract deliver(delivery: Delivery): void
@@ -102,7 +121,7 @@ export abstract class BaseSubscription implements Subscription {
   protected detach(): void {
     if (this.isClosed) return
     this.isClosed = true
-    this.#signal?.removeEventListener('abort', this)
+    if (this.#signal !== undefined) removeAbortListener(this.#signal, this)
     this.#owner.remove(this)
   }
 
@@ -116,5 +135,13 @@ export abstract class BaseSubscription implements Subscription {
     this.#backlog -= 1
     this.#backlogBytes -= delivery.bytes + copyOverheadBytes
     this.#owner.budget.give(delivery)
+    this.#hasProgressed = this.isBehind
+    if (this.#catchUp === null || this.#exceeds(resumeShare)) return
+    this.#catchUp.endWait()
+    if (!this.isBehind) this.#catchUp = null
+  }
+
+  #exceeds(share: number): boolean {
+    return this.#backlog >= share * backlogMax || this.#backlogBytes >= share * backlogBytesMax
   }
 }

@@ -76,7 +76,7 @@ export class TopicSubscriptions implements SubscriptionOwner {
     this.#removed()
   }
 
-  /** Returns a promise if a schema is async. The lane's next message must wait for it. */
+  /** Returns a promise if a schema is async or a subscription needs time. The lane's next message must wait for it. */
   receive(arrival: Arrival): Promise<unknown> | null {
     // Match first: a handler may close its subscription and open another, which must not get this message.
     const groups = arrival.key.derived ?? this.#match(arrival.key.key)
@@ -101,12 +101,11 @@ export class TopicSubscriptions implements SubscriptionOwner {
         ? toOwnedPayload({ bytes: arrival.bytes, cbor: false }).bytes
         : arrival.bytes
       const validation = this.#validate(method, bytes, arrival.cbor)
-      if ('issues' in validation) this.#deliver(validation, key, arrival, matches)
-      else
-        pending = Promise.all([
-          pending,
-          validation.then((result) => this.#deliver(result, key, arrival, matches)),
-        ])
+      const wait =
+        'issues' in validation
+          ? this.#deliver(validation, key, arrival, matches)
+          : validation.then((result) => this.#deliver(result, key, arrival, matches))
+      if (wait !== null) pending = Promise.all([pending, wait])
     }
     return pending
   }
@@ -155,8 +154,11 @@ export class TopicSubscriptions implements SubscriptionOwner {
     key: Delivery['key'],
     arrival: Arrival,
     matches: readonly BaseSubscription[],
-  ): void {
-    if (result.issues !== null) return this.#drop('invalid', arrival, matches)
+  ): Promise<unknown> | null {
+    if (result.issues !== null) {
+      this.#drop('invalid', arrival, matches)
+      return null
+    }
     const { origin, sequence, envelope, bytes } = arrival
     const delivery = {
       payload: result.value,
@@ -167,11 +169,15 @@ export class TopicSubscriptions implements SubscriptionOwner {
       bytes: bytes.length,
       copies: 0,
     }
+    let pending: Promise<unknown> | null = null
     for (const subscription of matches) {
       if (subscription.isClosed) continue
       if (subscription.isFull) this.#drop('missed', arrival, [subscription])
       else subscription.deliver(delivery)
+      const room = subscription.whenRoom()
+      if (room !== null) pending = Promise.all([pending, room])
     }
+    return pending
   }
 
   #drop(

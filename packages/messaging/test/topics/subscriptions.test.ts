@@ -86,6 +86,40 @@ describe('IteratorSubscription', () => {
   )
 })
 
+describe('a full subscription', () => {
+  it.each([
+    { subscriptions: 1, readMs: 500, waitedMs: 10_000 },
+    { subscriptions: 2, readMs: 500, waitedMs: 5_000 },
+    { subscriptions: 1, readMs: 1_500, waitedMs: 1_000 },
+  ])(
+    'among $subscriptions that reads every $readMs ms is awaited for $waitedMs ms',
+    async ({ subscriptions, readMs, waitedMs }) => {
+      const owner = new FakeTopic()
+      owner.topic.stats.subscriptions = subscriptions
+      const iterator = owner.iterate()
+      for (let count = 0; count < 16; count++) iterator.deliver(delivery(0, 1_048_576))
+      let totalMs = 0
+      for (let reads = 0; reads < 20; reads++) {
+        await iterator.next()
+        iterator.deliver(delivery(0, 1_048_576))
+        for (let ms = 0; ms < readMs; ms += 100) {
+          if (iterator.whenRoom() !== null) totalMs += 100
+          owner.scheduler.runFor(100)
+        }
+      }
+      expect(totalMs).toBe(waitedMs)
+    },
+  )
+
+  it('delays no other if it has read nothing since it fell behind', () => {
+    const owner = new FakeTopic()
+    owner.topic.stats.subscriptions = 2
+    const iterator = owner.iterate()
+    iterator.deliver(delivery(0, 16 * 1_048_576))
+    expect([iterator.whenRoom(), iterator.isFull]).toEqual([null, true])
+  })
+})
+
 describe('HandlerSubscription', () => {
   it("shows the topic's key to the handler, and no key to middleware", () => {
     const seen: unknown[] = []

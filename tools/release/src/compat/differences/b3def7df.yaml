@@ -70,3 +70,8 @@ differences:
     failures:
       - packages/discovery/test/registry-discovery.test.ts:115 > waits for a silent member to expire if its port is open
       - packages/discovery/test/registry-discovery.test.ts:115 > waits for a silent member to expire if its secret differs
+
+  - reason: requested change
+    what: Messages for a paused member are kept while its session can resume.
+    failures:
+      - packages/adapters/test/socket-io.test.ts:317 > failures > a paused node misses events, reports that, and never delivers part of one

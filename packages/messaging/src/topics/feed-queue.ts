@@ -1,0 +1,163 @@
+import { BoundedQueue, type NodosumError, type Scheduler, type TimerHandle } from '@nodosum/kernel'
+import type { EncodedPayload } from '@nodosum/kernel/codec'
+import { queuedCopyMs } from '../broadcast/broadcast.ts'
+import { copyOverheadBytes, type SharedPayload } from '../overload/broadcast-budget.ts'
+import type { CopyListener, PeerLane, SendSettings } from '../send/peer-lane.ts'
+import { encodeHeaders, envelopeBit } from '../wire/envelope.ts'
+import { gapMethod } from '../wire/gap-notice.ts'
+import type { FeedBudget } from './feed-budget.ts'
+
+export const copySettings: SendSettings = {
+  confirm: 'accepted',
+  timeoutMs: queuedCopyMs,
+  signal: undefined,
+  marks: envelopeBit.broadcast,
+  isDurable: false,
+}
+const gapSettings: SendSettings = { ...copySettings, marks: copySettings.marks | envelopeBit.gap }
+
+/** Silence is counted in checks, so that a blocked event loop on this node counts as only one of them. */
+const progressCheckMs = 100
+
+/** A message or notice that waits for one or more subscribers. */
+export interface QueuedMessage extends SharedPayload {
+  readonly payload: EncodedPayload
+  readonly prefix: Uint8Array
+  readonly settings: SendSettings
+  /** The counters of its topic; null for a notice. */
+  readonly stats: { dropped: number } | null
+}
+
+export function toNotice(prefix: Uint8Array, settings: SendSettings = copySettings): QueuedMessage {
+  const payload = { bytes: new Uint8Array(), cbor: false }
+  return { payload, prefix, settings, stats: null, bytes: prefix.length, copies: 0 }
+}
+
+interface FeedQueueEvents {
+  /** The queue has shrunk, or `silentMs` has changed. */
+  changed(): void
+  /** The lane has refused messages, so their gap notice needs retries. */
+  refused(): void
+}
+
+/**
+ * The messages that wait for one subscriber. They never expire while it has a session. Only the oldest is
+ * passed to the lane, whose own queue needs a deadline and several objects for each copy.
+ */
+export class FeedQueue {
+  bytes = 0
+  readonly #lane: PeerLane
+  readonly #budget: FeedBudget
+  readonly #scheduler: Scheduler
+  readonly #events: FeedQueueEvents
+  /** The message that waits in the lane. */
+  #head: QueuedMessage | null = null
+  /** Limited in bytes, by the budget. */
+  readonly #rest = new BoundedQueue<QueuedMessage>(2 ** 30)
+  #endsWithGap = false
+  #isPumping = false
+  #check: TimerHandle | null = null
+  #checkedProgress = 0
+  #silentMs = 0
+
+  constructor(lane: PeerLane, budget: FeedBudget, scheduler: Scheduler, events: FeedQueueEvents) {
+    this.#lane = lane
+    this.#budget = budget
+    this.#scheduler = scheduler
+    this.#events = events
+  }
+
+  /** How long messages have waited without any progress of the subscriber. */
+  get silentMs(): number {
+    return this.#lane.progress === this.#checkedProgress ? this.#silentMs : 0
+  }
+
+  add(message: QueuedMessage): void {
+    this.#budget.take(message)
+    this.bytes += message.bytes + copyOverheadBytes
+    this.#rest.offer(message)
+    this.#endsWithGap = message.settings === gapSettings
+    if (this.#head === null) this.#pump()
+  }
+
+  /** Queues a gap notice in the place of a dropped message. */
+  addGap(): void {
+    if (this.#endsWithGap && this.#rest.size > 0) return
+    this.add(toNotice(encodeHeaders({ method: gapMethod }) as Uint8Array, gapSettings))
+  }
+
+  /** Replaces the waiting messages with a gap notice. */
+  shed(): void {
+    if (this.#rest.size <= (this.#endsWithGap ? 1 : 0)) return
+    this.#dropRest()
+    this.addGap()
+  }
+
+  #pump(): void {
+    // The lane may call the listener before `sendCopy` returns.
+    if (this.#isPumping) return
+    this.#isPumping = true
+    while (this.#head === null && this.#rest.size > 0) {
+      const message = this.#rest.poll() as QueuedMessage
+      if (this.#lane.offerCopy(message.payload, message.prefix, message.settings.marks))
+        this.#release(message)
+      else this.#sendAsHead(message)
+    }
+    this.#isPumping = false
+    if (this.#head === null) this.#endWatch()
+    else if (this.#check === null) this.#watchProgress()
+    this.#events.changed()
+  }
+
+  #sendAsHead(message: QueuedMessage): void {
+    this.#head = message
+    this.#lane.sendCopy(message.payload, message.prefix, message.settings, this.#headListener)
+  }
+
+  readonly #headListener: CopyListener = {
+    resolve: () => {
+      this.#release(this.#head as QueuedMessage)
+      this.#head = null
+      this.#pump()
+    },
+    reject: ({ code }: NodosumError) => {
+      const head = this.#head as QueuedMessage
+      if (code === 'ERR_NODOSUM_BACKPRESSURE' && this.#lane.hasSession)
+        return this.#sendAsHead(head)
+      this.#drop(head)
+      this.#head = null
+      if (code !== 'ERR_NODOSUM_MESSAGE_TOO_LARGE') this.#dropRest()
+      this.#events.refused()
+      this.#pump()
+    },
+  }
+
+  #dropRest(): void {
+    for (const message of this.#rest.clear()) this.#drop(message)
+  }
+
+  #drop(message: QueuedMessage): void {
+    if (message.stats !== null) message.stats.dropped += 1
+    this.#release(message)
+  }
+
+  #release(message: QueuedMessage): void {
+    this.#budget.give(message)
+    this.bytes -= message.bytes + copyOverheadBytes
+  }
+
+  #watchProgress(): void {
+    this.#silentMs = this.silentMs
+    this.#checkedProgress = this.#lane.progress
+    this.#check = this.#scheduler.after(progressCheckMs, () => {
+      this.#silentMs += progressCheckMs
+      this.#watchProgress()
+      this.#events.changed()
+    })
+  }
+
+  #endWatch(): void {
+    this.#check?.cancel()
+    this.#check = null
+  }
+}

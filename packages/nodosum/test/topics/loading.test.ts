@@ -1,0 +1,16 @@
+import { execFile } from 'node:child_process'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { expect, test } from 'vitest'
+import { requirePrograms } from '../../../../tools/test-support/src/system-programs.ts'
+
+test('topics work after their first use found no free file descriptor', async () => {
+  requirePrograms('prlimit')
+  const { stdout } = await promisify(execFile)('prlimit', [
+    '--nofile=1024',
+    process.execPath,
+    '--conditions=nodosum-source',
+    join(import.meta.dirname, '../programs/topics-after-shortage.ts'),
+  ])
+  expect(stdout).toBe('EMFILE published')
+}, 120_000)
