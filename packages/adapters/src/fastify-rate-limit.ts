@@ -3,16 +3,22 @@ import type { FastifyRateLimitStore, FastifyRateLimitStoreCtor } from '@fastify/
 import type { Node } from 'nodosum'
 import { type Command, type Operation, operations } from './rate-limit/counter.ts'
 import { Limiter } from './rate-limit/limiter.ts'
-import { invalid, type RateLimitOptions, toAmount } from './rate-limit/options.ts'
+import {
+  invalid,
+  type RateLimitControls,
+  type RateLimitOptions,
+  toAmount,
+} from './rate-limit/options.ts'
 import { keyOf, prefixOf } from './rate-limit/wire.ts'
 
-export type { RateLimitOptions }
+export type { RateLimitControls, RateLimitOptions }
 
 type Callback = Parameters<FastifyRateLimitStore['incr']>[1]
 
 /** The settings that the plugin passes to a store. Its own types omit them. */
 interface Settings {
   readonly max?: unknown
+  readonly ban?: unknown
   readonly timeWindow?: unknown
   readonly continueExceeding?: boolean
   readonly exponentialBackoff?: boolean
@@ -32,10 +38,13 @@ const childrenMax = 10_000
  *
  * @throws `CONFIG_INVALID` for invalid options or a name that this node already uses; `SHUT_DOWN`
  */
-export function createStore(node: Node, options: RateLimitOptions): FastifyRateLimitStoreCtor {
+export function createStore(
+  node: Node,
+  options: RateLimitOptions,
+): FastifyRateLimitStoreCtor & RateLimitControls {
   const limiter = new Limiter(node, 'fastify', options)
   let isRegistered = false
-  return class extends FastifyStore {
+  class Store extends FastifyStore {
     constructor(settings: object) {
       if (isRegistered)
         throw invalid(`"${options.name}" is already registered; create one store per registration`)
@@ -43,11 +52,13 @@ export function createStore(node: Node, options: RateLimitOptions): FastifyRateL
       isRegistered = true
     }
   }
+  return Object.assign(Store, limiter.controls)
 }
 
 class FastifyStore implements FastifyRateLimitStore {
   readonly #limiter: Limiter
   readonly #prefix: string
+  readonly #settings: Settings
   readonly #increment: Operation
   readonly #childrenByScope = new Map<string, number>()
   #children = 0
@@ -55,11 +66,14 @@ class FastifyStore implements FastifyRateLimitStore {
   constructor(limiter: Limiter, prefix: string, settings: Settings) {
     this.#limiter = limiter
     this.#prefix = prefix
+    this.#settings = settings
+    limiter.addPrefix(prefix)
     if (settings.continueExceeding) this.#increment = operations.restarting
     else this.#increment = settings.exponentialBackoff ? operations.doubling : operations.fixed
   }
 
-  incr(key: string, callback: Callback, timeWindow: number, max: number): void {
+  incr(key: string, callback: Callback, third: number, fourth?: number): void {
+    const [timeWindow, max] = windowAndMax(this.#settings, third, fourth)
     const windowMs = toAmount('timeWindow', timeWindow)
     this.#count(
       [keyOf(this.#prefix, key), this.#increment, windowMs, toAmount('max', max), 0],
@@ -93,6 +107,20 @@ class FastifyStore implements FastifyRateLimitStore {
       .count(command)
       .then(([current, ttl]) => callback(null, { current, ttl }), callback)
   }
+}
+
+/**
+ * The plugin calls `incr` with `(timeWindow, max)` since version 10, with `(max, ban)` in 9, and with `(max)`
+ * in 8. It does not tell its version, so the arguments are compared with the settings.
+ */
+function windowAndMax(
+  { timeWindow, max, ban }: Settings,
+  third: number,
+  fourth: number | undefined,
+): readonly [timeWindow: unknown, max: unknown] {
+  const isVersion9 = fourth === ban && (third !== timeWindow || third === max || ban === -1)
+  const startsWithMax = typeof timeWindow === 'number' && (fourth === undefined || isVersion9)
+  return startsWithMax ? [timeWindow, third] : [third, fourth]
 }
 
 /** Describes a limiter in a way that stays the same when a release adds other routes. */

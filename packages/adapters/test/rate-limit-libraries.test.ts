@@ -1,14 +1,25 @@
 /** Compares each store with the library's own. The clocks of the process move only when a test moves them. */
 import 'reflect-metadata'
+import { once } from 'node:events'
+import type { AddressInfo } from 'node:net'
 import fastifyRateLimit, { type CreateRateLimitOptions } from '@fastify/rate-limit'
 import { ThrottlerStorageService } from '@nestjs/throttler'
+import express from 'express'
 import { MemoryStore, rateLimit, type Store } from 'express-rate-limit'
 import fastify, { type FastifyRequest } from 'fastify'
 import { createTestCluster } from 'nodosum/testing'
+import {
+  BurstyRateLimiter,
+  RateLimiterMemory,
+  RateLimiterQueue,
+  RateLimiterRes,
+  RateLimiterUnion,
+} from 'rate-limiter-flexible'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { createStore as createExpressStore } from '../src/express-rate-limit.ts'
 import { createStore as createFastifyStore } from '../src/fastify-rate-limit.ts'
 import { createStorage } from '../src/nestjs-throttler.ts'
+import { createLimiter, type LimiterOptions } from '../src/rate-limiter-flexible.ts'
 
 const cluster = await createTestCluster({ nodes: ['a'], time: 'virtual' })
 const node = cluster.node('a')
@@ -58,6 +69,43 @@ describe('express-rate-limit', () => {
     }
     theirs.shutdown()
   })
+
+  it('refunds skipped requests, and passes a failure to the middleware', async () => {
+    const app = express()
+    const stores = [false, true].map((passOnStoreError) => {
+      const store = createExpressStore(node, named())
+      const logger = { warn() {}, error() {} }
+      const limit = rateLimit({
+        store,
+        limit: 1,
+        skipSuccessfulRequests: true,
+        passOnStoreError,
+        logger,
+      })
+      app.get(
+        `/${passOnStoreError}/:status`,
+        limit,
+        ({ params }, response) => void response.sendStatus(Number(params.status)),
+      )
+      return store
+    })
+    await using server = app.listen(0, '127.0.0.1')
+    await once(server, 'listening')
+    const statuses: number[] = []
+    const get = async (path: string): Promise<void> => {
+      const response = await fetch(
+        `http://127.0.0.1:${(server.address() as AddressInfo).port}/${path}`,
+        { headers: { connection: 'close' } },
+      )
+      await response.arrayBuffer()
+      statuses.push(response.status)
+    }
+    for (const status of [200, 200, 401, 200]) await get(`false/${status}`)
+    for (const store of stores) store.close()
+    await get('false/200')
+    await get('true/200')
+    expect(statuses).toEqual([200, 200, 401, 429, 500, 200])
+  }, 120_000)
 })
 
 describe('@fastify/rate-limit', () => {
@@ -97,6 +145,33 @@ describe('@fastify/rate-limit', () => {
     })
   })
 
+  it.for([
+    [false, 500],
+    [true, 200],
+  ] as const)('answers a failure with skipOnError %s by %i', async ([skipOnError, status]) => {
+    const store = createFastifyStore(node, named())
+    const { app } = await createApp({ store, skipOnError })
+    store.close()
+    expect((await app.get('/', () => 'ok').inject('/')).statusCode).toBe(status)
+  })
+
+  it.for([
+    { version: 8, ban: null, rest: [2] },
+    { version: 9, ban: -1, rest: [2, -1] },
+    { version: 9, ban: 2, rest: [2, 2] },
+    { version: 10, ban: 2, rest: [4_000, 2] },
+  ])('understands the arguments of version $version with ban $ban', async ({ ban, rest }) => {
+    const settings: object = { max: 2, timeWindow: 4_000, continueExceeding: true, ban }
+    const store = new (createFastifyStore(node, named()))(settings)
+    for (const ttl of [4_000, 3_000, 4_000]) {
+      const result = await new Promise((resolve) =>
+        store.incr('ada', (_, count) => resolve(count), ...(rest as [number, number])),
+      )
+      expect(result).toMatchObject({ ttl })
+      vi.advanceTimersByTime(1_000)
+    }
+  })
+
   it('counts separately per route, method, constraint and manual limiter', async () => {
     const store = createFastifyStore(node, named())
     const { app } = await createApp({ max: 1, global: false, store })
@@ -119,6 +194,8 @@ describe('@fastify/rate-limit', () => {
     for (const status of [200, 429]) {
       for (const call of calls) expect((await app.inject(call)).statusCode).toBe(status)
     }
+    await store.resetAll()
+    for (const call of calls) expect((await app.inject(call)).statusCode).toBe(200)
     await expect(createApp({ store })).rejects.toThrow('one store per registration')
     expect(() => Array.from({ length: 10_000 }, () => app.createRateLimit(limit))).toThrow(
       'not per request',
@@ -151,6 +228,16 @@ describe('@nestjs/throttler', () => {
     },
   )
 
+  it('counts for version 5, which passes only a key and a ttl', async () => {
+    const storage = createStorage(node, named()) as unknown as {
+      increment(key: string, ttl: number): Promise<object>
+    }
+    for (const totalHits of [1, 2, 3, 3]) {
+      expect(await storage.increment('ada', 3_000)).toMatchObject({ totalHits })
+      vi.advanceTimersByTime(1_000)
+    }
+  })
+
   it('never exceeds a large limit, and holds hits for at most 1/16 of ttl longer', async () => {
     const storage = createStorage(node, named())
     const allowedMs: number[] = []
@@ -164,5 +251,96 @@ describe('@nestjs/throttler', () => {
     await expect(storage.increment('ada', Number.NaN, 1, 0, 'default')).rejects.toThrow(
       'ttl must be a number',
     )
+  })
+})
+
+describe('rate-limiter-flexible', () => {
+  const create = (options: Partial<LimiterOptions> = {}) =>
+    createLimiter(node, { ...named(), points: 2, duration: 10, ...options })
+  /** Returns the verdict, the consumed and remaining points, and the time until the key expires. */
+  const outcomeOf = (call: Promise<RateLimiterRes | null>): Promise<string> => {
+    const show = (verdict: string) => (result: unknown) =>
+      result instanceof RateLimiterRes
+        ? `${verdict} ${result.consumedPoints} ${result.remainingPoints} ${result.msBeforeNext}`
+        : String(result)
+    return call.then(show('ok'), show('limited'))
+  }
+
+  it.for([{}, { points: 0 }, { duration: 0 }, { blockDuration: 2_000 }, { blockDuration: 30_000 }])(
+    'gets the results of RateLimiterMemory with %o',
+    async (given) => {
+      // RateLimiterMemory also deletes keys on real timers, which must not fire.
+      const settings = { points: 3, duration: 10_000, ...given }
+      const [ours, theirs] = [create(settings), new RateLimiterMemory(settings)]
+      for (const random of steps()) {
+        vi.advanceTimersByTime(1_000_001)
+        const method = (['penalty', 'reward'] as const)[random % 5] ?? 'consume'
+        const call = [
+          'ada',
+          1 + (random % 2),
+          random % 7 === 0 ? { customDuration: 4_000 } : {},
+        ] as const
+        expect(await outcomeOf(ours[method](...call))).toBe(
+          await outcomeOf(theirs[method](...call)),
+        )
+      }
+    },
+  )
+
+  it('gets, sets, blocks and deletes a key, for a time or for ever', async () => {
+    const limiter = create()
+    expect([await limiter.get(7), await limiter.delete(7)]).toEqual([null, false])
+    expect(await limiter.consume(7)).toMatchObject({ isFirstInDuration: true })
+    expect(await limiter.consume('7', 0.5)).toMatchObject({ isFirstInDuration: false })
+    expect(await outcomeOf(limiter.get(7))).toBe('ok 1.5 0.5 10000')
+    await limiter.set(7, 1, 0.25)
+    expect(await outcomeOf(limiter.get(7))).toBe('ok 1 1 250')
+    await limiter.block(7, 1e9)
+    expect(await outcomeOf(limiter.consume(7))).toBe('limited 4 0 1000000000000')
+    await limiter.block(7, 0)
+    expect(await outcomeOf(limiter.consume(7))).toBe('limited 4 0 -1')
+    expect([await limiter.delete(7), await limiter.get(7)]).toEqual([true, null])
+    await expect(limiter.consume(7, Number.NaN)).rejects.toThrow('points must be a number')
+  })
+
+  it('blocks in memory until a reset, and leaves the name free after invalid options', async () => {
+    const options = named()
+    expect(() => create({ ...options, inMemoryBlockOnConsumed: 1 })).toThrow(
+      'inMemoryBlockOnConsumed',
+    )
+    const limiter = create({ ...options, inMemoryBlockOnConsumed: 3, inMemoryBlockDuration: 30 })
+    expect(await outcomeOf(limiter.consume('ada', 3))).toBe('limited 3 0 30000')
+    expect(await outcomeOf(limiter.consume('ada'))).toBe('limited 0 0 30000')
+    await limiter.resetAll()
+    expect(await outcomeOf(limiter.consume('ada'))).toBe('ok 1 1 10000')
+  })
+
+  it("works with execEvenly and in the library's wrappers", async () => {
+    const even = create({ execEvenly: true, duration: 0.02 })
+    await even.consume('ada')
+    expect(await outcomeOf(even.consume('ada'))).toBe('ok 2 0 10')
+    const union = new RateLimiterUnion(create({ name: 'short' }), create({ keyPrefix: 'long' }))
+    expect(Object.keys(await union.consume('ada'))).toEqual(['short', 'long'])
+    const bursty = new BurstyRateLimiter(create({ points: 0 }), create({ points: 1 }))
+    await bursty.consume('ada')
+    await expect(bursty.consume('ada')).rejects.toBeInstanceOf(RateLimiterRes)
+    expect(await new RateLimiterQueue(create()).removeTokens(1)).toBe(1)
+  })
+
+  it('gives failed calls to its insuranceLimiter, or else counts locally', async () => {
+    await using lone = await createTestCluster({ nodes: ['a'], time: 'virtual' })
+    const settings = { points: 2, duration: 10_000, onFallback() {} }
+    const insuranceLimiter = new RateLimiterMemory(settings)
+    const insured = createLimiter(lone.node('a'), { ...named(), ...settings, insuranceLimiter })
+    const plain = createLimiter(lone.node('a'), { ...named(), ...settings })
+    await lone.run(lone.node('a').drain())
+    for (const limiter of [insured, plain]) {
+      await limiter.block('ada', 10_000)
+      await limiter.penalty('ada', 2)
+      await limiter.reward('ada')
+      expect(await outcomeOf(limiter.consume('ada'))).toBe('limited 5 0 10000000')
+    }
+    expect(await insuranceLimiter.get('ada')).toMatchObject({ consumedPoints: 5 })
+    await expect(plain.delete('ada')).rejects.toBeInstanceOf(Error)
   })
 })

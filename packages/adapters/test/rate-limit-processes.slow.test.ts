@@ -102,14 +102,15 @@ describe('a limit of 5', { timeout }, () => {
     await cluster.converge()
   })
 
-  it('loses only the counts of a killed owner', async () => {
+  it('keeps clients limited whose owner is killed', async () => {
     const [a, b, c] = members
     const clients = createClients('killed')
     await hit(clients, a, b, c, a, b)
+    await hit(clients, a, b)
     await c.kill()
     await hit(createClients('meanwhile'), a, b)
     await cluster.converge()
     await hit(clients, a, a, a, b, b, b)
-    expect(allowedOf(clients)).toEqual([5, 10])
+    expect(allowedOf(clients)).toEqual([5])
   })
 })

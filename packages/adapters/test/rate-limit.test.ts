@@ -4,8 +4,10 @@ import type { TestClusterOptions } from 'nodosum/testing'
 import { describe, expect, it, vi } from 'vitest'
 import { rendezvousOwner } from '../../messaging/src/routing/rendezvous.ts'
 import { createStore, type ExpressStore, type RateLimitOptions } from '../src/express-rate-limit.ts'
+import { createStorage } from '../src/nestjs-throttler.ts'
 import { clock } from '../src/rate-limit/counter.ts'
-import { encodeBatch, handoverSchema, keyOf, parseCommands } from '../src/rate-limit/wire.ts'
+import { encodeBatch, keyOf, parseCommands, parseCounter } from '../src/rate-limit/wire.ts'
+import { createLimiter } from '../src/rate-limiter-flexible.ts'
 import { startCluster } from './rate-limit-cluster.ts'
 
 const keysOf = (length: number, group = 'user'): string[] =>
@@ -15,13 +17,13 @@ const users = keysOf(20)
 async function start(options: TestClusterOptions = {}) {
   const cluster = await startCluster(options)
   const fallbacks: Error[] = []
-  const open = (id: string, more: Partial<RateLimitOptions> = {}): ExpressStore => {
+  const open = (id: string, more: Partial<RateLimitOptions> = {}, windowMs = 3_600_000) => {
     const store = createStore(cluster.node(id), {
       name: 'api',
       onFallback: (error) => fallbacks.push(error),
       ...more,
     })
-    store.init({ windowMs: 3_600_000 })
+    store.init({ windowMs })
     return store
   }
   /** Increments all keys at once, and returns the distinct counts. */
@@ -99,13 +101,13 @@ describe('a rate-limit store', { timeout: 120_000 }, () => {
     const { cluster, hit, fallbacks, a } = await startThree()
     await hit(a)
     cluster.pause('c')
-    expect(await hit(a)).toEqual([1, 2])
+    expect(await hit(a)).toEqual([2])
     expect(fallbacks[0]).toMatchObject({
       code: 'ERR_NODOSUM_REQUEST_TIMEOUT',
       details: { node: 'c' },
     })
     const beforeMs = cluster.nowMs()
-    expect(await hit(a)).toEqual([2, 3])
+    expect(await hit(a)).toEqual([3])
     expect(cluster.nowMs() - beforeMs).toBeLessThan(200)
     cluster.resume('c')
     await cluster.advance(500)
@@ -130,10 +132,7 @@ describe('a rate-limit store', { timeout: 120_000 }, () => {
       }
       expect(waits).toBeLessThanOrEqual(2)
       fallbacks.length = 0
-      expect([await hit(a), await hit(b)]).toEqual([
-        [1, 2],
-        [2, 3],
-      ])
+      expect([await hit(a), await hit(b)]).toEqual([[2], [3]])
       expect(fallbacks).toEqual([])
     },
   )
@@ -214,21 +213,23 @@ describe('a rate-limit store', { timeout: 120_000 }, () => {
     expect([await hit(a, keys), await hit(b, keys), fallbacks]).toEqual([[1], [2], []])
   })
 
-  it('bounds its tables under a flood of keys, and keeps the count of an active client', async () => {
+  it('bounds its tables under a flood of keys, and keeps the counts of active and limited clients', async () => {
     const { cluster, open, hit } = await start({ nodes: ['a'] })
     const store = open('a')
-    const flood = async (rounds: number): Promise<void> => {
-      await hit(store, ['idle'])
+    vi.spyOn(process, 'emitWarning').mockReturnValue()
+    const flood = async (name: string, rounds: number): Promise<void> => {
+      await hit(store, [`${name} idle`, `${name} limited`, `${name} limited`])
       for (let round = 1; round <= rounds; round++) {
         await hit(store, keysOf(8_000, `flood-${round}`))
-        expect(await hit(store, ['active'])).toEqual([round])
+        expect(await hit(store, [`${name} active`])).toEqual([round])
       }
-      expect(await hit(store, ['idle'])).toEqual([1])
+      expect(await hit(store, [`${name} idle`])).toEqual([1])
+      expect(await hit(store, [`${name} limited`])).toEqual([3])
     }
-    await flood(13)
+    await flood('owned', 13)
     expect(cluster.node('a').metrics().state['rate-limits']?.entries).toBe(100_000)
     await cluster.run(cluster.node('a').drain())
-    await flood(3)
+    await flood('local', 3)
   })
 
   it('counts locally on a closed node, and warns once unless onFallback handles it', async () => {
@@ -253,14 +254,14 @@ describe('a rate-limit store', { timeout: 120_000 }, () => {
       buckets: [{ hits: 3, endMs: nowMs + 9 }],
       clock: { nowMs },
     })
-    const { validate } = handoverSchema['~standard']
-    expect(validate(counterAt(1e12))).toEqual({ value: counterAt(clock.nowMs) })
+    expect(parseCounter(counterAt(1e12))).toMatchObject(counterAt(clock.nowMs))
     for (const value of [
       null,
       { ...counterAt(0), clock: null },
       { ...counterAt(0), buckets: [null] },
+      { ...counterAt(0), scope: null },
     ]) {
-      expect(validate(value)).toHaveProperty('issues')
+      expect(parseCounter(value)).toBeNull()
     }
   })
 
@@ -272,6 +273,8 @@ describe('a rate-limit store', { timeout: 120_000 }, () => {
       name: '',
       timeoutMs: 0,
       onFallback: 1,
+      failClosed: 'yes',
+      entriesMax: 0,
       prefix: 'x',
     })) {
       expect(() => open('a', { name: 'x', [option]: value })).toThrow(option)
@@ -286,5 +289,189 @@ describe('a rate-limit store', { timeout: 120_000 }, () => {
       ).rejects.toMatchObject({ code: 'ERR_NODOSUM_REMOTE_ERROR' })
     }
     expect(await cluster.run(b.increment('ada'))).toMatchObject({ totalHits: 1 })
+  })
+})
+
+describe('the table of counters', { timeout: 120_000 }, () => {
+  it('removes expired counters, so that they neither move nor evict live ones', async () => {
+    const { cluster, open, hit } = await start({ nodes: ['a', 'b'] })
+    const login = open('a', { entriesMax: 50 })
+    const other = open('b', { entriesMax: 50 })
+    const brief = open('a', { name: 'brief' }, 1_000)
+    await cluster.advance(5_000)
+    await hit(login)
+    for (let round = 0; round < 8; round++) {
+      await hit(brief, keysOf(30, `round-${round}`))
+      await cluster.advance(1_500)
+    }
+    expect(await cluster.run(cluster.node('a').drain())).toMatchObject({ stateLost: 0 })
+    expect(cluster.node('b').metrics().state['rate-limits']).toMatchObject({
+      entries: users.length,
+      evicted: 0,
+    })
+    expect(await hit(other)).toEqual([2])
+  })
+
+  it('warns once when it is full of live counters, and has one size per node', async () => {
+    const { open, hit } = await start({ nodes: ['a'] })
+    const warn = vi.spyOn(process, 'emitWarning').mockReturnValue()
+    const store = open('a', { entriesMax: users.length })
+    await hit(store)
+    expect(warn).not.toHaveBeenCalled()
+    await hit(store, ['one more'])
+    await hit(store, ['two more'])
+    expect(warn.mock.calls).toEqual([
+      [expect.stringMatching(/20 live counters.*entriesMax/), 'NodosumWarning'],
+    ])
+    expect(() => open('a', { name: 'other', entriesMax: 21 })).toThrow('first store')
+  })
+})
+
+describe('after a kill', { timeout: 120_000 }, () => {
+  it('a client stays limited until its window ends, also where it has never been', async () => {
+    const { cluster, open, hit } = await start()
+    const [a, b] = [open('a', {}, 60_000), open('b', {}, 60_000), open('c')]
+    await cluster.advance(5_000)
+    await hit(a, [...users, ...users, ...users])
+    await cluster.kill('c')
+    await cluster.advance(55_000)
+    expect([await hit(b), await hit(a)]).toEqual([[4], [5]])
+    await cluster.advance(6_000)
+    expect([await hit(b), await hit(a)]).toEqual([[1], [2]])
+  })
+
+  it('concurrent hits continue from the last count, one by one', async () => {
+    const { cluster, hit, a } = await startThree()
+    await hit(a)
+    await cluster.kill('c')
+    await cluster.advance(30_000)
+    const counts = await Promise.all(users.map((key) => hit(a, [key, key, key])))
+    expect(counts).toEqual(users.map(() => [2, 3, 4]))
+  })
+
+  it('the blocks of Nest and rate-limiter-flexible hold, and a shortened one ends', async () => {
+    const { cluster } = await start()
+    const open = (id: string) => ({
+      nest: createStorage(cluster.node(id), { name: 'api' }),
+      flexible: createLimiter(cluster.node(id), { name: 'api', points: 1, duration: 3_600 }),
+    })
+    const [a, b] = [open('a'), open('b'), open('c')]
+    const forAll = (call: (key: string) => Promise<void>) =>
+      cluster.run(Promise.all(users.map(call)))
+    await cluster.advance(5_000)
+    await forAll(async (key) => {
+      for (const _ of [1, 2]) await a.nest.increment(key, 1_000, 1, 600_000, 'default')
+      await a.flexible.block(key, 0)
+      await b.flexible.penalty(`brief ${key}`, 5)
+      await a.flexible.block(`brief ${key}`, 1)
+    })
+    await cluster.advance(2_000)
+    await cluster.kill('c')
+    await cluster.advance(70_000)
+    await forAll(async (key) => {
+      expect(await b.nest.increment(key, 1_000, 1, 600_000, 'default')).toMatchObject({
+        isBlocked: true,
+      })
+      await expect(b.flexible.consume(key)).rejects.toMatchObject({ msBeforeNext: -1 })
+      expect(await b.flexible.get(`brief ${key}`)).toBeNull()
+    })
+  })
+})
+
+describe('a reset', { timeout: 120_000 }, () => {
+  it.for(['resetKey', 'resetAll'] as const)(
+    'by %s is not undone by concurrent hits or a kill',
+    async (method) => {
+      const { cluster, hit, a, b } = await startThree()
+      const keys = [...users, ...keysOf(20, 'idle')]
+      await hit(a, Array.from({ length: 100 }, () => keys).flat())
+      cluster.setNetwork({ delayMs: 5, jitterMs: 5 })
+      const reset =
+        method === 'resetAll' ? b.resetAll() : Promise.all(keys.map((key) => b.resetKey(key)))
+      const calls: Promise<unknown>[] = [reset]
+      for (let turn = 0; turn < 50; turn++) {
+        calls.push(...users.map((key) => a.increment(key)))
+        await cluster.advance(2)
+      }
+      await cluster.run(Promise.all(calls))
+      await cluster.kill('c')
+      await cluster.advance(70_000)
+      expect(Math.max(...(await hit(a, keys)))).toBeLessThanOrEqual(51)
+    },
+  )
+
+  it('of a whole store spares other stores, and holds through drains and joins', async () => {
+    const { cluster, open, hit, a, b, c } = await startThree({ nodes: ['a', 'b', 'c', 'd'] })
+    await hit(open('a', { name: 'other' }))
+    await hit(c)
+    await cluster.run(cluster.node('c').drain())
+    await cluster.run(b.resetAll())
+    const d = open('d')
+    await cluster.advance(5_000)
+    await hit(c)
+    expect([await hit(d), await hit(a), await hit(open('d', { name: 'other' }))]).toEqual([
+      [2],
+      [3],
+      [2],
+    ])
+  })
+
+  it('of a whole store rejects if a node does not confirm, or its own is closed', async () => {
+    const { cluster, a } = await startThree()
+    cluster.pause('c')
+    await expect(cluster.run(a.resetAll())).rejects.toMatchObject({ name: 'NodosumError' })
+    await cluster.run(cluster.node('a').close())
+    await expect(cluster.run(a.resetAll())).rejects.toMatchObject({ code: 'ERR_NODOSUM_SHUT_DOWN' })
+  })
+})
+
+describe('a store that cannot count', { timeout: 120_000 }, () => {
+  it('rejects with failClosed, except for a decrement, which nobody would catch', async () => {
+    const { cluster, open, hit, fallbacks } = await startThree()
+    const store = open('a', { name: 'login', failClosed: true })
+    cluster.pause('c')
+    await expect(hit(store)).rejects.toMatchObject({ code: 'ERR_NODOSUM_REQUEST_TIMEOUT' })
+    expect(fallbacks).toEqual([])
+    await cluster.run(Promise.all(users.map((key) => store.decrement(key))))
+    expect(fallbacks).not.toEqual([])
+    cluster.resume('c')
+    await cluster.advance(500)
+    expect(await hit(store, keysOf(20, 'later'))).toEqual([1])
+  })
+
+  it('rejects once it is closed, and leaves its name and counts to a new store', async () => {
+    const { open, hit, a, b } = await startThree()
+    await hit(a)
+    a.shutdown()
+    for (const call of [() => a.increment('ada'), () => a.resetKey('ada'), () => a.resetAll()])
+      await expect(call()).rejects.toMatchObject({ code: 'ERR_NODOSUM_SHUT_DOWN' })
+    expect([await hit(b), await hit(open('a'))]).toEqual([[2], [3]])
+    a.close()
+    expect(() => open('a')).toThrow('already has a store')
+  })
+
+  it('fails only the calls that an owner of an earlier release lacks', async () => {
+    const { cluster, open, hit } = await start()
+    cluster
+      .node('b')
+      .application('rate-limits')
+      .onRequest((payload) => {
+        const commands: [string, number][] = JSON.parse(String(payload))
+        if (commands.some(([, operation]) => operation > 6)) throw new Error('malformed')
+        return encodeBatch(commands.map(() => [7, 1_000, 0]))
+      })
+    const a = open('a')
+    const limiter = createLimiter(cluster.node('a'), {
+      name: 'api',
+      points: 9,
+      duration: 9,
+      failClosed: true,
+    })
+    await cluster.advance(5_000)
+    expect(await hit(a)).toEqual([1, 7])
+    await expect(
+      cluster.run(Promise.all(users.map((key) => limiter.consume(key)))),
+    ).rejects.toThrow('upgrade')
+    await expect(cluster.run(a.resetAll())).rejects.toThrow('upgrade')
   })
 })

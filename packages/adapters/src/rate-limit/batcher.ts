@@ -2,7 +2,7 @@ import { AsyncResource } from 'node:async_hooks'
 import { type ErrorCode, isNodosumError, NodosumError } from 'nodosum'
 import type { ClusterCounters } from './cluster-counters.ts'
 import { type Command, type Count, clock } from './counter.ts'
-import { batchMax, type Result } from './wire.ts'
+import { batchMax, isExtension, type Result, unsupported } from './wire.ts'
 
 const pendingMax = 65_536
 const retryDelayMs = 20
@@ -146,6 +146,7 @@ export class Batcher {
     for (const [index, call] of calls.entries()) {
       const result = results[index] as Result
       if (typeof result === 'string') rejected.push(call)
+      else if (result[3] === undefined && isExtension(call.command)) call.reject(unsupported(owner))
       else call.resolve(result)
     }
     this.#pending -= calls.length - rejected.length

@@ -1,42 +1,59 @@
-import type { Application, Node } from 'nodosum'
-import { keyedState, type LocalState } from 'nodosum/state'
+import { type Application, isNodosumError, type Node, NodosumError } from 'nodosum'
+import { type Command, type Count, operations } from './counter.ts'
+import { applicationId, CounterTable } from './counter-table.ts'
+import { ResetNotices } from './reset-notices.ts'
 import {
-  applyCommand,
-  type Command,
-  type Counter,
-  clock,
-  createCounter,
-  isUnused,
-} from './counter.ts'
-import { encodeBatch, handoverSchema, parseCommands, parseResults, type Result } from './wire.ts'
+  batchMax,
+  encodeBatch,
+  encodeCommands,
+  parseCommands,
+  parseResults,
+  type Result,
+  unsupported,
+} from './wire.ts'
 
-/** One for all limiters, because every application takes space in gossip. */
-const applicationId = 'rate-limits'
+const resetTimeoutMs = 10_000
+const done: Count = [0, 0, 0, 0]
 const pingTimeoutMs = 30_000
 /** Requests wait in their handlers during a handover, and must not crowd out pings or other keys. */
 const handlerConcurrencyMax = 16_384
 
 /** Serves the counters that this node owns, and reaches those of other nodes. */
 export class ClusterCounters {
+  /** The open stores of this node, by prefix. */
+  readonly stores: Map<string, { forget(key: string): void }> = new Map()
+  readonly #node: Node
   readonly #self: string
-  readonly #state: LocalState<Counter>
+  readonly #table: CounterTable
   readonly #application: Application
   readonly #pings = new Map<string, Promise<boolean>>()
 
-  constructor(node: Node) {
-    this.#self = node.id
-    this.#state = node.state(
-      applicationId,
-      keyedState({ load: createCounter, handover: handoverSchema }),
+  constructor(node: Node, entriesMax: number | undefined) {
+    const notices = new ResetNotices((to, commands, timeoutMs) =>
+      this.send(to, commands, timeoutMs),
     )
+    this.#node = node
+    this.#self = node.id
+    this.#table = new CounterTable(node, entriesMax, (key, caller) => {
+      for (const member of this.#members()) if (member !== caller) notices.add(member, key)
+    })
     this.#application = node
       .application(applicationId)
       .configure({ handlerConcurrencyMax })
-      .onRequest((payload) => this.#apply(parseCommands(payload)).then(encodeBatch))
+      .onRequest((payload, { from }) => this.#apply(parseCommands(payload), from).then(encodeBatch))
+  }
+
+  get entriesMax(): number {
+    return this.#table.entriesMax
+  }
+
+  /** A draining node rejects requests, and so does not hear of resets. */
+  get isDraining(): boolean {
+    return this.#node.members()[0]?.state === 'draining'
   }
 
   owner(key: string): string | null {
-    return this.#state.owner(key)
+    return this.#table.owner(key)
   }
 
   isLocal(key: string): boolean {
@@ -48,9 +65,9 @@ export class ClusterCounters {
     commands: readonly Command[],
     timeoutMs: number,
   ): Promise<readonly Result[]> {
-    if (owner === this.#self) return await this.#apply(commands)
+    if (owner === this.#self) return await this.#apply(commands, owner)
     // One attempt, because the keys may have different owners by the next.
-    const reply = await this.#application.request(owner, encodeBatch(commands), {
+    const reply = await this.#application.request(owner, encodeCommands(commands), {
       timeoutMs,
       attemptsMax: 1,
     })
@@ -71,17 +88,55 @@ export class ClusterCounters {
     return ping
   }
 
-  #apply(commands: readonly Command[]): Promise<Result[]> {
-    return Promise.all(
-      commands.map((command) =>
-        this.#state
-          .use(command[0], (entry) => {
-            const count = applyCommand(entry.value, command, clock.nowMs)
-            if (isUnused(entry.value)) entry.delete()
-            return count
-          })
-          .catch((error: Error) => error.message),
-      ),
-    )
+  /** Each step ends on all nodes before the next starts, so that no caller restores a count from before. */
+  async resetAll(prefixes: readonly string[]): Promise<void> {
+    if (this.#node.members()[0]?.state === 'left')
+      throw new NodosumError(
+        'ERR_NODOSUM_SHUT_DOWN',
+        'cannot reset a rate limit: this node is closed',
+      )
+    for (const step of [operations.beginReset, operations.forget, operations.endReset]) {
+      for (let at = 0; at < prefixes.length; at += batchMax) {
+        const commands = prefixes
+          .slice(at, at + batchMax)
+          .map((prefix): Command => [prefix, step, 0, 0, 0])
+        await Promise.all(this.#members().map((member) => this.#sendResetStep(member, commands)))
+      }
+    }
+  }
+
+  async #sendResetStep(member: string, commands: readonly Command[]): Promise<void> {
+    try {
+      const results = await this.send(member, commands, resetTimeoutMs)
+      if (results.some((result) => typeof result === 'string' || result[3] === undefined))
+        throw unsupported(member)
+    } catch (error) {
+      // Its counters go to nodes that know of the reset.
+      if (!isNodosumError(error, 'ERR_NODOSUM_PEER_DRAINING')) throw error
+    }
+  }
+
+  #members(): string[] {
+    const others = this.#node
+      .members()
+      .filter(
+        ({ nodeId, state }) => nodeId !== this.#self && state !== 'failed' && state !== 'left',
+      )
+      .filter(({ applications }) => applications.includes(applicationId))
+    return [this.#self, ...others.map(({ nodeId }) => nodeId)]
+  }
+
+  #apply(commands: readonly Command[], caller: string): Promise<Result[]> {
+    const results = commands.map((command) => {
+      const [key, operation] = command
+      if (operation === operations.forget)
+        for (const store of this.stores.values()) store.forget(key)
+      else if (operation === operations.beginReset) this.#table.beginReset(key)
+      else if (operation === operations.endReset) this.#table.endReset(key)
+      else return this.#table.apply(command, caller)
+      return Promise.resolve(done)
+    })
+    this.#table.reportEvictions()
+    return Promise.all(results)
   }
 }

@@ -13,6 +13,20 @@ export const operations = {
   doubling: 5,
   /** Each hit expires on its own, and exceeding the limit blocks the key for `blockMs`. */
   sliding: 6,
+  /** Like `fixed`, but adds `amount`, which may be negative. */
+  add: 7,
+  /** Starts a new window with `amount` hits. */
+  set: 8,
+  /** Like `reset`, but returns the count that it removed. */
+  remove: 9,
+  /** Raises a counter to the count that a caller has seen, unless its id is `limit`, and so it was never lost. */
+  restore: 10,
+  restoreSliding: 11,
+  /** Drops a node's last count of a key, or those of a whole store if the key is a prefix. */
+  forget: 12,
+  /** Resets a node's counters with a prefix, and refuses to restore them until `endReset`. */
+  beginReset: 13,
+  endReset: 14,
 } as const
 
 export type Operation = (typeof operations)[keyof typeof operations]
@@ -23,10 +37,11 @@ export type Command = readonly [
   windowMs: number,
   limit: number,
   blockMs: number,
+  amount?: number,
 ]
 
-/** `blockedMs` is 0 unless a sliding window rejects the hit. */
-export type Count = readonly [hits: number, resetMs: number, blockedMs: number]
+/** `blockedMs` is 0 unless a sliding window rejects the hit. Owners of earlier releases send no `id`. */
+export type Count = readonly [hits: number, resetMs: number, blockedMs: number, id?: number]
 
 export interface Bucket {
   hits: number
@@ -34,53 +49,134 @@ export interface Bucket {
 }
 
 export interface Counter {
+  /** Survives a handover, so a new id within a window tells a caller that the counter was lost. */
+  id: number
   hits: number
   endMs: number
   blockEndMs: number
   /** The unexpired hits of a sliding window. */
   buckets: Bucket[] | null
-  /** The clock of the times above. A handover encodes its reading, by which the new owner converts them. */
+}
+
+/** The counters with one prefix on one node. */
+export interface Scope {
+  readonly prefix: string
+  /** Counters that were created until this time count as absent. */
+  resetMs: number | null
+}
+
+/** A counter at its key's owner. */
+export interface OwnedCounter extends Counter {
+  createdMs: number
+  scope: Scope
+  /** The clock of the counter's times. A handover encodes its reading, by which the new owner converts them. */
   readonly clock: { readonly nowMs: number }
 }
+
+/** Stands in until a counter's first use reveals its key. */
+export const unknownScope: Scope = { prefix: '', resetMs: null }
+
+/** Over 30,000 years, and still a valid date when added to the current time. */
+export const amountMax = 1e15
 
 /** Above this limit, a sliding window groups its hits into as many slots, to bound the memory per key. */
 const slots = 16
 export const bucketsMax: number = slots + 2
 
 /** Monotonic, so that setting the system time neither ends nor extends a window. */
-export const clock: Counter['clock'] = {
+export const clock: OwnedCounter['clock'] = {
   get nowMs(): number {
     return Math.floor(performance.now())
   },
 }
 
-export function createCounter(): Counter {
-  return { hits: 0, endMs: 0, blockEndMs: 0, buckets: null, clock }
+/** Returns the time from which the counter affects no hit. */
+export function expiryOf({ endMs, blockEndMs, buckets }: Counter): number {
+  let expiryMs = Math.max(endMs, blockEndMs)
+  if (buckets !== null) for (const bucket of buckets) expiryMs = Math.max(expiryMs, bucket.endMs)
+  return expiryMs
 }
 
-export function isUnused(counter: Counter): boolean {
-  return counter.endMs === 0 && counter.buckets === null
+export function isReset({ createdMs, scope }: OwnedCounter): boolean {
+  return scope.resetMs !== null && createdMs <= scope.resetMs
+}
+
+export function countOf(counter: Counter, nowMs: number): Count {
+  const { id, endMs, blockEndMs, buckets } = counter
+  if (blockEndMs !== 0 && blockEndMs <= nowMs) return [0, 0, 0, id]
+  let hits = 0
+  for (const bucket of buckets ?? [counter]) if (bucket.endMs > nowMs) hits += bucket.hits
+  return [hits, Math.max(0, endMs - nowMs), Math.max(0, blockEndMs - nowMs), id]
+}
+
+/** A count does not say when each hit of a sliding window expires, so all of them expire with the window. */
+export function setCount(counter: Counter, count: Count, isSliding: boolean, nowMs: number): void {
+  const [hits, resetMs, blockedMs] = count
+  counter.hits = hits
+  counter.endMs = nowMs + resetMs
+  counter.blockEndMs = blockedMs === 0 ? 0 : nowMs + blockedMs
+  counter.buckets = isSliding ? [{ hits, endMs: counter.endMs }] : null
+}
+
+/** Whether the first count limits a client more than the second. */
+export function isStricter(
+  [hits, , blockedMs]: Count,
+  [otherHits, , otherBlockedMs]: Count,
+): boolean {
+  return otherBlockedMs === 0 && (blockedMs > 0 || hits > otherHits)
 }
 
 export function applyCommand(counter: Counter, command: Command, nowMs: number): Count {
-  const [, operation, windowMs, limit] = command
-  if (operation === operations.sliding) return slide(counter, command, nowMs)
-  if (counter.endMs <= nowMs || operation === operations.reset) {
-    counter.hits = 0
-    counter.endMs = 0
-  }
-  if (operation === operations.decrement) counter.hits = Math.max(0, counter.hits - 1)
-  else if (operation !== operations.read && operation !== operations.reset) {
-    counter.hits += 1
-    const excess = counter.hits - limit
-    if (counter.endMs === 0 || (excess > 0 && operation === operations.restarting)) {
-      counter.endMs = nowMs + windowMs
-    } else if (excess > 0 && operation === operations.doubling) {
-      const factor = 2 ** Math.min(excess - 1, 53)
-      counter.endMs = Math.min(nowMs + windowMs * factor, Number.MAX_SAFE_INTEGER)
+  const [, operation, windowMs, limit, blockMs, amount = 1] = command
+  switch (operation) {
+    case operations.sliding:
+      return slide(counter, command, nowMs)
+    case operations.read:
+      break
+    case operations.decrement:
+      counter.hits = Math.max(0, counter.hits - 1)
+      break
+    case operations.reset:
+      counter.endMs = 0
+      break
+    case operations.remove: {
+      const removed = countOf(counter, nowMs)
+      counter.endMs = 0
+      return removed
     }
+    case operations.set:
+      setCount(counter, [amount, windowMs, 0], false, nowMs)
+      break
+    case operations.restore:
+    case operations.restoreSliding: {
+      const seen: Count = [amount, windowMs, blockMs]
+      // A sum would count twice the hits that several callers have seen.
+      if (counter.id !== limit && isStricter(seen, countOf(counter, nowMs)))
+        setCount(counter, seen, operation === operations.restoreSliding, nowMs)
+      break
+    }
+    default:
+      return increment(counter, command, nowMs)
   }
-  return [counter.hits, Math.max(0, counter.endMs - nowMs), 0]
+  return countOf(counter, nowMs)
+}
+
+function increment(counter: Counter, command: Command, nowMs: number): Count {
+  const [, operation, windowMs, limit, , amount = 1] = command
+  const isFirst = counter.endMs <= nowMs
+  counter.hits = clampAmount(isFirst ? amount : counter.hits + amount)
+  const excess = counter.hits - limit
+  if (isFirst || (excess > 0 && operation === operations.restarting)) {
+    counter.endMs = nowMs + windowMs
+  } else if (excess > 0 && operation === operations.doubling) {
+    const factor = 2 ** Math.min(excess - 1, 53)
+    counter.endMs = Math.min(nowMs + windowMs * factor, Number.MAX_SAFE_INTEGER)
+  }
+  return [counter.hits, counter.endMs - nowMs, 0, counter.id]
+}
+
+export function clampAmount(amount: number): number {
+  return Math.min(Math.max(-Number.MAX_SAFE_INTEGER, amount), Number.MAX_SAFE_INTEGER)
 }
 
 /** Follows the in-memory storage of `@nestjs/throttler`. */
@@ -95,14 +191,14 @@ function slide(counter: Counter, command: Command, nowMs: number): Count {
   counter.buckets = buckets
   if (counter.endMs <= nowMs) counter.endMs = nowMs + windowMs
   const resetMs = counter.endMs - nowMs
-  if (counter.blockEndMs !== 0) return [hits, resetMs, counter.blockEndMs - nowMs]
+  if (counter.blockEndMs !== 0) return [hits, resetMs, counter.blockEndMs - nowMs, counter.id]
   const isOver = hits + 1 > limit
   if (isOver && blockMs === 0) {
-    return [hits + 1, resetMs, Math.max(1, (buckets[0] ?? counter).endMs - nowMs)]
+    return [hits + 1, resetMs, Math.max(1, (buckets[0] ?? counter).endMs - nowMs), counter.id]
   }
   counter.buckets = addHit(buckets, command, nowMs)
   if (isOver) counter.blockEndMs = nowMs + blockMs
-  return [hits + 1, resetMs, isOver ? blockMs : 0]
+  return [hits + 1, resetMs, isOver ? blockMs : 0, counter.id]
 }
 
 /** Grouped hits expire with the last of them, so grouping never admits more than the limit. */

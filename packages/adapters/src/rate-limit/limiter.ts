@@ -1,80 +1,178 @@
-import type { Node } from 'nodosum'
+import { type Node, NodosumError } from 'nodosum'
 import { Batcher } from './batcher.ts'
 import { ClusterCounters } from './cluster-counters.ts'
-import { type Command, type Count, clock, operations } from './counter.ts'
-import { FallbackCounters } from './fallback-counters.ts'
-import { checkOptions, invalid, type RateLimitOptions } from './options.ts'
-import { prefixOf } from './wire.ts'
+import { type Command, type Count, clock, isStricter, type Operation } from './counter.ts'
+import { applicationId } from './counter-table.ts'
+import { LastCounts } from './last-counts.ts'
+import { checkOptions, invalid, type RateLimitControls, type RateLimitOptions } from './options.ts'
+import { throttledWarning } from './warning.ts'
+import { prefixLength, prefixOf } from './wire.ts'
 
 const defaultTimeoutMs = 1_000
-const warningIntervalMs = 60_000
+/** Bounds the time for which restoring counters after a crash blocks the event loop. */
+const restoresPerTurn = 512
 
-const nodes = new WeakMap<
-  Node,
-  { readonly counters: ClusterCounters; readonly prefixes: Set<string> }
->()
+const nodes = new WeakMap<Node, ClusterCounters>()
 
 /** The part that all stores share: counts at the key's owner, or else locally with a report. */
 export class Limiter {
   readonly prefix: string
+  readonly controls: RateLimitControls = {
+    resetAll: () => this.#resetAll(),
+    close: () => this.#close(),
+  }
   readonly #options: RateLimitOptions
+  readonly #counters: ClusterCounters
   readonly #batcher: Batcher
-  readonly #fallback = new FallbackCounters()
-  #warnedMs = Number.NEGATIVE_INFINITY
+  readonly #lastCounts = new LastCounts()
+  readonly #prefixes = new Set<string>()
+  readonly #stopListening: readonly (() => void)[]
+  readonly #warn = throttledWarning()
+  #keysToRestore: string[] | null = null
+  #isClosed = false
 
   constructor(node: Node, library: string, options: RateLimitOptions) {
     if (typeof (node as Partial<Node> | undefined)?.state !== 'function') {
       throw invalid('the first argument must be a node: pass the result of await createNode(…)')
     }
     checkOptions(options)
-    this.prefix = prefixOf(library, options.name)
-    const shared = nodes.get(node) ?? {
-      counters: new ClusterCounters(node),
-      prefixes: new Set<string>(),
+    const { name, entriesMax, timeoutMs = defaultTimeoutMs } = options
+    const counters = nodes.get(node) ?? new ClusterCounters(node, entriesMax)
+    nodes.set(node, counters)
+    this.prefix = prefixOf(library, name)
+    if (counters.stores.has(this.prefix)) {
+      throw invalid(`this node already has a store named "${name}"; give each limiter its own name`)
     }
-    if (shared.prefixes.has(this.prefix)) {
+    if (entriesMax !== undefined && entriesMax !== counters.entriesMax) {
       throw invalid(
-        `this node already has a store named "${options.name}"; give each limiter its own name`,
+        `entriesMax is ${entriesMax}, but this node's stores already share a table of ${counters.entriesMax}; set it on the first store`,
       )
     }
-    shared.prefixes.add(this.prefix)
-    nodes.set(node, shared)
+    counters.stores.set(this.prefix, this)
+    this.addPrefix(this.prefix)
     this.#options = { ...options }
-    this.#batcher = new Batcher(shared.counters, options.timeoutMs ?? defaultTimeoutMs)
+    this.#counters = counters
+    this.#batcher = new Batcher(counters, timeoutMs)
+    this.#stopListening = [
+      node.on('member', ({ kind, member }) => {
+        // A new process may not have created its stores yet.
+        if (
+          kind === 'restarted' ||
+          (kind === 'failed' && member.applications.includes(applicationId))
+        )
+          void this.#restoreLimited()
+      }),
+      // This node may have missed resets.
+      node.on('away', () => this.#lastCounts.clear()),
+    ]
+  }
+
+  /** Makes the keys with a further prefix part of this store. */
+  addPrefix(prefix: string): void {
+    this.#prefixes.add(prefix)
   }
 
   count(command: Command): Promise<Count> {
-    return this.#batcher.submit(command).catch((error: Error) => {
-      void this.#report(error)
-      return this.#fallback.apply(command)
-    })
+    if (this.#isClosed) return Promise.reject(this.#closedError())
+    const call = this.#lastCounts.nextCall()
+    const sentMs = clock.nowMs
+    return this.#batcher.submit(command).then(
+      (count) => {
+        if (this.#lastCounts.isLost(command[0], count, call))
+          return this.#restore(command, count, call, sentMs)
+        this.#lastCounts.record(command, count, call, sentMs)
+        return count
+      },
+      (error: Error) => {
+        this.#fallBack(error)
+        return this.#lastCounts.apply(command)
+      },
+    )
   }
 
   /** Rejects unless the owner confirms, because a local reset would leave the client limited. */
-  reset(key: string): Promise<void> {
-    this.#fallback.delete(key)
-    const reset = this.#batcher.submit([key, operations.reset, 0, 0, 0]).then(() => {})
-    // This also marks the rejection as handled: few programs await `resetKey`.
-    reset.catch((error: Error) => this.#report(error))
-    return reset
+  async reset(key: string, operation: Operation): Promise<Count> {
+    if (this.#isClosed) throw this.#closedError()
+    this.forget(key)
+    return await this.#batcher.submit([key, operation, 0, 0, 0])
   }
 
-  async #report(error: Error): Promise<void> {
-    const { onFallback } = this.#options
-    if (onFallback === undefined) return this.#warn(error.message)
+  /** Drops the last count of one of this store's keys, or all of them if it is given a prefix. */
+  forget(key: string): void {
+    if (this.#prefixes.has(key)) this.#lastCounts.clear()
+    else if (this.#prefixes.has(key.slice(0, prefixLength))) this.#lastCounts.forget(key)
+  }
+
+  async report(error: Error): Promise<void> {
+    const { name, onFallback, failClosed } = this.#options
+    const effect =
+      failClosed || this.#isClosed ? 'could not change a count' : 'is counting per process'
+    const text = `rate limit "${name}" ${effect}: ${error.message}`
+    if (onFallback === undefined) return this.#warn(text)
     try {
       await onFallback(error)
     } catch (failure) {
-      this.#warn(`${error.message}; onFallback threw ${String(failure)}`)
+      this.#warn(`${text}; onFallback threw ${String(failure)}`)
     }
   }
 
-  #warn(cause: string): void {
-    if (clock.nowMs - this.#warnedMs < warningIntervalMs) return
-    this.#warnedMs = clock.nowMs
-    process.emitWarning(
-      `rate limit "${this.#options.name}" is counting per process: ${cause}`,
-      'NodosumWarning',
+  #fallBack(error: Error): void {
+    if (this.#options.failClosed) throw error
+    void this.report(error)
+  }
+
+  /** Answers a call whose counter was lost from the last count, and gives that count to the new counter. */
+  async #restore(command: Command, count: Count, call: number, sentMs: number): Promise<Count> {
+    const local = this.#lastCounts.apply(command)
+    // A reset that this node has missed must not be undone for the whole cluster.
+    if (this.#counters.isDraining) return isStricter(local, count) ? local : count
+    const restore = isStricter(local, count) ? this.#lastCounts.restoreCommand(command[0]) : null
+    try {
+      const restored = restore === null ? count : await this.#batcher.submit(restore)
+      this.#lastCounts.record(command, restored, call, sentMs)
+      // The owner refuses to restore a counter that has just been reset.
+      return restore === null || isStricter(local, restored) ? count : local
+    } catch (error) {
+      this.#fallBack(error as Error)
+      return local
+    }
+  }
+
+  /** Does not wait for the next request of a limited client, which may go to a process that has never seen it. */
+  async #restoreLimited(): Promise<void> {
+    if (this.#counters.isDraining) return
+    const isRunning = this.#keysToRestore !== null
+    this.#keysToRestore = this.#lastCounts.limitedKeys()
+    if (isRunning) return
+    while (this.#keysToRestore.length > 0) {
+      await new Promise((resolve) => setImmediate(resolve))
+      const commands = this.#keysToRestore
+        .splice(-restoresPerTurn)
+        .map((key) => this.#lastCounts.restoreCommand(key))
+        .filter((command) => command !== null)
+      // After a failure, the key's next call restores it.
+      await Promise.allSettled(commands.map((command) => this.#batcher.submit(command)))
+    }
+    this.#keysToRestore = null
+  }
+
+  async #resetAll(): Promise<void> {
+    if (this.#isClosed) throw this.#closedError()
+    await this.#counters.resetAll([...this.#prefixes])
+  }
+
+  #close(): void {
+    if (this.#isClosed) return
+    this.#isClosed = true
+    for (const stop of this.#stopListening) stop()
+    this.#counters.stores.delete(this.prefix)
+    this.#lastCounts.clear()
+  }
+
+  #closedError(): NodosumError {
+    return new NodosumError(
+      'ERR_NODOSUM_SHUT_DOWN',
+      `the rate-limit store "${this.#options.name}" is closed`,
     )
   }
 }

@@ -1,4 +1,5 @@
 import { NodosumError } from 'nodosum'
+import { amountMax } from './counter.ts'
 
 /** The options of a rate-limit store. */
 export interface RateLimitOptions {
@@ -11,27 +12,54 @@ export interface RateLimitOptions {
   readonly timeoutMs?: number | undefined
   /** Called for each call that falls back to this process's count. Default: a process warning, once a minute. */
   readonly onFallback?: ((error: Error) => unknown) | undefined
+  /** Rejects a call whose owner is unavailable, instead of counting in this process. Default: false. */
+  readonly failClosed?: boolean | undefined
+  /**
+   * How many live counters this node holds for all its stores, from 1 to 10,000,000. Set it on the node's first
+   * store. A full table evicts the least recently used counter, with a process warning. Default: 100,000.
+   */
+  readonly entriesMax?: number | undefined
 }
 
-/** Over 30,000 years, and still a valid date when added to the current time. */
-const amountMax = 1e15
+/** The methods that every rate-limit store has beside those of its library. */
+export interface RateLimitControls {
+  /** Resets this store's counters in the whole cluster. Rejects unless every node with a store confirms. */
+  resetAll(): Promise<void>
+  /**
+   * Frees the store's name and memory. Later calls reject with `SHUT_DOWN`. The cluster keeps the counts, and
+   * this node serves its share of them until it closes.
+   */
+  close(): void
+}
 
 export function checkOptions(options: RateLimitOptions | undefined): void {
-  const { name, timeoutMs, onFallback, ...rest }: Partial<RateLimitOptions> = options ?? {}
+  const {
+    name,
+    timeoutMs,
+    onFallback,
+    failClosed,
+    entriesMax,
+    ...rest
+  }: Partial<RateLimitOptions> = options ?? {}
   if (typeof name !== 'string' || name === '') {
     throw invalid("name is required and must be the same in every process, such as { name: 'api' }")
   }
-  if (
-    timeoutMs !== undefined &&
-    !(Number.isInteger(timeoutMs) && timeoutMs >= 1 && timeoutMs <= 60_000)
-  ) {
-    throw invalid(`timeoutMs must be an integer from 1 to 60,000, not ${timeoutMs}`)
-  }
+  checkInteger('timeoutMs', timeoutMs, 60_000)
+  checkInteger('entriesMax', entriesMax, 10_000_000)
+  if (failClosed !== undefined && typeof failClosed !== 'boolean')
+    throw invalid('failClosed must be true or false')
   if (onFallback !== undefined && typeof onFallback !== 'function')
     throw invalid('onFallback must be a function')
   const [unknown] = Object.keys(rest)
   if (unknown !== undefined)
-    throw invalid(`unknown option "${unknown}"; use name, timeoutMs or onFallback`)
+    throw invalid(
+      `unknown option "${unknown}"; use name, timeoutMs, onFallback, failClosed or entriesMax`,
+    )
+}
+
+function checkInteger(name: string, value: number | undefined, max: number): void {
+  if (value !== undefined && !(Number.isInteger(value) && value >= 1 && value <= max))
+    throw invalid(`${name} must be an integer from 1 to ${max.toLocaleString('en')}, not ${value}`)
 }
 
 /** Normalizes a library's limit or duration, which may be negative, infinite or an environment variable. */

@@ -1,28 +1,31 @@
 /** A request is a JSON array of commands, and its reply has one result for each. */
 // No named import: early releases of Node 20 lack `hash`, and must get as far as the version check.
 import crypto from 'node:crypto'
-import { NodosumError, type Schema } from 'nodosum'
+import { NodosumError } from 'nodosum'
 import {
   type Bucket,
   bucketsMax,
   type Command,
   type Count,
-  type Counter,
   clock,
+  isReset,
+  type OwnedCounter,
   operations,
+  unknownScope,
 } from './counter.ts'
 
 /** A string is the reason why the command was not applied, so it may be sent again. */
 export type Result = Count | string
 
 export const batchMax = 128
+export const prefixLength = 12
 const keyLengthMax = 100
 const printableAscii = /^[ -~]*$/
 const knownOperations: ReadonlySet<unknown> = new Set(Object.values(operations))
 
 /** Returns a prefix of fixed length, so that no key can reach into another limiter. */
 export function prefixOf(...scope: readonly string[]): string {
-  return digest(JSON.stringify(scope)).slice(0, 12)
+  return digest(JSON.stringify(scope)).slice(0, prefixLength)
 }
 
 /** Key generators often return a header, which may be missing, huge or malformed. */
@@ -42,6 +45,36 @@ export function encodeBatch(batch: unknown): Buffer {
   return Buffer.from(JSON.stringify(batch))
 }
 
+/** Whether nodes of earlier releases lack the command's operation. */
+export function isExtension(command: Command): boolean {
+  return command[1] > operations.sliding
+}
+
+/**
+ * Earlier releases reject a whole batch for one unknown operation, but ignore further elements. So an extension
+ * travels as a `read` with its operation at the end, and a count without an id shows that it was not applied.
+ */
+export function encodeCommands(commands: readonly Command[]): Buffer {
+  return encodeBatch(
+    commands.map((command) => {
+      if (!isExtension(command)) return command
+      const [key, operation, windowMs, limit, blockMs, amount = 0] = command
+      return [key, operations.read, windowMs, limit, blockMs, amount, operation]
+    }),
+  )
+}
+
+function unwrapExtension(command: unknown): unknown {
+  return Array.isArray(command) && command.length > 6 ? command.with(1, command[6]) : command
+}
+
+export function unsupported(node: string): NodosumError {
+  return new NodosumError(
+    'ERR_NODOSUM_STATE_UNAVAILABLE',
+    `${node} does not support this rate-limit call; upgrade @nodosum/adapters on every node`,
+  )
+}
+
 function decodeBatch(bytes: unknown): unknown {
   try {
     return Buffer.isBuffer(bytes) ? JSON.parse(bytes.toString()) : null
@@ -52,8 +85,10 @@ function decodeBatch(bytes: unknown): unknown {
 
 export function parseCommands(bytes: unknown): readonly Command[] {
   const payload = decodeBatch(bytes)
-  if (Array.isArray(payload) && payload.length <= batchMax && payload.every(isCommand))
-    return payload
+  if (Array.isArray(payload) && payload.length <= batchMax) {
+    const commands = payload.map(unwrapExtension)
+    if (commands.every(isCommand)) return commands
+  }
   throw new NodosumError('ERR_NODOSUM_PAYLOAD_INVALID', 'malformed rate-limit request')
 }
 
@@ -63,29 +98,31 @@ export function parseResults(bytes: unknown, length: number): readonly Result[] 
   throw new NodosumError('ERR_NODOSUM_PAYLOAD_INVALID', 'malformed rate-limit reply')
 }
 
-/** Validates a counter from its previous owner, and converts its times to this process's clock. */
-export const handoverSchema: Schema<unknown, Counter> = {
-  '~standard': {
-    version: 1,
-    vendor: 'nodosum',
-    validate(value) {
-      if (!isCounter(value)) return { issues: [{ message: 'malformed rate-limit counter' }] }
-      const offsetMs = clock.nowMs - value.clock.nowMs
-      // 0 means unset, and 1 is in the past.
-      const convert = (ms: number): number =>
-        ms === 0 ? 0 : Math.min(Math.max(1, ms + offsetMs), Number.MAX_SAFE_INTEGER)
-      return {
-        value: {
-          hits: value.hits,
-          endMs: convert(value.endMs),
-          blockEndMs: convert(value.blockEndMs),
-          buckets:
-            value.buckets?.map(({ hits, endMs }) => ({ hits, endMs: convert(endMs) })) ?? null,
-          clock,
-        },
-      }
-    },
-  },
+/** Converts a counter from its previous owner to this process's clock. Returns null if it is malformed. */
+export function parseCounter(value: unknown): OwnedCounter | null {
+  if (!isCounter(value)) return null
+  // Earlier releases send none of these fields.
+  const { id = 0, createdMs = 0, scope = unknownScope } = value as Partial<OwnedCounter>
+  if (!isAmount(id) || !isSigned(createdMs) || typeof scope?.prefix !== 'string') return null
+  const isVoid = scope !== unknownScope && isReset(value)
+  const offsetMs = clock.nowMs - value.clock.nowMs
+  // 0 means unset, and 1 is in the past.
+  const convert = (ms: number): number =>
+    ms === 0 || isVoid ? 0 : Math.min(Math.max(1, ms + offsetMs), Number.MAX_SAFE_INTEGER)
+  return {
+    id,
+    hits: value.hits,
+    endMs: convert(value.endMs),
+    blockEndMs: convert(value.blockEndMs),
+    buckets: value.buckets?.map(({ hits, endMs }) => ({ hits, endMs: convert(endMs) })) ?? null,
+    createdMs: createdMs + offsetMs,
+    scope,
+    clock,
+  }
+}
+
+function isSigned(value: unknown): boolean {
+  return typeof value === 'number' && Math.abs(value) <= Number.MAX_SAFE_INTEGER
 }
 
 function isAmount(value: unknown): boolean {
@@ -94,32 +131,33 @@ function isAmount(value: unknown): boolean {
 
 function isCommand(value: unknown): value is Command {
   if (!Array.isArray(value)) return false
-  const [key, operation, windowMs, limit, blockMs] = value as unknown[]
+  const [key, operation, windowMs, limit, blockMs, amount = 0] = value as unknown[]
   const isKey = typeof key === 'string' && key.length <= keyLengthMax
   return (
     isKey &&
     knownOperations.has(operation) &&
     isAmount(windowMs) &&
     isAmount(limit) &&
-    isAmount(blockMs)
+    isAmount(blockMs) &&
+    isSigned(amount)
   )
 }
 
 function isResult(value: unknown): value is Result {
   return (
     typeof value === 'string' ||
-    (Array.isArray(value) && value.length >= 3 && value.every(isAmount))
+    (Array.isArray(value) && value.length >= 3 && value.every(isSigned))
   )
 }
 
 function isBucket(value: unknown): boolean {
   const bucket = value as Partial<Bucket> | null
-  return isAmount(bucket?.hits) && isAmount(bucket?.endMs)
+  return isSigned(bucket?.hits) && isAmount(bucket?.endMs)
 }
 
-function isCounter(value: unknown): value is Counter {
+function isCounter(value: unknown): value is OwnedCounter {
   if (!isBucket(value)) return false
-  const { blockEndMs, buckets, clock: sender } = value as Partial<Counter>
+  const { blockEndMs, buckets, clock: sender } = value as Partial<OwnedCounter>
   if (!isAmount(blockEndMs) || !isAmount(sender?.nowMs)) return false
   return (
     buckets === null ||

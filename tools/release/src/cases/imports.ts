@@ -4,7 +4,12 @@ import type { Project } from '../project.ts'
 import type { Manifest } from '../workspace-copy.ts'
 
 /** The optional peers that adapters load. Of the others they use only types. */
-const loadedPeers = ['graphql', 'graphql-subscriptions', 'socket.io-adapter']
+const loadedPeers = [
+  'graphql',
+  'graphql-subscriptions',
+  'rate-limiter-flexible',
+  'socket.io-adapter',
+]
 
 /** @param project the project into which all packages are installed */
 export function importCase(manifests: readonly Manifest[], project: Project): Case {

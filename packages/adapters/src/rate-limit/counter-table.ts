@@ -1,0 +1,174 @@
+import { type Node, NodosumError, type Schema } from 'nodosum'
+import { keyedState, type LocalState } from 'nodosum/state'
+import {
+  applyCommand,
+  type Command,
+  type Count,
+  clock,
+  countOf,
+  expiryOf,
+  isReset,
+  type OwnedCounter,
+  operations,
+  type Scope,
+  unknownScope,
+} from './counter.ts'
+import { RecentMap } from './recent-map.ts'
+import { noticeTimeoutMs } from './reset-notices.ts'
+import { throttledWarning } from './warning.ts'
+import { parseCounter, prefixLength, prefixOf, type Result } from './wire.ts'
+
+/** One for all limiters, because every application takes space in gossip. */
+export const applicationId = 'rate-limits'
+const scopesMax = 100_000
+const recentResets = 10_000
+/** Ids only have to differ between successive counters of one key. */
+const idMax = 2 ** 24
+
+/** The counters that this node owns. */
+export class CounterTable {
+  readonly #state: LocalState<OwnedCounter>
+  readonly #onReset: (key: string, caller: string) => void
+  readonly #scopes = new Map<string, Scope>()
+  /** Until when a key or prefix is not restored, because a caller may not have heard of its reset yet. */
+  readonly #resets = new RecentMap<number>(recentResets)
+  readonly #warn = throttledWarning()
+  #lastId: number
+  #evicted = 0
+
+  /** @param onReset called when the counts that other callers have seen of a key no longer hold */
+  constructor(
+    node: Node,
+    entriesMax: number | undefined,
+    onReset: (key: string, caller: string) => void,
+  ) {
+    this.#onReset = onReset
+    // A random start would make simulated runs differ.
+    this.#lastId = Buffer.from(prefixOf(node.id, node.bootId), 'base64url').readUInt32BE()
+    const handover: Schema<unknown, OwnedCounter> = {
+      '~standard': {
+        version: 1,
+        vendor: 'nodosum',
+        validate: (sent) => {
+          const value = parseCounter(sent)
+          if (value === null) return { issues: [{ message: 'malformed rate-limit counter' }] }
+          value.id ||= this.#nextId()
+          value.scope = this.#scopeOf(value.scope.prefix)
+          return { value }
+        },
+      },
+    }
+    this.#state = node.state(
+      applicationId,
+      keyedState({
+        load: (key) => this.#create(key),
+        handover,
+        entriesMax,
+        // The clocks round separately, and a counter must not vanish in its last millisecond.
+        expiresAt: (counter) => expiryOf(counter) - clock.nowMs + Date.now() + 1,
+      }),
+    )
+  }
+
+  get entriesMax(): number {
+    return this.#state.stats().entriesMax
+  }
+
+  owner(key: string): string | null {
+    return this.#state.owner(key)
+  }
+
+  apply(command: Command, caller: string): Promise<Result> {
+    const [key] = command
+    return this.#state
+      .use(key, (entry) => {
+        const { nowMs } = clock
+        if (entry.value.scope.prefix === '') entry.value.scope = this.#scopeOf(key)
+        if (isReset(entry.value)) entry.value = this.#create(key)
+        const count = this.#update(entry.value, command, caller, nowMs)
+        if (expiryOf(entry.value) <= nowMs) entry.delete()
+        return count
+      })
+      .catch((error: Error) => error.message)
+  }
+
+  /** Marks the scope instead of visiting its counters, which also covers those on their way to this node. */
+  beginReset(prefix: string): void {
+    const scope = this.#scopeOf(prefix)
+    if (scope === unknownScope) {
+      throw new NodosumError(
+        'ERR_NODOSUM_OVERLOAD',
+        `cannot reset a rate limit: the cluster has over ${scopesMax} limiters`,
+      )
+    }
+    scope.resetMs = timeIn(scope)
+    this.#resets.set(prefix, clock.nowMs + noticeTimeoutMs)
+    if (this.#scopes.size === 1) this.#state.clear()
+  }
+
+  endReset(prefix: string): void {
+    this.#resets.set(prefix, 0)
+  }
+
+  reportEvictions(): void {
+    const { evicted, entriesMax } = this.#state.stats()
+    if (evicted === this.#evicted) return
+    this.#evicted = evicted
+    this.#warn(
+      `the rate-limit table is full of ${entriesMax} live counters and has evicted ${evicted}, so clients may exceed their limits; raise entriesMax`,
+    )
+  }
+
+  #update(counter: OwnedCounter, command: Command, caller: string, nowMs: number): Count {
+    const [key, operation] = command
+    if (operation === operations.restore || operation === operations.restoreSliding) {
+      const isRefused = [key, counter.scope.prefix].some(
+        (one) => (this.#resets.get(one) ?? 0) > nowMs,
+      )
+      return isRefused ? countOf(counter, nowMs) : applyCommand(counter, command, nowMs)
+    }
+    const { endMs } = counter
+    const count = applyCommand(counter, command, nowMs)
+    const overwrites =
+      operation === operations.reset ||
+      operation === operations.remove ||
+      operation === operations.set
+    // To other callers, a window that ends early would also look like a lost counter.
+    if (overwrites || counter.endMs < endMs) {
+      this.#resets.set(key, nowMs + noticeTimeoutMs)
+      this.#onReset(key, caller)
+    }
+    return count
+  }
+
+  #create(key: string): OwnedCounter {
+    const scope = this.#scopeOf(key)
+    return {
+      id: this.#nextId(),
+      hits: 0,
+      endMs: 0,
+      blockEndMs: 0,
+      buckets: null,
+      createdMs: timeIn(scope),
+      scope,
+      clock,
+    }
+  }
+
+  #nextId(): number {
+    this.#lastId = (this.#lastId % idMax) + 1
+    return this.#lastId
+  }
+
+  #scopeOf(key: string): Scope {
+    const prefix = key.slice(0, prefixLength)
+    if (!this.#scopes.has(prefix) && this.#scopes.size < scopesMax)
+      this.#scopes.set(prefix, { prefix, resetMs: null })
+    return this.#scopes.get(prefix) ?? unknownScope
+  }
+}
+
+/** Returns the current time, but always one after the scope's last reset, to order the events of a millisecond. */
+function timeIn({ resetMs }: Scope): number {
+  return Math.max(clock.nowMs, (resetMs ?? 0) + 1)
+}
