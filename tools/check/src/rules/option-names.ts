@@ -21,6 +21,7 @@ const callOptions: ReadonlySet<string> = new Set([
   'perMs',
   'queryTimeoutMs',
   'redeliveryMinMs',
+  'requestTimeoutMs',
 ])
 
 /** A name or dotted path that is not a call or a file name. */

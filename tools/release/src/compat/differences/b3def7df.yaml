@@ -71,7 +71,9 @@ differences:
       - packages/discovery/test/registry-discovery.test.ts:115 > waits for a silent member to expire if its port is open
       - packages/discovery/test/registry-discovery.test.ts:115 > waits for a silent member to expire if its secret differs
 
-  - reason: requested change
-    what: Messages for a paused member are kept while its session can resume.
+  - reason: corrected result
+    what: Socket.IO's emitWithAck rejects if a server fails before its clients have answered. A paused member also gets the messages that were kept for it.
     failures:
-      - packages/adapters/test/socket-io.test.ts:317 > failures > a paused node misses events, reports that, and never delivers part of one
+      - packages/adapters/test/socket-io-processes.test.ts > three Socket.IO processes serve their clients through a pause, a kill and a graceful stop
+      - packages/adapters/test/socket-io.test.ts > requests > end when a node is cut off, and both sides learn of the gap
+      - packages/adapters/test/socket-io.test.ts > failures > a paused node misses events, reports that, and never delivers part of one
