@@ -5,6 +5,9 @@ import type { ChurnProcess } from './churn-process.ts'
 /** An application with its checker, run by a `ChurnCluster`. */
 export interface Workload {
   options(process: ChurnProcess): TestNodeOptions
+  /** Sets up what needs a running node, before its first step. */
+  started?(process: ChurnProcess, node: Node, cluster: TestCluster): void
+  close?(): void
   /** Makes a few random calls, without waiting for them. */
   step(process: ChurnProcess, node: Node): void
   /** Checks a round, once its faults have ended and membership has converged. */
