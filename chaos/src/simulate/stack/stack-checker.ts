@@ -251,7 +251,9 @@ export class StackChecker extends ViolationLog {
   }
 
   #checkOrder(call: Call, process: StackProcess, words: string): void {
-    const lane = `${call.process.name} ${call.application} ${call.lane} ${process.name}`
+    // A rerouted message keeps its place only among those of its key.
+    const key = this.terms.sessionsMayEnd || this.touched.size > 0 ? call.key : null
+    const lane = `${call.process.name} ${call.application} ${call.lane} ${process.name} ${key}`
     const last = this.#order.get(lane) ?? -1
     if (call.number <= last) {
       this.violated('handlers start in the order of the lane', `${words}, after number ${last}`)

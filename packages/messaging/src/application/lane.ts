@@ -36,7 +36,8 @@ import type { LaneClass } from '../ports.ts'
 import type { Handlers } from '../receive/handlers.ts'
 import { tracedFailure, withTrace } from '../receive/tracing.ts'
 import { type NodeLoad, noLoad } from '../routing/node-load.ts'
-import { canaryDraw, chooseByRule } from '../send/choose-node.ts'
+import { type Choice, canaryDraw, chooseByRule } from '../send/choose-node.ts'
+import { KeyedSends } from '../send/keyed-sends.ts'
 import { type LaneIdentity, PeerLane, type SendSettings } from '../send/peer-lane.ts'
 import { encodeHeaders, envelopeBit } from '../wire/envelope.ts'
 import type { JobTerms } from '../wire/job-terms.ts'
@@ -59,6 +60,7 @@ export class Lane {
   readonly #peers: BoundedMap<string, PeerLane> = new BoundedMap(peersMax)
   readonly #queues = new WeakMap<PeerLane, BroadcastQueue>()
   readonly #durable: DurableBroadcasts
+  readonly #keyed: KeyedSends
   #flushing: PeerLane[] = []
   #lastBroadcastMs = Number.NEGATIVE_INFINITY
 
@@ -76,6 +78,7 @@ export class Lane {
     this.links = links
     this.environment = environment
     this.#durable = new DurableBroadcasts(environment.waits)
+    this.#keyed = new KeyedSends(handlers, links, environment, (node) => this.#peer(node))
     this.#identity = {
       application,
       name,
@@ -245,6 +248,12 @@ export class Lane {
       // Messages also avoid nodes whose request circuit breaker is open.
       const draw = canaryDraw(to, environment)
       const { avoided } = policy
+      const key = keyOf(to)
+      if (key !== null && !settings.isDurable) {
+        const choose = (): Choice =>
+          chooseByRule(to, application, environment, avoided, draw, this.#loadOf)
+        return this.#keyed.send(key, choose, encoded, extra, settings)
+      }
       const { node, group } = chooseByRule(
         to,
         application,
@@ -253,7 +262,7 @@ export class Lane {
         draw,
         this.#loadOf,
       )
-      const headers = encodeHeaders({ key: keyOf(to), group, ...extra })
+      const headers = encodeHeaders({ key, group, ...extra })
       return this.#peer(node).send(encoded, headers, settings)
     }
     const headers = encodeHeaders(extra)
@@ -497,6 +506,7 @@ export class Lane {
 
   /** Called when the node is closing. Fails queued sends. Queued broadcasts stay until `closeAll`. */
   flushAll(error: NodosumError): void {
+    this.#keyed.close(error)
     this.#flushing = [...this.#peers.values()]
     // Clear the map, so that later calls create new peer lanes, which fail because the node is closed.
     this.#peers.clear()

@@ -241,7 +241,9 @@ export class HandlerContext implements MessageContext {
   }
 
   get messageId(): string {
-    return this.#envelope.storedId ?? this.#origin.idPrefix + this.#sequence
+    return (
+      this.#envelope.storedId ?? this.#envelope.firstId ?? this.#origin.idPrefix + this.#sequence
+    )
   }
 
   get signal(): AbortSignal {

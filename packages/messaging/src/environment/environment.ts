@@ -10,6 +10,7 @@ import { EventLoopMonitor } from '../overload/event-loop-monitor.ts'
 import { HandlerTimeSlice } from '../overload/handler-time-slice.ts'
 import { MemoryBudget } from '../overload/memory-budget.ts'
 import type { AccessRules, Sessions } from '../ports.ts'
+import type { KeyGate } from '../routing/key-gate.ts'
 import { CanaryCounters } from '../stats/canary-counters.ts'
 import { GapListeners } from './gap-listeners.ts'
 import { HandledMessages } from './handled-messages.ts'
@@ -31,6 +32,10 @@ export interface Environment extends NodeContext {
   readonly jobs: RunningJobs
   /** Deduplicates calls with idempotency keys. */
   readonly keyed: IdempotentCalls
+  /** The applications that have state per key. */
+  readonly keyGates: Map<string, KeyGate>
+  /** Counts the messages that have had to wait for their key's owner, and have no outcome yet. */
+  readonly rerouting: { messages: number }
   /** Stores durable messages. */
   readonly outbox: OutboxPort
   /** Null without middleware and an error hook. */
@@ -64,6 +69,8 @@ export function createEnvironment(
     handled,
     jobs: new RunningJobs({ directory, scheduler, sessions, handled, isLosingLeases }),
     keyed: new IdempotentCalls(given),
+    keyGates: new Map(),
+    rerouting: { messages: 0 },
     access: null,
     tracing: null,
   }

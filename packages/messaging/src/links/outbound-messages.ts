@@ -171,11 +171,11 @@ export class OutboundMessages {
         if (!this.#ledger.handle(sequence, error)) return null
       } else if (type !== messageFrame.refused) return 'is not valid for a message lane'
       else {
-        const isDurable = this.#ledger.isDurable(sequence)
+        const mayBeResent = this.#ledger.isDurable(sequence) || this.#ledger.isWatched(sequence)
         if (!this.#ledger.reject(sequence, error))
           return 'refers to a message that is not in flight'
         if (sequence === this.#timed) this.#timed = 0
-        if (!isDurable) this.#reportUndelivered(sequence, error)
+        if (!mayBeResent) this.#reportUndelivered(sequence, error)
       }
     }
     // Wake queued sends, because finished messages no longer count towards the in-flight limit.

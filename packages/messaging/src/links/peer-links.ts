@@ -2,6 +2,7 @@ import { type ApplicationId, type NodeId, NodosumError, type TableSizes } from '
 import { inRootContext } from '@nodosum/kernel/node'
 import { messageIdPrefix } from '../base/message-id.ts'
 import type { Environment } from '../environment/environment.ts'
+import type { Undelivered } from '../policy/application-snapshot.ts'
 import type { AccessRules, Session, Sessions } from '../ports.ts'
 import type { NodeLoad } from '../routing/node-load.ts'
 import { OldestRequests, type PendingRequest } from '../stats/oldest-requests.ts'
@@ -99,6 +100,10 @@ export class PeerLinks {
     this.#events.undelivered({ application, messageId, to, code })
   }
 
+  reportUndelivered(message: Undelivered): void {
+    this.#events.undelivered(message)
+  }
+
   /** Blocks new outgoing calls. Replies and confirmations are still sent. */
   close(error: NodosumError): void {
     this.#closed = error
@@ -125,7 +130,7 @@ export class PeerLinks {
 
   /** The number of outgoing messages and requests in flight. */
   get inFlight(): number {
-    let sum = this.#environment.broadcasts.copies
+    let sum = this.#environment.broadcasts.copies + this.#environment.rerouting.messages
     for (const link of this.#links.values()) sum += link.inFlight
     return sum
   }

@@ -9,6 +9,7 @@ import { HandlerContext, type Origin, originOf } from '../contracts/handler-cont
 import type { Environment } from '../environment/environment.ts'
 import { type HandlerPacer, untimed } from '../overload/handler-pacer.ts'
 import type { IncomingLane } from '../ports.ts'
+import type { KeyGate } from '../routing/key-gate.ts'
 import type { PeerChannel } from '../session/peer-channel.ts'
 import type { CountOutcome } from '../stats/canary-counters.ts'
 import {
@@ -23,6 +24,7 @@ import { type Failure, messageFrame } from '../wire/message-frames.ts'
 import { Admission, type AdmissionDependencies } from './admission.ts'
 import type { Handlers } from './handlers.ts'
 import type { IncomingJobs } from './incoming-jobs.ts'
+import { KeyedIntake, reserving } from './keyed-intake.ts'
 import { LanePauses, type LanePausesDependencies } from './lane-pauses.ts'
 import { runTraced, traceRejection } from './tracing.ts'
 
@@ -52,6 +54,7 @@ type InboundMessagesDependencies = AdmissionDependencies &
     | 'handled'
     | 'outbox'
     | 'keyed'
+    | 'keyGates'
     | 'loop'
     | 'tracing'
     | 'canary'
@@ -71,6 +74,7 @@ export class InboundMessages {
   readonly #jobs: IncomingJobs
   readonly #headers = new HeaderDecoder()
   readonly #running = new CallTable<Running>()
+  #keyed: KeyedIntake | null = null
   #startedSequence = 0
   #confirmedSequence = 0
   #undecodable = 0
@@ -120,11 +124,16 @@ export class InboundMessages {
     if (isBroadcast) this.#hasBroadcasts = true
     const admission = (bits & envelopeBit.broadcast) === 0 ? this.#sends : this.#broadcasts
     const handler = this.#handlers.messageHandler(envelope.method) as MessageHandler
-    const { job } = envelope
-    const rejection =
+    const { job, key } = envelope
+    const gate = key === null ? undefined : this.#gateOf(envelope)
+    let rejection =
       (job &&
         this.#jobs.admit(job, envelope.method, admission === this.#sends ? 'send' : 'broadcast')) ??
       admission.admit(envelope, handler !== null)
+    if (key !== null && (bits & envelopeBit.reroutable) !== 0) {
+      this.#keyed ??= new KeyedIntake()
+      rejection = this.#keyed.admit(key, bits, gate, rejection)
+    }
     if (rejection !== null) return this.#reject(sequence, envelope, end - at, rejection)
     this.#handlers.failures.called(envelope.method)
     let payload: unknown = payloadView(bytes, at, end)
@@ -144,7 +153,8 @@ export class InboundMessages {
     const confirm = (bits & envelopeBit.confirmHandled) !== 0
     const caller = this.#handlers.trackMessageHandler((bits & envelopeBit.nested) !== 0)
     const isOrdinary = envelope.storedId === null && envelope.idempotencyKey === null
-    const run = isOrdinary ? handler : this.#once(envelope, handler)
+    const once = isOrdinary ? handler : this.#once(envelope, handler)
+    const run = gate === undefined ? once : reserving(gate, key as string, once)
     const pacer = this.#deps.loop.isSampling ? this.#handlers.pacer(envelope.method) : null
     const startedMs = pacer === null ? untimed : pacer.startTime()
     const count = this.#beginCount(envelope.method)
@@ -211,6 +221,12 @@ export class InboundMessages {
       leftMs,
     )
     return true
+  }
+
+  /** A job needs no gate, because it runs again if its key moves. A call within a group cannot use state. */
+  #gateOf({ storedId, group }: Envelope): KeyGate | undefined {
+    if (storedId !== null || group !== null) return undefined
+    return this.#deps.keyGates.get(this.#handlers.application)
   }
 
   #gapNotice(bytes: Uint8Array): void {

@@ -21,7 +21,7 @@ import { type TimedCall, TimedCalls } from '../links/timed-calls.ts'
 import type { Importance, MemoryBudget } from '../overload/memory-budget.ts'
 import type { LaneClass } from '../ports.ts'
 import type { NodeLoad } from '../routing/node-load.ts'
-import type { Confirmation, DeliveryCounters } from '../stats/delivery-ledger.ts'
+import type { Confirmation, DeliveryCounters, Watcher } from '../stats/delivery-ledger.ts'
 import { decodeHeaders } from '../wire/envelope.ts'
 
 export interface SendSettings {
@@ -45,6 +45,13 @@ export interface CopyListener {
   readonly reject: (error: NodosumError) => void
 }
 
+/** Synchronous callbacks for one attempt of a message that may be rerouted. */
+interface AttemptListener extends Watcher, Omit<CopyListener, 'accepted'> {
+  /** Whether the caller has charged the message to the memory budget, so that it is queued like a copy. */
+  readonly isBudgeted: boolean
+  accepted(messageId: string): void
+}
+
 /** One `send` call, waiting to be accepted or confirmed. */
 class Send implements TimedCall, Confirmation {
   sequence = 0
@@ -62,6 +69,7 @@ class Send implements TimedCall, Confirmation {
   heldBytes = 0
   /** Set only for a broadcast. `BroadcastQueue` then enforces the limits and updates the counters. */
   copy: CopyListener | null = null
+  watcher: AttemptListener | null = null
   readonly resolve: (messageId: string) => void
   readonly reject: (error: NodosumError) => void
   readonly #lane: PeerLane
@@ -109,7 +117,7 @@ export interface LaneIdentity {
 const reconnectMs = 100
 
 /** Estimated memory overhead of a queued send, excluding its payload. */
-const waitingBytes = 512
+export const waitingBytes = 512
 
 /** Queue entries for broadcasts, on top of `waitingSendsMax`. The memory limit is usually hit first. */
 const copiesMax = 1_048_576
@@ -257,6 +265,22 @@ export class PeerLane {
     this.#start(send, payload)
   }
 
+  /** Like `send`, but the listener follows the message until its handler starts, and counts a refusal. */
+  sendWatched(
+    payload: EncodedPayload,
+    headers: Uint8Array,
+    settings: SendSettings,
+    listener: AttemptListener,
+  ): void {
+    const { resolve, reject } = listener
+    const problem = this.#links.problem(this.peer)
+    if (problem !== null || settings.signal?.aborted) return reject(problem ?? cancelled('send'))
+    const send = new Send(this, payload, headers, settings, resolve, reject)
+    send.watcher = listener
+    if (listener.isBudgeted) send.copy = { resolve, reject }
+    this.#start(send, payload)
+  }
+
   #start(send: Send, payload: EncodedPayload): void {
     if (this.#waiting.size > 0) this.#dropEnded()
     if (this.#waiting.size === 0 && this.#offer(send)) return
@@ -292,7 +316,7 @@ export class PeerLane {
     send.settings.signal?.removeEventListener('abort', send)
     if (error === null) return send.resolve(send.messageId)
     const isRefused = send.messageId === '' && !send.isDurable && send.copy === null
-    if (isRefused) this.#lane.counters.refused += 1
+    if (isRefused && send.watcher === null) this.#lane.counters.refused += 1
     send.reject(error)
   }
 
@@ -380,10 +404,11 @@ export class PeerLane {
     const { confirm, marks } = waiting.settings
     const isFireAndForget = confirm === 'accepted'
     if (!isFireAndForget && waiting.sequence === 0) this.#wait(waiting)
-    const confirmation = isFireAndForget ? null : waiting
+    const confirmation = isFireAndForget && waiting.watcher === null ? null : waiting
     const result = out.offer(payload, waiting.headers, confirm, confirmation, marks)
     if (result === 'accepted') {
       waiting.messageId = out.lastId
+      waiting.watcher?.accepted(waiting.messageId)
       this.#release(waiting)
       if (waiting.isDurable) this.#extendDeadline(waiting)
       waiting.copy?.accepted?.()

@@ -3,6 +3,7 @@ import {
   type ApplicationId,
   BoundedMap,
   type HealthCheck,
+  type HealthProblem,
   healthCheck,
   type TableSizes,
 } from '@nodosum/kernel'
@@ -112,10 +113,11 @@ export class ApplicationTable {
     return Object.fromEntries(all)
   }
 
-  health(): HealthCheck {
+  health(others: readonly HealthProblem[]): HealthCheck {
     const problems = [...this.#applications.values()].flatMap(({ handlers }) =>
       handlers.failures.problems(handlers.application),
     )
+    problems.push(...others)
     return healthCheck('handlers', `${problems.length} failing`, problems)
   }
 

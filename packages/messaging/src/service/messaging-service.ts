@@ -358,9 +358,9 @@ export class MessagingService {
     return this.#jobs.health()
   }
 
-  /** Reports the methods whose handlers throw on most calls. */
+  /** Reports the methods whose handlers throw on most calls, and the state callbacks that are stuck. */
   handlerHealth(): HealthCheck {
-    return this.#applications.health()
+    return this.#applications.health(this.states.problems())
   }
 
   /** Memory held by in-flight messages and requests. */
@@ -412,6 +412,8 @@ export class MessagingService {
   async leave(): Promise<void> {
     try {
       await this.states.leave()
+      const { rerouting } = this.#environment
+      if (rerouting.messages > 0) await this.#flushed(() => rerouting.messages)
     } finally {
       // Last, because the callbacks of a state may publish.
       await this.topics.leave()
@@ -429,7 +431,7 @@ export class MessagingService {
       const error = new NodosumError('ERR_NODOSUM_SHUT_DOWN', message)
       this.states.close()
       // Reject incoming calls after the flush, so that senders get a definite outcome, not an unknown one.
-      this.#closing = this.#flushed().then(() => this.#refuseAll(error))
+      this.#closing = this.#flushed(() => this.#links.notStarted).then(() => this.#refuseAll(error))
       this.#durable.stop(error)
       this.#jobs.stop(error)
       this.#links.close(error)
@@ -503,12 +505,12 @@ export class MessagingService {
     return this.#durable.closeStore()
   }
 
-  #flushed(): Promise<void> {
+  #flushed(pending: () => number): Promise<void> {
     const { scheduler } = this.#environment
     const untilMs = scheduler.nowMs() + this.#options.flushTimeoutMs
     return new Promise((resolve) => {
       const check = (): void => {
-        if (this.#links.notStarted === 0 || scheduler.nowMs() >= untilMs) resolve()
+        if (pending() === 0 || scheduler.nowMs() >= untilMs) resolve()
         else scheduler.after(flushCheckMs, check)
       }
       check()

@@ -2,7 +2,8 @@ import { type NodeId, NodosumError, type TimerHandle } from '@nodosum/kernel'
 import { within } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node'
 import { rendezvousOwner } from '../routing/rendezvous.ts'
-import type { Entry, EntryTable } from './entry-table.ts'
+import { ClaimProgress } from './claim-progress.ts'
+import type { EntryTable } from './entry-table.ts'
 import type { Handover } from './handover.ts'
 import {
   type Page,
@@ -26,10 +27,16 @@ const deferMs = 500
 const retryMinMs = 10
 const retryMaxMs = 500
 const quietMaxMs = 1_000
+/** A pull of this many pages is finished even if the members change. */
+const shortPullPages = 2
 
 interface Claim {
   readonly stamp: number
-  isPulling: boolean
+  view: readonly NodeId[]
+  /** Set when a peer's claim with the same view runs alongside. */
+  isShared: boolean
+  /** Null until every peer has granted the claim. */
+  pulling: ClaimProgress | null
   /** Set when the claim's values cannot be trusted. */
   isVoid: boolean
   /** Set when the peers must be asked again before any key is used. */
@@ -43,7 +50,7 @@ interface PeerRecord {
   seen: number
   pull: {
     readonly stamp: number
-    readonly cursor: Iterator<Entry, undefined>
+    readonly cursor: Iterator<string, undefined>
     readonly untilMs: number
     /** The number of values in the latest page. */
     sent: number
@@ -56,13 +63,15 @@ interface ClaimsDependencies {
   readonly table: EntryTable
   readonly handover: Handover
   checkAbsence(): void
+  /** Called when more keys may have become usable. */
   claimed(): void
 }
 
 /**
  * Decides which keys this node may use. A node claims the keys that it owns in its own view by taking them
  * from every peer, so views need not agree. Claims run one at a time (Ricart and Agrawala, 1981); otherwise
- * one could miss an entry that is in flight to another. See decision 0063.
+ * one could miss an entry that is in flight to another. Claims with the same view take different keys, so
+ * they run together. See decision 0063.
  */
 export class Claims {
   readonly #deps: ClaimsDependencies
@@ -80,6 +89,8 @@ export class Claims {
   #hasPulled = false
   /** Whether stale copies may exist. No value moves until this node has heard from every peer. */
   #isInDoubt = false
+  /** The boot ids of the peers that have yet to tell what they did while this node was paused. */
+  readonly #witnesses = new Set<string>()
   #retry: TimerHandle | null = null
   #retryMs = retryMinMs
   #quietUntilMs = 0
@@ -93,7 +104,7 @@ export class Claims {
 
   /** Whether values may be in flight to or from this node. A leave would overtake them, and lose them. */
   get isTransferring(): boolean {
-    if (this.#claim?.isPulling) return true
+    if (this.#claim?.pulling) return true
     const nowMs = this.#deps.host.environment.scheduler.nowMs()
     return [...this.#records].some(([, { pull }]) => pull !== null && nowMs < pull.untilMs)
   }
@@ -103,11 +114,22 @@ export class Claims {
     return [...this.#records.values()].reduce((sum, { pull }) => sum + (pull?.sent ?? 0), 0)
   }
 
-  /** Whether this node may use a key that it owns among `candidates`. */
+  get isInDoubt(): boolean {
+    return this.#isInDoubt
+  }
+
+  /** Whether this node may use a key that it owns among `candidates`. If not, a running claim takes it next. */
   holds(key: string, candidates: readonly NodeId[]): boolean {
     const held = this.#held
-    if (held === null || this.#busy.has(key)) return false
-    return held === candidates || rendezvousOwner(key, held) === this.#self
+    const isHeld =
+      held === candidates || (held !== null && rendezvousOwner(key, held) === this.#self)
+    if (isHeld && !this.#busy.has(key)) return true
+    const claim = this.#claim
+    if (!claim?.pulling || claim.isOutdated || this.#isInDoubt) return false
+    if (rendezvousOwner(key, claim.view) !== this.#self || !claim.pulling.request(key)) return false
+    // A node that was left out must learn of this use, even if the claim fails later.
+    this.#completed = claim.stamp
+    return true
   }
 
   obstacle(key: string): string {
@@ -149,6 +171,7 @@ export class Claims {
   /** Suspends all keys until the peers have confirmed that none claimed them without this node. */
   suspend(): void {
     this.#held = null
+    this.#deps.handover.reservations.clear()
     if (this.#claim !== null) this.#claim.isOutdated = true
   }
 
@@ -157,7 +180,13 @@ export class Claims {
     if (!this.#hasPulled) return
     this.suspend()
     this.#isInDoubt = true
-    if (this.#claim?.isPulling) this.#claim.isVoid = true
+    if (this.#claim?.pulling) this.#claim.isVoid = true
+  }
+
+  /** Like `doubt`, after a pause. The entries survive if every peer of that time confirms them. */
+  paused(witnesses: readonly Peer[]): void {
+    if (this.#hasPulled) for (const [, boot] of witnesses) this.#witnesses.add(boot)
+    this.doubt()
   }
 
   /** Discards all entries, because other nodes may have used their keys. */
@@ -224,7 +253,9 @@ export class Claims {
     this.#clock += 1
     const claim: Claim = {
       stamp: this.#clock,
-      isPulling: false,
+      view: this.#deps.peers.candidates,
+      isShared: false,
+      pulling: null,
       isVoid: false,
       isOutdated: false,
       ended,
@@ -251,7 +282,7 @@ export class Claims {
     const { peers } = this.#deps
     if (!this.#hasPulled) await this.#probe(claim)
     const granted = new Set<string>()
-    // Members may appear meanwhile. Nothing is awaited between the last check and `isPulling`.
+    // Members may appear meanwhile. Nothing is awaited between the last check and `pulling`.
     for (let rest = peers.others(); rest.length > 0; ) {
       await Promise.all(rest.map((peer) => this.#prepare(claim, peer)))
       for (const [, boot] of rest) granted.add(boot)
@@ -259,21 +290,30 @@ export class Claims {
     }
     this.#deps.checkAbsence()
     if (!this.#isNeeded()) return
-    claim.isPulling = true
+    if (claim.isShared && !isSameView(claim.view, peers.candidates)) return
+    if (!claim.isOutdated) this.#checkWitnesses(granted)
+    const progress = new ClaimProgress(peers.others().map(([node]) => node))
+    claim.view = peers.candidates
+    claim.pulling = progress
     this.#hasPulled = true
-    const view = peers.candidates
-    const busy = new Map<string, NodeId>()
     // Wait for all, because no page may be in flight when the next claim starts.
     const pulls = await Promise.allSettled(
-      peers.others().map((peer) => this.#pull(claim, peer, view, busy)),
+      peers.others().map((peer) => this.#pull(claim, peer, progress)),
     )
     for (const pull of pulls) if (pull.status === 'rejected') throw pull.reason
     this.#deps.checkAbsence()
     if (claim.isOutdated) return
-    this.#held = view
-    this.#busy = busy
+    this.#held = claim.view
+    this.#busy = progress.busy
     this.#completed = claim.stamp
     this.#isInDoubt = false
+  }
+
+  /** A peer that has gone since the pause may have used any key first. */
+  #checkWitnesses(answered: ReadonlySet<string>): void {
+    if ([...this.#witnesses].some((boot) => !answered.has(boot)))
+      this.#deps.table.invalidateWhere(() => true)
+    this.#witnesses.clear()
   }
 
   /** Finds members whose state is so new that gossip has not announced it here yet. */
@@ -305,10 +345,15 @@ export class Claims {
     const [node, boot] = peer
     while (this.#claim === claim) {
       const reply = parsePermission(
-        await peers.request(peer, this.#prepareOf(claim), prepareTimeoutMs),
+        await peers.request(
+          peer,
+          { ...this.#prepareOf(claim), view: claim.view },
+          prepareTimeoutMs,
+        ),
       )
       if (reply.answer === 'wait') continue
       if (reply.answer !== 'granted' || reply.boot !== boot) throw viewsDiffer(node)
+      if (reply.isShared) claim.isShared = true
       this.#account(peer, reply.completed)
       // Two nodes that join at once learn of each other here.
       for (const other of reply.peers as readonly Peer[]) {
@@ -319,31 +364,37 @@ export class Claims {
     }
   }
 
-  async #pull(
-    claim: Claim,
-    peer: Peer,
-    view: readonly NodeId[],
-    busy: Map<string, NodeId>,
-  ): Promise<void> {
+  async #pull(claim: Claim, peer: Peer, progress: ClaimProgress): Promise<void> {
     const { peers, handover, host } = this.#deps
     const bytesMax = this.#isInDoubt ? 0 : handover.bytesMax
     const pull: Omit<Pull, 'stored'> = {
       type: 'pull',
       boot: host.environment.bootId,
       stamp: claim.stamp,
-      view,
+      view: claim.view,
       bytesMax,
     }
     let stored = 0
-    while (!claim.isVoid) {
-      const page = parsePage(await peers.request(peer, { ...pull, stored }, pullTimeoutMs))
-      for (const key of page.busy) busy.set(key, peer[0])
+    for (let pages = 0; !claim.isVoid; pages++) {
+      // The claims for a new view would otherwise wait for the rest of this one, and their calls too.
+      const isAbandoned = pages >= shortPullPages && !isSameView(claim.view, peers.candidates)
+      if (isAbandoned) claim.isOutdated = true
+      const wanted = progress.wantedFrom(peer[0])
+      const request = {
+        ...pull,
+        stored,
+        ...(wanted && { wanted }),
+        ...(isAbandoned && { isAbandoned }),
+      }
+      const page = parsePage(await peers.request(peer, request, pullTimeoutMs))
       stored = await handover.take(peer[0], page, () => !claim.isVoid)
+      progress.received(peer[0], wanted ?? [], page)
       if (page.isLast) return
+      this.#deps.claimed()
     }
   }
 
-  async #onPrepare({ boot, stamp, completed }: Prepare, from: NodeId): Promise<Permission> {
+  async #onPrepare({ boot, stamp, completed, view }: Prepare, from: NodeId): Promise<Permission> {
     const { peers, host } = this.#deps
     const reply = (answer: Permission['answer']): Permission => ({
       answer,
@@ -357,19 +408,26 @@ export class Claims {
     const own = this.#claim
     const goesFirst =
       own !== null &&
-      (own.isPulling || own.stamp < stamp || (own.stamp === stamp && this.#self < from))
+      (own.pulling !== null || own.stamp < stamp || (own.stamp === stamp && this.#self < from))
     if (!goesFirst) return reply('granted')
+    if (view !== undefined && isSameView(view, own.view)) {
+      own.isShared = true
+      return { ...reply('granted'), isShared: true }
+    }
     await within(host.environment.scheduler, deferMs, own.ended)
     return reply(this.#claim === own ? 'wait' : 'granted')
   }
 
-  #onPull({ boot, stamp, view, bytesMax, stored }: Pull, from: NodeId): Page {
-    if (!this.#isHolder([from, boot]) || this.#claim?.isPulling) throw viewsDiffer(from)
+  #onPull(pull: Pull, from: NodeId): Page {
+    const { boot, stamp, view, bytesMax, stored } = pull
+    const own = this.#claim
+    if (!this.#isHolder([from, boot]) || (own?.pulling && !isSameView(view, own.view)))
+      throw viewsDiffer(from)
     // Every key of the peer ranks it above this node, provided that its view includes this node.
     if (!view.includes(this.#self)) this.#held = null
     else if (this.#held?.includes(from) === false) this.#held = [...this.#held, from]
     const record = this.#recordOf([from, boot])
-    const cursor = record.pull?.stamp === stamp ? record.pull.cursor : this.#deps.table.values()
+    const cursor = record.pull?.stamp === stamp ? record.pull.cursor : this.#deps.handover.cursor()
     this.#deps.handover.unconfirmed -= Math.min(stored, record.pull?.sent ?? 0)
     record.pull = {
       sent: 0,
@@ -377,13 +435,13 @@ export class Claims {
       cursor,
       untilMs: this.#deps.host.environment.scheduler.nowMs() + pullTimeoutMs,
     }
-    const wanted = { view, bytesMax: this.#isInDoubt ? 0 : bytesMax }
-    const page = this.#deps.handover.give(from, wanted, cursor)
+    const allowed = { ...pull, bytesMax: this.#isInDoubt ? 0 : bytesMax }
+    const page: Page = pull.isAbandoned
+      ? { values: [], busy: [], isLast: true }
+      : this.#deps.handover.give(from, allowed, cursor)
     record.pull.sent = page.values.length
-    if (page.isLast) {
-      record.pull = null
-      record.seen = Math.max(record.seen, stamp)
-    }
+    if (page.isLast) record.pull = null
+    if (page.isLast || page.served !== undefined) record.seen = Math.max(record.seen, stamp)
     return page
   }
 
@@ -407,6 +465,10 @@ export class Claims {
     }
     return record
   }
+}
+
+function isSameView(one: readonly string[], other: readonly string[]): boolean {
+  return one.length === other.length && one.every((node) => other.includes(node))
 }
 
 function viewsDiffer(node: NodeId): NodosumError {

@@ -68,8 +68,8 @@ export class EntryTable {
     return this.size < this.max || this.sweep(1) === 1
   }
 
-  values(): Iterator<Entry, undefined> {
-    return this.#entries.values()
+  keys(): Iterable<string> {
+    return this.#entries.keys()
   }
 
   /** Adds an empty entry. Returns null if the table is full of locked entries. */

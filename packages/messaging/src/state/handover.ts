@@ -3,7 +3,8 @@ import { LogThrottle } from '@nodosum/kernel/internal'
 import { type Schema, validate } from '../base/standard-schema.ts'
 import { rendezvousOwner } from '../routing/rendezvous.ts'
 import type { Entry, EntryTable } from './entry-table.ts'
-import type { Page, PageValue, Pull } from './messages.ts'
+import { keyBytes, type Page, type PageValue, type Pull } from './messages.ts'
+import { Reservations } from './reservations.ts'
 import type { StateCounters, StateHost } from './types.ts'
 
 /** A page ends after the entry that crosses these limits, and still fits a control message. */
@@ -11,6 +12,8 @@ const pageBytes = 128 * 1_024
 const pageKeysMax = 2_000
 /** Bounds the time for which one page blocks the event loop. */
 const pageScansMax = 20_000
+/** While calls wait for the next page, it is this share of the usual size. */
+const urgentShare = 1 / 4
 const warnIntervalMs = 10_000
 /** Stands for the methods of an application without a contract. */
 const untyped = [[null, { kind: 'request' }]] as const
@@ -19,6 +22,7 @@ const untyped = [[null, { kind: 'request' }]] as const
 export class Handover {
   /** The entries that were removed for a peer, less those that a peer has reported as stored. */
   unconfirmed = 0
+  readonly reservations: Reservations
   readonly #host: StateHost
   readonly #table: EntryTable
   readonly #counters: StateCounters
@@ -31,6 +35,7 @@ export class Handover {
     counters: StateCounters,
     schema: Schema | undefined,
   ) {
+    this.reservations = new Reservations(host.environment.scheduler)
     this.#host = host
     this.#table = table
     this.#counters = counters
@@ -42,39 +47,64 @@ export class Handover {
     return this.#schema === undefined ? 0 : this.#host.environment.messageBytesMax
   }
 
-  /** Removes the next of the peer's entries from the table. */
+  /** The keys that a pull goes through. Reserved ones come first, because they may yet get an entry. */
+  *cursor(): Iterator<string, undefined> {
+    yield* this.reservations.keys()
+    yield* this.#table.keys()
+  }
+
+  /** Removes the next of the peer's entries from the table, starting with those that it wants. */
   give(
     peer: NodeId,
-    pull: Pick<Pull, 'view' | 'bytesMax'>,
-    cursor: Iterator<Entry, undefined>,
+    pull: Pick<Pull, 'view' | 'bytesMax' | 'wanted'>,
+    cursor: Iterator<string, undefined>,
   ): Page {
     const bytesMax = Math.min(pull.bytesMax, this.bytesMax)
     const denial = this.#authorize(peer)
     const values: PageValue[] = []
     const busy: string[] = []
     let bytes = 0
-    for (let scans = 0; scans < pageScansMax; scans++) {
-      if (bytes >= pageBytes || values.length + busy.length >= pageKeysMax) break
-      const entry = cursor.next().value
-      // The last page has no values, so that the request for it acknowledges all of them.
-      if (entry === undefined) return { values, busy, isLast: values.length === 0 }
-      if (rendezvousOwner(entry.key, pull.view) !== peer || this.#table.expire(entry)) continue
-      bytes += 3 * entry.key.length + 32
-      if (entry.isLocked) busy.push(entry.key)
-      else if (bytesMax === 0) this.#table.invalidate(entry)
-      else {
-        this.#table.remove(entry)
-        this.unconfirmed += 1
-        const value = denial ?? this.#encode(entry, bytesMax)
-        if (typeof value === 'string') this.lose(1, value)
-        else {
-          values.push(value)
-          bytes += value[1].length
-          this.#counters.sent += 1
-        }
+    const add = (key: string): void => {
+      if (rendezvousOwner(key, pull.view) !== peer) return
+      const entry = this.#table.live(key)
+      if (this.reservations.withholds(key) || entry?.isLocked) {
+        busy.push(key)
+        bytes += keyBytes(key)
+        return
       }
+      const value = entry && this.#remove(entry, bytesMax, denial)
+      if (value === undefined) return
+      values.push(value)
+      bytes += keyBytes(key) + value[1].length
     }
-    return { values, busy, isLast: false }
+    let served = 0
+    for (const key of pull.wanted ?? []) {
+      if (bytes >= pageBytes) break
+      add(key)
+      served += 1
+    }
+    const page = { values, busy, ...(served > 0 && { served }) }
+    const share = pull.wanted === undefined ? 1 : urgentShare
+    const keysMax = values.length + busy.length + share * pageKeysMax
+    for (let scans = 0; scans < share * pageScansMax; scans++) {
+      if (bytes >= pageBytes || values.length + busy.length >= keysMax) break
+      const key = cursor.next().value
+      // The last page has no values, so that the request for it acknowledges all of them.
+      if (key === undefined) return { ...page, isLast: values.length === 0 }
+      add(key)
+    }
+    return { ...page, isLast: false }
+  }
+
+  /** Removes an entry for a peer, and returns its value if that can be sent. */
+  #remove(entry: Entry, bytesMax: number, denial: string | null): PageValue | undefined {
+    if (bytesMax === 0) return void this.#table.invalidate(entry)
+    this.#table.remove(entry)
+    this.unconfirmed += 1
+    const value = denial ?? this.#encode(entry, bytesMax)
+    if (typeof value === 'string') return void this.lose(1, value)
+    this.#counters.sent += 1
+    return value
   }
 
   /** Stores the values of a page, for as long as `isCurrent` holds. Returns how many caused no loss. */

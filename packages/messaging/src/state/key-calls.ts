@@ -6,13 +6,15 @@ import type { Entry, EntryTable } from './entry-table.ts'
 import type { StateCounters, StateEntry } from './types.ts'
 
 /** Longer than failure detection usually takes, so that a call outlasts a dead peer. */
-const waitMs = 10_000
+export const waitMs = 10_000
 const waitingPerKeyMax = 1_024
 export const waitingMax = 65_536
 
 /** The handler on whose behalf a key is used. */
 export interface Caller {
   isAborted(): boolean
+  /** Whether the key stays on this node for the handler, whoever owns it now. */
+  hasReservation?(): boolean
   toError(rejection: NodosumError): Error
 }
 
@@ -42,6 +44,8 @@ interface KeyCallsDependencies {
   status(key: string): KeyStatus
   /** Invalidates or suspends the entries if this node may have been away. */
   checkAbsence(): void
+  /** Whether a peer may have taken keys although they were locked. */
+  isInDoubt(): boolean
   /** Describes what a `claiming` key is waiting for. */
   obstacle(key: string): string
 }
@@ -52,16 +56,24 @@ export class KeyCalls {
   discarded = 0
   waiting = 0
   readonly #queues = new Map<string, WaitingCall[]>()
+  /** When each pending `load` or callback started, oldest first. Bounded by the locked entries. */
+  readonly #startedMs = new Map<string, number>()
   readonly #deps: KeyCallsDependencies
 
   constructor(deps: KeyCallsDependencies) {
     this.#deps = deps
   }
 
+  /** Returns the ages of the loads and callbacks that have run for longer than other calls wait, oldest first. */
+  stuckMs(): number[] {
+    const nowMs = this.#deps.clock.nowMs()
+    return [...this.#startedMs.values()].map((ms) => nowMs - ms).filter((ms) => ms >= waitMs)
+  }
+
   submit(call: KeyCall): void {
     const { key } = call
     const { table } = this.#deps
-    const status = this.#deps.status(key)
+    const status = this.#statusOf(call)
     if (status === 'moved' || status === 'closed') return this.#rejectAs(call, status)
     const queue = this.#queues.get(key)
     if (status === 'held' && queue === undefined && table.get(key)?.isLocked !== true) {
@@ -104,6 +116,11 @@ export class KeyCalls {
     }
   }
 
+  #statusOf({ key, caller }: KeyCall): KeyStatus {
+    const status = this.#deps.status(key)
+    return status !== 'held' && caller?.hasReservation?.() ? 'held' : status
+  }
+
   #enqueue(call: KeyCall, end: 'push' | 'unshift'): void {
     const queue = this.#queues.get(call.key) ?? []
     queue[end]({ untilMs: this.#deps.clock.nowMs() + waitMs, scope: captureScope(), ...call })
@@ -119,14 +136,15 @@ export class KeyCalls {
 
   /**
    * @param wasLocked the key was locked until now, so no peer has it. Its queue then finishes here even if
-   * the key has moved, because a one-way message cannot be rerouted.
+   * the key has moved, because a one-way message cannot be rerouted once its handler has started.
    */
   #advance(key: string, wasLocked: boolean): void {
     for (let queue = this.#queues.get(key); queue !== undefined; queue = this.#queues.get(key)) {
-      const status = this.#deps.status(key)
+      const status = this.#statusOf(queue[0] as WaitingCall)
       const entry = this.#deps.table.get(key)
       if (entry?.isLocked) return
-      const mayRun = status === 'held' || (status === 'moved' && wasLocked && entry !== undefined)
+      const isStillHere = wasLocked && entry !== undefined && !this.#deps.isInDoubt()
+      const mayRun = status === 'held' || (status === 'moved' && isStillHere)
       if (status === 'claiming') return
       const call = this.#shift(key, queue)
       if (!mayRun) this.#rejectAs(call, status)
@@ -155,8 +173,8 @@ export class KeyCalls {
       () => this.#deps.load(call.key),
       (value) => {
         entry.value = value
-        entry.isLoaded = true
-        if (!entry.isStale) return this.#run(call, entry)
+        entry.isLoaded = !entry.isStale && !this.#deps.isInDoubt()
+        if (entry.isLoaded) return this.#run(call, entry)
         // Another node may have changed the source since `load` read it.
         table.unlock(entry)
         this.#enqueue(call, 'unshift')
@@ -220,9 +238,11 @@ export class KeyCalls {
       return failed(error)
     }
     if (!isThenable(result)) return done(result)
+    this.#startedMs.set(key, this.#deps.clock.nowMs())
     const resume =
       (next: (outcome: unknown) => void) =>
       (outcome: unknown): void => {
+        this.#startedMs.delete(key)
         this.#deps.checkAbsence()
         next(outcome)
         this.#advance(key, true)

@@ -83,7 +83,9 @@ export function keyedState<T>(options: KeyedStateOptions<T>): KeyedState<T> {
         return run(entry as StateEntry<T>)
       }
       return await state.use(key, start, {
-        isAborted: () => call.aborted,
+        // Nobody repeats a message, so it runs even if its sender has closed meanwhile.
+        isAborted: () => call.aborted && !state.isPlainMessage(call),
+        hasReservation: () => state.isReserved(call.key as string, call),
         toError: (error) => {
           if (started.has(call)) return error
           if (state.isRequest(call)) return toRejection(error)

@@ -7,6 +7,8 @@ export interface Prepare {
   readonly stamp: number
   /** The stamp of the sender's last completed claim, or 0. */
   readonly completed: number
+  /** The view with which the sender intends to pull. Earlier releases omit it. */
+  readonly view?: readonly string[]
 }
 
 export interface Permission {
@@ -16,6 +18,8 @@ export interface Permission {
   readonly completed: number
   /** The node and boot ids of the members that have this state. */
   readonly peers: readonly (readonly [string, string])[]
+  /** The receiver's own claim has the same view and runs alongside, so neither may change its view. */
+  readonly isShared?: boolean
 }
 
 /** Takes the next page of the keys that the sender owns among `view`. */
@@ -28,6 +32,10 @@ export interface Pull {
   readonly bytesMax: number
   /** How many values of the previous page the sender has stored. */
   readonly stored: number
+  /** The keys that calls are waiting for, which go first. Earlier releases ignore them. */
+  readonly wanted?: readonly string[]
+  /** The sender has given up this claim, and only confirms the previous page. Earlier releases continue. */
+  readonly isAbandoned?: boolean
 }
 
 /** The time is only sent for a state with `ttlMs`. */
@@ -43,6 +51,13 @@ export interface Page {
   /** The keys that stay behind, because a call is using them. */
   readonly busy: readonly string[]
   readonly isLast: boolean
+  /** How many of the wanted keys are in this page, or not on this node. */
+  readonly served?: number
+}
+
+/** An upper bound of the space that a key takes in a message. */
+export function keyBytes(key: string): number {
+  return 3 * key.length + 32
 }
 
 type Check = (value: unknown) => boolean
@@ -84,18 +99,36 @@ export function parseRequest(payload: unknown): Prepare | Pull {
         view: listOf(isText),
         bytesMax: isCount,
         stored: isCount,
+        wanted: optional(listOf(isText)),
+        isAbandoned: optional(isFlag),
       })
-    : parse<Prepare>(payload, { type: (type) => type === 'prepare', ...common, completed: isCount })
+    : parse<Prepare>(payload, {
+        type: (type) => type === 'prepare',
+        ...common,
+        completed: isCount,
+        view: optional(listOf(isText)),
+      })
 }
 
 export function parsePermission(payload: unknown): Permission {
   const peers = listOf(tupleOf(isText, isText))
-  return parse<Permission>(payload, { answer: isText, boot: isText, completed: isCount, peers })
+  return parse<Permission>(payload, {
+    answer: isText,
+    boot: isText,
+    completed: isCount,
+    peers,
+    isShared: optional(isFlag),
+  })
 }
 
 export function parsePage(payload: unknown): Page {
   const values = listOf(
     tupleOf(isText, (bytes) => ArrayBuffer.isView(bytes), isFlag, optional(Number.isFinite)),
   )
-  return parse<Page>(payload, { values, busy: listOf(isText), isLast: isFlag })
+  return parse<Page>(payload, {
+    values,
+    busy: listOf(isText),
+    isLast: isFlag,
+    served: optional(isCount),
+  })
 }

@@ -1,4 +1,4 @@
-import type { NodeId, TableSizes, TimerHandle } from '@nodosum/kernel'
+import type { HealthProblem, NodeId, TableSizes, TimerHandle } from '@nodosum/kernel'
 import { sleep } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node'
 import { checkFunction } from '@nodosum/kernel/options'
@@ -9,7 +9,7 @@ import { Claims } from './claims.ts'
 import { type Entry, EntryTable } from './entry-table.ts'
 import { Expiry } from './expiry.ts'
 import { Handover } from './handover.ts'
-import { type Caller, KeyCalls, type KeyStatus, waitingMax } from './key-calls.ts'
+import { type Caller, KeyCalls, type KeyStatus, waitingMax, waitMs } from './key-calls.ts'
 import { Peers } from './peers.ts'
 import { Staleness } from './staleness.ts'
 import type {
@@ -95,6 +95,7 @@ export class NodeState implements OpenState {
     this.#calls = new KeyCalls({
       ...{ application, table, counters, checkAbsence, clock: scheduler, load: options.load },
       status: (key) => this.#status(key),
+      isInDoubt: () => claims.isInDoubt,
       obstacle: (key) => claims.obstacle(key),
     })
     this.local = {
@@ -129,17 +130,59 @@ export class NodeState implements OpenState {
       : this.#host.methods().get(method)?.kind === 'request'
   }
 
+  isPlainMessage({ method, deadlineMs, isDurable }: HandlerContext): boolean {
+    if (isDurable) return false
+    return method === null
+      ? deadlineMs === null
+      : this.#host.methods().get(method)?.kind === 'message'
+  }
+
+  isClaiming(key: string): boolean {
+    // The claim of the only node ends at once, so its lanes can keep their order.
+    const isAlone = this.#peers.candidates.length < 2 && this.#peers.holders.length < 2
+    if (isAlone && !this.#host.environment.directory.isJoining) return false
+    return this.#status(key) === 'claiming'
+  }
+
+  reserve(key: string, context: object): (() => void) | null {
+    return this.#status(key) === 'held' ? this.#handover.reservations.add(key, context) : null
+  }
+
+  isReserved(key: string, context: object): boolean {
+    if (!this.#handover.reservations.has(key, context)) return false
+    // A version without this state does not wait for the key.
+    const owner = rendezvousOwner(key, this.#peers.candidates)
+    return owner === undefined || this.#peers.holders.includes(owner)
+  }
+
+  problems(): HealthProblem[] {
+    const { application } = this.#host
+    const ages = this.#calls.stuckMs()
+    if (ages[0] === undefined) return []
+    const keys = ages.length === 1 ? '1 key' : `${ages.length} keys`
+    return [
+      {
+        title: `A state callback of ${application} is stuck`,
+        detail: `callbacks have blocked ${keys} of ${application} for up to ${Math.round(ages[0] / 1_000)} s, and other calls for a blocked key fail after ${waitMs / 1_000} s`,
+        remedy:
+          'Add a timeout to whatever load and the callback of state.use await. A restart of this node frees the keys.',
+      },
+    ]
+  }
+
   get isBusy(): boolean {
     const { candidates, holders } = this.#peers
     const { self } = this.#host.environment
     if (!candidates.some((node) => node !== self && holders.includes(node))) return false
     return (
       this.#claims.isTransferring ||
+      this.#handover.reservations.size > 0 ||
       (this.#handover.bytesMax > 0 ? this.#table.size : this.#table.locked) > 0
     )
   }
 
   memberChanged(member: StateMember): void {
+    this.#staleness.checkAbsence()
     this.#staleness.memberChanged(member)
     this.#checkView()
   }

@@ -2,7 +2,7 @@ import type { NodeId } from '@nodosum/kernel'
 import { rendezvousOwner } from '../routing/rendezvous.ts'
 import type { Claims } from './claims.ts'
 import type { EntryTable } from './entry-table.ts'
-import type { Peers } from './peers.ts'
+import type { Peer, Peers } from './peers.ts'
 import type { StateHost, StateMember } from './types.ts'
 
 interface StalenessDependencies {
@@ -22,6 +22,8 @@ export class Staleness {
   readonly #draining = new Map<NodeId, string>()
   #candidates: readonly NodeId[] = []
   #holders: readonly NodeId[] = []
+  /** The other processes of the last view. One without this state never answers, so a pause discards the entries. */
+  #witnesses: readonly Peer[] = []
   #wasCutOff = false
   /** The boot ids of the owners that have failed since a member last joined. */
   readonly #lostOwners = new Set<string>()
@@ -46,7 +48,7 @@ export class Staleness {
     const { host, claims } = this.#deps
     const nowMs = host.environment.scheduler.nowMs()
     const wallMs = host.environment.scheduler.wallMs()
-    if (nowMs - this.#activeMs >= host.pauseMs) claims.reset()
+    if (nowMs - this.#activeMs >= host.pauseMs) claims.paused(this.#witnesses)
     // Either the clock was set, or the machine was suspended, which stops the monotonic clock.
     else if (wallMs - this.#activeWallMs >= host.pauseMs) claims.doubt()
     // Peers that declared this node failed route to it again as soon as it refutes any accusation.
@@ -115,6 +117,7 @@ export class Staleness {
     const isSame = candidates.join() === this.#candidates.join()
     this.#candidates = candidates
     this.#holders = holders
+    this.#witnesses = peers.others([...new Set([...candidates, ...holders])])
     if (isSame || (hasHandover && candidates.every((node) => holders.includes(node)))) return true
     table.invalidateWhere(({ key, isLocked }) => {
       const owner = rendezvousOwner(key, candidates)

@@ -1,4 +1,4 @@
-import { parseApplicationId, type TableSizes } from '@nodosum/kernel'
+import { type HealthProblem, parseApplicationId, type TableSizes } from '@nodosum/kernel'
 import { invalid } from '../base/failure.ts'
 import { isKeyedState, openState } from '../base/state-brand.ts'
 import type {
@@ -54,6 +54,7 @@ export class StateRegistry {
     if (state.definition !== definition)
       throw invalid(`${id} already has a different state on this node`)
     this.#states.set(id, state)
+    environment.keyGates.set(id, state)
     return state.local as LocalState<T>
   }
 
@@ -68,6 +69,10 @@ export class StateRegistry {
 
   stats(): Record<string, StateStats> {
     return Object.fromEntries([...this.#states].map(([id, state]) => [id, state.stats()]))
+  }
+
+  problems(): HealthProblem[] {
+    return [...this.#states.values()].flatMap((state) => state.problems())
   }
 
   countTables(tables: TableSizes): void {

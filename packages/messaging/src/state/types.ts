@@ -1,7 +1,14 @@
-import type { ApplicationId, ControlChannel, NodeId, TableSizes } from '@nodosum/kernel'
+import type {
+  ApplicationId,
+  ControlChannel,
+  HealthProblem,
+  NodeId,
+  TableSizes,
+} from '@nodosum/kernel'
 import type { Schema } from '../base/standard-schema.ts'
 import type { MessageContext } from '../contracts/handler-context.ts'
 import type { Environment } from '../environment/environment.ts'
+import type { KeyGate } from '../routing/key-gate.ts'
 
 /** The options of `keyedState`. */
 export interface KeyedStateOptions<T> {
@@ -125,13 +132,14 @@ export interface HandoverResult {
 }
 
 /** A node's view of the state of one application. */
-export interface OpenState {
+export interface OpenState extends KeyGate {
   readonly definition: object
   readonly local: LocalState<unknown>
   /** Whether leaving now would abandon a running callback, or entries that a peer can take. */
   readonly isBusy: boolean
   memberChanged(member: StateMember): void
   stats(): StateStats
+  problems(): HealthProblem[]
   countTables(tables: TableSizes): void
   /** Returns a function that reports on the handover since this call. */
   watchHandover(): () => HandoverResult

@@ -35,6 +35,13 @@ export function inFlight(counters: DeliveryCounters): number {
   return accepted - delivered - rejected - expired - unknown
 }
 
+/** Follows a message whatever its caller waits for, and takes over the reporting of its loss. */
+export interface Watcher {
+  /** Called again when a handler whose end is awaited has finished. */
+  started(): void
+  undelivered(error: NodosumError): void
+}
+
 /** Receives the outcome of a message, once. */
 export interface Confirmation {
   /**
@@ -42,6 +49,7 @@ export interface Confirmation {
    * handler succeeds, and its failed attempts are not reported as undelivered.
    */
   readonly isDurable?: boolean
+  readonly watcher?: Watcher | null
   confirmed(): void
   failed(error: NodosumError): void
 }
@@ -141,6 +149,7 @@ export class LaneLedger {
       this.#tracked.take(sequence)
       this.#handling -= 1
     }
+    message.confirmation?.watcher?.started()
     if (error === null) message.confirmation?.confirmed()
     else message.confirmation?.failed(error)
     return true
@@ -148,6 +157,10 @@ export class LaneLedger {
 
   isDurable(sequence: number): boolean {
     return this.#tracked.get(sequence)?.confirmation?.isDurable === true
+  }
+
+  isWatched(sequence: number): boolean {
+    return this.#tracked.get(sequence)?.confirmation?.watcher != null
   }
 
   /** Fails the current delivery of durable messages so that they are retried. The messages stay in flight. */
@@ -168,6 +181,7 @@ export class LaneLedger {
     }
     if (!message.confirmation?.isDurable) this.#counters.rejected += 1
     this.#endAhead(message)
+    message.confirmation?.watcher?.undelivered(error)
     message.confirmation?.failed(error)
     return true
   }
@@ -176,7 +190,7 @@ export class LaneLedger {
    * Fails all in-flight messages because the session or lane has ended.
    *
    * @param as `rejected` if none of them reached a handler
-   * @returns their sequences, excluding durable messages
+   * @returns their sequences, excluding durable and watched messages
    */
   lose(as: 'unknown' | 'rejected', error: NodosumError): number[] {
     const tracked = this.#tracked.clear()
@@ -191,8 +205,12 @@ export class LaneLedger {
     this.#handling = 0
     const durable = open.filter(({ confirmation }) => confirmation?.isDurable)
     this.#counters[as] += lost.length - durable.length
-    for (const { confirmation } of open) confirmation?.failed(error)
     const unreported = new Set(durable.map(({ sequence }) => sequence))
+    for (const { confirmation, sequence } of open) {
+      if (confirmation?.watcher) unreported.add(sequence)
+      confirmation?.watcher?.undelivered(error)
+      confirmation?.failed(error)
+    }
     return lost.filter((sequence) => !unreported.has(sequence))
   }
 
@@ -202,6 +220,7 @@ export class LaneLedger {
       this.#counters.delivered += 1
       return
     }
+    if (!message.hasEnded) message.confirmation?.watcher?.started()
     if (message.when === 'handled' && !message.hasEnded) {
       this.#handling += 1
       return

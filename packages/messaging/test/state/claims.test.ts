@@ -334,7 +334,14 @@ describe('the claim of a peer', () => {
       peers: [['a', 'a1']],
     })
     await node.change('a', 'draining')
-    expect(node.sent[0]).toEqual({ to: 'a', type: 'prepare', boot: 'b1', stamp: 6, completed: 1 })
+    expect(node.sent[0]).toEqual({
+      to: 'a',
+      type: 'prepare',
+      boot: 'b1',
+      stamp: 6,
+      completed: 1,
+      view: ['b'],
+    })
   })
 
   it.each([
@@ -376,12 +383,12 @@ describe('the claim of a peer', () => {
     expect(answered.mock.calls).toMatchObject([[{ answer: 'granted' }]])
   })
 
-  it('cannot pull as an unknown process, or while this node pulls', async () => {
+  it('cannot pull as an unknown process, or while this node pulls with another view', async () => {
     const node = new Claimant(['a', 'b'])
     await expect(node.pullFrom('a', { boot: 'a2' })).rejects.toMatchObject(unavailable)
     node.delay('pull a')
     await node.claim()
-    await expect(node.pullFrom('a')).rejects.toMatchObject(unavailable)
+    await expect(node.pullFrom('a', { view: ['a'] })).rejects.toMatchObject(unavailable)
   })
 
   it('takes only its own keys, which this node must claim to use again', async () => {

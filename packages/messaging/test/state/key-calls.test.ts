@@ -21,6 +21,7 @@ function setup(initial: KeyStatus = 'held') {
     load: vi.fn((): unknown => 0),
     status: vi.fn(() => initial),
     checkAbsence: vi.fn(),
+    isInDoubt: vi.fn(() => false),
     obstacle: () => 'a peer is silent',
   }
   const calls = new KeyCalls(deps)

@@ -13,7 +13,10 @@ function setup({ stateOfA = 'alive', hasHandover = true } = {}) {
   node.set('a', stateOfA)
   const verdicts: string[] = []
   const claims = Object.fromEntries(
-    ['reset', 'doubt', 'suspend'].map((verdict) => [verdict, () => verdicts.push(verdict)]),
+    ['reset', 'paused', 'doubt', 'suspend'].map((verdict) => [
+      verdict,
+      () => verdicts.push(verdict),
+    ]),
   ) as unknown as Claims
   const { host, peers, table } = node
   const staleness = new Staleness({ host, peers, table, claims, hasHandover })
@@ -41,7 +44,7 @@ function lost(nodeId: string, changes: Partial<Lost> = {}): Lost {
 describe('an absence of this node', () => {
   it.each([
     [999, 0, []],
-    [1_000, 0, ['reset']],
+    [1_000, 0, ['paused']],
     [0, 999, []],
     [0, 1_000, ['doubt']],
     [0, -5_000, []],

@@ -1,0 +1,54 @@
+import { BoundedMap } from '@nodosum/kernel'
+import { refusal } from '../base/failure.ts'
+import { isThenable } from '../base/thenable.ts'
+import type { MessageHandler } from '../contracts/handler.ts'
+import type { KeyGate } from '../routing/key-gate.ts'
+import { envelopeBit } from '../wire/envelope.ts'
+import type { Failure } from '../wire/message-frames.ts'
+
+/** Beyond this, the oldest key is forgotten, and its next message can overtake a returned one. */
+const returnedKeysMax = 16_384
+
+/** Returns the messages of one lane to their sender until their key has arrived. See `KeyedSends`. */
+export class KeyedIntake {
+  readonly #returned = new BoundedMap<string, true>(returnedKeysMax)
+
+  /** Returns a rejection, or null. @param rejection the result of the lane's other checks */
+  admit(
+    key: string,
+    bits: number,
+    gate: KeyGate | undefined,
+    rejection: Failure | null,
+  ): Failure | null {
+    const wouldOvertake = (bits & envelopeBit.follows) !== 0 && this.#returned.has(key)
+    const failure =
+      rejection === null && (wouldOvertake || gate?.isClaiming(key))
+        ? refusal('ERR_NODOSUM_NOT_OWNER', `not yet the owner of ${key}`)
+        : rejection
+    if (failure === null) this.#returned.delete(key)
+    else if (isReroutable(failure.code)) this.#returned.setNewest(key, true)
+    return failure
+  }
+}
+
+/** Whether the sender of a message to `ownerOf(key)` sends it again after this rejection. */
+export function isReroutable(code: string): boolean {
+  return code === 'ERR_NODOSUM_NOT_OWNER' || code === 'ERR_NODOSUM_PEER_DRAINING'
+}
+
+/** Keeps the key on this node while the handler runs. */
+export function reserving(gate: KeyGate, key: string, handler: MessageHandler): MessageHandler {
+  return (payload, context) => {
+    const release = gate.reserve(key, context)
+    let result: unknown
+    try {
+      result = handler(payload, context)
+      // A query builder runs its query for each call of `then`.
+      if (isThenable(result)) result = Promise.resolve(result)
+      return result as ReturnType<MessageHandler>
+    } finally {
+      if (release !== null && result instanceof Promise) result.then(release, release)
+      else release?.()
+    }
+  }
+}
