@@ -24,6 +24,10 @@ export class NetworkSwitch {
     for (const listener of this.#listeners) listener()
   }
 
+  reconnect(): void {
+    this.isActive = false
+  }
+
   onBegin(listener: () => void): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)

@@ -2,7 +2,7 @@
 import { contract, type Gap, topic } from 'nodosum'
 import { expect } from 'vitest'
 import { z } from 'zod'
-import { until } from './clock.ts'
+import { fastForward, until } from './clock.ts'
 import type { Process } from './cluster.ts'
 import { each } from './each.ts'
 import type { Guarantee } from './guarantee.ts'
@@ -15,6 +15,7 @@ const news = contract('news', methods())
 const alerts = contract('alerts', methods())
 /** With access rules, only nodes named `auditor-*` may use it. */
 const secrets = contract('secrets', methods())
+const files = contract('alerts', { uploaded: topic({}) })
 const numbers = [1, 2, 3, 4, 5]
 
 interface Inbox {
@@ -72,6 +73,27 @@ export const topicGuarantees = [
     },
   },
   {
+    name: 'a burst of 50 MB that is not awaited arrives whole',
+    // The queue is the same in every set-up, and filling it is expensive.
+    appliesTo: ({ history, store }) => history === 'fresh' && store === 'SQLite',
+    isDisruptive: true,
+    check: (scene) => expectFiles(scene, 500, (publish) => publish()),
+  },
+  {
+    name: 'messages wait for an unreachable subscriber until its session resumes',
+    appliesTo: ({ history, path }) => history === 'fresh' && path === 'HTTP/2',
+    isDisruptive: true,
+    check: (scene) =>
+      expectFiles(scene, 10, async (publish) => {
+        const { network } = scene.cluster.receiver
+        network.disconnect()
+        // Longer than a broadcast stays queued. The simulator covers members that are declared failed.
+        await Promise.all([publish(), fastForward(16_000, 100)]).finally(() => network.reconnect())
+        // Skips the backoff of redials, and the probes that end the suspicion.
+        await fastForward(30_000, 20)
+      }),
+  },
+  {
     name: 'a message that dies with its publisher is followed by a gap',
     appliesTo: ({ size }) => size !== '1 node',
     isDisruptive: true,
@@ -119,6 +141,24 @@ async function subscribe(
   )
   const subscription = await scene.attempt(subscribing)
   return subscription && { process, received, gaps, close: () => subscription.close() }
+}
+
+/** Expects files of 100 KB at the receiver. `run` decides what happens while they are published. */
+async function expectFiles(
+  { cluster, node }: Scene,
+  count: number,
+  run: (publish: () => Promise<unknown>) => Promise<unknown>,
+): Promise<void> {
+  const sent = Array.from({ length: count }, (_, index) => index % 256)
+  const received: unknown[] = []
+  using _subscription = await cluster.receiver.node.subscribe(files.uploaded, {}, (bytes) =>
+    received.push((bytes as Uint8Array)[0]),
+  )
+  await run(() =>
+    each(sent, (fill) => node.publish(files.uploaded, {}, Buffer.alloc(100_000, fill))),
+  )
+  await until('all files have arrived', () => received.length >= count)
+  expect(received).toEqual(sent)
 }
 
 /** Publishes from every node, and expects all of it in each inbox whose node stays up. */

@@ -22,6 +22,7 @@ export interface Subscriber extends Address {
   /** Publications since `subscribe` resolved, without a delivery or a later gap. */
   readonly owed: Set<Publication>
   readonly received: Set<number>
+  readonly firstFrom: Map<ChurnProcess, number>
   readonly lastFrom: Map<ChurnProcess, number>
   isResolved: boolean
   closedMs: number
@@ -34,12 +35,14 @@ const orderlyDeliveryMs = 10_000
 export class TopicChecker {
   readonly #log: RunLog
   readonly #isOrderly: boolean
+  readonly #isLossless: boolean
   readonly #publications = new Map<number, Publication>()
   readonly #subscribers: Subscriber[] = []
 
-  constructor(log: RunLog, isOrderly: boolean) {
+  constructor(log: RunLog, isOrderly: boolean, isLossless: boolean) {
     this.#log = log
     this.#isOrderly = isOrderly
+    this.#isLossless = isLossless
   }
 
   subscribing(process: ChurnProcess, address: Address): Subscriber {
@@ -51,6 +54,7 @@ export class TopicChecker {
       process,
       owed: new Set(),
       received: new Set(),
+      firstFrom: new Map(),
       lastFrom: new Map(),
       isResolved: false,
       closedMs: Number.POSITIVE_INFINITY,
@@ -105,6 +109,7 @@ export class TopicChecker {
     else if (id < last)
       log.violated("messages arrive in the publisher's order", `${detail} after ${last}`)
     received.add(id)
+    if (last === 0) subscriber.firstFrom.set(publication.process, id)
     lastFrom.set(publication.process, id)
     owed.delete(publication)
   }
@@ -117,6 +122,9 @@ export class TopicChecker {
     // A gap about another node is a coincidence, and would hide a missing one.
     const { owed, process } = subscriber
     for (const publication of owed) {
+      // A publisher that was paused during `subscribe` may skip messages until it learns of it.
+      const firstId = subscriber.firstFrom.get(publication.process) ?? Number.POSITIVE_INFINITY
+      if (this.#isLossless && publication.id > firstId) continue
       if (nodes.includes(publication.process.id) || nodes.includes(process.id))
         owed.delete(publication)
     }

@@ -20,6 +20,8 @@ const padding = new Uint8Array(30_000)
 interface TopicSettings {
   /** Whether the scenario's faults allow no gap. */
   readonly isOrderly: boolean
+  /** Whether every message must arrive, even after a gap. */
+  readonly isLossless?: boolean
   /** Small buffers and large messages, so that an outage overflows the publisher's queue. */
   readonly overflows: boolean
   /** Lanes and sessions expire within seconds. */
@@ -45,7 +47,7 @@ export class TopicWorkload implements Workload {
   constructor(log: RunLog, settings: TopicSettings) {
     this.#log = log
     this.#settings = settings
-    this.#checker = new TopicChecker(log, settings.isOrderly)
+    this.#checker = new TopicChecker(log, settings.isOrderly, settings.isLossless === true)
     log.record('runs', JSON.stringify(settings))
   }
 
@@ -56,16 +58,21 @@ export class TopicWorkload implements Workload {
       hasSubscribed: false,
       closers: [],
     })
-    const { overflows, expiresEarly } = this.#settings
+    const { overflows, expiresEarly, isLossless } = this.#settings
     const streams = {
       ...(overflows && { laneBufferBytesMax: 131_072, laneWindowBytes: 65_536 }),
       ...(expiresEarly && { retentionMs: 1_000, laneIdleMs: 100 }),
     }
-    return { layers: { streams } }
+    const messaging = {
+      ...(overflows && { memoryBytesMax: 2_097_152 }),
+      ...(isLossless && { inFlightMax: 16 }),
+    }
+    return { layers: { streams, messaging } }
   }
 
   step(process: ChurnProcess, node: Node): void {
     const client = this.#clients.get(process) as Client
+    if (this.#settings.isLossless) return this.#burst(process, node, client)
     if (client.idleSteps-- > 0) return
     const { random } = process
     const drawTopic = () => random.pick(topicNames) as TopicName
@@ -98,7 +105,9 @@ export class TopicWorkload implements Workload {
       const pending = [...this.#pending].find(({ process }) => !process.isKilled)
       return pending === undefined ? null : `${pending.call} on ${pending.process.name}`
     })
-    const deliveryOrGap = 'a message arrives, or a gap is reported afterwards'
+    const deliveryOrGap = this.#settings.isLossless
+      ? 'bursts and short pauses lose nothing'
+      : 'a message arrives, or a gap is reported afterwards'
     await eventually(deliveryOrGap, () => this.#checker.unaccounted())
     // Gaps alone would satisfy the guarantee, so messages must also flow again.
     let probes: Publication[] = []
@@ -114,6 +123,14 @@ export class TopicWorkload implements Workload {
       return this.#checker.undelivered(probes)
     })
     await eventually(deliveryOrGap, () => this.#checker.unaccounted())
+  }
+
+  /** Now and then publishes more than a lane takes, so that the rest waits in the publisher's queue. */
+  #burst(process: ChurnProcess, node: Node, client: Client): void {
+    if (!client.hasSubscribed) void this.#subscribe(process, node, 'said', {})
+    client.hasSubscribed = true
+    const count = process.random.integer(0, 30) === 0 ? 40 : process.random.integer(0, 1)
+    for (let left = count; left > 0; left -= 1) this.#publish(process, node, 'said', false)
   }
 
   async #subscribe(
