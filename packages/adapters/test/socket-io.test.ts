@@ -503,7 +503,6 @@ describe('an emitter', () => {
     const ann = await connect(url, 'ann')
     await vi.waitFor(ping, patiently)
     for (const index of range(500)) emitter.emit('event', index, 'x'.repeat(2_000))
-    await emitter.flush()
     await script.close()
     await expect.poll(() => ann.events.length, patiently).toBe(500)
     expect([ann.events, await who(io)]).toEqual([range(500), ['ann']])

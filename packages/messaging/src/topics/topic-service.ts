@@ -107,6 +107,9 @@ export class TopicService {
     await until(() => this.publisher.hasEnded && this.feeds.isSettled(this.exchange.self))
     this.subscriber.close(closed())
     await until(() => this.exchange.isSignedOff)
+    if (this.#environment.directory.client === undefined) return
+    // A client does not sign off, so nothing has waited for its messages yet.
+    await until(() => this.peers.all.every((peer) => !peer.isActive || this.feeds.isSettled(peer)))
   }
 
   close(): void {
