@@ -20,6 +20,7 @@ import { Tasks } from './job-application.ts'
 import { isSecondRelease, type Library, releasedLibrary, workspaceLibrary } from './libraries.ts'
 import { lockClient } from './lock-client.ts'
 import { NetworkSwitch } from './network-switch.ts'
+import { RateLimits } from './rate-limits.ts'
 import { requestIdMiddleware } from './request-ids.ts'
 import { hasMiddleware, hasSecret, hasVoters, type Setup } from './setups.ts'
 import { Lists } from './state-application.ts'
@@ -79,6 +80,7 @@ export class Cluster {
   readonly setup: Setup
   readonly journal = new Journal()
   readonly lists = new Lists()
+  readonly limits = new RateLimits()
   readonly tasks = new Tasks()
   readonly directory = mkdtempSync(join(tmpdir(), 'nodosum-guarantees-'))
   /** Null unless the store is PostgreSQL. */
@@ -148,7 +150,9 @@ export class Cluster {
     // A node that joined through the other cohort would keep that direct connection.
     const discovery = () => this.#seeds((other) => position === 1 || other.startsWith('node-2'))
     const more = this.setup.path === 'relayed' ? { ...cohorts, discovery } : {}
-    this.processes[position] = await this.#start(name, library, more)
+    const process = await this.#start(name, library, more)
+    this.limits.open(library, process.node)
+    this.processes[position] = process
   }
 
   /** Starts a further node that is not a voter and runs no application. Access rules deny its calls. */
@@ -213,6 +217,7 @@ export class Cluster {
     const nodes = this.processes.map(({ node }) => node)
     const sees = (node: Node, other: Node): boolean =>
       node.application('shop').nodes().includes(other.id) &&
+      this.limits.sees(node, other) &&
       node.members().some(({ bootId, state }) => bootId === other.bootId && state === 'alive')
     await until('all nodes see each other', () =>
       nodes.every((node) => nodes.every((other) => sees(node, other))),
@@ -301,10 +306,12 @@ export class Cluster {
 }
 
 const rules = [
-  ...['shop', 'news', 'alerts', 'stored-lists', 'memory-lists'].map((application) => ({
-    application,
-    from: ['node-*'],
-  })),
+  ...['shop', 'news', 'alerts', 'stored-lists', 'memory-lists', 'rate-limits'].map(
+    (application) => ({
+      application,
+      from: ['node-*'],
+    }),
+  ),
   { application: 'tasks', from: ['node-*', 'database-client'] },
   { application: 'vault', from: ['auditor-*'] },
   { application: 'secrets', from: ['auditor-*'] },

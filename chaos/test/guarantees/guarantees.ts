@@ -14,6 +14,7 @@ import { jobGuarantees } from './job-guarantees.ts'
 import { isSecondRelease } from './libraries.ts'
 import { lockGuarantees } from './lock-guarantees.ts'
 import { offerCalls } from './offer-calls.ts'
+import { rateLimitGuarantees } from './rate-limit-guarantees.ts'
 import { requestId } from './request-ids.ts'
 import { codeOf, type Scene } from './scene.ts'
 import { hasMiddleware, hasSecret, type Setup } from './setups.ts'
@@ -540,6 +541,7 @@ export const guarantees = [
   },
   ...jobGuarantees,
   ...stateGuarantees,
+  ...rateLimitGuarantees,
   ...topicGuarantees,
   ...lockGuarantees,
 ] as const satisfies readonly Guarantee[]

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import * as store from '@nodosum/store'
 import * as nodosum from 'nodosum'
 import * as state from 'nodosum/state'
+import * as rateLimit from '../../../packages/adapters/src/express-rate-limit.ts'
 import { buildRelease, secondRelease } from '../../src/releases.ts'
 
 /** The public API of one release. */
@@ -11,9 +12,10 @@ export interface Library {
   readonly store: typeof store
   /** Null in the second release, which also lacks topics, middleware and the `away` notice of broadcasts. */
   readonly state: typeof state | null
+  readonly rateLimit: typeof rateLimit | null
 }
 
-export const workspaceLibrary: Library = { nodosum, store, state }
+export const workspaceLibrary: Library = { nodosum, store, state, rateLimit }
 
 /** Loads the build of a release beside the sources of the workspace. */
 export function releasedLibrary(commit: string): Library {
@@ -23,6 +25,8 @@ export function releasedLibrary(commit: string): Library {
     nodosum: load('nodosum'),
     store: load('@nodosum/store'),
     state: commit === secondRelease ? null : load('nodosum/state'),
+    // The build of a release leaves out the adapters.
+    rateLimit: commit === secondRelease ? null : load('../adapters/src/express-rate-limit.ts'),
   }
 }
 

@@ -23,10 +23,10 @@ describe('the scenarios page', () => {
   it('lists exactly the existing scenarios', () => {
     const named = [...ours.matchAll(/`([a-z0-9-]+)`/g)].map(([, name = '']) => name)
     const ofMembership = named.filter(
-      (name) => !/^(stack|stored|topics|state)-/.test(name) && name !== 'undelivered',
+      (name) => !/^(stack|stored|topics|state|limits)-/.test(name) && name !== 'undelivered',
     )
     expect([...new Set(ofMembership)].sort()).toEqual([...scenarios.keys()].sort())
-    const ofNodes = [...page.matchAll(/^\| `((?:stack|stored|topics|state)-[a-z]+)`/gm)].map(
+    const ofNodes = [...page.matchAll(/^\| `((?:stack|stored|topics|state|limits)-[a-z]+)`/gm)].map(
       ([, name]) => name,
     )
     expect(ofNodes).toEqual([...wholeScenarios.keys()])

@@ -8,6 +8,11 @@ private:
   packages/nodosum/test/tables.test.ts: It searches the sources for the names of tables.
 
 differences:
+  - reason: corrected result
+    what: A kill no longer resets the rate limits of the clients that the other nodes have seen.
+    failures:
+      - packages/adapters/test/rate-limit-processes.slow.test.ts:113 > a limit of 5 > loses only the counts of a killed owner
+
   - reason: requested change
     what: A header or key that is cut inside an emoji is accepted, as in 6894512.
     failures:

@@ -1,0 +1,31 @@
+import type { Node } from 'nodosum'
+import type { ExpressStore } from '../../../packages/adapters/src/express-rate-limit.ts'
+import type { Library } from './libraries.ts'
+
+/** The rate-limit stores of a cluster's nodes, and the hits that they were given. */
+export class RateLimits {
+  readonly stores = new Map<Node, ExpressStore>()
+  readonly hits = new Map<string, { sent: number; confirmed: number }>()
+  fallbacks = 0
+
+  open({ rateLimit }: Library, node: Node): void {
+    if (rateLimit === null) return
+    const store = rateLimit.createStore(node, {
+      name: 'api',
+      timeoutMs: 10_000,
+      onFallback: () => this.fallbacks++,
+    })
+    store.init({ windowMs: 86_400_000 })
+    this.stores.set(node, store)
+  }
+
+  /** Whether a node knows of another one's store, if both have one. */
+  sees(node: Node, other: Node): boolean {
+    if (!this.stores.has(node) || !this.stores.has(other)) return true
+    return node.application('rate-limits').nodes().includes(other.id)
+  }
+
+  storeOf({ node }: { readonly node: Node }): ExpressStore {
+    return this.stores.get(node) as ExpressStore
+  }
+}
