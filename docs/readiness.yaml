@@ -811,6 +811,10 @@
   tests:
     - chaos/test/delivery/upgrade.test.ts
     - packages/nodosum/test/state/ownership.test.ts
+    - packages/nodosum/test/state/messages.test.ts
+    - packages/nodosum/test/state/large-handover.test.ts
+    - packages/nodosum/test/state/drain-report.test.ts
+    - packages/adapters/test/rate-limit.test.ts
     - packages/adapters/test/rate-limit-processes.slow.test.ts
     - apps/storefront/test/production.test.ts
 - id: 6.1.2

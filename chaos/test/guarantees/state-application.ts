@@ -4,9 +4,10 @@ import { delay } from './clock.ts'
 import { type Library, workspaceLibrary } from './libraries.ts'
 
 const List = z.array(z.string())
-const listsOf = ({ nodosum: { contract, request } }: Library, name: string) =>
+const listsOf = ({ nodosum: { contract, message, request } }: Library, name: string) =>
   contract(name, {
     append: request({ input: z.object({ key: z.string(), id: z.string() }), output: List }),
+    note: message({ payload: z.object({ key: z.string(), id: z.string() }) }),
   })
 export const storedLists = listsOf(workspaceLibrary, 'stored-lists')
 export const memoryLists = listsOf(workspaceLibrary, 'memory-lists')
@@ -17,6 +18,8 @@ export class Lists {
   readonly confirmed = new Map<string, readonly string[]>()
   /** The keys that two calls have used at once. */
   readonly overlaps: string[] = []
+  /** The ids of the one-way messages that have used their key. */
+  readonly notes: string[] = []
   readonly #database = new Map<string, string[]>()
   readonly #inUse = new Set<string>()
 
@@ -30,6 +33,11 @@ export class Lists {
       })
       return listsOf(library, name).implement(
         {
+          note: async ({ key, id }, context) => {
+            // The key may move meanwhile.
+            await delay(5)
+            await state.use(context, key, () => this.notes.push(id))
+          },
           append: ({ key, id }, context) =>
             state.use(context, key, async (entry) => {
               if (this.#inUse.has(key)) this.overlaps.push(key)

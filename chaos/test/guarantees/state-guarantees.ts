@@ -1,6 +1,7 @@
 /** The guarantees of state per key. */
 import { ownerOf } from 'nodosum'
 import { expect } from 'vitest'
+import { until } from './clock.ts'
 import { each } from './each.ts'
 import type { Guarantee } from './guarantee.ts'
 import type { Scene } from './scene.ts'
@@ -17,7 +18,27 @@ export const stateGuarantees = [
     appliesTo: ({ history, size }) => history !== 'rolling restart' || size !== '1 node',
     check: (scene) => appendConcurrently(scene, memoryLists, 'memory'),
   },
+  {
+    name: 'a one-way message to the owner of a key uses its state once',
+    // A single node that restarts has no peer to take its messages.
+    appliesTo: ({ history, size }) => history !== 'rolling restart' || size !== '1 node',
+    check: sendToOwners,
+  },
 ] as const satisfies readonly Guarantee[]
+
+async function sendToOwners(scene: Scene): Promise<void> {
+  const { notes } = scene.cluster.lists
+  await each(scene.newIds(4), async (id) => {
+    const key = `note ${id[0]}`
+    // The sender restarts too, and only a confirmation tells what became of its last messages.
+    const confirm = scene.isRestarting ? 'received' : 'accepted'
+    const sent = await scene.attempt(
+      scene.node.send(memoryLists.note, { key, id }, { to: ownerOf(key), confirm }),
+    )
+    if (sent !== undefined) await until('the message has used its key', () => notes.includes(id))
+    scene.audit(() => expect(notes.lastIndexOf(id), 'a second run').toBe(notes.indexOf(id)))
+  })
+}
 
 /** Every check uses the same keys, so their lists must survive the set-up's history. */
 async function appendConcurrently(

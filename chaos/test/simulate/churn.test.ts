@@ -12,10 +12,14 @@ const cases: readonly (readonly [string, seeds: number[], events: string[]])[] =
   ['topics-orderly', [12, 46, 1036], [...restarts, 'deliveries', 'unsubscribed']],
   ['topics-swarm', [1, 2, 3], [...outages, 'deliveries', 'gap failed', 'gap missed']],
   ['topics-isolated', [3], [...restarts, 'fault isolation', 'fault kill', 'gap failed']],
-  ['state-handover', [1], [...restarts, 'confirmed', 'moves with handover']],
+  ['topics-paused', [1], ['fault pause', 'deliveries', 'gap failed']],
+  ['state-handover', [1], [...restarts, 'confirmed', 'moves with handover', 'messages started']],
+  ['state-stalls', [1], ['fault pause', 'confirmed']],
   ['state-database', [1], [...restarts, 'confirmed', 'moves with load']],
   // 32: a node kept its entries after a one-way partition.
   ['state-swarm', [1, 2, 3, 32], [...outages, 'confirmed', 'moves with load']],
+  ['limits-orderly', [1], [...restarts, 'confirmed', 'limited', 'resets']],
+  ['limits-swarm', [1], ['fault kill', 'limited', 'fallbacks', 'rejections']],
 ]
 
 describe('topics and state per key on simulated time', { timeout: 300_000 }, () => {

@@ -58,7 +58,9 @@ export interface TopicStats
 
 /** The stats of one application's state per key. */
 export type StateStats = Counts<'entries' | 'entriesMax' | 'waiting' | 'uses' | 'rejected'> &
-  Counts<'loads' | 'evicted' | 'invalidated' | 'sent' | 'received' | 'lost'>
+  Counts<'loads' | 'evicted' | 'invalidated' | 'sent' | 'received' | 'lost'> & {
+    readonly expired?: number
+  }
 
 type Budget = Counts<'bytes' | 'bytesMax' | 'refused'>
 

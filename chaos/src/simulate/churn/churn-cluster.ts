@@ -14,6 +14,8 @@ export type ChurnFault =
   | 'kill'
   | 'kill and restart'
   | 'pause'
+  | 'stall'
+  | 'short pause'
   | 'partition'
   | 'one-way partition'
   | 'death behind a partition'
@@ -32,6 +34,8 @@ const rounds = 4
 const faultsPerRoundMax = 3
 /** Outages end before suspicion, around failure detection, after it, and after sessions have expired. */
 const outagesMaxMs = [1_000, 8_000, 8_000, 20_000, 20_000, 100_000]
+/** Often long enough for a node to be declared failed, but never for its sessions to expire. */
+const shortPauseMaxMs = 25_000
 /** Calls are frequent for this long after a fault begins or ends, and rare otherwise, to save CPU time. */
 const busyMs = 1_500
 
@@ -70,7 +74,7 @@ export class ChurnCluster {
 
   async close(): Promise<void> {
     for (const process of this.#processes.values()) process.end('killed')
-    await this.#started?.close()
+    await this.#started?.close().finally(() => this.#dependencies.workload.close?.())
   }
 
   async go(): Promise<void> {
@@ -107,7 +111,10 @@ export class ChurnCluster {
   async #work(node: Node): Promise<void> {
     const process = this.#processes.get(node.id) as ChurnProcess
     process.phase = 'running'
+    this.#dependencies.workload.started?.(process, node, this.#cluster)
     node.on('member', ({ kind, member }) => {
+      if (kind === 'failed' && this.#processes.get(member.nodeId)?.pauses)
+        this.#log.hasPausedNodeFailed = true
       this.#log.record('member events', `${process.name} sees ${member.nodeId} ${kind}`)
     })
     while (process.isUp) {
@@ -152,7 +159,12 @@ export class ChurnCluster {
         }
         return
       case 'pause':
-        return await this.#pause()
+        return await this.#pause(outagesMaxMs)
+      case 'stall':
+        // Long enough for the node to notice, and seldom for its peers to declare it failed.
+        return await this.#pause([500], 3_500)
+      case 'short pause':
+        return await this.#pause([shortPauseMaxMs])
       case 'partition':
       case 'one-way partition':
         return await this.#partition(fault)
@@ -204,13 +216,13 @@ export class ChurnCluster {
     void this.#work(node)
   }
 
-  async #pause(): Promise<void> {
+  async #pause(maxima: readonly number[], minMs = 0): Promise<void> {
     const process = this.#random.pick(this.#inPhase('running').filter((one) => !one.isPaused))
     if (process === undefined) return
     this.#note('fault pause', process.name)
     this.#cluster.pause(process.id)
     process.pause()
-    await this.#wait(this.#drawMs(outagesMaxMs))
+    await this.#wait(minMs + this.#drawMs(maxima))
     this.#note('resumes', process.name)
     this.#cluster.resume(process.id)
     process.resume()

@@ -30,6 +30,10 @@ export class ChurnProcess {
     return this.phase === 'killed'
   }
 
+  wallMs(): number {
+    return this.#scheduler().wallMs()
+  }
+
   wait(delayMs: number): Promise<void> {
     return new Promise((resolve) => {
       this.#scheduler().after(delayMs, () => {

@@ -3,6 +3,7 @@ import { nodesMax, nodesMin } from '../stack/run-stack.ts'
 import { runToCompletion, type StackResult } from '../stack/run-to-completion.ts'
 import { qualityOf } from '../stack/stack-limits.ts'
 import { ChurnCluster, type ChurnFault } from './churn-cluster.ts'
+import { LimitWorkload } from './limit-workload.ts'
 import { RunLog } from './run-log.ts'
 import { StateWorkload } from './state-workload.ts'
 import { TopicWorkload } from './topic-workload.ts'
@@ -31,7 +32,7 @@ const outages: readonly ChurnFault[] = [
 ]
 const all: readonly ChurnFault[] = [...orderly, 'kill', ...outages, ...outages]
 
-/** The scenarios of topics and of state per key. */
+/** The scenarios of topics, state per key and rate limits. */
 export const churnScenarios: readonly ChurnScenario[] = [
   {
     name: 'topics-orderly',
@@ -55,6 +56,18 @@ export const churnScenarios: readonly ChurnScenario[] = [
       new TopicWorkload(log, { isOrderly: false, overflows: false, expiresEarly: toss() }),
   },
   {
+    name: 'topics-paused',
+    summary: 'topics through bursts and pauses that sessions survive: no loss',
+    faults: ['short pause'],
+    workload: (log) =>
+      new TopicWorkload(log, {
+        isOrderly: false,
+        isLossless: true,
+        overflows: false,
+        expiresEarly: false,
+      }),
+  },
+  {
     name: 'state-handover',
     summary: 'state per key, only in memory, through joins and drains: no lost update',
     faults: orderly,
@@ -71,7 +84,16 @@ export const churnScenarios: readonly ChurnScenario[] = [
         handsOver: toss(),
         isLossless: true,
         ...(toss() && { entriesMax: 3 }),
+        ...(toss() && { lifetimeMs: 2_000 }),
       }),
+  },
+  {
+    name: 'state-stalls',
+    summary:
+      'state per key, only in memory, through pauses that end before a failure: no lost update',
+    faults: ['stall'],
+    workload: (log) =>
+      new StateWorkload(log, { writesThrough: false, handsOver: true, isLossless: true }),
   },
   {
     name: 'state-swarm',
@@ -79,6 +101,18 @@ export const churnScenarios: readonly ChurnScenario[] = [
     faults: all,
     workload: (log, toss) =>
       new StateWorkload(log, { writesThrough: toss(), handsOver: toss(), isLossless: false }),
+  },
+  {
+    name: 'limits-orderly',
+    summary: 'rate limits in a small table through joins and drains: exact counts',
+    faults: orderly,
+    workload: (log) => new LimitWorkload(log, { isOrderly: true }),
+  },
+  {
+    name: 'limits-swarm',
+    summary: 'rate limits through kills, pauses and partitions: limited clients stay limited',
+    faults: all,
+    workload: (log) => new LimitWorkload(log, { isOrderly: false }),
   },
 ]
 

@@ -11,6 +11,8 @@ export class RunLog extends ViolationLog {
   readonly nowMs: () => number
   /** The position at which a partition began; null once membership has converged again. */
   partitionedAt: number | null = null
+  /** Whether a node has been declared failed after a pause. */
+  hasPausedNodeFailed = false
   #events = 0
 
   constructor(nowMs: () => number) {

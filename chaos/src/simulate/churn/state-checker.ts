@@ -5,6 +5,8 @@ import type { RunLog } from './run-log.ts'
 export interface Copy {
   /** The load from which this copy descends, through any number of handovers. */
   readonly loadedAt: number
+  /** On the wall clock. A copy has none before its first use, or if the state does not expire. */
+  expiresAtMs?: number | undefined
   readonly updates: number[]
 }
 
@@ -46,7 +48,8 @@ export class StateChecker {
         const isSplit = log.partitionedAt !== null && other.confirmedAt > log.partitionedAt
         const isStale = other.id > copy.loadedAt && !isSplit
         if (isStale) violated('no owner resumes from a stale copy', 'was loaded before')
-        else if (this.#isLossless) violated('no confirmed update is lost', 'lacks')
+        else if (this.#isLossless && !log.hasPausedNodeFailed)
+          violated('no confirmed update is lost', 'lacks')
       }
     }
     const last = updates.at(-1)

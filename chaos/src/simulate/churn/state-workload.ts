@@ -1,20 +1,30 @@
-import { contract, isNodosumError, type Node, ownerOf, request } from 'nodosum'
+import { contract, isNodosumError, message, type Node, ownerOf, request } from 'nodosum'
 import { keyedState } from 'nodosum/state'
 import type { TestCluster, TestNodeOptions } from 'nodosum/testing'
 import { z } from 'zod'
 import type { ChurnProcess } from './churn-process.ts'
+import { KeyedMessageChecker } from './keyed-message-checker.ts'
 import type { RunLog } from './run-log.ts'
 import { type Copy, StateChecker } from './state-checker.ts'
 import { remainingProblem, type Workload } from './workload.ts'
 
-const lists = contract('lists', { append: request({ input: z.string(), output: z.number() }) })
-const copySchema = z.object({ loadedAt: z.number(), updates: z.array(z.number()) })
+const lists = contract('lists', {
+  append: request({ input: z.string(), output: z.number() }),
+  note: message({ payload: z.object({ key: z.string(), id: z.number() }) }),
+})
+const copySchema = z.object({
+  loadedAt: z.number(),
+  expiresAtMs: z.number().optional(),
+  updates: z.array(z.number()),
+})
 const keys = Array.from({ length: 12 }, (_, index) => `k${index}`)
 
 interface StateSettings {
   readonly writesThrough: boolean
   readonly handsOver: boolean
   readonly entriesMax?: number
+  /** A copy expires this long after its first use. */
+  readonly lifetimeMs?: number
   /** Whether the scenario's faults allow no confirmed update to be lost. */
   readonly isLossless: boolean
 }
@@ -24,6 +34,7 @@ export class StateWorkload implements Workload {
   readonly #log: RunLog
   readonly #settings: StateSettings
   readonly #checker: StateChecker
+  readonly #messages: KeyedMessageChecker
   readonly #database = new Map<string, readonly number[]>()
   #pending = 0
 
@@ -31,6 +42,7 @@ export class StateWorkload implements Workload {
     this.#log = log
     this.#settings = settings
     this.#checker = new StateChecker(log, settings.isLossless)
+    this.#messages = new KeyedMessageChecker(log, settings.isLossless)
     log.record('runs', JSON.stringify(settings))
   }
 
@@ -39,12 +51,21 @@ export class StateWorkload implements Workload {
     const state = keyedState<Copy>({
       load: (key) => this.#load(process, key),
       entriesMax,
+      expiresAt: (copy) => copy.expiresAtMs ?? Infinity,
       ...(handsOver && { handover: copySchema }),
     })
     const implementation = lists.implement(
       {
         append: (key, context) =>
           state.use(context, key, ({ value }) => this.#update(process, key, value)),
+        note: async ({ key, id }, context) => {
+          if (process.isKilled) return
+          this.#messages.started(id, process)
+          // The key may move between the start of the handler and its use of the state.
+          await afterLatency(process, () => null)
+          await state.use(context, key, ({ value }) => this.#update(process, key, value))
+          this.#messages.applied(id)
+        },
       },
       { state },
     )
@@ -53,7 +74,10 @@ export class StateWorkload implements Workload {
 
   step(process: ChurnProcess, node: Node): void {
     const key = process.random.pick(keys) as string
-    for (let left = process.random.integer(1, 2); left > 0; left -= 1) void this.#append(node, key)
+    // A node that closes right after a send cannot reroute it.
+    const isOneWay = process.phase === 'running' && process.random.integer(0, 2) === 0
+    for (let left = process.random.integer(1, 2); left > 0; left -= 1)
+      void (isOneWay ? this.#send(process, node, key) : this.#append(node, key))
   }
 
   async audit(cluster: TestCluster, running: readonly ChurnProcess[]): Promise<void> {
@@ -67,6 +91,19 @@ export class StateWorkload implements Workload {
       return unserved.size > 0 ? `calls fail for ${[...unserved].join(', ')}` : null
     })
     if (problem !== null) this.#log.violated('every key is served after the faults', problem)
+    const missing = await remainingProblem(cluster, () => this.#messages.missing())
+    if (missing !== null) this.#log.violated('every accepted message is applied', missing)
+  }
+
+  async #send(process: ChurnProcess, node: Node, key: string): Promise<void> {
+    const id = this.#messages.sent(process, key)
+    try {
+      await node.send(lists.note, { key, id }, { to: ownerOf(key) })
+      this.#messages.accepted(id)
+    } catch (error) {
+      if (!isNodosumError(error)) throw error
+      this.#log.record('messages refused', `${id}: ${error.message}`)
+    }
   }
 
   async #append(node: Node, key: string): Promise<boolean> {
@@ -94,6 +131,12 @@ export class StateWorkload implements Workload {
 
   #update(process: ChurnProcess, key: string, copy: Copy): number | Promise<number> {
     if (process.isKilled) return 0
+    const { lifetimeMs } = this.#settings
+    if (lifetimeMs !== undefined) {
+      copy.expiresAtMs ??= process.wallMs() + lifetimeMs
+      if (copy.expiresAtMs <= process.wallMs())
+        this.#log.violated('no expired copy is used', `${key} on ${process.name}`)
+    }
     const update = this.#checker.started(process, key, copy)
     return afterLatency(process, () => {
       copy.updates.push(update.id)

@@ -22,7 +22,7 @@ export class KeyedIntake {
   ): Failure | null {
     const wouldOvertake = (bits & envelopeBit.follows) !== 0 && this.#returned.has(key)
     const failure =
-      rejection === null && (wouldOvertake || gate?.isClaiming(key))
+      rejection === null && (wouldOvertake || gate?.lacks(key))
         ? refusal('ERR_NODOSUM_NOT_OWNER', `not yet the owner of ${key}`)
         : rejection
     if (failure === null) this.#returned.delete(key)

@@ -411,8 +411,10 @@ export class MessagingService {
   /** Hands over state per key and signs off from topics. Call it while this node is still a member. */
   async leave(): Promise<void> {
     try {
-      await this.states.leave()
       const { rerouting } = this.#environment
+      if (rerouting.messages > 0) await this.#flushed(() => rerouting.messages)
+      await this.states.leave()
+      // The handover has returned the messages that this node had sent to itself.
       if (rerouting.messages > 0) await this.#flushed(() => rerouting.messages)
     } finally {
       // Last, because the callbacks of a state may publish.

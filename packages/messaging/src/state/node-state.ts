@@ -137,11 +137,11 @@ export class NodeState implements OpenState {
       : this.#host.methods().get(method)?.kind === 'message'
   }
 
-  isClaiming(key: string): boolean {
+  lacks(key: string): boolean {
     // The claim of the only node ends at once, so its lanes can keep their order.
     const isAlone = this.#peers.candidates.length < 2 && this.#peers.holders.length < 2
     if (isAlone && !this.#host.environment.directory.isJoining) return false
-    return this.#status(key) === 'claiming'
+    return this.#status(key) !== 'held'
   }
 
   reserve(key: string, context: object): (() => void) | null {

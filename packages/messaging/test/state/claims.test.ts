@@ -561,3 +561,44 @@ describe('a node that may have been away', () => {
     expect(node.holds()).toBe(false)
   })
 })
+
+describe('claims with the same view', () => {
+  it('run together, and start over if the view changes before they pull', async () => {
+    const node = new Claimant(['a', 'b'])
+    const grant = node.delay('prepare a')
+    await node.claim()
+    expect(await node.prepareFrom('a', { view: ['a', 'b'] })).toMatchObject({ isShared: true })
+    node.set('a', 'draining')
+    await grant()
+    expect(node.requests).toEqual(['prepare a'])
+  })
+})
+
+describe('a key that a call wants during a claim', () => {
+  it.each<[string, Reply, boolean]>([
+    ['is usable once the peer has given it up', { served: 1 }, true],
+    ['waits while the peer uses it', { served: 1, busy: [ownKey] }, false],
+    ['waits for the last page of an earlier release', {}, false],
+  ])('%s', async (_, reply, isUsable) => {
+    const node = new Claimant(['a', 'b'])
+    node.claimed.mockImplementation(() => node.holds())
+    node.script('pull a', { isLast: false }, { ...reply, isLast: false }, new Promise(() => null))
+    await node.claim()
+    expect(node.sent[2]).toMatchObject({ wanted: [ownKey] })
+    expect(node.holds()).toBe(isUsable)
+    expect(await node.prepareFrom('a', { view: ['a', 'b'] })).toMatchObject({
+      completed: Number(isUsable),
+    })
+  })
+})
+
+describe('a key that a message handler has reserved', () => {
+  it('is withheld from its new owner for three seconds, even without an entry', async () => {
+    const node = await owner('a', 'b')
+    node.handover.reservations.add(keyOfA, node)
+    expect(await node.pullFrom('a')).toMatchObject({ busy: [keyOfA] })
+    await node.pass(3_000)
+    expect(await node.pullFrom('a', { stamp: 6 })).toMatchObject({ busy: [] })
+    expect(node.handover.reservations.has(keyOfA, node)).toBe(false)
+  })
+})

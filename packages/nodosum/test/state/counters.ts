@@ -1,7 +1,7 @@
 import { onTestFinished } from 'vitest'
 import { z } from 'zod'
 import { contract, message, ownerOf, request } from '../../src/index.ts'
-import { type KeyedStateOptions, keyedState } from '../../src/state/index.ts'
+import { type KeyedStateOptions, keyedState, type LocalState } from '../../src/state/index.ts'
 import {
   createTestCluster,
   type TestCluster,
@@ -20,6 +20,22 @@ export async function virtualCluster(options: TestClusterOptions): Promise<TestC
 export function sleep(cluster: TestCluster, ms: number): Promise<void> {
   return new Promise((resolve) => cluster.scheduler.after(ms, resolve))
 }
+
+export function attach<T>(
+  cluster: TestCluster,
+  id: string,
+  options: KeyedStateOptions<T>,
+): LocalState<T> {
+  const local = cluster.node(id).state('shop', keyedState(options))
+  cluster
+    .node(id)
+    .application('shop')
+    .onRequest(() => null)
+  return local
+}
+
+export const add = (local: LocalState<number>, key: string): Promise<number> =>
+  local.use(key, (entry) => ++entry.value)
 
 const input = z.object({ key: z.string(), beforeMs: z.number(), holdMs: z.number() })
 const counters = contract('counters', {

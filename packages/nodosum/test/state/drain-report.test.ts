@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { z } from 'zod'
 import { type KeyedStateOptions, keyedState } from '../../src/state/index.ts'
-import { keys, sleep, virtualCluster } from './counters.ts'
+import { add, attach, keys, sleep, virtualCluster } from './counters.ts'
 
 /** Stores the values on node a. Node b parses them with `schema`. */
 async function start(values: unknown[], schema: KeyedStateOptions<unknown>['handover']) {
@@ -68,4 +68,16 @@ test('the last node counts the entries that no node is left to take', async () =
   const { drain } = await start(['one', 'two'], z.string())
   expect(await drain('a')).toMatchObject({ complete: true, stateLost: 0 })
   expect(await drain('b')).toMatchObject({ complete: true, stateLost: 2 })
+})
+
+test('a drain counts the entries that it evicts at the new owner', async () => {
+  const cluster = await virtualCluster({ nodes: ['a', 'b'], seed: 1 })
+  const options = { load: () => 0, handover: z.number(), entriesMax: 25 }
+  const [a, b] = [attach(cluster, 'a', options), attach(cluster, 'b', options)]
+  await cluster.advance(2_000)
+  await cluster.run(Promise.all(keys.map((key) => add(a.owner(key) === 'a' ? a : b, key))))
+  expect(await cluster.run(cluster.node('a').drain())).toMatchObject({
+    complete: false,
+    stateLost: 5,
+  })
 })

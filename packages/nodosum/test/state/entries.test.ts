@@ -2,9 +2,9 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { expect, test, vi } from 'vitest'
 import { z } from 'zod'
 import { anyNode, contract, ownerOf, request } from '../../src/index.ts'
-import { type KeyedStateOptions, keyedState, type LocalState } from '../../src/state/index.ts'
-import type { TestCluster, TestNodeOptions } from '../../src/testing/index.ts'
-import { keys, sleep, virtualCluster } from './counters.ts'
+import { keyedState } from '../../src/state/index.ts'
+import type { TestNodeOptions } from '../../src/testing/index.ts'
+import { add, attach, keys, sleep, virtualCluster } from './counters.ts'
 
 vi.setConfig({ testTimeout: 120_000 })
 
@@ -12,17 +12,6 @@ const shop = contract('shop', {
   add: request({ input: z.string(), output: z.number(), errors: { FULL: z.null() } }),
 })
 
-function attach<T>(cluster: TestCluster, id: string, options: KeyedStateOptions<T>): LocalState<T> {
-  const local = cluster.node(id).state('shop', keyedState(options))
-  cluster
-    .node(id)
-    .application('shop')
-    .onRequest(() => null)
-  return local
-}
-
-const add = (local: LocalState<number>, key: string): Promise<number> =>
-  local.use(key, (entry) => ++entry.value)
 const coded = (code: string): object => ({ code: `ERR_NODOSUM_${code}` })
 
 test('the least recently used entry is evicted, but never one in use', async () => {
@@ -174,4 +163,19 @@ test.each([
     access: { rules: [{ application: 'shop', from }] },
   }))
   expect(found).toEqual([value])
+})
+
+test('a callback that hangs degrades health until it ends, without naming its key', async () => {
+  const cluster = await virtualCluster({ nodes: ['a'] })
+  const local = attach(cluster, 'a', { load: () => 0 })
+  const node = cluster.node('a')
+  void local.use('ada@example.com', () => sleep(cluster, 15_000))
+  await cluster.advance(9_000)
+  const { status } = node.health()
+  await cluster.advance(3_000)
+  expect([status, node.health().status]).toEqual(['ok', 'degraded'])
+  expect(JSON.stringify(node.health())).toContain('blocked 1 key of shop')
+  expect(JSON.stringify(node.health())).not.toContain('ada@')
+  await cluster.advance(5_000)
+  expect(node.health().status).toBe('ok')
 })

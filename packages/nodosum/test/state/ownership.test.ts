@@ -196,3 +196,25 @@ test('no copy survives the return of a draining owner that wrote while it was cu
   await cluster.advance(40_000)
   expect(await cluster.run(add('a', key))).toBe(written + 1)
 })
+
+test.each([[['a']], [['a', 'b']]])('a long pause of all of %j loses nothing', async (nodes) => {
+  const { cluster, addToEach } = await startCounters({ source: 'handover', nodes, seed: 1 })
+  await addToEach('a')
+  for (const id of nodes) cluster.pause(id)
+  await cluster.advance(5_000)
+  for (const id of nodes) cluster.resume(id)
+  expect(await addToEach('a')).toEqual(new Set([2]))
+})
+
+test('no copy survives a pause during which the only peer wrote and died', async () => {
+  const { cluster, addToEach } = await startCounters({ source: 'both', nodes: ['a', 'b'], seed: 1 })
+  await addToEach('a')
+  cluster.partition(['a'], ['b'])
+  cluster.pause('a')
+  await cluster.advance(60_000)
+  await addToEach('b')
+  await cluster.kill('b')
+  cluster.resume('a')
+  await cluster.advance(60_000)
+  expect(await addToEach('a')).toEqual(new Set([3]))
+})

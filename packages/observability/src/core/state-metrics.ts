@@ -43,10 +43,18 @@ export const stateMetrics: readonly Metric[] = [
   {
     name: 'nodosum_state_entry_events_total',
     type: 'counter',
-    help: 'Entries loaded, evicted at the limit or invalidated as possibly stale, and those sent, received or lost in a handover.',
+    help: 'Entries loaded, expired, evicted at the limit or invalidated as possibly stale, and those sent, received or lost in a handover.',
     labels: ['application', 'event'],
-    samples: perState(({ loads, evicted, invalidated, sent, received, lost }) =>
-      by('event', { loaded: loads, evicted, invalidated, sent, received, lost }),
+    samples: perState(({ loads, evicted, invalidated, sent, received, lost, expired }) =>
+      by('event', {
+        loaded: loads,
+        evicted,
+        invalidated,
+        sent,
+        received,
+        lost,
+        ...(expired !== undefined && { expired }),
+      }),
     ),
   },
 ]
