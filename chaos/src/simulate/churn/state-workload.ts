@@ -63,7 +63,13 @@ export class StateWorkload implements Workload {
           this.#messages.started(id, process)
           // The key may move between the start of the handler and its use of the state.
           await afterLatency(process, () => null)
-          await state.use(context, key, ({ value }) => this.#update(process, key, value))
+          try {
+            await state.use(context, key, ({ value }) => this.#update(process, key, value))
+          } catch (error) {
+            // All entries of a tiny table can be in use, which has nothing to do with moving keys.
+            if (entriesMax >= keys.length || !isNodosumError(error, 'ERR_NODOSUM_OVERLOAD'))
+              throw error
+          }
           this.#messages.applied(id)
         },
       },
