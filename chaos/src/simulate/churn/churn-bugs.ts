@@ -1,7 +1,10 @@
 import { everyNth, type PlantedBug, replaced } from '@nodosum/testkit'
+import { LastCounts } from '../../../../packages/adapters/src/rate-limit/last-counts.ts'
+import { ResetNotices } from '../../../../packages/adapters/src/rate-limit/reset-notices.ts'
 import { Claims } from '../../../../packages/messaging/src/state/claims.ts'
 import { EntryTable } from '../../../../packages/messaging/src/state/entry-table.ts'
 import { Handover } from '../../../../packages/messaging/src/state/handover.ts'
+import { Feed } from '../../../../packages/messaging/src/topics/feed.ts'
 import { Feeds } from '../../../../packages/messaging/src/topics/feeds.ts'
 import { HandlerSubscription } from '../../../../packages/messaging/src/topics/handler-subscription.ts'
 import { KeyIndex } from '../../../../packages/messaging/src/topics/key-index.ts'
@@ -90,6 +93,19 @@ export const plantedChurnBugs: readonly ChurnBug[] = [
       }),
   },
   {
+    name: 'keeps-nothing-for-the-paused',
+    says: 'A publisher drops the queue of a subscriber that it has declared failed, and reports a gap.',
+    breaks: 'bursts and short pauses lose nothing',
+    place: ['topics-paused', 1],
+    plant: () =>
+      replaced(Feed.prototype, 'offer', (right) => {
+        return function offer(this: Feed, ...message) {
+          if (this.peer.state !== 'present') this.queue.shed()
+          return right.apply(this, message)
+        }
+      }),
+  },
+  {
     name: 'takes-busy-keys',
     says: 'A new owner uses a key while a call on the former owner is still running.',
     breaks: 'one call at a time per key',
@@ -121,6 +137,20 @@ export const plantedChurnBugs: readonly ChurnBug[] = [
     breaks: 'every key is served after the faults',
     place: ['state-handover', 1],
     plant: () => replaced(Claims.prototype, 'ensure', () => () => undefined),
+  },
+  {
+    name: 'forgets-last-counts',
+    says: 'A rate-limit store does not remember the counts that it has seen.',
+    breaks: 'a limited client stays limited',
+    place: ['limits-swarm', 1],
+    plant: () => replaced(LastCounts.prototype, 'record', () => () => undefined),
+  },
+  {
+    name: 'hides-resets',
+    says: 'The owner of a counter does not tell other callers that it was reset.',
+    breaks: 'no hit counts twice or after its reset',
+    place: ['limits-orderly', 1],
+    plant: () => replaced(ResetNotices.prototype, 'add', () => () => undefined),
   },
 ]
 
