@@ -221,6 +221,16 @@ describe('a node that leaves', () => {
   })
 })
 
+it('a new application is announced without waiting for the next round of gossip', () => {
+  const { cluster, nodes } = formed('applications', 3)
+  for (const id of ['first', 'second']) {
+    nodes[0]?.act((core) => core.setApplications(cluster.scheduler.nowMs(), [id]))
+    cluster.scheduler.runFor(50)
+    for (const node of nodes.slice(1))
+      expect(node.changes.at(-1)?.member.applications).toEqual([id])
+  }
+})
+
 describe('an unreliable network', () => {
   it.each(seeds)('with 10 percent loss causes no failure in 5 minutes (%s)', (seed) => {
     const cluster = new SimulatedCluster(seed, { delayMs: 5, jitterMs: 20, loss: 0.1 })

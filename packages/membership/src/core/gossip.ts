@@ -34,6 +34,12 @@ export class Gossip {
     this.#gossipTimer.set(Math.max(soonMs, this.#nextMs))
   }
 
+  /** Starts the next round without waiting for its turn, unless the cluster is slow. */
+  hurry(nowMs: number): void {
+    const { broadcasts, delays } = this.#state
+    if (broadcasts.size > 0 && delays.backoff(nowMs) <= 1) this.#gossipTimer.set(nowMs)
+  }
+
   /** Sends this node's state to some members now. The next round can be later than the end of a drain's notice. */
   announce(): void {
     const { table, random, packetQueue, self } = this.#state

@@ -354,6 +354,8 @@ export class MembershipCore {
   /** Replaces the list of applications. Only changes are gossiped. */
   setApplications(nowMs: number, applications: readonly string[]): void {
     this.#setMetadata(nowMs, 'application', new Map(applications.map((id) => [id, ''])))
+    // Calls for the keys that this node now owns wait until its peers know of the application.
+    if (!this.#closed && this.#state.table.present.length > 0) this.#gossip.hurry(nowMs)
   }
 
   /**
