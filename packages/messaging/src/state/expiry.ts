@@ -3,7 +3,7 @@ import { invalid } from '../base/failure.ts'
 import type { KeyedStateOptions } from './types.ts'
 
 export interface Expiring {
-  /** On the wall clock. */
+  /** On the monotonic clock, so that setting the system time expires nothing. */
   expiresAtMs: number
   /** The position in the heap, or -1. */
   heapIndex: number
@@ -29,16 +29,19 @@ export class Expiry<Item extends Expiring> {
   }
 
   /** Returns when a value that is used now expires. Throws if `expiresAt` does, or returns no time. */
-  timeOf(value: unknown): number {
-    const { expiresAt, ttlMs } = this.#options
+  timeOf(value: unknown, leftMs: number = Infinity): number {
+    const { expiresAt } = this.#options
     const atMs: unknown = expiresAt === undefined ? Infinity : expiresAt(value)
     if (typeof atMs !== 'number' || Number.isNaN(atMs))
       throw invalid('keyedState({ expiresAt }) must return milliseconds since 1970, or Infinity')
-    return ttlMs === undefined ? atMs : Math.min(atMs, this.#clock.wallMs() + ttlMs)
+    return (
+      this.#clock.nowMs() +
+      Math.min(atMs - this.#clock.wallMs(), leftMs, this.#options.ttlMs ?? Infinity)
+    )
   }
 
   hasPassed(atMs: number): boolean {
-    return atMs !== Infinity && atMs <= this.#clock.wallMs()
+    return atMs !== Infinity && atMs <= this.#clock.nowMs()
   }
 
   /** Removes and returns an item whose time has passed. */

@@ -116,7 +116,7 @@ export class Handover {
       return 0
     }
     let stored = 0
-    for (const [key, bytes, cbor, sentExpiryMs = Infinity] of values) {
+    for (const [key, bytes, cbor, leftMs = Infinity] of values) {
       let decoded: unknown
       try {
         // Copied, because binary values would otherwise retain the whole page.
@@ -128,7 +128,7 @@ export class Handover {
       const { value, issues } = await validate(this.#schema, decoded, 'value')
       if (!isCurrent()) break
       if (issues !== null) this.lose(1, `the handover schema rejects a value from ${peer}`)
-      else if (this.#store(key, value, sentExpiryMs)) stored += 1
+      else if (this.#store(key, value, leftMs)) stored += 1
     }
     return stored
   }
@@ -146,7 +146,7 @@ export class Handover {
   }
 
   /** Returns false if an entry was lost: either this one, or one that was evicted for it. */
-  #store(key: string, value: unknown, sentExpiryMs: number): boolean {
+  #store(key: string, value: unknown, leftMs: number): boolean {
     const rival = this.#table.get(key)
     // Of two copies, neither is known to be the newer one.
     if (rival !== undefined) {
@@ -154,9 +154,9 @@ export class Handover {
       return false
     }
     const { expiry, max } = this.#table
-    let expiresAtMs = expiry?.hasTtl ? sentExpiryMs : Infinity
+    let expiresAtMs = Infinity
     try {
-      if (expiry !== null) expiresAtMs = Math.min(expiresAtMs, expiry.timeOf(value))
+      if (expiry !== null) expiresAtMs = expiry.timeOf(value, expiry.hasTtl ? leftMs : Infinity)
     } catch {
       this.lose(1, 'expiresAt failed for a received value')
       return false
@@ -181,7 +181,9 @@ export class Handover {
     try {
       const { bytes, cbor } = this.#host.environment.codec.take(value, 'value')
       if (bytes.length <= bytesMax)
-        return this.#table.expiry?.hasTtl ? [key, bytes, cbor, expiresAtMs] : [key, bytes, cbor]
+        return this.#table.expiry?.hasTtl
+          ? [key, bytes, cbor, expiresAtMs - this.#host.environment.scheduler.nowMs()]
+          : [key, bytes, cbor]
     } catch (error) {
       if (!isNodosumError(error, 'ERR_NODOSUM_MESSAGE_TOO_LARGE'))
         return 'a value is not a valid payload: use objects and arrays instead of Map, Set or classes'

@@ -39,12 +39,7 @@ export interface Pull {
 }
 
 /** The time is only sent for a state with `ttlMs`. */
-export type PageValue = readonly [
-  key: string,
-  bytes: Uint8Array,
-  cbor: boolean,
-  expiresAtMs?: number,
-]
+export type PageValue = readonly [key: string, bytes: Uint8Array, cbor: boolean, leftMs?: number]
 
 export interface Page {
   readonly values: readonly PageValue[]

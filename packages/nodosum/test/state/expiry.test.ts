@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { z } from 'zod'
 import { add, attach, keys, sleep, virtualCluster } from './counters.ts'
 
@@ -29,6 +29,16 @@ test('expired entries are removed on time, and make room before a live one is ev
   }
   await expect(swap('forever', Number.NaN)).rejects.toThrow('expiresAt')
   expect(local.stats().entries).toBe(0)
+})
+
+test('setting the system time forward expires no entry', async () => {
+  const cluster = await virtualCluster({ nodes: ['a'] })
+  const { scheduler } = cluster
+  const local = attach(cluster, 'a', { load: () => 0, expiresAt: () => scheduler.wallMs() + 5_000 })
+  await cluster.run(add(local, 'x'))
+  vi.spyOn(scheduler, 'wallMs').mockReturnValue(scheduler.wallMs() + 60_000)
+  await cluster.advance(1_000)
+  expect(await cluster.run(add(local, 'x'))).toBe(2)
 })
 
 test('a use extends ttlMs, and a handover does not', async () => {
