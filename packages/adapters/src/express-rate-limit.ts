@@ -27,7 +27,7 @@ export interface ExpressStore extends Store {
 /** The controls of an Express store. */
 export interface ExpressControls extends RateLimitControls {
   /** The name that express-rate-limit has for `close`. */
-  shutdown(): void
+  shutdown(): Promise<void> | void
 }
 
 /** If the limit is a function, any client that comes again may have reached it. */

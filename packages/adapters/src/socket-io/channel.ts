@@ -49,7 +49,8 @@ export class Channel {
     })
     this.ready = this.#fixedRecipients.then(() => {})
     this.#queue = new SendQueue(this.ready.catch(this.#report), (to, fragment) =>
-      node.publish(events, { to }, fragment, { includeSelf: false }),
+      // `emit` cannot wait, so waiting for one slow server would make this queue overflow for all.
+      node.publish(events, { to }, fragment, { includeSelf: false, pace: 'fastest' }),
     )
     node.on('member', ({ member: { nodeId, state } }) => {
       if (state !== 'failed' && state !== 'left') return

@@ -68,7 +68,7 @@ export class EmitterChannel {
     this.#sendBatch()
     const errors = [this.#failure, ...(await Promise.all(this.#inFlight))]
     if (errors.includes(this.#failure)) this.#failure = undefined
-    for (const error of errors) if (error !== undefined) throw error
+    for (const error of errors) if (error !== undefined) throw error as Error
   }
 
   #sendBatch(): void {

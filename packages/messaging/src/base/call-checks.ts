@@ -251,7 +251,11 @@ const contractCalls: Readonly<Record<ContractCallName, ContractCall>> = {
   publish: {
     call: 'node.publish(topic, key, payload, options)',
     kind: 'topic',
-    known: new Map([...metadataOptions, ['includeSelf', callFlag]]),
+    known: new Map([
+      ...metadataOptions,
+      ['includeSelf', callFlag],
+      ['pace', callChoice('slowest', 'fastest')],
+    ]),
   },
   subscribers: { call: 'node.subscribers(topic)', kind: 'topic', known: new Map() },
   subscribe: { call: 'node.subscribe(topic, key)', kind: 'topic', known: new Map() },

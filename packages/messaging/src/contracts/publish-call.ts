@@ -5,6 +5,11 @@ import type { TopicMethod } from './method.ts'
 export interface PublishOptions {
   /** Whether this node's own subscriptions get the message. Default: true. */
   readonly includeSelf?: boolean | undefined
+  /**
+   * The subscribing node whose speed the call adopts in a burst. With `fastest`, a slow node delays no other, and
+   * gets a gap when its queue is full. A client always waits for all nodes. Default: `slowest`.
+   */
+  readonly pace?: 'slowest' | 'fastest' | undefined
   /** Passed to handlers as `context.headers`; limited as for `send`. */
   readonly headers?: Readonly<Record<string, string>> | undefined
   /** Passed to handlers as `context.correlationId`. */

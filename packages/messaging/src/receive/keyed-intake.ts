@@ -1,4 +1,3 @@
-import { BoundedMap } from '@nodosum/kernel'
 import { refusal } from '../base/failure.ts'
 import { isThenable } from '../base/thenable.ts'
 import type { MessageHandler } from '../contracts/handler.ts'
@@ -11,7 +10,8 @@ const returnedKeysMax = 16_384
 
 /** Returns the messages of one lane to their sender until their key has arrived. See `KeyedSends`. */
 export class KeyedIntake {
-  readonly #returned = new BoundedMap<string, true>(returnedKeysMax)
+  /** Keys that went to another node stay until they are displaced, so a full set is healthy and not reported. */
+  readonly #returned = new Set<string>()
 
   /** Returns a rejection, or null. @param rejection the result of the lane's other checks */
   admit(
@@ -26,8 +26,15 @@ export class KeyedIntake {
         ? refusal('ERR_NODOSUM_NOT_OWNER', `not yet the owner of ${key}`)
         : rejection
     if (failure === null) this.#returned.delete(key)
-    else if (isReroutable(failure.code)) this.#returned.setNewest(key, true)
+    else if (isReroutable(failure.code)) this.#remember(key)
     return failure
+  }
+
+  #remember(key: string): void {
+    this.#returned.delete(key)
+    if (this.#returned.add(key).size <= returnedKeysMax) return
+    const [oldest = key] = this.#returned
+    this.#returned.delete(oldest)
   }
 }
 

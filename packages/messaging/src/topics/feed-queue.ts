@@ -1,4 +1,10 @@
-import { BoundedQueue, type NodosumError, type Scheduler, type TimerHandle } from '@nodosum/kernel'
+import {
+  BoundedQueue,
+  type NodosumError,
+  type Scheduler,
+  type TableSizes,
+  type TimerHandle,
+} from '@nodosum/kernel'
 import type { EncodedPayload } from '@nodosum/kernel/codec'
 import { queuedCopyMs } from '../broadcast/broadcast.ts'
 import { copyOverheadBytes, type SharedPayload } from '../overload/broadcast-budget.ts'
@@ -91,6 +97,11 @@ export class FeedQueue {
     if (this.#rest.size <= (this.#endsWithGap ? 1 : 0)) return
     this.#dropRest()
     this.addGap()
+  }
+
+  countTables(tables: TableSizes): void {
+    tables.add('queued_topic_messages', this.#rest)
+    this.#lane.countTables(tables)
   }
 
   #pump(): void {

@@ -6,7 +6,7 @@ import { Feed, type FeedDependencies } from './feed.ts'
 import { FeedBudget } from './feed-budget.ts'
 import { copySettings, type QueuedMessage } from './feed-queue.ts'
 import type { Peer } from './peer.ts'
-import { PublishPacer } from './publish-pacer.ts'
+import { type Pace, PublishPacer } from './publish-pacer.ts'
 import type { Topic, TopicTable } from './topic-table.ts'
 import { WriteCoalescer } from './write-coalescer.ts'
 
@@ -16,7 +16,7 @@ export class Feeds {
   readonly #topics: TopicTable
   /** The subscribers that are present or whose session can resume, with their feeds by contract. */
   readonly #subscribers = new Map<Peer, Map<string, Feed>>()
-  readonly #pacer: PublishPacer
+  readonly #pacers: Readonly<Record<Pace, PublishPacer>>
   readonly #routes = new Map<Topic, readonly Feed[]>()
   readonly #coalescer: WriteCoalescer
 
@@ -24,13 +24,19 @@ export class Feeds {
     const { options, scheduler, waits } = deps.environment
     this.#topics = topics
     this.#coalescer = new WriteCoalescer(scheduler)
-    this.#pacer = new PublishPacer(waits)
+    this.#pacers = {
+      slowest: new PublishPacer(waits, 'slowest'),
+      fastest: new PublishPacer(waits, 'fastest'),
+    }
     // The budgets are separate from that of broadcasts, for whose copies a drain waits.
     this.#deps = {
       ...deps,
       budget: new FeedBudget(options.memoryBytesMax),
       confirmedBudget: new BroadcastBudget(options.memoryBytesMax),
-      changed: this.#pacer.review,
+      changed: () => {
+        this.#pacers.slowest.review()
+        this.#pacers.fastest.review()
+      },
     }
   }
 
@@ -40,6 +46,7 @@ export class Feeds {
     prefix: Uint8Array,
     payload: EncodedPayload,
     includeSelf: boolean,
+    pace: Pace,
   ): Promise<void> | null {
     const { environment } = this.#deps
     const { access, scheduler, self } = environment
@@ -69,7 +76,7 @@ export class Feeds {
     }
     if (!isBehind) return null
     const addressed = includeSelf ? feeds : feeds.filter(({ peer }) => peer.nodeId !== self)
-    return this.#pacer.pace(topic, addressed)
+    return this.#pacers[pace].pace(topic, addressed)
   }
 
   /** Sends a copy to each subscriber, and resolves with those that did not confirm it. */
@@ -126,7 +133,7 @@ export class Feeds {
       max: budget.maxBytes,
     })
     for (const peer of this.#subscribers.keys()) {
-      for (const feed of this.#feedsOf(peer)) feed.lane.countTables(tables)
+      for (const feed of this.#feedsOf(peer)) feed.queue.countTables(tables)
     }
   }
 

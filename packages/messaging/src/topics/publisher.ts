@@ -14,6 +14,7 @@ import { encodeHeaders } from '../wire/envelope.ts'
 import type { Feeds } from './feeds.ts'
 import type { Peer } from './peer.ts'
 import { PrefixCache } from './prefix-cache.ts'
+import type { Pace } from './publish-pacer.ts'
 import type { StatusExchange } from './status-exchange.ts'
 import { parseKey } from './topic-key.ts'
 import type { Topic, TopicTable } from './topic-table.ts'
@@ -142,21 +143,26 @@ export class Publisher {
       )
     }
     const includeSelf = options?.includeSelf !== false
+    const pace = options?.pace ?? 'slowest'
     if (this.#environment.directory.client !== undefined)
       return this.#sendAsClient(call, prefix, toOwnedPayload(payload), validation)
     if (this.#discovery === undefined) this.#discover(topic)
     if (isValidated && this.#discovery === null && this.#held.isEmpty) {
-      return this.#whenAnnounced(this.#feeds.send(topic, prefix, payload, includeSelf) ?? resolved)
+      return this.#whenAnnounced(
+        this.#feeds.send(topic, prefix, payload, includeSelf, pace) ?? resolved,
+        pace,
+      )
     }
     const owned = toOwnedPayload(payload)
     const ready = this.#discovery?.then(() => validation) ?? validation
-    const send = (): Promise<void> | null => this.#feeds.send(topic, prefix, owned, includeSelf)
-    return this.#whenAnnounced(this.#hold(call, prefix, ready, send))
+    const send = (): Promise<void> | null =>
+      this.#feeds.send(topic, prefix, owned, includeSelf, pace)
+    return this.#whenAnnounced(this.#hold(call, prefix, ready, send), pace)
   }
 
-  #whenAnnounced(sent: Promise<void>): Promise<void> {
+  #whenAnnounced(sent: Promise<void>, pace: Pace): Promise<void> {
     const announcement = this.#announcement
-    return announcement === null ? sent : sent.then(() => announcement)
+    return announcement === null || pace === 'fastest' ? sent : sent.then(() => announcement)
   }
 
   /** No subscriber notices the end of a client, so its call waits until each has the message. */

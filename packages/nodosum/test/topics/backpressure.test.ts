@@ -52,6 +52,23 @@ test('a publisher waits for a slow node for as long as it makes progress', async
   expect([slow.events, fast.events]).toEqual([range(1_200), range(1_200)])
 })
 
+test('at the pace of the fastest, neither a slow nor a paused node delays the others', async () => {
+  const { cluster, a, b, c } = await start({ options: () => ({ layers }) })
+  const payload = z.number().refine(() => delay(cluster, 20).then(() => true))
+  const slow = await listen(cluster, b, {}, contract('chat', { said: topic({ payload }) }).said)
+  const fast = await listen(cluster, c)
+  const flood = async () => {
+    for (const number of range(1_200)) await a.publish(chat.said, room, number, { pace: 'fastest' })
+  }
+  cluster.pause('b')
+  await cluster.run(flood(), { withinMs: 900 })
+  cluster.resume('b')
+  await cluster.run(flood(), { withinMs: 900 })
+  await cluster.advance(30_000)
+  expect(fast.events).toEqual([...range(1_200), ...range(1_200)])
+  expect(slow.events).toContain('missed')
+})
+
 test('a paused member delays nobody, and gets its messages although it was declared failed', async () => {
   const { cluster, a, b, c } = await startSmall()
   const [paused, healthy] = [await listen(cluster, b), await listen(cluster, c)]
