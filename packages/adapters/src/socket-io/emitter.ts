@@ -40,7 +40,8 @@ export interface SocketIoEmitter<Events = Record<string, (...args: unknown[]) =>
   /** Queues an event for the servers themselves. Throws as `emit` does. */
   serverSideEmit(event: string, ...args: unknown[]): void
   /**
-   * Resolves when all earlier calls have been published. On a client node, every server then has them.
+   * Resolves when all earlier calls have been published. On a client node, every server then has them,
+   * except those that have failed or deny them, which get a gap.
    *
    * @throws the first error of `node.publish` since the previous `flush`
    */
