@@ -1,5 +1,5 @@
 import { type NodeId, NodosumError, type TimerHandle } from '@nodosum/kernel'
-import { within } from '@nodosum/kernel/internal'
+import { sleep, within } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node'
 import { rendezvousOwner } from '../routing/rendezvous.ts'
 import { ClaimProgress } from './claim-progress.ts'
@@ -15,6 +15,7 @@ import {
   parseRequest,
 } from './messages.ts'
 import type { Peer, Peers } from './peers.ts'
+import { PullPace } from './pull-pace.ts'
 import type { StateHost } from './types.ts'
 
 const prepareTimeoutMs = 3_000
@@ -374,6 +375,7 @@ export class Claims {
       view: claim.view,
       bytesMax,
     }
+    const pace = new PullPace(host.environment.scheduler)
     let stored = 0
     for (let pages = 0; !claim.isVoid; pages++) {
       // The claims for a new view would otherwise wait for the rest of this one, and their calls too.
@@ -383,6 +385,7 @@ export class Claims {
       const request = {
         ...pull,
         stored,
+        keysMax: pace.nextPageKeys(wanted),
         ...(wanted && { wanted }),
         ...(isAbandoned && { isAbandoned }),
       }
@@ -391,6 +394,8 @@ export class Claims {
       progress.received(peer[0], wanted ?? [], page)
       if (page.isLast) return
       this.#deps.claimed()
+      const pauseMs = pages < shortPullPages ? 0 : pace.pauseMs(progress.wantedFrom(peer[0]))
+      if (pauseMs > 0) await sleep(host.environment.scheduler, pauseMs)
     }
   }
 

@@ -2,6 +2,8 @@ import type { Clock } from '@nodosum/kernel'
 import { invalid } from '../base/failure.ts'
 import type { KeyedStateOptions } from './types.ts'
 
+const roundingMs = 2
+
 export interface Expiring {
   /** On the monotonic clock, so that setting the system time expires nothing. */
   expiresAtMs: number
@@ -53,7 +55,9 @@ export class Expiry<Item extends Expiring> {
   }
 
   set(item: Item, atMs: number): void {
-    if (item.expiresAtMs === atMs && item.heapIndex >= 0) return
+    // The two clocks round separately, so an unchanged time comes out slightly different in each use.
+    if (item.heapIndex >= 0 && atMs <= item.expiresAtMs && item.expiresAtMs - atMs < roundingMs)
+      return
     item.expiresAtMs = atMs
     if (atMs === Infinity) this.delete(item)
     else this.#sift(item, item.heapIndex >= 0 ? item.heapIndex : this.#heap.push(item) - 1)

@@ -56,7 +56,7 @@ export class Handover {
   /** Removes the next of the peer's entries from the table, starting with those that it wants. */
   give(
     peer: NodeId,
-    pull: Pick<Pull, 'view' | 'bytesMax' | 'wanted'>,
+    pull: Pick<Pull, 'view' | 'bytesMax' | 'wanted' | 'keysMax'>,
     cursor: Iterator<string, undefined>,
   ): Page {
     const bytesMax = Math.min(pull.bytesMax, this.bytesMax)
@@ -84,7 +84,10 @@ export class Handover {
       served += 1
     }
     const page = { values, busy, ...(served > 0 && { served }) }
-    const share = pull.wanted === undefined ? 1 : urgentShare
+    const share = Math.min(
+      pull.wanted === undefined ? 1 : urgentShare,
+      (pull.keysMax || pageKeysMax) / pageKeysMax,
+    )
     const keysMax = values.length + busy.length + share * pageKeysMax
     for (let scans = 0; scans < share * pageScansMax; scans++) {
       if (bytes >= pageBytes || values.length + busy.length >= keysMax) break

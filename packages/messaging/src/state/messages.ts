@@ -36,6 +36,8 @@ export interface Pull {
   readonly wanted?: readonly string[]
   /** The sender has given up this claim, and only confirms the previous page. Earlier releases continue. */
   readonly isAbandoned?: boolean
+  /** Asks for a smaller page. Wanted keys do not count. */
+  readonly keysMax?: number
 }
 
 /** The time is only sent for a state with `ttlMs`. */
@@ -96,6 +98,7 @@ export function parseRequest(payload: unknown): Prepare | Pull {
         stored: isCount,
         wanted: optional(listOf(isText)),
         isAbandoned: optional(isFlag),
+        keysMax: optional(isCount),
       })
     : parse<Prepare>(payload, {
         type: (type) => type === 'prepare',
