@@ -6,6 +6,7 @@ import { batchMax, isExtension, type Result, unsupported } from './wire.ts'
 
 const pendingMax = 65_536
 const retryDelayMs = 20
+const watchDelayMs = 20
 /** The extra time for an owner that responds but does not have its keys yet. A handover waits for gossip. */
 const handoverMs = 4_000
 /** How long a request stays open after its calls have timed out. Longer than failure detection usually takes. */
@@ -21,6 +22,8 @@ const retryCodes: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
 
 interface Call {
   readonly command: Command
+  /** Looked up again for each retry. */
+  owner: string | null
   resolve(count: Count): void
   reject(error: unknown): void
 }
@@ -34,6 +37,9 @@ export class Batcher {
   readonly #rejecting = new Set<string>()
   readonly #local: Call[] = []
   readonly #remote: Call[] = []
+  /** Most batches end before they need a timer of their own (benchmark `nodosum-rate-limit`). */
+  readonly #unwatched = new Set<() => void>()
+  #watchTimer: NodeJS.Timeout | null = null
   #pending = 0
 
   /** Bound, so that a batch does not inherit the trace or deadline of its first caller. */
@@ -55,18 +61,22 @@ export class Batcher {
         )
       }
       this.#pending += 1
-      const call = { command, resolve, reject }
+      const call = { command, owner: this.#counters.owner(command[0]), resolve, reject }
       // Local keys finish within this turn, so that the next commands of their callers join its batches.
-      if (this.#counters.isLocal(command[0])) {
+      if (call.owner === this.#counters.self) {
         if (this.#local.push(call) === 1) process.nextTick(this.#flush, this.#local)
       } else if (this.#remote.push(call) === 1) setImmediate(this.#flush, this.#remote)
     })
   }
 
   #dispatch(calls: readonly Call[], deadlineMs: number): void {
-    for (const [owner, owned] of Map.groupBy(calls, ({ command }) =>
-      this.#counters.owner(command[0]),
-    )) {
+    // `Map.groupBy` calls into the runtime for each element.
+    const byOwner = new Map<string | null, Call[]>()
+    for (const call of calls) {
+      const { owner } = call
+      if (byOwner.get(owner)?.push(call) === undefined) byOwner.set(owner, [call])
+    }
+    for (const [owner, owned] of byOwner) {
       if (owner === null) {
         this.#fail(
           owned,
@@ -132,8 +142,22 @@ export class Batcher {
       })
       timer = setTimeout(check, intervalMs)
     }
-    let timer = setTimeout(check, intervalMs)
-    return () => clearTimeout(timer)
+    let timer: NodeJS.Timeout | undefined
+    const firstMs = clock.nowMs + intervalMs
+    const start = (): void => {
+      timer = setTimeout(check, Math.max(0, firstMs - clock.nowMs))
+    }
+    this.#unwatched.add(start)
+    this.#watchTimer ??= setTimeout(() => this.#startWatches(), Math.min(watchDelayMs, intervalMs))
+    return () => {
+      if (!this.#unwatched.delete(start)) clearTimeout(timer)
+    }
+  }
+
+  #startWatches(): void {
+    this.#watchTimer = null
+    for (const start of this.#unwatched) start()
+    this.#unwatched.clear()
   }
 
   #settle(
@@ -143,7 +167,8 @@ export class Batcher {
     deadlineMs: number,
   ): void {
     const rejected: Call[] = []
-    for (const [index, call] of calls.entries()) {
+    for (let index = 0; index < calls.length; index++) {
+      const call = calls[index] as Call
       const result = results[index] as Result
       if (typeof result === 'string') rejected.push(call)
       else if (result[3] === undefined && isExtension(call.command)) call.reject(unsupported(owner))
@@ -164,8 +189,11 @@ export class Batcher {
       this.#rejecting.add(owner)
       setTimeout(() => this.#rejecting.delete(owner), noRetryMs).unref()
     }
-    if (this.#rejecting.has(owner)) this.#fail(calls, error)
-    else setTimeout(() => this.#dispatch(calls, deadlineMs), retryDelayMs)
+    if (this.#rejecting.has(owner)) return this.#fail(calls, error)
+    setTimeout(() => {
+      for (const call of calls) call.owner = this.#counters.owner(call.command[0])
+      this.#dispatch(calls, deadlineMs)
+    }, retryDelayMs)
   }
 
   #fail(calls: readonly Call[], error: unknown): void {

@@ -23,7 +23,7 @@ export class ClusterCounters {
   /** The open stores of this node, by prefix. */
   readonly stores: Map<string, { forget(key: string): void }> = new Map()
   readonly #node: Node
-  readonly #self: string
+  readonly self: string
   readonly #table: CounterTable
   readonly #application: Application
   readonly #pings = new Map<string, Promise<boolean>>()
@@ -33,7 +33,7 @@ export class ClusterCounters {
       this.send(to, commands, timeoutMs),
     )
     this.#node = node
-    this.#self = node.id
+    this.self = node.id
     this.#table = new CounterTable(node, entriesMax, (key, caller) => {
       for (const member of this.#members()) if (member !== caller) notices.add(member, key)
     })
@@ -56,16 +56,12 @@ export class ClusterCounters {
     return this.#table.owner(key)
   }
 
-  isLocal(key: string): boolean {
-    return this.owner(key) === this.#self
-  }
-
   async send(
     owner: string,
     commands: readonly Command[],
     timeoutMs: number,
   ): Promise<readonly Result[]> {
-    if (owner === this.#self) return await this.#apply(commands, owner)
+    if (owner === this.self) return await this.#apply(commands, owner)
     // One attempt, because the keys may have different owners by the next.
     const reply = await this.#application.request(owner, encodeCommands(commands), {
       timeoutMs,
@@ -119,14 +115,12 @@ export class ClusterCounters {
   #members(): string[] {
     const others = this.#node
       .members()
-      .filter(
-        ({ nodeId, state }) => nodeId !== this.#self && state !== 'failed' && state !== 'left',
-      )
+      .filter(({ nodeId, state }) => nodeId !== this.self && state !== 'failed' && state !== 'left')
       .filter(({ applications }) => applications.includes(applicationId))
-    return [this.#self, ...others.map(({ nodeId }) => nodeId)]
+    return [this.self, ...others.map(({ nodeId }) => nodeId)]
   }
 
-  #apply(commands: readonly Command[], caller: string): Promise<Result[]> {
+  async #apply(commands: readonly Command[], caller: string): Promise<Result[]> {
     const results = commands.map((command) => {
       const [key, operation] = command
       if (operation === operations.forget)
@@ -134,9 +128,10 @@ export class ClusterCounters {
       else if (operation === operations.beginReset) this.#table.beginReset(key)
       else if (operation === operations.endReset) this.#table.endReset(key)
       else return this.#table.apply(command, caller)
-      return Promise.resolve(done)
+      return done
     })
     this.#table.reportEvictions()
-    return Promise.all(results)
+    if (!results.some((result) => result instanceof Promise)) return results as Result[]
+    return await Promise.all(results.map((result) => Promise.resolve(result)))
   }
 }

@@ -35,6 +35,8 @@ export class CounterTable {
   readonly #warn = throttledWarning()
   #lastId: number
   #evicted = 0
+  /** Only a new or received counter can evict another. */
+  #hasGrown = false
 
   /** @param onReset called when the counts that other callers have seen of a key no longer hold */
   constructor(
@@ -52,6 +54,7 @@ export class CounterTable {
         validate: (sent) => {
           const value = parseCounter(sent)
           if (value === null) return { issues: [{ message: 'malformed rate-limit counter' }] }
+          this.#hasGrown = true
           value.id ||= this.#nextId()
           value.scope = this.#scopeOf(value.scope.prefix)
           return { value }
@@ -78,18 +81,19 @@ export class CounterTable {
     return this.#state.owner(key)
   }
 
-  apply(command: Command, caller: string): Promise<Result> {
-    const [key] = command
-    return this.#state
-      .use(key, (entry) => {
-        const { nowMs } = clock
-        if (entry.value.scope.prefix === '') entry.value.scope = this.#scopeOf(key)
-        if (isReset(entry.value)) entry.value = this.#create(key)
-        const count = this.#update(entry.value, command, caller, nowMs)
-        if (expiryOf(entry.value) <= nowMs) entry.delete()
-        return count
-      })
-      .catch((error: Error) => error.message)
+  /** Returns a promise only if the command has to wait for its key (benchmark `nodosum-rate-limit`). */
+  apply(command: Command, caller: string): Result | Promise<Result> {
+    const key = command[0]
+    let count: Count | undefined
+    const used = this.#state.use(key, (entry) => {
+      const { nowMs } = clock
+      if (entry.value.scope.prefix === '') entry.value.scope = this.#scopeOf(key)
+      if (isReset(entry.value)) entry.value = this.#create(key)
+      count = this.#update(entry.value, command, caller, nowMs)
+      if (expiryOf(entry.value) <= nowMs) entry.delete()
+      return count
+    })
+    return count ?? used.catch((error: Error) => error.message)
   }
 
   /** Marks the scope instead of visiting its counters, which also covers those on their way to this node. */
@@ -111,6 +115,8 @@ export class CounterTable {
   }
 
   reportEvictions(): void {
+    if (!this.#hasGrown) return
+    this.#hasGrown = false
     const { evicted, entriesMax } = this.#state.stats()
     if (evicted === this.#evicted) return
     this.#evicted = evicted
@@ -143,6 +149,7 @@ export class CounterTable {
 
   #create(key: string): OwnedCounter {
     const scope = this.#scopeOf(key)
+    this.#hasGrown = true
     return {
       id: this.#nextId(),
       hits: 0,

@@ -105,6 +105,8 @@ export class LastCounts {
   }
 
   #touch(key: string): LastCount {
+    const fresh = this.#recent.getFresh(key)
+    if (fresh !== undefined) return fresh
     const last = this.#get(key) ?? emptyCount(0)
     this.#limited.delete(key)
     this.#recent.set(key, last)

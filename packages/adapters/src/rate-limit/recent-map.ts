@@ -10,6 +10,11 @@ export class RecentMap<Value> {
     this.#onDrop = onDrop
   }
 
+  /** Returns a value only if setting it again would change nothing. */
+  getFresh(key: string): Value | undefined {
+    return this.#current.get(key)
+  }
+
   get(key: string): Value | undefined {
     return this.#current.get(key) ?? this.#previous.get(key)
   }
