@@ -123,7 +123,15 @@ describe('a claim', () => {
     node.script('pull a', pageWith(ownKey))
     await node.claim()
     expect(node.table.get(ownKey)?.value).toBe(7)
-    const pull = { to: 'a', type: 'pull', boot: 'b1', stamp: 1, view: ['a', 'b'], bytesMax: 100 }
+    const pull = {
+      to: 'a',
+      type: 'pull',
+      boot: 'b1',
+      stamp: 1,
+      view: ['a', 'b'],
+      bytesMax: 100,
+      keysMax: 40,
+    }
     expect(node.sent.slice(1)).toEqual([
       { ...pull, stored: 0 },
       { ...pull, stored: 1 },
