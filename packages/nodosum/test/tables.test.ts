@@ -69,6 +69,7 @@ it('the metrics include the size of every table, including per-lane queues', asy
   // Some tables are created on first use. docs/metrics.md counts all of them.
   await first.send(stock.ordered, 'tea')
   await first.subscribe(stock.changed, {})
+  await first.publish(stock.changed, {}, 'tea')
   const changes = first.changes()[Symbol.asyncIterator]()
   const change = changes.next()
   await first
