@@ -442,7 +442,7 @@ describe('a store that cannot count', { timeout: 120_000 }, () => {
   it('rejects once it is closed, and leaves its name and counts to a new store', async () => {
     const { open, hit, a, b } = await startThree()
     await hit(a)
-    a.shutdown()
+    await a.shutdown()
     for (const call of [() => a.increment('ada'), () => a.resetKey('ada'), () => a.resetAll()])
       await expect(call()).rejects.toMatchObject({ code: 'ERR_NODOSUM_SHUT_DOWN' })
     expect([await hit(b), await hit(open('a'))]).toEqual([[2], [3]])
