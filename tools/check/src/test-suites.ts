@@ -13,9 +13,11 @@ const slowSuffix = '.slow.test.ts'
 /** They measure time and CPU usage, so they run one at a time after all others. */
 export const serialTests: readonly string[] = [
   'apps/bazaar/test/story.test.ts',
+  'chaos/test/cohorts.test.ts',
   'chaos/test/flood.test.ts',
   'chaos/test/locks.test.ts',
   'chaos/test/lost-gossip.test.ts',
+  'chaos/test/relays.test.ts',
   'chaos/test/cluster/real-clusters.test.ts',
   'chaos/test/load/real-load.test.ts',
   'chaos/test/soak/real-soak.test.ts',
