@@ -17,7 +17,7 @@ const cases: readonly (readonly [string, seeds: number[], events: string[]])[] =
   ['state-stalls', [1], ['fault pause', 'confirmed']],
   ['state-database', [1], [...restarts, 'confirmed', 'moves with load']],
   // 32: a node kept its entries after a one-way partition.
-  ['state-swarm', [1, 2, 3, 32], [...outages, 'confirmed', 'moves with load']],
+  ['state-swarm', [1, 2, 3, 32, 1229], [...outages, 'confirmed', 'moves with load']],
   ['limits-orderly', [1], [...restarts, 'confirmed', 'limited', 'resets']],
   ['limits-swarm', [1], ['fault kill', 'limited', 'fallbacks', 'rejections']],
 ]

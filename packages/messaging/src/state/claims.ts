@@ -64,6 +64,7 @@ interface ClaimsDependencies {
   readonly table: EntryTable
   readonly handover: Handover
   checkAbsence(): void
+  checkPeerView(view: readonly NodeId[]): void
   /** Called when more keys may have become usable. */
   claimed(): void
 }
@@ -432,6 +433,7 @@ export class Claims {
     if (!view.includes(this.#self)) this.#held = null
     else if (this.#held?.includes(from) === false) this.#held = [...this.#held, from]
     const record = this.#recordOf([from, boot])
+    if (record.pull?.stamp !== stamp) this.#deps.checkPeerView(view)
     const cursor = record.pull?.stamp === stamp ? record.pull.cursor : this.#deps.handover.cursor()
     this.#deps.handover.unconfirmed -= Math.min(stored, record.pull?.sent ?? 0)
     record.pull = {

@@ -77,6 +77,7 @@ export class NodeState implements OpenState {
       table,
       handover,
       checkAbsence,
+      checkPeerView: (view) => this.#staleness.checkPeerView(view),
       claimed: () => this.#calls.review(),
     })
     this.definition = definition

@@ -96,6 +96,17 @@ export class Staleness {
       if (!peers.isKnown(peer) && !lost.has(peer[1])) this.#failed.delete(peer[0])
   }
 
+  /**
+   * Called with the view of a peer that starts to pull. The members of that view have answered the peer, so one
+   * that has failed here has returned. By the time this node learns of that, the entries would have moved.
+   */
+  checkPeerView(view: readonly NodeId[]): void {
+    const { host, table } = this.#deps
+    const { self } = host.environment
+    const owners = [self, ...view.filter((node) => this.#failed.has(node))]
+    if (owners.length > 1) table.invalidateWhere(({ key }) => rendezvousOwner(key, owners) !== self)
+  }
+
   /** Whether another owner may have run on the other side of a partition. */
   #mayHaveHadRival(): boolean {
     if (!this.#wasCutOff) return false

@@ -27,6 +27,7 @@ class Claimant extends FakeHost {
   readonly handover = new Handover(this.host, this.table, newCounters(), anyValue)
   readonly checkAbsence = vi.fn()
   readonly claimed = vi.fn()
+  readonly checkPeerView = (): void => {}
   readonly claims: Claims = new Claims(this)
   readonly sent: ((Prepare | Pull) & { to: string })[] = []
   readonly #scripts = new Map<string, (Reply | Error | Promise<Reply>)[]>()

@@ -41,6 +41,21 @@ function lost(nodeId: string, changes: Partial<Lost> = {}): Lost {
   }
 }
 
+describe('a pull by a peer that counts on a member', () => {
+  it.each([
+    ['failed', ['a', 'b', 'c'], false],
+    ['failed', ['b', 'c'], true],
+    ['left', ['a', 'b', 'c'], true],
+    ['alive', ['a', 'b', 'c'], true],
+  ])('that is %s here, with the view %j, keeps its keys: %s', (stateOfA, view, isKept) => {
+    const { node, staleness } = setup({ stateOfA })
+    const moving = keyRanking('c', 'a', 'b')
+    for (const key of [moving, keyOfC]) node.store(key)
+    staleness.checkPeerView(view)
+    expect([moving, keyOfC, ownKey].map((key) => node.has(key))).toEqual([isKept, true, true])
+  })
+})
+
 describe('an absence of this node', () => {
   it.each([
     [999, 0, []],
