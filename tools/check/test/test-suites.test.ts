@@ -43,7 +43,7 @@ describe('.ci/run', () => {
 
   it.each([
     [pass, pass, '6 passed, 0 failed', 0],
-    ['echo "2 passed, 4 failed"; exit 1', pass, '5 passed, 4 failed', 1],
+    ['echo a.test.ts; echo "2 passed, 4 failed"; exit 1', pass, '5 passed, 4 failed', 1],
     [pass, 'echo crashed; exit 1', '3 passed, 1 failed', 1],
     [pass, `${pass}; exit 1`, '6 passed, 1 failed', 1],
     [pass, 'true', '3 passed, 1 failed', 1],
@@ -58,5 +58,7 @@ describe('.ci/run', () => {
       env: { PATH: `${folder}${delimiter}${process.env.PATH}` },
     })
     expect([stdout.trimEnd().split('\n').at(-1), status]).toEqual([lastLine, exitCode])
+    const summary = stdout.split('===').at(-1)
+    expect(summary?.includes('a.test.ts')).toBe(main.includes('a.test.ts'))
   })
 })
