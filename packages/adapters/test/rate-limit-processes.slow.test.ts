@@ -100,6 +100,14 @@ describe('a limit of 5', { timeout }, () => {
       "c did not respond within the store's timeout of 10000 ms",
     )
     await cluster.converge()
+    // The callers count locally until the owner has answered their overdue requests.
+    let round = 0
+    const allowedOfNewClients = async (): Promise<number[]> => {
+      const fresh = createClients(`resumed-${round++}`)
+      await hit(fresh, a, a, a, b, b, b, c, c, c)
+      return allowedOf(fresh)
+    }
+    await expect.poll(allowedOfNewClients, { timeout: 60_000 }).toEqual([5])
   })
 
   it('keeps clients limited whose owner is killed', async () => {
@@ -107,6 +115,7 @@ describe('a limit of 5', { timeout }, () => {
     const clients = createClients('killed')
     await hit(clients, a, b, c, a, b)
     await hit(clients, a, b)
+    expect(allowedOf(clients)).toEqual([5])
     await c.kill()
     await hit(createClients('meanwhile'), a, b)
     await cluster.converge()
