@@ -42,8 +42,8 @@ export default defineConfig({
     expect: { poll: { timeout: 20_000 } },
     // Print whole values in failures, not `[ Array(1) ]`.
     chaiConfig: { truncateThreshold: 0 },
-    // Most tests wait for sockets and timers, not for the CPU.
-    maxWorkers: 2 * availableParallelism() + 1,
+    // Many tests start whole clusters. With more workers, their nodes starve and suspect each other.
+    maxWorkers: availableParallelism() + 1,
     sequence: { sequencer: LongestFirst },
     projects: testProjects(root).map(({ name, include, exclude }) => ({
       extends: true,

@@ -837,7 +837,7 @@
   status: done
   where: packages/nodosum/src/api/running-node.ts
   tests:
-    - chaos/test/delivery/real-faults.test.ts
+    - chaos/test/delivery/real-drain.test.ts
     - chaos/test/rolling-restart.test.ts
     - packages/nodosum/test/testing/test-cluster.test.ts
     - apps/storefront/test/production.test.ts

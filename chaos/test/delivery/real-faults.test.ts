@@ -2,9 +2,8 @@ import { describe, expect, it } from 'vitest'
 import { type DeliveryFaultName, deliveryFaults } from '../../src/delivery/delivery-faults.ts'
 import { runDelivery } from '../../src/delivery/run-delivery.ts'
 
-/** The other faults are inherently slow; `npm run chaos -- delivery` runs them all. */
+/** Drains have a file of their own. The other faults are inherently slow; `npm run chaos -- delivery` runs them all. */
 const brief = [
-  'drain',
   'kill',
   'partition',
   'reload',

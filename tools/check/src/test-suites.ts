@@ -19,6 +19,8 @@ export const serialTests: readonly string[] = [
   'chaos/test/lost-gossip.test.ts',
   'chaos/test/relays.test.ts',
   'chaos/test/cluster/real-clusters.test.ts',
+  'chaos/test/delivery/real-drain.test.ts',
+  'chaos/test/delivery/upgrade.test.ts',
   'chaos/test/load/real-load.test.ts',
   'chaos/test/soak/real-soak.test.ts',
 ]
