@@ -67,7 +67,8 @@ it('a process leaks memory', async () => {
 
 it('a node drops some requests', async () => {
   const alerts = ['NodosumPeerErrorBudgetUsedUp', 'NodosumRequestTimeoutsHigh']
-  await using _ = cluster.ask(4, 300)
+  // A budget needs 100 requests in its window of 2 s, and each caller ends at most five per timeout.
+  await using _ = cluster.ask(handlersMax, 300)
   await cluster.trouble('unreliable')
   await diagnose(...alerts)
   await cluster.trouble('none')

@@ -1,6 +1,7 @@
 /** The store shares a pool with the application, and the database may stop responding or accepting writes. */
+import type { JobQueues } from '@nodosum/kernel'
 import type pg from 'pg'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { createPostgresTables, postgresStore } from '../src/index.ts'
 import { linkTo, poolOn, runningOutbox } from './postgres-set-up.ts'
@@ -12,12 +13,15 @@ async function setUp(schema: string, options: pg.PoolConfig = {}, queryTimeoutMs
   const owner = (await server()).pool
   await createPostgresTables(owner, { schema })
   if (options.user !== undefined) {
-    await owner.query(`CREATE ROLE ${options.user} LOGIN CONNECTION LIMIT ${options.max};
+    await owner.query(`CREATE ROLE ${options.user} LOGIN CONNECTION LIMIT ${options.max ?? -1};
       GRANT USAGE ON SCHEMA ${schema} TO PUBLIC; GRANT ALL ON ALL TABLES IN SCHEMA ${schema} TO PUBLIC`)
   }
   const pool = poolOn(await server(), options)
+  // Otherwise the store's spare can take the role's last connection while the pool is still connecting.
+  if (options.user !== undefined && options.max !== undefined) (await occupy(pool))()
   const source = postgresStore(pool, { schema, queryTimeoutMs })
-  return { owner, pool, source, ...(await runningOutbox(source)) }
+  const store = await source.open({ cluster: 'shop' })
+  return { owner, pool, source, store, ...(await runningOutbox({ open: async () => store })) }
 }
 
 /** Takes every connection of a pool. Returns the function that gives them back. */
@@ -113,16 +117,19 @@ it('uses a released connection although earlier connection attempts hang and the
 })
 
 it('reports a read-only database as temporary, also while reads succeed', async () => {
-  const { owner, pool, outbox, handled } = await setUp('frozen', { user: 'frozen', max: 20 })
+  const { owner, pool, store, outbox, handled } = await setUp('frozen', { user: 'frozen' })
   await owner.query('ALTER ROLE frozen SET default_transaction_read_only = on')
-  pool.on('acquire', function replace(client) {
+  // The role's setting does not reach the connections that are already open.
+  const freeze = (client: pg.PoolClient) =>
     void client.query('SET default_transaction_read_only = on')
-    pool.off('acquire', replace)
-  })
+  pool.on('acquire', freeze)
   const rejected = () => outbox.enqueue(job).catch((error) => error.class)
   await expect.poll(rejected).toBe('temporary')
-  for (let n = 0; n < 10; n++) await new Promise((resolve) => pool.once('release', resolve))
+  // A successful poll clears other errors.
+  const poll = vi.spyOn(store.queues as JobQueues, 'poll')
+  await expect.poll(() => poll).toHaveResolved()
   expect(outbox.health().detail).toMatch(/read-only/)
+  pool.off('acquire', freeze)
   await owner.query('ALTER ROLE frozen RESET default_transaction_read_only')
   await expect.poll(rejected).not.toBe('temporary')
   await expect.poll(() => handled.length).toBeGreaterThan(0)
