@@ -52,6 +52,18 @@ export class ProcessCluster {
       .toEqual(running.map(() => expected))
   }
 
+  /**
+   * Waits until the processes of a new cluster have found each other's ports open. Until then, a closed port
+   * proves nothing, and detecting a kill takes a multiple of `suspicionMinMs`.
+   */
+  async untilPortsChecked(): Promise<void> {
+    for (const member of this.#members) {
+      await expect
+        .poll(() => member.call('checkedPorts'), { timeout: 90_000 })
+        .toBe(this.#members.length - 1)
+    }
+  }
+
   async close(): Promise<void> {
     await Promise.all(this.#members.map((member) => member.kill()))
     rmSync(this.#directory, { recursive: true, force: true })

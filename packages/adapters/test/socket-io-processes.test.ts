@@ -13,6 +13,7 @@ it('three Socket.IO processes serve their clients through a pause, a kill and a 
   })
   onTestFinished(() => cluster.close())
   const [a, b, c] = await cluster.start('a', 'b', 'c')
+  await cluster.untilPortsChecked()
   for (const member of [a, b, c])
     await expect.poll(() => member.call('serverCount'), patiently).toBe(3)
   const ann = await connect(a.url, 'ann')

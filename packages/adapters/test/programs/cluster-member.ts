@@ -23,7 +23,11 @@ export function joinCluster(): Promise<Node> {
 export async function serve(node: Node, server: Server, commands: Commands = {}): Promise<void> {
   if (!server.listening) await once(server.listen(0, '127.0.0.1'), 'listening')
   closeOnSignals(node, { server })
-  const all: Commands = { members: () => node.members(), ...commands }
+  const all: Commands = {
+    members: () => node.members(),
+    checkedPorts: () => node.metrics().membership.checkedPorts,
+    ...commands,
+  }
   const run = async ({ name, args }: CommandCall): Promise<unknown> => {
     const command = all[name]
     if (command === undefined) throw new Error(`unknown command "${name}"`)
