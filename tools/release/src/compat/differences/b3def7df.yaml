@@ -82,3 +82,8 @@ differences:
       - packages/adapters/test/socket-io-processes.test.ts > three Socket.IO processes serve their clients through a pause, a kill and a graceful stop
       - packages/adapters/test/socket-io.test.ts > requests > end when a node is cut off, and both sides learn of the gap
       - packages/adapters/test/socket-io.test.ts > failures > a paused node misses events, reports that, and never delivers part of one
+
+  - reason: added field
+    what: The test calls every route of openapi.json without parameters, and the new route job-by-id requires some.
+    failures:
+      - packages/nodosum/test/admin.test.ts:207 > exposes no secrets or payloads on any route
