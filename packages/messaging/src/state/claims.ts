@@ -64,7 +64,7 @@ interface ClaimsDependencies {
   readonly table: EntryTable
   readonly handover: Handover
   checkAbsence(): void
-  checkPeerView(view: readonly NodeId[]): void
+  checkPeerView(view: readonly string[]): void
   /** Called when more keys may have become usable. */
   claimed(): void
 }

@@ -100,10 +100,10 @@ export class Staleness {
    * Called with the view of a peer that starts to pull. The members of that view have answered the peer, so one
    * that has failed here has returned. By the time this node learns of that, the entries would have moved.
    */
-  checkPeerView(view: readonly NodeId[]): void {
+  checkPeerView(view: readonly string[]): void {
     const { host, table } = this.#deps
     const { self } = host.environment
-    const owners = [self, ...view.filter((node) => this.#failed.has(node))]
+    const owners = [self, ...[...this.#failed.keys()].filter((node) => view.includes(node))]
     if (owners.length > 1) table.invalidateWhere(({ key }) => rendezvousOwner(key, owners) !== self)
   }
 
