@@ -43,15 +43,19 @@ async function start(hasDisk: boolean) {
 test('names the host of a killed process, and passes the check once it is replaced', async () => {
   const { cluster, child, member, run } = await start(false)
   const row = new RegExp(`^${name} .* ${hostname()} +${child.pid}$`, 'm')
-  for (const line of ['members', 'keys list']) expect((await run(line)).stdout).toMatch(row)
+  for (const line of ['members', 'keys list'])
+    await expect.poll(async () => (await run(line)).stdout, eventually).toMatch(row)
   child.kill('SIGKILL')
   await expect.poll(member, eventually).toMatchObject({ isGone: true })
-  expect(await run('check members')).toMatchObject({
-    code: 2,
-    stdout: expect.stringContaining(
-      `${name} (${hostname()}, pid ${child.pid}), capacity is reduced`,
-    ),
-  })
+  // The admin API caches its report for a second.
+  await expect
+    .poll(() => run('check members'), eventually)
+    .toMatchObject({
+      code: 2,
+      stdout: expect.stringContaining(
+        `${name} (${hostname()}, pid ${child.pid}), capacity is reduced`,
+      ),
+    })
   await cluster.add('shop-2')
   await expect.poll(() => run('check members'), eventually).toMatchObject({ code: 0 })
 }, 120_000)
