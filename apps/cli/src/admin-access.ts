@@ -1,3 +1,4 @@
+import { redactLocation, redactSecrets } from '@nodosum/kernel/internal'
 import { Failure } from './failure.ts'
 import { printNotice } from './output.ts'
 import { readSmallFile } from './read-file.ts'
@@ -74,7 +75,9 @@ function reachable(host = '127.0.0.1'): string {
 function urlOf(text: string): URL {
   // Accept an address without a scheme, as browsers display it.
   const full = /^https?:\/\//i.test(text) ? text : `http://${text}`
-  if (!URL.canParse(full)) {
+  // A secret or a database URL would become a host name, and be sent to the resolver.
+  const isSecret = full !== text && /^[\w+/=-]+$|:\/\//.test(text) && redactSecrets(text) !== text
+  if (isSecret || !URL.canParse(full)) {
     throw new Failure(
       'usage',
       // Do not quote a URL that may contain a password or token.
@@ -96,7 +99,10 @@ async function textOf(file: string | undefined): Promise<string | undefined> {
   try {
     bytes = await readSmallFile(file)
   } catch (error) {
-    throw new Failure('config', `Cannot read ${file}: ${(error as Error).message}`)
+    throw new Failure(
+      'config',
+      redactLocation(`Cannot read ${file}: ${(error as Error).message}`, file),
+    )
   }
   const { text, problem } = decodeText(bytes)
   if (problem !== null) throw new Failure('config', `${file}: ${problem}`)

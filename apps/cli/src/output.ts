@@ -2,7 +2,9 @@
  * The output of all commands. It escapes control characters, so commands pass it values as they are.
  * Build several lines with `joinLines` or `table`, never with a line break in a string.
  */
+
 import { stripVTControlCharacters } from 'node:util'
+import { redactSecrets } from '@nodosum/kernel/internal'
 import { joinLines, keepLines, paint, toTerminal } from './terminal-text.ts'
 
 export { joinLines, keepLines, paint, toTerminal }
@@ -39,6 +41,11 @@ export function write(text: string): void {
 
 export function printNotice(text: string): void {
   process.stderr.write(`${toTerminal(text)}\n`)
+}
+
+/** Errors quote arguments and variables, any of which may be a misplaced secret. */
+export function printError(text: string): void {
+  process.stderr.write(`${redactSecrets(toTerminal(text))}\n`)
 }
 
 /** Overwrites the progress line on stderr. Does nothing outside a terminal. */

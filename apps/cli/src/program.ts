@@ -31,7 +31,7 @@ import { tap } from './commands/tap.ts'
 import { top } from './commands/top.ts'
 import { voters } from './commands/voters.ts'
 import { exitCodes, Failure } from './failure.ts'
-import { keepLines, printNotice } from './output.ts'
+import { keepLines, printError } from './output.ts'
 
 /** Registers one command with its flags, example and action. */
 export type AddCommand = (program: Command) => void
@@ -80,7 +80,7 @@ export function nodosum(): Command {
     .showSuggestionAfterError()
     // Arguments after the user's program belong to that program.
     .enablePositionalOptions()
-    .configureOutput({ outputError: (text) => printNotice(keepLines(text.trimEnd())) })
+    .configureOutput({ outputError: (text) => printError(keepLines(text.trimEnd())) })
   for (const [heading, group] of Object.entries(commands)) {
     program.commandsGroup(heading)
     for (const add of group) add(program)
@@ -103,10 +103,10 @@ function exitCodeOf(error: unknown): number {
   if (error instanceof CommanderError)
     return error.exitCode === 1 ? exitCodes.usage : error.exitCode
   if (error instanceof Failure) {
-    printNotice(error.code === null ? error.message : `${error.message} (${error.code})`)
+    printError(error.code === null ? error.message : `${error.message} (${error.code})`)
     return exitCodes[error.kind]
   }
-  printNotice(keepLines(`Internal error: ${error instanceof Error ? error.stack : String(error)}`))
+  printError(keepLines(`Internal error: ${error instanceof Error ? error.stack : String(error)}`))
   return exitCodes.internal
 }
 

@@ -10,10 +10,21 @@ export type {
   SharedJobs,
   UniqueKey,
 } from './contracts/job-records.ts'
+export type { ServerRules } from './contracts/server-rules.ts'
 export { asciiJson } from './core/ascii-json.ts'
 export { backoffMs } from './core/backoff.ts'
 export { sleep, within } from './core/deadline.ts'
 export { JobOffers } from './core/job-offers.ts'
 export { LogThrottle } from './core/log-throttle.ts'
+export { bareCopy } from './core/redact-error.ts'
+export {
+  redacted,
+  redactHandlerText,
+  redactLocation,
+  redactSecrets,
+  redactStrings,
+  redactText,
+} from './core/redact-text.ts'
+export { redactingLogger } from './core/redacting-logger.ts'
 export { RollingCounts } from './core/rolling-counts.ts'
 export { type Group, hasTags, isInGroup, type TagFilter } from './core/tag-group.ts'

@@ -1,5 +1,6 @@
 import { closeSync, openSync, readSync } from 'node:fs'
 import { isPlainObject } from '../core/any-realm.ts'
+import { redactLocation } from '../core/redact-text.ts'
 import { closestKey } from '../options/closest-key.ts'
 import { alternatives, type SchemaNode } from '../options/schema-node.ts'
 import { quoteWarning, type Read, readValue } from '../options/variable-value.ts'
@@ -187,7 +188,7 @@ function contentOf(file: string): { value: string } | { problem: string } {
     const { text, problem } = decodeText(bytes)
     return problem === null ? { value: text.trim() } : { problem: `${file}: ${problem}` }
   } catch (error) {
-    return { problem: `${file} cannot be read: ${(error as Error).message}` }
+    return { problem: redactLocation(`${file} cannot be read: ${(error as Error).message}`, file) }
   }
 }
 

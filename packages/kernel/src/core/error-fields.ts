@@ -1,12 +1,11 @@
 import { isError } from './any-realm.ts'
 import type { ErrorCode } from './error-catalog.ts'
 import { isNodosumError } from './nodosum-error.ts'
+import { bareCopy, defineHidden } from './redact-error.ts'
+import { redactHandlerText } from './redact-text.ts'
 
 /** Maximum depth of logged causes. */
 const causesMax = 4
-
-/** Matches the part of a schema error that may quote payload values, so that it can be redacted. */
-const quotedValue = /( does not fit [^:\s]+): .*/s
 
 /**
  * Returns the log fields for an error: `err`, plus `error_code` for a Nodosum error. Other errors are reduced
@@ -18,12 +17,20 @@ export function errorFields(error: unknown): {
   readonly err: Error
 } {
   if (!isNodosumError(error)) return { error_code: undefined, err: sanitize(error) }
-  return { error_code: error.code, err: quotesValue(error, causesMax) ? sanitize(error) : error }
+  const { code, cause, details, retryable } = error
+  // The details repeat what the message quotes.
+  if (quotesValue(error, causesMax)) return { error_code: code, err: sanitize(error) }
+  if (cause === undefined) return { error_code: code, err: error }
+  const err = Object.assign(sanitize(error), { class: error.class, retryable, details })
+  return { error_code: code, err }
 }
 
 function quotesValue(error: unknown, causes: number): boolean {
   if (!isError(error)) return false
-  return quotedValue.test(error.message) || (causes > 0 && quotesValue(error.cause, causes - 1))
+  const message = String(error.message)
+  return (
+    redactHandlerText(message) !== message || (causes > 0 && quotesValue(error.cause, causes - 1))
+  )
 }
 
 function sanitize(error: unknown): Error {
@@ -36,14 +43,10 @@ function sanitize(error: unknown): Error {
 }
 
 function stripError(error: unknown, causes: number): Error {
-  if (!isError(error)) return new Error(`a non-Error value was thrown: ${describeThrown(error)}`)
+  if (!isError(error))
+    return new Error(`a non-Error value was thrown: ${redactHandlerText(describeThrown(error))}`)
   const { cause } = error
-  const message = error.message.replace(quotedValue, '$1')
-  const copy = copyOf(
-    error,
-    message,
-    error.stack?.replace(error.message, () => message),
-  )
+  const copy = bareCopy(error, redactHandlerText(error.message))
   const { code } = error as { code?: unknown }
   if (typeof code === 'string' || typeof code === 'number')
     Object.defineProperty(copy, 'code', {
@@ -52,23 +55,8 @@ function stripError(error: unknown, causes: number): Error {
       writable: true,
       configurable: true,
     })
-  if (cause !== undefined && causes > 0) define(copy, 'cause', stripError(cause, causes - 1))
+  if (cause !== undefined && causes > 0) defineHidden(copy, 'cause', stripError(cause, causes - 1))
   return copy
-}
-
-/** Creates an error of the same class without running its constructor. */
-function copyOf(error: Error, message: string, stack: string | undefined): Error {
-  const copy = new Error(message)
-  // The getters of a DOMException, such as the reason of an aborted signal, throw for any other object.
-  const isDom = Object.prototype.toString.call(error) === '[object DOMException]'
-  if (!isDom) Object.setPrototypeOf(copy, Object.getPrototypeOf(error))
-  define(copy, 'stack', stack)
-  if (isDom || Object.hasOwn(error, 'name')) define(copy, 'name', error.name)
-  return copy
-}
-
-function define(error: Error, name: string, value: unknown): void {
-  Object.defineProperty(error, name, { value, configurable: true, writable: true })
 }
 
 /** Reports only the message and code of a thrown object, because it may be a payload. */

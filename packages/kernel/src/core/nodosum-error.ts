@@ -1,4 +1,6 @@
 import { type ErrorClass, type ErrorCode, errorCatalog } from './error-catalog.ts'
+import { removeSecrets } from './redact-error.ts'
+import { redactSecrets, redactStrings } from './redact-text.ts'
 
 /** A machine-readable detail of an error. Never a payload or a secret. */
 export type ErrorDetail = string | number | boolean | null | readonly string[]
@@ -7,6 +9,17 @@ export type ErrorDetail = string | number | boolean | null | readonly string[]
 const brand: symbol = Symbol.for('nodosum.error')
 
 const noDetails: Readonly<Record<string, ErrorDetail>> = Object.freeze({})
+
+/** These errors quote options, such as paths and hosts, and a secret may have been put into any option. */
+const quotingOptions: ReadonlySet<ErrorCode> = new Set([
+  'ERR_NODOSUM_AUDIT_FAILED',
+  'ERR_NODOSUM_CONFIG_INVALID',
+  'ERR_NODOSUM_IDENTITY_MISMATCH',
+  'ERR_NODOSUM_JOIN_TIMEOUT',
+  'ERR_NODOSUM_LISTEN_FAILED',
+  'ERR_NODOSUM_PAYLOAD_KEY_MISSING',
+  'ERR_NODOSUM_STORE_FAILED',
+])
 
 /** The class of every Nodosum error. Match on `code`, with {@link isNodosumError}. */
 export class NodosumError extends Error {
@@ -34,7 +47,12 @@ export class NodosumError extends Error {
     this.code = code
     this.class = entry.class
     this.retryable = entry.retryable
-    this.details = options?.details === undefined ? noDetails : frozenCopy(options.details)
+    let details = options?.details
+    if (quotingOptions.has(code)) {
+      removeSecrets(this)
+      details = redactStrings(details, redactSecrets)
+    }
+    this.details = details === undefined ? noDetails : frozenCopy(details)
   }
 
   /** Formats the error as `NodosumError [CODE]: message`. */

@@ -1,4 +1,5 @@
 import type { z } from 'zod'
+import { redactSecrets } from '../core/redact-text.ts'
 import { redactUrl } from '../core/redact-url.ts'
 import { closestKey } from './closest-key.ts'
 import { grouped, nodesAt, rangeOf, type SchemaNode, typeName } from './schema-node.ts'
@@ -151,5 +152,5 @@ function label(path: Path, prefix: string): string {
 
 // Keys come from the input and may contain anything, such as a line break.
 function shown(key: string): string {
-  return /^[A-Za-z0-9_$-]{1,64}$/.test(key) ? key : JSON.stringify(key.slice(0, 64))
+  return /^[A-Za-z0-9_$-]{1,64}$/.test(key) ? key : JSON.stringify(redactSecrets(key).slice(0, 64))
 }

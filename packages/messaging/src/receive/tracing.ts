@@ -5,6 +5,7 @@ import {
   type TracedRefusal,
   type Tracing,
 } from '@nodosum/kernel'
+import { redactHandlerText } from '@nodosum/kernel/internal'
 import type { CallingHandler } from '../base/calling-handler.ts'
 import { runHandler } from '../base/current-handler.ts'
 import { DeclaredFailure, ReadyFailure } from '../base/failure.ts'
@@ -75,7 +76,7 @@ export function tracedFailure(error: unknown): TracedFailure {
     // Omit the validation issues, which may contain secrets.
     return code === 'ERR_NODOSUM_PAYLOAD_INVALID'
       ? { type: code, message: 'the payload failed contract validation' }
-      : { type: code || remoteCode || name, message }
+      : { type: code || remoteCode || name, message: redactHandlerText(message) }
   }
   const { error_code, err } = errorFields(error)
   const declared = error instanceof DeclaredFailure ? error.code : undefined

@@ -1,4 +1,5 @@
 import { filesExhausted } from '@nodosum/kernel'
+import { redactSecrets } from '@nodosum/kernel/internal'
 import type { Environment } from '@nodosum/kernel/node'
 import { jsonLogger } from '@nodosum/kernel/node'
 import { type CallOptions, checkCallOptions } from '@nodosum/kernel/options'
@@ -98,7 +99,8 @@ async function startWithOptions(
   let level: LogLevel = config.logLevel ?? 'warn'
   const write = (line: string): void => void process.stderr.write(line)
   const logger = config.logger ?? jsonLogger({ level: () => level, write })
-  for (const warning of warnings) logger.warn({ event: 'config.ineffective' }, warning)
+  for (const warning of warnings)
+    logger.warn({ event: 'config.ineffective' }, redactSecrets(warning))
   const setLogLevel = (next: LogLevel): void => {
     level = next
   }

@@ -1,4 +1,5 @@
 import { redactUrl } from '@nodosum/kernel'
+import { redactSecrets, redactStrings } from '@nodosum/kernel/internal'
 import type { NodeConfig } from './node-options.ts'
 
 /**
@@ -7,7 +8,7 @@ import type { NodeConfig } from './node-options.ts'
  */
 export function redactedConfig(config: NodeConfig): Readonly<Record<string, unknown>> {
   const { discovery, identity, gossipKeys, applications, admin, revoked } = config
-  return {
+  const shown = {
     cluster: config.cluster,
     nodeId: config.nodeId,
     profile: config.profile,
@@ -40,4 +41,5 @@ export function redactedConfig(config: NodeConfig): Readonly<Record<string, unkn
     admin:
       admin === undefined ? undefined : { host: admin.host, port: admin.port, hosts: admin.hosts },
   }
+  return redactStrings(shown, redactSecrets)
 }

@@ -1,5 +1,6 @@
 import type { DiscoverySources } from '@nodosum/discovery'
 import { isNodosumError, isPlainObject } from '@nodosum/kernel'
+import { redactSecrets, redactStrings } from '@nodosum/kernel/internal'
 import type { Environment } from '@nodosum/kernel/node'
 import { isSecretSource } from '@nodosum/kernel/options'
 import { parseGossipKey, secretIds } from '@nodosum/security'
@@ -48,7 +49,11 @@ export function explainConfiguration(
     config = nodeConfig(options, environment, warnings)
   } catch (error) {
     if (!isNodosumError(error, 'ERR_NODOSUM_CONFIG_INVALID')) throw error
-    return { problems: error.details.problems as readonly string[], options: [], warnings }
+    return {
+      problems: error.details.problems as readonly string[],
+      options: [],
+      warnings: warnings.map(redactSecrets),
+    }
   }
   const { variables } = applyEnvironment(options, environment ?? {})
   const ofProfile = new Set(profileDefaults[config.profile].map(({ path }) => path))
@@ -60,12 +65,12 @@ export function explainConfiguration(
     return { from: 'default', name: null }
   }
   const explained = leaves(shown(config), '').map(([path, value]) => {
-    return { path, value, ...origin(path) }
+    return { path, value: redactStrings(value, redactSecrets), ...origin(path) }
   })
   return {
     problems: [],
     options: explained,
-    warnings: [...warnings, ...ineffectiveOptions(config)],
+    warnings: [...warnings, ...ineffectiveOptions(config)].map(redactSecrets),
   }
 }
 

@@ -1,3 +1,5 @@
+import { redactSecrets } from '@nodosum/kernel/internal'
+
 /** The reasons why a node cannot join its cluster or reach a peer, most severe first. */
 export const causes = [
   'wrong options',
@@ -40,13 +42,19 @@ export interface Conclusion extends Omit<Finding, 'check'> {
 }
 
 export function passed(check: string, text: string): Finding {
-  return { check, status: 'ok', text, cause: null, remedy: null }
+  return { check, status: 'ok', text: redactSecrets(text), cause: null, remedy: null }
 }
 
 export function problem(check: string, cause: Cause, text: string, remedy: string): Finding {
-  return { check, status: 'problem', text, cause, remedy }
+  return {
+    check,
+    status: 'problem',
+    text: redactSecrets(text),
+    cause,
+    remedy: redactSecrets(remedy),
+  }
 }
 
 export function warning(check: string, text: string, remedy: string | null): Finding {
-  return { check, status: 'warning', text, cause: null, remedy }
+  return { check, status: 'warning', text: redactSecrets(text), cause: null, remedy }
 }

@@ -11,6 +11,7 @@ import {
   Supervisor,
   type TableSizes,
 } from '@nodosum/kernel'
+import { redactingLogger } from '@nodosum/kernel/internal'
 import { adaptWinston } from '@nodosum/kernel/node'
 import { EventTap } from '@nodosum/observability/health'
 import { listenOf } from '../config/node-config.ts'
@@ -54,7 +55,7 @@ export function createBase(
   const events = new EventTap(
     lines.of(adaptWinston(rootLogger).child({ cluster, node_id: nodeId })),
   )
-  const { logger } = events
+  const logger = redactingLogger(events.logger)
   const scheduler = supervisedScheduler(ports.scheduler, new Supervisor({ logger, name: 'node' }))
   const names = { cluster, nodeId, bootId, listen: listenOf(config) }
   const tableOwners = new Set([lines])

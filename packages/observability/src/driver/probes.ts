@@ -1,4 +1,5 @@
 import type { HealthCheck, HostPort, Scheduler } from '@nodosum/kernel'
+import { redactStrings, redactText } from '@nodosum/kernel/internal'
 import { filesCheck } from '../adapters/files-check.ts'
 import { heapCheck } from '../adapters/heap-check.ts'
 import { EventLoopWatch } from './event-loop.ts'
@@ -71,7 +72,7 @@ export class Probes {
 
   /** The reason the node has not joined yet. */
   get waitsFor(): string {
-    return this.#target?.waitsFor() ?? 'connecting to a member'
+    return redactText(this.#target?.waitsFor() ?? 'connecting to a member')
   }
 
   listening(target: ProbeTarget): void {
@@ -94,7 +95,10 @@ export class Probes {
   /** @param error null after a normal close */
   ended(error: Error | null): void {
     this.loop.close()
-    this.#ended ??= { since: this.#now(), detail: error?.message ?? 'the node is closed' }
+    this.#ended ??= {
+      since: this.#now(),
+      detail: redactText(error?.message ?? 'the node is closed'),
+    }
   }
 
   /** Adds the checks of a layer that loads on first use. They affect neither liveness nor readiness. */
@@ -215,5 +219,5 @@ function aggregate<Check extends { readonly status: (typeof bySeverity)[number] 
   checks: readonly Check[],
 ): { readonly status: Check['status']; readonly checks: readonly Check[] } {
   const worst = Math.max(...checks.map(({ status }) => bySeverity.indexOf(status)))
-  return { status: bySeverity[worst] ?? 'fail', checks }
+  return { status: bySeverity[worst] ?? 'fail', checks: redactStrings(checks, redactText) }
 }

@@ -7,7 +7,7 @@ import {
   newAbortController,
   type Scheduler,
 } from '@nodosum/kernel'
-import { sleep } from '@nodosum/kernel/internal'
+import { redactText, sleep } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node'
 import { withLinkedSignal } from '@nodosum/kernel/node/internal'
 import { described } from '@nodosum/kernel/options'
@@ -136,7 +136,7 @@ export class Singleton {
 
   #fail(streak: FailureStreak, what: string, error: unknown): number {
     const cause = error instanceof Error ? error.message : described(error)
-    const problem = `singleton ${this.#name} ${what}: ${cause.slice(0, 300)}`
+    const problem = `singleton ${this.#name} ${what}: ${redactText(cause).slice(0, 300)}`
     const { delayMs, isWarningDue } = streak.record(problem)
     const fields = { event: 'singleton.failing', singleton: this.#name }
     if (isWarningDue) this.#dependencies.logger.warn(fields, problem)

@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process'
 import type { SecretSource } from '@nodosum/kernel'
+import { redactLocation } from '@nodosum/kernel/internal'
 import { decodeText } from '@nodosum/kernel/node'
 import { readLimited } from '../files/read-limited.ts'
 
@@ -12,7 +13,10 @@ const commandMsDefault = 10_000
 export function fromFile(path: string): SecretSource {
   return {
     read: async () => {
-      const bytes = await readLimited(path, bytesMax)
+      const bytes = await readLimited(path, bytesMax).catch((error: Error) => {
+        const message = redactLocation(error.message, path)
+        throw message === error.message ? error : new Error(message)
+      })
       if (bytes.length > bytesMax) throw new Error(`${path} is larger than 1 MiB`)
       const { text, problem } = decodeText(bytes)
       if (problem !== null) throw new Error(`${path}: ${problem}`)
@@ -26,7 +30,8 @@ export function fromEnvironment(name: string): SecretSource {
   return {
     read: () => {
       const text = process.env[name]
-      if (!text) throw new Error(`the environment variable ${name} is not set`)
+      if (!text)
+        throw new Error(`the environment variable ${redactLocation(name, name)} is not set`)
       return text
     },
   }

@@ -193,8 +193,9 @@ export class PoolAccess {
       } catch (error) {
         client.release(true)
         // Behind a pooler whose server is down, new connections are silent too.
-        if (pool.idleCount === 0)
-          throw storeFailed('temporary', postgresError(error).message, error)
+        if (pool.idleCount > 0) continue
+        const { message, cause } = postgresError(error)
+        throw storeFailed('temporary', message, cause)
       }
     }
   }

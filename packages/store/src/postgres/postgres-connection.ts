@@ -94,7 +94,7 @@ export class PostgresConnection {
       try {
         return await work
       } catch (cause) {
-        const error = postgresError(cause)
+        const error = postgresError(cause, values)
         // A conflict has rolled back the caller's whole transaction, so only the caller can retry it.
         if (client !== undefined) throw error
         if (sqlStateOf(cause) === readOnlyState) this.#linger(error, readOnlyReportMs)

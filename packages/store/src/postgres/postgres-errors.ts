@@ -1,4 +1,5 @@
 import { type ErrorClass, isNodosumError, NodosumError } from '@nodosum/kernel'
+import { safeCause, withoutValues } from './client-text.ts'
 
 /** SQLSTATE codes for a full disk, a missing table and a protocol violation. */
 const diskFull = '53100'
@@ -76,8 +77,11 @@ const messageClasses: readonly (readonly [RegExp, ErrorClass])[] = [
   [/^(server conn crashed|server shutting down|query[ _]timeout)/, 'ambiguous'],
 ]
 
-/** The messages of Drizzle and Knex. */
-const quotesStatement = /^\s*(Failed query:|WITH|SELECT|INSERT|UPDATE|DELETE)\s/
+/** The classes data_exception and PL/pgSQL's RAISE, as in a trigger. */
+const aboutData = /^(22|P0)/
+
+/** Known errors have fixed texts, whose words may occur in a payload by chance. */
+const matchLengths = { known: 20, other: 8 }
 
 /** Bounds the search through wrappers, because causes can form a cycle. */
 const wrappersMax = 8
@@ -86,7 +90,6 @@ const wrappersMax = 8
 interface ClientError {
   readonly name?: string
   readonly message?: unknown
-  readonly stack?: string
   readonly code?: unknown
   readonly syscall?: string
   readonly cause?: unknown
@@ -104,20 +107,23 @@ interface ClientError {
   readonly originalMessage?: unknown
 }
 
-/** Converts the error of a SQL client. */
-export function postgresError(error: unknown): NodosumError {
+/** Converts the error of a SQL client, which is never passed on itself. @param values the statement's parameters */
+export function postgresError(error: unknown, values: readonly unknown[] = []): NodosumError {
   if (isNodosumError(error)) return error
   const chain = chainOf(error)
   const known = chain.find((one) => classOf(one) !== undefined)
   const texts = [known ?? {}, ...chain.toReversed()].map(messageOf)
-  const reason = texts.find(Boolean) ?? codeOf(chain.at(-1) ?? {}) ?? String(error)
-  for (const one of chain) removeParameters(one, reason)
   const state = sqlStateOf(error)
+  const code = state ?? codeOf(known ?? chain.at(-1) ?? {})
+  const length =
+    matchLengths[known === undefined || aboutData.test(state ?? '') ? 'other' : 'known']
+  const reason = withoutValues(texts.find(Boolean) ?? code ?? String(error), values, length, code)
+  const cause = safeCause(error, reason)
   // The schema was created by an earlier release that lacked this table.
   const remedy = state === tableMissing ? ': call createPostgresTables(client) again' : ''
   const text = `PostgreSQL: ${reason}${remedy}`
-  if (state === diskFull) return new NodosumError('ERR_NODOSUM_STORE_FULL', text, { cause: error })
-  return storeFailed(classOf(known ?? {}) ?? 'permanent', text, error)
+  if (state === diskFull) return new NodosumError('ERR_NODOSUM_STORE_FULL', text, { cause })
+  return storeFailed(classOf(known ?? {}) ?? 'permanent', text, cause)
 }
 
 /** Creates a `STORE_FAILED` whose class depends on its cause. Programs match on the code, so that is the same. */
@@ -148,19 +154,6 @@ function chainOf(error: unknown): ClientError[] {
       one.cause ?? one.parent ?? one.driverError ?? one.meta?.driverAdapterError?.cause ?? one.meta
   }
   return chain
-}
-
-/** Libraries put a statement's parameters into their errors. These include payloads, and causes are logged. */
-function removeParameters(error: ClientError, reason: string): void {
-  for (const name of ['params', 'parameters']) Reflect.deleteProperty(error, name)
-  const { message, stack } = error
-  if (typeof message !== 'string' || !quotesStatement.test(message)) return
-  Reflect.set(error, 'message', reason)
-  Reflect.set(
-    error,
-    'stack',
-    stack?.replace(message, () => reason),
-  )
 }
 
 /** Returns undefined for a wrapper, and for an unknown error. */

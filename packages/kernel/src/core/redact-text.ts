@@ -1,0 +1,86 @@
+/** Decides what a text may show. docs/production/privacy.md lists the outputs, and what each may contain. */
+import { isPlainObject } from './any-realm.ts'
+
+export const redacted = '[redacted]'
+
+type Rule = readonly [pattern: RegExp, replacement: string]
+
+/** Forms that are always credentials. Repetitions are bounded, because a peer can choose the text. */
+const credentials: readonly Rule[] = [
+  // A password may contain an unescaped "/" or "@", and `path.resolve` turns "://" into ":/".
+  [/(?<=[a-z\d]{2})(?<!file)(:\/\/?[^\s:/[]{0,128}:)(?!\d+\/@)\S{1,512}@/gi, `$1${redacted}@`],
+  // The same without a scheme.
+  [/((?:^|[\s"'])\w{1,64}:)[^\s:/@"']{1,512}@(?=[\w.-]+[:/])/g, `$1${redacted}@`],
+  [/((?:password|pwd|secret|token|api_?key|signature)=)(?:'[^']*'|[^\s&"']+)/g, `$1${redacted}`],
+  [/(ncs1_|ngk1_|\bhv[sb]\.)[\w-]{16,}/g, `$1${redacted}`],
+  [/-----BEGIN [A-Z ]{0,16}PRIVATE KEY-----(?:\s|\\[rn])+[\w+/]{16}[\w\s\\+/=-]*/g, redacted],
+]
+
+/**
+ * Errors that quote application data for the caller who passed it. They are matched by their wording, which is
+ * all that remains of an error from a peer, including one of an earlier release.
+ */
+const quotations: readonly Rule[] = [
+  [/( does not fit [^:\s]+): .*/s, '$1'],
+  [/(idempotency key ).{1,1024}( of \S+ was already used)/s, `$1${redacted}$2`],
+  [/(not (?:yet )?the owner of ).*/s, `$1${redacted}`],
+  // A job's own id, but not a message id.
+  [/(\bjob )(?![\da-f]{32}\.)\S{1,1024}( of [\w.-]+\.\w+ )/, `$1${redacted}$2`],
+  // Drizzle's error, from a query of a handler or of a custom store.
+  [/(\nparams: ).*/s, `$1${redacted}`],
+]
+
+/** At least 32 bytes in base64 or hexadecimal. Only padded base64 may contain "/", or paths would match. */
+const encodedBytes = /(?<![a-z\d+/])[a-z\d+/]{43,}={1,2}|[\w+-]{43,}={0,2}/gi
+
+/** For the text of a handler, in which random bytes are more likely a digest or an id than a secret. */
+export function redactHandlerText(text: string): string {
+  return apply(credentials, apply(quotations, text))
+}
+
+/** For text that may quote configuration. Any value may be a secret that was put into the wrong option. */
+export function redactSecrets(text: string): string {
+  return apply(credentials, text).replace(encodedBytes, (run) =>
+    isRandomBase64(run) ? redacted : run.replace(/[\da-f]{60,}/gi, redactHex),
+  )
+}
+
+/** For text that leaves the call it belongs to: log messages, events and health. */
+export function redactText(text: string): string {
+  return redactSecrets(apply(quotations, text))
+}
+
+/**
+ * For an error about the file or variable that should hold a secret. The commonest mistake is to pass the secret
+ * itself, so even a shorter random name is hidden.
+ */
+export function redactLocation(text: string, name: string): string {
+  const isRandom = /^[a-z\d+-]{16,}=*$/i.test(name) && /\d[a-z]/i.test(name)
+  return isRandom ? text.replaceAll(name, redacted) : text
+}
+
+/** Copies arrays and plain objects, and redacts each string in them. */
+export function redactStrings<Value>(value: Value, redact: (text: string) => string): Value {
+  if (typeof value === 'string') return redact(value) as Value
+  if (Array.isArray(value)) return value.map((item) => redactStrings(item, redact)) as Value
+  if (!isPlainObject(value)) return value
+  const entries = Object.entries(value).map(([key, item]) => [key, redactStrings(item, redact)])
+  return Object.fromEntries(entries) as Value
+}
+
+function apply(rules: readonly Rule[], text: string): string {
+  return rules.reduce((rest, [pattern, replacement]) => rest.replace(pattern, replacement), text)
+}
+
+/** A long name has one case, or consists mostly of words and UUIDs. */
+function isRandomBase64(run: string): boolean {
+  if (!/[a-z]/.test(run) || !/[A-Z]/.test(run)) return false
+  return (
+    run.endsWith('=') ||
+    run.replace(/\b[\da-f]{4,}\b|[A-Z]?[a-z]{3,}|[_-]/g, '').length > run.length / 5
+  )
+}
+
+function redactHex(digits: string): string {
+  return /\d/.test(digits) && /\D/.test(digits) ? redacted : digits
+}
