@@ -176,6 +176,7 @@ export class Topology {
       random,
       direct,
       move: deps.move,
+      mayConnect: (peer) => this.mayConnect(peer),
       isFar: staysFar,
       isOverloaded: () => sustainedLoad.isHigh(scheduler.nowMs()),
       isRelayed: (peer) => this.relayed().some((one) => one.peer === peer),

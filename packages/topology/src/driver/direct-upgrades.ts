@@ -16,6 +16,8 @@ export interface DirectUpgradesDependencies {
   readonly direct: Dial
   /** Whether the session with a member is currently relayed. */
   readonly isRelayed: (peer: NodeId) => boolean
+  /** Whether this node is allowed to connect to a member directly. */
+  readonly mayConnect: (peer: NodeId) => boolean
   /** Whether a member is deliberately reached through relays, to limit the number of connections. */
   readonly isFar: (peer: NodeId) => boolean
   /** Whether this node is under sustained CPU load. Relayed messages cost more CPU time than direct ones. */
@@ -87,9 +89,11 @@ export class DirectUpgrades {
   }
 
   async #attempt(peer: NodeId): Promise<void> {
-    const { direct, isRelayed, isFar, move, options, logger } = this.#deps
+    const { direct, isRelayed, mayConnect, isFar, move, options, logger } = this.#deps
     const known = this.#upgrades.get(peer)
     if (known === undefined || !isRelayed(peer)) return this.stop(peer)
+    // A session can arrive before its member's cohort is known, and gateways change.
+    if (!mayConnect(peer)) return this.stop(peer)
     if (isFar(peer) && !this.#isWorthDialing(peer, known)) {
       return this.#schedule(peer, options.directRetryMs)
     }
