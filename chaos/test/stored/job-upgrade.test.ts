@@ -85,3 +85,39 @@ it.each([
     }
   },
 )
+
+it('a job that is brought forward keeps its new time when the second release claims it', {
+  timeout: 300_000,
+}, async () => {
+  const pool = new pg.Pool(await createDatabase())
+  pool.on('error', () => undefined)
+  const directory = mkdtempSync(join(tmpdir(), 'nodosum-job-upgrade-'))
+  onTestFinished(async () => {
+    await pool.end()
+    rmSync(directory, { recursive: true, force: true })
+  })
+  const released = releasedLibrary(secondRelease)
+  for (const { store } of [released, workspaceLibrary]) await store.createPostgresTables(pool)
+  const start = async (nodeId: string, { nodosum, store }: Library) => {
+    const node = await nodosum.createNode({
+      ...{ cluster: 'upgrade', nodeId, profile: 'development', logLevel: 'silent' },
+      developmentDirectory: directory,
+      store: store.postgresStore(pool),
+    })
+    onTestFinished(() => node.close())
+    return node
+  }
+  const current = await start('current', workspaceLibrary)
+  const headers = { notBeforeMs: '1', quoted: ',"notBeforeMs":1' }
+  const notBefore = new Date(Date.now() + 3_600_000)
+  const id = await current
+    .application('work')
+    .send('old', null, { guarantee: 'at-least-once', notBefore, headers })
+  expect(await current.jobs.runNow(id)).toBe(true)
+  await current.close()
+
+  const received: unknown[] = []
+  const old = await start('old', released)
+  old.application('work').onMessage((_, context) => void received.push(context.headers))
+  await expect.poll(() => received, { timeout: 60_000 }).toEqual([headers])
+})

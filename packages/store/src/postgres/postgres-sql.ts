@@ -189,8 +189,12 @@ export function jobColumns(nowMs: string, hasWorkers: boolean): string {
     ${hasWorkers ? ', claimed' : ''}`
 }
 
-/** Makes a job due at `$3`. */
+/**
+ * Makes a job due at `$3`. A release without `run_at_ms` would return the job to the delay in its envelope, so
+ * that changes too. The pattern matches neither an encrypted envelope nor a JSON string, whose quotes are escaped.
+ */
 export const rescheduling = `due_ms = $3, run_at_ms = $3, parked = false,
+  envelope = regexp_replace(envelope, ',"notBeforeMs":[0-9]+', ',"notBeforeMs":' || $3::bigint),
   expires_ms = expires_ms + greatest(0, $3::bigint - coalesce(run_at_ms, accepted_ms))`
 
 /** In each statement, `$1` is the cluster. A batch is a JSON array of rows, which every client can bind. */
