@@ -1345,9 +1345,10 @@
   docs: [.github/dependabot.yml]
 - id: 9.2.3
   requirement: static analysis
-  status: partial
-  where: .github/workflows/security.yml
-  note: Linters and the project's own rules run with every check. CodeQL is configured but not verified on GitHub.
+  status: done
+  where: tools/check/security-rules.jsonc
+  note: Every check runs security rules from three ESLint plugins, which do not follow data across files. CodeQL is configured but not verified on GitHub.
+  tests: [tools/check/test/security-analysis.test.ts]
   checks: [oxlint, purity of core/ and wire/]
 - id: 9.2.4
   requirement: a penetration test plan, with the attack suite that runs it

@@ -11,6 +11,7 @@ type Style = Parameters<typeof styleText>[0]
 const mark = randomUUID()
 
 /** C0, DEL, C1, the bidirectional controls, and the Unicode line and paragraph separators. */
+// oxlint-disable-next-line security/detect-non-literal-regexp -- The mark does not come from input.
 const controls = new RegExp(`(${mark})?([\\p{Cc}\\p{Bidi_Control}\\p{Zl}\\p{Zp}])`, 'gu')
 
 const shortEscapes: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' }

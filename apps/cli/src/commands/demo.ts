@@ -10,6 +10,7 @@ export function demo(program: Command): void {
     .action(async (flags: string[]) => {
       // The demo reads its flags from `process.argv`, and exits this process.
       process.argv.splice(2, Infinity, ...flags)
+      // oxlint-disable-next-line no-unsanitized/method -- The specifier is a constant.
       await import(import.meta.resolve('#demo'))
     })
 }

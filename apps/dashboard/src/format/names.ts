@@ -35,6 +35,7 @@ export function splitAtNames(words: string, names: readonly string[]): readonly 
   if (names.length === 0) return [{ text: words, isName: false }]
   const longestFirst = names.toSorted((a, b) => b.length - a.length)
   const escaped = longestFirst.map((name) => name.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'))
+  // oxlint-disable-next-line security/detect-non-literal-regexp -- The names are escaped.
   const pattern = new RegExp(`(?<![\\w.-])(${escaped.join('|')})(?![\\w-])`, 'u')
   return words
     .split(pattern)

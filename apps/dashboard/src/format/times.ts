@@ -25,7 +25,7 @@ const unitMs: Readonly<Record<string, number>> = { s: 1_000, min: 60_000, h: 3_6
 
 /** Converts relative times to absolute ones: `12 s ago` becomes `at 03:12:29`. Skips ages in days. */
 export function dated(words: string, atMs: number): string {
-  return words.replace(/(\d+)\s(s|min|h) ago/g, (_, number: string, unit: string) => {
+  return words.replace(/(?<!\d)(\d+)\s(s|min|h) ago/g, (_, number: string, unit: string) => {
     return `at ${clock(atMs - Number(number) * (unitMs[unit] ?? 0))}`
   })
 }

@@ -76,7 +76,7 @@ function Announcement({ report: { verdict } }: { report: ClusterReport }) {
   const facts = verdict.happened.map(({ node, text }) => `${node ?? ''} ${text}`)
   return (
     <p class="for-readers" role="status">
-      {[`${verdict.title}.`, ...facts].join(' ').replace(/,?\s*\d+\s(s|min|h) ago/g, '')}
+      {[`${verdict.title}.`, ...facts].join(' ').replace(/,?\s?(?<!\d)\d+\s(s|min|h) ago/g, '')}
     </p>
   )
 }

@@ -4,6 +4,7 @@ type NextMatch = (afterMs: number) => number
 
 const weekdays = ['SUN', 'MON', 'TUE', 'WED', 'THU', 'FRI', 'SAT']
 const weekday = `([0-7]|${weekdays.join('|')})`
+// oxlint-disable-next-line security/detect-non-literal-regexp -- It is built from constants.
 const weekdayRange = new RegExp(`(?<=^|[,+])${weekday}-${weekday}(?:/([1-7]))?(?=,|$)`, 'gi')
 const beforeLastDay = /^L-\d+$/i
 /** A larger offset would leave February. */

@@ -106,7 +106,7 @@ function optionVariables(environment: Environment): ReadonlyMap<string, string> 
     // `node --env-file` leaves the file's byte order mark in the first name. A real variable overrides the file.
     const name = key.replace(/^\uFEFF/, '')
     if (!name.startsWith(prefix) || cliVariables.has(name) || variables.has(name)) continue
-    const text = String(value || '').replace(/^\uFEFF|[\r\n]+$/g, '')
+    const text = String(value || '').replace(/^\uFEFF|(?<![\r\n])[\r\n]+$/g, '')
     if (text !== '') variables.set(name, text)
   }
   return variables

@@ -95,6 +95,7 @@ export function rangeOf(node: SchemaNode): string | null {
 export function grouped(value: number): string {
   const [whole = '', fraction] = String(value).split('.')
   if (!/^-?\d+$/.test(whole)) return String(value)
+  // oxlint-disable-next-line regexp/no-super-linear-move -- A number has at most 21 digits here.
   const parted = whole.replace(/\B(?=(\d{3})+$)/g, ',')
   return fraction === undefined ? parted : `${parted}.${fraction}`
 }

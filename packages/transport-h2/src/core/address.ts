@@ -18,5 +18,5 @@ function isV4(host: string): boolean {
 
 /** A loose check that keeps host names away from the resolver; the OS validates the address fully. */
 function isV6(host: string): boolean {
-  return /^[0-9a-fA-F:.]*:[0-9a-fA-F:.]*(%[\w.-]+)?$/.test(host)
+  return /^[0-9a-fA-F.]*:[0-9a-fA-F:.]*(%[\w.-]+)?$/.test(host)
 }

@@ -11,7 +11,7 @@ export function addressProblem(remote: HostPort, local: HostPort): string | null
   if (!Number.isInteger(port) || port < 1 || port > 65_535) {
     return `a QUIC peer needs a port from 1 to 65535, got ${String(port)}`
   }
-  const isV6 = typeof host === 'string' && /^[0-9a-fA-F:.]*:[0-9a-fA-F:.]*$/.test(host)
+  const isV6 = typeof host === 'string' && /^[0-9a-fA-F.]*:[0-9a-fA-F:.]*$/.test(host)
   const isV4 = typeof host === 'string' && /^\d{1,3}(\.\d{1,3}){3}$/.test(host)
   if (!isV4 && !isV6) {
     return `a QUIC peer needs an IP address, got ${JSON.stringify(host)}: resolve the name first`
