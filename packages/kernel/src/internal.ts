@@ -19,6 +19,7 @@ export { LogThrottle } from './core/log-throttle.ts'
 export { bareCopy } from './core/redact-error.ts'
 export {
   redacted,
+  redactForReaders,
   redactHandlerText,
   redactLocation,
   redactSecrets,

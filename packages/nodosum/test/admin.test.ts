@@ -196,7 +196,7 @@ it('exposes no secrets or payloads on any route', async () => {
   const headers = { Authorization: `Bearer ${tokens.operate}` }
   const document = await json(`${node.adminUrl}/openapi.json`)
   // These routes expose payloads or heap contents, and need a token with payload access. The routes for one
-  // job are checked in admin-jobs.test.ts.
+  // job are checked in admin-jobs.test.ts, and all routes in privacy/canary.test.ts.
   const isOpen = (path: string): boolean =>
     !/live|heap|profile|debug\/messages|stored-schedules|job-by-id|\{/.test(path)
   const paths = Object.entries(document.paths ?? {})

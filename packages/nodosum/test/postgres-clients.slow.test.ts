@@ -11,7 +11,18 @@ import { createPostgresTables, type DatabaseClient, postgresStore } from '../../
 import { postgresError, sqlStateOf } from '../../store/src/postgres/postgres-errors.ts'
 import { isInTransaction, poolOf, runSql } from '../../store/src/postgres/sql-client.ts'
 import type { Connection, Library, LibraryOpener } from '../../store/test/postgres-library.ts'
-import { contract, message, type Node, type NodeOptions, PermanentError } from '../src/index.ts'
+import {
+  contract,
+  createJobClient,
+  message,
+  type Node,
+  type NodeOptions,
+  PermanentError,
+} from '../src/index.ts'
+import { failDatabase } from './privacy/database-faults.ts'
+import { leaksOf } from './privacy/exceptions.ts'
+import { Outputs } from './privacy/outputs.ts'
+import { failJobs, startShop as startCanary } from './privacy/shop.ts'
 import { scratch, startNode, until } from './start-nodes.ts'
 
 const root = join(import.meta.dirname, '../../..')
@@ -267,6 +278,20 @@ describe.each(names)('%s', (name) => {
 
 describe.each(names)('%s through PgBouncer in transaction mode', (name) => {
   itWorks(oneLibrary(name, true))
+})
+
+describe.each([...names, 'Drizzle on postgres.js', 'a Drizzle wrapper'])('%s', (name) => {
+  const openEmpty = oneLibrary(name)
+
+  it('lets no application data into any output when jobs and writes fail', async () => {
+    const [store, outputs] = [postgresStore((await openEmpty()).client), new Outputs()]
+    await using node = await startCanary(outputs, { store, join: { alone: true } })
+    const client = createJobClient({ cluster: node.cluster, store, logger: outputs.logger })
+    const ids = await failJobs(node, client)
+    await failDatabase((await server()).pool, node, client, outputs)
+    await outputs.readRoutes(node, ids)
+    expect(leaksOf(outputs)).toEqual([])
+  }, 120_000)
 })
 
 describe.each(variants)('%s', (name) => {

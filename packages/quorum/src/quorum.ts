@@ -7,6 +7,7 @@ import {
   NodosumError,
   type TableSizes,
 } from '@nodosum/kernel'
+import { redactForReaders } from '@nodosum/kernel/internal'
 import { described } from '@nodosum/kernel/options'
 import type { AtomicBroadcasts } from './atomic/atomic-broadcasts.ts'
 import type { Committed } from './atomic/atomic-coordinator.ts'
@@ -215,7 +216,10 @@ export class Quorum {
   /** Lists the locks that this node holds or waits for, with its recent failure to use the store. */
   activity(): { readonly locks: readonly LockActivity[]; readonly problem: string | null } {
     const singletons = new Map(
-      [...this.#singletons].map((one) => [one.lockName, one.problem?.detail ?? null]),
+      [...this.#singletons].map(({ lockName, problem }) => [
+        lockName,
+        problem && redactForReaders(problem.detail),
+      ]),
     )
     const locks = this.#dependencies.locks.activity(singletons)
     return { locks, problem: this.#store?.problem?.detail ?? null }

@@ -112,3 +112,16 @@ it('converts a rejection that is not an error, or that is its own cause', () => 
     'PostgreSQL: again',
   ])
 })
+
+it.each([
+  ['cannot run it with card 4111-1111', 'cannot run it with [redacted]'],
+  ['HTTP 500: {"params":["Y2FyZCA0MTEx"]}', 'HTTP 500: [redacted]'],
+  ['the proxy is restarting', 'the proxy is restarting'],
+])("cuts an unknown wrapper's text where it quotes a parameter: %s", (message, expected) => {
+  const values = [Buffer.from('card 4111-1111')]
+  const error = postgresError(Object.assign(new TypeError(message), { errno: 5, values }), values)
+  expect(error.message).toBe(`PostgreSQL: ${expected}`)
+  expect(error.cause).toBeInstanceOf(TypeError)
+  expect({ ...Object(error.cause) }).toEqual({ errno: 5 })
+  expect(Object(error.cause).stack).not.toMatch(/4111-|Y2Fy/)
+})

@@ -184,7 +184,7 @@ const logsIntroduction = `# Log lines
 Generated from the vocabulary of \`@nodosum/kernel\`: \`npm run reference\`.
 
 The default logger writes one JSON object per line to standard error. A logger that you pass, such as pino, gets the
-same fields. Payloads, headers, keys and certificates are never logged. For an error thrown by your handler, \`err\` has
+same fields. Payloads, headers, keys and certificates are not logged, with [these exceptions](production/privacy.md#exceptions). For an error thrown by your handler, \`err\` has
 only the fields listed below.
 
 | field | meaning |

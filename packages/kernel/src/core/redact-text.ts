@@ -9,11 +9,18 @@ type Rule = readonly [pattern: RegExp, replacement: string]
 const credentials: readonly Rule[] = [
   // A password may contain an unescaped "/" or "@", and `path.resolve` turns "://" into ":/".
   [/(?<=[a-z\d]{2})(?<!file)(:\/\/?[^\s:/[]{0,128}:)(?!\d+\/@)\S{1,512}@/gi, `$1${redacted}@`],
+  // In quotes, it may also contain spaces.
+  [/(["'][a-z][a-z\d+]{1,16}:\/\/[^\s:/"']{0,128}:)[^\n"']{1,512}@/gi, `$1${redacted}@`],
   // The same without a scheme.
   [/((?:^|[\s"'])\w{1,64}:)[^\s:/@"']{1,512}@(?=[\w.-]+[:/])/g, `$1${redacted}@`],
-  [/((?:password|pwd|secret|token|api_?key|signature)=)(?:'[^']*'|[^\s&"']+)/g, `$1${redacted}`],
+  [
+    /((?:[Pp]assword|PASSWORD|[Pp]wd|secret|token|api_?key|signature)=)(?:'[^']*'|[^\s&"']+)/g,
+    `$1${redacted}`,
+  ],
   [/(ncs1_|ngk1_|\bhv[sb]\.)[\w-]{16,}/g, `$1${redacted}`],
   [/-----BEGIN [A-Z ]{0,16}PRIVATE KEY-----(?:\s|\\[rn])+[\w+/]{16}[\w\s\\+/=-]*/g, redacted],
+  // `JSON.parse` quotes the start of a file that holds something else, such as a secret.
+  [/(Unexpected token )'.', "[\w+/-].{0,40}( is not valid JSON)/s, `$1${redacted}$2`],
 ]
 
 /**
@@ -30,8 +37,9 @@ const quotations: readonly Rule[] = [
   [/(\nparams: ).*/s, `$1${redacted}`],
 ]
 
-/** At least 32 bytes in base64 or hexadecimal. Only padded base64 may contain "/", or paths would match. */
-const encodedBytes = /(?<![a-z\d+/])[a-z\d+/]{43,}={1,2}|[\w+-]{43,}={0,2}/gi
+/** At least 32 bytes. The second form includes hexadecimal. */
+const base64 = /[a-z\d+/]{43,}={0,2}/gi
+const base64url = /[\w-]{43,}={0,2}/g
 
 /** For the text of a handler, in which random bytes are more likely a digest or an id than a secret. */
 export function redactHandlerText(text: string): string {
@@ -40,14 +48,21 @@ export function redactHandlerText(text: string): string {
 
 /** For text that may quote configuration. Any value may be a secret that was put into the wrong option. */
 export function redactSecrets(text: string): string {
-  return apply(credentials, text).replace(encodedBytes, (run) =>
-    isRandomBase64(run) ? redacted : run.replace(/[\da-f]{60,}/gi, redactHex),
-  )
+  return apply(credentials, text)
+    .replace(base64, (run) => (isRandomBase64(run) && !isPath(run) ? redacted : run))
+    .replace(base64url, (run) =>
+      isRandomBase64(run) ? redacted : run.replace(/[\da-f]{60,}/gi, redactHex),
+    )
 }
 
-/** For text that leaves the call it belongs to: log messages, events and health. */
+/** For text that leaves the call it belongs to, as in `node.health()`. */
 export function redactText(text: string): string {
   return redactSecrets(apply(quotations, text))
+}
+
+/** For text that the `read` scope sees, which includes log messages. It has no words of the application's code. */
+export function redactForReaders(text: string): string {
+  return redactText(text.replace(/( keeps crashing): .*/s, '$1'))
 }
 
 /**
@@ -79,6 +94,12 @@ function isRandomBase64(run: string): boolean {
     run.endsWith('=') ||
     run.replace(/\b[\da-f]{4,}\b|[A-Z]?[a-z]{3,}|[_-]/g, '').length > run.length / 5
   )
+}
+
+/** Two in five characters of random base64 are capitals. */
+function isPath(run: string): boolean {
+  const capitals = run.replace(/[^A-Z]/g, '').length
+  return run.includes('/') && !run.endsWith('=') && capitals < run.length / 6
 }
 
 function redactHex(digits: string): string {

@@ -1,6 +1,6 @@
 import { errorFields } from './error-fields.ts'
 import type { LogFields, Logger } from './logger.ts'
-import { redactText } from './redact-text.ts'
+import { redactForReaders } from './redact-text.ts'
 
 /** Operators search for these fields, and their values may well be random. */
 const identifier = /^(event|lock|register|singleton)$|_id$|hash|fingerprint/
@@ -10,7 +10,7 @@ export function redactingLogger(logger: Logger): Logger {
   const at =
     (level: Exclude<keyof Logger, 'child'>) =>
     (fields: LogFields, message: string): void =>
-      logger[level](redactFields(fields), redactText(message))
+      logger[level](redactFields(fields), redactForReaders(message))
   return {
     debug: at('debug'),
     info: at('info'),
@@ -23,7 +23,7 @@ export function redactingLogger(logger: Logger): Logger {
 function redactFields(fields: LogFields): LogFields {
   const copy = { ...fields }
   for (const [name, value] of Object.entries(fields))
-    if (typeof value === 'string' && !identifier.test(name)) copy[name] = redactText(value)
+    if (typeof value === 'string' && !identifier.test(name)) copy[name] = redactForReaders(value)
   // `errorFields` always sets the key error_code.
   if (fields.err !== undefined && !('error_code' in fields)) copy.err = errorFields(fields.err).err
   return copy

@@ -1,4 +1,5 @@
 import { type AdminNode, createAdminNode } from '@nodosum/admin'
+import { redactForReaders, redactStrings } from '@nodosum/kernel/internal'
 import type { RunningNode } from '../api/running-node.ts'
 import { redactedConfig } from '../config/redacted-config.ts'
 import { adminApplication } from './internal-applications.ts'
@@ -30,7 +31,7 @@ export function connectAdmin(node: RunningNode, layers: Layers): AdminNode {
       const links = { ...direct, connections, relayed: relays?.topology.relayed() ?? [] }
       const certificateEndsAtMs = layers.security.identity.notAfterMs
       return {
-        ...node.health(),
+        ...redactStrings(node.health(), redactForReaders),
         configurationHash,
         version,
         certificateEndsAtMs,
