@@ -111,6 +111,17 @@
       residualRisk: Without rules, every member may call every application.
       tests:
         - packages/nodosum/test/access.test.ts
+    - attack: implement an application to receive its calls, jobs or state
+      mitigation: Callers give work only to the nodes that [`servedBy`](production/access.md#who-may-serve) names, and report the others.
+      residualRisk: Without `servedBy`, every member may serve. A member that announces state per key can delay the moves of its keys, or have the entries discarded, but gets none.
+      tests:
+        - packages/nodosum/test/served-by.test.ts
+        - packages/nodosum/test/access.test.ts
+    - attack: read or change the jobs and dead letters of another application, through its own API, admin port or the CLI
+      mitigation: It needs the right to send the job, or to use `nodosum.admin`.
+      residualRisk: Database credentials are full authority. On PostgreSQL each process checks its own right, so one with other rules, a job client or plain SQL can read, claim and change every job. `nodosum.admin` is open unless a rule names it.
+      tests:
+        - docs/test/access-rules.test.ts
     - attack: impersonate another node
       mitigation: Identities come from certificates, never from a node's own claims.
       residualRisk: Replicas that share a certificate (`identity.match` is `cluster`) can impersonate each other.

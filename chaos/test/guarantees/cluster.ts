@@ -24,6 +24,7 @@ import { RateLimits } from './rate-limits.ts'
 import { requestIdMiddleware } from './request-ids.ts'
 import { hasMiddleware, hasSecret, hasVoters, type Setup } from './setups.ts'
 import { Lists } from './state-application.ts'
+import { implementTreasury, treasuryRule } from './treasury.ts'
 
 export const leaseMs = 1_200
 export const handlerSlots = 64
@@ -254,13 +255,16 @@ export class Cluster {
     const network = new NetworkSwitch()
     let process: Process | undefined
     const applications = this.journal.implement(library.nodosum, name, () => !!process?.isDead)
+    // Earlier releases reject `servedBy`.
+    const hasTreasury = this.setup.access === 'rules' && library === workspaceLibrary
     const options = {
-      ...this.#optionsOf(name, port),
+      ...this.#optionsOf(name, port, hasTreasury ? [...commonRules, treasuryRule] : commonRules),
       ...this.#storeOption(library, network),
       applications: [
         ...applications,
         ...this.lists.implement(library),
         ...this.tasks.implement(library, name),
+        ...(hasTreasury ? [implementTreasury(name)] : []),
       ],
       ...(hasMiddleware(this.setup) && !isSecondRelease(library) && requestIdMiddleware),
       ...more,
@@ -288,7 +292,7 @@ export class Cluster {
     return { store: { ...store.postgresStore(lockClient(this.database, network)), open } }
   }
 
-  #optionsOf(nodeId: string, port: number): NodeOptions {
+  #optionsOf(nodeId: string, port: number, rules: typeof commonRules): NodeOptions {
     const { size, store, access } = this.setup
     return {
       ...memberOptions({ nodeId, host, port }, this.directory, this.#secret),
@@ -305,7 +309,7 @@ export class Cluster {
   }
 }
 
-const rules = [
+const commonRules = [
   ...['shop', 'news', 'alerts', 'stored-lists', 'memory-lists', 'rate-limits'].map(
     (application) => ({
       application,

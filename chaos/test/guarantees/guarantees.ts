@@ -5,6 +5,7 @@ import * as nodosum from 'nodosum'
 import { expect, vi } from 'vitest'
 import { z } from 'zod'
 import { secondRelease } from '../../src/releases.ts'
+import { accessGuarantees } from './access-guarantees.ts'
 import { contractsOf } from './application.ts'
 import { delay, fastForward, until } from './clock.ts'
 import { handlerSlots } from './cluster.ts'
@@ -539,6 +540,7 @@ export const guarantees = [
       await until('the message is handled', () => journal.finishedOn(id).includes(to))
     },
   },
+  ...accessGuarantees,
   ...jobGuarantees,
   ...stateGuarantees,
   ...rateLimitGuarantees,

@@ -184,7 +184,8 @@ describe('a rate-limit store', { timeout: 120_000 }, () => {
     const access = { rules: [{ application: 'rate-limits', from: ['a', 'b'] }] }
     const { cluster, hit, fallbacks, a, b, c } = await startThree({ options: { access } })
     expect([await hit(a), await hit(b), fallbacks]).toEqual([[1], [2], []])
-    expect(await hit(c)).toEqual([1, 3])
+    expect(await hit(c)).toEqual([1])
+    expect(await hit(a)).toEqual([3])
     const denied = { code: 'ERR_NODOSUM_ACL_DENIED' }
     expect(fallbacks[0]).toMatchObject(denied)
     await expect(

@@ -36,6 +36,8 @@ export interface Messaging {
   } | null
   readonly isStoreShared: boolean
   readonly deadLetters: Omit<DeadLetterBox, 'isShared'>
+  /** Those of `deadLetters` that the access rules let this node read. */
+  readonly visibleDeadLetters?: Omit<DeadLetterBox, 'isShared'> | undefined
   readonly jobs?: ClusterJobs | undefined
   readonly jobInspector?: JobInspector | undefined
   snapshot(): Readonly<Record<string, ApplicationSnapshot>>

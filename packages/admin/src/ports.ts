@@ -117,8 +117,13 @@ export interface AdminNode {
   readonly schedules?: ClusterSchedules | undefined
   /** Absent if this node has neither voters nor a database for locks. */
   readonly quorum?: { activity(): NodeLockActivity; probe(): Promise<LockBackend> } | undefined
-  /** Resolves with null if this node has no message store. @throws if the store cannot be opened */
-  openDeadLetters(): Promise<DeadLetterBox | null>
+  /**
+   * Resolves with null if this node has no message store.
+   *
+   * @param reader a `peer` may use the admin channel, and so sees all; `self` sees what this node may read
+   * @throws if the store cannot be opened
+   */
+  openDeadLetters(reader?: 'self' | 'peer'): Promise<DeadLetterBox | null>
   /**
    * Copies this node's stored messages to a new file and returns its path, or null if there is nothing to
    * copy. The caller deletes the file.

@@ -9,6 +9,7 @@ import type {
   NodosumError,
   UnknownOutcome,
 } from '@nodosum/kernel'
+import type { ServerRules } from '@nodosum/kernel/internal'
 
 export type { LaneClass, LaneRefusal, MessageStore } from '@nodosum/kernel'
 
@@ -146,6 +147,8 @@ export interface Directory {
   readonly self: NodeId
   /** Sorted ids of the alive or suspect, non-draining members that run the application, including this node. */
   candidates(application: ApplicationId): readonly NodeId[]
+  /** Who may run an application. The lists of members already omit the others. Default: every member. */
+  readonly servers?: ServerRules | undefined
   /** Like `candidates`, but including draining members. */
   members?(application: ApplicationId): readonly NodeId[]
   /** All known members, including those that have failed or left. Topics require it. */

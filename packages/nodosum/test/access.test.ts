@@ -385,3 +385,34 @@ describe('the option access', () => {
     expect(() => nodeConfig({ ...base, ...options } as NodeOptions, undefined)).toThrow(problem)
   })
 })
+
+it('identifies servers with shared certificates by their role, whatever name they take', async () => {
+  const rules = [{ application: 'pay', from: ['*'], servedBy: [`${domain}/test/billing`] }]
+  const open = { join: ['*'] }
+  const lazy = { connectAheadMax: 0, access: { ...open, rules } }
+  const billing = await start({ nodeId: 'real', role: 'billing' }, [], lazy)
+  const caller = await start({ nodeId: 'buyer', role: 'web' }, [billing], {
+    ...lazy,
+    applications: [],
+  })
+  // These calls start as soon as gossip announces the impostor, which may be before its certificate is known.
+  const early = new Promise<unknown[]>((resolve) => {
+    const stop = caller.on('member', ({ member }) => {
+      if (member.nodeId !== 'billing' || !member.applications.includes('pay')) return
+      stop()
+      const named = (['send', 'read', 'watch'] as const).map((use) =>
+        outcome(caller, 'pay', use, 'billing'),
+      )
+      const routed = Array.from({ length: 20 }, () =>
+        caller.request(contracts.pay.read, 'read', { timeoutMs: 30_000 }),
+      )
+      resolve(Promise.all([Promise.all(named), Promise.all(routed)]))
+    })
+  })
+  await start({ nodeId: 'billing', role: 'web' }, [billing], { ...lazy, access: open })
+  expect(await early).toEqual([Array(3).fill('ERR_NODOSUM_ACL_DENIED'), Array(20).fill('done')])
+  expect(handled.get('buyer read pay of real')).toBe(20)
+  await until(() =>
+    [caller, billing].every((node) => node.application('pay').nodes().join() === 'real'),
+  )
+})

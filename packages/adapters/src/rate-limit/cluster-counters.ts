@@ -107,6 +107,8 @@ export class ClusterCounters {
       if (results.some((result) => typeof result === 'string' || result[3] === undefined))
         throw unsupported(member)
     } catch (error) {
+      // A member without the right owns no counters.
+      if (isNodosumError(error) && error.details.deniedServer !== undefined) return
       // Its counters go to nodes that know of the reset.
       if (!isNodosumError(error, 'ERR_NODOSUM_PEER_DRAINING')) throw error
     }

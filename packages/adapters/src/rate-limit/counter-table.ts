@@ -66,6 +66,7 @@ export class CounterTable {
       keyedState({
         load: (key) => this.#create(key),
         handover,
+        onlyCallersOwn: true,
         entriesMax,
         // The clocks round separately, and a counter must not vanish in its last millisecond.
         expiresAt: (counter) => expiryOf(counter) - clock.nowMs + Date.now() + 1,

@@ -121,10 +121,11 @@ export function createAdminNode(node: AdminNodeDependencies): AdminNode {
       messaging.tap = tap
     },
     backUpMessages: async () => (hasStore() ? backUpToFile(messaging, node.dataDirectory) : null),
-    openDeadLetters: async () => {
+    openDeadLetters: async (reader) => {
       if (!hasStore()) return null
       await messaging.openOutbox()
-      const { deadLetters, isStoreShared: isShared } = messaging
+      const { visibleDeadLetters, isStoreShared: isShared } = messaging
+      const deadLetters = (reader !== 'peer' && visibleDeadLetters) || messaging.deadLetters
       return {
         isShared,
         list: (page) => deadLetters.list(page),

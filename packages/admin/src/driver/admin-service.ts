@@ -201,7 +201,7 @@ export class AdminService {
   }
 
   #answer(node: AdminNode, request: PeerRequest): unknown {
-    if ('letters' in request) return this.localDeadLetters.answer(node, request)
+    if ('letters' in request) return this.localDeadLetters.answer(node, request, 'peer')
     if ('locks' in request) return answerLocks(node, request)
     if ('get' in request) {
       if (request.get === 'report') return this.#recorder.answer(request)

@@ -1,4 +1,4 @@
-import { errorFields, type Logger } from '@nodosum/kernel'
+import { errorFields, isNodosumError, type Logger } from '@nodosum/kernel'
 import type { DeadLetterOperation, OpenedLetter } from '../core/dead-letter.ts'
 import type { DeadLettersRequest } from '../core/peer-protocol.ts'
 import { redactLetter, withoutStack } from '../core/redaction.ts'
@@ -26,9 +26,10 @@ export class DeadLetterService {
   async answer(
     node: AdminNode,
     { letters: operation, skipsShared }: DeadLettersRequest,
+    reader: 'self' | 'peer' = 'self',
   ): Promise<DeadLettersResponse | { readonly problem: string }> {
     try {
-      const box = await node.openDeadLetters()
+      const box = await node.openDeadLetters(reader)
       if (box === null) return { result: null, isShared: false }
       const { isShared } = box
       if (operation.what === 'read' && !this.showsPayloads) {
@@ -39,6 +40,8 @@ export class DeadLetterService {
       const result = isShared && skipsShared ? null : await this.#run(box, operation)
       return { result, isShared }
     } catch (error) {
+      if (isNodosumError(error, 'ERR_NODOSUM_ACL_DENIED'))
+        return { problem: `${error.code}: ${error.message}` }
       return { problem: `store error: ${(error as Error).message}` }
     }
   }

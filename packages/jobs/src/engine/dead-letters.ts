@@ -80,6 +80,15 @@ interface DeadLettersDependencies<Letter extends DeadLetterSummary = DeadLetterS
     'self' | 'random' | 'deliver' | 'classifyError' | 'workers'
   > {
   wake(): void
+  /** Set if access rules may hide some of the dead letters. */
+  readonly access?: ReadAccess | undefined
+}
+
+/** What the access rules let the caller read. */
+interface ReadAccess {
+  allows(job: Pick<DeadLetterSummary, 'application' | 'method'>): boolean
+  /** @throws `ACL_DENIED` unless `allows` is true */
+  authorize(job: Pick<DeadLetterSummary, 'application' | 'method'>): void
 }
 
 type WithPayload<Letter> = Letter & { readonly payload: unknown }
@@ -102,24 +111,29 @@ export class DeadLetters<Letter extends DeadLetterSummary> {
   static lazy<Letter extends DeadLetterSummary>(
     open: () => Promise<{ readonly deadLetters: DeadLetters<Letter> }>,
     authorize?: (what: string) => void,
+    access?: () => ReadAccess | undefined,
   ): DeadLetters<Letter> {
-    return new DeadLetters(async () => (await open()).deadLetters.#open(), authorize)
+    return new DeadLetters(async () => {
+      const queue = await (await open()).deadLetters.#open()
+      // A store that is not shared holds only what this node has sent or was allowed to take over.
+      return queue.store.leaseMs === null ? queue : { ...queue, access: access?.() }
+    }, authorize)
   }
 
   /** Lists dead letters in enqueue order. @throws `CONFIG_INVALID` for invalid options or without a store */
   async list(page: DeadLetterPage = {}): Promise<readonly Letter[]> {
     checkCallOptions('deadLetters.list(page)', page, pageOptions)
-    const { limit = pageDefault, method } = page
+    const { limit = pageDefault } = page
     const queue = await this.#open()
     const found: DeadLetter[] = []
-    for await (const letters of pagesOf(queue, page, method === undefined ? limit : pageMax)) {
+    for await (const letters of pagesOf(queue, page, isFiltered(queue, page) ? pageMax : limit)) {
       found.push(...letters)
       if (found.length >= limit) break
     }
     return found.slice(0, limit).map((letter) => describe(queue.format, letter))
   }
 
-  /** Returns a dead letter with its payload, or null if none has this id. */
+  /** Returns a dead letter with its payload, or null if none has this id. @throws `ACL_DENIED` */
   async read(messageId: string): Promise<WithPayload<Letter> | null> {
     if (typeof messageId !== 'string') {
       const message = `deadLetters.read(messageId) takes a string, not ${described(messageId)}`
@@ -127,7 +141,9 @@ export class DeadLetters<Letter extends DeadLetterSummary> {
     }
     const queue = await this.#open()
     const [letter] = await queue.store.deadLetters({ id: messageId }, { after: 0, limit: 1 })
-    return letter === undefined ? null : await readPayload(queue, letter)
+    if (letter === undefined) return null
+    queue.access?.authorize(describe(queue.format, letter))
+    return await readPayload(queue, letter)
   }
 
   /** Yields the matching dead letters with their payloads, for example to copy them to a file. */
@@ -192,7 +208,7 @@ export class DeadLetters<Letter extends DeadLetterSummary> {
     const { store, logger } = queue
     await writeAudit(queue.audit, 'dead_letters.purge', query)
     let count = 0
-    if (query.method === undefined) count = await store.purge(filterOf(query))
+    if (!isFiltered(queue, query)) count = await store.purge(filterOf(query))
     else {
       for await (const letters of pagesOf(queue, query, pageMax)) {
         if (letters.length > 0) count += await removeDeadLetters(store, letters)
@@ -213,13 +229,26 @@ export function removeDeadLetters(
   return store.remove(positions, ids)
 }
 
-/** Yields the matches page by page. The store cannot filter by method, so a page may be short or empty. */
+/** The store can apply neither the filter by method nor the access rules. */
+function isFiltered({ access }: DeadLettersDependencies, { method }: DeadLetterQuery): boolean {
+  return access !== undefined || method !== undefined
+}
+
+/** Yields the matches that the caller may read, page by page. A page may be short or empty. */
 async function* pagesOf(
-  { store, format }: DeadLettersDependencies,
+  queue: DeadLettersDependencies,
   query: DeadLetterPage,
   limit: number,
 ): AsyncGenerator<readonly DeadLetter[], void, undefined> {
-  const { method } = query
+  const { store, format, access } = queue
+  const isMatch = (letter: DeadLetter): boolean => {
+    const job = describe(format, letter)
+    if (query.method !== undefined && job.method !== query.method) return false
+    if (access === undefined) return true
+    // Saying that there is no such dead letter would be false.
+    if (query.messageId !== undefined) access.authorize(job)
+    return access.allows(job)
+  }
   const filter = filterOf(query)
   let { after = 0 } = query
   for (;;) {
@@ -227,7 +256,7 @@ async function* pagesOf(
     const last = letters.at(-1)
     if (last === undefined) return
     after = last.position
-    yield letters.filter((each) => method === undefined || describe(format, each).method === method)
+    yield isFiltered(queue, query) ? letters.filter(isMatch) : letters
     if (letters.length < limit) return
   }
 }

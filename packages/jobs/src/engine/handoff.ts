@@ -82,22 +82,34 @@ export class Handoff<Sender> {
     return this.#channel.nodes().length > 0
   }
 
+  hasReceiver(isAllowed: ((node: string) => boolean) | undefined): boolean {
+    return isAllowed === undefined || this.#channel.nodes().some(isAllowed)
+  }
+
   /**
    * Resolves when the message is on another node's disk.
    *
    * @param leftMs returns the time until the drain's deadline
+   * @param isAllowed limits the receivers. Default: any node with a store
    * @throws the errors of the channel's `request`
    */
-  async send(message: StoredMessage, nowMs: number, leftMs: () => number = () => 0): Promise<void> {
+  async send(
+    message: StoredMessage,
+    nowMs: number,
+    leftMs: () => number = () => 0,
+    isAllowed?: (node: string) => boolean,
+  ): Promise<void> {
     // A message that leaves may come back.
     this.#accepted.clear()
     const payload = toHandoff(message, nowMs)
     const failed: unknown[] = []
     let lastError: Error | undefined
     do {
-      const nodes = this.#channel.nodes().filter((node) => !failed.includes(node))
+      const nodes = this.#channel
+        .nodes()
+        .filter((node) => !failed.includes(node) && isAllowed?.(node) !== false)
       if (nodes.length === 0) break
-      const node = this.#choose(nodes, failed.length > 0)
+      const node = this.#choose(nodes, failed.length > 0 || isAllowed !== undefined)
       const minMs = nodes.length === 1 ? lastTimeoutMinMs : timeoutMinMs
       const timeoutMs = Math.min(timeoutMaxMs, Math.max(minMs, Math.ceil(leftMs() * timeoutShare)))
       try {
@@ -115,9 +127,9 @@ export class Handoff<Sender> {
   }
 
   /** Returns undefined to leave the choice to the channel, which knows the load of each node. */
-  #choose(nodes: readonly string[], isRetry: boolean): string | undefined {
+  #choose(nodes: readonly string[], isFiltered: boolean): string | undefined {
     const responsive = nodes.filter((node) => !this.#timedOut.has(node))
-    if (!isRetry && responsive.length === nodes.length) return undefined
+    if (!isFiltered && responsive.length === nodes.length) return undefined
     const choices = responsive.length > 0 ? responsive : nodes
     return choices[this.#chosen++ % choices.length]
   }

@@ -42,6 +42,8 @@ import { localWorkers, type NewJobs, type Workers } from './workers.ts'
 /** The latest time that a Date can hold. Every waiting message is due by then. */
 const maxDateMs = 8_640_000_000_000_000
 const handoffBatch = { limit: 256, bytesMax: 4_194_304 }
+/** How many jobs without a receiver a handoff passes over. */
+const keptMax = 50_000
 
 /** How long `close` waits for a shared store. What stays claimed is recovered when its lease ends. */
 const sharedCloseTimeoutMs = 5_000
@@ -260,26 +262,30 @@ export class Outbox<
    * @param give resolves when another node has stored the message
    * @param isOver returns true when the time for the handoff is up
    */
-  async handOver(give: Give, isOver: () => boolean): Promise<void> {
+  async handOver(
+    give: Give,
+    isOver: () => boolean,
+    hasReceiver: (application: string) => boolean = () => true,
+  ): Promise<void> {
     const state = this.#state
     state.isPaused = true
     this.#poller.reconsider()
     // A shared store needs no handoff, because other nodes claim from it directly.
     if (this.#lease.isShared) return
+    /** The jobs without a receiver stay claimed until the end, so that the claims reach those behind them. */
+    const kept: (() => Promise<unknown>)[] = []
     const handOff = async (message: StoredMessage): Promise<boolean> => {
       const call = this.#completer.callOf(message)
       if (call === null) {
         await this.#completer.deadLetterMalformed(message)
         return true
       }
+      if (!hasReceiver(message.application)) {
+        const bare = { ...message, payload: new Uint8Array() }
+        return kept.push(this.#takeBack.bind(this, bare, call, message.failures)) < keptMax
+      }
       if (await this.#give(message, give)) return true
-      const failures = markInDoubt(message.failures, this.#nowMs())
-      await this.#completer.requeue(message, call, {
-        to: 'unrouted',
-        attempts: message.attempts - 1,
-        dueMs: earliestMs(message, call),
-        failures,
-      })
+      await this.#takeBack(message, call, markInDoubt(message.failures, this.#nowMs()))
       return false
     }
     const claim = { nowMs: maxDateMs, untilMs: this.#lease.untilMs(this.#nowMs()), ...handoffBatch }
@@ -293,10 +299,24 @@ export class Outbox<
         if (!(await batch).includes(true)) return
       }
     } finally {
+      await Promise.allSettled(kept.map((takeBack) => takeBack()))
       this.handoffInFlight = null
       state.isPaused = false
       this.#poller.reconsider()
     }
+  }
+
+  #takeBack(
+    message: StoredMessage,
+    call: Call,
+    failures: StoredMessage['failures'],
+  ): Promise<unknown> {
+    return this.#completer.requeue(message, call, {
+      to: 'unrouted',
+      attempts: message.attempts - 1,
+      dueMs: earliestMs(message, call),
+      failures,
+    })
   }
 
   /** Claims jobs from a shared store again. Call it only after `handOver` has resolved. */

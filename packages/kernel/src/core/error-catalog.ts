@@ -310,7 +310,8 @@ const entries = {
   },
   ERR_NODOSUM_ACL_DENIED: {
     class: 'security',
-    meaning: 'Access rules deny this node the call or the cluster operation.',
+    meaning:
+      'Access rules deny this node the call or the cluster operation, or do not let its target serve the application.',
     remedy:
       'Add the node to one of the rules named in the message, in `access.rules` on all nodes.',
   },

@@ -8,6 +8,11 @@ const events = {
     levels: ['warn'],
     meaning: 'A name in the option `access` matches no application, method or possible caller.',
   },
+  'access.server_denied': {
+    levels: ['warn'],
+    meaning:
+      'A node runs an application whose `servedBy` does not name it. It gets no work, unless the line has `dry_run: true`.',
+  },
   'admin.action': {
     levels: ['info'],
     meaning: 'An operator ran one of your `admin.actions` on a node.',

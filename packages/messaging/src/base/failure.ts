@@ -18,6 +18,7 @@ import type { EncodedPayload, PayloadCodec } from '@nodosum/kernel/codec'
 import type { LaneRefusal, OutgoingLane } from '../ports.ts'
 import { type Failure, failureTextBytes } from '../wire/message-frames.ts'
 import { type Limit, withLimit } from './limit.ts'
+import { shareClass } from './shared-class.ts'
 import { isTooLarge, type SizeLimit, tooLarge } from './size-limit.ts'
 import { issuesMax } from './standard-schema.ts'
 
@@ -33,6 +34,7 @@ export class ReadyFailure extends Error {
     this.failure = failure
   }
 }
+shareClass(ReadyFailure, 'ready-failure')
 
 /** Builds the rejection for a payload that fails its schema. The handler does not run. */
 export function inputRefused(message: string, issues: readonly string[]): ReadyFailure {
@@ -52,6 +54,7 @@ export class DeclaredFailure extends Error {
     this.data = data
   }
 }
+shareClass(DeclaredFailure, 'declared-failure')
 
 /** An error thrown by a handler on another node. It is the `cause` of a `REMOTE_ERROR`. */
 export class RemoteError extends Error {
@@ -297,4 +300,9 @@ export function neverSent(
 export function expiredInBuffers(timeoutMs: number): Failure {
   const message = `the call's timeout of ${timeoutMs} ms passed before the node could read it`
   return refusal('ERR_NODOSUM_OVERLOAD', message)
+}
+
+/** Whether a call was not sent, because its target may not run the application. */
+export function isServerDenial(error: unknown): boolean {
+  return isNodosumError(error) && error.details.deniedServer !== undefined
 }

@@ -105,7 +105,7 @@ export class DurableMessages implements OutboxPort {
 
   enqueue(given: DurableMessage): Promise<string> {
     const message = { ...given, call: copiedOptions(given.call) }
-    const error = this.#dependencies.sizeError(message)
+    const error = this.#dependencies.sizeError(message) ?? this.#denialOf(message)
     if (error !== null) return Promise.reject(error)
     if (!this.hasStore && message.call.features !== undefined)
       return Promise.reject(invalid('a job requires a store: set dataDirectory or store'))
@@ -114,6 +114,26 @@ export class DurableMessages implements OutboxPort {
     return this.outbox === null || this.#closeError !== null
       ? this.open().then((outbox) => this.#enqueue(outbox, message))
       : this.#enqueue(this.outbox, message)
+  }
+
+  /**
+   * A denied job could hold up its ordering key until a worker dead-letters it. Without `servedBy`, programs rely
+   * on that dead letter.
+   */
+  #denialOf({ application, call }: DurableMessage): NodosumError | null {
+    const { self: from, directory, access } = this.#dependencies
+    if (!directory.servers?.restricts(application)) return null
+    const verb = call.isBroadcast ? 'broadcast' : 'send'
+    const decision = access()?.judge({
+      application,
+      method: call.method,
+      verb,
+      from,
+      identity: null,
+    })
+    if (!decision?.refusal) return null
+    decision.tally?.add()
+    return new NodosumError('ERR_NODOSUM_ACL_DENIED', decision.refusal)
   }
 
   /** Makes this node obey the pauses of a store. Returns false if it has another store. */
@@ -209,11 +229,19 @@ export class DurableMessages implements OutboxPort {
     const handoff = this.#handoff
     if (handoff === null || !handoff.hasReceivers) return
     const give = (message: StoredMessage, nowMs: number): Promise<void> =>
-      handoff.send(message, nowMs, leftMs)
+      handoff.send(message, nowMs, leftMs, this.#receiverFilter(message.application))
     await Promise.all([
-      this.outbox?.handOver(give, isOver),
+      this.outbox?.handOver(give, isOver, (id) => handoff.hasReceiver(this.#receiverFilter(id))),
       includesRunning && this.outbox?.handOverRunning(give),
     ])
+  }
+
+  /** A handoff shows the payload to its receiver, so only a node that could run the job may get it. */
+  #receiverFilter(application: string): ((node: string) => boolean) | undefined {
+    const { servers } = this.#dependencies.directory
+    if (!servers?.restricts(application)) return undefined
+    return (node) =>
+      servers.isIdentified(node as NodeId) && servers.allows(application, node as NodeId)
   }
 
   undrain(): void {

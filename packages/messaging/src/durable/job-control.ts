@@ -137,6 +137,12 @@ export class JobControl {
       return Boolean(
         this.#dependencies.handlersOf(request.application)?.messageHandler(request.method),
       )
+    // Only workers share the cluster-wide limits of an application.
+    const denial = this.#dependencies.environment.directory.servers?.denial(
+      request.application,
+      from,
+    )
+    if (denial) keepCode(denial)
     const { slots, ledger } = this.#worker(request.application)
     if (request.kind === 'permits') return ledger.request(from, request).catch(keepCode)
     if (request.kind !== 'census') throw unsupported('unknown job control request')

@@ -1,5 +1,7 @@
 import {
+  authorizeJob,
   DeadLetters as DeadLetterQueue,
+  denialOf,
   type JobChannel,
   JobInspector,
   type JobRequest,
@@ -44,6 +46,7 @@ export class NodeJobs {
   readonly queries: Jobs
   readonly inspector: JobInspector
   readonly guardedDeadLetters: DeadLetters
+  readonly visibleDeadLetters: DeadLetters
   readonly runs: JobRunDependencies
   readonly #events: JobEvents
   readonly #durable: DurableMessages
@@ -79,7 +82,17 @@ export class NodeJobs {
       codec,
       parseEnvelope: parseStoredCall,
     })
-    this.guardedDeadLetters = DeadLetterQueue.lazy(async () => durable, authorize)
+    const access: Parameters<typeof DeadLetterQueue.lazy>[2] = () =>
+      environment.access === null
+        ? undefined
+        : {
+            allows: ({ application, method = null }) =>
+              denialOf({ application, method }, store.accessOf(own)) === null,
+            authorize: ({ application, method = null }) =>
+              authorizeJob({ application, method }, store.accessOf(own)),
+          }
+    this.guardedDeadLetters = DeadLetterQueue.lazy(async () => durable, authorize, access)
+    this.visibleDeadLetters = DeadLetterQueue.lazy(async () => durable, undefined, access)
     this.running = environment.jobs
     this.unusable = new UnusableJobs({
       self,

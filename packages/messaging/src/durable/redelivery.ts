@@ -9,7 +9,7 @@ import {
   stoppedCode,
 } from '@nodosum/jobs/internal'
 import { type ErrorCode, isNodosumError, type StoredMessage, utf8Decode } from '@nodosum/kernel'
-import { RemoteError } from '../base/failure.ts'
+import { isServerDenial, RemoteError } from '../base/failure.ts'
 
 /** Failures after which the handler may have started. */
 const inDoubtCodes: ReadonlySet<string> = new Set<ErrorCode>([
@@ -65,7 +65,8 @@ export function classifyError(error: unknown): Omit<DeliveryFailure, 'atMs'> {
   return {
     code,
     message,
-    mayHaveRun: attemptCodes.has(code),
+    // The job waits for a worker with the right, so that a wrong rule loses nothing.
+    mayHaveRun: attemptCodes.has(code) && !isServerDenial(error),
     isExcused: isGraceful,
     isPermanent,
     ...(code === 'ERR_NODOSUM_NO_HANDLER' &&

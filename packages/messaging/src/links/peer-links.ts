@@ -9,7 +9,8 @@ import { OldestRequests, type PendingRequest } from '../stats/oldest-requests.ts
 import { type LinkEvents, PeerLink } from './peer-link.ts'
 
 /** The part of `PeerLinks` through which a message lane reaches its peer. */
-export type LaneLinks = Pick<PeerLinks, 'get' | 'open' | 'problem' | 'reportDropped'>
+export type LaneLinks = Pick<PeerLinks, 'get' | 'open' | 'problem' | 'reportDropped'> &
+  Partial<Pick<PeerLinks, 'denial'>>
 
 /** Holds one `PeerLink` for each session of this node. */
 export class PeerLinks {
@@ -90,6 +91,11 @@ export class PeerLinks {
     if (absence !== null) return absence
     const message = `unknown or dead member "${peer}"; see node.members()`
     return new NodosumError('ERR_NODOSUM_PEER_UNKNOWN', message)
+  }
+
+  /** Returns an error if the node may not run the application. Ask after its session has opened, and before writing. */
+  denial(peer: NodeId, application: ApplicationId): NodosumError | null {
+    return this.#environment.directory.servers?.denial(application, peer) ?? null
   }
 
   /** Reports a broadcast as undelivered to one receiver, because it never reached a session. */

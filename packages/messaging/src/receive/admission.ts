@@ -1,4 +1,4 @@
-import { jobsApplication } from '@nodosum/jobs/internal'
+import { delivererDeniedCode, jobsApplication } from '@nodosum/jobs/internal'
 import type { ApplicationId } from '@nodosum/kernel'
 import { type Group, isInGroup } from '@nodosum/kernel/internal'
 import { refusal } from '../base/failure.ts'
@@ -51,7 +51,7 @@ export class Admission {
   admit(call: Envelope, hasHandler: boolean, bytes = 0, nowMs = 0): Failure | null {
     const { verb, session, checkCapacity } = this.#source
     const handlers = this.#handlers
-    const { access } = this.#deps
+    const { access, directory, self } = this.#deps
     const { method, key } = call
     // `JobIntake` authorizes a job that names its original sender.
     const denied =
@@ -62,6 +62,13 @@ export class Admission {
     if (!hasHandler) {
       return refusal('ERR_NODOSUM_NO_HANDLER', handlers.noHandler(handlerKinds[verb], method))
     }
+    const unserved = access && directory.servers?.denial(handlers.application, self)
+    // The caller has other rules. `ACL_DENIED` would make it dead-letter a job that another worker can run.
+    if (unserved)
+      return {
+        ...refusal('ERR_NODOSUM_NO_HANDLER', unserved.message),
+        remoteCode: delivererDeniedCode,
+      }
     if (verb === 'request' && session.controlIsLate) return slowReaderFailure(session.peer)
     // Check draining before capacity, because only a draining rejection makes the caller retry elsewhere.
     if (handlers.draining) return drainingFailure()

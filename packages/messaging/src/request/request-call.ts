@@ -279,11 +279,13 @@ class Request implements Attempt, Waiting {
     )
   }
 
-  #send(lane: OutboundRequests, { group }: Choice, nowMs: number): void {
+  #send(lane: OutboundRequests, { node, group }: Choice, nowMs: number): void {
     const options = this.#options
     const attempts = this.#attempts
     let headers: Uint8Array | null
     try {
+      const denial = this.#links.denial(node, this.#handlers.application)
+      if (denial !== null) throw denial
       headers = encodeHeaders({
         key: keyOf(this.#to),
         method: this.#call.method,

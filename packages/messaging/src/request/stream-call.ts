@@ -194,6 +194,8 @@ export class StreamCall implements AsyncIterableIterator<unknown> {
         node = choice.node
         this.#target = node
         const lane = await this.#lane(node, endMs)
+        const denial = links.denial(node, policy.application)
+        if (denial !== null) throw denial
         const { method, options } = this.#call
         const attempt = attempts.asked.length + 1
         const envelope = { key: keyOf(to), method, group: choice.group, attempt }

@@ -1,5 +1,5 @@
 import { fullJitter, isNodosumError, type NodeId, NodosumError } from '@nodosum/kernel'
-import { notConnected, reasonOf, withoutStack } from '../base/failure.ts'
+import { isServerDenial, notConnected, reasonOf, withoutStack } from '../base/failure.ts'
 import { messagingLimit } from '../base/limit.ts'
 import { classifyFailure } from '../base/retry-rule.ts'
 import type { Avoided, Target } from '../base/target.ts'
@@ -87,6 +87,8 @@ export class Attempts implements Avoided {
     this.last = error
     this.reason = reasonOf(error) ?? this.reason
     this.#failures += 1
+    // A shared certificate can turn out to lack the right only when the session has opened.
+    if (isServerDenial(error)) return node !== null && this.#hasOtherNode(node) ? 0 : null
     const code = isNodosumError(error) ? error.code : ''
     const isRetryable = isNodosumError(error) && error.details.remoteRetryable === true
     const retry = classifyFailure(code, isRetryable)

@@ -61,11 +61,13 @@ export function chooseNode(
     return { node: to as NodeId, group: null }
   }
   const nodes = (typeof to === 'string' ? [to] : to).map((id) => parseNodeId(id, 'to'))
-  const present = nodes.filter((node) => links.problem(node) === null)
+  const problemOf = (node: NodeId): NodosumError | null =>
+    links.problem(node) ?? deps.directory.servers?.denial(application, node) ?? null
+  const present = nodes.filter((node) => problemOf(node) === null)
   const node = pickPreferred(present, (some) => deps.random.pick(some), avoided)
   if (node !== undefined) return { node, group: null }
   const [first] = nodes
-  const problem = first === undefined ? null : links.problem(first)
+  const problem = first === undefined ? null : problemOf(first)
   if (problem !== null) throw problem
   if (isNodosumError(last)) throw last
   throw new NodosumError('ERR_NODOSUM_NO_TARGET', 'none of the target nodes is available')
@@ -132,10 +134,13 @@ function noTarget(
   const wanted = Object.entries(tags ?? {}).map(([name, value]) => `${name}=${value}`)
   const filter = wanted.length === 0 ? '' : ` with the tags ${wanted.join(', ')}`
   const absences = directory.absences?.(application) ?? []
+  const allowed = directory.servers?.restricts(application)
+    ? ' that servedBy in access.rules names'
+    : ''
   const reason =
     absences.length > 0
       ? absences.map(({ message }) => message).join('; ')
-      : 'no known member implements its contract or has registered an onMessage or onRequest handler'
+      : `no known member${allowed} implements its contract or has registered an onMessage or onRequest handler`
   const message = `no ready member${filter} runs ${application}: ${reason}`
   return new NodosumError('ERR_NODOSUM_NO_TARGET', message)
 }

@@ -202,9 +202,11 @@ export class PeerLane {
 
   trySend(payload: EncodedPayload, headers: Uint8Array | null = null): 'accepted' | ErrorCode {
     if (this.#waiting.size > 0) this.#dropEnded()
-    const out = this.#openLane()
+    const denial = this.#denial()
+    const out = denial === null ? this.#openLane() : null
     let result: 'accepted' | ErrorCode = 'ERR_NODOSUM_NOT_CONNECTED'
-    if (this.#waiting.size > 0) result = 'ERR_NODOSUM_BACKPRESSURE'
+    if (denial !== null) result = denial.code
+    else if (this.#waiting.size > 0) result = 'ERR_NODOSUM_BACKPRESSURE'
     else if (out !== null) result = out.offer(payload, headers)
     else {
       const problem = this.#links.problem(this.peer)
@@ -394,6 +396,8 @@ export class PeerLane {
     if (waiting.done || payload === null) return true
     let out: OutboundMessages | null
     try {
+      const denial = this.#denial()
+      if (denial !== null) throw denial
       out = this.#openLane()
     } catch (error) {
       // The lane could not be opened, for example because the session has reached its lane limit.
@@ -426,6 +430,10 @@ export class PeerLane {
   #settleNow(send: Send, error: NodosumError | null): void {
     if (send.sequence === 0) this.#end(send, error)
     else this.settle(send, error)
+  }
+
+  #denial(): NodosumError | null {
+    return this.#links.denial?.(this.peer, this.#lane.application) ?? null
   }
 
   #openLane(): OutboundMessages | null {

@@ -61,8 +61,10 @@ export class MessagingService {
   readonly calls: TypedCalls & PublishCall & EnqueueCall
   /** Durable messages that could not be delivered. */
   readonly deadLetters: DeadLetters
-  /** Like `deadLetters`, but `control` must allow this node to replay or purge. */
+  /** Like `deadLetters`, but limited by the access rules to what this node may read and change. */
   readonly guardedDeadLetters: DeadLetters
+  /** Like `guardedDeadLetters`, for a caller that has checked the rules of `nodosum.jobs` itself. */
+  readonly visibleDeadLetters: DeadLetters
   /** The jobs of the whole cluster. */
   readonly jobs: Jobs
   /** Reads jobs for the admin API. */
@@ -77,7 +79,7 @@ export class MessagingService {
   readonly #links: PeerLinks
   readonly #applications: ApplicationTable
   readonly #durable: DurableMessages
-  #announced = ''
+  #announced: string | null = ''
   #drainedMs: number | null = null
   #tracer: Tracing | null = null
   #tap: Tracing | null = null
@@ -164,6 +166,7 @@ export class MessagingService {
     this.jobs = this.#jobs.queries
     this.jobInspector = this.#jobs.inspector
     this.guardedDeadLetters = this.#jobs.guardedDeadLetters
+    this.visibleDeadLetters = this.#jobs.visibleDeadLetters
     this.namedJobs = namedJobs(outbox, codec, (id) => this.application(id))
     this.topics = new LazyTopics({
       ...{
@@ -221,6 +224,13 @@ export class MessagingService {
   set access(rules: AccessRules | null) {
     this.#environment.access = rules
     if (rules !== null) this.#links.reauthorize(rules)
+  }
+
+  /** Call this when `directory.servers` may decide differently. The applications are announced again. @internal */
+  serversChanged(): void {
+    if (this.#closing !== null) return
+    this.#announced = null
+    this.#announce()
   }
 
   /** Sets the tracer for calls and handlers that start from now on. Null turns tracing off. */

@@ -205,6 +205,9 @@ export class Claims {
 
   async handle(payload: unknown, from: NodeId): Promise<Permission | Page> {
     const request = parseRequest(payload)
+    // A node that has lost its right still asks new peers for their stamps, which claims nothing.
+    const denial = (request.type === 'pull' || request.stamp > 0) && this.#deps.peers.denial(from)
+    if (denial) throw denial
     this.#deps.checkAbsence()
     return request.type === 'pull'
       ? this.#onPull(request, from)
@@ -382,7 +385,8 @@ export class Claims {
       // The claims for a new view would otherwise wait for the rest of this one, and their calls too.
       const isAbandoned = pages >= shortPullPages && !isSameView(claim.view, peers.candidates)
       if (isAbandoned) claim.isOutdated = true
-      const wanted = progress.wantedFrom(peer[0])
+      // A node without the right is pulled from, so that it keeps no stale entry, but it is told no key.
+      const wanted = peers.denial(peer[0]) === null ? progress.wantedFrom(peer[0]) : undefined
       const request = {
         ...pull,
         stored,

@@ -198,9 +198,11 @@ export class Handover {
   #authorize(from: NodeId): string | null {
     const {
       application,
-      environment: { access },
+      environment: { access, directory },
     } = this.#host
     if (access === null || access.isDryRun) return null
+    const denial = directory.servers?.denial(application, from)
+    if (denial) return denial.message
     const identity = this.#host.identityOf(from)
     // Topics have no handler that could use the state.
     const methods = [...this.#host.methods()].filter(([, { kind }]) => kind !== 'topic')

@@ -1,7 +1,12 @@
 import { keyMovedCode } from '@nodosum/jobs/internal'
 import type { NodosumError } from '@nodosum/kernel'
 import { inRootContext } from '@nodosum/kernel/node'
-import { type CallOptions, checkCallOptions, checkFunction } from '@nodosum/kernel/options'
+import {
+  type CallOptions,
+  callFlag,
+  checkCallOptions,
+  checkFunction,
+} from '@nodosum/kernel/options'
 import { handlerFailure, invalid, ReadyFailure, refusal } from '../base/failure.ts'
 import { checkKey } from '../base/rule-checks.ts'
 import { isSchema } from '../base/standard-schema.ts'
@@ -20,6 +25,7 @@ const stateOptions: CallOptions = new Map([
       accepts: (value: unknown) => Number.isFinite(value) && Number(value) > 0,
     },
   ],
+  ['onlyCallersOwn', callFlag],
   ['handover', { takes: 'the schema of a value', accepts: isSchema }],
   [
     'entriesMax',

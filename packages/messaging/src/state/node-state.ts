@@ -62,6 +62,7 @@ export class NodeState implements OpenState {
       application,
       environment: { scheduler },
     } = host
+    if (options.onlyCallersOwn) host.environment.directory.servers?.limitToCallers(application)
     const counters = this.#counters
     const expiry =
       (options.expiresAt ?? options.ttlMs) === undefined

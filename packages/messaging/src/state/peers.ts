@@ -1,4 +1,4 @@
-import type { ApplicationId, ControlChannel, NodeId } from '@nodosum/kernel'
+import type { ApplicationId, ControlChannel, NodeId, NodosumError } from '@nodosum/kernel'
 import { stateChannelOf } from '../routing/state-channel.ts'
 import type { Prepare, Pull } from './messages.ts'
 import type { StateHost } from './types.ts'
@@ -35,6 +35,12 @@ export class Peers {
     return nodes
       .filter((node) => node !== self)
       .map((node) => [node, directory.bootId?.(node) ?? ''])
+  }
+
+  /** Returns an error if the access rules do not let the node run the application. */
+  denial(node: NodeId): NodosumError | null {
+    const { application, environment } = this.#host
+    return environment.directory.servers?.denial(application, node) ?? null
   }
 
   isKnown([node, boot]: Peer): boolean {

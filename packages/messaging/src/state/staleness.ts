@@ -62,6 +62,7 @@ export class Staleness {
   memberChanged({ nodeId, bootId, state, applications }: StateMember): void {
     const { host, peers, table, claims } = this.#deps
     if (nodeId === host.environment.self || !applications.includes(host.application)) return
+    if (peers.denial(nodeId) !== null) return
     // A suspicion makes a draining member a candidate again, but it does not take its keys back.
     const wasDraining = this.#draining.get(nodeId) === bootId
     if (state === 'draining') this.#draining.set(nodeId, bootId)

@@ -29,6 +29,11 @@ export interface KeyedStateOptions<T> {
   expiresAt?(value: T): number
   /** Expires an entry this long after its last use, or at `expiresAt` if that is earlier. Default: never. */
   readonly ttlMs?: number | undefined
+  /**
+   * Lets a node own keys only if the access rules allow its requests without a method. Set it if nodes use their
+   * own keys directly through `node.state`, where no rule is checked. Default: false.
+   */
+  readonly onlyCallersOwn?: boolean | undefined
 }
 
 /** The state of one key. Valid only until the callback of `use` ends. */

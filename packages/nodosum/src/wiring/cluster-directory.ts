@@ -13,7 +13,7 @@ const absencesMax = 3
 const generatedName = /^node-[0-9a-f]{12}$/
 
 interface DirectoryDependencies
-  extends Pick<Directory, 'self' | 'announce' | 'rttMs' | 'lost' | 'seesStrangers'> {
+  extends Pick<Directory, 'self' | 'announce' | 'rttMs' | 'lost' | 'servers' | 'seesStrangers'> {
   members(): readonly Member[]
   /** Unresponsive members that are still expected to return. */
   missing(): readonly string[]
@@ -28,6 +28,7 @@ export class ClusterDirectory implements Directory {
   readonly self: NodeId
   readonly absence: DirectoryDependencies['absence']
   readonly lost: Directory['lost']
+  readonly servers: Directory['servers']
   readonly seesStrangers: boolean
   client: Directory['client']
   isJoining = true
@@ -45,6 +46,7 @@ export class ClusterDirectory implements Directory {
     this.self = cluster.self
     this.absence = cluster.absence
     this.lost = cluster.lost
+    this.servers = cluster.servers
     this.seesStrangers = cluster.seesStrangers === true
   }
 

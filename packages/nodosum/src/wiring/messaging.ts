@@ -39,19 +39,22 @@ export function createMessaging(
   { sessions, afterSessions }: Sessions,
   foreignMembers: ForeignMembers | null,
 ): Messaging {
-  const { audit, accessRules, trust } = security
+  const { audit, accessRules, servers, trust } = security
   const directory = new ClusterDirectory({
     self: nodeId,
     members: () =>
-      membership
-        .members()
-        .map((one) => ({ ...shownMember(one, scheduler), applications: one.applications })),
+      membership.members().map((one) => ({
+        ...shownMember(one, scheduler),
+        applications: one.applications.filter((id) => servers.allows(id, one.nodeId)),
+      })),
+    servers,
     missing: () => membership.missing().map((one) => one.nodeId),
     lost: () => membership.lost(),
     seesStrangers: usesStoreDiscovery(config),
     isRefused: (peer) => trust.refuses(peer),
     // A client lists only its database, so that not even its own calls choose it.
-    announce: (ids) => membership.setApplications(config.client ? ids.filter(isSharedStore) : ids),
+    announce: (ids) =>
+      membership.setApplications(config.client ? ids.filter(isSharedStore) : servers.offer(ids)),
     rttMs: (peer) => membership.rttMs(peer),
     absence: (peer) => membership.heldBackError(peer) ?? trust.errorOf(peer),
   })
@@ -103,6 +106,7 @@ export function createMessaging(
   afterSessions.add(() => registers?.close())
   tableOwners.add(messaging)
   messaging.access = accessRules
+  servers.onChange = () => messaging.serversChanged()
   ports.watch?.(messaging)
   // Handlers are registered before other members can see this node.
   for (const implementation of config.applications) messaging.implement(implementation)

@@ -13,15 +13,13 @@ import {
   NodosumError,
   type TableSizes,
 } from '@nodosum/kernel'
-import { AccessTable } from '../core/access-rules.ts'
+import { AccessTable, listRules } from '../core/access-rules.ts'
 import { type Caller, Callers } from '../core/callers.ts'
 import { controlActions } from '../core/control-actions.ts'
 import { nodeUri, trustDomainOf } from '../core/spiffe-id.ts'
 import type { AccessOptions } from '../options/access.ts'
 import type { CallAuthorizer, IdentityMatch, PeerPorts } from '../ports.ts'
-
-/** Maximum number of rules named in a denial message. */
-const listedRulesMax = 5
+import { ServerRights } from './server-rights.ts'
 
 /** Maximum number of cached audit tallies. An evicted one costs an extra line in the audit log. */
 const talliesMax = 4_096
@@ -55,6 +53,7 @@ export class AccessControl implements ControlAccess {
   /** Null if there are no rules; every call is then allowed. */
   rules: CallAuthorizer | null = null
   join: readonly string[] | undefined
+  readonly servers: ServerRights
   readonly #dependencies: AccessControlDependencies
   #joinList: Callers | null = null
   readonly #tallies = new BoundedMap<string, AuditTally>(talliesMax)
@@ -63,6 +62,7 @@ export class AccessControl implements ControlAccess {
 
   constructor(options: AccessOptions | undefined, dependencies: AccessControlDependencies) {
     this.#dependencies = dependencies
+    this.servers = new ServerRights(dependencies)
     this.configure(options)
   }
 
@@ -71,6 +71,7 @@ export class AccessControl implements ControlAccess {
     this.#joinList = options.join === undefined ? null : new Callers(options.join)
     this.#table = new AccessTable(options.rules ?? [])
     this.rules = this.#compile(options)
+    this.servers.configure(this.#table, options.dryRun === true)
   }
 
   restricts(action: ControlAction): boolean {
@@ -93,6 +94,10 @@ export class AccessControl implements ControlAccess {
       verb,
       caller: this.#identify(caller),
     }).isAllowed
+  }
+
+  authorizeServing(application: string, { from }: ControlCaller): NodosumError | null {
+    return this.servers.denial(application, from as NodeId)
   }
 
   authorizeControl(
@@ -162,7 +167,10 @@ export class AccessControl implements ControlAccess {
     const detail = this.rules.isDryRun
       ? `dry run: ${sum('dryRun')} calls would have been refused`
       : `${sum('refused')} calls refused`
-    return [{ name: 'access', status: 'ok', detail }]
+    const hint = this.#table.leavesAdminOpen
+      ? '; nodosum.admin has no rule, so every member may read and change all jobs'
+      : ''
+    return [{ name: 'access', status: 'ok', detail: detail + hint }]
   }
 
   countTables(tables: TableSizes): void {
@@ -211,10 +219,4 @@ export class AccessControl implements ControlAccess {
     const { audit } = this.#dependencies
     return record.outcome === 'allow' ? audit.tally(record) : { add: () => void audit.note(record) }
   }
-}
-
-function listRules(rules: readonly number[]): string {
-  const names = rules.slice(0, listedRulesMax).map((index) => `access.rules[${index}]`)
-  const more = rules.length > listedRulesMax ? ` and ${rules.length - listedRulesMax} more` : ''
-  return names.join(', ') + more
 }

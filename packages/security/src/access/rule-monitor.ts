@@ -1,5 +1,6 @@
 import {
   type HealthCheck,
+  type HealthProblem,
   healthCheck,
   type Logger,
   type Scheduler,
@@ -43,11 +44,11 @@ export class RuleMonitor {
   }
 
   /** Adds the problems to the `access` check. A node that has only `access.join` has none otherwise. */
-  addProblems(checks: HealthCheck[]): HealthCheck[] {
+  addProblems(checks: HealthCheck[], others: readonly HealthProblem[] = []): HealthCheck[] {
     const problems = this.#check()
-    if (problems.length === 0) return checks
+    if (problems.length + others.length === 0) return checks
     const details = [
-      ...checks.map(({ detail }) => detail),
+      ...[...checks, ...others].map(({ detail }) => detail),
       ...problems.map(({ message }) => message),
     ]
     const due = this.#logged.map((detail) => ({
@@ -55,7 +56,7 @@ export class RuleMonitor {
       detail,
       remedy: 'Correct or remove the rule in the access option.',
     }))
-    return [{ ...healthCheck('access', '', due), detail: details.join('; ') }]
+    return [{ ...healthCheck('access', '', [...others, ...due]), detail: details.join('; ') }]
   }
 
   close(): void {

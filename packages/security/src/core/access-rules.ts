@@ -24,6 +24,11 @@ export interface AccessRule {
   readonly verbs?: readonly AccessVerb[] | undefined
   /** Certificate URIs and node ids, each with an optional trailing `*`. */
   readonly from: readonly string[]
+  /**
+   * The only nodes that may run the application, in the format of `from`. They may also call it. It needs a rule
+   * without `methods` and `verbs`. Default: every node that implements it.
+   */
+  readonly servedBy?: readonly string[] | undefined
 }
 
 /** A call to authorize. */
@@ -45,6 +50,15 @@ export interface AccessResult {
   readonly rules: readonly number[]
 }
 
+/** Maximum number of rules named in a denial message. */
+const listedRulesMax = 5
+
+export function listRules(rules: readonly number[]): string {
+  const names = rules.slice(0, listedRulesMax).map((index) => `access.rules[${index}]`)
+  const more = rules.length > listedRulesMax ? ` and ${rules.length - listedRulesMax} more` : ''
+  return names.join(', ') + more
+}
+
 interface Compiled {
   readonly index: number
   readonly methods: ReadonlySet<string | null> | null
@@ -58,14 +72,20 @@ interface Compiled {
  */
 export class AccessTable {
   readonly #rules = new Map<string, Compiled[]>()
+  readonly #servers = new Map<string, Pick<Compiled, 'index' | 'callers'>[]>()
 
   constructor(rules: readonly AccessRule[]) {
-    for (const [index, { application, methods, verbs, from }] of rules.entries()) {
+    for (const [index, { application, methods, verbs, from, servedBy }] of rules.entries()) {
+      if (servedBy !== undefined) {
+        const servers = { index, callers: new Callers(servedBy) }
+        this.#servers.set(application, [...(this.#servers.get(application) ?? []), servers])
+      }
       const compiled = {
         index,
         methods: methods === undefined ? null : new Set(methods),
         verbs: verbs === undefined ? null : new Set(verbs),
-        callers: new Callers(from),
+        // A server can run any handler anyway, and needs the right to take over jobs and state.
+        callers: new Callers([...from, ...(servedBy ?? [])]),
       }
       const known = this.#rules.get(application)
       if (known === undefined) this.#rules.set(application, [compiled])
@@ -76,6 +96,22 @@ export class AccessTable {
   /** The number of applications that have rules. */
   get applications(): number {
     return this.#rules.size
+  }
+
+  /** Whether servers are restricted, although every member may manage their jobs through the admin channel. */
+  get leavesAdminOpen(): boolean {
+    return this.#servers.size > 0 && !this.#rules.has(adminApplication)
+  }
+
+  namesServersOf(application: string): boolean {
+    return this.#servers.has(application)
+  }
+
+  decideServing(application: string, server: Caller): AccessResult {
+    const rules = this.#servers.get(application) ?? []
+    const allowing = rules.find(({ callers }) => callers.has(server))
+    if (allowing !== undefined) return { isAllowed: true, rules: [allowing.index] }
+    return { isAllowed: rules.length === 0, rules: rules.map(({ index }) => index) }
   }
 
   /** Unlike the methods of an application, each action is restricted only by the rules that cover it. */

@@ -24,6 +24,8 @@ export interface RuleProblem {
   readonly isCertain: boolean
 }
 
+const jobClientUri = 'spiffe://nodosum/database-client'
+
 const builtIn = [
   adminApplication,
   ...Object.values(controlActions).map(({ application }) => application),
@@ -56,6 +58,7 @@ export function* findRuleProblems(
     )
     yield* checkMethods(path, rule, known.methodsOf(rule.application))
     yield* checkCallers(`${path}.from`, rule.from, admitted, known)
+    yield* checkCallers(`${path}.servedBy`, rule.servedBy ?? [], admitted, known)
   }
   yield* checkCallers('access.join', join ?? [], ['*'], known)
 }
@@ -110,7 +113,8 @@ function* checkCallers(
   admitted: readonly string[],
   known: KnownNames,
 ): Generator<RuleProblem> {
-  for (const pattern of patterns) {
+  // A job client is not a member, so neither its trust domain nor `access.join` applies to it.
+  for (const pattern of patterns.filter((one) => one !== jobClientUri)) {
     const problem = admitted.some((one) => overlaps(one, pattern))
       ? findCallerProblem(pattern, known)
       : 'can never match: access.join does not list it'

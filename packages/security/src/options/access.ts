@@ -63,7 +63,26 @@ const ruleSchema = (isReserved: (application: string) => boolean) =>
     from: callers.describe(
       `The callers that the rule allows: ${callersText}. An empty list allows no caller.`,
     ),
+    servedBy: callers
+      .optional()
+      .describe(
+        'The only nodes that may run the application, in the format of from. They may also call it. Default: every node that implements it.',
+      ),
   })
+
+function checkServers(
+  { application, methods, verbs, servedBy }: AccessRule,
+  context: RefinementCtx,
+): void {
+  if (servedBy === undefined) return
+  const reject = (message: string): void =>
+    context.addIssue({ code: 'custom', message, path: ['servedBy'] })
+  if (application.startsWith('nodosum.')) reject(`does not apply to ${application}; omit it`)
+  else if (methods !== undefined || verbs !== undefined)
+    reject('applies to the whole application; move it to a rule without methods and verbs')
+  else if (servedBy.includes('*'))
+    reject('would let every node call the application; omit it to let every node serve')
+}
 
 function checkControlRule(
   { application, methods, verbs }: AccessRule,
@@ -86,7 +105,7 @@ export const accessSchema = (
 ): ZodType<Required<Omit<AccessOptions, 'join'>> & AccessOptions> =>
   z.strictObject({
     rules: z
-      .array(ruleSchema(isReserved).superRefine(checkControlRule))
+      .array(ruleSchema(isReserved).superRefine(checkControlRule).superRefine(checkServers))
       .max(1_000)
       .default([])
       .describe(
@@ -116,6 +135,9 @@ export function checkCallers(
       if (!isUriPattern(name)) refuse(unproven, ...path, index)
     }
   }
-  for (const [index, { from }] of rules.entries()) check(from, 'rules', index, 'from')
+  for (const [index, { from, servedBy = [] }] of rules.entries()) {
+    check(from, 'rules', index, 'from')
+    check(servedBy, 'rules', index, 'servedBy')
+  }
   check(join, 'join')
 }

@@ -47,8 +47,9 @@ function checkNames({ identity, access, revoked, admin }: SecretOptions, reject:
     if (callers.every((caller) => caller === '*')) return
     reject(`${unenforceable}; use identity instead of secret`, 'access', ...path)
   }
-  for (const [index, { from }] of (access?.rules ?? []).entries()) {
+  for (const [index, { from, servedBy = [] }] of (access?.rules ?? []).entries()) {
     checkCallers(from, 'rules', index, 'from')
+    checkCallers(servedBy, 'rules', index, 'servedBy')
   }
   // During a migration, this list still selects the shared certificates to accept.
   if (identity?.match !== 'cluster') checkCallers(access?.join ?? [], 'join')

@@ -12,10 +12,12 @@ import {
   silentAudit,
   type TableSizes,
 } from '@nodosum/kernel'
+import type { ServerRules } from '@nodosum/kernel/internal'
 import { AccessControl } from '../access/access-control.ts'
 import { AdmissionAudit, callAdmit } from '../access/admission.ts'
 import { type Bans, type Offence, PeerBans } from '../access/bans.ts'
 import { PeerTrust } from '../access/peer-trust.ts'
+import type { ServerRights } from '../access/server-rights.ts'
 import { Standing } from '../access/standing.ts'
 import type { AuditLock, AuditLog, AuditSnapshot } from '../audit/audit-log.ts'
 import { localRecord } from '../core/audit-records.ts'
@@ -58,6 +60,8 @@ export interface NodeSecurity {
   readonly accessJoin: readonly string[] | undefined
   /** Authorizes cluster control by the current rules. */
   readonly access: ControlAccess
+  /** Decides which members may run an application. @internal */
+  readonly servers: ServerRules & Pick<ServerRights, 'offer' | 'onChange'>
   readonly bans: Bans
   /** Tracks members that reject this node or are rejected by it. */
   readonly trust: Pick<
@@ -182,6 +186,7 @@ async function assemble(
     access,
     bans,
     trust,
+    servers: access.servers,
     get identity() {
       return identity
     },
@@ -232,6 +237,7 @@ async function assemble(
           for (const pool of ports.pools) pool.reloadCredentials(fresh)
           identity = fresh
           standing.reset()
+          access.servers.changed()
         },
       }),
     countTables: (tables) => {

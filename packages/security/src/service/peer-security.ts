@@ -28,7 +28,7 @@ import type { Revocations } from '../revocation/revocations.ts'
 import { CertificateReloader } from './certificate-reloader.ts'
 import { CertificateRenewal } from './certificate-renewal.ts'
 import type { Credentials } from './credentials.ts'
-import { auditHealth, certificateHealth } from './health.ts'
+import { auditHealth, certificateHealth, secretHealth } from './health.ts'
 
 /** The part of a node's security that acts on connections and talks to peers. */
 export interface PeerSecurity {
@@ -58,7 +58,9 @@ export interface PeerSecurity {
   configureIdentity(next: SecurityConfig): Promise<void>
   /** Applies a changed option `access`. Pass the new `accessRules` to messaging afterwards. */
   configureAccess(next: SecurityConfig): void
-  /** Returns the `certificate` health check, plus the `audit` check if there is an audit log. */
+  /** Whether this node or its certificate is revoked, by its own lists or by those of all its peers. */
+  isRevoked(): boolean
+  /** Returns the `certificate` health check, plus `secret` if one is weak and `audit` if there is an audit log. */
   health(): HealthCheck[]
   /** Returns the `access` health check if there are rules, and the `bans` check while a member is banned. */
   accessHealth(): HealthCheck[]
@@ -175,6 +177,7 @@ export function connectPeers(
 
   revocations.onChange = () => exclusions.review()
   trust.onRetry = open
+  access.servers.connect(ports)
   bans.connect({
     channel: ports.bansChannel,
     connected: () =>
@@ -192,7 +195,10 @@ export function connectPeers(
 
   return {
     gossipKeys,
-    attached: (peer, shown) => exclusions.attached(peer, shown),
+    attached: (peer, shown) => {
+      exclusions.attached(peer, shown)
+      access.servers.attached()
+    },
     removeMember: (nodeId) => removal.remove(nodeId),
     compareKeys: (peer) => exchange.compare(peer),
     compareKeysSoon: (peer) => exchange.compareSoon(peer),
@@ -223,16 +229,18 @@ export function connectPeers(
       if (match === 'cluster') useIdentity(identity())
       if (String(join) !== String(access.join)) exclusions.review()
     },
+    isRevoked: () => exclusions.isSelfRevoked(),
     health: () => [
       certificateHealth(identity(), scheduler.wallMs(), {
         revoked: standing.ownRevocation(),
         reloadProblem: reloader.problem,
         revocationProblems: revocations.problems,
       }),
+      ...secretHealth(credentials.weakSecrets),
       ...auditHealth(audit.snapshot),
     ],
     accessHealth: () => [
-      ...ruleMonitor.addProblems(access.health(ports.deniedCalls)),
+      ...ruleMonitor.addProblems(access.health(ports.deniedCalls), access.servers.problems),
       ...bans.health(),
     ],
     countTables: (tables) => {
