@@ -1,4 +1,6 @@
 /** For Nodosum's own packages. Nothing here is covered by the compatibility promises. */
+
+export { checkJobOptions } from './bullmq-options.ts'
 export {
   type DeadLetterPage,
   type DeadLetterQuery,

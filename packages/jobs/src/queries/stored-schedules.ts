@@ -2,6 +2,7 @@ import { type Logger, newBootId, type Random } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
 import { asciiJson, type ScheduleRow, type SharedJobs } from '@nodosum/kernel/internal'
 import { type CallOptions, checkCallOptions } from '@nodosum/kernel/options'
+import { checkJobOptions } from '../bullmq-options.ts'
 import { invalid } from '../job-errors.ts'
 import { integer, transactionOptions } from '../job-options.ts'
 import { ownIdOption } from '../records/job-ids.ts'
@@ -75,7 +76,7 @@ export class StoredSchedules {
   async set(method: QueuedMethod, payload: unknown, options: StoredScheduleOptions): Promise<void> {
     const call = 'jobs.setSchedule(method, payload, options)'
     const { template, random, authorize, logger } = this.#dependencies
-    checkCallOptions(call, options ?? null, setOptions)
+    checkJobOptions(call, options ?? null, setOptions)
     const { id, headers, orderingKey, transaction, ...given } = options
     const { of } = addressOf(call, method, id)
     const value = asciiJson(

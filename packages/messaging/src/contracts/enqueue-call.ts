@@ -1,5 +1,5 @@
-import { ownIdOption } from '@nodosum/jobs/internal'
-import { type CallOptions, callFlag, checkCallOptions } from '@nodosum/kernel/options'
+import { checkJobOptions, ownIdOption } from '@nodosum/jobs/internal'
+import { type CallOptions, callFlag } from '@nodosum/kernel/options'
 import { checkContractCall, enqueueCall } from '../base/call-checks.ts'
 import { copyOf } from '../base/copied-options.ts'
 import { invalid } from '../base/failure.ts'
@@ -73,7 +73,7 @@ export function parseEnqueue(
   wallMs: number,
   call: string = enqueueCall.call,
 ): { readonly options: TypedSendOptions; readonly ticket: JobTicket | undefined } {
-  checkCallOptions(call, given, enqueueOptions)
+  checkJobOptions(call, given, enqueueOptions)
   const { id, replace = false, delayMs, ...rest } = withAttempts(call, copyOf(given ?? {}))
   checkContractCall('enqueue', method, rest)
   if (replace && id === undefined) throw invalid(`${call}: replace requires id`)

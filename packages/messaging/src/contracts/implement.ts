@@ -1,7 +1,7 @@
-import { type ClusterLimits, workerOptions } from '@nodosum/jobs/internal'
+import { type ClusterLimits, checkJobOptions, workerOptions } from '@nodosum/jobs/internal'
 import { NodosumError } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
-import { type CallOptions, checkCallOptions, described } from '@nodosum/kernel/options'
+import { type CallOptions, described } from '@nodosum/kernel/options'
 import { DeclaredFailure, inputRefused, invalid } from '../base/failure.ts'
 import {
   type InputOf,
@@ -86,7 +86,7 @@ export function implementation(
   handlers: unknown,
   limits?: Implementation['limits'],
 ): Implementation {
-  checkCallOptions(`${application}.implement(handlers, limits)`, limits, implementOptions)
+  checkJobOptions(`${application}.implement(handlers, limits)`, limits, implementOptions)
   const where = `${application}.implement(handlers)`
   if (typeof handlers !== 'object' || handlers === null) {
     throw invalid(

@@ -1,5 +1,5 @@
-import { checkBackoff, type JobOptions, jobOptions } from '@nodosum/jobs/internal'
-import { type CallOption, type CallOptions, checkCallOptions } from '@nodosum/kernel/options'
+import { checkBackoff, checkJobOptions, type JobOptions, jobOptions } from '@nodosum/jobs/internal'
+import type { CallOption, CallOptions } from '@nodosum/kernel/options'
 import { invalid } from '../base/failure.ts'
 import type { Schema } from '../base/standard-schema.ts'
 import { checkProperties, type MessageDefinition } from './definitions.ts'
@@ -59,7 +59,7 @@ export function job<
   const kept = ['result', 'progress'].filter((name) => name in Object(definition))
   checkProperties(call, definition, ['payload', ...kept], Object.keys(Object(definition)))
   const { payload, result, progress, ...given } = definition
-  checkCallOptions(call, given, definitionOptions)
+  checkJobOptions(call, given, definitionOptions)
   const { keepMs = kept.length > 0 ? dayMs : 0, ...options } = withAttempts(call, given)
   checkBackoff(call, options)
   if (keepMs === 0 && kept.length > 0)
