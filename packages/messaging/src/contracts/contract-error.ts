@@ -1,5 +1,4 @@
-// A global symbol, so that errors are recognised even if two copies of this package are loaded.
-const brand: symbol = Symbol.for('nodosum.contract-error')
+import { shareClass } from '../base/shared-class.ts'
 
 /**
  * An error declared by a contract. A handler throws it, and the caller receives its code and data. Create one
@@ -30,8 +29,8 @@ export class ContractError<Code extends string = string, Data = unknown> extends
   }
 }
 
+shareClass(ContractError, 'contract-error')
 Object.defineProperties(ContractError.prototype, {
-  [brand]: { value: true },
   name: { value: 'ContractError', writable: true, configurable: true },
 })
 
@@ -40,8 +39,6 @@ export function isContractError(
   value: unknown,
   method: { readonly application: string; readonly name: string },
 ): value is ContractError {
-  if (typeof value !== 'object' || value === null) return false
-  if ((value as Record<symbol, unknown>)[brand] !== true) return false
-  const error = value as ContractError
-  return error.application === method.application && error.method === method.name
+  if (!(value instanceof ContractError)) return false
+  return value.application === method.application && value.method === method.name
 }

@@ -2,6 +2,7 @@ import type { DatabaseClient, DeclaredLocals, HandlerLocals, HandlerTrace } from
 import type { PayloadCodec } from '@nodosum/kernel/codec'
 import { inRootContext } from '@nodosum/kernel/node'
 import { messageIdPrefix } from '../base/message-id.ts'
+import { shareClass } from '../base/shared-class.ts'
 import type { OutboxPort } from '../base/stored-call.ts'
 import { isPinnedId } from '../base/stored-call.ts'
 import type { IncomingLane, Session } from '../ports.ts'
@@ -262,11 +263,12 @@ export class HandlerContext implements MessageContext {
 
   /** Returns the codec for the handler's output. Internal: not for use by handlers. */
   static codecOf(context: MessageContext): PayloadCodec {
-    return (context as HandlerContext).#origin.codec
+    return #origin in context ? context.#origin.codec : classOf(context).codecOf(context)
   }
 
   /** Returns the receiving node, and the group within which the call was routed. Internal. */
   static routeOf(context: HandlerContext): { node: object; group: Envelope['group'] } {
+    if (!(#origin in context)) return classOf(context).routeOf(context)
     return { node: context.#origin.node, group: context.#envelope.group }
   }
 
@@ -280,4 +282,10 @@ export class HandlerContext implements MessageContext {
     if (controller === null) this.#controller = 'aborted'
     else if (controller !== 'aborted') inRootContext(() => controller.abort())
   }
+}
+shareClass(HandlerContext, 'handler-context')
+
+/** If another copy of this package has made a context, only that copy's class can read its private fields. */
+function classOf(context: object): typeof HandlerContext {
+  return context.constructor as typeof HandlerContext
 }
