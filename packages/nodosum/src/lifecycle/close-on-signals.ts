@@ -6,6 +6,7 @@ import type { DrainOptions, Node } from '../api/node.ts'
 import { isServer, serverForms } from './close-server.ts'
 import { signalledNodes } from './drain-control.ts'
 import { isNextServer, NextServer } from './next-server.ts'
+import { onRestartSignal } from './restart-signal.ts'
 
 const signals = ['SIGTERM', 'SIGINT'] as const
 
@@ -15,7 +16,7 @@ const isPid1 = process.pid === 1
 /**
  * Drains and closes the node on SIGTERM or SIGINT, then re-raises the signal. As PID 1 it exits with 143 or
  * 130 instead. A second signal exits immediately. If the process has other listeners for the signal, exiting
- * is left to them.
+ * is left to them. SIGUSR2, which nodemon sends, also drains the node unless it has another listener.
  *
  * In a Next.js server it finds the HTTP server itself, and defers the existing listeners until the node has
  * closed.
@@ -42,6 +43,9 @@ export function closeOnSignals(node: Node, options: DrainOptions = {}): () => vo
     if (started) return finish(signal)
     started = true
     signalledNodes.add(node)
+    // PM2 also sends SIGINT, and its logs must stay JSON.
+    if (signal === 'SIGINT' && process.stderr.isTTY)
+      process.stderr.write(`\nDraining ${node.id}; press Ctrl-C again to stop waiting\n`)
     node
       .drain({ deadlineMs: deadlineMs ?? 30_000, server: server ?? next?.server, noticeMs })
       .catch(() => undefined)
@@ -49,7 +53,10 @@ export function closeOnSignals(node: Node, options: DrainOptions = {}): () => vo
       .catch(() => undefined)
       .finally(() => finish(signal))
   }
+  // A repeated SIGUSR2 does not cut the drain short, because nodemon may send two for one restart.
+  const releaseRestart = isPid1 ? null : onRestartSignal((signal) => started || handler(signal))
   const release = (): void => {
+    releaseRestart?.()
     for (const signal of signals) process.removeListener(signal, handler)
     next?.release()
   }
