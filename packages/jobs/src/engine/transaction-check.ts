@@ -42,11 +42,14 @@ export class TransactionCheck {
     onAutocommit: OnAutocommit | undefined,
   ): Promise<void> {
     const { store, state, scheduler } = this.#dependencies
-    if ((await store.isTransaction?.(client, true)) !== false) return
-    this.#warn(
-      'context.firstTime(transaction)',
-      "the record is deleted if the handler throws, but after a crash the retry counts as a duplicate and the handler's effect is lost",
-    )
+    const isTransaction = await store.isTransaction?.(client, true)
+    if (isTransaction === true || store.undoRecord === undefined) return
+    // A test cluster's store cannot tell, and deletes the record in place of a rollback.
+    if (isTransaction === false)
+      this.#warn(
+        'context.firstTime(transaction)',
+        "the record is deleted if the handler throws, but after a crash the retry counts as a duplicate and the handler's effect is lost",
+      )
     onAutocommit?.(async () => {
       // The handler may have failed because the database is down, and a retry must not find the record.
       for (;;) {

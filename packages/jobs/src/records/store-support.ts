@@ -8,7 +8,7 @@ const migrationRemedy =
 /** @param feature names what the caller has asked for @throws `CONFIG_INVALID` with the remedy */
 export function requireShared(store: MessageStore | null, feature: string): SharedJobs {
   if (store?.shared !== undefined) return store.shared
-  if (store?.firstTime !== undefined) throw invalid(`${feature} ${migrationRemedy}`)
+  if (store?.isTransaction !== undefined) throw invalid(`${feature} ${migrationRemedy}`)
   throw invalid(
     `${feature} requires a store that all nodes share: createNode({ store: postgresStore(pool) }), or in tests createTestCluster({ sharedStore: true })`,
   )

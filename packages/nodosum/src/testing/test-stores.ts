@@ -14,7 +14,7 @@ export class TestStores {
   #hasJobs = false
 
   constructor({ sharedStore, time }: TestClusterConfig) {
-    this.#shared = sharedMemoryStore(leaseMs[time])
+    this.#shared = sharedMemoryStore(leaseMs[time], { mocksTransactions: true })
     this.#isShared = sharedStore
   }
 
@@ -27,7 +27,7 @@ export class TestStores {
     // The options are not validated yet.
     for (const one of Array.isArray(applications) ? applications : [])
       for (const method of one?.methods?.values() ?? []) this.#hasJobs ||= 'isJob' in method
-    const own = this.#own.get(id) ?? memoryStore()
+    const own = this.#own.get(id) ?? memoryStore({ mocksTransactions: true })
     this.#own.set(id, own)
     return {
       // A shared store keeps the budget of `clusterRate` in its registers.

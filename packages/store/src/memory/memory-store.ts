@@ -15,27 +15,41 @@ import {
   sharedQueues,
 } from './memory-records.ts'
 
+interface MemoryStoreOptions {
+  /**
+   * Accepts any object as a transaction, and never calls it. Writes take effect at once, and the record of
+   * `firstTime` is deleted if its handler throws. Default: false.
+   */
+  readonly mocksTransactions?: boolean | undefined
+}
+
 /**
  * An in-memory message store that implements the contract of `@nodosum/store`. Its data survives closing and
  * reopening, so a test can simulate restarts.
  */
-export function memoryStore(): StoreSource {
-  const open = memoryDatabase(null)
+export function memoryStore(options: MemoryStoreOptions = {}): StoreSource {
+  const open = memoryDatabase(null, options)
   return { open: async () => open(() => false) }
 }
 
 /**
- * An in-memory store that several nodes share, as they would share PostgreSQL. It has no transactions.
+ * An in-memory store that several nodes share, as they would share PostgreSQL.
  *
  * @param leaseMs how long the jobs of a killed node stay claimed
  * @returns a function that returns one node's source, whose calls fail once `isKilled` returns true
  */
-export function sharedMemoryStore(leaseMs: number): (isKilled: () => boolean) => StoreSource {
-  const open = memoryDatabase(leaseMs)
+export function sharedMemoryStore(
+  leaseMs: number,
+  options: MemoryStoreOptions = {},
+): (isKilled: () => boolean) => StoreSource {
+  const open = memoryDatabase(leaseMs, options)
   return (isKilled) => ({ open: async () => open(isKilled) })
 }
 
-function memoryDatabase(leaseMs: number | null): (isKilled: () => boolean) => MessageStore {
+function memoryDatabase(
+  leaseMs: number | null,
+  { mocksTransactions }: MemoryStoreOptions,
+): (isKilled: () => boolean) => MessageStore {
   const isShared = leaseMs !== null
   const messages = new Map<number, Row>()
   const all: MemoryTables = {
@@ -45,6 +59,7 @@ function memoryDatabase(leaseMs: number | null): (isKilled: () => boolean) => Me
     schedules: new Map(),
   }
   const keys = new Map<string, { readonly fingerprint: string; readonly handledMs: number }>()
+  const handled = new Set<string>()
   let last = 0
   let opened = 0
 
@@ -89,8 +104,22 @@ function memoryDatabase(leaseMs: number | null): (isKilled: () => boolean) => Me
       return all
     }
     const queues = memoryQueues(messages, check)
+    const transactions: Pick<MessageStore, 'firstTime' | 'undoRecord'> = {
+      firstTime: async (_transaction, application, id) => {
+        check()
+        const isFirst = !handled.has(`${application} ${id}`)
+        handled.add(`${application} ${id}`)
+        return isFirst
+      },
+      // This works on a killed node too, as a database rolls back the transaction of a lost client.
+      undoRecord: async (application, record) => {
+        if ('id' in record) handled.delete(`${application} ${record.id}`)
+        else keys.delete(`${application} ${record.key}`)
+      },
+    }
 
     return {
+      ...(mocksTransactions && transactions),
       leaseMs,
       records: memoryRecords(tables),
       shared: isShared ? memorySharedJobs(tables, append) : undefined,
