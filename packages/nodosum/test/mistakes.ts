@@ -66,7 +66,7 @@ const configuration: readonly Mistake[] = [
     mistake: 'a profile that does not exist',
     code: 'ERR_NODOSUM_CONFIG_INVALID',
     says: ['profile: expected', '"development"'],
-    make: () => start({ profile: 'production' }),
+    make: () => start({ profile: 'huge' }),
   },
   {
     mistake: 'custom certificates in profile development',

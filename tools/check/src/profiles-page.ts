@@ -17,7 +17,7 @@ environment variable overrides both. Nodes with different profiles work together
 | profile | for | defaults |
 | --- | --- | --- |
 | \`development\` | processes of one user on one machine | standard; creates certificates and a gossip key, finds the other processes, uses loopback only |
-| \`small\` | up to about 20 processes | standard, as in [options.md](options.md) |
+| \`small\`, also named \`production\` and \`staging\` | up to about 20 processes | standard, as in [options.md](options.md) |
 | \`medium\` | up to about 100 processes | [these differ](#medium) |
 | \`large\` | up to about 1,000 processes | [these differ](#large) |
 

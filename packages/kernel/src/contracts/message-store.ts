@@ -138,7 +138,10 @@ export interface MessageStore {
    * @param mayAsk allows a round trip. Without it, a client whose state is unknown counts as a transaction
    */
   isTransaction?(client: DatabaseClient, mayAsk: boolean): Promise<boolean>
-  /** With `isTransaction`: deletes a record that `firstTime` or `recordKey` has written outside a transaction. */
+  /**
+   * Deletes a record that `firstTime` or `recordKey` has written outside a transaction, when its handler has
+   * failed. Without `isTransaction`, that applies to every record.
+   */
   undoRecord?(
     application: string,
     record: { readonly id: string } | { readonly key: string },
@@ -235,6 +238,8 @@ export interface StoreSource {
     readonly cluster: string
     /** Leaves `figures` at zero, because counting reads every row. */
     readonly skipsCount?: boolean | undefined
+    /** Creates the store's tables if the database has none of them. */
+    readonly createsTables?: boolean | undefined
   }): Promise<MessageStore>
   /** Resolves when the store's server responds. A starting node waits for this. @throws `STORE_FAILED` */
   ping?(signal: { addEventListener(type: 'abort', listener: () => void): void }): Promise<void>

@@ -3,6 +3,7 @@ import { redactSecrets } from '@nodosum/kernel/internal'
 import type { Environment } from '@nodosum/kernel/node'
 import { jsonLogger } from '@nodosum/kernel/node'
 import { type CallOptions, checkCallOptions } from '@nodosum/kernel/options'
+import { misplacedProfile } from '../config/misplaced-profile.ts'
 import { nodeConfig } from '../config/node-config.ts'
 import type { LogLevel, NodeOptions } from '../config/node-options.ts'
 import { requireNodeVersion } from '../config/node-version.ts'
@@ -101,10 +102,17 @@ async function startWithOptions(
   const logger = config.logger ?? jsonLogger({ level: () => level, write })
   for (const warning of warnings)
     logger.warn({ event: 'config.ineffective' }, redactSecrets(warning))
+  // `nodosum dev` chooses the profile on purpose, whatever the environment says.
+  const mayBeMisplaced = monitoring.isDevelopment && supervisorOf(globalThis) === null
+  const profileProblem = mayBeMisplaced ? misplacedProfile(process.env) : null
+  if (profileProblem !== null) {
+    const { detail, remedy } = profileProblem
+    logger.warn({ event: 'config.ineffective' }, `${detail}. ${remedy}`)
+  }
   const setLogLevel = (next: LogLevel): void => {
     level = next
   }
   const own = config.logger === undefined ? { ...ports, setLogLevel } : ports
-  const { node } = await startNode(config, logger, own, monitoring)
+  const { node } = await startNode(config, logger, { ...own, profileProblem }, monitoring)
   return node
 }

@@ -108,7 +108,8 @@ function withVariableName(
 function findMissing(options: Partial<NodeOptions>): string[] {
   const { profile, identity, gossipKeys, discovery, join } = options
   if (profile === 'development') return []
-  const without = 'or set profile: "development" for a cluster on this machine'
+  const without =
+    'or set profile: "development" for a cluster on this machine (NODOSUM_PROFILE=development does that)'
   const problems: string[] = []
   // `secret: process.env.NODOSUM_SECRET` shows which kind of credentials the program is meant to have.
   const usesSecret =

@@ -49,10 +49,10 @@ export interface NodeOptions {
   readonly nodeId?: string | undefined
   /**
    * Selects defaults: small for about 20 processes, medium for 100, large for 1,000 (profiles.md).
-   * development: creates certificates and a gossip key, finds other nodes through a shared directory, and
-   * uses loopback only. Default: small.
+   * production and staging are other names for small. development: creates certificates and a gossip key,
+   * finds other nodes through a shared directory, and uses loopback only. Default: small.
    */
-  readonly profile?: ProfileName | undefined
+  readonly profile?: ProfileName | 'production' | 'staging' | undefined
   /** Address to listen on. Default: 0.0.0.0:6969. Profile development allows only loopback. */
   readonly listen?: { readonly host?: string; readonly port?: number } | undefined
   /**
@@ -281,6 +281,7 @@ export interface NodeConfig
     >,
     Pick<SecurityConfig, 'audit' | 'identity' | 'revoked'>,
     Filled<Pick<NodeOptions, Defaulted>> {
+  readonly profile: ProfileName
   readonly join: NonNullable<NodeOptions['join']> & { readonly timeoutMs: number }
   readonly admin?: AdminOptions | undefined
   readonly layers: { readonly [Layer in keyof Layers]-?: Filled<Layers[Layer]> }

@@ -73,10 +73,10 @@ const table = defineOptions({
           'Unique node name. Default: the id in the certificate, else the one saved in dataDirectory, else a random one.',
         ),
       profile: z
-        .enum(['development', 'small', 'medium', 'large'])
+        .enum(['development', 'small', 'medium', 'large', 'production', 'staging'])
         .default('small')
         .describe(
-          'Selects defaults: small for about 20 processes, medium for 100, large for 1,000 (profiles.md). development: creates certificates and a gossip key, finds other nodes through a shared directory, and uses loopback only.',
+          'Selects defaults: small for about 20 processes, medium for 100, large for 1,000 (profiles.md). production and staging are other names for small. development: creates certificates and a gossip key, finds other nodes through a shared directory, and uses loopback only.',
         ),
       listen: z
         .strictObject({

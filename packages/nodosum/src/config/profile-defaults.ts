@@ -116,10 +116,12 @@ export const profileDefaults: Readonly<Record<ProfileName, readonly ProfileDefau
   ],
 }
 
-/** Adds the profile's defaults to the options. Invalid values are left for validation to reject. */
+/** Resolves the profile's name and adds its defaults to the options. Invalid values are left for validation to reject. */
 export function withProfileDefaults(options: unknown): unknown {
   if (!isObject(options)) return options
   const { profile } = options
+  // Members compare their profiles, and earlier releases know these two only as `small`.
+  if (profile === 'production' || profile === 'staging') return { ...options, profile: 'small' }
   if (typeof profile !== 'string' || !Object.hasOwn(profileDefaults, profile)) return options
   return profileDefaults[profile as ProfileName].reduce<unknown>(
     (filled, { path, value }) => fill(filled, path.split('.'), value),

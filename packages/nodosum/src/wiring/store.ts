@@ -21,16 +21,21 @@ export const storeFileIn = (dataDirectory: string): string => join(dataDirectory
 
 /** Returns a function that opens the configured message store, or null if there is none. */
 export function storeOf(
-  { store, dataDirectory, layers, payloadKeys, cluster }: NodeConfig,
+  config: NodeConfig,
   nodeId: NodeId,
   logger: Logger,
 ): (() => Promise<MessageStore>) | null {
+  const { store, dataDirectory, layers, payloadKeys, cluster } = config
   if (store === undefined && dataDirectory === undefined) return null
+  // In production, the same options would create the tables along with the table of nodes.
+  const createsTables =
+    config.profile === 'development' && usesStoreDiscovery({ ...config, profile: 'small' })
+  const scope = { cluster, ...(createsTables && { createsTables }) }
   return async () => {
     // Wrap the store even without keys: another node or an earlier process may have encrypted messages.
     const wrap = (opened: MessageStore): MessageStore =>
       encryptedStore(opened, payloadKeys ?? null, nodeId, layers.store.keyProviderTimeoutMs)
-    if (store !== undefined) return wrap(await store.open({ cluster }))
+    if (store !== undefined) return wrap(await store.open(scope))
     const file = await openSqliteStore(storeFileIn(dataDirectory as string), layers.store)
     if (file.problem !== null) {
       logger.error({ event: 'store.damaged', ...errorFields(file.problem) }, file.problem.message)

@@ -12,6 +12,7 @@ import { moveRecordsSql } from './postgres-job-sql.ts'
 import { PostgresLocks } from './postgres-locks.ts'
 import { migrate, readFeatures, readSchema, readStoreId } from './postgres-migrations.ts'
 import { PostgresRegistry } from './postgres-registry.ts'
+import { tables } from './postgres-schema.ts'
 import { PostgresStore, type StoreSettings } from './postgres-store.ts'
 import { checkClient, probeClient, withOptionalRows } from './sql-client.ts'
 
@@ -80,7 +81,7 @@ export function postgresStore(
       const cluster = scope === undefined ? '' : parseClusterName(scope.cluster, 'cluster')
       const connection = new PostgresConnection(client, queryTimeoutMs)
       try {
-        const found = await prepareSchema(client, connection, schema)
+        const found = await prepareSchema(client, connection, schema, scope?.createsTables)
         const store = new PostgresStore(connection, { schema, cluster, handledKeptMs, ...found })
         if (scope?.skipsCount !== true) await store.count()
         return store
@@ -172,12 +173,20 @@ async function prepareSchema(
   client: DatabaseClient,
   connection: PostgresConnection,
   schema: string,
+  createsTables = false,
 ): Promise<Pick<StoreSettings, 'sharedId' | 'outdated' | 'isUtf8' | 'features'>> {
   await probeClient((text, values) => connection.run(text, values))
   const { missingTables, pending } = await readSchema(connection, schema)
   if (missingTables.includes('messages')) {
     const message = `the tables of postgresStore are missing from the schema ${schema}: call createPostgresTables(client) once, or run postgres/schema.sql`
-    throw new NodosumError('ERR_NODOSUM_STORE_FAILED', message)
+    if (!createsTables || missingTables.length < tables.length)
+      throw new NodosumError('ERR_NODOSUM_STORE_FAILED', message)
+    await migrate(client, schema, pending).catch((cause: NodosumError) => {
+      if (cause.class !== 'permanent') throw cause
+      const reason = `${message} (this node cannot create them: ${cause.message})`
+      throw new NodosumError('ERR_NODOSUM_STORE_FAILED', reason, { cause })
+    })
+    return await prepareSchema(client, connection, schema)
   }
   const isVersion1 = missingTables.includes('version')
   // A table that was dropped is not silently replaced by an empty one.

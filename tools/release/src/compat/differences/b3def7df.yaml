@@ -8,6 +8,11 @@ private:
   packages/nodosum/test/tables.test.ts: It searches the sources for the names of tables.
 
 differences:
+  - reason: requested change
+    what: The name `production` is accepted as a profile.
+    failures:
+      - packages/nodosum/test/mistakes.test.ts:9 > a mistake gets an error that names the cause and the remedy > a profile that does not exist
+
   - reason: corrected result
     what: A kill no longer resets the rate limits of the clients that the other nodes have seen.
     failures:
@@ -87,3 +92,8 @@ differences:
     what: The test calls every route of openapi.json without parameters, and the new route job-by-id requires some.
     failures:
       - packages/nodosum/test/admin.test.ts:207 > exposes no secrets or payloads on any route
+
+  - reason: closed security hole
+    what: A node that may not use a rate limit owns none of its counters, so it no longer changes those of other nodes.
+    failures:
+      - packages/adapters/test/rate-limit.test.ts:188 > a rate-limit store > reports a denial by access rules, and fails a reset that the owner did not apply
