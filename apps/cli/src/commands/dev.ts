@@ -8,6 +8,7 @@ interface Flags {
   readonly copies: number
   readonly watch: boolean
   readonly json?: boolean
+  readonly postgres?: boolean
 }
 
 export function dev(program: Command): void {
@@ -20,6 +21,7 @@ export function dev(program: Command): void {
     )
     .option('-n, --copies <count>', 'number of instances, up to 20', integerIn(1, 20), 3)
     .option('--no-watch', 'do not restart the instances when a source file changes')
+    .option('--postgres', 'start an empty PostgreSQL in memory, and pass it as DATABASE_URL')
     .option('--json', 'print each output line as a JSON object that includes the instance name')
     .passThroughOptions()
     .addHelpText('after', help)
@@ -31,6 +33,7 @@ export function dev(program: Command): void {
         count: flags.copies,
         watch: flags.watch,
         json: flags.json === true,
+        postgres: flags.postgres === true,
       })
     })
 }
@@ -42,4 +45,5 @@ keyboard to kill, pause, disconnect, drain or restart an instance. From a script
 
 Examples:
   nodosum dev -n 3 app.ts
+  nodosum dev --postgres app.ts
   nodosum dev -n 3 -- npm start`

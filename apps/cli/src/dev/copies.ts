@@ -62,6 +62,7 @@ export class Copies {
   async start(): Promise<string> {
     this.#dashboard = await Dashboard.open(
       () => this.#copies.find((copy) => copy.isReachable)?.adminUrl ?? null,
+      (text) => this.#log.info(text),
     )
     for (const copy of this.#copies) copy.start()
     setTimeout(() => {

@@ -19,6 +19,8 @@ export interface CopyOptions {
   /** A script for Node.js, or a command. */
   readonly argv: readonly string[]
   readonly port: number
+  /** Overrides the inherited environment. */
+  readonly variables?: Readonly<Record<string, string>> | undefined
   /** Holds the sockets and development certificates of this run. */
   readonly directory: string
   readonly log: Log
@@ -76,7 +78,7 @@ export class Copy {
 
   start(): void {
     if (this.#child !== null) return
-    const { argv, port, log, name } = this.#options
+    const { argv, port, log, name, variables } = this.#options
     const [command = '', ...args] = isScript(argv)
       ? [process.execPath, '--disable-warning=ExperimentalWarning', ...argv]
       : argv
@@ -84,6 +86,7 @@ export class Copy {
     const child = spawn(command, args, {
       env: {
         ...process.env,
+        ...variables,
         ...(hasColours() && { FORCE_COLOR: '1' }),
         NODE_OPTIONS: nodeOptionsWith(this.#preload()),
         PORT: String(port),

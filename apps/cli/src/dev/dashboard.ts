@@ -16,9 +16,8 @@ export class Dashboard {
   }
 
   /** @param target returns the admin URL of a reachable instance */
-  static async open(target: () => string | null): Promise<Dashboard> {
-    // Use the port range that the other commands scan.
-    const port = await getPort({ host, port: portNumbers(6_970, 6_979) })
+  static async open(target: () => string | null, warn: (text: string) => void): Promise<Dashboard> {
+    const port = await choosePort(warn)
     const server = createServer()
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject)
@@ -50,4 +49,14 @@ export class Dashboard {
     })
     client.pipe(copy).pipe(client)
   }
+}
+
+/** Picks the port where the other commands look: that of the variable, or one of the range that they scan. */
+async function choosePort(warn: (text: string) => void): Promise<number> {
+  const given = process.env.NODOSUM_ADMIN__PORT?.trim() ?? ''
+  const wanted = /^\d+$/.test(given) && Number(given) <= 65_535 ? [Number(given)] : []
+  const port = await getPort({ host, port: [...wanted, ...portNumbers(6_970, 6_979)] })
+  if (Number(given) !== 0 && Number(given) !== port)
+    warn(`NODOSUM_ADMIN__PORT: ${given} is not a free port, so the dashboard uses ${port}`)
+  return port
 }

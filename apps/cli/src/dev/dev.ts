@@ -5,6 +5,7 @@ import { basename, dirname, extname, join, resolve } from 'node:path'
 import getPort, { portNumbers } from 'get-port'
 import { isScript } from '../user-program.ts'
 import { Copies } from './copies.ts'
+import { startPostgres } from './embedded-postgres.ts'
 import { type Keyboard, keysHelp, listenToKeys, listenToLines } from './keys.ts'
 import { Log } from './log.ts'
 import { watchSources } from './watch.ts'
@@ -14,6 +15,8 @@ export interface DevOptions {
   /** Restarts the instances when the sources change. */
   readonly watch: boolean
   readonly json: boolean
+  /** Starts an embedded PostgreSQL for the instances. */
+  readonly postgres: boolean
 }
 
 const portDefault = 3_000
@@ -32,6 +35,7 @@ export async function dev(argv: readonly string[], options: DevOptions): Promise
   const ports = await freePorts(count)
   const names = ports.map((_, at) => `${nameOfNode(name)}-${at + 1}`)
   const log = new Log(names, options.json)
+  const postgres = options.postgres ? await startPostgres(folder, (text) => log.info(text)) : null
   const directory = await mkdtemp(join(tmpdir(), 'nodosum-dev-'))
   const { stdin } = process
   const copies = new Copies(
@@ -40,6 +44,7 @@ export async function dev(argv: readonly string[], options: DevOptions): Promise
       number: at + 1,
       argv,
       port: ports[at] as number,
+      variables: postgres?.variables,
       directory,
       log,
     })),
@@ -72,10 +77,12 @@ export async function dev(argv: readonly string[], options: DevOptions): Promise
   const url = await copies.start()
   const each = names.map((copy, at) => `${copy} (PORT ${ports[at]})`).join(', ')
   log.info(`Dashboard: ${url}\n${each}`)
+  if (postgres !== null) log.info(`PostgreSQL: ${postgres.variables.DATABASE_URL}`)
   if (stdin.isTTY) log.info(`Keys: 1 to ${count} select an instance, then ${keysHelp}. q quits`)
   const succeeded = await copies.over()
   release()
   await watcher?.close()
+  await postgres?.close()
   for (const signal of signals) process.removeListener(signal, end)
   await rm(directory, { recursive: true, force: true })
   return code ?? (succeeded ? 0 : 1)

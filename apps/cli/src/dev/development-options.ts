@@ -43,6 +43,10 @@ export function developmentOptions(
   const hasData = variables.some(([name, value]) => value && dataVariable.test(name))
   const isKept = ([name]: [string, unknown]): boolean =>
     !dropped.includes(name) && !dataVariable.test(name)
+  // The dashboard listens on the admin port, in front of all instances.
+  const isHonoured = (name: string): boolean =>
+    name === 'NODOSUM_ADMIN__PORT' ||
+    (name === 'NODOSUM_PROFILE' && environment?.[name] === 'development')
   const { hosts, actions } = given.admin ?? {}
   return {
     options: {
@@ -56,6 +60,6 @@ export function developmentOptions(
       admin: { port: 0, actions: { ...actions, ...copy.actions }, ...(hosts && { hosts }) },
     },
     env: environment && Object.fromEntries(variables.filter(isKept)),
-    leftOut: [...leftOut, ...dropped],
+    leftOut: [...leftOut, ...dropped.filter((name) => !isHonoured(name))],
   }
 }
