@@ -120,8 +120,8 @@ function commands(ids: readonly string[]): string[] {
         (words) => `${words} ${id}`,
       ),
     ),
-    ...['jobs pause payments', 'jobs retry-all payments --yes', 'jobs cancel-all payments --yes'],
-    ...['dead-letters replay --all', 'dead-letters purge --all --yes', 'drain billing-1'],
+    ...['jobs pause payments', 'jobs retry-all payments', 'jobs cancel-all payments --yes'],
+    ...['dead-letters replay --all', 'dead-letters purge --all', 'drain billing-1'],
   ]
 }
 
