@@ -18,6 +18,11 @@ const placeholder = /secret|password|change.?me|example/i
 
 const remedy = 'create one with `npx @nodosum/cli secret generate` or `openssl rand -base64 32`'
 
+/** The columns at which `xxd -p`, `openssl` and `base64` wrap their output. */
+const wrapWidths: readonly number[] = [60, 64, 76]
+const joinLines =
+  'A line break or space separates secrets, so if this is one secret that openssl or another tool wrapped, join its lines'
+
 /** Splits at commas and whitespace, so that a list reads the same in code, a variable and a file. */
 export function splitSecrets(given: string | readonly string[]): string[] {
   return [given].flat().flatMap((text) => text.match(/[^\s,]+/g) ?? [])
@@ -26,14 +31,20 @@ export function splitSecrets(given: string | readonly string[]): string[] {
 /** Returns why a list of secrets is unusable, or null. The text never quotes a secret. */
 export function secretsProblem(secrets: readonly string[]): string | null {
   if (secrets.length === 0) return `is empty; ${remedy}`
+  const hint = mayBeWrapped(secrets) ? `. ${joinLines}` : ''
   for (const [index, secret] of secrets.entries()) {
     const problem = formatProblem(secret) ?? weakness(secret)
     const entry = secrets.length === 1 ? '' : `entry ${index + 1} of ${secrets.length} `
-    if (problem !== null) return `${entry}${problem}; ${remedy}`
+    if (problem !== null) return `${entry}${problem}; ${remedy}${hint}`
   }
   if (secrets.length > secretsMax)
-    return `has ${secrets.length} entries; the limit is ${secretsMax}`
+    return `has ${secrets.length} entries; the limit is ${secretsMax}${hint}`
   return new Set(secrets).size < secrets.length ? 'lists the same secret twice' : null
+}
+
+/** The lines are not joined automatically, because they may also be the secrets of a rotation. */
+function mayBeWrapped(secrets: readonly string[]): boolean {
+  return secrets.slice(0, -1).some(({ length }) => wrapWidths.includes(length))
 }
 
 function formatProblem(secret: string): string | null {
@@ -60,8 +71,13 @@ function weakness(secret: string): string | null {
   if (placeholder.test(secret) || !(isHex || hasBothCases)) {
     return 'is too weak: it looks like words, not like random bytes'
   }
-  const isPattern = new Set(secret).size < distinctMin || repetition.test(secret) || hasRun(secret)
+  const isPattern = new Set(secret).size < distinctMin || hasPattern(secret)
   return isPattern ? 'is too weak: it has a repetition or a sequence' : null
+}
+
+/** Detects a placeholder word, a repetition or a sequence. */
+export function hasPattern(text: string): boolean {
+  return placeholder.test(text) || repetition.test(text) || hasRun(text)
 }
 
 /** Detects ascending characters, such as `abcdefgh`. */

@@ -23,6 +23,7 @@ import { type IdentitySource, loadIdentity } from '../pki/load-identity.ts'
 import { loadOrCreateNodeId } from '../pki/node-id.ts'
 import type { Identity, IdentityMatch } from '../ports.ts'
 import { developmentGossipKey, developmentIdentity } from '../secrets/development-authority.ts'
+import { describeEncodedPhrases } from '../secrets/encoded-phrase.ts'
 import {
   hasSources,
   readClusterSecrets,
@@ -41,6 +42,8 @@ export interface Credentials {
   readonly developmentDirectory: string | null
   /** The stats of the identity files, taken before reading them so that the watcher misses no change. */
   readonly fileState?: string
+  /** Describes each entry of `secret` that works but can be guessed. */
+  readonly weakSecrets?: readonly string[]
   /** Returns the identity to present at this time. Set only if the node issues its certificates from `secret`. */
   readonly selfIssuedAt?: (wallMs: number) => Identity
   /**
@@ -102,9 +105,11 @@ export async function loadCredentials(
     const nodeId =
       own?.nodeId ?? configuredId ?? (await loadOrCreateNodeId(config.dataDirectory, random))
     const issuer = new SecretIssuer(secrets, cluster, nodeId)
-    return own === undefined
-      ? secretCredentials(issuer, nodeId)
-      : migrationCredentials(issuer, own, config.authenticateWith === 'secret')
+    const credentials =
+      own === undefined
+        ? secretCredentials(issuer, nodeId)
+        : migrationCredentials(issuer, own, config.authenticateWith === 'secret')
+    return { ...credentials, weakSecrets: describeEncodedPhrases(secrets) }
   }
   invariant(
     config.identity !== undefined && config.gossipKeys !== undefined,

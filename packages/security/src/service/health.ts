@@ -96,6 +96,16 @@ function expiryProblems(identity: Identity, wallMs: number): HealthProblem[] {
   })
 }
 
+/** Returns a health check only if a secret is weak. Such a secret is not rejected, because clusters run with it. */
+export function secretHealth(weakSecrets: readonly string[] = []): HealthCheck[] {
+  const problems = weakSecrets.map((detail) => ({
+    title: 'The cluster secret can be guessed',
+    detail,
+    remedy: 'Create a secret with `npx @nodosum/cli secret generate`, and rotate to it.',
+  }))
+  return problems.length === 0 ? [] : [healthCheck('secret', '', problems)]
+}
+
 /** Returns a health check only if there is an audit log. */
 export function auditHealth(snapshot: AuditSnapshot | null): HealthCheck[] {
   if (snapshot === null) return []
