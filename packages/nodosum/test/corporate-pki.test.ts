@@ -106,7 +106,12 @@ it('a peer cannot evade the revoked serial number of a configured intermediate b
   const options = (own: Certificate, seed?: Node) => ({
     ...optionsOf(own, seed),
     transport: 'quic' as const,
-    identity: { certificate: own.pem, key: own.keyPem, ca: root.pem + east.pem + west.pem },
+    // A node that knows the root would add the intermediate to its chain.
+    identity: {
+      certificate: own.pem,
+      key: own.keyPem,
+      ca: (seed ? '' : root.pem) + east.pem + west.pem,
+    },
   })
   const a = await startNode({ ...options(ofEast), revoked: { serialNumbers: [west.serialNumber] } })
   expect((await rejection(options(ofWest, a))).code).toBe(revokedCode)

@@ -87,6 +87,8 @@ export interface PeerPorts {
   readonly pools: readonly {
     /** Closes the connections that `refusalOf` rejects, and returns the peers that were using them. */
     expel(refusalOf: (peer: PeerIdentity) => NodosumError | null): Iterable<[NodeId, NodosumError]>
+    /** Set by this layer. The pool closes each new connection that it rejects. */
+    refusalOf?: (peer: PeerIdentity) => NodosumError | null
     /** Uses the identity for new connections, and replaces the existing ones. */
     reloadCredentials(identity: Identity): void
     /** Clears the peer's dial backoff. */

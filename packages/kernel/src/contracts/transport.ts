@@ -97,8 +97,8 @@ export interface PeerIdentity {
  */
 export type VerifyPeer = ((chainDer: readonly Uint8Array[]) => PeerIdentity) & {
   /**
-   * Marks a verifier that validates the whole path to a configured CA, as those of `@nodosum/security` do. QUIC
-   * then relies on it instead of its engine, which rejects some valid chains.
+   * Marks a verifier that validates the whole path to a configured CA, as those of `@nodosum/security` do. Both
+   * transports then rely on it instead of their TLS libraries, which disagree on some chains.
    */
   readonly validatesPath?: boolean
 }

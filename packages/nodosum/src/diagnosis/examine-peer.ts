@@ -108,7 +108,7 @@ function verifierOf(
 ): VerifyPeer {
   const at = (now: () => number): VerifyPeer =>
     createNodeVerifier({ cluster, match, identity, join, now })
-  return (chain) => {
+  const verify: VerifyPeer = (chain) => {
     const [leaf] = chain
     if (leaf === undefined) return at(() => scheduler.wallMs())(chain)
     const { validFromDate, validToDate } = new X509Certificate(leaf)
@@ -117,6 +117,7 @@ function verifierOf(
     // Verify at the middle of the validity period: at its start, the issuer might not be valid yet.
     return at(() => (fromMs + toMs) / 2)(chain)
   }
+  return Object.assign(verify, { validatesPath: true })
 }
 
 export function datesOf(notBeforeMs: number, notAfterMs: number, wallMs: number): Dates {

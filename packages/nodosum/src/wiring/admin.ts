@@ -33,6 +33,7 @@ export class Monitoring {
     this.probes.listening({
       address: network.udp.address,
       certificate,
+      isRevoked: () => layers.peerSecurity.isRevoked(),
       waitsFor: () => membership.waitsFor,
       isAwaitingVote: () => layers.quorum?.isAwaitingVote === true,
     })

@@ -40,6 +40,7 @@ export interface StartingHealth {
 interface ProbeTarget {
   readonly address: HostPort
   certificate(): { readonly notBeforeMs: number; readonly notAfterMs: number }
+  isRevoked?(): boolean
   /** The reason the node has not joined yet, if known. */
   waitsFor(): string | null
   /** Whether the node is a voter that cannot vote yet. A rolling update must not stop the next voter then. */
@@ -61,6 +62,7 @@ export class Probes {
   #listening: Date
   #joined: Date | null = null
   #draining: Date | null = null
+  #revoked: Date | null = null
   #ended: { readonly since: Date; readonly detail: string } | null = null
 
   constructor(scheduler: Scheduler) {
@@ -182,6 +184,10 @@ export class Probes {
     if (this.#target === null) {
       const status = this.#ended === null ? 'starting' : 'fail'
       return { name, status, since: this.#started, detail: 'no certificate is in use' }
+    }
+    this.#revoked = this.#target.isRevoked?.() === true ? (this.#revoked ?? this.#now()) : null
+    if (this.#revoked !== null) {
+      return { name, status: 'fail', since: this.#revoked, detail: 'the certificate is revoked' }
     }
     const { notBeforeMs, notAfterMs } = this.#target.certificate()
     const [start, end] = [new Date(notBeforeMs), new Date(notAfterMs)]

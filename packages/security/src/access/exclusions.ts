@@ -71,7 +71,14 @@ export class Exclusions {
 
   constructor(dependencies: ExclusionsDependencies) {
     this.#dependencies = dependencies
-    const { self, scheduler, trust, membership } = dependencies
+    const { self, scheduler, trust, membership, pools, standing } = dependencies
+    for (const pool of pools) {
+      pool.refusalOf = (peer) => {
+        const refusal = standing.refusalOf(peer)
+        // The session layer rejects a peer that may not join, and tells it why.
+        return refusal !== null && certificateCodes.has(refusal.code) ? refusal : null
+      }
+    }
     this.#hints = new StandingHints(self, dependencies, scheduler)
     this.#hints.onHint = () => {
       this.hasRejected = true
@@ -116,6 +123,21 @@ export class Exclusions {
   retry(): void {
     const distrusted = this.#dependencies.trust.distrusted.map(({ peer }) => peer)
     for (const peer of new Set([...distrusted, ...this.#rejected.keys()])) this.#dial(peer)
+  }
+
+  /**
+   * Whether this node is revoked, by its own lists or by those of every member that it still sees. One member's
+   * word is not enough while there are others.
+   */
+  isSelfRevoked(): boolean {
+    const { standing, trust, membership } = this.#dependencies
+    if (standing.ownRevocation() !== null) return true
+    const rejecting = trust.distrusted
+      .filter(({ by, code }) => by === 'peer' && code === 'ERR_NODOSUM_CERT_REVOKED')
+      .map(({ peer }) => peer)
+    if (rejecting.length === 0) return false
+    const others = membership.members().slice(1).filter(isPresent)
+    return others.every(({ nodeId }) => rejecting.includes(nodeId))
   }
 
   /** Readmits a peer: its new connection has passed every check. */

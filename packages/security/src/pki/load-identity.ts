@@ -80,6 +80,8 @@ export async function loadIdentity(
   const isOnPath = (one: ParsedCertificate) =>
     path.some((step) => step.fingerprint === one.fingerprint)
   const ordered = [...chain.filter(isOnPath), ...chain.filter((one) => !isOnPath(one))]
+  // OpenSSL completes a lone certificate from the CA file, and QUIC must present the same chain.
+  if (presented.every((one) => one.selfSigned)) ordered.push(...path.slice(1, -1))
   return {
     // Omit the root: peers already have it, and it would only enlarge each handshake.
     certificatePem: ordered

@@ -38,7 +38,7 @@ export interface RevocationSourcesDependencies {
   readonly cluster: ClusterName
   /** Whether a peer can have this URI, although it names no node. */
   readonly canNamePeer: (uri: string) => boolean
-  /** The CAs that may sign revocation lists, as PEM. */
+  /** The CAs that may sign revocation lists and the certificates of their servers, as PEM. */
   readonly authorities: () => string
   readonly crlTimeoutMs: number
   readonly scheduler: Scheduler
@@ -279,14 +279,14 @@ export class RevocationSources {
 
   async #readList(source: string): Promise<void> {
     const fetched = this.#fetched.get(source)
+    const { authorities, crlTimeoutMs, scheduler } = this.#dependencies
     try {
       const bytes =
         fetched === undefined
           ? await readLimited(source, revocationListBytesMax)
-          : await fetched.read(this.#closing.signal, this.#dependencies.crlTimeoutMs)
+          : await fetched.read(this.#closing.signal, crlTimeoutMs, authorities())
       if (bytes === null) return
       const known = this.#lists.get(keyOf(source))
-      const { authorities, scheduler } = this.#dependencies
       const lists = readSourceLists(bytes, authorities(), scheduler.wallMs(), known)
       this.#loaded.add(source)
       // A server that does not support conditional requests resends unchanged lists. Ignore them.

@@ -31,6 +31,8 @@ export function checkPeer(
       { details: { peer, spoken: proof.protocol, needed: protocol } },
     )
   }
+  // QUIC relies on such a verifier alone. OpenSSL's rules differ in details, and a chain must have one verdict.
+  if (demands.verifyPeer.validatesPath === true) return identifyPeer(proof.chain, demands)
   const isExpiryIgnored = ignoresDates && dateVerdicts.has(proof.verifyError ?? '')
   if (proof.chain.length > 0 && proof.verifyError !== null && !isExpiryIgnored) {
     throw certificateRejected(peer, proof.verifyError)

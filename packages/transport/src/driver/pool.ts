@@ -87,6 +87,8 @@ export class ConnectionPool {
   isSuspected: ((peer: NodeId) => boolean) | null = null
   /** Whether a peer has most likely ended for good. Dials to it are not counted, and its breaker is not reported. */
   isGone: (peer: NodeId) => boolean = () => false
+  /** Checks each connection as it enters the pool, because `expel` misses those that are still in their handshake. */
+  refusalOf: (peer: PeerIdentity) => NodosumError | null = () => null
   readonly #dependencies: PoolDependencies
   readonly #settings: PoolSettings
   readonly #connections = new Map<object, PooledConnection>()
@@ -483,6 +485,7 @@ export class ConnectionPool {
     }
     this.#counters.accepted += 1
     const pooled = this.#add(connection, 'waiting', null)
+    if (pooled.state === 'closing') return
     if (decision.kind === 'take') this.#admit(pooled)
     else this.#gate.wait(pooled)
   }
@@ -538,6 +541,8 @@ export class ConnectionPool {
     this.#counters.opened += 1
     this.#maintenance.start()
     void connection.closed.then((reason) => this.#remove(pooled, reason))
+    const refusal = this.refusalOf(connection.peer)
+    if (refusal !== null) this.#drop(pooled, refusal)
     return pooled
   }
 
