@@ -138,6 +138,7 @@
       mitigation: It [loses](reference/pki.md#when-a-node-loses-its-standing) open and new connections, relays, gossip, key updates, votes and the admin port.
       residualRisk: It keeps the gossip key, admin tokens and the database password [until you change them](production/recovery.md#stolen-keys). With that password it can use jobs and locks in PostgreSQL; on voters, its locks end with their leases. `access.join` does not govern the admin port. Without `crlRequired`, a node that starts with no saved CRL while its server is down accepts the certificates on it.
       tests:
+        - packages/nodosum/test/revocation-gaps.test.ts
         - packages/nodosum/test/withdrawn-trust.test.ts
         - docs/test/recovery.test.ts
         - packages/nodosum/test/revocation.test.ts
@@ -173,8 +174,9 @@
   threats:
     - attack: read or change state without permission
       mitigation: Tokens or certificates, scoped to reading, payloads or operating. Without them the port listens on loopback only. A client certificate is verified again on every request.
-      residualRisk: The `operate` scope can take a heap snapshot, which contains payloads and keys. Readers see correlation ids. A token is valid until it is replaced and the node restarts.
+      residualRisk: The `operate` scope can take a heap snapshot, which contains payloads and keys. Readers see correlation ids. A token is valid until it is replaced and the node restarts. Until it expires, a copy of a signed-out cookie works on a node that has not joined, is cut off or runs an earlier release, and after a stop of all nodes.
       tests:
+        - packages/admin/test/sign-out.test.ts
         - packages/admin/test/http-api.test.ts
         - packages/nodosum/test/admin.test.ts
     - attack: send requests from another site through an operator's browser
