@@ -1,4 +1,5 @@
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto'
+import type { DashboardSession, EndedSessions } from '../core/ended-sessions.ts'
 import type { AdminOptions, Scope } from '../options.ts'
 
 /** How long a browser stays signed in. */
@@ -25,8 +26,7 @@ interface AccessSettings {
 
 /**
  * Resolves a caller's credentials to scopes. A browser exchanges a token for a signed cookie that contains
- * the scope and the expiry. Nodes keep no session state, and every node with the same tokens accepts the
- * cookie.
+ * the scope and the expiry. Every node with the same tokens accepts the cookie until it is signed out.
  */
 export class Access {
   readonly #tokens: readonly (readonly [Scope, string])[]
@@ -43,7 +43,7 @@ export class Access {
   /** Returns the scopes that the credentials grant, which may be none. */
   scopesOf(shown: {
     readonly token?: string | undefined
-    readonly cookie?: string | undefined
+    readonly session?: DashboardSession | undefined
     /** Names from a verified client certificate. */
     readonly names?: readonly string[] | undefined
   }): readonly Scope[] {
@@ -52,8 +52,7 @@ export class Access {
     )
     if (named.length > 0) return expandScopes(named)
     if (shown.token !== undefined) return expandScopes(this.#scopesWith(shown.token))
-    const signedIn = shown.cookie === undefined ? [] : this.#ofCookie(shown.cookie)
-    return signedIn.length > 0 ? signedIn : this.#options.withoutToken
+    return shown.session ? impliedScopes[shown.session.scope] : this.#options.withoutToken
   }
 
   /** Whether any caller can obtain this scope. */
@@ -66,10 +65,14 @@ export class Access {
   }
 
   /** Exchanges a token for a cookie value. Returns null for an unknown token. */
-  signIn(token: string): { readonly cookie: string; readonly maxAgeS: number } | null {
+  signIn(
+    token: string,
+    ended: EndedSessions,
+  ): { readonly cookie: string; readonly maxAgeS: number } | null {
     const [scope] = this.#scopesWith(token)
     if (scope === undefined) return null
-    const claim = `${scope}.${this.#options.wallMs() + signedInMs}`
+    const untilMs = ended.freeExpiry({ scope, untilMs: this.#options.wallMs() + signedInMs })
+    const claim = `${scope}.${untilMs}`
     return { cookie: `${claim}.${signatureOf(claim, token)}`, maxAgeS: signedInMs / 1_000 }
   }
 
@@ -78,14 +81,16 @@ export class Access {
     return this.#tokens.filter(([, known]) => isEqual(token, known)).map(([scope]) => scope)
   }
 
-  #ofCookie(cookie: string): readonly Scope[] {
+  /** Returns the session of a genuine cookie that has not expired, even if it was signed out. */
+  sessionOf(cookie: string): DashboardSession | undefined {
     const [named = '', until = '', signature = ''] = cookie.split('.')
-    if (!(Number(until) > this.#options.wallMs())) return []
+    if (!(Number(until) > this.#options.wallMs())) return undefined
     for (const [scope, token] of this.#tokens) {
       if (scope !== named) continue
-      if (isEqual(signature, signatureOf(`${named}.${until}`, token))) return impliedScopes[scope]
+      if (isEqual(signature, signatureOf(`${named}.${until}`, token)))
+        return { scope, untilMs: Number(until) }
     }
-    return []
+    return undefined
   }
 }
 

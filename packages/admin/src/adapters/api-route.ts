@@ -1,4 +1,5 @@
 import type { z } from 'zod'
+import type { DashboardSession } from '../core/ended-sessions.ts'
 import type { Scope } from '../options.ts'
 
 /** The validated input of a route. */
@@ -8,6 +9,8 @@ export interface ApiCall<Query, Body> {
   /** Path parameters, such as `node` in `/members/{node}`. */
   readonly path: Readonly<Record<string, string>>
   readonly scopes: readonly Scope[]
+  /** The session of the request's cookie, unless it has ended. */
+  readonly session: DashboardSession | undefined
   readonly request: Request
 }
 

@@ -3,12 +3,14 @@ import { type Context, Hono } from 'hono'
 import { getCookie } from 'hono/cookie'
 import { secureHeaders } from 'hono/secure-headers'
 import { z } from 'zod'
+import type { DashboardSession } from '../core/ended-sessions.ts'
 import type { AdminService } from '../driver/admin-service.ts'
 import type { Scope } from '../options.ts'
 import type { Access } from './access.ts'
 import type { ApiRoute } from './api-route.ts'
 import { anonymous, type ClientStatus } from './client-certificates.ts'
 import { checkHost, checkOrigin } from './guards.ts'
+import { endWithSession } from './live-stream.ts'
 import { openApiDocument } from './openapi.ts'
 import type { PageFiles } from './page-files.ts'
 import { invalidRequest, notFound, Problem, problemOf, problemResponse } from './problem.ts'
@@ -82,7 +84,7 @@ export function httpApi(dependencies: HttpApiDependencies): CallHandler {
     ...keyRoutes(service),
     ...lockRoutes(service),
     ...voterRoutes(service),
-    ...sessionRoutes(access),
+    ...sessionRoutes(access, service.signOuts),
   ]
   const app = new Hono<Caller>().basePath(dependencies.path)
   app.use(secureHeaders({ contentSecurityPolicy: policy, referrerPolicy: 'no-referrer' }))
@@ -147,10 +149,14 @@ const policy = {
 async function answer(
   route: ApiRoute,
   context: Context<Caller>,
-  { access, audit }: Pick<HttpApiDependencies, 'access' | 'audit'>,
+  { access, audit, service: { signOuts } }: HttpApiDependencies,
 ): Promise<Response> {
   const request = context.req.raw
-  const scopes = scopesOf(context, access)
+  const shown = access.sessionOf(getCookie(context, cookieName) ?? '')
+  // Public routes, such as the probes, must not wait for peers.
+  if (shown !== undefined && route.scope !== null) await signOuts.refresh()
+  const session = shown === undefined || signOuts.isEnded(shown) ? undefined : shown
+  const scopes = scopesOf(context, access, session)
   if (route.scope !== null && !scopes.includes(route.scope)) {
     throw accessDenied(route.scope, scopes, context.env.client)
   }
@@ -162,10 +168,10 @@ async function answer(
   if (route.scope !== null && (route.scope !== 'read' || route.method !== 'get')) {
     await audit.written(recordOf(context, 'allow', `scopes ${scopes.join(' ')}`))
   }
-  const call = { query, body, path: context.req.param(), scopes, request }
+  const call = { query, body, path: context.req.param(), scopes, session, request }
   const response = await route.run(call as never)
   response.headers.set('Cache-Control', 'no-store')
-  return response
+  return session === undefined ? response : endWithSession(response, session, signOuts)
 }
 
 /** Builds the audit record of a request. The query string is omitted because it may contain sensitive data. */
@@ -180,12 +186,15 @@ function recordOf(
   return { action: 'admin.call', outcome, uri, nodeId: null, what, reason }
 }
 
-function scopesOf(context: Context<Caller>, access: Access): readonly Scope[] {
+function scopesOf(
+  context: Context<Caller>,
+  access: Access,
+  session: DashboardSession | undefined,
+): readonly Scope[] {
   const authorization = context.req.header('authorization')
-  const token = /^bearer\s+(.+)$/i.exec(authorization ?? '')?.[1]?.trim()
-  const cookie = getCookie(context, cookieName)
+  const token = /^bearer\s+(\S.*)$/i.exec(authorization ?? '')?.[1]?.trim()
   const { names, rejection } = context.env.client
-  return access.scopesOf({ token, cookie, names: rejection === null ? names : [] })
+  return access.scopesOf({ token, session, names: rejection === null ? names : [] })
 }
 
 function accessDenied(

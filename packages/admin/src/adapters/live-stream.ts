@@ -1,6 +1,8 @@
 import type { ClusterEvent, ClusterReport } from '../core/cluster-report.ts'
+import type { DashboardSession } from '../core/ended-sessions.ts'
 import { mergePatch } from '../core/merge-patch.ts'
 import type { ClusterWatch } from '../driver/cluster-watch.ts'
+import type { SignOuts } from '../driver/sign-outs.ts'
 import type { ApiResponse } from './api-route.ts'
 
 export const eventStreamAnswer: ApiResponse = {
@@ -11,6 +13,23 @@ export const eventStreamAnswer: ApiResponse = {
 export function eventStreamResponse(body: ReadableStream<Uint8Array>): Response {
   const headers = { 'Content-Type': 'text/event-stream', 'X-Accel-Buffering': 'no' }
   return new Response(body, { headers })
+}
+
+/** Ends an event stream at its first event after the session has ended. Other responses are returned unchanged. */
+export function endWithSession(
+  response: Response,
+  session: DashboardSession,
+  signOuts: SignOuts,
+): Response {
+  if (response.headers.get('content-type') !== eventStreamAnswer.type) return response
+  const guard = new TransformStream<Uint8Array, Uint8Array>({
+    transform: (chunk, controller) => {
+      void signOuts.refresh()
+      if (signOuts.isEnded(session)) controller.terminate()
+      else controller.enqueue(chunk)
+    },
+  })
+  return new Response(response.body?.pipeThrough(guard), response)
 }
 
 /** The maximum number of events buffered for a slow client. */

@@ -20,6 +20,7 @@ export type PeerRequest =
   | { readonly get: 'details'; readonly part: string }
   | { readonly get: 'gossip-keys' }
   | { readonly get: 'payload-access' }
+  | { readonly get: 'sign-outs'; readonly known: unknown }
   | { readonly get: 'job-data'; readonly messageId: string }
   | CallsRequest
   | DeadLettersRequest

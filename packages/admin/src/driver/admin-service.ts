@@ -26,6 +26,7 @@ import { ClusterWatch } from './cluster-watch.ts'
 import { DeadLetterService } from './dead-letter-service.ts'
 import { readLocalJobData } from './job-data.ts'
 import { NodeRecorder, type NodeRecorderDependencies } from './node-recorder.ts'
+import { SignOuts } from './sign-outs.ts'
 import { assertUndrained, undrainResponse } from './undrain.ts'
 
 const requestTimeoutMs = 5_000
@@ -40,6 +41,7 @@ export class AdminService {
   /** Records this node's application calls. */
   readonly calls: CallTap
   readonly localDeadLetters: DeadLetterService
+  readonly signOuts: SignOuts
   readonly #actions = new Map<string, AdminAction>()
   readonly #stranded = new StrandedJobs()
   readonly #recorder: NodeRecorder
@@ -55,6 +57,7 @@ export class AdminService {
     this.#recorder = new NodeRecorder(dependencies)
     this.calls = new CallTap(source, scheduler)
     this.localDeadLetters = new DeadLetterService(logger)
+    this.signOuts = new SignOuts(source, scheduler)
     this.watch = new ClusterWatch({ source, scheduler, logger, recorder: this.#recorder })
   }
 
@@ -184,14 +187,15 @@ export class AdminService {
   }
 
   countTables(tables: TableSizes): void {
+    this.signOuts.ended.countTables(tables)
     this.#stranded.countTables(tables)
     this.#recorder.events.countTables(tables)
     this.#recorder.lastReports.countTables(tables)
     this.#recorder.replicator.countTables(tables)
   }
 
-  handOff(): Promise<void> {
-    return this.#recorder.handOff()
+  async handOff(): Promise<void> {
+    await Promise.all([this.#recorder.handOff(), this.signOuts.handOff()])
   }
 
   close(): void {
@@ -207,6 +211,7 @@ export class AdminService {
       if (request.get === 'report') return this.#recorder.answer(request)
       if (request.get === 'history') return this.#recorder.readCopy(request)
       if (request.get === 'canary') return localCanaryCounts(node, request.watch)
+      if (request.get === 'sign-outs') return this.signOuts.merge(request.known)
       if (request.get === 'gossip-keys') return node.gossipKeys.list()
       if (request.get === 'payload-access') return { isEnabled: this.calls.showsPayloads }
       if (request.get === 'job-data')

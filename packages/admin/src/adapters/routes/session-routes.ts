@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import type { SignOuts } from '../../driver/sign-outs.ts'
 import type { Access } from '../access.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
 import { Problem } from '../problem.ts'
@@ -9,7 +10,7 @@ export const cookieName = 'nodosum_admin'
 const path = '/api/v1/session'
 
 /** Dashboard sign-in routes, which exchange a token for an HttpOnly cookie. */
-export function sessionRoutes(access: Access): readonly ApiRoute[] {
+export function sessionRoutes(access: Access, signOuts: SignOuts): readonly ApiRoute[] {
   const cookie = (request: Request, value: string, maxAgeS: number): string => {
     const isSecure =
       new URL(request.url).protocol === 'https:' ||
@@ -45,7 +46,7 @@ export function sessionRoutes(access: Access): readonly ApiRoute[] {
       body: z.object({ token: z.string().max(1_024) }),
       answer: { status: 204, description: 'The cookie is set.' },
       run: ({ body, request }) => {
-        const signedIn = access.signIn(body.token.trim())
+        const signedIn = access.signIn(body.token.trim(), signOuts.ended)
         if (signedIn === null) {
           const detail = 'The token does not match any of admin.tokens.'
           throw new Problem(403, 'Invalid token', { code: 'ERR_NODOSUM_ACCESS_DENIED', detail })
@@ -59,9 +60,14 @@ export function sessionRoutes(access: Access): readonly ApiRoute[] {
       path,
       scope: null,
       summary: 'Sign out of the dashboard.',
-      answer: { status: 204, description: 'The cookie is cleared.' },
-      run: ({ request }) =>
-        new Response(null, { status: 204, headers: { 'Set-Cookie': cookie(request, '', 0) } }),
+      answer: { status: 204, description: 'The session has ended, and the cookie is cleared.' },
+      run: async ({ request, session }) => {
+        if (session !== undefined) await signOuts.end(session)
+        return new Response(null, {
+          status: 204,
+          headers: { 'Set-Cookie': cookie(request, '', 0) },
+        })
+      },
     }),
   ]
 }

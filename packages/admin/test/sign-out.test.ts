@@ -1,0 +1,76 @@
+import { silentAudit } from '@nodosum/kernel'
+import { beforeEach, expect, it } from 'vitest'
+import { Access } from '../src/adapters/access.ts'
+import { httpApi } from '../src/adapters/http-api.ts'
+import { PageFiles } from '../src/adapters/page-files.ts'
+import { FakeCluster } from './fake-cluster.ts'
+
+const tokens = { read: 'r'.repeat(32), operate: 'o'.repeat(32) }
+
+let cluster: FakeCluster
+beforeEach(() => {
+  cluster = new FakeCluster(['a', 'b'])
+  return () => cluster.close()
+})
+
+function browserAt(nodeId: string) {
+  const handler = httpApi({
+    service: cluster.node(nodeId).service,
+    access: new Access({ tokens, withoutToken: [], wallMs: () => cluster.scheduler.wallMs() }),
+    path: '',
+    hosts: [],
+    audit: silentAudit,
+    page: new PageFiles(new Map()),
+  })
+  const call = (init: RequestInit) => handler(new Request('http://localhost/api/v1/session', init))
+  return {
+    signIn: async (token = tokens.read) => {
+      const { headers } = await call({ method: 'POST', body: JSON.stringify({ token }) })
+      return headers.get('set-cookie')?.split(';')[0] ?? ''
+    },
+    signOut: (cookie: string) => call({ method: 'DELETE', headers: { cookie } }),
+    status: async (cookie: string) => (await call({ headers: { cookie } })).status,
+  }
+}
+
+it('a sign-out ends one session on all nodes at once, however its cookie is spelled', async () => {
+  const [a, b] = [browserAt('a'), browserAt('b')]
+  const other = await a.signIn()
+  cluster.scheduler.runFor(1)
+  const cookie = await a.signIn()
+  await a.signOut(`${cookie}0`)
+  expect(await b.status(cookie)).toBe(200)
+  await a.signOut(cookie)
+  for (const copy of [cookie, `${cookie}.x`, cookie.replace('.', '.0')])
+    expect(await b.status(copy)).toBe(401)
+  for (const valid of [other, await a.signIn()]) expect(await b.status(valid)).toBe(200)
+})
+
+it.each(['when it next asks', 'from a node that leaves'])(
+  'a node learns of a sign-out that it missed %s',
+  async (how) => {
+    const [a, b] = [browserAt('a'), browserAt('b')]
+    const cookie = await a.signIn()
+    cluster.node('b').isAnswering = false
+    expect(await b.status(cookie)).toBe(200)
+    expect((await a.signOut(cookie)).status).toBe(204)
+    cluster.node('b').isAnswering = true
+    if (how === 'when it next asks') cluster.scheduler.runFor(10_000)
+    else await cluster.node('a').service.handOff()
+    expect(await b.status(cookie)).toBe(401)
+  },
+)
+
+it('a full table revives no session, and affects neither new sessions nor other scopes', async () => {
+  const [a, b] = [browserAt('a'), browserAt('b')]
+  const [first, operator] = [await a.signIn(), await a.signIn(tokens.operate)]
+  await a.signOut(first)
+  for (let count = 0; count < 300; count++) await a.signOut(await a.signIn())
+  expect(await Promise.all([first, operator, await a.signIn()].map(b.status))).toEqual([
+    401, 200, 200,
+  ])
+  const known = { operate: [Number.NaN, 'x', 2 ** 50], payloads: 1 }
+  const table = await cluster.node('a').ask('b', { get: 'sign-outs', known })
+  expect(table).toMatchObject({ operate: [], payloads: [] })
+  expect(table).toHaveProperty('read.length', 256)
+})
