@@ -61,6 +61,9 @@ const layers: NodeOptions['layers'] = {
   quorum: { leaseMs, timeoutMs: 5_000, waitMaxMs: 200 },
 }
 
+/** A released node bypasses the gateway after this delay, if a peer's session arrived before its cohort was known. */
+const releasedLayers: NodeOptions['layers'] = { ...layers, topology: { directRetryMs: 3_600_000 } }
+
 /** One start of a node, and the events that it has emitted. */
 export interface Process {
   readonly node: Node
@@ -141,6 +144,22 @@ export class Cluster {
     }
     await Promise.all(names.map((name, position) => this.startAt(position, name)))
     await this.settle()
+    await this.closeBypass()
+  }
+
+  /**
+   * A node that hears of the other cohort before it hears of the gateway connects directly, and no firewall
+   * stops it here. Once all nodes know each other, this breaks such a connection, so that its session is relayed.
+   */
+  async closeBypass(): Promise<void> {
+    const { node, network } = this.sender
+    const isDirect = (): boolean =>
+      node.metrics().connections.connections.some(({ peer }) => peer === this.receiver.node.id)
+    if (this.setup.path !== 'relayed' || !isDirect()) return
+    network.disconnect()
+    network.reconnect()
+    await until('the direct connection has ended', () => !isDirect())
+    await this.settle()
   }
 
   /** Starts a node in a position, in place of the process that was there. */
@@ -150,7 +169,9 @@ export class Cluster {
     const cohorts = { cohort: position === 0 ? 'east' : 'west', gateway: position <= 1 }
     // A node that joined through the other cohort would keep that direct connection.
     const discovery = () => this.#seeds((other) => position === 1 || other.startsWith('node-2'))
-    const more = this.setup.path === 'relayed' ? { ...cohorts, discovery } : {}
+    const isReleased = library !== workspaceLibrary
+    const relayed = { ...cohorts, discovery, layers: isReleased ? releasedLayers : layers }
+    const more = this.setup.path === 'relayed' ? relayed : {}
     const process = await this.#start(name, library, more)
     this.limits.open(library, process.node)
     this.processes[position] = process

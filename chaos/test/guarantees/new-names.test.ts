@@ -14,6 +14,7 @@ describeHistory('new names', async (cluster, checks) => {
   if (cluster.voters.length > 0) await cluster.sender.node.changeVoters(cluster.voters)
   await Promise.all(before.map((process) => cluster.stop(process)))
   await cluster.settle()
+  await cluster.closeBypass()
   const names = before.map(({ node }) => newNameOf(node.id))
   await until('only new names are left', () =>
     cluster.processes.every(({ node }) => `${node.application('shop').nodes()}` === `${names}`),
