@@ -514,7 +514,7 @@
   requirement: payloads and secrets never logged by default
   status: done
   where: packages/kernel/src/core/error-fields.ts
-  tests: [packages/nodosum/test/secrets.test.ts]
+  tests: [packages/nodosum/test/secrets.test.ts, packages/nodosum/test/privacy/canary.test.ts]
 - id: 3.4.1
   requirement: GET /debug/connections, /debug/streams, /debug/applications, /debug/pending-requests, POST /debug/drain
   status: done

@@ -191,9 +191,12 @@
 - attacker: An attacker with access to logs, dumps or disks
   threats:
     - attack: find keys, tokens or payloads
-      mitigation: They do not appear in logs, metrics, traces, errors, health or admin responses. Files are private to one user.
-      residualRisk: "A heap snapshot contains everything, including secrets. The `development` profile is for one user on one machine: read access to its directory is enough to join."
+      mitigation: They [do not appear](production/privacy.md) in logs, metrics, traces, health, support bundles, other callers' errors or responses to the `read` scope. Files are private to one user.
+      residualRisk: "Your own error messages, lock names and heap snapshots are among [the exceptions](production/privacy.md#exceptions), each of which has a reason. The `development` profile is for one user on one machine: read access to its directory is enough to join."
       tests:
+        - packages/nodosum/test/privacy/canary.test.ts
+        - packages/nodosum/test/privacy/misplaced-secrets.slow.test.ts
+        - apps/cli/test/misplaced-secrets.test.ts
         - packages/nodosum/test/secrets.test.ts
         - packages/nodosum/test/admin.test.ts
         - packages/security/test/secrets/development-authority.test.ts

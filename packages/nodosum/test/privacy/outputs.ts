@@ -80,7 +80,10 @@ export class Outputs {
     const read = async (route: string, path: string): Promise<void> => {
       const response = await get(path.replace('{node}', node.id).replace('{application}', 'shop'))
       statuses.set(route, [...(statuses.get(route) ?? []), response.status])
-      this.add(route, await textOf(response))
+      const text = await textOf(response)
+      // A 404 repeats the id that the reader has sent.
+      const asked = new URL(response.url).searchParams.get('id') ?? ''
+      this.add(route, response.status === 404 ? text.replace(asked, '') : text)
     }
     for (const [route, operations] of Object.entries(paths)) {
       if (!('get' in operations)) continue
