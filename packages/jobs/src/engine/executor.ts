@@ -25,6 +25,13 @@ interface ExecutorDependencies<Call extends Envelope>
   nowMs(): number
 }
 
+const resultNotReceived: Omit<DeliveryFailure, 'atMs'> = {
+  code: unknownOutcome,
+  message: 'the node that had claimed the job closed before the result arrived',
+  mayHaveRun: true,
+  isExcused: true,
+}
+
 /** Runs the attempt of a claimed job, or puts the job back if it cannot start. */
 export class Executor<Call extends Envelope> {
   readonly running: RunningAttempts = new RunningAttempts()
@@ -129,6 +136,8 @@ export class Executor<Call extends Envelope> {
       state.activity.completed(message, call, startedMs)
       if (kept === null) return void (await completer.ack(message, call))
       const outcome = await lease.renewDuring(message, recorder.completed(kept))
+      if (outcome === null)
+        return await this.#rescuer.abandon(message, call, { ...resultNotReceived, atMs: nowMs() })
       // If the job was stopped meanwhile, the store has its true outcome.
       return completer.ended(
         message,

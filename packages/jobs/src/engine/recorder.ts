@@ -82,13 +82,20 @@ export class Recorder {
     this.#end(attempt)
   }
 
-  /** Stores the outcome. Delete the job afterwards: a crash in between repeats it, but never loses a result. */
-  async completed(attempt: KeptAttempt): Promise<EncodedStatus> {
+  /**
+   * Stores the outcome. Delete the job afterwards: a crash in between repeats it, but never loses a result.
+   *
+   * @returns null if this node is closing and could not get the result, which the job's next claimant still can
+   */
+  async completed(attempt: KeptAttempt): Promise<EncodedStatus | null> {
     const { store, state, workers, self, nowMs } = this.#dependencies
     const { message, call, worker, startedMs, progress } = attempt
     const features = call.features as JobFeatures
     this.#end(attempt)
-    if (features.hasResult) attempt.result ??= await workers.fetchResult?.(message)
+    if (features.hasResult) {
+      attempt.result ??= await workers.fetchResult?.(message)
+      if (attempt.result === undefined && state.isClosed) return null
+    }
     const stored = { ...message, worker, startedMs, payloadBytes: message.payload.length }
     const job = jobOf({ ...stored, state: 'running', runAtMs: 0 }, call, self)
     const status = {

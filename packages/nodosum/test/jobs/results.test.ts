@@ -260,3 +260,23 @@ it('mistakes are rejected up front, with the remedy', async () => {
     })
   }
 })
+
+it.each([0, 5])(
+  'the result of a job that ends %i ms after its sender began to close is not lost',
+  async (afterMs) => {
+    const { cluster, web, run, started, runs } = await reportCluster({
+      store: 'sqlite',
+      nodes: ['web', 'worker-1'],
+    })
+    const { id } = await run(web.enqueue(reports.export, 'held', { attempts: 1 }))
+    const { end } = await started(1)
+    await cluster.advance(100)
+    const closing = web.close()
+    await cluster.advance(afterMs)
+    end.resolve()
+    await run(closing)
+    await cluster.restart('web')
+    expect(await run(cluster.node('web').jobs.result(reports.export, id))).toBe('HELD')
+    expect(runs).toHaveLength(1)
+  },
+)
