@@ -215,10 +215,14 @@ describe('servedBy', () => {
   it('keeps another node from planning or running a schedule, although it declared it first', async () => {
     const rules = [{ application: 'schedule.payouts', from: [], servedBy: ['billing-*'] }]
     const { cluster, ran, servers } = await start(['shop-1', 'billing-1', 'web-1'], { rules })
-    for (const id of ['web-1', 'billing-1']) {
+    const declare = (id: string) =>
       cluster.node(id).schedule('payouts', { everyMs: 1_000 }, () => void ran.push(id))
-      await cluster.advance(10_000)
-    }
+    declare('web-1')
+    await cluster.advance(10_000)
+    declare('billing-1')
+    const [planned] = await cluster.run(cluster.node('billing-1').schedules.list())
+    expect(planned?.unfinished).toEqual([])
+    await cluster.advance(10_000)
     expect(servers()).toEqual(['billing-1'])
     expect(ran.length).toBeGreaterThanOrEqual(8)
   })

@@ -205,8 +205,8 @@ export class Claims {
 
   async handle(payload: unknown, from: NodeId): Promise<Permission | Page> {
     const request = parseRequest(payload)
-    // A node that has lost its right still asks new peers for their stamps, which claims nothing.
-    const denial = (request.type === 'pull' || request.stamp > 0) && this.#deps.peers.denial(from)
+    // A node without the right is never granted a claim, but could pull without one.
+    const denial = request.type === 'pull' && this.#deps.peers.denial(from)
     if (denial) throw denial
     this.#deps.checkAbsence()
     return request.type === 'pull'
