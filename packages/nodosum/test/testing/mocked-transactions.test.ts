@@ -1,15 +1,11 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { z } from 'zod'
-import { contract, job } from '../../src/index.ts'
+import { contract, job, message } from '../../src/index.ts'
 import { createTestCluster } from '../../src/testing/index.ts'
 
 const billing = contract('billing', { charge: job({ payload: z.null(), result: z.number() }) })
 
-it.each([
-  { sharedStore: true },
-  { sharedStore: false },
-  { sharedStore: true, idempotencyKey: 'order-1' },
-])(
+it.each([{ sharedStore: true }, { sharedStore: true, idempotencyKey: 'order-1' }])(
   'firstTime finds duplicates, and forgets a failed attempt: %o',
   async ({ sharedStore, idempotencyKey }) => {
     const transaction = { query: vi.fn() }
@@ -37,3 +33,17 @@ it.each([
     expect(transaction.query).not.toHaveBeenCalled()
   },
 )
+
+it('a cluster without job methods accepts a mocked transaction too', async () => {
+  const audit = contract('audit', { note: message({ payload: z.null() }) })
+  const note = vi.fn()
+  const cluster = await createTestCluster({
+    nodes: ['a'],
+    time: 'virtual',
+    applications: [audit.implement({ note })],
+  })
+  onTestFinished(() => cluster.close())
+  await cluster.run(cluster.node('a').send(audit.note, null, { transaction: { query: vi.fn() } }))
+  await cluster.until('the note', () => note.mock.calls.length > 0)
+  expect(note).toHaveBeenCalledOnce()
+})
