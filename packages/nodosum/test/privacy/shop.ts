@@ -1,4 +1,5 @@
 /** An application with a canary in everything that it passes to Nodosum, and whose handlers fail. */
+import { Readable } from 'node:stream'
 import { expect, vi } from 'vitest'
 import { z } from 'zod'
 import {
@@ -96,7 +97,7 @@ export async function failCalls(node: Node): Promise<void> {
   for (const to of ['a', 'b']) await expect(node.request(shop.load, key, { to })).rejects.toThrow()
   await rejects(node.send(shop.tell, payload, { headers, confirm: 'handled' }))
   await node.broadcast(shop.tell, payload, { headers, confirm: 'handled' })
-  await rejects(Array.fromAsync(node.stream(shop.watch, payload, { headers })))
+  await rejects(Readable.from(node.stream(shop.watch, payload, { headers })).toArray())
 }
 
 export async function failTopic(publisher: Node, subscriber: Node): Promise<void> {
