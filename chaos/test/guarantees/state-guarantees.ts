@@ -48,12 +48,15 @@ async function appendConcurrently(
 ): Promise<void> {
   const { confirmed, overlaps } = scene.cluster.lists
   const keys = Array.from({ length: 3 }, (_, index) => `${prefix} ${index}`)
+  // A node that misses the gossip about a restart catches up with a probe, and these clusters probe ten times
+  // less often than the default. The call must still succeed within its timeout.
+  const retries = scene.isRestarting ? { attemptsMax: 100 } : {}
   await each(keys, async (key) => {
     const append = async ({ node }: Scene['sender']): Promise<void> => {
       const id = scene.newId().slice(0, 8)
       const before = confirmed.get(key) ?? []
       const list = await scene.attempt(
-        node.request(lists.append, { key, id }, { to: ownerOf(key) }),
+        node.request(lists.append, { key, id }, { to: ownerOf(key), ...retries }),
       )
       if (list === undefined) return
       confirmed.set(key, [...(confirmed.get(key) ?? []), id])
