@@ -8,11 +8,6 @@ private:
   packages/nodosum/test/tables.test.ts: It searches the sources for the names of tables.
 
 differences:
-  - reason: requested change
-    what: The name `production` is accepted as a profile.
-    failures:
-      - packages/nodosum/test/mistakes.test.ts:9 > a mistake gets an error that names the cause and the remedy > a profile that does not exist
-
   - reason: b3def7df already differs
     what: A broadcast queues its copy for a receiver without buffer space or a session, instead of refusing it.
     failures:
