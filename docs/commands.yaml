@@ -51,6 +51,8 @@
 # `npm run test:release` runs these against the published packages.
 - test: tools/release/src/cases/command.ts
   commands: [npx @nodosum/cli dev -n 3 app.mts, npm install --save-dev @nodosum/cli]
+- test: tools/release/src/cases/pages.ts
+  commands: [export NODOSUM_PROFILE=development]
 - test: tools/release/src/cases/nextjs.ts
   commands: [npm install nodosum zod]
 - test: tools/release/src/cases/facade.ts

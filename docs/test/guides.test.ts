@@ -47,6 +47,7 @@ function start(
     env: {
       PATH: process.env.PATH,
       NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
+      ...(variables.NODOSUM_SECRET === undefined && { NODOSUM_PROFILE: 'development' }),
       ...variables,
       // Isolate this test's development cluster.
       HOME: folder,

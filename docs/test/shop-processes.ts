@@ -53,6 +53,7 @@ export async function startShop(program: string, nodeId: string, cluster = 'shop
       // Do not inherit other variables, which the node would read as options.
       PATH: process.env.PATH,
       NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
+      NODOSUM_PROFILE: 'development',
       NODOSUM_CLUSTER: cluster,
       NODOSUM_NODE_ID: nodeId,
       NODOSUM_DEVELOPMENT_DIRECTORY: join(folder, cluster),

@@ -23,7 +23,14 @@ function start(program: string, port = 0) {
   const { NODE_COMPILE_CACHE } = process.env
   const child = spawn(process.execPath, [...packageFlags, '--input-type=module', '-'], {
     cwd: import.meta.dirname,
-    env: { NODE_COMPILE_CACHE, PORT: String(port), HOME: home, TMPDIR: home, XDG_STATE_HOME: home },
+    env: {
+      NODE_COMPILE_CACHE,
+      NODOSUM_PROFILE: 'development',
+      PORT: String(port),
+      HOME: home,
+      TMPDIR: home,
+      XDG_STATE_HOME: home,
+    },
   })
   const exited = once(child, 'exit')
   const kill = async (): Promise<void> => {

@@ -15,6 +15,8 @@ export interface Page {
   readonly file: string
   /** The arguments of each `npm install`, such as `--save-dev` and names of packages. */
   readonly installs: readonly (readonly string[])[]
+  /** The environment that the page tells the reader to export. */
+  readonly variables: Readonly<Record<string, string>>
   /** The servers that the page tells the reader to start. */
   readonly servers: readonly ServerName[]
   readonly examples: readonly Example[]
@@ -27,6 +29,7 @@ export function pagesOf(tree: SourceTree): Page[] {
   return files.map((file) => ({
     file,
     installs: installsOf(tree.read(file)),
+    variables: variablesOf(tree.read(file)),
     servers: serversOf(tree.read(file)),
     examples: programs
       .filter((program) => program.file === file)
@@ -38,6 +41,11 @@ function installsOf(page: string): string[][] {
   return [...page.matchAll(/^npm install (.+)$/gm)].map(([, words = '']) =>
     words.trim().split(/\s+/),
   )
+}
+
+export function variablesOf(page: string): Record<string, string> {
+  const lines = page.matchAll(/^export ([A-Z_]+)=(\w+)$/gm)
+  return Object.fromEntries([...lines].map(([, name = '', value = '']) => [name, value]))
 }
 
 function serversOf(page: string): ServerName[] {

@@ -2,6 +2,7 @@
 import { SourceTree } from '../../../check/src/source-tree.ts'
 import { requirePrograms } from '../../../test-support/src/system-programs.ts'
 import type { Case } from '../case.ts'
+import { variablesOf } from '../examples.ts'
 import type { Manager, Project } from '../project.ts'
 
 /** The event that a node logs when it runs without QUIC. */
@@ -32,6 +33,7 @@ export function facadeCases(
     run: async () => {
       const project = newProject(`facade ${what}`.replaceAll(' ', '-'), manager)
       await project.install('nodosum', 'zod', ...words)
+      project.setVariables(variablesOf(page))
       project.write('app.mts', blockOf(sectionOf(page, 'Quick start'), 'ts snippet'))
       await twoCopies(project, hasQuic)
     },

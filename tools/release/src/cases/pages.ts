@@ -24,6 +24,7 @@ export function pageCases(
     const programs = page.examples.filter(({ kind }) => kind !== 'asks')
     for (const manager of managersFor(page)) {
       const project = newProject(`page-${at}`, manager)
+      project.setVariables(page.variables)
       // pnpm fails on third-party build scripts unless told otherwise.
       if (page.servers.length > 0) project.write('pnpm-workspace.yaml', 'strictDepBuilds: false\n')
       const isStandalone = standalonePages.includes(page.file)

@@ -46,7 +46,7 @@ async function installFor(
 
 async function runPage(page: Page, project: Project): Promise<Outcome[]> {
   const servers = await Promise.all(page.servers.map((name) => startServer(name, project.folder)))
-  for (const { variables } of servers) project.setVariables(variables)
+  for (const { variables } of [page, ...servers]) project.setVariables(variables)
   const outcomes: Outcome[] = []
   for (const example of page.examples.filter(({ kind }) => kind !== 'asks')) {
     const failure = await runExample(project, example).then(
