@@ -211,6 +211,11 @@ it.each(['PostgreSQL', 'SQLite'])(
     expect(checkout.application('payments').nodes()).toEqual(['billing-1'])
     if (pool !== null) {
       expect((await checkout.jobs.count(queue))[0]).toMatchObject({ dead: 1 })
+      const headers = { authorization: `Bearer ${tokens.payloads}` }
+      const letter = await fetch(`${web.adminUrl}/api/v1/dead-letters/${ids[0]}/payload`, {
+        headers,
+      })
+      expect(await letter.json()).toMatchObject({ status: 403, code: 'ERR_NODOSUM_ACL_DENIED' })
       expect(await checkout.jobs.paused()).toEqual([])
       expect(await checkout.jobs.getSchedule(payments.charge, 'rent')).toMatchObject({
         payload: mark,

@@ -1,3 +1,4 @@
+import { NodosumError } from '@nodosum/kernel'
 import type {
   DeadLetter,
   DeadLetterOperation,
@@ -17,6 +18,8 @@ const requestTimeoutMs = 10_000
 
 /** Each node of a silent database takes a whole timeout to fail. */
 const failuresPerStoreMax = 3
+
+const deniedPrefix = 'ERR_NODOSUM_ACL_DENIED: '
 
 /** The start of a page: a store, a position in it, and whether a shared store has been listed already. */
 interface Cursor {
@@ -170,6 +173,8 @@ export class ClusterDeadLetters {
       )
       if (typeof answer !== 'string')
         return { node, result: answer.result, isShared: answer.isShared === true }
+      if (node === self && answer.startsWith(deniedPrefix))
+        throw new NodosumError('ERR_NODOSUM_ACL_DENIED', answer.slice(deniedPrefix.length))
       // A node with a silent database cannot respond either.
       const isSilent = isShared && answer === 'not responding'
       reasons.push([node, isSilent ? `${answer}, or waiting for its database` : answer])

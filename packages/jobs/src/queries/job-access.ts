@@ -59,6 +59,17 @@ export function authorizeChange(what: string, { self, caller, control }: AccessC
   if (error) throw error
 }
 
+/** Names a job in a denial, which is logged. An own id is left out, because it may name a customer. */
+export function loggedName({
+  id,
+  of,
+}: {
+  readonly id: string
+  readonly of?: Method | undefined
+}): string {
+  return of === undefined ? id : `a job of ${of.application}.${of.method}`
+}
+
 export async function writeAudit(
   action: AuditAction,
   what: string,

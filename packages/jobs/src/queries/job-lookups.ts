@@ -7,6 +7,7 @@ import { isGeneratedId } from '../records/job-ids.ts'
 import type { EncodedStatus, Job, JobStatus } from '../records/job-status.ts'
 import { decodeValue } from '../records/job-values.ts'
 import type { FoundJob, JobWaiters } from '../waiters/job-waiters.ts'
+import { loggedName } from './job-access.ts'
 import type { InTransaction, JobLookups, QueuedMethod } from './job-api.ts'
 import { addressOf, checkMessageId, dueMsOf, isMethod } from './job-arguments.ts'
 import type { JobQuery } from './job-queries.ts'
@@ -96,7 +97,7 @@ export function jobLookups(dependencies: JobLookupsDependencies): JobLookups {
     const request = isMethod(method)
       ? ({ kind: 'manage', ...terms, ...addressOf(call, method, id) } as const)
       : ({ kind: 'query', ...terms, id: method } as const)
-    authorize(`${terms.verb} ${request.id}`)
+    authorize(`${terms.verb} ${loggedName(request)}`)
     const answers = await ask(request, isMethod(method) ? options : undefined)
     return answers.length > 0 && answers.every((answer) => answer === true)
   }

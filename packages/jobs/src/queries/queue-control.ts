@@ -11,7 +11,7 @@ import { invalid } from '../job-errors.ts'
 import type { Job } from '../records/job-status.ts'
 import { requireShared } from '../records/store-support.ts'
 import { isUnsupported, membersOf } from '../workers/job-channel.ts'
-import { authorizeJob, writeAudit } from './job-access.ts'
+import { authorizeJob, loggedName, writeAudit } from './job-access.ts'
 import type { BulkOptions, JobQueue, Jobs, QueuedMethod } from './job-api.ts'
 import { addressOf, checkMessageId, isMethod, type QueueNames, queueOf } from './job-arguments.ts'
 import type { JobLookupsDependencies } from './job-lookups.ts'
@@ -76,7 +76,7 @@ export class QueueControl {
     const address = isMethod(method)
       ? addressOf('jobs.stop(method, id)', method, id)
       : { id: method }
-    authorize(`stop ${address.id}`)
+    authorize(`stop ${loggedName(address)}`)
     const jobs = ((await ask({ kind: 'manage', verb: 'stop', ...address })) as Job[][]).flat()
     await Promise.all(jobs.map((job) => this.#abort(job)))
     return jobs.length > 0

@@ -93,7 +93,7 @@ export class StoredSchedules {
         `a schedule of ${name}: ${warning}`,
       )
     authorizeSend(of, context)
-    authorize(`set schedule ${key}`)
+    authorize(`set a schedule of ${name}`)
     await writeAudit('schedule.set', key, context)
     const times = {
       timing: asciiJson(JSON.stringify(timing)),
@@ -109,7 +109,7 @@ export class StoredSchedules {
   async remove(method: QueuedMethod, id: string, options?: InTransaction): Promise<boolean> {
     const call = 'jobs.removeSchedule(method, id, options)'
     const { key, shared, context } = await this.#open(call, method, id, options)
-    this.#dependencies.authorize(`remove schedule ${key}`)
+    this.#dependencies.authorize(`remove a schedule of ${method.application}.${method.name}`)
     await writeAudit('schedule.remove', key, context)
     return await shared.removeSchedule(key, options?.transaction)
   }

@@ -39,6 +39,8 @@ const quotations: readonly Rule[] = [
 
 /** At least 32 bytes. The second form includes hexadecimal. */
 const base64 = /[a-z\d+/]{43,}={0,2}/gi
+/** As `openssl rand` and `base64` wrap it. A quoted text has escaped line breaks. */
+const wrappedBase64 = /(?:[a-z\d+/]{64,76}(?:\r?\n|\\r\\n|\\n)){1,64}[a-z\d+/]{0,76}={0,2}/gi
 const base64url = /[\w-]{43,}={0,2}/g
 
 /** For the text of a handler, in which random bytes are more likely a digest or an id than a secret. */
@@ -49,6 +51,7 @@ export function redactHandlerText(text: string): string {
 /** For text that may quote configuration. Any value may be a secret that was put into the wrong option. */
 export function redactSecrets(text: string): string {
   return apply(credentials, text)
+    .replace(wrappedBase64, (run) => (isRandomBase64(run) && !isPath(run) ? redacted : run))
     .replace(base64, (run) => (isRandomBase64(run) && !isPath(run) ? redacted : run))
     .replace(base64url, (run) =>
       isRandomBase64(run) ? redacted : run.replace(/[\da-f]{60,}/gi, redactHex),

@@ -42,6 +42,13 @@ it.each([
   expect(redactText(text)).toBe(text)
 })
 
+it.each(['\n', '\r\n', '\\n'])('hides all lines of a secret that is wrapped with %j', (end) => {
+  const secret = Buffer.concat([digest(1), digest(2)]).toString('base64')
+  expect(redactSecrets(`open '${secret.slice(0, 64)}${end}${secret.slice(64)}'`)).toBe(
+    "open '[redacted]'",
+  )
+})
+
 it("keeps a digest in a handler's text", () => {
   const text = `no blob ${digest(1).toString('hex')}`
   expect(redactHandlerText(text)).toBe(text)

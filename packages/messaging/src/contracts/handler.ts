@@ -1,4 +1,5 @@
 import type { PayloadCodec } from '@nodosum/kernel/codec'
+import type { Schema } from '../base/standard-schema.ts'
 import type { MessageContext } from './handler-context.ts'
 
 /** Handles a message. The message counts as handled when the promise resolves. */
@@ -22,5 +23,10 @@ export interface StreamHandler {
 
 /** The handler of one contract method, wrapped with payload validation. */
 export type MethodHandler =
-  | { readonly kind: 'request' | 'message'; readonly handle: RequestHandler; readonly isJob?: true }
+  | {
+      readonly kind: 'request' | 'message'
+      readonly handle: RequestHandler
+      readonly payload?: Schema
+      readonly isJob?: true
+    }
   | StreamHandler

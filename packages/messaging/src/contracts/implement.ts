@@ -138,10 +138,15 @@ function wrapHandler(method: AnyMethod, handler: RequestHandler): MethodHandler 
   if (method.kind === 'message' && isJob(method)) {
     const run: RequestHandler = (payload, context) =>
       (context as JobAttempt).run(method, () => handler(payload, context))
-    return { kind: 'message', handle: wrapMessageHandler(method, run), isJob: true }
+    return {
+      kind: 'message',
+      handle: wrapMessageHandler(method, run),
+      payload: method.payload,
+      isJob: true,
+    }
   }
   if (method.kind === 'message')
-    return { kind: 'message', handle: wrapMessageHandler(method, handler) }
+    return { kind: 'message', handle: wrapMessageHandler(method, handler), payload: method.payload }
   return {
     kind: 'streaming',
     open: async (payload, context) => {

@@ -102,6 +102,10 @@ export class NodeJobs {
       channel,
       middleware,
       jobs: this.queries,
+      schemaOf: (job) => {
+        const method = dependencies.handlersOf(job.application)?.methods.get(job.method ?? '')
+        return method?.kind === 'message' ? method.payload : undefined
+      },
     })
     this.control = new JobControl({
       ...dependencies,

@@ -10,7 +10,9 @@ import {
   type TableSizes,
   type TimerHandle,
 } from '@nodosum/kernel'
+import { declaredPaths } from '../base/declared-path.ts'
 import { errorOf } from '../base/failure.ts'
+import type { Schema } from '../base/standard-schema.ts'
 import type { HandlerContext } from '../contracts/handler-context.ts'
 import type { HandlerMiddleware } from '../middleware/handler-middleware.ts'
 import type { Directory } from '../ports.ts'
@@ -46,6 +48,7 @@ interface UnusableJobsDependencies {
   readonly logger: Logger
   readonly middleware: HandlerMiddleware | null
   channel(): JobChannel
+  schemaOf(job: HandlerContext): Schema | undefined
   readonly jobs: Pick<Jobs, 'get'>
 }
 
@@ -107,9 +110,8 @@ export class UnusableJobs {
     const { self, logger, middleware } = this.#dependencies
     const error = errorOf(failure, self)
     const name = nameOf(context)
-    // The rest of an issue may quote the payload.
     const issues = (error.details.issues ?? []) as readonly string[]
-    const fields = [...new Set(issues.map((issue) => issue.slice(0, issue.indexOf(': '))))]
+    const fields = declaredPaths(issues, this.#dependencies.schemaOf(context))
     entry.problem =
       error.code === 'ERR_NODOSUM_NO_HANDLER'
         ? {

@@ -48,9 +48,9 @@ export interface NodeOptions {
    */
   readonly nodeId?: string | undefined
   /**
-   * Selects defaults: small for about 20 processes, medium for 100, large for 1,000 (profiles.md).
-   * production and staging are other names for small. development: creates certificates and a gossip key,
-   * finds other nodes through a shared directory, and uses loopback only. Default: small.
+   * Selects defaults: small for about 20 processes, medium for 100, large for 1,000 (profiles.md). production
+   * and staging are other names for small. development: creates certificates and a gossip key, finds other
+   * nodes through a shared directory, and uses loopback only. Default: small.
    */
   readonly profile?: ProfileName | 'production' | 'staging' | undefined
   /** Address to listen on. Default: 0.0.0.0:6969. Profile development allows only loopback. */

@@ -19,6 +19,7 @@ const callOptions: ReadonlySet<string> = new Set([
   'handlerConcurrencyMax',
   'handlerTimeoutMs',
   'keepMs',
+  'notBeforeMs',
   'perMs',
   'queryTimeoutMs',
   'redeliveryMinMs',
