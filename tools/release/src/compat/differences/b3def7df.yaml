@@ -87,8 +87,3 @@ differences:
     what: The test calls every route of openapi.json without parameters, and the new route job-by-id requires some.
     failures:
       - packages/nodosum/test/admin.test.ts:207 > exposes no secrets or payloads on any route
-
-  - reason: closed security hole
-    what: A node that may not use a rate limit owns none of its counters, so it no longer changes those of other nodes.
-    failures:
-      - packages/adapters/test/rate-limit.test.ts:188 > a rate-limit store > reports a denial by access rules, and fails a reset that the owner did not apply
