@@ -14,7 +14,7 @@ const handOffPeersMax = 16
 
 /**
  * Shares the dashboard's sign-outs among the members, because a load balancer may send a cookie to any of them.
- * It causes no traffic unless somebody has signed in.
+ * It causes no traffic unless a user has signed in.
  */
 export class SignOuts {
   readonly ended: EndedSessions = new EndedSessions()
