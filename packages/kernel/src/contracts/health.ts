@@ -9,6 +9,15 @@ export interface HealthProblem {
   readonly severity?: 'minor' | 'major' | 'critical'
   /** The members whose failure would explain the problem. The cluster status then reports only the failure. */
   readonly peers?: readonly string[]
+  /** When the problem began, in ms since the epoch. If the check does not know, a node reports when it first saw it. */
+  readonly sinceMs?: number
+  /** What is affected, so that a dashboard can link to it. A queue is named after its application. */
+  readonly subject?: {
+    readonly kind: 'queue' | 'schedule' | 'lock' | 'application'
+    readonly name: string
+  }
+  /** The titles of the problems that this one causes, on any node. They are omitted while it lasts. */
+  readonly explains?: readonly string[]
 }
 
 /** The status of one part of a node, with a human-readable explanation. */
