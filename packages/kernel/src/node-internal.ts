@@ -1,2 +1,3 @@
 /** For Nodosum's own packages. Nothing here is covered by the compatibility promises. */
 export { newPolledController, withLinkedSignal } from './adapters/polled-signal.ts'
+export { withoutTracing } from './adapters/without-tracing.ts'

@@ -1,4 +1,5 @@
 import type { IncomingMessage } from 'node:http'
+import { withoutTracing } from '@nodosum/kernel/node/internal'
 import { errorText } from './error-text.ts'
 import type { Problem } from './resolve-seeds.ts'
 
@@ -54,7 +55,9 @@ async function sendRequest(query: HttpRequest, signal: AbortSignal): Promise<Inc
   // Import the HTTP module lazily, because it costs 5 MiB of memory.
   const { get } = url.protocol === 'https:' ? await import('node:https') : await import('node:http')
   return await new Promise((resolve, reject) => {
-    const request = get(url, { agent: false, headers, signal, ...tls }, resolve)
+    const request = withoutTracing(() =>
+      get(url, { agent: false, headers, signal, ...tls }, resolve),
+    )
     if (isBackground) request.on('socket', (socket) => socket.unref())
     request.on('error', reject)
   })

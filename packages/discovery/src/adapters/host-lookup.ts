@@ -1,5 +1,6 @@
 import { lookup } from 'node:dns/promises'
 import { BoundedMap, type TableSizes } from '@nodosum/kernel'
+import { withoutTracing } from '@nodosum/kernel/node/internal'
 import type { NothingFound } from '../discovery.ts'
 import type { DiscoveryOptions } from '../options.ts'
 import { deadline } from './deadline.ts'
@@ -24,7 +25,7 @@ export type Resolved =
 
 /** Resolves a name with the operating system's resolver, which uses /etc/hosts and search domains. */
 async function systemLookup(host: string): Promise<readonly string[]> {
-  const found = await lookup(host, { all: true, order: 'verbatim' })
+  const found = await withoutTracing(() => lookup(host, { all: true, order: 'verbatim' }))
   return found.map(({ address }) => address)
 }
 

@@ -41,6 +41,8 @@ export interface TracedRefusal extends TracedCall {
 export interface TracedFailure {
   readonly type: string
   readonly message: string
+  /** A redacted copy of what was thrown, with its stack and causes. It is not enumerable. */
+  readonly error?: Error
 }
 
 /** The outcome of a call. A field is omitted if it is unknown or has no single value. */
@@ -70,6 +72,8 @@ export interface HandlerTrace {
   /** Runs a function with this trace as the active context, including its async work. */
   run<Result>(call: () => Result): Result
   failed(failure: TracedFailure): void
+  /** The job has ended this attempt without failing, and runs again after the delay. */
+  postponed?(delayMs: number): void
   ended(): void
 }
 

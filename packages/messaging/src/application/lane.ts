@@ -149,7 +149,8 @@ export class Lane {
     method: string | null,
   ): Promise<unknown> {
     const { tracing } = this.environment
-    if (tracing === null) return this.#send(to, payload, options, method)
+    if (tracing === null || this.handlers.policy.isControl)
+      return this.#send(to, payload, options, method)
     return this.#sendTraced(tracing, to, payload, options, method)
   }
 
@@ -341,7 +342,8 @@ export class Lane {
   trySend(to: string, payload: unknown): 'accepted' | ErrorCode {
     const lane = this.#peers.get(to) ?? this.#checkedPeer(to)
     const { tracing } = this.environment
-    if (tracing !== null) return this.#trySendTraced(tracing, lane, payload)
+    if (tracing !== null && !this.handlers.policy.isControl)
+      return this.#trySendTraced(tracing, lane, payload)
     if (isBytes(payload) && payload.length > 0) return lane.trySend({ bytes: payload, cbor: false })
     return this.#trySend(lane, payload, null)
   }
@@ -402,7 +404,8 @@ export class Lane {
     method: string | null,
   ): Promise<ReadonlyMap<string, Outcome>> {
     const { tracing } = this.environment
-    if (tracing === null) return this.#broadcast(payload, options, method)
+    if (tracing === null || this.handlers.policy.isControl)
+      return this.#broadcast(payload, options, method)
     const all = { hasCopies: true, to: null }
     return this.#traced(tracing, payload, options, method, all, async (snapshot, given) => {
       const outcomes = await this.#broadcast(snapshot, given, method)

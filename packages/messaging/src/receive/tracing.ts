@@ -1,3 +1,4 @@
+import { postponedCode } from '@nodosum/jobs/internal'
 import {
   errorFields,
   type TracedCall,
@@ -35,7 +36,9 @@ export function runTraced<Payload, Result>(
   const trace = tracing.handling({ ...ids, ...arrival, payload })
   context.trace = trace
   const threw = (error: unknown): void => {
-    trace.failed(tracedFailure(error))
+    if (error instanceof ReadyFailure && error.failure.remoteCode === postponedCode)
+      trace.postponed?.(error.failure.retryAfterMs)
+    else trace.failed(tracedFailure(error))
     trace.ended()
   }
   try {
@@ -80,5 +83,7 @@ export function tracedFailure(error: unknown): TracedFailure {
   }
   const { error_code, err } = errorFields(error)
   const declared = error instanceof DeclaredFailure ? error.code : undefined
-  return { type: error_code ?? declared ?? err.name, message: err.message }
+  const failure = { type: error_code ?? declared ?? err.name, message: err.message }
+  // Hidden, because a custom tracer may copy the failure's fields into attributes.
+  return Object.defineProperty(failure, 'error', { value: err })
 }

@@ -29,6 +29,10 @@ export function joinedTracing(first: Tracing | null, second: Tracing | null): Tr
           one.failed(failure)
           other.failed(failure)
         },
+        postponed: (delayMs) => {
+          one.postponed?.(delayMs)
+          other.postponed?.(delayMs)
+        },
         ended: () => {
           one.ended()
           other.ended()

@@ -29,6 +29,8 @@ import type { TracingDependencies } from '../ports.ts'
 const stateKey = 'nodosum'
 const stateOfCopy = 'copy'
 
+const causesMax = 4
+
 /**
  * Creates spans for calls and handlers with the globally registered tracer.
  *
@@ -158,6 +160,10 @@ class HandlerSpan implements HandlerTrace {
     setFailure(this.#span, failure)
   }
 
+  postponed(delayMs: number): void {
+    this.#span.setAttribute(attributes.postponedMs, delayMs)
+  }
+
   ended(): void {
     if (!this.#hasFailed && !this.#isMessage) this.#span.setAttribute(attributes.rpcStatus, 'OK')
     this.#span.end()
@@ -182,22 +188,38 @@ function messageAttributes(
   }
 }
 
-function setFailure(span: Span, { type, message }: TracedFailure): void {
+function setFailure(span: Span, { type, message, error }: TracedFailure): void {
+  span.recordException({ name: type, message, ...(error && { stack: stackOf(error, causesMax) }) })
   span.setAttribute(attributes.errorType, type)
   span.setStatus({ code: SpanStatusCode.ERROR, message })
+}
+
+/** Includes the causes, because a message such as "fetch failed" explains nothing without them. */
+function stackOf({ stack, name, message, cause }: Error, causes: number): string {
+  const own = stack ?? `${name}: ${message}`
+  return cause instanceof Error && causes > 0
+    ? `${own}\nCaused by: ${stackOf(cause, causes - 1)}`
+    : own
 }
 
 /** The headers that the registered propagators write, such as `traceparent` and `baggage`. */
 function headersOf(context: Context, hasCopies: boolean): Record<string, string> {
   const headers: Record<string, string> = {}
-  propagation.inject(hasCopies ? markedAsCopy(context) : context, headers)
+  const sent = hasCopies ? markedAsCopy(context) : context
+  // Sentry's propagator accepts only the active context, which its context manager derives from the given one.
+  contexts.with(sent, () => {
+    const active = contexts.active()
+    // Without a context manager, nothing becomes active.
+    propagation.inject(trace.getSpan(active) === undefined ? sent : active, headers)
+  })
   if (headers.baggage !== undefined) headers.baggage = truncateBaggage(headers.baggage)
   return headers
 }
 
 function markedAsCopy(context: Context): Context {
   const origin = trace.getSpanContext(context)
-  if (origin === undefined) return context
+  // A propagator without `tracestate`, such as Sentry's, cannot carry the mark and needs the original span.
+  if (origin === undefined || !propagation.fields().includes('tracestate')) return context
   const traceState = (origin.traceState ?? createTraceState()).set(stateKey, stateOfCopy)
   return trace.setSpanContext(context, { ...origin, traceState })
 }

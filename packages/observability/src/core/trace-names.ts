@@ -29,6 +29,8 @@ export const attributes = {
   attempt: 'nodosum.delivery.attempt',
   /** The payload size of a request, in bytes. */
   payloadBytes: 'nodosum.payload.size',
+  /** The delay after which a postponed job runs again, in milliseconds. */
+  postponedMs: 'nodosum.job.postponed_ms',
 } as const
 
 /** A span event on a request: an attempt failed and will be retried. */

@@ -1,4 +1,5 @@
 import type { IncomingMessage } from 'node:http'
+import { withoutTracing } from '@nodosum/kernel/node/internal'
 
 /** The TLS errors that mean that no CA of the system has issued the server's certificate. */
 const unknownIssuerCodes: ReadonlySet<string> = new Set([
@@ -28,9 +29,9 @@ export interface GetResponse {
 export async function httpGet(url: URL, options: GetOptions): Promise<GetResponse> {
   try {
     // `fetch` comes first because it honours the application's proxy settings, but it cannot be given a CA.
-    return await getWithFetch(url, options).catch((error: Error) => {
+    return await withoutTracing(() => getWithFetch(url, options)).catch((error: Error) => {
       if (!unknownIssuerCodes.has(reasonOf(error))) throw error
-      return getWithCa(url, options)
+      return withoutTracing(() => getWithCa(url, options))
     })
   } catch (error) {
     throw new Error(`the request failed: ${reasonOf(error as Error)}`)

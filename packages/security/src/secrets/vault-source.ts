@@ -1,6 +1,7 @@
 import type { RequestOptions } from 'node:https'
 import type { SecretSource } from '@nodosum/kernel'
 import { readSecret } from '@nodosum/kernel/node'
+import { withoutTracing } from '@nodosum/kernel/node/internal'
 import { defineOptions, secretSource, lazyZod as z } from '@nodosum/kernel/options'
 import { parseJsonObject } from '../core/parse-json.ts'
 import { readSmallFile } from '../files/read-limited.ts'
@@ -174,7 +175,9 @@ class Vault {
       ...(namespace === undefined ? {} : { 'X-Vault-Namespace': namespace }),
     }
     const text = send === undefined ? '' : JSON.stringify(send)
-    return await sendRequest(target, { method, headers, signal, agent: false, ...ca }, text)
+    return await withoutTracing(() =>
+      sendRequest(target, { method, headers, signal, agent: false, ...ca }, text),
+    )
   }
 }
 

@@ -1,4 +1,5 @@
 import { type DatabaseClient, NodosumError } from '@nodosum/kernel'
+import { withoutTracing } from '@nodosum/kernel/node/internal'
 import { withDeadline } from './deadline.ts'
 import { postgresError, sqlStateOf, storeFailed } from './postgres-errors.ts'
 import { runSql } from './sql-client.ts'
@@ -183,11 +184,12 @@ export class PoolAccess {
 
   async #connect(pool: Pool): Promise<PoolClient> {
     for (;;) {
-      const client = await pool.connect()
+      const client = await withoutTracing(() => pool.connect())
       client.on('error', ignore)
       if (this.#responsive?.has(client) !== false || this.#isClosed) return client
       try {
-        await withDeadline(runSql(client, 'SELECT 1'), pingTimeoutMs, silenceError)
+        const ping = withoutTracing(() => runSql(client, 'SELECT 1'))
+        await withDeadline(ping, pingTimeoutMs, silenceError)
         this.#responsive.add(client)
         return client
       } catch (error) {

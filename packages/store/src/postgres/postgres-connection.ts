@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type DatabaseClient, NodosumError } from '@nodosum/kernel'
+import { withoutTracing } from '@nodosum/kernel/node/internal'
 import { withDeadline } from './deadline.ts'
 import { type Pool, PoolAccess } from './pool-access.ts'
 import { lockTimeoutState, postgresError, sqlStateOf, storeFailed } from './postgres-errors.ts'
@@ -133,7 +134,8 @@ export class PostgresConnection {
       return pool.isFull ? this.#starved(error) : error
     })
     try {
-      const rows = await withDeadline(runSql(client, text, values), this.timeoutMs, () => {
+      const running = withoutTracing(() => runSql(client, text, values))
+      const rows = await withDeadline(running, this.timeoutMs, () => {
         pool.timedOut()
         return storeFailed('ambiguous', this.#timeoutText('no response', this.timeoutMs))
       })
@@ -150,7 +152,7 @@ export class PostgresConnection {
     client: DatabaseClient,
     text: string,
     values: readonly unknown[],
-    { onLate, isAfterTimeout, waitMs = this.timeoutMs }: RunOptions,
+    { client: transaction, onLate, isAfterTimeout, waitMs = this.timeoutMs }: RunOptions,
   ): Promise<readonly SqlRow[]> {
     const timeoutError = (): Error => {
       const silence = this.#timeoutText('no response', this.timeoutMs)
@@ -159,7 +161,10 @@ export class PostgresConnection {
       return this.#starved(storeFailed('ambiguous', `${silence}; ${causes}`))
     }
     const timeoutMs = isAfterTimeout ? waitMs : this.timeoutMs
-    return withDeadline(runSql(client, text, values), timeoutMs, timeoutError, onLate)
+    const run = (): Promise<readonly SqlRow[]> => runSql(client, text, values)
+    // Only a statement in the caller's transaction belongs to a trace. The others are polls, or batches of many callers.
+    const running = transaction === undefined ? withoutTracing(run) : run()
+    return withDeadline(running, timeoutMs, timeoutError, onLate)
   }
 
   /** The failed callers free their connections, so a starved pool works briefly between two timeouts. */

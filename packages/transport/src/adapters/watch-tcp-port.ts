@@ -1,4 +1,5 @@
 import { connect } from 'node:net'
+import { withoutTracing } from '@nodosum/kernel/node/internal'
 import type { WatchPort } from '../core/port-state.ts'
 
 /**
@@ -6,7 +7,7 @@ import type { WatchPort } from '../core/port-state.ts'
  * for a paused process, but only the process itself can close its side.
  */
 export const watchTcpPort: WatchPort = ({ host, port }, onChange) => {
-  const socket = connect({ host, port })
+  const socket = withoutTracing(() => connect({ host, port }))
   socket.once('connect', () => {
     socket.end()
     onChange('accepted')
