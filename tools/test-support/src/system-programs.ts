@@ -16,6 +16,7 @@ const packageOf = {
   mkfifo: 'coreutils',
   mount: 'mount',
   nft: 'nftables',
+  nginx: 'nginx',
   openssl: 'openssl',
   /** Debian does not put the server binary on the PATH. */
   pg_ctlcluster: 'postgresql',
