@@ -61,3 +61,29 @@ test('does not claim that no lock is held without a quorum', async () => {
   cluster.nodes[0]?.singleton('mailer', () => undefined)
   await report(cluster.url).toMatchObject({ locks: [{ name: 'singleton/mailer', holder: null }] })
 })
+
+test('revokes the lock of a hung singleton, so that its standby takes over', async () => {
+  await using cluster = await startCluster(1, { layers })
+  const hidden = await cluster.add('shop-2', { admin: undefined })
+  const leaders: string[] = []
+  const first = hidden.singleton('mailer', ({ signal }) => {
+    leaders.push('shop-2')
+    signal.addEventListener('abort', () => void first.stop())
+  })
+  await expect.poll(() => leaders, eventually).toEqual(['shop-2'])
+  await using _ = cluster.nodes[0]?.singleton('mailer', () => void leaders.push('shop-1'))
+  const revoke = (...args: string[]) => nodosum(['locks', 'revoke', ...args, '--url', cluster.url])
+  expect(await revoke('mailer')).toMatchObject({
+    code: 64,
+    stderr: expect.stringContaining('--yes'),
+  })
+  expect(await revoke('mailer', '--yes')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('Did you mean singleton/mailer?'),
+  })
+  expect(await revoke('singleton/mailer', '--yes')).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('Revoked lock singleton/mailer of shop-2.'),
+  })
+  await expect.poll(() => leaders, eventually).toEqual(['shop-2', 'shop-1'])
+})

@@ -116,7 +116,13 @@ export interface AdminNode {
   /** If absent, no schedules are listed. */
   readonly schedules?: ClusterSchedules | undefined
   /** Absent if this node has neither voters nor a database for locks. */
-  readonly quorum?: { activity(): NodeLockActivity; probe(): Promise<LockBackend> } | undefined
+  readonly quorum?:
+    | {
+        activity(): NodeLockActivity
+        probe(): Promise<LockBackend>
+        revoke?(name: string, holder?: string): Promise<string | null>
+      }
+    | undefined
   /**
    * Resolves with null if this node has no message store.
    *

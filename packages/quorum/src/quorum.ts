@@ -104,6 +104,14 @@ export class Quorum {
     return await locks.tryAcquire(parseName('node.tryLock(name)', name), options?.signal)
   }
 
+  /**
+   * Revokes a lock on any node: its renewals are refused, so its signal aborts, and it passes on at release or
+   * expiry. Resolves with the holder, or with null if the lock is free or `holder` names another node.
+   */
+  revoke(name: string, holder?: string): Promise<string | null> {
+    return this.#dependencies.locks.revoke(name, holder)
+  }
+
   /** Runs a function on one of the nodes that call this with the same name. @throws `CONFIG_INVALID` */
   singleton(name: string, run: (context: SingletonContext) => unknown): SingletonHandle {
     const parsed = parseName('node.singleton(name, run)', name)

@@ -7,6 +7,7 @@ import { duration } from '../format.ts'
 import { type Details, fetchDetails } from '../node-details.ts'
 import { fetchProcesses, nodeTable } from '../node-names.ts'
 import { printNotice, show } from '../output.ts'
+import { revokeLock } from './revoke-lock.ts'
 
 interface Flags extends AdminFlags {
   readonly node?: string
@@ -15,14 +16,19 @@ interface Flags extends AdminFlags {
 type Lock = LockReport['locks'][number]
 
 export function locks(program: Command): void {
-  adminCommand(program, {
-    usage: 'locks',
+  const group = program
+    .command('locks')
+    .description('List locks and singletons, or revoke a stuck one.')
+  adminCommand(group, {
+    usage: 'list',
+    isDefault: true,
     description:
-      'List locks and singletons, with their holder, age and waiters. Exits with 1 if they cannot be read.',
+      'List locks and singletons, with their holder, age and waiters (default). Exits with 1 if they cannot be read.',
     example: 'locks --json | jq .',
   })
     .option('--node <name>', 'only this node (default: all)')
     .action(list)
+  revokeLock(group)
 }
 
 async function list(flags: Flags): Promise<void> {

@@ -4,15 +4,24 @@ import { usePolled } from '../live/polled.ts'
 import { Sentence } from '../parts/node-name.tsx'
 import { Section } from '../parts/section.tsx'
 import { Banner } from '../sections/banner.tsx'
-import { byReason, isComplete, isSingleton, locksLead, waitersSummary } from '../summaries/locks.ts'
+import {
+  byReason,
+  isComplete,
+  isSingleton,
+  type Lock,
+  locksLead,
+  waitersSummary,
+} from '../summaries/locks.ts'
 import { LockBackend } from './locks/lock-backend.tsx'
 import { LockTable } from './locks/lock-table.tsx'
+import { RevokeLock } from './locks/revoke-lock.tsx'
 import { PollProblem, ViewLead, type ViewProps } from './view.tsx'
 
 const pollIntervalMs = 3_000
 
 /** The locks and singletons, and the voters or the database that grant them. */
-export function LocksView({ report: { nodes }, query }: ViewProps) {
+export function LocksView({ report: { nodes }, query, mayOperate }: ViewProps) {
+  const [revoking, setRevoking] = useState<Lock | null>(null)
   const search = query.get('search') ?? ''
   const path = `cluster/locks?${new URLSearchParams({ search })}`
   const polled = usePolled<LockReport>(path, pollIntervalMs)
@@ -39,8 +48,11 @@ export function LocksView({ report: { nodes }, query }: ViewProps) {
       {data !== null && (
         <div class={error === null ? undefined : 'is-old'}>
           <LockBackend report={data} />
-          <LockSections report={data} nodes={nodes} />
+          <LockSections report={data} nodes={nodes} onRevoke={mayOperate ? setRevoking : null} />
         </div>
+      )}
+      {revoking !== null && (
+        <RevokeLock lock={revoking} onRevoked={polled.reload} onClose={() => setRevoking(null)} />
       )}
     </>
   )
@@ -67,9 +79,11 @@ function FindLock({ search }: { search: string }) {
 function LockSections({
   report,
   nodes,
+  onRevoke,
 }: {
   report: LockReport
   nodes: ViewProps['report']['nodes']
+  onRevoke: ((lock: Lock) => void) | null
 }) {
   const { atMs, isTruncated } = report
   // In an outage every singleton would repeat the cause that is shown above.
@@ -88,7 +102,7 @@ function LockSections({
         summary={locks.length === 0 ? none : waitersSummary(locks)}
         note={isTruncated && <p class="small soft">{limit}</p>}
       >
-        <LockTable head={['Lock', 'Holder', 'Waiters']} {...{ locks, nodes, atMs }} />
+        <LockTable head={['Lock', 'Holder', 'Waiters']} {...{ locks, nodes, atMs, onRevoke }} />
       </Section>
       <Section
         id="singletons"
@@ -102,7 +116,7 @@ function LockSections({
         <LockTable
           head={['Singleton', 'Leader', 'Standbys']}
           locks={singletons}
-          {...{ nodes, atMs }}
+          {...{ nodes, atMs, onRevoke }}
         />
       </Section>
     </>

@@ -1,4 +1,4 @@
-import type { Scheduler } from '@nodosum/kernel'
+import { NodosumError, type Scheduler } from '@nodosum/kernel'
 import { within } from '@nodosum/kernel/internal'
 import {
   type LockBackend,
@@ -45,6 +45,38 @@ export async function readClusterLocks(
     ...mergeLockPages(found.flatMap((one) => (one.page ? { ...one.page, node: one.node } : []))),
     unknown: found.flatMap((one) => (one.gap === null ? [] : { node: one.node, reason: one.gap })),
   }
+}
+
+/** The lease that an operator has looked at. Without `holder`, it is whichever lease holds the lock. */
+interface Revocation {
+  readonly name: string
+  readonly holder?: string | undefined
+  readonly token?: number | undefined
+}
+
+/** Resolves with the holder of the revoked lease, or with null if that lease does not hold the lock. */
+export async function revokeLock(node: AdminNode, revocation: Revocation): Promise<string | null> {
+  if (node.quorum?.revoke === undefined) {
+    const message =
+      'this node has neither voters nor PostgreSQL; revoke the lock through a node that uses locks'
+    throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
+  }
+  if (await hasNewerLease(node, revocation)) return null
+  return await node.quorum.revoke(revocation.name, revocation.holder)
+}
+
+/** Asks the holder, because the database does not keep a lease's token. */
+async function hasNewerLease(
+  node: AdminNode,
+  { name, holder, token }: Revocation,
+): Promise<boolean> {
+  const members = node.members()
+  const member = members.find(({ nodeId }) => nodeId === holder)
+  if (token === undefined || member === undefined) return false
+  const page =
+    member === members[0] ? localPage(node, name) : (await readPeer(node, member, name)).page
+  const lease = page?.locks.find((lock) => lock.name === name)?.lease
+  return lease != null && lease.token !== token
 }
 
 export async function answerLocks(node: AdminNode, request: LocksRequest): Promise<unknown> {

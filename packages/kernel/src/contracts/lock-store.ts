@@ -1,5 +1,8 @@
 import type { SqlClient } from './sql-client.ts'
 
+/** Revoking appends this to a claim's id, so that the holder's renewals no longer match, whatever its release. */
+export const revokedSuffix = '.revoked'
+
 /** One acquisition of a lock. */
 export interface LockClaim {
   readonly name: string
@@ -24,6 +27,11 @@ export interface LockStore {
   /** Resolves with false if the claim no longer holds the lock. */
   renew(claim: LockClaim): Promise<boolean>
   release(claim: LockClaim): Promise<void>
+  /**
+   * Appends `.revoked` to the id of the claim that holds a lock, unless it ends so already. The expiry stays.
+   * Resolves with the holder, or with null if the lock is free or `holder` names another node.
+   */
+  revoke?(name: string, holder?: string): Promise<string | null>
   /** Resolves with whether the claim holds the lock. If so, no other can acquire it during the transaction. */
   check?(claim: LockClaim, transaction: SqlClient): Promise<boolean>
   /** An unset register has version 0 and no value. */

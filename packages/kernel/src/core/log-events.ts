@@ -146,6 +146,7 @@ const events = {
   },
   'lock.lost': { levels: ['warn'], meaning: 'This node lost a lock.' },
   'lock.not_renewed': { levels: ['warn'], meaning: 'A lease renewal failed and will be retried.' },
+  'lock.revoked': { levels: ['warn'], meaning: 'An operator revoked a lock through this node.' },
   'log.limited': {
     levels: ['info', 'warn', 'error'],
     meaning:

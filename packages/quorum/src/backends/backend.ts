@@ -12,6 +12,8 @@ export interface Backend {
   /** Resolves with false if the claim no longer holds the lock. */
   renew(claim: LockClaim): Promise<boolean>
   release(claim: LockClaim): Promise<void>
+  /** Like `LockStore.revoke`. */
+  revoke(name: string, holder?: string): Promise<string | null>
   /** Returns undefined if the locks are not in the transaction's database. */
   check?(claim: LockClaim, transaction: DatabaseClient): Promise<boolean> | undefined
   change(key: string, change: Change): Promise<Changed>

@@ -88,6 +88,17 @@ export class StoreBackend implements Backend {
     return this.#retry('write', () => this.#dependencies.store.release(claim))
   }
 
+  async revoke(name: string, holder?: string): Promise<string | null> {
+    const { store } = this.#dependencies
+    if (store.revoke === undefined) {
+      const message = `locks in ${store.description} cannot be revoked; restart the holder instead`
+      throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
+    }
+    await this.#checkAllowed()
+    // Never retried: after an unconfirmed success, a retry could revoke the next holder's lease.
+    return await store.revoke(name, holder)
+  }
+
   check(claim: LockClaim, transaction: DatabaseClient): Promise<boolean> | undefined {
     return this.#dependencies.store.check?.(claim, transaction as SqlClient)
   }

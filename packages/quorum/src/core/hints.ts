@@ -2,13 +2,18 @@
 export type LockHint = readonly [kind: 'wait' | 'next', name: string, nodes: readonly string[]]
 
 /** A message that prompts a poll. A bare name is a released lock, as earlier releases announce it. */
-type Hint = LockHint | readonly [kind: 'written', registers: readonly string[]] | string
+export type Hint =
+  | LockHint
+  | readonly [kind: 'written', registers: readonly string[]]
+  | readonly [kind: 'revoked', lock: string]
+  | string
 
 /** Returns null for a hint that this release does not know. */
 export function readHint(payload: unknown): Hint | null {
   if (!Array.isArray(payload)) return typeof payload === 'string' ? payload : null
   const [kind, subject, nodes]: unknown[] = payload
   if (kind === 'written') return areNames(subject) ? [kind, subject] : null
+  if (kind === 'revoked') return typeof subject === 'string' ? [kind, subject] : null
   const isKnown = kind === 'wait' || kind === 'next'
   return isKnown && typeof subject === 'string' && areNames(nodes) ? [kind, subject, nodes] : null
 }

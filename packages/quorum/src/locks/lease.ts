@@ -10,6 +10,7 @@ import {
   type Scheduler,
   type TimerHandle,
 } from '@nodosum/kernel'
+import { revokedSuffix } from '@nodosum/kernel/internal'
 import { newPolledController } from '@nodosum/kernel/node/internal'
 import type { Backend } from '../backends/backend.ts'
 
@@ -19,7 +20,7 @@ export interface Lease {
   /** The fencing token: a safe integer that grows with each holder. Store it in 64 bits. */
   readonly token: number
   /**
-   * Aborts when the node closes or the lock is lost, before another node can acquire it. If the process is
+   * Aborts when the node closes or the lock is lost or revoked, before another node can acquire it. If the process is
    * paused after reading it, only the fencing token or `check` protects the resource.
    */
   readonly signal: AbortSignal
@@ -62,6 +63,7 @@ export class HeldLease implements Lease {
   #stopController: AbortController | null = null
   #isStopRequested = false
   #isHeld = true
+  #mayBeRevoked = false
   #expiresMs = 0
   #renewal: TimerHandle | null = null
   #expiry: TimerHandle | null = null
@@ -123,6 +125,7 @@ export class HeldLease implements Lease {
       this.#releasing = this.#release()
       this.abort('the lock was released')
     }
+    if (this.#mayBeRevoked) this.#releasing ??= this.#releaseRevoked()
     return this.#releasing ?? Promise.resolve()
   }
 
@@ -142,6 +145,12 @@ export class HeldLease implements Lease {
   requestStop(): void {
     this.#isStopRequested = true
     this.#abortStopSignal()
+  }
+
+  /** Renews now, after a hint that the lease was revoked. Only the back end's refusal ends it. */
+  verify(): void {
+    this.#mayBeRevoked = true
+    if (this.#isHeld) this.#renewAfter(0)
   }
 
   /** Aborts the signal, and leaves the lease to expire. */
@@ -176,6 +185,12 @@ export class HeldLease implements Lease {
     this.#onEnd(true)
   }
 
+  /** If this fails, the lock passes on when the lease expires. */
+  async #releaseRevoked(): Promise<void> {
+    const revoked = { ...this.#claim, id: this.#claim.id + revokedSuffix }
+    await this.#dependencies.backend.release(revoked).catch(() => undefined)
+  }
+
   /** @param startMs a time before the lease was granted or renewed */
   #extend(startMs: number): void {
     const { scheduler } = this.#dependencies
@@ -188,6 +203,7 @@ export class HeldLease implements Lease {
   }
 
   #renewAfter(delayMs: number): void {
+    this.#renewal?.cancel()
     this.#renewal = this.#dependencies.scheduler.after(delayMs, () => void this.#renew())
   }
 
@@ -198,7 +214,12 @@ export class HeldLease implements Lease {
     if (!this.#isHeld) return
     const startMs = scheduler.nowMs()
     try {
-      if (!(await backend.renew(this.#claim))) this.lose('another caller holds it')
+      if (!(await backend.renew(this.#claim)))
+        this.lose(
+          this.#mayBeRevoked
+            ? 'an operator has revoked it'
+            : 'another caller holds it, or it was revoked',
+        )
       if (this.#isHeld) this.#extend(startMs)
     } catch (error) {
       if (!this.#isHeld) return

@@ -1,7 +1,7 @@
 import type { LockClaim, Random } from '@nodosum/kernel'
 import { inRootContext } from '@nodosum/kernel/node'
 import type { TimedAttempt } from '../backends/backend.ts'
-import type { LockHint } from '../core/hints.ts'
+import type { Hint, LockHint } from '../core/hints.ts'
 import type { QuorumOptions } from '../options.ts'
 import { HeldLease, type LeaseDependencies } from './lease.ts'
 
@@ -20,7 +20,7 @@ export interface LockQueueDependencies extends LeaseDependencies {
   readonly random: Random
   newClaim(name: string): LockClaim
   /** Returns false if the hint was not sent. */
-  sendHint(node: string, hint: LockHint): boolean
+  sendHint(node: string, hint: Hint): boolean
   onReleased?(name: string): void
   onIdle(name: string): void
 }

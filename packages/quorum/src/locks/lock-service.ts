@@ -101,6 +101,23 @@ export class LockService {
     this.#queues.get(name)?.wake()
   }
 
+  async revoke(name: string, expectedHolder?: string): Promise<string | null> {
+    const { backend, self, logger, sendHint } = this.#dependencies
+    const holder = await backend.revoke(name, expectedHolder)
+    if (holder === null) return null
+    const fields = { event: 'lock.revoked', lock: name, peer_id: holder }
+    logger.warn(fields, `lock ${name} of ${holder} was revoked`)
+    // A holder that misses the hint finds out at its next renewal.
+    if (holder === self) this.revoked(name)
+    else sendHint(holder, ['revoked', name])
+    return holder
+  }
+
+  /** Reports that this node's lease may have been revoked. */
+  revoked(name: string): void {
+    this.#queues.get(name)?.lease?.verify()
+  }
+
   receive(hint: LockHint): void {
     const [, name, nodes] = hint
     if (this.#queues.get(name)?.receive(hint) !== true) inviteNext(name, nodes, this.#dependencies)

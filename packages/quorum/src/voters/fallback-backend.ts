@@ -59,6 +59,10 @@ export class FallbackBackend implements Backend {
     return this.#current().release(claim)
   }
 
+  revoke(name: string, holder?: string): Promise<string | null> {
+    return this.#run((backend) => backend.revoke(name, holder))
+  }
+
   change(key: string, change: Change): Promise<Changed> {
     return this.#run((backend) => backend.change(key, change))
   }

@@ -12,6 +12,7 @@ export function protectBackend(backend: Backend, gate: AccessGate): Backend {
     acquire: (claim) => deny(lockKey(claim.name)) ?? backend.acquire(claim),
     renew: (claim) => deny(lockKey(claim.name)) ?? backend.renew(claim),
     release: (claim) => backend.release(claim),
+    revoke: (name, holder) => deny(lockKey(name)) ?? backend.revoke(name, holder),
     check: (claim, transaction) => backend.check?.(claim, transaction),
     change: (key, change) => deny(key) ?? backend.change(key, change),
   }

@@ -7,9 +7,10 @@ import {
   type NodeId,
   type TableSizes,
 } from '@nodosum/kernel'
+import { revokedSuffix } from '@nodosum/kernel/internal'
 import type { Backend, Changed, TimedAttempt } from '../backends/backend.ts'
 import type { Change } from '../core/attempt.ts'
-import { LeaseExpiry } from '../core/lease-expiry.ts'
+import { driftFactor, LeaseExpiry } from '../core/lease-expiry.ts'
 import { decodeLease, encodeLease, type LeaseRecord, lockKey } from '../core/lease-record.ts'
 import { graceClaim } from '../core/lock-grace.ts'
 import type { Versioned } from '../core/voter.ts'
@@ -82,6 +83,22 @@ export class VoterBackend implements Backend {
   async release({ name, id }: LockClaim): Promise<void> {
     const free: Change = (current) => (leaseIn(current)?.claim === id ? null : undefined)
     await this.#dependencies.registers.change(lockKey(name), free, maintenance)
+  }
+
+  async revoke(name: string, holder?: string): Promise<string | null> {
+    let revoked: string | null = null
+    await this.change(lockKey(name), (current, ageMs = 0) => {
+      const lease = leaseIn(current)
+      revoked = null
+      if (lease === null || lease.claim === graceClaim) return undefined
+      if (ageMs > lease.leaseMs * driftFactor || (holder ?? lease.holder) !== lease.holder)
+        return undefined
+      revoked = lease.holder
+      // Each write restarts the lease, so a repeated revocation would delay the next holder.
+      if (lease.claim.endsWith(revokedSuffix)) return undefined
+      return encodeLease({ ...lease, claim: lease.claim + revokedSuffix })
+    })
+    return revoked
   }
 
   change(key: string, change: Change): Promise<Changed> {

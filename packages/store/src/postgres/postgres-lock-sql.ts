@@ -1,4 +1,5 @@
 /** The statements for locks and registers. `$1` is the cluster. None depends on session state. */
+import { revokedSuffix } from '@nodosum/kernel/internal'
 
 export type LockSql = Readonly<
   Record<
@@ -7,6 +8,7 @@ export type LockSql = Readonly<
     | 'contest'
     | 'renew'
     | 'release'
+    | 'revoke'
     | 'sweep'
     | 'check'
     | 'isInTransaction'
@@ -57,6 +59,8 @@ export function lockSql(schema: string): LockSql {
       WHERE c.name NOT IN (SELECT name FROM expired)`,
     renew: `WITH ${claims} ${extend} RETURNING l.id`,
     release: `WITH ${claims} ${remove(`JOIN claims c ON ${named} AND l.id = c.id`)} RETURNING id`,
+    revoke: `UPDATE ${locks} SET id = replace(id, '${revokedSuffix}', '') || '${revokedSuffix}'
+      WHERE ${register} AND $3::text IN ('', holder) AND expires > clock_timestamp() RETURNING holder`,
     sweep: `${remove('WHERE cluster = $1::text AND expires < clock_timestamp() LIMIT 1000')} RETURNING id`,
     // This lock mode blocks deletion, which every takeover needs, but not renewal.
     check: `SELECT id FROM ${locks} WHERE ${register} AND id = $3::text FOR KEY SHARE`,

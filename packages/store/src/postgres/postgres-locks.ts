@@ -64,6 +64,11 @@ export class PostgresLocks implements LockStore {
     return this.#releases.add(claim)
   }
 
+  async revoke(name: string, holder = ''): Promise<string | null> {
+    const [row] = await this.#run('revoke', escapeName(name), holder)
+    return row === undefined ? null : String(row.holder)
+  }
+
   async check({ name, id }: LockClaim, client: DatabaseClient): Promise<boolean> {
     if (libraryOf(client) !== undefined) {
       const holds = async (text: string, ...values: string[]): Promise<boolean> =>

@@ -1,4 +1,5 @@
 import { type LockAttempt, type LockClaim, type LockStore, NodosumError } from '@nodosum/kernel'
+import { revokedSuffix } from '@nodosum/kernel/internal'
 import { storeFailed } from '@nodosum/kernel/node'
 import type { SqlRow } from '../postgres/sql-client.ts'
 import { SqliteThread } from './sqlite-thread.ts'
@@ -31,6 +32,8 @@ const statements = {
   holder: `SELECT id, holder, expires_ms - ${nowMs} AS ms FROM locks WHERE name = ?`,
   renew: `UPDATE locks SET expires_ms = ${nowMs} + ? WHERE name = ? AND id = ? RETURNING id`,
   release: 'DELETE FROM locks WHERE name = ? AND id = ?',
+  revoke: `UPDATE locks SET id = replace(id, '${revokedSuffix}', '') || '${revokedSuffix}'
+    WHERE name = ? AND ? IN ('', holder) AND expires_ms >= ${nowMs} RETURNING holder`,
   read: 'SELECT version, value FROM registers WHERE name = ?',
   create: `INSERT OR IGNORE INTO registers SELECT ?, version + 1, ? FROM registers WHERE name = ''
     RETURNING version`,
@@ -74,6 +77,11 @@ class SqliteLocks implements LockStore {
 
   async release({ name, id }: LockClaim): Promise<void> {
     await this.#run('release', name, id)
+  }
+
+  async revoke(name: string, holder = ''): Promise<string | null> {
+    const row = await this.#run('revoke', name, holder)
+    return row === undefined ? null : String(row.holder)
   }
 
   async read(key: string): ReturnType<LockStore['read']> {

@@ -13,7 +13,12 @@ interface Context {
   readonly atMs: number
 }
 
-interface LockTableProps extends Context {
+interface RowContext extends Context {
+  /** Null without the operate scope. */
+  readonly onRevoke: ((lock: Lock) => void) | null
+}
+
+interface LockTableProps extends RowContext {
   readonly head: readonly [name: string, holder: string, waiters: string]
   readonly locks: readonly Lock[]
 }
@@ -30,6 +35,7 @@ export function LockTable({ head, locks, ...context }: LockTableProps) {
               <th key={title}>{title}</th>
             ))}
             <th class="number wide-only">Fencing token</th>
+            {context.onRevoke && <td class="lock-action" />}
           </tr>
         </thead>
         <tbody>
@@ -43,7 +49,7 @@ export function LockTable({ head, locks, ...context }: LockTableProps) {
   )
 }
 
-function Row({ lock, nodes, atMs }: Context & { lock: Lock }) {
+function Row({ lock, nodes, atMs, onRevoke }: RowContext & { lock: Lock }) {
   const { holder, waiters, waitingNodes, waitingSinceMs, problem } = lock
   const isAcquiring = holder === null && !isSingleton(lock) && atMs - (waitingSinceMs ?? 0) < 1_000
   return (
@@ -69,6 +75,20 @@ function Row({ lock, nodes, atMs }: Context & { lock: Lock }) {
         </small>
       </td>
       <td class="number soft wide-only">{holder?.token}</td>
+      {onRevoke && (
+        <td class="lock-action">
+          {holder !== null && (
+            <button
+              type="button"
+              class="button"
+              aria-label={`Revoke ${lockTitle(lock)}`}
+              onClick={() => onRevoke(lock)}
+            >
+              Revoke…
+            </button>
+          )}
+        </td>
+      )}
     </tr>
   )
 }

@@ -1,8 +1,9 @@
 import { z } from 'zod'
 import { type LockReport, locksMax } from '../../core/lock-report.ts'
 import type { AdminService } from '../../driver/admin-service.ts'
-import { readClusterLocks } from '../../driver/cluster-locks.ts'
+import { readClusterLocks, revokeLock } from '../../driver/cluster-locks.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
+import { Problem } from '../problem.ts'
 
 const at = z.number().describe('Unix time in milliseconds')
 const node = z.string()
@@ -54,6 +55,34 @@ export function lockRoutes(service: AdminService): readonly ApiRoute[] {
       },
       run: async ({ query: { search } }) =>
         Response.json(await readClusterLocks(service.node, service.scheduler, search)),
+    }),
+    apiRoute({
+      method: 'post',
+      path: '/api/v1/cluster/locks/revoke',
+      scope: 'operate',
+      summary: "Revoke a lock: its holder's signal aborts, and it passes on at release or expiry.",
+      body: z
+        .strictObject({
+          name: z.string().min(1).max(256).describe("A singleton's lock is `singleton/<name>`"),
+          holder: node.min(1).max(256).optional().describe('Only if this node holds it'),
+          token: z.int().optional().describe('Not if `holder` reports another fencing token'),
+        })
+        .refine(
+          ({ holder, token }) => token === undefined || holder !== undefined,
+          'token requires holder',
+        ),
+      answer: {
+        description:
+          'The lease can no longer be renewed. The status is 409 if it does not hold the lock.',
+        schema: z.object({ name: z.string(), holder: node }),
+      },
+      run: async ({ body }) => {
+        const holder = await revokeLock(service.node, body)
+        if (holder !== null) return Response.json({ name: body.name, holder })
+        const state = body.holder === undefined ? 'is not held' : 'is free or has changed hands'
+        const detail = `Lock ${body.name} ${state}, so nothing was revoked.`
+        throw new Problem(409, 'Conflict', { code: 'ERR_NODOSUM_LOCK_LOST', detail })
+      },
     }),
   ]
 }
