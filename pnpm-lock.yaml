@@ -146,6 +146,9 @@ importers:
       '@nodosum/security':
         specifier: workspace:^
         version: link:../../packages/security
+      '@nodosum/store':
+        specifier: workspace:^
+        version: link:../../packages/store
       chokidar:
         specifier: 6.0.1
         version: 6.0.1
@@ -161,6 +164,9 @@ importers:
       nodosum:
         specifier: workspace:^
         version: link:../../packages/nodosum
+      pg:
+        specifier: 8.23.1
+        version: 8.23.1
       slice-ansi:
         specifier: 10.0.1
         version: 10.0.1
@@ -178,9 +184,6 @@ importers:
         specifier: workspace:^
         version: link:../bazaar
       '@types/pg':
-        specifier: 8.23.1
-        version: 8.23.1
-      pg:
         specifier: 8.23.1
         version: 8.23.1
 

@@ -22,6 +22,7 @@ const onlyForCli = [
   'commander',
   'eventsource-parser',
   'get-port',
+  'pg',
   'slice-ansi',
   'wrap-ansi',
 ]
