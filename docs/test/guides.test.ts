@@ -157,14 +157,14 @@ describe('on PostgreSQL', () => {
   })
 
   it.each([
-    ['job-ids.md', ['kept', 'true', 'indexed the final text']],
-    ['long-jobs.md', ['intro.mp4, encoded on attempt 1, uploaded on attempt 2']],
-    ['schedules.md', ['Asia/Tokyo', 'true']],
-    ['clients.md', ['export-ada']],
+    ['guide/job-ids.md', ['kept', 'true', 'indexed the final text']],
+    ['guide/long-jobs.md', ['intro.mp4, encoded on attempt 1, uploaded on attempt 2']],
+    ['guide/schedules.md', ['Asia/Tokyo', 'true']],
+    ['recipes/scripts.md', ['added']],
   ])('the program in %s prints what its comments say, and exits', async (guide, lines) => {
     const { pool, directory } = await postgres()
     await pool.query(readFileSync(join(docs, '../packages/store/postgres/schema.sql'), 'utf8'))
-    const program = programsOf(`guide/${guide}`).find((code) => code.includes('postgresStore('))
+    const program = programsOf(guide).find((code) => code.includes('postgresStore('))
     const { child, printed } = start(program ?? '', {
       PGHOST: directory,
       PGUSER: 'app',

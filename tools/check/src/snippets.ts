@@ -1,6 +1,7 @@
 /**
  * Code blocks in Markdown pages. `ts snippet` and `js snippet` blocks must compile. The release rehearsal also
- * runs them unchanged, unless they start with `// Part of a program`.
+ * runs them unchanged, unless they start with `// Part of`. A block that starts with `// Part of the program above`
+ * is compiled as the continuation of the page's previous block, so it can use that block's names.
  */
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -58,6 +59,21 @@ export function allSnippetsOf(tree: SourceTree): Snippet[] {
   return [...snippetsOf(tree, 'ts'), ...snippetsOf(tree, 'js')]
 }
 
+/** Appends each continuation to the program before it. Blank lines replace the prose, so line numbers stay right. */
+export function joinContinuations(snippets: readonly Snippet[]): Snippet[] {
+  const programs: Snippet[] = []
+  for (const snippet of snippets) {
+    const last = programs.at(-1)
+    if (last?.file !== snippet.file || !snippet.code.startsWith('// Part of the program above')) {
+      programs.push(snippet)
+      continue
+    }
+    const prose = '\n'.repeat(snippet.line - last.line - last.code.split('\n').length + 1)
+    programs[programs.length - 1] = { ...last, code: last.code + prose + snippet.code }
+  }
+  return programs
+}
+
 /** Reports published packages whose README has no program, and snippets that do not compile. */
 export function checkSnippets(tree: SourceTree): Problem[] {
   const snippets = snippetsOf(tree)
@@ -69,7 +85,7 @@ export function checkSnippets(tree: SourceTree): Problem[] {
     ...problems,
     ...checkParts(tree),
     ...uncompiledBlocks(tree),
-    ...compileErrors(tree.root, allSnippetsOf(tree)),
+    ...compileErrors(tree.root, joinContinuations(allSnippetsOf(tree))),
   ]
 }
 
