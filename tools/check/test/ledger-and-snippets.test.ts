@@ -6,6 +6,7 @@ import { readinessProblems, readLedger, renderLedger } from '../src/readiness-le
 import {
   checkParts,
   compileErrors,
+  joinContinuations,
   nextRecipe,
   snippetsOf,
   uncompiledBlocks,
@@ -83,6 +84,20 @@ describe('snippets in pages', () => {
     expect(snippetsOf(tree)).toEqual([
       { file: 'a.md', line: 4, language: 'ts', code: 'const a = 1\n' },
     ])
+  })
+
+  it('continue the previous block of their own page, and keep their line numbers', () => {
+    const next = '// Part of the program above\nb()\n'
+    const block = (code: string): string => `\`\`\`ts snippet\n${code}\`\`\`\n`
+    const tree = fixtureTree({
+      'a.md': `${block('a()\n')}text\n${block(next)}`,
+      'b.md': block(next),
+    })
+    expect(
+      joinContinuations(snippetsOf(tree))
+        .map(({ code }) => code)
+        .sort(),
+    ).toEqual([next, `a()\n\n\n\n${next}`])
   })
 
   it('must be marked as fragments if they cannot run alone', () => {
