@@ -242,6 +242,9 @@ importers:
         specifier: 4.6.7
         version: 4.6.7
     devDependencies:
+      '@electric-sql/pglite':
+        specifier: 0.6.3
+        version: 0.6.3
       '@types/pg':
         specifier: 8.23.1
         version: 8.23.1
