@@ -112,6 +112,29 @@ describe('schedules and locks', () => {
     expect(await runNow().count()).toBe(0)
   }, 60_000)
 
+  it('revokes the lease that it has shown, once confirmed, and reports a refusal', async () => {
+    const report = recordLocks(['shop-1', 'shop-2'])
+    await page.setViewportSize({ width: 360, height: 800 })
+    await respond('cluster/locks', report)
+    await open(recordCluster('well', 3), '#locks')
+    const revoke = async () => {
+      await page.getByRole('button', { name: 'Revoke mailer' }).click()
+      const sent = page.waitForRequest(/revoke$/)
+      await page.getByRole('button', { name: 'Revoke the lock' }).click()
+      return (await sent).postDataJSON()
+    }
+    await respond('cluster/locks/revoke', { detail: 'It has changed hands.' }, 409)
+    const token = report.locks[1]?.holder?.token
+    expect(await revoke()).toEqual({ name: 'singleton/mailer', holder: 'shop-1', token })
+    await page.getByRole('dialog').getByText('It has changed hands.').waitFor()
+    await page.getByRole('button', { name: 'Close' }).click()
+    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(360)
+    expect(await accessibilityViolations()).toEqual([])
+    await respond('cluster/locks/revoke', {})
+    await revoke()
+    await page.getByText('The lock was revoked.').waitFor()
+  }, 60_000)
+
   it('shows both views to a read-only token on a phone, without actions', async () => {
     server.scopes = ['read']
     await page.setViewportSize({ width: 390, height: 800 })

@@ -1,5 +1,5 @@
 /** The guarantees of locks, singletons and registers, on voters and on PostgreSQL. */
-import type { Lease, Turn } from 'nodosum'
+import { adminHandler, type Lease, type Turn } from 'nodosum'
 import { expect } from 'vitest'
 import { delay, until } from './clock.ts'
 import { leaseMs, lockEventually } from './cluster.ts'
@@ -73,6 +73,34 @@ export const lockGuarantees = [
       void scene.cluster.kill(holder)
       await using second = await lockEventually(scene.node, name, leaseMs / 3)
       expectSuccessor([first], second)
+    },
+  },
+  {
+    name: 'a revoked lock passes on after its signal has aborted, although its holder never releases it',
+    appliesTo: ({ history }) => history === 'fresh' || history === 'mixed releases',
+    isDisruptive: true,
+    async check(scene) {
+      const name = scene.newId()
+      const operator = await scene.cluster.startGuest()
+      const tokens = { read: 'r'.repeat(32), operate: 'o'.repeat(32) }
+      const admin = adminHandler(operator.node, { tokens })
+      const headers = {
+        authorization: `Bearer ${tokens.operate}`,
+        'content-type': 'application/json',
+      }
+      const post = { method: 'POST', headers, body: JSON.stringify({ name }) }
+      // In a cluster of mixed releases, the last process runs the earlier one.
+      const holder = scene.processes.findLast(({ isUp }) => isUp) ?? scene.sender
+      const first = await lockEventually(holder.node, name)
+      await until(`the lock ${name} is revoked`, async () => {
+        const response = await admin(
+          new Request('http://localhost/api/v1/cluster/locks/revoke', post),
+        )
+        return response.ok || first.signal.aborted
+      })
+      await using second = await lockEventually(scene.node, name)
+      expectSuccessor([first], second)
+      await scene.cluster.stop(operator)
     },
   },
   {

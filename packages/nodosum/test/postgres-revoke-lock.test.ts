@@ -72,7 +72,7 @@ describe.each(['PostgreSQL', 'voters', 'SQLite'])('a lock on %s', (backend) => {
   })
 
   it('cannot be revoked through a node that may not use locks', async () => {
-    const access = { applications: { 'nodosum.locks': { from: ['holder'] } } }
+    const access = { rules: [{ application: 'nodosum.locks', from: ['holder'] }] }
     const { operator, holder } = await setUp(600_000, { access })
     await using lease = await holder.lock(name)
     expect(await revoke(operator, {})).toMatchObject({

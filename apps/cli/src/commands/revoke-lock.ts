@@ -30,7 +30,9 @@ async function revoke(name: string, flags: Flags): Promise<void> {
   }
   const client = await createClient(flags)
   const revoked = await client
-    .post<{ holder: string }>('/api/v1/cluster/locks/revoke', { name, holder: flags.holder })
+    .post<{ holder: string }>('/api/v1/cluster/locks/revoke', {
+      body: { name, holder: flags.holder },
+    })
     .catch(async (error: unknown) => {
       throw await explain(error, client, name)
     })
