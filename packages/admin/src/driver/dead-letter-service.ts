@@ -32,12 +32,14 @@ export class DeadLetterService {
       const box = await node.openDeadLetters(reader)
       if (box === null) return { result: null, isShared: false }
       const { isShared } = box
-      if (operation.what === 'read' && !this.showsPayloads) {
+      // This node's own routes have checked the caller's scopes.
+      const showsPayloads = reader === 'self' || this.showsPayloads
+      if (operation.what === 'read' && !showsPayloads) {
         const found = await box.list({ messageId: operation.messageId, after: 0, limit: 1 })
         if (found.length === 0) return { result: null, isShared }
         return { problem: payloadsDisabledReason }
       }
-      const result = isShared && skipsShared ? null : await this.#run(box, operation)
+      const result = isShared && skipsShared ? null : await this.#run(box, operation, showsPayloads)
       return { result, isShared }
     } catch (error) {
       if (isNodosumError(error, 'ERR_NODOSUM_ACL_DENIED'))
@@ -46,13 +48,17 @@ export class DeadLetterService {
     }
   }
 
-  async #run(box: DeadLetterBox, operation: DeadLetterOperation): Promise<unknown> {
+  async #run(
+    box: DeadLetterBox,
+    operation: DeadLetterOperation,
+    showsPayloads: boolean,
+  ): Promise<unknown> {
     switch (operation.what) {
       case 'list': {
         const { query, after, limit } = operation
         const stored = await box.list({ ...query, after, limit })
         const letters =
-          operation.payloads === true && this.showsPayloads ? stored : stored.map(redactLetter)
+          operation.payloads === true && showsPayloads ? stored : stored.map(redactLetter)
         if (query.messageId !== undefined) return letters
         // A page must fit in one message.
         return letters.map((one) => ({

@@ -240,6 +240,8 @@ export interface StoreSource {
     readonly skipsCount?: boolean | undefined
     /** Creates the store's tables if the database has none of them. */
     readonly createsTables?: boolean | undefined
+    /** Uses the tables as they are, because the servers may run an earlier release than this process. */
+    readonly skipsMigrations?: boolean | undefined
   }): Promise<MessageStore>
   /** Resolves when the store's server responds. A starting node waits for this. @throws `STORE_FAILED` */
   ping?(signal: { addEventListener(type: 'abort', listener: () => void): void }): Promise<void>

@@ -43,6 +43,9 @@ export const lockStoreApplication = 'nodosum.store.locks'
 /** Carries admin requests between nodes. */
 export const adminApplication = 'nodosum.admin'
 
+/** Starts a member's admin service, and carries the CLI's requests. It follows the rules of `adminApplication`. */
+export const tunnelApplication = 'nodosum.tunnel'
+
 /** Rules may close only the admin channel. On the others, layers authorize each operation themselves. */
 export function mayHaveRules(application: string): boolean {
   return application === adminApplication

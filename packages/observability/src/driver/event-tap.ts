@@ -1,4 +1,6 @@
-import type { LogFields, Logger } from '@nodosum/kernel'
+import type { Clock, LogFields, Logger } from '@nodosum/kernel'
+
+const retainedMax = 256
 
 /** A log line that has an `event` field. */
 interface LoggedEvent {
@@ -8,15 +10,32 @@ interface LoggedEvent {
   readonly peer: string | null
   readonly text: string
   readonly fields?: LogFields
+  /** The Unix time in milliseconds of a retained event. */
+  readonly atMs?: number
 }
 
 /** Wraps a logger and copies its info, warn and error events to a listener, regardless of the log level. */
 export class EventTap {
   readonly logger: Logger
   listener: ((event: LoggedEvent) => void) | null = null
+  readonly #retained: LoggedEvent[] = []
 
   constructor(logger: Logger) {
     this.logger = this.#wrap(logger)
+  }
+
+  /** Keeps the latest events for a listener that may come much later. */
+  retain(clock: Clock): void {
+    this.listener ??= (event) => {
+      if (this.#retained.push({ ...event, atMs: clock.wallMs() }) > retainedMax)
+        this.#retained.shift()
+    }
+  }
+
+  /** Sets the listener, and gives it the retained events first. */
+  listen(listener: (event: LoggedEvent) => void): void {
+    this.listener = listener
+    for (const event of this.#retained.splice(0)) listener(event)
   }
 
   #wrap(logger: Logger): Logger {

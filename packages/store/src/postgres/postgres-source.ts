@@ -81,7 +81,7 @@ export function postgresStore(
       const cluster = scope === undefined ? '' : parseClusterName(scope.cluster, 'cluster')
       const connection = new PostgresConnection(client, queryTimeoutMs)
       try {
-        const found = await prepareSchema(client, connection, schema, scope?.createsTables)
+        const found = await prepareSchema(client, connection, schema, scope)
         const store = new PostgresStore(connection, { schema, cluster, handledKeptMs, ...found })
         if (scope?.skipsCount !== true) await store.count()
         return store
@@ -173,7 +173,7 @@ async function prepareSchema(
   client: DatabaseClient,
   connection: PostgresConnection,
   schema: string,
-  createsTables = false,
+  { createsTables, skipsMigrations }: Partial<Parameters<StoreSource['open']>[0]> = {},
 ): Promise<Pick<StoreSettings, 'sharedId' | 'outdated' | 'isUtf8' | 'features'>> {
   await probeClient((text, values) => connection.run(text, values))
   const { missingTables, pending } = await readSchema(connection, schema)
@@ -190,7 +190,7 @@ async function prepareSchema(
   }
   const isVersion1 = missingTables.includes('version')
   // A table that was dropped is not silently replaced by an empty one.
-  const wanted = pending.filter(({ number }) => number > 1 || isVersion1)
+  const wanted = skipsMigrations ? [] : pending.filter(({ number }) => number > 1 || isVersion1)
   const outdated = await migrate(client, schema, wanted).then(
     () => null,
     (cause: NodosumError) => {
