@@ -35,7 +35,7 @@ export function LockTable({ head, locks, ...context }: LockTableProps) {
               <th key={title}>{title}</th>
             ))}
             <th class="number wide-only">Fencing token</th>
-            {context.onRevoke && <td class="lock-action" />}
+            {context.onRevoke && <th class="lock-action">Action</th>}
           </tr>
         </thead>
         <tbody>
