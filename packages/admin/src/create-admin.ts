@@ -9,18 +9,22 @@ import {
 } from '@nodosum/kernel'
 import { readSecret } from '@nodosum/kernel/node'
 import { Access } from './adapters/access.ts'
+import { applicationLogin } from './adapters/application-login.ts'
 import { type CallHandler, type FetchHandler, httpApi } from './adapters/http-api.ts'
 import { type AdminServer, listen } from './adapters/http-server.ts'
 import { PageFiles } from './adapters/page-files.ts'
 import { ProcessMeter } from './adapters/process-meter.ts'
 import { AdminService } from './driver/admin-service.ts'
+import type { MountedHandler } from './mount/mounted-call.ts'
 import {
   type AccessOptions,
   type AdminOptions,
+  type AdminUser,
   accessOptions,
   adminOptions,
   checkAdminExposure,
   isToken,
+  type MountOptions,
   type Scope,
 } from './options.ts'
 import type { AdminNode, AdminSource } from './ports.ts'
@@ -29,6 +33,15 @@ import type { AdminNode, AdminSource } from './ports.ts'
 export interface Admin {
   /** Creates a Fetch handler to mount in your own web server. @throws `CONFIG_INVALID` */
   handler(options: Partial<AccessOptions>): Promise<FetchHandler>
+  /**
+   * Creates a handler for the adapters of `@nodosum/admin/mount`.
+   *
+   * @param checksHost rejects unlisted host names even if `hosts` is empty and callers need credentials
+   * @throws `CONFIG_INVALID`
+   */
+  mount?(options: MountOptions<never>, checksHost?: boolean): Promise<MountedHandler>
+  /** Serves a request of a user whom you have identified. It does not enable payload access on this node. */
+  serve?(request: Request, user: AdminUser): Promise<Response>
   /** Opens the admin port. @throws `CONFIG_INVALID`, `LISTEN_FAILED` */
   listen(options: Partial<AdminOptions>): Promise<AdminServer>
   /** Starts serving peer requests. Call it once the node has joined. */
@@ -52,53 +65,90 @@ export function createAdmin(dependencies: {
   readonly withoutToken?: readonly Scope[]
   /** Timeout for reading a token from a secret source. Default: 30 s. */
   readonly secretTimeoutMs?: number
-}): Admin {
+}): Admin & Required<Pick<Admin, 'mount' | 'serve'>> {
   const { source, scheduler, logger, audit = silentAudit, withoutToken = ['read'] } = dependencies
   const meter = new ProcessMeter()
-  const service = new AdminService({ source, scheduler, logger, readProcess: () => meter.read() })
+  const service = new AdminService({
+    source,
+    scheduler,
+    logger,
+    audit,
+    readProcess: () => meter.read(),
+  })
   const page = new PageFiles()
+  let isClosed = false
+  const common = { service, audit, page, isClosed: () => isClosed }
+  const wallMs = (): number => scheduler.wallMs()
   const handle = async (
-    {
-      tokens: given,
-      hosts,
-      actions,
-      publicMetrics,
-      path = '',
-    }: Omit<AccessOptions, 'path'> & { path?: string },
-    clients?: AdminOptions['clients'],
+    options: Omit<AccessOptions, 'path'> &
+      Pick<MountOptions<never>, 'authorize'> &
+      Pick<AdminOptions, 'clients'>,
+    mounted?: { readonly path: string; readonly allowsAnyHost: boolean },
   ): Promise<CallHandler> => {
-    const tokens = await readTokens(given, dependencies.secretTimeoutMs)
+    const { hosts, actions, publicMetrics, authorize, clients } = options
+    const tokens = await readTokens(options.tokens, dependencies.secretTimeoutMs)
     service.offer(actions)
-    const wallMs = (): number => scheduler.wallMs()
+    const login = authorize && applicationLogin(authorize, dependencies)
+    const isGuarded = hasToken(tokens) || clients !== undefined || login !== undefined
     const access = new Access({
       tokens,
       clients,
-      withoutToken: hasToken(tokens) || clients !== undefined ? [] : withoutToken,
+      withoutToken: isGuarded ? [] : withoutToken,
       wallMs,
     })
-    if (access.offers('payloads')) {
+    if (access.offers('payloads') || login !== undefined) {
       service.calls.showsPayloads = true
       service.localDeadLetters.showsPayloads = true
     }
-    return httpApi({ service, access, audit, hosts, page, path, publicMetrics })
+    const isMounted = mounted !== undefined
+    return httpApi({
+      ...common,
+      access,
+      login,
+      hosts,
+      publicMetrics,
+      path: '',
+      isMounted,
+      ...mounted,
+    })
   }
-  return {
-    handler: async (given) => {
-      const options = accessOptions.parse(given)
-      if (hasToken(options.tokens) || withoutToken.includes('operate')) {
-        const answer = await handle(options)
-        return (request) => answer(request)
-      }
+  const mount = async (given: MountOptions<never>, checksHost = false): Promise<MountedHandler> => {
+    const options = accessOptions.parse(given)
+    const isGuarded = hasToken(options.tokens) || given.authorize !== undefined
+    if (!isGuarded && !withoutToken.includes('operate')) {
       const message =
         'adminHandler: set tokens.read and tokens.operate, because your server may be publicly reachable'
       throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
+    }
+    // DNS rebinding gains nothing where credentials are required, because browsers keep them per host name.
+    const allowsAnyHost = isGuarded && !checksHost && options.hosts.length === 0
+    return await handle(options, { path: options.path, allowsAnyHost })
+  }
+  let identified: CallHandler | undefined
+  return {
+    mount,
+    handler: async (given) => {
+      const answer = await mount(given, true)
+      return (request) => answer(request, {})
+    },
+    serve: (request, native) => {
+      identified ??= httpApi({
+        ...common,
+        access: new Access({ tokens: {}, withoutToken: [], wallMs }),
+        login: applicationLogin((user: AdminUser) => user, dependencies),
+        loginRecheckMs: Infinity,
+        hosts: [],
+        allowsAnyHost: true,
+        path: '',
+      })
+      return identified(request, { native })
     },
     listen: async (given) => {
       const options = adminOptions.parse(given)
       const { host, port, clients } = options
       checkAdminExposure(options)
       const credentials = clients && (() => source.credentials())
-      const server = await listen(await handle(options, clients), {
+      const server = await listen(await handle(options), {
         host,
         port,
         credentials,
@@ -112,6 +162,7 @@ export function createAdmin(dependencies: {
     health: () => service.health(scheduler.wallMs()),
     countTables: (tables) => service.countTables(tables),
     close: () => {
+      isClosed = true
       service.close()
       meter.close()
     },

@@ -36,6 +36,25 @@ export interface AccessOptions {
   readonly path: string
 }
 
+/** A user of your application, and what they may do in the dashboard. */
+export interface AdminUser {
+  /** The name that the dashboard shows and the audit log records, such as an email address. */
+  readonly user: string | number
+  /** `operate` and `payloads` both include `read`. An empty list denies access. */
+  readonly scopes: readonly Scope[]
+}
+
+type Decision = AdminUser | null | undefined | false
+
+/** Options of a dashboard in your own web server. `Native` is your framework's request object. */
+export interface MountOptions<Native> extends Partial<Omit<AccessOptions, 'path'>> {
+  /**
+   * Decides each API request by your application's login. Return null for a visitor who is not signed in. The
+   * request is also denied if the function throws, returns anything else, or takes more than 5 s.
+   */
+  readonly authorize?: ((request: Native) => Decision | Promise<Decision>) | undefined
+}
+
 /** Options of a node's admin port. */
 export interface AdminOptions extends Omit<AccessOptions, 'path'> {
   readonly host: string
@@ -114,10 +133,16 @@ const path = z
     'The mount path in your server, such as /admin. Omit it if your server strips the prefix from the URL.',
   )
 
+const authorize = z
+  .custom<() => unknown>((value) => typeof value === 'function', 'must be a function')
+  .meta({ 'x-nodosum-type': '(request) => AdminUser | null' })
+  .optional()
+  .describe("Returns the user of a request and their scopes, by your application's own login.")
+
 /** Options for mounting the admin API in your own web server. */
 export const accessOptions: OptionTable<AccessOptions, Partial<AccessOptions>> = defineOptions({
   name: 'adminHandler',
-  schema: z.strictObject({ ...access, path }),
+  schema: z.strictObject({ ...access, path, authorize }),
 }) as unknown as OptionTable<AccessOptions, Partial<AccessOptions>>
 
 /** Every option of the admin port, with its default and range. */

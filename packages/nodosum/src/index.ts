@@ -1,4 +1,11 @@
-export type { AccessOptions, AdminAction, AdminOptions, Scope } from '@nodosum/admin/options'
+export type {
+  AccessOptions,
+  AdminAction,
+  AdminOptions,
+  AdminUser,
+  MountOptions,
+  Scope,
+} from '@nodosum/admin/options'
 export type {
   ConsulSource,
   DiscoverySources,
@@ -164,4 +171,11 @@ export type {
   WebFramework,
   WebServer,
 } from './lifecycle/close-server.ts'
-export { adminHandler } from './wiring/admin.ts'
+export {
+  adminHandler,
+  enableAdmin,
+  expressAdmin,
+  fastifyAdmin,
+  honoAdmin,
+  nextAdmin,
+} from './wiring/admin-mounts.ts'

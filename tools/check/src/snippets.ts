@@ -164,6 +164,7 @@ export function compileErrors(root: string, snippets: readonly Snippet[]): Probl
         'nodosum/testing': [join(root, 'packages/nodosum/src/testing/index.ts')],
         '@nodosum/adapters/socket.io': [join(root, 'packages/adapters/src/socket-io.ts')],
         '@nodosum/adapters/*': [join(root, 'packages/adapters/src/*.ts')],
+        '@nodosum/admin/mount': [join(root, 'packages/admin/src/mount/index.ts')],
         '@nodosum/admin/options': [join(root, 'packages/admin/src/options.ts')],
         '@nodosum/kernel/node': [join(root, 'packages/kernel/src/node.ts')],
         '@nodosum/kernel/options': [join(root, 'packages/kernel/src/options.ts')],

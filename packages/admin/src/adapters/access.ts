@@ -1,4 +1,4 @@
-import { createHash, createHmac, timingSafeEqual } from 'node:crypto'
+import { createHash, createHmac, randomInt, timingSafeEqual } from 'node:crypto'
 import type { DashboardSession, EndedSessions } from '../core/ended-sessions.ts'
 import type { AdminOptions, Scope } from '../options.ts'
 
@@ -12,7 +12,7 @@ const impliedScopes: Readonly<Record<Scope, readonly Scope[]>> = {
   payloads: ['read', 'payloads'],
 }
 
-/** In priority order: if a token has several scopes, signing in grants only the first. */
+/** In priority order: the session of a token with several scopes is named after the first. */
 const all = ['operate', 'payloads', 'read'] as const
 
 interface AccessSettings {
@@ -25,12 +25,16 @@ interface AccessSettings {
 }
 
 /**
- * Resolves a caller's credentials to scopes. A browser exchanges a token for a signed cookie that contains
- * the scope and the expiry. Every node with the same tokens accepts the cookie until it is signed out.
+ * Resolves a caller's credentials to scopes. A browser exchanges tokens for a cookie with one signed session per
+ * token, each written as `scope.expiry.signature` and joined by dots. Earlier releases read only the first. Every
+ * node with the same tokens accepts the cookie until it is signed out.
  */
 export class Access {
   readonly #tokens: readonly (readonly [Scope, string])[]
   readonly #options: AccessSettings
+  /** The expiry identifies a session, so simultaneous sign-ins on two nodes should get different ones. */
+  readonly #offsetMs = randomInt(60_000)
+  #lastExpiryMs = 0
 
   constructor(options: AccessSettings) {
     this.#options = options
@@ -43,7 +47,7 @@ export class Access {
   /** Returns the scopes that the credentials grant, which may be none. */
   scopesOf(shown: {
     readonly token?: string | undefined
-    readonly session?: DashboardSession | undefined
+    readonly sessions?: readonly DashboardSession[]
     /** Names from a verified client certificate. */
     readonly names?: readonly string[] | undefined
   }): readonly Scope[] {
@@ -52,7 +56,12 @@ export class Access {
     )
     if (named.length > 0) return expandScopes(named)
     if (shown.token !== undefined) return expandScopes(this.#scopesWith(shown.token))
-    return shown.session ? impliedScopes[shown.session.scope] : this.#options.withoutToken
+    if (!shown.sessions?.length) return this.#options.withoutToken
+    return expandScopes(shown.sessions.flatMap((one) => this.#scopesWith(this.#tokenOf(one))))
+  }
+
+  get hasTokens(): boolean {
+    return this.#tokens.length > 0
   }
 
   /** Whether any caller can obtain this scope. */
@@ -64,16 +73,27 @@ export class Access {
     )
   }
 
-  /** Exchanges a token for a cookie value. Returns null for an unknown token. */
+  /** Exchanges a token for a cookie value that also keeps the `held` sessions. Returns null for an unknown token. */
   signIn(
     token: string,
     ended: EndedSessions,
+    held: readonly DashboardSession[],
   ): { readonly cookie: string; readonly maxAgeS: number } | null {
     const [scope] = this.#scopesWith(token)
     if (scope === undefined) return null
-    const untilMs = ended.freeExpiry({ scope, untilMs: this.#options.wallMs() + signedInMs })
-    const claim = `${scope}.${untilMs}`
-    return { cookie: `${claim}.${signatureOf(claim, token)}`, maxAgeS: signedInMs / 1_000 }
+    const wantedMs = this.#options.wallMs() + signedInMs - this.#offsetMs
+    // After the clock was set back, the last expiry must not prolong new sessions.
+    const isTaken = wantedMs <= this.#lastExpiryMs && this.#lastExpiryMs - wantedMs < 1_000
+    const untilMs = ended.freeExpiry({
+      scope,
+      untilMs: isTaken ? this.#lastExpiryMs + 1 : wantedMs,
+    })
+    this.#lastExpiryMs = untilMs
+    const sessions = [{ scope, untilMs }, ...held.filter((one) => one.scope !== scope)]
+    return {
+      cookie: sessions.map((one) => this.#signed(one)).join('.'),
+      maxAgeS: signedInMs / 1_000,
+    }
   }
 
   /** Compares against every token, so that timing does not reveal which one matched. */
@@ -81,20 +101,28 @@ export class Access {
     return this.#tokens.filter(([, known]) => isEqual(token, known)).map(([scope]) => scope)
   }
 
-  /** Returns the session of a genuine cookie that has not expired, even if it was signed out. */
-  sessionOf(cookie: string): DashboardSession | undefined {
-    const [named = '', until = '', signature = ''] = cookie.split('.')
-    if (!(Number(until) > this.#options.wallMs())) return undefined
-    for (const [scope, token] of this.#tokens) {
-      if (scope !== named) continue
-      if (isEqual(signature, signatureOf(`${named}.${until}`, token)))
-        return { scope, untilMs: Number(until) }
-    }
-    return undefined
+  /** Returns a cookie's genuine sessions that have not expired, even if they were signed out. */
+  sessionsOf(cookie: string): readonly DashboardSession[] {
+    const parts = cookie.split('.', 3 * all.length)
+    return this.#tokens.flatMap(([scope]) => {
+      const at = parts.indexOf(scope)
+      const session = { scope, untilMs: Number(parts[at + 1]) }
+      if (at < 0 || !(session.untilMs > this.#options.wallMs())) return []
+      return isEqual(parts.slice(at, at + 3).join('.'), this.#signed(session)) ? [session] : []
+    })
+  }
+
+  #signed(session: DashboardSession): string {
+    const claim = `${session.scope}.${session.untilMs}`
+    return `${claim}.${signatureOf(claim, this.#tokenOf(session))}`
+  }
+
+  #tokenOf({ scope }: DashboardSession): string {
+    return this.#options.tokens[scope] ?? ''
   }
 }
 
-function expandScopes(scopes: readonly Scope[]): readonly Scope[] {
+export function expandScopes(scopes: readonly Scope[]): readonly Scope[] {
   return [...new Set(scopes.flatMap((scope) => impliedScopes[scope]))]
 }
 

@@ -9,8 +9,10 @@ export interface ApiCall<Query, Body> {
   /** Path parameters, such as `node` in `/members/{node}`. */
   readonly path: Readonly<Record<string, string>>
   readonly scopes: readonly Scope[]
-  /** The session of the request's cookie, unless it has ended. */
-  readonly session: DashboardSession | undefined
+  /** The sessions of the request's cookie, unless they have ended. */
+  readonly sessions: readonly DashboardSession[]
+  /** The user whom the application has identified. */
+  readonly user: string | undefined
   readonly request: Request
 }
 

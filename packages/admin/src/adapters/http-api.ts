@@ -1,19 +1,26 @@
 import type { Audit, AuditRecord } from '@nodosum/kernel'
 import { type Context, Hono } from 'hono'
-import { getCookie } from 'hono/cookie'
 import { secureHeaders } from 'hono/secure-headers'
 import { z } from 'zod'
-import type { DashboardSession } from '../core/ended-sessions.ts'
 import type { AdminService } from '../driver/admin-service.ts'
-import type { Scope } from '../options.ts'
+import type { MountedCall } from '../mount/mounted-call.ts'
 import type { Access } from './access.ts'
 import type { ApiRoute } from './api-route.ts'
+import type { Login } from './application-login.ts'
+import { accessDenied, identifyCaller } from './caller.ts'
 import { anonymous, type ClientStatus } from './client-certificates.ts'
-import { checkHost, checkOrigin } from './guards.ts'
-import { endWithSession } from './live-stream.ts'
+import { checkHost, checkInitiator, checkOrigin } from './guards.ts'
+import { eventStreamAnswer, limitStream } from './live-stream.ts'
 import { openApiDocument } from './openapi.ts'
-import type { PageFiles } from './page-files.ts'
-import { invalidRequest, notFound, Problem, problemOf, problemResponse } from './problem.ts'
+import { inlineScriptSource, type PageFiles } from './page-files.ts'
+import {
+  invalidRequest,
+  notFound,
+  Problem,
+  problemOf,
+  problemResponse,
+  unavailable,
+} from './problem.ts'
 import { readBody } from './read-body.ts'
 import { callRoutes } from './routes/call-routes.ts'
 import { canaryRoutes } from './routes/canary-routes.ts'
@@ -27,7 +34,7 @@ import { keyRoutes } from './routes/key-routes.ts'
 import { lockRoutes } from './routes/lock-routes.ts'
 import { queueRoutes } from './routes/queue-routes.ts'
 import { scheduleRoutes } from './routes/schedule-routes.ts'
-import { cookieName, sessionRoutes } from './routes/session-routes.ts'
+import { sessionRoutes } from './routes/session-routes.ts'
 import { tapRoutes } from './routes/tap-routes.ts'
 import { voterRoutes } from './routes/voter-routes.ts'
 
@@ -40,26 +47,34 @@ const essentialPaths = /\/(?:metrics|canary|drain|undrain|purge|replay|pause|res
 /** Probes have no limit: they read no body, wait for nothing, and their response is small. */
 const probePaths = ['/livez', '/readyz', '/healthz']
 
+/** A request keeps the user that it arrived with, so only a new one shows that a login has ended. */
+const loginRecheckMs = 30_000
+
 const denied = 'ERR_NODOSUM_ACCESS_DENIED'
 
 /** A Fetch API request handler, which you can mount in your own server. */
 export type FetchHandler = (request: Request) => Promise<Response>
 
-/** A Fetch handler that also accepts connection details from the admin port's own server. */
+/** A Fetch handler that also accepts connection details from the server. */
 export type CallHandler = (request: Request, call?: ConnectionInfo) => Promise<Response>
 
-export interface ConnectionInfo {
-  readonly client: ClientStatus
-  readonly address: string | null
-  /** Calls `ended` when the response is fully sent or the client disconnects. */
-  readonly onFinished: (ended: () => void) => void
+export interface ConnectionInfo extends MountedCall {
+  readonly client?: ClientStatus
 }
 
 interface HttpApiDependencies {
   readonly service: AdminService
   readonly access: Access
   readonly audit: Audit
+  readonly login?: Login | undefined
   readonly hosts: readonly string[]
+  /** Skips the check of the Host header, because the application decides which names it serves. */
+  readonly allowsAnyHost?: boolean
+  /** Whether the API shares its origin with an application. */
+  readonly isMounted?: boolean
+  readonly isClosed?: () => boolean
+  /** Overrides how long a stream of an identified user lasts. */
+  readonly loginRecheckMs?: number
   readonly publicMetrics?: boolean | undefined
   readonly page: PageFiles
   /** Prefix of all routes: empty, or a path such as `/admin`. */
@@ -87,27 +102,31 @@ export function httpApi(dependencies: HttpApiDependencies): CallHandler {
     ...sessionRoutes(access, service.signOuts),
   ]
   const app = new Hono<Caller>().basePath(dependencies.path)
-  app.use(secureHeaders({ contentSecurityPolicy: policy, referrerPolicy: 'no-referrer' }))
+  app.use(
+    secureHeaders({
+      contentSecurityPolicy: policy,
+      referrerPolicy: 'no-referrer',
+      // HSTS would bind the application's whole domain.
+      strictTransportSecurity: dependencies.isMounted !== true,
+    }),
+  )
   app.use(async (context, next) => {
-    checkHost(context.req.raw, hosts)
-    checkOrigin(context.req.raw)
+    if (dependencies.allowsAnyHost !== true) checkHost(context.req.raw, hosts)
     await next()
   })
   for (const route of routes) {
-    app.on(route.method, route.path.replaceAll(/\{(\w+)\}/g, ':$1'), (context) =>
-      answer(route, context, dependencies),
-    )
+    app.on(route.method, route.path.replaceAll(/\{(\w+)\}/g, ':$1'), (context) => {
+      checkOrigin(context.req.raw, hosts)
+      return answer(route, context, dependencies)
+    })
   }
   const document = openApiDocument(routes)
   app.get('/openapi.json', (context) => context.json(document))
-  app.get('/:file?', async (context) => {
-    const name = context.req.param('file') ?? ''
-    // The dashboard loads its assets by relative URL, so its own URL must end with a slash.
-    const { pathname } = new URL(context.req.url)
-    if (name === '' && !pathname.endsWith('/')) {
-      return context.redirect(`${pathname.split('/').at(-1)}/`, 308)
-    }
-    return (await page.read(name)) ?? context.notFound()
+  // The files are public, and a browser cannot prove its origin when it loads them through a proxy.
+  app.get('/*', async (context) => {
+    const rest = context.req.path.slice(dependencies.path.length)
+    if (rest === '') return context.redirect(`${dependencies.path.split('/').at(-1)}/`, 308)
+    return (await page.read(rest.slice(1), context.env.folder)) ?? context.notFound()
   })
   app.notFound((context) => {
     const detail = `No route matches ${context.req.path}; see /openapi.json.`
@@ -119,7 +138,7 @@ export function httpApi(dependencies: HttpApiDependencies): CallHandler {
     return problemResponse(problem)
   })
   const handle: CallHandler = async (request, call) =>
-    app.fetch(request, { client: call?.client ?? anonymous, address: call?.address ?? null })
+    app.fetch(request, { ...call, client: call?.client ?? anonymous })
   const [handleEssential, handleOther] = [limitConcurrency(handle), limitConcurrency(handle)]
   const probes = new Set(probePaths.map((path) => dependencies.path + path))
   return async (request, call) => {
@@ -130,13 +149,14 @@ export function httpApi(dependencies: HttpApiDependencies): CallHandler {
 }
 
 interface Caller {
-  readonly Bindings: Pick<ConnectionInfo, 'client' | 'address'>
+  readonly Bindings: MountedCall & { readonly client: ClientStatus }
+  readonly Variables: { user: string | undefined }
 }
 
-/** Content security policy: same-origin assets only, and no inline code. */
+/** Content security policy: same-origin assets only, and no inline code but our own. */
 const policy = {
   defaultSrc: ["'none'"],
-  scriptSrc: ["'self'"],
+  scriptSrc: ["'self'", inlineScriptSource],
   styleSrc: ["'self'"],
   fontSrc: ["'self'"],
   imgSrc: ["'self'", 'data:'],
@@ -149,72 +169,57 @@ const policy = {
 async function answer(
   route: ApiRoute,
   context: Context<Caller>,
-  { access, audit, service: { signOuts } }: HttpApiDependencies,
+  dependencies: HttpApiDependencies,
 ): Promise<Response> {
+  const { audit, service, isClosed = () => false } = dependencies
   const request = context.req.raw
-  const shown = access.sessionOf(getCookie(context, cookieName) ?? '')
-  // Public routes, such as the probes, must not wait for peers.
-  if (shown !== undefined && route.scope !== null) await signOuts.refresh()
-  const session = shown === undefined || signOuts.isEnded(shown) ? undefined : shown
-  const scopes = scopesOf(context, access, session)
-  if (route.scope !== null && !scopes.includes(route.scope)) {
-    throw accessDenied(route.scope, scopes, context.env.client)
+  if (isClosed() && route.path.startsWith('/api/')) {
+    throw unavailable('ERR_NODOSUM_SHUT_DOWN', 'This node has closed. Ask another one.')
   }
+  const credentials = { request, client: context.env.client, native: context.env.native ?? request }
+  const caller = await identifyCaller(credentials, dependencies, route.scope === null)
+  const { scopes, sessions, user } = caller
+  context.set('user', user)
+  if (route.scope !== null && !scopes.includes(route.scope)) {
+    throw accessDenied(route.scope, caller, credentials, dependencies)
+  }
+  const isSensitive = route.scope !== null && (route.scope !== 'read' || route.method !== 'get')
+  if (isSensitive && user !== undefined) checkInitiator(request)
   const query = parseInput(route.query, 'query', context.req.query())
   const body =
     route.body === undefined
       ? undefined
       : parseInput(route.body, 'body', await readBody(request, route.bodyBytesMax))
-  if (route.scope !== null && (route.scope !== 'read' || route.method !== 'get')) {
+  if (isSensitive) {
     await audit.written(recordOf(context, 'allow', `scopes ${scopes.join(' ')}`))
   }
-  const call = { query, body, path: context.req.param(), scopes, session, request }
+  const call = { query, body, path: context.req.param(), ...caller, request }
   const response = await route.run(call as never)
   response.headers.set('Cache-Control', 'no-store')
-  return session === undefined ? response : endWithSession(response, session, signOuts)
+  if (response.headers.get('content-type') !== eventStreamAnswer.type) return response
+  // Compression middleware would hold the events back.
+  response.headers.append('Cache-Control', 'no-transform')
+  const { signOuts, scheduler } = service
+  return limitStream(response, scheduler, {
+    lifetimeMs: user === undefined ? Infinity : (dependencies.loginRecheckMs ?? loginRecheckMs),
+    isOver: () => {
+      if (isClosed() || context.env.isServerClosing?.()) return true
+      if (sessions.length > 0) signOuts.prefetch()
+      return sessions.some((one) => signOuts.isEnded(one))
+    },
+  })
 }
 
 /** Builds the audit record of a request. The query string is omitted because it may contain sensitive data. */
 function recordOf(
-  { req, env }: Context<Caller>,
+  { req, env, var: { user } }: Context<Caller>,
   outcome: AuditRecord['outcome'],
   reason: string,
 ): AuditRecord {
   const uri = env.client.names.find((name) => name.includes('://')) ?? null
-  const from = env.address === null ? '' : ` from ${env.address}`
+  const from = env.address ? ` from ${env.address}` : ''
   const what = `${req.method} ${req.path}${from}`
-  return { action: 'admin.call', outcome, uri, nodeId: null, what, reason }
-}
-
-function scopesOf(
-  context: Context<Caller>,
-  access: Access,
-  session: DashboardSession | undefined,
-): readonly Scope[] {
-  const authorization = context.req.header('authorization')
-  const token = /^bearer\s+(\S.*)$/i.exec(authorization ?? '')?.[1]?.trim()
-  const { names, rejection } = context.env.client
-  return access.scopesOf({ token, session, names: rejection === null ? names : [] })
-}
-
-function accessDenied(
-  scope: Scope,
-  scopes: readonly Scope[],
-  { rejection }: ClientStatus,
-): Problem {
-  const code = denied
-  if (scopes.length > 0) {
-    const detail = `This route requires the ${scope} scope; you have ${scopes.join(', ')}.`
-    return new Problem(403, 'Forbidden', { code, detail })
-  }
-  return new Problem(401, 'Authentication required', {
-    code,
-    detail:
-      rejection !== null
-        ? `The client certificate is rejected: ${rejection}`
-        : 'Send a token from admin.tokens as "Authorization: Bearer …".',
-    headers: { 'WWW-Authenticate': 'Bearer realm="nodosum"' },
-  })
+  return { action: 'admin.call', outcome, uri, nodeId: null, user, what, reason }
 }
 
 /** @throws Problem 400 listing each validation error */
@@ -239,11 +244,11 @@ function limitConcurrency(handle: CallHandler): CallHandler {
     const slot = Symbol()
     running.add(slot)
     const release = (): boolean => running.delete(slot)
-    if (call !== undefined) {
+    if (call?.onFinished !== undefined) {
       call.onFinished(release)
       return handle(request, call)
     }
-    const response = await handle(request).catch((error: unknown) => {
+    const response = await handle(request, call).catch((error: unknown) => {
       release()
       throw error
     })

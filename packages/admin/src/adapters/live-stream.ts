@@ -1,8 +1,7 @@
+import type { Scheduler, TimerHandle } from '@nodosum/kernel'
 import type { ClusterEvent, ClusterReport } from '../core/cluster-report.ts'
-import type { DashboardSession } from '../core/ended-sessions.ts'
 import { mergePatch } from '../core/merge-patch.ts'
 import type { ClusterWatch } from '../driver/cluster-watch.ts'
-import type { SignOuts } from '../driver/sign-outs.ts'
 import type { ApiResponse } from './api-route.ts'
 
 export const eventStreamAnswer: ApiResponse = {
@@ -15,21 +14,48 @@ export function eventStreamResponse(body: ReadableStream<Uint8Array>): Response 
   return new Response(body, { headers })
 }
 
-/** Ends an event stream at its first event after the session has ended. Other responses are returned unchanged. */
-export function endWithSession(
+const checkIntervalMs = 500
+
+/**
+ * Ends an event stream once `isOver` returns true, even while it has no events. After `lifetimeMs` it ends with
+ * a `renew` event, which asks the client to reconnect.
+ */
+export function limitStream(
   response: Response,
-  session: DashboardSession,
-  signOuts: SignOuts,
+  scheduler: Scheduler,
+  { isOver, lifetimeMs }: { readonly isOver: () => boolean; readonly lifetimeMs: number },
 ): Response {
-  if (response.headers.get('content-type') !== eventStreamAnswer.type) return response
-  const guard = new TransformStream<Uint8Array, Uint8Array>({
-    transform: (chunk, controller) => {
-      void signOuts.refresh()
-      if (signOuts.isEnded(session)) controller.terminate()
-      else controller.enqueue(chunk)
-    },
-  })
-  return new Response(response.body?.pipeThrough(guard), response)
+  const reader = (response.body as ReadableStream<Uint8Array>).getReader()
+  const renewAtMs = scheduler.nowMs() + lifetimeMs
+  let timer: TimerHandle | undefined
+  let isOpen = true
+  const stop = (): void => {
+    isOpen = false
+    timer?.cancel()
+    reader.cancel().catch(() => undefined)
+  }
+  const check = (controller: ReadableStreamDefaultController<Uint8Array>): void => {
+    if (scheduler.nowMs() >= renewAtMs) {
+      controller.enqueue(new TextEncoder().encode(formatEvent('renew', {})))
+    } else if (!isOver()) {
+      timer = scheduler.after(checkIntervalMs, () => check(controller))
+      return
+    }
+    stop()
+    controller.close()
+  }
+  const pull = async (controller: ReadableStreamDefaultController<Uint8Array>): Promise<void> => {
+    const { done, value } = await reader.read().catch((error: unknown) => {
+      stop()
+      throw error
+    })
+    if (!isOpen) return
+    if (!done && !isOver()) return controller.enqueue(value)
+    stop()
+    controller.close()
+  }
+  const body = new ReadableStream({ start: check, pull, cancel: stop }, { highWaterMark: 0 })
+  return new Response(body, response)
 }
 
 /** The maximum number of events buffered for a slow client. */

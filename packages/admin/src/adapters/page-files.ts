@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import { extname } from 'node:path'
 
 const types: Readonly<Record<string, string>> = {
@@ -10,6 +11,17 @@ const types: Readonly<Record<string, string>> = {
 }
 
 const start = 'index.html'
+
+/** Adds the final slash if the assets cannot load without it. Behind a proxy that changes the path, only the browser knows. */
+const slashScript = `{
+const { pathname, search, hash, origin } = location
+const folder = new URL('.', document.querySelector('script[src$="page.js"]').src).pathname
+if (![folder, folder + 'index.html', folder.slice(0, -1)].includes(pathname) && !pathname.endsWith('/'))
+  location.replace(origin + pathname + '/' + search + hash)
+}`
+
+/** The content security policy's source for the page's only inline script. */
+export const inlineScriptSource: string = `'sha256-${createHash('sha256').update(slashScript).digest('base64')}'`
 
 /** Serves the dashboard's static files, which it loads on first use. */
 export class PageFiles {
@@ -24,8 +36,9 @@ export class PageFiles {
    * Resolves with null if there is no such file.
    *
    * @param name a bare file name; empty for the index page
+   * @param folder the last segment of the page's URL; empty if the URL ends with a slash
    */
-  async read(name: string): Promise<Response | null> {
+  async read(name: string, folder = ''): Promise<Response | null> {
     this.#files ??= await (await import('./page-contents.ts')).readPageContents()
     const file = name === '' ? start : name
     const bytes = this.#files.get(file)
@@ -33,6 +46,16 @@ export class PageFiles {
     const type = types[extname(file)] ?? 'application/octet-stream'
     // File names do not change between releases, so browsers must revalidate.
     const headers = { 'Content-Type': type, 'Cache-Control': 'no-cache' }
-    return new Response(bytes, { headers })
+    return new Response(file === start ? indexPage(bytes, folder) : bytes, { headers })
   }
+}
+
+function indexPage(bytes: Uint8Array, folder: string): string {
+  const escaped = folder.replaceAll(/[^\w%.~-]/g, (sign) => `&#${sign.charCodeAt(0)};`)
+  return new TextDecoder()
+    .decode(bytes)
+    .replaceAll(/ (?:href|src)="/g, (opening) =>
+      folder === '' ? opening : `${opening}./${escaped}/`,
+    )
+    .replace('</head>', () => `<script>${slashScript}</script></head>`)
 }

@@ -8,7 +8,7 @@ const sessionsMax = 256
 /** A session's 12 hours plus a day of clock skew. No node has issued a session that expires later. */
 const horizonMs = 36 * 3_600_000
 
-/** A dashboard session is identified by its scope and its expiry. Neither is secret. */
+/** A sign-in with one token, identified by that token's first scope and its expiry. Neither is secret. */
 export interface DashboardSession {
   readonly scope: (typeof scopes)[number]
   readonly untilMs: number

@@ -1,4 +1,4 @@
-import type { HealthCheck } from '@nodosum/kernel'
+import type { Audit, HealthCheck } from '@nodosum/kernel'
 import { type Logger, NodosumError, type Scheduler, type TableSizes } from '@nodosum/kernel'
 import { isPresent } from '../core/node-report.ts'
 import {
@@ -24,6 +24,7 @@ import { answerLocks } from './cluster-locks.ts'
 import { ClusterTap } from './cluster-tap.ts'
 import { ClusterWatch } from './cluster-watch.ts'
 import { DeadLetterService } from './dead-letter-service.ts'
+import { forwardedRecord, onBehalfOf } from './forwarded-actions.ts'
 import { readLocalJobData } from './job-data.ts'
 import { NodeRecorder, type NodeRecorderDependencies } from './node-recorder.ts'
 import { SignOuts } from './sign-outs.ts'
@@ -45,13 +46,17 @@ export class AdminService {
   readonly #actions = new Map<string, AdminAction>()
   readonly #stranded = new StrandedJobs()
   readonly #recorder: NodeRecorder
+  readonly #audit: Audit | undefined
   readonly #logger: Logger
   readonly #scheduler: Scheduler
   #diagnosis: Promise<readonly DiagnosisFinding[]> | null = null
 
-  constructor(dependencies: NodeRecorderDependencies & { readonly logger: Logger }) {
+  constructor(
+    dependencies: NodeRecorderDependencies & { readonly logger: Logger; readonly audit?: Audit },
+  ) {
     const { source, scheduler, logger } = dependencies
     this.source = source
+    this.#audit = dependencies.audit
     this.#logger = logger
     this.#scheduler = scheduler
     this.#recorder = new NodeRecorder(dependencies)
@@ -85,7 +90,9 @@ export class AdminService {
           request.delta,
         )
       }
-      return this.#answer(node, request as unknown as PeerRequest)
+      const answer = (): unknown => this.#answer(node, request as unknown as PeerRequest)
+      const record = forwardedRecord(request, from)
+      return record && this.#audit ? this.#audit.written(record).then(answer) : answer()
     })
   }
 
@@ -97,20 +104,20 @@ export class AdminService {
   }
 
   /** Asks a node to drain. Resolves when the drain has started. */
-  async drain(nodeId: string): Promise<void> {
+  async drain(nodeId: string, user?: string): Promise<void> {
     const node = this.#requireMember(nodeId)
     this.#logger.info({ event: 'admin.drain', peer_id: nodeId }, `drain of ${nodeId} requested`)
     if (nodeId === this.source.nodeId) this.#drain()
-    else await node.ask(nodeId, { do: 'drain' }, { timeoutMs: requestTimeoutMs })
+    else await node.ask(nodeId, onBehalfOf(user, { do: 'drain' }), { timeoutMs: requestTimeoutMs })
   }
 
   /** Undoes a drain. Resolves when the node accepts work. @throws `SHUT_DOWN`, `VERSION_INCOMPATIBLE` */
-  async undrain(nodeId: string): Promise<void> {
+  async undrain(nodeId: string, user?: string): Promise<void> {
     const node = this.#requireMember(nodeId)
     const response =
       nodeId === this.source.nodeId
         ? undrainResponse(node.undrain)
-        : node.ask(nodeId, { do: 'undrain' }, { timeoutMs: undrainTimeoutMs })
+        : node.ask(nodeId, onBehalfOf(user, { do: 'undrain' }), { timeoutMs: undrainTimeoutMs })
     assertUndrained(nodeId, await response)
     this.#logger.info({ event: 'admin.undrain', peer_id: nodeId }, `${nodeId} undrained`)
   }
@@ -133,7 +140,7 @@ export class AdminService {
   }
 
   /** Runs a custom action on a node. Resolves when the action has started. */
-  async act(nodeId: string, name: string): Promise<void> {
+  async act(nodeId: string, name: string, user?: string): Promise<void> {
     const node = this.#requireMember(nodeId)
     const fields = { event: 'admin.action', peer_id: nodeId, action: name }
     this.#logger.info(fields, `action ${name} requested on ${nodeId}`)
@@ -141,7 +148,9 @@ export class AdminService {
       if (!this.#act(name)) throw unknownAction(name)
       return
     }
-    const answer = await node.ask(nodeId, { do: 'action', name }, { timeoutMs: requestTimeoutMs })
+    const answer = await node.ask(nodeId, onBehalfOf(user, { do: 'action', name }), {
+      timeoutMs: requestTimeoutMs,
+    })
     if ((answer as { started?: unknown } | null)?.started !== true) throw unknownAction(name)
   }
 
@@ -176,8 +185,17 @@ export class AdminService {
 
   /** The dead letters of the whole cluster. @throws `NOT_CONNECTED` before the node has joined */
   get deadLetters(): ClusterDeadLetters {
+    return this.deadLettersFor(undefined)
+  }
+
+  /** Like `deadLetters`, but the nodes that are asked record the user in their audit logs. */
+  deadLettersFor(user: string | undefined): ClusterDeadLetters {
     const { node } = this
-    return new ClusterDeadLetters(node, (request) => this.localDeadLetters.answer(node, request))
+    return new ClusterDeadLetters(
+      node,
+      (request) => this.localDeadLetters.answer(node, request),
+      user,
+    )
   }
 
   health(nowMs: number): HealthCheck[] {

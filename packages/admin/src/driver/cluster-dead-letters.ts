@@ -11,6 +11,7 @@ import { isPresent } from '../core/node-report.ts'
 import { type DeadLettersRequest, isObject } from '../core/peer-protocol.ts'
 import { redactLetter } from '../core/redaction.ts'
 import type { AdminNode } from '../ports.ts'
+import { onBehalfOf } from './forwarded-actions.ts'
 import { noAdminReason, responseOrReason } from './response-or-reason.ts'
 
 /** The timeout is long because a node may have to scan its whole store. */
@@ -49,9 +50,15 @@ interface StoreAnswer {
  */
 export class ClusterDeadLetters {
   readonly #node: AdminNode
+  readonly #user: string | undefined
   readonly #handleLocally: (request: DeadLettersRequest) => unknown
 
-  constructor(node: AdminNode, handleLocally: (request: DeadLettersRequest) => unknown) {
+  constructor(
+    node: AdminNode,
+    handleLocally: (request: DeadLettersRequest) => unknown,
+    user?: string,
+  ) {
+    this.#user = user
     this.#node = node
     this.#handleLocally = handleLocally
   }
@@ -169,7 +176,7 @@ export class ClusterDeadLetters {
       const answer = await responseOrReason(() =>
         node === self
           ? this.#handleLocally(request)
-          : this.#node.ask(node, request, { timeoutMs: requestTimeoutMs }),
+          : this.#node.ask(node, onBehalfOf(this.#user, request), { timeoutMs: requestTimeoutMs }),
       )
       if (typeof answer !== 'string')
         return { node, result: answer.result, isShared: answer.isShared === true }

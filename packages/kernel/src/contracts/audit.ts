@@ -55,6 +55,8 @@ export interface AuditRecord {
   readonly uri: string | null
   /** The calling node, or a description of another caller; null for this process. */
   readonly nodeId: string | null
+  /** The user of the admin API, as the application has identified them. */
+  readonly user?: string | undefined
   /** The subject, such as an application and method, a key id or a path. */
   readonly what: string
   /** The reason for the decision, such as a rule name or an error code; may be empty. */

@@ -1,10 +1,13 @@
-import type { Admin, AdminNode, FetchHandler } from '@nodosum/admin'
-import { type AccessOptions, accessOptions } from '@nodosum/admin/options'
-import { NodosumError, type Scheduler } from '@nodosum/kernel'
+import type { AdminNode, createAdmin as CreateAdmin } from '@nodosum/admin'
+import type { MountedHandler } from '@nodosum/admin/mount'
+import type { MountOptions } from '@nodosum/admin/options'
+import type { Scheduler } from '@nodosum/kernel'
 import { Probes } from '@nodosum/observability/health'
 import { metricsText } from '../api/metrics-text.ts'
 import type { RunningNode } from '../api/running-node.ts'
 import type { Layers } from './wire-layers.ts'
+
+type Admin = ReturnType<typeof CreateAdmin>
 
 /** A global symbol, because Next.js bundles one copy of this package for start-up and another for routes. */
 const monitoringKey = Symbol.for('nodosum.monitoring')
@@ -12,6 +15,10 @@ const monitoringKey = Symbol.for('nodosum.monitoring')
 /** Lets `adminHandler` find the `Monitoring` of a node, or of the promise that `createNode` returned. */
 export function attachMonitoring(node: object, monitoring: Monitoring): void {
   Object.defineProperty(node, monitoringKey, { value: monitoring })
+}
+
+export function monitoringOf(node: unknown): Monitoring | undefined {
+  return (node as Record<symbol, Monitoring | undefined> | undefined)?.[monitoringKey]
 }
 
 /** The probes and the admin API of a node. Both answer from the moment `createNode` is called. */
@@ -54,13 +61,13 @@ export class Monitoring {
     return this.#admin
   }
 
-  handler(options: Partial<AccessOptions>): FetchHandler {
-    const handler = this.admin().then((admin) => admin.handler(options))
+  handler(options: MountOptions<never>, checksHost = true): MountedHandler {
+    const handler = this.admin().then((admin) => admin.mount(options, checksHost))
     // Avoid an unhandled rejection; each request reports the error instead.
     handler.catch(() => undefined)
-    return async (request) =>
+    return async (request, call) =>
       this.#isListening
-        ? (await handler)(request)
+        ? (await handler)(request, call)
         : Response.json(this.probes.readiness(), { status: 503 })
   }
 }
@@ -121,27 +128,4 @@ async function loadAdmin(
     admin.joined(node)
   })
   return admin
-}
-
-/**
- * Serves the admin API and the dashboard from your own web server, at any path. It responds as soon as
- * `createNode` is called.
- *
- * @param node a node, or the promise of `createNode`
- * @param options access control; `tokens` is required outside the development profile
- * @returns a Fetch handler, for Hono, Fastify, Express and `node:http`
- * @throws `CONFIG_INVALID`
- */
-export function adminHandler(node: object, options: Partial<AccessOptions> = {}): FetchHandler {
-  const monitoring = (node as Record<symbol, Monitoring | undefined> | undefined)?.[monitoringKey]
-  if (monitoring === undefined) {
-    const message = 'adminHandler(node) takes a node of createNode, or the promise that it returns'
-    throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
-  }
-  if (accessOptions.parse(options).tokens === undefined && !monitoring.isDevelopment) {
-    const message =
-      'adminHandler(node, options): set tokens.read and tokens.operate, because your server may be publicly reachable'
-    throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
-  }
-  return monitoring.handler(options)
 }

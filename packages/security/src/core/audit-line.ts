@@ -20,6 +20,8 @@ export interface AuditLine {
   /** The caller's certificate URI. Omitted if the caller is the node itself or unknown. */
   readonly uri?: string
   readonly nodeId?: string
+  /** The user of the admin API, as the application has identified them. */
+  readonly user?: string
   readonly what: string
   readonly reason: string
   readonly count?: number
@@ -37,7 +39,7 @@ const truncate = (text: string): string =>
 
 /** Serializes a line up to its `hash` field. The hash is computed over this text. */
 export function serializeLine(
-  { action, outcome, uri, nodeId, what, reason, count }: CountedRecord,
+  { action, outcome, uri, nodeId, user, what, reason, count }: CountedRecord,
   position: Pick<AuditLine, 'line' | 'time' | 'node' | 'previous'> & { key: string | null },
 ): string {
   const line: Omit<AuditLine, 'hash'> = {
@@ -48,6 +50,7 @@ export function serializeLine(
     outcome,
     ...(uri === null ? {} : { uri: truncate(uri) }),
     ...(nodeId === null ? {} : { nodeId: truncate(nodeId) }),
+    ...(user === undefined ? {} : { user: truncate(user) }),
     what: truncate(what),
     reason: truncate(reason),
     ...(count === 1 ? {} : { count }),

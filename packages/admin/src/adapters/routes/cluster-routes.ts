@@ -96,7 +96,7 @@ function queryRoutes({ watch }: AdminService): readonly ApiRoute[] {
 }
 
 function actionRoutes(service: AdminService): readonly ApiRoute[] {
-  type Start = (params: Readonly<Record<string, string>>) => Promise<void>
+  type Start = (params: Readonly<Record<string, string>>, user?: string) => Promise<void>
   const action = (path: string, summary: string, start: Start): ApiRoute =>
     apiRoute({
       method: 'post',
@@ -109,7 +109,7 @@ function actionRoutes(service: AdminService): readonly ApiRoute[] {
         schema: z.object({ started: z.literal(true) }),
       },
       run: async (call) => {
-        await start(call.path)
+        await start(call.path, call.user)
         return Response.json({ started: true }, { status: 202 })
       },
     })
@@ -117,7 +117,9 @@ function actionRoutes(service: AdminService): readonly ApiRoute[] {
     action('/debug/drain', 'Drain this node: finish in-flight work and reject new work.', () =>
       service.drain(service.source.nodeId),
     ),
-    action('/api/v1/members/{node}/drain', 'Drain a node.', ({ node = '' }) => service.drain(node)),
+    action('/api/v1/members/{node}/drain', 'Drain a node.', ({ node = '' }, user) =>
+      service.drain(node, user),
+    ),
     apiRoute({
       method: 'post',
       path: '/api/v1/members/{node}/undrain',
@@ -127,8 +129,8 @@ function actionRoutes(service: AdminService): readonly ApiRoute[] {
         description: 'The node accepts work',
         schema: z.object({ undrained: z.literal(true) }),
       },
-      run: async ({ path: { node = '' } }) => {
-        await service.undrain(node)
+      run: async ({ path: { node = '' }, user }) => {
+        await service.undrain(node, user)
         return Response.json({ undrained: true })
       },
     }),
@@ -149,7 +151,7 @@ function actionRoutes(service: AdminService): readonly ApiRoute[] {
     action(
       '/api/v1/members/{node}/actions/{name}',
       'Run a custom action from the admin.actions option on a node.',
-      ({ node = '', name = '' }) => service.act(node, name),
+      ({ node = '', name = '' }, user) => service.act(node, name, user),
     ),
   ]
 }

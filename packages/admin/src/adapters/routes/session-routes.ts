@@ -14,7 +14,8 @@ export function sessionRoutes(access: Access, signOuts: SignOuts): readonly ApiR
   const cookie = (request: Request, value: string, maxAgeS: number): string => {
     const isSecure =
       new URL(request.url).protocol === 'https:' ||
-      request.headers.get('x-forwarded-proto') === 'https'
+      // A proxy that terminates TLS may not say so, but the browser does.
+      ['x-forwarded-proto', 'origin'].some((name) => request.headers.get(name)?.startsWith('https'))
     const secure = isSecure ? '; Secure' : ''
     return `${cookieName}=${value}; Path=/; HttpOnly; SameSite=Strict; Max-Age=${maxAgeS}${secure}`
   }
@@ -31,26 +32,32 @@ export function sessionRoutes(access: Access, signOuts: SignOuts): readonly ApiR
           isSignedIn: z
             .boolean()
             .describe("Whether the request has the dashboard's session cookie"),
+          user: z.string().optional().describe('The user whom the application has identified'),
+          acceptsToken: z
+            .literal(false)
+            .optional()
+            .describe("Set if the application's login is the only one"),
         }),
       },
-      run: ({ scopes, request }) => {
-        const isSignedIn = request.headers.get('cookie')?.includes(`${cookieName}=`) ?? false
-        return Response.json({ scopes, isSignedIn })
+      run: ({ scopes, sessions, user }) => {
+        const acceptsToken = access.hasTokens || user === undefined ? undefined : false
+        return Response.json({ scopes, isSignedIn: sessions.length > 0, user, acceptsToken })
       },
     }),
     apiRoute({
       method: 'post',
       path,
       scope: null,
-      summary: 'Sign in to the dashboard.',
+      summary: 'Sign in to the dashboard. Another token adds its scopes.',
       body: z.object({ token: z.string().max(1_024) }),
       answer: { status: 204, description: 'The cookie is set.' },
-      run: ({ body, request }) => {
-        const signedIn = access.signIn(body.token.trim(), signOuts.ended)
+      run: ({ body, request, sessions }) => {
+        const signedIn = access.signIn(body.token.trim(), signOuts.ended, sessions)
         if (signedIn === null) {
           const detail = 'The token does not match any of admin.tokens.'
           throw new Problem(403, 'Invalid token', { code: 'ERR_NODOSUM_ACCESS_DENIED', detail })
         }
+        signOuts.prefetch()
         const headers = { 'Set-Cookie': cookie(request, signedIn.cookie, signedIn.maxAgeS) }
         return new Response(null, { status: 204, headers })
       },
@@ -61,8 +68,8 @@ export function sessionRoutes(access: Access, signOuts: SignOuts): readonly ApiR
       scope: null,
       summary: 'Sign out of the dashboard.',
       answer: { status: 204, description: 'The session has ended, and the cookie is cleared.' },
-      run: async ({ request, session }) => {
-        if (session !== undefined) await signOuts.end(session)
+      run: async ({ request, sessions }) => {
+        if (sessions.length > 0) await signOuts.end(sessions)
         return new Response(null, {
           status: 204,
           headers: { 'Set-Cookie': cookie(request, '', 0) },

@@ -1,0 +1,84 @@
+import { parse as parseCookies } from 'hono/utils/cookie'
+import type { SignOuts } from '../driver/sign-outs.ts'
+import type { Scope } from '../options.ts'
+import { type Access, expandScopes } from './access.ts'
+import type { ApiCall } from './api-route.ts'
+import type { Login } from './application-login.ts'
+import type { ClientStatus } from './client-certificates.ts'
+import { Problem } from './problem.ts'
+import { cookieName } from './routes/session-routes.ts'
+
+const code = 'ERR_NODOSUM_ACCESS_DENIED'
+
+type Caller = Pick<ApiCall<never, never>, 'scopes' | 'sessions' | 'user'>
+
+interface Credentials {
+  readonly request: Request
+  readonly client: ClientStatus
+  /** The framework's request object. */
+  readonly native: unknown
+}
+
+interface Authorities {
+  readonly access: Access
+  readonly login?: Login | undefined
+  readonly service: { readonly signOuts: SignOuts }
+}
+
+/** @param isPublic set for routes such as the probes, which must wait for neither peers nor the application */
+export async function identifyCaller(
+  { request, client, native }: Credentials,
+  { access, login, service: { signOuts } }: Authorities,
+  isPublic: boolean,
+): Promise<Caller> {
+  const cookies = parseCookies(request.headers.get('cookie') ?? '', cookieName)
+  const shown = access.sessionsOf(cookies[cookieName] ?? '')
+  if (shown.length > 0 && !isPublic) await signOuts.refresh()
+  // A node of an earlier release signs out only the first session of a cookie.
+  const sessions = shown.some((one) => signOuts.isEnded(one)) ? [] : shown
+  const token = bearerToken(request)
+  const names = client.rejection === null ? client.names : []
+  const scopes = access.scopesOf({ token, sessions, names })
+  // An unknown bearer token may be the application's own, such as a JWT.
+  const hasAdminToken = token !== undefined && scopes.length > 0
+  const known = isPublic || hasAdminToken ? null : await login?.(native)
+  return {
+    scopes: expandScopes([...scopes, ...(known?.scopes ?? [])]),
+    sessions,
+    user: known?.user,
+  }
+}
+
+/** Explains why the caller lacks a scope. */
+export function accessDenied(
+  scope: Scope,
+  { scopes, user }: Caller,
+  { request, client }: Credentials,
+  { access, login }: Authorities,
+): Problem {
+  if (scopes.length > 0 || user !== undefined) {
+    const detail = `This route requires the ${scope} scope; you have ${scopes.join(', ') || 'none'}.`
+    return new Problem(403, 'Forbidden', { code, detail })
+  }
+  if (login !== undefined && !access.hasTokens) {
+    const detail = 'Sign in to the application as a user who may open this dashboard.'
+    const headers = { 'X-Nodosum-Sign-In': 'application' }
+    return new Problem(401, 'Authentication required', { code, detail, headers })
+  }
+  const aboutToken =
+    bearerToken(request) === undefined
+      ? 'Send a token from admin.tokens as "Authorization: Bearer …".'
+      : 'The token does not match any of admin.tokens.'
+  return new Problem(401, 'Authentication required', {
+    code,
+    detail:
+      client.rejection === null
+        ? aboutToken
+        : `The client certificate is rejected: ${client.rejection}`,
+    headers: { 'WWW-Authenticate': 'Bearer realm="nodosum"' },
+  })
+}
+
+function bearerToken({ headers }: Request): string | undefined {
+  return /^bearer\s+(\S.*)$/i.exec(headers.get('authorization') ?? '')?.[1]?.trim()
+}

@@ -1,0 +1,60 @@
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import { Readable } from 'node:stream'
+import { depthOf, type MountedHandler } from './mounted-call.ts'
+import { serveIncoming } from './node-http.ts'
+
+/** A plugin for `app.register(…, { prefix })` of Fastify. */
+export type FastifyPlugin = (instance: object) => Promise<void>
+
+interface Reply {
+  readonly raw: ServerResponse
+  code(status: number): Reply
+  header(name: string, value: string): Reply
+  send(body?: Readable): Reply
+}
+
+interface Instance {
+  readonly prefix: string
+  removeAllContentTypeParsers(): void
+  addContentTypeParser(type: string, parse: () => Promise<void>): void
+  route(route: {
+    method: string[]
+    url: string
+    schema: object
+    handler(
+      request: { raw: IncomingMessage; url: string; ip: string },
+      reply: Reply,
+    ): Promise<Reply>
+  }): void
+}
+
+/** Adapts a handler to Fastify. It registers ordinary routes, so that the application's hooks run first. */
+export function forFastify(handler: MountedHandler): FastifyPlugin {
+  return async function nodosumAdmin(given) {
+    const instance = given as Instance
+    const depth = depthOf(instance.prefix)
+    // The API reads bodies itself, with its own limits. This affects only the routes of this plugin.
+    instance.removeAllContentTypeParsers()
+    instance.addContentTypeParser('*', async () => undefined)
+    for (const url of ['/', '/*']) {
+      instance.route({
+        method: ['GET', 'HEAD', 'POST', 'DELETE'],
+        url,
+        // This keeps the routes out of the application's OpenAPI document.
+        schema: { hide: true },
+        handler: async (native, reply) => {
+          const call = {
+            incoming: native.raw,
+            outgoing: reply.raw,
+            native,
+            target: native.url,
+            depth,
+          }
+          const { status, headers, body } = await serveIncoming(handler, call)
+          for (const [name, value] of headers) reply.header(name, value)
+          return reply.code(status).send(body === null ? undefined : Readable.fromWeb(body))
+        },
+      })
+    }
+  }
+}
