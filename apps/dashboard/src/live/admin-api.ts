@@ -1,9 +1,12 @@
-import type { ClusterEvent, History } from '@nodosum/admin'
+import type { ClusterEvent, ClusterReport, History } from '@nodosum/admin'
 
 export interface Session {
   readonly scopes: readonly string[]
   /** True if this browser is signed in with a cookie. */
   readonly isSignedIn?: boolean
+  /** The user whom the surrounding application has identified. */
+  readonly user?: string
+  readonly acceptsToken?: false
 }
 
 export interface EventsPage {
@@ -22,11 +25,18 @@ export class Problem extends Error {
   }
 }
 
+/** The surrounding application wants its own login, so a token would not help. */
+class LoginRequired extends Problem {
+  constructor() {
+    super(403, 'Sign in to the application as a user who may open this dashboard.')
+  }
+}
+
 /** URLs are relative, because the dashboard may be mounted under a path such as `/admin/`. */
 const base = 'api/v1'
 const timeoutMs = 10_000
 
-/** Resolves with null if the server requires a token. */
+/** Resolves with null if the server requires a token. @throws `Problem` 403 if access is denied */
 export async function readSession(): Promise<Session | null> {
   try {
     return await call<Session>('GET', 'session')
@@ -42,6 +52,10 @@ export function signIn(token: string): Promise<unknown> {
 
 export function signOut(): Promise<unknown> {
   return call('DELETE', 'session')
+}
+
+export function readReport(): Promise<ClusterReport> {
+  return call('GET', 'cluster')
 }
 
 export function readHistory(): Promise<History> {
@@ -85,15 +99,37 @@ export async function call<T>(
   const response = await fetch(`${base}/${path}`, {
     method,
     signal: AbortSignal.timeout(withinMs),
-    ...(body === undefined
-      ? {}
-      : { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } }),
+    // Following a redirect to a login page would look like success.
+    redirect: 'manual',
+    headers: {
+      'x-nodosum-csrf': csrfProof(),
+      // Middleware such as Hono's `csrf` takes a POST without this type for a form.
+      ...(method === 'GET' ? {} : { 'content-type': 'application/json' }),
+    },
+    body: body === undefined ? null : JSON.stringify(body),
   })
+  if (asksForLogin(response)) throw new LoginRequired()
   const text = await response.text()
   const isJson = /json/.test(response.headers.get('content-type') ?? '')
   const answer = isJson && text !== '' ? (JSON.parse(text) as unknown) : undefined
   if (response.ok) return answer as T
   throw new Problem(response.status, problemText(response.status, answer))
+}
+
+function asksForLogin({ type, status, ok, headers }: Response): boolean {
+  const content = headers.get('content-type') ?? ''
+  if (type === 'opaqueredirect' || headers.has('x-nodosum-sign-in')) return true
+  return ok ? content.includes('html') : status === 401 && !content.includes('problem+json')
+}
+
+/** Returns the value of a cookie that only this site can read, which proves the origin to a server behind a proxy. */
+function csrfProof(): string {
+  const known = /(?:^|; )nodosum_csrf=([\d-]+)/.exec(document.cookie)?.[1]
+  if (known !== undefined) return known
+  const proof = crypto.getRandomValues(new Uint32Array(4)).join('-')
+  // biome-ignore lint/suspicious/noDocumentCookie: the Cookie Store API is missing over plain HTTP
+  document.cookie = `nodosum_csrf=${proof}; SameSite=Strict`
+  return proof
 }
 
 function problemText(status: number, answer: unknown): string {

@@ -9,6 +9,8 @@ export interface LiveState {
   /** `connecting` also covers reconnecting. */
   readonly connection: 'connecting' | 'open' | 'signed out'
   readonly session: api.Session | null
+  /** Why access is denied, if a token would not help. */
+  readonly denial: string | null
   readonly report: ClusterReport | null
   /** When the report arrived, in `performance.now()` time. */
   readonly reportedAt: number
@@ -23,12 +25,17 @@ export interface LiveState {
 
 const eventsMax = 1_000
 
+/** A node reports every second, so a stream that is silent for this long may be stuck in a proxy's buffer. */
+const silenceMs = 3_000
+const pollMs = 1_000
+
 /** Holds the live connection to the server and reconnects when it breaks. */
 export class LiveCluster {
   readonly #onChange: (state: LiveState) => void
   #state: LiveState = {
     connection: 'connecting',
     session: null,
+    denial: null,
     report: null,
     reportedAt: 0,
     history: noHistory,
@@ -53,10 +60,8 @@ export class LiveCluster {
   }
 
   connect(): void {
-    this.close()
     this.#set({ connection: 'connecting', retryAt: null })
-    const attempt = this.#attempt
-    this.#open(attempt).catch(() => this.#retryLater(attempt))
+    this.#renew()
   }
 
   close(): void {
@@ -90,14 +95,25 @@ export class LiveCluster {
     this.#set({ olderEvents: this.#state.events.length < eventsMax ? (next ?? null) : null })
   }
 
+  /** Replaces the connection without showing an interruption. */
+  #renew(): void {
+    this.close()
+    const attempt = this.#attempt
+    this.#open(attempt).catch((error: unknown) => {
+      if (!(error instanceof api.Problem) || error.status !== 403) this.#retryLater(attempt)
+      else if (attempt === this.#attempt)
+        this.#set({ denial: error.message, session: null, report: null })
+    })
+  }
+
   async #open(attempt: number): Promise<void> {
     const session = await api.readSession()
     if (attempt !== this.#attempt) return
     if (session === null) {
-      this.#set({ connection: 'signed out', session: null, report: null })
+      this.#set({ connection: 'signed out', session: null, report: null, denial: null })
       return
     }
-    this.#set({ session })
+    this.#set({ session, denial: null })
     this.#hasPast = false
     this.#listen(attempt)
   }
@@ -120,15 +136,40 @@ export class LiveCluster {
   #listen(attempt: number): void {
     const source = api.openLive()
     this.#source = source
+    const expectEvent = (): void => {
+      clearTimeout(this.#timer)
+      this.#timer = setTimeout(() => void this.#poll(attempt), silenceMs)
+    }
+    expectEvent()
     const on = <T>(name: string, handle: (data: T) => void): void => {
-      source.addEventListener(name, ({ data }: MessageEvent<string>) => handle(JSON.parse(data)))
+      source.addEventListener(name, ({ data }: MessageEvent<string>) => {
+        expectEvent()
+        handle(JSON.parse(data))
+      })
     }
     on<ClusterReport>('report', (report) => this.#report(report))
     on<unknown>('changes', (patch) => {
       if (this.#state.report !== null) this.#report(applyMergePatch(this.#state.report, patch))
     })
     on<readonly ClusterEvent[]>('events', (events) => this.#addEvents(events))
+    on('renew', () => this.#renew())
     source.addEventListener('error', () => this.#retryLater(attempt))
+  }
+
+  /** Replaces a silent stream with polling, provided that ordinary requests get through. */
+  async #poll(attempt: number): Promise<void> {
+    const timer = this.#timer
+    const polled = await Promise.all([api.readReport(), api.readEvents()]).catch(() => null)
+    // An event of the stream has set a new timer meanwhile.
+    if (attempt !== this.#attempt || timer !== this.#timer) return
+    if (polled === null && this.#source === null) return this.#retryLater(attempt)
+    this.#timer = setTimeout(() => void this.#poll(attempt), pollMs)
+    if (polled === null) return
+    this.#source?.close()
+    this.#source = null
+    const [report, { events }] = polled
+    this.#report(report)
+    this.#addEvents(events)
   }
 
   #report(report: ClusterReport): void {

@@ -12,6 +12,7 @@ interface FooterProps {
 
 export function Footer({ session, sections, hasKeys, onKeys, onSignIn, onSignOut }: FooterProps) {
   const mayOperate = session?.scopes.includes('operate') === true
+  const lacksScope = !mayOperate || !session.scopes.includes('payloads')
   return (
     <footer>
       {hasKeys && (
@@ -42,9 +43,12 @@ export function Footer({ session, sections, hasKeys, onKeys, onSignIn, onSignOut
       <span>
         <a href="licences.txt">Licences</a>
       </span>
-      {!mayOperate && (
+      {session?.user !== undefined && (
+        <span>{`Signed in as ${session.user} (${session.scopes.join(', ')})`}</span>
+      )}
+      {lacksScope && session?.acceptsToken !== false && (
         <button type="button" class="link" onClick={onSignIn}>
-          Sign in to drain nodes
+          {mayOperate ? 'Sign in to see payloads' : 'Sign in to drain nodes'}
         </button>
       )}
       {session?.isSignedIn === true && (

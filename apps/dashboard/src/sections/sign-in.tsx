@@ -6,6 +6,19 @@ interface SignInProps {
   readonly onCancel: (() => void) | null
 }
 
+/** Shown to a person whom the surrounding application does not admit. A reload lets it redirect to its login. */
+export function AccessDenied({ reason }: { readonly reason: string }) {
+  return (
+    <main class="sign-in">
+      <h1>No access</h1>
+      <p role="alert">{reason}</p>
+      <button type="button" class="button main" onClick={() => location.reload()}>
+        Reload
+      </button>
+    </main>
+  )
+}
+
 /** The sign-in form. It exchanges a token for an HttpOnly cookie. */
 export function SignIn({ signIn, onCancel }: SignInProps) {
   const [token, setToken] = useState('')
@@ -30,8 +43,8 @@ export function SignIn({ signIn, onCancel }: SignInProps) {
     <main class="sign-in">
       <h1>Sign in</h1>
       <p>
-        Enter an admin token. A read token shows the dashboard; an operate token can also drain
-        nodes.
+        Enter an admin token. A read token shows the dashboard, an operate token allows actions, and
+        a payloads token shows data and errors. Each token adds to those that you have entered.
       </p>
       <form onSubmit={(event) => void submit(event)}>
         <label for="token">Token</label>
