@@ -13,6 +13,7 @@ export type {
   RunningRow,
   Signals,
   Verdict,
+  VerdictProblem,
 } from './core/cluster-report.ts'
 export type {
   DeadLetter,
@@ -21,7 +22,7 @@ export type {
   LetterQuery,
   OpenedLetter,
 } from './core/dead-letter.ts'
-export type { JobPage, JobResult, KeptJob } from './core/job.ts'
+export type { JobMatches, JobMethods, JobPage, JobResult, KeptJob } from './core/job.ts'
 export type { JobOverview } from './core/job-overview.ts'
 export type { LinkStats } from './core/link-history.ts'
 export type { LockReport } from './core/lock-report.ts'
@@ -47,8 +48,10 @@ export {
   type AccessOptions,
   type AdminAction,
   type AdminOptions,
+  type AdminUser,
   accessOptions,
   adminOptions,
+  type MountOptions,
   type Scope,
 } from './options.ts'
 export type {

@@ -1,13 +1,22 @@
 import type { AbortSignal, JobCounts, JobState, LogFields, Tracing } from '@nodosum/kernel'
 import type { CanaryCounts, CanaryWatch } from './core/canary-report.ts'
 import type { DeadLetter, LetterQuery } from './core/dead-letter.ts'
-import type { Job, JobData, JobPage, JobResult, KeptJob, MissingNode, Queue } from './core/job.ts'
+import type {
+  Job,
+  JobData,
+  JobMethods,
+  JobPage,
+  JobResult,
+  KeptJob,
+  MissingNode,
+  Queue,
+} from './core/job.ts'
 import type { NodeJobReport } from './core/job-overview.ts'
 import type { LinkStats } from './core/link-history.ts'
 import type { LockBackend, NodeLockActivity } from './core/lock-report.ts'
 import type { SeenMember } from './core/merge-reports.ts'
 import type { DrainProgress, NodeReport, ProcessStats, ResourceUsage } from './core/node-report.ts'
-import type { Schedule, StoredSchedulePage } from './core/schedule.ts'
+import type { Schedule, StoredScheduleEditor, StoredSchedulePage } from './core/schedule.ts'
 
 /** The data source behind the admin API. It is available before the node has joined. */
 export interface AdminSource {
@@ -154,6 +163,7 @@ export interface ClusterJobs {
   get(messageId: string): Promise<Job | null>
   list(query: {
     readonly application?: string | undefined
+    readonly method?: string | undefined
     readonly state?: JobState | undefined
     readonly after?: string | undefined
     readonly limit: number
@@ -213,6 +223,11 @@ export interface JobInspector extends Pick<ClusterJobs, 'list'> {
   }): Promise<(KeptJob & Omit<JobResult, 'steps'>) | null>
   /** Reads the finished steps of a job in this node's store. */
   steps?(messageId: string): Promise<JobResult['steps']>
+  /** Resolves with null if no worker of the application names its methods. */
+  methods?(application: string): Promise<JobMethods['methods'] | null>
+  /** Whether the access rules may hide jobs from this node. */
+  isRestricted?(): boolean
+  readonly schedules?: StoredScheduleEditor | undefined
 }
 
 /** A node's dead-letter queue; see `node.deadLetters`. */

@@ -63,6 +63,8 @@ export interface LetterPage {
   readonly next: string | null
   /** The nodes of the stores that are missing from the result, each with the reason. */
   readonly silent: Readonly<Record<string, string>>
+  /** Set if the access rules limit this node to the jobs that it may send. Others are omitted. */
+  readonly isRestricted?: true | undefined
 }
 
 /** The number of dead letters replayed or deleted, in total and per node. */

@@ -62,6 +62,27 @@ export interface JobPage {
   readonly next: string | null
   /** If absent or empty, every store was read. */
   readonly missing?: readonly MissingNode[] | undefined
+  /** Set if the access rules limit this node to the jobs that it may send. Others are omitted. */
+  readonly isRestricted?: true | undefined
+}
+
+/** The methods that can have jobs. */
+export interface JobMethods {
+  readonly methods: readonly {
+    readonly application: string
+    readonly method: string
+    /** Whether it is known to have jobs. A `message()` has them only if it is sent at least once. */
+    readonly isJob: boolean
+  }[]
+  /** The applications that may have further methods, because no worker has named them. */
+  readonly incomplete: readonly string[]
+}
+
+/** The jobs with an id. */
+export interface JobMatches extends Pick<JobPage, 'missing' | 'isRestricted'> {
+  readonly jobs: readonly KeptJob[]
+  /** The applications of which some methods may not have been searched for an own id. */
+  readonly incomplete: readonly string[]
 }
 
 /** A node whose jobs are missing from a result. */

@@ -42,4 +42,32 @@ export interface StoredSchedulePage {
   })[]
   /** The `after` cursor for the next page; null on the last page. */
   readonly next: string | null
+  /** Set if the access rules limit this node to the jobs that it may send. Others are omitted. */
+  readonly isRestricted?: true | undefined
+}
+
+type ScheduleNames = Readonly<Record<'application' | 'method' | 'id', string>>
+
+/** Finds and changes stored schedules by name, without their contracts. */
+export interface StoredScheduleEditor {
+  list(
+    page: {
+      readonly application?: string | undefined
+      readonly method?: string | undefined
+      readonly after?: string | undefined
+      readonly limit: number
+    },
+    search: string,
+  ): Promise<StoredSchedulePage>
+  /** Resolves with the next ticks, or with null if the schedule is unknown. */
+  retime(
+    schedule: ScheduleNames,
+    timing: {
+      readonly cron?: string | undefined
+      readonly timeZone?: string | undefined
+      readonly everyMs?: number | undefined
+      readonly dryRun: boolean
+    },
+  ): Promise<{ readonly ticks: readonly number[]; readonly warning: string | null } | null>
+  removeByName(schedule: ScheduleNames): Promise<boolean>
 }

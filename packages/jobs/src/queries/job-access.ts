@@ -27,10 +27,17 @@ export function denialOf(
   if (access === null || access.isDryRun) return null
   const { from, identity } = caller
   const decision = access.judge({ application, method, verb: 'send', from, identity })
+  return decision.refusal !== null && isRestricted({ access, caller }) ? decision : null
+}
+
+/** Whether the rules limit the caller to the jobs that it could have sent. */
+export function isRestricted({
+  access,
+  caller: { from, identity },
+}: Pick<AccessContext, 'access' | 'caller'>): boolean {
+  if (access === null || access.isDryRun) return false
   const admin = { application: 'nodosum.admin', method: null, verb: 'request' } as const
-  return decision.refusal === null || access.judge({ ...admin, from, identity }).refusal === null
-    ? null
-    : decision
+  return access.judge({ ...admin, from, identity }).refusal !== null
 }
 
 /** @throws `ACL_DENIED` */

@@ -136,6 +136,8 @@ export interface Jobs extends JobLookups {
   /** Lists jobs store by store, oldest first. `next` is null on the last page. */
   list(page?: {
     readonly application?: string | undefined
+    /** The stores have no index for it, so they read past the jobs of other methods. */
+    readonly method?: string | undefined
     /** Default: all but `dead`. */
     readonly state?: JobState | undefined
     /** Default: 100; at most 1,000. */

@@ -1,9 +1,9 @@
 import { isNodosumError, type JobReport, type MessageStore, type NodeId } from '@nodosum/kernel'
-import type { PayloadCodec } from '@nodosum/kernel/codec'
 import type { JobStatus } from '../records/job-status.ts'
 import { decodeValue } from '../records/job-values.ts'
 import type { FoundJob } from '../waiters/job-waiters.ts'
-import { isUnsupported } from '../workers/job-channel.ts'
+import { isUnsupported, membersOf } from '../workers/job-channel.ts'
+import { type AccessContext, denialOf, isRestricted } from './job-access.ts'
 import type { Jobs } from './job-api.ts'
 import { checkMessageId } from './job-arguments.ts'
 import type { JobQuery } from './job-queries.ts'
@@ -11,11 +11,19 @@ import type { JobAddress } from './job-requests.ts'
 import { ClusterJobs, type ClusterJobsDependencies } from './jobs.ts'
 import type { ParseEnvelope } from './ports.ts'
 import { StoreFinder } from './store-finder.ts'
+import { StoredSchedules, type StoredSchedulesDependencies } from './stored-schedules.ts'
 
 /** For the queries that a node answers from memory. A page must load within a second. */
 const quickTimeoutMs = 800
 
 const stepsShown = 100
+/** A search by method reads up to 20,000 rows for one page. */
+const scansMax = 40
+/** During a deploy, the workers of an application can differ in their methods. */
+const workersAsked = 3
+
+/** A method that can have jobs. `isJob` is set if it was declared with `job()`. */
+type Method = { readonly application: string; readonly method: string; readonly isJob: boolean }
 
 /** The nodes that are missing from a result, each with the reason. */
 type Missing = { readonly node: string; readonly reason: string }[]
@@ -34,24 +42,51 @@ interface JobData {
   to: unknown
 }
 
-interface JobInspectorDependencies extends ClusterJobsDependencies {
+interface JobInspectorDependencies extends ClusterJobsDependencies, StoredSchedulesDependencies {
   /** This node's store, which is null until it is open. */
   readonly durable: {
     readonly store: MessageStore | null
     readonly deadLetters: { read(id: string): Promise<JobData | null> }
   }
   readonly parseEnvelope: ParseEnvelope
-  readonly codec: PayloadCodec
+  ownAccess(): AccessContext
 }
 
 /** Reads jobs for the admin API. Unlike `node.jobs`, it returns partial results when nodes do not respond. */
 export class JobInspector {
+  readonly schedules: Pick<StoredSchedules, 'list' | 'retime' | 'removeByName'>
   readonly #dependencies: JobInspectorDependencies
   readonly #stores: StoreFinder
 
   constructor(dependencies: JobInspectorDependencies) {
     this.#dependencies = dependencies
     this.#stores = new StoreFinder(dependencies)
+    this.schedules = new StoredSchedules(dependencies)
+  }
+
+  /** Whether the access rules may hide jobs from this node. */
+  isRestricted(): boolean {
+    return isRestricted(this.#dependencies.ownAccess())
+  }
+
+  /** Asks workers for the methods whose jobs this node may read. Resolves with null if none can say. */
+  async methods(application: string): Promise<Method[] | null> {
+    const { directory, channel, ownAccess } = this.#dependencies
+    const request = { kind: 'handles', application, method: null, listsAll: true }
+    const answers = await Promise.all(
+      membersOf(directory, application)
+        .slice(0, workersAsked)
+        .map((node) =>
+          channel()
+            .request(node, request, { timeoutMs: quickTimeoutMs })
+            .catch(() => null),
+        ),
+    )
+    const lists = answers.filter(Array.isArray) as [method: string, isJob: boolean][][]
+    if (lists.length === 0) return null
+    return [...new Map(lists.flat())]
+      .map(([method, isJob]) => ({ application, method, isJob }))
+      .filter((one) => denialOf(one, ownAccess()) === null)
   }
 
   /** Finds the stores of the live nodes. */
@@ -98,6 +133,7 @@ export class JobInspector {
     const jobs = new ClusterJobs({
       ...this.#dependencies,
       probeTimeoutMs: quickTimeoutMs,
+      scansMax,
       skip: (node, error) => missing.push({ node, reason: reasonOf(node, error) }),
     })
     return { ...(await jobs.list(page)), missing }

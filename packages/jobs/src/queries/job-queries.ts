@@ -34,6 +34,8 @@ export type JobQuery = { readonly kind: 'query' } & (
   | {
       readonly verb: 'list'
       readonly application?: string | undefined
+      /** Earlier releases ignore it. */
+      readonly method?: string | undefined
       readonly state?: JobState | undefined
       readonly after: number
       readonly limit: number
@@ -48,6 +50,8 @@ export interface StoredJobPage {
 
 /** Jobs per reply. */
 export const storePageMax = 100
+/** Rows that one reply reads to find the jobs of a method. */
+const scanPageSize = 500
 
 export interface QueryContext extends AccessContext {
   readonly store: MessageStore
@@ -177,18 +181,22 @@ async function list(
   context: QueryContext,
 ): Promise<StoredJobPage> {
   const { store, nowMs } = context
-  const { application, state, after } = query
-  const page = { after, limit: Math.max(1, Math.min(storePageMax, query.limit)) }
+  const { application, method, state, after } = query
+  const limit = Math.max(1, Math.min(storePageMax, query.limit))
+  const page = { after, limit: method === undefined ? limit : scanPageSize }
   const stored =
     state === 'dead'
       ? await store.deadLetters({ application }, page)
       : ((await store.jobs?.({ application, state, nowMs }, page)) ?? [])
-  const jobs = stored.map((one) =>
-    shownJob({ ...one, failures: one.failures.slice(-1).map(withoutStack) }, context),
+  const matches = stored.filter(
+    (one) => method === undefined || shownJob(one, context).method === method,
   )
+  const jobs = matches
+    .slice(0, limit)
+    .map((one) => shownJob({ ...one, failures: one.failures.slice(-1).map(withoutStack) }, context))
   return {
     jobs: jobs.filter((job) => denialOf(job, context) === null),
-    last: stored[page.limit - 1]?.position ?? null,
+    last: (matches[limit - 1] ?? stored[page.limit - 1])?.position ?? null,
   }
 }
 

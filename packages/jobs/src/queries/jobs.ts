@@ -4,7 +4,7 @@ import { type CallOptions, callChoice, checkCallOptions } from '@nodosum/kernel/
 import { isGeneratedId } from '../records/job-ids.ts'
 import type { Job } from '../records/job-status.ts'
 import type { Jobs } from './job-api.ts'
-import { applicationOption } from './job-arguments.ts'
+import { applicationOption, queueOptions } from './job-arguments.ts'
 import type { JobLookupsDependencies } from './job-lookups.ts'
 import type { JobQuery, StoredJobPage } from './job-queries.ts'
 import type { JobRequest } from './job-requests.ts'
@@ -15,7 +15,7 @@ const firstTimeoutMs = 2_000
 const cursor = /^(\d+):(.+)$/
 const countOptions: CallOptions = new Map([['application', applicationOption]])
 const listOptions: CallOptions = new Map([
-  ...countOptions,
+  ...queueOptions,
   ['state', callChoice('waiting', 'delayed', 'running', 'retrying', 'dead')],
   [
     'limit',
@@ -39,6 +39,8 @@ export interface ClusterJobsDependencies extends StoreFinderDependencies {
   /** Answers from this node's store. */
   answerHere(request: JobRequest, transaction: DatabaseClient | undefined): Promise<unknown>
   readonly probeTimeoutMs?: number
+  /** If set, a list for one method ends its page after this many queries, however few jobs it has found. */
+  readonly scansMax?: number
   /** If set, a list skips the stores that cannot be read, and reports a node of each here. */
   readonly skip?: (node: NodeId, error: unknown) => void
 }
@@ -65,17 +67,19 @@ export class ClusterJobs {
 
   async list(page: Parameters<Jobs['list']>[0] = {}): ReturnType<Jobs['list']> {
     checkCallOptions('jobs.list(page)', page, listOptions)
-    const { application, state, limit = 100 } = page
+    const { application, method, state, limit = 100 } = page
+    let { scansMax: scansLeft = Number.POSITIVE_INFINITY } = this.#dependencies
     const [, position, first = ''] = cursor.exec(page.after ?? '') ?? []
     const jobs: Job[] = []
     for (const store of await this.#stores.all(this.#dependencies.probeTimeoutMs)) {
       if (store.id < first) continue
       for (let after: number | null = store.id === first ? Number(position) : 0; after !== null; ) {
-        if (jobs.length === limit) return { jobs, next: `${after}:${store.id}` }
+        if (jobs.length === limit || scansLeft === 0) return { jobs, next: `${after}:${store.id}` }
         const query: JobQuery = {
           kind: 'query',
           verb: 'list',
           application,
+          method,
           state,
           after,
           limit: limit - jobs.length,
@@ -84,7 +88,8 @@ export class ClusterJobs {
           this.#skip(store.nodes[0], error),
         )) as StoredJobPage | null
         if (part === null) break
-        jobs.push(...part.jobs)
+        jobs.push(...part.jobs.filter((job) => method === undefined || job.method === method))
+        if (method !== undefined && part.last !== null) scansLeft -= 1
         after = part.last
       }
     }

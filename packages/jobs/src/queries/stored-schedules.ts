@@ -8,7 +8,12 @@ import { integer, transactionOptions } from '../job-options.ts'
 import { ownIdOption } from '../records/job-ids.ts'
 import { decodeValue } from '../records/job-values.ts'
 import { checkTransaction, requireShared } from '../records/store-support.ts'
-import { type JobTemplate, namesOf, scheduleKeyOf } from '../records/stored-schedule.ts'
+import {
+  type JobTemplate,
+  keyPatternsOf,
+  namesOf,
+  scheduleKeyOf,
+} from '../records/stored-schedule.ts'
 import { cronWarning } from '../schedules/cron.ts'
 import { parseTiming, timingOptions } from '../schedules/definition.ts'
 import { ticksOf } from '../schedules/timing.ts'
@@ -26,6 +31,8 @@ import type { QueryContext } from './job-queries.ts'
 const yearMs = 31_536_000_000
 /** Sorts after every character of a key. */
 const keyEnd = '\x7f'
+/** Ends a cursor that skips a method, whose ids the caller may not see. */
+const afterMethod = '//'
 
 const checkedByTemplate = { takes: 'what enqueue takes', accepts: () => true }
 const setOptions: CallOptions = new Map([
@@ -47,6 +54,11 @@ const pageOptions: CallOptions = new Map([
     },
   ],
 ])
+
+const removeCall = 'jobs.removeSchedule(method, id, options)'
+const ticksPreviewed = 3
+
+type ScheduleNames = Pick<StoredSchedule, 'application' | 'method' | 'id'>
 
 export interface StoredSchedulesDependencies {
   readonly codec: PayloadCodec
@@ -82,7 +94,7 @@ export class StoredSchedules {
     const value = asciiJson(
       JSON.stringify(await template(call, method, payload, { headers, orderingKey })),
     )
-    const { key, shared, context } = await this.#open(call, method, id, { transaction })
+    const { key, shared, context } = await this.#open(call, { id, of }, { transaction })
     const timing = parseTiming(given, context.nowMs, call)
     // The id is left out of the log, because it may name a customer.
     const name = `${of.application}.${of.method}`
@@ -106,22 +118,64 @@ export class StoredSchedules {
     )
   }
 
+  /**
+   * Changes only the timing, so it needs no contract, and cannot undo a concurrent removal or change of the payload.
+   * Resolves with the next ticks, or with null if the schedule is unknown.
+   */
+  async retime(
+    { id, ...of }: ScheduleNames,
+    {
+      dryRun,
+      ...given
+    }: Pick<StoredScheduleOptions, 'cron' | 'timeZone' | 'everyMs'> & { readonly dryRun: boolean },
+  ): Promise<{ ticks: number[]; warning: string | null } | null> {
+    const call = 'A stored schedule'
+    const { random, authorize } = this.#dependencies
+    checkCallOptions(call, given, setOptions)
+    const { key, shared, context } = await this.#open(call, { id, of })
+    const timing = parseTiming(given, context.nowMs, call)
+    const next = ticksOf(timing)
+    let tickMs: number | null = next(context.nowMs)
+    if (!dryRun) {
+      authorize(`set a schedule of ${of.application}.${of.method}`)
+      await writeAudit('schedule.set', key, context)
+      const row = {
+        key,
+        tickMs,
+        timing: asciiJson(JSON.stringify(timing)),
+        revision: newBootId(random),
+      }
+      tickMs = await shared.retimeSchedule(row, context.nowMs)
+    }
+    if (tickMs === null) return null
+    const ticks: number[] = []
+    for (; ticks.length < ticksPreviewed && Number.isFinite(tickMs); tickMs = next(tickMs))
+      ticks.push(tickMs)
+    return { ticks, warning: given.cron === undefined ? null : cronWarning(given.cron) }
+  }
+
   async remove(method: QueuedMethod, id: string, options?: InTransaction): Promise<boolean> {
-    const call = 'jobs.removeSchedule(method, id, options)'
-    const { key, shared, context } = await this.#open(call, method, id, options)
-    this.#dependencies.authorize(`remove a schedule of ${method.application}.${method.name}`)
+    return await this.removeByName({ ...addressOf(removeCall, method, id).of, id }, options)
+  }
+
+  async removeByName({ id, ...of }: ScheduleNames, options?: InTransaction): Promise<boolean> {
+    const { key, shared, context } = await this.#open(removeCall, { id, of }, options)
+    this.#dependencies.authorize(`remove a schedule of ${of.application}.${of.method}`)
     await writeAudit('schedule.remove', key, context)
     return await shared.removeSchedule(key, options?.transaction)
   }
 
   async get(method: QueuedMethod, id: string): Promise<StoredSchedule | null> {
-    const { key, shared } = await this.#open('jobs.getSchedule(method, id)', method, id)
+    const call = 'jobs.getSchedule(method, id)'
+    const { key, shared } = await this.#open(call, addressOf(call, method, id))
     const [row] = await shared.schedules(key, key, 1)
     return row === undefined ? null : this.#describe(row)
   }
 
+  /** @param search a part of the id or the names. The first page also has the schedules with this very id, at its top. */
   async list(
-    ...[page = {}]: Parameters<JobLookups['listSchedules']>
+    page: Parameters<JobLookups['listSchedules']>[0] = {},
+    search?: string,
   ): ReturnType<JobLookups['listSchedules']> {
     const call = 'jobs.listSchedules(page)'
     checkCallOptions(call, page, pageOptions)
@@ -133,24 +187,27 @@ export class StoredSchedules {
       .map((name) => (name === undefined ? '' : `${name}/`))
       .join('')
     const shared = requireShared(context?.store ?? null, call)
-    const rows = await shared.schedules(
-      after.startsWith(prefix) ? after : prefix,
-      prefix + keyEnd,
-      limit + 1,
-    )
-    const readable = rows
-      .slice(0, limit)
-      .filter((row) => denialOf(namesOf(row), context as QueryContext) === null)
-    return { schedules: readable.map((row) => this.#describe(row)), next: rows[limit]?.key ?? null }
+    const { whole, part } = search === undefined ? {} : keyPatternsOf(search)
+    const from = after.startsWith(prefix) ? after.replace(afterMethod, `/${keyEnd}`) : prefix
+    const to = prefix + keyEnd
+    const exact = whole === undefined ? [] : await shared.schedules(prefix, to, limit, whole)
+    const rows = await shared.schedules(from, to, limit + 1, part)
+    const others = rows.slice(0, limit).filter(({ key }) => !exact.some((row) => row.key === key))
+    const isReadable = (row: ScheduleRow): boolean =>
+      denialOf(namesOf(row), context as QueryContext) === null
+    const shown = (after === '' ? [...exact, ...others] : others).filter(isReadable)
+    const following = rows[limit]
+    const next =
+      following &&
+      (isReadable(following) ? following.key : following.key.replace(/\/[^/]*$/, afterMethod))
+    return { schedules: shown.map((row) => this.#describe(row)), next: next ?? null }
   }
 
   async #open(
     call: string,
-    method: QueuedMethod,
-    id: string,
+    { id, of }: ReturnType<typeof addressOf>,
     options?: InTransaction,
   ): Promise<{ key: string; shared: SharedJobs; context: QueryContext }> {
-    const { of } = addressOf(call, method, id)
     checkCallOptions(call, options, transactionOptions)
     const found = await this.#dependencies.context()
     const shared = requireShared(found?.store ?? null, call)

@@ -14,6 +14,15 @@ export function scheduleKeyOf(application: string, method: string, id: string): 
   return `${application}/${method}/${encodeURIComponent(id.toWellFormed())}`
 }
 
+/** Returns regular expressions for the keys whose id is the text, and for those whose id or names contain it. */
+export function keyPatternsOf(text: string): Record<'whole' | 'part', string> {
+  const escaped = encodeURIComponent(text.toWellFormed()).replace(/[.*()]/g, '[$&]')
+  // A method is written `mail.digest` or `mail/digest`.
+  const part = escaped.replaceAll('[.]', '[./]').replaceAll('%2F', '(?:%2F|/)')
+  // A match must not start within an escape, or `20` would find every id with a space.
+  return { whole: `/${escaped}$`, part: `(?<!%)(?<!%.)${part}` }
+}
+
 export function namesOf({ key }: ScheduleRow): Record<'application' | 'method' | 'id', string> {
   const [application = '', method = '', id = ''] = key.split('/')
   return { application, method, id: decodeURIComponent(id) }

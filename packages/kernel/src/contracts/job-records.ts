@@ -82,8 +82,19 @@ export interface SharedJobs {
   /** Keeps the next tick of an existing schedule if the timing is the same, or if that tick is due. */
   setSchedule(schedule: ScheduleRow, nowMs: number, transaction?: DatabaseClient): Promise<void>
   removeSchedule(key: string, transaction?: DatabaseClient): Promise<boolean>
-  /** Lists schedules by key. Both ends of the range are included. */
-  schedules(from: string, to: string, limit: number): Promise<readonly ScheduleRow[]>
+  /** Like `setSchedule`, but keeps the value. Resolves with the next tick, or null if there is no such row. */
+  retimeSchedule(schedule: Omit<ScheduleRow, 'value'>, nowMs: number): Promise<number | null>
+  /**
+   * Lists schedules by key. Both ends of the range are included.
+   *
+   * @param pattern a regular expression that the keys must match, ignoring case
+   */
+  schedules(
+    from: string,
+    to: string,
+    limit: number,
+    pattern?: string,
+  ): Promise<readonly ScheduleRow[]>
   /** Returns due schedules, and hides them from other claims until `untilMs`. */
   claimSchedules(nowMs: number, untilMs: number, limit: number): Promise<readonly ScheduleRow[]>
   /** Advances each schedule and inserts its job atomically, unless the row has changed since it was claimed. */

@@ -14,6 +14,7 @@ import {
   type PermitDependencies,
   PermitLedger,
   type PermitRequest,
+  type RateLimitedRequest,
   type ResultRequest,
   type SuspectGate,
   sendWake,
@@ -41,6 +42,7 @@ type Request =
   | PermitRequest
   | JobQuery
   | HandlesRequest
+  | RateLimitedRequest
   | { readonly kind: 'census'; readonly application: ApplicationId }
 
 type Caller = Pick<MessageContext, 'from' | 'identity'>
@@ -133,10 +135,8 @@ export class JobControl {
       case 'result':
         return this.#answer(request, caller).catch(keepCode)
     }
-    if (request.kind === 'handles')
-      return Boolean(
-        this.#dependencies.handlersOf(request.application)?.messageHandler(request.method),
-      )
+    if (request.kind === 'handles') return this.#handles(request)
+    if (request.kind === 'rate-limited') return this.#isRateLimited(request)
     // Only workers share the cluster-wide limits of an application.
     const denial = this.#dependencies.environment.directory.servers?.denial(
       request.application,
@@ -163,6 +163,14 @@ export class JobControl {
     for (const { slots } of this.#workers.values()) slots.close()
   }
 
+  #handles({ application, method, listsAll }: HandlesRequest): boolean | [string, boolean][] {
+    const handlers = this.#dependencies.handlersOf(application)
+    if (!listsAll) return Boolean(handlers?.messageHandler(method))
+    return [...(handlers?.methods ?? [])]
+      .filter(([, { kind }]) => kind === 'message')
+      .map(([name, handler]) => [name, 'isJob' in handler])
+  }
+
   /** A node without rights must not hold slots. Rejected here, it pushes its jobs, which are then denied. */
   #want(want: Want, context: Caller): void {
     const { environment, running, handlersOf, self } = this.#dependencies
@@ -179,6 +187,12 @@ export class JobControl {
       throw unsupported(`${caller.from} may not send to ${application}`)
     }
     this.#worker(application).slots.want(caller.from, want)
+  }
+
+  #isRateLimited({ application }: RateLimitedRequest): boolean {
+    // Without a free slot, the jobs would wait at any rate.
+    if (this.#dependencies.handlersOf(application)?.messagesAreFull) return false
+    return this.#workers.get(application)?.slots.permits?.isRateLimited === true
   }
 
   #locate({ jobs }: LocateRequest): LocateReply {

@@ -7,18 +7,21 @@ import {
   type JobRequest,
   type Jobs,
   nodeJobs,
+  stuckJobProblems,
   withLoopback,
+  workerStatus,
 } from '@nodosum/jobs/internal'
 import {
   type DatabaseClient,
   type HealthCheck,
+  type HealthProblem,
   healthCheck,
   type TableSizes,
 } from '@nodosum/kernel'
+import { schedulePrefix } from '@nodosum/kernel/internal'
 import { errorOf, ReadyFailure } from '../base/failure.ts'
 import type { RunningJobs } from '../environment/running-jobs.ts'
 import type { DeadLetters } from './dead-letters.ts'
-import type { DurableMessages } from './durable-messages.ts'
 import { JobControl, type JobControlDependencies } from './job-control.ts'
 import { JobEvents } from './job-events.ts'
 import type { JobRunDependencies } from './job-run.ts'
@@ -49,7 +52,7 @@ export class NodeJobs {
   readonly visibleDeadLetters: DeadLetters
   readonly runs: JobRunDependencies
   readonly #events: JobEvents
-  readonly #durable: DurableMessages
+  readonly #dependencies: NodeJobsDependencies
 
   constructor(dependencies: NodeJobsDependencies) {
     const { environment, durable, application, control } = dependencies
@@ -67,19 +70,22 @@ export class NodeJobs {
       ...{ timeoutMs, directory, authorize, channel, sharedId: () => durable.sharedId },
       answerHere: (request: JobRequest, transaction?: DatabaseClient) =>
         store.answer(request, own, transaction),
-    }
-    this.#events = events
-    this.#durable = durable
-    this.queries = nodeJobs({
-      ...{ ...queries, scheduler, logger, codec, waiters: events.waiters },
       ...jobSchemas({ ...environment, sender: () => durable.signature }),
+      logger,
+      codec,
       random: environment.random.stream('schedules'),
       context: async () => store.contextOf(own),
-    })
+    }
+    this.#events = events
+    this.#dependencies = dependencies
+    durable.workerStatus = workerStatus(directory, channel, () =>
+      this.#stuckJobs().flatMap(({ subject }) => subject?.name ?? []),
+    )
+    this.queries = nodeJobs({ ...queries, scheduler, waiters: events.waiters })
     this.inspector = new JobInspector({
       ...queries,
       durable,
-      codec,
+      ownAccess: () => store.accessOf(own),
       parseEnvelope: parseStoredCall,
     })
     const access: Parameters<typeof DeadLetterQueue.lazy>[2] = () =>
@@ -134,10 +140,27 @@ export class NodeJobs {
   }
 
   health(): HealthCheck[] {
-    const unusable = this.unusable.problems()
-    const { outbox } = this.#durable
-    if (outbox !== null) return outbox.jobHealth(unusable)
-    return unusable.length === 0 ? [] : [healthCheck('jobs', '', unusable)]
+    const problems = [...this.#stuckJobs(), ...this.unusable.problems()]
+    const { outbox } = this.#dependencies.durable
+    if (outbox !== null) return outbox.jobHealth(problems)
+    return problems.length === 0 ? [] : [healthCheck('jobs', '', problems)]
+  }
+
+  #stuckJobs(): HealthProblem[] {
+    const { durable, environment, handlersOf } = this.#dependencies
+    const running = this.running
+      .list()
+      // Declared schedules have a check of their own.
+      .filter(({ application }) => !application.startsWith(schedulePrefix))
+      .map((job) => {
+        const method = handlersOf(job.application)?.methods.get(job.method ?? '')
+        const expectedDurationMs =
+          method?.kind === 'message' ? method.expectedDurationMs : undefined
+        return { ...job, expectedDurationMs }
+      })
+    const hasWaitingJobs = (application: string): boolean =>
+      durable.outbox?.hasWaitingJobs(application) === true
+    return stuckJobProblems(running, hasWaitingJobs, environment.scheduler)
   }
 
   countTables(tables: TableSizes): void {

@@ -1,5 +1,5 @@
 import type { Jobs } from '@nodosum/jobs/internal'
-import { type JobChannel, membersOf } from '@nodosum/jobs/internal'
+import { backlogTitle, type JobChannel, membersOf } from '@nodosum/jobs/internal'
 import {
   BoundedMap,
   type HealthProblem,
@@ -31,6 +31,8 @@ export interface HandlesRequest {
   readonly kind: 'handles'
   readonly application: string
   readonly method: string | null
+  /** Asks for all such methods instead, each with whether it is a `job()`. Earlier releases ignore it. */
+  readonly listsAll?: true
 }
 
 interface Unusable {
@@ -112,7 +114,7 @@ export class UnusableJobs {
     const name = nameOf(context)
     const issues = (error.details.issues ?? []) as readonly string[]
     const fields = declaredPaths(issues, this.#dependencies.schemaOf(context))
-    entry.problem =
+    const problem =
       error.code === 'ERR_NODOSUM_NO_HANDLER'
         ? {
             title: `No worker has the method ${name}`,
@@ -125,7 +127,9 @@ export class UnusableJobs {
             remedy:
               'Deploy a schema that also accepts the stored payloads, or cancel the jobs with "nodosum jobs". They are retried until their attempts run out.',
           }
-    const { detail, remedy } = entry.problem
+    const subject = { kind: 'queue', name: context.application } as const
+    entry.problem = { ...problem, subject, explains: [backlogTitle(context.application)] }
+    const { detail, remedy } = problem
     const { method, logFields } = context
     logger.warn(
       { event: 'job.unusable', method, ...logFields, error_code: error.code },

@@ -103,6 +103,7 @@ const queries: Readonly<Record<string, readonly string[]>> = {
   '/api/v1/canary': ['?id=1&tag=version&value=2'],
   '/api/v1/jobs': ['', '?state=dead', '?partial=true'],
   '/api/v1/job-overview': ['', '?recentOf=shop'],
+  '/api/v1/job-search': ['good', 'bad'].map((name) => `?id=${canary('jobId')}${name}`),
   '/api/v1/job-by-id': ['good', 'bad'].map(
     (name) => `?application=shop&method=work&id=${canary('jobId')}${name}`,
   ),

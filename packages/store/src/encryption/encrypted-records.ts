@@ -46,6 +46,7 @@ export function encryptedSharedJobs(shared: SharedJobs, cipher: Cipher): SharedJ
     pauses: () => shared.pauses(),
     setPaused: (...change) => shared.setPaused(...change),
     setSchedule: async (row, ...terms) => await shared.setSchedule(await sealed(row), ...terms),
+    retimeSchedule: (...change) => shared.retimeSchedule(...change),
     removeSchedule: (...change) => shared.removeSchedule(...change),
     schedules: async (...range) =>
       await Promise.all((await shared.schedules(...range)).map(opened)),

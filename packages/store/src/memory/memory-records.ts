@@ -42,6 +42,12 @@ export function memorySharedJobs(
         death === null && (wanted.endsWith('~') ? id.startsWith(wanted) : id === wanted),
     )
   const idle = (id: string): Row[] => pending(id).filter(({ queue }) => !queue.isRunning)
+  const setSchedule = (row: ScheduleRow, nowMs: number): number => {
+    const old = tables().schedules.get(row.key) ?? row
+    const { tickMs } = old.timing === row.timing || old.tickMs <= nowMs ? old : row
+    tables().schedules.set(row.key, { ...row, tickMs, dueMs: tickMs })
+    return tickMs
+  }
   return {
     appendUnique: async (message, { key, replaces, expiresMs }) => {
       const { messages, records } = tables()
@@ -68,15 +74,16 @@ export function memorySharedJobs(
         .slice(-limit),
     pauses: async () => [...tables().pauses].sort(),
     setPaused: async (name, isPaused) => void tables().pauses[isPaused ? 'add' : 'delete'](name),
-    setSchedule: async (row, nowMs) => {
-      const old = tables().schedules.get(row.key) ?? row
-      const { tickMs } = old.timing === row.timing || old.tickMs <= nowMs ? old : row
-      tables().schedules.set(row.key, { ...row, tickMs, dueMs: tickMs })
+    setSchedule: async (row, nowMs) => void setSchedule(row, nowMs),
+    retimeSchedule: async (row, nowMs) => {
+      const old = tables().schedules.get(row.key)
+      return old === undefined ? null : setSchedule({ ...old, ...row }, nowMs)
     },
     removeSchedule: async (key) => tables().schedules.delete(key),
-    schedules: async (from, to, limit) =>
+    schedules: async (from, to, limit, pattern = '') =>
       [...tables().schedules.values()]
-        .filter(({ key }) => key >= from && key <= to)
+        // oxlint-disable-next-line security/detect-non-literal-regexp -- The caller escapes the user's text.
+        .filter(({ key }) => key >= from && key <= to && new RegExp(pattern, 'i').test(key))
         .sort((one, other) => (one.key < other.key ? -1 : 1))
         .slice(0, limit),
     claimSchedules: async (nowMs, untilMs, limit) => {

@@ -16,6 +16,7 @@ export type JobSql = Readonly<
     | 'pauses'
     | 'resume'
     | 'setSchedule'
+    | 'retimeSchedule'
     | 'removeSchedule'
     | 'schedules'
     | 'claimSchedules'
@@ -39,6 +40,8 @@ export function jobSql(schema: string, { hasWorkers }: SchemaFeatures): JobSql {
     FROM jsonb_array_elements($1::text::jsonb) AS r ON CONFLICT (id, name)`
   const nextTick = `CASE WHEN old.timing = excluded.timing OR old.tick_ms <= $7::bigint
     THEN old.tick_ms ELSE excluded.tick_ms END`
+  const retimedTick =
+    'CASE WHEN timing = $3 OR tick_ms <= $6::bigint THEN tick_ms ELSE $4::bigint END'
   const scheduleColumns = 'key, timing, value, tick_ms, revision'
   return {
     read: `SELECT * FROM ${records} WHERE id = ANY (ARRAY(SELECT ${texts('$1')}))
@@ -82,9 +85,11 @@ export function jobSql(schema: string, { hasWorkers }: SchemaFeatures): JobSql {
       VALUES ($1, $2, $3, $4, $5::bigint, $6, $5::bigint) ON CONFLICT (cluster, key) DO UPDATE
       SET timing = excluded.timing, value = excluded.value, revision = excluded.revision,
         tick_ms = ${nextTick}, due_ms = ${nextTick} RETURNING key`,
+    retimeSchedule: `UPDATE ${schedules} SET timing = $3, revision = $5,
+      tick_ms = ${retimedTick}, due_ms = ${retimedTick} WHERE cluster = $1 AND key = $2 RETURNING tick_ms`,
     removeSchedule: `DELETE FROM ${schedules} WHERE cluster = $1 AND key = $2 RETURNING key`,
     schedules: `SELECT ${scheduleColumns} FROM ${schedules} WHERE cluster = $1 AND key BETWEEN $2 AND $3
-      ORDER BY key LIMIT $4`,
+      AND ($5::text = '' OR key ~* $5::text) ORDER BY key LIMIT $4`,
     claimSchedules: `UPDATE ${schedules} SET due_ms = $3 WHERE cluster = $1 AND key = ANY (ARRAY(
         SELECT key FROM ${schedules} WHERE cluster = $1 AND due_ms > 0 AND due_ms <= $2
         ORDER BY due_ms LIMIT $4 FOR UPDATE SKIP LOCKED)) RETURNING ${scheduleColumns}`,

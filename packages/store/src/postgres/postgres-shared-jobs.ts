@@ -129,8 +129,15 @@ export class PostgresSharedJobs implements SharedJobs {
     return (await this.#run('removeSchedule', [this.#store.cluster, key], transaction)).length > 0
   }
 
-  async schedules(...range: Parameters<SharedJobs['schedules']>): Promise<ScheduleRow[]> {
-    return (await this.#run('schedules', [this.#store.cluster, ...range])).map(scheduleOf)
+  async retimeSchedule(row: Omit<ScheduleRow, 'value'>, nowMs: number): Promise<number | null> {
+    const values = [row.key, row.timing, row.tickMs, row.revision, nowMs]
+    const [changed] = await this.#run('retimeSchedule', [this.#store.cluster, ...values])
+    return changed === undefined ? null : Number(changed.tick_ms)
+  }
+
+  async schedules(from: string, to: string, limit: number, pattern = ''): Promise<ScheduleRow[]> {
+    const rows = await this.#run('schedules', [this.#store.cluster, from, to, limit, pattern])
+    return rows.map(scheduleOf)
   }
 
   async claimSchedules(...claim: Parameters<SharedJobs['claimSchedules']>): Promise<ScheduleRow[]> {

@@ -5,7 +5,8 @@ import { payloadsDisabledReason } from '../../driver/dead-letter-service.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
 import { jsonDescription as json, toJson } from '../json-values.ts'
 import { invalidRequest, notFound, unavailable } from '../problem.ts'
-import { failure } from './job-schemas.ts'
+import { restriction } from './job-ports.ts'
+import { failure, isRestricted } from './job-schemas.ts'
 
 const path = '/api/v1/dead-letters'
 const pageMax = 100
@@ -43,6 +44,7 @@ const page: z.ZodType<LetterPage> = z.object({
     .nullable()
     .describe('The `after` cursor for the next page; null on the last page'),
   silent,
+  isRestricted,
 })
 
 const letterCount: z.ZodType<LetterCount> = z.object({
@@ -89,7 +91,7 @@ export function deadLetterRoutes(service: AdminService): readonly ApiRoute[] {
           limit,
           scopes.includes('payloads'),
         )
-        if (found !== null) return Response.json(found)
+        if (found !== null) return Response.json({ ...found, ...restriction(service) })
         throw invalidRequest('after must be the `next` cursor of the previous page.')
       },
     }),
@@ -103,8 +105,8 @@ export function deadLetterRoutes(service: AdminService): readonly ApiRoute[] {
           'The dead letter, with all of its failures but no stacks. The status is 503 if a store that may have it cannot be read.',
         schema: letter.extend({ payload: z.unknown().describe(json) }),
       },
-      run: async ({ path: { message = '' } }) => {
-        const { letter, silent } = await service.deadLetters.read(message)
+      run: async ({ path: { message = '' }, user }) => {
+        const { letter, silent } = await service.deadLettersFor(user).read(message)
         if (letter !== null) return Response.json({ ...letter, payload: toJson(letter.payload) })
         const others = Object.entries(silent).map(
           ([node, why]) => `Not searched on ${node}: ${why}.`,
@@ -139,11 +141,11 @@ export function deadLetterRoutes(service: AdminService): readonly ApiRoute[] {
         description: 'The number of matches. The replay continues in the background.',
         schema: letterCount,
       },
-      run: async ({ body: { dryRun, perSecond, ...query } }) =>
+      run: async ({ body: { dryRun, perSecond, ...query }, user }) =>
         Response.json(
-          await service.deadLetters.count(
-            dryRun ? { what: 'count', query } : { what: 'replay', query, perSecond },
-          ),
+          await service
+            .deadLettersFor(user)
+            .count(dryRun ? { what: 'count', query } : { what: 'replay', query, perSecond }),
         ),
     }),
     apiRoute({
@@ -153,8 +155,8 @@ export function deadLetterRoutes(service: AdminService): readonly ApiRoute[] {
       summary: 'Permanently delete dead letters. An empty filter, {}, deletes all of them.',
       body: z.strictObject(bodyFilter),
       answer: { description: 'The number deleted', schema: letterCount },
-      run: async ({ body: query }) =>
-        Response.json(await service.deadLetters.count({ what: 'purge', query })),
+      run: async ({ body: query, user }) =>
+        Response.json(await service.deadLettersFor(user).count({ what: 'purge', query })),
     }),
   ]
 }

@@ -1,4 +1,4 @@
-/** Finds single jobs for the job routes. Each function throws a 404 problem for an unknown job. */
+/** Finds single jobs for the job routes. Each `require` function throws a 404 problem for an unknown job. */
 import { isNodosumError } from '@nodosum/kernel'
 import type { JobResult, KeptJob } from '../../core/job.ts'
 import type { AdminService } from '../../driver/admin-service.ts'
@@ -7,6 +7,10 @@ import { notFound, Problem } from '../problem.ts'
 import { failedStores, inspectorOf, jobsOf, unsupported } from './job-ports.ts'
 
 export async function requireJob(service: AdminService, id: string): Promise<KeptJob> {
+  return (await findJob(service, id)) ?? unknownJob(service, id)
+}
+
+export async function findJob(service: AdminService, id: string): Promise<KeptJob | null> {
   // The stores of earlier releases answer only this query, and keep no finished jobs.
   const unfinished = await jobsOf(service).get(id)
   if (unfinished !== null) return unfinished
@@ -14,7 +18,7 @@ export async function requireJob(service: AdminService, id: string): Promise<Kep
     if (isNodosumError(error, 'ERR_NODOSUM_VERSION_INCOMPATIBLE')) return null
     throw error
   })
-  return withoutResult(kept ?? unknownJob(service, id))
+  return kept ? withoutResult(kept) : null
 }
 
 export async function requireJobByOwnId(
@@ -41,7 +45,7 @@ export async function requireResult(service: AdminService, messageId: string): P
   return { id, progress, result, steps: store?.sharedId === null ? [] : null }
 }
 
-function withoutResult(status: KeptJob & Omit<JobResult, 'steps'>): KeptJob {
+export function withoutResult(status: KeptJob & Omit<JobResult, 'steps'>): KeptJob {
   const { id: _id, progress: _progress, result: _result, ...job } = status
   return job
 }

@@ -19,6 +19,11 @@ export function unsupported(): never {
   )
 }
 
+/** A list that the access rules have filtered must not pass for a complete one. */
+export function restriction({ node }: AdminService): Pick<JobPage, 'isRestricted'> {
+  return node.jobInspector?.isRestricted?.() ? { isRestricted: true } : {}
+}
+
 /** `node.jobs` covers only the live nodes, so a response names the stores that it leaves out. */
 export function failedStores({ node }: AdminService): Pick<JobPage, 'missing'> {
   const nodes = node.jobInspector?.unreachable?.() ?? []

@@ -10,8 +10,19 @@ import { type ApiRoute, apiRoute } from '../api-route.ts'
 import { jsonDescription, toJson } from '../json-values.ts'
 import { Problem } from '../problem.ts'
 import { requireJob, requireJobByOwnId, requireResult } from './job-lookup.ts'
-import { failedStores, inspectorOf, jobsOf, unsupported } from './job-ports.ts'
-import { counts, keptJob, missing, overview, page, paused, result, state } from './job-schemas.ts'
+import { failedStores, inspectorOf, jobsOf, restriction, unsupported } from './job-ports.ts'
+import {
+  counts,
+  keptJob,
+  methodName,
+  missing,
+  overview,
+  page,
+  paused,
+  result,
+  state,
+} from './job-schemas.ts'
+import { jobSearchRoutes } from './job-search-routes.ts'
 
 const path = '/api/v1/jobs'
 const pageDefault = 100
@@ -76,6 +87,9 @@ export function jobRoutes(service: AdminService): readonly ApiRoute[] {
       summary: 'List the jobs of all nodes.',
       query: z.object({
         application,
+        method: methodName
+          .optional()
+          .describe('With `partial`, a page can be short or empty although `next` is set'),
         state: state.optional().describe('Default: all states except `dead`'),
         after: z.string().min(1).optional().describe('The `next` cursor of the previous page'),
         limit: z.coerce.number().int().min(1).max(pageMax).default(pageDefault),
@@ -88,7 +102,7 @@ export function jobRoutes(service: AdminService): readonly ApiRoute[] {
       run: async ({ query: { partial, ...query }, scopes }) => {
         const found = await (partial === 'true' ? inspectorOf : jobsOf)(service).list(query)
         const jobs = await redactJobs(service, found.jobs, scopes)
-        return Response.json({ ...failedStores(service), ...found, jobs })
+        return Response.json({ ...failedStores(service), ...restriction(service), ...found, jobs })
       },
     }),
     apiRoute({
@@ -197,6 +211,7 @@ export function jobRoutes(service: AdminService): readonly ApiRoute[] {
       run: ({ path: { message = '' } }) =>
         changeJob(service, message, (jobs) => jobs.runNow(message)),
     }),
+    ...jobSearchRoutes(service),
   ]
 }
 

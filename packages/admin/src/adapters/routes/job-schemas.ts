@@ -17,6 +17,18 @@ export const missing: z.ZodType<readonly MissingNode[]> = z
   .array(z.object({ node: z.string(), reason: z.string() }))
   .describe('Nodes missing from the result')
 
+export const isRestricted: z.ZodType<true | undefined> = z
+  .literal(true)
+  .optional()
+  .describe(
+    'Set if the access rules limit this node to the jobs that it may send. Others are omitted.',
+  )
+
+export const methodName: z.ZodString = z
+  .string()
+  .trim()
+  .regex(/^\w{1,64}$/, 'A method name has up to 64 letters, digits and underscores')
+
 export const paused: z.ZodType<JobOverview['paused']> = z
   .array(z.object({ application: z.string(), method: z.string().optional() }))
   .nullish()
@@ -79,6 +91,7 @@ export const page: z.ZodType<JobPage> = z.object({
     .nullable()
     .describe('The `after` cursor for the next page; null on the last page'),
   missing: missing.optional(),
+  isRestricted,
 })
 
 const byState = z.object({

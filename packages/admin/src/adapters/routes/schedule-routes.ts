@@ -1,13 +1,12 @@
 import { z } from 'zod'
-import type { ScheduleReport, StoredSchedulePage } from '../../core/schedule.ts'
+import type { ScheduleReport } from '../../core/schedule.ts'
 import type { AdminService } from '../../driver/admin-service.ts'
 import { declaredNames, readSchedules } from '../../driver/schedule-report.ts'
 import type { ClusterSchedules } from '../../ports.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
-import { jsonDescription, toJson } from '../json-values.ts'
 import { notFound, unavailable } from '../problem.ts'
-import { jobsOf, unsupported } from './job-ports.ts'
 import { failure } from './job-schemas.ts'
+import { storedScheduleRoutes } from './stored-schedule-routes.ts'
 
 const path = '/api/v1/schedules'
 const at = z.number().describe('Unix time in milliseconds')
@@ -39,28 +38,6 @@ const schedule: z.ZodType<ScheduleReport['schedules'][number]> = z.object({
     .nullable()
     .describe('The job of the oldest unfinished tick with its last failure, if it was found'),
   nodes: z.array(z.string()).describe('The live nodes that declare the schedule'),
-})
-
-const storedPageMax = 100
-const text = z.string().min(1).optional()
-
-const storedPage: z.ZodType<StoredSchedulePage> = z.object({
-  schedules: z.array(
-    z.object({
-      id: z.string(),
-      application: z.string(),
-      method: z.string(),
-      cron: z.string().nullable(),
-      timeZone: z.string().nullable(),
-      everyMs: z.int().nullable(),
-      nextMs: at,
-      payload: z.unknown().describe(jsonDescription),
-    }),
-  ),
-  next: z
-    .string()
-    .nullable()
-    .describe('The `after` cursor for the next page; null on the last page'),
 })
 
 /** Routes for the schedules of the whole cluster. */
@@ -100,22 +77,7 @@ export function scheduleRoutes(service: AdminService): readonly ApiRoute[] {
       },
       run: async ({ scopes }) => Response.json(await readSchedules(service, scopes)),
     }),
-    apiRoute({
-      method: 'get',
-      path: '/api/v1/stored-schedules',
-      // The ids are application data too, and the cursor quotes one.
-      scope: 'payloads',
-      summary: "List the schedules that `jobs.setSchedule` has stored in this node's database.",
-      query: z.object({
-        application: text,
-        method: text.describe('Requires `application`'),
-        after: text.describe('The `next` cursor of the previous page'),
-        limit: z.coerce.number().int().min(1).max(storedPageMax).default(storedPageMax),
-      }),
-      answer: { description: 'The schedules, by method and id', schema: storedPage },
-      run: async ({ query }) =>
-        Response.json(toJson(await (jobsOf(service).listSchedules?.(query) ?? unsupported()))),
-    }),
+    ...storedScheduleRoutes(service),
     apiRoute({
       method: 'post',
       path: `${path}/{schedule}/trigger`,

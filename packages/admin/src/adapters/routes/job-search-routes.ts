@@ -1,0 +1,121 @@
+import { z } from 'zod'
+import type { JobMatches, JobMethods, KeptJob } from '../../core/job.ts'
+import { isPresent } from '../../core/node-report.ts'
+import type { AdminService } from '../../driver/admin-service.ts'
+import { redactJobs } from '../../driver/job-redaction.ts'
+import { type ApiRoute, apiRoute } from '../api-route.ts'
+import { findJob, withoutResult } from './job-lookup.ts'
+import { failedStores, inspectorOf, restriction } from './job-ports.ts'
+import { isRestricted, keptJob, methodName, missing } from './job-schemas.ts'
+
+/** An own id is stored as a hash with its method, so each method costs a lookup. */
+const lookupsMax = 500
+const jobsSampled = 100
+
+const incomplete = z
+  .array(z.string())
+  .describe('The applications of which some methods may be left out')
+const searchQuery = z.object({
+  id: z
+    .string()
+    .max(1_000)
+    .default('')
+    .describe('It is also tried without surrounding spaces and quotes'),
+  application: z.string().min(1).optional(),
+  method: methodName
+    .optional()
+    .describe('With `application`: a method to search even if no worker has it'),
+})
+
+/** Routes that find a job without knowing its method. */
+export function jobSearchRoutes(service: AdminService): readonly ApiRoute[] {
+  return [
+    apiRoute({
+      method: 'get',
+      path: '/api/v1/job-methods',
+      scope: 'read',
+      summary: 'List the methods that can have jobs.',
+      answer: {
+        description: 'The methods, by application',
+        schema: z.object({
+          methods: z.array(
+            z.object({ application: z.string(), method: z.string(), isJob: z.boolean() }),
+          ),
+          incomplete,
+        }),
+      },
+      run: async () => Response.json(await findMethods(service)),
+    }),
+    apiRoute({
+      method: 'get',
+      path: '/api/v1/job-search',
+      scope: 'read',
+      summary:
+        "Find a job by its message id, or each method's latest job with the caller's own id.",
+      query: searchQuery,
+      answer: {
+        description: 'The jobs, including finished ones that are kept',
+        schema: z.object({
+          jobs: z.array(keptJob),
+          incomplete,
+          missing: missing.optional(),
+          isRestricted,
+        }),
+      },
+      run: async ({ query, scopes }) => {
+        const found = await search(service, query)
+        const jobs = await redactJobs(service, found.jobs, scopes)
+        return Response.json({ ...found, jobs, ...failedStores(service), ...restriction(service) })
+      },
+    }),
+  ]
+}
+
+async function findMethods(service: AdminService): Promise<JobMethods> {
+  const inspector = inspectorOf(service)
+  const { reports } = await inspector.reports(undefined)
+  const stored = reports.flatMap(({ counts }) => counts.map(({ application }) => application))
+  const running = service.node
+    .members()
+    .filter(isPresent)
+    .flatMap(({ applications }) => applications)
+  const applications = [...new Set([...stored, ...running])]
+    .filter((name) => !/^(nodosum|schedule)\./.test(name))
+    .sort()
+  const named = await Promise.all(applications.map((name) => inspector.methods?.(name)))
+  const methods = named.flatMap((all) => all ?? [])
+  const incomplete = applications.filter((_, index) => !named[index])
+  // Without a worker, only the jobs themselves name their methods.
+  for (const application of incomplete.filter((name) => stored.includes(name))) {
+    const { jobs } = await inspector.list({ application, limit: jobsSampled })
+    for (const method of new Set(jobs.flatMap((job) => job.method ?? [])))
+      methods.push({ application, method, isJob: true })
+  }
+  return { methods, incomplete }
+}
+
+async function search(
+  service: AdminService,
+  { id: pasted, application, method }: z.output<typeof searchQuery>,
+): Promise<JobMatches> {
+  const inspector = inspectorOf(service)
+  const bare = pasted.trim().replace(/^(["'`])(.*)\1,?$/, '$2')
+  if (bare === '') return { jobs: [], incomplete: [] }
+  const byMessageId = await findJob(service, bare)
+  if (byMessageId !== null) return { jobs: [byMessageId], incomplete: [] }
+  // Only a shared store has own ids.
+  if (!(await inspector.stores?.())?.some(({ sharedId }) => sharedId !== null))
+    return { jobs: [], incomplete: [] }
+  const known = await findMethods(service)
+  const methods = [...(application && method ? [{ application, method }] : []), ...known.methods]
+  const jobs = new Map<string, KeptJob>()
+  // One at a time, so that the statements do not take all connections of the user's pool.
+  for (const one of methods.slice(0, lookupsMax)) {
+    for (const id of new Set([pasted, bare])) {
+      const found = await inspector.status?.({ id, of: one })
+      if (found) jobs.set(found.messageId, withoutResult(found))
+    }
+  }
+  const skipped = methods.slice(lookupsMax).map((one) => one.application)
+  return { jobs: [...jobs.values()], incomplete: [...new Set([...known.incomplete, ...skipped])] }
+}
