@@ -33,6 +33,12 @@
     - npx @nodosum/cli keys rotate --force …
 - test: apps/dashboard/test/build-page.test.ts
   commands: [node_modules/.bin/node apps/dashboard/src/build-page.ts]
+- test: docs/test/tutorial.test.ts
+  commands:
+    - npm install nodosum @nodosum/store express pg zod
+    - npm install --save-dev @nodosum/cli @electric-sql/pglite
+    - npx nodosum dev --postgres -n … app.mts
+    - curl localhost:3000/acme/…
 - test: docs/test/canary.test.ts
   commands: [node canary.mjs …]
 - test: apps/cli/test/canary.test.ts

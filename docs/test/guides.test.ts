@@ -107,6 +107,35 @@ describe('the program in the guide for', () => {
     },
   )
 
+  it('Express runs a job, rejects an invalid one, and shows the dashboard only to admins', async () => {
+    const [port = 0] = await freePorts(1)
+    const [program = '', dashboard = ''] = programsOf('recipes/express.md')
+    const login = `app.use((req, _res, next) => {
+      req.user = { email: 'ada@example.com', isAdmin: req.get('cookie') === 'admin' }
+      next()
+    })\n`
+    const { child, printed } = start(
+      program.replace("'data'", JSON.stringify(join(folder, 'data'))) + login + dashboard,
+      { PORT: String(port) },
+    )
+    await expect.poll(printed, startUp).toContain(`port: ${port}`)
+    const ask = (path: string, init?: RequestInit) => fetch(`http://127.0.0.1:${port}${path}`, init)
+    const headers = { 'content-type': 'application/json' }
+    const post = (to: string) =>
+      ask('/mails', { method: 'POST', headers, body: JSON.stringify({ to }) })
+
+    const { id } = (await (await post('ada@example.com')).json()) as { id: string }
+    await expect
+      .poll(async () => (await ask(`/mails/${id}`)).json(), startUp)
+      .toEqual({ state: 'completed', result: 'sent to ada@example.com' })
+    expect((await post('ada')).status).toBe(400)
+    expect((await ask('/mails/unknown')).status).toBe(404)
+    expect((await ask('/admin/api/v1/cluster', { headers: { cookie: 'admin' } })).status).toBe(200)
+    expect((await ask('/admin/api/v1/cluster')).status).toBeOneOf([401, 403])
+    child.kill('SIGTERM')
+    expect(await endOf(child), printed()).toBe('SIGTERM')
+  })
+
   it('a worker finishes its in-flight mail before it exits', async () => {
     const [worker = '', shop = ''] = programsOf('recipes/worker.md')
     const work = 'await setTimeout('

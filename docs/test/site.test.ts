@@ -87,6 +87,17 @@ it('draws a diagram after navigation, and again in dark mode', async () => {
   expect(problems).toEqual([])
 })
 
+it('cuts off no code block of the tutorial', async () => {
+  await page.goto(`${site}start/tutorial.html`)
+  for (const width of [768, 1280, 1440]) {
+    await page.setViewportSize({ width, height: 900 })
+    const hiddenPixels = await page
+      .locator('.vp-doc pre')
+      .evaluateAll((blocks) => blocks.map((block) => block.scrollWidth - block.clientWidth))
+    expect(new Set(hiddenPixels), `at ${width} px`).toEqual(new Set([0]))
+  }
+})
+
 it('puts the right page first in the search results', async () => {
   const expected = {
     'distributed lock': 'guide/locks',
