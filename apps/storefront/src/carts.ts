@@ -2,6 +2,7 @@
 import type { FastifyInstance } from 'fastify'
 import { contract, type Node, ownerOf, request } from 'nodosum'
 import { keyedState } from 'nodosum/state'
+import { orders } from './orders.ts'
 import { loadCart, saveCartItem } from './queries.ts'
 import { Cart, Item, User } from './schemas.ts'
 
@@ -31,8 +32,10 @@ export function serveCarts(app: FastifyInstance, node: Node): void {
     return node.request(carts.get, { user }, { to: ownerOf(user) })
   })
 
-  app.post('/users/:user/cart/:sku', ({ params }) => {
+  app.post('/users/:user/cart/:sku', async ({ params }) => {
     const item = Item.parse(params)
+    // Each user has one reminder, which is due an hour after their last change.
+    await node.enqueue(orders.remind, item, { id: item.user, replace: true, delayMs: 3_600_000 })
     return node.request(carts.add, item, { to: ownerOf(item.user) })
   })
 }

@@ -18,11 +18,7 @@ const app = fastify({ logger: { level: 'warn' } })
 const io = new Server(app.server, { transports: ['websocket'] })
 
 const node = await createNode(
-  {
-    cluster: 'storefront',
-    applications: [cartHandlers, orderWorker],
-    ...(pool ? { store: postgresStore(pool) } : { dataDirectory: '.nodosum/data' }),
-  },
+  { cluster: 'storefront', store: postgresStore(pool), applications: [cartHandlers, orderWorker] },
   { env: process.env }, // reads NODOSUM_SECRET
 )
 // After createNode, which waits for a database that is still starting.

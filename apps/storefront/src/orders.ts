@@ -1,11 +1,12 @@
 /** A job queue: an order is stored before it is accepted, and any instance then writes its receipt. */
 import type { FastifyInstance } from 'fastify'
-import { contract, message, type Node } from 'nodosum'
+import { contract, job, type Node } from 'nodosum'
 import { loadReceipts, saveReceiptOnce } from './queries.ts'
 import { Item, User } from './schemas.ts'
 
-const orders = contract('orders', {
-  placed: message({ payload: Item, guarantee: 'at-least-once' }),
+export const orders = contract('orders', {
+  placed: job({ payload: Item }),
+  remind: job({ payload: User, keepMs: 3_600_000 }),
 })
 
 export const orderWorker = orders.implement({
@@ -13,13 +14,18 @@ export const orderWorker = orders.implement({
   placed: async ({ user, sku }, { messageId }) => {
     await saveReceiptOnce(messageId, user, sku)
   },
+  remind: ({ user }) => console.log(`Reminded ${user} of their cart`),
 })
 
 export function serveOrders(app: FastifyInstance, node: Node): void {
   app.post('/users/:user/orders/:sku', async ({ params }, reply) => {
-    await node.send(orders.placed, Item.parse(params))
-    return reply.code(202).send({ queued: true })
+    const item = Item.parse(params)
+    await node.jobs.cancel(orders.remind, item.user)
+    return reply.code(202).send(await node.enqueue(orders.placed, item))
   })
 
   app.get('/users/:user/receipts', ({ params }) => loadReceipts(User.parse(params).user))
+  app.get('/users/:user/reminder', async ({ params }) => ({
+    state: (await node.jobs.get(orders.remind, User.parse(params).user))?.state ?? 'none',
+  }))
 }

@@ -1,4 +1,3 @@
-/** The shop's SQL, which runs on both PostgreSQL and SQLite. */
 import { query } from './database.ts'
 
 export async function loadCart(user: string): Promise<string[]> {

@@ -19,15 +19,19 @@ async function startDev(): Promise<string[]> {
   const cwd = mkdtempSync(join(tmpdir(), 'nodosum-storefront-'))
   const cli = join(import.meta.dirname, '../../cli/src/main.ts')
   const main = join(import.meta.dirname, '../src/main.ts')
-  const dev = spawn(process.execPath, [...packageFlags, cli, 'dev', '-n', '2', main], {
-    cwd,
-    env: {
-      HOST: '127.0.0.1',
-      PORT: String(await freePortRange(2)),
-      NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
-      ...longTimeouts,
+  const dev = spawn(
+    process.execPath,
+    [...packageFlags, cli, 'dev', '--postgres', '-n', '2', main],
+    {
+      cwd,
+      env: {
+        HOST: '127.0.0.1',
+        PORT: String(await freePortRange(2)),
+        NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
+        ...longTimeouts,
+      },
     },
-  })
+  )
   const exited = once(dev, 'exit')
   onTestFinished(async () => {
     dev.kill('SIGTERM')
@@ -77,7 +81,9 @@ it('runs with nodosum dev and no database server, and its page shows what happen
   await here.goto(`${first}/`)
   await submit('#reprice', '500')
   await submit('#add')
+  await shows('#reminder', 'delayed')
   await submit('#order')
+  await shows('#reminder', 'cancelled')
   await shows('#price', '500')
   await shows('#cart', 'tea')
   await shows('#receipts', '1')
