@@ -28,34 +28,36 @@ const journal = new Journal(join(directory, 'journals', `${name}.jsonl`))
 // Makes an empty journal detectable.
 journal.write({ event: 'started', pid: process.pid })
 
-const node = await createNode({
-  cluster: 'bazaar',
-  nodeId: name,
-  profile: 'development',
-  developmentDirectory: join(directory, 'development'),
-  // Stores e-mails until they are sent.
-  dataDirectory: join(directory, 'data', name),
-  logger: new FileLogger(join(directory, 'logs', `${name}.log`)),
-  admin: {
-    port: 0,
-    actions: {
-      kill: {
-        title: 'Kill the process',
-        text: 'Sends SIGKILL, so there is no graceful shutdown. The demo then restarts the process.',
-        // The parent records which orders are in flight, then kills this process.
-        run: () => process.send?.({ kill: true }),
+const node = await createNode(
+  {
+    cluster: 'bazaar',
+    nodeId: name,
+    developmentDirectory: join(directory, 'development'),
+    // Stores e-mails until they are sent.
+    dataDirectory: join(directory, 'data', name),
+    logger: new FileLogger(join(directory, 'logs', `${name}.log`)),
+    admin: {
+      port: 0,
+      actions: {
+        kill: {
+          title: 'Kill the process',
+          text: 'Sends SIGKILL, so there is no graceful shutdown. The demo then restarts the process.',
+          // The parent records which orders are in flight, then kills this process.
+          run: () => process.send?.({ kill: true }),
+        },
       },
     },
+    applications: [
+      catalogModule(),
+      inventoryModule(database),
+      paymentsModule(),
+      notificationsModule(journal),
+      ordersModule(database, journal),
+      storefrontModule(journal),
+    ],
   },
-  applications: [
-    catalogModule(),
-    inventoryModule(database),
-    paymentsModule(),
-    notificationsModule(journal),
-    ordersModule(database, journal),
-    storefrontModule(journal),
-  ],
-})
+  { env: process.env },
+)
 closeOnSignals(node, { deadlineMs: 5_000 })
 resumeOrders(node, journal)
 

@@ -7,6 +7,14 @@ import { programArgs } from './paths.ts'
 const startTimeoutMs = 30_000
 const stopTimeoutMs = 15_000
 
+/** The demo runs on one machine. The shell's settings for Nodosum are meant for another cluster, so it omits them. */
+export const demoEnvironment: NodeJS.ProcessEnv = {
+  ...Object.fromEntries(
+    Object.entries(process.env).filter(([name]) => !name.startsWith('NODOSUM_')),
+  ),
+  NODOSUM_PROFILE: 'development',
+}
+
 /** Manages the shop's child processes, which exit when this process does. */
 export class ShopProcesses {
   readonly names: readonly string[]
@@ -33,6 +41,7 @@ export class ShopProcesses {
     const log = openSync(this.logFile(name), 'a')
     const child = spawn(process.execPath, [...programArgs('process'), name, this.#directory], {
       stdio: ['ignore', log, log, 'ipc'],
+      env: demoEnvironment,
       // Ctrl-C must not reach the processes: the customers stop first.
       detached: true,
     })

@@ -7,7 +7,7 @@ import { Customers } from './customers.ts'
 import { FileLogger } from './file-logger.ts'
 import { Journal } from './journal.ts'
 import { programArgs } from './paths.ts'
-import { ShopProcesses } from './shop-processes.ts'
+import { demoEnvironment, ShopProcesses } from './shop-processes.ts'
 import type { ViewState } from './terminal-view.ts'
 
 export interface StoryOptions {
@@ -45,14 +45,16 @@ export class Story {
     mkdirSync(join(directory, 'logs'), { recursive: true })
     this.#report(`starting ${names.length} processes`)
     await Promise.all(names.map((name) => this.#processes.start(name)))
-    const node = await createNode({
-      cluster: 'bazaar',
-      nodeId: 'customers',
-      profile: 'development',
-      developmentDirectory: join(directory, 'development'),
-      logger: new FileLogger(join(directory, 'logs', 'customers.log')),
-      admin: { port: 0 },
-    })
+    const node = await createNode(
+      {
+        cluster: 'bazaar',
+        nodeId: 'customers',
+        developmentDirectory: join(directory, 'development'),
+        logger: new FileLogger(join(directory, 'logs', 'customers.log')),
+        admin: { port: 0 },
+      },
+      { env: demoEnvironment },
+    )
     this.#node = node
     this.#report(`dashboard: ${node.adminUrl}`)
     await this.#until('all members to join', () => this.#present() === names.length)
