@@ -1,4 +1,4 @@
-/** Renders the checked goals, for the terminal and for the README. */
+/** Renders the checked goals: with their floors and aims for the terminal, and only the results for the README. */
 import type { GoalResult } from './goals.ts'
 import { markdownTable } from './table.ts'
 
@@ -16,12 +16,10 @@ export function goalLines(results: readonly GoalResult[]): string {
 
 export function goalTable(results: readonly GoalResult[]): string {
   return markdownTable(
-    ['goal', 'median (quartiles)', 'floor', 'aim'],
+    ['measurement', 'median (quartiles)'],
     results.map((result) => [
       result.goal.title,
       result.status === 'not measured' ? result.status : valueText(result),
-      `${floorText(result)}${result.status === 'missed' ? ': **missed**' : ''}`,
-      aimText(result),
     ]),
   )
 }

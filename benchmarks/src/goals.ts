@@ -144,7 +144,7 @@ export const goals: readonly Goal[] = [
     aim: 0.5,
   },
   {
-    title: "stored messages ÷ JetStream's default, which does not sync",
+    title: "jobs ÷ JetStream's default, which does not sync",
     of: 'h2-stored-64',
     to: 'jetstream-stored-64',
     atLeast: 1.5,

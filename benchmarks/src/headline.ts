@@ -51,7 +51,7 @@ export function headlinePage(report: Report): string {
     hasLinkResults(cases) ? linkTable(cases) : notMeasured,
     '### At rest and at start',
     restTable(cases),
-    '### Goals',
+    '### Ratios',
     goalTable(checkGoals(cases).filter(({ goal }) => isHeadlineGoal(goal))),
   ].join('\n\n')
 }

@@ -50,7 +50,7 @@ const columns: readonly Column[] = [
     work: 'latency',
     cell: (result) => times(result, 'p50Ms', 'p90Ms', 'p99Ms', 'p999Ms'),
   },
-  { head: 'stored messages/s, 64 in flight', work: 'stored-64', cell: formatMedian },
+  { head: 'jobs/s, 64 in flight', work: 'stored-64', cell: formatMedian },
   { head: 'locks/s, 64 callers', work: 'lock-64', cell: formatMedian },
 ]
 

@@ -80,7 +80,7 @@ const variants: readonly Variant[] = [
       measure: (node: Node) => rate(callers, sending(node, { confirm: 'handled' })),
     },
     {
-      name: `stored messages, callers: ${callers}`,
+      name: `jobs, callers: ${callers}`,
       measure: (node: Node) => rate(callers, sending(node, { guarantee: 'at-least-once' })),
     },
   ]),

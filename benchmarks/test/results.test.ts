@@ -121,19 +121,20 @@ it('chart and table show each product that was measured, and no other', () => {
   expect(page).toContain('400,000')
 })
 
-it('the jobs table shows the measured queues, and only their goals', () => {
+it('the jobs table shows the measured queues, and only their ratios', () => {
   const cases = [result('postgres-jobs', 9_000), result('bullmq-jobs', 10_000)]
   const page = jobsPage({ machine, cases })
   expect(page).toContain('| BullMQ on Redis | 10,000 |')
-  expect(page).toMatch(/PostgreSQL ÷ BullMQ on Redis \| 0\.900 .*missed/)
+  expect(page).toMatch(/PostgreSQL ÷ BullMQ on Redis \| 0\.900 \([^|]*\|$/m)
   expect(page).not.toMatch(/pg-boss|NATS/)
 })
 
-it('the jobs table judges schedules too, and a cost that has only an aim is never missed', () => {
+it('schedules are judged too, and a cost that has only an aim is never missed', () => {
   const cases = [result('stored-schedules-due', 16), result('declared-schedules-idle', 20)]
-  const page = jobsPage({ machine, cases })
-  expect(page).toMatch(/have started \| 16\.00 .*at most 15: \*\*missed/)
-  expect(page).toMatch(/declared schedules \| 20\.00 .*\| none \| 2: needs 90 % less/)
+  expect(jobsPage({ machine, cases })).toMatch(/have started \| 16\.00 /)
+  const lines = goalLines(checkGoals(cases))
+  expect(lines).toMatch(/^MISSED .*have started = 16\.00 .*at most 15/m)
+  expect(lines).toMatch(/^met .*declared schedules = 20\.00 .*floor none; aim 2: needs 90 % less/m)
 })
 
 it('a doubled job fails, also in a later round, and does not hide a lost one', () => {
