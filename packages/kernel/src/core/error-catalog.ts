@@ -367,8 +367,7 @@ const entries = {
   },
   ERR_NODOSUM_EXPIRED: {
     class: 'permanent',
-    meaning:
-      'A durable message expired before it was handled, and was moved to the dead-letter queue.',
+    meaning: 'A job expired before it was handled, and was moved to the dead-letter queue.',
     remedy:
       "The dead letter's `failures` list the attempts. Replay it once a receiver is available, and raise `layers.messaging.expiresInMs` for longer outages.",
   },
@@ -409,7 +408,7 @@ const entries = {
   },
   ERR_NODOSUM_PAYLOAD_KEY_MISSING: {
     class: 'temporary',
-    meaning: 'A key for stored messages is unavailable. The message has its id and the reason.',
+    meaning: 'A key for jobs is unavailable. The message has its id and the reason.',
     remedy:
       'Make `payloadKeys` return the key again. Until then, messages encrypted with it stay on disk.',
   },

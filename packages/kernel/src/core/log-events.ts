@@ -173,7 +173,7 @@ const events = {
   },
   'message.dead': {
     levels: ['warn'],
-    meaning: 'A durable message was moved to the dead-letter queue.',
+    meaning: 'A job was moved to the dead-letter queue.',
   },
   'message.forgotten': {
     levels: ['warn'],
@@ -305,7 +305,7 @@ const events = {
   'store.failed': {
     levels: ['error'],
     meaning:
-      'Durable messages are delayed because the store cannot be read or written, or its housekeeping has failed.',
+      'Jobs are delayed because the store cannot be read or written, or its housekeeping has failed.',
   },
   'store.foreign': {
     levels: ['warn'],

@@ -5,7 +5,7 @@ import type { StoredCall } from '../base/stored-call.ts'
 import type { Target } from '../base/target.ts'
 import { parseStoredCall } from './stored-json.ts'
 
-/** A durable message that could not be delivered. Times are milliseconds since the Unix epoch. */
+/** A job that could not be delivered. Times are milliseconds since the Unix epoch. */
 export interface DeadLetter {
   /** The id that `send` resolved with. */
   readonly messageId: string
@@ -36,7 +36,7 @@ export interface OpenedLetter extends DeadLetter {
   readonly payload: unknown
 }
 
-/** The dead-letter queue for the durable messages that this node has sent. */
+/** The dead-letter queue for the jobs that this node has sent. */
 export type DeadLetters = DeadLetterQueue<DeadLetter>
 
 export function deadLetterFormat(codec: PayloadCodec): DeadLetterFormat<DeadLetter> {

@@ -65,7 +65,7 @@ export interface Metrics {
   readonly topics: Readonly<Record<string, Readonly<Record<string, TopicSnapshot>>>>
   /** Memory held by in-flight messages and requests. */
   readonly memory: MemorySnapshot
-  /** Durable message stats; null without a store or before its first use. */
+  /** Job stats; null without a store or before its first use. */
   readonly stored: StoredSnapshot | null
   /** State per key, by application. */
   readonly state: Readonly<Record<string, StateStats>>

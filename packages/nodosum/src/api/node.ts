@@ -98,7 +98,7 @@ export interface DrainReport {
   readonly durationMs: number
   readonly inFlightAtStart: number
   readonly inFlightAtEnd: number
-  /** Stored messages that could not be handed off. They stay on disk and are delivered after the next start. */
+  /** Jobs that could not be handed off. They stay on disk and are delivered after the next start. */
   readonly stored: number
   /**
    * Entries of a `keyedState` with `handover` that no other node has confirmed. This includes those still on this
@@ -220,7 +220,7 @@ export interface Node extends TypedCalls, TopicCalls, EnqueueCall {
   readonly gossipKeys: GossipKeys
   /** Members that this node has temporarily banned. */
   readonly bans: Bans
-  /** The dead-letter queue of undeliverable durable messages. Requires `dataDirectory` or `store`. */
+  /** The dead-letter queue of undeliverable jobs. Requires `dataDirectory` or `store`. */
   readonly deadLetters: DeadLetters
   /** Looks up, lists, counts, cancels and reschedules the jobs of the whole cluster. */
   readonly jobs: Jobs

@@ -195,12 +195,12 @@ export interface NodeOptions {
    */
   readonly access?: AccessOptions | undefined
   /**
-   * Store for durable messages, such as postgresStore(pool) from @nodosum/store. Default: a SQLite file in
+   * Store for jobs, such as postgresStore(pool) from @nodosum/store. Default: a SQLite file in
    * dataDirectory.
    */
   readonly store?: StoreSource | undefined
   /**
-   * Encrypts stored messages and dead letters with AES-256-GCM. current() returns the active key as { id,
+   * Encrypts jobs and dead letters with AES-256-GCM. current() returns the active key as { id,
    * secret }, and byId(id) returns the 32-byte secret of any key in use. Nodes that share a database need the
    * same keys. Existing plaintext messages stay readable. Default: no encryption.
    */
@@ -212,7 +212,7 @@ export interface NodeOptions {
    */
   readonly voters?: readonly string[] | undefined
   /**
-   * Directory for durable state: the only copy of this node's stored messages, dead letters and votes, plus
+   * Directory for durable state: the only copy of this node's jobs, dead letters and votes, plus
    * its gossip keys, known addresses and generated node id.
    */
   readonly dataDirectory?: string | undefined

@@ -306,14 +306,14 @@ const table = defineOptions({
         .meta({ 'x-nodosum-type': 'StoreSource' })
         .optional()
         .describe(
-          'Store for durable messages, such as postgresStore(pool) from @nodosum/store. Default: a SQLite file in dataDirectory.',
+          'Store for jobs, such as postgresStore(pool) from @nodosum/store. Default: a SQLite file in dataDirectory.',
         ),
       payloadKeys: z
         .custom<KeyProvider>(isKeyProvider, 'must have the methods current and byId')
         .meta({ 'x-nodosum-type': 'KeyProvider' })
         .optional()
         .describe(
-          'Encrypts stored messages and dead letters with AES-256-GCM. current() returns the active key as { id, secret }, and byId(id) returns the 32-byte secret of any key in use. Nodes that share a database need the same keys. Existing plaintext messages stay readable. Default: no encryption.',
+          'Encrypts jobs and dead letters with AES-256-GCM. current() returns the active key as { id, secret }, and byId(id) returns the 32-byte secret of any key in use. Nodes that share a database need the same keys. Existing plaintext messages stay readable. Default: no encryption.',
         ),
       admit: z
         .custom<Admit>(
@@ -343,7 +343,7 @@ const table = defineOptions({
         .string()
         .optional()
         .describe(
-          "Directory for durable state: the only copy of this node's stored messages, dead letters and votes, plus its gossip keys, known addresses and generated node id.",
+          "Directory for durable state: the only copy of this node's jobs, dead letters and votes, plus its gossip keys, known addresses and generated node id.",
         ),
       workers: z
         .boolean()

@@ -23,7 +23,7 @@ export const storeMetrics: readonly Metric[] = [
     name: 'nodosum_stored_messages',
     type: 'gauge',
     aggregator: 'store',
-    help: 'Durable messages, pending or dead-lettered. With PostgreSQL each node reports the whole table, with a delay: use max(), not sum().',
+    help: 'Jobs, pending or dead-lettered. With PostgreSQL each node reports the whole table, with a delay: use max(), not sum().',
     labels: ['state'],
     samples: (reading) => {
       const stored = statsOf(reading)
