@@ -3,6 +3,7 @@ import { packageBuild } from '../../tools/build/src/package-build.ts'
 export default packageBuild({
   entry: {
     index: 'src/index.ts',
+    internal: 'src/internal.ts',
     state: 'src/state/index.ts',
     diagnosis: 'src/diagnosis/index.ts',
     testing: 'src/testing/index.ts',
