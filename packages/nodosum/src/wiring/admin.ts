@@ -27,10 +27,13 @@ export class Monitoring {
   isDevelopment = false
   readonly #whenListening = deferred<Layers>()
   readonly #whenJoined = deferred<RunningNode>()
+  readonly #scheduler: Scheduler
   #isListening = false
+  #joinedAtMs: number | undefined
   #admin: Promise<Admin> | null = null
 
   constructor(scheduler: Scheduler) {
+    this.#scheduler = scheduler
     this.probes = new Probes(scheduler)
   }
 
@@ -50,13 +53,17 @@ export class Monitoring {
 
   joined(node: RunningNode): void {
     attachMonitoring(node, this)
+    this.#joinedAtMs = this.#scheduler.wallMs()
     this.#whenJoined.resolve(node)
   }
 
-  /** Loads `@nodosum/admin` on first use. Stays pending if the node never listens. */
-  admin(): Promise<Admin> {
+  /** Loads `@nodosum/admin` on first use. Stays pending if the node never listens. Only the first call's `adapt` applies. */
+  admin(adapt = (node: AdminNode): AdminNode => node): Promise<Admin> {
     this.#admin ??= this.#whenListening.promise.then((layers) =>
-      loadAdmin(layers, this.probes, this.#whenJoined.promise),
+      loadAdmin(layers, this.probes, this.#whenJoined.promise, {
+        adapt,
+        joinedAtMs: this.#joinedAtMs,
+      }),
     )
     return this.#admin
   }
@@ -85,6 +92,7 @@ async function loadAdmin(
   layers: Layers,
   probes: Probes,
   joined: Promise<RunningNode>,
+  { adapt, joinedAtMs }: { adapt(node: AdminNode): AdminNode; joinedAtMs: number | undefined },
 ): Promise<Admin> {
   const [{ createAdmin }, { connectAdmin }] = await Promise.all([
     import('@nodosum/admin'),
@@ -97,6 +105,7 @@ async function loadAdmin(
       nodeId,
       bootId,
       cluster: config.cluster,
+      joinedAtMs,
       get node() {
         return node
       },
@@ -109,9 +118,7 @@ async function loadAdmin(
       verifyClient: (chainDer) => layers.security.verifyClient(chainDer),
       metricsText: async () => metricsText(await joined),
       diagnose: async () => (await import('../diagnosis/diagnose-node.ts')).diagnoseNode(layers),
-      onEvent: (listener) => {
-        events.listener = listener
-      },
+      onEvent: (listener) => events.listen(listener),
     },
     scheduler,
     logger,
@@ -124,7 +131,7 @@ async function loadAdmin(
   layers.tableOwners.add(admin)
   probes.addChecks(() => admin.health())
   void joined.then((running) => {
-    node = connectAdmin(running, layers)
+    node = adapt(connectAdmin(running, layers))
     admin.joined(node)
   })
   return admin
