@@ -3,6 +3,7 @@ import { inRootContext } from '@nodosum/kernel/node'
 import { RunningNode } from '../api/running-node.ts'
 import type { NodeConfig } from '../config/node-options.ts'
 import { Monitoring } from '../wiring/admin.ts'
+import { serveAdminTunnel } from '../wiring/admin-tunnel.ts'
 import type { NodePorts } from '../wiring/node-ports.ts'
 import type { Layers } from '../wiring/wire-layers.ts'
 import { openLayers } from './open-layers.ts'
@@ -36,6 +37,7 @@ async function start(
 ): Promise<Started> {
   const layers = await openLayers(given, logger, ports)
   monitoring.listening(layers)
+  serveAdminTunnel(layers, () => monitoring.admin())
   let adminUrl: string | null = null
   const { config, membership, discovery, network, nodeId, bootId } = layers
   try {
