@@ -23,6 +23,8 @@ export interface AdminSource {
   readonly nodeId: string
   readonly bootId: string
   readonly cluster: string
+  /** When the node joined, if that was before its admin service was created. */
+  readonly joinedAtMs?: number | undefined
   /** Null until the node has joined. */
   readonly node: AdminNode | null
   /** The reason the node has not joined yet. */
@@ -77,6 +79,8 @@ export interface NodeEvent {
   readonly text: string
   /** The fields of the log line, from which the timeline takes a failed handler's method and error. */
   readonly fields?: LogFields
+  /** Unix time in milliseconds. Default: now. */
+  readonly atMs?: number
 }
 
 /** A node that has joined the cluster. */
