@@ -4,7 +4,9 @@ export default packageBuild({
   entry: {
     index: 'src/index.ts',
     'cluster-problems': 'src/core/cluster-problems.ts',
+    internal: 'src/internal.ts',
     'merge-patch': 'src/core/merge-patch.ts',
+    mount: 'src/mount/index.ts',
     options: 'src/options.ts',
   },
 })

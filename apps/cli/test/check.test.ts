@@ -66,3 +66,17 @@ test("derives the level from the nodes' reports when no thresholds are given", a
   const all = (['ok', 'unknown', 'warning'] as const).map((level) => ({ ...result, level }))
   expect(worstOf(all)).toBe('warning')
 })
+
+test('lists a problem below the first line, and in JSON', async () => {
+  await Promise.all(cluster.nodes.map((node) => node.drain()))
+  await expect
+    .poll(() => nodosum(['check', '--url', cluster.url]), { timeout: 60_000 })
+    .toMatchObject({
+      code: 2,
+      stdout: expect.stringMatching(
+        /^NODOSUM CRITICAL: .* \| members=2;.*\ncritical {2}No node accepts work {2}\(for \d+ \w+\)\n +Run "nodosum undrain shop-1".*\n.*\n +http:.*\/#nodes\n/,
+      ),
+    })
+  const { stdout } = await nodosum(['check', 'health', '--json', '--url', cluster.url])
+  expect(JSON.parse(stdout).problems[0]).toMatchObject({ title: 'No node accepts work', nodes: [] })
+}, 120_000)

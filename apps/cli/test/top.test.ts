@@ -77,12 +77,33 @@ test('a frame fits every terminal size, with many members and a long summary', a
   const report = (await answer.json()) as ClusterReport
   const [row] = Object.values(report.nodes)
   const nodes = Array.from({ length: 50 }, (_, at) => [`shop-${at}`, row])
-  const happened = [{ node: 'shop-7', text: 'failed 12 s ago; '.repeat(20) }]
+  const problems = Array.from({ length: 12 }, (_, at) => ({
+    id: String(at),
+    check: 'jobs',
+    severity: 'major' as const,
+    title: `Queue ${at} is stuck`,
+    detail: 'Nothing finishes. '.repeat(20),
+    remedy: 'Stop its jobs.',
+    sinceMs: report.atMs - 300_000,
+    nodes: ['shop-7'],
+    evidence: '#jobs',
+    runbook: null,
+  }))
   const large = {
     ...report,
     nodes: Object.fromEntries(nodes),
-    verdict: { ...report.verdict, happened },
+    verdict: { ...report.verdict, problems },
   }
+  const textAt = (height: number): string =>
+    stripVTControlCharacters(
+      frameOf(large, { order: 'name', skipped: 0, note: null, columns: 100, rows: height }).join(
+        '\n',
+      ),
+    )
+  expect(textAt(60)).toContain(
+    'major     Queue 11 is stuck  (for 5 min, on shop-7)\n          Stop its jobs.',
+  )
+  expect(textAt(24)).toMatch(/Queue 7 is stuck.*\n4 more: /)
   for (const width of [1, 20, 80, 300]) {
     for (const height of [1, 2, 3, 5, 24, 100]) {
       for (const order of orders) {

@@ -22,7 +22,6 @@ import { Links } from './sections/links.tsx'
 import { NodeDrawer } from './sections/node-drawer.tsx'
 import { Nodes } from './sections/nodes.tsx'
 import { Requests } from './sections/requests.tsx'
-import { NodeRing } from './sections/ring.tsx'
 import { SignIn } from './sections/sign-in.tsx'
 import { Signals } from './sections/signals.tsx'
 import { Topics } from './sections/topics.tsx'
@@ -119,10 +118,7 @@ function Report({ live, state, report, theme }: ReportProps) {
       </div>
       <main class={isStale ? 'is-old' : undefined}>
         {view === undefined ? (
-          <div class="lead" id="now">
-            <Verdict report={report} isStale={isStale} />
-            {size > 1 && <NodeRing report={report} isStale={isStale} />}
-          </div>
+          <Verdict report={report} isStale={isStale} />
         ) : (
           <div id={view.id}>
             <view.Component {...{ report, query, ...permissions }} />

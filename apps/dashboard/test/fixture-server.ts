@@ -104,6 +104,8 @@ export class FixtureServer {
   #read(what: string, query: URLSearchParams, response: ServerResponse): void {
     const { report, history, events, letters } = this.#recording
     if (what === 'session') return sendJson(response, 200, { scopes: this.scopes })
+    if (what === 'job-overview')
+      return sendJson(response, 200, { applications: [], stores: [], missing: [] })
     if (what === 'history') return sendJson(response, 200, history)
     if (what === 'events') return sendJson(response, 200, { events, next: null })
     if (what === 'dead-letters') {

@@ -237,7 +237,7 @@ describe('cluster states', () => {
     const elsewhere = page.locator('.banner').getByRole('link', { name: 'shop-3' })
     expect(await elsewhere.getAttribute('href')).toBe('http://10.0.3.12:6970')
     expect(await page.locator('.happened').textContent()).toContain(
-      'stopped answering at 03:12:29;',
+      'stopped answering since 03:12:29',
     )
     expect(await accessibilityViolations()).toEqual([])
     server.isAnswering = true
@@ -290,12 +290,12 @@ describe('the drawer of a node', () => {
 
   it('opens with Enter, and Escape restores the focus', async () => {
     await open(recordCluster('failed', 6))
-    await page.getByRole('link', { name: 'Open shop-2' }).focus()
+    await page.getByRole('link', { name: 'View node' }).focus()
     await page.keyboard.press('Enter')
     await drawer().waitFor()
     await expect.poll(focused).toBe('Close')
     await page.keyboard.press('Escape')
-    await expect.poll(focused).toBe('Open shop-2')
+    await expect.poll(focused).toBe('View node')
     expect(await drawer().count()).toBe(0)
   })
 

@@ -388,6 +388,24 @@ class Recorder {
       level: 'trouble',
       title: `${size - 1 - others.length} of ${size} nodes are healthy`,
       happened: [{ node: this.#failed, text }, ...others],
+      notes: [
+        ...others.map((one) => ({ ...one, target: null })),
+        ...poor.map((one) => ({ ...one, node: null })),
+      ],
+      problems: [
+        {
+          id: 'failed',
+          check: 'members',
+          severity: 'critical',
+          title: `${this.#failed} stopped answering`,
+          detail: `Its 14 requests were sent elsewhere; ${outcome}.`,
+          remedy: `Start ${this.#failed} again.`,
+          sinceMs: atMs - stoppedAgoMs,
+          nodes: [this.#failed],
+          evidence: `#node:${this.#failed}`,
+          runbook: 'https://runbooks.example/node-failed',
+        },
+      ],
       impact: '14 answers came up to 5.0 s late. No request failed because of it.',
       why: 'Probably out of memory: its heap had 1,498 of 1,536 MB when it last reported.',
       next: [

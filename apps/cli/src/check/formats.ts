@@ -1,3 +1,4 @@
+import type { VerdictProblem } from '@nodosum/admin'
 import { formatJson, joinLines, paint, table } from '../output.ts'
 import { type CheckResult, type Level, levels } from './rules.ts'
 
@@ -9,24 +10,31 @@ export function worstOf(results: readonly CheckResult[]): Level {
   return order[worst] ?? 'unknown'
 }
 
+/** The problems behind the results, as data and as text. */
+export interface ProblemList {
+  readonly problems: readonly VerdictProblem[]
+  readonly lines: readonly string[]
+}
+
 /** The same output formats as `nats server check`. */
 export const formats = {
-  /** One line: the state, the reasons, and performance data. */
-  nagios(results: readonly CheckResult[]): string {
+  /** One line with the state, the reasons and performance data. Unless it is OK, the problems follow as long output. */
+  nagios(results: readonly CheckResult[], list?: ProblemList): string {
     const worst = worstOf(results)
     const shown = worst === 'ok' ? results : results.filter(({ level }) => level !== 'ok')
-    const text = shown.map((result) => oneLine(result.text)).join('; ')
+    const text = shown.map((result) => oneLine(textOf(result, list))).join('; ')
     const values = results.flatMap(({ figure }) => figure ?? [])
     const data = values.map(
       ({ name, value, warning, critical }) =>
         `${name}=${value};${warning ?? ''};${critical ?? ''};0`,
     )
     const tail = data.length === 0 ? '' : ` | ${data.join(' ')}`
-    return `NODOSUM ${worst.toUpperCase()}: ${text}${tail}`
+    const lines = worst === 'ok' ? [] : (list?.lines ?? [])
+    return joinLines([`NODOSUM ${worst.toUpperCase()}: ${text}${tail}`, ...lines.map(oneLine)])
   },
 
-  json(results: readonly CheckResult[]): string {
-    return formatJson({ level: worstOf(results), checks: results })
+  json(results: readonly CheckResult[], list?: ProblemList): string {
+    return formatJson({ level: worstOf(results), checks: results, problems: list?.problems })
   },
 
   /** Metrics for the textfile collector of the Prometheus node exporter. */
@@ -45,15 +53,24 @@ export const formats = {
     ])
   },
 
-  text(results: readonly CheckResult[]): string {
-    const rows = results.map(({ name, level, text }) => [name, paint(colours[level], level), text])
-    return table(['CHECK', 'STATE', 'DETAIL'], rows)
+  text(results: readonly CheckResult[], list?: ProblemList): string {
+    const rows = results.map((one) => [
+      one.name,
+      paint(colours[one.level], one.level),
+      textOf(one, list),
+    ])
+    const lines = list?.lines.length ? ['', ...list.lines] : []
+    return joinLines([table(['CHECK', 'STATE', 'DETAIL'], rows), ...lines])
   },
 } as const
 
 export type Format = keyof typeof formats
 
 const colours = { ok: 'green', warning: 'yellow', critical: 'red', unknown: 'yellow' } as const
+
+function textOf({ text, summary = text }: CheckResult, list: ProblemList | undefined): string {
+  return list?.lines.length ? summary : text
+}
 
 /** Removes pipes and line breaks, which end the status text in Nagios. */
 function oneLine(text: string): string {

@@ -1,4 +1,4 @@
-import type { ClusterReport, NodeRow } from '@nodosum/admin'
+import type { ClusterReport, NodeRow, VerdictProblem } from '@nodosum/admin'
 import { type ClusterProblem, clusterProblems } from '@nodosum/admin/cluster-problems'
 import { duration } from '../format.ts'
 import { describeNode } from '../node-names.ts'
@@ -12,6 +12,8 @@ export interface CheckResult {
   readonly name: string
   readonly level: Level
   readonly text: string
+  /** A shorter text, if `text` describes several problems. */
+  readonly summary?: string
   readonly figure: PerformanceValue | null
 }
 
@@ -34,6 +36,9 @@ type Rule = (report: ClusterReport, thresholds: Thresholds) => CheckResult
 
 const dayMs = 86_400_000
 
+/** Monitoring systems truncate a long first line, and would lose its performance data. */
+const titlesMax = 3
+
 /** How long to report a failed member, which may never rejoin. Matches the dashboard. */
 const failureShownMs = 900_000
 
@@ -43,6 +48,13 @@ export const rules: Readonly<Record<CheckName, Rule>> = {
   health,
   certificates,
   unknown,
+}
+
+/** The rule that covers a problem of the list. */
+export function ruleOf({ check }: VerdictProblem): CheckName {
+  if (check === 'certificate') return 'certificates'
+  if (check === 'outcomes') return 'unknown'
+  return check === 'members' ? 'members' : 'health'
 }
 
 function members({ nodes, atMs }: ClusterReport, thresholds: Thresholds): CheckResult {
@@ -76,12 +88,13 @@ function health({ nodes, silent }: ClusterReport): CheckResult {
       ? `${describeNode(node, nodes)} (denied by an access rule)`
       : describeNode(node, nodes),
   )
-  const texts = [
-    ...found.map(withRemedy),
-    ...(silent.length === 0 ? [] : [`no stats from ${missing.join(', ')}`]),
-  ]
+  const gaps = silent.length === 0 ? [] : [`no stats from ${missing.join(', ')}`]
+  const text = [...found.map(withRemedy), ...gaps].join('; ') || 'all nodes are healthy'
+  const titles = found.slice(0, titlesMax).map(({ title }) => title)
+  const more = found.length > titlesMax ? [`and ${found.length - titlesMax} more`] : []
+  const summary = [...titles, ...more, ...gaps].join('; ')
   const level = levelOfProblems(found) ?? (silent.length > 0 ? 'warning' : 'ok')
-  return { name: 'health', level, text: texts.join('; ') || 'all nodes are healthy', figure: null }
+  return { name: 'health', level, text, ...(found.length > 1 && { summary }), figure: null }
 }
 
 function certificates({ nodes, atMs }: ClusterReport, thresholds: Thresholds): CheckResult {

@@ -1,11 +1,20 @@
 import type { ClusterReport } from '@nodosum/admin'
+import { listedVerdict } from '@nodosum/admin/internal'
 import { Argument, type Command, CommanderError, Option } from 'commander'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
-import { type Format, formats, worstOf } from '../check/formats.ts'
-import { type CheckName, type CheckResult, levels, rules, type Thresholds } from '../check/rules.ts'
+import { type Format, formats, type ProblemList, worstOf } from '../check/formats.ts'
+import {
+  type CheckName,
+  type CheckResult,
+  levels,
+  ruleOf,
+  rules,
+  type Thresholds,
+} from '../check/rules.ts'
 import { Failure } from '../failure.ts'
 import { numberIn } from '../format.ts'
 import { keepLines, write } from '../output.ts'
+import { problemLines } from '../problem-lines.ts'
 
 interface Flags extends AdminFlags {
   readonly format: Format
@@ -19,7 +28,7 @@ const checksWithThresholds = ['members', 'certificates', 'unknown']
 export function check(program: Command): void {
   adminCommand(program, {
     usage: 'check',
-    description: 'Print a one-line cluster health check for Nagios, Icinga and scripts.',
+    description: 'Check the cluster and list its problems, for Nagios, Icinga and scripts.',
     example: 'check members --critical 3',
   })
     .addArgument(
@@ -49,8 +58,8 @@ export function check(program: Command): void {
           `error: --warning and --critical need one of ${checksWithThresholds.join(', ')}`,
         )
       }
-      const results = await resultsOf(what, flags, { warning, critical })
-      write(formats[flags.json === true ? 'json' : flags.format](results))
+      const { results, list } = await resultsOf(what, flags, { warning, critical })
+      write(formats[flags.json === true ? 'json' : flags.format](results, list))
       process.exitCode = levels.indexOf(worstOf(results))
     })
 }
@@ -59,17 +68,25 @@ async function resultsOf(
   what: CheckName | undefined,
   flags: Flags,
   thresholds: Thresholds,
-): Promise<readonly CheckResult[]> {
+): Promise<{ readonly results: readonly CheckResult[]; readonly list?: ProblemList }> {
   try {
     const client = await createClient(flags)
     const report = await client.get<ClusterReport>('/api/v1/cluster')
     const names = what === undefined ? (Object.keys(rules) as CheckName[]) : [what]
-    return names.map((name) => rules[name](report, thresholds))
+    const problems = (listedVerdict(report).problems ?? []).filter((one) =>
+      names.includes(ruleOf(one)),
+    )
+    const dashboard = await client.url()
+    const lines = problems.flatMap((problem) => problemLines(problem, report, dashboard))
+    return {
+      results: names.map((name) => rules[name](report, thresholds)),
+      list: { problems, lines },
+    }
   } catch (error) {
     if (!(error instanceof Failure)) throw error
     // An unreachable cluster is critical. Any other error, such as a wrong token, is `unknown`.
     const isUnreachable = error.kind === 'unavailable' || error.kind === 'deadline'
     const level = isUnreachable ? 'critical' : 'unknown'
-    return [{ name: what ?? 'cluster', level, text: error.message, figure: null }]
+    return { results: [{ name: what ?? 'cluster', level, text: error.message, figure: null }] }
   }
 }

@@ -4,6 +4,8 @@ import wrapAnsi from 'wrap-ansi'
 import { ago, bytes, milliseconds, percent } from '../format.ts'
 import { nodeTable } from '../node-names.ts'
 import { joinLines, paint, paintState, toTerminal } from '../output.ts'
+import { problemIndent } from '../problem-lines.ts'
+import { type Summary, summaryOf } from './summary.ts'
 
 /** Sort orders for members. The first letter of each is its keyboard shortcut. */
 export const orders = ['busy', 'memory', 'requests', 'p99', 'name'] as const
@@ -21,17 +23,21 @@ export interface View {
 }
 
 /** Renders the whole report, for output that is not a terminal. */
-export function fullFrame(report: ClusterReport): string {
-  return joinLines([...summaryLines(report), '', membersOf(report, 'busy')])
+export function fullFrame(report: ClusterReport, dashboard: URL | null = null): string {
+  const { head, problems, notes } = summaryOf(report, dashboard)
+  return joinLines([...head, ...problems.flat(), ...notes, '', membersOf(report, 'busy')])
 }
 
-/** Renders a frame that fits the terminal. The summary takes at most half of the lines. */
+/** Renders a frame that fits the terminal. The members get up to half of the lines if the summary is long. */
 export function frameOf(report: ClusterReport, view: View): readonly string[] {
   const { columns, rows, order, skipped, note } = view
-  const words = [...(note === null ? [] : [paint('yellow', note)]), ...summaryLines(report)]
-    .flatMap((text) => wrapAnsi(toTerminal(text), columns, { hard: true }).split('\n'))
-    .slice(0, Math.max(1, Math.floor(rows / 2) - 1))
   const [head = '', ...members] = toTerminal(membersOf(report, order)).split('\n')
+  const summary = summaryOf(report, null)
+  const words = fitSummary(
+    note === null ? summary : { ...summary, head: [paint('yellow', note), ...summary.head] },
+    columns,
+    Math.max(1, Math.floor(rows / 2) - 1, rows - members.length - 3),
+  )
   // Reserve three lines: a blank one, the table header and the key help.
   const room = Math.max(0, rows - words.length - 3)
   const first = Math.max(0, Math.min(skipped, members.length - room))
@@ -44,26 +50,34 @@ export function frameOf(report: ClusterReport, view: View): readonly string[] {
     .map((line) => sliceAnsi(line, 0, columns))
 }
 
-const levelColours = { well: 'green', trouble: 'red', alone: 'yellow', starting: 'yellow' } as const
-
-/** Renders the status and rates. Important lines come first, in case the terminal is too short. */
-function summaryLines(report: ClusterReport): readonly string[] {
-  const { cluster, verdict, signals } = report
-  const { level, title, happened, impact, why, next, canWait } = verdict
-  const rates = [
-    `${Math.round(signals.answeredPerS)} requests/s`,
-    `${Math.round(signals.failedPerS)} failed/s`,
-    ...(signals.p99Ms == null ? [] : [`p99 ${milliseconds(signals.p99Ms)}`]),
-    `reported by ${report.by}`,
-  ]
-  return [
-    `${paint('bold', cluster)}: ${paint(levelColours[level], title)}`,
-    paint('dim', rates.join(', ')),
-    ...happened.map(({ node, text }) => (node == null ? text : `${node} ${text}`)),
-    ...[impact, why].flatMap((text) => text ?? []),
-    ...next.map(({ text, target }) => (target?.startsWith('http') ? `${text}: ${target}` : text)),
-    ...canWait.map(({ text }) => `Low priority: ${text}`),
-  ]
+/** Drops the details, then the remedies, and only then whole problems, which it counts. */
+function fitSummary(
+  { head, problems, notes }: Summary,
+  columns: number,
+  rows: number,
+): readonly string[] {
+  const wrap = (text: string, width = columns): string[] =>
+    wrapAnsi(toTerminal(text), Math.max(1, width), { hard: true }).split('\n')
+  const top = head.flatMap((text) => wrap(text))
+  const wrapped = problems.map((lines) =>
+    lines.map((text, line) =>
+      wrap(text, columns - problemIndent.length).map((part, at) =>
+        line + at === 0 ? part : problemIndent + part,
+      ),
+    ),
+  )
+  for (const linesEach of [3, 2, 1]) {
+    const lines = [...top, ...wrapped.flatMap((problem) => problem.slice(0, linesEach).flat())]
+    if (lines.length <= rows)
+      return [...lines, ...notes.flatMap((text) => wrap(text))].slice(0, rows)
+  }
+  let hidden = problems.length
+  for (const [title = []] of wrapped) {
+    if (top.length + title.length >= rows) break
+    top.push(...title)
+    hidden -= 1
+  }
+  return [...top, `${hidden} more: run "nodosum check --format text"`].slice(0, rows)
 }
 
 function membersOf({ nodes }: ClusterReport, order: Order): string {

@@ -3,9 +3,18 @@ import { splitAtNames } from '../format/names.ts'
 import { nodeHash } from './node-hash.ts'
 import { Cross, StateMark } from './state-mark.tsx'
 
+/** A generated name has 17 characters. */
+const unbrokenMax = 18
+
+/** A name that stays on one line, unless it could be too long for a phone. */
+export function Name({ name }: { name: string }) {
+  return <span class={name.length > unbrokenMax ? 'long-name' : 'nowrap'}>{name}</span>
+}
+
 /** A node name with its state icon. Failed nodes get a solid background, visible without colour. */
 export function NodeName({ name, state, isLink = true }: NodeNameProps) {
-  const text = isLink ? <a href={nodeHash(name)}>{name}</a> : name
+  const plain = <Name name={name} />
+  const text = isLink ? <a href={nodeHash(name)}>{plain}</a> : plain
   if (state === 'failed') {
     return (
       <b class="failed-block">
@@ -35,12 +44,6 @@ export function Sentence({ text, names }: { text: string; names: readonly string
     '$1\u00a0',
   )
   return splitAtNames(tied, names).map((piece, index) =>
-    piece.isName ? (
-      <span class="nowrap" key={index}>
-        {piece.text}
-      </span>
-    ) : (
-      piece.text
-    ),
+    piece.isName ? <Name key={index} name={piece.text} /> : piece.text,
   )
 }

@@ -1,4 +1,4 @@
-import type { MemberState } from '@nodosum/admin'
+import type { MemberState, VerdictProblem } from '@nodosum/admin'
 
 /** A distinct shape for each state, so that colour is not needed. Each fits a circle of radius 6. */
 export function StateShape({ state }: { state: MemberState }) {
@@ -35,6 +35,34 @@ export function StateMark({ state }: { state: MemberState }) {
   return (
     <svg class="mark" viewBox="-6 -6 12 12" aria-hidden="true">
       <StateShape state={state} />
+    </svg>
+  )
+}
+
+/** A block with a cross, a triangle or a ring, so that colour is not needed. */
+export function SeverityMark({ severity }: Pick<VerdictProblem, 'severity'>) {
+  return (
+    <svg class="mark" viewBox="-6 -6 12 12" aria-hidden="true" fill="currentColor">
+      {severity === 'critical' && (
+        <>
+          <rect x="-5.5" y="-5.5" width="11" height="11" rx="2" />
+          <path d={cross(2.2)} stroke="var(--ground)" stroke-width="1.6" stroke-linecap="round" />
+        </>
+      )}
+      {severity === 'major' && (
+        <>
+          <path d="M0-5 5.4 4.7H-5.4z" stroke="currentColor" stroke-linejoin="round" />
+          <path
+            d="M0-1.8v2.6M0 3.1v.1"
+            stroke="var(--ground)"
+            stroke-width="1.3"
+            stroke-linecap="round"
+          />
+        </>
+      )}
+      {severity === 'minor' && (
+        <circle r="4.4" fill="none" stroke="currentColor" stroke-width="1.4" />
+      )}
     </svg>
   )
 }

@@ -2,6 +2,7 @@ import type { ApplicationRow, ClusterReport } from '@nodosum/admin'
 import { byName, list, plural } from '../format/names.ts'
 import { duration, share } from '../format/quantities.ts'
 import { Amount, Count, Rate } from '../parts/amount.tsx'
+import { Name } from '../parts/node-name.tsx'
 import { useRowLimit } from '../parts/row-limit.tsx'
 import { Section } from '../parts/section.tsx'
 import { applicationsSummary } from '../summaries/applications.ts'
@@ -45,7 +46,9 @@ function Row({ name, row }: { name: string; row: ApplicationRow }) {
   return (
     <tr>
       <td>
-        <b>{name}</b>
+        <b>
+          <Name name={name} />
+        </b>
       </td>
       <td title={list(nodes, 20)}>
         {nodes.length === 0 ? <span class="doubt">no node</span> : plural(nodes.length, 'node')}

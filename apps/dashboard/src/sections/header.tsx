@@ -5,6 +5,9 @@ import type { PageSection } from '../parts/page-sections.ts'
 
 type Destination = Pick<PageSection, 'id' | 'title'>
 
+/** A longer name would push the search field onto a second line. */
+const reporterMax = 18
+
 interface HeaderProps {
   readonly report: ClusterReport
   readonly sections: readonly Destination[]
@@ -31,10 +34,12 @@ export function Header({ report, sections, views, current, isDark, onTheme }: He
         {views.map(linkTo)}
       </nav>
       <div class="right">
-        <span>
-          <span class="seen-by">
-            Reported by <b>{report.by}</b>,{' '}
-          </span>
+        <span title={`Reported by ${report.by}`}>
+          {report.by.length <= reporterMax && (
+            <span class="seen-by">
+              Reported by <b>{report.by}</b>,{' '}
+            </span>
+          )}
           <b>{clock(report.atMs)}</b> UTC
         </span>
         <FindNode report={report} id="find-in-header" />

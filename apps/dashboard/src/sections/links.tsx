@@ -4,7 +4,8 @@ import { type Cell, linkMatrix, type Matrix } from '../cluster/link-matrix.ts'
 import { type Link, poorLinksOf } from '../cluster/links.ts'
 import { membersOf } from '../cluster/members.ts'
 import { share, text } from '../format/quantities.ts'
-import { NodeName, Sentence } from '../parts/node-name.tsx'
+import { useMedia } from '../parts/browser-state.ts'
+import { Name, NodeName, Sentence } from '../parts/node-name.tsx'
 import { useRowLimit } from '../parts/row-limit.tsx'
 import { Section } from '../parts/section.tsx'
 import { linksSummary } from '../summaries/links.ts'
@@ -13,6 +14,8 @@ import { linksSummary } from '../summaries/links.ts'
 const numbersMax = 12
 /** Maximum number of nodes for which the matrix uses wide cells. */
 const wideCellsMax = 20
+/** With a longer name than this, the columns are numbered after the rows. */
+const columnNameMax = 9
 /** Thresholds between the cell shades, as multiples of the median round-trip time. */
 const tones = [0.5, 0.8, 1.1, 1.5, 2.5]
 
@@ -34,6 +37,10 @@ function LinkTable({ matrix, nodes }: { matrix: Matrix; nodes: ClusterReport['no
   const [place, setPlace] = useState<readonly [number, number] | null>(null)
   const [row, column] = place ?? [0, 1]
   const isSmall = names.length <= numbersMax
+  const isNarrow = useMedia('(max-width: 860px)')
+  const isNumbered =
+    (isSmall || by !== 'node') &&
+    names.some(({ length }) => length > (isNarrow && names.length > 3 ? 3 : columnNameMax))
   const toneOf = toneScale(cells.flat())
   const headClass = (name: string): string | undefined =>
     nodes[name]?.state === 'failed' ? 'failed' : undefined
@@ -58,9 +65,9 @@ function LinkTable({ matrix, nodes }: { matrix: Matrix; nodes: ClusterReport['no
         <thead>
           <tr>
             <td />
-            {names.map((name) => (
+            {names.map((name, index) => (
               <th key={name} scope="col" class={headClass(name)} title={name}>
-                {isSmall || by !== 'node' ? name : ''}
+                {isNumbered ? index + 1 : isSmall || by !== 'node' ? name : ''}
               </th>
             ))}
           </tr>
@@ -69,7 +76,8 @@ function LinkTable({ matrix, nodes }: { matrix: Matrix; nodes: ClusterReport['no
           {names.map((from, rowIndex) => (
             <tr key={from}>
               <th scope="row" class={headClass(from)}>
-                {from}
+                <Name name={from} />
+                {isNumbered && <span class="soft">{`\u00a0\u00a0${rowIndex + 1}`}</span>}
               </th>
               {names.map((to, columnIndex) => (
                 <MatrixCell

@@ -3,7 +3,7 @@ import { duration } from '../format/quantities.ts'
 import { moment } from '../format/times.ts'
 import { Amount } from '../parts/amount.tsx'
 import { Bar } from '../parts/bar.tsx'
-import { Sentence } from '../parts/node-name.tsx'
+import { Name, Sentence } from '../parts/node-name.tsx'
 import { useRowLimit } from '../parts/row-limit.tsx'
 import { Section } from '../parts/section.tsx'
 import { requestsSummary } from '../summaries/requests.ts'
@@ -54,7 +54,9 @@ function Slowest({
                 <Bar share={request.tookMs / longestMs} />
               </td>
               <td>
-                <b>{request.what}</b>
+                <b>
+                  <Name name={request.what} />
+                </b>
                 <small>
                   <Sentence text={describeRoute(request)} names={names} />
                 </small>
@@ -92,7 +94,9 @@ function Running({ rows }: { rows: readonly RunningRow[] }) {
         <tbody>
           {shown.map(({ what, count, oldestMs }) => (
             <tr key={what}>
-              <td>{what}</td>
+              <td>
+                <Name name={what} />
+              </td>
               <td class="number">{count.toLocaleString('en-US')}</td>
               {hasAges && (
                 <td class="number">{oldestMs == null ? '' : <Amount of={duration(oldestMs)} />}</td>

@@ -4,6 +4,7 @@ import { groupMembers, singleNodesMax } from '../cluster/groups.ts'
 import { type Link, linksOf } from '../cluster/links.ts'
 import { type Member, membersOf, presentOf, statesByWeight } from '../cluster/members.ts'
 import { anglesOf, labelsAt, lineBetween, pointAt, type Ring } from '../cluster/ring-layout.ts'
+import { fitName } from '../format/fit-name.ts'
 import { age, count, rate, share, text } from '../format/quantities.ts'
 import { useMedia } from '../parts/browser-state.ts'
 import { openNode } from '../parts/node-hash.ts'
@@ -14,6 +15,18 @@ const labelledMax = 12
 /** Maximum number of session lines to draw. More would be indistinguishable. */
 const linesMax = 300
 const lostLinesMax = 6
+/** Up to this many nodes, there is room for a name of two lines. */
+const wrappedMax = 8
+const lineHeight = 15
+
+const ruler = document.createElement('canvas').getContext('2d')
+
+/** SVG text does not wrap, so names are measured in the font of `.ring .name`. */
+function widthOf(name: string): number {
+  if (ruler === null) return name.length * 8
+  ruler.font = '600 13px "Nodosum Sans", system-ui, sans-serif'
+  return ruler.measureText(name).width
+}
 
 /** A diagram of the nodes and their sessions. The Nodes and Links sections show the same data as tables. */
 export function NodeRing({ report, isStale }: { report: ClusterReport; isStale: boolean }) {
@@ -29,7 +42,9 @@ export function NodeRing({ report, isStale }: { report: ClusterReport; isStale: 
       : [members.map(({ name }) => name)],
   )
   const [width, height] = isNarrow ? [358, 270] : [440, 322]
-  const radius = isNarrow ? (isSmall ? 84 : 98) : isSmall ? 116 : 120
+  const canWrap = members.length <= wrappedMax
+  const inset = canWrap && members.some(({ name }) => name.length > 11) ? 18 : 0
+  const radius = (isNarrow ? (isSmall ? 84 : 98) : isSmall ? 116 : 120) - inset
   const ring: Ring = { x: width / 2, y: height / 2 - 2, radius }
   const lines = sessionsOf(report)
   const shownLines = lines.slice(0, linesMax)
@@ -66,12 +81,19 @@ export function NodeRing({ report, isStale }: { report: ClusterReport; isStale: 
         ))}
         {labels.map(({ name, x, y, anchor }) => {
           const member = memberOf.get(name) as Member
+          const room = { start: width - x, middle: canWrap ? width / 2 : radius, end: x }[anchor]
+          const parts = fitName(name, (line) => widthOf(line) <= room, canWrap ? 2 : 1)
+          // A second line extends away from the ring.
+          const top = y < ring.y ? y - (parts.length - 1) * lineHeight : y
           return (
             <Opens key={name} name={name} text-anchor={anchor} class={toneOf(member)}>
-              <text class="name" x={x} y={y}>
-                {name}
-              </text>
-              <text x={x} y={y + 15}>
+              <title>{name}</title>
+              {parts.map((part, line) => (
+                <text key={line} class="name" x={x} y={top + line * lineHeight}>
+                  {part}
+                </text>
+              ))}
+              <text x={x} y={top + parts.length * lineHeight}>
                 {labelOf(member, report.atMs, isNarrow || isStale)}
               </text>
             </Opens>
@@ -214,7 +236,9 @@ function labelOf(member: Member, nowMs: number, isShort: boolean): string {
     return isShort ? state : `failed, ${text(age(nowMs - member.sinceMs))} ago`
   if (state !== 'alive') return state
   if (!isAnswering) return member.isDenied ? 'access denied' : 'not responding'
-  return requestsPerS == null ? 'no data' : `${rate(requestsPerS)[0]} requests/s`
+  return requestsPerS == null
+    ? 'no data'
+    : `${rate(requestsPerS)[0]} ${isShort ? 'req' : 'requests'}/s`
 }
 
 function poorText({ problem, lost, rttMs }: Link): string {

@@ -7,6 +7,7 @@ import type { Failure } from '../cluster/timeline.ts'
 import { count } from '../format/quantities.ts'
 import { clock } from '../format/times.ts'
 import { Amount } from '../parts/amount.tsx'
+import { useMedia } from '../parts/browser-state.ts'
 import { peakOf, type SignalRow, signalRows } from '../summaries/signals.ts'
 
 /** The selectable time ranges, each with the spacing of its axis labels. */
@@ -121,8 +122,11 @@ function Signal({ row, children }: { row: SignalRow; children: ComponentChildren
   )
 }
 
+const labelNameMax = 18
+
 /** Labels the latest failure marker. The label goes on the left if it fits; otherwise on the right. */
 function FailureNote({ failures, fromMs, toMs }: FailureNoteProps) {
+  const isNarrow = useMedia('(max-width: 860px)')
   const last = failures.at(-1)
   if (last === undefined) {
     return (
@@ -139,9 +143,10 @@ function FailureNote({ failures, fromMs, toMs }: FailureNoteProps) {
     <svg class="over-charts failed" aria-hidden="true">
       <svg x={`${place * 100}%`} overflow="visible" aria-hidden="true">
         <path d="M.5 6V40" stroke="currentColor" />
-        <text x={place > 0.4 ? -8 : 8} y="18" text-anchor={place > 0.4 ? 'end' : 'start'}>
-          {others}
-          {last.node} was declared failed
+        <text x={place > 0.5 ? -8 : 8} y="18" text-anchor={place > 0.5 ? 'end' : 'start'}>
+          {isNarrow || last.node.length > labelNameMax
+            ? 'a node failed'
+            : `${others}${last.node} failed`}
         </text>
       </svg>
     </svg>

@@ -1,82 +1,77 @@
 import type { ClusterReport } from '@nodosum/admin'
 import { dated } from '../format/times.ts'
 import { NodeName, Sentence } from '../parts/node-name.tsx'
-import { adviceParts, hrefOf } from '../summaries/advice.ts'
-import { clusterSummary } from '../summaries/cluster.ts'
+import { hrefOf, notesOf } from '../summaries/advice.ts'
+import { Problems } from './problems.tsx'
+import { NodeRing } from './ring.tsx'
+import { Running } from './running.tsx'
 
-/** The status summary: impact, cause, next steps and low-priority notes. */
+/** A longer list takes the width of the page, and the ring moves below it. */
+const besideRingMax = 2
+
+/** The top of the overview: the headline, the problems, what is over or harmless, and what is running. */
 export function Verdict({ report, isStale }: { report: ClusterReport; isStale: boolean }) {
   const { verdict, nodes, atMs } = report
+  const { title, headline = title, problems = [] } = verdict
   const names = Object.keys(nodes)
   const say = (text: string) => <Sentence text={isStale ? dated(text, atMs) : text} names={names} />
-  const { sentences, links } = adviceParts(verdict)
-  const cluster = verdict.level === 'well' ? clusterSummary(report) : ''
+  const notes = notesOf(verdict)
+  const events = notes.filter(({ target }) => target == null)
+  const hints = notes.filter(({ target }) => target != null)
+  const facts = [
+    ...problems.map((one) => `${one.title}.`),
+    ...events.map(({ node, text }) => `${node ?? ''} ${text}`),
+  ]
   return (
-    <div class="verdict">
-      <h1>{isStale ? verdict.title.replace(/\bare\b/, 'were') : verdict.title}</h1>
-      {verdict.happened.length > 0 && (
-        <ul class="happened">
-          {verdict.happened.map(({ node, text }) => (
-            <li key={node ?? text}>
-              {node != null && (
-                <>
-                  <NodeName name={node} state={nodes[node]?.state ?? 'left'} />{' '}
-                </>
-              )}
-              {say(text)}
-            </li>
-          ))}
-        </ul>
-      )}
-      <dl class="findings">
-        {verdict.impact != null && <Finding term="Impact">{say(verdict.impact)}</Finding>}
-        {verdict.why != null && <Finding term="Why">{say(verdict.why)}</Finding>}
-        {verdict.next.length > 0 && (
-          <Finding term="Next steps">
-            {sentences.map((text) => (
-              <p key={text}>{say(text)}</p>
+    <div class={problems.length > besideRingMax ? 'lead is-long' : 'lead'} id="now">
+      <div class="verdict">
+        <h1>{isStale ? headline.replace(/\bare\b/, 'were') : headline}</h1>
+        {problems.length > 0 && <Problems {...{ problems, report, isStale }} />}
+        {/* Ages are not announced, because they change every second. */}
+        <p class="for-readers" role="status">
+          {[...new Set([`${headline}.`, ...facts])]
+            .join(' ')
+            .replace(/,?\s?(?<!\d)\d+\s(s|min|h) ago/g, '')}
+        </p>
+      </div>
+      <div class="context">
+        {events.length > 0 && (
+          <ul class="happened">
+            {events.map(({ node, text }, index) => (
+              <li key={index}>
+                {node != null && (
+                  <>
+                    <NodeName name={node} state={nodes[node]?.state ?? 'left'} />{' '}
+                  </>
+                )}
+                {say(text)}
+              </li>
             ))}
-            {links.length > 0 && (
-              <p class="buttons">
-                {links.map(({ href, text }, index) => (
-                  <a key={href} class={index === 0 ? 'button main' : 'button'} href={href}>
-                    {text}
-                  </a>
+          </ul>
+        )}
+        <dl class="findings">
+          {verdict.level !== 'starting' && <Running report={report} />}
+          {hints.length > 0 && (
+            <>
+              <dt>Low priority</dt>
+              <dd>
+                {hints.map(({ text, target }, index) => (
+                  <p key={index}>
+                    <a href={hrefOf(target) ?? '#nodes'}>{say(text)}</a>
+                  </p>
                 ))}
-              </p>
-            )}
-          </Finding>
-        )}
-        {verdict.canWait.length > 0 && (
-          <Finding term="Low priority">
-            {verdict.canWait.map(({ text, target }) => {
-              const href = hrefOf(target)
-              return <p key={text}>{href === null ? say(text) : <a href={href}>{say(text)}</a>}</p>
-            })}
-          </Finding>
-        )}
-        {cluster !== '' && <Finding term="Cluster">{say(cluster)}</Finding>}
-      </dl>
-      <Announcement report={report} />
+              </dd>
+            </>
+          )}
+          {problems.length === 0 && verdict.next[0] !== undefined && (
+            <>
+              <dt>Next step</dt>
+              <dd>{say(verdict.next[0].text)}</dd>
+            </>
+          )}
+        </dl>
+      </div>
+      {names.length > 1 && <NodeRing report={report} isStale={isStale} />}
     </div>
-  )
-}
-
-function Finding({ term, children }: { term: string; children: preact.ComponentChildren }) {
-  return (
-    <>
-      <dt>{term}</dt>
-      <dd>{children}</dd>
-    </>
-  )
-}
-
-/** Announces changes to screen readers. Ages are omitted because they change every second. */
-function Announcement({ report: { verdict } }: { report: ClusterReport }) {
-  const facts = verdict.happened.map(({ node, text }) => `${node ?? ''} ${text}`)
-  return (
-    <p class="for-readers" role="status">
-      {[`${verdict.title}.`, ...facts].join(' ').replace(/,?\s?(?<!\d)\d+\s(s|min|h) ago/g, '')}
-    </p>
   )
 }

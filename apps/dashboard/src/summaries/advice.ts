@@ -1,23 +1,10 @@
 import type { Verdict } from '@nodosum/admin'
 import { nodeHash } from '../parts/node-hash.ts'
 
-export interface AdviceLink {
-  readonly text: string
-  readonly href: string
-}
-
-const sections: Readonly<Record<string, string>> = {
-  '#signals': 'Signals',
-  '#account': 'Account',
-  '#events': 'Events',
-  '#nodes': 'Nodes',
-  '#links': 'Links',
-  '#applications': 'Applications',
-  '#requests': 'Requests',
-  '#jobs': 'Jobs',
-  '#schedules': 'Schedules',
-  '#locks': 'Locks',
-}
+const evidenceLabels: ReadonlyMap<string, string> = new Map([
+  ['account', 'outcomes'],
+  ['dead', 'dead letters'],
+])
 
 /** Converts an advice target to a link. Returns null for a missing or unsafe target. */
 export function hrefOf(target: string | null | undefined): string | null {
@@ -27,26 +14,18 @@ export function hrefOf(target: string | null | undefined): string | null {
   return /^(https?:\/\/|[\w./-]+([?#]|$))/.test(target) ? target : null
 }
 
-/**
- * Splits the next steps into sentences and deduplicated buttons. If a node is unhealthy, buttons for that
- * node and for the events are always included.
- */
-export function adviceParts({ happened, next }: Pick<Verdict, 'happened' | 'next'>): {
-  readonly sentences: readonly string[]
-  readonly links: readonly AdviceLink[]
-} {
-  const node = happened.find((one) => one.node != null)?.node
-  const first = node == null ? [] : [`node:${node}`, '#events']
-  const advice = [...first.map((target) => ({ text: '', target })), ...next]
-  const sentences: string[] = []
-  const links = new Map<string, AdviceLink>()
-  for (const { text, target } of advice) {
-    const href = hrefOf(target)
-    const isPage = href !== null && !href.startsWith('#')
-    if (!isPage && text !== '') sentences.push(text)
-    if (href === null) continue
-    const name = target?.startsWith('node:') ? `Open ${target.slice('node:'.length)}` : undefined
-    links.set(href, { href, text: name ?? sections[href] ?? (isPage ? text : 'Details') })
-  }
-  return { sentences, links: [...links.values()] }
+/** Names the link to a problem's evidence after its section or view, as in `View jobs`. */
+export function evidenceLabel(evidence: string): string {
+  const [, id = 'nodes'] = /^#(\w+)/.exec(evidence) ?? []
+  return `View ${evidenceLabels.get(id) ?? id}`
+}
+
+/** Behind a load balancer, the report may come from an older node, whose sentences then stand in for the lists. */
+export function notesOf({ notes, happened, canWait }: Verdict): NonNullable<Verdict['notes']> {
+  return (
+    notes ?? [
+      ...happened.map((one) => ({ ...one, target: null })),
+      ...canWait.map((one) => ({ ...one, node: null })),
+    ]
+  )
 }

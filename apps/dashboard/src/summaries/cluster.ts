@@ -1,18 +1,65 @@
-import type { ClusterReport } from '@nodosum/admin'
+import type { ClusterReport, JobOverview } from '@nodosum/admin'
 import { membersOf, presentOf } from '../cluster/members.ts'
-import { list } from '../format/names.ts'
-import { age, text } from '../format/quantities.ts'
+import { byName, list, plural } from '../format/names.ts'
+import { count } from '../format/quantities.ts'
 
-/** Summarizes the node versions and the next certificate expiry. Empty if neither is known. */
-export function clusterSummary({ nodes, atMs }: Pick<ClusterReport, 'nodes' | 'atMs'>): string {
-  const present = presentOf(membersOf({ nodes }))
-  const versions = [...new Set(present.flatMap(({ version }) => version ?? []))].sort()
-  const ends = present.flatMap(({ certificateEndsAtMs }) => certificateEndsAtMs ?? [])
-  const facts = [
-    versions.length === 1 ? `version ${versions[0]} everywhere` : '',
-    versions.length > 1 ? `versions ${list(versions)}` : '',
-    ends.length > 0 ? `the next certificate expires in ${text(age(Math.min(...ends) - atMs))}` : '',
-  ].filter((fact) => fact !== '')
-  const sentence = facts.join('; ')
-  return sentence === '' ? '' : `${sentence.slice(0, 1).toUpperCase()}${sentence.slice(1)}.`
+const schedulePrefix = 'schedule.'
+const namesMax = 6
+
+export interface RunningFact {
+  readonly term: string
+  readonly href: string
+  readonly text: string
+}
+
+/** Says what the cluster runs. A feature that is not in use, or whose figures are unknown, is left out. */
+export function runningFacts(
+  report: ClusterReport,
+  jobs: JobOverview | null,
+): readonly RunningFact[] {
+  const present = presentOf(membersOf(report))
+  const served = Object.entries(report.applications).flatMap(([name, { nodes }]) =>
+    nodes.length > 0 ? name : [],
+  )
+  const isSchedule = (name: string): boolean => name.startsWith(schedulePrefix)
+  const schedules = served.filter(isSchedule).map((name) => name.slice(schedulePrefix.length))
+  const locks = sum(present.map(({ locksHeld }) => locksHeld))
+  const atLeast = present.some(({ locksHeld }) => locksHeld === undefined) ? 'at least ' : ''
+  const keys = sum(Object.values(report.state ?? {}).map(({ entries }) => entries))
+  return [
+    {
+      term: 'Applications',
+      href: '#applications',
+      text: named(served.filter((name) => !isSchedule(name))) || 'none yet',
+    },
+    { term: 'Jobs', href: '#jobs', text: jobs === null ? '' : describeJobs(jobs) },
+    { term: 'Schedules', href: '#schedules', text: named(schedules) },
+    { term: 'Locks', href: '#locks', text: locks === 0 ? '' : `${atLeast}${count(locks)} held` },
+    { term: 'Topics', href: '#topics', text: named(Object.keys(report.topics ?? {})) },
+    { term: 'State', href: '#state', text: keys === 0 ? '' : `${plural(keys, 'key')} in memory` },
+    {
+      term: 'Version',
+      href: '#nodes',
+      text: named(present.flatMap(({ version }) => version ?? [])),
+    },
+  ].filter(({ text }) => text !== '')
+}
+
+function describeJobs({ applications, missing }: JobOverview): string {
+  if (applications.length === 0) return ''
+  const pending = (['running', 'waiting', 'retrying', 'delayed'] as const).flatMap((state) => {
+    const total = sum(applications.map(({ counts }) => counts?.[state]))
+    return total === 0 ? [] : `${count(total)}\u00a0${state}`
+  })
+  const completed = sum(applications.flatMap((one) => one.completed))
+  const gap = missing.length === 0 ? '' : ` (without ${plural(missing.length, 'node')})`
+  return [...pending, `${count(completed)} completed in the last 15\u00a0min`].join(', ') + gap
+}
+
+function named(names: readonly string[]): string {
+  return list([...new Set(names)].sort(byName), namesMax)
+}
+
+function sum(values: readonly (number | undefined)[]): number {
+  return values.reduce<number>((total, value) => total + (value ?? 0), 0)
 }

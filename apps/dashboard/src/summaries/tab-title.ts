@@ -5,12 +5,14 @@ import { plural } from '../format/names.ts'
 /** The tab title, with the state first so that a narrow tab still shows it: `1 node failed, shop`. */
 export function tabTitle(report: Pick<ClusterReport, 'cluster' | 'nodes' | 'verdict'>): string {
   const { cluster, verdict } = report
-  if (verdict.level === 'well' && !verdict.title.endsWith('unknown')) return `healthy, ${cluster}`
+  const { title, headline = title, problems = [] } = verdict
+  if (verdict.level === 'well' && problems.length === 0 && !title.endsWith('unknown'))
+    return `healthy, ${cluster}`
   const members = membersOf(report)
   const worst = statesByWeight
     .filter((state) => state !== 'alive' && state !== 'left')
     .map((state) => ({ state, count: members.filter((member) => member.state === state).length }))
     .find(({ count }) => count > 0)
-  if (verdict.level !== 'trouble' || worst === undefined) return `${verdict.title}, ${cluster}`
+  if (verdict.level !== 'trouble' || worst === undefined) return `${headline}, ${cluster}`
   return `${plural(worst.count, 'node')} ${worst.state}, ${cluster}`
 }

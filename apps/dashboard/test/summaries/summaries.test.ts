@@ -3,13 +3,14 @@ import { describe, expect, it } from 'vitest'
 import { failuresIn, timelineOf } from '../../src/cluster/timeline.ts'
 import { accountSummary } from '../../src/summaries/account.ts'
 import { applicationsSummary } from '../../src/summaries/applications.ts'
-import { clusterSummary } from '../../src/summaries/cluster.ts'
+import { runningFacts } from '../../src/summaries/cluster.ts'
 import { eventsSummary } from '../../src/summaries/events.ts'
 import { linksSummary } from '../../src/summaries/links.ts'
 import { nodesSummary } from '../../src/summaries/nodes.ts'
 import { requestsSummary } from '../../src/summaries/requests.ts'
 import { tabTitle } from '../../src/summaries/tab-title.ts'
 import { recordCluster, type Scene } from '../recorded-cluster.ts'
+import { overviewOf } from '../recorded-jobs.ts'
 
 const reportOf = (scene: Scene, size = 6) => recordCluster(scene, size).report
 const plain = (words: string): string => words.replaceAll('\u00a0', ' ')
@@ -82,11 +83,18 @@ describe('the summary of', () => {
     expect(accountSummary(reportOf('partial').account)).toMatch(/; excluding shop-4$/)
   })
 
-  it('a healthy cluster shows its version and the next certificate expiry', () => {
-    expect(plain(clusterSummary(well))).toBe(
-      'Version 2.14.0 everywhere; the next certificate expires in 61 days.',
-    )
-    expect(clusterSummary({ nodes: {}, atMs: 0 })).toBe('')
+  it('a healthy cluster says what it runs', () => {
+    const applications = { ...well.applications, 'schedule.report': well.applications.catalog }
+    const nodes = { ...well.nodes, 'shop-1': { ...well.nodes['shop-1'], locksHeld: 2 } }
+    const jobs = overviewOf({ running: 3 }, { completed: [4, 5] })
+    const facts = runningFacts({ ...well, applications, nodes } as typeof well, jobs)
+    expect(facts.map(({ term, text }) => plain(`${term}: ${text}`))).toEqual([
+      'Applications: catalog, notifications, payments and storefront',
+      'Jobs: 3 running, 9 completed in the last 15 min',
+      'Schedules: report',
+      'Locks: at least 2 held',
+      'Version: 2.14.0',
+    ])
   })
 
   it('the tab begins with the state', () => {

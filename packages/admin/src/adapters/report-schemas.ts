@@ -7,9 +7,11 @@ const at = z.number().describe('Unix time in milliseconds')
 const share = z.number().describe('From 0 to 1')
 const state = z.enum(['alive', 'suspect', 'failed', 'left', 'draining'])
 const status = z.enum(['ok', 'degraded', 'draining', 'fail'])
+const severity = z.enum(['minor', 'major', 'critical'])
 
 const room = z.object({
   busy: share,
+  busySinceMs: at.optional(),
   blockedMs: z.number(),
   heapBytes: count,
   heapBytesMax: count,
@@ -44,8 +46,16 @@ export const nodeRow: z.ZodType<NodeRow> = z.object({
             title: z.string(),
             detail: z.string(),
             remedy: z.string(),
-            severity: z.enum(['minor', 'major', 'critical']).exactOptional(),
+            severity: severity.exactOptional(),
             peers: z.array(z.string()).exactOptional(),
+            sinceMs: at.exactOptional(),
+            subject: z
+              .object({
+                kind: z.enum(['queue', 'schedule', 'lock', 'application']),
+                name: z.string(),
+              })
+              .exactOptional(),
+            explains: z.array(z.string()).exactOptional(),
           }),
         )
         .exactOptional(),
@@ -63,6 +73,7 @@ export const nodeRow: z.ZodType<NodeRow> = z.object({
   requestsPerS: z.number().nullable(),
   p99Ms: z.number().nullable(),
   running: count.nullable(),
+  locksHeld: count.optional(),
   startedAtMs: at.nullable(),
   certificateEndsAtMs: at.nullable(),
   page: z.string().nullable().describe("URL of the node's admin port"),
@@ -117,6 +128,19 @@ const slowRequest = z.object({
 
 const names = z.array(z.string())
 
+const verdictProblem = z.object({
+  id: z.string(),
+  check: z.string(),
+  severity,
+  title: z.string(),
+  detail: z.string(),
+  remedy: z.string(),
+  sinceMs: at.nullable(),
+  nodes: names.describe('Empty if all nodes are affected, or if the problem belongs to no node'),
+  evidence: z.string().describe('A URL fragment of the dashboard'),
+  runbook: z.string().nullable(),
+})
+
 const topicRow = z.object({
   nodes: names.describe('Nodes with at least one subscription'),
   subscriptions: count,
@@ -156,6 +180,9 @@ export const clusterReport: z.ZodType<ClusterReport> = z.object({
     why: z.string().nullable(),
     next: z.array(advice),
     canWait: z.array(advice),
+    headline: z.string().optional(),
+    problems: z.array(verdictProblem).optional().describe('One for each cause, at most 100'),
+    notes: z.array(advice.extend({ node: z.string().nullable() })).optional(),
   }),
   nodes: nodeRows,
   account: z.object({

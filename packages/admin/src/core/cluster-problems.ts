@@ -1,86 +1,9 @@
-import { type HealthProblem, healthLevel } from '@nodosum/kernel'
 import type { ClusterReport } from './cluster-report.ts'
-import { formatList } from './format.ts'
-import { explainsFailures } from './membership-problems.ts'
-import { type CheckReport, isPresent } from './node-report.ts'
-import { withProcesses } from './process-names.ts'
+import { type ClusterProblem, mergeProblems } from './merge-problems.ts'
 
-/** A health problem, merged over all nodes that report it. */
-export interface ClusterProblem extends Required<HealthProblem> {
-  /** The name of the health check. */
-  readonly check: string
-  /** The title, and the detail of the first node that reports the problem. */
-  readonly text: string
-}
-
-const bySeverity = ['critical', 'major', 'minor']
-
-/** These checks also see the sessions of clients. Other checks can name a former member, such as a voter. */
-const sessionChecks = ['transport', 'messaging']
+export type { ClusterProblem }
 
 /** Lists the problems of all health checks of the present nodes, most severe first. */
 export function clusterProblems(nodes: ClusterReport['nodes']): readonly ClusterProblem[] {
-  const all = Object.entries(nodes)
-    .filter(([, row]) => isPresent(row))
-    .flatMap(([node, { checks }]) =>
-      checks.flatMap((check) =>
-        problemsOf(check).map((problem) => ({
-          severity: 'major' as const,
-          ...problem,
-          node,
-          check: check.name,
-        })),
-      ),
-    )
-    .filter(
-      ({ check, peers = [] }) =>
-        !sessionChecks.includes(check) ||
-        peers.length === 0 ||
-        peers.some((peer) => Object.hasOwn(nodes, peer)),
-    )
-    .sort(
-      (a, b) =>
-        bySeverity.indexOf(a.severity) - bySeverity.indexOf(b.severity) ||
-        Number(explainsFailures(b.title)) - Number(explainsFailures(a.title)),
-    )
-  const merged = [...Map.groupBy(all, ({ title }) => title).values()].map((group) => {
-    const { node, ...first } = group[0] as (typeof all)[number]
-    const others = [...new Set(group.map((one) => one.node))].slice(1)
-    const also = others.length === 0 ? '' : `; also reported by ${formatList(others)}`
-    const peers = group.every((one) => one.peers?.length)
-      ? [...new Set(group.flatMap((one) => one.peers ?? []))]
-      : []
-    return { ...first, peers, text: `${first.title} (${node}: ${first.detail}${also})` }
-  })
-  return [...drainProblems(nodes), ...merged].map((problem) => ({
-    ...problem,
-    text: withProcesses(problem.text, (name) => nodes[name]),
-  }))
-}
-
-/** A drain is routine for each node, so only the cluster view shows that none is left to work. */
-function drainProblems(nodes: ClusterReport['nodes']): readonly ClusterProblem[] {
-  const present = Object.entries(nodes).filter(([, row]) => isPresent(row))
-  if (present.length === 0 || present.some(([, { state }]) => state !== 'draining')) return []
-  const names = present.map(([node]) => node).toSorted()
-  const title = 'No node accepts work'
-  const detail = `${formatList(names)} ${names.length === 1 ? 'is' : 'are'} draining or drained`
-  const remedy = `Run "nodosum undrain ${names[0]}", or start another node.`
-  const text = `${title} (${detail})`
-  return [{ check: 'drain', severity: 'critical', peers: [], title, detail, remedy, text }]
-}
-
-/** A bad check always yields a problem, even if it comes from an older version. */
-function problemsOf(check: CheckReport): readonly HealthProblem[] {
-  const { name, detail, problems = [] } = check
-  const level = healthLevel(check)
-  if (level === 0 || problems.length > 0) return problems
-  return [
-    {
-      title: `The ${name} check is ${level === 2 ? 'failing' : 'degraded'}`,
-      detail,
-      remedy: 'Check the logs of that node.',
-      severity: level === 2 ? 'critical' : 'major',
-    },
-  ]
+  return mergeProblems(nodes).map(({ reports: _reports, ...problem }) => problem)
 }

@@ -51,6 +51,32 @@ export interface Verdict {
   readonly why: string | null
   readonly next: readonly Advice[]
   readonly canWait: readonly Advice[]
+  /** The heading of `problems`. Older versions report neither it nor the two lists. */
+  readonly headline?: string | undefined
+  /** One entry for each cause, the most severe and then the oldest first. At most 100; `headline` counts all. */
+  readonly problems?: readonly VerdictProblem[] | undefined
+  /** What is over, routine or harmless. If a note has a `node`, its text continues that name. */
+  readonly notes?: readonly (Advice & { readonly node: string | null })[] | undefined
+}
+
+/** One cause of trouble, however many nodes report it. */
+export interface VerdictProblem {
+  /** The same in every report while the problem lasts. */
+  readonly id: string
+  /** The name of its health check, or `members`, `outcomes` or `stats` if only the cluster view shows it. */
+  readonly check: string
+  readonly severity: 'minor' | 'major' | 'critical'
+  readonly title: string
+  readonly detail: string
+  readonly remedy: string
+  /** Null if no node has recorded the start. */
+  readonly sinceMs: number | null
+  /** The affected nodes. Empty if all are affected, or if the problem belongs to no node. */
+  readonly nodes: readonly string[]
+  /** The URL fragment of the dashboard that shows it, such as `#jobs?application=mail`. */
+  readonly evidence: string
+  /** A URL. */
+  readonly runbook: string | null
 }
 
 /** A recommended next step, with an optional link target. */
@@ -82,6 +108,8 @@ export interface NodeRow extends ProcessFacts {
   readonly requestsPerS: number | null
   readonly p99Ms: number | null
   readonly running: number | null
+  /** The locks and singletons that it holds. Older versions do not report it. */
+  readonly locksHeld?: number | undefined
   readonly startedAtMs: number | null
   readonly certificateEndsAtMs: number | null
   /** URL of the node's admin port, if it has one. */

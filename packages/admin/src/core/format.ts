@@ -34,3 +34,11 @@ export function formatList(names: readonly string[]): string {
   const last = shown.at(-1) ?? ''
   return shown.length < 2 ? last : `${shown.slice(0, -1).join(', ')} and ${last}`
 }
+
+/** Natural sort order: `shop-2` before `shop-10`. */
+export function byName(a: string, b: string): number {
+  const padded = (name: string): string =>
+    name.replace(/\d+/g, (digits) => digits.padStart(12, '0'))
+  const [one, other] = [`${padded(a)} ${a}`, `${padded(b)} ${b}`]
+  return Number(one > other) - Number(one < other)
+}

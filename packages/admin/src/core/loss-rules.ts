@@ -10,6 +10,7 @@ import {
   pluralize,
 } from './format.ts'
 import { splitTitle } from './membership-problems.ts'
+import { earliest } from './merge-problems.ts'
 import { isDisposed, type ResourceUsage } from './node-report.ts'
 import { isGeneratedName, processPrefix } from './process-names.ts'
 import {
@@ -87,13 +88,33 @@ export const failed: VerdictRule = {
     return byState(evidence, 'failed')
       .filter(([, { sinceMs }]) => evidence.atMs - sinceMs < failureShownMs)
       .map(([node, row]): Finding => {
-        const when = `${formatAgo(evidence.atMs - row.sinceMs)}${describeLostWork(evidence, node, row.sinceMs)}`
+        const lostWork = describeLostWork(evidence, node, row.sinceMs)
+        const when = `${formatAgo(evidence.atMs - row.sinceMs)}${lostWork}`
         // It is probably running on the other side, and the split has its own remedy.
         if (isSplit && !row.isGone) return { node, happened: `became unreachable ${when}` }
         return {
           node,
           happened: `failed ${when}`,
           why: describeCause(row.room),
+          problem: {
+            id: 'failed',
+            check: 'members',
+            severity: 'critical',
+            title: `${node} failed`,
+            detail: [
+              lostWork.slice('; '.length),
+              describeCause(row.room).replace(/^Unknown/, 'The cause is unknown'),
+            ]
+              .filter((text) => text !== '')
+              .join('. '),
+            sinceMs: row.sinceMs,
+            shared: {
+              title: 'failed',
+              detail: describeCapacity(evidence),
+              remedy:
+                'Check their logs, hosts and network. Restart those with a data directory, and replace the others.',
+            },
+          },
           next: withRunbook(
             `${describeRemedy(node, row)} ${describeCapacity(evidence)}`,
             'node failure',
@@ -148,14 +169,25 @@ export const recovered: VerdictRule = {
 
 export const unknownOutcomes: VerdictRule = {
   name: 'outcomes are unknown',
-  find: ({ account: { unknownNew: unknown } }) => {
+  find: ({ account: { unknownNew: unknown }, incidents }) => {
     if (unknown === 0) return []
     const has = unknown === 1 ? 'has' : 'have'
+    const happened = `${pluralize(unknown, 'message')} ${has} an unknown outcome`
+    const impact =
+      'The receiving node was lost before it confirmed them. The senders got DELIVERY_UNKNOWN.'
     return [
       {
-        happened: `${pluralize(unknown, 'message')} ${has} an unknown outcome`,
-        impact:
-          'The receiving node was lost before it confirmed them. The senders got DELIVERY_UNKNOWN.',
+        happened,
+        impact,
+        problem: {
+          id: 'unknown-outcomes',
+          check: 'outcomes',
+          severity: 'critical',
+          title: happened,
+          detail: impact,
+          sinceMs: earliest(incidents.filter((one) => one.unknown > 0).map(({ atMs }) => atMs)),
+          evidence: '#account',
+        },
         next: withRunbook(
           'Check on the receiver which ones were processed, or make the calls idempotent so that they are retried automatically.',
           'unknown delivery outcomes',

@@ -116,6 +116,7 @@ function nodeRow(input: MergeInput, member: SeenMember): NodeRow {
     requestsPerS: isResponding ? known.requestsPerS : null,
     p99Ms: isResponding ? known.p99Ms : null,
     running: isResponding ? sumOf(applications, 'running') : null,
+    ...(isResponding && report?.locksHeld !== undefined && { locksHeld: report.locksHeld }),
     startedAtMs: report?.startedAtMs ?? null,
     certificateEndsAtMs: report?.certificateEndsAtMs ?? null,
     page: report?.page ?? null,

@@ -22,6 +22,8 @@ export interface NodeReport {
   readonly drain?: DrainProgress | null
   /** Pending jobs in a store that only this node can read. Older versions do not report it. */
   readonly localJobs?: number
+  /** The locks and singletons that it holds. Older versions do not report it. */
+  readonly locksHeld?: number
   /** The state of each member as this node sees it. */
   readonly sees: Readonly<Record<string, MemberState>>
   readonly room: ResourceUsage
@@ -100,6 +102,8 @@ export interface ProcessStats {
 
 /** Resource usage of a process, with the limits. */
 export interface ResourceUsage extends ProcessStats {
+  /** Since when the event loop has been over 80 % busy, if it is. */
+  readonly busySinceMs?: number | undefined
   /** Bytes held by in-flight messages and requests. */
   readonly heldBytes: number
   readonly heldBytesMax: number

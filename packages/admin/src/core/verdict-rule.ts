@@ -1,5 +1,6 @@
-import type { Advice, ClusterReport, NodeRow } from './cluster-report.ts'
+import type { Advice, ClusterReport, NodeRow, VerdictProblem } from './cluster-report.ts'
 import type { DeliveryIncident, Failure } from './delivery-incidents.ts'
+import { isPresent } from './node-report.ts'
 import type { PastFailure } from './past-failures.ts'
 
 /** The input of the rules: the cluster report without its verdict. */
@@ -24,6 +25,16 @@ export interface Finding {
   readonly canWait?: Advice
   /** The problem is already resolved, or is routine, and needs no action. */
   readonly isOver?: boolean
+  /** Its entry in the list of problems. Trouble has none only if another entry covers it. */
+  readonly problem?: FoundProblem
+}
+
+/** Findings with the same `id` share one entry. The defaults come from the finding's `node` and `next`. */
+export interface FoundProblem
+  extends Pick<VerdictProblem, 'id' | 'check' | 'title' | 'detail'>,
+    Partial<Omit<VerdictProblem, 'id' | 'check' | 'title' | 'detail'>> {
+  /** The texts of an entry that several nodes share. The title follows their number, as in `3 nodes failed`. */
+  readonly shared?: Pick<VerdictProblem, 'title' | 'detail' | 'remedy'>
 }
 
 export interface VerdictRule {
@@ -33,11 +44,19 @@ export interface VerdictRule {
 
 const runbooks = 'https://github.com/nodosum/nodosum/blob/main/docs/runbooks'
 
+export function runbookUrl(alert: string): string {
+  return `${runbooks}/${alert}.md`
+}
+
+export function nodeEvidence(node: string): string {
+  return `#node:${encodeURIComponent(node)}`
+}
+
 /** Pairs a piece of advice with a link to the runbook of the matching alert. */
 export function withRunbook(text: string, what: string, alert: string): readonly Advice[] {
   return [
     { text, target: null },
-    { text: `Runbook: ${what}`, target: `${runbooks}/${alert}.md` },
+    { text: `Runbook: ${what}`, target: runbookUrl(alert) },
   ]
 }
 
@@ -51,4 +70,12 @@ export const blockedMs = 200
 
 export function byState(evidence: Evidence, state: NodeRow['state']): [string, NodeRow][] {
   return Object.entries(evidence.nodes).filter(([, row]) => row.state === state)
+}
+
+export function present(evidence: Evidence): [string, NodeRow][] {
+  return Object.entries(evidence.nodes).filter(([, row]) => isPresent(row))
+}
+
+export function hasCheck({ checks }: NodeRow, name: string): boolean {
+  return checks.some((check) => check.name === name)
 }

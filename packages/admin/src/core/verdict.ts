@@ -1,5 +1,6 @@
-import type { Advice, Verdict } from './cluster-report.ts'
+import type { Advice, Verdict, VerdictProblem } from './cluster-report.ts'
 import { pluralize } from './format.ts'
+import { listProblems } from './problem-list.ts'
 import { processPrefix, withProcesses } from './process-names.ts'
 import type { Evidence, Finding } from './verdict-rule.ts'
 import { verdictRules } from './verdict-rules.ts'
@@ -7,6 +8,7 @@ import { verdictRules } from './verdict-rules.ts'
 const happenedMax = 6
 const nextMax = 6
 const canWaitMax = 5
+const problemsMax = 100
 
 /** Summarizes the state of the cluster for an operator. */
 export function verdictOf(evidence: Evidence): Verdict {
@@ -28,9 +30,18 @@ export function verdictOf(evidence: Evidence): Verdict {
   const unknown = others.filter(([node]) => evidence.silent.includes(node)).length
   const healthy = others.length - unknown
   const isAlone = present.length === 1
+  const problems = listProblems(findings, evidence.nodes)
+  // A minor problem does not raise the level, but `nodosum check` warns of it.
+  const isOnlyMinor = trouble.length + unknown === 0 && problems.length > 0
+  const title = isOnlyMinor
+    ? headlineOf(problems)
+    : titleOf({ nodes: counted.length, healthy, unknown }, trouble, evidence.by)
+  const isAboutNodes = findings.every(
+    ({ problem, node }) => problem === undefined || node !== undefined,
+  )
   return {
     level: trouble.length > 0 ? 'trouble' : isAlone ? 'alone' : 'well',
-    title: titleOf({ nodes: counted.length, healthy, unknown }, trouble, evidence.by),
+    title,
     happened: reported
       .slice(0, happenedMax)
       .map(({ node, happened }) => ({ node: node ?? null, text: `${happened}.` })),
@@ -39,7 +50,32 @@ export function verdictOf(evidence: Evidence): Verdict {
     next:
       isAlone && trouble.length === 0 ? [startAnotherAdvice] : advice(findings, 'next', nextMax),
     canWait: advice(findings, 'canWait', canWaitMax),
+    headline: isAboutNodes ? title : headlineOf(problems),
+    problems: problems.slice(0, problemsMax),
+    notes: notesOf(findings.filter(({ problem }) => problem === undefined)),
   }
+}
+
+function headlineOf(problems: readonly VerdictProblem[]): string {
+  const [worst] = problems
+  if (worst !== undefined && problems.length === 1) return worst.title
+  return worst?.severity === 'minor'
+    ? pluralize(problems.length, 'minor problem')
+    : `${pluralize(problems.length, 'problem')} need attention`
+}
+
+function notesOf(findings: readonly Finding[]): Verdict['notes'] {
+  const past = findings.filter(({ happened, isOver }) => happened !== undefined && isOver === true)
+  return [
+    ...past
+      .slice(0, happenedMax)
+      .map(({ node = null, happened }) => ({ node, text: `${happened}.`, target: null })),
+    ...advice(findings, 'canWait', canWaitMax).map(({ text, target }) => ({
+      node: null,
+      text,
+      target: target ?? '#links',
+    })),
+  ]
 }
 
 function nameProcesses(finding: Finding, { nodes }: Evidence): Finding {
@@ -61,14 +97,19 @@ const startAnotherAdvice: Advice = {
 
 /** The status summary of a node that has not joined yet. */
 export function startingVerdict(nodeId: string, waitsFor: string): Verdict {
+  const title = `${nodeId} is starting`
+  const text = `Waiting to join: ${waitsFor}.`
   return {
     level: 'starting',
-    title: `${nodeId} is starting`,
-    happened: [{ node: null, text: `Waiting to join: ${waitsFor}.` }],
+    title,
+    happened: [{ node: null, text }],
     impact: null,
     why: null,
     next: [],
     canWait: [],
+    headline: title,
+    problems: [],
+    notes: [{ node: null, text, target: null }],
   }
 }
 

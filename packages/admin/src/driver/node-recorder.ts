@@ -15,6 +15,7 @@ import { type NodeActivity, PushSchedule } from '../core/push-schedule.ts'
 import { SampleRing } from '../core/sample-ring.ts'
 import { packSamples } from '../core/sample-transfer.ts'
 import { sampleColumns, sampleOf, type Totals, totalsOf } from '../core/samples.ts'
+import { busyRatio } from '../core/verdict-rule.ts'
 import type { AdminNode, AdminSource, NodeStats, ProcessStats } from '../ports.ts'
 import { HistoryReplicator } from './history-replicator.ts'
 import { LastReports } from './last-reports.ts'
@@ -52,6 +53,7 @@ export class NodeRecorder {
   #processStats: ProcessStats
   /** Lateness of the last sample. It includes a suspension of the idle process, which is no long turn. */
   #pausedMs = 0
+  #busySinceMs: number | null = null
   #cachedStats: { readonly stats: NodeStats; readonly takenMs: number } | null = null
   #timer: TimerHandle | null = null
 
@@ -95,8 +97,9 @@ export class NodeRecorder {
     const samplesAfter = isSameBoot ? Number(request.samplesAfter) || 0 : 0
     const eventsAfter = isSameBoot ? Number(request.eventsAfter) || 0 : 0
     const lastOf = Array.isArray(request.lastOf) ? (request.lastOf as readonly string[]) : []
+    const locksHeld = node.quorum?.activity().locks.filter(({ lease }) => lease !== null).length
     return {
-      report: this.#report(node),
+      report: { ...this.#report(node), locksHeld: locksHeld ?? 0 },
       links: request.links ? this.#linkReports(node) : null,
       samples: this.#samples && packSamples(this.#samples, samplesAfter, this.#lastSecond),
       events: this.events.after(eventsAfter),
@@ -187,6 +190,7 @@ export class NodeRecorder {
       room: {
         ...this.#processStats,
         blockedMs: this.#blockedMs,
+        ...(this.#busySinceMs !== null && { busySinceMs: this.#busySinceMs }),
         heldBytes,
         heldBytesMax,
         bufferedBytes,
@@ -230,6 +234,8 @@ export class NodeRecorder {
   /** Records one second of history. Builds a full report only if the peers' copy needs an update. */
   #sample(): void {
     this.#processStats = this.#deps.readProcess()
+    if (this.#processStats.busy > busyRatio) this.#busySinceMs ??= this.#lastSecond * 1_000
+    else this.#busySinceMs = null
     const { node } = this.#deps.source
     // A timer that fires early must not overwrite the previous second's counts.
     if (node === null || this.#lastSecond === this.#sampledSecond) return

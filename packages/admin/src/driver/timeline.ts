@@ -1,4 +1,5 @@
 import type { ClusterEvent } from '../core/cluster-report.ts'
+import { recoveryEvents } from '../core/delivery-incidents.ts'
 import { retainedEventsMax } from '../core/event-ring.ts'
 import { isRecent } from '../core/process-history.ts'
 
@@ -48,10 +49,20 @@ export class Timeline {
     return taken
   }
 
-  /** When a member entered this state, if an event recorded it. */
+  /** When the first node saw a member enter this state, so that later witnesses do not move the time. */
   sinceOf(nodeId: string, state: string): number | undefined {
-    return this.#events.findLast(
-      ({ event, node }) => event === `member.${state}` && node === nodeId,
-    )?.atMs
+    const witnesses = new Set<string>()
+    let sinceMs: number | undefined
+    for (const { event, node, by, atMs } of this.#events) {
+      if (node !== nodeId) continue
+      const isEntry = event === `member.${state}`
+      // A node that has just started sees every member join, which does not end that member's state.
+      const hasEnded = witnesses.has(by) && (isEntry || recoveryEvents.has(event))
+      if (hasEnded || event === 'member.restarted') witnesses.clear()
+      if (!isEntry) continue
+      if (witnesses.size === 0) sinceMs = atMs
+      witnesses.add(by)
+    }
+    return sinceMs
   }
 }

@@ -1,7 +1,9 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
+import type { HealthProblem } from '@nodosum/kernel'
 import { describe, expect, it } from 'vitest'
 import type { LinkRow, NodeRow } from '../../src/core/cluster-report.ts'
+import { listedVerdict } from '../../src/core/listed-verdict.ts'
 import { verdictOf } from '../../src/core/verdict.ts'
 import type { Evidence } from '../../src/core/verdict-rule.ts'
 import { verdictRules } from '../../src/core/verdict-rules.ts'
@@ -276,5 +278,77 @@ describe('the verdict', () => {
       .flatMap(({ target }) => target?.split('docs/runbooks/')[1] ?? [])
     expect(targets.length).toBeGreaterThan(5)
     expect(targets.filter((target) => !pages.includes(target))).toEqual([])
+  })
+})
+
+describe('the list of problems', () => {
+  const reporting = (...found: readonly Partial<HealthProblem>[]): NodeRow => {
+    const problems = found.map((one) => ({
+      title: 'Slow',
+      detail: 'dust',
+      remedy: 'Sweep.',
+      ...one,
+    }))
+    return { ...healthy, checks: [{ name: 'floor', status: 'degraded', detail: '', problems }] }
+  }
+  const listOf = (nodes: Evidence['nodes']) => verdictOf(evidence({ nodes })).problems
+
+  it.each(cases)('has one entry with a remedy, or one note, if %s', (_, given) => {
+    const { level, headline, problems = [], notes = [] } = verdictOf(given)
+    expect(level === 'trouble' ? problems : [...problems, ...notes]).toHaveLength(1)
+    for (const { remedy, evidence: link } of problems) {
+      expect(`${link} ${remedy}`).toMatch(/^#\S+ \w.*\.$/)
+      expect(headline).not.toMatch(/^All/)
+    }
+  })
+
+  it('has one entry for a cause on several nodes, which is the same whichever node collects it', () => {
+    const a = reporting({ sinceMs: 9, detail: '3 calls' })
+    const b = reporting({ sinceMs: 5, detail: '4 calls' })
+    expect(listOf({ a, b })).toMatchObject([
+      { sinceMs: 5, nodes: [], detail: '3 calls (one of 2 nodes).', evidence: '#node:a' },
+    ])
+    expect(listOf({ b, a })).toEqual(listOf({ a, b }))
+    expect(listOf({ b, c: healthy, a })).toMatchObject([{ nodes: ['a', 'b'] }])
+  })
+
+  it('merges failed nodes, and sorts by severity and then by age', () => {
+    const down: NodeRow = { ...healthy, state: 'failed', sinceMs: atMs }
+    const a = reporting(
+      { title: 'Small', severity: 'minor', sinceMs: 1 },
+      { title: 'New', sinceMs: 3 },
+      { title: 'Old', sinceMs: 2 },
+    )
+    const { headline, problems } = verdictOf(evidence({ nodes: { a, c: down, b: down } }))
+    expect(headline).toBe('4 problems need attention')
+    expect(problems?.map(({ title }) => title)).toEqual(['2 nodes failed', 'Old', 'New', 'Small'])
+    expect(problems?.[0]?.nodes).toEqual(['b', 'c'])
+  })
+
+  it("omits what another node's problem explains, but never both of two problems", () => {
+    const a = reporting({ title: 'Hung', explains: ['Slow'] })
+    expect(listOf({ b: reporting({}), a })).toMatchObject([{ title: 'Hung' }])
+    expect(listOf({ a, b: reporting({ explains: ['Hung'] }) })).toHaveLength(1)
+  })
+
+  it.each([
+    ['queue', '#jobs?application=a%26b'],
+    ['lock', '#locks?search=a%26b'],
+    ['schedule', '#schedules'],
+  ] as const)('links to a %s, and does not blame the node that reports it', (kind, link) => {
+    const a = reporting({ subject: { kind, name: 'a&b' } })
+    expect(listOf({ a, b: healthy })).toMatchObject([{ evidence: link, nodes: [] }])
+  })
+
+  it('does not call a cluster with a minor problem healthy', () => {
+    expect(verdictOf(evidence({}, reporting({ severity: 'minor' })))).toMatchObject({
+      title: 'Slow',
+      headline: 'Slow',
+    })
+  })
+
+  it.each(cases)("is derived from an older node's report if %s", (_, given) => {
+    const { problems, notes, headline, ...verdict } = verdictOf(given)
+    expect(listedVerdict({ ...given, verdict })).toMatchObject({ problems, notes, headline })
   })
 })

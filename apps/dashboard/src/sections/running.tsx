@@ -1,0 +1,20 @@
+import type { ClusterReport, JobOverview } from '@nodosum/admin'
+import { Fragment } from 'preact'
+import { storePauseFactor } from '../live/jobs.ts'
+import { usePolled } from '../live/polled.ts'
+import { runningFacts } from '../summaries/cluster.ts'
+
+const pollIntervalMs = 10_000
+
+/** What the cluster runs, as the entries of a description list. */
+export function Running({ report }: { report: ClusterReport }) {
+  const { data, error } = usePolled<JobOverview>('job-overview', pollIntervalMs, storePauseFactor)
+  return runningFacts(report, error === null ? data : null).map(({ term, href, text }) => (
+    <Fragment key={term}>
+      <dt>
+        <a href={href}>{term}</a>
+      </dt>
+      <dd>{text}</dd>
+    </Fragment>
+  ))
+}

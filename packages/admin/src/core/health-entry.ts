@@ -1,0 +1,56 @@
+import type { ClusterReport } from './cluster-report.ts'
+import { byName } from './format.ts'
+import type { MergedProblem } from './merge-problems.ts'
+import { isPresent } from './node-report.ts'
+import { type FoundProblem, nodeEvidence } from './verdict-rule.ts'
+
+/** The evidence of any other check is in the details of a node that reports it. */
+const evidenceByCheck: ReadonlyMap<string, string> = new Map([
+  ['jobs', '#jobs'],
+  ['stranded-jobs', '#nodes'],
+  ['dead-letters', '#dead'],
+  ['schedules', '#schedules'],
+  ['quorum', '#locks'],
+  ['topics', '#topics'],
+  ['handlers', '#applications'],
+  ['drain', '#nodes'],
+])
+
+/** The nodes that report these checks are witnesses, and are not affected themselves. */
+const witnessedChecks = ['dead-letters', 'stranded-jobs']
+
+/** Describes a health problem for the list, in the same words whichever node collected the report. */
+export function healthEntry(problem: MergedProblem, rows: ClusterReport['nodes']): FoundProblem {
+  const { check, title, severity, subject, peers, sinceMs = null } = problem
+  const reports = problem.reports.toSorted((a, b) => byName(a.node, b.node))
+  const reporters = new Set(reports.map(({ node }) => node))
+  const quoted = reports.find((one) => one.severity === severity)
+  const { detail, remedy } = quoted ?? problem
+  const isShared =
+    witnessedChecks.includes(check) || (subject !== undefined && subject.kind !== 'application')
+  const isLocal = !isShared || detail.includes('this node')
+  const isAnySpared = Object.entries(rows).some(
+    ([node, row]) => isPresent(row) && !reporters.has(node) && !peers.includes(node),
+  )
+  // One node's figures must not pass for the total.
+  const isSample = reporters.size > 1 && isLocal && /\d|this node/.test(detail)
+  return {
+    id: title,
+    check,
+    severity,
+    title,
+    detail: isSample ? `${detail} (one of ${reporters.size} nodes)` : detail,
+    remedy,
+    sinceMs,
+    nodes: isLocal && isAnySpared ? [...reporters] : [],
+    evidence: evidenceOf(problem) ?? nodeEvidence(quoted?.node ?? ''),
+  }
+}
+
+function evidenceOf({ check, subject }: MergedProblem): string | undefined {
+  const name = encodeURIComponent(subject?.name.toWellFormed() ?? '')
+  if (subject?.kind === 'queue') return `#jobs?application=${name}`
+  if (subject?.kind === 'lock') return `#locks?search=${name}`
+  if (subject?.kind === 'schedule') return '#schedules'
+  return evidenceByCheck.get(check)
+}
