@@ -11,6 +11,7 @@ import { delay, fastForward, until } from './clock.ts'
 import { handlerSlots } from './cluster.ts'
 import { each } from './each.ts'
 import { type Guarantee, needsStore } from './guarantee.ts'
+import { healthGuarantees } from './health-guarantees.ts'
 import { jobGuarantees } from './job-guarantees.ts'
 import { isSecondRelease } from './libraries.ts'
 import { lockGuarantees } from './lock-guarantees.ts'
@@ -542,6 +543,7 @@ export const guarantees = [
   },
   ...accessGuarantees,
   ...jobGuarantees,
+  ...healthGuarantees,
   ...stateGuarantees,
   ...rateLimitGuarantees,
   ...topicGuarantees,

@@ -6,7 +6,16 @@ import { type Library, workspaceLibrary } from './libraries.ts'
 const task = () =>
   job({ payload: z.string(), result: z.unknown(), progress: z.number(), redeliveryMinMs: 20 })
 /** `controlled` belongs to the check that pauses it and changes all of its jobs. */
-export const tasks = contract('tasks', { run: task(), controlled: task() })
+export const tasks = contract('tasks', {
+  run: task(),
+  controlled: task(),
+  brief: job({
+    payload: z.string(),
+    result: z.unknown(),
+    progress: z.number(),
+    expectedDurationMs: 200,
+  }),
+})
 
 type Handler = (context: JobContext<number>, worker: string) => unknown
 
@@ -23,6 +32,6 @@ export class Tasks {
     if (library !== workspaceLibrary) return []
     const run = (payload: string, context: JobContext<number>) =>
       (this.#handlers[Number(payload)] as Handler)(context, node)
-    return [tasks.implement({ run, controlled: run })]
+    return [tasks.implement({ run, controlled: run, brief: run })]
   }
 }

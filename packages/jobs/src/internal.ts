@@ -26,13 +26,21 @@ export {
 export {
   type ClusterLimits,
   checkBackoff,
+  handlerOptions,
   type JobOptions,
   jobOptions,
   transactionOptions,
   workerOptions,
 } from './job-options.ts'
 export { type Check, isRecord, isText, isTextMap, parseRecord } from './json-checks.ts'
-export type { DeadLetterFormat, DeliveryFailure, HandoffChannel, JobEvent } from './ports.ts'
+export type {
+  DeadLetterFormat,
+  DeliveryFailure,
+  HandoffChannel,
+  JobEvent,
+  WorkerStatus,
+} from './ports.ts'
+export { backlogTitle, failingHandlerTitle, stuckJobsTitle } from './problem-titles.ts'
 export {
   type AccessContext,
   authorizeChange,
@@ -58,6 +66,7 @@ export type { Job, JobFeatures, JobStatus } from './records/job-status.ts'
 export { encodeValue, progressBytesMax } from './records/job-values.ts'
 export { checkTransaction, requireRecords, requireShared } from './records/store-support.ts'
 export type { StoredSnapshot } from './stats/snapshot.ts'
+export { type JobInProgress, stuckJobProblems } from './stats/stuck-jobs.ts'
 export { JobReporter, RecentResults, type ResultRequest } from './waiters/job-reporter.ts'
 export { JobWaiters } from './waiters/job-waiters.ts'
 export { JobWatchers } from './waiters/job-watchers.ts'
@@ -98,3 +107,4 @@ export {
   upgradedWorker,
 } from './workers/worker-route.ts'
 export { type SuspectGate, WorkerSlots } from './workers/worker-slots.ts'
+export { type RateLimitedRequest, workerStatus } from './workers/worker-status.ts'

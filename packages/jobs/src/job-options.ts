@@ -36,14 +36,16 @@ export function integer(min: number, max: number): CallOption {
 /** Upper limit of `expiresInMs`: one year. */
 const expiresInMsLimit = 31_536_000_000
 
+const upToAYear: CallOption = {
+  takes: `a number of milliseconds from 1 to ${expiresInMsLimit}`,
+  accepts: (value) => typeof value === 'number' && value >= 1 && value <= expiresInMsLimit,
+}
+
+/** The options of a method or schedule that only its workers read, so they are not stored with its jobs. */
+export const handlerOptions: CallOptions = new Map([['expectedDurationMs', upToAYear]])
+
 export const jobOptions: CallOptions = new Map([
-  [
-    'expiresInMs',
-    {
-      takes: `a number of milliseconds from 1 to ${expiresInMsLimit}`,
-      accepts: (value) => typeof value === 'number' && value >= 1 && value <= expiresInMsLimit,
-    },
-  ],
+  ['expiresInMs', upToAYear],
   ['deliveriesMax', integer(1, 100)],
   ['redeliveryMinMs', callDuration(1)],
   ['redeliveryMaxMs', callDuration(1)],

@@ -92,6 +92,7 @@ export interface OutboxDependencies<
   readonly formatEnvelope?: ((call: Envelope) => string) | undefined
   /** Receives the store's pauses with each poll. `workers` must obey them. */
   readonly pauses?: Pauses | undefined
+  readonly workerStatus?: WorkerStatus | undefined
   readonly onJobEvent?: ((event: JobEvent) => void) | undefined
   /** Makes one delivery attempt. The message is acked when the promise resolves. */
   deliver(message: StoredMessage, call: Call, slot?: Slot): Promise<unknown>
@@ -112,4 +113,13 @@ export interface HandoffChannel<Sender> {
     options: { readonly attemptsMax: number; readonly timeoutMs: number },
   ): Promise<unknown>
   onRequest(handler: (payload: unknown, sender: Sender) => Promise<void>): unknown
+}
+
+/** What the health check and the job report need to know of the cluster's workers. */
+export interface WorkerStatus {
+  hasWorker(application: string): boolean
+  /** Whether `clusterRate` is holding the application's jobs back. It never rejects. */
+  isRateLimited(application: string): Promise<boolean>
+  /** Lists the applications whose jobs hang on this node. */
+  stuckHere(): readonly string[]
 }

@@ -266,6 +266,7 @@ export class Quorum {
     const { voters, vote, held } = this.snapshot()
     const store = this.#store
     const failing = [store, ...this.#singletons].flatMap((part) => part?.problem ?? [])
+    failing.push(...this.#dependencies.locks.problems())
     if (store !== undefined) {
       return healthCheck('quorum', `${held.length} locks held in ${store.description}`, failing)
     }

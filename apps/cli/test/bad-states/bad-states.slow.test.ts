@@ -9,9 +9,11 @@ import { rules } from '../../src/check/rules.ts'
 import { fullFrame } from '../../src/top/frame.ts'
 import { nodosum, startCluster } from '../cluster.ts'
 import type { BadState } from './bad-state.ts'
+import { harmlessStates } from './harmless-states.ts'
 import { realStates } from './real-states.ts'
 import { runRuleTests, Scrapes } from './scrapes.ts'
-import { enqueue, stockKeeper, virtualStates, work } from './virtual-states.ts'
+import { stuckStates } from './stuck-states.ts'
+import { enqueue, stockKeeper, type VirtualState, virtualStates, work } from './virtual-states.ts'
 
 vi.setConfig({ testTimeout: 180_000 })
 
@@ -24,18 +26,23 @@ function hideLoad(): void {
   vi.spyOn(ProcessMeter.prototype, 'read').mockReturnValue(idle)
 }
 
-async function startVirtual(hasVoters = false) {
+async function startVirtual({
+  hasVoters,
+  hasSharedStore,
+  applications,
+}: Partial<VirtualState> = {}) {
   hideLoad()
   const nodes = ['a', 'b', 'c']
   const routes = new Map<string, (path: string) => Promise<Response>>()
   const cluster = await createTestCluster({
     nodes,
     time: 'virtual',
-    options: {
-      applications: [stockKeeper],
+    sharedStore: hasSharedStore,
+    options: (id) => ({
+      applications: [stockKeeper, ...(applications?.(id) ?? [])],
       voters: hasVoters ? nodes : undefined,
       layers: { messaging: { backlogToleratedMs: 30_000, handlerConcurrencyMax: 4 } },
-    },
+    }),
     applications: async (node) => {
       const handler = adminHandler(node, { tokens: { read: token } })
       const headers = { authorization: `Bearer ${token}`, host: 'localhost' }
@@ -91,20 +98,25 @@ async function expectProbes(
   expect((await get('/readyz')).status).toBe(readyStatus)
 }
 
-test.for(virtualStates)('reports that $name, until it is fixed', async (state) => {
-  const { cluster, get, report, scrapes, scrape, loaded } = await startVirtual(state.hasVoters)
-  const fix = await state.provoke(cluster)
-  await cluster.advance(60_000)
-  expectReported(await report(), state)
-  await expectProbes(get, state.readyStatus)
-  await scrape()
-  ruleTests.push(scrapes.toRuleTest(state.name, state.alert))
-  await fix()
-  await loaded()
-  await cluster.converge()
-  await cluster.advance(20_000)
-  expectHealthy(await report())
-})
+test.for([...virtualStates, ...stuckStates])(
+  'reports that $name, until it is fixed',
+  async (state) => {
+    const { cluster, get, report, scrapes, scrape, loaded } = await startVirtual(state)
+    const fix = await state.provoke(cluster)
+    await cluster.advance(state.afterMs ?? 60_000)
+    expectReported(await report(), state)
+    await expectProbes(get, state.readyStatus)
+    await scrape()
+    ruleTests.push(scrapes.toRuleTest(state.name, state.alert))
+    await fix()
+    await loaded()
+    await cluster.converge()
+    await cluster.advance(20_000)
+    // A problem has a minute to clear.
+    if ((await report()).verdict.level !== 'well') await cluster.advance(35_000)
+    expectHealthy(await report())
+  },
+)
 
 test.for(realStates)('reports that $name, until it is fixed', async (state) => {
   hideLoad()
@@ -177,6 +189,25 @@ test('reports nothing for an idle cluster, delayed jobs, a few retries and a rol
     await expectQuiet(5_000)
   }
   ruleTests.push(scrapes.toRuleTest('normal operation', null))
+})
+
+test('reports nothing for any harmless state, also after five minutes', async () => {
+  const workloads = Object.values(harmlessStates)
+  const { cluster, report, scrapes, scrape } = await startVirtual({
+    hasSharedStore: true,
+    applications: (id) => workloads.flatMap(({ applications }) => applications?.(id) ?? []),
+  })
+  for (const { start } of workloads) await start(cluster)
+  for (let elapsedMs = 0; elapsedMs < 360_000; elapsedMs += 20_000) {
+    await cluster.advance(20_000)
+    const checks = cluster.nodes.flatMap((node) => node.health().checks)
+    expect(checks.flatMap(({ problems = [] }) => problems)).toEqual([])
+  }
+  const seen = await report()
+  expectHealthy(seen)
+  expect(checkOf(seen)).toMatch(/^NODOSUM OK/)
+  await scrape()
+  ruleTests.push(scrapes.toRuleTest('harmless states', null))
 })
 
 test('the shipped alerts fire on the scrapes of each bad state above, and on no others', () => {

@@ -56,10 +56,16 @@ export function work(
     .onMessage((job) => send(Number(job)))
 }
 
-/** States that take minutes to develop, on the nodes a, b and c in virtual time. */
-export const virtualStates: readonly (BadState<TestCluster> & {
+export interface VirtualState extends BadState<TestCluster> {
+  readonly applications?: ((nodeId: string) => readonly Implementation[]) | undefined
   readonly hasVoters?: boolean
-})[] = [
+  readonly hasSharedStore?: boolean
+  /** When the state must be reported. Default: after a minute. */
+  readonly afterMs?: number
+}
+
+/** States that take minutes to develop, on the nodes a, b and c in virtual time. */
+export const virtualStates: readonly VirtualState[] = [
   {
     name: 'every job fails',
     provoke: async (cluster) => {
@@ -68,7 +74,7 @@ export const virtualStates: readonly (BadState<TestCluster> & {
       await enqueue(cluster, 'a', 12, { redeliveryMinMs: 5_000, redeliveryMaxMs: 5_000 })
       return fix
     },
-    title: /^Jobs of mail are failing/,
+    title: /^Jobs of mail are failing$/,
     remedy: 'nodosum jobs list',
     level: 'WARNING',
     alert: warningOf('jobs'),
@@ -90,6 +96,7 @@ export const virtualStates: readonly (BadState<TestCluster> & {
       await call(-1)
       return () => call(1)
     },
+    afterMs: 30_000,
     title: /^The handler of stock\/reserve is failing$/,
     remedy: 'roll back',
     level: 'WARNING',
@@ -101,7 +108,7 @@ export const virtualStates: readonly (BadState<TestCluster> & {
       await enqueue(cluster, 'a', 1)
       return () => work(cluster, 'b')
     },
-    title: /^Jobs of mail are waiting too long$/,
+    title: /^Jobs of mail have no worker$/,
     remedy: 'Start a node that handles mail',
     level: 'WARNING',
     alert: warningOf('jobs'),

@@ -20,6 +20,8 @@ export interface ApplicationJobs extends Omit<Activity, 'errors'> {
   readonly backlogFromMs: number | null
   /** What the `jobs` health check of any node says of it. Absent if none names it. */
   readonly verdicts?: readonly ('failing' | 'backlog')[] | undefined
+  /** The nodes on which its jobs hang. Absent if there are none. */
+  readonly stuckOn?: readonly string[] | undefined
   readonly errors: readonly (Omit<Activity['errors'][number], 'group'> & {
     readonly node: string
   })[]
@@ -63,6 +65,11 @@ export function mergeJobReports(
   const counts = byApplication(stores.flatMap((store) => store.counts))
   const backlogs = backlogTimes(byStore.values())
   const verdicts = byApplication(reports.flatMap((report) => report.verdicts ?? []))
+  const stuck = byApplication(
+    reports.flatMap((report) =>
+      (report.stuck ?? []).map((application) => ({ application, node: report.node })),
+    ),
+  )
   const activity = byApplication(
     reports.flatMap(({ node, activity }) => activity.map((one) => ({ ...one, node }))),
   )
@@ -79,6 +86,7 @@ export function mergeJobReports(
         ...(verdicts.has(application) && {
           verdicts: [...new Set(verdicts.get(application)?.map(({ verdict }) => verdict))],
         }),
+        ...(stuck.has(application) && { stuckOn: stuck.get(application)?.map(({ node }) => node) }),
         ...sumActivity(activity.get(application) ?? []),
       })),
     stores: stores.map(({ node, sharedId, countedAgoMs, problem }) => ({

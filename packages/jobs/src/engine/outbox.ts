@@ -17,8 +17,16 @@ import {
 import { within } from '@nodosum/kernel/internal'
 import type { DeadLetterSummary, Envelope, OutboxDependencies } from '../ports.ts'
 import { checkTransaction, noTransactionsError } from '../records/store-support.ts'
-import { deadLettersHealth, jobsHealth, judgeQueue, storeHealth } from '../stats/health.ts'
+import {
+  deadLettersHealth,
+  isHeldUp,
+  jobsHealth,
+  judgeQueue,
+  storeHealth,
+} from '../stats/health.ts'
+import type { QueueProgress } from '../stats/job-stats.ts'
 import type { StoredSnapshot } from '../stats/snapshot.ts'
+import { WaitCauses } from '../stats/wait-causes.ts'
 import type { Claim } from './claimer.ts'
 import { Cleaner } from './cleaner.ts'
 import { Completer } from './completer.ts'
@@ -96,6 +104,7 @@ export class Outbox<
   readonly #completer: Completer<Call>
   readonly #workers: Workers<Call>
   readonly #cleaner: Cleaner
+  readonly #waitCauses: WaitCauses
   readonly #transactions: TransactionCheck
   /** Message id prefix. Random for each outbox, so that ids do not repeat after a store is restored. */
   readonly #idPrefix: string
@@ -124,7 +133,11 @@ export class Outbox<
     const parts = { ...shared, poller, completer: this.#completer, recorder: this.recorder }
     this.#executor = new Executor<Call>(parts)
     const ticker = new Ticker<Call>({ ...parts, newId: () => this.#newId() })
-    poller.onPolled = (nextTickMs) => ticker.polled(nextTickMs)
+    this.#waitCauses = new WaitCauses(dependencies)
+    poller.onPolled = (nextTickMs) => {
+      ticker.polled(nextTickMs)
+      this.#waitCauses.update(state.jobs.progress())
+    }
     lease.onLost = (message) => this.#executor.running.find(message)?.slot?.abort?.()
     this.deadLetters = new DeadLetters(async () => ({ ...dependencies, wake: () => this.wake() }))
     const transactions = new TransactionCheck(shared)
@@ -438,7 +451,8 @@ export class Outbox<
       ...jobs.latest(),
       ...(problem?.code === 'ERR_NODOSUM_STORE_FAILED' && { problem: problem.message }),
       backlogToleratedMs: this.#dependencies.options.backlogToleratedMs,
-      verdicts: jobs.progress().flatMap((queue) => {
+      stuck: this.#dependencies.workerStatus?.stuckHere() ?? [],
+      verdicts: this.#queueProgress().flatMap((queue) => {
         const verdict = judgeQueue(queue, this.#dependencies.options)
         return verdict === null ? [] : { application: queue.application, verdict }
       }),
@@ -458,14 +472,28 @@ export class Outbox<
   /** Reports failing jobs, an ageing backlog and dead letters. It uses the last count, and never queries the store. */
   jobHealth(others: readonly HealthProblem[] = []): HealthCheck[] {
     const { store, options } = this.#dependencies
-    const queues = this.#state.jobs.progress().map((queue) => ({
-      ...queue,
-      isPaused: this.#dependencies.pauses?.affects(queue.application),
-    }))
+    const queues = this.#queueProgress()
+    const context = {
+      options,
+      isShared: this.#lease.isShared,
+      wallMs: this.#nowMs(),
+      failedMethods: (application: string) => this.#state.activity.failedMethods(application),
+    }
     return [
-      jobsHealth(queues, options, this.#lease.isShared, [...others, ...this.#cleaner.abandoned]),
+      jobsHealth(queues, context, [...others, ...this.#cleaner.abandoned]),
       deadLettersHealth(store.figures.dead, queues, options),
     ]
+  }
+
+  /** Whether jobs of the application are waiting for a free worker. @internal */
+  hasWaitingJobs(application: string): boolean {
+    return this.#queueProgress().some(
+      (queue) => queue.application === application && isHeldUp(queue),
+    )
+  }
+
+  #queueProgress(): QueueProgress[] {
+    return this.#state.jobs.progress().map((queue) => this.#waitCauses.explain(queue))
   }
 
   /** Stops claiming messages, and resolves when those in flight have finished. Does not close the store. */

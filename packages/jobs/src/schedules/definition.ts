@@ -6,6 +6,7 @@ import {
   callDuration,
   described,
 } from '@nodosum/kernel/options'
+import { handlerOptions } from '../job-options.ts'
 import type { JobContext, RetryOptions, ScheduleJobs } from './ports.ts'
 import { describeTiming, type Timing, ticksOf } from './timing.ts'
 
@@ -23,6 +24,8 @@ export interface ScheduleOptions extends RetryOptions {
   readonly missedAfterMs?: number | undefined
   /** Applies to a tick that is due while an earlier one is running or retrying. Default: `wait`. */
   readonly overlap?: 'wait' | 'skip' | 'allow' | undefined
+  /** How long a run may take before the health check reports it as stuck, 1 ms to a year. Default: five minutes. */
+  readonly expectedDurationMs?: number | undefined
 }
 
 /** The argument of a schedule's handler. */
@@ -39,6 +42,7 @@ export interface Definition {
   readonly missed: NonNullable<ScheduleOptions['missed']>
   readonly missedAfterMs: number
   readonly overlap: NonNullable<ScheduleOptions['overlap']>
+  readonly expectedDurationMs?: number | undefined
   readonly retry: RetryOptions & { readonly deliveriesMax: number }
 }
 
@@ -70,6 +74,7 @@ export const timingOptions: CallOptions = new Map([
 
 const scheduleOptions: CallOptions = new Map([
   ...timingOptions,
+  ...handlerOptions,
   ['missed', callChoice('latest', 'all', 'skip')],
   ['missedAfterMs', callDuration(1_000)],
   ['overlap', callChoice('wait', 'skip', 'allow')],
@@ -87,14 +92,14 @@ export function parseDefinition(
     throw invalid(`takes a name of 1 to 40 characters of A-Z a-z 0-9 . _ -, not ${described(name)}`)
   }
   jobs.checkOptions(scheduleCall, options ?? null, scheduleOptions)
-  const { cron, everyMs, timeZone, ...policy } = options
+  const { cron, everyMs, timeZone, expectedDurationMs, ...policy } = options
   const { missed = 'latest', missedAfterMs = 60_000, overlap = 'wait', ...retry } = policy
   if (missed === 'all' && overlap === 'skip')
     throw invalid(
       "cannot combine missed: 'all' with overlap: 'skip', which would skip the missed ticks",
     )
   return {
-    ...{ name, missed, missedAfterMs, overlap },
+    ...{ name, missed, missedAfterMs, overlap, expectedDurationMs },
     timing: parseTiming({ cron, everyMs, timeZone }, nowMs),
     retry: { ...retry, deliveriesMax: retry.deliveriesMax ?? deliveriesMaxDefault },
   }
@@ -117,7 +122,9 @@ export function parseTiming(
   try {
     if (Number.isFinite(ticksOf(timing)(nowMs))) return timing
   } catch (error) {
-    reason = (error as Error).message
+    reason = (error as Error).message.replace('CronPattern: ', '')
+    if (reason.includes('Invalid time zone'))
+      reason = `${timeZone} is not a time zone; use an IANA name such as Europe/Paris`
   }
   throw invalid(`cannot use ${describeTiming(timing)}: ${reason}`, call)
 }

@@ -192,7 +192,9 @@ export class Planner {
     if (cursorMs - this.#wallMs() > clockSkewMaxMs) {
       return `is planned until ${new Date(cursorMs).toISOString()}, ahead of this node's clock; correct the clock, or pause and resume the schedule`
     }
-    if (lateMs <= this.#definition.missedAfterMs || unfinished[0] === undefined) return null
+    const { missedAfterMs, expectedDurationMs = 0 } = this.#definition
+    if (lateMs <= Math.max(missedAfterMs, expectedDurationMs) || unfinished[0] === undefined)
+      return null
     return `is ${Math.round(lateMs / 1_000)} s behind, waiting for job ${jobIdOf(this.#definition.name, unfinished[0])}`
   }
 

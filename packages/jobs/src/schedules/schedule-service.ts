@@ -10,6 +10,7 @@ import {
 } from './definition.ts'
 import { Planner } from './planner.ts'
 import type { ScheduleDependencies } from './ports.ts'
+import { type DeclaredSchedule, scheduleProblem } from './schedule-health.ts'
 import {
   clockSkewMaxMs,
   jobIdOf,
@@ -61,7 +62,7 @@ export interface Schedules {
 export class ScheduleService implements Schedules {
   readonly #dependencies: ScheduleDependencies
   /** Bounded by the job engine's limit on applications. */
-  readonly #planners = new Map<string, Planner>()
+  readonly #schedules = new Map<string, DeclaredSchedule>()
   readonly #closing = newAbortController()
 
   constructor(dependencies: ScheduleDependencies) {
@@ -77,7 +78,7 @@ export class ScheduleService implements Schedules {
     const { jobs, quorum, scheduler, logger } = this.#dependencies
     const definition = parseDefinition(name, options, jobs, scheduler.wallMs())
     checkFunction(scheduleCall, handler, 'which runs for each tick')
-    if (this.#planners.has(name)) {
+    if (this.#schedules.has(name)) {
       const message = `${scheduleCall}: this node already has a schedule "${name}"`
       throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
     }
@@ -90,7 +91,7 @@ export class ScheduleService implements Schedules {
       await runner.run(payload, context)
       planner.wake()
     })
-    this.#planners.set(name, planner)
+    this.#schedules.set(name, { planner, runner })
     quorum.singleton(`nodosum.schedule/${name}`, ({ signal }) => planner.lead(signal))
   }
 
@@ -142,17 +143,11 @@ export class ScheduleService implements Schedules {
 
   /** Returns no check on a node without schedules. */
   health(): HealthCheck[] {
-    if (this.#planners.size === 0) return []
-    const problems = [...this.#planners].flatMap(([name, { problem }]) =>
-      problem === null
-        ? []
-        : {
-            title: `Schedule ${name} is failing or late`,
-            detail: problem,
-            remedy: 'Find its last error and its unfinished jobs with "nodosum schedules list".',
-          },
+    if (this.#schedules.size === 0) return []
+    const problems = [...this.#schedules].flatMap(
+      ([name, schedule]) => scheduleProblem(name, schedule, this.#dependencies.scheduler) ?? [],
     )
-    return [healthCheck('schedules', `${this.#planners.size} declared`, problems)]
+    return [healthCheck('schedules', `${this.#schedules.size} declared`, problems)]
   }
 
   /** Stops recording results. The planners stop with the quorum's other singletons. */
@@ -182,7 +177,7 @@ export class ScheduleService implements Schedules {
     const { after } = await new StateRegister(quorum, name).update((state) =>
       change(state, Math.floor(scheduler.wallMs())),
     )
-    this.#planners.get(name)?.wake()
+    this.#schedules.get(name)?.planner.wake()
     return after
   }
 

@@ -1,5 +1,5 @@
 import { type AbortSignal, isNodosumError, NodosumError } from '@nodosum/kernel'
-import { isTransient, sleep } from '@nodosum/kernel/internal'
+import { isTransient, sleep, stuckAfterMs } from '@nodosum/kernel/internal'
 import { withLinkedSignal } from '@nodosum/kernel/node/internal'
 import type { Definition, ScheduleContext } from './definition.ts'
 import type { JobContext, ScheduleDependencies, ScheduleLease } from './ports.ts'
@@ -18,6 +18,8 @@ export class TickRunner {
   readonly #dependencies: ScheduleDependencies
   readonly #register: StateRegister
   readonly #closed: AbortSignal
+  /** When each running handler started, oldest first. Bounded by the handler concurrency limit. */
+  readonly #startedMs = new Map<JobContext, number>()
 
   constructor(
     definition: Definition,
@@ -30,6 +32,16 @@ export class TickRunner {
     this.#dependencies = dependencies
     this.#register = new StateRegister(dependencies.quorum, definition.name)
     this.#closed = closed
+  }
+
+  /** The oldest run on this node, if it has taken longer than expected. */
+  get stuck(): { readonly jobId: string; readonly startedMs: number } | null {
+    const [oldest] = this.#startedMs
+    if (oldest === undefined) return null
+    const [{ messageId: jobId }, startedMs] = oldest
+    const { expectedDurationMs = stuckAfterMs } = this.#definition
+    const runningMs = this.#dependencies.scheduler.nowMs() - startedMs
+    return runningMs > expectedDurationMs ? { jobId, startedMs } : null
   }
 
   async run(payload: unknown, job: JobContext): Promise<void> {
@@ -77,12 +89,17 @@ export class TickRunner {
   }
 
   async #runLocked(tick: Tick, job: JobContext, lock: TickLock): Promise<void> {
-    const call = this.#call(tick, job, lock.signal)
-    if (this.#definition.retry.handlerTimeoutMs === undefined) await call
-    else {
-      // The job engine fails an attempt that times out, and its retry needs the lock even if the handler hangs.
-      await Promise.race([call, aborted(job.signal)])
-      if (job.signal.aborted) throw job.signal.reason
+    this.#startedMs.set(job, this.#dependencies.scheduler.nowMs())
+    try {
+      const call = this.#call(tick, job, lock.signal)
+      if (this.#definition.retry.handlerTimeoutMs === undefined) await call
+      else {
+        // The job engine fails an attempt that times out, and its retry needs the lock even if the handler hangs.
+        await Promise.race([call, aborted(job.signal)])
+        if (job.signal.aborted) throw job.signal.reason
+      }
+    } finally {
+      this.#startedMs.delete(job)
     }
     const finishedMs = Math.floor(this.#dependencies.scheduler.wallMs())
     const result = { outcome: 'succeeded', error: null, finishedMs } as const

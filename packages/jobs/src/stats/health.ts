@@ -5,7 +5,9 @@ import {
   listNames,
   type NodosumError,
 } from '@nodosum/kernel'
+import { formatAge } from '@nodosum/kernel/internal'
 import type { OutboxOptions } from '../options.ts'
+import { backlogTitle, failingHandlerTitle, failingJobsTitle } from '../problem-titles.ts'
 import type { QueueProgress } from './job-stats.ts'
 import type { StoredSnapshot } from './snapshot.ts'
 
@@ -14,6 +16,9 @@ const nearlyFullShare = 0.9
 
 /** Shorter runs of failed attempts are ordinary retries. */
 const lasting = { failures: 10, ms: 10_000 }
+
+/** A shorter absence is the restart of an application's only worker. */
+const noWorkerToleratedMs = 30_000
 
 const spaceRemedy =
   'Clear the backlog, purge dead letters, or raise layers.store.bytesMax if the disk has space.'
@@ -68,47 +73,79 @@ function describeError({ code, message, details }: NodosumError): HealthProblem 
 
 /** Judges an application's jobs, for the health check and the dashboard alike. Returns null if they are well. */
 export function judgeQueue(
-  { failedInARow, failingMs, waitedMs }: QueueProgress,
+  queue: QueueProgress,
   { backlogToleratedMs }: OutboxOptions,
 ): 'failing' | 'backlog' | null {
-  if (failedInARow >= lasting.failures && failingMs >= lasting.ms) return 'failing'
-  return waitedMs > backlogToleratedMs ? 'backlog' : null
+  if (queue.failedInARow >= lasting.failures && queue.failingMs >= lasting.ms) return 'failing'
+  return isHeldUp(queue, backlogToleratedMs) ? 'backlog' : null
+}
+
+/** Whether a job has waited for longer than is tolerated, and not by the user's choice. */
+export function isHeldUp(queue: QueueProgress, toleratedMs = 60_000): boolean {
+  return queue.waitedMs > toleratedMs && !queue.isPaused && !queue.isRateLimited
+}
+
+interface QueueContext {
+  readonly options: OutboxOptions
+  readonly isShared: boolean
+  readonly wallMs: number
+  failedMethods(application: string): readonly (string | null)[]
 }
 
 export function jobsHealth(
   queues: readonly QueueProgress[],
-  options: OutboxOptions,
-  isShared: boolean,
+  context: QueueContext,
   others: readonly HealthProblem[],
 ): HealthCheck {
-  const where = isShared ? '' : " in this node's store"
   const problems = queues.flatMap((queue): HealthProblem | [] => {
-    const { application, waiting, running, retrying, failedInARow, waitedMs } = queue
-    const verdict = judgeQueue(queue, options)
-    if (verdict === null) return []
-    if (verdict === 'failing') {
-      return {
-        title: `Jobs of ${application} are failing`,
-        detail: `the last ${failedInARow} attempts for ${application} failed, and ${waiting + running + retrying} jobs are pending${where}`,
-        remedy:
-          'Find the error with "nodosum jobs list" and fix its cause. The jobs are retried automatically.',
-      }
-    }
-    const detail = `${waiting} jobs of ${application} are waiting${where}, the oldest for ${Math.round(waitedMs / 1_000)} s, and ${running} are running`
-    if (queue.isPaused) {
-      const remedy = 'Resume them with "nodosum jobs resume" before they expire.'
-      return { title: `Jobs of ${application} are paused`, detail, remedy }
-    }
-    return {
-      title: `Jobs of ${application} are waiting too long`,
-      detail,
-      remedy:
-        running === 0
-          ? `Start a node that handles ${application}, or check the jobs' target and rate limit.`
-          : `Add workers for ${application}, raise its concurrency, or look for stuck handlers.`,
-    }
+    const problem = queueProblem(queue, context)
+    return problem ? { ...problem, subject: { kind: 'queue', name: queue.application } } : []
   })
-  return healthCheck('jobs', `${queues.length} applications`, [...others, ...problems])
+  const paused = queues.filter(({ isPaused }) => isPaused).map(({ application }) => application)
+  const note = paused.length === 0 ? '' : `. Jobs of ${listNames(paused)} are paused`
+  return healthCheck('jobs', `${queues.length} applications${note}`, [...others, ...problems])
+}
+
+function queueProblem(queue: QueueProgress, context: QueueContext): HealthProblem | null {
+  const { application, waiting, running, retrying, failedInARow, waitedMs, noWorkerMs = 0 } = queue
+  const { options, isShared, wallMs } = context
+  const where = isShared ? '' : " in this node's store"
+  const jobs =
+    waiting === 1 ? `1 job of ${application} is` : `${waiting} jobs of ${application} are`
+  const backlog = `${jobs} waiting${where}, the oldest for ${formatAge(waitedMs)}`
+  if (noWorkerMs >= noWorkerToleratedMs) {
+    return {
+      title: `Jobs of ${application} have no worker`,
+      detail: backlog,
+      remedy: `Start a node that handles ${application}, or cancel the jobs with "nodosum jobs".`,
+      sinceMs: Math.round(wallMs - noWorkerMs),
+      explains: [backlogTitle(application)],
+    }
+  }
+  const verdict = judgeQueue(queue, options)
+  if (verdict === null) return null
+  if (verdict === 'failing') {
+    const methods = context.failedMethods(application)
+    return {
+      title: failingJobsTitle(application),
+      detail: `the last ${failedInARow} attempts for ${application} failed, and ${waiting + running + retrying} jobs are pending${where}`,
+      remedy:
+        'Find the error with "nodosum jobs list" and fix its cause. The jobs are retried automatically.',
+      sinceMs: Math.round(wallMs - queue.failingMs),
+      explains: [
+        backlogTitle(application),
+        ...methods.map((method) => failingHandlerTitle(application, method)),
+      ],
+    }
+  }
+  return {
+    title: backlogTitle(application),
+    detail: `${backlog}, and ${running} are running`,
+    remedy:
+      running === 0
+        ? `Start a node that handles ${application}, or check the jobs' target and rate limit.`
+        : `Add workers for ${application}, raise its concurrency, or look for stuck handlers.`,
+  }
 }
 
 export function deadLettersHealth(

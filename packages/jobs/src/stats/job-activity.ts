@@ -94,6 +94,12 @@ export class JobActivity {
       .filter(({ completed, errors }) => errors.length > 0 || completed.some(Boolean))
   }
 
+  /** Lists the methods of the application's latest errors. */
+  failedMethods(application: string): (string | null)[] {
+    const errors = this.#applications.get(application)?.errors.values() ?? []
+    return [...new Set([...errors].map(({ latest }) => latest.method))]
+  }
+
   countTables(tables: TableSizes): void {
     tables.add('job_caches', this.#applications)
     for (const { errors } of this.#applications.values()) tables.add('job_caches', errors)

@@ -42,6 +42,9 @@ export interface QueueProgress extends JobCounts {
   readonly failingMs: number
   /** Whether the application, or one of its methods, is paused. */
   readonly isPaused?: boolean | undefined
+  readonly isRateLimited?: boolean | undefined
+  /** How long jobs have waited while no member has run the application. */
+  readonly noWorkerMs?: number | undefined
 }
 
 interface Totals {

@@ -77,6 +77,12 @@ export class ClusterPermits {
     return { held: unstarted + this.#slots.running, spent: unstarted + this.#starts.size, starts }
   }
 
+  /** Whether this worker is waiting for, or has lately used, the permits of a rate limit that works. */
+  get isRateLimited(): boolean {
+    if (this.#limits.clusterRate === undefined || this.#logAtMs !== null) return false
+    return this.#slots.wanted > 0 || this.usage.spent > 0
+  }
+
   take(wanted: number): number {
     const count = Math.min(wanted, this.#spare)
     this.#spare -= count

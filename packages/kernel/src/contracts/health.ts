@@ -16,7 +16,7 @@ export interface HealthProblem {
     readonly kind: 'queue' | 'schedule' | 'lock' | 'application'
     readonly name: string
   }
-  /** The titles of the problems that this one causes, on any node. They are omitted while it lasts. */
+  /** The titles of the problems that this one causes, on any node. The cluster status omits them. */
   readonly explains?: readonly string[]
 }
 
@@ -36,8 +36,10 @@ const problemsMax = 20
 export function healthCheck(
   name: string,
   summary: string,
-  found: readonly HealthProblem[],
+  all: readonly HealthProblem[],
 ): HealthCheck {
+  const effects = new Set(all.flatMap(({ explains = [] }) => explains))
+  const found = all.filter(({ title }) => !effects.has(title))
   if (found.length === 0) return { name, status: 'ok', detail: summary }
   const problems = found.slice(0, problemsMax)
   const details = [summary, ...problems.map(({ detail }) => detail)].filter((text) => text !== '')

@@ -17,6 +17,8 @@ export interface JobReport {
     readonly application: string
     readonly verdict: 'failing' | 'backlog'
   }[]
+  /** The applications whose jobs hang on this node. Earlier releases do not report them. */
+  readonly stuck?: readonly string[]
   /** The attempts that this process has dispatched in the last 15 minutes. */
   readonly activity: readonly {
     readonly application: string

@@ -1,4 +1,4 @@
-import { checkBackoff, type JobOptions, jobOptions } from '@nodosum/jobs/internal'
+import { checkBackoff, handlerOptions, type JobOptions, jobOptions } from '@nodosum/jobs/internal'
 import { checkCallOptions, described } from '@nodosum/kernel/options'
 import { invalid } from '../base/failure.ts'
 import { isSchema, type Schema } from '../base/standard-schema.ts'
@@ -27,6 +27,7 @@ export interface MessageDefinition<Payload extends Schema = Schema> {
   readonly guarantee?: 'at-least-once' | undefined
   /** The default options of the method's jobs. */
   readonly job?: JobOptions | undefined
+  readonly expectedDurationMs?: number | undefined
 }
 
 /** A method that replies with a stream of items. */
@@ -99,14 +100,23 @@ export function message<Payload extends Schema>(
     readonly payload: Payload
     /** Delivers every `send` of this message at least once; see `SendOptions.guarantee`. */
     readonly guarantee?: 'at-least-once' | undefined
+    /** How long a job may run without progress before it is reported as stuck, 1 ms to a year. It aborts nothing. */
+    readonly expectedDurationMs?: number | undefined
   } & JobOptions,
 ): MessageDefinition<Payload> {
   const call = 'message({ payload, guarantee })'
-  checkProperties(call, definition, ['payload'], ['guarantee', ...jobOptions.keys()])
-  const { payload, guarantee, ...job } = definition
+  checkProperties(
+    call,
+    definition,
+    ['payload'],
+    ['guarantee', ...jobOptions.keys(), ...handlerOptions.keys()],
+  )
+  const { payload, guarantee, expectedDurationMs, ...job } = definition
+  checkCallOptions(call, { expectedDurationMs }, handlerOptions)
   checkCallOptions(call, job, jobOptions)
   checkBackoff(call, job)
-  const [option] = Object.entries(job).find(([, value]) => value !== undefined) ?? []
+  const [option] =
+    Object.entries({ ...job, expectedDurationMs }).find(([, value]) => value !== undefined) ?? []
   if (guarantee === undefined && option !== undefined) {
     throw invalid(`${call}: ${option} requires guarantee: 'at-least-once'`)
   }
@@ -118,6 +128,7 @@ export function message<Payload extends Schema>(
     kind: 'message',
     payload,
     guarantee,
+    ...(expectedDurationMs && { expectedDurationMs }),
     ...(option && { job: Object.freeze(job) }),
   })
 }

@@ -27,6 +27,7 @@ export type MethodHandler =
       readonly kind: 'request' | 'message'
       readonly handle: RequestHandler
       readonly payload?: Schema
+      readonly expectedDurationMs?: number | undefined
       readonly isJob?: true
     }
   | StreamHandler

@@ -142,11 +142,17 @@ function wrapHandler(method: AnyMethod, handler: RequestHandler): MethodHandler 
       kind: 'message',
       handle: wrapMessageHandler(method, run),
       payload: method.payload,
+      expectedDurationMs: method.expectedDurationMs,
       isJob: true,
     }
   }
   if (method.kind === 'message')
-    return { kind: 'message', handle: wrapMessageHandler(method, handler), payload: method.payload }
+    return {
+      kind: 'message',
+      handle: wrapMessageHandler(method, handler),
+      payload: method.payload,
+      expectedDurationMs: method.expectedDurationMs,
+    }
   return {
     kind: 'streaming',
     open: async (payload, context) => {

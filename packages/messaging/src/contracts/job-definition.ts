@@ -1,4 +1,10 @@
-import { checkBackoff, checkJobOptions, type JobOptions, jobOptions } from '@nodosum/jobs/internal'
+import {
+  checkBackoff,
+  checkJobOptions,
+  handlerOptions,
+  type JobOptions,
+  jobOptions,
+} from '@nodosum/jobs/internal'
 import type { CallOption, CallOptions } from '@nodosum/kernel/options'
 import { invalid } from '../base/failure.ts'
 import type { Schema } from '../base/standard-schema.ts'
@@ -30,6 +36,7 @@ const definitionOptions: CallOptions = new Map([
     },
   ],
   ...jobOptions,
+  ...handlerOptions,
 ])
 
 /**
@@ -53,6 +60,8 @@ export function job<
     readonly attempts?: number | undefined
     /** How long a finished job is kept, up to a year. Default: a day with `result` or `progress`, and otherwise 0. */
     readonly keepMs?: number | undefined
+    /** How long a job may run without progress before it is reported as stuck, 1 ms to a year. It aborts nothing. */
+    readonly expectedDurationMs?: number | undefined
   } & JobOptions,
 ): JobDefinition<Payload, NoInfer<Result>, NoInfer<Progress>> {
   const call = 'job({ payload, result, progress, attempts })'
@@ -60,7 +69,11 @@ export function job<
   checkProperties(call, definition, ['payload', ...kept], Object.keys(Object(definition)))
   const { payload, result, progress, ...given } = definition
   checkJobOptions(call, given, definitionOptions)
-  const { keepMs = kept.length > 0 ? dayMs : 0, ...options } = withAttempts(call, given)
+  const {
+    keepMs = kept.length > 0 ? dayMs : 0,
+    expectedDurationMs,
+    ...options
+  } = withAttempts(call, given)
   checkBackoff(call, options)
   if (keepMs === 0 && kept.length > 0)
     throw invalid(`${call}: ${kept[0]} requires a keepMs above 0`)
@@ -68,6 +81,7 @@ export function job<
     kind: 'message',
     guarantee: 'at-least-once',
     job: Object.freeze(options),
+    ...(expectedDurationMs && { expectedDurationMs }),
   } as const
   return Object.freeze({ ...message, payload, result, progress, keepMs })
 }

@@ -9,6 +9,7 @@ import {
   requireRecords,
   requireShared,
   type ScopedKey,
+  type WorkerStatus,
 } from '@nodosum/jobs/internal'
 import {
   type Audit,
@@ -66,6 +67,7 @@ export class DurableMessages implements OutboxPort {
   sender: JobSender | null = null
   readonly deadLetterListeners: Set<(letter: DeadLetter) => void> = new Set()
   onJobEvent: ((event: JobEvent) => void) | null = null
+  workerStatus: WorkerStatus | undefined
   /** Opens a store for named jobs only, on a node that has no durable one. */
   openVolatileStore: (() => Promise<MessageStore>) | null = null
   readonly #dependencies: DurableMessagesDependencies
@@ -317,6 +319,7 @@ export class DurableMessages implements OutboxPort {
       pauses,
       onJobEvent: (event) => this.onJobEvent?.(event),
       workers: sender,
+      workerStatus: this.workerStatus,
       onlyEnqueues: this.#dependencies.onlyEnqueues,
       onDeadLetter: (summary, envelope) => this.#reportDead(format.describe(summary, envelope)),
       deliver: (message, call, slot) => {

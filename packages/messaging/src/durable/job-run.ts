@@ -109,6 +109,7 @@ export class JobRun extends HandlerContext implements JobAttempt {
     this.#steps ??= new JobSteps(this.messageId, {
       ...{ store: durable.store, codec, scheduler, signal: this.signal },
       checkpoint: () => {
+        jobs.progressed(this)
         if (jobs.isDraining) this.#postponed ??= drained()
         if (this.#postponed !== null) throw this.#postponed
         this.signal.throwIfAborted()
@@ -123,6 +124,7 @@ export class JobRun extends HandlerContext implements JobAttempt {
       throw invalid(
         'context.progress(value) requires a schema: declare the method with job({ payload, progress })',
       )
+    this.#dependencies.jobs.progressed(this)
     const text = encodeValue(this.#dependencies.codec, value, 'progress', progressBytesMax)
     const validation = validate(method.progress, value, 'progress')
     const report = (result: Awaited<typeof validation>): void => {

@@ -1,4 +1,4 @@
-import { stoppedCode } from '@nodosum/jobs/internal'
+import { type JobInProgress, stoppedCode } from '@nodosum/jobs/internal'
 import {
   BoundedMap,
   type NodeId,
@@ -23,13 +23,14 @@ const checkIntervalMs = 1_000
 const absentChecksMax = 20
 
 interface RunningJob {
-  readonly context: HandlerContext & { drain?(): void }
+  readonly context: HandlerContext & { drain?(): void; readonly schedule?: object | null }
   /** Ends the attempt without waiting for its handler. */
   readonly end: (error: Error) => void
   readonly outcome: PromiseLike<unknown>
   /** The session with the node that holds the job's claim. */
   holder: Session
   absentChecks: number
+  progressedMs: number
 }
 
 interface RunningJobsDependencies {
@@ -54,6 +55,8 @@ export class RunningJobs {
   readonly #failures = new BoundedMap<string, { attempt: number; failure: Failure }>(failuresMax)
   /** The methods of the stopped jobs, by id. A job that was claimed before its stop may still arrive. */
   readonly #stopped = new BoundedMap<string, string>(stoppedMax)
+  /** When a job last succeeded, by application and method. Only methods with a handler get here. */
+  readonly #succeededMs = new Map<string, Map<string | null, number>>()
   #timer: TimerHandle | null = null
 
   constructor(dependencies: RunningJobsDependencies) {
@@ -84,13 +87,40 @@ export class RunningJobs {
       failed(error)
       throw error
     }
-    if (!isThenable(result)) return onEnd()
+    if (!isThenable(result)) {
+      this.#succeeded(context)
+      return onEnd()
+    }
+    const progressedMs = this.#dependencies.scheduler.nowMs()
     const { promise: outcome, resolve, reject: end } = Promise.withResolvers()
     result.then(resolve, end)
-    this.#running.set(id, { context, outcome, end, holder, absentChecks: 0 })
+    this.#running.set(id, { context, outcome, end, holder, absentChecks: 0, progressedMs })
     this.#timer ??= this.#dependencies.scheduler.after(checkIntervalMs, this.#check)
-    outcome.then(ended, failed)
+    outcome.then(() => {
+      this.#succeeded(context)
+      ended()
+    }, failed)
     return outcome
+  }
+
+  /** Records a sign of life, unless it comes from an attempt that has ended. */
+  progressed(context: HandlerContext): void {
+    const job = this.#running.get(context.messageId)
+    if (job?.context === context) job.progressedMs = this.#dependencies.scheduler.nowMs()
+  }
+
+  list(): Omit<JobInProgress, 'expectedDurationMs'>[] {
+    return [...this.#running.values()].map(({ context, progressedMs }) => {
+      const { application, method, schedule } = context
+      const methodSucceededMs =
+        this.#succeededMs.get(application)?.get(method) ?? Number.NEGATIVE_INFINITY
+      return { application, method, progressedMs, methodSucceededMs, isTick: Boolean(schedule) }
+    })
+  }
+
+  #succeeded({ application, method }: HandlerContext): void {
+    const methods = this.#succeededMs.get(application) ?? new Map<string | null, number>()
+    this.#succeededMs.set(application, methods.set(method, this.#dependencies.scheduler.nowMs()))
   }
 
   holderOf(id: string): NodeId | undefined {

@@ -1,3 +1,4 @@
+import { RetryAfterError } from '@nodosum/jobs/internal'
 import { type ApplicationId, errorFields, type NodeId } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
 import { CallingHandler } from '../base/calling-handler.ts'
@@ -289,7 +290,8 @@ export class Handlers {
     const { messages, requests } = this.traffic
     const counters = kind === 'message' ? messages : requests
     counters.handlerErrors += 1
-    if (!this.policy.isControl) this.failures.failed(context.method)
+    if (!this.policy.isControl)
+      this.failures.failed(context.method, error instanceof RetryAfterError)
     this.#deps.logger.warn(
       {
         event: 'handler.failed',

@@ -1,4 +1,5 @@
 import { type HealthCheck, type HealthProblem, healthCheck, listNames } from '@nodosum/kernel'
+import { requestProblemTitles } from '../base/problem-titles.ts'
 import type { MemorySnapshot } from '../overload/memory-budget.ts'
 import type { ApplicationSnapshot } from '../policy/application-snapshot.ts'
 
@@ -33,10 +34,13 @@ export function messagingHealth(
     })
   }
   for (const [id, { errorBudget, peerErrorBudgets, breakers }] of Object.entries(applications)) {
+    const titles = requestProblemTitles(id)
+    const subject = { kind: 'application', name: id } as const
     const open = breakers.filter(({ state }) => state !== 'closed').map(({ peer }) => peer)
     if (errorBudget.burn >= 1) {
       problems.push({
-        title: `Requests to ${id} are failing`,
+        title: titles.failing,
+        subject,
         detail: `the error budget of ${id} is exhausted (burn ${errorBudget.burn.toFixed(1)})`,
         remedy: `Find the errors with "nodosum tap ${id}".`,
       })
@@ -44,7 +48,8 @@ export function messagingHealth(
       const names = listNames(failing.map(({ peer }) => peer))
       if (failing.length > 0) {
         problems.push({
-          title: `Requests to ${id} fail on some nodes`,
+          title: titles.failingOnSome,
+          subject,
           detail: `${id} has a high error rate on ${names}`,
           remedy: 'Check the logs and the load of those nodes, or drain them.',
           peers: failing.map(({ peer }) => peer),
@@ -53,7 +58,8 @@ export function messagingHealth(
     }
     if (open.length > 0) {
       problems.push({
-        title: `Requests to ${id} get no replies`,
+        title: titles.unanswered,
+        subject,
         detail: `${id} gets no replies from ${open.join(', ')}`,
         remedy: 'Find the stuck handlers with "nodosum pending".',
         peers: open,

@@ -1,7 +1,9 @@
+import { stuckJobsTitle } from '@nodosum/jobs/internal'
 import type { HealthProblem, NodeId, TableSizes, TimerHandle } from '@nodosum/kernel'
 import { sleep } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node'
 import { checkFunction } from '@nodosum/kernel/options'
+import { requestProblemTitles } from '../base/problem-titles.ts'
 import { checkKey } from '../base/rule-checks.ts'
 import type { HandlerContext } from '../contracts/handler-context.ts'
 import { rendezvousOwner } from '../routing/rendezvous.ts'
@@ -168,6 +170,12 @@ export class NodeState implements OpenState {
         detail: `callbacks have blocked ${keys} of ${application} for up to ${Math.round(ages[0] / 1_000)} s, and other calls for a blocked key fail after ${waitMs / 1_000} s`,
         remedy:
           'Add a timeout to whatever load and the callback of state.use await. A restart of this node frees the keys.',
+        sinceMs: Math.round(this.#host.environment.scheduler.wallMs() - ages[0]),
+        subject: { kind: 'application', name: application },
+        explains: [
+          stuckJobsTitle(application),
+          ...Object.values(requestProblemTitles(application)),
+        ],
       },
     ]
   }

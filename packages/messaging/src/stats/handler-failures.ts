@@ -1,12 +1,16 @@
+import { failingHandlerTitle } from '@nodosum/jobs/internal'
 import type { Clock, HealthProblem } from '@nodosum/kernel'
-import { RollingCounts } from '@nodosum/kernel/internal'
+import { RollingCounts, wallTimeOf } from '@nodosum/kernel/internal'
+import { ErrorRate } from './error-rate.ts'
 
 const windowMs = 300_000
 const slots = 10
 /** Fewer failures, or a shorter burst of them, are not reported. */
 const lasting = { failures: 10, ms: 10_000 }
 /** A method has recovered after this many calls, or this long, without a failure. */
-const recovery = { calls: 10, ms: 120_000 }
+const recovery = { calls: 10, ms: 45_000 }
+/** A method that is rarely called gets longer to fail again, unless its calls succeed. */
+const rare = { intervalMs: 15_000, recoveryMs: 120_000 }
 
 interface FailingMethod {
   /** Calls and failures. */
@@ -18,10 +22,21 @@ interface FailingMethod {
   callsSinceLast: number
 }
 
-/** Detects methods whose handler throws on most calls. It tracks a method only from a failure until its recovery. */
+interface Finding {
+  readonly failures: number
+  readonly calls: number
+  readonly firstMs: number
+  readonly note?: string
+}
+
+/**
+ * Detects methods whose handler throws on most calls for ten seconds, or on a tenth of them for a minute. It tracks a
+ * method only from a failure until its recovery.
+ */
 export class HandlerFailures {
   /** Only methods with a handler can fail, so the contract bounds it. */
   readonly #methods = new Map<string | null, FailingMethod>()
+  readonly #rates = new Map<string | null, ErrorRate>()
   readonly #clock: Clock
   readonly #unfinished: () => number
 
@@ -32,6 +47,7 @@ export class HandlerFailures {
   }
 
   called(method: string | null): void {
+    if (this.#rates.size > 0) this.#rate(method)?.called(this.#clock.nowMs())
     if (this.#methods.size === 0) return
     const failing = this.#current(method)
     if (failing === undefined) return
@@ -39,8 +55,14 @@ export class HandlerFailures {
     failing.callsSinceLast += 1
   }
 
-  failed(method: string | null): void {
+  /** @param isRoutine the handler has asked for a retry, which is a problem only if most calls do */
+  failed(method: string | null, isRoutine = false): void {
     const nowMs = this.#clock.nowMs()
+    if (!isRoutine) {
+      const rate = this.#rate(method) ?? new ErrorRate(nowMs)
+      rate.failed(nowMs)
+      this.#rates.set(method, rate)
+    }
     let failing = this.#current(method)
     if (failing === undefined) {
       failing = {
@@ -61,35 +83,62 @@ export class HandlerFailures {
 
   /** Omits the error's text, because health is visible without the payloads scope. */
   problems(application: string): HealthProblem[] {
-    const nowMs = this.#clock.nowMs()
-    return [...this.#methods.keys()].flatMap((method) => {
-      const failing = this.#current(method)
-      if (failing === undefined || failing.lastMs - failing.firstMs < lasting.ms) return []
-      const failures = failing.counts.second(nowMs)
-      // Calls that began before the first failure were not counted.
-      const calls = Math.max(failures, failing.counts.first(nowMs))
-      if (failing.total < lasting.failures || 2 * failures <= calls) return []
+    return [...new Set([...this.#methods.keys(), ...this.#rates.keys()])].flatMap((method) => {
+      const found = this.#mostCalls(method) ?? this.#manyCalls(method)
+      if (found === null) return []
+      const { failures, calls, firstMs, note = '' } = found
       const name = method === null ? application : `${application}/${method}`
-      const withoutError = failing.callsSinceLast - this.#unfinished()
-      const progress =
-        withoutError > 0
-          ? `, but not on the latest ${withoutError} (this warning clears after ${recovery.calls} calls or ${recovery.ms / 60_000} min without a failure)`
-          : ''
       return {
-        title: `The handler of ${name} is failing`,
-        detail: `${name} threw on ${failures} of its last ${calls} calls${progress}`,
+        title: failingHandlerTitle(application, method),
+        detail: `${name} threw on ${failures} of its last ${calls} calls${note}`,
         remedy:
           'Fix the error that the log event handler.failed reports, or roll back the last release.',
+        sinceMs: wallTimeOf(this.#clock, firstMs),
+        subject: { kind: 'application', name: application },
       }
     })
+  }
+
+  #mostCalls(method: string | null): Finding | null {
+    const nowMs = this.#clock.nowMs()
+    const failing = this.#current(method)
+    if (failing === undefined || failing.lastMs - failing.firstMs < lasting.ms) return null
+    const failures = failing.counts.second(nowMs)
+    // Calls that began before the first failure were not counted.
+    const calls = Math.max(failures, failing.counts.first(nowMs))
+    if (failing.total < lasting.failures || 2 * failures <= calls) return null
+    const withoutError = failing.callsSinceLast - this.#unfinished()
+    const note =
+      withoutError > 0
+        ? `, but not on the latest ${withoutError} (this warning clears within a minute)`
+        : ''
+    return { failures, calls, firstMs: failing.firstMs, note }
+  }
+
+  #manyCalls(method: string | null): Finding | null {
+    const rate = this.#rate(method)
+    const excess = rate?.excess(this.#clock.nowMs())
+    return rate && excess ? { ...excess, firstMs: rate.firstMs } : null
+  }
+
+  /** Returns the method's error rate, or drops it if it is low. */
+  #rate(method: string | null): ErrorRate | undefined {
+    const rate = this.#rates.get(method)
+    if (!rate?.isLow(this.#clock.nowMs())) return rate
+    this.#rates.delete(method)
+    return undefined
   }
 
   /** Returns the method's record, or drops it if the method has recovered. */
   #current(method: string | null): FailingMethod | undefined {
     const failing = this.#methods.get(method)
     if (failing === undefined) return undefined
-    const isQuiet = this.#clock.nowMs() - failing.lastMs >= recovery.ms
-    if (!isQuiet && failing.callsSinceLast - this.#unfinished() < recovery.calls) return failing
+    const { firstMs, lastMs, total, callsSinceLast } = failing
+    const withoutError = callsSinceLast - this.#unfinished()
+    // The call that is failing right now has already been counted.
+    const isRare = withoutError <= 1 && lastMs - firstMs >= (total - 1) * rare.intervalMs
+    const isQuiet = this.#clock.nowMs() - lastMs >= (isRare ? rare.recoveryMs : recovery.ms)
+    if (!isQuiet && withoutError < recovery.calls) return failing
     this.#methods.delete(method)
     return undefined
   }

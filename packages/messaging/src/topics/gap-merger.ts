@@ -54,6 +54,7 @@ export class GapMerger {
     const topic = this.#topic
     const { logger, scheduler } = this.#deps
     for (const [reason, [...nodes]] of this.#nodesByReason) {
+      if (reason === 'missed') topic.losses.missed(scheduler.nowMs())
       if (reason === 'invalid' || reason === 'denied')
         topic.lastRejection = { reason, nodes, atMs: scheduler.nowMs() }
       logger.warn(

@@ -1,4 +1,11 @@
-import { type HealthCheck, type HealthProblem, healthCheck, listNames } from '@nodosum/kernel'
+import {
+  type Clock,
+  type HealthCheck,
+  type HealthProblem,
+  healthCheck,
+  listNames,
+} from '@nodosum/kernel'
+import { formatAge, wallTimeOf } from '@nodosum/kernel/internal'
 import type { Peer } from './peer.ts'
 import type { Topic } from './topic-table.ts'
 
@@ -8,13 +15,14 @@ const rejectionMs = 60_000
 export function topicHealth(
   topics: readonly Topic[],
   peers: readonly Peer[],
-  nowMs: number,
+  clock: Clock,
 ): HealthCheck {
+  const nowMs = clock.nowMs()
   const names = (matches: (peer: Peer) => boolean): string =>
     listNames(
       peers.filter((peer) => peer.state === 'present' && matches(peer)).map(({ nodeId }) => nodeId),
     )
-  const problems: HealthProblem[] = []
+  const problems = topics.flatMap((topic) => lossProblem(topic, clock) ?? [])
   const late = names((peer) => peer.isLate && peer.mayPublish)
   if (late !== '') {
     problems.push({
@@ -40,4 +48,22 @@ export function topicHealth(
   const legacy = names((peer) => peer.isLegacy)
   const note = legacy === '' ? '' : `; on a release without topics: ${legacy}`
   return healthCheck('topics', `${count} subscriptions${note}`, problems)
+}
+
+function lossProblem({ label, losses, handlers }: Topic, clock: Clock): HealthProblem | null {
+  const incident = losses.current(clock.nowMs())
+  if (incident === null) return null
+  const { dropped, gaps, sinceMs } = incident
+  const loss =
+    dropped === 0
+      ? `had ${gaps} gaps`
+      : `dropped ${dropped} ${dropped === 1 ? 'message' : 'messages'}`
+  return {
+    title: `A subscriber of ${label} is dropping messages`,
+    detail: `subscriptions to ${label} have ${loss} in ${formatAge(clock.nowMs() - sinceMs)}`,
+    remedy:
+      'Make its handler or loop faster, add a timeout to what it awaits, or close the subscription.',
+    sinceMs: wallTimeOf(clock, sinceMs),
+    subject: { kind: 'application', name: handlers.application },
+  }
 }

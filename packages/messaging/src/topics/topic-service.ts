@@ -85,7 +85,7 @@ export class TopicService {
     const topics = [...this.topics.byId.values()]
     return topics.length === 0
       ? []
-      : [topicHealth(topics, this.peers.all, this.#environment.scheduler.nowMs())]
+      : [topicHealth(topics, this.peers.all, this.#environment.scheduler)]
   }
 
   countTables(tables: TableSizes): void {

@@ -172,8 +172,10 @@ export class TopicSubscriptions implements SubscriptionOwner {
     let pending: Promise<unknown> | null = null
     for (const subscription of matches) {
       if (subscription.isClosed) continue
-      if (subscription.isFull) this.#drop('missed', arrival, [subscription])
-      else subscription.deliver(delivery)
+      if (subscription.isFull) {
+        this.topic.losses.dropped(subscription, this.environment.scheduler.nowMs())
+        this.#drop('missed', arrival, [subscription])
+      } else subscription.deliver(delivery)
       const room = subscription.whenRoom()
       if (room !== null) pending = Promise.all([pending, room])
     }

@@ -4,6 +4,7 @@ import type { Gap, TopicSnapshot } from '../contracts/topic-calls.ts'
 import type { AccessDecision, AccessRules } from '../ports.ts'
 import type { Handlers } from '../receive/handlers.ts'
 import type { TopicDependencies } from './dependencies.ts'
+import { TopicLosses } from './topic-losses.ts'
 import { topicId, topicsMax } from './topic-wire.ts'
 
 /** A process whose access is checked. Decisions are cached per object. */
@@ -38,6 +39,7 @@ export class Topic {
     invalid: 0,
     denied: 0,
   }
+  readonly losses: TopicLosses = new TopicLosses()
   lastPublishMs: number | null = null
   /** The latest gap that a contract mismatch or an access rule caused. */
   lastRejection: (Gap & { readonly atMs: number }) | null = null

@@ -5,10 +5,15 @@ import { HandlerFailures } from '../../src/stats/handler-failures.ts'
 test.each([
   ['most calls throw', 'xx.'.repeat(10), 1_000, true],
   ['one call a minute always throws', 'x'.repeat(10), 60_000, true],
-  ['a minority throws', 'x..'.repeat(30), 1_000, false],
+  ['a minority throws for less than a minute', 'x..'.repeat(19), 1_000, false],
+  ['a minority throws for longer', 'x..'.repeat(30), 1_000, true],
+  ['a tenth throws', 'x.........'.repeat(700), 10, true],
+  ['a third throws, in bursts', ('x'.repeat(30) + '.'.repeat(60)).repeat(8), 100, true],
+  ['one in fifteen throws', 'x..............'.repeat(700), 10, false],
+  ['a minority has stopped throwing', 'x..'.repeat(30) + '.'.repeat(45), 1_000, false],
   ['a short burst throws', 'x'.repeat(100), 10, false],
-  ['calls succeed again', 'x'.repeat(100) + '.'.repeat(10), 1_000, false],
-  ['calls have stopped', 'x'.repeat(100) + ' '.repeat(120), 1_000, false],
+  ['calls succeed again', 'x'.repeat(50) + '.'.repeat(10), 1_000, false],
+  ['calls have stopped', 'x'.repeat(100) + ' '.repeat(45), 1_000, false],
 ])('reports only lasting failures: %s', (_name, pattern, stepMs, isReported) => {
   let nowMs = 0
   const failures = new HandlerFailures({ nowMs: () => nowMs, wallMs: () => nowMs }, () => 0)
@@ -32,6 +37,6 @@ test('reports the latest calls as free of errors only when they have finished', 
   expect(failures.problems('payments')[0]?.detail).toMatch(/20 of its last 23 calls$/)
   running = 0
   expect(failures.problems('payments')[0]?.detail).toContain(
-    'but not on the latest 3 (this warning clears after 10 calls or 2 min without a failure)',
+    'but not on the latest 3 (this warning clears within a minute)',
   )
 })

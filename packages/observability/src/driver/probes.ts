@@ -2,6 +2,7 @@ import type { HealthCheck, HostPort, Scheduler } from '@nodosum/kernel'
 import { redactStrings, redactText } from '@nodosum/kernel/internal'
 import { filesCheck } from '../adapters/files-check.ts'
 import { heapCheck } from '../adapters/heap-check.ts'
+import { ProblemStarts } from '../core/problem-starts.ts'
 import { EventLoopWatch } from './event-loop.ts'
 
 /** One check within a liveness or readiness probe. */
@@ -58,6 +59,7 @@ export class Probes {
   readonly #scheduler: Scheduler
   readonly #started: Date
   readonly #added: (() => readonly HealthCheck[])[] = []
+  readonly #problemStarts = new ProblemStarts()
   #target: ProbeTarget | null = null
   #listening: Date
   #joined: Date | null = null
@@ -143,7 +145,8 @@ export class Probes {
             ...this.#added.flatMap((read) => read()),
           ]
         : ['node', ...closedLayers].map((name) => closed(name))
-    return aggregate([...checks, ...always, this.loop.health(), ...filesCheck(), ...heapCheck()])
+    const all = [...checks, ...always, this.loop.health(), ...filesCheck(), ...heapCheck()]
+    return aggregate(this.#problemStarts.date(all, this.#scheduler.wallMs()))
   }
 
   /** The health of a node that is still starting, or that failed to start. */

@@ -41,6 +41,8 @@ export class LockQueue {
   lease: HeldLease | null = null
   /** The holder that the last poll found, unless the poll acquired the lock or failed. */
   blockedBy: string | null = null
+  /** Since when callers have been waiting without seeing the lock change hands. */
+  stalledSinceMs = 0
   readonly #name: string
   readonly #dependencies: LockQueueDependencies
   #nodes: string[] = []
@@ -61,6 +63,7 @@ export class LockQueue {
   }
 
   add(waiter: Waiter): void {
+    if (this.waiters.size === 0) this.stalledSinceMs = waiter.sinceMs
     this.waiters.add(waiter)
     if (this.lease?.isHeld === true) return waiter.onBusy?.()
     this.#queueAtSuccessor()
@@ -104,11 +107,15 @@ export class LockQueue {
     const { self, options, scheduler, random, newClaim, sendHint } = this.#dependencies
     const claim = newClaim(this.#name)
     let queuedAt: string | undefined
+    let holdingClaim: string | undefined
     while (this.waiters.size > 0) {
       this.#isWoken = false
       const attempt = await this.#poll(claim)
       this.blockedBy = attempt && 'heldBy' in attempt ? (attempt.heldBy?.holder ?? null) : null
       if (attempt === null) continue
+      const found = 'token' in attempt ? claim.id : (attempt.heldBy?.id ?? holdingClaim)
+      if (found !== holdingClaim) this.stalledSinceMs = attempt.startMs
+      holdingClaim = found
       if ('token' in attempt) {
         // After a pause, too little of the lease may be left to renew it in time. The next poll renews it.
         const isStale = scheduler.nowMs() - attempt.startMs > claim.leaseMs * 0.9

@@ -1,8 +1,14 @@
-import { type AbortSignal, NodosumError, type TableSizes } from '@nodosum/kernel'
+import {
+  type AbortSignal,
+  type HealthProblem,
+  NodosumError,
+  type TableSizes,
+} from '@nodosum/kernel'
 import { within } from '@nodosum/kernel/internal'
 import type { LockHint } from '../core/hints.ts'
 import type { HeldLease, Lease } from './lease.ts'
 import { inviteNext, LockQueue, type LockQueueDependencies, type Waiter } from './lock-queue.ts'
+import { stuckLockProblems } from './stuck-locks.ts'
 
 /** A held lock, as listed by `Locks.held`. */
 export interface HeldLock {
@@ -75,6 +81,11 @@ export class LockService {
         }
       })
       .filter(({ name, lease, waiters }) => lease !== null || waiters > 0 || singletons.has(name))
+  }
+
+  problems(): HealthProblem[] {
+    const { self, scheduler } = this.#dependencies
+    return stuckLockProblems(this.#queues, self, scheduler)
   }
 
   countTables(tables: TableSizes): void {

@@ -16,6 +16,7 @@ const callOptions: ReadonlySet<string> = new Set([
   'delayMs',
   'entriesMax',
   'everyMs',
+  'expectedDurationMs',
   'handlerConcurrencyMax',
   'handlerTimeoutMs',
   'keepMs',

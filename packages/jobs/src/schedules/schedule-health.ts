@@ -1,0 +1,36 @@
+import type { Clock, HealthProblem } from '@nodosum/kernel'
+import { formatAge, schedulePrefix, wallTimeOf } from '@nodosum/kernel/internal'
+import { failingHandlerTitle, failingJobsTitle } from '../problem-titles.ts'
+import type { Planner } from './planner.ts'
+import type { TickRunner } from './tick-runner.ts'
+
+/** This node's parts of one schedule. Another node may plan it, or run its ticks. */
+export interface DeclaredSchedule {
+  readonly planner: Planner
+  readonly runner: TickRunner
+}
+
+export function scheduleProblem(
+  name: string,
+  { planner: { problem }, runner: { stuck } }: DeclaredSchedule,
+  clock: Clock,
+): HealthProblem | null {
+  const subject = { kind: 'schedule', name } as const
+  const lateTitle = `Schedule ${name} is failing or late`
+  if (stuck !== null) {
+    return {
+      title: `Schedule ${name} is stuck`,
+      detail: `job ${stuck.jobId} of schedule ${name} has run for ${formatAge(clock.nowMs() - stuck.startedMs)}`,
+      remedy:
+        'Restart the node that runs it, and set handlerTimeoutMs. If it needs this long, declare expectedDurationMs.',
+      sinceMs: wallTimeOf(clock, stuck.startedMs),
+      subject,
+      explains: [lateTitle],
+    }
+  }
+  if (problem === null) return null
+  const remedy = 'Find its last error and its unfinished jobs with "nodosum schedules list".'
+  const queue = schedulePrefix + name
+  const explains = [failingJobsTitle(queue), failingHandlerTitle(queue, null)]
+  return { title: lateTitle, detail: problem, remedy, subject, explains }
+}

@@ -1,0 +1,35 @@
+import type { WorkerStatus } from '../ports.ts'
+import { type JobChannel, membersOf } from './job-channel.ts'
+import type { Directory } from './ports.ts'
+
+/** All workers have the same limits, so a few can answer for the rest. */
+const askedMax = 3
+const timeoutMs = 5_000
+
+/** Asks a worker whether the rate limit of an application is holding its jobs back. */
+export interface RateLimitedRequest {
+  readonly kind: 'rate-limited'
+  readonly application: string
+}
+
+export function workerStatus(
+  directory: Directory,
+  channel: () => JobChannel,
+  stuckHere: WorkerStatus['stuckHere'],
+): WorkerStatus {
+  return {
+    stuckHere,
+    hasWorker: (application) =>
+      directory.isJoining === true || membersOf(directory, application).length > 0,
+    isRateLimited: async (application) => {
+      const request: RateLimitedRequest = { kind: 'rate-limited', application }
+      const answers = await Promise.allSettled(
+        membersOf(directory, application)
+          .slice(0, askedMax)
+          .map(async (node) => await channel().request(node, request, { timeoutMs })),
+      )
+      // Earlier releases reject the request, so their backlog is reported.
+      return answers.some((answer) => answer.status === 'fulfilled' && answer.value === true)
+    },
+  }
+}
