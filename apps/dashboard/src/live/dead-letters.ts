@@ -13,10 +13,10 @@ export const exportedMax = 10_000
 export async function readDeadLetters(pagesMax: number): Promise<LetterPage> {
   let whole: LetterPage = { letters: [], next: null, silent: {} }
   let pages = 0
-  for await (const { letters, next, silent } of pagesOf({})) {
+  for await (const { letters, silent, ...rest } of pagesOf({})) {
     whole = {
       letters: [...whole.letters, ...letters],
-      next,
+      ...rest,
       silent: { ...whole.silent, ...silent },
     }
     pages += 1

@@ -1,14 +1,31 @@
-import type { JobOverview, JobPage, LetterCount } from '@nodosum/admin'
+import type { JobOverview, KeptJob, LetterCount } from '@nodosum/admin'
 import { call } from './admin-api.ts'
 import { purgeDeadLetters, replayDeadLetters } from './dead-letters.ts'
 
-export type Job = JobPage['jobs'][number]
+export type Job = KeptJob
+export type Queue = NonNullable<JobOverview['paused']>[number]
 export type ApplicationJobs = JobOverview['applications'][number]
 
 export const jobStates = ['waiting', 'delayed', 'running', 'retrying', 'dead'] as const
 
 /** For routes that query a store: keeps it busy for about 1 % of the time. */
 export const storePauseFactor = 100
+
+/** A change to all jobs of a queue responds when it is complete. */
+const queueTimeoutMs = 600_000
+
+export function changeQueue<T>(
+  { application, method }: Queue,
+  verb: 'pause' | 'resume' | 'retry-all' | 'cancel-all',
+  terms?: object,
+): Promise<T> {
+  return call(
+    'POST',
+    `queues/${encodeURIComponent(application)}/${verb}`,
+    { method, ...terms },
+    queueTimeoutMs,
+  )
+}
 
 export function jobPath(messageId: string): string {
   return `jobs/${encodeURIComponent(messageId)}`
@@ -20,9 +37,10 @@ export async function retryJob({ messageId, state }: Job): Promise<void> {
   else await call('POST', `${jobPath(messageId)}/run`)
 }
 
+/** A job that has started since it was shown is not stopped, because the user has not confirmed that. */
 export async function deleteJob({ messageId, state }: Job): Promise<void> {
   if (state === 'dead') requireFound(await purgeDeadLetters({ messageId }))
-  else await call('POST', `${jobPath(messageId)}/cancel`)
+  else await call('POST', `${jobPath(messageId)}/${state === 'running' ? 'stop' : 'cancel'}`)
 }
 
 /** The dead-letter routes also succeed if nothing matched. */

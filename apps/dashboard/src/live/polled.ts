@@ -14,6 +14,9 @@ export interface Polled<T> {
   readonly reload: () => void
 }
 
+/** An interval for routes whose reads are audited or costly: they are read again only by `reload`. */
+export const once = Number.POSITIVE_INFINITY
+
 const pauseMaxMs = 60_000
 const nothing = { data: null, atMs: null, error: null, isNotFound: false }
 
@@ -40,6 +43,7 @@ export function usePolled<T>(path: string, intervalMs = 2_000, pauseFactor = 0):
       if (isWanted) setState((old) => ({ ...(old.path === path ? old : nothing), ...change, path }))
     }
     const poll = async (factor = pauseFactor): Promise<void> => {
+      if (intervalMs === once) return await read()
       const startedMs = performance.now()
       if (!document.hidden) await read()
       const pauseMs = Math.min(pauseMaxMs, (performance.now() - startedMs) * factor)

@@ -9,8 +9,10 @@ export function unreadStores(silent: LetterPage['silent']): string {
 }
 
 /** Summarizes the dead letters: `Seven dead letters are waiting to be replayed or deleted.` */
-export function deadLettersSummary({ letters, next, silent }: LetterPage): string {
-  const missing = unreadStores(silent)
+export function deadLettersSummary({ letters, next, silent, isRestricted }: LetterPage): string {
+  const missing =
+    unreadStores(silent) +
+    (isRestricted ? ' The access rules omit those of methods that this node may not call.' : '')
   const { length } = letters
   if (length === 0) {
     return missing === ''

@@ -1,17 +1,29 @@
 import type { JobOverview } from '@nodosum/admin'
 import { byName, list, plural } from '../format/names.ts'
 import { age, count, text } from '../format/quantities.ts'
-import type { ApplicationJobs } from '../live/jobs.ts'
+import type { ApplicationJobs, Queue } from '../live/jobs.ts'
 import type { Notice } from './notices.ts'
 
 const recentMs = 3_000
 
 export interface JobProblem {
   readonly application: string
-  readonly kind: 'failing' | 'no worker' | 'backlog' | 'dead'
+  readonly kind: 'stuck' | 'failing' | 'no worker' | 'backlog' | 'dead'
   readonly title: string
   /** Follows the application's name. */
   readonly text: string
+}
+
+export const restrictedNotice: Notice = {
+  title: 'Access rules limit this list.',
+  text: 'It omits the methods that this node may not call. Use a node that may use nodosum.admin.',
+}
+
+export function queueName({
+  application,
+  method,
+}: Omit<Queue, 'method'> & { readonly method?: string | null | undefined }): string {
+  return method ? `${application}/${method}` : application
 }
 
 export function sum(values: readonly number[]): number {
@@ -19,15 +31,31 @@ export function sum(values: readonly number[]): number {
 }
 
 /** Returns the problems of all applications, the most urgent first. @param countedMs when the jobs were counted */
-export function jobProblems({ applications }: JobOverview, countedMs: number): JobProblem[] {
-  const all = applications.flatMap((one) => [...problemsOf(one, countedMs)])
-  return ['failing', 'no worker', 'backlog', 'dead'].flatMap((kind) =>
+export function jobProblems(
+  { applications, paused }: JobOverview,
+  countedMs: number,
+): JobProblem[] {
+  const all = applications
+    .flatMap((one) => [...problemsOf(one, countedMs)])
+    .filter(
+      ({ application, kind }) =>
+        kind !== 'no worker' || !paused?.some((one) => queueName(one) === application),
+    )
+  return ['stuck', 'failing', 'no worker', 'backlog', 'dead'].flatMap((kind) =>
     all.filter((one) => one.kind === kind),
   )
 }
 
 function* problemsOf(jobs: ApplicationJobs, countedMs: number): Generator<JobProblem> {
-  const { application, counts, workers, verdicts = [] } = jobs
+  const { application, counts, workers, verdicts = [], stuckOn = [] } = jobs
+  if (stuckOn.length > 0) {
+    yield {
+      application,
+      kind: 'stuck',
+      title: `Jobs of ${application} are stuck`,
+      text: `has running jobs that do not finish${stuckOn.length === workers ? '' : ` on ${list(stuckOn)}`}.`,
+    }
+  }
   if (verdicts.includes('failing')) {
     const failed = sum(jobs.failed)
     yield {
@@ -47,7 +75,7 @@ function* problemsOf(jobs: ApplicationJobs, countedMs: number): Generator<JobPro
       title: `${application} has no worker`,
       text: `${waiting}, and no node runs it.`,
     }
-  } else if (verdicts.includes('backlog')) {
+  } else if (verdicts.includes('backlog') && stuckOn.length === 0) {
     yield {
       application,
       kind: 'backlog',
@@ -74,6 +102,10 @@ export function jobsTitle(overview: JobOverview, problems: readonly JobProblem[]
   if (problems[0] !== undefined) return problems[0].title
   if (missing.length > 0) return `No job data from ${plural(missing.length, 'node')}`
   if (stores.some(({ countedAgoMs }) => countedAgoMs === null)) return 'Counting the jobs'
+  if (overview.paused?.length) {
+    const [first, ...others] = overview.paused.map(queueName)
+    return others.length === 0 ? `${first} is paused` : `${others.length + 1} queues are paused`
+  }
   const totals = (['running', 'waiting', 'retrying', 'delayed'] as const)
     .map((state) => ({ state, total: sum(applications.map(({ counts }) => counts?.[state] ?? 0)) }))
     .filter(({ total }) => total > 0)
@@ -119,8 +151,7 @@ export function countsSummary({ stores, applications, missing }: JobOverview): s
     missing.length === 0 &&
     ages.length === stores.length &&
     stores.every(({ problem }) => problem === null)
-  if (isWhole && applications.length === 0)
-    return 'No jobs. A message sent with the guarantee at-least-once appears here.'
+  if (isWhole && applications.length === 0) return 'No jobs. Those that you enqueue appear here.'
   const [first] = stores
   if (first === undefined || ages.length === 0) return 'No counts are available.'
   const where = stores.length === 1 ? storeName(first, stores) : plural(ages.length, 'store')

@@ -7,13 +7,17 @@ export type Schedule = ScheduleReport['schedules'][number]
 /** Longer than a planner's failover with the default lease. */
 const overdueAfterMs = 15_000
 
-const units = [
+export const units = [
   ['h', 3_600_000],
   ['min', 60_000],
   ['s', 1_000],
 ] as const
 
-export function timingOf({ cron, timeZone, everyMs }: Schedule): string {
+export function timingOf({
+  cron,
+  timeZone,
+  everyMs,
+}: Pick<Schedule, 'cron' | 'timeZone' | 'everyMs'>): string {
   if (cron !== null) return `${cron} (${timeZone})`
   if (everyMs === null) return 'timing unknown'
   const [unit, unitMs] = units.find(([, ms]) => everyMs % ms === 0) ?? ['ms', 1]
@@ -42,7 +46,10 @@ export function schedulesLead(report: ScheduleReport): { title: string; text: st
     }
   }
   if (schedules.length === 0) {
-    return { title: 'No schedules', text: 'No live node declares one with node.schedule().' }
+    return {
+      title: 'No schedules in code',
+      text: 'No live node declares one with node.schedule().',
+    }
   }
   const problems = schedules.flatMap((schedule) => {
     const problem = problemOf(schedule, atMs)
@@ -63,6 +70,6 @@ export function schedulesLead(report: ScheduleReport): { title: string; text: st
   const active = schedules.length - paused.length
   return {
     title: `${paused.length === 0 ? all : `${active} of ${all}`} ${active === 1 ? 'is' : 'are'} active`,
-    text: `None is overdue or failed its last run.${paused.length === 0 ? '' : ` Paused: ${list(paused)}.`}`,
+    text: `Of the schedules in code, none is overdue, and no last run has failed.${paused.length === 0 ? '' : ` Paused: ${list(paused)}.`}`,
   }
 }

@@ -1,8 +1,9 @@
-import type { JobOverview } from '@nodosum/admin'
+import type { JobMethods, JobOverview } from '@nodosum/admin'
 import { useRef, useState } from 'preact/hooks'
 import { plural } from '../format/names.ts'
 import { usePolled } from '../live/polled.ts'
 import { useRowLimit } from '../parts/row-limit.tsx'
+import { SearchForm } from '../parts/search-form.tsx'
 import { StateMark } from '../parts/state-mark.tsx'
 import { Banner } from '../sections/banner.tsx'
 import {
@@ -10,6 +11,7 @@ import {
   jobProblems,
   jobsTitle,
   missingNotice,
+  queueName,
   storeNotices,
   sum,
 } from '../summaries/jobs.ts'
@@ -17,11 +19,15 @@ import { ApplicationSection } from './jobs/application-section.tsx'
 import { JobDrawer } from './jobs/job-drawer.tsx'
 import { JobErrors } from './jobs/job-errors.tsx'
 import { jobsHash } from './jobs/jobs-hash.ts'
+import { PauseMark } from './jobs/queue-pause.tsx'
 import { Queues } from './jobs/queues.tsx'
+import { SearchResults } from './jobs/search-results.tsx'
 import { PollProblem, ViewLead, type ViewProps } from './view.tsx'
 
 const problemsShown = 4
+const methodsIntervalMs = 30_000
 const stateOfProblem = {
+  stuck: 'running',
   failing: 'retrying',
   'no worker': 'waiting',
   backlog: 'waiting',
@@ -42,6 +48,16 @@ export function JobsView(view: ViewProps) {
   const overview = polled.data ?? last.current
   last.current = overview
   const [changes, setChanges] = useState(0)
+  const onChange = (): void => {
+    polled.reload()
+    setChanges((count) => count + 1)
+  }
+  const { methods = [] } = usePolled<JobMethods>('job-methods', methodsIntervalMs).data ?? {}
+  const text = query.get('find') ?? ''
+  const onSearch = (find: string): void => {
+    if (find === text) onChange()
+    location.hash = jobsHash({ find, job: null }, query)
+  }
   const countedMs = report.atMs - countAgeMs(overview?.stores ?? [])
   const problems = overview === null ? [] : jobProblems(overview, countedMs)
   const title = overview === null ? 'Asking the nodes' : jobsTitle(overview, problems)
@@ -54,24 +70,22 @@ export function JobsView(view: ViewProps) {
       </ViewLead>
       {overview !== null && (
         <div class={isOld ? 'is-old' : undefined}>
-          <Queues isStale={isOld} {...{ overview, problems, countedMs, query }} />
+          <Queues
+            isStale={isOld}
+            search={<SearchForm label="Job id or method" value={text} onSearch={onSearch} />}
+            {...{ overview, problems, countedMs, methods }}
+          />
+          {text !== '' && <SearchResults key={changes} {...{ text, methods, overview, view }} />}
           {application && (
             <ApplicationSection
-              jobs={overview.applications.find((one) => one.application === application)}
               isLoading={polled.data === null}
-              {...{ application, changes, view }}
+              {...{ application, overview, methods, changes, onChange, view }}
             />
           )}
           <JobErrors overview={overview} view={view} />
         </div>
       )}
-      {messageId && (
-        <JobDrawer
-          key={messageId}
-          {...{ messageId, view }}
-          onChange={() => setChanges((count) => count + 1)}
-        />
-      )}
+      {messageId && <JobDrawer key={messageId} {...{ messageId, view, onChange }} />}
     </>
   )
 }
@@ -90,26 +104,43 @@ function Findings({
   problems: readonly JobProblem[]
 }) {
   const { shown, more } = useRowLimit(problems, problemsShown)
+  const pauses = useRowLimit(overview.paused ?? [], problemsShown)
   const completed = sum(overview.applications.flatMap((one) => one.completed))
   const failed = sum(overview.applications.flatMap((one) => one.failed))
-  const notices = [...storeNotices(overview), missingNotice(overview.missing)]
+  const notices = [
+    ...storeNotices(overview),
+    missingNotice(overview.missing),
+    overview.paused === null && {
+      title: 'Cannot read the pauses.',
+      text: 'A queue may be paused although it is not marked.',
+    },
+  ]
   return (
     <>
       <ul class="happened">
         {shown.map(({ application, kind, text }) => (
           <li key={`${kind} ${application}`}>
-            <StateMark state={kind === 'failing' || kind === 'dead' ? 'failed' : 'suspect'} />
+            <StateMark state={kind === 'backlog' || kind === 'no worker' ? 'suspect' : 'failed'} />
             <a href={jobsHash({ application, state: stateOfProblem[kind] })}>
               <b>{application}</b>
             </a>{' '}
             {text}
           </li>
         ))}
+        {pauses.shown.map((queue) => (
+          <li key={queueName(queue)}>
+            <PauseMark />
+            <a href={jobsHash(queue)}>
+              <b>{queueName(queue)}</b>
+            </a>{' '}
+            starts no jobs until it is resumed.
+          </li>
+        ))}
         {problems.length === 0 && completed + failed > 0 && (
           <li>{`${plural(completed, 'job')} completed and ${plural(failed, 'attempt')} failed in the last 15\u00a0min.`}</li>
         )}
       </ul>
-      {more}
+      {more ?? pauses.more}
       <div role="status">
         {notices.map((notice) => notice && <Banner key={notice.title} notice={notice} />)}
       </div>

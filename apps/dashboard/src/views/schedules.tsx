@@ -4,9 +4,10 @@ import { useRowLimit } from '../parts/row-limit.tsx'
 import { Section } from '../parts/section.tsx'
 import { problemOf, type Schedule, schedulesLead } from '../summaries/schedules.ts'
 import { ScheduleRow } from './schedules/schedule-row.tsx'
+import { StoredSchedules } from './schedules/stored-schedules.tsx'
 import { PollProblem, ViewLead, type ViewProps } from './view.tsx'
 
-/** The schedules with their last, current and next run. */
+/** The schedules in code with their last, current and next run, and the stored ones. */
 export function SchedulesView(view: ViewProps) {
   const polled = usePolled<ScheduleReport>('schedules')
   const { data, error, reload } = polled
@@ -32,7 +33,7 @@ export function SchedulesView(view: ViewProps) {
       {shown.length > 0 && (
         <Section
           id="runs"
-          title="Schedules"
+          title="In code"
           summary="A run is retried until it succeeds or becomes a dead letter."
           note={<p class="small soft">Times are UTC, as in the logs.</p>}
         >
@@ -57,6 +58,7 @@ export function SchedulesView(view: ViewProps) {
           {more}
         </Section>
       )}
+      <StoredSchedules view={view} />
     </>
   )
 }

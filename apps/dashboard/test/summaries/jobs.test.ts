@@ -23,6 +23,11 @@ it.each<[string, JobOverview]>([
     overviewOf({ waiting: 1, oldestDueMs: 560_000 }, { verdicts: ['backlog'] }),
   ],
   ['1 job waiting', overviewOf({ waiting: 1, oldestDueMs: 0 }, { backlogFromMs: 3_600_000 })],
+  ['Jobs of mail are stuck', overviewOf({ running: 4 }, { stuckOn: ['shop-1'] })],
+  [
+    'mail is paused',
+    { ...overviewOf({ waiting: 1 }, { workers: 0 }), paused: [{ application: 'mail' }] },
+  ],
   ['mail has 7 dead jobs', overviewOf({ dead: 7 })],
   ['No job data from 1 node', { ...idle, missing: [{ node: 'shop-2', reason: 'failed' }] }],
   ['Counting the jobs', { ...idle, stores: [uncounted] }],

@@ -14,7 +14,7 @@ const current = {
 const last = { plannedMs: atMs, finishedMs: atMs, outcome: 'failed', error: null } as const
 
 it.each<[string, Partial<Schedule>]>([
-  ['None is overdue', { nextMs: atMs - 2_000 }],
+  ['none is overdue', { nextMs: atMs - 2_000 }],
   ['report is 5\u00a0min overdue', { nextMs: atMs - 300_000 }],
   ['report has a run that is failing', { current }],
   ['report failed its last run', { last }],

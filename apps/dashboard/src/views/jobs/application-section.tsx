@@ -1,3 +1,4 @@
+import type { JobMethods, JobOverview } from '@nodosum/admin'
 import { useEffect } from 'preact/hooks'
 import { capital } from '../../format/names.ts'
 import { count, duration } from '../../format/quantities.ts'
@@ -5,66 +6,108 @@ import { moment } from '../../format/times.ts'
 import { type ApplicationJobs, jobStates } from '../../live/jobs.ts'
 import { Amount } from '../../parts/amount.tsx'
 import { Section } from '../../parts/section.tsx'
+import { queueName } from '../../summaries/jobs.ts'
 import type { ViewProps } from '../view.tsx'
 import { JobList } from './job-list.tsx'
 import { jobsHash } from './jobs-hash.ts'
+import { QueuePause } from './queue-pause.tsx'
 
 const id = 'job-list'
 const tabs = [...jobStates, 'completed'] as const
 const meanings = {
   waiting: 'These jobs are due, and start when a worker has a free slot.',
   delayed: 'The first attempt of these jobs is not due yet.',
-  running: 'Workers are running these jobs. A running job cannot be cancelled.',
+  running: 'Workers are running these jobs.',
   retrying: 'These jobs have failed, and are waiting for their next attempt.',
   dead: 'These jobs are dead letters. They run again only if you retry them.',
-  completed: 'The last 20 jobs of the last 15\u00a0min. Their payloads are deleted.',
+  completed:
+    'The last 20 jobs of the last 15\u00a0min. A job can be opened for as long as its method keeps it.',
 }
 
 interface ApplicationSectionProps {
   readonly application: string
-  readonly jobs: ApplicationJobs | undefined
-  /** Whether `jobs` still lacks the completed ones. */
+  readonly overview: JobOverview
+  readonly methods: JobMethods['methods']
+  /** Whether `overview` still lacks the completed jobs. */
   readonly isLoading: boolean
   readonly changes: number
+  readonly onChange: () => void
   readonly view: ViewProps
 }
 
-/** The jobs of one application, with a tab for each state. */
-export function ApplicationSection({
-  application,
-  jobs,
-  isLoading,
-  changes,
-  view,
-}: ApplicationSectionProps) {
+/** The jobs of one application or method, with a tab for each state. */
+export function ApplicationSection(props: ApplicationSectionProps) {
+  const { application, overview, methods, isLoading, changes, onChange, view } = props
   const state = tabs.find((tab) => tab === view.query.get('state')) ?? 'waiting'
+  const method = view.query.get('method')?.trim() || undefined
+  const queue = { application, method }
+  const name = queueName(queue)
+  const { counts, recent = [] } =
+    overview.applications.find((one) => one.application === application) ?? {}
+  const choices = new Set(
+    [...methods, queue].flatMap((one) => (one.application === application && one.method) || []),
+  )
   useEffect(() => {
     document.getElementById(id)?.scrollIntoView({ block: 'nearest' })
   }, [application, state])
   return (
-    <Section id={id} title={application} summary={meanings[state]}>
+    <Section
+      id={id}
+      title={name}
+      summary={meanings[state]}
+      note={
+        <QueuePause key={name} mayOperate={view.mayOperate} {...{ queue, overview, onChange }} />
+      }
+    >
       <div class="job-tabs">
         {tabs.map((tab) => (
           <a
             key={tab}
-            href={jobsHash({ application, state: tab })}
+            href={jobsHash({ ...queue, state: tab })}
             aria-current={tab === state ? 'true' : undefined}
           >
-            {capital(tab)} {tab !== 'completed' && jobs?.counts && <b>{count(jobs.counts[tab])}</b>}
+            {/* The stores count by application only. */}
+            {capital(tab)} {tab !== 'completed' && !method && counts && <b>{count(counts[tab])}</b>}
           </a>
         ))}
+        {choices.size > 0 && (
+          <select
+            class="button at-end"
+            aria-label="Method"
+            value={method ?? ''}
+            onChange={({ currentTarget }) => {
+              location.hash = jobsHash({ application, method: currentTarget.value, state })
+            }}
+          >
+            <option value="">All methods</option>
+            {[...choices].sort().map((one) => (
+              <option key={one} value={one}>
+                {one}
+              </option>
+            ))}
+          </select>
+        )}
       </div>
       {state === 'completed' ? (
-        !isLoading && <Completed recent={jobs?.recent ?? []} nowMs={view.report.atMs} />
+        !isLoading && <Completed {...{ recent, method, view }} />
       ) : (
-        <JobList key={`${state} ${application}`} {...{ application, state, changes, view }} />
+        <JobList key={`${state} ${name}`} {...{ queue, state, changes, onChange, view }} />
       )}
     </Section>
   )
 }
 
-function Completed({ recent, nowMs }: { recent: ApplicationJobs['recent']; nowMs: number }) {
+interface CompletedProps {
+  readonly recent: ApplicationJobs['recent']
+  readonly method: string | undefined
+  readonly view: ViewProps
+}
+
+function Completed({ recent, method: wanted, view: { report, query } }: CompletedProps) {
   if (recent.length === 0) return <p>The nodes that responded recorded no completed job.</p>
+  const shown = recent.filter(({ method }) => wanted === undefined || method === wanted)
+  if (shown.length === 0)
+    return <p>The application's last completed jobs are all of other methods.</p>
   return (
     <table>
       <thead>
@@ -76,16 +119,16 @@ function Completed({ recent, nowMs }: { recent: ApplicationJobs['recent']; nowMs
         </tr>
       </thead>
       <tbody>
-        {recent.map(({ messageId, method, attempts, runMs, atMs }) => (
+        {shown.map(({ messageId, method, attempts, runMs, atMs }) => (
           <tr key={messageId}>
             <td class="user-text">
-              <b>{method}</b> {messageId}
+              <b>{method}</b> <a href={jobsHash({ job: messageId }, query)}>{messageId}</a>
             </td>
             <td class="number wide-only">{attempts}</td>
             <td class="number">
               <Amount of={duration(runMs)} />
             </td>
-            <td class="number soft">{moment(atMs, nowMs)}</td>
+            <td class="number soft">{moment(atMs, report.atMs)}</td>
           </tr>
         ))}
       </tbody>

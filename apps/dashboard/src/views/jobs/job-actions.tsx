@@ -1,6 +1,6 @@
-import { useState } from 'preact/hooks'
 import { plural } from '../../format/names.ts'
 import { deleteJob, type Job, retryJob } from '../../live/jobs.ts'
+import { type Action, failureText, type Outcome } from '../../parts/action.tsx'
 
 const retryVerbs: Partial<Record<Job['state'], string>> = {
   delayed: 'Run now',
@@ -11,72 +11,44 @@ const retryVerbs: Partial<Record<Job['state'], string>> = {
 interface JobActionsProps {
   readonly jobs: readonly Job[]
   readonly state: Job['state']
-  /** If false, only the outcome of the last action is shown. */
-  readonly isOffered: boolean
-  readonly onChange: () => void
+  readonly action: Action
 }
 
-/** Retries or deletes jobs, and reports how many were changed. Deleting needs a confirmation. */
-export function JobActions({ jobs, state, isOffered, onChange }: JobActionsProps) {
-  const [confirming, setConfirming] = useState<readonly Job[] | null>(null)
-  const [outcome, setOutcome] = useState<{ done: string; failed: string } | 'sending' | null>(null)
-  const apply = async (
-    targets: readonly Job[],
-    change: typeof retryJob,
-    verb: string,
-  ): Promise<void> => {
-    setConfirming(null)
-    setOutcome('sending')
-    const errors: string[] = []
-    for (const job of targets) await change(job).catch((error: Error) => errors.push(error.message))
-    const changed = targets.length - errors.length
-    setOutcome({
-      done: changed === 0 ? '' : `${verb} ${plural(changed, 'job')}.`,
-      failed: errors.length === 0 ? '' : `Failed for ${plural(errors.length, 'job')}. ${errors[0]}`,
+/** The buttons that retry, stop or delete the given jobs. */
+export function JobActions({ jobs, state, action }: JobActionsProps) {
+  if (state === 'completed' || state === 'cancelled') return null
+  const what = plural(jobs.length, 'job')
+  const retryVerb = retryVerbs[state]
+  const verb = state === 'running' ? 'Stop' : state === 'dead' ? 'Delete' : 'Cancel'
+  const remove = () =>
+    action.propose({
+      title: `${verb} ${plural(jobs.length, `${state} job`)}?`,
+      text:
+        state === 'running'
+          ? "A stopped job is deleted and not retried. Its handler's signal aborts and its slot is freed, but code that ignores the signal runs on."
+          : 'This cannot be undone.',
+      verb: state === 'running' ? `Stop ${what}` : `Delete ${what} permanently`,
+      act: () => applyToEach(jobs, deleteJob, state === 'running' ? 'Stopped' : 'Deleted'),
     })
-    onChange()
-  }
-  const isDisabled = jobs.length === 0 || outcome === 'sending'
+  const retry = () => action.run(() => applyToEach(jobs, retryJob, 'Requested a run of'))
   return (
-    <div class="job-buttons">
-      {isOffered && state in retryVerbs && (
-        <button
-          type="button"
-          class="button"
-          disabled={isDisabled}
-          onClick={() => void apply(jobs, retryJob, 'Requested a run of')}
-        >
-          {retryVerbs[state]}
-        </button>
-      )}
-      {isOffered && (
-        <button
-          type="button"
-          class="button"
-          disabled={isDisabled && confirming === null}
-          onClick={() => setConfirming(confirming === null ? jobs : null)}
-        >
-          {confirming !== null ? 'Keep' : state === 'dead' ? 'Delete…' : 'Cancel…'}
-        </button>
-      )}
-      {isOffered && confirming !== null && (
-        <button
-          type="button"
-          class="button main"
-          onClick={() => void apply(confirming, deleteJob, 'Deleted')}
-        >
-          Delete {plural(confirming.length, 'job')} permanently
-        </button>
-      )}
-      <span role="status" class="user-text">
-        {outcome === 'sending' ? (
-          'Sending… Keep this page open.'
-        ) : (
-          <>
-            {outcome?.done} <span class="failed">{outcome?.failed}</span>
-          </>
-        )}
-      </span>
-    </div>
+    <>
+      {retryVerb && action.button(retryVerb, retry, jobs.length === 0)}
+      {action.button(`${verb}…`, remove, jobs.length === 0)}
+    </>
   )
+}
+
+async function applyToEach(
+  jobs: readonly Job[],
+  change: typeof retryJob,
+  verb: string,
+): Promise<Outcome> {
+  const errors: string[] = []
+  for (const job of jobs) await change(job).catch((error: Error) => errors.push(failureText(error)))
+  const changed = jobs.length - errors.length
+  return {
+    done: changed === 0 ? '' : `${verb} ${plural(changed, 'job')}.`,
+    failed: errors.length === 0 ? '' : `Failed for ${plural(errors.length, 'job')}. ${errors[0]}`,
+  }
 }

@@ -1,17 +1,20 @@
-import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { capital, plural } from '../../format/names.ts'
+import { useLayoutEffect, useRef } from 'preact/hooks'
+import { capital } from '../../format/names.ts'
+import { duration, text } from '../../format/quantities.ts'
 import { moment } from '../../format/times.ts'
-import { call } from '../../live/admin-api.ts'
-import { type Job, jobPath, storePauseFactor } from '../../live/jobs.ts'
+import { type Job, jobPath } from '../../live/jobs.ts'
 import { usePolled } from '../../live/polled.ts'
+import { useAction } from '../../parts/action.tsx'
 import { useRowLimit } from '../../parts/row-limit.tsx'
 import { PollProblem, type ViewProps } from '../view.tsx'
 import { JobActions } from './job-actions.tsx'
+import { JobOutput, JobPayload, Terms } from './job-data.tsx'
 import { jobsHash } from './jobs-hash.ts'
 
 const intervalMs = 2_000
+/** A lookup by id costs the store little. */
+const pauseFactor = 10
 const failuresShown = 5
-const unchangeable = new Set(['running', 'completed', 'cancelled'])
 
 interface JobDrawerProps {
   readonly messageId: string
@@ -19,15 +22,16 @@ interface JobDrawerProps {
   readonly onChange: () => void
 }
 
-/** One job with its failures, its payload and its actions, in a non-modal side panel. */
+/** One job with its failures, its data and its actions, in a non-modal side panel. */
 export function JobDrawer({ messageId, view, onChange }: JobDrawerProps) {
-  const polled = usePolled<Job>(jobPath(messageId), intervalMs, storePauseFactor)
+  const polled = usePolled<Job>(jobPath(messageId), intervalMs, pauseFactor)
   const { data: job, error, reload } = polled
   const closeLink = useCloseLink()
-  const changed = (): void => {
+  const action = useAction(view.mayOperate && error === null, () => {
     reload()
     onChange()
-  }
+  })
+  const isFinished = job?.state === 'completed' || job?.state === 'cancelled'
   return (
     <dialog open class="drawer" aria-labelledby="job-title">
       <div class="top">
@@ -39,34 +43,33 @@ export function JobDrawer({ messageId, view, onChange }: JobDrawerProps) {
           Close
         </a>
       </div>
-      <p class="user-text">
+      <p class="small soft">
         <code>{messageId}</code>
       </p>
       {polled.isNotFound ? (
-        <p class="job-buttons">
+        <p class="outcome">
           <b>No running node stores this job.</b> A job is deleted when it completes or is
-          cancelled.
+          cancelled, unless its method has a keepMs.
         </p>
       ) : (
         <PollProblem what="the job" polled={polled} />
       )}
       {job === null && error === null && <p class="soft">Loading…</p>}
-      {job !== null && (
+      <div class="buttons">
+        {job !== null && <JobActions jobs={[job]} state={job.state} action={action} />}
+      </div>
+      {action.panel}
+      {job !== null && !polled.isNotFound && (
         <div class={error === null ? undefined : 'is-old'}>
-          <JobActions
-            jobs={[job]}
-            state={job.state}
-            isOffered={view.mayOperate && error === null && !unchangeable.has(job.state)}
-            onChange={changed}
-          />
           <Facts job={job} nowMs={view.report.atMs} />
+          {view.canViewPayloads && <JobOutput key={`${job.state} ${job.attempts}`} job={job} />}
           <Failures job={job} nowMs={view.report.atMs} />
-          <h3>Payload, {plural(job.payloadBytes, 'byte')}</h3>
-          {view.canViewPayloads ? (
-            <Payload messageId={messageId} />
-          ) : (
-            <p class="soft">Viewing payloads requires the payloads scope.</p>
-          )}
+          {view.canViewPayloads && !isFinished && <JobPayload job={job} />}
+          <p class="buttons soft">
+            {view.canViewPayloads
+              ? isFinished && 'The payload of a finished job is not kept.'
+              : 'Its payload, error texts, stacks, progress, steps and result require the payloads scope.'}
+          </p>
         </div>
       )}
     </dialog>
@@ -92,14 +95,19 @@ function useCloseLink() {
 }
 
 function Facts({ job, nowMs }: { job: Job; nowMs: number }) {
-  const { state, attempts, deliveriesMax, runAtMs } = job
+  const { state, attempts, deliveriesMax, runAtMs, worker, startedMs, finishedMs } = job
+  const endMs = state === 'running' ? nowMs : finishedMs
   const facts = {
     State: capital(state),
+    ...(worker !== undefined && { Worker: worker }),
     Attempts: deliveriesMax === null ? attempts : `${attempts} of ${deliveriesMax}`,
     Priority: job.priority,
     Enqueued: moment(job.acceptedMs, nowMs),
     ...(runAtMs !== null && { Due: moment(runAtMs, nowMs) }),
-    ...(state !== 'dead' && { Expires: moment(job.expiresMs, nowMs) }),
+    ...(startedMs && { Started: moment(startedMs, nowMs) }),
+    ...(finishedMs && { Finished: moment(finishedMs, nowMs) }),
+    ...(startedMs && endMs && { 'Run time': text(duration(Math.max(0, endMs - startedMs))) }),
+    ...(state !== 'dead' && !finishedMs && { Expires: moment(job.expiresMs, nowMs) }),
     'Read from': job.node,
   }
   return <Terms rows={Object.entries(facts)} />
@@ -111,39 +119,37 @@ function Failures({ job, nowMs }: { job: Job; nowMs: number }) {
   return (
     <>
       <h3>Failures, newest first</h3>
-      <Terms rows={shown.map(({ atMs, message }) => [moment(atMs, nowMs), message])} />
+      {shown.map(({ atMs, message, stack }, index) => (
+        <div key={`${atMs} ${job.failures.length - index}`} class="failure">
+          <p>
+            <span class="soft">{moment(atMs, nowMs)}</span> {message}
+          </p>
+          {stack !== undefined && (
+            <details open={index === 0}>
+              <summary>Stack and causes</summary>
+              <Stack stack={stack} />
+            </details>
+          )}
+        </div>
+      ))}
       {more}
     </>
   )
 }
 
-/** Reads the payload once, because each read is audited. */
-function Payload({ messageId }: { messageId: string }) {
-  type Data = { payload: unknown; headers: Record<string, string>; to: unknown }
-  const [data, setData] = useState<Data | string>('Loading…')
-  useEffect(() => {
-    call<Data>('GET', `${jobPath(messageId)}/payload`).then(setData, (error: Error) =>
-      setData(error.message),
-    )
-  }, [messageId])
-  if (typeof data === 'string') return <p class="soft">{data}</p>
+/** The error and its causes stand out from the frames, and the frames of libraries recede. */
+function Stack({ stack }: { stack: string }) {
   return (
-    <>
-      <pre class="job-payload">{JSON.stringify(data.payload, null, 2)}</pre>
-      <Terms rows={[['Target', JSON.stringify(data.to)], ...Object.entries(data.headers)]} />
-    </>
-  )
-}
-
-function Terms({ rows }: { rows: readonly (readonly [string, string | number])[] }) {
-  return (
-    <dl class="facts">
-      {rows.map(([term, value], index) => (
-        <div key={index}>
-          <dt>{term}</dt>
-          <dd>{value}</dd>
-        </div>
-      ))}
-    </dl>
+    <pre class="code-block stack">
+      {stack.split('\n').map((line, index) =>
+        /^ +at /.test(line) ? (
+          <span key={index} class={/node_modules|node:/.test(line) ? 'soft' : undefined}>
+            {line.trim()}
+          </span>
+        ) : (
+          <b key={index}>{line}</b>
+        ),
+      )}
+    </pre>
   )
 }

@@ -1,13 +1,16 @@
 import type { JobPage } from '@nodosum/admin'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { count } from '../../format/quantities.ts'
+import { age, count, text } from '../../format/quantities.ts'
 import { clock, moment } from '../../format/times.ts'
-import { type Job, storePauseFactor } from '../../live/jobs.ts'
+import { type Job, type Queue, storePauseFactor } from '../../live/jobs.ts'
 import { usePolled } from '../../live/polled.ts'
+import { useAction } from '../../parts/action.tsx'
+import { usePages } from '../../parts/pages.tsx'
+import { withQuery } from '../../parts/url-query.ts'
 import { Banner } from '../../sections/banner.tsx'
-import { Decision } from '../../sections/letter-actions.tsx'
-import { missingNotice } from '../../summaries/jobs.ts'
+import { missingNotice, restrictedNotice } from '../../summaries/jobs.ts'
 import { PollProblem, type ViewProps } from '../view.tsx'
+import { BulkActions } from './bulk-actions.tsx'
 import { JobActions } from './job-actions.tsx'
 import { jobsHash } from './jobs-hash.ts'
 
@@ -16,21 +19,21 @@ const pageSizes = [20, 100, 1_000]
 const intervalMs = 5_000
 
 interface JobListProps {
-  readonly application: string
+  readonly queue: Queue
   readonly state: Job['state']
-  /** Counts the actions taken outside the list. Each reloads it. */
+  /** Counts the actions taken on this page. Each reloads the list. */
   readonly changes: number
+  readonly onChange: () => void
   readonly view: ViewProps
 }
 
-/** One page of an application's jobs in one state, with actions for the selected ones. */
-export function JobList({ application, state, changes, view }: JobListProps) {
-  const [cursors, setCursors] = useState<readonly string[]>([])
+/** One page of a queue's jobs in one state, with actions for the selected ones and for all. */
+export function JobList({ queue, state, changes, onChange, view }: JobListProps) {
+  const { after, buttons } = usePages()
   const [pageSize, setPageSize] = useState(pageSizes[0])
-  const after = cursors.at(-1)
-  const filter = new URLSearchParams({ application, state, ...(after && { after }) })
+  const action = useAction(view.mayOperate, onChange)
   const polled = usePolled<JobPage>(
-    `jobs?${filter}&limit=${pageSize}&partial=true`,
+    withQuery('jobs', { ...queue, state, after, limit: String(pageSize), partial: 'true' }),
     intervalMs,
     storePauseFactor,
   )
@@ -42,35 +45,32 @@ export function JobList({ application, state, changes, view }: JobListProps) {
   const [ids, select] = useState<readonly string[]>([])
   const { jobs = [], next = null, missing = [] } = data ?? {}
   const selected = jobs.filter(({ messageId }) => ids.includes(messageId))
-  const canSelect = view.mayOperate && state !== 'running'
+  const none =
+    next === null
+      ? `No ${after ? 'more ' : ''}${state} jobs.`
+      : 'No match so far. The search continues on the next page.'
   const notice = missingNotice(missing)
   return (
     <>
       <PollProblem what="the list" polled={polled} />
       {notice !== null && <Banner notice={{ ...notice, text: 'This list may be incomplete.' }} />}
+      {data?.isRestricted && <Banner notice={restrictedNotice} />}
+      {view.mayOperate && (jobs.length > 0 || next !== null) && (
+        <div class="buttons">
+          <JobActions jobs={selected} {...{ state, action }} />
+          <span class="soft">{count(selected.length)} selected</span>
+          <BulkActions {...{ queue, state, action }} />
+        </div>
+      )}
+      {action.panel}
       {jobs.length === 0 && error === null && notice === null && (
-        <p>{data === null ? 'Loading…' : `No ${after ? 'more ' : ''}${state} jobs.`}</p>
+        <p>{data === null ? 'Loading…' : none}</p>
       )}
-      <JobActions
-        jobs={selected}
-        state={state}
-        isOffered={canSelect && jobs.length > 0}
-        onChange={reload}
-      />
       {jobs.length > 0 && (
-        <JobTable {...{ jobs, selected, view }} select={canSelect ? select : null} />
+        <JobTable {...{ jobs, selected, view }} select={view.mayOperate ? select : null} />
       )}
-      <p class="job-buttons">
-        {after !== undefined && (
-          <button type="button" class="button" onClick={() => setCursors(cursors.slice(0, -1))}>
-            Previous page
-          </button>
-        )}
-        {next !== null && (
-          <button type="button" class="button" onClick={() => setCursors([...cursors, next])}>
-            Next page
-          </button>
-        )}
+      <p class="buttons">
+        {buttons(next)}
         {(next !== null || pageSize !== pageSizes[0]) && (
           <select
             class="button"
@@ -92,7 +92,6 @@ export function JobList({ application, state, changes, view }: JobListProps) {
           Refresh
         </button>
       </p>
-      {canSelect && state === 'dead' && jobs.length > 0 && <AllDead {...{ application, reload }} />}
     </>
   )
 }
@@ -137,6 +136,12 @@ function JobTable({ jobs, selected, select, view: { report, query } }: JobTableP
             <td class="user-text">
               <b>{job.method}</b>{' '}
               <a href={jobsHash({ job: job.messageId }, query)}>{job.messageId}</a>
+              {job.state === 'running' && job.worker !== undefined && (
+                <small>
+                  On {job.worker}
+                  {job.startedMs !== undefined && ` for ${text(age(report.atMs - job.startedMs))}`}
+                </small>
+              )}
               <small>{job.failures.at(-1)?.message}</small>
             </td>
             <td class="number">
@@ -151,19 +156,5 @@ function JobTable({ jobs, selected, select, view: { report, query } }: JobTableP
         ))}
       </tbody>
     </table>
-  )
-}
-
-function AllDead({ application, reload }: { application: string; reload: () => void }) {
-  const [isOpen, setIsOpen] = useState(false)
-  return (
-    <details onToggle={({ currentTarget }) => setIsOpen(currentTarget.open)}>
-      <summary>Retry or delete all dead jobs of {application}</summary>
-      {isOpen && (
-        <div class="letter-desk">
-          <Decision what={application} query={{ application }} reload={reload} />
-        </div>
-      )}
-    </details>
   )
 }

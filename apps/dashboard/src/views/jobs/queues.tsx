@@ -1,13 +1,14 @@
-import type { JobOverview } from '@nodosum/admin'
-import { useState } from 'preact/hooks'
-import { capital, plural } from '../../format/names.ts'
+import type { JobMethods, JobOverview } from '@nodosum/admin'
+import type { ComponentChildren } from 'preact'
+import { capital, list, plural } from '../../format/names.ts'
 import { age, count } from '../../format/quantities.ts'
-import { type ApplicationJobs, jobStates } from '../../live/jobs.ts'
+import { type ApplicationJobs, jobStates, type Queue } from '../../live/jobs.ts'
 import { Amount, Count } from '../../parts/amount.tsx'
 import { useRowLimit } from '../../parts/row-limit.tsx'
 import { Section } from '../../parts/section.tsx'
 import { countsSummary, type JobProblem, sum } from '../../summaries/jobs.ts'
 import { jobsHash } from './jobs-hash.ts'
+import { PauseMark, pausesOf } from './queue-pause.tsx'
 
 const chartHeight = 28
 const barStep = 7
@@ -18,21 +19,26 @@ interface QueuesProps {
   readonly countedMs: number
   /** Whether the last poll failed. */
   readonly isStale: boolean
-  readonly query: URLSearchParams
+  readonly methods: JobMethods['methods']
+  readonly search: ComponentChildren
 }
 
 /** One row per application, those with a problem first. Each count links to its jobs. */
-export function Queues({ overview, problems, countedMs, isStale, query }: QueuesProps) {
+export function Queues({ overview, problems, countedMs, isStale, methods, search }: QueuesProps) {
   const byApplication = Map.groupBy(problems, ({ application }) => application)
   const rank = ({ application }: ApplicationJobs): number => Number(!byApplication.has(application))
   const { shown, more } = useRowLimit(overview.applications.toSorted((a, b) => rank(a) - rank(b)))
   const isOld = overview.stores.some(({ problem }) => problem !== null)
+  const known = [...methods.filter(({ isJob }) => isJob), ...(overview.paused ?? [])]
+  const others = [...new Set(known.map(({ application }) => application))].filter(
+    (name) => !overview.applications.some(({ application }) => application === name),
+  )
   return (
     <Section
       id="queues"
       title="Queues"
       summary={isStale ? 'The last known counts.' : countsSummary(overview)}
-      note={<FindJob query={query} />}
+      note={search}
     >
       {shown.length > 0 && (
         <div class={isOld ? 'scrolls is-old' : 'scrolls'}>
@@ -56,6 +62,7 @@ export function Queues({ overview, problems, countedMs, isStale, query }: Queues
                 <Row
                   key={jobs.application}
                   problems={byApplication.get(jobs.application) ?? []}
+                  pauses={pausesOf(jobs, overview.paused)}
                   {...{ jobs, countedMs }}
                 />
               ))}
@@ -64,19 +71,31 @@ export function Queues({ overview, problems, countedMs, isStale, query }: Queues
           {more}
         </div>
       )}
+      {others.length > 0 && (
+        <p class="buttons user-text">
+          <span class="soft">Other queues:</span>
+          {others.map((application) => (
+            <a key={application} href={jobsHash({ application })}>
+              {application}
+            </a>
+          ))}
+        </p>
+      )}
     </Section>
   )
 }
 
 interface RowProps extends Pick<QueuesProps, 'problems' | 'countedMs'> {
   readonly jobs: ApplicationJobs
+  readonly pauses: readonly Queue[]
 }
 
-function Row({ jobs, problems, countedMs }: RowProps) {
+function Row({ jobs, pauses, problems, countedMs }: RowProps) {
   const { application, workers, counts, completed, failed } = jobs
   const has = (kind: JobProblem['kind']): boolean => problems.some((one) => one.kind === kind)
   const colours: Record<string, string> = {
     waiting: has('backlog') || has('no worker') ? 'doubt' : '',
+    running: has('stuck') ? 'failed' : '',
     dead: has('dead') ? 'failed' : '',
   }
   const firstState = jobStates.find((state) => counts?.[state] !== 0) ?? 'completed'
@@ -87,6 +106,14 @@ function Row({ jobs, problems, countedMs }: RowProps) {
         <a href={jobsHash({ application, state: firstState })}>
           <b>{application}</b>
         </a>
+        {pauses.length > 0 && (
+          <span class="paused">
+            <PauseMark />
+            {pauses.every(({ method }) => method) &&
+              `${list(pauses.flatMap(({ method }) => method ?? []))} `}
+            paused
+          </span>
+        )}
         <small>
           {workers === null ? 'internal' : plural(workers, 'worker')}
           <span class="narrow-only">
@@ -146,25 +173,5 @@ function Attempts({
       <path d={bars(totals)} stroke={isFailing ? 'var(--failed)' : 'var(--rule)'} />
       <path d={bars(completed)} stroke="var(--accent)" />
     </svg>
-  )
-}
-
-function FindJob({ query }: Pick<QueuesProps, 'query'>) {
-  const [typed, setTyped] = useState('')
-  const open = (event: Event): void => {
-    event.preventDefault()
-    location.hash = jobsHash({ job: typed.trim() || null }, query)
-  }
-  return (
-    <form class="find-job" onSubmit={open}>
-      <input
-        aria-label="Open a job by its id"
-        placeholder="Open a job by its id"
-        autocomplete="off"
-        spellcheck={false}
-        value={typed}
-        onInput={({ currentTarget }) => setTyped(currentTarget.value)}
-      />
-    </form>
   )
 }

@@ -123,6 +123,7 @@ export const overview: z.ZodType<JobOverview> = z.object({
         .array(z.enum(['failing', 'backlog']))
         .optional()
         .describe('What the `jobs` health check of any node reports'),
+      stuckOn: z.array(z.string()).optional().describe('The nodes on which its jobs hang'),
       completed: perMinute,
       failed: perMinute,
       errors: z

@@ -1,0 +1,181 @@
+import type { StoredSchedulePage } from '@nodosum/admin'
+import { useState } from 'preact/hooks'
+import { clock, moment } from '../../format/times.ts'
+import { call } from '../../live/admin-api.ts'
+import { once, usePolled } from '../../live/polled.ts'
+import { useAction } from '../../parts/action.tsx'
+import { usePages } from '../../parts/pages.tsx'
+import { SearchForm } from '../../parts/search-form.tsx'
+import { Section } from '../../parts/section.tsx'
+import { withQuery } from '../../parts/url-query.ts'
+import { Banner } from '../../sections/banner.tsx'
+import { queueName, restrictedNotice } from '../../summaries/jobs.ts'
+import { timingOf } from '../../summaries/schedules.ts'
+import { jobsHash } from '../jobs/jobs-hash.ts'
+import { PollProblem, type ViewProps } from '../view.tsx'
+import { type StoredSchedule, TimingForm } from './timing-form.tsx'
+
+const pageSize = '20'
+
+/** The schedules of `jobs.setSchedule`. There can be very many, so the database searches and pages them. */
+export function StoredSchedules({ view }: { view: ViewProps }) {
+  const { query, canViewPayloads } = view
+  const application = query.get('application')
+  const onSearch = (find: string): void => {
+    location.hash = withQuery('#schedules', { find: find.trim() }, query)
+  }
+  const only = application
+    ? ` Only those of ${queueName({ application, method: query.get('method') })} are shown.`
+    : ''
+  return (
+    <Section
+      id="stored"
+      title="Stored"
+      summary={`These were set with jobs.setSchedule(). Each run is a job.${only}`}
+      note={
+        canViewPayloads && (
+          <>
+            <SearchForm
+              label="Schedule id or method"
+              value={query.get('find') ?? ''}
+              onSearch={onSearch}
+            />
+            {query.size > 0 && (
+              <p>
+                <a href="#schedules">Show all</a>
+              </p>
+            )}
+          </>
+        )
+      }
+    >
+      {canViewPayloads ? (
+        <List key={String(query)} view={view} />
+      ) : (
+        <p class="soft">Their ids are application data, so the list requires the payloads scope.</p>
+      )}
+    </Section>
+  )
+}
+
+function List({ view }: { view: ViewProps }) {
+  const { application, method, find: search } = Object.fromEntries(view.query)
+  const { after, buttons } = usePages()
+  const polled = usePolled<StoredSchedulePage>(
+    withQuery('stored-schedules', { application, method, search, after, limit: pageSize }),
+    once,
+  )
+  const { data, atMs, error, reload } = polled
+  const { schedules = [], next = null } = data ?? {}
+  if (error?.includes('requires a store that all nodes share'))
+    return <p class="soft">Stored schedules require PostgreSQL, which this node does not use.</p>
+  const none = view.query.size > 0 ? 'No stored schedule matches.' : 'No stored schedules.'
+  return (
+    <>
+      <PollProblem what="the stored schedules" polled={polled} />
+      {data?.isRestricted && <Banner notice={restrictedNotice} />}
+      {data === null && error === null && <p>Loading…</p>}
+      {data !== null && schedules.length === 0 && (
+        <p>{after || next ? 'None on this page.' : none}</p>
+      )}
+      {schedules.length > 0 && (
+        <table>
+          <thead>
+            <tr>
+              <th>Schedule</th>
+              <th>Timing</th>
+              <th>Next run, UTC</th>
+              <th class="schedule-buttons wide-only">
+                <span class="for-readers">Actions</span>
+              </th>
+            </tr>
+          </thead>
+          {schedules.map((schedule) => (
+            <Row key={`${queueName(schedule)} ${schedule.id}`} {...{ schedule, view, reload }} />
+          ))}
+        </table>
+      )}
+      <p class="buttons">
+        {buttons(next)}
+        {atMs !== null && <span class="soft">As of {clock(atMs)}.</span>}
+        <button type="button" class="link" onClick={reload}>
+          Refresh
+        </button>
+      </p>
+    </>
+  )
+}
+
+interface RowProps {
+  readonly schedule: StoredSchedule
+  readonly view: ViewProps
+  readonly reload: () => void
+}
+
+function Row({ schedule, view: { mayOperate, report }, reload }: RowProps) {
+  const { application, method, id, nextMs, payload } = schedule
+  const [isOpen, setIsOpen] = useState(false)
+  // A removed row stays until the list is read again, so that the next row does not move under the pointer.
+  const [removed, setRemoved] = useState<StoredSchedule | null>(null)
+  const isRemoved = removed === schedule
+  const action = useAction(mayOperate)
+  const remove = (): void => {
+    setIsOpen(false)
+    void action.propose({
+      title: `Remove ${id} of ${queueName(schedule)}?`,
+      text: 'The schedule and its payload are deleted. Jobs that it has already enqueued still run.',
+      verb: 'Remove permanently',
+      act: async () => {
+        await call('POST', 'stored-schedules/remove', { application, method, id })
+        setRemoved(schedule)
+        return { done: `Removed ${id}.` }
+      },
+    })
+  }
+  const onSaved = (): void => {
+    setIsOpen(false)
+    reload()
+  }
+  return (
+    <tbody>
+      <tr class={isRemoved ? 'removed' : undefined}>
+        <td>
+          <b>{id}</b>
+          <small>
+            <a href={jobsHash({ application, method, state: 'completed' })}>
+              {queueName(schedule)}
+            </a>
+          </small>
+        </td>
+        <td>{timingOf(schedule)}</td>
+        <td>{moment(nextMs, report.atMs)}</td>
+        <td class="schedule-buttons">
+          <button
+            type="button"
+            class="button"
+            disabled={isRemoved}
+            aria-expanded={isOpen}
+            onClick={() => setIsOpen(!isOpen)}
+          >
+            {mayOperate ? 'Edit…' : 'Payload'}
+          </button>
+          {action.button('Remove…', remove, isRemoved)}
+        </td>
+      </tr>
+      <tr>
+        <td colSpan={4}>
+          {isOpen && !isRemoved && (
+            <div class="confirmation">
+              {mayOperate && (
+                <TimingForm {...{ schedule, action, onSaved }} onClose={() => setIsOpen(false)} />
+              )}
+              <small>Payload</small>
+              <pre class="code-block">{JSON.stringify(payload, null, 2)}</pre>
+            </div>
+          )}
+          {action.panel}
+        </td>
+      </tr>
+    </tbody>
+  )
+}

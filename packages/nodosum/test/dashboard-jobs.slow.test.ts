@@ -1,0 +1,174 @@
+/** Operates jobs and stored schedules in Chromium, on the dashboard of a node that runs none of them. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { type Browser, chromium } from 'playwright-core'
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
+import { z } from 'zod'
+import { buildPage } from '../../../apps/dashboard/src/build-page.ts'
+import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
+import { pathOf, requirePrograms } from '../../../tools/test-support/src/system-programs.ts'
+import { postgresStore } from '../../store/src/index.ts'
+import { contract, job } from '../src/index.ts'
+import { scratch, seeEachOther, startNode } from './start-nodes.ts'
+
+requirePrograms('chromium')
+vi.setConfig({ testTimeout: 180_000, hookTimeout: 60_000 })
+
+const patience = { timeout: 30_000 }
+const server = onePostgres()
+const mail = contract('mail', {
+  welcome: job({ payload: z.string(), attempts: 1 }),
+  digest: job({ payload: z.string(), result: z.string(), progress: z.string() }),
+})
+let browser: Browser
+let clusters = 0
+
+beforeAll(async () => {
+  await buildPage()
+  browser = await chromium.launch({
+    executablePath: pathOf('chromium') as string,
+    chromiumSandbox: process.getuid?.() !== 0,
+  })
+})
+afterAll(() => browser?.close())
+
+async function start() {
+  const seen = { ran: [] as string[], isBroken: true }
+  const handlers = mail.implement({
+    welcome: (name) => {
+      if (seen.isBroken) throw new Error('cannot send', { cause: new Error('<b>refused</b>') })
+      seen.ran.push(name)
+    },
+    digest: async (name, { step, progress, signal, headers }) => {
+      await step('collect', () => 'seven articles')
+      progress('half way')
+      if (name === 'hung') await sleep(600_000, null, { signal }).catch(() => undefined)
+      seen.ran.push(name + (headers.language ?? ''))
+      return `sent to ${name}`
+    },
+  })
+  const options = {
+    cluster: `shop-${++clusters}`,
+    profile: 'development',
+    developmentDirectory: scratch(),
+    store: postgresStore((await server()).pool),
+  } as const
+  const tokens = { read: 'r'.repeat(32), operate: 'o'.repeat(32), payloads: 'o'.repeat(32) }
+  const web = await startNode({ ...options, nodeId: 'web', admin: { port: 0, tokens } })
+  const worker = await startNode({
+    ...options,
+    nodeId: 'worker-1',
+    applications: [handlers],
+    admin: { port: 0, tokens },
+  })
+  await seeEachOther([web, worker])
+  const page = await browser.newPage({
+    viewport: { width: 360, height: 800 },
+    reducedMotion: 'reduce',
+    extraHTTPHeaders: { authorization: `Bearer ${tokens.operate}` },
+  })
+  onTestFinished(() => page.close())
+  const open = (hash: string) => page.goto(`${web.adminUrl}/${hash}`)
+  const press = (name: string) => page.getByRole('button', { name, exact: true }).first().click()
+  const see = async (...texts: (string | RegExp)[]) => {
+    for (const text of texts) await page.getByText(text).first().waitFor()
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360)
+  }
+  const find = async (text: string) => {
+    await page.getByLabel(/id or method/).fill(text)
+    await press('Find')
+  }
+  return { web, page, seen, open, press, see, find }
+}
+
+it('pauses a method, cancels only its jobs, and retries its dead ones', async () => {
+  const { web, page, seen, open, press, see, find } = await start()
+  const counts = async () => (await web.jobs.count())[0]
+  const later = { delayMs: 3_600_000 }
+  await web.enqueue(mail.welcome, 'ada')
+  await web.enqueue(mail.digest, 'other', later)
+  await Promise.all(Array.from({ length: 25 }, () => web.enqueue(mail.welcome, 'late', later)))
+  await expect.poll(counts, patience).toMatchObject({ dead: 1 })
+  await open('#jobs')
+  await find(' Mail.welcome ')
+  await page.getByRole('link', { name: 'Jobs of mail/welcome' }).click()
+  await press('Pause mail/welcome…')
+  await press('Pause')
+  await see('Paused mail/welcome.')
+  expect(await web.jobs.paused()).toEqual([{ application: 'mail', method: 'welcome' }])
+
+  await page.getByRole('link', { name: 'Delayed', exact: true }).click()
+  await press('Cancel all…')
+  await see('Cancel 25 delayed jobs of mail/welcome?')
+  await web.enqueue(mail.welcome, 'one more', later)
+  await page.getByLabel('Type mail to confirm').fill('mail')
+  await press('Cancel all')
+  await see('Cancelled 26 delayed jobs', 'No delayed jobs.')
+
+  await page.getByRole('link', { name: 'Dead', exact: true }).click()
+  await page.locator('#job-list tbody a').click()
+  await see('Caused by: Error: <b>refused</b>', /at .*dashboard-jobs/)
+  await page.keyboard.press('Escape')
+  seen.isBroken = false
+  await press('Retry all…')
+  await press('Retry all')
+  await see('Queued 1 dead job')
+  await expect.poll(counts, patience).toMatchObject({ dead: 0, delayed: 1, waiting: 1 })
+  await press('Resume mail/welcome')
+  await expect.poll(() => seen.ran, patience).toEqual(['ada'])
+})
+
+it('finds jobs by a pasted own id, shows their work, and stops a running one', async () => {
+  const { web, page, seen, open, press, see, find } = await start()
+  await web.enqueue(mail.digest, 'ada', { id: 'week 1/ü?&#' })
+  await web.enqueue(mail.digest, 'hung', { id: 'week 2' })
+  await web.jobs.result(mail.digest, 'week 1/ü?&#')
+  await open('#jobs')
+  await find('  week 1/ü?&# ')
+  await page.locator('#job-search tbody a').click()
+  await see('sent to ada', 'seven articles')
+  await page.getByRole('dialog').getByText('worker-1').first().waitFor()
+  await page.keyboard.press('Escape')
+  await find('"week 2"')
+  await see(/Found 1.job for .*week 2/)
+  await page.locator('#job-search tbody a').click()
+  await see('half way')
+  await press('Stop…')
+  expect(seen.ran).toEqual(['ada'])
+  await press('Stop 1 job')
+  await see('Stopped 1 job.')
+  await expect.poll(() => seen.ran, patience).toEqual(['ada', 'hung'])
+  expect(await web.jobs.get(mail.digest, 'week 2')).toMatchObject({ state: 'cancelled' })
+})
+
+it('finds, edits and removes a stored schedule, which keeps its payload and headers', async () => {
+  const { web, page, seen, open, press, see, find } = await start()
+  const terms = { cron: '0 9 29 2 *', headers: { language: ' in French' } }
+  for (const id of ['120', '20', 'a b'])
+    await web.jobs.setSchedule(mail.digest, `tenant ${id}`, { id, ...terms })
+  await open('#schedules')
+  await find(' 20 ')
+  await expect
+    .poll(() => page.locator('#stored td > b').allTextContents(), patience)
+    .toEqual(['20', '120'])
+  await press('Edit…')
+  await page.getByLabel('Cron expression').fill('0 25 * * *')
+  await see(/hour: 25/)
+  await page.getByLabel('Cron expression').fill('* * * * * *')
+  await page.getByLabel('Time zone').fill('Europe/Pariss')
+  await see(/Europe.Pariss is not a time zone/)
+  await page.getByLabel('Time zone').fill(' Europe/Paris ')
+  await see('Next runs in Europe/Paris')
+  expect(await web.jobs.getSchedule(mail.digest, '20')).toMatchObject({ cron: terms.cron })
+  await press('Save')
+  await see('* * * * * * (Europe/Paris)')
+  await expect.poll(() => seen.ran[0], patience).toBe('tenant 20 in French')
+  await press('Remove…')
+  await press('Remove permanently')
+  await see('Removed 20.')
+
+  await page.getByRole('button', { name: 'Edit…' }).last().click()
+  await web.jobs.removeSchedule(mail.digest, '120')
+  await press('Save')
+  await see('It may have been removed.')
+  expect((await web.jobs.listSchedules()).schedules).toMatchObject([{ id: 'a b' }])
+})
