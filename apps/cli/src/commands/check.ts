@@ -76,7 +76,7 @@ async function resultsOf(
     const problems = (listedVerdict(report).problems ?? []).filter((one) =>
       names.includes(ruleOf(one)),
     )
-    const dashboard = await client.url()
+    const dashboard = client.usesPort ? await client.url() : null
     const lines = problems.flatMap((problem) => problemLines(problem, report, dashboard))
     return {
       results: names.map((name) => rules[name](report, thresholds)),

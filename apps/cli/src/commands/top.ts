@@ -19,7 +19,8 @@ export function top(program: Command): void {
       await showLive(client)
     } else {
       const { fullFrame } = await import('../top/frame.ts')
-      write(fullFrame(await client.get<ClusterReport>('/api/v1/cluster'), await client.url()))
+      const report = await client.get<ClusterReport>('/api/v1/cluster')
+      write(fullFrame(report, client.usesPort ? await client.url() : null))
     }
   })
 }

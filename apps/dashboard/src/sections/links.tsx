@@ -135,7 +135,7 @@ function MatrixCell(props: MatrixCellProps) {
         ? ''
         : rttMs === null
           ? isSmall
-            ? 'none'
+            ? '–'
             : ''
           : hasNumber
             ? rttMs.toFixed(1)

@@ -1,6 +1,6 @@
 import type { ClusterReport, VerdictProblem } from '@nodosum/admin'
 import { Fragment } from 'preact'
-import { capital } from '../format/names.ts'
+import { capital, splitAtNames } from '../format/names.ts'
 import { age, text } from '../format/quantities.ts'
 import { moment } from '../format/times.ts'
 import { nodeHash } from '../parts/node-hash.ts'
@@ -39,7 +39,8 @@ function Row({ problem, report, isStale }: Context & { problem: VerdictProblem }
   const names = Object.keys(report.nodes)
   const runbook = hrefOf(problem.runbook)
   const isHeadline = title === report.verdict.headline
-  const isInTitle = nodes.every((node) => title.split(' ').includes(node))
+  const named = splitAtNames(`${title} ${detail}`, nodes).map((piece) => piece.text)
+  const isNamed = nodes.every((node) => named.includes(node))
   return (
     <li class={isHeadline ? `${severity} is-headline` : severity}>
       <b class={isHeadline ? 'for-readers' : 'title'}>
@@ -47,7 +48,7 @@ function Row({ problem, report, isStale }: Context & { problem: VerdictProblem }
       </b>{' '}
       {sinceMs != null && (
         <p class="since">
-          {!isStale && <span>{text(age(report.atMs - sinceMs))} ago </span>}
+          {!isStale && <span>{describeAge(problem, report.atMs - sinceMs)} </span>}
           <small>since {moment(sinceMs, report.atMs)}</small>
         </p>
       )}
@@ -57,7 +58,7 @@ function Row({ problem, report, isStale }: Context & { problem: VerdictProblem }
       </p>
       <p class="detail">
         <Sentence text={detail} names={names} />
-        {!isInTitle && <AffectedNodes nodes={nodes} />}
+        {!isNamed && <AffectedNodes nodes={nodes} />}
       </p>
       <p class="remedy">
         {remedy
@@ -82,10 +83,15 @@ function Row({ problem, report, isStale }: Context & { problem: VerdictProblem }
   )
 }
 
+/** A node's failure is a moment; every other problem is a state that lasts. */
+function describeAge({ id }: VerdictProblem, ageMs: number): string {
+  return id === 'failed' ? `${text(age(ageMs))} ago` : `for ${text(age(ageMs))}`
+}
+
 function AffectedNodes({ nodes }: { nodes: readonly string[] }) {
   return (
     <>
-      {' On '}
+      {' Affects '}
       {nodes.slice(0, namedNodesMax).map((node, index) => (
         <Fragment key={node}>
           {index > 0 && (index === nodes.length - 1 ? ' and ' : ', ')}

@@ -1,14 +1,13 @@
 import type { ClusterReport, JobOverview } from '@nodosum/admin'
 import { Fragment } from 'preact'
-import { storePauseFactor } from '../live/jobs.ts'
 import { usePolled } from '../live/polled.ts'
 import { runningFacts } from '../summaries/cluster.ts'
 
-const pollIntervalMs = 10_000
+const pollIntervalMs = 3_000
 
 /** What the cluster runs, as the entries of a description list. */
 export function Running({ report }: { report: ClusterReport }) {
-  const { data, error } = usePolled<JobOverview>('job-overview', pollIntervalMs, storePauseFactor)
+  const { data, error } = usePolled<JobOverview>('job-overview', pollIntervalMs)
   return runningFacts(report, error === null ? data : null).map(({ term, href, text }) => (
     <Fragment key={term}>
       <dt>

@@ -49,6 +49,7 @@ export function Verdict({ report, isStale }: { report: ClusterReport; isStale: b
             ))}
           </ul>
         )}
+        {problems.length > besideRingMax && <h2>Running</h2>}
         <dl class="findings">
           {verdict.level !== 'starting' && <Running report={report} />}
           {hints.length > 0 && (

@@ -53,7 +53,7 @@ function describeJobs({ applications, missing }: JobOverview): string {
   })
   const completed = sum(applications.flatMap((one) => one.completed))
   const gap = missing.length === 0 ? '' : ` (without ${plural(missing.length, 'node')})`
-  return [...pending, `${count(completed)} completed in the last 15\u00a0min`].join(', ') + gap
+  return [...pending, `${count(completed)}\u00a0completed in the last 15\u00a0min`].join(', ') + gap
 }
 
 function named(names: readonly string[]): string {

@@ -51,7 +51,10 @@ export function signalRows({ history, index, rangeS, busiestNode }: Moment): Sig
     busiest: {
       title: 'Busiest node',
       value: busy === undefined ? null : [count(busy * 100), '% busy'],
-      note: `${index === undefined && busiestNode != null ? `${busiestNode}; ` : ''}above ${text(share(0.8))}, latency rises`,
+      note:
+        index === undefined && busiestNode != null
+          ? busiestNode
+          : `above ${text(share(0.8))}, latency rises`,
     },
   }
 }

@@ -12,7 +12,6 @@ const evidenceByCheck: ReadonlyMap<string, string> = new Map([
   ['schedules', '#schedules'],
   ['quorum', '#locks'],
   ['topics', '#topics'],
-  ['handlers', '#applications'],
   ['drain', '#nodes'],
 ])
 
@@ -32,19 +31,25 @@ export function healthEntry(problem: MergedProblem, rows: ClusterReport['nodes']
   const isAnySpared = Object.entries(rows).some(
     ([node, row]) => isPresent(row) && !reporters.has(node) && !peers.includes(node),
   )
-  // One node's figures must not pass for the total.
-  const isSample = reporters.size > 1 && isLocal && /\d|this node/.test(detail)
   return {
     id: title,
     check,
     severity,
     title,
-    detail: isSample ? `${detail} (one of ${reporters.size} nodes)` : detail,
+    detail: isLocal ? attribute(detail, [...reporters]) : detail,
     remedy,
     sinceMs,
     nodes: isLocal && isAnySpared ? [...reporters] : [],
     evidence: evidenceOf(problem) ?? nodeEvidence(quoted?.node ?? ''),
   }
+}
+
+/** Says whose figures a detail has, so that one node's do not pass for the total. */
+function attribute(detail: string, [first = '', ...others]: readonly string[]): string {
+  if (others.length === 0) return detail.replaceAll('this node', first)
+  const likewise = `likewise on ${others.length} more`
+  if (detail.includes('this node')) return `${detail.replace('this node', 'one node')}; ${likewise}`
+  return /(?:^| )\d/.test(detail) ? `${detail} (on one node; ${likewise})` : detail
 }
 
 function evidenceOf({ check, subject }: MergedProblem): string | undefined {

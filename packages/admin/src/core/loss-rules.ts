@@ -107,6 +107,7 @@ export const failed: VerdictRule = {
             ]
               .filter((text) => text !== '')
               .join('. '),
+            remedy: describeRemedy(node, row),
             sinceMs: row.sinceMs,
             shared: {
               title: 'failed',

@@ -1,6 +1,7 @@
 import type { ClusterReport, VerdictProblem } from './cluster-report.ts'
 import { byName } from './format.ts'
 import { bySeverity, earliest } from './merge-problems.ts'
+import { isPresent } from './node-report.ts'
 import { withProcesses } from './process-names.ts'
 import { type Finding, type FoundProblem, nodeEvidence } from './verdict-rule.ts'
 
@@ -30,7 +31,7 @@ function entryOf(group: readonly Listed[], rows: ClusterReport['nodes']): Verdic
     problem: { shared, ...own },
   } = group[0] as Listed
   const nodes = group.flatMap((one) => one.node ?? []).sort(byName)
-  const isAll = nodes.length === Object.values(rows).filter(({ state }) => state !== 'left').length
+  const isAll = Object.entries(rows).every(([name, row]) => !isPresent(row) || nodes.includes(name))
   const entry: VerdictProblem = {
     severity: 'major',
     remedy: advice?.text ?? '',
@@ -52,8 +53,9 @@ function entryOf(group: readonly Listed[], rows: ClusterReport['nodes']): Verdic
 
 /** A detail may begin with a user's name for something, so only common first words get a capital. */
 function toSentence(detail: string): string {
-  const text = detail.replace(/^(?=(?:the|this|an?|its?|no|not|none|one) )./, (first) =>
-    first.toUpperCase(),
+  const text = detail.replace(
+    /^(?=(?:the|this|an?|its?|no|not|none|one|job|lock|schedule|singleton|subscriptions) )./,
+    (first) => first.toUpperCase(),
   )
   return text === '' || text.endsWith('.') ? text : `${text}.`
 }

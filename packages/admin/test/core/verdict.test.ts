@@ -306,7 +306,12 @@ describe('the list of problems', () => {
     const a = reporting({ sinceMs: 9, detail: '3 calls' })
     const b = reporting({ sinceMs: 5, detail: '4 calls' })
     expect(listOf({ a, b })).toMatchObject([
-      { sinceMs: 5, nodes: [], detail: '3 calls (one of 2 nodes).', evidence: '#node:a' },
+      {
+        sinceMs: 5,
+        nodes: [],
+        detail: '3 calls (on one node; likewise on 1 more).',
+        evidence: '#node:a',
+      },
     ])
     expect(listOf({ b, a })).toEqual(listOf({ a, b }))
     expect(listOf({ b, c: healthy, a })).toMatchObject([{ nodes: ['a', 'b'] }])
