@@ -6,6 +6,7 @@ import { AccessDenied } from './sections/sign-in.tsx'
 // Relative URLs need the final slash. A redirect would loop in servers that remove it, such as Next.js.
 const folder = new URL('.', import.meta.url)
 if (folder.pathname === `${location.pathname}/`) {
+  document.querySelector('link[rel=icon]')?.setAttribute('href', `${folder.href}icon-well.svg`)
   history.replaceState(null, '', folder.href + location.search + location.hash)
 }
 

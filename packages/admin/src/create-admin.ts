@@ -1,5 +1,6 @@
 import {
   type Audit,
+  type ControlChannel,
   type HealthCheck,
   type Logger,
   NodosumError,
@@ -28,6 +29,7 @@ import {
   type Scope,
 } from './options.ts'
 import type { AdminNode, AdminSource } from './ports.ts'
+import { peerStarter } from './tunnel/peer-starter.ts'
 
 /** The admin service of one node. It keeps up to 15 minutes of history, starting when it is created. */
 export interface Admin {
@@ -36,10 +38,10 @@ export interface Admin {
   /**
    * Creates a handler for the adapters of `@nodosum/admin/mount`.
    *
-   * @param checksHost rejects unlisted host names even if `hosts` is empty and callers need credentials
+   * @param isLikePort like the admin port, always checks the host name and starts no peer's admin service
    * @throws `CONFIG_INVALID`
    */
-  mount?(options: MountOptions<never>, checksHost?: boolean): Promise<MountedHandler>
+  mount?(options: MountOptions<never>, isLikePort?: boolean): Promise<MountedHandler>
   /** Serves a request of a user whom you have identified. It does not enable payload access on this node. */
   serve?(request: Request, user: AdminUser): Promise<Response>
   /** Opens the admin port. @throws `CONFIG_INVALID`, `LISTEN_FAILED` */
@@ -63,6 +65,8 @@ export function createAdmin(dependencies: {
   /** Records calls that change state or are denied. Default: no audit log. */
   readonly audit?: Audit
   readonly withoutToken?: readonly Scope[]
+  /** Lets a mounted dashboard start the admin service of peers. Default: they start it themselves. */
+  readonly tunnel?: Pick<ControlChannel, 'request'>
   /** Timeout for reading a token from a secret source. Default: 30 s. */
   readonly secretTimeoutMs?: number
 }): Admin & Required<Pick<Admin, 'mount' | 'serve'>> {
@@ -76,6 +80,7 @@ export function createAdmin(dependencies: {
     readProcess: () => meter.read(),
   })
   const page = new PageFiles()
+  const starter = dependencies.tunnel && peerStarter(dependencies.tunnel, source, scheduler)
   let isClosed = false
   const common = { service, audit, page, isClosed: () => isClosed }
   const wallMs = (): number => scheduler.wallMs()
@@ -83,7 +88,11 @@ export function createAdmin(dependencies: {
     options: Omit<AccessOptions, 'path'> &
       Pick<MountOptions<never>, 'authorize'> &
       Pick<AdminOptions, 'clients'>,
-    mounted?: { readonly path: string; readonly allowsAnyHost: boolean },
+    mounted?: {
+      readonly path: string
+      readonly allowsAnyHost: boolean
+      readonly startPeers: typeof starter
+    },
   ): Promise<CallHandler> => {
     const { hosts, actions, publicMetrics, authorize, clients } = options
     const tokens = await readTokens(options.tokens, dependencies.secretTimeoutMs)
@@ -112,7 +121,7 @@ export function createAdmin(dependencies: {
       ...mounted,
     })
   }
-  const mount = async (given: MountOptions<never>, checksHost = false): Promise<MountedHandler> => {
+  const mount = async (given: MountOptions<never>, isLikePort = false): Promise<MountedHandler> => {
     const options = accessOptions.parse(given)
     const isGuarded = hasToken(options.tokens) || given.authorize !== undefined
     if (!isGuarded && !withoutToken.includes('operate')) {
@@ -121,8 +130,12 @@ export function createAdmin(dependencies: {
       throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
     }
     // DNS rebinding gains nothing where credentials are required, because browsers keep them per host name.
-    const allowsAnyHost = isGuarded && !checksHost && options.hosts.length === 0
-    return await handle(options, { path: options.path, allowsAnyHost })
+    const allowsAnyHost = isGuarded && !isLikePort && options.hosts.length === 0
+    return await handle(options, {
+      path: options.path,
+      allowsAnyHost,
+      startPeers: isLikePort ? undefined : starter,
+    })
   }
   let identified: CallHandler | undefined
   return {

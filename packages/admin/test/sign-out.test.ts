@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises'
 import { silentAudit } from '@nodosum/kernel'
 import { beforeEach, expect, it } from 'vitest'
 import { Access } from '../src/adapters/access.ts'
@@ -13,10 +14,14 @@ beforeEach(() => {
   return () => cluster.close()
 })
 
-function browserAt(nodeId: string) {
+function browserAt(nodeId: string, payloads = 'p'.repeat(32)) {
   const handler = httpApi({
     service: cluster.node(nodeId).service,
-    access: new Access({ tokens, withoutToken: [], wallMs: () => cluster.scheduler.wallMs() }),
+    access: new Access({
+      tokens: { ...tokens, payloads },
+      withoutToken: [],
+      wallMs: () => cluster.scheduler.wallMs(),
+    }),
     path: '',
     hosts: [],
     audit: silentAudit,
@@ -24,10 +29,15 @@ function browserAt(nodeId: string) {
   })
   const call = (init: RequestInit) => handler(new Request('http://localhost/api/v1/session', init))
   return {
-    signIn: async (token = tokens.read) => {
-      const { headers } = await call({ method: 'POST', body: JSON.stringify({ token }) })
+    signIn: async (token = tokens.read, cookie = '') => {
+      const { headers } = await call({
+        method: 'POST',
+        headers: { cookie },
+        body: JSON.stringify({ token }),
+      })
       return headers.get('set-cookie')?.split(';')[0] ?? ''
     },
+    session: async (cookie: string) => (await call({ headers: { cookie } })).json(),
     signOut: (cookie: string) => call({ method: 'DELETE', headers: { cookie } }),
     status: async (cookie: string) => (await call({ headers: { cookie } })).status,
   }
@@ -36,7 +46,6 @@ function browserAt(nodeId: string) {
 it('a sign-out ends one session on all nodes at once, however its cookie is spelled', async () => {
   const [a, b] = [browserAt('a'), browserAt('b')]
   const other = await a.signIn()
-  cluster.scheduler.runFor(1)
   const cookie = await a.signIn()
   await a.signOut(`${cookie}0`)
   expect(await b.status(cookie)).toBe(200)
@@ -60,6 +69,35 @@ it.each(['when it next asks', 'from a node that leaves'])(
     expect(await b.status(cookie)).toBe(401)
   },
 )
+
+it.each([
+  ['one token', tokens.operate],
+  ['two tokens', 'p'.repeat(32)],
+])(
+  'a person holds several scopes with %s, until one sign-out ends them all',
+  async (_, payloads) => {
+    const [a, b] = [browserAt('a', payloads), browserAt('b', payloads)]
+    const first = await a.signIn(tokens.operate)
+    const cookie = payloads === tokens.operate ? first : await b.signIn(payloads, first)
+    expect(await b.session(cookie)).toMatchObject({ scopes: ['read', 'operate', 'payloads'] })
+    await a.signOut(cookie)
+    expect([await b.status(cookie), await b.status(first)]).toEqual([401, 401])
+    expect(await b.session(await b.signIn(tokens.read, cookie))).toMatchObject({ scopes: ['read'] })
+  },
+)
+
+it('a frozen member does not stall a signed-in dashboard', async () => {
+  const a = browserAt('a')
+  cluster.node('a').ask = () => new Promise(() => undefined)
+  const cookie = await a.signIn()
+  for (const idleMs of [0, 10_000]) {
+    cluster.scheduler.runFor(idleMs)
+    const status = a.status(cookie)
+    await setImmediate()
+    cluster.scheduler.runFor(100)
+    expect(await status).toBe(200)
+  }
+})
 
 it('a full table revives no session, and affects neither new sessions nor other scopes', async () => {
   const [a, b] = [browserAt('a'), browserAt('b')]

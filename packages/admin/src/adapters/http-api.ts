@@ -72,6 +72,7 @@ interface HttpApiDependencies {
   readonly allowsAnyHost?: boolean
   /** Whether the API shares its origin with an application. */
   readonly isMounted?: boolean
+  readonly startPeers?: (() => Promise<unknown>) | undefined
   readonly isClosed?: () => boolean
   /** Overrides how long a stream of an identified user lasts. */
   readonly loginRecheckMs?: number
@@ -185,6 +186,7 @@ async function answer(
   }
   const isSensitive = route.scope !== null && (route.scope !== 'read' || route.method !== 'get')
   if (isSensitive && user !== undefined) checkInitiator(request)
+  if (route.scope !== null && route.path !== '/metrics') await dependencies.startPeers?.()
   const query = parseInput(route.query, 'query', context.req.query())
   const body =
     route.body === undefined
@@ -204,6 +206,7 @@ async function answer(
     lifetimeMs: user === undefined ? Infinity : (dependencies.loginRecheckMs ?? loginRecheckMs),
     isOver: () => {
       if (isClosed() || context.env.isServerClosing?.()) return true
+      void dependencies.startPeers?.()
       if (sessions.length > 0) signOuts.prefetch()
       return sessions.some((one) => signOuts.isEnded(one))
     },

@@ -44,6 +44,8 @@ export async function serveIncoming(
   const disconnect = new AbortController()
   if (socket.destroyed) disconnect.abort()
   outgoing.once('close', () => outgoing.writableEnded || disconnect.abort())
+  // The unread rest of a rejected body would keep the connection busy.
+  outgoing.once('finish', () => incoming.resume())
   const request = new Request(url, {
     method,
     headers: headersOf(incoming),

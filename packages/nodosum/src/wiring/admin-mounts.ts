@@ -88,8 +88,8 @@ export function nextAdmin<Native = Request>(
 }
 
 /**
- * Lets the dashboards of other nodes inspect and operate a node that has no web server or admin port. Their
- * users see its payloads if they have the `payloads` scope.
+ * Lets the dashboards of other nodes show the payloads and error texts of a node that has none itself, to users
+ * with the `payloads` scope. Everything else is shown without this call.
  *
  * @param node a node, or the promise of `createNode`
  * @throws `CONFIG_INVALID`
@@ -110,13 +110,13 @@ function connect(
   name: string,
   node: unknown,
   options: MountOptions<never>,
-  checksHost: boolean,
+  isLikePort: boolean,
 ): MountedHandler {
   if (typeof node === 'function') {
     let handler: MountedHandler | undefined
     // `next build` evaluates routes in a process that has no node.
     return async (request, call) => {
-      handler ??= connect(name, await node(), options, checksHost)
+      handler ??= connect(name, await node(), options, isLikePort)
       return await handler(request, call)
     }
   }
@@ -126,7 +126,7 @@ function connect(
   }
   const isGuarded =
     accessOptions.parse(options).tokens !== undefined || options.authorize !== undefined
-  if (isGuarded || monitoring.isDevelopment) return monitoring.handler(options, checksHost)
+  if (isGuarded || monitoring.isDevelopment) return monitoring.handler(options, isLikePort)
   throw invalid(
     `${name}(node, options): set tokens.read and tokens.operate, because your server may be publicly reachable; or set authorize to use your own login`,
   )

@@ -5,6 +5,7 @@ import type { Scheduler } from '@nodosum/kernel'
 import { Probes } from '@nodosum/observability/health'
 import { metricsText } from '../api/metrics-text.ts'
 import type { RunningNode } from '../api/running-node.ts'
+import { tunnelApplication } from './internal-applications.ts'
 import type { Layers } from './wire-layers.ts'
 
 type Admin = ReturnType<typeof CreateAdmin>
@@ -68,8 +69,8 @@ export class Monitoring {
     return this.#admin
   }
 
-  handler(options: MountOptions<never>, checksHost = true): MountedHandler {
-    const handler = this.admin().then((admin) => admin.mount(options, checksHost))
+  handler(options: MountOptions<never>, isLikePort = true): MountedHandler {
+    const handler = this.admin().then((admin) => admin.mount(options, isLikePort))
     // Avoid an unhandled rejection; each request reports the error instead.
     handler.catch(() => undefined)
     return async (request, call) =>
@@ -122,6 +123,7 @@ async function loadAdmin(
     },
     scheduler,
     logger,
+    tunnel: layers.messaging.application(tunnelApplication),
     audit: layers.security.audit,
     secretTimeoutMs: config.layers.security.secretTimeoutMs,
     withoutToken: config.profile === 'development' ? ['read', 'operate', 'payloads'] : ['read'],

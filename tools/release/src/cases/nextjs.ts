@@ -9,6 +9,7 @@ import type { Case } from '../case.ts'
 import type { Program } from '../child-process.ts'
 import type { Project } from '../project.ts'
 import { binding, type NewToolProject } from '../tool-project.ts'
+import { dashboardRoute, useDashboard } from './nextjs-dashboard.ts'
 
 const tools = ['next@16.5.0', 'react@19.3.1', 'react-dom@19.3.1', binding]
 const types = ['typescript@6.0.3', '@types/node@24.19.2', '@types/react@19.3.0']
@@ -77,6 +78,7 @@ export function nextCase(root: string, newProject: NewToolProject): Case {
       }
       project.write('next.config.mjs', config)
       project.write('app/work/route.js', workRoute)
+      project.write('app/ops/cluster/[[...path]]/route.js', dashboardRoute)
       project.setVariables({ NEXT_TELEMETRY_DISABLED: '1' })
       assert.doesNotMatch(await project.runTool(next, 'build'), /Turbopack build encountered/)
       project.setVariables({ NODOSUM_PROFILE: 'development', NODOSUM_TRANSPORT: 'quic' })
@@ -85,7 +87,12 @@ export function nextCase(root: string, newProject: NewToolProject): Case {
       // The standalone output must not find packages in the project around it.
       renameSync(join(project.folder, 'node_modules'), join(project.folder, 'node_modules.hidden'))
       project.setVariables({ NODOSUM_DATA_DIRECTORY: join(project.folder, 'data') })
-      await serve(project, ['.next/standalone/server.js'], drains)
+      await serve(project, ['.next/standalone/server.js'], (url, server) =>
+        useDashboard(url, async () => {
+          await server.prints('flushed')
+          await drains(url, server)
+        }),
+      )
     },
   }
 }
