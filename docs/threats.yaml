@@ -180,8 +180,11 @@
         - packages/admin/test/http-api.test.ts
         - packages/nodosum/test/admin.test.ts
     - attack: send requests from another site through an operator's browser
-      mitigation: The port accepts only its own host names and rejects other origins.
+      mitigation: The port accepts only its own host names and rejects other origins. Under an application's login, links and images of other sites cannot start an action either.
+      residualRisk: Over plain HTTP, a sibling subdomain can forge a request if the application also allows it CORS with credentials. Scripts of the application share the origin of a mounted dashboard.
       tests:
+        - packages/nodosum/test/mount/browser.slow.test.ts
+        - packages/admin/test/application-login.test.ts
         - packages/admin/test/http-api.test.ts
     - attack: overload the port
       mitigation: Concurrent calls, sizes and durations are limited.
