@@ -81,7 +81,7 @@ function expectReported(report: ClusterReport, { title, remedy, level }: BadStat
   expect(verdict.level).toBe('trouble')
   expect(verdict.next[0]?.text).toContain(remedy)
   expect(JSON.stringify(verdict)).not.toContain('private detail')
-  expect(fullFrame(report)).toContain(verdict.title)
+  expect(fullFrame(report)).toContain(verdict.headline)
   expect(fullFrame(report)).toContain(remedy)
   expect(checkOf(report)).toContain(`NODOSUM ${level}`)
 }

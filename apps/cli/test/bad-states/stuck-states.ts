@@ -44,7 +44,7 @@ const stuckSchedule = {
   alert: warningOf('schedules'),
 } as const
 
-/** Work that makes no progress. Each title matches the whole headline, so a second problem fails the test. */
+/** Work that makes no progress. Each state must be reported as exactly one problem. */
 export const stuckStates: readonly VirtualState[] = [
   {
     name: 'jobs hang on two nodes, with a backlog on a third',

@@ -12,18 +12,18 @@ export interface DeclaredSchedule {
 
 export function scheduleProblem(
   name: string,
-  { planner: { problem }, runner: { stuck } }: DeclaredSchedule,
+  { planner: { problem }, runner: { stuckSinceMs } }: DeclaredSchedule,
   clock: Clock,
 ): HealthProblem | null {
   const subject = { kind: 'schedule', name } as const
   const lateTitle = `Schedule ${name} is failing or late`
-  if (stuck !== null) {
+  if (stuckSinceMs !== null) {
     return {
       title: `Schedule ${name} is stuck`,
-      detail: `job ${stuck.jobId} of schedule ${name} has run for ${formatAge(clock.nowMs() - stuck.startedMs)}`,
+      detail: `a run of ${name} has taken ${formatAge(clock.nowMs() - stuckSinceMs)} on this node`,
       remedy:
         'Restart the node that runs it, and set handlerTimeoutMs. If it needs this long, declare expectedDurationMs.',
-      sinceMs: wallTimeOf(clock, stuck.startedMs),
+      sinceMs: wallTimeOf(clock, stuckSinceMs),
       subject,
       explains: [lateTitle],
     }

@@ -34,14 +34,13 @@ export class TickRunner {
     this.#closed = closed
   }
 
-  /** The oldest run on this node, if it has taken longer than expected. */
-  get stuck(): { readonly jobId: string; readonly startedMs: number } | null {
-    const [oldest] = this.#startedMs
-    if (oldest === undefined) return null
-    const [{ messageId: jobId }, startedMs] = oldest
+  /** When the oldest run on this node started, if it has taken longer than expected. */
+  get stuckSinceMs(): number | null {
+    const [startedMs] = this.#startedMs.values()
+    if (startedMs === undefined) return null
     const { expectedDurationMs = stuckAfterMs } = this.#definition
     const runningMs = this.#dependencies.scheduler.nowMs() - startedMs
-    return runningMs > expectedDurationMs ? { jobId, startedMs } : null
+    return runningMs > expectedDurationMs ? startedMs : null
   }
 
   async run(payload: unknown, job: JobContext): Promise<void> {

@@ -128,7 +128,7 @@ function queueProblem(queue: QueueProgress, context: QueueContext): HealthProble
     const methods = context.failedMethods(application)
     return {
       title: failingJobsTitle(application),
-      detail: `the last ${failedInARow} attempts for ${application} failed, and ${waiting + running + retrying} jobs are pending${where}`,
+      detail: `the last ${failedInARow} attempts for ${application} failed${isShared ? ' on this node' : ''}, and ${waiting + running + retrying} jobs are pending${where}`,
       remedy:
         'Find the error with "nodosum jobs list" and fix its cause. The jobs are retried automatically.',
       sinceMs: Math.round(wallMs - queue.failingMs),

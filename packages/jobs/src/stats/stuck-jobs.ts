@@ -49,9 +49,9 @@ function describe(application: string, jobs: JobInProgress[], clock: Clock): Hea
     jobs.length === 1 ? [`1 ${noun}`, 'has'] : [`${jobs.length} ${noun}s`, 'have']
   return {
     title: stuckJobsTitle(application),
-    detail: `${count} of ${listNames([...new Set(names)])} ${verb} run without progress for up to ${formatAge(clock.nowMs() - oldestMs)}`,
+    detail: `${count} of ${listNames([...new Set(names)])} ${verb} run without progress for up to ${formatAge(clock.nowMs() - oldestMs)} on this node`,
     remedy:
-      'Find them with "nodosum jobs list --state running", stop them, and set handlerTimeoutMs. If they need this long, declare expectedDurationMs.',
+      'Find them with "nodosum jobs list --state running" and stop them. Set handlerTimeoutMs, or expectedDurationMs for long jobs.',
     sinceMs: wallTimeOf(clock, oldestMs),
     subject: { kind: 'queue', name: application },
     explains: [backlogTitle(application)],

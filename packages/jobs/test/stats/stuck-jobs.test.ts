@@ -32,7 +32,8 @@ test('reports the hung jobs of an application once, from the start of the oldest
   const jobs = [silentFor(6), silentFor(10, { method: 'crop' }), silentFor(1)]
   expect(stuckJobProblems(jobs, () => false, clock)).toMatchObject([
     {
-      detail: '2 jobs of video/encode, video/crop have run without progress for up to 10 min',
+      detail:
+        '2 jobs of video/encode, video/crop have run without progress for up to 10 min on this node',
       sinceMs: 9_400_000,
     },
   ])

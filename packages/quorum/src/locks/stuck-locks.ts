@@ -37,7 +37,7 @@ export function stuckLockProblems(
   }
   return stuck.map(({ name, holder, callers, waitedMs, sinceMs }) => ({
     title: `Lock ${name} is stuck`,
-    detail: `${callers === 1 ? '1 caller is' : `${callers} callers are`} waiting for lock ${name}, which ${holder} has held for at least ${formatAge(waitedMs)}`,
+    detail: `${callers === 1 ? '1 caller is' : `${callers} callers are`} waiting on this node for lock ${name}, which ${holder} has held for at least ${formatAge(waitedMs)}`,
     remedy: `If its holder hangs, run "nodosum locks revoke ${asArgument(name)}" or press Revoke in the dashboard.`,
     sinceMs,
     subject: { kind: 'lock', name },
