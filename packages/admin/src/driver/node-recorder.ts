@@ -27,6 +27,8 @@ const statsCacheMs = 100
 /** Maximum age of a failed node's last report for it to count as the node's last response. */
 const detectionMs = 10_000
 
+const lateStartMs = 5_000
+
 export interface NodeRecorderDependencies {
   readonly source: AdminSource
   readonly scheduler: Scheduler
@@ -62,10 +64,10 @@ export class NodeRecorder {
     this.#deps = dependencies
     // Report 0 at first: the first reading covers no time and would show 100 % utilization.
     this.#processStats = { ...dependencies.readProcess(), busy: 0 }
-    this.#startedAtMs = scheduler.wallMs()
+    this.#startedAtMs = source.joinedAtMs ?? scheduler.wallMs()
     this.events = new EventRing(source.bootId)
     this.replicator = new HistoryReplicator(source, scheduler)
-    source.onEvent(({ event, level, peer, text: message, fields }) => {
+    source.onEvent(({ event, level, peer, text: message, fields, atMs: earlierMs }) => {
       const by = source.nodeId
       // The peer of a handler failure is the caller, but the event is about this node.
       const isHandler = event === 'handler.failed' && fields?.application !== undefined
@@ -83,7 +85,7 @@ export class NodeRecorder {
         const last = `last response from ${node}`
         this.events.add({ atMs, event: 'connection.lost', level, by, node, text: last })
       }
-      this.events.add({ atMs: scheduler.wallMs(), event, level, by, node, text })
+      this.events.add({ atMs: earlierMs ?? scheduler.wallMs(), event, level, by, node, text })
     })
     this.#sampleNext()
   }
@@ -257,6 +259,10 @@ export class NodeRecorder {
     this.#cachedStats = null
     const applications = node.applicationStats?.() ?? this.#readStats(node).applications
     const totals = totalsOf(applications)
+    // A service that starts late must not count all of the node's past as one second.
+    const isLate =
+      this.#deps.scheduler.wallMs() - (this.#deps.source.joinedAtMs ?? Infinity) > lateStartMs
+    if (this.#samples === null && isLate) this.#totals = totals
     this.#samples ??= new SampleRing(
       sampleColumns.length + this.#readStats(node).latencyBoundsMs.length + 1,
     )
