@@ -64,6 +64,7 @@ export class ScheduleService implements Schedules {
   /** Bounded by the job engine's limit on applications. */
   readonly #schedules = new Map<string, DeclaredSchedule>()
   readonly #closing = newAbortController()
+  #assumed: readonly string[] = []
 
   constructor(dependencies: ScheduleDependencies) {
     this.#dependencies = dependencies
@@ -93,6 +94,11 @@ export class ScheduleService implements Schedules {
     })
     this.#schedules.set(name, { planner, runner })
     quorum.singleton(`nodosum.schedule/${name}`, ({ signal }) => planner.lead(signal))
+  }
+
+  /** Makes these schedules manageable in a process that has the database, but knows no members. */
+  assumeDeclared(names: readonly string[]): void {
+    this.#assumed = names
   }
 
   async list(): Promise<readonly ScheduleStatus[]> {
@@ -183,7 +189,7 @@ export class ScheduleService implements Schedules {
 
   /** Returns the nodes that declare each schedule. */
   #declared(): Map<string, string[]> {
-    const declared = new Map<string, string[]>()
+    const declared = new Map<string, string[]>(this.#assumed.map((name) => [name, []]))
     for (const { nodeId, applications } of this.#dependencies.members()) {
       for (const application of applications.filter((id) => id.startsWith(schedulePrefix))) {
         const name = application.slice(schedulePrefix.length)
