@@ -125,6 +125,8 @@ function commands(ids: readonly string[]): string[] {
   ]
 }
 
+const schedule = { application: 'payments', method: 'charge', id: 'rent' }
+
 /** These stream without end, or show the node's own process, which all nodes of this test share. */
 const skippedRoutes = /\/live$|^\/debug\/(heap|profile|bundle|event-loop)$/
 
@@ -153,7 +155,7 @@ async function callRoutes(
       for (const method of Object.keys(operations).filter((one) => methods.test(one))) {
         if (method === 'get') answers.push(await call('GET', path, tokens.payloads))
         else
-          for (const body of [{}, queue])
+          for (const body of [{}, queue, schedule, { ...schedule, everyMs: 60_000 }])
             answers.push(
               await call(method.toUpperCase(), path, tokens.operate, JSON.stringify(body)),
             )
@@ -216,9 +218,16 @@ it.each(['PostgreSQL', 'SQLite'])(
         headers,
       })
       expect(await letter.json()).toMatchObject({ status: 403, code: 'ERR_NODOSUM_ACL_DENIED' })
+      await checkout.jobs.setSchedule(payments.charge, '', { id: 'water', cron: '0 0 29 2 *' })
+      for (const list of ['dead-letters', 'jobs', 'job-search?id=x', 'stored-schedules?limit=1']) {
+        const page = await (await fetch(`${web.adminUrl}/api/v1/${list}`, { headers })).json()
+        expect(page, list).toMatchObject({ isRestricted: true })
+        expect(JSON.stringify(page)).not.toMatch(/rent|water/)
+      }
       expect(await checkout.jobs.paused()).toEqual([])
       expect(await checkout.jobs.getSchedule(payments.charge, 'rent')).toMatchObject({
         payload: mark,
+        everyMs: null,
       })
       await expect(web.deadLetters.read(ids[0] as string)).rejects.toMatchObject({
         code: 'ERR_NODOSUM_ACL_DENIED',

@@ -5,12 +5,14 @@ import { createTestCluster } from '../src/testing/index.ts'
 
 const tokens = { read: 'r'.repeat(32), operate: 'o'.repeat(32), payloads: 'p'.repeat(32) }
 const shop = contract('shop', {
+  ship: job({ payload: z.string() }),
   pack: job({ payload: z.string(), result: z.string(), progress: z.string(), attempts: 1 }),
 })
 
 /** Runs one job that completes and one that fails. `web` enqueues them, and `get` asks `worker`. */
 async function start(sharedStore: boolean) {
   const worker = shop.implement({
+    ship: () => undefined,
     pack: async (item, { step, progress }) => {
       if (item === 'bad') throw new Error('no', { cause: new Error('secret-stack') })
       if (sharedStore) await step('secret-step', () => 1n)
@@ -32,9 +34,12 @@ async function start(sharedStore: boolean) {
     return handler
   }
   const [handler, web] = [await serve('worker'), cluster.node('web')]
-  const get = async (path: string, token = tokens.read): Promise<unknown> => {
-    const headers = { Authorization: `Bearer ${token}` }
-    const request = new Request(`http://localhost/api/v1/${path}`, { headers })
+  const get = async (path: string, token = tokens.read, body?: object): Promise<unknown> => {
+    const headers = { Authorization: `Bearer ${token}`, 'Content-Type': 'application/json' }
+    const request = new Request(`http://localhost/api/v1/${path}`, {
+      headers,
+      ...(body && { method: 'POST', body: JSON.stringify(body) }),
+    })
     return await (await cluster.run(handler(request))).json()
   }
   const secretsIn = async (path: string, token = tokens.payloads) =>
@@ -67,6 +72,9 @@ it('shows the data of jobs only with the payloads scope, and no stacks in lists'
     [`dead-letters/${bad}/payload`]: [],
     'stored-schedules': ['payload', 'tenant'],
     'jobs?state=dead': [],
+    'jobs?state=dead&partial=true': ['bad'],
+    'job-search?id=+secret-bad+': ['stack'],
+    'stored-schedules?search=TENANT': ['payload', 'tenant'],
     'dead-letters': [],
     'job-overview?recentOf=shop': [],
     events: [],
@@ -80,6 +88,50 @@ it('shows the data of jobs only with the payloads scope, and no stacks in lists'
   }
   expect(await get(`jobs/${good}`)).toMatchObject({ state: 'completed' })
   expect(await get('job-overview')).toMatchObject({ paused: [{ application: 'shop' }] })
+})
+
+it('pages through the jobs of one method', async () => {
+  const { cluster, web, get } = await start(true)
+  const later = { delayMs: 3_600_000 }
+  const wanted: string[] = []
+  for (let index = 0; index < 600; index++) {
+    const isWanted = [3, 4, 5, 590].includes(index)
+    const { id } = await cluster.run(
+      isWanted ? web.enqueue(shop.ship, '', later) : web.enqueue(shop.pack, '', later),
+    )
+    if (isWanted) wanted.push(id)
+  }
+  const first = await cluster.run(web.jobs.list({ method: 'ship', limit: 2 }))
+  expect(first.jobs.map(({ messageId }) => messageId)).toEqual(wanted.slice(0, 2))
+  expect(await get(`jobs?method=ship&partial=true&after=${first.next}`)).toMatchObject({
+    jobs: wanted.slice(2).map((messageId) => ({ messageId })),
+    next: null,
+  })
+})
+
+it('changes only the timing of a stored schedule, and never brings a removed one back', async () => {
+  const { cluster, web, get } = await start(true)
+  const id = 'a/b (ü)*'
+  const post = (verb: string, timing?: object, token = tokens.operate) =>
+    get(`stored-schedules/${verb}`, token, { application: 'shop', method: 'ship', id, ...timing })
+  const stored = () => cluster.run(web.jobs.getSchedule(shop.ship, id))
+  await cluster.run(web.jobs.setSchedule(shop.ship, 'tea', { id, cron: '0 9 29 2 *' }))
+  expect(await get('stored-schedules?search=/B (ü)*', tokens.payloads)).toMatchObject({
+    schedules: [{ id }],
+  })
+  expect(await post('edit', { everyMs: 60_000 })).toMatchObject({ ticks: { length: 3 } })
+  expect(await post('edit', { cron: '@daily', dryRun: true })).toMatchObject({ warning: null })
+  expect(await post('edit', { cron: '0 0 30 2 *' })).toMatchObject({
+    status: 400,
+    detail: expect.stringContaining('matches no date'),
+  })
+  expect(await post('edit', { everyMs: 5 })).toMatchObject({ status: 400 })
+  expect(await post('remove', {}, tokens.payloads)).toMatchObject({ status: 403 })
+  expect(await stored()).toMatchObject({ payload: 'tea', cron: null, everyMs: 60_000 })
+  expect(await post('remove')).toEqual({})
+  expect(await post('remove')).toMatchObject({ status: 404 })
+  expect(await post('edit', { everyMs: 60_000 })).toMatchObject({ status: 404 })
+  expect(await stored()).toBeNull()
 })
 
 it("shows the results and stacks of another node's store only if that node allows payloads", async () => {

@@ -63,6 +63,7 @@ async function start() {
   await seeEachOther([web, worker])
   const page = await browser.newPage({
     viewport: { width: 360, height: 800 },
+    timezoneId: 'Asia/Tokyo',
     reducedMotion: 'reduce',
     extraHTTPHeaders: { authorization: `Bearer ${tokens.operate}` },
   })
@@ -80,12 +81,12 @@ async function start() {
   return { web, page, seen, open, press, see, find }
 }
 
-it('pauses a method, cancels only its jobs, and retries its dead ones', async () => {
+it('pauses a method, cancels only its jobs, retries its dead ones, and reschedules another', async () => {
   const { web, page, seen, open, press, see, find } = await start()
   const counts = async () => (await web.jobs.count())[0]
   const later = { delayMs: 3_600_000 }
   await web.enqueue(mail.welcome, 'ada')
-  await web.enqueue(mail.digest, 'other', later)
+  await web.enqueue(mail.digest, 'other', { ...later, id: 'issue 7' })
   await Promise.all(Array.from({ length: 25 }, () => web.enqueue(mail.welcome, 'late', later)))
   await expect.poll(counts, patience).toMatchObject({ dead: 1 })
   await open('#jobs')
@@ -115,6 +116,16 @@ it('pauses a method, cancels only its jobs, and retries its dead ones', async ()
   await expect.poll(counts, patience).toMatchObject({ dead: 0, delayed: 1, waiting: 1 })
   await press('Resume mail/welcome')
   await expect.poll(() => seen.ran, patience).toEqual(['ada'])
+
+  await open('#jobs?application=mail&state=delayed')
+  await page.getByRole('link', { name: 'issue 7' }).click()
+  await press('Reschedule…')
+  await page.getByLabel('Next attempt, UTC').fill('2099-03-01T08:30')
+  await press('Reschedule')
+  await see('Rescheduled to 1 March')
+  expect(await web.jobs.get(mail.digest, 'issue 7')).toMatchObject({
+    runAtMs: Date.UTC(2099, 2, 1, 8, 30),
+  })
 })
 
 it('finds jobs by a pasted own id, shows their work, and stops a running one', async () => {

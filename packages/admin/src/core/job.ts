@@ -3,6 +3,8 @@ import type { JobState } from '@nodosum/kernel'
 /** A stored at-least-once message, without its payload. Times are Unix milliseconds. */
 export interface Job {
   readonly messageId: string
+  /** The caller's own id. Only a partial list has it, and only with the `payloads` scope. */
+  readonly ownId?: string | undefined
   readonly application: string
   /** Null for an application without a contract. */
   readonly method: string | null

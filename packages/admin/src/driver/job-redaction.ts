@@ -7,15 +7,17 @@ import { responseOrReason } from './response-or-reason.ts'
 
 const timeoutMs = 5_000
 
-/** Hides a job's error texts and stacks, unless both the caller's scopes and the node that stores it allow payloads. */
+/** Hides a job's own id, error texts and stacks, unless both the caller's scopes and the node that stores it allow payloads. */
 export async function redactJobs<Job extends KeptJob>(
   service: AdminService,
   jobs: readonly Job[],
   scopes: readonly Scope[],
 ): Promise<readonly Job[]> {
-  const failed = jobs.filter(({ failures }) => failures.length > 0)
-  const allowed = await nodesAllowingPayloads(service, failed, scopes)
-  return jobs.map((job) => (allowed.has(job.node) ? job : redactFailures(job)))
+  const withData = jobs.filter(({ failures, ownId }) => failures.length > 0 || ownId !== undefined)
+  const allowed = await nodesAllowingPayloads(service, withData, scopes)
+  return jobs.map((job) =>
+    allowed.has(job.node) ? job : { ...redactFailures(job), ownId: undefined },
+  )
 }
 
 /** Like `redactJobs`, for the most frequent errors. */

@@ -134,6 +134,7 @@ export class JobInspector {
       ...this.#dependencies,
       probeTimeoutMs: quickTimeoutMs,
       scansMax,
+      withOwnIds: true,
       skip: (node, error) => missing.push({ node, reason: reasonOf(node, error) }),
     })
     return { ...(await jobs.list(page)), missing }

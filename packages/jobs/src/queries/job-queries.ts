@@ -37,6 +37,8 @@ export type JobQuery = { readonly kind: 'query' } & (
       /** Earlier releases ignore it. */
       readonly method?: string | undefined
       readonly state?: JobState | undefined
+      /** On request only, because the admin API of earlier releases would not redact them. */
+      readonly withOwnIds?: boolean | undefined
       readonly after: number
       readonly limit: number
     }
@@ -191,9 +193,11 @@ async function list(
   const matches = stored.filter(
     (one) => method === undefined || shownJob(one, context).method === method,
   )
-  const jobs = matches
-    .slice(0, limit)
-    .map((one) => shownJob({ ...one, failures: one.failures.slice(-1).map(withoutStack) }, context))
+  const jobs = matches.slice(0, limit).map((one) => {
+    const job = shownJob({ ...one, failures: one.failures.slice(-1).map(withoutStack) }, context)
+    const features = query.withOwnIds ? context.parseEnvelope(one.envelope)?.features : undefined
+    return features?.id === undefined ? job : { ...job, ownId: features.id }
+  })
   return {
     jobs: jobs.filter((job) => denialOf(job, context) === null),
     last: (matches[limit - 1] ?? stored[page.limit - 1])?.position ?? null,

@@ -39,6 +39,7 @@ export interface ClusterJobsDependencies extends StoreFinderDependencies {
   /** Answers from this node's store. */
   answerHere(request: JobRequest, transaction: DatabaseClient | undefined): Promise<unknown>
   readonly probeTimeoutMs?: number
+  readonly withOwnIds?: boolean
   /** If set, a list for one method ends its page after this many queries, however few jobs it has found. */
   readonly scansMax?: number
   /** If set, a list skips the stores that cannot be read, and reports a node of each here. */
@@ -81,6 +82,7 @@ export class ClusterJobs {
           application,
           method,
           state,
+          withOwnIds: this.#dependencies.withOwnIds,
           after,
           limit: limit - jobs.length,
         }

@@ -8,6 +8,7 @@ import { Amount } from '../../parts/amount.tsx'
 import { Section } from '../../parts/section.tsx'
 import { queueName } from '../../summaries/jobs.ts'
 import type { ViewProps } from '../view.tsx'
+import { JobLink } from './job-link.tsx'
 import { JobList } from './job-list.tsx'
 import { jobsHash } from './jobs-hash.ts'
 import { QueuePause } from './queue-pause.tsx'
@@ -122,7 +123,7 @@ function Completed({ recent, method: wanted, view: { report, query } }: Complete
         {shown.map(({ messageId, method, attempts, runMs, atMs }) => (
           <tr key={messageId}>
             <td class="user-text">
-              <b>{method}</b> <a href={jobsHash({ job: messageId }, query)}>{messageId}</a>
+              <b>{method}</b> <JobLink job={{ messageId }} query={query} />
             </td>
             <td class="number wide-only">{attempts}</td>
             <td class="number">

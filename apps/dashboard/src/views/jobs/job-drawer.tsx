@@ -1,4 +1,4 @@
-import { useLayoutEffect, useRef } from 'preact/hooks'
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { capital } from '../../format/names.ts'
 import { duration, text } from '../../format/quantities.ts'
 import { moment } from '../../format/times.ts'
@@ -10,11 +10,12 @@ import { PollProblem, type ViewProps } from '../view.tsx'
 import { JobActions } from './job-actions.tsx'
 import { JobOutput, JobPayload, Terms } from './job-data.tsx'
 import { jobsHash } from './jobs-hash.ts'
+import { RescheduleForm } from './reschedule-form.tsx'
 
 const intervalMs = 2_000
 /** A lookup by id costs the store little. */
 const pauseFactor = 10
-const failuresShown = 5
+const failuresShown = 3
 
 interface JobDrawerProps {
   readonly messageId: string
@@ -31,6 +32,7 @@ export function JobDrawer({ messageId, view, onChange }: JobDrawerProps) {
     reload()
     onChange()
   })
+  const [isRescheduling, setIsRescheduling] = useState(false)
   const isFinished = job?.state === 'completed' || job?.state === 'cancelled'
   return (
     <dialog open class="drawer" aria-labelledby="job-title">
@@ -57,7 +59,15 @@ export function JobDrawer({ messageId, view, onChange }: JobDrawerProps) {
       {job === null && error === null && <p class="soft">Loading…</p>}
       <div class="buttons">
         {job !== null && <JobActions jobs={[job]} state={job.state} action={action} />}
+        {job?.runAtMs != null && action.button('Reschedule…', () => setIsRescheduling(true))}
       </div>
+      {isRescheduling && job !== null && (
+        <RescheduleForm
+          {...{ job, action }}
+          nowMs={view.report.atMs}
+          onClose={() => setIsRescheduling(false)}
+        />
+      )}
       {action.panel}
       {job !== null && !polled.isNotFound && (
         <div class={error === null ? undefined : 'is-old'}>

@@ -12,7 +12,7 @@ import { missingNotice, restrictedNotice } from '../../summaries/jobs.ts'
 import { PollProblem, type ViewProps } from '../view.tsx'
 import { BulkActions } from './bulk-actions.tsx'
 import { JobActions } from './job-actions.tsx'
-import { jobsHash } from './jobs-hash.ts'
+import { JobLink } from './job-link.tsx'
 
 /** The large page is for changing many jobs at once. */
 const pageSizes = [20, 100, 1_000]
@@ -132,10 +132,11 @@ function JobTable({ jobs, selected, select, view: { report, query } }: JobTableP
       <tbody>
         {jobs.map((job) => (
           <tr key={`${job.node} ${job.messageId}`}>
-            {select && <td class="select">{checkbox(`Select ${job.messageId}`, [job])}</td>}
+            {select && (
+              <td class="select">{checkbox(`Select ${job.ownId ?? job.messageId}`, [job])}</td>
+            )}
             <td class="user-text">
-              <b>{job.method}</b>{' '}
-              <a href={jobsHash({ job: job.messageId }, query)}>{job.messageId}</a>
+              <b>{job.method}</b> <JobLink {...{ job, query }} />
               {job.state === 'running' && job.worker !== undefined && (
                 <small>
                   On {job.worker}

@@ -10,6 +10,7 @@ import { withQuery } from '../../parts/url-query.ts'
 import { Banner } from '../../sections/banner.tsx'
 import { missingNotice, queueName, restrictedNotice } from '../../summaries/jobs.ts'
 import { PollProblem, type ViewProps } from '../view.tsx'
+import { JobLink } from './job-link.tsx'
 import { jobsHash } from './jobs-hash.ts'
 
 const sectionId = 'job-search'
@@ -76,8 +77,7 @@ export function SearchResults({
             {jobs.map((job) => (
               <tr key={job.messageId}>
                 <td class="user-text">
-                  <b>{queueName(job)}</b>{' '}
-                  <a href={jobsHash({ job: job.messageId }, query)}>{job.messageId}</a>
+                  <b>{queueName(job)}</b> <JobLink {...{ job, query }} />
                 </td>
                 <td class="number">{capital(job.state)}</td>
                 <td class="number soft wide-only">{moment(job.acceptedMs, report.atMs)}</td>

@@ -49,6 +49,10 @@ export const failure: z.ZodType<KeptJob['failures'][number]> = z.object({
 
 const job = z.object({
   messageId: z.string(),
+  ownId: z
+    .string()
+    .optional()
+    .describe('Only in a list with `partial`, and with the payloads scope'),
   application: z.string(),
   method: z.string().nullable().describe('Null for an application without a contract'),
   state,

@@ -87,7 +87,9 @@ async function findMethods(service: AdminService): Promise<JobMethods> {
   const incomplete = applications.filter((_, index) => !named[index])
   // Without a worker, only the jobs themselves name their methods.
   for (const application of incomplete.filter((name) => stored.includes(name))) {
-    const { jobs } = await inspector.list({ application, limit: jobsSampled })
+    const pending = await inspector.list({ application, limit: jobsSampled })
+    const dead = await inspector.list({ application, state: 'dead', limit: jobsSampled })
+    const jobs = [...pending.jobs, ...dead.jobs]
     for (const method of new Set(jobs.flatMap((job) => job.method ?? [])))
       methods.push({ application, method, isJob: true })
   }
