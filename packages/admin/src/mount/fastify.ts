@@ -4,7 +4,7 @@ import { depthOf, type MountedHandler } from './mounted-call.ts'
 import { serveIncoming } from './node-http.ts'
 
 /** A plugin for `app.register(…, { prefix })` of Fastify. */
-export type FastifyPlugin = (instance: object) => Promise<void>
+export type FastifyPlugin = (instance: object, options: { prefix?: string }) => Promise<void>
 
 interface Reply {
   readonly raw: ServerResponse
@@ -15,6 +15,7 @@ interface Reply {
 
 interface Instance {
   readonly prefix: string
+  register(plugin: (instance: Instance) => Promise<void>, options: object): unknown
   removeAllContentTypeParsers(): void
   addContentTypeParser(type: string, parse: () => Promise<void>): void
   route(route: {
@@ -30,8 +31,16 @@ interface Instance {
 
 /** Adapts a handler to Fastify. It registers ordinary routes, so that the application's hooks run first. */
 export function forFastify(handler: MountedHandler): FastifyPlugin {
-  return async function nodosumAdmin(given) {
-    const instance = given as Instance
+  const nodosumAdmin: FastifyPlugin = async (parent, options) => {
+    const instance = parent as Instance
+    // Under a prefix with a final slash, Fastify would not route the path without one.
+    instance.register(routesOf(handler), { ...options, prefix: options.prefix?.replace(/\/$/, '') })
+  }
+  return Object.assign(nodosumAdmin, { [Symbol.for('skip-override')]: true })
+}
+
+function routesOf(handler: MountedHandler): (instance: Instance) => Promise<void> {
+  return async (instance) => {
     const depth = depthOf(instance.prefix)
     // The API reads bodies itself, with its own limits. This affects only the routes of this plugin.
     instance.removeAllContentTypeParsers()
