@@ -46,7 +46,11 @@ function scratch(): string {
   return directory
 }
 
-const secrets = { 'gossip.key': generateGossipKey(), 'read.token': 'r'.repeat(32) }
+const secrets = {
+  'gossip.key': generateGossipKey(),
+  'read.token': 'r'.repeat(32),
+  'operate.token': 'o'.repeat(32),
+}
 
 /** Returns the manifests that `kubectl apply -k` would send. */
 function rendered(folder = 'kubernetes'): Manifest[] {
@@ -157,6 +161,8 @@ it('the pods in the manifests form a cluster, respond to probes, and exit in tim
     const drain = `${url}/api/v1/members/shop-0/drain`
     expect((await fetch(drain, { method: 'POST' })).status).toBe(401)
     expect((await fetch(drain, { method: 'POST', headers })).status).toBe(403)
+    const operator = { headers: { authorization: `Bearer ${secrets['operate.token']}` } }
+    expect((await fetch(`${url}/debug/profile?seconds=0.1`, operator)).status).toBe(200)
     const metrics = await (await fetch(`${url}/metrics`)).text()
     expect(metrics).toMatch(/^nodosum_cluster_members\{[^}]*alive[^}]*\} 2$/m)
   }

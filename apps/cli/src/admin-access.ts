@@ -17,6 +17,8 @@ export interface Access {
   readonly url: URL
   /** True if no address was given. The client then also tries the next few ports. */
   readonly isAutoDiscovered: boolean
+  /** True if `--url` or `NODOSUM_URL` gave the address. */
+  readonly isNamed?: boolean
   readonly token: string | null
   /** PEM text for mutual TLS, used if the admin port has the `admin.clients` option. */
   readonly cert: string | undefined
@@ -58,6 +60,7 @@ export async function resolveAccess(
   return {
     url: urlOf(named ?? `http://${reachable(host)}:${port ?? portDefault}`),
     isAutoDiscovered: named === undefined && port === undefined,
+    isNamed: named !== undefined,
     token: token ?? (tokenFile === undefined ? null : await textOf(tokenFile)),
     cert: await textOf(flags.certFile),
     key: await textOf(flags.keyFile),

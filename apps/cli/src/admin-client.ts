@@ -1,8 +1,10 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http'
 import { request as httpsRequest } from 'node:https'
+import { Readable } from 'node:stream'
 import { createParser } from 'eventsource-parser'
 import type { Access } from './admin-access.ts'
-import { type exitCodes, Failure } from './failure.ts'
+import { NoAdminPort, type Portless } from './connection/portless.ts'
+import { type exitCodes, Failure, failureOf } from './failure.ts'
 
 const timeoutMsDefault = 15_000
 
@@ -25,18 +27,54 @@ export interface ServerSentEvent {
   readonly data: unknown
 }
 
-/** An HTTP client for a node's admin port. Errors become a `Failure` with the matching exit code. */
+export type Download = Readable & Pick<IncomingMessage, 'headers'>
+
+/** A client for the admin API. Errors become a `Failure` with the matching exit code. */
 export class AdminClient {
   readonly #access: Access
+  readonly #portless: Portless | undefined
+  #member: string | undefined
   #url: URL | null = null
 
-  constructor(access: Access) {
+  constructor(access: Access, portless?: Portless, member?: string) {
     this.#access = access
+    this.#portless = portless
+    this.#member = member
+  }
+
+  /** Whether requests go to an admin port. It is settled by the first request. */
+  get usesPort(): boolean {
+    return this.#portless?.isChosen !== true
+  }
+
+  /** Returns a client whose requests this member serves without an admin port. */
+  through(member: string): AdminClient {
+    return new AdminClient(this.#access, this.#portless, member)
+  }
+
+  /** Gives up the admin port, if the secret is known to belong to the same cluster. */
+  chooseClient(): boolean {
+    if (this.#portless?.isNodeEnvironment) this.#portless.isChosen = true
+    return !this.usesPort
+  }
+
+  /** Finds the admin port or connects to a member, which otherwise happens with the first request. */
+  async prepare(): Promise<void> {
+    try {
+      if (this.usesPort) return void (await this.url())
+    } catch (error) {
+      if (!this.#portless?.takesOver(error, '/')) throw error
+    }
+    await this.#portless?.connect('/')
+  }
+
+  async close(): Promise<void> {
+    await this.#portless?.close()
   }
 
   /** Whether the node was auto-discovered rather than specified. */
   get isAutoDiscovered(): boolean {
-    return this.#access.isAutoDiscovered
+    return this.usesPort ? this.#access.isAutoDiscovered : this.#member === undefined
   }
 
   /** Returns a client with the same credentials for another node's admin port. */
@@ -63,8 +101,18 @@ export class AdminClient {
   }
 
   /** Returns the raw response stream, such as a file. */
-  async download(path: string, options?: CallOptions): Promise<IncomingMessage> {
-    return await this.#send(await this.url(), path, options)
+  async download(path: string, options?: CallOptions): Promise<Download> {
+    const portless = this.#portless
+    if (portless?.isChosen) return await this.#fetch(portless, path, options)
+    try {
+      return await this.#send(await this.url(), path, options)
+    } catch (error) {
+      if (!portless?.takesOver(error, path)) throw error
+      // A profile, for example, must still be that of the node whose port was asked.
+      const isDenied = (error as Failure).kind === 'permission'
+      if (isDenied) this.#member ??= await this.#nodeOfPort()
+      return await this.#fetch(portless, path, options)
+    }
   }
 
   /** Yields server-sent events until the node, the signal or the consumer ends the stream. */
@@ -82,7 +130,7 @@ export class AdminClient {
         yield* events.splice(0)
       }
     } catch (error) {
-      if (options?.signal?.aborted !== true) throw unreachable(await this.url(), error)
+      if (options?.signal?.aborted !== true) throw await this.#interrupted(error)
     } finally {
       answer.destroy()
     }
@@ -90,8 +138,31 @@ export class AdminClient {
 
   async #json(path: string, options?: CallOptions): Promise<unknown> {
     const answer = await this.download(path, options)
-    const text = await textOf(answer)
+    const text = await textOf(answer).catch(async (error: unknown) => {
+      throw await this.#interrupted(error)
+    })
     return text === '' ? null : JSON.parse(text)
+  }
+
+  async #interrupted(error: unknown): Promise<Failure> {
+    return this.usesPort ? unreachable(await this.url(), error) : failureOf(error)
+  }
+
+  async #nodeOfPort(): Promise<string> {
+    return (await new AdminClient(this.#access).get<{ by: string }>('/api/v1/cluster')).by
+  }
+
+  async #fetch(portless: Portless, path: string, options: CallOptions = {}): Promise<Download> {
+    const connection = await portless.connect(path)
+    const { url, ...init } = requestOf(new URL('http://localhost'), path, options)
+    try {
+      const response = await connection.fetch(new Request(url, init), this.#member)
+      if (!response.ok) throw problemOf(response.status, await response.text(), url)
+      const body = response.body === null ? Readable.from([]) : Readable.fromWeb(response.body)
+      return Object.assign(body, { headers: Object.fromEntries(response.headers) })
+    } catch (error) {
+      throw failureOf(error)
+    }
   }
 
   async #find(): Promise<URL> {
@@ -110,27 +181,16 @@ export class AdminClient {
         // Nothing is listening on this port, or it is not an admin port. Try the next one.
       }
     }
-    throw new Failure(
+    throw new NoAdminPort(
       'unavailable',
-      `No admin port found on this machine at ports ${first} to ${first + portsTried - 1}. Start a node with the admin option, or pass --url http://HOST:PORT`,
+      `No admin port found on this machine at ports ${first} to ${first + portsTried - 1}. Start a node with the admin option, or pass --url http://HOST:PORT. Without an admin port, set DATABASE_URL and NODOSUM_SECRET`,
     )
   }
 
   async #send(base: URL, path: string, options: CallOptions = {}): Promise<IncomingMessage> {
-    const { method = 'GET', query = {}, body, timeoutMs = timeoutMsDefault } = options
-    const url = new URL(path.replace(/^\//, ''), base)
-    for (const [name, value] of Object.entries(query)) {
-      if (value !== undefined) url.searchParams.set(name, String(value))
-    }
+    const { url, body, ...settings } = requestOf(base, path, options)
     const { token, cert, key, ca } = this.#access
-    const headers: Record<string, string> = { Accept: 'application/json', ...options.headers }
-    if (token !== null) headers.Authorization = `Bearer ${token}`
-    if (body !== undefined) headers['Content-Type'] = 'application/json'
-    const signals = [
-      ...(options.signal === undefined ? [] : [options.signal]),
-      ...(timeoutMs === 0 ? [] : [AbortSignal.timeout(timeoutMs)]),
-    ]
-    const settings = { method, headers, signal: AbortSignal.any(signals) }
+    if (token !== null) settings.headers.Authorization = `Bearer ${token}`
     const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>()
     // A node's certificate contains its node id, not its host name, so skip the host name check if the
     // cluster CA is given. Otherwise keep the check: without it, any server with a publicly trusted
@@ -141,7 +201,7 @@ export class AdminClient {
         ? httpsRequest(url, { ...settings, ...tls }, resolve)
         : httpRequest(url, settings, resolve)
     sent.once('error', reject)
-    sent.end(body === undefined ? undefined : JSON.stringify(body))
+    sent.end(body ?? undefined)
     let answer: IncomingMessage
     try {
       answer = await promise
@@ -150,13 +210,29 @@ export class AdminClient {
     }
     const { statusCode = 0 } = answer
     if (statusCode < 400) return answer
-    throw problemOf(statusCode, await textOf(answer), base)
+    throw problemOf(statusCode, await textOf(answer), base, token !== null)
   }
+}
+
+function requestOf(base: URL, path: string, options: CallOptions) {
+  const { method = 'GET', query = {}, body, timeoutMs = timeoutMsDefault } = options
+  const url = new URL(path.replace(/^\//, ''), base)
+  for (const [name, value] of Object.entries(query)) {
+    if (value !== undefined) url.searchParams.set(name, String(value))
+  }
+  const headers: Record<string, string> = { Accept: 'application/json', ...options.headers }
+  if (body !== undefined) headers['Content-Type'] = 'application/json'
+  const signals = [
+    ...(options.signal === undefined ? [] : [options.signal]),
+    ...(timeoutMs === 0 ? [] : [AbortSignal.timeout(timeoutMs)]),
+  ]
+  const text = body === undefined ? null : JSON.stringify(body)
+  return { url, method, headers, body: text, signal: AbortSignal.any(signals) }
 }
 
 const anyNode = (): undefined => undefined
 
-async function textOf(answer: IncomingMessage): Promise<string> {
+async function textOf(answer: Readable): Promise<string> {
   const chunks: Buffer[] = []
   for await (const chunk of answer) chunks.push(chunk as Buffer)
   return Buffer.concat(chunks).toString('utf8')
@@ -182,10 +258,12 @@ const kindOfStatus: Readonly<Record<number, keyof typeof exitCodes>> = {
 }
 
 /** Converts an error response to a `Failure`. An admin port sends RFC 9457 problem details. */
-function problemOf(status: number, text: string, url: URL): Failure {
+function problemOf(status: number, text: string, url: URL, hasToken = false): Failure {
   const kind = kindOfStatus[status] ?? 'failed'
   if (status === 401 && !text.includes('client certificate is rejected')) {
-    const message = `${url.origin} requires a token; pass --token-file FILE or set NODOSUM_TOKEN`
+    const message = hasToken
+      ? `${url.origin} rejected the token; check that --token-file or NODOSUM_TOKEN has one of that node's admin.tokens`
+      : `${url.origin} requires a token; pass --token-file FILE or set NODOSUM_TOKEN`
     return new Failure(kind, message, { code: 'ERR_NODOSUM_ACCESS_DENIED' })
   }
   try {

@@ -32,3 +32,25 @@ export class Failure extends Error {
     this.code = options.code ?? null
   }
 }
+
+const kindOfCode: Readonly<Record<string, Failure['kind']>> = {
+  ERR_NODOSUM_CONFIG_INVALID: 'config',
+  ERR_NODOSUM_CLUSTER_MISMATCH: 'config',
+  ERR_NODOSUM_PEER_UNKNOWN: 'usage',
+  ERR_NODOSUM_REQUEST_TIMEOUT: 'deadline',
+}
+
+/** Converts an error of the library. Any other error is a bug, and is thrown again. */
+export function failureOf(error: unknown): Failure {
+  if (error instanceof Failure) return error
+  const { code, message, name, class: errorClass } = Object(error) as Record<string, string>
+  if (name === 'TimeoutError' || name === 'AbortError')
+    return new Failure('deadline', 'The node did not respond in time', { cause: error })
+  if (typeof code !== 'string' || !code.startsWith('ERR_NODOSUM_')) throw error
+  const kind = kindOfCode[code] ?? (errorClass === 'security' ? 'permission' : 'unavailable')
+  // An error in the options lists its problems on indented lines.
+  const text = String(message)
+    .replace(/^The options.*\n +- /, '')
+    .replaceAll(/\n +- /g, '; ')
+  return new Failure(kind, text, { code, cause: error })
+}

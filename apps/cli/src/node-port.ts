@@ -4,7 +4,7 @@ import { Failure } from './failure.ts'
 
 type Nodes = Pick<ClusterReport, 'by' | 'nodes'>
 
-/** Returns a client for a node's own admin port, for requests that no other node can serve. */
+/** Returns a client for one node, for requests that no other node can serve. */
 export async function createNodeClient(
   client: AdminClient,
   name: string | undefined,
@@ -12,10 +12,11 @@ export async function createNodeClient(
   if (name === undefined) return client
   const report = await client.get<Nodes>('/api/v1/cluster')
   if (report.by === name) return client
+  if (!Object.hasOwn(report.nodes, name)) throw new Failure('usage', `unknown member "${name}"`)
+  if (client.chooseClient()) return client.through(name)
   const url = adminUrlOf(report, name, await client.url())
   if (url !== null) return client.at(url)
   const { page } = report.nodes[name] ?? {}
-  if (!Object.hasOwn(report.nodes, name)) throw new Failure('usage', `unknown member "${name}"`)
   throw new Failure(
     'unavailable',
     page == null

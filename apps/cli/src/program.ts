@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { Command, CommanderError } from 'commander'
+import { closeClients } from './admin-command.ts'
 import { applications } from './commands/applications.ts'
 import { audit } from './commands/audit.ts'
 import { backup } from './commands/backup.ts'
@@ -32,6 +33,7 @@ import { top } from './commands/top.ts'
 import { voters } from './commands/voters.ts'
 import { exitCodes, Failure } from './failure.ts'
 import { keepLines, printError } from './output.ts'
+import { suggestArgument } from './unknown-names.ts'
 
 /** Registers one command with its flags, example and action. */
 export type AddCommand = (program: Command) => void
@@ -90,11 +92,21 @@ export function nodosum(): Command {
 
 /** Runs the CLI with these arguments and returns the exit code. */
 export async function run(argv: readonly string[]): Promise<number> {
+  let running: Command | undefined
+  const program = nodosum().hook('preAction', (_, command) => {
+    running = command
+  })
   try {
-    await nodosum().parseAsync(argv, { from: 'user' })
+    await program.parseAsync(argv, { from: 'user' })
     return Number(process.exitCode ?? 0)
   } catch (error) {
-    return exitCodeOf(error)
+    const code = exitCodeOf(error)
+    const isRejected =
+      error instanceof Failure && error.code !== null && ['usage', 'failed'].includes(error.kind)
+    if (isRejected && running !== undefined) await suggestArgument(running)
+    return code
+  } finally {
+    await closeClients()
   }
 }
 

@@ -1,7 +1,7 @@
 import { createWriteStream } from 'node:fs'
-import type { IncomingMessage } from 'node:http'
 import { basename } from 'node:path'
 import { pipeline } from 'node:stream/promises'
+import type { Download } from './admin-client.ts'
 import { Failure } from './failure.ts'
 
 /**
@@ -10,10 +10,7 @@ import { Failure } from './failure.ts'
  * @param named default: the name from the response plus a timestamp, so that no file is overwritten
  * @returns the path
  */
-export async function saveDownload(
-  answer: IncomingMessage,
-  named: string | undefined,
-): Promise<string> {
+export async function saveDownload(answer: Download, named: string | undefined): Promise<string> {
   const file = named ?? datedName(answer)
   try {
     await pipeline(answer, createWriteStream(file, { mode: 0o600 }))
@@ -24,7 +21,7 @@ export async function saveDownload(
 }
 
 /** Returns a timestamped file name, such as `shop-1.2026-12-20T14-05-09.cpuprofile`. */
-function datedName({ headers }: IncomingMessage): string {
+function datedName({ headers }: Download): string {
   const given = /filename="([^"]+)"/.exec(headers['content-disposition'] ?? '')?.[1] ?? 'answer'
   const time = new Date().toISOString().slice(0, 19).replaceAll(':', '-')
   return basename(given).replace(

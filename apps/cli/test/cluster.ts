@@ -13,9 +13,9 @@ const flags = [...packageFlags, '--disable-warning=ExperimentalWarning', main]
 /** The command line that starts the CLI. */
 export const commandLine: readonly string[] = [process.execPath, ...flags]
 
-/** The environment without NODOSUM_* variables, so that the developer's settings do not leak into tests. */
+/** The environment without the CLI's variables, so that the developer's settings do not leak into tests. */
 const inherited = Object.fromEntries(
-  Object.entries(process.env).filter(([name]) => !name.startsWith('NODOSUM_')),
+  Object.entries(process.env).filter(([name]) => !/^(NODOSUM_|DATABASE_URL$)/.test(name)),
 )
 
 export interface Ran {

@@ -16,3 +16,4 @@ secretGenerator:
     files:
       - gossip.key
       - read.token
+      - operate.token

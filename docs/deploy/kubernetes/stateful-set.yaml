@@ -78,6 +78,11 @@ spec:
               value: 0.0.0.0
             - name: NODOSUM_ADMIN__TOKENS__READ_FILE
               value: /run/secrets/shop/read.token
+            # The runbooks read the errors of jobs, replay them, drain nodes and take profiles.
+            - name: NODOSUM_ADMIN__TOKENS__OPERATE_FILE
+              value: /run/secrets/shop/operate.token
+            - name: NODOSUM_ADMIN__TOKENS__PAYLOADS_FILE
+              value: /run/secrets/shop/operate.token
             # Scrapes by annotation send no token. The API still requires one.
             - name: NODOSUM_ADMIN__PUBLIC_METRICS
               value: "true"

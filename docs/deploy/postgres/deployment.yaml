@@ -49,6 +49,10 @@ spec:
             - name: metrics
               containerPort: 9464
               protocol: TCP
+          env:
+            # A read-only dashboard on loopback, and history from the start. The CLI makes changes with the secret.
+            - name: NODOSUM_ADMIN__PORT
+              value: "6970"
           envFrom:
             - secretRef:
                 name: shop

@@ -19,7 +19,7 @@ spec:
           protocol: UDP
         - port: 6969
           protocol: TCP
-    # Clients, such as a migration Job. Their label keeps them out of the app's Service.
+    # Clients, such as the CLI or a migration Job. Their label keeps them out of the app's Service.
     - from:
         - podSelector:
             matchLabels:

@@ -27,6 +27,7 @@ import {
   write,
 } from '../output.ts'
 import { emptyText, reportSkipped, type Skipped } from '../skipped-nodes.ts'
+import { suggestApplication } from '../unknown-names.ts'
 
 const path = '/api/v1/dead-letters'
 
@@ -67,7 +68,8 @@ export function deadLetters(program: Command): void {
   }).action(showOne)
   mutatingCommand(group, {
     usage: 'replay [id]',
-    description: 'Requeue dead letters for delivery. The replay continues after the command exits.',
+    description:
+      'Requeue dead letters for delivery. A node continues the replay after the command exits; with the database alone, the command waits.',
     example: 'dead-letters replay --application shop --dry-run',
   })
     .option('--rate <count>', 'messages per second, per node', numberIn(1, 100_000), 100)
@@ -126,9 +128,11 @@ async function list(flags: FilterFlags & { readonly limit: number }): Promise<vo
   const letters: Letter[] = []
   let next: string | null = null
   let silent: Skipped = {}
+  let isRestricted = false
   for await (const page of pages(client, flags, limit)) {
     letters.push(...page.letters)
     next = page.next
+    isRestricted ||= page.isRestricted === true
     silent = { ...silent, ...page.silent }
     if (letters.length >= limit) break
   }
@@ -141,6 +145,8 @@ async function list(flags: FilterFlags & { readonly limit: number }): Promise<vo
       ? emptyText('No dead letters.', silent)
       : nodeTable(head, letters.map(rowOf), nodes),
   )
+  if (letters.length === 0) await suggestApplication(flags)
+  if (isRestricted) printNotice('Access rules may hide some dead letters from this node')
   if (next !== null) printNotice('There may be more; raise --limit to see them')
   reportSkipped(silent)
 }
@@ -246,6 +252,7 @@ async function change(
     const text = where.length > 1 ? `${words}: ${where.join(', ')}` : words
     return text + incompleteNote(counted.silent)
   })
+  if (counted.count === 0) await suggestApplication(flags)
   reportSkipped(counted.silent)
 }
 
@@ -268,6 +275,7 @@ async function exportAll(flags: FilterFlags & { readonly output?: string }): Pro
   else await pipeline(Readable.from(lines()), createWriteStream(output, { mode: 0o600 }))
   const where = output === undefined ? '' : ` to ${output}`
   printNotice(`Exported ${count} dead letters${where}${incompleteNote(skipped)}`)
+  if (count === 0) await suggestApplication(flags)
   reportSkipped(skipped)
 }
 

@@ -19,7 +19,7 @@ export function doctor(program: Command): void {
     example: 'doctor app.ts',
   })
   withOptionsSource(command)
-    .addHelpText('after', '\nWith --url, the checks run on that running node.')
+    .addHelpText('after', '\nWith --url or --member, the checks run on that running node.')
     .action(async (argv: string[], flags: Flags) => {
       let last: Result | undefined
       for await (const result of resultsOf(argv, flags)) {
@@ -31,7 +31,7 @@ export function doctor(program: Command): void {
 }
 
 async function* resultsOf(argv: readonly string[], flags: Flags): AsyncGenerator<Result> {
-  if (flags.url === undefined) {
+  if ((flags.url ?? flags.member ?? flags.via) === undefined) {
     for await (const data of examineOptions('doctor', argv, flags)) yield data as Result
     return
   }

@@ -17,6 +17,7 @@ import { type Missing, request, skippedOf } from '../job-request.ts'
 import { describeNode, fetchProcesses, nodeTable } from '../node-names.ts'
 import { joinLines, paint, printNotice, show, stackLines, table } from '../output.ts'
 import { emptyText, reportSkipped } from '../skipped-nodes.ts'
+import { suggestApplication } from '../unknown-names.ts'
 import { type Pauses, pauseLines, queueCommands } from './queues.ts'
 
 const path = '/api/v1/jobs'
@@ -149,6 +150,7 @@ async function count(flags: FilterFlags): Promise<void> {
   show(flags, counts, () =>
     rows.length === 0 ? emptyText('No jobs.', skipped) : table(head, rows),
   )
+  if (rows.length === 0) await suggestApplication(flags)
   for (const line of pauseLines(counts)) printNotice(line)
   reportSkipped(skipped)
 }
@@ -179,6 +181,7 @@ async function list(flags: ListFlags): Promise<void> {
   show(flags, { jobs: found, next: after ?? null, missing }, () =>
     found.length === 0 ? emptyText('No jobs.', skipped) : nodeTable(head, rows, nodes),
   )
+  if (found.length === 0) await suggestApplication(flags)
   if (after !== undefined) printNotice('There may be more; raise --limit to see them')
   reportSkipped(skipped)
 }

@@ -6,6 +6,7 @@ import { methodName } from '../format.ts'
 import { type Missing, request, skippedOf } from '../job-request.ts'
 import { joinLines, printNotice, show } from '../output.ts'
 import { reportSkipped } from '../skipped-nodes.ts'
+import { suggestApplication } from '../unknown-names.ts'
 
 /** A node changes a large queue page by page, and responds at the end. */
 const bulkTimeoutMs = 3_600_000
@@ -92,6 +93,7 @@ async function resume(application: string, flags: QueueFlags): Promise<void> {
     wasPaused ? `The pause of ${name} has ended` : `There is no pause of ${name}`,
   )
   for (const line of pauseLines(response)) printNotice(line)
+  if (!wasPaused) await suggestApplication(flags, application)
   const isStillPaused = paused?.some(
     (one) => one.application === application && one.method === undefined,
   )

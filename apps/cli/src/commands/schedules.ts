@@ -5,6 +5,7 @@ import { Failure } from '../failure.ts'
 import { integerIn, methodName, shortError } from '../format.ts'
 import { request } from '../job-request.ts'
 import { printNotice, show, table } from '../output.ts'
+import { suggestApplication } from '../unknown-names.ts'
 
 const path = '/api/v1/schedules'
 const storedPageMax = 100
@@ -106,6 +107,7 @@ async function listStored(flags: StoredFlags): Promise<void> {
   show(flags, { schedules: found, next: after ?? null }, () =>
     rows.length === 0 ? 'No stored schedules.' : table(['ID', 'TARGET', 'WHEN', 'NEXT'], rows),
   )
+  if (found.length === 0) await suggestApplication(flags)
   if (after !== undefined) printNotice('There may be more; raise --limit to see them')
 }
 
@@ -116,7 +118,7 @@ function rowOf(status: Schedule): string[] {
     timingOf(status),
     isPaused ? 'paused' : timeOf(nextMs),
     current === null ? String(unfinished.length) : `${unfinished.length} ${current.state}`,
-    String(nodes.length),
+    nodes.length === 0 ? 'unknown' : String(nodes.length),
     last === null ? '' : `${timeOf(last.plannedMs)} ${last.outcome}`,
     shortError(current?.failures[0]?.message ?? last?.error ?? ''),
   ]

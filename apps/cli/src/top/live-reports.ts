@@ -15,6 +15,8 @@ export async function* liveReports(
   client: AdminClient,
   signal?: AbortSignal,
 ): AsyncGenerator<ClusterReport> {
+  // Connecting as a client takes time, which must not count as silence.
+  await client.prepare()
   const silence = new AbortController()
   const timer = setTimeout(() => silence.abort(), silentMs)
   const signals = [silence.signal, ...(signal === undefined ? [] : [signal])]
@@ -57,24 +59,33 @@ export async function* reportsWithFailover(
     }
     if (signal.aborted) return
     if (last === null)
-      throw new Failure('deadline', `${new URL(await client.url()).origin} sent no report`)
-    const ports = await portsAfter(last, client)
-    const [next, url] = ports[turn % ports.length] as (typeof ports)[number]
+      throw new Failure(
+        'deadline',
+        `${client.usesPort ? (await client.url()).origin : 'The node'} sent no report`,
+      )
+    const clients = await clientsAfter(last, client)
+    const [next, other] = clients[turn % clients.length] as (typeof clients)[number]
     lost(last.by, next)
-    asked = client.at(url)
+    asked = other
     await sleep(pauseMs, undefined, { signal }).catch(() => undefined)
   }
 }
 
-/** Lists the admin URLs to fail over to. The lost node is tried last, in case it has recovered. */
-async function portsAfter(
+/** Lists the nodes to fail over to. The lost node is tried last, in case it has recovered. */
+async function clientsAfter(
   report: ClusterReport,
   client: AdminClient,
-): Promise<readonly (readonly [name: string, url: URL])[]> {
+): Promise<readonly (readonly [name: string, client: AdminClient])[]> {
+  if (!client.usesPort) {
+    const names = Object.entries(report.nodes).flatMap(([name, { state }]) =>
+      name === report.by || state === 'failed' || state === 'left' ? [] : name,
+    )
+    return [...names, report.by].map((name) => [name, client.through(name)])
+  }
   const asked = await client.url()
   const others = Object.keys(report.nodes).flatMap((name) => {
     const url = name === report.by ? null : adminUrlOf(report, name, asked)
-    return url === null ? [] : [[name, url] as const]
+    return url === null ? [] : [[name, client.at(url)] as const]
   })
-  return [...others, [report.by, asked] as const]
+  return [...others, [report.by, client.at(asked)] as const]
 }

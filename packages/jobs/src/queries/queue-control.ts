@@ -160,7 +160,9 @@ export class QueueControl {
     const workers = membersOf(this.#dependencies.directory, application)
     if (workers.length === 0) {
       const { store, nowMs = 0 } = (await this.#dependencies.context()) ?? {}
-      return (await store?.jobs?.({ application, nowMs }, { after: 0, limit: 1 }))?.length === 1
+      const first = { after: 0, limit: 1 }
+      if ((await store?.jobs?.({ application, nowMs }, first))?.length === 1) return true
+      return (await store?.deadLetters({ application }, first))?.length === 1
     }
     if (method === undefined) return true
     const answers = await this.#askAll(workers, { kind: 'handles', application, method })

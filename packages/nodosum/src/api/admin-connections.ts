@@ -61,9 +61,12 @@ export async function connectToStore(
   const { node, layers } = await startNode(nodeConfig(options, {}), silentLogger, ports, monitoring)
   layers.schedules?.assumeDeclared(schedules)
   const replays: Promise<number>[] = []
-  const admin = await monitoring.admin((own) =>
-    storeOnlyNode(own, node.id, (replay) => replays.push(replay)),
-  )
+  const admin = await monitoring
+    .admin((own) => storeOnlyNode(own, node.id, (replay) => replays.push(replay)))
+    .catch(async (error: unknown) => {
+      await node.close()
+      throw error
+    })
   return {
     nodeId: node.id,
     fetch: async (request) => {

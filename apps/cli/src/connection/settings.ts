@@ -1,0 +1,46 @@
+export const ways = ['port', 'client', 'database'] as const
+
+/** The flags that select a cluster without an admin port. */
+export interface ClusterFlags {
+  readonly via?: (typeof ways)[number]
+  readonly cluster?: string
+  readonly schema?: string
+  readonly seeds?: string
+  readonly member?: string
+}
+
+export interface ClusterSettings extends Omit<ClusterFlags, 'cluster'> {
+  readonly cluster: string | undefined
+  readonly databaseUrl: string | undefined
+  readonly hasSecret: boolean
+  readonly hasDiscovery: boolean
+  /** The variables of the client. A node's others, such as its profile and audit file, must not apply to it. */
+  readonly variables: Readonly<Record<string, string | undefined>>
+}
+
+export function clusterSettings(
+  flags: ClusterFlags,
+  environment: NodeJS.ProcessEnv,
+): ClusterSettings {
+  const matching = (pattern: RegExp) =>
+    Object.entries(environment).filter(([name, value]) => pattern.test(name) && value?.trim())
+  const secret = matching(/^NODOSUM_SECRET(_FILE)?$/)
+  const discovery =
+    flags.seeds === undefined
+      ? matching(/^NODOSUM_DISCOVERY(_|$)/)
+      : [['NODOSUM_DISCOVERY__SEEDS', flags.seeds] as const]
+  return {
+    ...flags,
+    cluster: flags.cluster ?? (environment.NODOSUM_CLUSTER?.trim() || undefined),
+    // `docker run --env-file` keeps quotes.
+    databaseUrl: environment.DATABASE_URL?.trim().replace(/^(["'])(.*)\1$/s, '$2') || undefined,
+    hasSecret: secret.length > 0,
+    hasDiscovery: discovery.length > 0,
+    variables: Object.fromEntries([...secret, ...discovery, ...matching(/^NODOSUM_LISTEN__HOST$/)]),
+  }
+}
+
+/** Whether the database alone can serve this route of the admin API. */
+export function isStoreRoute(path: string): boolean {
+  return /^\/api\/v1\/(job|queues|dead-letters|schedules|stored-schedules)/.test(path)
+}

@@ -1,0 +1,165 @@
+/** The CLI with only the production variables. `--via` keeps it from looking for other tests' admin ports. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { generateSecret } from '@nodosum/security'
+import { postgresStore } from '@nodosum/store'
+import { contract, createNode, job, type NodeOptions, request } from 'nodosum'
+import pg from 'pg'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { z } from 'zod'
+import { freePort } from '../../../tools/test-support/src/free-ports.ts'
+import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
+import { nodosum, startNodosum } from './cluster.ts'
+
+vi.setConfig({ testTimeout: 180_000 })
+const patiently = { timeout: 45_000 }
+const postgres = onePostgres()
+const secret = generateSecret()
+const mail = contract('mail', {
+  send: job({ payload: z.string(), attempts: 1 }),
+  echo: request({ input: z.string(), output: z.string() }),
+})
+const worker = (send: (address: string) => void) => [mail.implement({ send, echo: (text) => text })]
+const failing = worker(() => {
+  throw new Error('mailbox full')
+})
+
+async function deployment(database: string) {
+  const server = await postgres()
+  await server.pool.query(`CREATE DATABASE ${database}`)
+  const DATABASE_URL = `postgres://app:hunter2@/${database}?host=${server.directory}`
+  const pool = new pg.Pool({ connectionString: DATABASE_URL })
+  const directory = mkdtempSync(join(tmpdir(), 'nodosum-cli-'))
+  onTestFinished(() => pool.end().then(() => rmSync(directory, { recursive: true })))
+  const start = async (nodeId: string, options: Partial<NodeOptions> = {}) => {
+    const node = await createNode({
+      ...{ cluster: 'shop', nodeId, secret, store: postgresStore(pool), applications: failing },
+      ...{ listen: { host: '127.0.0.1', port: 0 }, logLevel: 'error' as const, ...options },
+    })
+    onTestFinished(async () => void (await node.close()))
+    return node
+  }
+  const env = { DATABASE_URL, NODOSUM_SECRET: secret }
+  const alone = (line: string) =>
+    nodosum([...line.split(' '), '--via', 'database'], { DATABASE_URL })
+  const client = (line: string) => nodosum([...line.split(' '), '--via', 'client'], env)
+  return { pool, directory, start, env, alone, client }
+}
+
+const prints = (text: RegExp) => ({ code: 0, stdout: expect.stringMatching(text) })
+const says = (code: number, text: RegExp) => ({ code, stderr: expect.stringMatching(text) })
+
+test('the database alone serves jobs, dead letters and schedules, and is never migrated', async () => {
+  const { pool, start, alone } = await deployment('stopped')
+  expect(await alone('jobs')).toMatchObject(says(69, /has no current Nodosum tables/))
+  expect((await pool.query(`SELECT FROM pg_namespace WHERE nspname = 'nodosum'`)).rowCount).toBe(0)
+
+  const node = await start('a')
+  node.schedule('report', { cron: '0 0 1 1 *' }, () => undefined)
+  const { id } = await node.enqueue(mail.send, 'ada')
+  await node.enqueue(mail.send, 'bob')
+  await expect.poll(() => node.deadLetters.list(), patiently).toHaveLength(2)
+  await expect.poll(() => node.schedules.list(), patiently).toMatchObject([{ cron: '0 0 1 1 *' }])
+  await node.close()
+  await pool.query('DELETE FROM nodosum.migrations WHERE number = 4')
+
+  expect(await alone(`dead-letters show ${id}`)).toMatchObject(prints(/mailbox full.*"ada"/s))
+  expect(await alone('jobs pause mial')).toMatchObject(says(64, /Did you mean mail\?/))
+  expect(await alone('jobs pause mail')).toMatchObject(prints(/are paused/))
+  expect(await alone('dead-letters replay --all --rate 1')).toMatchObject(prints(/^2 messages/))
+  expect(await alone('schedules trigger report')).toMatchObject(says(0, /waits for a running node/))
+  expect(await alone('members')).toMatchObject(says(69, /needs a running node/))
+  expect((await pool.query('SELECT FROM nodosum.migrations WHERE number = 4')).rowCount).toBe(0)
+
+  const done: string[] = []
+  const next = await start('b', { applications: worker((address) => void done.push(address)) })
+  next.schedule('report', { cron: '0 0 1 1 *' }, () => done.push('tick'))
+  await expect.poll(() => done, patiently).toEqual(['tick'])
+  expect(await alone('jobs resume mail')).toMatchObject({ code: 0 })
+  await expect.poll(() => done.toSorted(), patiently).toEqual(['ada', 'bob', 'tick'])
+
+  await start('c', { cluster: 'blog' })
+  expect(await alone('jobs')).toMatchObject(says(64, /several clusters.*blog, shop/))
+})
+
+test('encrypted jobs are called encrypted, and a member reads them', async () => {
+  const { start, alone, client } = await deployment('sealed')
+  const key = new Uint8Array(32).fill(7)
+  const node = await start('a', {
+    payloadKeys: { current: async () => ({ id: 'k', secret: key }), byId: async () => key },
+  })
+  const { id } = await node.enqueue(mail.send, 'ada')
+  await expect.poll(() => node.deadLetters.list(), patiently).toHaveLength(1)
+  expect(await alone('dead-letters list')).toMatchObject({
+    ...prints(/\(encrypted\)/),
+    ...says(0, /payloadKeys/),
+  })
+  expect(await alone('dead-letters purge --method send')).toMatchObject(says(69, /cannot match/))
+  expect(await client(`dead-letters show ${id}`)).toMatchObject(prints(/mailbox full.*"ada"/s))
+})
+
+test('with the secret it operates nodes without an admin port, under their rules and audit log', async () => {
+  const { start, client, env, directory } = await deployment('running')
+  const file = join(directory, 'audit.log')
+  const a = await start('a', { audit: { file } })
+  const b = await start('b')
+  const beforeMs = Date.now()
+
+  const events = startNodosum(['events', '--follow', '--json', '--via', 'client'], env)
+  onTestFinished(() => void events.kill())
+  const joined = () =>
+    events
+      .jsonLines()
+      .map(Object)
+      .find(({ event }) => event === 'member.joined')
+  await expect.poll(() => joined()?.atMs, patiently).toBeLessThanOrEqual(beforeMs)
+  expect(a.members().map(({ nodeId }) => nodeId)).toEqual(['a', 'b'])
+  events.kill()
+
+  expect(await client(`call mail/echo "${'x'.repeat(70_000)}"`)).toMatchObject(
+    prints(/^"?x{70000}"?\n/),
+  )
+  expect(await client('drain b')).toMatchObject(prints(/b has drained/))
+  expect(b.readiness().status).toBe('draining')
+  const lines = readFileSync(file, 'utf8').split('\n')
+  expect(lines.find((line) => line.includes('members/b/drain'))).toContain('cli-')
+
+  // These commands could use the database, but a refusal must stand.
+  const pause = ['jobs', 'pause', 'mail', '--cluster', 'shop']
+  expect(await nodosum(pause, { ...env, NODOSUM_SECRET: generateSecret() })).toMatchObject(
+    says(77, /secret/i),
+  )
+  for (const application of ['nodosum.jobs', 'nodosum.admin']) {
+    for (const node of [a, b])
+      await node.reconfigure({ access: { rules: [{ application, from: [] }] } })
+    expect(await nodosum(pause, env)).toMatchObject(says(77, /ACL_DENIED/))
+  }
+  expect(await a.jobs.paused()).toEqual([])
+})
+
+test("in a node's environment, the secret and then the database stand in for its admin port", async () => {
+  const { start, env: variables } = await deployment('beside')
+  const port = await freePort()
+  const node = await start('a', { admin: { port } })
+  const env = { ...variables, NODOSUM_ADMIN__PORT: String(port) }
+  const pause = ['jobs', 'pause', 'mail']
+  expect(await nodosum([...pause, '--url', String(node.adminUrl)], env)).toMatchObject({ code: 77 })
+  expect(await nodosum(pause, env)).toMatchObject({ code: 0 })
+  await node.close()
+  expect(await nodosum(['jobs'], env)).toMatchObject(says(0, /database alone.*mail are paused/s))
+})
+
+test('a wrong token, a mistyped subcommand and a malformed URL are named as such', async () => {
+  const { start } = await deployment('mistakes')
+  const node = await start('a', { admin: { port: 0, tokens: { read: 'r'.repeat(32) } } })
+  const env = { NODOSUM_URL: String(node.adminUrl), NODOSUM_TOKEN: 'w'.repeat(32) }
+  expect(await nodosum(['members'], env)).toMatchObject(says(77, /rejected the token/))
+  expect(await nodosum(['jobs', 'lsit', '--state', 'dead'], env)).toMatchObject(
+    says(64, /Did you mean list\?/),
+  )
+  const DATABASE_URL = `postgres://127.0.0.1:${await freePort()}/hunter2@127.0.0.1/shop`
+  const ran = await nodosum(['jobs', '--via', 'database'], { DATABASE_URL })
+  expect(ran).toMatchObject(says(69, /percent-encoded/))
+  expect(ran.stderr).not.toContain('hunter2')
+})
