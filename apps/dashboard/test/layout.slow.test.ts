@@ -29,7 +29,7 @@ afterAll(async () => {
 })
 
 /** The limits, and the narrowest width of each layout. */
-const widths = [360, 640, 861, 1_181, 1_421, 1_920]
+const widths = [360, 640, 861, 1_101, 1_181, 1_421, 1_920]
 
 const hashOf = (name: string): string => createHash('sha256').update(name).digest('hex')
 const namings = {

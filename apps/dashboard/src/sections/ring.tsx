@@ -43,9 +43,8 @@ export function NodeRing({ report, isStale }: { report: ClusterReport; isStale: 
   )
   const [width, height] = isNarrow ? [358, 270] : [440, 322]
   const canWrap = members.length <= wrappedMax
-  // Long names need room at the sides, which a square of four nodes already leaves.
-  const inset =
-    canWrap && members.length !== 4 && members.some(({ name }) => name.length > 11) ? 18 : 0
+  // Long names need room at the sides.
+  const inset = canWrap && members.some(({ name }) => name.length > 11) ? 18 : 0
   const radius = (isNarrow ? (isSmall ? 84 : 98) : isSmall ? 116 : 120) - inset
   const ring: Ring = { x: width / 2, y: height / 2 - 2, radius }
   const lines = sessionsOf(report)

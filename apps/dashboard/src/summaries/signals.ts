@@ -53,7 +53,7 @@ export function signalRows({ history, index, rangeS, busiestNode }: Moment): Sig
       value: busy === undefined ? null : [count(busy * 100), '% busy'],
       note:
         index === undefined && busiestNode != null
-          ? busiestNode
+          ? `${busiestNode}; above ${text(share(0.8))} is slow`
           : `above ${text(share(0.8))}, latency rises`,
     },
   }

@@ -43,6 +43,15 @@ function describeCause(room: ResourceUsage | null): string {
   return 'Unknown: its memory and event loop were healthy when it last reported. Its logs and exit code show whether it crashed, was killed or lost its network.'
 }
 
+function describeCauseBriefly(room: ResourceUsage | null): string {
+  const hasClue =
+    room !== null &&
+    (room.heapBytes > heapFullRatio * room.heapBytesMax || room.blockedMs > blockedMs)
+  return hasClue
+    ? describeCause(room).replace(/^Unknown/, 'The cause is unknown')
+    : 'The cause is unknown: check its logs and exit code.'
+}
+
 function describeCapacity(evidence: Evidence): string {
   const { busiest, busiestNode } = evidence.signals
   const who =
@@ -101,10 +110,7 @@ export const failed: VerdictRule = {
             check: 'members',
             severity: 'critical',
             title: `${node} failed`,
-            detail: [
-              lostWork.slice('; '.length),
-              describeCause(row.room).replace(/^Unknown/, 'The cause is unknown'),
-            ]
+            detail: [lostWork.slice('; '.length), describeCauseBriefly(row.room)]
               .filter((text) => text !== '')
               .join('. '),
             remedy: describeRemedy(node, row),

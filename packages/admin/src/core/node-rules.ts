@@ -25,6 +25,9 @@ import {
 /** A shorter drain is a step of a rolling restart. */
 const routineDrainMs = 300_000
 
+/** A node that is busy for less time would make its row flicker. Older versions do not report the time. */
+const burstMs = 5_000
+
 export const suspected: VerdictRule = {
   name: 'a node is suspect',
   find: (evidence) =>
@@ -139,6 +142,10 @@ export const busy: VerdictRule = {
   find: (evidence) =>
     present(evidence)
       .filter(([, { room }]) => (room?.busy ?? 0) > busyRatio)
+      .filter(
+        ([, { room, figuresAtMs }]) =>
+          (figuresAtMs ?? evidence.atMs) - (room?.busySinceMs ?? -Infinity) >= burstMs,
+      )
       .map(([node, { room }]) => ({
         node,
         happened: `is ${formatPercent(room?.busy ?? 0)} busy, so its replies are delayed`,

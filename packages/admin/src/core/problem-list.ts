@@ -5,6 +5,9 @@ import { isPresent } from './node-report.ts'
 import { withProcesses } from './process-names.ts'
 import { type Finding, type FoundProblem, nodeEvidence } from './verdict-rule.ts'
 
+const commonFirstWord =
+  /^(?:the|this|an?|its?|no|not|none|one|job|lock|schedule|singleton|subscriptions)(?= )/
+
 type Listed = Finding & { readonly problem: FoundProblem }
 
 /** Turns findings into one entry for each cause. The order does not depend on the node that collected them. */
@@ -48,14 +51,17 @@ function entryOf(group: readonly Listed[], rows: ClusterReport['nodes']): Verdic
       }),
   }
   const explain = (text: string): string => withProcesses(text, (name) => rows[name])
-  return { ...entry, detail: explain(toSentence(entry.detail)), remedy: explain(entry.remedy) }
+  return {
+    ...entry,
+    detail: explain(toSentence(entry.detail, rows)),
+    remedy: explain(entry.remedy),
+  }
 }
 
 /** A detail may begin with a user's name for something, so only common first words get a capital. */
-function toSentence(detail: string): string {
-  const text = detail.replace(
-    /^(?=(?:the|this|an?|its?|no|not|none|one|job|lock|schedule|singleton|subscriptions) )./,
-    (first) => first.toUpperCase(),
+function toSentence(detail: string, rows: ClusterReport['nodes']): string {
+  const text = detail.replace(commonFirstWord, (word) =>
+    Object.hasOwn(rows, word) ? word : word.charAt(0).toUpperCase() + word.slice(1),
   )
   return text === '' || text.endsWith('.') ? text : `${text}.`
 }

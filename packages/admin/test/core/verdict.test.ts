@@ -345,6 +345,12 @@ describe('the list of problems', () => {
     expect(listOf({ a, b: healthy })).toMatchObject([{ evidence: link, nodes: [] }])
   })
 
+  it('lists a busy node only after a few seconds', () => {
+    const after = (ms: number) =>
+      listOf({ a: { ...healthy, room: { ...room, busy: 0.9, busySinceMs: atMs - ms } } })
+    expect([after(1_000), after(6_000)]).toMatchObject([[], [{ sinceMs: atMs - 6_000 }]])
+  })
+
   it('does not call a cluster with a minor problem healthy', () => {
     expect(verdictOf(evidence({}, reporting({ severity: 'minor' })))).toMatchObject({
       title: 'Slow',
