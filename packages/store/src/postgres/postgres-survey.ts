@@ -5,7 +5,7 @@ import { tables } from './postgres-schema.ts'
 
 const timeoutMs = 15_000
 const namesMax = 1_000
-const schedulePrefix = 'nodosum.schedule/'
+const schedulePrefix = 'register/nodosum.schedule/'
 
 export class PostgresSurvey {
   readonly #client: DatabaseClient
