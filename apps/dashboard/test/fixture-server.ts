@@ -106,6 +106,9 @@ export class FixtureServer {
     if (what === 'session') return sendJson(response, 200, { scopes: this.scopes })
     if (what === 'job-overview')
       return sendJson(response, 200, { applications: [], stores: [], missing: [] })
+    if (what === 'job-methods') return sendJson(response, 200, { methods: [], incomplete: [] })
+    // The page polls this route while its stream is silent.
+    if (what === 'cluster') return sendJson(response, 503, { title: 'Not reporting' })
     if (what === 'history') return sendJson(response, 200, history)
     if (what === 'events') return sendJson(response, 200, { events, next: null })
     if (what === 'dead-letters') {

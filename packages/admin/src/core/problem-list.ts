@@ -6,7 +6,7 @@ import { withProcesses } from './process-names.ts'
 import { type Finding, type FoundProblem, nodeEvidence } from './verdict-rule.ts'
 
 const commonFirstWord =
-  /^(?:the|this|an?|its?|no|not|none|one|job|lock|schedule|singleton|subscriptions)(?= )/
+  /^(?:the|this|an?|its?|no|not|none|one|blocked|job|lock|schedule|singleton|subscriptions)(?= )/
 
 type Listed = Finding & { readonly problem: FoundProblem }
 
