@@ -377,9 +377,9 @@ describe('the jobs view', () => {
     server.scopes = ['read']
     await page.setViewportSize({ width: 390, height: 844 })
     await open(recordCluster('well', 3), '#jobs?application=mail&state=retrying&job=job-1')
-    await drawer().getByText('Viewing payloads requires the payloads scope.').waitFor()
+    await drawer().getByText('result require the payloads scope.').waitFor()
     await page.getByRole('link', { name: 'job-2' }).waitFor()
-    expect(await page.locator('#jobs button').allTextContents()).toEqual(['Refresh'])
+    expect(await page.locator('#jobs button').allTextContents()).toEqual(['Find', 'Refresh'])
     expect(await accessibilityViolations()).toEqual([])
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390)
     await page.keyboard.press('Escape')

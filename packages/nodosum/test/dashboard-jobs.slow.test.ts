@@ -1,5 +1,4 @@
 /** Operates jobs and stored schedules in Chromium, on the dashboard of a node that runs none of them. */
-import { setTimeout as sleep } from 'node:timers/promises'
 import { type Browser, chromium } from 'playwright-core'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { z } from 'zod'
@@ -41,7 +40,7 @@ async function start() {
     digest: async (name, { step, progress, signal, headers }) => {
       await step('collect', () => 'seven articles')
       progress('half way')
-      if (name === 'hung') await sleep(600_000, null, { signal }).catch(() => undefined)
+      if (name === 'hung') await new Promise((resolve) => signal.addEventListener('abort', resolve))
       seen.ran.push(name + (headers.language ?? ''))
       return `sent to ${name}`
     },

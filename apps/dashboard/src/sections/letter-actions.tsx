@@ -154,7 +154,7 @@ interface DecisionProps {
 }
 
 /** The replay and delete actions. Counts the matches in the whole cluster first. */
-export function Decision({ what, query, reload }: DecisionProps) {
+function Decision({ what, query, reload }: DecisionProps) {
   const [counted, setCounted] = useState<LetterCount | string>('Counting…')
   useEffect(() => {
     void countDeadLetters(query).catch(errorText).then(setCounted)

@@ -1,7 +1,7 @@
 import type { JobOverview } from '@nodosum/admin'
 import { byName, list, plural } from '../format/names.ts'
 import { age, count, text } from '../format/quantities.ts'
-import type { ApplicationJobs, Queue } from '../live/jobs.ts'
+import { type ApplicationJobs, type Job, jobStates, type Queue } from '../live/jobs.ts'
 import type { Notice } from './notices.ts'
 
 const recentMs = 3_000
@@ -12,6 +12,25 @@ export interface JobProblem {
   readonly title: string
   /** Follows the application's name. */
   readonly text: string
+}
+
+export const stateOfProblem = {
+  stuck: 'running',
+  failing: 'retrying',
+  'no worker': 'waiting',
+  backlog: 'waiting',
+  dead: 'dead',
+} as const
+
+/** The state that a link without one opens: that of the most urgent problem, or else the first that has jobs. */
+export function firstState(
+  overview: JobOverview,
+  application: string,
+): Exclude<Job['state'], 'cancelled'> {
+  const jobs = overview.applications.find((one) => one.application === application)
+  if (jobs === undefined) return 'waiting'
+  const troubled = [...problemsOf(jobs, 0)].map(({ kind }) => stateOfProblem[kind])
+  return [...troubled, ...jobStates].find((state) => jobs.counts?.[state] !== 0) ?? 'completed'
 }
 
 export const restrictedNotice: Notice = {

@@ -1,8 +1,21 @@
-import type { ScheduleReport } from '@nodosum/admin'
+import type { ScheduleReport, VerdictProblem } from '@nodosum/admin'
 import { list, plural } from '../format/names.ts'
 import { age, count, text } from '../format/quantities.ts'
 
-export type Schedule = ScheduleReport['schedules'][number]
+export type Schedule = ScheduleReport['schedules'][number] & { readonly isStuck?: boolean }
+
+/** Only the health checks know how long a run may take. */
+export function withStuckRuns(
+  report: ScheduleReport,
+  problems: readonly Pick<VerdictProblem, 'title'>[] = [],
+): ScheduleReport {
+  const titles = new Set(problems.map(({ title }) => title))
+  const schedules = report.schedules.map((one) => ({
+    ...one,
+    isStuck: titles.has(`Schedule ${one.name} is stuck`),
+  }))
+  return { ...report, schedules }
+}
 
 /** Longer than a planner's failover with the default lease. */
 const overdueAfterMs = 15_000
@@ -31,6 +44,7 @@ export function isOverdue({ nextMs }: Schedule, atMs: number): boolean {
 /** Completes a sentence that starts with the schedule's name. Null if nothing is wrong. */
 export function problemOf(schedule: Schedule, atMs: number): string | null {
   const { last, current, nextMs, isPaused } = schedule
+  if (schedule.isStuck) return 'has a run that is stuck'
   if (current !== null && current.failures.length > 0) return 'has a run that is failing'
   if (last?.outcome === 'failed') return 'failed its last run'
   if (nextMs === null) return isPaused ? null : 'has not been planned yet'
@@ -69,7 +83,7 @@ export function schedulesLead(report: ScheduleReport): { title: string; text: st
   const paused = schedules.filter(({ isPaused }) => isPaused).map(({ name }) => name)
   const active = schedules.length - paused.length
   return {
-    title: `${paused.length === 0 ? all : `${active} of ${all}`} ${active === 1 ? 'is' : 'are'} active`,
-    text: `Of the schedules in code, none is overdue, and no last run has failed.${paused.length === 0 ? '' : ` Paused: ${list(paused)}.`}`,
+    title: `${paused.length === 0 ? all : `${active} of ${all}`} in code ${active === 1 ? 'is' : 'are'} active`,
+    text: `All are on time, and no last run has failed.${paused.length === 0 ? '' : ` Paused: ${list(paused)}.`}`,
   }
 }

@@ -12,6 +12,7 @@ import {
   jobsTitle,
   missingNotice,
   queueName,
+  stateOfProblem,
   storeNotices,
   sum,
 } from '../summaries/jobs.ts'
@@ -26,13 +27,6 @@ import { PollProblem, ViewLead, type ViewProps } from './view.tsx'
 
 const problemsShown = 4
 const methodsIntervalMs = 30_000
-const stateOfProblem = {
-  stuck: 'running',
-  failing: 'retrying',
-  'no worker': 'waiting',
-  backlog: 'waiting',
-  dead: 'dead',
-}
 
 /** The jobs of each application, their errors, and the selected list and job. */
 export function JobsView(view: ViewProps) {
@@ -75,7 +69,7 @@ export function JobsView(view: ViewProps) {
             search={<SearchForm label="Job id or method" value={text} onSearch={onSearch} />}
             {...{ overview, problems, countedMs, methods }}
           />
-          {text !== '' && <SearchResults key={changes} {...{ text, methods, overview, view }} />}
+          {text !== '' && <SearchResults key={changes} {...{ text, methods, view }} />}
           {application && (
             <ApplicationSection
               isLoading={polled.data === null}
@@ -130,7 +124,7 @@ function Findings({
         {pauses.shown.map((queue) => (
           <li key={queueName(queue)}>
             <PauseMark />
-            <a href={jobsHash(queue)}>
+            <a href={jobsHash({ ...queue, state: 'waiting' })}>
               <b>{queueName(queue)}</b>
             </a>{' '}
             starts no jobs until it is resumed.

@@ -2,7 +2,7 @@ import type { ScheduleReport } from '@nodosum/admin'
 import { usePolled } from '../live/polled.ts'
 import { useRowLimit } from '../parts/row-limit.tsx'
 import { Section } from '../parts/section.tsx'
-import { problemOf, type Schedule, schedulesLead } from '../summaries/schedules.ts'
+import { problemOf, type Schedule, schedulesLead, withStuckRuns } from '../summaries/schedules.ts'
 import { ScheduleRow } from './schedules/schedule-row.tsx'
 import { StoredSchedules } from './schedules/stored-schedules.tsx'
 import { PollProblem, ViewLead, type ViewProps } from './view.tsx'
@@ -10,7 +10,8 @@ import { PollProblem, ViewLead, type ViewProps } from './view.tsx'
 /** The schedules in code with their last, current and next run, and the stored ones. */
 export function SchedulesView(view: ViewProps) {
   const polled = usePolled<ScheduleReport>('schedules')
-  const { data, error, reload } = polled
+  const { error, reload } = polled
+  const data = polled.data && withStuckRuns(polled.data, view.report.verdict.problems)
   const lead = data === null || error !== null ? null : schedulesLead(data)
   const fallback = error === null ? 'Loading schedules…' : 'The state of the schedules is unknown'
   const mayOperate = view.mayOperate && error === null

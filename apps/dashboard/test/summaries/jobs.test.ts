@@ -1,10 +1,16 @@
 import type { JobOverview } from '@nodosum/admin'
 import { expect, it } from 'vitest'
-import { jobProblems, jobsTitle } from '../../src/summaries/jobs.ts'
+import { firstState, jobProblems, jobsTitle } from '../../src/summaries/jobs.ts'
 import { overviewOf } from '../recorded-jobs.ts'
 
 const idle = overviewOf({})
 const uncounted = { node: 'shop-1', isShared: true, countedAgoMs: null, problem: null }
+
+it('opens the running jobs of a stuck queue, not those that wait behind them', () => {
+  const counts = { waiting: 200, running: 4 }
+  expect(firstState(overviewOf(counts, { stuckOn: ['shop-1'] }), 'mail')).toBe('running')
+  expect(firstState(overviewOf(counts), 'mail')).toBe('waiting')
+})
 
 it.each<[string, JobOverview]>([
   ['No jobs are pending', idle],

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { type Schedule, schedulesLead } from '../../src/summaries/schedules.ts'
+import { type Schedule, schedulesLead, withStuckRuns } from '../../src/summaries/schedules.ts'
 import { atMs } from '../recorded-cluster.ts'
 import { recordSchedules } from '../recorded-locks.ts'
 
@@ -14,7 +14,7 @@ const current = {
 const last = { plannedMs: atMs, finishedMs: atMs, outcome: 'failed', error: null } as const
 
 it.each<[string, Partial<Schedule>]>([
-  ['none is overdue', { nextMs: atMs - 2_000 }],
+  ['All are on time', { nextMs: atMs - 2_000 }],
   ['report is 5\u00a0min overdue', { nextMs: atMs - 300_000 }],
   ['report has a run that is failing', { current }],
   ['report failed its last run', { last }],
@@ -22,6 +22,11 @@ it.each<[string, Partial<Schedule>]>([
   ['Paused: report', { nextMs: null, isPaused: true }],
 ])('leads with "%s"', (text, changes) => {
   expect(schedulesLead(recordSchedules(changes)).text).toContain(text)
+})
+
+it('names a schedule that the health checks call stuck', () => {
+  const report = withStuckRuns(recordSchedules({}), [{ title: 'Schedule report is stuck' }])
+  expect(schedulesLead(report).text).toBe('report has a run that is stuck.')
 })
 
 it('does not call a schedule healthy if its current run could not be looked up', () => {

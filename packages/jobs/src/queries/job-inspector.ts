@@ -21,6 +21,7 @@ const stepsShown = 100
 const scansMax = 40
 /** During a deploy, the workers of an application can differ in their methods. */
 const workersAsked = 3
+const methodsTimeoutMs = 3_000
 
 /** A method that can have jobs. `isJob` is set if it was declared with `job()`. */
 type Method = { readonly application: string; readonly method: string; readonly isJob: boolean }
@@ -78,7 +79,7 @@ export class JobInspector {
         .slice(0, workersAsked)
         .map((node) =>
           channel()
-            .request(node, request, { timeoutMs: quickTimeoutMs })
+            .request(node, request, { timeoutMs: methodsTimeoutMs })
             .catch(() => null),
         ),
     )

@@ -6,7 +6,7 @@ import { moment } from '../../format/times.ts'
 import { type ApplicationJobs, jobStates } from '../../live/jobs.ts'
 import { Amount } from '../../parts/amount.tsx'
 import { Section } from '../../parts/section.tsx'
-import { queueName } from '../../summaries/jobs.ts'
+import { firstState, queueName } from '../../summaries/jobs.ts'
 import type { ViewProps } from '../view.tsx'
 import { JobLink } from './job-link.tsx'
 import { JobList } from './job-list.tsx'
@@ -39,7 +39,12 @@ interface ApplicationSectionProps {
 /** The jobs of one application or method, with a tab for each state. */
 export function ApplicationSection(props: ApplicationSectionProps) {
   const { application, overview, methods, isLoading, changes, onChange, view } = props
-  const state = tabs.find((tab) => tab === view.query.get('state')) ?? 'waiting'
+  const wanted = tabs.find((tab) => tab === view.query.get('state'))
+  const state = wanted ?? firstState(overview, application)
+  // The choice goes into the URL, so that the tab does not change as the counts do.
+  useEffect(() => {
+    if (wanted === undefined) location.replace(jobsHash({ state }, view.query))
+  }, [wanted, application])
   const method = view.query.get('method')?.trim() || undefined
   const queue = { application, method }
   const name = queueName(queue)

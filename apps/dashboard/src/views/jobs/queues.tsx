@@ -98,12 +98,11 @@ function Row({ jobs, pauses, problems, countedMs }: RowProps) {
     running: has('stuck') ? 'failed' : '',
     dead: has('dead') ? 'failed' : '',
   }
-  const firstState = jobStates.find((state) => counts?.[state] !== 0) ?? 'completed'
   const oldest = counts?.oldestDueMs != null && <Amount of={age(countedMs - counts.oldestDueMs)} />
   return (
     <tr>
       <td class="user-text">
-        <a href={jobsHash({ application, state: firstState })}>
+        <a href={jobsHash({ application })}>
           <b>{application}</b>
         </a>
         {pauses.length > 0 && (

@@ -1,8 +1,7 @@
-import type { JobMatches, JobMethods, JobOverview } from '@nodosum/admin'
+import type { JobMatches, JobMethods } from '@nodosum/admin'
 import { useEffect } from 'preact/hooks'
 import { capital, list, plural } from '../../format/names.ts'
 import { moment } from '../../format/times.ts'
-import { jobStates } from '../../live/jobs.ts'
 import { once, usePolled } from '../../live/polled.ts'
 import { useRowLimit } from '../../parts/row-limit.tsx'
 import { Section } from '../../parts/section.tsx'
@@ -18,17 +17,11 @@ const sectionId = 'job-search'
 interface SearchResultsProps {
   readonly text: string
   readonly methods: JobMethods['methods']
-  readonly overview: JobOverview
   readonly view: ViewProps
 }
 
 /** The jobs whose id is the text, and the methods whose name contains it. */
-export function SearchResults({
-  text,
-  methods,
-  overview,
-  view: { query, report },
-}: SearchResultsProps) {
+export function SearchResults({ text, methods, view: { query, report } }: SearchResultsProps) {
   const terms = { id: text, application: query.get('application'), method: query.get('method') }
   const polled = usePolled<JobMatches>(withQuery('job-search', terms), once)
   const { jobs = [], incomplete = [], missing = [], isRestricted } = polled.data ?? {}
@@ -43,10 +36,6 @@ export function SearchResults({
   ].filter(Boolean)
   const pending = polled.error === null ? 'Searching…' : 'The search failed.'
   const notices = [missingNotice(missing), isRestricted && restrictedNotice]
-  const firstState = (name: string) => {
-    const { counts } = overview.applications.find(({ application }) => application === name) ?? {}
-    return jobStates.find((state) => counts?.[state])
-  }
   return (
     <Section
       id={sectionId}
@@ -86,7 +75,7 @@ export function SearchResults({
             {shown.map(({ application, method }) => (
               <tr key={`${application} ${method}`}>
                 <td class="user-text" colSpan={3}>
-                  <a href={jobsHash({ application, method, state: firstState(application) })}>
+                  <a href={jobsHash({ application, method })}>
                     Jobs of <b>{queueName({ application, method })}</b>
                   </a>
                 </td>

@@ -116,15 +116,15 @@ function LastRun({ schedule: { name, last }, atMs }: CellProps) {
   )
 }
 
-function CurrentRun({ schedule: { name, current, unfinished }, atMs }: CellProps) {
+function CurrentRun({ schedule: { name, current, unfinished, isStuck }, atMs }: CellProps) {
   const [job, ...later] = unfinished
   if (job === undefined) return <td class="soft">none</td>
   const isFailing = current !== null && current.failures.length > 0
   return (
     <td>
-      {isFailing && <StateMark state="suspect" />}
-      <a class={isFailing ? 'doubt' : undefined} href={jobsOf(name, { job })}>
-        {current?.state ?? 'unfinished'}
+      {(isFailing || isStuck) && <StateMark state="suspect" />}
+      <a class={isFailing || isStuck ? 'doubt' : undefined} href={jobsOf(name, { job })}>
+        {isStuck ? 'stuck' : (current?.state ?? 'unfinished')}
       </a>
       {current !== null && (
         <small>
