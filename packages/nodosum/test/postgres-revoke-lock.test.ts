@@ -24,7 +24,11 @@ async function revoke(node: Node, body: object) {
 describe.each(['PostgreSQL', 'voters', 'SQLite'])('a lock on %s', (backend) => {
   async function setUp(leaseMs: number, more: Partial<NodeOptions> = {}) {
     const options = {
-      ...{ cluster: `shop-${++clusters}`, profile: 'development', developmentDirectory: scratch() },
+      ...{
+        cluster: `shop-${++clusters}`,
+        profile: 'development' as const,
+        developmentDirectory: scratch(),
+      },
       ...(backend === 'PostgreSQL' && { store: postgresStore((await server()).pool) }),
       ...(backend === 'voters' && { voters: ['operator'] }),
       layers: { quorum: { leaseMs, timeoutMs: 20_000 } },

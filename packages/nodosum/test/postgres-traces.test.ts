@@ -32,7 +32,9 @@ const mail = contract('mail', { send: job({ payload: z.string(), attempts: 1 }) 
 async function setUp(cluster: string, isWrapped = false) {
   const pool = new pg.Pool({ host: (await server()).directory, user: 'app', database: 'postgres' })
   onTestFinished(() => pool.end())
-  const client = isWrapped ? { query: (text, values) => pool.query(text, values) } : pool
+  const client = isWrapped
+    ? { query: (text: string, values?: unknown[]) => pool.query(text, values) }
+    : pool
   const worker = mail.implement({
     send: async (what, { postpone }) => {
       if (what === 'later') postpone(3_600_000)
@@ -43,13 +45,13 @@ async function setUp(cluster: string, isWrapped = false) {
   })
   const options = {
     cluster,
-    profile: 'development',
+    profile: 'development' as const,
     developmentDirectory: scratch(),
     applications: [worker],
   }
   const start = () => startNode({ ...options, store: postgresStore(client) })
   exporter.reset()
-  const nodes = [await start(), await start()]
+  const nodes = [await start(), await start()] as const
   await seeEachOther(nodes)
   return { pool, nodes }
 }

@@ -3,6 +3,7 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { z } from 'zod'
 import { contract, job, message, request, streaming, topic } from '../../src/index.ts'
 import { createTestCluster } from '../../src/testing/index.ts'
+import { readAll } from './shop.ts'
 
 const payload = z.string()
 const shop = contract('shop', {
@@ -21,7 +22,8 @@ it("continues Sentry's trace in handlers of every kind, without a warning", asyn
   })
   onTestFinished(async () => void (await Sentry.close()))
   const warn = vi.spyOn(console, 'warn')
-  const [sent, handled] = [{}, {}]
+  const sent: Record<string, string | undefined> = {}
+  const handled: Record<string, string> = {}
   const traceId = () => Sentry.getActiveSpan()?.spanContext().traceId
   const note = (kind: string): void => {
     handled[kind] = traceId() ?? 'none'
@@ -48,11 +50,11 @@ it("continues Sentry's trace in handlers of every kind, without a warning", asyn
     message: () => caller.send(shop.sold, 'message'),
     broadcast: () => caller.broadcast(shop.sold, 'broadcast'),
     job: () => caller.enqueue(shop.ship, 'job'),
-    stream: () => Array.fromAsync(caller.stream(shop.watch, 'stream')),
+    stream: () => readAll(caller.stream(shop.watch, 'stream')),
     topic: () => caller.publish(shop.prices, {}, 'topic'),
   }
   for (const [name, call] of Object.entries(calls)) {
-    const traced = () => {
+    const traced = (): Promise<unknown> => {
       sent[name] = traceId()
       return call()
     }
