@@ -54,7 +54,8 @@ async function failEveryFeature(
 async function expectNoLeaks(outputs: Outputs, nodes: readonly Node[]): Promise<void> {
   await Promise.all(nodes.map((node) => node.close()))
   for (const { name, attributes, events, links, status } of exporter.getFinishedSpans()) {
-    outputs.add('spans', JSON.stringify({ name, attributes, events, links }))
+    outputs.add('spans', JSON.stringify({ name, attributes, links }))
+    for (const event of events) outputs.add(`span ${event.name}`, JSON.stringify(event))
     outputs.add('span status', status)
   }
   expect(leaksOf(outputs)).toEqual([])

@@ -2,7 +2,7 @@ import type { Outputs } from './outputs.ts'
 
 /** Each is a row of "Exceptions" in docs/production/privacy.md, which has its reason. */
 const exceptions: readonly RegExp[] = [
-  /^thrown in (err of handler\.failed|span status)$/,
+  /^thrown in (err of handler\.failed|span status|span exception)$/,
   /^singletonError in (err of singleton\.failed|health)$/,
   // The name of a lock or a register.
   /^name in (log |err of |metrics$|bundle$|\/)/,
