@@ -22,7 +22,7 @@ export function serveAdminTunnel(
       scheduler,
       servesApi: config.secret !== undefined && config.identity === undefined,
       refusalOf: ({ from, identity = null }) => {
-        const { rules } = security.access
+        const rules = security.accessRules
         if (rules === null) return null
         const call = { application: adminApplication, method: null, verb: 'request' } as const
         const { refusal, tally } = rules.judge({ ...call, from: from as NodeId, identity })
