@@ -38,6 +38,9 @@ importers:
       p-queue:
         specifier: ^10.0.0
         version: 10.0.0
+      pg:
+        specifier: 8.23.1
+        version: 8.23.1
       pprof-format:
         specifier: ^2.4.0
         version: 2.4.0

@@ -94,7 +94,7 @@
         - packages/security/test/secrets/cluster-secret.test.ts
     - attack: use a stolen secret to join, or to impersonate a node
       mitigation: None. Access rules, revocations and admin client lists that rely on names are rejected, so that they do not suggest otherwise.
-      residualRisk: Any holder can take any node's name, call and administer every node, intercept new connections, and read recorded gossip. Mitigations on this page that identify a member do not stop a holder. Use your own certificates if nodes must not trust each other fully.
+      residualRisk: Any holder can take any node's name, call and administer every node, read its stored jobs even with `payloadKeys`, intercept new connections, and read recorded gossip. Mitigations on this page that identify a member do not stop a holder. Use your own certificates if nodes must not trust each other fully.
       tests:
         - packages/nodosum/test/shared-secret.test.ts
     - attack: keep access after the secret is rotated

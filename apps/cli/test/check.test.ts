@@ -16,7 +16,7 @@ test('prints one line with performance data and exits with 0 for a healthy clust
   await expect.poll(seen, { timeout: 90_000 }).toMatchObject({
     code: 0,
     stdout: expect.stringMatching(
-      /^NODOSUM OK: 2 members; all nodes are healthy; .* \| members=2;;;0 certificate_days=[67][.\d]*;;;0 unknown=0;;;0\n$/,
+      /^NODOSUM OK: 2 members; all nodes are healthy; all certificates are valid; .* \| members=2;;;0 certificate_days=[67][.\d]*;;;0 unknown=0;;;0\n$/,
     ),
   })
 })

@@ -41,11 +41,8 @@ function inTerminal(argv: readonly string[]): ChildProcess & { readonly screen: 
 
 test('prints the report once without a terminal', async () => {
   const seen = async () => (await nodosum(['top', '--url', cluster.url])).stdout
-  // A pause of the event loop, which a loaded machine can cause, is the headline for a minute.
-  await expect
-    .poll(seen, { timeout: 90_000 })
-    .toMatch(/^shop: All 2 nodes are healthy\n(.*\n)+shop-2 +alive +\d+ %/m)
-}, 120_000)
+  await expect.poll(seen).toMatch(/^shop: All 2 nodes are healthy\n(.*\n)+shop-2 +alive +\d+ %/m)
+})
 
 test('fits the terminal, handles keys, fails over to another node and quits on q', async () => {
   const top = inTerminal(['top', '--url', cluster.url])

@@ -47,9 +47,7 @@ it('any node serves the state of the whole cluster and can drain another node', 
   await vi.waitFor(
     async () => {
       const { verdict, account, nodes } = await report()
-      // A loaded machine can pause the process, which is a minor problem for a minute.
-      const title = expect.stringMatching(/^All 3 nodes are healthy$|^The event loop was blocked$/)
-      expect(verdict).toMatchObject({ level: 'well', title })
+      expect(verdict).toMatchObject({ level: 'well', title: 'All 3 nodes are healthy' })
       expect(account).toMatchObject({ accepted: 20, delivered: 20, unknown: 0 })
       expect(nodes).toMatchObject({
         a: { page: a?.adminUrl },

@@ -39,6 +39,7 @@ await build({
     state: 'packages/nodosum/src/state/index.ts',
     diagnosis: 'packages/nodosum/src/diagnosis/index.ts',
     testing: 'packages/nodosum/src/testing/index.ts',
+    internal: 'packages/nodosum/src/internal.ts',
     ...adapterEntries,
   },
   external: Object.keys(adapterPeers),

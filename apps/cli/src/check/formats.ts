@@ -22,7 +22,7 @@ export const formats = {
   nagios(results: readonly CheckResult[], list?: ProblemList): string {
     const worst = worstOf(results)
     const shown = worst === 'ok' ? results : results.filter(({ level }) => level !== 'ok')
-    const text = shown.map((result) => oneLine(textOf(result, list))).join('; ')
+    const text = shown.map((result) => oneLine(textOf(result, results, list))).join('; ')
     const values = results.flatMap(({ figure }) => figure ?? [])
     const data = values.map(
       ({ name, value, warning, critical }) =>
@@ -57,7 +57,7 @@ export const formats = {
     const rows = results.map((one) => [
       one.name,
       paint(colours[one.level], one.level),
-      textOf(one, list),
+      textOf(one, results, list),
     ])
     const lines = list?.lines.length ? ['', ...list.lines] : []
     return joinLines([table(['CHECK', 'STATE', 'DETAIL'], rows), ...lines])
@@ -68,7 +68,14 @@ export type Format = keyof typeof formats
 
 const colours = { ok: 'green', warning: 'yellow', critical: 'red', unknown: 'yellow' } as const
 
-function textOf({ text, summary = text }: CheckResult, list: ProblemList | undefined): string {
+function textOf(
+  { name, level, text, summary = text }: CheckResult,
+  all: readonly CheckResult[],
+  list: ProblemList | undefined,
+): string {
+  // Most certificates renew themselves, so their expiry would read as a warning. `check certificates` shows it.
+  if (name === 'certificates' && level === 'ok' && all.length > 1)
+    return 'all certificates are valid'
   return list?.lines.length ? summary : text
 }
 

@@ -50,7 +50,7 @@ function createPool(url: string): pg.Pool {
   // After an unescaped / ? or #, the driver would take parts of the password for the host or the database.
   if (
     !/^postgres(ql)?:\/\//i.test(url) ||
-    /^\w+:\/\/[^@/?#]*:[^/?#]*[/?#](?!.*[?&]\w+=[^&]*@).*@/.test(url)
+    /^\w+:\/\/[^:@/?#]*:[^/?#]*[/?#](?!.*[?&]\w+=[^&]*@).*@/.test(url)
   )
     throw new Failure(
       'unavailable',

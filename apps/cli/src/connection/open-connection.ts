@@ -49,7 +49,14 @@ export async function openConnection(
   }
   try {
     const connection = await open()
-    return { ...connection, close: () => connection.close().finally(() => database?.close()) }
+    const close = async (): Promise<void> => {
+      try {
+        await connection.close()
+      } finally {
+        await database?.close()
+      }
+    }
+    return { ...connection, close }
   } catch (error) {
     await database?.close()
     throw failureOf(error)

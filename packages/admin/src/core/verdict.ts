@@ -31,11 +31,7 @@ export function verdictOf(evidence: Evidence): Verdict {
   const healthy = others.length - unknown
   const isAlone = present.length === 1
   const problems = listProblems(findings, evidence.nodes)
-  // A minor problem does not raise the level, but `nodosum check` warns of it.
-  const isOnlyMinor = trouble.length + unknown === 0 && problems.length > 0
-  const title = isOnlyMinor
-    ? headlineOf(problems)
-    : titleOf({ nodes: counted.length, healthy, unknown }, trouble, evidence.by)
+  const title = titleOf({ nodes: counted.length, healthy, unknown }, trouble, evidence.by)
   const isAboutNodes = findings.every(
     ({ problem, node }) => problem === undefined || node !== undefined,
   )
@@ -50,7 +46,8 @@ export function verdictOf(evidence: Evidence): Verdict {
     next:
       isAlone && trouble.length === 0 ? [startAnotherAdvice] : advice(findings, 'next', nextMax),
     canWait: advice(findings, 'canWait', canWaitMax),
-    headline: isAboutNodes ? title : headlineOf(problems),
+    // Minor problems get a row, but change neither the level nor the headline.
+    headline: isAboutNodes || trouble.length === 0 ? title : headlineOf(problems),
     problems: problems.slice(0, problemsMax),
     notes: notesOf(findings.filter(({ problem }) => problem === undefined)),
   }
@@ -59,9 +56,7 @@ export function verdictOf(evidence: Evidence): Verdict {
 function headlineOf(problems: readonly VerdictProblem[]): string {
   const [worst] = problems
   if (worst !== undefined && problems.length === 1) return worst.title
-  return worst?.severity === 'minor'
-    ? pluralize(problems.length, 'minor problem')
-    : `${pluralize(problems.length, 'problem')} need attention`
+  return `${pluralize(problems.length, 'problem')} need attention`
 }
 
 function notesOf(findings: readonly Finding[]): Verdict['notes'] {

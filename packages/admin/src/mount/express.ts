@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
+import type { ReadableStream } from 'node:stream/web'
 import { depthOf, type MountedHandler } from './mounted-call.ts'
 import { serveIncoming } from './node-http.ts'
 
@@ -36,7 +37,10 @@ export function forExpress(handler: MountedHandler): ExpressMiddleware {
     }
     if (response.body === null) outgoing.end()
     // After a failure, usually a closed tab, both streams are destroyed and nobody is left to tell.
-    else await pipeline(Readable.fromWeb(response.body), outgoing).catch(() => undefined)
+    else
+      await pipeline(Readable.fromWeb(response.body as ReadableStream), outgoing).catch(
+        () => undefined,
+      )
   }
   return (request, response, next) => {
     serve(request as ExpressRequest, response as ServerResponse).catch(next)

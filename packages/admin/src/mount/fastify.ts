@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { Readable } from 'node:stream'
+import type { ReadableStream } from 'node:stream/web'
 import { depthOf, type MountedHandler } from './mounted-call.ts'
 import { serveIncoming } from './node-http.ts'
 
@@ -61,7 +62,9 @@ function routesOf(handler: MountedHandler): (instance: Instance) => Promise<void
           }
           const { status, headers, body } = await serveIncoming(handler, call)
           for (const [name, value] of headers) reply.header(name, value)
-          return reply.code(status).send(body === null ? undefined : Readable.fromWeb(body))
+          return reply
+            .code(status)
+            .send(body === null ? undefined : Readable.fromWeb(body as ReadableStream))
         },
       })
     }

@@ -61,7 +61,7 @@ async function serve(
   { depth, body, ...call }: MountedCall & { depth: number; body: ReadableStream | string | null },
 ): Promise<Response> {
   const { url, folder } = belowMount(full, depth)
-  const request = new Request(url, { method, headers, body, signal, duplex: 'half' })
+  const request = new Request(url, { method, headers, body, signal, duplex: 'half' } as RequestInit)
   const response = await handler(request, { ...call, folder })
   if (!signal.aborted) return response
   // Nobody will read the body, which holds one of the API's slots.

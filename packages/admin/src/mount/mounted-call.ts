@@ -32,7 +32,7 @@ export function belowMount(
 export function depthOf(path: string): number {
   return (
     path
-      .replaceAll(/\{[^}]*\}/g, '')
+      .replaceAll(/\{[^{}]*\}/g, '')
       .replace(/\/?\*?$/, '')
       .split('/').length - 1
   )

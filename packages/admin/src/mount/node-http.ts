@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Server } from 'node:net'
+import { ReadableStream } from 'node:stream/web'
 import { belowMount, type MountedCall, type MountedHandler } from './mounted-call.ts'
 
 /** A server that is handed its connections, as with sticky sessions, never listens but is not closing. */
@@ -52,7 +53,7 @@ export async function serveIncoming(
     body: method === 'GET' || method === 'HEAD' ? null : bodyOf(incoming, native.body),
     duplex: 'half',
     signal: disconnect.signal,
-  })
+  } as RequestInit)
   const connection = connectionOf(call)
   const address = native.ip ?? connection.address
   const response = await handler(request, { ...connection, address, native, folder })

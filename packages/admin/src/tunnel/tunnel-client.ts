@@ -14,7 +14,7 @@ export class TunnelClient {
   readonly #channel: Pick<ControlChannel, 'request'>
   readonly #members: () => readonly Member[]
   /** By the boot id of each present member. A start resolves with its error, or with null. */
-  #starts = new Map<string, Promise<unknown>>()
+  #starts = new Map<string, Promise<Error | null>>()
 
   constructor(channel: Pick<ControlChannel, 'request'>, members: () => readonly Member[]) {
     this.#channel = channel
@@ -30,10 +30,10 @@ export class TunnelClient {
     const members = this.#members()
       .filter(isPresent)
       .sort((one, other) => (one.nodeId < other.nodeId ? -1 : 1))
-    const start = (nodeId: string): Promise<unknown> =>
+    const start = (nodeId: string): Promise<Error | null> =>
       this.#ask(nodeId, { do: 'start' }).then(
         () => null,
-        (error: unknown) => error,
+        (error: Error) => error,
       )
     this.#starts = new Map(
       members.map(({ nodeId, bootId }) => [bootId, this.#starts.get(bootId) ?? start(nodeId)]),

@@ -9,7 +9,9 @@ const abandonedMs = 30_000
 
 interface TunnelServerDependencies {
   readonly scheduler: Scheduler
-  /** If false, peers can only start the admin service. */
+  /** Whether peers may start the admin service, through which they can then drain this node. */
+  readonly startsOnDemand: boolean
+  /** Whether peers may also use its HTTP API. */
   readonly servesApi: boolean
   /** Returns why the access rules refuse the caller, or null. */
   refusalOf(caller: ControlCaller): string | null
@@ -42,7 +44,7 @@ export class TunnelServer {
     const request = Object(payload) as TunnelRequest
     if (request.do === 'open') return await this.#open(request, caller.from)
     if (request.do === 'start') {
-      await this.#dependencies.start()
+      if (this.#dependencies.startsOnDemand) await this.#dependencies.start()
       return { kind: 'end' }
     }
     const exchange = this.#exchanges.get(request.id)

@@ -351,10 +351,11 @@ describe('the list of problems', () => {
     expect([after(1_000), after(6_000)]).toMatchObject([[], [{ sinceMs: atMs - 6_000 }]])
   })
 
-  it('does not call a cluster with a minor problem healthy', () => {
+  it('lists a minor problem without changing the headline', () => {
     expect(verdictOf(evidence({}, reporting({ severity: 'minor' })))).toMatchObject({
-      title: 'Slow',
-      headline: 'Slow',
+      title: expect.stringMatching(/^All \d nodes are healthy$/),
+      headline: expect.stringMatching(/^All \d nodes are healthy$/),
+      problems: [{ title: 'Slow', severity: 'minor' }],
     })
   })
 

@@ -195,14 +195,13 @@ export interface NodeOptions {
    */
   readonly access?: AccessOptions | undefined
   /**
-   * Store for jobs, such as postgresStore(pool) from @nodosum/store. Default: a SQLite file in
-   * dataDirectory.
+   * Store for jobs, such as postgresStore(pool) from @nodosum/store. Default: a SQLite file in dataDirectory.
    */
   readonly store?: StoreSource | undefined
   /**
-   * Encrypts jobs and dead letters with AES-256-GCM. current() returns the active key as { id,
-   * secret }, and byId(id) returns the 32-byte secret of any key in use. Nodes that share a database need the
-   * same keys. Existing plaintext messages stay readable. Default: no encryption.
+   * Encrypts jobs and dead letters with AES-256-GCM. current() returns the active key as { id, secret }, and
+   * byId(id) returns the 32-byte secret of any key in use. Nodes that share a database need the same keys.
+   * Existing plaintext messages stay readable. Default: no encryption.
    */
   readonly payloadKeys?: KeyProvider | undefined
   /**
@@ -212,8 +211,8 @@ export interface NodeOptions {
    */
   readonly voters?: readonly string[] | undefined
   /**
-   * Directory for durable state: the only copy of this node's jobs, dead letters and votes, plus
-   * its gossip keys, known addresses and generated node id.
+   * Directory for durable state: the only copy of this node's jobs, dead letters and votes, plus its gossip
+   * keys, known addresses and generated node id.
    */
   readonly dataDirectory?: string | undefined
   /**

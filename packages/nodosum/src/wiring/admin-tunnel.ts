@@ -20,6 +20,7 @@ export function serveAdminTunnel(
   const open = async (): Promise<TunnelServer> => {
     const tunnel = new (await import('@nodosum/admin/internal')).TunnelServer({
       scheduler,
+      startsOnDemand: config.identity === undefined,
       servesApi: config.secret !== undefined && config.identity === undefined,
       refusalOf: ({ from, identity = null }) => {
         const rules = security.accessRules

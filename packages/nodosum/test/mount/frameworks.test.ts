@@ -3,8 +3,21 @@ import { readFileSync } from 'node:fs'
 import { get } from 'node:http'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { adminHandler, expressAdmin, honoAdmin, type Node, nextAdmin } from '../../src/index.ts'
-import { scratch, seeEachOther, startDevelopment, startNode } from '../start-nodes.ts'
+import {
+  adminHandler,
+  enableAdmin,
+  expressAdmin,
+  honoAdmin,
+  type Node,
+  nextAdmin,
+} from '../../src/index.ts'
+import {
+  certificateFor,
+  scratch,
+  seeEachOther,
+  startDevelopment,
+  startNode,
+} from '../start-nodes.ts'
 import { prefix, webApps } from './web-apps.ts'
 
 const authorize = () => ({ user: 'ada', scopes: ['operate'] as const })
@@ -73,6 +86,24 @@ it('operates a worker without admin options, and both audit logs name the user',
   expect(readFileSync(file('worker'), 'utf8')).toContain(
     '"nodeId":"web","user":"ada","what":"drain"',
   )
+})
+
+it('cannot operate a worker with its own certificate until the worker allows it', async () => {
+  const authority = scratch()
+  const optionsOf = async (nodeId: string) => ({
+    identity: await certificateFor(nodeId, authority),
+    listen: { host: '127.0.0.1', port: 0 },
+  })
+  const web = await startNode({ ...(await optionsOf('web')), join: { alone: true } })
+  const seeds = [`127.0.0.1:${web.address.port}`]
+  const worker = await startNode({ ...(await optionsOf('worker')), discovery: { seeds } })
+  await seeEachOther([web, worker])
+  const handler = adminHandler(web, { authorize })
+  const drain = () =>
+    handler(new Request('http://shop.test/api/v1/members/worker/drain', { method: 'POST' }))
+  expect(await (await drain()).json()).toMatchObject({ code: 'ERR_NODOSUM_NO_HANDLER' })
+  enableAdmin(worker)
+  await expect.poll(async () => (await drain()).status, { timeout: 20_000 }).toBe(202)
 })
 
 it('ends its streams when the node closes', async () => {

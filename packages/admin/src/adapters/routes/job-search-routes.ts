@@ -82,7 +82,7 @@ async function findMethods(service: AdminService): Promise<JobMethods> {
   const applications = [...new Set([...stored, ...running])]
     .filter((name) => !/^(nodosum|schedule)\./.test(name))
     .sort()
-  const named = await Promise.all(applications.map((name) => inspector.methods?.(name)))
+  const named = await Promise.all(applications.map(async (name) => inspector.methods?.(name)))
   const methods = named.flatMap((all) => all ?? [])
   const incomplete = applications.filter((_, index) => !named[index])
   // Without a worker, only the jobs themselves name their methods.
