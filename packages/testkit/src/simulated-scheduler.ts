@@ -9,6 +9,8 @@ const cancelledKept = 1_024
 
 /** A `Scheduler` on virtual time, which advances only when the test advances it. */
 export interface SimulatedScheduler extends Scheduler {
+  /** Moves the wall clock without running timers, as a suspended machine finds it on waking. */
+  stepWallClock(ms: number): void
   /** Timers that have not fired and were not cancelled. */
   readonly pendingTimers: number
   /**
@@ -78,7 +80,7 @@ class TimerHeap implements SimulatedScheduler {
   #live = 0
   #atThisMoment = 0
   readonly #startMs: number
-  readonly #wallStartMs: number
+  #wallStartMs: number
   readonly #turns: 'simulated' | 'real'
   #heap: Timer[] = []
   /** Callbacks queued by `soon`. They run before any timer. */
@@ -97,6 +99,10 @@ class TimerHeap implements SimulatedScheduler {
 
   nowMs(): number {
     return this.#nowMs
+  }
+
+  stepWallClock(ms: number): void {
+    this.#wallStartMs += ms
   }
 
   wallMs(): number {

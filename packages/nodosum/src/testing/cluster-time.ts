@@ -1,4 +1,4 @@
-import type { Scheduler } from '@nodosum/kernel'
+import { NodosumError, type Scheduler } from '@nodosum/kernel'
 import { systemScheduler } from '@nodosum/kernel/node'
 import { simulatedScheduler } from '@nodosum/testkit'
 
@@ -7,12 +7,17 @@ export interface ClusterTime {
   readonly scheduler: Scheduler
   /** Advances time by `ms`. */
   advance(ms: number): Promise<void>
+  /** Like `advance`, but runs only the timers of the last minute. */
+  skip(ms: number): Promise<void>
   /** Advances time until the condition holds. Returns false on timeout. */
   until(condition: () => boolean, limitMs: number): Promise<boolean>
 }
 
 /** Poll interval for a condition in real time. */
 const pollIntervalMs = 5
+
+/** The end of a skip runs normally, so that the nodes notice the new time and settle. */
+const settleMs = 60_000
 
 /** Uses the system clock. */
 export function realTime(): ClusterTime {
@@ -22,6 +27,10 @@ export function realTime(): ClusterTime {
   return {
     scheduler,
     advance: sleep,
+    skip: () =>
+      Promise.reject(
+        new NodosumError('ERR_NODOSUM_CONFIG_INVALID', "cluster.skip(ms) needs time: 'virtual'"),
+      ),
     until: async (condition, limitMs) => {
       const untilMs = scheduler.nowMs() + limitMs
       for (;;) {
@@ -53,6 +62,15 @@ export function virtualTime(): ClusterTime {
   return {
     scheduler,
     advance: async (ms) => void (await advanceUntil(() => false, ms)),
+    skip: async (ms) => {
+      if (!Number.isFinite(ms) || ms < 0)
+        throw new NodosumError(
+          'ERR_NODOSUM_CONFIG_INVALID',
+          `cluster.skip(ms) takes a number of milliseconds, not ${ms}`,
+        )
+      scheduler.stepWallClock(Math.max(0, ms - settleMs))
+      await advanceUntil(() => false, Math.min(ms, settleMs))
+    },
     until: advanceUntil,
   }
 }

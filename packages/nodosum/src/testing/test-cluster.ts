@@ -217,6 +217,15 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
+   * Passes hours or days of virtual time at once, as if all machines were suspended until the last minute.
+   *
+   * @throws `CONFIG_INVALID` on real time
+   */
+  async skip(ms: number): Promise<void> {
+    await this.#time.skip(ms)
+  }
+
+  /**
    * Advances time until the promise settles. In virtual time, wrap everything that takes time in this call,
    * because the clock does not advance otherwise.
    *
