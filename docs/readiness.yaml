@@ -20,7 +20,8 @@
     - packages/transport/test/driver/pool-random.test.ts
 - id: 1.1.3
   requirement: "cohort topology: connections grow as O(N log N) or better; counts for 100, 1,000 and 10,000 nodes"
-  status: done
+  status: partial
+  note: "The load scenario few-links misses its latency limit with 100 nodes on two cores."
   where: packages/topology/src/core/overlay.ts
   tests:
     - packages/topology/test/core/overlay.test.ts
@@ -121,7 +122,7 @@
     - chaos/test/simulate/sessions.test.ts
 - id: 1.4.1
   requirement: every timeout is a documented option
-  status: done
+  status: partial
   where: packages/nodosum/src/config/node-schema.ts
   note: "Exception: steps of internal protocols and of the admin API stay fixed. The options page gives their values and reasons under Fixed timeouts."
   tests:
@@ -433,8 +434,9 @@
   where: packages/observability/src/core/connection-metrics.ts
   tests: [packages/nodosum/test/metrics-text.test.ts]
 - id: 3.1.3
-  requirement: "messages: sent, received, dropped by reason, size, latency"
-  status: done
+  requirement: "messages by peer: sent, received, dropped by reason, size, latency"
+  status: partial
+  note: "Missing: the counters have no peer label."
   where: packages/observability/src/core/application-metrics.ts
   tests:
     - packages/nodosum/test/metrics-text.test.ts
@@ -466,7 +468,10 @@
   requirement: OpenTelemetry spans for send, receive, request, handle
   status: done
   where: packages/observability/src/adapters/open-telemetry.ts
-  tests: [packages/nodosum/test/tracing.test.ts]
+  tests:
+    - packages/nodosum/test/tracing.test.ts
+    - packages/nodosum/test/postgres-traces.test.ts
+    - packages/nodosum/test/middleware/sentry-traces.test.ts
 - id: 3.2.2
   requirement: W3C trace context crosses nodes and relays
   status: done
@@ -502,7 +507,8 @@
   tests: [packages/nodosum/test/correlation.test.ts]
 - id: 3.3.4
   requirement: sampling and rate limiting of high-volume logs
-  status: done
+  status: partial
+  note: "Missing: debug lines are never limited or sampled."
   where: packages/kernel/src/core/repeated-lines.ts
   tests: [packages/kernel/test/core/repeated-lines.test.ts]
 - id: 3.3.5
@@ -752,7 +758,8 @@
   benchmarks: [h2-latency, quic-latency]
 - id: 5.2.2
   requirement: p99 below 100 ms between nodes
-  status: done
+  status: partial
+  note: "Measured only on links without delay."
   where: benchmarks/src/run-work.ts
   benchmarks: [h2-latency, quic-latency]
 - id: 5.2.3
@@ -768,7 +775,7 @@
   benchmarks: [cluster-100]
 - id: 5.2.5
   requirement: less than 1 GB for an idle node in a cluster of 100
-  status: done
+  status: partial
   where: benchmarks/src/cluster.ts
   note: "The saved results end at 50 nodes, with 108 MiB each. The figure for 100 is extrapolated: each further peer adds less than 1 MiB."
   benchmarks: [cluster-50, cluster-100]
@@ -1086,8 +1093,8 @@
     - chaos/test/simulate/run-scenario.test.ts
     - chaos/test/simulate/stack.test.ts
 - id: 7.4.1
-  requirement: "load: soak at 70 %, measuring memory growth"
-  status: done
+  requirement: "load: a day at 70 % of capacity, measuring memory growth"
+  status: partial
   where: chaos/src/soak
   note: Verified for one hour, which detects leaks of 15 MiB an hour. Slower leaks need the 24-hour run, which is not verified.
   tests:
@@ -1105,7 +1112,8 @@
     - chaos/test/load/cpu-quota.test.ts
 - id: 7.4.3
   requirement: "load: growth from 0 to 100 nodes"
-  status: done
+  status: partial
+  note: "The scenario exists, but no run up to 100 nodes is recorded."
   where: chaos/src/load
   tests: [chaos/test/load/real-load.test.ts, chaos/test/load/judgement.test.ts]
 - id: 7.4.4
@@ -1351,12 +1359,9 @@
   tests: [tools/check/test/security-analysis.test.ts]
   checks: [oxlint, purity of core/ and wire/]
 - id: 9.2.4
-  requirement: a penetration test plan, with the attack suite that runs it
-  status: done
-  where: docs/threats.yaml
-  tests: [chaos/test/strangers.test.ts]
-  checks: [tests of threats]
-  docs: [docs/threats.md]
+  requirement: a security audit by outsiders
+  status: open
+  note: None has taken place. The threat model and its attack suite are the project's own.
 - id: 9.3.1
   requirement: semantic versioning
   status: done
