@@ -27,9 +27,14 @@ export function nodeTable(
   const nameOf = (row: readonly string[]): string => row[head.indexOf('NODE')] ?? ''
   if (!rows.map(nameOf).some((name) => generatedName.test(name) && nodes[name]?.process))
     return table(head, rows)
+  // An error starts with its worker, for whose process the columns after it would be mistaken.
+  const withWorker = (cell: string, column: number): string =>
+    head[column] === 'ERROR'
+      ? cell.replace(/^\S+(?=: )/, (name) => describeNode(name, nodes))
+      : cell
   return table(
     [...head, 'HOST', 'PID'],
-    rows.map((row) => [...row, ...processCells(nodes[nameOf(row)])]),
+    rows.map((row) => [...row.map(withWorker), ...processCells(nodes[nameOf(row)])]),
   )
 }
 

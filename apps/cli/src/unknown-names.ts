@@ -1,5 +1,5 @@
 /** Explains an empty result or an error by a mistyped name. The exit code stays that of the command. */
-import type { ClusterReport, ScheduleReport } from '@nodosum/admin'
+import type { ClusterReport, JobMethods, ScheduleReport } from '@nodosum/admin'
 import type { JobCounts } from '@nodosum/kernel'
 import type { Command } from 'commander'
 import { type AdminFlags, createClient } from './admin-command.ts'
@@ -7,7 +7,7 @@ import { printError } from './output.ts'
 import { didYouMean } from './suggestion.ts'
 
 export async function suggestApplication(
-  flags: AdminFlags & { readonly application?: string },
+  flags: AdminFlags & { readonly application?: string; readonly method?: string },
   name: string | undefined = flags.application,
 ): Promise<void> {
   if (name === undefined) return
@@ -15,12 +15,31 @@ export async function suggestApplication(
   // Either source may be missing: the database has no members, and a cluster may have no store.
   const report = await client.get<ClusterReport>('/api/v1/cluster').catch(() => null)
   const running = Object.keys(report?.applications ?? {})
-  if (running.includes(name)) return
+  if (running.includes(name)) return await suggestMethod(flags, name)
   const counts = await client
     .get<{ readonly applications: readonly JobCounts[] }>('/api/v1/job-counts')
     .catch(() => null)
   const stored = counts?.applications.map(({ application }) => application) ?? []
+  if (stored.includes(name)) return await suggestMethod(flags, name)
   suggest('application', name, [...running, ...stored])
+}
+
+/** Without a worker to ask, the cluster accepts any method, so a mistyped one seems to work. */
+export async function suggestMethod(
+  flags: AdminFlags & { readonly method?: string },
+  application: string,
+): Promise<void> {
+  const { method } = flags
+  if (method === undefined) return
+  const client = await createClient(flags)
+  const found = await client.get<JobMethods>('/api/v1/job-methods').catch(() => null)
+  if (found === null) return
+  const known = found.methods.flatMap((one) => (one.application === application ? one.method : []))
+  if (!found.incomplete.includes(application)) suggest('method', method, known)
+  else if (!known.includes(method))
+    printError(
+      `Check the name: no worker has confirmed ${application}/${method}, and none of the oldest stored jobs names it.${didYouMean(method, known)}`,
+    )
 }
 
 /** Looks at the first argument of a command that a node has rejected. */

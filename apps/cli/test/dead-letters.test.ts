@@ -88,6 +88,6 @@ test('replays and purges selected dead letters, and counts them in a dry run', a
     stdout: '1 message replayed\n',
   })
   await expect.poll(() => handled, { timeout: 20_000 }).toEqual(['tea'])
-  expect((await run('purge', '--all')).stdout).toBe('1 message deleted\n')
+  expect((await run('purge', '--all', '--yes')).stdout).toBe('1 message deleted\n')
   expect((await run('list')).stdout).toBe('No dead letters.\n')
 })

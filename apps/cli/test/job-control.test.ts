@@ -58,7 +58,10 @@ test('lists the worker of a running job, and stops the job', async () => {
   const { id } = await node.enqueue(shop.pack, 'slow')
   await vi.waitUntil(() => signals.has('slow'), 20_000)
   expect((await run('jobs', 'list')).stdout).toMatch(/WORKER +RUNNING FOR\n.* shop-1 +shop-1 +\d/)
-  expect((await run('jobs', 'stop', id)).code).toBe(0)
+  expect(await run('jobs', 'stop', id)).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('deleted'),
+  })
   expect(signals.get('slow')?.aborted).toBe(true)
 })
 

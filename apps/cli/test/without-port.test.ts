@@ -58,7 +58,7 @@ test('the database alone serves jobs, dead letters and schedules, and is never m
   const node = await start('a')
   node.schedule('report', { cron: '0 0 1 1 *' }, () => undefined)
   const { id } = await node.enqueue(mail.send, 'ada')
-  await node.enqueue(mail.send, 'bob')
+  await node.enqueue(mail.send, 'bob', { id: 'v2' })
   await expect.poll(() => node.deadLetters.list(), patiently).toHaveLength(2)
   await expect.poll(() => node.schedules.list(), patiently).toMatchObject([{ cron: '0 0 1 1 *' }])
   await node.close()
@@ -66,10 +66,14 @@ test('the database alone serves jobs, dead letters and schedules, and is never m
 
   expect(await alone(`dead-letters show ${id}`)).toMatchObject(prints(/mailbox full.*"ada"/s))
   expect(await alone('jobs pause mial')).toMatchObject(says(64, /Did you mean mail\?/))
+  expect(await alone('jobs pause mail --method sent')).toMatchObject(says(0, /Did you mean send\?/))
+  expect(await alone('jobs show v2')).toMatchObject(prints(/own id +v2/))
+  expect(await alone('jobs run v2')).toMatchObject(says(1, /instead of v2: .*mail.send, dead/))
+  expect(await alone('check')).toMatchObject({ code: 3 })
   expect(await alone('jobs pause mail')).toMatchObject(prints(/are paused/))
   expect(await alone('dead-letters replay --all --rate 1')).toMatchObject(prints(/^2 messages/))
   expect(await alone('schedules trigger report')).toMatchObject(says(0, /waits for a running node/))
-  expect(await alone('members')).toMatchObject(says(69, /needs a running node/))
+  expect(await alone('members')).toMatchObject(says(69, /needs a connection to a node/))
   expect((await pool.query('SELECT FROM nodosum.migrations WHERE number = 4')).rowCount).toBe(0)
 
   const done: string[] = []
@@ -91,7 +95,7 @@ test('encrypted jobs are called encrypted, and a member reads them', async () =>
   })
   const { id } = await node.enqueue(mail.send, 'ada')
   await expect.poll(() => node.deadLetters.list(), patiently).toHaveLength(1)
-  expect(await alone('dead-letters list')).toMatchObject({
+  expect(await alone('dead-letters')).toMatchObject({
     ...prints(/\(encrypted\)/),
     ...says(0, /payloadKeys/),
   })
@@ -120,15 +124,19 @@ test('with the secret it operates nodes without an admin port, under their rules
   expect(await client(`call mail/echo "${'x'.repeat(70_000)}"`)).toMatchObject(
     prints(/^"?x{70000}"?\n/),
   )
+  expect(await client('jobs pause mail --method sent')).toMatchObject(
+    says(64, /Did you mean send\?/),
+  )
   expect(await client('drain b')).toMatchObject(prints(/b has drained/))
   expect(b.readiness().status).toBe('draining')
   const lines = readFileSync(file, 'utf8').split('\n')
   expect(lines.find((line) => line.includes('members/b/drain'))).toContain('cli-')
+  expect(await nodosum(['audit', 'show', file])).toMatchObject(prints(/by cli-\S+: POST \S+drain/))
 
   // These commands could use the database, but a refusal must stand.
   const pause = ['jobs', 'pause', 'mail', '--cluster', 'shop']
   expect(await nodosum(pause, { ...env, NODOSUM_SECRET: generateSecret() })).toMatchObject(
-    says(77, /secret/i),
+    says(77, /^NODOSUM_SECRET differs/),
   )
   for (const application of ['nodosum.jobs', 'nodosum.admin']) {
     for (const node of [a, b])

@@ -94,6 +94,7 @@ describe('the dead letters of a cluster', () => {
     const shows = async (answer: unknown) =>
       JSON.stringify(await answer).includes('no such product')
     expect(await shows(ask('', 'payloads'))).toBe(false)
+    expect(JSON.stringify(await ask('', 'payloads'))).toContain('call enableAdmin(node)')
     local.showsPayloads = true
     expect(await shows(ask('', 'payloads'))).toBe(true)
     const letters = { what: 'list', query: {}, after: 0, limit: 1 } as const

@@ -118,6 +118,22 @@ it.each([
   expect(change.mock.calls.map(([queue]) => queue)).toEqual([
     { application: 'shop', method: 'pack' },
   ])
+  expect(written.mock.lastCall?.[0].what).toBe(`POST /api/v1/queues/shop/${verb} method="pack"`)
+})
+
+it.each([
+  ['cluster/locks/revoke', { name: 'a\nb', holder: 'b' }, 'name="a\\nb" holder="b"'],
+  ['dead-letters/purge', { application: 'shop' }, 'application="shop"'],
+  ['queues/shop/cancel-all', { state: 'delayed', dryRun: true }, 'dryRun=true state="delayed"'],
+  [
+    'stored-schedules/edit',
+    { application: 'shop', method: 'pack', id: 'acme', cron: '@daily' },
+    'application="shop" method="pack" id="acme" cron="@daily"',
+  ],
+])('the audit record of %s names its subject', async (path, body, subject) => {
+  const { get, written } = startApi({})
+  await get(path, tokens.operate, { method: 'POST', body: JSON.stringify(body) })
+  expect(written.mock.lastCall?.[0].what).toBe(`POST /api/v1/${path} ${subject}`)
 })
 
 it('tells pauses that cannot be read from none', async () => {
@@ -145,4 +161,7 @@ it('shows error texts only with the payloads scope, and for jobs only if their n
     JSON.stringify([await get('jobs', token), await get('schedules', token)]).match(/secret-./g)
   expect(await shown(tokens.operate)).toBeNull()
   expect(await shown(tokens.payloads)).toEqual(['secret-a', 'secret-b', 'secret-s'])
+  expect(JSON.stringify(await get('jobs', tokens.payloads))).toContain(
+    'c hides its data: call enableAdmin',
+  )
 })

@@ -9,8 +9,8 @@ const shop = contract('shop', {
   pack: job({ payload: z.string(), result: z.string(), progress: z.string(), attempts: 1 }),
 })
 
-/** Runs one job that completes and one that fails. `web` enqueues them, and `get` asks `worker`. */
-async function start(sharedStore: boolean) {
+/** Runs one job that completes and one that fails. `web` enqueues them, and `get` asks `server`. */
+async function start(sharedStore: boolean, server = 'worker') {
   const worker = shop.implement({
     ship: () => undefined,
     pack: async (item, { step, progress }) => {
@@ -33,7 +33,7 @@ async function start(sharedStore: boolean) {
     await (await handler(new Request('http://localhost/livez'))).text()
     return handler
   }
-  const [handler, web] = [await serve('worker'), cluster.node('web')]
+  const [handler, web] = [await serve(server), cluster.node('web')]
   const get = async (path: string, token = tokens.read, body?: object): Promise<unknown> => {
     const headers = { Authorization: `Bearer ${token}`, 'Content-Type': 'application/json' }
     const request = new Request(`http://localhost/api/v1/${path}`, {
@@ -87,7 +87,19 @@ it('shows the data of jobs only with the payloads scope, and no stacks in lists'
     expect(await secretsIn(path, tokens.operate), path).toEqual([])
   }
   expect(await get(`jobs/${good}`)).toMatchObject({ state: 'completed' })
-  expect(await get('job-overview')).toMatchObject({ paused: [{ application: 'shop' }] })
+  expect(await get('job-overview')).toMatchObject({
+    paused: [{ application: 'shop' }],
+    hasStoredSchedules: true,
+  })
+})
+
+it("shows a plain worker's error while the shared store has it, and then names the remedy", async () => {
+  const { cluster, web, get } = await start(true, 'web')
+  const overview = async (token: string) => JSON.stringify(await get('job-overview', token))
+  expect(await overview(tokens.operate)).toContain('needs the payloads scope')
+  expect(await overview(tokens.payloads)).toContain('"worker: no"')
+  await cluster.run(web.deadLetters.purge({ application: 'shop' }))
+  expect(await overview(tokens.payloads)).toContain('worker hides its data: call enableAdmin(node)')
 })
 
 it('pages through the jobs of one method', async () => {

@@ -131,6 +131,7 @@ describe('the option audit', () => {
     const next = await startNode(options('shop-2', { audit: { file } }))
     expect(next.metrics().audit).toMatchObject({ missed: 0, problem: null })
     expect(auditOf(next)?.status).toBe('ok')
+    expect(auditOf(next)?.detail).toMatch(/\d:[\da-f]{64}$/)
   })
 
   it('rejects changes while a required log cannot be written', async () => {

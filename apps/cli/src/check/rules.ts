@@ -1,5 +1,6 @@
 import type { ClusterReport, NodeRow, VerdictProblem } from '@nodosum/admin'
 import { type ClusterProblem, clusterProblems } from '@nodosum/admin/cluster-problems'
+import { listedVerdict } from '@nodosum/admin/internal'
 import { duration } from '../format.ts'
 import { describeNode } from '../node-names.ts'
 
@@ -81,7 +82,8 @@ function members({ nodes, atMs }: ClusterReport, thresholds: Thresholds): CheckR
 }
 
 /** Reports the nodes' health checks. Certificates are left to the `certificates` rule. */
-function health({ nodes, silent }: ClusterReport): CheckResult {
+function health(report: ClusterReport): CheckResult {
+  const { nodes, silent } = report
   const found = clusterProblems(nodes).filter(({ check }) => check !== 'certificate')
   const missing = silent.map((node) =>
     nodes[node]?.isDenied
@@ -90,7 +92,13 @@ function health({ nodes, silent }: ClusterReport): CheckResult {
   )
   const gaps = silent.length === 0 ? [] : [`no stats from ${missing.join(', ')}`]
   const text = [...found.map(withRemedy), ...gaps].join('; ') || 'all nodes are healthy'
-  const titles = found.slice(0, titlesMax).map(({ title }) => title)
+  const rows = (listedVerdict(report).problems ?? []).map(({ title }) => title)
+  const rowOf = (title: string): number =>
+    rows.includes(title) ? rows.indexOf(title) : rows.length
+  const titles = found
+    .map(({ title }) => title)
+    .sort((one, other) => rowOf(one) - rowOf(other))
+    .slice(0, titlesMax)
   const more = found.length > titlesMax ? [`and ${found.length - titlesMax} more`] : []
   const summary = [...titles, ...more, ...gaps].join('; ')
   const level = levelOfProblems(found) ?? (silent.length > 0 ? 'warning' : 'ok')

@@ -87,8 +87,9 @@ function fits({ action, outcome }: AuditLine, flags: ShowFlags): boolean {
 }
 
 function textOf(line: AuditLine): string {
-  const { time, node, action, outcome, uri, nodeId, what, reason, count = 1 } = line
-  const who = [nodeId, uri].filter((name) => name !== undefined).join(' ')
+  const { time, node, action, outcome, uri, nodeId, user, what, reason, count = 1 } = line
+  const peer = [nodeId, uri].filter((name) => name !== undefined).join(' ')
+  const who = [user, peer].filter(Boolean).join(' via ')
   const words = [
     time,
     node,

@@ -86,7 +86,8 @@ async function resultsOf(
     if (!(error instanceof Failure)) throw error
     // An unreachable cluster is critical. Any other error, such as a wrong token, is `unknown`.
     const isUnreachable = error.kind === 'unavailable' || error.kind === 'deadline'
-    const level = isUnreachable ? 'critical' : 'unknown'
+    // With `--via database` no node was tried.
+    const level = isUnreachable && flags.via !== 'database' ? 'critical' : 'unknown'
     return { results: [{ name: what ?? 'cluster', level, text: error.message, figure: null }] }
   }
 }

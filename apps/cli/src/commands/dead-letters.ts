@@ -55,8 +55,9 @@ export function deadLetters(program: Command): void {
     .description('Inspect, replay and delete messages that could not be delivered.')
   filterCommand(group, {
     usage: 'list',
-    description: 'List the dead letters of all nodes, oldest first per store.',
+    description: 'List the dead letters of all nodes, oldest first per store (default).',
     example: 'dead-letters list --application shop --older-than 2h',
+    isDefault: true,
   })
     .option('-n, --limit <count>', 'maximum number to list', integerIn(1), 20)
     .action(list)
@@ -80,9 +81,11 @@ export function deadLetters(program: Command): void {
     usage: 'purge [id]',
     description: 'Permanently delete dead letters.',
     example: 'dead-letters purge --older-than 7d',
-  }).action((id: string | undefined, flags: ChangeFlags) =>
-    change(id, flags, { verb: 'purge', done: 'deleted' }),
-  )
+  })
+    .option('--yes', 'accepted as by the other commands that delete, but not required')
+    .action((id: string | undefined, flags: ChangeFlags) =>
+      change(id, flags, { verb: 'purge', done: 'deleted' }),
+    )
   filterCommand(group, {
     usage: 'export',
     description: 'Export dead letters with their payloads, one JSON object per line.',

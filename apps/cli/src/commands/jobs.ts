@@ -16,6 +16,7 @@ import {
 import { type Missing, request, skippedOf } from '../job-request.ts'
 import { describeNode, fetchProcesses, nodeTable } from '../node-names.ts'
 import { joinLines, paint, printNotice, show, stackLines, table } from '../output.ts'
+import { findByOwnId, needsMessageId } from '../own-ids.ts'
 import { emptyText, reportSkipped } from '../skipped-nodes.ts'
 import { suggestApplication } from '../unknown-names.ts'
 import { type Pauses, pauseLines, queueCommands } from './queues.ts'
@@ -110,7 +111,7 @@ export function jobs(program: Command): void {
     description: 'Permanently delete a job, and abort its handler if it is running.',
     example: 'jobs stop 3f2a9c.17',
   }).action((id: string, flags: AdminFlags) =>
-    change(id, flags, { verb: 'stop', done: 'was stopped' }),
+    change(id, flags, { verb: 'stop', done: 'was stopped and deleted, so it will not be retried' }),
   )
   queueCommands(group)
 }
@@ -210,9 +211,19 @@ async function showOne(id: string, flags: ShowFlags): Promise<void> {
       'To look a job up by its own id, pass both --application and --method',
     )
   const job = await (application === undefined
-    ? request<KeptJob>(flags, 'get', pathOf(id))
+    ? findJob(id, flags)
     : request<KeptJob>(flags, 'get', '/api/v1/job-by-id', { query: { application, method, id } }))
   show(flags, { ...job, ...(await fetchResult(job, flags)) }, describe)
+}
+
+async function findJob(id: string, flags: AdminFlags): Promise<KeptJob> {
+  try {
+    return await request<KeptJob>(flags, 'get', pathOf(id))
+  } catch (error) {
+    const found = await findByOwnId(id, flags, error)
+    if (found.length > 1) throw needsMessageId(id, found)
+    return found[0] as KeptJob
+  }
 }
 
 /** Says on stderr what cannot be read, because the rest of the job is still worth showing. */
@@ -270,7 +281,12 @@ async function change(
   flags: AdminFlags,
   { verb, done, body }: { readonly verb: string; readonly done: string; readonly body?: object },
 ): Promise<void> {
-  const response = await request(flags, 'post', `${pathOf(id)}/${verb}`, { body })
+  const response = await request(flags, 'post', `${pathOf(id)}/${verb}`, { body }).catch(
+    async (error: unknown) => {
+      // Another method may use the same own id, so the operator chooses which job to change.
+      throw needsMessageId(id, await findByOwnId(id, flags, error))
+    },
+  )
   show(flags, response, () => `Job ${id} ${done}`)
 }
 

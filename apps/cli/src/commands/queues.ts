@@ -6,7 +6,7 @@ import { methodName } from '../format.ts'
 import { type Missing, request, skippedOf } from '../job-request.ts'
 import { joinLines, printNotice, show } from '../output.ts'
 import { reportSkipped } from '../skipped-nodes.ts'
-import { suggestApplication } from '../unknown-names.ts'
+import { suggestApplication, suggestMethod } from '../unknown-names.ts'
 
 /** A node changes a large queue page by page, and responds at the end. */
 const bulkTimeoutMs = 3_600_000
@@ -74,6 +74,7 @@ async function pause(application: string, flags: QueueFlags): Promise<void> {
   ]
   const note = gaps.length === 0 ? '' : ', but some nodes may still start them'
   show(flags, nodes, () => `Jobs of ${nameOf(application, method)} are paused${note}`)
+  await suggestMethod(flags, application)
   if (gaps.length === 0) return
   printNotice(joinLines(gaps))
   process.exitCode = exitCodes.failed
@@ -124,6 +125,7 @@ async function changeAll(
     const note = missing.length === 0 ? '' : ', but some stores were skipped'
     return `${count} ${count === 1 ? 'job' : 'jobs'} ${dryRun ? 'would be ' : ''}${done}${note}`
   })
+  if (response.count === 0) await suggestMethod(flags, application)
   reportSkipped(skippedOf(response))
 }
 

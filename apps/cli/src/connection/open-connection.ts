@@ -59,8 +59,18 @@ export async function openConnection(
     return { ...connection, close }
   } catch (error) {
     await database?.close()
-    throw failureOf(error)
+    throw explainUntrusted(failureOf(error))
   }
+}
+
+/** The handshake speaks of certificates, but the operator has only set a secret. */
+function explainUntrusted(failure: Failure): Failure {
+  const { kind, code, message } = failure
+  if (!message.includes('not among the configured CAs')) return failure
+  const text = message.includes('CN=Nodosum secret')
+    ? "NODOSUM_SECRET differs from the cluster's secret. Set it to the value that the nodes have"
+    : 'The nodes use their own certificates instead of NODOSUM_SECRET. Pass the --url of an admin port'
+  return new Failure(kind, text, { code, cause: failure })
 }
 
 async function openClient(

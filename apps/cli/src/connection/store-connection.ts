@@ -17,7 +17,7 @@ const notices: readonly (readonly [route: RegExp, text: string])[] = [
 export function needsNode(): Failure {
   return new Failure(
     'unavailable',
-    'This command needs a running node: the database alone serves only jobs, dead-letters and schedules. Set NODOSUM_SECRET, or pass the --url of an admin port',
+    'This command needs a connection to a node: the database alone serves only jobs, dead-letters and schedules. Set NODOSUM_SECRET, or pass the --url of an admin port',
   )
 }
 

@@ -33,7 +33,7 @@ function faulty(
 
 const stuckJobs = {
   title: /^Jobs of video are stuck$/,
-  remedy: 'nodosum jobs list --state running',
+  remedy: 'nodosum jobs list --state running --application video',
   level: 'WARNING',
   alert: warningOf('jobs'),
 } as const
@@ -128,7 +128,7 @@ export const stuckStates: readonly VirtualState[] = [
     },
     afterMs,
     title: /^Lock ledger is stuck$/,
-    remedy: 'nodosum locks revoke ledger',
+    remedy: 'nodosum locks revoke ledger --yes',
     level: 'WARNING',
     alert: warningOf('quorum'),
   },

@@ -30,9 +30,9 @@ export function duration(ms: number): Quantity {
 /** Formats an age in whole units: `12 s`, `18 min`, `4 days`. */
 export function age(ms: number): Quantity {
   const seconds = Math.max(0, Math.floor(ms / 1_000))
-  if (seconds < 90) return [count(seconds), 's']
+  if (seconds < 120) return [count(seconds), 's']
   const minutes = Math.floor(seconds / 60)
-  if (minutes < 90) return [count(minutes), 'min']
+  if (minutes < 120) return [count(minutes), 'min']
   const hours = Math.floor(minutes / 60)
   return hours < 48 ? [count(hours), 'h'] : [count(Math.floor(hours / 24)), 'days']
 }

@@ -12,7 +12,19 @@ export function Applications({ report }: { report: ClusterReport }) {
   const rows = Object.entries(report.applications).sort(([a], [b]) => byName(a, b))
   const { shown, more } = useRowLimit(rows)
   return (
-    <Section id="applications" title="Applications" summary={applicationsSummary(report)}>
+    <Section
+      id="applications"
+      title="Applications"
+      summary={applicationsSummary(report)}
+      note={
+        rows.some(([, { failed }]) => failed > 0) && (
+          <p class="small soft">
+            The error budget counts unanswered and rejected requests, not the errors that handlers
+            throw.
+          </p>
+        )
+      }
+    >
       {rows.length > 0 && (
         <div class="scrolls">
           <table>

@@ -23,6 +23,7 @@ export function runningFacts(
   )
   const isSchedule = (name: string): boolean => name.startsWith(schedulePrefix)
   const schedules = served.filter(isSchedule).map((name) => name.slice(schedulePrefix.length))
+  const stored = jobs?.hasStoredSchedules ? 'stored schedules in the database' : ''
   const locks = sum(present.map(({ locksHeld }) => locksHeld))
   const atLeast = present.some(({ locksHeld }) => locksHeld === undefined) ? 'at least ' : ''
   const keys = sum(Object.values(report.state ?? {}).map(({ entries }) => entries))
@@ -33,7 +34,11 @@ export function runningFacts(
       text: named(served.filter((name) => !isSchedule(name))) || 'none yet',
     },
     { term: 'Jobs', href: '#jobs', text: jobs === null ? '' : describeJobs(jobs) },
-    { term: 'Schedules', href: '#schedules', text: named(schedules) },
+    {
+      term: 'Schedules',
+      href: '#schedules',
+      text: [named(schedules), stored].filter(Boolean).join(', plus '),
+    },
     { term: 'Locks', href: '#locks', text: locks === 0 ? '' : `${atLeast}${count(locks)} held` },
     { term: 'Topics', href: '#topics', text: named(Object.keys(report.topics ?? {})) },
     { term: 'State', href: '#state', text: keys === 0 ? '' : `${plural(keys, 'key')} in memory` },

@@ -1,4 +1,4 @@
-import type { JobOverview } from '@nodosum/admin'
+import type { JobOverview, VerdictProblem } from '@nodosum/admin'
 import { byName, list, plural } from '../format/names.ts'
 import { age, count, text } from '../format/quantities.ts'
 import { type ApplicationJobs, type Job, jobStates, type Queue } from '../live/jobs.ts'
@@ -63,6 +63,20 @@ export function jobProblems(
   return ['stuck', 'failing', 'no worker', 'backlog', 'dead'].flatMap((kind) =>
     all.filter((one) => one.kind === kind),
   )
+}
+
+/** The `schedules` health check reports a stuck run, so the job overview does not. */
+export function stuckRuns(problems: readonly Pick<VerdictProblem, 'title'>[] = []): JobProblem[] {
+  return problems.flatMap(({ title }): JobProblem | [] => {
+    const [, name] = /^Schedule (.+) is stuck$/.exec(title) ?? []
+    if (name === undefined) return []
+    return {
+      application: `schedule.${name}`,
+      kind: 'stuck',
+      title,
+      text: 'has a run that does not finish.',
+    }
+  })
 }
 
 function* problemsOf(jobs: ApplicationJobs, countedMs: number): Generator<JobProblem> {

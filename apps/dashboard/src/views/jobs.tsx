@@ -14,6 +14,7 @@ import {
   queueName,
   stateOfProblem,
   storeNotices,
+  stuckRuns,
   sum,
 } from '../summaries/jobs.ts'
 import { ApplicationSection } from './jobs/application-section.tsx'
@@ -53,7 +54,10 @@ export function JobsView(view: ViewProps) {
     location.hash = jobsHash({ find, job: null }, query)
   }
   const countedMs = report.atMs - countAgeMs(overview?.stores ?? [])
-  const problems = overview === null ? [] : jobProblems(overview, countedMs)
+  const problems =
+    overview === null
+      ? []
+      : [...jobProblems(overview, countedMs), ...stuckRuns(report.verdict.problems)]
   const title = overview === null ? 'Asking the nodes' : jobsTitle(overview, problems)
   const isOld = polled.error !== null
   return (

@@ -5,6 +5,7 @@ import { accountSummary } from '../../src/summaries/account.ts'
 import { applicationsSummary } from '../../src/summaries/applications.ts'
 import { runningFacts } from '../../src/summaries/cluster.ts'
 import { eventsSummary } from '../../src/summaries/events.ts'
+import { stuckRuns } from '../../src/summaries/jobs.ts'
 import { linksSummary } from '../../src/summaries/links.ts'
 import { nodesSummary } from '../../src/summaries/nodes.ts'
 import { requestsSummary } from '../../src/summaries/requests.ts'
@@ -113,3 +114,9 @@ const brokenLink = {
   isPoor: true,
   problem: 'the connection was refused',
 }
+
+it('flags the queue of a stuck schedule', () => {
+  expect(
+    stuckRuns([{ title: 'Lock till is stuck' }, { title: 'Schedule restock is stuck' }]),
+  ).toMatchObject([{ application: 'schedule.restock', kind: 'stuck' }])
+})

@@ -37,6 +37,8 @@ export interface ApiRoute {
   readonly body?: z.ZodType | undefined
   /** Overrides the default body size limit. */
   readonly bodyBytesMax?: number
+  /** The fields of the body that the audit record quotes. docs/production/privacy.md says which data it may hold. */
+  readonly audited?: readonly string[]
   readonly answer: ApiResponse
   readonly run: (call: ApiCall<never, never>) => Response | Promise<Response>
 }
@@ -48,9 +50,10 @@ export function apiRoute<
   Query extends z.ZodObject | undefined = undefined,
   Body extends z.ZodType | undefined = undefined,
 >(
-  route: Omit<ApiRoute, 'query' | 'body' | 'run'> & {
+  route: Omit<ApiRoute, 'query' | 'body' | 'audited' | 'run'> & {
     readonly query?: Query
     readonly body?: Body
+    readonly audited?: readonly (keyof Parsed<Body>)[]
     readonly run: (call: ApiCall<Parsed<Query>, Parsed<Body>>) => Response | Promise<Response>
   },
 ): ApiRoute {

@@ -193,7 +193,8 @@ async function answer(
       ? undefined
       : parseInput(route.body, 'body', await readBody(request, route.bodyBytesMax))
   if (isSensitive) {
-    await audit.written(recordOf(context, 'allow', `scopes ${scopes.join(' ')}`))
+    const record = recordOf(context, 'allow', `scopes ${scopes.join(' ')}`)
+    await audit.written({ ...record, what: record.what + subjectOf(route, body) })
   }
   const call = { query, body, path: context.req.param(), ...caller, request }
   const response = await route.run(call as never)
@@ -223,6 +224,15 @@ function recordOf(
   const from = env.address ? ` from ${env.address}` : ''
   const what = `${req.method} ${req.path}${from}`
   return { action: 'admin.call', outcome, uri, nodeId: null, user, what, reason }
+}
+
+/** Says what a request acts on, where its path does not. */
+function subjectOf({ audited = [] }: ApiRoute, body: unknown): string {
+  return audited
+    .map((name) => [name, Object(body)[name]])
+    .filter(([, value]) => value !== undefined && value !== false)
+    .map(([name, value]) => ` ${name}=${JSON.stringify(value)}`)
+    .join('')
 }
 
 /** @throws Problem 400 listing each validation error */

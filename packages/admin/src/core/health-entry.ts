@@ -39,7 +39,8 @@ export function healthEntry(problem: MergedProblem, rows: ClusterReport['nodes']
     detail: isLocal ? attribute(detail, [...reporters]) : detail,
     remedy,
     sinceMs,
-    nodes: isLocal && isAnySpared ? [...reporters] : [],
+    // The nodes that wait for a lock would be mistaken for its holder.
+    nodes: isLocal && isAnySpared && subject?.kind !== 'lock' ? [...reporters] : [],
     evidence: evidenceOf(problem) ?? nodeEvidence(quoted?.node ?? ''),
   }
 }

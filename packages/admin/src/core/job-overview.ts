@@ -37,6 +37,8 @@ export interface JobOverview {
   readonly missing: readonly MissingNode[]
   /** The paused queues of this node's store. Absent if there are none; null if they could not be read. */
   readonly paused?: readonly Queue[] | null | undefined
+  /** Absent unless a stored schedule was found in this node's store. */
+  readonly hasStoredSchedules?: boolean | undefined
 }
 
 interface Member extends ProcessFacts {

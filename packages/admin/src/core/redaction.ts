@@ -6,12 +6,22 @@ import type { Schedule } from './schedule.ts'
 
 const redacted = '[needs the payloads scope]'
 
-export function redactFailures<Stored extends Pick<Job, 'failures'>>(stored: Stored): Stored {
-  return { ...stored, failures: stored.failures.map(redactFailure) }
+/** What makes a node share application data with the admin API of its peers. */
+export const payloadsRemedy =
+  'call enableAdmin(node) on that node, or set its admin.tokens.payloads'
+
+export function redactFailures<Stored extends Pick<Job, 'failures'>>(
+  stored: Stored,
+  placeholder: string = redacted,
+): Stored {
+  return { ...stored, failures: stored.failures.map((one) => redactFailure(one, placeholder)) }
 }
 
-export function redactFailure<Failure extends Job['failures'][number]>(failure: Failure): Failure {
-  return { ...withoutStack(failure), message: `${failure.code} ${redacted}` }
+export function redactFailure<Failure extends Job['failures'][number]>(
+  failure: Failure,
+  placeholder: string = redacted,
+): Failure {
+  return { ...withoutStack(failure), message: `${failure.code} ${placeholder}` }
 }
 
 export function withoutStack<Failure extends Job['failures'][number]>(failure: Failure): Failure {
@@ -19,12 +29,12 @@ export function withoutStack<Failure extends Job['failures'][number]>(failure: F
   return rest as Failure
 }
 
-export function redactLetter(letter: DeadLetter): DeadLetter {
+export function redactLetter(letter: DeadLetter, placeholder: string = redacted): DeadLetter {
   const { to, headers } = letter
   return {
-    ...redactFailures(letter),
-    to: isObject(to) && typeof to.key === 'string' ? { ...to, key: redacted } : to,
-    headers: Object.fromEntries(Object.keys(headers).map((name) => [name, redacted])),
+    ...redactFailures(letter, placeholder),
+    to: isObject(to) && typeof to.key === 'string' ? { ...to, key: placeholder } : to,
+    headers: Object.fromEntries(Object.keys(headers).map((name) => [name, placeholder])),
   }
 }
 

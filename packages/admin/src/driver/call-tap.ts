@@ -9,6 +9,7 @@ import type {
   Tracing,
 } from '@nodosum/kernel'
 import type { CallsRequest } from '../core/peer-protocol.ts'
+import { payloadsRemedy } from '../core/redaction.ts'
 import type { RecordedCalls } from '../core/tapped-call.ts'
 import type { AdminSource } from '../ports.ts'
 import { CallRecorder, lingerMs } from './call-recorder.ts'
@@ -46,7 +47,7 @@ export class CallTap implements Tracing {
   answer(request: CallsRequest): RecordedCalls | { readonly problem: string } {
     const { application, sinceMs, after, payloads } = request
     if (payloads && !this.showsPayloads) {
-      return { problem: 'payload access is disabled; set admin.tokens.payloads' }
+      return { problem: `payload access is disabled; ${payloadsRemedy}` }
     }
     let recorder = this.#recorders.get(application)
     if (recorder === undefined) {

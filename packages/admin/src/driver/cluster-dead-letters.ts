@@ -91,7 +91,9 @@ export class ClusterDeadLetters {
       const { store, node, result, skipsShared } = answer
       if (Array.isArray(result)) {
         // Redact here too, because nodes of earlier releases do not.
-        const shown: readonly DeadLetter[] = payloads ? result : result.map(redactLetter)
+        const shown: readonly DeadLetter[] = payloads
+          ? result
+          : result.map((one) => redactLetter(one))
         letters.push(...shown.map((letter) => ({ node, ...letter })))
       }
       if (letters.length < limit) return true

@@ -1,9 +1,10 @@
 import { errorFields, isNodosumError, type Logger } from '@nodosum/kernel'
 import type { DeadLetterOperation, OpenedLetter } from '../core/dead-letter.ts'
 import type { DeadLettersRequest } from '../core/peer-protocol.ts'
-import { redactLetter, withoutStack } from '../core/redaction.ts'
+import { payloadsRemedy, redactLetter, withoutStack } from '../core/redaction.ts'
 import type { AdminNode, DeadLetterBox } from '../ports.ts'
 
+/** Peers compare this text, so it must not change. */
 export const payloadsDisabledReason = 'payload access is disabled; set admin.tokens.payloads'
 
 interface DeadLettersResponse {
@@ -57,8 +58,14 @@ export class DeadLetterService {
       case 'list': {
         const { query, after, limit } = operation
         const stored = await box.list({ ...query, after, limit })
+        const placeholder =
+          operation.payloads === true
+            ? `[hidden by the node that stores it: ${payloadsRemedy}]`
+            : undefined
         const letters =
-          operation.payloads === true && showsPayloads ? stored : stored.map(redactLetter)
+          operation.payloads === true && showsPayloads
+            ? stored
+            : stored.map((one) => redactLetter(one, placeholder))
         if (query.messageId !== undefined) return letters
         // A page must fit in one message.
         return letters.map((one) => ({

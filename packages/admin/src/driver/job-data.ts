@@ -1,4 +1,5 @@
 import type { JobData, KeptJob } from '../core/job.ts'
+import { payloadsRemedy } from '../core/redaction.ts'
 import type { AdminNode } from '../ports.ts'
 import { responseOrReason } from './response-or-reason.ts'
 
@@ -10,7 +11,7 @@ export async function readLocalJobData(
   messageId: string,
   showsPayloads: boolean,
 ): Promise<{ readonly data: JobData | null } | { readonly problem: string }> {
-  if (!showsPayloads) return { problem: 'payload access is disabled; set admin.tokens.payloads' }
+  if (!showsPayloads) return { problem: `payload access is disabled; ${payloadsRemedy}` }
   try {
     return { data: (await node.jobInspector?.read(messageId)) ?? null }
   } catch (error) {

@@ -1,11 +1,18 @@
+import { within } from '@nodosum/kernel/internal'
 import type { KeptJob } from '../core/job.ts'
-import type { ApplicationJobs } from '../core/job-overview.ts'
-import { redactFailure, redactFailures } from '../core/redaction.ts'
+import type { ApplicationJobs, NodeJobReport } from '../core/job-overview.ts'
+import { payloadsRemedy, redactFailure, redactFailures } from '../core/redaction.ts'
 import type { Scope } from '../options.ts'
 import type { AdminService } from './admin-service.ts'
-import { responseOrReason } from './response-or-reason.ts'
+import { noAdminReason, responseOrReason } from './response-or-reason.ts'
 
 const timeoutMs = 5_000
+
+/** The overview is polled, and must also load while the database hangs. */
+const lookupsMax = 25
+const lookupsTimeoutMs = 800
+
+type JobError = ApplicationJobs['errors'][number]
 
 /** Hides a job's own id, error texts and stacks, unless both the caller's scopes and the node that stores it allow payloads. */
 export async function redactJobs<Job extends KeptJob>(
@@ -13,42 +20,81 @@ export async function redactJobs<Job extends KeptJob>(
   jobs: readonly Job[],
   scopes: readonly Scope[],
 ): Promise<readonly Job[]> {
+  const hide = (job: Job, placeholder?: string): Job => ({
+    ...redactFailures(job, placeholder),
+    ownId: undefined,
+  })
+  if (!scopes.includes('payloads')) return jobs.map((job) => hide(job))
   const withData = jobs.filter(({ failures, ownId }) => failures.length > 0 || ownId !== undefined)
-  const allowed = await nodesAllowingPayloads(service, withData, scopes)
+  const refusals = await payloadRefusals(service, withData)
   return jobs.map((job) =>
-    allowed.has(job.node) ? job : { ...redactFailures(job), ownId: undefined },
+    refusals.has(job.node) ? hide(job, `[${refusals.get(job.node)}]`) : job,
   )
 }
 
-/** Like `redactJobs`, for the most frequent errors. */
+/** Like `redactJobs`, for the most frequent errors. A text that this node can read in its own store is shown too. */
 export async function redactJobErrors(
   service: AdminService,
   applications: readonly ApplicationJobs[],
+  reports: readonly NodeJobReport[],
   scopes: readonly Scope[],
 ): Promise<readonly ApplicationJobs[]> {
+  const mapErrors = (change: (error: JobError) => JobError) =>
+    applications.map((one) => ({ ...one, errors: one.errors.map(change) }))
+  if (!scopes.includes('payloads')) return mapErrors((error) => redactFailure(error))
   const all = applications.flatMap(({ errors }) => errors)
-  const allowed = await nodesAllowingPayloads(service, all, scopes)
-  return applications.map((one) => ({
-    ...one,
-    errors: one.errors.map((error) => (allowed.has(error.node) ? error : redactFailure(error))),
-  }))
+  const refusals = await payloadRefusals(service, all)
+  const storeOf = (name: string) =>
+    reports.find(({ node }) => node === name)?.sharedId ?? `@${name}`
+  const ownStore = storeOf(service.source.nodeId)
+  const stored = await findStored(
+    service,
+    all.filter(({ node }) => refusals.has(node) && storeOf(node) === ownStore),
+  )
+  return mapErrors((error) =>
+    refusals.has(error.node) && !stored.has(error)
+      ? redactFailure(error, `[${refusals.get(error.node)}]`)
+      : error,
+  )
 }
 
-export async function nodesAllowingPayloads(
+/** Returns the errors whose text is in this node's store. It uses one connection of the user's pool at a time. */
+async function findStored(
+  { node, source, scheduler }: AdminService,
+  errors: readonly JobError[],
+): Promise<ReadonlySet<JobError>> {
+  const stored = new Set<JobError>()
+  const endMs = scheduler.nowMs() + lookupsTimeoutMs
+  for (const error of errors
+    .toSorted((one, other) => other.count - one.count)
+    .slice(0, lookupsMax)) {
+    const leftMs = endMs - scheduler.nowMs()
+    if (node.jobs === undefined || leftMs <= 0) break
+    const job = await within(scheduler, leftMs, node.jobs.get(error.messageId)).catch(() => null)
+    if (job?.node !== source.nodeId) continue
+    // A report has only the start of a long text.
+    if (job.failures.some(({ message }) => message.startsWith(error.message))) stored.add(error)
+  }
+  return stored
+}
+
+/** Returns the nodes of these rows whose application data must not be shown, each with the cause. */
+export async function payloadRefusals(
   { node, source }: AdminService,
   rows: readonly { readonly node: string }[],
-  scopes: readonly Scope[],
-): Promise<ReadonlySet<string>> {
-  if (!scopes.includes('payloads')) return new Set()
-  const allowed = new Set([source.nodeId])
-  const peers = new Set(rows.map((row) => row.node).filter((name) => !allowed.has(name)))
+): Promise<ReadonlyMap<string, string>> {
+  const refusals = new Map<string, string>()
+  const peers = new Set(rows.map((row) => row.node).filter((name) => name !== source.nodeId))
   await Promise.all(
     [...peers].map(async (peer) => {
       const response = await responseOrReason(() =>
         node.ask(peer, { get: 'payload-access' }, { timeoutMs }),
       )
-      if (typeof response !== 'string' && response.isEnabled === true) allowed.add(peer)
+      if (typeof response === 'string' && response !== noAdminReason)
+        refusals.set(peer, `${peer} has not confirmed payload access: ${response}`)
+      else if (typeof response === 'string' || response.isEnabled !== true)
+        refusals.set(peer, `${peer} hides its data: ${payloadsRemedy}`)
     }),
   )
-  return allowed
+  return refusals
 }

@@ -1,4 +1,5 @@
 import { within } from '@nodosum/kernel/internal'
+import type { JobOverview } from '../core/job-overview.ts'
 import { isPresent } from '../core/node-report.ts'
 import { redactSchedule } from '../core/redaction.ts'
 import type { ScheduleReport } from '../core/schedule.ts'
@@ -44,6 +45,16 @@ export async function readSchedules(
     .filter(({ unfinished: [id] }) => id !== undefined && !jobs.has(id))
     .map(({ name }) => name)
   return { atMs, schedules, unknown: [], unchecked }
+}
+
+/** Reads one row, because counting all of them would be too costly for a page that polls. */
+export async function probeStoredSchedules(
+  { node, scheduler }: AdminService,
+  timeoutMs: number,
+): Promise<Pick<JobOverview, 'hasStoredSchedules'>> {
+  const reading = node.jobs?.listSchedules?.({ limit: 1 })
+  const page = reading && (await within(scheduler, timeoutMs, reading).catch(() => null))
+  return page?.schedules.length ? { hasStoredSchedules: true } : {}
 }
 
 export function declaredNames(node: AdminNode): string[] {

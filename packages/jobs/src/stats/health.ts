@@ -103,7 +103,11 @@ export function jobsHealth(
   })
   const paused = queues.filter(({ isPaused }) => isPaused).map(({ application }) => application)
   const note = paused.length === 0 ? '' : `. Jobs of ${listNames(paused)} are paused`
-  return healthCheck('jobs', `${queues.length} applications${note}`, [...others, ...problems])
+  return healthCheck(
+    'jobs',
+    `${queues.length} ${queues.length === 1 ? 'application' : 'applications'}${note}`,
+    [...others, ...problems],
+  )
 }
 
 function queueProblem(queue: QueueProgress, context: QueueContext): HealthProblem | null {
@@ -117,7 +121,7 @@ function queueProblem(queue: QueueProgress, context: QueueContext): HealthProble
     return {
       title: `Jobs of ${application} have no worker`,
       detail: backlog,
-      remedy: `Start a node that handles ${application}, or cancel the jobs with "nodosum jobs".`,
+      remedy: `Start a node that handles ${application}, or delete all its pending jobs with "nodosum jobs cancel-all ${application} --yes".`,
       sinceMs: Math.round(wallMs - noWorkerMs),
       explains: [backlogTitle(application)],
     }

@@ -50,8 +50,7 @@ function describe(application: string, jobs: JobInProgress[], clock: Clock): Hea
   return {
     title: stuckJobsTitle(application),
     detail: `${count} of ${listNames([...new Set(names)])} ${verb} run without progress for up to ${formatAge(clock.nowMs() - oldestMs)} on this node`,
-    remedy:
-      'Find them with "nodosum jobs list --state running" and stop them. Set handlerTimeoutMs, or expectedDurationMs for long jobs.',
+    remedy: `Find them with "nodosum jobs list --state running --application ${application}", and restart their workers to retry them. Stopping a job deletes it. Set handlerTimeoutMs, or expectedDurationMs for long jobs.`,
     sinceMs: wallTimeOf(clock, oldestMs),
     subject: { kind: 'queue', name: application },
     explains: [backlogTitle(application)],

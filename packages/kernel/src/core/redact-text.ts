@@ -43,6 +43,10 @@ const base64 = /[a-z\d+/]{43,}={0,2}/gi
 const wrappedBase64 = /(?:[a-z\d+/]{64,76}(?:\r?\n|\\r\\n|\\n)){1,64}[a-z\d+/]{0,76}={0,2}/gi
 const base64url = /[\w-]{43,}={0,2}/g
 
+/** Operators save this hash from the health check or the log, to detect a truncated audit log. */
+const auditHead =
+  /^the (?:last line is \d+:|audit log has \d+ lines; the last hash is )[\da-f]{64}$/
+
 /** For the text of a handler, in which random bytes are more likely a digest or an id than a secret. */
 export function redactHandlerText(text: string): string {
   return apply(credentials, apply(quotations, text))
@@ -50,6 +54,7 @@ export function redactHandlerText(text: string): string {
 
 /** For text that may quote configuration. Any value may be a secret that was put into the wrong option. */
 export function redactSecrets(text: string): string {
+  if (auditHead.test(text)) return text
   return apply(credentials, text)
     .replace(wrappedBase64, (run) => (isRandomBase64(run) && !isPath(run) ? redacted : run))
     .replace(base64, (run) => (isRandomBase64(run) && !isPath(run) ? redacted : run))

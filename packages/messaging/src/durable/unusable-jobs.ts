@@ -119,13 +119,13 @@ export class UnusableJobs {
         ? {
             title: `No worker has the method ${name}`,
             detail: `stored jobs of ${name} are waiting, because no worker has this method`,
-            remedy: `Deploy a handler for ${name}, or cancel its jobs with "nodosum jobs".`,
+            remedy: `Deploy a handler for ${name}, or ${cancelAdvice(context)}.`,
           }
         : {
             title: `Stored jobs of ${name} are invalid`,
             detail: `a stored job of ${name} ${fields.length === 0 ? 'cannot be decoded' : `does not match its schema at ${listNames(fields)}`}`,
             remedy:
-              'Deploy a schema that also accepts the stored payloads, or cancel the jobs with "nodosum jobs". They are retried until their attempts run out.',
+              'Deploy a schema that also accepts the stored payloads, or find the jobs with "nodosum jobs list" and run "nodosum jobs cancel ID". They are retried until their attempts run out.',
           }
     const subject = { kind: 'queue', name: context.application } as const
     entry.problem = { ...problem, subject, explains: [backlogTitle(context.application)] }
@@ -173,6 +173,13 @@ export class UnusableJobs {
       return scheduler.nowMs() - seenMs < unconfirmedMaxMs
     }
   }
+}
+
+function cancelAdvice({ application, method }: HandlerContext): string {
+  // Without a method, `cancel-all` would also delete the jobs that can run.
+  return method === null
+    ? 'find its jobs with "nodosum jobs list" and run "nodosum jobs cancel ID"'
+    : `delete its jobs with "nodosum jobs cancel-all ${application} --method ${method} --yes"`
 }
 
 function nameOf({ application, method }: HandlerContext): string {

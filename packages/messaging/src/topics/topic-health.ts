@@ -47,7 +47,11 @@ export function topicHealth(
   // Not a problem, because releases differ during every upgrade.
   const legacy = names((peer) => peer.isLegacy)
   const note = legacy === '' ? '' : `; on a release without topics: ${legacy}`
-  return healthCheck('topics', `${count} subscriptions${note}`, problems)
+  return healthCheck(
+    'topics',
+    `${count} ${count === 1 ? 'subscription' : 'subscriptions'}${note}`,
+    problems,
+  )
 }
 
 function lossProblem({ label, losses, handlers }: Topic, clock: Clock): HealthProblem | null {

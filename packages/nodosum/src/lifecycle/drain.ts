@@ -66,10 +66,14 @@ export async function drain(
   let lockWarningAtMs = scheduler.nowMs() + Math.min(lockWarningMs, leftMs() / 2)
   const warnOfLocks = (): void => {
     if (scheduler.nowMs() < lockWarningAtMs || quorum?.isBusy !== true) return
-    const locks = listNames(quorum.snapshot().held.map(({ name }) => name))
+    const names = quorum.snapshot().held.map(({ name }) => name)
+    const locks = listNames(names)
     if (locks === '') return
     lockWarningAtMs = Number.POSITIVE_INFINITY
-    const message = `the drain is waiting for the release of ${locks}; release a lock when lease.stopSignal aborts`
+    const remedy = names.every((name) => name.includes('nodosum.schedule'))
+      ? "a schedule's run keeps its lock until its handler returns"
+      : 'release a lock when lease.stopSignal aborts'
+    const message = `the drain is waiting for the release of ${locks}; ${remedy}`
     logger.warn({ event: 'lock.delays_drain', locks }, message)
   }
   const handOff = async (includesRunning: boolean): Promise<void> => {

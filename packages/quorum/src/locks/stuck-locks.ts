@@ -30,7 +30,7 @@ export function stuckLockProblems(
         title: 'Several locks are stuck',
         detail: `callers are waiting for ${stuck.length} locks that are not released: ${listNames(stuck.map(({ name }) => name))}`,
         remedy:
-          'Find their holders with "nodosum locks", then run "nodosum locks revoke NAME" or press Revoke in the dashboard.',
+          'Find their holders with "nodosum locks", then run "nodosum locks revoke NAME --yes" or press Revoke in the dashboard.',
         sinceMs: stuck.reduce((ms, { sinceMs }) => Math.min(ms, sinceMs), Infinity),
       },
     ]
@@ -38,13 +38,14 @@ export function stuckLockProblems(
   return stuck.map(({ name, holder, callers, waitedMs, sinceMs }) => ({
     title: `Lock ${name} is stuck`,
     detail: `${callers === 1 ? '1 caller is' : `${callers} callers are`} waiting on this node for lock ${name}, which ${holder} has held for at least ${formatAge(waitedMs)}`,
-    remedy: `If its holder hangs, run "nodosum locks revoke ${asArgument(name)}" or press Revoke in the dashboard.`,
+    remedy: `If its holder hangs, run "nodosum locks revoke ${asArgument(name)} --yes" or press Revoke in the dashboard.`,
     sinceMs,
     subject: { kind: 'lock', name },
   }))
 }
 
-/** Operators paste the remedy into a shell, so it includes only a name that needs no quotes. */
+/** Operators paste the remedy into a shell, so it leaves out a name that any shell could run as code. */
 function asArgument(name: string): string {
-  return /^\w[\w./:@-]*$/.test(name) ? name : 'NAME'
+  if (/^\w[\w./:@-]*$/.test(name)) return name
+  return /^(?!-)[\p{L}\p{N} _./:@#=+,[\]{}-]+$/u.test(name) ? `'${name}'` : 'NAME'
 }

@@ -30,5 +30,6 @@ test('reports many stuck locks as one problem', () => {
 })
 
 test('keeps a name that a shell would interpret out of the command', () => {
-  expect(problemsOf(['a; b'])[0]?.remedy).toContain('"nodosum locks revoke NAME"')
+  expect(problemsOf(['a; b'])[0]?.remedy).toContain('"nodosum locks revoke NAME --yes"')
+  expect(problemsOf(['room #3'])[0]?.remedy).toContain(`"nodosum locks revoke 'room #3' --yes"`)
 })

@@ -102,10 +102,12 @@ class PathSearch {
   refusal(): Refusal {
     if (this.#dates !== undefined) return this.#dates
     const { leaf } = this.#input
+    const remedy = leaf.issuer.startsWith('CN=Nodosum secret ')
+      ? 'it comes from a cluster secret that this process lacks, so give both the same secret'
+      : 'issue it from one of them, or present the intermediates after the leaf'
     const problem =
       this.#closest ??
-      `was issued by ${quote(leaf.issuer)}, which is not among the configured CAs; issue it from one of ` +
-        'them, or present the intermediates after the leaf'
+      `was issued by ${quote(leaf.issuer)}, which is not among the configured CAs; ${remedy}`
     return untrusted(problem)
   }
 

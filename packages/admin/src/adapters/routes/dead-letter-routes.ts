@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import type { LetterCount, LetterPage } from '../../core/dead-letter.ts'
+import { payloadsRemedy } from '../../core/redaction.ts'
 import type { AdminService } from '../../driver/admin-service.ts'
 import { payloadsDisabledReason } from '../../driver/dead-letter-service.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
@@ -64,6 +65,7 @@ const filter = {
 }
 const before = 'Only messages dead-lettered before this Unix time in milliseconds'
 const bodyFilter = { ...filter, beforeMs: z.number().min(0).optional().describe(before) }
+const filterFields = ['messageId', 'application', 'method', 'reason', 'beforeMs'] as const
 
 /** Routes for the dead letters of the whole cluster. */
 export function deadLetterRoutes(service: AdminService): readonly ApiRoute[] {
@@ -109,7 +111,8 @@ export function deadLetterRoutes(service: AdminService): readonly ApiRoute[] {
         const { letter, silent } = await service.deadLettersFor(user).read(message)
         if (letter !== null) return Response.json({ ...letter, payload: toJson(letter.payload) })
         const others = Object.entries(silent).map(
-          ([node, why]) => `Not searched on ${node}: ${why}.`,
+          ([node, why]) =>
+            `Not searched on ${node}: ${why === payloadsDisabledReason ? `payload access is disabled; ${payloadsRemedy}` : why}.`,
         )
         const detail = [`Dead letter ${message} was not found.`, ...others].join(' ')
         const isUnknown =
@@ -137,6 +140,7 @@ export function deadLetterRoutes(service: AdminService): readonly ApiRoute[] {
           .default(false)
           .describe('Count the matching messages without replaying them'),
       }),
+      audited: ['dryRun', ...filterFields],
       answer: {
         description: 'The number of matches. The replay continues in the background.',
         schema: letterCount,
@@ -154,6 +158,7 @@ export function deadLetterRoutes(service: AdminService): readonly ApiRoute[] {
       scope: 'operate',
       summary: 'Permanently delete dead letters. An empty filter, {}, deletes all of them.',
       body: z.strictObject(bodyFilter),
+      audited: filterFields,
       answer: { description: 'The number deleted', schema: letterCount },
       run: async ({ body: query, user }) =>
         Response.json(await service.deadLettersFor(user).count({ what: 'purge', query })),

@@ -2,7 +2,7 @@
 import { isNodosumError } from '@nodosum/kernel'
 import type { JobResult, KeptJob } from '../../core/job.ts'
 import type { AdminService } from '../../driver/admin-service.ts'
-import { nodesAllowingPayloads } from '../../driver/job-redaction.ts'
+import { payloadRefusals } from '../../driver/job-redaction.ts'
 import { notFound, Problem } from '../problem.ts'
 import { failedStores, inspectorOf, jobsOf, unsupported } from './job-ports.ts'
 
@@ -36,8 +36,9 @@ export async function requireResult(service: AdminService, messageId: string): P
   const { id, progress, result, node } = found ?? unknownJob(service, messageId)
   if (node === service.source.nodeId)
     return { id, progress, result, steps: (await inspector.steps?.(messageId)) ?? null }
-  if (!(await nodesAllowingPayloads(service, [{ node }], ['payloads'])).has(node)) {
-    const detail = `Cannot read job ${messageId} on ${node}: it has not set admin.tokens.payloads, or is not responding.`
+  const refusal = (await payloadRefusals(service, [{ node }])).get(node)
+  if (refusal !== undefined) {
+    const detail = `Cannot read job ${messageId}, because ${refusal}.`
     throw new Problem(409, 'Conflict', { code: 'ERR_NODOSUM_REMOTE_ERROR', detail })
   }
   // Only a shared store can have steps.

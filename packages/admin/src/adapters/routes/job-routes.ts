@@ -5,6 +5,7 @@ import type { AdminService } from '../../driver/admin-service.ts'
 import { readJobData } from '../../driver/job-data.ts'
 import { redactJobErrors, redactJobs } from '../../driver/job-redaction.ts'
 import { pausedQueues } from '../../driver/paused-queues.ts'
+import { probeStoredSchedules } from '../../driver/schedule-report.ts'
 import type { ClusterJobs } from '../../ports.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
 import { jsonDescription, toJson } from '../json-values.ts'
@@ -54,13 +55,14 @@ export function jobRoutes(service: AdminService): readonly ApiRoute[] {
       }),
       answer: { description: 'The jobs of the nodes that responded', schema: overview },
       run: async ({ query, scopes }) => {
-        const [{ reports, missing }, pauses] = await Promise.all([
+        const [{ reports, missing }, pauses, schedules] = await Promise.all([
           inspectorOf(service).reports(query.recentOf),
           pausedQueues(service, overviewTimeoutMs),
+          probeStoredSchedules(service, overviewTimeoutMs),
         ])
         const found = mergeJobReports(reports, missing, service.node.members())
-        const applications = await redactJobErrors(service, found.applications, scopes)
-        return Response.json({ ...found, applications, ...pauses })
+        const applications = await redactJobErrors(service, found.applications, reports, scopes)
+        return Response.json({ ...found, applications, ...pauses, ...schedules })
       },
     }),
     apiRoute({
@@ -229,7 +231,8 @@ async function changeJob(
 
 function describeConflict({ state }: KeptJob): string {
   if (state === 'completed' || state === 'cancelled') return `it is already ${state}`
-  if (state === 'running') return 'it is running'
+  if (state === 'running')
+    return 'it is running. If it hangs, restart its worker to retry it, or stop it to delete it'
   if (state === 'dead') return 'it is a dead letter; replay or purge it instead'
   return `its state has just changed to ${state}; try again`
 }

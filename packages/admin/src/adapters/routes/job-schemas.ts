@@ -153,4 +153,5 @@ export const overview: z.ZodType<JobOverview> = z.object({
   ),
   missing,
   paused,
+  hasStoredSchedules: z.boolean().optional().describe('Absent unless one was found'),
 })

@@ -5,7 +5,7 @@ import type { AdminService } from '../../driver/admin-service.ts'
 import { redactJobs } from '../../driver/job-redaction.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
 import { findJob, withoutResult } from './job-lookup.ts'
-import { failedStores, inspectorOf, restriction } from './job-ports.ts'
+import { failedStores, inspectorOf, jobsOf, restriction } from './job-ports.ts'
 import { isRestricted, keptJob, methodName, missing } from './job-schemas.ts'
 
 /** An own id is stored as a hash with its method, so each method costs a lookup. */
@@ -74,7 +74,15 @@ export function jobSearchRoutes(service: AdminService): readonly ApiRoute[] {
 async function findMethods(service: AdminService): Promise<JobMethods> {
   const inspector = inspectorOf(service)
   const { reports } = await inspector.reports(undefined)
-  const stored = reports.flatMap(({ counts }) => counts.map(({ application }) => application))
+  // A process that has only the database has not counted its jobs yet.
+  const counts = reports.some(
+    ({ countedAgoMs, problem }) => countedAgoMs !== null || problem !== null,
+  )
+    ? reports.flatMap((report) => report.counts)
+    : await jobsOf(service)
+        .count({})
+        .catch(() => [])
+  const stored = counts.map(({ application }) => application)
   const running = service.node
     .members()
     .filter(isPresent)

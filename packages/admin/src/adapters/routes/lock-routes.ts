@@ -71,6 +71,7 @@ export function lockRoutes(service: AdminService): readonly ApiRoute[] {
           ({ holder, token }) => token === undefined || holder !== undefined,
           'token requires holder',
         ),
+      audited: ['name', 'holder', 'token'],
       answer: {
         description:
           'The lease can no longer be renewed. The status is 409 if it does not hold the lock.',

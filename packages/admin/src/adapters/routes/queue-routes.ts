@@ -31,6 +31,7 @@ export function queueRoutes(service: AdminService): readonly ApiRoute[] {
       scope: 'operate',
       summary: 'Start no further jobs on any node. Running jobs continue. Requires a shared store.',
       body: queue,
+      audited: ['method'],
       answer: {
         description: 'The pause is stored.',
         schema: z.object({
@@ -49,6 +50,7 @@ export function queueRoutes(service: AdminService): readonly ApiRoute[] {
       scope: 'operate',
       summary: 'End a pause. The pauses of an application and of its methods are separate.',
       body: queue,
+      audited: ['method'],
       answer: {
         description: 'Whether this very queue was paused, and the pauses that remain',
         schema: z.object({ wasPaused: z.boolean(), paused }),
@@ -70,6 +72,7 @@ export function queueRoutes(service: AdminService): readonly ApiRoute[] {
           .optional()
           .describe('Default: `retrying` and `dead`'),
       }),
+      audited: ['dryRun', 'state', 'method'],
       answer: counted,
       run: ({ path: { application = '' }, body: { method, ...options } }) =>
         countOf(jobsOf(service).retryAll?.({ application, method }, options)),
@@ -82,6 +85,7 @@ export function queueRoutes(service: AdminService): readonly ApiRoute[] {
       body: filter.extend({
         state: z.enum(['waiting', 'retrying', 'delayed']).optional().describe('Default: all three'),
       }),
+      audited: ['dryRun', 'state', 'method'],
       answer: counted,
       run: ({ path: { application = '' }, body: { method, ...options } }) =>
         countOf(jobsOf(service).cancelAll?.({ application, method }, options)),

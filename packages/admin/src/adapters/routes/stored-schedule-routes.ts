@@ -83,6 +83,7 @@ export function storedScheduleRoutes(service: AdminService): readonly ApiRoute[]
         everyMs: z.number().optional().describe('Instead of `cron`'),
         dryRun: z.boolean().default(false).describe('Only check the timing'),
       }),
+      audited: ['dryRun', 'application', 'method', 'id', 'cron', 'timeZone', 'everyMs'],
       answer: {
         description: 'The next ticks. The status is 404 for an unknown schedule.',
         schema: z.object({
@@ -106,6 +107,7 @@ export function storedScheduleRoutes(service: AdminService): readonly ApiRoute[]
       scope: 'operate',
       summary: 'Permanently delete a stored schedule. The jobs of its past ticks stay.',
       body: names,
+      audited: ['application', 'method', 'id'],
       answer: {
         description: 'Done. The status is 404 for an unknown schedule.',
         schema: z.object({}),

@@ -1,0 +1,31 @@
+/** Operators know a job by the id that their code gave it, but the routes take its message id. */
+import type { JobMatches, KeptJob } from '@nodosum/admin'
+import type { AdminFlags } from './admin-command.ts'
+import { Failure } from './failure.ts'
+import { methodName } from './format.ts'
+import { request } from './job-request.ts'
+
+const code = 'ERR_NODOSUM_NO_TARGET'
+
+/** Searches all methods after `error` has said that no job has this message id. @throws if that finds none either */
+export async function findByOwnId(
+  id: string,
+  flags: AdminFlags,
+  error: unknown,
+): Promise<readonly KeptJob[]> {
+  if (!(error instanceof Failure) || error.code !== code) throw error
+  const found = await request<JobMatches>(flags, 'get', '/api/v1/job-search', {
+    query: { id },
+  }).catch(() => null)
+  if (found?.jobs.length) return found.jobs
+  if (found?.incomplete.length === 0) throw error
+  const hint = `If this is the job's own id, use "nodosum jobs show" with --application and --method.`
+  throw new Failure(error.kind, `${error.message} ${hint}`, { code })
+}
+
+export function needsMessageId(id: string, jobs: readonly KeptJob[]): Failure {
+  const choices = jobs.map((job) => `${job.messageId} (${methodName(job)}, ${job.state})`)
+  return new Failure('failed', `Pass a message id instead of ${id}: ${choices.join(' or ')}`, {
+    code,
+  })
+}
