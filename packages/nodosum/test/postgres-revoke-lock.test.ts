@@ -75,6 +75,19 @@ describe.each(['PostgreSQL', 'voters', 'SQLite'])('a lock on %s', (backend) => {
     expect(next.token).toBeGreaterThan(hung.token)
   })
 
+  it('fails the attempt of a hung tick when revoked, instead of being taken again', async () => {
+    const { operator, holder } = await setUp(600_000)
+    const attempts: number[] = []
+    holder.schedule('restock', { everyMs: 1_000 }, async ({ attempt }) => {
+      if (attempts.push(attempt) === 1) await new Promise(() => {})
+    })
+    await expect.poll(() => attempts, eventually).toEqual([1])
+    expect(await revoke(operator, { name: 'nodosum.schedule.run/restock' })).toMatchObject({
+      status: 200,
+    })
+    await expect.poll(() => attempts, eventually).toContain(2)
+  })
+
   it('cannot be revoked through a node that may not use locks', async () => {
     const access = { rules: [{ application: 'nodosum.locks', from: ['holder'] }] }
     const { operator, holder } = await setUp(600_000, { access })

@@ -138,7 +138,7 @@ export class Outbox<
       ticker.polled(nextTickMs)
       this.#waitCauses.update(state.jobs.progress())
     }
-    lease.onLost = (message) => this.#executor.running.find(message)?.slot?.abort?.()
+    lease.onLost = (message) => void this.#abortLost(message)
     this.deadLetters = new DeadLetters(async () => ({ ...dependencies, wake: () => this.wake() }))
     const transactions = new TransactionCheck(shared)
     this.#transactions = transactions
@@ -490,6 +490,14 @@ export class Outbox<
     return this.#queueProgress().some(
       (queue) => queue.application === application && isHeldUp(queue),
     )
+  }
+
+  /** The stop of a job may have missed its worker, whose slot a hung handler would then keep for good. */
+  async #abortLost(message: StoredMessage): Promise<void> {
+    const { running } = this.#executor
+    running.find(message)?.slot?.abort?.()
+    const records = await this.#dependencies.store.records?.read(message.id).catch(() => [])
+    if (records?.some(({ name }) => name === 'stopped')) running.find(message)?.slot?.abort?.(true)
   }
 
   #queueProgress(): QueueProgress[] {

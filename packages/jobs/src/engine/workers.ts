@@ -7,8 +7,8 @@ export interface Slot {
   readonly worker?: string
   /** Call this once, when the job has ended or if there was no job for the slot. */
   release(): void
-  /** Aborts the job, because another node has claimed it. */
-  abort?(): void
+  /** Aborts the job, because another node has claimed it. A job that was stopped also gives up its slot. */
+  abort?(isStopped?: boolean): void
 }
 
 /** Jobs that have just been written to a queue. */

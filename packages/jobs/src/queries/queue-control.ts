@@ -1,5 +1,6 @@
 /** The operator's calls: pause and resume, stop, and changes to all jobs of a queue. */
 import {
+  type ApplicationId,
   type JobState,
   listNames,
   type NodeId,
@@ -180,10 +181,12 @@ export class QueueControl {
   /** Tells all workers, because a job that was waiting may have been claimed just before it was deleted. */
   async #abort({ messageId, application, method, state, worker }: Job): Promise<void> {
     const request: ControlRequest = { kind: 'stop', messageId, application, method }
-    const answers = await this.#askAll(
-      membersOf(this.#dependencies.directory, application),
-      request,
-    )
+    const { directory } = this.#dependencies
+    const failed = directory.unreachable?.(application as ApplicationId) ?? []
+    const answers = [
+      ...(await this.#askAll(membersOf(directory, application), request)),
+      ...failed.map((node) => ({ node, answer: 'silent' })),
+    ]
     if (state !== 'running' || answers.some(({ answer }) => answer === true)) return
     const unsure = answers.filter(
       ({ node, answer }) => answer !== false && node === (worker ?? node),

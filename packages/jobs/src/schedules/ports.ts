@@ -57,6 +57,8 @@ export interface ScheduleJobs {
   work(application: string, handler: (payload: unknown, context: JobContext) => Promise<void>): void
   /** Runs the user's handler inside the node's middleware. @param job the context that `work` has passed */
   runHandler(job: JobContext, payload: unknown, handler: () => unknown): unknown
+  /** Calls the listener if `jobs.stop` ends this attempt. */
+  onStop?(job: JobContext, listener: () => void): void
   enqueue(
     application: string,
     id: string,

@@ -22,7 +22,7 @@ export function scheduleProblem(
       title: `Schedule ${name} is stuck`,
       detail: `a run of ${name} has taken ${formatAge(clock.nowMs() - stuckSinceMs)} on this node`,
       remedy:
-        'Restart the node that runs it, and set handlerTimeoutMs. If it needs this long, declare expectedDurationMs.',
+        'Stop its job in the dashboard, which skips this tick, and set handlerTimeoutMs. If it needs this long, declare expectedDurationMs.',
       sinceMs: wallTimeOf(clock, stuckSinceMs),
       subject,
       explains: [lateTitle],

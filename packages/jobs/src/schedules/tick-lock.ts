@@ -1,4 +1,4 @@
-import { type AbortSignal, newAbortController } from '@nodosum/kernel'
+import { type AbortSignal, isNodosumError, newAbortController } from '@nodosum/kernel'
 import type { ScheduleLease } from './ports.ts'
 
 /**
@@ -19,7 +19,7 @@ export class TickLock {
     })
   }
 
-  /** Aborts with the error of `acquire`. */
+  /** Aborts with the error of `acquire`, or when an operator revokes the lock. */
   get signal(): AbortSignal {
     return this.#lost.signal
   }
@@ -34,10 +34,15 @@ export class TickLock {
     while (!signal.aborted) {
       await aborted(this.#lease.signal)
       if (signal.aborted) return
+      if (isRevocation(this.#lease.signal.reason)) throw this.#lease.signal.reason
       this.#lease = await this.#acquire(signal)
     }
     await this.#lease.release()
   }
+}
+
+export function isRevocation(reason: unknown): boolean {
+  return isNodosumError(reason, 'ERR_NODOSUM_LOCK_LOST') && reason.details.isRevoked === true
 }
 
 export function aborted(signal: AbortSignal): Promise<void> {

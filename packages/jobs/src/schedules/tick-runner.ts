@@ -4,7 +4,7 @@ import { withLinkedSignal } from '@nodosum/kernel/node/internal'
 import type { Definition, ScheduleContext } from './definition.ts'
 import type { JobContext, ScheduleDependencies, ScheduleLease } from './ports.ts'
 import { finish, jobIdOf, mayRun, StateRegister, type Tick } from './state.ts'
-import { aborted, TickLock } from './tick-lock.ts'
+import { aborted, isRevocation, TickLock } from './tick-lock.ts'
 
 const retryDelayMs = 250
 
@@ -90,7 +90,14 @@ export class TickRunner {
   async #runLocked(tick: Tick, job: JobContext, lock: TickLock): Promise<void> {
     this.#startedMs.set(job, this.#dependencies.scheduler.nowMs())
     try {
-      const call = this.#call(tick, job, lock.signal)
+      // An operator ends a run because it hangs, so the next one does not wait for its handler.
+      const ended = new Promise<never>((_, reject) => {
+        this.#dependencies.jobs.onStop?.(job, () => reject(job.signal.reason as Error))
+        lock.signal.addEventListener('abort', () => {
+          if (isRevocation(lock.signal.reason)) reject(lock.signal.reason as Error)
+        })
+      })
+      const call = Promise.race([this.#call(tick, job, lock.signal), ended])
       if (this.#definition.retry.handlerTimeoutMs === undefined) await call
       else {
         // The job engine fails an attempt that times out, and its retry needs the lock even if the handler hangs.

@@ -56,7 +56,12 @@ export type JobMessage =
   | Wake
   /** Permits of a cluster-wide limit are available. */
   | { readonly kind: 'permits'; readonly application: ApplicationId }
-  | { readonly kind: 'attach' | 'abort'; readonly application: ApplicationId; readonly id: string }
+  | {
+      readonly kind: 'attach' | 'abort'
+      readonly application: ApplicationId
+      readonly id: string
+      readonly isStopped?: boolean
+    }
 
 export interface JobChannel {
   trySend(to: NodeId, message: JobMessage): string

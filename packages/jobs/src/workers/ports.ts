@@ -15,6 +15,8 @@ export interface Directory {
     readonly state: string
     readonly applications?: readonly string[]
   }[]
+  /** Members that run the application and count as failed, but whose processes may return. */
+  unreachable?(application: ApplicationId): readonly NodeId[]
   isPresent(node: NodeId): boolean
   bootId?(node: NodeId): string | undefined
   tags(node: NodeId): Readonly<Record<string, string>> | undefined

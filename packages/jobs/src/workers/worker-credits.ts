@@ -43,8 +43,8 @@ export class WorkerSlot implements Slot {
     this.credits.release(this.jobId !== null)
   }
 
-  abort(): void {
-    if (this.jobId !== null) this.credits.abort(this.jobId)
+  abort(isStopped = false): void {
+    if (this.jobId !== null) this.credits.abort(this.jobId, isStopped)
   }
 }
 
@@ -135,8 +135,8 @@ export class WorkerCredits {
     else if (!wasSent) this.granted(1)
   }
 
-  abort(id: string): void {
-    const message = { kind: 'abort', application: this.#application, id } as const
+  abort(id: string, isStopped: boolean): void {
+    const message = { kind: 'abort', application: this.#application, id, isStopped } as const
     this.#dependencies
       .channel()
       .send(this.node, message)

@@ -15,7 +15,7 @@ export interface JobRecord {
 
 /** The records of a store's jobs. */
 export interface JobRecords {
-  /** Reads a job's outcome and progress. */
+  /** Reads a job's outcome, its progress and the mark that a stop leaves. */
   read(id: string, transaction?: DatabaseClient): Promise<readonly JobRecord[]>
   /** @param overwrites false keeps an existing record */
   write(record: JobRecord, overwrites: boolean, transaction?: DatabaseClient): Promise<void>

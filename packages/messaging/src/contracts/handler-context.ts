@@ -117,6 +117,8 @@ export class HandlerContext implements MessageContext {
   readonly deadlineMs: number | null
   /** The handler's trace. Null if tracing is off. */
   trace: HandlerTrace | null = null
+  /** Called when `jobs.stop` ends the attempt. Only declared, because few contexts need the field. @internal */
+  declare onStop?: () => void
   readonly #origin: Origin
   #envelope: Envelope & {
     readonly fingerprint?: string

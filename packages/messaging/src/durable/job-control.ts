@@ -94,7 +94,7 @@ export class JobControl {
     const message = payload as JobMessage
     const from = context.from as NodeId
     if (message.kind === 'attach') return running.attach(message.id, from)
-    if (message.kind === 'abort') running.abort(message.id, from)
+    if (message.kind === 'abort') running.abort(message.id, from, message.isStopped === true)
     else if (message.kind === 'permits')
       this.#workers.get(message.application)?.slots.permits?.askAgain()
     else if (message.kind === 'wake') {

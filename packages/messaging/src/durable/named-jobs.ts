@@ -18,6 +18,8 @@ export interface NamedJobs {
   ): Promise<string>
   /** Runs a schedule's handler inside the middleware. */
   runHandler(job: MessageContext, payload: unknown, handler: () => unknown): unknown
+  /** Calls the listener if `jobs.stop` ends this attempt. */
+  onStop?(job: MessageContext, listener: () => void): void
 }
 
 export function namedJobs(
@@ -32,6 +34,7 @@ export function namedJobs(
       checkBackoff(call, options as JobOptions)
     },
     runHandler: (job, payload, handler) => callHandler('schedule', handler, payload, job),
+    onStop: (job, onStop) => void Object.assign(job, { onStop }),
     enqueue: (application, id, payload, { expiresInMs, ...options }) => {
       const lane = laneOf(application)
       const { bytes, cbor } = codec.encode(payload)

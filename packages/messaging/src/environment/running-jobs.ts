@@ -138,6 +138,7 @@ export class RunningJobs {
     if (job === undefined || !this.#isStopped(job.context)) return false
     job.end(stopped())
     job.context.abort()
+    job.context.onStop?.()
     return true
   }
 
@@ -181,9 +182,11 @@ export class RunningJobs {
     }
   }
 
-  abort(id: string, holder: NodeId): void {
+  abort(id: string, holder: NodeId, isStopped: boolean): void {
     const job = this.#running.get(id)
-    if (job?.holder.peer === holder) job.context.abort()
+    if (job?.holder.peer !== holder) return
+    if (isStopped) this.stop(job.context)
+    else job.context.abort()
   }
 
   countTables(tables: TableSizes): void {

@@ -130,6 +130,37 @@ it('a pause and a stop name the worker that has not confirmed them', async () =>
   )
 })
 
+it('a stop does not claim to have reached a frozen worker, which frees the slot when it wakes', async () => {
+  const options = { layers: { messaging: { handlerConcurrencyMax: 1 } } }
+  const { cluster, web, run, started } = await reportCluster({
+    options,
+    nodes: ['web', 'web-2', 'worker-1'],
+  })
+  const { id } = await run(web.enqueue(reports.export, 'held'))
+  await started(1)
+  cluster.pause('worker-1')
+  await cluster.until('it counts as failed', () =>
+    web.members().some(({ state }) => state === 'failed'),
+  )
+  await expect(run(web.jobs.stop(id))).rejects.toThrow('may still be running on worker-1')
+  cluster.resume('worker-1')
+  await run(web.enqueue(reports.export, 'next'))
+  expect((await started(2)).name).toBe('next')
+})
+
+it('a schedule continues after its hung tick is stopped', async () => {
+  const { cluster, web, run } = await reportCluster()
+  const ticks: string[] = []
+  web.schedule('restock', { everyMs: 10_000 }, async ({ messageId }) => {
+    if (ticks.push(messageId) === 1) await new Promise(() => {})
+  })
+  await cluster.advance(60_000)
+  expect(ticks).toHaveLength(1)
+  expect(await run(web.jobs.stop(String(ticks[0])))).toBe(true)
+  await cluster.advance(30_000)
+  expect(new Set(ticks).size).toBeGreaterThan(2)
+})
+
 it('after an outage, a stored schedule runs only the last of its missed ticks', async () => {
   const { cluster, web, run, runs } = await reportCluster()
   await run(web.jobs.setSchedule(reports.mail, 'a', { id: 'a', everyMs: hourMs }))

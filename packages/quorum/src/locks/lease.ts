@@ -93,7 +93,7 @@ export class HeldLease implements Lease {
   get signal(): AbortSignal {
     if (this.#controller === null) {
       this.#controller = newPolledController(() => this.#expireIfDue())
-      if (this.#abortReason !== null) this.#controller.abort(lockLost(this.#abortReason))
+      if (this.#abortReason !== null) this.#controller.abort(this.#abortError(this.#abortReason))
     }
     return this.#controller.signal
   }
@@ -137,7 +137,7 @@ export class HeldLease implements Lease {
   abort(reason: string): void {
     if (this.#abortReason !== null) return
     this.#abortReason = reason
-    this.#controller?.abort(lockLost(reason))
+    this.#controller?.abort(this.#abortError(reason))
     this.#abortStopSignal()
   }
 
@@ -163,9 +163,14 @@ export class HeldLease implements Lease {
     this.#onEnd(false)
   }
 
+  #abortError(reason: string): NodosumError {
+    if (!this.#mayBeRevoked) return lockLost(reason)
+    return new NodosumError('ERR_NODOSUM_LOCK_LOST', reason, { details: { isRevoked: true } })
+  }
+
   #abortStopSignal(): void {
     if (this.#stopController === null) return
-    if (this.#abortReason !== null) this.#stopController.abort(lockLost(this.#abortReason))
+    if (this.#abortReason !== null) this.#stopController.abort(this.#abortError(this.#abortReason))
     else if (this.#isStopRequested) {
       const message = `lock ${this.name}: this node is shutting down`
       this.#stopController.abort(new NodosumError('ERR_NODOSUM_SHUT_DOWN', message))

@@ -15,7 +15,9 @@ export interface MemoryTables {
 export function memoryRecords(tables: () => MemoryTables): JobRecords {
   return {
     read: async (id) =>
-      ['outcome', 'progress'].flatMap((name) => tables().records.get(`${id} ${name}`) ?? []),
+      ['outcome', 'progress', 'stopped'].flatMap(
+        (name) => tables().records.get(`${id} ${name}`) ?? [],
+      ),
     write: async (record, overwrites) => {
       const [{ records }, key] = [tables(), `${record.id} ${record.name}`]
       if (overwrites || !records.has(key)) records.set(key, record)

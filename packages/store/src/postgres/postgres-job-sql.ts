@@ -45,7 +45,7 @@ export function jobSql(schema: string, { hasWorkers }: SchemaFeatures): JobSql {
   const scheduleColumns = 'key, timing, value, tick_ms, revision'
   return {
     read: `SELECT * FROM ${records} WHERE id = ANY (ARRAY(SELECT ${texts('$1')}))
-      AND name IN ('outcome', 'progress', $2::text)`,
+      AND name IN ('outcome', 'progress', 'stopped', $2::text)`,
     keep: `${write} DO NOTHING`,
     overwrite: `${write} DO UPDATE SET value = excluded.value, expires_ms = excluded.expires_ms`,
     prune: `WITH old AS MATERIALIZED (
