@@ -18,7 +18,7 @@ export function processCells(row: NodeRow | undefined): readonly [host: string, 
   return [row?.process?.host ?? '', String(row?.process?.pid ?? '')]
 }
 
-/** Formats a table with a `NODE` column. If it has generated names, `HOST` and `PID` are appended. */
+/** Formats a table with a `NODE` column. Generated names get their host and process id. */
 export function nodeTable(
   head: readonly string[],
   rows: readonly (readonly string[])[],
@@ -27,14 +27,18 @@ export function nodeTable(
   const nameOf = (row: readonly string[]): string => row[head.indexOf('NODE')] ?? ''
   if (!rows.map(nameOf).some((name) => generatedName.test(name) && nodes[name]?.process))
     return table(head, rows)
-  // An error starts with its worker, for whose process the columns after it would be mistaken.
-  const withWorker = (cell: string, column: number): string =>
-    head[column] === 'ERROR'
-      ? cell.replace(/^\S+(?=: )/, (name) => describeNode(name, nodes))
-      : cell
+  if (head.includes('ERROR')) {
+    // A job's row also names its worker, for whose process appended columns would be mistaken.
+    const withProcess = (cell: string): string =>
+      cell.replace(/^\S+(?=: |$)/, (name) => describeNode(name, nodes))
+    return table(
+      head,
+      rows.map((row) => row.map(withProcess)),
+    )
+  }
   return table(
     [...head, 'HOST', 'PID'],
-    rows.map((row) => [...row.map(withWorker), ...processCells(nodes[nameOf(row)])]),
+    rows.map((row) => [...row, ...processCells(nodes[nameOf(row)])]),
   )
 }
 

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { nodeTable } from '../src/node-names.ts'
 import { nodosum, startCluster, type TestCluster } from './cluster.ts'
 
 let cluster: TestCluster
@@ -26,4 +27,15 @@ test('an unknown command is a usage error with a suggestion', async () => {
   const { code, stderr } = await nodosum(['member'])
   expect(code).toBe(64)
   expect(stderr).toContain('Did you mean members?')
+})
+
+test("puts each process of a job's row beside its own name", () => {
+  const [web, worker] = ['node-aaaaaaaaaaaa', 'node-bbbbbbbbbbbb'] as const
+  const nodes = {
+    [web]: { process: { host: 'w', pid: 1 } },
+    [worker]: { process: { host: 'k', pid: 2 } },
+  }
+  expect(nodeTable(['NODE', 'ERROR'], [[web, `${worker}: no`]], nodes as never)).toMatch(
+    /a \(w, pid 1\) +node-b+ \(k, pid 2\): no$/,
+  )
 })

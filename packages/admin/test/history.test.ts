@@ -145,6 +145,16 @@ describe('after a crash', () => {
     const { verdict } = await watchOf('a').report()
     expect(verdict.happened[0]?.text).toContain('the outcomes of calls from d are unavailable')
   })
+
+  it('the summary omits a caller that had left long before', async () => {
+    cluster.add('d').ask = async () => null
+    await cluster.leave('d')
+    await cluster.pass(90)
+    cluster.kill('b')
+    const { account, verdict } = await watchOf('a').report()
+    expect(account.missing).toEqual(['d'])
+    expect(verdict.happened[0]?.text).toContain('its callers report no unknown outcomes')
+  })
 })
 
 describe('events', () => {

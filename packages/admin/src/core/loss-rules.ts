@@ -30,6 +30,9 @@ const failureShownMs = 900_000
 /** How long a recovered node is reported, so that an operator who arrives late still sees it. */
 const recoveryShownMs = 300_000
 
+/** A member that left this long before a failure was detected has lost no calls to it. */
+const detectionMs = 60_000
+
 /** Names a cause only if the node's last report shows one. */
 function describeCause(room: ResourceUsage | null): string {
   if (room === null) return 'Unknown: no node has its last report. Check its logs.'
@@ -66,7 +69,7 @@ function describeCapacity(evidence: Evidence): string {
  * process knew which of its own calls were still buffered.
  */
 function describeLostWork(
-  { incidents, account, silent }: Evidence,
+  { incidents, account, silent, nodes, leftAtMs }: Evidence,
   node: string,
   failedAtMs: number,
 ): string {
@@ -75,6 +78,10 @@ function describeLostWork(
   if (account.unknownNew > 0) return moved
   const gaps = new Set([...silent, ...account.missing, ...(account.incomplete ?? [])])
   gaps.delete(node)
+  for (const name of gaps) {
+    const isBack = (nodes[name]?.state ?? 'left') !== 'left'
+    if (!isBack && (leftAtMs?.get(name) ?? Infinity) < failedAtMs - detectionMs) gaps.delete(name)
+  }
   if (account.forgotten) gaps.add(pluralize(account.forgotten, 'former member'))
   return gaps.size === 0
     ? `${moved}; its callers report no unknown outcomes so far`

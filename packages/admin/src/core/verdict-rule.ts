@@ -11,6 +11,8 @@ export interface Evidence extends Omit<ClusterReport, 'verdict'> {
   readonly failures: readonly Failure[]
   /** The failed members that `nodes` omits. */
   readonly pastFailures?: readonly PastFailure[]
+  /** When each member last left the cluster. */
+  readonly leftAtMs?: ReadonlyMap<string | null, number>
 }
 
 /** The result of a rule. Setting `happened` marks the cluster as unhealthy; `canWait` alone does not. */

@@ -338,7 +338,15 @@ export class ClusterWatch {
       }),
       signals: this.#signals.at(this.#shownSecond),
     }
-    const evidence = { ...report, incidents, pastFailures, failures: findFailures(events) }
+    const leaves = events.filter(({ event }) => event === 'member.left')
+    const leftAtMs = new Map(leaves.map((one) => [one.node, one.atMs]))
+    const evidence = {
+      ...report,
+      incidents,
+      pastFailures,
+      leftAtMs,
+      failures: findFailures(events),
+    }
     const verdict = node === null ? startingVerdict(by, waitsFor) : verdictOf(evidence)
     return { ...report, verdict }
   }
