@@ -60,7 +60,7 @@ export class Rescuer<Call extends Envelope> {
     await completer.fail({ ...message, failures: failures.filter((one) => one !== noted) }, call, {
       atMs: nowMs(),
       code: unknownOutcome,
-      message: noted?.message ?? 'the process exited during the attempt',
+      message: noted?.message ?? 'the process exited or stopped responding during the attempt',
       isCrash: true,
       mayHaveRun: true,
       isExcused: false,

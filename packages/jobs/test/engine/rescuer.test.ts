@@ -51,7 +51,7 @@ describe('Rescuer', () => {
 
   it.each([
     [inDoubt.message, [thrown, thrown, inDoubt]],
-    ['the process exited during the attempt', [thrown, thrown]],
+    ['the process exited or stopped responding during the attempt', [thrown, thrown]],
   ])(
     'retries a job that no worker has in isolation, and records "%s" as a crash',
     async (message, failures) => {
