@@ -7,6 +7,7 @@ import {
   adminHandler,
   enableAdmin,
   expressAdmin,
+  generateGossipKey,
   honoAdmin,
   type Node,
   nextAdmin,
@@ -89,8 +90,9 @@ it('operates a worker without admin options, and both audit logs name the user',
 })
 
 it('cannot operate a worker with its own certificate until the worker allows it', async () => {
-  const authority = scratch()
+  const [authority, gossipKeys] = [scratch(), [generateGossipKey()]]
   const optionsOf = async (nodeId: string) => ({
+    gossipKeys,
     identity: await certificateFor(nodeId, authority),
     listen: { host: '127.0.0.1', port: 0 },
   })
