@@ -46,7 +46,7 @@ export class PageFiles {
     const type = types[extname(file)] ?? 'application/octet-stream'
     // File names do not change between releases, so browsers must revalidate.
     const headers = { 'Content-Type': type, 'Cache-Control': 'no-cache' }
-    return new Response(file === start ? indexPage(bytes, folder) : bytes, { headers })
+    return new Response(name === '' ? indexPage(bytes, folder) : bytes, { headers })
   }
 }
 
