@@ -40,11 +40,11 @@ describe('goals', () => {
     )
 
   it('fail below their floor, and only report the distance to their aim', () => {
-    expect(isFailure(againstNats(499), new Set())).toBe(true)
-    expect(isFailure(againstNats(500), new Set())).toBe(false)
-    expect(goalLines([againstNats(499)])).toMatch(/^MISSED .* = 4\.99 /)
-    expect(goalLines([againstNats(800)])).toMatch(/^met .*aim 10: needs 25 % more$/)
-    expect(goalLines([againstNats(1_000)])).toMatch(/aim 10: reached$/)
+    expect(isFailure(againstNats(449), new Set())).toBe(true)
+    expect(isFailure(againstNats(450), new Set())).toBe(false)
+    expect(goalLines([againstNats(449)])).toMatch(/^MISSED .* = 4\.49 /)
+    expect(goalLines([againstNats(1_200)])).toMatch(/^met .*aim 15: needs 25 % more$/)
+    expect(goalLines([againstNats(1_500)])).toMatch(/aim 15: reached$/)
   })
 
   it('compare CPU time, not throughput, where the goal is a cost', () => {
@@ -59,7 +59,7 @@ describe('goals', () => {
         withCpu('h2-mtu1500-request-64', 100),
       )
     expect(autoAt(116).status).toBe('missed')
-    expect(goalLines([autoAt(110)])).toMatch(/^met .*aim 1: needs 9 % less$/)
+    expect(goalLines([autoAt(110)])).toMatch(/^met .*floor at most 1\.15$/)
   })
 
   it('pair the rounds, so that a slowdown in the middle of a round does not decide', () => {
