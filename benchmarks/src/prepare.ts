@@ -19,6 +19,8 @@ export function isInstalled(command: string): boolean {
 
 /** Builds to JavaScript, because stripping types at run time costs each process 40 MiB and half a second. */
 export function buildPackages({ hasLibraries = false }: { hasLibraries?: boolean } = {}): void {
+  // The admin package embeds the dashboard, which a fresh clone has not built.
+  if (!hasLibraries) run(root, process.execPath, ['apps/dashboard/src/build-page.ts'])
   const build = ['exec', 'tsup', '--no-dts', '--silent']
   // `npm run build` omits the benchmarks' own programs.
   const filter = hasLibraries ? '@nodosum/benchmarks' : '@nodosum/benchmarks...'
