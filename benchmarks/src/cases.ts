@@ -327,7 +327,7 @@ export function casesWithBaseline(release: string): Case[] {
       ),
     ),
     ...queueCases
-      .filter(({ isPeer, subject }) => !isPeer && !jobSubjects[subject]?.keepsResults)
+      .filter(({ subject }) => subject === 'sqlite' || subject === 'postgres')
       .map((one) => ({
         ...one,
         name: `baseline-${one.name}`,

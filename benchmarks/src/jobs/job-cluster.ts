@@ -8,7 +8,12 @@ import { JobLedger } from './job-ledger.ts'
 import type { Command, Reply } from './job-process.ts'
 import type { QueueSettings } from './job-queue.ts'
 import { jobSubjectNamed } from './job-subjects.ts'
-import { type DatabaseServer, type SharedPostgres, startRedis } from './servers.ts'
+import {
+  type DatabaseServer,
+  type SharedPostgres,
+  startPostgresWithSnapshot,
+  startRedis,
+} from './servers.ts'
 
 const workerNames = ['worker1', 'worker2'] as const
 const processNames = ['producer', ...workerNames] as const
@@ -25,6 +30,7 @@ export class JobCluster {
   #server: DatabaseServer | null = null
   /** The rate of the previous round, which sizes the next. */
   #jobsPerMs = 1
+  #warmUpJobs = 0
 
   private constructor(subject: string, isBuilt: boolean) {
     const start = (name: ProcessName): Child<Command, Reply> =>
@@ -44,10 +50,12 @@ export class JobCluster {
     isBuilt: boolean,
     postgres: SharedPostgres,
   ): Promise<JobCluster> {
-    const { server } = jobSubjectNamed(subject)
+    const { server, snapshotJobs = 0 } = jobSubjectNamed(subject)
     const cluster = new JobCluster(subject, isBuilt)
     try {
-      if (server !== null)
+      cluster.#warmUpJobs = snapshotJobs
+      if (snapshotJobs > 0) cluster.#server = await startPostgresWithSnapshot()
+      else if (server !== null)
         cluster.#server = await (server === 'redis' ? startRedis() : postgres.createDatabase())
       await cluster.#startRole('producer', 'start-producer')
       await Promise.all(workerNames.map((name) => cluster.#startRole(name, 'start-worker')))
@@ -61,7 +69,8 @@ export class JobCluster {
   /** Warms up the JIT and the connection pools, and finds the size of a round. */
   async warmUp(work: JobsWork): Promise<void> {
     const endMs = performance.now() + warmUpMs
-    while (performance.now() < endMs) await this.round(work)
+    for (let jobs = 0; performance.now() < endMs || jobs < this.#warmUpJobs; )
+      jobs += (await this.round(work)).count
   }
 
   /**

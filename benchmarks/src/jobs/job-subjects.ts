@@ -8,6 +8,8 @@ interface JobSubject {
   /** Its cases: `jobs` enqueues each job with its own call. Default: both for a peer, and otherwise `jobs`. */
   readonly works?: readonly ('jobs' | 'bulk-jobs')[]
   readonly keepsResults?: boolean
+  /** The rounds begin after this many jobs have run beside an open snapshot, which stays open. */
+  readonly snapshotJobs?: number
   /** Omitted by `--brief`. */
   readonly isVariant?: boolean
   /** @param release the directory of another version of Nodosum */
@@ -33,6 +35,13 @@ export const jobSubjects: Readonly<Record<string, JobSubject>> = {
     isPeer: false,
     load: async (release) =>
       (await import('./nodosum-queue.ts')).nodosumQueue('postgres', { release }),
+  },
+  'postgres-snapshot': {
+    title: '**Nodosum, PostgreSQL**, beside an old snapshot',
+    server: 'postgres',
+    isPeer: false,
+    snapshotJobs: 250_000,
+    load: async () => (await import('./nodosum-queue.ts')).nodosumQueue('postgres', {}),
   },
   bullmq: {
     title: 'BullMQ on Redis',

@@ -49,6 +49,19 @@ export async function startPostgres(settings: readonly string[] = []): Promise<D
   return startServer(postgresProgram('postgres'), args, directory, port)
 }
 
+/**
+ * Starts PostgreSQL with a snapshot that stays open, as that of a backup does. The server is not shared, so that
+ * the growing table does not fill the buffers of other cases.
+ */
+export async function startPostgresWithSnapshot(): Promise<DatabaseServer> {
+  const server = await startPostgres()
+  // Stopping the server ends the connection.
+  const client = new pg.Client(postgresUrl(server.port)).on('error', () => undefined)
+  await client.connect()
+  await client.query('BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1')
+  return server
+}
+
 /** Starts one PostgreSQL server on first use, and gives each case a database on it. */
 export class SharedPostgres {
   #server: DatabaseServer | undefined

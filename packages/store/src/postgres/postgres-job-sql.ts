@@ -1,5 +1,11 @@
 /** The statements for job records, the callers' own ids, pauses and stored schedules. */
-import { insertRows, jobColumns, rescheduling, type SchemaFeatures } from './postgres-sql.ts'
+import {
+  insertRows,
+  jobColumns,
+  placeColumns,
+  rescheduling,
+  type SchemaFeatures,
+} from './postgres-sql.ts'
 
 export type JobSql = Readonly<
   Record<
@@ -73,7 +79,7 @@ export function jobSql(schema: string, { hasWorkers }: SchemaFeatures): JobSql {
           AND id BETWEEN wanted AND wanted || CASE WHEN wanted LIKE '%~' THEN '~' ELSE '' END OFFSET 0) AS job
       ORDER BY position`,
     cancel: `DELETE FROM ${messages} WHERE ${idle} RETURNING id, application, ordering_key`,
-    reschedule: `UPDATE ${messages} SET ${rescheduling} WHERE ${idle} RETURNING id`,
+    reschedule: `UPDATE ${messages} SET ${rescheduling} WHERE ${idle} RETURNING id, ${placeColumns}`,
     beginStep: `${insertRecord} SELECT $1::text, $2::text, '', $3::bigint
       WHERE EXISTS (SELECT FROM ${messages} WHERE id = $1::text)
       ON CONFLICT (id, name) DO UPDATE SET expires_ms = old.expires_ms RETURNING value`,

@@ -24,6 +24,8 @@ import {
   type RunOptions,
 } from './postgres-connection.ts'
 import { keyColumn, type QueueSql } from './postgres-sql.ts'
+import { type Polled, QueueCursor } from './queue-cursor.ts'
+import type { CursorSql } from './queue-cursor-sql.ts'
 import type { SqlRow } from './sql-client.ts'
 
 /** Rows that one poll makes ready, or finds expired. */
@@ -45,6 +47,8 @@ interface PostgresQueuesDependencies {
   readonly sql: QueueSql
   readonly cluster: string
   readonly sharedId: string
+  readonly cursorSql: CursorSql
+  readonly hasRecords: boolean
   readonly hasWorkers: boolean
   counted(counts: readonly JobCounts[], bytes: number): void
 }
@@ -58,10 +62,18 @@ export class PostgresQueues implements JobQueues {
   /** The last poll found no ready job. Planning `heads` is much of an idle server's work (benchmark `stored-schedules-idle`). */
   #isIdle = false
   readonly #store: PostgresQueuesDependencies
+  readonly #cursor: QueueCursor
 
   constructor(store: PostgresQueuesDependencies) {
     this.#store = store
     this.sharedId = store.sharedId
+    this.#cursor = new QueueCursor(store.cursorSql, (text, values) =>
+      store.connection.run(text, [store.cluster, ...values]),
+    )
+  }
+
+  get sweepMs(): number {
+    return this.#cursor.sweepMs
   }
 
   /** Inserts messages in one statement, and resolves with their positions. */
@@ -69,27 +81,58 @@ export class PostgresQueues implements JobQueues {
     const { connection, sql, cluster } = this.#store
     const values = [cluster, ...insertValues(messages)]
     const [row] = await connection.run(sql.insert, values, options)
-    return String(row?.positions).split(',').map(Number)
+    const positions = String(row?.positions).split(',').map(Number)
+    this.#cursor.saw(positions.at(-1) as number)
+    return positions
   }
 
   async poll(nowMs: number): ReturnType<JobQueues['poll']> {
     // Read first: most polls find nothing to update.
-    let rows = await this.#run(this.#isIdle ? 'times' : 'heads', [])
-    const isDue = nextMsOf(rows) <= nowMs
-    if (isDue) await this.#run('promote', [nowMs, updateRows])
-    // Only a ready job has an expiry here.
-    if (isDue || (rows[0]?.expiry != null && rows[0].route === undefined))
-      rows = await this.#run('heads', [])
+    let polled = await this.#read(nowMs)
+    if (polled.nextMs <= nowMs) {
+      await this.requeue(this.#store.sql.promote, [nowMs, updateRows, this.#cursor.fromMs])
+      this.#isIdle = false
+      polled = await this.#read(nowMs)
+    }
+    const { heads: ready, nextMs, rows } = polled
     const { pauses = null, tick = null } = rows[0] ?? {}
-    const ready = rows.filter(({ route }) => typeof route === 'string').map(queueHeadOf)
-    const nextMs = nextMsOf(rows)
-    this.#isIdle = ready.length === 0
     return {
       ready,
       nextDueMs: Number.isFinite(nextMs) ? nextMs : null,
       ...(pauses !== null && { pauses: (pauses as string).split(',') }),
       ...(tick !== null && { nextTickMs: Number(tick) }),
     }
+  }
+
+  async #read(nowMs: number): Promise<Polled> {
+    const polled = await this.#cursor.poll(nowMs)
+    if (polled !== null) return polled
+    let rows = await this.#run(this.#isIdle ? 'times' : 'heads', [])
+    // Only a ready job has an expiry here.
+    if (rows[0]?.expiry != null && rows[0].route === undefined) rows = await this.#run('heads', [])
+    // The cursor keeps its notices in the table of records.
+    if (this.#store.hasRecords) this.#cursor.walked(rows)
+    const heads = rows.filter(({ route }) => typeof route === 'string').map(queueHeadOf)
+    this.#isIdle = heads.length === 0
+    return { heads, nextMs: nextMsOf(rows), rows }
+  }
+
+  /** Runs a statement that may make jobs ready or due, so that every node finds them. `values` start at `$2`. */
+  requeue(
+    statement: string,
+    values: readonly unknown[],
+    options?: RunOptions,
+  ): Promise<readonly SqlRow[]> {
+    const { connection, cluster } = this.#store
+    return this.#cursor.requeue(statement, (text) =>
+      connection.run(text, [cluster, ...values], options),
+    )
+  }
+
+  /** Like `requeue`, for jobs that are ready already. If this fails, the next sweep finds them. */
+  async announce(positions: string): Promise<void> {
+    if (this.#cursor.needsNotices)
+      await this.requeue(this.#store.sql.places, [positions]).catch(() => undefined)
   }
 
   async claim(
@@ -107,13 +150,18 @@ export class PostgresQueues implements JobQueues {
     const { connection, sql, cluster } = this.#store
     const step = Number(isAttempt)
     const onLate = (late: readonly SqlRow[]): void => {
-      if (isAttempt) this.#run('unclaim', [positionsOf(late), untilMs]).catch(() => undefined)
+      if (isAttempt) this.requeue(sql.unclaim, [positionsOf(late), untilMs]).catch(() => undefined)
     }
     const claimed: SqlRow[] = []
     for (let round = 0; round < claimRoundsMax && claimed.length === 0; round++) {
-      const values = [cluster, application, route, limit, bytesMax, untilMs, step, priorityMin]
+      const scans = this.#cursor.scans({ application, route }, priorityMin)
+      const among = scans === null ? priorityMin : JSON.stringify(scans)
+      const values = [cluster, application, route, limit, bytesMax, untilMs, step, among]
       if (this.#store.hasWorkers) values.push(` ${nowMs} ${worker}`)
-      const rows = await connection.run(sql.claim, values, { onLate })
+      const rows = await connection.run(scans === null ? sql.claim : sql.claimInScans, values, {
+        onLate,
+      })
+      for (const row of rows) this.#cursor.saw(Number(row.position), Number(row.priority))
       const parked = isAttempt ? await this.#park(application, rows, nowMs) : new Set()
       claimed.push(...rows.filter(({ id }) => !parked.has(id)))
       if (parked.size === 0) break
@@ -131,7 +179,10 @@ export class PostgresQueues implements JobQueues {
       const placed = [route, priority, isRunning, runAtOf(settlement), key]
       return [...match, Math.round(dueMs), attempts, asciiJson(JSON.stringify(failures)), ...placed]
     })
-    const changed = await this.#run('retry', [JSON.stringify(rows), positionsOf(retries)])
+    const { connection, sql } = this.#store
+    const changed = await this.requeue(sql.retry, [JSON.stringify(rows), positionsOf(retries)], {
+      waitMs: patientWaitFactor * connection.timeoutMs,
+    })
     const positions = new Set(changed.map(({ position }) => Number(position)))
     return retries.map(({ position }) => positions.has(position))
   }
@@ -150,13 +201,12 @@ export class PostgresQueues implements JobQueues {
       row.ordering_key ? [[row.application, row.ordering_key]] : [],
     )
     if (keys.length === 0) return
-    const { connection, sql, cluster } = this.#store
-    await connection
-      .run(sql.advance, [cluster, JSON.stringify(keys)], { client })
-      .catch((error: unknown) => {
+    await this.requeue(this.#store.sql.advance, [JSON.stringify(keys)], { client }).catch(
+      (error: unknown) => {
         // The jobs become due after `parkedMs` anyway, but a caller must learn that its transaction has failed.
         if (client !== undefined) throw error
-      })
+      },
+    )
   }
 
   async count(nowMs: number): Promise<readonly JobCounts[]> {
@@ -184,7 +234,7 @@ export class PostgresQueues implements JobQueues {
   }
 
   async reschedule(id: string, dueMs: number): Promise<boolean> {
-    return (await this.#run('reschedule', [id, dueMs])).length > 0
+    return (await this.requeue(this.#store.sql.reschedule, [id, dueMs])).length > 0
   }
 
   async abandoned(nowMs: number): ReturnType<NonNullable<JobQueues['abandoned']>> {
@@ -209,7 +259,7 @@ export class PostgresQueues implements JobQueues {
 
   #run(name: keyof QueueSql, values: readonly unknown[]): Promise<readonly SqlRow[]> {
     const { connection, sql, cluster } = this.#store
-    const isLease = name === 'renew' || name === 'retry' || name === 'park'
+    const isLease = name === 'renew' || name === 'park'
     const waitMs = isLease ? patientWaitFactor * connection.timeoutMs : undefined
     return connection.run(sql[name], [cluster, ...values], { waitMs })
   }

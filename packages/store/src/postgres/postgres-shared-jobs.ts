@@ -88,10 +88,13 @@ export class PostgresSharedJobs implements SharedJobs {
   }
 
   async change(...[ids, dueMs, transaction]: Parameters<SharedJobs['change']>): Promise<string[]> {
+    if (transaction !== undefined) checkClient('the option transaction', transaction)
     const values = [this.#store.cluster, JSON.stringify(ids)]
     const rows = await (dueMs === null
       ? this.#run('cancel', values, transaction)
-      : this.#run('reschedule', [...values, dueMs], transaction))
+      : this.#store.queues.requeue(this.#store.sql.reschedule, [JSON.stringify(ids), dueMs], {
+          client: transaction,
+        }))
     await this.#store.queues.advanceKeys(rows, transaction)
     return rows.map(({ id }) => id as string)
   }

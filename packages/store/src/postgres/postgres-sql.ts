@@ -79,8 +79,10 @@ export function storeSql(schema: string, cluster: string | null): StoreSql {
     deliveredInOrder: `WITH gone AS (${delivered}, cluster),
       woken AS (UPDATE ${schema}.messages SET due_ms = 0, parked = false WHERE parked AND position = ANY (ARRAY(
         SELECT (SELECT position FROM ${schema}.messages WHERE cluster = gone.cluster AND application = gone.application
-          AND ordering_key = gone.ordering_key AND position > gone.position ORDER BY position LIMIT 1) FROM gone)))
-      SELECT * FROM gone`,
+          AND ordering_key = gone.ordering_key AND position > gone.position ORDER BY position LIMIT 1) FROM gone))
+        RETURNING position)
+      SELECT *, CASE WHEN row_number() OVER () = 1 THEN (SELECT array_agg(position)::text FROM woken) END AS woken
+      FROM gone`,
     postponed: `UPDATE ${schema}.messages SET due_ms = $1, attempts = $2, failures = $3
     WHERE ${matchClaim(4)} RETURNING position`,
     // If a restore rewinds the sequence, a dead letter may already have this position. Then pick a new one.
@@ -145,7 +147,9 @@ export type QueueSql = Readonly<
     | 'times'
     | 'promote'
     | 'claim'
+    | 'claimInScans'
     | 'unclaim'
+    | 'places'
     | 'retry'
     | 'renew'
     | 'park'
@@ -197,13 +201,30 @@ export const rescheduling = `due_ms = $3, run_at_ms = $3, parked = false,
   envelope = regexp_replace(envelope, ',"notBeforeMs":[0-9]+', ',"notBeforeMs":' || $3::bigint),
   expires_ms = expires_ms + greatest(0, $3::bigint - coalesce(run_at_ms, accepted_ms))`
 
+// The last conditions select the index. The statistics of a queue table are often too stale for that.
+export const ready = 'cluster = $1 AND due_ms = 0 AND attempts >= 0'
+export const expiring = 'cluster = $1 AND due_ms = 0 AND expires_ms >= 0'
+
+/** What a statement returns that may make jobs ready or due. Run it with `PostgresQueues.requeue`. */
+export const placeColumns = 'position, application, route, priority, due_ms'
+
+/** These come with each poll, so that an idle node needs no further statement. */
+export function pausesAndTick(schema: string): string {
+  return `,
+    (SELECT string_agg(name, ',') FROM ${schema}.job_records WHERE id = 'paused ' || $1::text) AS pauses,
+    (SELECT due_ms FROM ${schema}.schedules WHERE cluster = $1 AND due_ms > 0 ORDER BY due_ms LIMIT 1) AS tick`
+}
+
+/** The time that a statement has taken so far. With a small table, that would show only how busy the server is. */
+export function walkMs(schema: string): string {
+  return `CASE WHEN pg_relation_size('${schema}.messages') > 2000000
+    THEN date_part('epoch', clock_timestamp() - statement_timestamp()) * 1000 END`
+}
+
 /** In each statement, `$1` is the cluster. A batch is a JSON array of rows, which every client can bind. */
 export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatures): QueueSql {
   const messages = `${schema}.messages`
   const own = "cluster IN ($1, '')"
-  // The last conditions select the index. The statistics of a queue table are often too stale for that.
-  const ready = 'cluster = $1 AND due_ms = 0 AND attempts >= 0'
-  const expiring = 'cluster = $1 AND due_ms = 0 AND expires_ms >= 0'
   const sameKey = 'cluster = $1 AND application = $2 AND ordering_key = job.ordering_key'
   const givenKey = 'cluster = $1 AND application = r->>0 AND ordering_key = r->>1'
   const heldAttempts = '((SELECT $3::text::jsonb) ->> id)::int'
@@ -223,8 +244,8 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
     after: string,
   ): string => `SELECT application, route, priority, position FROM ${messages}
     WHERE ${ready} ${after} ORDER BY application, route, priority DESC, position LIMIT 1`
-  const due = (cluster: string): string => `ARRAY(SELECT position FROM ${messages}
-    WHERE cluster = ${cluster} AND due_ms > 0 AND due_ms <= $2::bigint
+  const due = (cluster: string, fromMs: string): string => `ARRAY(SELECT position FROM ${messages}
+    WHERE cluster = ${cluster} AND due_ms > 0 AND due_ms BETWEEN ${fromMs} AND $2::bigint
     ORDER BY due_ms LIMIT $3 FOR UPDATE SKIP LOCKED)`
   const nextCluster = (index: string): string => `(SELECT cluster FROM ${messages}
     WHERE cluster > clusters.name AND ${index} ORDER BY cluster LIMIT 1)`
@@ -233,15 +254,24 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
   const claimed = `, claimed = CASE WHEN $7::int > 0 THEN (attempts + 1) || $9::text ELSE claimed END`
   const stopped = `UNION ALL SELECT id FROM ${schema}.job_records
     WHERE name = 'stopped' AND id = ANY (ARRAY(SELECT jsonb_object_keys($3::text::jsonb)))`
-  // These come with each poll, so that an idle node needs no further statement.
-  const pausesAndTick = `,
-    (SELECT string_agg(name, ',') FROM ${schema}.job_records WHERE id = 'paused ' || $1::text) AS pauses,
-    (SELECT due_ms FROM ${schema}.schedules WHERE cluster = $1 AND due_ms > 0 ORDER BY due_ms LIMIT 1) AS tick`
   const times = `SELECT least(
       (SELECT due_ms FROM ${messages} WHERE cluster = $1 AND due_ms > 0 ORDER BY due_ms LIMIT 1),
       (SELECT due_ms FROM ${messages} WHERE cluster = '' AND due_ms > 0 ORDER BY due_ms LIMIT 1)) AS due,
     (SELECT expires_ms FROM ${messages} WHERE ${expiring} ORDER BY expires_ms LIMIT 1) AS expiry
-    ${hasRecords ? pausesAndTick : ''}`
+    ${hasRecords ? pausesAndTick(schema) : ''}, ${walkMs(schema)} AS walk_ms`
+  const oldest = (condition: string): string => `SELECT position, octet_length(payload) AS bytes
+    FROM ${messages} WHERE ${ready} AND application = $2 AND route = $3 AND ${condition}
+    ORDER BY priority DESC, position LIMIT $4 FOR UPDATE SKIP LOCKED`
+  const claim = (candidates: string): string => `UPDATE ${messages}
+    SET due_ms = $6, attempts = attempts + $7::int, running = running OR $7::int > 0 ${hasWorkers ? claimed : ''}
+    WHERE position = ANY (ARRAY(SELECT position FROM (
+      SELECT position, bytes, sum(bytes) OVER (ROWS UNBOUNDED PRECEDING) AS total FROM (${candidates}) AS oldest
+      ) AS sums WHERE total = bytes OR total <= $5))
+    RETURNING position, id, envelope, payload, accepted_ms, expires_ms, attempts, failures, run_at_ms,
+      ordering_key, priority`
+  const inRange = `s->3 IS NOT NULL AND priority = (s->0)::int
+    AND position BETWEEN (s->2)::bigint AND (s->3)::bigint`
+  const inTail = `s->3 IS NULL AND priority BETWEEN (s->1)::int AND (s->0)::int AND position >= (s->2)::bigint`
   return {
     insert: `WITH added AS (
         ${insertRows(schema)}
@@ -256,21 +286,17 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
     // Rows of an earlier release have no cluster. The first cluster that finds them due adopts them.
     promote: `UPDATE ${messages} SET cluster = $1, due_ms = 0, parked = false,
         route = CASE WHEN running THEN 'lost' WHEN due_ms = 0 THEN 'unrouted' ELSE route END
-      WHERE position = ANY (${due('$1')} || ${due("''")} || ARRAY(
-        SELECT position FROM ${messages} WHERE ${expiring} AND expires_ms <= $2::bigint
-        ORDER BY expires_ms LIMIT $3 FOR UPDATE SKIP LOCKED))`,
-    claim: `UPDATE ${messages} SET due_ms = $6, attempts = attempts + $7::int, running = running OR $7::int > 0
-        ${hasWorkers ? claimed : ''}
-      WHERE position = ANY (ARRAY(SELECT position FROM (
-        SELECT position, bytes, sum(bytes) OVER (ROWS UNBOUNDED PRECEDING) AS total FROM (
-          SELECT position, octet_length(payload) AS bytes FROM ${messages}
-          WHERE ${ready} AND application = $2 AND route = $3 AND priority >= $8
-          ORDER BY priority DESC, position LIMIT $4 FOR UPDATE SKIP LOCKED) AS oldest) AS sums
-        WHERE total = bytes OR total <= $5))
-      RETURNING position, id, envelope, payload, accepted_ms, expires_ms, attempts, failures, run_at_ms,
-        ordering_key`,
+      WHERE position = ANY (${due('$1', '$4::bigint')} || ${due("''", '0')} || ARRAY(
+        SELECT position FROM ${messages} WHERE ${expiring} AND expires_ms BETWEEN $4::bigint AND $2::bigint
+        ORDER BY expires_ms LIMIT $3 FOR UPDATE SKIP LOCKED)) RETURNING ${placeColumns}`,
+    claim: claim(oldest('priority >= $8')),
+    // The scans run one after the other, until the limit is reached.
+    claimInScans: claim(`SELECT job.* FROM jsonb_array_elements($8::text::jsonb) AS s, LATERAL (
+      SELECT * FROM (${oldest(inRange)}) AS older UNION ALL SELECT * FROM (${oldest(inTail)}) AS newer) AS job
+      LIMIT $4`),
+    places: `SELECT ${placeColumns} FROM ${messages} WHERE ${own} AND position = ANY ($2::text::bigint[])`,
     unclaim: `UPDATE ${messages} SET due_ms = 0, attempts = attempts - 1, running = false
-      WHERE ${own} AND position = ANY ($2::text::bigint[]) AND running AND due_ms = $3`,
+      WHERE ${own} AND position = ANY ($2::text::bigint[]) AND running AND due_ms = $3 RETURNING ${placeColumns}`,
     retry: `UPDATE ${messages} SET due_ms = (r->4)::bigint, attempts = (r->5)::int, failures = r->>6,
         route = coalesce(r->>7, route), priority = coalesce((r->>8)::int, priority), running = (r->9)::boolean,
         run_at_ms = coalesce((r->>10)::bigint, run_at_ms), ordering_key = coalesce(r->>11, ordering_key),
@@ -278,7 +304,7 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
       FROM jsonb_array_elements($2::text::jsonb) AS r
       WHERE position = ANY ($3::text::bigint[]) AND position = (r->0)::bigint AND id = coalesce(r->>1, id)
         AND attempts = coalesce((r->>2)::int, attempts) AND due_ms <= coalesce((r->>3)::bigint, due_ms)
-      RETURNING position`,
+      RETURNING ${placeColumns}`,
     // Skips locked rows, because waiting for them could deadlock with a batch of acks.
     renew: `WITH renewed AS (UPDATE ${messages} SET due_ms = $4 WHERE position = ANY (ARRAY(
         SELECT position FROM ${messages} WHERE position = ANY ($2::text::bigint[])
@@ -304,7 +330,7 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
     advance: `UPDATE ${messages} SET due_ms = 0, parked = false WHERE parked AND position = ANY (ARRAY(
       SELECT (SELECT position FROM ${messages} WHERE ${givenKey} ORDER BY position LIMIT 1)
       FROM jsonb_array_elements($2::text::jsonb) AS r
-      WHERE NOT EXISTS (SELECT FROM ${messages} WHERE ${givenKey} AND running)))`,
+      WHERE NOT EXISTS (SELECT FROM ${messages} WHERE ${givenKey} AND running))) RETURNING ${placeColumns}`,
     // The last condition is not parallel safe, which keeps this background scan to one of the server's cores.
     count: `SELECT application, ${state} AS state, count(*) AS count, min(coalesce(run_at_ms, accepted_ms)) AS oldest
         FROM ${messages} WHERE ${own} GROUP BY 1, 2
@@ -323,7 +349,7 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
     cancel: `DELETE FROM ${messages} WHERE ${own} AND id = $2 AND NOT running
       RETURNING application, ordering_key`,
     reschedule: `UPDATE ${messages} SET ${rescheduling}
-      WHERE ${own} AND id = $2 AND NOT running RETURNING position`,
+      WHERE ${own} AND id = $2 AND NOT running RETURNING ${placeColumns}`,
     // Any running node makes due jobs ready. The table of nodes counts only where this cluster uses it too.
     abandoned: `WITH RECURSIVE clusters (name) AS (SELECT ''::text COLLATE "C" UNION ALL
         SELECT least(${nextCluster('due_ms > 0')}, ${nextCluster('due_ms = 0 AND expires_ms >= 0')})

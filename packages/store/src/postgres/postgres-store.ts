@@ -25,6 +25,7 @@ import {
   type StoreSql,
   storeSql,
 } from './postgres-sql.ts'
+import { cursorSql } from './queue-cursor-sql.ts'
 import { checkClient, isInTransaction, type SqlRow, withOptionalRows } from './sql-client.ts'
 import { WriteBatcher } from './write-batcher.ts'
 
@@ -100,6 +101,8 @@ export class PostgresStore implements MessageStore {
       connection,
       cluster,
       sql: queueSql(schema, features),
+      cursorSql: cursorSql(schema),
+      hasRecords: features.hasRecords,
       hasWorkers: features.hasWorkers,
       sharedId,
       counted: (counts, bytes) => {
@@ -232,6 +235,7 @@ export class PostgresStore implements MessageStore {
       wanted,
     ])
     this.#stats.pending -= gone.length
+    if (gone[0]?.woken) await this.queues?.announce(gone[0].woken as string)
     await this.queues?.advanceKeys(gone)
     const ids = new Map(gone.map((row) => [Number(row.position), row.id]))
     return acks.map(
