@@ -132,17 +132,23 @@ const clusterSizes = {
   'cluster-50': 50,
   'cluster-100': 100,
 }
-const clusterCases = Object.entries(clusterSizes).map(
-  ([name, nodes]): Case => ({
-    name,
-    subject: 'cluster',
+const clusterCases = Object.values(clusterSizes).map((nodes) => clusterCase('cluster', nodes))
+
+/** `tls-cluster` is the control, with the same traffic on bare TLS sockets. */
+export function clusterCase(
+  subject: 'cluster' | 'tls-cluster',
+  nodes: number,
+): Case & { readonly work: { readonly kind: 'cluster' } } {
+  return {
+    name: `${subject}-${nodes}`,
+    subject,
     group: 'cluster',
     isPeer: false,
     isLong: nodes > 10,
     unit: 'msg/s',
     work: { kind: 'cluster', ms: roundMs, nodes },
-  }),
-)
+  }
+}
 
 const overLink = { oneway, 'request-64': requests(64), 'request-16k': requests16k }
 const typedOverLink = { ...overLink, 'contract-64': contract }
@@ -262,6 +268,7 @@ export const cases: readonly Case[] = [
   ...linkCases,
   ...restCases(''),
   ...clusterCases,
+  ...[3, 100].map((nodes) => clusterCase('tls-cluster', nodes)),
   ...casesOf('streams-quic', messages),
   ...casesOf('streams-h2', messages),
   ...casesOf('messaging-inside', messages),

@@ -3,6 +3,15 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Node } from 'nodosum'
 import { Arrivals } from './arrivals.ts'
 import { handleCommands } from './child.ts'
+import {
+  payloadBytes as bytes,
+  connectsInFlight,
+  peersToContact,
+  sendRoundRobin,
+  type TrafficCommand,
+  type TrafficReply,
+  usageReply,
+} from './cluster-traffic.ts'
 import { runWork } from './run-work.ts'
 import { median } from './statistics.ts'
 
@@ -40,11 +49,6 @@ export type Command =
    * one.
    */
   | { readonly command: 'connect'; readonly pauseMs: number }
-  | { readonly command: 'usage' }
-  /** Sends to all peers round-robin. */
-  | { readonly command: 'send'; readonly ms: number }
-  /** Responds when this many messages have arrived since the start. */
-  | { readonly command: 'expect'; readonly total: number }
   /** Reports the outcomes of the messages. */
   | { readonly command: 'account' }
   /** Sends requests to the given node, 64 in flight. */
@@ -53,23 +57,11 @@ export type Command =
   | ({ readonly command: 'pace' } & Pace)
   /** Reads the metrics, as Prometheus does. */
   | { readonly command: 'scrape' }
-  | { readonly command: 'close' }
+  | TrafficCommand
 
 /** A response from the process. */
 export type Reply =
-  | { readonly reply: 'ready' | 'done' }
-  | {
-      readonly reply: 'usage'
-      readonly cpuUs: number
-      readonly rssBytes: number
-      readonly connections: number
-    }
-  | {
-      readonly reply: 'sent'
-      readonly startedNs: bigint
-      readonly counts: ReadonlyMap<string, number>
-    }
-  | { readonly reply: 'received'; readonly atNs: bigint }
+  | TrafficReply
   | {
       readonly reply: 'account'
       readonly arrived: number
@@ -85,8 +77,6 @@ export type Reply =
 
 const [nodeId = '', entry = ''] = process.argv.slice(2)
 const { createNode, metricsText }: typeof import('nodosum') = await import(entry)
-const bytes = 128
-const connectsInFlight = 4
 /** All processes of a large cluster share a few cores. */
 const connectTimeoutMs = 60_000
 const done = { reply: 'done' } as const
@@ -142,11 +132,8 @@ async function see(self: Node, members: number): Promise<void> {
   off()
 }
 
-/** Each node contacts half of the ring, which gives one connection per pair. */
 async function connectToPeers(self: Node, pauseMs: number): Promise<void> {
-  const ring = [self.id, ...othersOf(self)].sort()
-  const at = ring.indexOf(self.id) + 1
-  const next = [...ring, ...ring].slice(at, at + (ring.length >> 1))
+  const next = peersToContact(self.id, othersOf(self))
   const application = self.application('benchmark')
   const one = async (): Promise<void> => {
     for (let to = next.pop(); to !== undefined; to = next.pop()) {
@@ -203,30 +190,12 @@ async function handle(command: Command): Promise<Reply | null> {
     case 'connect':
       await connectToPeers(node, command.pauseMs)
       return done
-    case 'usage': {
-      const { user, system } = process.cpuUsage()
-      const connections = node.metrics().connections.connections.length
-      const rssBytes = process.memoryUsage.rss()
-      return { reply: 'usage', cpuUs: user + system, rssBytes, connections }
-    }
-    case 'send': {
-      const others = othersOf(node).map((to) => ({ to, count: 0 }))
-      let turn = 0
-      const send = (): Promise<unknown> | undefined => {
-        const other = others[turn++ % others.length] as { to: string; count: number }
-        other.count += 1
-        return application.trySend(other.to, payload) === 'accepted'
-          ? undefined
-          : application.send(other.to, payload)
-      }
-      const close = async (): Promise<void> => undefined
-      const { startedNs } = await runWork(
-        { send, close },
-        { kind: 'oneway', ms: command.ms, bytes },
+    case 'usage':
+      return usageReply(node.metrics().connections.connections.length)
+    case 'send':
+      return sendRoundRobin(othersOf(node), command.ms, (to, body) =>
+        application.trySend(to, body) === 'accepted' ? undefined : application.send(to, body),
       )
-      const counts = new Map(others.map(({ to, count }) => [to, count]))
-      return { reply: 'sent', startedNs, counts }
-    }
     case 'expect':
       return { reply: 'received', atNs: await arrivals.all(command.total) }
     case 'account': {

@@ -1,39 +1,91 @@
 /**
- * Repeats a cluster case and reports the false deaths of each round: `cluster-rounds.ts <nodes> <rounds>`.
- * Unlike `npm run bench`, it continues after a round that fails.
+ * Alternates rounds of a cluster and of its control: `cluster-rounds.ts <nodes> <rounds> [--built] [--save]`.
+ * It fails unless every round completes without a false death. Unlike `npm run bench`, it continues after a round
+ * that fails. `--built` skips the build of the packages.
  */
-import { cases } from './cases.ts'
+import { parseArgs } from 'node:util'
+import { type Case, clusterCase } from './cases.ts'
 import { clusterRound } from './cluster.ts'
+import { clusterPage } from './cluster-page.ts'
+import { machine } from './machine.ts'
+import type { Round } from './pair.ts'
 import { buildPackages } from './prepare.ts'
+import { saveCluster } from './report.ts'
+import { type CaseResult, summarize } from './statistics.ts'
+import { tlsClusterRound } from './tls-cluster.ts'
 
-const [nodes = '100', roundsText = '5'] = process.argv.slice(2)
-const rounds = Number(roundsText)
-const work = cases.find(({ name }) => name === `cluster-${nodes}`)?.work
-if (work?.kind !== 'cluster') throw new Error(`there is no benchmark case cluster-${nodes}`)
-if (!Number.isInteger(rounds) || rounds < 1) throw new Error(`invalid round count ${roundsText}`)
+const { values: flags, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { built: { type: 'boolean', default: false }, save: { type: 'boolean' } },
+})
+const [nodes = 100, rounds = 5] = positionals.map(Number)
+if (!Number.isInteger(nodes) || nodes < 2) throw new Error(`invalid node count ${positionals[0]}`)
+if (!Number.isInteger(rounds) || rounds < 1)
+  throw new Error(`invalid round count ${positionals[1]}`)
+const cluster = clusterCase('cluster', nodes)
+const control = clusterCase('tls-cluster', nodes)
 
-buildPackages()
-let clean = 0
-for (let round = 1; round <= rounds; round++) {
+/** Runs a round and prints its outcome. Resolves to null if it fails. */
+async function attempt(
+  label: string,
+  run: (onFalseDeath: (nodeId: string) => void) => Promise<Round>,
+): Promise<Round | null> {
   const startMs = performance.now()
-  const seconds = (): number => Math.round((performance.now() - startMs) / 1_000)
-  const deaths: { readonly nodeId: string; readonly atSeconds: number }[] = []
-  const result = await clusterRound(work, (nodeId) => {
-    deaths.push({ nodeId, atSeconds: seconds() })
-  }).then(
-    ({ value = 0, more }) => ({
-      isComplete: true,
-      text: `${Math.round(value)} msg/s, full mesh after ${Math.round(more.allConnectedS ?? 0)} s`,
-    }),
-    (error: unknown) => ({ isComplete: false, text: `FAILED: ${error}` }),
-  )
-  const victims = new Set(deaths.map(({ nodeId }) => nodeId)).size
-  const detail =
-    victims === 0 ? '' : ` of ${victims} nodes, the first after ${deaths[0]?.atSeconds} s`
-  console.log(
-    `round ${round} (${seconds()} s): ${deaths.length} false deaths${detail}; ${result.text}`,
-  )
-  if (result.isComplete && deaths.length === 0) clean += 1
+  const print = (text: string): void =>
+    console.log(`${label}, ${Math.round((performance.now() - startMs) / 1_000)} s: ${text}`)
+  const victims = new Set<string>()
+  try {
+    const round = await run((nodeId) => {
+      if (!victims.has(nodeId)) print(`FALSE DEATH of ${nodeId}`)
+      victims.add(nodeId)
+    })
+    const { allConnectedS = 0, firstPerSecond = 0, laterPerSecond = 0 } = round.more
+    print(
+      `full mesh after ${allConnectedS.toFixed(1)} s, ${Math.round(firstPerSecond)} msg/s, later ${Math.round(laterPerSecond)}`,
+    )
+    return round
+  } catch (error) {
+    print(`FAILED: ${error}`)
+    return null
+  }
 }
-console.log(`${clean} of ${rounds} rounds completed without a false death`)
+
+function withSeries(one: Case, done: readonly Round[]): CaseResult {
+  const seriesOf = (key: string): number[] => done.map(({ more }) => more[key] ?? Number.NaN)
+  const series = Object.keys(done[0]?.more ?? {}).map((key) => [key, seriesOf(key)])
+  return summarize(one, seriesOf('firstPerSecond'), Object.fromEntries(series))
+}
+
+buildPackages({ hasLibraries: flags.built })
+// Read the commit now, because the work tree may change during a long run.
+const measuredOn = machine()
+const ours: Round[] = []
+const bare: Round[] = []
+for (let round = 1; round <= rounds; round++) {
+  const own = await attempt(`round ${round} of ${cluster.name}`, (onFalseDeath) =>
+    clusterRound(cluster.work, onFalseDeath),
+  )
+  if (own === null) continue
+  const other = await attempt(`round ${round} of ${control.name}`, () =>
+    tlsClusterRound(control.work),
+  )
+  if (other === null) continue
+  ours.push(own)
+  bare.push(other)
+}
+
+const report = {
+  machine: measuredOn,
+  cases: [withSeries(cluster, ours), withSeries(control, bare)],
+}
+if (ours.length > 0) console.log(`\n${clusterPage(report)}\n`)
+const clean = ours.filter(({ more }) => more.falseDeaths === 0).length
+console.log(
+  `${clean} of ${rounds} rounds completed without a false death; the floor is all of them`,
+)
 if (clean < rounds) process.exitCode = 1
+// A table of only the completed rounds would hide the others.
+if (flags.save)
+  console.log(
+    ours.length === rounds ? `wrote ${saveCluster(report)}` : 'not saved, because a round failed',
+  )

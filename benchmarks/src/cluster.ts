@@ -1,19 +1,33 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { TrafficCommand, TrafficReply } from './cluster-traffic.ts'
 import { loopbackBytes } from './loopback-bytes.ts'
 import type { Round } from './pair.ts'
 import { type ForAll, type Member, RunningCluster } from './running-cluster.ts'
 import { median } from './statistics.ts'
 import type { Work } from './subject.ts'
 
+export type ClusterWork = Extract<Work, { readonly kind: 'cluster' }>
+
+/** A node, or a process of the control. */
+interface Sender {
+  request<Kind extends TrafficReply['reply']>(
+    command: TrafficCommand,
+    kind: Kind,
+  ): Promise<Extract<TrafficReply, { reply: Kind }>>
+}
+
+/** The number of bursts after the first, which opens the lanes and runs code that is not compiled yet. */
+const laterBursts = 2
+
 /**
  * Starts a cluster with one process per node, measures it, and stops it. The result is the total number of
- * messages per second.
+ * messages per second in the first burst.
  *
  * Call `buildPackages()` first. Messages are sent for `ms`. Before that, the processes idle for five times as
  * long, which equals the ping interval.
  */
 export async function clusterRound(
-  { nodes, ms }: Extract<Work, { readonly kind: 'cluster' }>,
+  { nodes, ms }: ClusterWork,
   onFalseDeath?: (nodeId: string) => void,
 ): Promise<Round> {
   let falseDeaths = 0
@@ -27,18 +41,22 @@ export async function clusterRound(
     },
   })
   const { members, all, startTimes } = cluster
-  const resting = await rest(all, ms * 5)
+  const resting = await measureRest(all, ms * 5)
   const scraped = await members.get('node-1')?.request({ command: 'scrape' }, 'scraped')
   const scrapeMs = scraped?.ms ?? Number.NaN
   const requestCpuUs = await costOfRequests(members, ms)
-  const { seconds, count, cpuUs } = await sendToAll(all, ms)
-  const more = { ...startTimes, ...resting, scrapeMs, requestCpuUs, falseDeaths }
-  return { seconds, count, cpuUs, value: count / seconds, more }
+  const round = await measureTraffic(all, ms).catch(async (cause: unknown) => {
+    throw new Error(`${cause}. ${await describeOutcomes(all)}`, { cause })
+  })
+  return {
+    ...round,
+    more: { ...startTimes, ...resting, ...round.more, scrapeMs, requestCpuUs, falseDeaths },
+  }
 }
 
 /** The median resource usage of an idle process. */
-async function rest(
-  all: ForAll,
+export async function measureRest(
+  all: ForAll<Sender>,
   ms: number,
 ): Promise<{ restingMiB: number; restingCorePercent: number; restingBytesPerS: number }> {
   const before = await all((member) => member.request({ command: 'usage' }, 'usage'))
@@ -66,9 +84,29 @@ async function costOfRequests(members: ReadonlyMap<string, Member>, ms: number):
   return ((await used()) - before) / (requested?.count ?? Number.NaN)
 }
 
+/** All processes send to all others in bursts of `ms`. A burst lasts until its last message has arrived. */
+export async function measureTraffic(all: ForAll<Sender>, ms: number): Promise<Round> {
+  const totals = new Map<string, number>()
+  const first = await sendToAll(all, ms, totals)
+  const later = { count: 0, seconds: 0 }
+  for (let burst = 0; burst < laterBursts; burst += 1) {
+    const { count, seconds } = await sendToAll(all, ms, totals)
+    later.count += count
+    later.seconds += seconds
+  }
+  const value = first.count / first.seconds
+  return {
+    ...first,
+    value,
+    more: { firstPerSecond: value, laterPerSecond: later.count / later.seconds },
+  }
+}
+
+/** @param totals the messages sent to each process so far, to which this burst is added */
 async function sendToAll(
-  all: ForAll,
+  all: ForAll<Sender>,
   ms: number,
+  totals: Map<string, number>,
 ): Promise<{ seconds: number; count: number; cpuUs: number }> {
   const used = async (): Promise<number> => {
     const usages = await all((member) => member.request({ command: 'usage' }, 'usage'))
@@ -76,18 +114,17 @@ async function sendToAll(
   }
   const before = await used()
   const sent = await all((member) => member.request({ command: 'send', ms }, 'sent'))
-  const totals = new Map<string, number>()
   for (const { counts } of sent) {
     for (const [to, count] of counts) totals.set(to, (totals.get(to) ?? 0) + count)
   }
   const arrivals = await all((member, id) =>
     member.request({ command: 'expect', total: totals.get(id) ?? 0 }, 'received'),
-  ).catch(async (cause: unknown) => {
-    throw new Error(`${cause}. ${await describeOutcomes(all)}`, { cause })
-  })
+  )
   const startedNs = Math.min(...sent.map((one) => Number(one.startedNs)))
   const endedNs = Math.max(...arrivals.map(({ atNs }) => Number(atNs)))
-  const count = [...totals.values()].reduce((sum, one) => sum + one, 0)
+  const count = sent
+    .flatMap(({ counts }) => [...counts.values()])
+    .reduce((sum, one) => sum + one, 0)
   return { seconds: (endedNs - startedNs) / 1e9, count, cpuUs: (await used()) - before }
 }
 

@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { comparedWith } from './cases.ts'
 import { chartOf } from './chart.ts'
+import { clusterPage } from './cluster-page.ts'
 import { headlinePage, headlineSummary } from './headline.ts'
 import { jobsPage } from './jobs/jobs-page.ts'
 import { redisPage } from './redis/redis-page.ts'
@@ -76,6 +77,17 @@ export function saveRedis(report: Report): string {
 }
 
 /**
+ * Replaces the saved results of `cluster-rounds.ts` and their table.
+ *
+ * @returns the path of the results file
+ */
+export function saveCluster(report: Report): string {
+  const file = saveResults('cluster', report)
+  replaceSection('README.md', '100 5', clusterPage(report), 'benchmarks/src/cluster-rounds.ts')
+  return file
+}
+
+/**
  * Updates the constants of `nodosum capacity` that this run measured.
  *
  * @returns the path of the file
@@ -102,10 +114,15 @@ function saveResults(name: string, report: Report): string {
 }
 
 /** Replaces the text between the two comments that mark the results of a flag. */
-function replaceSection(page: string, flag: string, section: string): void {
+function replaceSection(
+  page: string,
+  flag: string,
+  section: string,
+  command = 'npm run bench --',
+): void {
   const file = join(folder, page)
   const text = readFileSync(file, 'utf8')
-  const mark = `<!-- results: npm run bench -- ${flag} --save -->`
+  const mark = `<!-- results: ${command} ${flag} --save -->`
   const start = text.indexOf(mark)
   const end = text.indexOf('<!-- end of results -->', start)
   if (start === -1 || end === -1) throw new Error(`${file} has no section marked ${mark}`)

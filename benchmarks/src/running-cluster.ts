@@ -9,8 +9,8 @@ import type { Command, Reply, Start, Variant } from './cluster-process.ts'
 import { identityOf } from './credentials.ts'
 
 export type Member = Child<Command, Reply>
-export type ForAll = <Result>(
-  request: (member: Member, id: string) => Promise<Result>,
+export type ForAll<Process = Member> = <Result>(
+  request: (member: Process, id: string) => Promise<Result>,
 ) => Promise<Result[]>
 
 interface ClusterOptions {
@@ -36,6 +36,17 @@ interface StartTimes {
  * each gets 2 % of a core, and some respond so late that they are declared failed.
  */
 const connectingNodesMax = 2 * availableParallelism()
+
+export async function connectInTurns<Process>(
+  processes: readonly Process[],
+  connect: (process: Process) => Promise<unknown>,
+): Promise<void> {
+  const waiting = [...processes]
+  const worker = async (): Promise<void> => {
+    for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) await connect(next)
+  }
+  await Promise.all(Array.from({ length: connectingNodesMax }, worker))
+}
 
 export class RunningCluster {
   /** By node id: `node-1`, `node-2`, … */
@@ -98,15 +109,8 @@ export class RunningCluster {
   }
 
   async #connectAll(pauseMs: number): Promise<void> {
-    const waiting = [...this.members.values()]
-    const { length } = waiting
-    const connectWorker = async (): Promise<void> => {
-      for (let member = waiting.pop(); member !== undefined; member = waiting.pop()) {
-        await member.request({ command: 'connect', pauseMs }, 'done', pauseMs * length)
-      }
-    }
-    await Promise.all(
-      Array.from({ length: pauseMs > 0 ? length : connectingNodesMax }, connectWorker),
-    )
+    const connect = (member: Member): Promise<unknown> =>
+      member.request({ command: 'connect', pauseMs }, 'done', pauseMs * this.members.size)
+    await (pauseMs > 0 ? this.all(connect) : connectInTurns([...this.members.values()], connect))
   }
 }
