@@ -62,6 +62,12 @@ export type StateStats = Counts<'entries' | 'entriesMax' | 'waiting' | 'uses' | 
     readonly expired?: number
   }
 
+type PeerStats = Counts<
+  'messagesSent' | 'messagesReceived' | 'requestsSent' | 'requestsReceived'
+> & {
+  readonly messagesDropped: Counts<string>
+}
+
 type Budget = Counts<'bytes' | 'bytesMax' | 'refused'>
 
 /**
@@ -70,6 +76,8 @@ type Budget = Counts<'bytes' | 'bytesMax' | 'refused'>
  */
 export interface MetricsSnapshot {
   readonly applications?: Readonly<Record<string, ApplicationStats>> | undefined
+  /** Traffic by peer, from `messaging.peers`, which limits their number. Null unless it is counted. */
+  readonly peers?: Readonly<Record<string, PeerStats>> | null | undefined
   /** By contract, then by topic. */
   readonly topics?: Readonly<Record<string, Readonly<Record<string, TopicStats>>>> | undefined
   /** State per key, by application. */

@@ -118,6 +118,7 @@ export function snapshotOf(options: {
   const budget = { bytes: 1_000, bytesMax: 1_000_000, refused: 0 }
   return {
     applications: Object.fromEntries(applications),
+    peers: null,
     topics: { 'application-1': { changed: topicStats } },
     state: { 'application-1': stateStats },
     memory: { heldBytes: 100, maxBytes: 1_000, refused: 0 },

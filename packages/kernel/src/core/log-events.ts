@@ -148,9 +148,9 @@ const events = {
   'lock.not_renewed': { levels: ['warn'], meaning: 'A lease renewal failed and will be retried.' },
   'lock.revoked': { levels: ['warn'], meaning: 'An operator revoked a lock through this node.' },
   'log.limited': {
-    levels: ['info', 'warn', 'error'],
+    levels: ['debug', 'info', 'warn', 'error'],
     meaning:
-      'The rate limit suppressed log lines of one event. Logged at the level of the suppressed lines.',
+      'The rate limit or `debugLogSampling` suppressed log lines of one event. Logged at the level of the suppressed lines.',
   },
   'member.alive': { levels: ['info'], meaning: 'A member is responding again.' },
   'member.draining': { levels: ['info'], meaning: 'A member is draining.' },

@@ -13,6 +13,9 @@ const countedMax = 256
 /** Maximum number of distinct lines per event and window. */
 const eventLinesMax = 100
 
+/** Beyond that limit, one debug line in this many is written. */
+const debugSampleInterval = 100
+
 interface Counted {
   readonly write: Write
   fields: LogFields
@@ -26,7 +29,10 @@ type Write = (fields: LogFields, message: string) => void
 
 /** The line count of one event in the current window. */
 interface EventLines {
+  readonly event: string
+  readonly isDebug: boolean
   count: number
+  suppressed: number
   /** The log method for the level of the event's most recent line. */
   write: Write
   readonly timer: TimerHandle
@@ -36,9 +42,11 @@ interface EventLines {
  * Deduplicates and rate-limits log lines. A warning or error is written at once. Its duplicates in the next
  * ten seconds collapse into one line, with the last duplicate's fields and a `repeated` count. Each event
  * writes at most 100 distinct lines per ten seconds, then the number of suppressed lines. Debug lines are
- * never limited.
+ * limited only with `samplesDebug`.
  */
 export class RepeatedLines {
+  /** Applies the limit per event to debug lines too, but still writes every 100th line beyond it. */
+  samplesDebug = false
   readonly #scheduler: Scheduler
   readonly #counted = new BoundedMap<string, Counted>(countedMax)
   readonly #events = new BoundedMap<string, EventLines>(countedMax)
@@ -50,13 +58,16 @@ export class RepeatedLines {
 
   /** Wraps a logger with deduplication. */
   of(logger: Logger): Logger {
+    const debug: Write = (fields, message) => logger.debug(fields, message)
     const info: Write = (fields, message) => logger.info(fields, message)
     const warn: Write = (fields, message) => logger.warn(fields, message)
     const error: Write = (fields, message) => logger.error(fields, message)
     return {
-      debug: (fields, message) => logger.debug(fields, message),
+      debug: (fields, message) => {
+        if (!this.samplesDebug || this.#admits(fields, debug, true)) debug(fields, message)
+      },
       info: (fields, message) => {
-        if (this.#isWithinLimit(fields, info)) info(fields, message)
+        if (this.#admits(fields, info)) info(fields, message)
       },
       warn: (fields, message) => this.#line('warn', warn, fields, message),
       error: (fields, message) => this.#line('error', error, fields, message),
@@ -73,31 +84,38 @@ export class RepeatedLines {
   close(): void {
     this.#isClosed = true
     for (const key of [...this.#counted.keys()]) this.#flush(key)
-    for (const event of [...this.#events.keys()]) this.#flushEvent(event)
+    for (const key of [...this.#events.keys()]) this.#flushEvent(key)
   }
 
-  /** Checks whether the event is still within its line limit. */
-  #isWithinLimit({ event }: LogFields, write: Write): boolean {
+  /** Counts a line of an event, and returns whether to write it. */
+  #admits({ event }: LogFields, write: Write, isDebug = false): boolean {
     if (typeof event !== 'string' || this.#isClosed) return true
-    const lines = this.#events.get(event)
-    if (lines !== undefined) {
-      lines.write = write
-      return ++lines.count <= eventLinesMax
+    // Debug lines are counted apart, so that they never use up the limit of an event's warnings.
+    const key = isDebug ? `debug ${event}` : event
+    const lines = this.#events.get(key)
+    if (lines === undefined) {
+      if (this.#events.isFull) return true
+      const timer = this.#scheduler.after(windowMs, () => this.#flushEvent(key))
+      return this.#events.set(key, { event, isDebug, count: 1, suppressed: 0, write, timer })
     }
-    if (this.#events.isFull) return true
-    const timer = this.#scheduler.after(windowMs, () => this.#flushEvent(event))
-    return this.#events.set(event, { count: 1, write, timer })
+    lines.write = write
+    lines.count += 1
+    if (lines.count <= eventLinesMax) return true
+    if (isDebug && lines.count % debugSampleInterval === 0) return true
+    lines.suppressed += 1
+    return false
   }
 
-  #flushEvent(event: string): void {
-    const lines = this.#events.get(event)
+  #flushEvent(key: string): void {
+    const lines = this.#events.get(key)
     if (lines === undefined) return
-    this.#events.delete(event)
+    this.#events.delete(key)
     lines.timer.cancel()
-    const repeated = lines.count - eventLinesMax
-    if (repeated <= 0) return
-    const fields = { event: 'log.limited', limited_event: event, repeated }
-    lines.write(fields, `suppressed ${repeated} more lines of ${event}`)
+    const { event, isDebug, suppressed } = lines
+    if (suppressed === 0) return
+    const fields = { event: 'log.limited', limited_event: event, repeated: suppressed }
+    const remedy = isDebug ? '; set debugLogSampling to false to log them all' : ''
+    lines.write(fields, `suppressed ${suppressed} more lines of ${event}${remedy}`)
   }
 
   #line(level: string, write: Write, fields: LogFields, message: string): void {
@@ -108,7 +126,7 @@ export class RepeatedLines {
       known.fields = fields
       return
     }
-    if (!this.#isWithinLimit(fields, write)) return
+    if (!this.#admits(fields, write)) return
     write(fields, message)
     if (this.#isClosed) return
     const first = this.#counted.oldestKey()

@@ -8,7 +8,7 @@ afterEach(() => void vi.useRealTimers())
 function watched() {
   const written: [string, LogFields][] = []
   const write = (fields: LogFields, message: string): void => void written.push([message, fields])
-  const target: Logger = { ...silentLogger, info: write, warn: write, error: write }
+  const target: Logger = { ...silentLogger, debug: write, info: write, warn: write, error: write }
   const lines = new RepeatedLines(systemScheduler())
   return { written, lines, logger: lines.of(target) }
 }
@@ -87,5 +87,34 @@ describe('a thousand different lines of one event', () => {
       'suppressed 50 more lines of dial.failed',
       { event: 'log.limited', limited_event: 'dial.failed', repeated: 50 },
     ])
+  })
+})
+
+describe('a thousand debug lines of one event', () => {
+  function flooded(samplesDebug: boolean) {
+    const { written, lines, logger } = watched()
+    lines.samplesDebug = samplesDebug
+    for (let each = 1; each <= 1_000; each++) logger.debug({ event: 'dial.failed' }, `${each}`)
+    return { written, logger }
+  }
+
+  it('are sampled after the first 100, followed by the suppressed count', () => {
+    const { written } = flooded(true)
+    vi.advanceTimersByTime(10_000)
+    expect(written.slice(98).map(([message]) => message)).toEqual([
+      ...'99 100 200 300 400 500 600 700 800 900 1000'.split(' '),
+      'suppressed 891 more lines of dial.failed; set debugLogSampling to false to log them all',
+    ])
+  })
+
+  it('hide neither a warning of that event nor another event', () => {
+    const { written, logger } = flooded(true)
+    logger.warn({ event: 'dial.failed' }, 'a warning')
+    logger.debug({ event: 'connection.open' }, 'another event')
+    expect(written.slice(-2).map(([message]) => message)).toEqual(['a warning', 'another event'])
+  })
+
+  it('are all written without sampling', () => {
+    expect(flooded(false).written).toHaveLength(1_000)
   })
 })

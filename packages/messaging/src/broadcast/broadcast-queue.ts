@@ -280,7 +280,7 @@ export class BroadcastQueue {
 
   #dropped(error: NodosumError, calledMs: number): void {
     const { application, traffic } = this.#handlers
-    traffic.dropped.add(error)
+    traffic.countDropped(this.lane.peer, error)
     this.#gaps.missed(calledMs, this.#bootId())
     this.#links.reportDropped(application, this.lane.peer, error.code)
   }

@@ -12,6 +12,7 @@ import { MemoryBudget } from '../overload/memory-budget.ts'
 import type { AccessRules, Sessions } from '../ports.ts'
 import type { KeyGate } from '../routing/key-gate.ts'
 import { CanaryCounters } from '../stats/canary-counters.ts'
+import type { PeerTraffic } from '../stats/peer-traffic.ts'
 import { GapListeners } from './gap-listeners.ts'
 import { HandledMessages } from './handled-messages.ts'
 import { IdempotentCalls } from './idempotent-calls.ts'
@@ -42,6 +43,8 @@ export interface Environment extends NodeContext {
   readonly middleware: HandlerMiddleware | null
   /** Null without outgoing middleware. */
   readonly outgoing: OutgoingChain | null
+  /** Null unless traffic is counted by peer. */
+  readonly peers: PeerTraffic | null
   /** Null if access control is off. */
   access: AccessRules | null
   /** Null if tracing is off. */
@@ -49,7 +52,8 @@ export interface Environment extends NodeContext {
 }
 
 export function createEnvironment(
-  given: NodeContext & Pick<Environment, 'controlCodec' | 'outbox' | 'middleware' | 'outgoing'>,
+  given: NodeContext &
+    Pick<Environment, 'controlCodec' | 'outbox' | 'middleware' | 'outgoing' | 'peers'>,
   sessions: Sessions,
   isControl: (application: string) => boolean,
 ): Environment {

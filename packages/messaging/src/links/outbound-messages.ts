@@ -131,6 +131,8 @@ export class OutboundMessages {
       this.#lastBroadcast = lane.sequence
     }
     this.#traffic.payloadBytes.add(bytes.length)
+    if ((marks & envelopeBit.gap) === 0)
+      this.#traffic.peers?.count(this.#channel.session.peer, 'messagesSent')
     // Sample one message at a time, so the clock is read once per batch of confirmations.
     if (this.#timed === 0) {
       this.#timed = lane.sequence
@@ -225,9 +227,9 @@ export class OutboundMessages {
   }
 
   #reportUndelivered(sequence: number, error: NodosumError): void {
-    this.#traffic.dropped.add(error)
     const messageId = this.#idPrefix + sequence
     const to = this.#channel.session.peer
+    this.#traffic.countDropped(to, error)
     this.#undelivered({ application: this.application, messageId, to, code: error.code })
   }
 }

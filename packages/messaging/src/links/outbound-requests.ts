@@ -22,6 +22,7 @@ import type { PeerChannel } from '../session/peer-channel.ts'
 import { timestampIntervalMs } from '../session/session-clock.ts'
 import type { DeliveryCounters } from '../stats/delivery-ledger.ts'
 import type { OldestRequests } from '../stats/oldest-requests.ts'
+import type { PeerTraffic } from '../stats/peer-traffic.ts'
 import { envelopeBit, withTimestamp } from '../wire/envelope.ts'
 import { decodeFailure, type Failure, messageFrame } from '../wire/message-frames.ts'
 import { type TimedCall, TimedCalls } from './timed-calls.ts'
@@ -54,6 +55,7 @@ export class OutboundRequests {
   readonly #clock: Clock
   readonly #idPrefix: string
   readonly #counters: DeliveryCounters
+  readonly #peers: PeerTraffic | null
   readonly #codec: PayloadCodec
   readonly #limit: SizeLimit
   readonly #pending: TimedCalls<Attempt>
@@ -77,6 +79,7 @@ export class OutboundRequests {
     this.lane = lane
     this.#channel = channel
     this.#counters = traffic.requests
+    this.#peers = traffic.peers
     this.#codec = codec
     this.#isControl = policy.isControl
     this.#limit = channel.sizeLimit(policy)
@@ -164,6 +167,7 @@ export class OutboundRequests {
     }
     buffer.set(bytes, at)
     this.#counters.accepted += 1
+    this.#peers?.count(this.session.peer, 'requestsSent')
     attempt.sequence = lane.sequence
     attempt.untilMs = nowMs + attempt.timeoutMs
     this.#pending.add(attempt, attempt.timeoutMs)

@@ -40,6 +40,7 @@ type HandlersDependencies = Pick<
   | 'middleware'
   | 'outgoing'
   | 'options'
+  | 'peers'
   | 'scheduler'
   | 'turn'
 >
@@ -58,7 +59,7 @@ export class Handlers {
   readonly application: ApplicationId
   readonly policy: ApplicationPolicy
   readonly codec: PayloadCodec
-  readonly traffic: ApplicationTraffic = new ApplicationTraffic()
+  readonly traffic: ApplicationTraffic
   readonly failures: HandlerFailures
   /** The typed calls behind `context.node`. */
   readonly node: TypedCalls & PublishCall & EnqueueCall
@@ -99,6 +100,7 @@ export class Handlers {
     this.policy = policy
     this.codec = policy.isControl ? deps.controlCodec : deps.codec
     this.node = node
+    this.traffic = new ApplicationTraffic(policy.isControl ? null : deps.peers)
     this.failures = new HandlerFailures(deps.scheduler, () => this.busy)
     this.middleware = policy.isControl ? null : deps.middleware
     this.outgoing = policy.isControl ? null : deps.outgoing

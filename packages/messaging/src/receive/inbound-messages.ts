@@ -108,7 +108,11 @@ export class InboundMessages {
     if (this.#handlers.messagesAreFull && this.#hold(sequence, bytes.subarray(start, end))) return
     this.#started(sequence)
     const isNotice = (bits & envelopeBit.gap) !== 0
-    if (!isNotice) this.#handlers.traffic.messages.received += 1
+    if (!isNotice) {
+      const { messages, peers } = this.#handlers.traffic
+      messages.received += 1
+      peers?.count(this.#channel.session.peer, 'messagesReceived')
+    }
     let at = start + 1
     let envelope = plainEnvelope
     if ((bits & envelopeBit.headers) !== 0) {

@@ -267,6 +267,7 @@ export class InboundRequests {
     const envelope = hasHeaders ? this.#headers.decode(reader, bytes) : plainEnvelope
     if (reader.failed) return this.channel.broken('malformed request headers')
     handlers.traffic.requests.received += 1
+    handlers.traffic.peers?.count(this.channel.session.peer, 'requestsReceived')
     handlers.failures.called(envelope.method)
     const { memory, scheduler } = this.deps
     const nowMs = scheduler.nowMs()

@@ -302,7 +302,7 @@ export class KeyedSends {
 
   #report({ id }: Message, to: NodeId, error: NodosumError): void {
     const { application, traffic } = this.#handlers
-    traffic.dropped.add(error)
+    traffic.countDropped(to, error)
     this.#links.reportUndelivered({ application, messageId: id as string, to, code: error.code })
   }
 }

@@ -43,6 +43,8 @@ export interface MessagingDependencies {
   identity?: () => string
   /** The cluster in which state per key moves. If omitted, applications cannot have a state. */
   cluster?: StateCluster
+  /** Counts messages and requests by peer. Default: false. */
+  peerMetrics?: boolean | undefined
   middleware?: readonly Middleware[] | undefined
   outgoingMiddleware?: readonly OutgoingMiddleware[] | undefined
   onError?: ErrorHook | undefined

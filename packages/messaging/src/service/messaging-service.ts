@@ -46,6 +46,7 @@ import { StateRegistry } from '../state/state-registry.ts'
 import type { CanaryCounts, CanaryWatch } from '../stats/canary-counters.ts'
 import { joinedTracing } from '../stats/joined-tracing.ts'
 import type { PendingRequest } from '../stats/oldest-requests.ts'
+import { PeerTraffic, type PeerTrafficSnapshot } from '../stats/peer-traffic.ts'
 import { LazyTopics, loadTopics } from '../topics/lazy-topics.ts'
 import { topicsApplication } from '../wire/topics-application.ts'
 import { ApplicationTable } from './application-table.ts'
@@ -119,8 +120,12 @@ export class MessagingService {
     this.#durable = outbox
     const { middleware = [], outgoingMiddleware = [], onError } = options
     const hasHooks = middleware.length > 0 || onError !== undefined
+    // A client has a session, but is not a member.
+    const isPresent = (peer: NodeId): boolean =>
+      directory.isPresent(peer) || sessions.get(peer) !== null
     const parts = {
       outbox,
+      peers: options.peerMetrics === true ? new PeerTraffic(scheduler, isPresent) : null,
       controlCodec: new PayloadCodec(controlLimits(limits)),
       middleware: hasHooks ? new HandlerMiddleware({ middleware, onError, codec, logger }) : null,
       outgoing: outgoingMiddleware.length > 0 ? new OutgoingChain(outgoingMiddleware) : null,
@@ -341,6 +346,7 @@ export class MessagingService {
     const { bytes, maxBytes } = this.#environment.broadcasts
     tables.add('queued_broadcast_bytes', { size: bytes, max: maxBytes })
     this.#environment.keyed.countTables(tables)
+    this.#environment.peers?.countTables(tables)
     this.#durable.countTables(tables)
     this.#jobs.countTables(tables)
     this.#links.countTables(tables)
@@ -371,6 +377,11 @@ export class MessagingService {
   /** Reports the methods whose handlers throw on most calls, and the state callbacks that are stuck. */
   handlerHealth(): HealthCheck {
     return this.#applications.health(this.states.problems())
+  }
+
+  /** Traffic by peer; null without `peerMetrics`. */
+  get peers(): Record<string, PeerTrafficSnapshot> | null {
+    return this.#environment.peers?.snapshot() ?? null
   }
 
   /** Memory held by in-flight messages and requests. */
@@ -449,6 +460,7 @@ export class MessagingService {
       this.#links.close(error)
       this.topics.close()
       this.#environment.waits.close(error)
+      this.#environment.peers?.close()
       for (const { application, handlers } of this.#applications.all) {
         application.flushAll(error)
         handlers.policy.breakers.close()

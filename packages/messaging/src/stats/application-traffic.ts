@@ -4,10 +4,12 @@ import {
   type HistogramSnapshot,
   isNodosumError,
   latencyBoundsMs,
+  type NodeId,
   type StoredMessage,
   sizeBoundsBytes,
 } from '@nodosum/kernel'
 import { type DeliveryCounters, newDeliveryCounters } from './delivery-ledger.ts'
+import type { PeerTraffic } from './peer-traffic.ts'
 
 /** Cumulative counters for messages, excluding requests. */
 export interface MessageSnapshot {
@@ -36,12 +38,23 @@ export interface MessageSnapshot {
 export class ApplicationTraffic {
   readonly messages: DeliveryCounters = newDeliveryCounters()
   readonly requests: DeliveryCounters = newDeliveryCounters()
-  readonly dropped: ErrorCounts = new ErrorCounts()
   readonly payloadBytes: Histogram = new Histogram(sizeBoundsBytes)
   readonly latencyMs: Histogram = new Histogram(latencyBoundsMs)
+  /** Null unless the node counts by peer, and for internal applications. */
+  readonly peers: PeerTraffic | null
+  readonly #dropped = new ErrorCounts()
   #notStored = 0
   /** Corrects `messages.accepted`, which includes a job only once its handler has succeeded. */
   #failedJobs = 0
+
+  constructor(peers: PeerTraffic | null) {
+    this.peers = peers
+  }
+
+  countDropped(to: NodeId, error: unknown): void {
+    this.#dropped.add(error)
+    this.peers?.countDropped(to, error)
+  }
 
   /** Counts a job as sent at its handler's first failure, and not again if a retry succeeds. */
   countJobAttempt({ failures }: StoredMessage, attempt: Promise<unknown>): void {
@@ -83,7 +96,7 @@ export class ApplicationTraffic {
       rejected,
       expired,
       unknown,
-      dropped: this.dropped.snapshot(),
+      dropped: this.#dropped.snapshot(),
       payloadBytes: this.payloadBytes.snapshot(),
       latencyMs: this.latencyMs.snapshot(),
     }

@@ -160,6 +160,7 @@ export class StreamLane {
     if (headers !== null) buffer.set(headers, at)
     buffer.set(payload.bytes, at + headerLength)
     this.#handlers.traffic.requests.accepted += 1
+    this.#handlers.traffic.peers?.count(this.#channel.session.peer, 'requestsSent')
     this.#unanswered += 1
     const host: ConsumerHost = {
       grant: (items, bytes) => this.#sendVarints(messageFrame.more, sequence, items, bytes),
@@ -300,6 +301,7 @@ export class StreamLane {
     const handlers = this.#handlers
     const { application } = handlers
     handlers.traffic.requests.received += 1
+    handlers.traffic.peers?.count(session.peer, 'requestsReceived')
     handlers.failures.called(envelope.method)
     const refuse = (failure: Failure): void => {
       const { method } = envelope

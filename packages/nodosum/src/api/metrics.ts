@@ -3,6 +3,7 @@ import type { MembershipCounters } from '@nodosum/membership'
 import type {
   ApplicationSnapshot,
   MemorySnapshot,
+  PeerTrafficSnapshot,
   StateStats,
   StoredSnapshot,
   TopicSnapshot,
@@ -61,6 +62,8 @@ export interface BudgetMetrics {
 /** A node's counters since start, and its current state. */
 export interface Metrics {
   readonly applications: Readonly<Record<string, ApplicationSnapshot>>
+  /** Traffic by peer; null without the `peerMetrics` option. */
+  readonly peers: Readonly<Record<string, PeerTrafficSnapshot>> | null
   /** The topics that this node has used, by contract and name. */
   readonly topics: Readonly<Record<string, Readonly<Record<string, TopicSnapshot>>>>
   /** Memory held by in-flight messages and requests. */
@@ -132,6 +135,7 @@ export function metricsOf(
   for (const owner of layers.tableOwners) owner.countTables(tables)
   return {
     applications: applicationsOf(messaging),
+    peers: messaging.peers,
     topics: messaging.topics.snapshot(),
     memory: messaging.memory,
     stored: messaging.stored,

@@ -207,9 +207,9 @@ export interface Node extends TypedCalls, TopicCalls, EnqueueCall {
    */
   reloadCertificates(identity?: IdentityOptions): Promise<void>
   /**
-   * Changes options at run time: `identity`, `access`, `revoked`, `tags`, `configVersion`, `logLevel`, and
-   * the `layers.messaging` options marked hot in the reference. You can pass the whole configuration;
-   * unchanged options are ignored. Applies all changes or none.
+   * Changes options at run time: `identity`, `access`, `revoked`, `tags`, `configVersion`, `logLevel`,
+   * `debugLogSampling`, and the `layers.messaging` options marked hot in the reference. You can pass the whole
+   * configuration; unchanged options are ignored. Applies all changes or none.
    *
    * @returns the paths of the changed options
    * @throws `CONFIG_INVALID` for invalid options or a change that needs a restart (`details.restart` lists

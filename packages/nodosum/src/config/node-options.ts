@@ -234,6 +234,13 @@ export interface NodeOptions {
   readonly logger?: Logger | undefined
   /** Level of the default logger. Conflicts with logger. Default: warn. */
   readonly logLevel?: LogLevel | undefined
+  /**
+   * Of each debug event, logs the first 100 lines in ten seconds, then every 100th, and then the number left out.
+   * If false, logs all debug lines. Default: true.
+   */
+  readonly debugLogSampling?: boolean | undefined
+  /** Also counts messages and requests by peer, for up to 128 peers (monitoring.md). Default: false. */
+  readonly peerMetrics?: boolean | undefined
   /** Opens the admin port, with the dashboard, probes, metrics and an HTTP API. Off by default. */
   readonly admin?: Partial<AdminOptions> | undefined
   /** Writes every security decision to a hash-chained, tamper-evident log file (audit.md). Off by default. */

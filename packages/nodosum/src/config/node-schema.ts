@@ -18,6 +18,7 @@ import {
   choice,
   defineOptions,
   duration,
+  flag,
   integer,
   type OptionTable,
   secretSource,
@@ -374,6 +375,15 @@ const table = defineOptions({
         values: ['debug', 'info', 'warn', 'error', 'silent'],
         description: 'Level of the default logger. Conflicts with logger. Default: warn.',
         reload: 'hot',
+      }).optional(),
+      debugLogSampling: flag({
+        description:
+          'Of each debug event, logs the first 100 lines in ten seconds, then every 100th, and then the number left out. If false, logs all debug lines. Default: true.',
+        reload: 'hot',
+      }).optional(),
+      peerMetrics: flag({
+        description:
+          'Also counts messages and requests by peer, for up to 128 peers (monitoring.md). Default: false.',
       }).optional(),
       admin: adminOptions.schema
         .optional()

@@ -36,6 +36,8 @@ export function redactedConfig(config: NodeConfig): Readonly<Record<string, unkn
     workers: config.workers,
     takeoverTimeoutMs: config.takeoverTimeoutMs,
     logLevel: config.logLevel,
+    debugLogSampling: config.debugLogSampling,
+    peerMetrics: config.peerMetrics,
     audit: config.audit,
     layers: config.layers,
     admin:

@@ -32,6 +32,7 @@ export interface Base {
   readonly scheduler: Scheduler
   readonly random: Random
   readonly logger: Logger
+  readonly logLimits: RepeatedLines
   readonly events: EventTap
   readonly cleanup: Cleanup
   /** Steps of a graceful close that need the node to still be a member. */
@@ -51,6 +52,7 @@ export function createBase(
   const { random } = ports
   const bootId = newBootId(random)
   const lines = new RepeatedLines(ports.scheduler)
+  lines.samplesDebug = config.debugLogSampling !== false
   cleanup.add(() => lines.close())
   const events = new EventTap(
     lines.of(adaptWinston(rootLogger).child({ cluster, node_id: nodeId })),
@@ -66,6 +68,7 @@ export function createBase(
     scheduler,
     random,
     logger,
+    logLimits: lines,
     events,
     cleanup,
     beforeLeave: new Cleanup(),

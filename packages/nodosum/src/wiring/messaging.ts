@@ -81,6 +81,7 @@ export function createMessaging(
     onlyEnqueues: () =>
       config.client === true ||
       (foreignMembers !== null && (!foreignMembers.hasChecked || foreignMembers.refusal !== null)),
+    peerMetrics: config.peerMetrics,
     middleware: config.middleware,
     outgoingMiddleware: config.outgoingMiddleware,
     onError: config.onError,

@@ -13,7 +13,7 @@ import {
  * Drop reasons whose series are initialized to zero. Prometheus sees no increase in a series that first
  * appears with a non-zero value, so it would miss the first failures after startup.
  */
-const droppedFromStart = {
+export const droppedFromStart: Readonly<Record<string, number>> = {
   backpressure: 0,
   delivery_unknown: 0,
   no_handler: 0,

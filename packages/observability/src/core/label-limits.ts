@@ -58,8 +58,8 @@ export class LabelLimits {
   }
 
   /** Returns a metric's samples, merging those whose label values exceed the cardinality limit. */
-  apply({ merge = 'sum' }: Metric, samples: readonly Sample[]): readonly Sample[] {
-    if (Object.values(this.overflowed).every((count) => count === 0)) return samples
+  apply({ merge = 'sum', isBounded }: Metric, samples: readonly Sample[]): readonly Sample[] {
+    if (isBounded || Object.values(this.overflowed).every((count) => count === 0)) return samples
     const merged = new Map<string, Sample>()
     for (const { labels, value } of samples) {
       const limited = Object.fromEntries(

@@ -6,6 +6,7 @@ import { jobMetrics } from './job-metrics.ts'
 import { LabelLimits } from './label-limits.ts'
 import { membershipMetrics } from './membership-metrics.ts'
 import { by, type Metric, type Reading, type Sample } from './metric.ts'
+import { peerMetrics } from './peer-metrics.ts'
 import { processMetrics } from './process-metrics.ts'
 import { quorumMetrics } from './quorum-metrics.ts'
 import { relayMetrics } from './relay-metrics.ts'
@@ -16,6 +17,7 @@ import { topicMetrics } from './topic-metrics.ts'
 /** All Nodosum metrics. */
 export const metricCatalog: readonly Metric[] = [
   ...applicationMetrics,
+  ...peerMetrics,
   ...connectionMetrics,
   ...relayMetrics,
   ...quorumMetrics,

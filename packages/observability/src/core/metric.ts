@@ -36,6 +36,8 @@ export interface Metric {
   readonly labels?: readonly string[]
   /** How values above a label's cardinality limit are merged. Default: `sum`. */
   readonly merge?: 'sum' | 'max'
+  /** Set if the source already limits the label values, so that they are not merged again. */
+  readonly isBounded?: boolean
   /**
    * How prom-client's `AggregatorRegistry` combines the values of several workers. `store` is `max` for a
    * shared store, otherwise `sum`. Default: `max` for a gauge, otherwise `sum`.
