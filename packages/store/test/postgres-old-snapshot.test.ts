@@ -32,9 +32,8 @@ async function openNode(schema: string, user: string) {
   onTestFinished(() => store.close())
   const claim = async (limit = 10, route = '') => {
     const terms = { nowMs: startMs, untilMs: startMs + 30_000, limit, bytesMax: 1_000_000 }
-    return (await store.due({ ...terms, queue: { application: 'shop', route } })).map(
-      ({ id }) => id,
-    )
+    const jobs = await store.due({ ...terms, queue: { application: 'shop', route } })
+    return jobs.map(({ id }) => id).sort()
   }
   return {
     ...{ store, statements, claim },
