@@ -10,7 +10,7 @@ const renewEveryMs = 10_000
 const retry = { kind: 'postponed', dueMs: 7, attempts: 1, failures: [] } as const
 
 /** Sets up an in-flight message in PostgreSQL under a lease, on virtual time. */
-async function delivering() {
+async function delivering(jobLeaseMs?: number) {
   const { pool } = await server()
   await createPostgresTables(pool)
   await pool.query('TRUNCATE nodosum.messages RESTART IDENTITY')
@@ -20,7 +20,7 @@ async function delivering() {
     queries.push(result)
     return result
   }
-  const store = await postgresStore({ query }).open()
+  const store = await postgresStore({ query }, { jobLeaseMs }).open()
   onTestFinished(() => store.close())
   const scheduler = simulatedScheduler()
   const lease = new Lease(
@@ -34,7 +34,7 @@ async function delivering() {
     const [claimed] = await store.due({
       queue,
       nowMs,
-      untilMs: nowMs + 30_000,
+      untilMs: lease.untilMs(nowMs),
       limit: 1,
       bytesMax: 99,
     })
@@ -44,8 +44,8 @@ async function delivering() {
   const claimed = await claim(0)
   void lease.renewDuring(claimed, new Promise(() => undefined))
   /** Resolves with the due time in the table after the next renewal. */
-  const renew = async (): Promise<number> => {
-    scheduler.runFor(renewEveryMs)
+  const renew = async (afterMs = renewEveryMs): Promise<number> => {
+    scheduler.runFor(afterMs)
     await Promise.all(queries)
     return Number((await pool.query('SELECT due_ms FROM nodosum.messages')).rows[0].due_ms)
   }
@@ -57,6 +57,28 @@ describe('a lease in PostgreSQL', () => {
     const { lease, claimed, renew } = await delivering()
     expect([await renew(), await renew()]).toEqual([40_000, 50_000])
     expect(await lease.settle(claimed, retry)).toBe(true)
+  })
+
+  it.each([
+    [6_000, 2_000],
+    [120_000, 10_000],
+  ])(
+    'of %i ms is renewed after %i ms, and binds a node with another jobLeaseMs',
+    async (leaseMs, afterMs) => {
+      const { pool, renew } = await delivering(leaseMs)
+      const other = await postgresStore(pool).open()
+      onTestFinished(() => other.close())
+      await renew(afterMs)
+      expect((await other.queues?.poll(afterMs + leaseMs - 1))?.ready).toEqual([])
+      expect((await other.queues?.poll(afterMs + leaseMs))?.ready).toMatchObject([
+        { route: 'lost' },
+      ])
+    },
+  )
+
+  it.each([30, 300_001, Number.NaN, '30000'])('cannot be %o', async (jobLeaseMs) => {
+    const { pool } = await server()
+    expect(() => postgresStore(pool, { jobLeaseMs } as never)).toThrow(/from 5000 to 300000/)
   })
 
   it('neither renews nor retries a message that another node has claimed', async () => {

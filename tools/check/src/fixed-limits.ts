@@ -378,12 +378,6 @@ const timeouts: typeof byPackage = {
   ],
   store: [
     [
-      'The lease of a job in PostgreSQL',
-      'Renewed while the job runs',
-      'postgres-store.ts',
-      'leaseMs',
-    ],
-    [
       'A PostgreSQL migration',
       '`postgres/schema.sql` does the same without a limit',
       'postgres-migrations.ts',

@@ -19,6 +19,10 @@ export class Cleaner {
   abandoned: readonly HealthProblem[] = []
   readonly #dependencies: CleanerDependencies
   readonly #tasks: Readonly<Record<string, () => Promise<unknown>>> = {
+    'wake the jobs whose ordering key is free': async () => {
+      const { store, scheduler } = this.#dependencies
+      await store.queues?.recoverKeys?.(Math.floor(scheduler.wallMs()))
+    },
     'delete old idempotency records': () => this.#pruneRecords(),
     'delete old dead letters': () => this.#pruneDeadLetters(),
     'delete old results': async () => {

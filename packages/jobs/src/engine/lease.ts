@@ -10,6 +10,8 @@ import type {
 const neverMs = Number.MAX_SAFE_INTEGER
 
 const renewalsPerLease = 3
+/** A renewal also finds the jobs that were stopped, which a long lease must not delay. */
+const renewalIntervalMaxMs = 10_000
 
 /** Renews the claims on in-flight messages, so that other nodes that share the store do not take them. */
 export class Lease {
@@ -48,7 +50,7 @@ export class Lease {
     this.#durationMs = store.leaseMs ?? neverMs
   }
 
-  /** Whether the leases may end before the next renewal. */
+  /** Whether two renewals in a row are unconfirmed, so that the leases may end before the next. */
   get isLapsing(): boolean {
     return this.#held.size > 0 && this.#unconfirmed >= renewalsPerLease - 1
   }
@@ -84,7 +86,8 @@ export class Lease {
 
   #renewLater(): void {
     if (this.#timer !== null || this.#held.size === 0) return
-    this.#timer = this.#scheduler.after(this.#durationMs / renewalsPerLease, () => {
+    const delayMs = Math.min(renewalIntervalMaxMs, this.#durationMs / renewalsPerLease)
+    this.#timer = this.#scheduler.after(delayMs, () => {
       this.#timer = null
       const dueMs = this.untilMs(this.#nowMs())
       if (this.#store.queues?.renew !== undefined) this.#renewAll(dueMs).catch(this.#onError)

@@ -26,6 +26,7 @@ import {
 } from '../stats/health.ts'
 import type { QueueProgress } from '../stats/job-stats.ts'
 import type { StoredSnapshot } from '../stats/snapshot.ts'
+import { VacuumWatch } from '../stats/vacuum-watch.ts'
 import { WaitCauses } from '../stats/wait-causes.ts'
 import type { Claim } from './claimer.ts'
 import { Cleaner } from './cleaner.ts'
@@ -104,6 +105,7 @@ export class Outbox<
   readonly #completer: Completer<Call>
   readonly #workers: Workers<Call>
   readonly #cleaner: Cleaner
+  readonly #vacuum: VacuumWatch
   readonly #waitCauses: WaitCauses
   readonly #transactions: TransactionCheck
   /** Message id prefix. Random for each outbox, so that ids do not repeat after a store is restored. */
@@ -134,8 +136,10 @@ export class Outbox<
     this.#executor = new Executor<Call>(parts)
     const ticker = new Ticker<Call>({ ...parts, newId: () => this.#newId() })
     this.#waitCauses = new WaitCauses(dependencies)
+    this.#vacuum = new VacuumWatch(dependencies)
     poller.onPolled = (nextTickMs) => {
       ticker.polled(nextTickMs)
+      void this.#vacuum.polled()
       this.#waitCauses.update(state.jobs.progress())
     }
     lease.onLost = (message) => void this.#abortLost(message)
@@ -464,9 +468,12 @@ export class Outbox<
     return this.#state.snapshot()
   }
 
-  /** Reports `degraded` after a store error, for a missing encryption key, or if the store is over 90% full. */
+  /** Reports `degraded` after a store error, for a missing encryption key or an old snapshot, or if the store is over 90% full. */
   health(): HealthCheck {
-    return storeHealth(this.snapshot(), this.#state.taskFailures.problems())
+    return storeHealth(this.snapshot(), [
+      ...this.#state.taskFailures.problems(),
+      ...this.#vacuum.problems(),
+    ])
   }
 
   /** Reports failing jobs, an ageing backlog and dead letters. It uses the last count, and never queries the store. */

@@ -1,4 +1,5 @@
 /** The part of a message store that keeps one queue per application and route. */
+import type { HealthProblem } from './health.ts'
 
 /**
  * Identifies a queue. A route stands for the workers that may run its jobs, and is opaque to the store, except
@@ -66,6 +67,10 @@ export interface JobQueues {
   abandoned?(
     nowMs: number,
   ): Promise<readonly { readonly cluster: string; readonly count: number }[]>
+  /** Reports what keeps the database from reclaiming the rows of finished jobs. `nowMs` is on a monotonic clock. */
+  checkVacuum?(nowMs: number): Promise<HealthProblem | null>
+  /** Makes the first job of each ordering key ready if its wake-up was lost. */
+  recoverKeys?(nowMs: number): Promise<void>
   /** Deletes a job. Resolves with false if it is running, dead or unknown. */
   cancel(id: string): Promise<boolean>
   /** Sets a job's due time, and defers its expiry as much. Resolves like `cancel`. */

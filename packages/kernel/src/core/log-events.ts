@@ -312,6 +312,11 @@ const events = {
     meaning:
       'The database belongs to members to which this process cannot authenticate. It runs no jobs and takes no locks.',
   },
+  'store.old_snapshot': {
+    levels: ['warn'],
+    meaning:
+      'PostgreSQL cannot vacuum the rows of finished jobs; the message names what holds it back.',
+  },
   'store.waiting': {
     levels: ['warn'],
     meaning: 'A starting node is waiting for its database; the message names the cause.',

@@ -1,5 +1,6 @@
 import type {
   DatabaseClient,
+  HealthProblem,
   JobCounts,
   JobQueues,
   MessageStore,
@@ -24,15 +25,13 @@ import {
   type RunOptions,
 } from './postgres-connection.ts'
 import { keyColumn, type QueueSql } from './postgres-sql.ts'
+import type { PostgresVacuum } from './postgres-vacuum.ts'
 import { type Polled, QueueCursor } from './queue-cursor.ts'
 import type { CursorSql } from './queue-cursor-sql.ts'
 import type { SqlRow } from './sql-client.ts'
 
 /** Rows that one poll makes ready, or finds expired. */
 const updateRows = 2_000
-
-/** A job that waits for its ordering key is checked again after this, in case a crash lost its wake-up. */
-const parkedMs = 60_000
 
 /** Bounds the statements of one claim that keeps finding jobs whose key is busy. */
 const claimRoundsMax = 8
@@ -50,6 +49,7 @@ interface PostgresQueuesDependencies {
   readonly cursorSql: CursorSql
   readonly hasRecords: boolean
   readonly hasWorkers: boolean
+  readonly vacuum: PostgresVacuum
   counted(counts: readonly JobCounts[], bytes: number): void
 }
 
@@ -203,10 +203,18 @@ export class PostgresQueues implements JobQueues {
     if (keys.length === 0) return
     await this.requeue(this.#store.sql.advance, [JSON.stringify(keys)], { client }).catch(
       (error: unknown) => {
-        // The jobs become due after `parkedMs` anyway, but a caller must learn that its transaction has failed.
+        // `recoverKeys` wakes the jobs anyway, but a caller must learn that its transaction has failed.
         if (client !== undefined) throw error
       },
     )
+  }
+
+  async recoverKeys(nowMs: number): Promise<void> {
+    await this.requeue(this.#store.sql.recoverKeys, [nowMs])
+  }
+
+  checkVacuum(nowMs: number): Promise<HealthProblem | null> {
+    return this.#store.vacuum.check(nowMs)
   }
 
   async count(nowMs: number): Promise<readonly JobCounts[]> {
@@ -251,7 +259,7 @@ export class PostgresQueues implements JobQueues {
     const keyed = rows.filter((row) => row.ordering_key)
     if (keyed.length === 0) return new Set()
     this.hasSeenKeys = true
-    const parked = await this.#run('park', [application, positionsOf(keyed), nowMs + parkedMs])
+    const parked = await this.#run('park', [application, positionsOf(keyed), nowMs])
     // The job that held the key may have finished meanwhile.
     await this.advanceKeys(parked)
     return new Set(parked.map(({ id }) => id))

@@ -21,6 +21,12 @@ const handledKeptMsDefault = 2_592_000_000
 
 const queryTimeoutMsDefault = 15_000
 
+/**
+ * A shorter lease would gain little, because a worker must also be declared failed. With a longer one, the lists
+ * of running jobs, which look ten minutes ahead, would have too little margin for clock skew.
+ */
+const jobLease = { defaultMs: 30_000, minMs: 5_000, maxMs: 300_000 }
+
 /** For the functions that scripts call, which have no `queryTimeoutMs`. */
 const setUpTimeoutMs = 60_000
 
@@ -33,6 +39,11 @@ export interface PostgresStoreOptions {
    * new, so the window should be longer than the retry period of messages. Default: 30 days.
    */
   readonly handledKeptMs?: number | undefined
+  /**
+   * How long this node's jobs stay claimed after it dies or blocks, from 5,000 to 300,000 milliseconds. The lease
+   * is renewed while a job runs, so it does not limit a job's duration. Nodes may differ. Default: 30,000.
+   */
+  readonly jobLeaseMs?: number | undefined
   /** The schema of the tables. Pass the same to `createPostgresTables`. Default: `nodosum`. */
   readonly schema?: string | undefined
   /** The deadline of each statement, in milliseconds. Default: 15,000. */
@@ -51,6 +62,14 @@ const schemaOptions: CallOptions = new Map([
 const knownOptions: CallOptions = new Map([
   ...schemaOptions,
   ['queryTimeoutMs', callDuration(100)],
+  [
+    'jobLeaseMs',
+    {
+      takes: `a number of milliseconds from ${jobLease.minMs} to ${jobLease.maxMs}`,
+      accepts: (value) =>
+        typeof value === 'number' && value >= jobLease.minMs && value <= jobLease.maxMs,
+    },
+  ],
   [
     'handledKeptMs',
     {
@@ -75,6 +94,7 @@ export function postgresStore(
   checkClient('postgresStore(client)', client)
   checkCallOptions('postgresStore(client, options)', options, knownOptions)
   const { handledKeptMs = handledKeptMsDefault, queryTimeoutMs = queryTimeoutMsDefault } = options
+  const jobLeaseMs = Math.ceil(options.jobLeaseMs ?? jobLease.defaultMs)
   const schema = quotedSchema(options)
   return {
     open: async (scope) => {
@@ -82,7 +102,13 @@ export function postgresStore(
       const connection = new PostgresConnection(client, queryTimeoutMs)
       try {
         const found = await prepareSchema(client, connection, schema, scope)
-        const store = new PostgresStore(connection, { schema, cluster, handledKeptMs, ...found })
+        const store = new PostgresStore(connection, {
+          schema,
+          cluster,
+          handledKeptMs,
+          jobLeaseMs,
+          ...found,
+        })
         if (scope?.skipsCount !== true) await store.count()
         return store
       } catch (error) {

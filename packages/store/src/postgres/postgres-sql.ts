@@ -154,6 +154,7 @@ export type QueueSql = Readonly<
     | 'renew'
     | 'park'
     | 'advance'
+    | 'recoverKeys'
     | 'count'
     | 'list'
     | `${Exclude<JobState, 'dead'>}Jobs`
@@ -166,8 +167,14 @@ export type QueueSql = Readonly<
   >
 >
 
-/** A claimed or parked row is due within a minute. The rest of this margin is for clock skew. */
+/** A claimed row is due within five minutes. The rest of this margin is for clock skew. */
 const heldMaxMs = 600_000
+
+/**
+ * A parked row is due when it expires, within these bounds. The upper one recovers a lost wake-up after a rollback
+ * to a release without `recoverKeys`.
+ */
+const parkedMs = { min: 60_000, max: 3_600_000 }
 
 /** A node renews its row in the table `nodes` several times within this time. */
 const abandonedMs = 60_000
@@ -226,12 +233,15 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
   const messages = `${schema}.messages`
   const own = "cluster IN ($1, '')"
   const sameKey = 'cluster = $1 AND application = $2 AND ordering_key = job.ordering_key'
+  const jobKey =
+    'cluster = $1 AND application = job.application AND ordering_key = job.ordering_key'
   const givenKey = 'cluster = $1 AND application = r->>0 AND ordering_key = r->>1'
   const heldAttempts = '((SELECT $3::text::jsonb) ->> id)::int'
   const state = jobStateSql('$2::bigint')
   const shown = jobColumns('$2::bigint', hasWorkers)
   const jobs = `SELECT ${shown} FROM ${messages} WHERE ${own}`
   const held = `due_ms > 0 AND due_ms <= $2::bigint + ${heldMaxMs}`
+  const parked = `parked AND ordering_key IS NOT NULL AND due_ms > 0 AND due_ms <= $2::bigint + ${parkedMs.max + heldMaxMs}`
   const timed = 'due_ms > 0 AND NOT running'
   // Each condition matches an index, so that listing a few jobs does not scan the backlog.
   const listAmong = (...conditions: readonly string[]): string => {
@@ -285,7 +295,8 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
     times,
     // Rows of an earlier release have no cluster. The first cluster that finds them due adopts them.
     promote: `UPDATE ${messages} SET cluster = $1, due_ms = 0, parked = false,
-        route = CASE WHEN running THEN 'lost' WHEN due_ms = 0 THEN 'unrouted' ELSE route END
+        route = CASE WHEN running THEN 'lost'
+          WHEN due_ms = 0 OR (parked AND expires_ms <= $2::bigint) THEN 'unrouted' ELSE route END
       WHERE position = ANY (${due('$1', '$4::bigint')} || ${due("''", '0')} || ARRAY(
         SELECT position FROM ${messages} WHERE ${expiring} AND expires_ms BETWEEN $4::bigint AND $2::bigint
         ORDER BY expires_ms LIMIT $3 FOR UPDATE SKIP LOCKED)) RETURNING ${placeColumns}`,
@@ -319,7 +330,8 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
           position > (SELECT position FROM ${messages} WHERE ${sameKey} ORDER BY position LIMIT 1)
           OR EXISTS (SELECT FROM ${messages} WHERE ${sameKey} AND running
             AND position <> ALL ($3::text::bigint[])))),
-      parked AS (UPDATE ${messages} SET due_ms = $4, attempts = attempts - running::int, running = false,
+      parked AS (UPDATE ${messages} SET attempts = attempts - running::int, running = false,
+          due_ms = greatest($4::bigint + ${parkedMs.min}, least(expires_ms, $4::bigint + ${parkedMs.max})),
           parked = true, run_at_ms = coalesce(run_at_ms, accepted_ms)
         WHERE position = ANY (ARRAY(SELECT position FROM blocked) || ARRAY(
           SELECT later.position
@@ -331,6 +343,12 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
       SELECT (SELECT position FROM ${messages} WHERE ${givenKey} ORDER BY position LIMIT 1)
       FROM jsonb_array_elements($2::text::jsonb) AS r
       WHERE NOT EXISTS (SELECT FROM ${messages} WHERE ${givenKey} AND running))) RETURNING ${placeColumns}`,
+    recoverKeys: `UPDATE ${messages} SET due_ms = 0, parked = false WHERE position = ANY (ARRAY(
+      SELECT position FROM ${messages} WHERE parked AND position = ANY (ARRAY(
+        SELECT (SELECT position FROM ${messages} WHERE ${jobKey} ORDER BY position LIMIT 1)
+        FROM (SELECT DISTINCT application, ordering_key FROM ${messages} WHERE cluster = $1 AND ${parked}) AS job
+        WHERE (SELECT true FROM ${messages} WHERE ${jobKey} AND running LIMIT 1) IS NULL))
+      FOR UPDATE SKIP LOCKED)) RETURNING ${placeColumns}`,
     // The last condition is not parallel safe, which keeps this background scan to one of the server's cores.
     count: `SELECT application, ${state} AS state, count(*) AS count, min(coalesce(run_at_ms, accepted_ms)) AS oldest
         FROM ${messages} WHERE ${own} GROUP BY 1, 2
@@ -340,7 +358,7 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
         WHERE true OR txid_current_if_assigned() IS NULL`,
     list: `SELECT * FROM (${jobs}) AS jobs WHERE application = coalesce($3, application)
       AND state = coalesce($4, state) AND position > $5 ORDER BY position LIMIT $6`,
-    waitingJobs: listAmong(ready, held),
+    waitingJobs: listAmong(ready, `${held} AND NOT (${parked})`, parked),
     delayedJobs: listAmong(`${timed} AND attempts = 0`),
     retryingJobs: listAmong(`${timed} AND attempts > 0`),
     runningJobs: listAmong(`${ready} AND route = 'lost'`, held),

@@ -25,12 +25,10 @@ import {
   type StoreSql,
   storeSql,
 } from './postgres-sql.ts'
+import { PostgresVacuum } from './postgres-vacuum.ts'
 import { cursorSql } from './queue-cursor-sql.ts'
 import { checkClient, isInTransaction, type SqlRow, withOptionalRows } from './sql-client.ts'
 import { WriteBatcher } from './write-batcher.ts'
-
-/** Lease duration: other nodes may claim a message after this time unless the lease is renewed. */
-const leaseMs = 30_000
 
 /** Maximum number of concurrent inserts per node. */
 const appendsMax = 10_000
@@ -49,6 +47,7 @@ export interface StoreSettings {
   readonly schema: string
   readonly cluster: string
   readonly handledKeptMs: number
+  readonly jobLeaseMs: number
   /** The id of the store. Null if its schema is still of version 1. */
   readonly sharedId: string | null
   /** The reason why a migration is missing. */
@@ -69,7 +68,7 @@ interface Ack {
 
 /** The messages of one cluster in PostgreSQL. */
 export class PostgresStore implements MessageStore {
-  readonly leaseMs: number = leaseMs
+  readonly leaseMs: number
   readonly queues: PostgresQueues | undefined
   readonly records: PostgresRecords | undefined
   readonly shared: PostgresSharedJobs | undefined
@@ -89,8 +88,18 @@ export class PostgresStore implements MessageStore {
 
   constructor(
     connection: PostgresConnection,
-    { schema, cluster, handledKeptMs, sharedId, outdated, isUtf8, features }: StoreSettings,
+    {
+      schema,
+      cluster,
+      handledKeptMs,
+      jobLeaseMs,
+      sharedId,
+      outdated,
+      isUtf8,
+      features,
+    }: StoreSettings,
   ) {
+    this.leaseMs = jobLeaseMs
     this.#connection = connection
     this.#handledKeptMs = handledKeptMs
     this.#outdated = outdated
@@ -105,6 +114,7 @@ export class PostgresStore implements MessageStore {
       hasRecords: features.hasRecords,
       hasWorkers: features.hasWorkers,
       sharedId,
+      vacuum: new PostgresVacuum(connection, schema),
       counted: (counts, bytes) => {
         this.#stats = { pending: 0, dead: 0, bytes }
         for (const { waiting, delayed, running, retrying, dead } of counts) {
