@@ -8,6 +8,12 @@ type FixedLimit = readonly [what: string, then: string, file: string, name: stri
 const byPackage: Readonly<Record<string, readonly FixedLimit[]>> = {
   messaging: [
     [
+      'Peers with separate counters under `peerMetrics`',
+      'The others are summed',
+      'peer-traffic.ts',
+      'peersMax',
+    ],
+    [
       'Peers tracked per lane',
       'An idle peer is evicted; if none is idle, LIMIT_PENDING',
       'lane.ts',
@@ -269,153 +275,6 @@ const byPackage: Readonly<Record<string, readonly FixedLimit[]>> = {
   ],
 }
 
-/** The second text of each is the reason why it is not an option. */
-const timeouts: typeof byPackage = {
-  messaging: [
-    [
-      'Asking a worker for an unreported job result',
-      'The worker replies from memory',
-      'job-sender.ts',
-      'resultTimeoutMs',
-    ],
-  ],
-  admin: [
-    [
-      'Receiving the headers of an admin request',
-      'Protects the port from slow clients',
-      'http-server.ts',
-      'headersTimeoutMs',
-    ],
-    ['Receiving its body', 'Protects the port from slow clients', 'read-body.ts', 'timeoutMs'],
-    [
-      'An admin request to another node',
-      'Must end before the CLI times out, so that the error names the node',
-      'admin-service.ts',
-      'requestTimeoutMs',
-    ],
-    [
-      'The same for dead letters',
-      'Must end before the CLI times out',
-      'cluster-dead-letters.ts',
-      'requestTimeoutMs',
-    ],
-    [
-      'A poll of the dashboard',
-      'Must end before the next poll',
-      'cluster-watch.ts',
-      'responseTimeoutMs',
-    ],
-    [
-      'A ping between nodes of `openAdmin`',
-      'Affects only the status that is shown',
-      'static-members.ts',
-      'pingTimeoutMs',
-    ],
-  ],
-  jobs: [
-    [
-      'The longest wait for one receiver of a job in a drain',
-      'The job goes to another node, or stays in the store',
-      'handoff.ts',
-      'timeoutMaxMs',
-    ],
-    [
-      'Closing a shared store',
-      'Leases recover what stays claimed',
-      'outbox.ts',
-      'sharedCloseTimeoutMs',
-    ],
-    [
-      'Asking a worker whether a job is running',
-      'The request is repeated',
-      'job-locator.ts',
-      'timeoutMs',
-    ],
-    [
-      'Asking for the permits of a cluster-wide limit',
-      'The request is repeated',
-      'cluster-permits.ts',
-      'requestTimeoutMs',
-    ],
-    [
-      'Counting the permits in use',
-      'Must end before that request does',
-      'permit-ledger.ts',
-      'censusTimeoutMs',
-    ],
-    [
-      'Asking a node for the id of its store',
-      'Does not grow with the store',
-      'store-finder.ts',
-      'probeTimeoutMs',
-    ],
-    [
-      'Confirming a pause or a stop',
-      'The caller learns which nodes did not confirm',
-      'queue-control.ts',
-      'confirmTimeoutMs',
-    ],
-    [
-      'The claim on a due stored schedule',
-      'Another node then enqueues the tick',
-      'ticker.ts',
-      'claimMs',
-    ],
-  ],
-  discovery: [
-    [
-      'Age up to which a row in the table of nodes shows a running process',
-      'All nodes must agree on it',
-      'registry-records.ts',
-      'freshMs',
-    ],
-    [
-      'Age at which that row is deleted',
-      'All nodes must agree on it',
-      'registry-records.ts',
-      'expiryMs',
-    ],
-  ],
-  store: [
-    [
-      'A PostgreSQL migration',
-      '`postgres/schema.sql` does the same without a limit',
-      'postgres-migrations.ts',
-      'migrationTimeoutMs',
-    ],
-  ],
-  security: [
-    ['Reporting a ban', 'No caller waits for it', 'bans.ts', 'reportTimeoutMs'],
-    [
-      'Reconnecting with a new certificate before exclusion',
-      'Bounds how long a rejected member stays',
-      'exclusions.ts',
-      'unconfirmedGraceMs',
-    ],
-  ],
-  nodosum: [
-    [
-      'Waiting for admission as a voter at start-up',
-      'The node then starts unready and keeps waiting',
-      'start-node.ts',
-      'voteWaitMs',
-    ],
-    [
-      'Forwarding by a draining relay',
-      'Sessions resume over another route',
-      'drain.ts',
-      'relayHandoffMs',
-    ],
-    [
-      'Closing a WebSocket or event stream in a drain',
-      'The client reconnects either way',
-      'long-lived-connections.ts',
-      'closeTimeoutMs',
-    ],
-    ['A diagnostic request', 'Affects no traffic', 'examine-peer.ts', 'answerTimeoutMs'],
-  ],
-}
-
 /** @throws if a listed constant does not exist */
 export function fixedLimits(root: string): string {
   return `## Fixed limits
@@ -424,23 +283,15 @@ No option changes these.
 
 | what | limit | at the limit | package |
 | --- | --- | --- | --- |
-${rowsOf(byPackage, root)}
+${rowsOf(root)}
 
 They guard against a faulty peer or unbounded growth, or are part of a format that all nodes must share. The block sizes of
 allocators and batches are fixed too; they do not limit what a node accepts.
-
-## Fixed timeouts
-
-These steps of internal protocols have no option. Neither do internal poll intervals and retry delays, which fail no call.
-
-| what | ms | why it is fixed | package |
-| --- | --- | --- | --- |
-${rowsOf(timeouts, root)}
 `
 }
 
-function rowsOf(constants: typeof byPackage, root: string): string {
-  const rows = Object.entries(constants).flatMap(([name, limits]) =>
+function rowsOf(root: string): string {
+  const rows = Object.entries(byPackage).flatMap(([name, limits]) =>
     limits.map(([what, then, baseName, constant]) => {
       for (const found of globSync(`packages/${name}/src/**/${baseName}`, { cwd: root })) {
         const file = found.replaceAll(sep, '/')

@@ -24,6 +24,7 @@ import { checkSitePages } from './api/check-site-pages.ts'
 import { isSiteOnly } from './api/site-pages.ts'
 import { capacityPage } from './capacity-page.ts'
 import { fixedLimits } from './fixed-limits.ts'
+import { fixedTimeouts } from './fixed-timeouts.ts'
 import { metricsPage } from './metrics-page.ts'
 import { withOptionComments } from './option-comments.ts'
 import { profilesPage } from './profiles-page.ts'
@@ -141,7 +142,13 @@ function optionsPage(): string {
     const head = '| option | type | default | range | meaning |\n| --- | --- | --- | --- | --- |'
     return `## ${title}\n\n${intro}\n\n${head}\n${lines.join('\n')}\n`
   })
-  return [optionsIntroduction, commonOptionsSection(), ...parts, fixedLimits(root)].join('\n')
+  return [
+    optionsIntroduction,
+    commonOptionsSection(),
+    ...parts,
+    fixedLimits(root),
+    fixedTimeouts(root),
+  ].join('\n')
 }
 
 /** Keyed by the option's path in `createNode`. */
