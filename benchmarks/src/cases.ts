@@ -69,6 +69,11 @@ const requests16k: Measure = {
 }
 /** Reports the 99th percentile; the other percentiles are in `meta`. */
 const latency: Measure = { unit: 'ms', work: { kind: 'latency', ms: 10_000, bytes: 128 } }
+/** The same at a fixed rate, for goals in milliseconds. */
+const steadyLatency: Measure = {
+  unit: 'ms',
+  work: { kind: 'latency', ms: 3_000, bytes: 128, perSecond: 10_000 },
+}
 
 /** Durable messages. */
 const stored: Readonly<Record<string, Measure>> = {
@@ -265,6 +270,8 @@ export const cases: readonly Case[] = [
   ...casesOf('h2-scraped', { oneway, 'request-64': requests(64) }),
   ...casesOf('h2-watched', { oneway, 'request-64': requests(64) }),
   ...casesOf('h2-traced', { 'request-64': requests(64), oneway }),
+  ...casesOf('local', { latency: steadyLatency }, { group: 'local-latency' }),
+  ...casesOf('rtt50', { latency: steadyLatency }, { group: 'rtt50-latency' }),
   ...linkCases,
   ...restCases(''),
   ...clusterCases,

@@ -173,6 +173,7 @@ async function loadUntilMoved(pair: Pair, work: Work): Promise<number> {
 
 /** Sending one at a time makes too few calls for the JIT to optimise them, and open-loop rounds are long. */
 function warmUpWork(work: Work): Work {
+  if (work.kind === 'latency' && work.perSecond !== undefined) return { ...work, ms: 1_000 }
   if (work.kind === 'latency')
     return { kind: 'request', ms: 1_000, bytes: work.bytes, inFlight: 64 }
   if (work.kind !== 'alone') return work

@@ -116,15 +116,14 @@ async function keepInFlight(
 }
 
 /**
- * Open-loop load at half of the maximum rate. Latency counts from the scheduled send time, which avoids
- * coordinated omission.
+ * Open-loop load, by default at half of the maximum rate. Latency counts from the scheduled send time, which
+ * avoids coordinated omission.
  */
 async function sendOpenLoop(
-  { ms }: { readonly ms: number },
+  { ms, perSecond }: { readonly ms: number; readonly perSecond?: number },
   request: () => Promise<unknown>,
 ): Promise<Sent> {
-  const fastest = await keepInFlight({ ms: ms / 10, inFlight: 64 }, request)
-  const periodMs = (2 * Number(fastest.endedNs - fastest.startedNs)) / 1e6 / fastest.count
+  const periodMs = 1_000 / (perSecond ?? (await maximumRate(ms / 10, request)) / 2)
   const count = Math.ceil(ms / periodMs)
   const histogram = createHistogram()
   const allReplied = Promise.withResolvers<void>()
@@ -143,7 +142,8 @@ async function sendOpenLoop(
     for (; started < due; started += 1) {
       one(startedMs + started * periodMs).catch(allReplied.reject)
     }
-    await turn()
+    // At a moderate rate, spinning would take a core from the other process.
+    await (perSecond === undefined ? turn() : sleep(1))
   }
   await allReplied.promise
   const percentiles = percentilesMs(histogram)
@@ -154,6 +154,11 @@ async function sendOpenLoop(
     value: percentiles.p99Ms,
     more: { ...percentiles, perSecond: 1_000 / periodMs },
   }
+}
+
+async function maximumRate(ms: number, request: () => Promise<unknown>): Promise<number> {
+  const { count, startedNs, endedNs } = await keepInFlight({ ms, inFlight: 64 }, request)
+  return count / (Number(endedNs - startedNs) / 1e9)
 }
 
 function percentilesMs(histogram: Histogram) {

@@ -32,8 +32,13 @@ export type Work =
       readonly bytes: number
       readonly isRequest: boolean
     }
-  /** Open-loop requests, at half of the rate reached with 64 in flight. */
-  | { readonly kind: 'latency'; readonly ms: number; readonly bytes: number }
+  /** Open-loop requests, by default at half of the rate reached with 64 in flight. */
+  | {
+      readonly kind: 'latency'
+      readonly ms: number
+      readonly bytes: number
+      readonly perSecond?: number
+    }
   /** A cluster of `nodes` processes, from start to shutdown. */
   | { readonly kind: 'cluster'; readonly ms: number; readonly nodes: number }
   /** An idle cluster of `peers` + 1 processes. `entry` is the URL of another version of `nodosum`. */

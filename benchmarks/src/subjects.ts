@@ -23,6 +23,9 @@ const subjects: Readonly<Record<string, Load>> = {
     return (await import('./whole-node.ts')).nodesOver('h2')
   },
 
+  local: async () => (await import('./latency-subjects.ts')).withinOneNode,
+  rtt50: async () => (await import('./latency-subjects.ts')).overDelayedLink,
+
   // The durable message store, without delivery.
   store: async () => (await import('./store-alone.ts')).storeAlone,
 
