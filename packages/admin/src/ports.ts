@@ -137,14 +137,14 @@ export interface AdminNode {
       }
     | undefined
   /**
-   * Resolves with null if this node has no message store.
+   * Resolves with null if this node has no job store.
    *
    * @param reader a `peer` may use the admin channel, and so sees all; `self` sees what this node may read
    * @throws if the store cannot be opened
    */
   openDeadLetters(reader?: 'self' | 'peer'): Promise<DeadLetterBox | null>
   /**
-   * Copies this node's stored messages to a new file and returns its path, or null if there is nothing to
+   * Copies this node's jobs to a new file and returns its path, or null if there is nothing to
    * copy. The caller deletes the file.
    */
   backUpMessages(): Promise<string | null>

@@ -22,7 +22,7 @@ export const storeOptions: OptionTable<StoreOptions> = defineOptions({
       min: 1_048_576,
       max: 1_099_511_627_776,
       description:
-        'Maximum bytes used by pending messages, dead letters and idempotency keys. At the limit, new messages are rejected with STORE_FULL until others are handled or purged. Delivery continues and records failures, so plan disk space for twice the limit, plus about 128 MiB for the write-ahead log and the reserve.',
+        'Maximum bytes used by pending jobs, dead letters and idempotency keys. At the limit, new jobs are rejected with STORE_FULL until others are handled or purged. Delivery continues and records failures, so plan disk space for twice the limit, plus about 128 MiB for the write-ahead log and the reserve.',
     }),
     waitingBytesMax: bytes({
       default: 67_108_864,

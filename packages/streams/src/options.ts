@@ -216,7 +216,7 @@ export function firstWindowBytes({ laneWindowBytes }: StreamsOptions): number {
   return Math.min(laneWindowBytesMin, laneWindowBytes)
 }
 
-/** Headroom above `messageBytesMax`, so that a stored message still fits with its JSON-escaped headers. */
+/** Headroom above `messageBytesMax`, so that a job still fits with its JSON-escaped headers. */
 const reserveBytes = 262_144
 
 /** Returns the largest message that this node accepts, as announced in HELLO. */

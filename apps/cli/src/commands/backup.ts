@@ -12,7 +12,7 @@ interface Flags extends AdminFlags {
 export function backup(program: Command): void {
   adminCommand(program, {
     usage: 'backup',
-    description: "Back up a running node's stored messages to a file.",
+    description: "Back up a running node's jobs to a file.",
     example: 'backup --node shop-2 --output messages.db',
   })
     .option('--node <name>', 'the node to back up (default: the node at --url)')

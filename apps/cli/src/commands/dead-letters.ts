@@ -52,7 +52,7 @@ interface ChangeFlags extends FilterFlags {
 export function deadLetters(program: Command): void {
   const group = program
     .command('dead-letters')
-    .description('Inspect, replay and delete messages that could not be delivered.')
+    .description('Inspect, replay and delete jobs that failed or expired.')
   filterCommand(group, {
     usage: 'list',
     description: 'List the dead letters of all nodes, oldest first per store (default).',
@@ -73,7 +73,7 @@ export function deadLetters(program: Command): void {
       'Requeue dead letters for delivery. A node continues the replay after the command exits; with the database alone, the command waits.',
     example: 'dead-letters replay --application shop --dry-run',
   })
-    .option('--rate <count>', 'messages per second, per node', numberIn(1, 100_000), 100)
+    .option('--rate <count>', 'jobs per second, per node', numberIn(1, 100_000), 100)
     .action((id: string | undefined, flags: ChangeFlags) =>
       change(id, flags, { verb: 'replay', done: 'replayed' }),
     )
@@ -99,9 +99,9 @@ type CommandSpec = Parameters<typeof adminCommand>[1]
 
 function filterCommand(group: Command, spec: CommandSpec): Command {
   return adminCommand(group, spec)
-    .option('--application <name>', 'only messages for this application')
-    .option('--method <name>', 'only messages for this contract method')
-    .option('--reason <code>', 'only messages with this error code, such as ERR_NODOSUM_EXPIRED')
+    .option('--application <name>', 'only jobs for this application')
+    .option('--method <name>', 'only jobs for this contract method')
+    .option('--reason <code>', 'only jobs with this error code, such as ERR_NODOSUM_EXPIRED')
     .option(
       '--older-than <time>',
       'only dead letters older than this, such as 30min, 2h or 7d',
@@ -112,7 +112,7 @@ function filterCommand(group: Command, spec: CommandSpec): Command {
 function mutatingCommand(group: Command, spec: CommandSpec): Command {
   return filterCommand(group, spec)
     .option('--all', 'select all dead letters')
-    .option('--dry-run', 'only count the matching messages')
+    .option('--dry-run', 'only count the matching jobs')
 }
 
 function queryOf(flags: FilterFlags): Record<string, string | number> {
@@ -240,7 +240,7 @@ async function change(
   if (Object.keys(query).length === 0 && flags.all !== true && !dryRun) {
     throw new Failure(
       'usage',
-      'Select messages by id, with a filter such as --application or --older-than, or with --all',
+      'Select jobs by id, with a filter such as --application or --older-than, or with --all',
     )
   }
   const client = await createClient(flags)

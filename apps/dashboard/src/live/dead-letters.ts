@@ -47,7 +47,7 @@ export async function openLetter(
   }
 }
 
-/** Counts the messages that a replay would requeue. */
+/** Counts the jobs that a replay would requeue. */
 export function countDeadLetters(query: LetterQuery): Promise<LetterCount> {
   return ask('POST', '/replay', { ...query, dryRun: true })
 }

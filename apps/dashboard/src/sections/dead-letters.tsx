@@ -36,7 +36,7 @@ export function DeadLetters({ events, ...shown }: DeadLettersProps) {
           <table>
             <thead>
               <tr>
-                <th class="number">Messages</th>
+                <th class="number">Jobs</th>
                 <th>Target and error</th>
                 <th class="number wide-only">Latest</th>
               </tr>

@@ -16,7 +16,7 @@ export function deadLettersSummary({ letters, next, silent, isRestricted }: Lett
   const { length } = letters
   if (length === 0) {
     return missing === ''
-      ? 'No dead letters. Messages that cannot be delivered appear here.'
+      ? 'No dead letters. Jobs that run out of attempts or time appear here.'
       : `It is unknown whether there are dead letters.${missing}`
   }
   const count = next === null ? capital(numeral(length)) : `More than ${numeral(length)}`

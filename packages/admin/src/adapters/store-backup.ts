@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Messaging } from '../layer-ports.ts'
 
-/** Copies the message store to a temporary file and returns its path. */
+/** Copies the job store to a temporary file and returns its path. */
 export async function backUpToFile(
   messaging: Pick<Messaging, 'backUpStore'>,
   directory: string = tmpdir(),

@@ -42,7 +42,7 @@ export interface AdminNodeDependencies
   readonly sessions: Sessions
   /** Where store backups are staged. Default: the system's temporary directory. */
   readonly dataDirectory?: string | undefined
-  /** Whether a message store may exist, even if not open yet. If false, queries never create one. */
+  /** Whether a job store may exist, even if not open yet. If false, queries never create one. */
   mayHaveMessages(): boolean
   /** Called for each report: once a second, and less often while the node is idle and unwatched. */
   status(): Pick<

@@ -29,7 +29,7 @@ const failuresMax = 32
 const acceptedMax = 4_096
 const timedOutMax = 256
 
-/** A stored message in transit to another node. */
+/** A job in transit to another node. */
 export interface HandoffMessage {
   readonly id: string
   readonly application: string
@@ -46,7 +46,7 @@ export interface HandoffMessage {
 }
 
 /**
- * Moves stored messages from a draining node to other nodes with a store. A lost reply can leave a message on
+ * Moves jobs from a draining node to other nodes with a store. A lost reply can leave a job on
  * several nodes, so the message keeps its id and is marked as a possible redelivery.
  */
 export class Handoff<Sender> {

@@ -92,7 +92,7 @@ export interface StoreStats {
 export type StoreFigures = StoreStats
 
 /**
- * Durable message storage. Once a call has resolved, its effect survives a process crash or a power failure.
+ * Durable storage for jobs. Once a call has resolved, its effect survives a process crash or a power failure.
  * Every call can reject with `STORE_FAILED`, and with `SHUT_DOWN` after `close`.
  */
 export interface MessageStore {

@@ -1,4 +1,4 @@
-/** The rows of a message store. Times are milliseconds since the Unix epoch. */
+/** The rows of a job store. Times are milliseconds since the Unix epoch. */
 import type { JobState, Placement } from './job-queues.ts'
 
 /** A message to store until its handler has finished. */

@@ -390,7 +390,7 @@ const entries = {
   ERR_NODOSUM_STORE_FULL: {
     class: 'overload',
     meaning:
-      'The disk is full or the message store has reached its size limit, so nothing was written. Existing data is intact.',
+      'The disk is full or the job store has reached its size limit, so nothing was written. Existing data is intact.',
     remedy: 'Free disk space, purge dead letters, or raise `layers.store.bytesMax`, then retry.',
   },
   ERR_NODOSUM_STORE_FAILED: {

@@ -194,7 +194,7 @@ export class Lane {
   }
 
   /**
-   * Makes one delivery attempt for a stored message. Resolves when its handler has finished.
+   * Makes one delivery attempt for a job. Resolves when its handler has finished.
    *
    * @throws the errors of `send` with `confirm: 'handled'`, synchronously or as a rejection
    */

@@ -32,7 +32,7 @@ export function sizeLimitOf(
 }
 
 /**
- * Whether a call fits in a frame. The extra headers of retries and stored messages may use the reserved
+ * Whether a call fits in a frame. The extra headers of retries and jobs may use the reserved
  * envelope bytes, so a call that fit on its first attempt also fits on a retry.
  */
 export function fitsFrame(

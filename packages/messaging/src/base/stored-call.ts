@@ -12,7 +12,7 @@ import type { Target } from './target.ts'
 /** Timeout of one delivery attempt. */
 export const deliveryMsMax = 86_400_000
 
-/** The envelope of a durable message, stored as JSON beside the payload. */
+/** The envelope of a job, stored as JSON beside the payload. */
 export interface StoredCall extends Omit<JobOptions, 'expiresInMs'> {
   readonly to: Target
   /** Set if `to` names an owner only because of the idempotency key. */
@@ -63,6 +63,6 @@ export interface OutboxPort {
   readonly firstTime: Outbox['firstTime']
   /** Like `firstTime`, for a call with an idempotency key. @throws `IDEMPOTENCY_KEY_REUSED` */
   readonly firstTimeOfKey: Outbox['firstTimeOfKey']
-  /** Runs a durable message's handler and records its idempotency key. Skips a key already recorded. */
+  /** Runs a job's handler and records its idempotency key. Skips a key already recorded. */
   onceForKey(handled: ScopedKey, run: () => unknown): Promise<void>
 }

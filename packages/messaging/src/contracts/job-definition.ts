@@ -10,7 +10,7 @@ import { invalid } from '../base/failure.ts'
 import type { Schema } from '../base/standard-schema.ts'
 import { checkProperties, type MessageDefinition } from './definitions.ts'
 
-/** A job: a stored message whose handler can report progress, run steps and return a result. */
+/** A job, whose handler can report progress, run steps and return a result. */
 export interface JobDefinition<
   Payload extends Schema = Schema,
   Result extends Schema = Schema,

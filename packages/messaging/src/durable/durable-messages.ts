@@ -263,7 +263,7 @@ export class DurableMessages implements OutboxPort {
         {
           title: 'The store cannot be opened',
           detail: this.#openError.message,
-          remedy: 'Check the database or dataDirectory. The next durable message tries again.',
+          remedy: 'Check the database or dataDirectory. The next job tries again.',
           severity: 'critical',
         },
       ])
@@ -271,7 +271,7 @@ export class DurableMessages implements OutboxPort {
     const summary =
       this.#dependencies.openStore === null
         ? 'not configured: durable messages require dataDirectory or store'
-        : 'not in use: no durable message has been sent'
+        : 'not in use: no job has been enqueued'
     return healthCheck('store', summary, [])
   }
 

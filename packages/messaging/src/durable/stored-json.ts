@@ -1,5 +1,5 @@
 /**
- * Parses the JSON of stored messages, which comes from a database or another node. Only types are checked,
+ * Parses the JSON of jobs, which comes from a database or another node. Only types are checked,
  * because other releases may write more fields and have other limits.
  */
 import {

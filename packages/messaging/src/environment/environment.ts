@@ -37,7 +37,7 @@ export interface Environment extends NodeContext {
   readonly keyGates: Map<string, KeyGate>
   /** Counts the messages that have had to wait for their key's owner, and have no outcome yet. */
   readonly rerouting: { messages: number }
-  /** Stores durable messages. */
+  /** Stores jobs. */
   readonly outbox: OutboxPort
   /** Null without middleware and an error hook. */
   readonly middleware: HandlerMiddleware | null

@@ -1,13 +1,13 @@
 import { isThenable } from '../base/thenable.ts'
 
-/** A node remembers the ids of at least this many handled durable messages. */
+/** A node remembers the ids of at least this many handled jobs. */
 export const handledMin = 65_536
 
 /** The mask bit for an id that does not end in a digit. Other ids use bits 0 to 9. */
 const wholeId = 10
 
 /**
- * Deduplicates durable messages. If a message is redelivered because its ack was lost, the handler does not
+ * Deduplicates jobs. If a job is redelivered because its ack was lost, the handler does not
  * run again.
  */
 export class HandledMessages {

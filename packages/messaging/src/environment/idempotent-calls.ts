@@ -21,7 +21,7 @@ type CallResult = { readonly reply: EncodedPayload | undefined } | { readonly fa
 /** One call with an idempotency key. */
 interface IdempotentCall extends HandledKey {
   readonly kind: 'message' | 'request'
-  /** Whether this is a durable message, which is redelivered until its handler succeeds. */
+  /** Whether this is a job, which is redelivered until its handler succeeds. */
   readonly isStored: boolean
   readonly context: HandlerContext
   run(): unknown

@@ -31,7 +31,7 @@ export interface SendSettings {
   /** Extra envelope bits, such as `broadcast` and `nested`. */
   readonly marks: number
   /**
-   * True for a stored message or gap notice, which the caller resends until it is confirmed. Once the message
+   * True for a job or gap notice, which the caller resends until it is confirmed. Once the message
    * is accepted, its confirmation times out after `deliveryMsMax` instead of the rest of `timeoutMs`.
    */
   readonly isDurable: boolean

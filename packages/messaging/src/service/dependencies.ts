@@ -31,7 +31,7 @@ export interface MessagingDependencies {
   audit?: Audit
   /** Authorizes changes to jobs and dead letters. Default: all are allowed. */
   control?: ControlAccess
-  /** Opens the store for durable messages on first use. If omitted, durable sends are rejected. */
+  /** Opens the store for jobs on first use. If omitted, jobs are rejected. */
   openStore?: () => Promise<MessageStore>
   /** Returns the registers of a shared store, in which `clusterRate` outlives the workers. */
   storeRegisters?: () => Pick<LockStore, 'read' | 'write'> | undefined

@@ -60,7 +60,7 @@ export class MessagingService {
   onUndelivered: ((message: Undelivered) => void) | null = null
   /** Typed calls to contract methods. */
   readonly calls: TypedCalls & PublishCall & EnqueueCall
-  /** Durable messages that could not be delivered. */
+  /** Jobs that could not be delivered. */
   readonly deadLetters: DeadLetters
   /** Like `deadLetters`, but limited by the access rules to what this node may read and change. */
   readonly guardedDeadLetters: DeadLetters
@@ -364,7 +364,7 @@ export class MessagingService {
     return this.#durable.outbox?.snapshot() ?? null
   }
 
-  /** Returns the health of the message store. Reports healthy if the node has no store. */
+  /** Returns the health of the job store. Reports healthy if the node has no store. */
   storeHealth(): HealthCheck {
     return this.#durable.health()
   }
@@ -492,7 +492,7 @@ export class MessagingService {
   }
 
   /**
-   * Enables the handoff of stored messages to and from draining nodes.
+   * Enables the handoff of jobs to and from draining nodes.
    *
    * @param application the internal application that all nodes with a store run
    */
@@ -501,7 +501,7 @@ export class MessagingService {
   }
 
   /**
-   * Hands stored messages off to other nodes during a drain, and stops accepting handoffs. Resolves when no
+   * Hands jobs off to other nodes during a drain, and stops accepting handoffs. Resolves when no
    * messages are left, no node accepts them, or `isOver` returns true.
    *
    * @param includesRunning also hands off the jobs that are running, without interrupting them

@@ -163,7 +163,7 @@ export class LaneLedger {
     return this.#tracked.get(sequence)?.confirmation?.watcher != null
   }
 
-  /** Fails the current delivery of durable messages so that they are retried. The messages stay in flight. */
+  /** Fails the current delivery of jobs so that they are retried. They stay in flight. */
   failStored(error: NodosumError): void {
     for (const { confirmation, hasEnded } of this.#tracked.all()) {
       if (!hasEnded && confirmation?.isDurable === true) confirmation.failed(error)

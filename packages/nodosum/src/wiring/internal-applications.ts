@@ -13,7 +13,7 @@ export const gossipApplication = 'nodosum.gossip'
 /** Carries gossip between cohorts, through their gateways. */
 export const forwardingApplication = 'nodosum.forwarding'
 
-/** Receives stored messages from draining nodes. It is announced to members but hidden from users. */
+/** Receives jobs from draining nodes. It is announced to members but hidden from users. */
 export const storeApplication = 'nodosum.store'
 
 /** Like `storeApplication`, for nodes with `payloadKeys`, so that their messages stay encrypted. */

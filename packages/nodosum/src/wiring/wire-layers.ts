@@ -72,7 +72,7 @@ export async function wireLayers(
     connectClients(base, network, membership, messaging)
     hooks.accept = sessions.accept
 
-    // Start. Quorum starts before the outbox, because stored messages may await the voters' decision.
+    // Start. Quorum starts before the outbox, because jobs may await the voters' decision.
     const quorum = await startQuorum(base, security, members, messaging, sessions, foreignMembers)
     if (mayHaveMessages(config)) await whenAvailable(() => messaging.messaging.openOutbox())
     await foreignMembers?.watch()

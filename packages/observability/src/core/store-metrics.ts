@@ -45,19 +45,19 @@ export const storeMetrics: readonly Metric[] = [
   {
     name: 'nodosum_store_bytes',
     type: 'gauge',
-    help: 'Bytes used in the message store.',
+    help: 'Bytes used in the job store.',
     samples: (reading) => single(statsOf(reading)?.bytes),
   },
   {
     name: 'nodosum_store_limit_bytes',
     type: 'gauge',
-    help: 'Size limit of the message store, once it is open.',
+    help: 'Size limit of the job store, once it is open.',
     samples: ({ snapshot: { stored } }) => single(stored?.bytesMax),
   },
   {
     name: 'nodosum_store_restarts_total',
     type: 'counter',
-    help: "Restarts of the message store's worker thread after an unexpected exit.",
+    help: "Restarts of the job store's worker thread after an unexpected exit.",
     samples: (reading) => single(statsOf(reading)?.restarts),
   },
   {

@@ -464,7 +464,7 @@ function bindingOf(
 
 function missingKeyError(keys: readonly (readonly [id: string, reason: string])[]): NodosumError {
   const listed = keys.map(([id, reason]) => `${id} (${reason})`).join(', ')
-  const message = `missing encryption key for stored messages: ${listed}`
+  const message = `missing encryption key for jobs: ${listed}`
   const details = { keys: keys.map(([id]) => id) }
   return new NodosumError('ERR_NODOSUM_PAYLOAD_KEY_MISSING', message, { details })
 }

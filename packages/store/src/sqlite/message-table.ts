@@ -10,7 +10,7 @@ import type { Operation, SqlValue } from './sqlite-worker.ts'
 /** Schema version. Files of this version and of all earlier versions can be opened. */
 export const formatVersion = 1
 
-/** SQLite `application_id` that identifies a message store: "Nodo". */
+/** SQLite `application_id` that identifies a job store: "Nodo". */
 export const formatId = 0x4e_6f_64_6f
 
 /** A row without `died_ms` is waiting or in flight; a row with it is a dead letter. */

@@ -48,7 +48,7 @@ export async function openSqliteStore(
   try {
     await mkdir(dirname(path), { recursive: true })
   } catch (error) {
-    throw storeFailed('the stored messages', path, error)
+    throw storeFailed('the job store', path, error)
   }
   const reopen = (): Promise<OpenedFile> => openThread(path, Date.now())
   const open = async (problem: NodosumError | null): Promise<SqliteStore> =>
@@ -156,6 +156,6 @@ async function renameDamaged(path: string, aside: string): Promise<void> {
     // The log holds writes that were not checkpointed yet.
     await rename(`${path}-wal`, `${aside}-wal`).catch(() => undefined)
   } catch (cause) {
-    throw storeFailed('the stored messages', path, cause)
+    throw storeFailed('the job store', path, cause)
   }
 }

@@ -417,7 +417,7 @@ export class SqliteStore implements MessageStore {
 
   /** Dead-letters a message that failed its checksum, so that an operator can inspect it. */
   async #deadLetterCorrupt(position: number, diedMs: number): Promise<void> {
-    const message = 'the stored message is corrupt: checksum mismatch'
+    const message = 'the job is corrupt: checksum mismatch'
     const reason = 'ERR_NODOSUM_STORE_CORRUPT'
     const failures = [{ atMs: Math.round(diedMs), code: reason, message }]
     await this.settle(position, { kind: 'dead', diedMs, reason, failures })

@@ -135,7 +135,7 @@ export const facadeSections: readonly Section[] = [
     ],
   },
   {
-    title: 'Durable messages',
+    title: 'Background jobs',
     has: [
       'Node.deadLetters',
       'job',

@@ -95,7 +95,7 @@ export function diagnosticRoutes(service: AdminService): readonly ApiRoute[] {
       run: async () => {
         const path = await service.node.backUpMessages()
         if (path !== null) return file(streamAndDelete(path), `${nodeId}.messages.db`)
-        throw notFound('ERR_NODOSUM_NO_TARGET', `${nodeId} has no stored messages.`)
+        throw notFound('ERR_NODOSUM_NO_TARGET', `${nodeId} has no jobs to back up.`)
       },
     }),
     apiRoute({
