@@ -39,7 +39,7 @@ const byPackage: Readonly<Record<string, readonly FixedLimit[]>> = {
       'undecodableMax',
     ],
     [
-      'Handled durable messages that are always deduplicated',
+      'Handled jobs that are always deduplicated',
       'The oldest are evicted, and their duplicates would be handled again',
       'handled-messages.ts',
       'handledMin',
@@ -52,13 +52,13 @@ const byPackage: Readonly<Record<string, readonly FixedLimit[]>> = {
   ],
   jobs: [
     [
-      'Bytes of durable messages in flight, per application',
+      'Bytes of jobs in flight, per application',
       'The others wait on disk',
       'claimer.ts',
       'inFlightBytesMax',
     ],
     [
-      'Failed deliveries recorded per durable message',
+      'Failed deliveries recorded per job',
       'The oldest is evicted',
       'retry-policy.ts',
       'failuresMax',

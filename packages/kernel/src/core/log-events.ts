@@ -300,7 +300,7 @@ const events = {
   },
   'store.damaged': {
     levels: ['error'],
-    meaning: 'The message store was corrupt, and its file was renamed.',
+    meaning: 'The job store was corrupt, and its file was renamed.',
   },
   'store.failed': {
     levels: ['error'],
