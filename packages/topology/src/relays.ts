@@ -93,8 +93,9 @@ export class Relays<Pool extends RelayPool = RelayPool> {
         if (address === undefined || address.tcpPort === 0) return 'silent'
         return deps.checkPort({ host: address.host, port: address.tcpPort }, signal)
       },
-      carriers: function* () {
+      carriers: function* (forMs) {
         for (const session of sessions.sessions()) {
+          if (forMs !== undefined && !session.isUnanswered(forMs)) continue
           if (session.attached === null) continue
           const { connection } = session.attached
           const isUnanswered = (ms: number): boolean => session.isUnanswered(ms)

@@ -54,8 +54,8 @@ export interface TopologyDependencies {
   readonly knock: ProbeHost
   /** Pings the direct and relayed connections to a member and replaces those that do not respond. */
   readonly probe: (peer: NodeId) => void
-  /** Returns the connections that currently carry sessions. */
-  readonly carriers: () => Iterable<ActiveConnection>
+  /** Returns the connections that carry sessions. It may omit those that are not unanswered for `unansweredMs`. */
+  readonly carriers: (unansweredMs?: number) => Iterable<ActiveConnection>
   /** Moves a member's session to this connection. Resolves to false if the session was not moved. */
   readonly move: (peer: NodeId, connection: Connection) => Promise<boolean>
   /** Replaces a relayed connection, opening the new one before closing the old one. */
@@ -186,7 +186,7 @@ export class Topology {
       ...probing,
       probe: deps.probe,
       unanswered: (forMs) =>
-        [...deps.carriers()]
+        [...deps.carriers(forMs)]
           .filter((active) => active.isUnanswered(forMs))
           .map(({ peer, connection }) => ({ peer, isRelayed: this.routeOf(connection) !== null })),
     })

@@ -108,7 +108,7 @@ export const quicOptions: OptionTable<QuicSettings> = defineOptions({
       min: 250,
       max: 200_000,
       description:
-        'Interval between pings on a silent connection. At most half of idleTimeoutMs, so that one lost ping does not end the connection.',
+        'Interval between pings on a silent connection. At most half of idleTimeoutMs, so that one lost ping does not end the connection. If neither option is set, a node instead pings all its connections together, every 20 s.',
     }),
     connectTimeoutMs: duration({
       default: 5_000,

@@ -36,6 +36,8 @@ export interface ConnectionUse {
   needsFewPings?(): boolean
   /** True if no work waits on the connection, so that its pings may back off. */
   mayBackOffPings?(): boolean
+  /** Calls `wake` once, at the next traffic in either direction. Until then, the pool's sweeps skip the connection. */
+  onNextActivity?(wake: () => void): void
   owed(): OwedBytes
   /**
    * Asks both ends to stop using the connection, and closes it if neither has work in flight. Resolves to

@@ -45,6 +45,7 @@ export class FakeConnection implements Connection {
   /** Whether pings are answered; otherwise they wait until the connection closes. */
   answersPings = true
   pings = 0
+  keepAlives = 0
   receivedBytes = 0
   sentPackets = 0
   lostPackets = 0
@@ -77,6 +78,10 @@ export class FakeConnection implements Connection {
     return this.closed.then(() => {
       throw new NodosumError('ERR_NODOSUM_CONNECTION_LOST', 'gone')
     })
+  }
+
+  keepAlive(): void {
+    this.keepAlives += 1
   }
 
   stats(): ConnectionStats {

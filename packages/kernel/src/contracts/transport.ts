@@ -221,6 +221,11 @@ export interface Connection {
   /** A cheaper subset of `stats`, which the pool polls frequently. */
   traffic?(): ConnectionTraffic
   /**
+   * Lets a pool whose node has a failure detector time the keep-alives, so that all connections share one
+   * wake-up. It is called at both ends, at least every 20 s. If the calls stop, the transport pings by itself.
+   */
+  keepAlive?(): void
+  /**
    * Closes gracefully: stops new streams and writes, waits up to `closeTimeoutMs` for the peer to receive
    * written data, then notifies the peer. Data that arrived is delivered before the peer sees the close.
    * Never rejects; repeated calls return the same promise and keep the first reason.

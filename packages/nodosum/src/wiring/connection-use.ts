@@ -15,6 +15,10 @@ export function useOf(
     activity: () => (isInUse() ? session.activity : 0),
     isIdle: () => !isInUse() || session.isIdle,
     mayBackOffPings: () => session.isIdle,
+    onNextActivity: (wake) => {
+      if (isInUse()) session.onNextActivity = wake
+      else wake()
+    },
     // Session flow control guarantees that the peer will read all of these bytes.
     owed: () => ({
       waitingBytes: isInUse() ? attached.waitingBytes : 0,

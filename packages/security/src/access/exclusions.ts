@@ -159,7 +159,7 @@ export class Exclusions {
   readonly #poll = (): void => {
     const { self, identity, membership, trust, retryMs, scheduler } = this.#dependencies
     this.#timer = afterCoarse(scheduler, pollMs, this.#poll)
-    this.#checkConnections()
+    this.#dependencies.standing.recheck(() => this.#checkConnections())
     this.#checkSuspects()
     this.#endRejectedSessions()
     if (scheduler.wallMs() > identity().notAfterMs) this.#hints.send(self)

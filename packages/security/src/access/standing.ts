@@ -22,7 +22,7 @@ interface StandingDependencies {
   readonly match: IdentityMatch
   readonly identity: () => Identity
   readonly access: Pick<AccessControl, 'join' | 'joinRefusal'>
-  readonly revocations: Pick<Revocations, 'count' | 'refusalOf' | 'refusalOfNode'>
+  readonly revocations: Pick<Revocations, 'count' | 'isChanging' | 'refusalOf' | 'refusalOfNode'>
   readonly now: () => number
 }
 
@@ -33,6 +33,8 @@ export class Standing {
   /** Maps an identity to the result of verifying its chain with the current CAs. */
   #verified = new WeakMap<PeerIdentity, PeerIdentity>()
   #own: PeerIdentity | NodosumError | null = null
+  /** The wall time until which the last `recheck` holds. */
+  #checkedUntilMs = Number.NEGATIVE_INFINITY
 
   constructor(dependencies: StandingDependencies) {
     this.#dependencies = dependencies
@@ -43,6 +45,18 @@ export class Standing {
     this.#verifier = null
     this.#verified = new WeakMap()
     this.#own = null
+    this.#checkedUntilMs = Number.NEGATIVE_INFINITY
+  }
+
+  /**
+   * Runs `check`, which must pass every connected identity to `refusalOf`. It is skipped unless a certificate
+   * has expired, revocations are changing, an identity was refused or `reset` was called.
+   */
+  recheck(check: () => void): void {
+    const { now, revocations } = this.#dependencies
+    if (now() <= this.#checkedUntilMs && !revocations.isChanging) return
+    this.#checkedUntilMs = Number.POSITIVE_INFINITY
+    check()
   }
 
   /** Verifies a chain, without consulting the lists. @throws the errors of a `PeerVerifier` */
@@ -62,8 +76,15 @@ export class Standing {
 
   /** Returns the reason why an identity that was verified earlier is no longer accepted, or null. */
   refusalOf(peer: PeerIdentity): NodosumError | null {
+    const refusal = this.#refusalOf(peer)
+    if (refusal !== null) this.#checkedUntilMs = Number.NEGATIVE_INFINITY
+    return refusal
+  }
+
+  #refusalOf(peer: PeerIdentity): NodosumError | null {
     const current = this.#verifyAgain(peer)
     if (isNodosumError(current)) return current
+    this.#checkedUntilMs = Math.min(this.#checkedUntilMs, validUntilMs(current))
     const revoked = this.#dependencies.revocations.refusalOf(current)
     return revoked ?? (peer.nodeId === null ? null : this.refusalOfNode(peer.nodeId))
   }

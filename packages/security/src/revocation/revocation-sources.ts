@@ -187,6 +187,11 @@ export class RevocationSources {
     }
   }
 
+  /** Whether a source has new content, while `onChange` still waits for slower sources. */
+  get isChanging(): boolean {
+    return this.#isChanged
+  }
+
   #hasContent(source: string): boolean {
     return source === this.#options.file ? this.denied.length > 1 : this.#lists.has(keyOf(source))
   }

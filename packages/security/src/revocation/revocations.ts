@@ -36,6 +36,11 @@ export class Revocations {
     this.#sources = new RevocationSources(noRevocations, dependencies)
   }
 
+  /** Whether revocations apply for which `onChange` has not been called yet. */
+  get isChanging(): boolean {
+    return this.#sources.isChanging
+  }
+
   get problems(): readonly string[] {
     return this.#sources.problems.concat(this.#saved?.problem ?? [])
   }

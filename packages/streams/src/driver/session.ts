@@ -63,6 +63,8 @@ export class Session implements ConnectionHost {
   readonly takesTopics: boolean
   /** The stream for replies and confirmations. */
   readonly control: SendStream
+  /** Called once, at the next traffic in either direction. */
+  onNextActivity: (() => void) | null = null
   #id: string
   #closed: NodosumError | null = null
   /** Whether the peer's process has announced its shutdown. */
@@ -285,6 +287,7 @@ export class Session implements ConnectionHost {
     }
     const bytes = inRootContext(() => connection.openStream())
     bytes.write(connectionFrame(frameType.tunnel, head))
+    this.#reportActivity()
     return bytes
   }
 
@@ -424,6 +427,7 @@ export class Session implements ConnectionHost {
     if (this.#closed !== null) return
     const core = this.#core
     const nowMs = this.#shared.scheduler.nowMs()
+    this.#reportActivity()
     core.turn(nowMs)
     this.#silence.flushed(nowMs)
     this.#connections.flush()
@@ -444,6 +448,7 @@ export class Session implements ConnectionHost {
       this.#shared.onHeard(this.peer)
     }
     if (this.#closed !== null) return
+    this.#reportActivity()
     this.#shared.flushes.arrived()
     const core = this.#core
     if (core.ending !== null) return this.#endAs(core.ending)
@@ -453,6 +458,7 @@ export class Session implements ConnectionHost {
   }
 
   tunnelled(tunnel: Tunnel): void {
+    this.#reportActivity()
     this.#shared.onTunnel(this, tunnel)
   }
 
@@ -465,6 +471,13 @@ export class Session implements ConnectionHost {
     this.#connections.wasClosedIdle = reason.reason === notInUse && this.isIdle
     if (this.needsConnection) this.#shared.onDetached(this, nowMs - this.#silence.attachedMs)
     this.#outage.watch()
+  }
+
+  #reportActivity(): void {
+    const report = this.onNextActivity
+    if (report === null) return
+    this.onNextActivity = null
+    report()
   }
 
   #armExpiry(): void {

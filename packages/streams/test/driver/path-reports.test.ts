@@ -13,6 +13,20 @@ describe('the measurements of a session', () => {
     expect([reports, b.session.activity]).toEqual([[[], [1, 2]], activity])
   })
 
+  it('report the next traffic once, at both ends', async () => {
+    const { world, a, b } = await connected()
+    const lane = a.session.openLane('messages', 'x', 'y')
+    await pass(world, 1_000)
+    const woken: string[] = []
+    a.session.onNextActivity = () => woken.push('sender')
+    b.session.onNextActivity = () => woken.push('receiver')
+    await pass(world, 1_000)
+    expect(woken).toEqual([])
+    write(a.session, lane, 'hello')
+    await pass(world, 1_000)
+    expect(woken).toEqual(['sender', 'receiver'])
+  })
+
   it('include the wait for an overdue acknowledgement, but not idle time', async () => {
     const { world, a, b } = await connected({ streams: { acknowledgeWithinMs: 50 } })
     const lane = a.session.openLane('messages', 'x', 'y')

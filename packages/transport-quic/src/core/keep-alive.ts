@@ -11,8 +11,14 @@ const pingsPerIdleTimeout = 3
 const longPauseMs = 5_000
 const longPauseStepMs = 1_000
 
+/** A connection whose pool times the keep-alives pings by itself this long before its idle timeout. */
+const lastChanceMs = 6_000
+
 /** Decides when to ping an idle connection. */
 export class KeepAlive {
+  /** Whether the pool times the keep-alives, so that `pollShared` applies instead of `poll`. */
+  isShared = false
+  readonly #idleTimeoutMs: number
   readonly #pauseMs: number
   readonly #stepMs: number
   #arrivedMs: number
@@ -24,6 +30,7 @@ export class KeepAlive {
     nowMs: number,
   ) {
     const pauseMs = Math.min(times.keepAliveMs, times.idleTimeoutMs / pingsPerIdleTimeout)
+    this.#idleTimeoutMs = times.idleTimeoutMs
     this.#pauseMs = role === 'dialer' ? pauseMs * dialerShare : pauseMs
     this.#stepMs = this.#pauseMs >= longPauseMs ? longPauseStepMs : 1
     this.#arrivedMs = nowMs
@@ -50,6 +57,19 @@ export class KeepAlive {
     const isDue = !hasHeardPeer || leftMs < this.#stepMs
     const waitMs = isDue ? this.#pauseMs : leftMs
     this.#deadlineMs = nowMs + waitMs - (waitMs % this.#stepMs)
+    return isDue
+  }
+
+  /**
+   * Returns whether to ping now, because the keep-alive of the dialer's pool is overdue.
+   *
+   * @param timeoutMs the time until the engine's next timeout, which forged datagrams cannot extend
+   */
+  pollShared(nowMs: number, timeoutMs: number): boolean {
+    const leftMs = timeoutMs - lastChanceMs
+    const isDue = leftMs < longPauseStepMs
+    const waitMs = isDue ? this.#idleTimeoutMs - lastChanceMs : leftMs
+    this.#deadlineMs = nowMs + waitMs - (waitMs % longPauseStepMs)
     return isDue
   }
 }

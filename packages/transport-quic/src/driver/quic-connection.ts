@@ -66,6 +66,8 @@ export interface ConnectionShared {
   readonly verifyPeer: VerifyPeer
   readonly protocol: string
   readonly settings: QuicSettings
+  /** False if the operator has set `keepAliveMs` or `idleTimeoutMs`, which then apply as they are. */
+  readonly mayShareKeepAlive?: boolean | undefined
   /** Schedules one turn of the connection. */
   readonly schedule: (connection: QuicConnection) => void
   /** Called once the peer's certificate is verified. */
@@ -226,6 +228,15 @@ export class QuicConnection implements Connection, Timed {
   ping(options: { readonly signal?: AbortSignal } = {}): Promise<number> {
     if (this.#state === 'open') return this.#pings.ping(options.signal)
     return Promise.reject(notOpen(this.#peerLabel, this.#state))
+  }
+
+  keepAlive(): void {
+    const { mayShareKeepAlive, settings } = this.#shared
+    if (this.#state !== 'open' || this.#keepAlive === null || mayShareKeepAlive !== true) return
+    if (this.#negotiatedIdleMs < settings.idleTimeoutMs) return
+    // The first call comes right after the handshake.
+    if (this.#keepAlive.isShared && this.role === 'dialer') this.#sendKeepAlive()
+    this.#keepAlive.isShared = true
   }
 
   stats(): ConnectionStats {
@@ -399,12 +410,21 @@ export class QuicConnection implements Connection, Timed {
   /** Pings an idle connection and checks whether the peer still reads half-closed streams. */
   #runKeepAlive(keepAlive: KeepAlive): void {
     const nowMs = this.#shared.scheduler.nowMs()
-    if (keepAlive.poll(nowMs, this.#meter.hasHeardPeer())) {
-      this.#engine.sendAckEliciting()
-      this.#schedule()
-    }
+    const isDue = keepAlive.isShared
+      ? keepAlive.pollShared(nowMs, this.#engine.timeout() ?? 0)
+      : keepAlive.poll(nowMs, this.#meter.hasHeardPeer())
     this.#scheduleKeepAlive(keepAlive, nowMs)
     this.#streams.probeHalfClosed()
+    if (isDue) this.#sendKeepAlive()
+  }
+
+  #sendKeepAlive(): void {
+    try {
+      this.#engine.sendAckEliciting()
+      this.#schedule()
+    } catch (error) {
+      this.failed(error)
+    }
   }
 
   #closeGracefully(end: LocalClose): Promise<void> {

@@ -36,7 +36,10 @@ import { RetryGate } from './retry-gate.ts'
 import { routeOf } from './route.ts'
 
 export interface EndpointOptions
-  extends Pick<ConnectionShared, 'protocol' | 'verifyPeer' | 'scheduler' | 'logger' | 'settings'> {
+  extends Pick<
+    ConnectionShared,
+    'protocol' | 'verifyPeer' | 'scheduler' | 'logger' | 'settings' | 'mayShareKeepAlive'
+  > {
   readonly udp: UdpPort
   readonly engine: Engine
   /** Restricts handshakes to cluster members; null when there is no key. */
@@ -87,6 +90,7 @@ export class QuicEndpoint extends BaseEndpoint<QuicConnection> implements Transp
       },
       protocol: options.protocol,
       settings,
+      mayShareKeepAlive: options.mayShareKeepAlive,
       schedule: (connection) => this.#schedule(connection),
       opened: (connection) => this.#opened(connection),
       closed: (connection, reason) => this.#closed(connection, reason),

@@ -24,3 +24,15 @@ it('pings before the idle timeout, even when forged datagrams arrive', () => {
   keepAlive.arrived(20_000)
   expect(keepAlive.poll(20_000, false)).toBe(true)
 })
+
+it('waits for the keep-alive of a pool, but pings well before the idle timeout', () => {
+  const keepAlive = new KeepAlive(times, 'acceptor', 0)
+  expect(keepAlive.pollShared(10_000, 20_000)).toBe(false)
+  expect(keepAlive.deadlineMs).toBe(24_000)
+  // The dialer pinged at 20 s.
+  expect(keepAlive.pollShared(24_000, 26_000)).toBe(false)
+  expect(keepAlive.deadlineMs).toBe(44_000)
+  keepAlive.arrived(43_000)
+  expect(keepAlive.pollShared(44_000, 6_000)).toBe(true)
+  expect(keepAlive.deadlineMs).toBe(68_000)
+})

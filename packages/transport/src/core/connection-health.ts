@@ -48,7 +48,9 @@ export class ConnectionHealth {
   readonly #isPinged: boolean
   readonly #idlePingMs: number
   /** Whether a check has found pending work since the current interval began. */
-  #hadWork = true
+  #hadWork = false
+  /** Whether there has been traffic since the last full check. */
+  #isUnchecked = false
   /** When the next ping would be due without backoff; null unless pings are backed off. */
   #skippedPingMs: number | null = null
   #isPingOut = false
@@ -102,10 +104,33 @@ export class ConnectionHealth {
    * one check per `pingMs` is enough.
    */
   skipCheck(nowMs: number): boolean {
-    const isResting = this.#skippedPingMs !== null && !this.#hadWork && !this.isListening(nowMs)
-    if (!isResting || nowMs - this.#observedMs >= this.#settings.pingMs) return false
+    if (nowMs >= (this.restsUntilMs ?? nowMs)) return false
+    if (nowMs - this.#observedMs >= this.#settings.pingMs) return false
     this.#checkedMs = nowMs
     return true
+  }
+
+  /** The time before which a connection without traffic needs no check. Null unless pings are backed off. */
+  get restsUntilMs(): number | null {
+    const isResting = this.#skippedPingMs !== null && !this.#hadWork && !this.#isPingOut
+    return isResting && !this.#isUnchecked && this.#stuckMs === 0 ? this.#nextPingMs : null
+  }
+
+  /** Records traffic, which may have left work behind. The connection rests again only after a full check. */
+  recordActivity(): void {
+    this.#isUnchecked = true
+  }
+
+  /** Records the time of a sweep that skipped the connection, so that its rest is not mistaken for overload. */
+  skipped(sweptMs: number): void {
+    this.#checkedMs = Math.max(this.#checkedMs, sweptMs)
+  }
+
+  /** Makes the dialer's next idle ping due now, if it would be due within `withinMs` anyway. */
+  advanceIdlePing(nowMs: number, withinMs: number): void {
+    if (this.#isPinged || this.#settings.pingMs !== defaultPingMs) return
+    if (this.#skippedPingMs !== null && this.#nextPingMs < nowMs + withinMs)
+      this.#nextPingMs = nowMs
   }
 
   /** Postpones a due ping to the next check, unless the last ping was at least a minute ago. */
@@ -148,6 +173,7 @@ export class ConnectionHealth {
     this.#nextPingMs += nowMs - this.#checkedMs - sinceMs
     this.#checkedMs = nowMs
     this.#observedMs = nowMs
+    this.#isUnchecked = false
     const isSilent = this.#isPingOut && reading.receivedBytes === this.#receivedBytes
     // After a backoff, the bytes may have arrived long ago and prove nothing about the path.
     const isResuming = this.#hadWork && this.#skippedPingMs !== null

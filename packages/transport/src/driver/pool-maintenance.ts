@@ -2,6 +2,7 @@ import {
   afterCoarse,
   type Logger,
   NodosumError,
+  type Random,
   type Scheduler,
   type TimerHandle,
 } from '@nodosum/kernel'
@@ -21,14 +22,23 @@ import type { PooledConnection } from './pooled-connection.ts'
 /** Idle timeout for spare connections (those that were never needed). */
 const spareIdleMs = 60_000
 
+/**
+ * Interval between rounds, in which all idle connections get their keep-alives and pings at once. Waking up
+ * costs far more than a packet (benchmark `idle-50`). NATs commonly forget a UDP flow after 30 s.
+ */
+const roundMs = 20_000
+
 export interface PoolMaintenanceDependencies {
   readonly settings: PoolSettings
   readonly scheduler: Scheduler
+  readonly random: Random
   readonly logger: Logger
   readonly connections: () => Iterable<PooledConnection>
   readonly counters: PoolCounters
   /** Number of credential reloads so far. */
   readonly credentials: () => number
+  /** Offers the connection's transport the chance to send its keep-alive. */
+  readonly keepAlive: (pooled: PooledConnection) => void
   /** Closes the connection and opens another, unless its peer is only busy. */
   readonly stalled: (pooled: PooledConnection, stall: Stall) => void
   /** Closes the connection if neither end has work in flight. */
@@ -38,13 +48,18 @@ export interface PoolMaintenanceDependencies {
   readonly used: (pooled: PooledConnection, nowMs: number) => void
 }
 
-/** Periodically checks every connection for stalls, idleness and age. */
+/** Periodically checks connections for stalls, idleness and age. An idle one is checked only once per round. */
 export class PoolMaintenance {
   readonly #dependencies: PoolMaintenanceDependencies
   #timer: TimerHandle | null = null
+  #sweptMs = Number.NEGATIVE_INFINITY
+  #nextRoundMs: number
 
   constructor(dependencies: PoolMaintenanceDependencies) {
     this.#dependencies = dependencies
+    // Nodes that start together must not have their rounds together.
+    const { scheduler, random } = dependencies
+    this.#nextRoundMs = scheduler.nowMs() + roundMs * random.stream('rounds').float()
   }
 
   /** Schedules sweeps for as long as there are connections. */
@@ -64,12 +79,42 @@ export class PoolMaintenance {
   #sweep(): void {
     const all = [...this.#dependencies.connections()]
     if (all.length > 0) this.start()
-    for (const pooled of all) this.#check(pooled)
+    const nowMs = this.#dependencies.scheduler.nowMs()
+    const slackMs = this.#dependencies.settings.sweepMs / 2
+    const isRound = nowMs >= this.#nextRoundMs - slackMs
+    // Keep the phase, which a pause of the whole machine would otherwise make the same on all its nodes.
+    while (nowMs >= this.#nextRoundMs - slackMs) this.#nextRoundMs += roundMs
+    for (const pooled of all) {
+      if (isRound) {
+        this.#dependencies.keepAlive(pooled)
+        pooled.health.advanceIdlePing(nowMs, roundMs - slackMs)
+      } else if (nowMs < pooled.restsUntilMs) continue
+      pooled.health.skipped(this.#sweptMs)
+      this.#check(pooled, nowMs)
+      this.#rest(pooled, nowMs)
+    }
+    this.#sweptMs = nowMs
   }
 
-  #check(pooled: PooledConnection): void {
+  /** Lets sweeps skip an idle connection until it has traffic or its next deadline. */
+  #rest(pooled: PooledConnection, nowMs: number): void {
+    const { use, health, lastUsedMs } = pooled
+    const pingMs = health.restsUntilMs
+    pooled.restsUntilMs = nowMs
+    if (pingMs === null || use?.onNextActivity === undefined) return
+    if (pooled.state !== 'active' || pooled.replacement !== null) return
+    const spareMs = lastUsedMs + spareIdleMs
+    pooled.restsUntilMs = Math.min(
+      pingMs,
+      pooled.openedMs + pooled.ageLimitMs,
+      lastUsedMs + this.#dependencies.settings.idleTimeoutMs,
+      spareMs > nowMs ? spareMs : pingMs,
+    )
+    use.onNextActivity(pooled.wake)
+  }
+
+  #check(pooled: PooledConnection, nowMs: number): void {
     if (pooled.state === 'waiting' || pooled.state === 'closing') return
-    const nowMs = this.#dependencies.scheduler.nowMs()
     const { health, use } = pooled
     const wasUsed = pooled.noticeUse(nowMs)
     if (!wasUsed && pooled.state === 'active' && health.skipCheck(nowMs)) {

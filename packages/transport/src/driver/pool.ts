@@ -189,7 +189,9 @@ export class ConnectionPool {
       scheduler,
       logger,
       counters: this.#counters,
+      random,
       connections: () => this.#connections.values(),
+      keepAlive: (pooled) => this.#keepAlive(pooled),
       credentials: () => this.#credentials,
       stalled: (pooled, stall) => this.#probes.confirm(pooled, stall),
       retire: (pooled) => void this.#retire(pooled, 'closedIdle'),
@@ -255,6 +257,7 @@ export class ConnectionPool {
     pooled.noticeUse(this.#dependencies.scheduler.nowMs())
     this.#breakers.get(use.peer)?.succeeded()
     this.#paths.add(pooled)
+    this.#keepAlive(pooled)
   }
 
   /** Handles a report that the peer's pool has sent through `ConnectionUse.path`. */
@@ -272,6 +275,7 @@ export class ConnectionPool {
   replacementAsked(connection: object): void {
     const pooled = this.#connections.get(connection)
     if (pooled?.connection.role === 'dialer') pooled.isAsked = true
+    pooled?.wake()
   }
 
   /**
@@ -329,6 +333,7 @@ export class ConnectionPool {
     )
     for (const commit of commits) commit?.()
     this.#credentials += 1
+    for (const pooled of this.#connections.values()) pooled.wake()
     this.#counters.credentialsReloaded += 1
   }
 
@@ -509,6 +514,11 @@ export class ConnectionPool {
       `rejected a connection: the limit ${by} (${this.#settings[by]}) is reached`,
     )
     void connection.close({ code, reason })
+  }
+
+  /** Without a failure detector, a transport's own frequent keep-alives are what finds a dead peer. */
+  #keepAlive({ connection }: PooledConnection): void {
+    if (this.isSuspected !== null) connection.keepAlive?.()
   }
 
   #admit(pooled: PooledConnection): void {

@@ -55,6 +55,8 @@ export class PooledConnection {
   isAsked = false
   isChosen = false
   lastUsedMs: number
+  /** Sweeps skip the connection until this time. */
+  restsUntilMs: number = Number.NEGATIVE_INFINITY
   /** Cached traffic counters. A sweep refreshes them while the connection is busy or being pinged. */
   traffic: ConnectionTraffic
   /** The peer that this node dialed; null for an accepted connection. */
@@ -100,6 +102,12 @@ export class PooledConnection {
   /** Whether this is an accepted connection that is not in use yet. */
   get isHalfOpen(): boolean {
     return this.connection.role === 'acceptor' && this.use === null
+  }
+
+  /** Makes the next sweep check the connection. */
+  readonly wake = (): void => {
+    this.restsUntilMs = Number.NEGATIVE_INFINITY
+    this.health.recordActivity()
   }
 
   readTraffic(): ConnectionTraffic {

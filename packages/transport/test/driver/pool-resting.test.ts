@@ -1,0 +1,92 @@
+import { describe, expect, it, vi } from 'vitest'
+import type { PoolOptions } from '../../src/index.ts'
+import { type PoolWorld, pass, poolWorld } from '../pool-world.ts'
+
+/** Connects a peer whose session reports its traffic. */
+async function connect(world: PoolWorld, peer: string) {
+  const { connection, use } = await world.connected(peer)
+  let wake = (): void => undefined
+  Object.assign(use, {
+    allowsBackoff: true,
+    onNextActivity: (next: () => void) => {
+      wake = next
+    },
+  })
+  const call = (): void => {
+    use.activityCount += 1
+    use.isBusy = true
+    wake()
+  }
+  return { connection, use, call }
+}
+
+async function restingFor(ms: number, options: PoolOptions = {}) {
+  const world = poolWorld(options)
+  const link = await connect(world, 'a')
+  await pass(world, ms)
+  return { world, ...link }
+}
+
+describe('an idle connection whose session reports its traffic', () => {
+  it('is looked at only a few times a minute', async () => {
+    const { world, use } = await restingFor(70_000)
+    const activity = vi.spyOn(use, 'activity')
+    await pass(world, 60_000)
+    expect(activity.mock.calls.length).toBeLessThanOrEqual(4)
+  })
+
+  it.each([7_000, 18_000, 33_000, 75_000])(
+    'is abandoned 6 s after a call on a dead path, after %i ms of rest',
+    async (ms) => {
+      const { world, connection, use, call } = await restingFor(ms)
+      connection.answersPings = false
+      call()
+      await pass(world, 5_000)
+      expect(use.abandonedWith).toEqual([])
+      await pass(world, 1_100)
+      expect(use.abandonedWith).toMatchObject([{ details: { verdict: 'silent' } }])
+    },
+  )
+
+  it('keeps a ping interval that the operator chose', async () => {
+    const { connection } = await restingFor(60_000, { pingMs: 6_000 })
+    expect(connection.pings).toBe(10)
+  })
+
+  it('is closed on time', async () => {
+    const { connection } = await restingFor(8_000, { idleTimeoutMs: 7_000 })
+    expect(connection.isGone).toBe(true)
+  })
+
+  it('is replaced at the next sweep after a reload of the credentials', async () => {
+    const { world } = await restingFor(7_000)
+    world.pool.reloadCredentials({ certificatePem: '', keyPem: '', caPem: '' })
+    await pass(world, 1_500)
+    expect(world.transport.dialing).toHaveLength(1)
+  })
+
+  it('is left to the keep-alives of its transport if there is no failure detector', async () => {
+    const { connection } = await restingFor(60_000)
+    expect(connection.keepAlives).toBe(0)
+  })
+
+  it('shares three wake-ups a minute with all others, whenever they were opened', async () => {
+    const world = poolWorld()
+    world.pool.isSuspected = () => false
+    for (const peer of 'abcdefg') {
+      await connect(world, peer)
+      await pass(world, 3_000)
+    }
+    await pass(world, 60_000)
+    const total = (key: 'pings' | 'keepAlives'): number =>
+      [...world.transport.live].reduce((sum, connection) => sum + connection[key], 0)
+    const [pings, keepAlives] = [total('pings'), total('keepAlives')]
+    const totals = new Set([pings + keepAlives])
+    for (let second = 0; second < 60; second++) {
+      await pass(world, 1_000)
+      totals.add(total('pings') + total('keepAlives'))
+    }
+    expect([total('pings') - pings, total('keepAlives') - keepAlives]).toEqual([7, 21])
+    expect(totals.size - 1).toBe(3)
+  })
+})
