@@ -21,8 +21,8 @@ const countIntervalMinMs = 1_000
 const countIntervalPerRowMs = 0.3
 /** While a dashboard shows the counts: one minute for a million. */
 const watchedIntervalPerRowMs = 0.06
-/** A count also reads the rows that an old snapshot retains. Each millisecond of a sweep stands for this many. */
-const rowsPerSweepMs = 500
+/** A count also reads the rows that await vacuum, but faster (benchmark `postgres-snapshot-jobs`). */
+const scannedBytesPerRow = 4_000
 /** Other nodes can change a shared store at any time. */
 const idleCountIntervalMs = 10_000
 
@@ -175,8 +175,10 @@ export class JobStats {
     // In a shared store, `pending` also has the jobs that other nodes have finished since the last count.
     if (
       scheduler.nowMs() - this.#countedMs >=
-      (Math.min(this.#countedRows, pending + dead) +
-        (store.queues?.sweepMs ?? 0) * rowsPerSweepMs) *
+      Math.max(
+        Math.min(this.#countedRows, pending + dead),
+        (store.queues?.scannedBytes ?? 0) / scannedBytesPerRow,
+      ) *
         (this.#isWatched ? watchedIntervalPerRowMs : countIntervalPerRowMs)
     ) {
       this.#isCounting = true

@@ -13,6 +13,11 @@ const widenMs = 25
 const wokenMax = 4
 /** How many other workers a wake-up names, to which a busy worker passes it on. */
 const fallbacksMax = 8
+/**
+ * After a wake-up for this many jobs, the next one waits this long, unless a job has a higher priority. The workers
+ * then need fewer statements per job (benchmark `postgres-jobs`).
+ */
+const burst = { jobs: 32, pauseMs: 20 }
 
 export interface QueueWorkersDependencies
   extends Pick<Host, 'self' | 'directory' | 'scheduler' | 'random'> {
@@ -45,6 +50,9 @@ export class QueueWorkers implements Route, CreditUser {
   #widening: TimerHandle | null = null
   /** The new jobs, until the workers are woken. */
   readonly #news = { count: 0, priority: 0, isUncommitted: false }
+  /** The pause that follows the last wake-up, on the monotonic clock, and the priority of that wake-up. */
+  #pause = { untilMs: 0, priority: 0 }
+  #waking: TimerHandle | null = null
 
   constructor(name: QueueName, onSlots: () => void, dependencies: QueueWorkersDependencies) {
     this.#name = name
@@ -129,16 +137,25 @@ export class QueueWorkers implements Route, CreditUser {
   }
 
   notify({ priority, isUncommitted }: Pick<Wake, 'priority' | 'isUncommitted'>): void {
+    const { scheduler } = this.#dependencies
     const news = this.#news
-    news.priority = news.count === 0 ? priority : Math.max(priority, news.priority)
+    const isFirstOfRank = news.count === 0 || priority > news.priority
+    if (isFirstOfRank) news.priority = priority
     news.isUncommitted = isUncommitted || (news.count > 0 && news.isUncommitted)
-    if (news.count++ === 0) this.#dependencies.scheduler.immediate(() => this.#wakePeers())
+    news.count += 1
+    if (!isFirstOfRank) return
+    const waitMs = priority > this.#pause.priority ? 0 : this.#pause.untilMs - scheduler.nowMs()
+    const wake = (): void => this.#wakePeers()
+    this.#waking?.cancel()
+    this.#waking = waitMs > 0 ? scheduler.after(waitMs, wake) : scheduler.immediate(wake)
   }
 
   #wakePeers(): void {
-    const { self, channel, storePeers } = this.#dependencies
+    const { self, channel, storePeers, scheduler } = this.#dependencies
     const { count, priority, isUncommitted } = this.#news
     this.#news.count = 0
+    this.#waking = null
+    this.#pause = { untilMs: count < burst.jobs ? 0 : scheduler.nowMs() + burst.pauseMs, priority }
     this.mode()
     // A second worker would keep looking for the job after this node has taken it.
     if (

@@ -28,6 +28,9 @@ export interface JobRoute {
 /** Earlier releases see this as the only worker of an `upgraded` job, and so leave the job alone. */
 export const upgradedWorker = 'nodosum.upgraded-worker' as NodeId
 
+/** The route of most jobs. One string spares building and hashing it for each (benchmark `sqlite-jobs`). */
+const anyUpgradedWorker = `{"node":"${upgradedWorker}","for":{}}`
+
 /** Longer routes would not fit in a database index. */
 const routeLengthMax = 600
 
@@ -63,6 +66,7 @@ export function eligibleNodes(
 
 export function formatRoute(route: JobRoute): string {
   if (route.upgraded) {
+    if (Object.keys(route).length === 1) return anyUpgradedWorker
     const { upgraded: _, ...workers } = route
     return `{"node":"${upgradedWorker}","for":${formatRoute(workers) || '{}'}}`
   }

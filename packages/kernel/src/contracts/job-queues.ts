@@ -36,8 +36,8 @@ export interface JobQueues {
   /** The same for all nodes that share the store. Null if only one process uses it. */
   readonly sharedId: string | null
   readonly supportsOrdering: boolean
-  /** How long the store needs to read past the rows of finished jobs that it cannot remove yet. @internal */
-  readonly sweepMs?: number
+  /** What the last count had to read, including the rows of finished jobs that await vacuum. @internal */
+  readonly scannedBytes?: number
   /**
    * Makes due jobs ready, moves lapsed claims to `lost` and expired jobs to `unrouted`.
    *

@@ -106,7 +106,9 @@ export class DurableMessages implements OutboxPort {
   }
 
   enqueue(given: DurableMessage): Promise<string> {
-    const message = { ...given, call: copiedOptions(given.call) }
+    // Copying all fields one by one would leave a slow dictionary-mode object (benchmark `sqlite-jobs`).
+    const { to, headers } = given.call
+    const message = { ...given, call: { ...given.call, ...copiedOptions({ to, headers }) } }
     const error = this.#dependencies.sizeError(message) ?? this.#denialOf(message)
     if (error !== null) return Promise.reject(error)
     if (!this.hasStore && message.call.features !== undefined)

@@ -57,8 +57,9 @@ interface PostgresQueuesDependencies {
 export class PostgresQueues implements JobQueues {
   readonly sharedId: string
   readonly supportsOrdering = true
+  scannedBytes = 0
   /** Whether this node has claimed a job with an ordering key. */
-  hasSeenKeys = false
+  #hasSeenKeys = false
   /** The last poll found no ready job. Planning `heads` is much of an idle server's work (benchmark `stored-schedules-idle`). */
   #isIdle = false
   readonly #store: PostgresQueuesDependencies
@@ -70,10 +71,6 @@ export class PostgresQueues implements JobQueues {
     this.#cursor = new QueueCursor(store.cursorSql, (text, values) =>
       store.connection.run(text, [store.cluster, ...values]),
     )
-  }
-
-  get sweepMs(): number {
-    return this.#cursor.sweepMs
   }
 
   /** Inserts messages in one statement, and resolves with their positions. */
@@ -118,21 +115,26 @@ export class PostgresQueues implements JobQueues {
   }
 
   /** Runs a statement that may make jobs ready or due, so that every node finds them. `values` start at `$2`. */
-  requeue(
+  async requeue(
     statement: string,
     values: readonly unknown[],
     options?: RunOptions,
   ): Promise<readonly SqlRow[]> {
-    const { connection, cluster } = this.#store
-    return this.#cursor.requeue(statement, (text) =>
-      connection.run(text, [cluster, ...values], options),
-    )
+    const { connection, cluster, cursorSql } = this.#store
+    const text = this.#cursor.needsNotices ? cursorSql.withNotice(statement) : statement
+    const rows = await connection.run(text, [cluster, ...values], options)
+    this.#cursor.requeued(rows)
+    return rows
   }
 
-  /** Like `requeue`, for jobs that are ready already. If this fails, the next sweep finds them. */
-  async announce(positions: string): Promise<void> {
-    if (this.#cursor.needsNotices)
-      await this.requeue(this.#store.sql.places, [positions]).catch(() => undefined)
+  get ackStatement(): 'delivered' | 'deliveredInOrder' | 'deliveredWithNotice' {
+    if (!this.#hasSeenKeys) return 'delivered'
+    return this.#cursor.needsNotices ? 'deliveredWithNotice' : 'deliveredInOrder'
+  }
+
+  /** Call with the jobs that `deliveredWithNotice` has made ready. */
+  requeued(rows: readonly SqlRow[]): void {
+    this.#cursor.requeued(rows)
   }
 
   async claim(
@@ -154,7 +156,7 @@ export class PostgresQueues implements JobQueues {
     }
     const claimed: SqlRow[] = []
     for (let round = 0; round < claimRoundsMax && claimed.length === 0; round++) {
-      const scans = this.#cursor.scans({ application, route }, priorityMin)
+      const scans = this.#cursor.beginClaim({ application, route }, priorityMin)
       const among = scans === null ? priorityMin : JSON.stringify(scans)
       const values = [cluster, application, route, limit, bytesMax, untilMs, step, among]
       if (this.#store.hasWorkers) values.push(` ${nowMs} ${worker}`)
@@ -220,7 +222,10 @@ export class PostgresQueues implements JobQueues {
   async count(nowMs: number): Promise<readonly JobCounts[]> {
     const rows = await this.#run('count', [nowMs])
     const counts = countsOf(rows.filter(({ state }) => state !== 'bytes'))
-    this.#store.counted(counts, Number(rows.find(({ state }) => state === 'bytes')?.count))
+    const { count: totalBytes, oldest: heapBytes } =
+      rows.find(({ state }) => state === 'bytes') ?? {}
+    this.scannedBytes = Number(heapBytes ?? 0)
+    this.#store.counted(counts, Number(totalBytes))
     return counts
   }
 
@@ -258,7 +263,7 @@ export class PostgresQueues implements JobQueues {
   async #park(application: string, rows: readonly SqlRow[], nowMs: number): Promise<Set<unknown>> {
     const keyed = rows.filter((row) => row.ordering_key)
     if (keyed.length === 0) return new Set()
-    this.hasSeenKeys = true
+    this.#hasSeenKeys = true
     const parked = await this.#run('park', [application, positionsOf(keyed), nowMs])
     // The job that held the key may have finished meanwhile.
     await this.advanceKeys(parked)

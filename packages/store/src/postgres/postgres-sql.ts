@@ -26,6 +26,7 @@ export type StoreSql = Readonly<
     | 'due'
     | 'delivered'
     | 'deliveredInOrder'
+    | 'deliveredWithNotice'
     | 'postponed'
     | 'dead'
     | 'list'
@@ -59,6 +60,12 @@ export function storeSql(schema: string, cluster: string | null): StoreSql {
   const delivered = `DELETE FROM ${schema}.messages WHERE position = ANY ($1::text::bigint[])
     AND jsonb_exists_any((SELECT $2::text::jsonb), ARRAY[position || ' ' || id, position || ' '])
     RETURNING position, id${key}`
+  // Also wakes the next job of each ordering key, so that a crash cannot come between the two.
+  const inOrder = `WITH gone AS (${delivered}, cluster),
+    changed AS (UPDATE ${schema}.messages SET due_ms = 0, parked = false WHERE parked AND position = ANY (ARRAY(
+      SELECT (SELECT position FROM ${schema}.messages WHERE cluster = gone.cluster AND application = gone.application
+        AND ordering_key = gone.ordering_key AND position > gone.position ORDER BY position LIMIT 1) FROM gone))
+      RETURNING ${placeColumns})`
   return {
     count: `SELECT (SELECT count(*) FROM ${schema}.messages WHERE ${own}) AS pending,
     (SELECT count(*) FROM ${schema}.dead_letters WHERE ${own}) AS dead,
@@ -75,13 +82,9 @@ export function storeSql(schema: string, cluster: string | null): StoreSql {
     UPDATE ${schema}.messages AS m SET due_ms = $6, attempts = attempts + 1
     FROM few WHERE m.position = few.position RETURNING m.*`,
     delivered,
-    // Also wakes the next job of each ordering key, so that a crash cannot come between the two.
-    deliveredInOrder: `WITH gone AS (${delivered}, cluster),
-      woken AS (UPDATE ${schema}.messages SET due_ms = 0, parked = false WHERE parked AND position = ANY (ARRAY(
-        SELECT (SELECT position FROM ${schema}.messages WHERE cluster = gone.cluster AND application = gone.application
-          AND ordering_key = gone.ordering_key AND position > gone.position ORDER BY position LIMIT 1) FROM gone))
-        RETURNING position)
-      SELECT *, CASE WHEN row_number() OVER () = 1 THEN (SELECT array_agg(position)::text FROM woken) END AS woken
+    deliveredInOrder: `${inOrder} SELECT * FROM gone`,
+    deliveredWithNotice: `${inOrder}, notice AS (${insertNotice(schema, `'${cluster}'`)})
+      SELECT *, CASE WHEN row_number() OVER () = 1 THEN (SELECT json_agg(changed)::text FROM changed) END AS woken
       FROM gone`,
     postponed: `UPDATE ${schema}.messages SET due_ms = $1, attempts = $2, failures = $3
     WHERE ${matchClaim(4)} RETURNING position`,
@@ -149,7 +152,6 @@ export type QueueSql = Readonly<
     | 'claim'
     | 'claimInScans'
     | 'unclaim'
-    | 'places'
     | 'retry'
     | 'renew'
     | 'park'
@@ -215,6 +217,22 @@ export const expiring = 'cluster = $1 AND due_ms = 0 AND expires_ms >= 0'
 /** What a statement returns that may make jobs ready or due. Run it with `PostgresQueues.requeue`. */
 export const placeColumns = 'position, application, route, priority, due_ms'
 
+const noticeKeptMs = 60_000
+
+/** Notices sort by the id of their transaction. */
+export function noticeName(xid: string): string {
+  return `lpad((${xid})::text, 20, '0')`
+}
+
+/** Tells the `QueueCursor` of every node about the rows of `changed`. */
+export function insertNotice(schema: string, cluster: string): string {
+  return `INSERT INTO ${schema}.job_records AS old (id, name, value, expires_ms)
+    SELECT 'requeued ' || ${cluster}::text, ${noticeName('txid_current()')}, string_agg(position::text, ','),
+      extract(epoch FROM clock_timestamp()) * 1000 + ${noticeKeptMs}
+    FROM changed HAVING count(*) > 0
+    ON CONFLICT (id, name) DO UPDATE SET value = old.value || ',' || excluded.value`
+}
+
 /** These come with each poll, so that an idle node needs no further statement. */
 export function pausesAndTick(schema: string): string {
   return `,
@@ -222,7 +240,7 @@ export function pausesAndTick(schema: string): string {
     (SELECT due_ms FROM ${schema}.schedules WHERE cluster = $1 AND due_ms > 0 ORDER BY due_ms LIMIT 1) AS tick`
 }
 
-/** The time that a statement has taken so far. With a small table, that would show only how busy the server is. */
+/** The time that a statement has taken so far. Null while the table is too small to need a cursor. */
 export function walkMs(schema: string): string {
   return `CASE WHEN pg_relation_size('${schema}.messages') > 2000000
     THEN date_part('epoch', clock_timestamp() - statement_timestamp()) * 1000 END`
@@ -305,7 +323,6 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
     claimInScans: claim(`SELECT job.* FROM jsonb_array_elements($8::text::jsonb) AS s, LATERAL (
       SELECT * FROM (${oldest(inRange)}) AS older UNION ALL SELECT * FROM (${oldest(inTail)}) AS newer) AS job
       LIMIT $4`),
-    places: `SELECT ${placeColumns} FROM ${messages} WHERE ${own} AND position = ANY ($2::text::bigint[])`,
     unclaim: `UPDATE ${messages} SET due_ms = 0, attempts = attempts - 1, running = false
       WHERE ${own} AND position = ANY ($2::text::bigint[]) AND running AND due_ms = $3 RETURNING ${placeColumns}`,
     retry: `UPDATE ${messages} SET due_ms = (r->4)::bigint, attempts = (r->5)::int, failures = r->>6,
@@ -354,7 +371,8 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
         FROM ${messages} WHERE ${own} GROUP BY 1, 2
       UNION ALL SELECT application, 'dead', count(*), 0 FROM ${schema}.dead_letters WHERE ${own} GROUP BY 1
       UNION ALL SELECT '', 'bytes',
-        pg_total_relation_size('${messages}') + pg_total_relation_size('${schema}.dead_letters'), 0
+        pg_total_relation_size('${messages}') + pg_total_relation_size('${schema}.dead_letters'),
+        pg_relation_size('${messages}')
         WHERE true OR txid_current_if_assigned() IS NULL`,
     list: `SELECT * FROM (${jobs}) AS jobs WHERE application = coalesce($3, application)
       AND state = coalesce($4, state) AND position > $5 ORDER BY position LIMIT $6`,

@@ -240,12 +240,12 @@ export class PostgresStore implements MessageStore {
     // After a failover, two messages in flight can have the same position.
     const keys = acks.map(({ position, id }) => `${position} ${id ?? ''}`)
     const wanted = `{${keys.map((key) => `${JSON.stringify(key)}:0`).join()}}`
-    const gone = await this.#run(this.queues?.hasSeenKeys ? 'deliveredInOrder' : 'delivered', [
+    const gone = await this.#run(this.queues?.ackStatement ?? 'delivered', [
       positionsOf(acks),
       wanted,
     ])
     this.#stats.pending -= gone.length
-    if (gone[0]?.woken) await this.queues?.announce(gone[0].woken as string)
+    if (gone[0]?.woken) this.queues?.requeued(JSON.parse(gone[0].woken as string))
     await this.queues?.advanceKeys(gone)
     const ids = new Map(gone.map((row) => [Number(row.position), row.id]))
     return acks.map(

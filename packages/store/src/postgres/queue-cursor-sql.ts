@@ -1,5 +1,5 @@
 /** The statements of `QueueCursor`. In each, `$1` is the cluster. */
-import { expiring, pausesAndTick, ready, walkMs } from './postgres-sql.ts'
+import { expiring, insertNotice, noticeName, pausesAndTick, ready, walkMs } from './postgres-sql.ts'
 import { gapMin, rangesMax } from './ready-ranges.ts'
 
 export interface CursorSql {
@@ -9,12 +9,9 @@ export interface CursorSql {
   withNotice(update: string): string
 }
 
-const noticeKeptMs = 60_000
-
 export function cursorSql(schema: string): CursorSql {
   const [messages, records] = [`${schema}.messages`, `${schema}.job_records`]
   const noticeId = "'requeued ' || $1::text"
-  const noticeName = (xid: string): string => `lpad((${xid})::text, 20, '0')`
   const sequence = `pg_get_serial_sequence('${messages}', 'position')`
   const first = (column: string, condition: string): string =>
     `(SELECT ${column} FROM ${messages} WHERE ${condition} ORDER BY ${column} LIMIT 1)`
@@ -67,11 +64,7 @@ export function cursorSql(schema: string): CursorSql {
             AND position BETWEEN (r->3)::bigint AND (r->4)::bigint`,
         )} AS head) AS found ON true`,
     withNotice: (update) => `WITH changed AS (${update}),
-      notice AS (INSERT INTO ${records} AS old (id, name, value, expires_ms)
-        SELECT ${noticeId}, ${noticeName('txid_current()')}, string_agg(position::text, ','),
-          extract(epoch FROM clock_timestamp()) * 1000 + ${noticeKeptMs}
-        FROM changed HAVING count(*) > 0
-        ON CONFLICT (id, name) DO UPDATE SET value = old.value || ',' || excluded.value)
+      notice AS (${insertNotice(schema, '$1')})
       SELECT * FROM changed`,
   }
 }

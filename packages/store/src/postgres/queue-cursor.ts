@@ -13,6 +13,8 @@ import type { SqlRow } from './sql-client.ts'
 
 /** The cursor is used once the server needs this long to read the indexes from the front, until it needs half. */
 const slowWalkMs = 4
+/** The same for a node with this many claims between two such reads: vacuum is too rare for it (benchmark `postgres-jobs`). */
+const busy = { slowWalkMs: 0.5, claims: 10 }
 const sweepIntervalMinMs = 1_000
 /** Sweeps take at most one part in this many of a server's core. */
 const sweepShare = 100
@@ -54,6 +56,8 @@ interface Place {
  * - An earlier release or an operator changes its row. An occasional sweep from the front finds it.
  */
 export class QueueCursor {
+  /** Whether the table is so large that this node or another may be using its cursor. */
+  needsNotices = false
   readonly #sql: CursorSql
   readonly #run: (text: string, values: readonly unknown[]) => Promise<readonly SqlRow[]>
   /** Of the latest claims, oldest first. */
@@ -64,6 +68,8 @@ export class QueueCursor {
   /** Stands in for the sequence, which not every role may read. */
   #newest = 0
   #walkMs = 0
+  #claimsSinceWalk = 0
+  #isWorthwhile = false
   /** On the monotonic clock. */
   #nextSweepMs = 0
 
@@ -79,19 +85,13 @@ export class QueueCursor {
     return this.#place?.fromMs ?? 0
   }
 
-  /** The server's time for the last sweep, or 0 while the cursor is not used. */
-  get sweepMs(): number {
-    return this.#place === null ? 0 : this.#walkMs
-  }
-
-  /** Whether the indexes are so slow to read that this node or another may be using its cursor. */
-  get needsNotices(): boolean {
-    return this.#walkMs >= slowWalkMs / 2
-  }
-
   /** Call with the rows of each poll that has read from the front. */
   walked(rows: readonly SqlRow[]): void {
+    const slowMs = this.#claimsSinceWalk < busy.claims ? slowWalkMs : busy.slowWalkMs
+    this.#claimsSinceWalk = 0
     this.#walkMs = Number(rows.at(-1)?.walk_ms ?? 0)
+    this.#isWorthwhile = this.#walkMs >= (this.#place === null ? slowMs : slowMs / 2)
+    this.needsNotices = this.#walkMs > 0
   }
 
   /** Call with jobs that this node has inserted or claimed. */
@@ -101,21 +101,17 @@ export class QueueCursor {
       this.#priorities.delete(this.#priorities.values().next().value as number)
   }
 
-  /** Runs a statement that may make jobs ready or due. It must return `placeColumns`. */
-  async requeue(
-    update: string,
-    run: (text: string) => Promise<readonly SqlRow[]>,
-  ): Promise<readonly SqlRow[]> {
-    if (!this.needsNotices) return await run(update)
-    const rows = await run(this.#sql.withNotice(update))
+  /** Call with the `placeColumns` of the jobs that this node may have made ready. */
+  requeued(rows: readonly SqlRow[]): void {
+    if (!this.#isWorthwhile) return
     const ready = rows.filter((row) => Number(row.due_ms) === 0).map(rangeOf)
     if (ready.length > 0)
       this.#requeued = mergeRanges([...this.#requeued, ...ready]).slice(0, rangesMax)
-    return rows
   }
 
-  /** Returns null if the claim must read from the front. */
-  scans(queue: QueueName, priorityMin: number): readonly Scan[] | null {
+  /** Returns the scans of a claim, or null if it must read from the front. */
+  beginClaim(queue: QueueName, priorityMin: number): readonly Scan[] | null {
+    this.#claimsSinceWalk += 1
     if (this.#place === null) return null
     const { ranges, tail } = this.#place
     const own = [...ranges, ...this.#requeued].filter((range) => isSameQueue(range, queue))
@@ -125,7 +121,7 @@ export class QueueCursor {
   /** Resolves with null if the poll must read from the front. */
   async poll(nowMs: number): Promise<Polled | null> {
     const isSweep = performance.now() >= this.#nextSweepMs
-    if (this.#place === null && !(isSweep && this.#walkMs >= slowWalkMs)) return null
+    if (this.#place === null && !(isSweep && this.#isWorthwhile)) return null
     this.#place &&= {
       ...this.#place,
       ranges: mergeRanges([...this.#place.ranges, ...this.#requeued]),
@@ -142,7 +138,7 @@ export class QueueCursor {
     const tail = end - tailMargin
     // A failover or a restore can rewind positions and transaction ids.
     const isRewound = before !== null && (tail < before.tail || nextXid < before.nextXid)
-    if (isRewound || ranges.length > rangesMax || !this.needsNotices) {
+    if (isRewound || ranges.length > rangesMax || !this.#isWorthwhile) {
       this.#place = null
       this.#newest = 0
       return null
