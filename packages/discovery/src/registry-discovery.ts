@@ -197,16 +197,18 @@ export class RegistryDiscovery implements Discovery {
     this.#closing.signal.throwIfAborted()
     const { nodeId, bootId, address, scheduler } = this.#self
     const keyIds = this.#self.keyIds()
-    await this.#registry.renew({
-      nodeId,
-      bootId,
-      hosts: this.#hosts,
-      port: address.port,
-      keyIds,
-      isMember,
-    })
-    const readMs = scheduler.nowMs()
-    const records = await this.#registry.list(this.#self.isInDoubt?.() ? allRecords : recordsMax)
+    const self = { nodeId, bootId, hosts: this.#hosts, port: address.port, keyIds, isMember }
+    const limit = this.#self.isInDoubt?.() ? allRecords : recordsMax
+    let readMs = scheduler.nowMs()
+    let records: readonly RegisteredNode[]
+    // In an election, the record must be committed before the read, so that one of two rivals sees the other.
+    if (this.#self.hasJoined() && this.#registry.renewAndList !== undefined) {
+      records = await this.#registry.renewAndList(self, limit)
+    } else {
+      await this.#registry.renew(self)
+      readMs = scheduler.nowMs()
+      records = await this.#registry.list(limit)
+    }
     this.#others = this.#renewals.observe(records, readMs).filter((one) => one.bootId !== bootId)
     return records
   }

@@ -174,6 +174,10 @@ function itWorks(openEmpty: () => Promise<Library>): void {
         { ...self, isMember, ageMs: expect.any(Number), renewal: expect.any(String) },
       ])
     }
+    await own?.renewAndList?.({ ...self, isMember: false }, 1)
+    expect(await own?.renewAndList?.({ ...self, isMember: false }, 1)).toMatchObject([
+      { ...self, isMember: false },
+    ])
     await own?.close()
     expect(await other?.list(1)).toEqual([])
     await other?.close()

@@ -15,6 +15,7 @@ import { AtomicBroadcasts } from './atomic/atomic-broadcasts.ts'
 import { BackendGuard, type ConflictDetection } from './backends/backend-guard.ts'
 import { StoreBackend } from './backends/store-backend.ts'
 import { readHint } from './core/hints.ts'
+import { TimerGroup } from './core/timer-group.ts'
 import { LockService } from './locks/lock-service.ts'
 import { type QuorumOptions, quorumOptions } from './options.ts'
 import type { AtomicDependencies, VoterDisk } from './ports.ts'
@@ -108,7 +109,10 @@ export async function openQuorum(given: OpenQuorumOptions): Promise<Quorum> {
     return true
   }
   const protectedBackend = gate ? protectBackend(backend, gate) : backend
-  const locks = new LockService({ ...common, backend: protectedBackend, sendHint })
+  const groups = voting
+    ? undefined
+    : { renewals: new TimerGroup(scheduler), polls: new TimerGroup(scheduler) }
+  const locks = new LockService({ ...common, backend: protectedBackend, sendHint, groups })
   const registers = new RegisterService({
     ...common,
     backend: protectedBackend,

@@ -1,8 +1,10 @@
 import {
   type AbortSignal,
+  afterCoarse,
   type ErrorCode,
   isNodosumError,
   newAbortController,
+  type Timers,
 } from '@nodosum/kernel'
 import { LogThrottle, schedulePrefix, sleep } from '@nodosum/kernel/internal'
 import type { Definition } from './definition.ts'
@@ -84,12 +86,24 @@ export class Planner {
           if (failures > failuresTolerated) throw error
           delayMs = retryDelayMs * failures
         }
-        await sleep(this.#dependencies.scheduler, delayMs, signal, this.#wakeUp.signal)
+        await sleep(
+          this.#timers(failures === 0 && this.#jobs.size === 0),
+          delayMs,
+          signal,
+          this.#wakeUp.signal,
+        )
       }
     } finally {
       this.#jobs.clear()
       this.problem = null
     }
+  }
+
+  /** Idle planners poll at the same moment, so that a store reads all their registers in one statement. */
+  #timers(isIdle: boolean): Pick<Timers, 'after'> {
+    const { scheduler } = this.#dependencies
+    if (!isIdle) return scheduler
+    return { after: (delayMs, run) => afterCoarse(scheduler, delayMs, run) }
   }
 
   /** Resolves with the delay until the next step. */

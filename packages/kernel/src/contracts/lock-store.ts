@@ -22,8 +22,12 @@ export type LockAttempt =
 export interface LockStore {
   /** Names the database in health checks and errors. */
   readonly description: string
-  /** Acquires a lock that is free, expired or held by the same claim. Each token exceeds all earlier ones. */
-  acquire(claim: LockClaim): Promise<LockAttempt>
+  /**
+   * Acquires a lock that is free, expired or held by the same claim. Each token exceeds all earlier ones.
+   *
+   * @param isLikelyHeld the last attempt found another holder. It may affect the cost, but not the result
+   */
+  acquire(claim: LockClaim, isLikelyHeld?: boolean): Promise<LockAttempt>
   /** Resolves with false if the claim no longer holds the lock. */
   renew(claim: LockClaim): Promise<boolean>
   release(claim: LockClaim): Promise<void>

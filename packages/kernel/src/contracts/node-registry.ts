@@ -29,6 +29,8 @@ export interface NodeRegistry {
   renew(self: NodeRegistration): Promise<void>
   /** Returns the most recently renewed members and non-members, up to `limit` of each, in order of registration. */
   list(limit: number): Promise<readonly RegisteredNode[]>
+  /** Does both in one step. Two processes that call it at once may each miss the other's renewal. */
+  renewAndList?(self: NodeRegistration, limit: number): Promise<readonly RegisteredNode[]>
   /** Deletes the records that are older than `ageMs`. */
   prune(ageMs: number): Promise<void>
   /** Deletes the record of this process, if it has one, within a bounded time. Further calls do nothing. */

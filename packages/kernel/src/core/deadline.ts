@@ -2,7 +2,11 @@ import type { AbortSignal } from './abort.ts'
 import type { Timers } from './clock.ts'
 
 /** Resolves after the delay, or as soon as one of the signals aborts. */
-export function sleep(timers: Timers, delayMs: number, ...signals: AbortSignal[]): Promise<void> {
+export function sleep(
+  timers: Pick<Timers, 'after'>,
+  delayMs: number,
+  ...signals: AbortSignal[]
+): Promise<void> {
   return new Promise((resolve) => {
     const end = (): void => {
       timer.cancel()

@@ -8,7 +8,7 @@ export type TimedAttempt = LockAttempt & { readonly startMs: number }
 /** Holds the locks and registers: the voters, or a store. Methods reject like `Registers.change`. */
 export interface Backend {
   /** Resolves with null if the outcome is unknown. Another attempt with the same claim finds out. */
-  acquire(claim: LockClaim): Promise<TimedAttempt | null>
+  acquire(claim: LockClaim, isLikelyHeld?: boolean): Promise<TimedAttempt | null>
   /** Resolves with false if the claim no longer holds the lock. */
   renew(claim: LockClaim): Promise<boolean>
   release(claim: LockClaim): Promise<void>

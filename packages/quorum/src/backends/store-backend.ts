@@ -69,12 +69,12 @@ export class StoreBackend implements Backend {
     }
   }
 
-  acquire(claim: LockClaim): Promise<TimedAttempt> {
+  acquire(claim: LockClaim, isLikelyHeld?: boolean): Promise<TimedAttempt> {
     const { store, scheduler } = this.#dependencies
     return this.#retry('write', async () => {
       await this.#checkAllowed()
       const startMs = scheduler.nowMs()
-      return { ...(await store.acquire(withMargin(claim))), startMs }
+      return { ...(await store.acquire(withMargin(claim), isLikelyHeld)), startMs }
     })
   }
 

@@ -13,6 +13,7 @@ import {
 import { revokedSuffix } from '@nodosum/kernel/internal'
 import { newPolledController } from '@nodosum/kernel/node/internal'
 import type { Backend } from '../backends/backend.ts'
+import type { TimerGroup } from '../core/timer-group.ts'
 
 /** A lock that this node holds. */
 export interface Lease {
@@ -45,6 +46,8 @@ export interface LeaseDependencies {
   readonly backend: Backend
   readonly scheduler: Scheduler
   readonly logger: Logger
+  /** Set if the back end batches simultaneous operations. */
+  readonly groups?: Readonly<Record<'renewals' | 'polls', TimerGroup>> | undefined
 }
 
 const renewalsPerLease = 3
@@ -198,18 +201,19 @@ export class HeldLease implements Lease {
 
   /** @param startMs a time before the lease was granted or renewed */
   #extend(startMs: number): void {
-    const { scheduler } = this.#dependencies
+    const { scheduler, groups } = this.#dependencies
     const { leaseMs } = this.#claim
     const elapsedMs = scheduler.nowMs() - startMs
     this.#expiresMs = startMs + leaseMs
     this.#expiry?.cancel()
     this.#expiry = scheduler.after(Math.max(0, leaseMs - elapsedMs), () => this.#expire())
-    this.#renewAfter(Math.max(0, leaseMs / renewalsPerLease - elapsedMs))
+    this.#renewAfter(Math.max(0, leaseMs / renewalsPerLease - elapsedMs), groups?.renewals)
   }
 
-  #renewAfter(delayMs: number): void {
+  #renewAfter(delayMs: number, group?: TimerGroup): void {
+    const timers = group ?? this.#dependencies.scheduler
     this.#renewal?.cancel()
-    this.#renewal = this.#dependencies.scheduler.after(delayMs, () => void this.#renew())
+    this.#renewal = timers.after(delayMs, () => void this.#renew())
   }
 
   async #renew(): Promise<void> {

@@ -2,6 +2,7 @@ import type { LockClaim, Random } from '@nodosum/kernel'
 import { inRootContext } from '@nodosum/kernel/node'
 import type { TimedAttempt } from '../backends/backend.ts'
 import type { Hint, LockHint } from '../core/hints.ts'
+import type { TimerGroup } from '../core/timer-group.ts'
 import type { QuorumOptions } from '../options.ts'
 import { HeldLease, type LeaseDependencies } from './lease.ts'
 
@@ -104,13 +105,14 @@ export class LockQueue {
 
   /** Polls until a waiter gets the lock, and resolves when that lease ends or no waiter is left. */
   async #acquire(): Promise<void> {
-    const { self, options, scheduler, random, newClaim, sendHint } = this.#dependencies
+    const { self, scheduler, newClaim, sendHint } = this.#dependencies
     const claim = newClaim(this.#name)
     let queuedAt: string | undefined
     let holdingClaim: string | undefined
     while (this.waiters.size > 0) {
+      const isLikelyHeld = holdingClaim !== undefined && !this.#isWoken
       this.#isWoken = false
-      const attempt = await this.#poll(claim)
+      const attempt = await this.#poll(claim, isLikelyHeld)
       this.blockedBy = attempt && 'heldBy' in attempt ? (attempt.heldBy?.holder ?? null) : null
       if (attempt === null) continue
       const found = 'token' in attempt ? claim.id : (attempt.heldBy?.id ?? holdingClaim)
@@ -129,16 +131,16 @@ export class LockQueue {
       if (heldBy !== null && heldBy.id !== queuedAt && heldBy.holder !== self) {
         sendHint(heldBy.holder, ['wait', this.#name, [self, ...this.#nodes.splice(0)]])
       }
-      await this.#sleep(Math.min(waitMs, options.waitMaxMs * (0.5 + random.float() / 2)))
+      await this.#sleepUntilPoll(waitMs)
       queuedAt = this.#isWoken ? heldBy?.id : undefined
     }
   }
 
-  async #poll(claim: LockClaim): Promise<TimedAttempt | null> {
+  async #poll(claim: LockClaim, isLikelyHeld: boolean): Promise<TimedAttempt | null> {
     const { backend, scheduler, options } = this.#dependencies
     const startMs = scheduler.nowMs()
     try {
-      return await backend.acquire(claim)
+      return await backend.acquire(claim, isLikelyHeld)
     } catch (error) {
       // A caller that has only just arrived gets a poll of its own.
       const untilMs = Math.max(startMs, scheduler.nowMs() - options.attemptMs)
@@ -172,14 +174,21 @@ export class LockQueue {
     this.#successor = null
   }
 
-  #sleep(delayMs: number): Promise<void> {
+  #sleepUntilPoll(expiresInMs: number): Promise<void> {
+    const { options, random, groups } = this.#dependencies
+    // A group would always get the shortest of its random delays, so it uses their mean.
+    const delayMs = options.waitMaxMs * (groups ? 0.75 : 0.5 + random.float() / 2)
+    return expiresInMs < delayMs ? this.#sleep(expiresInMs) : this.#sleep(delayMs, groups?.polls)
+  }
+
+  #sleep(delayMs: number, group?: TimerGroup): Promise<void> {
     return new Promise((resolve) => {
       const end = (): void => {
         timer.cancel()
         this.#interrupt = null
         resolve()
       }
-      const timer = this.#dependencies.scheduler.after(Math.ceil(delayMs), end)
+      const timer = (group ?? this.#dependencies.scheduler).after(Math.ceil(delayMs), end)
       this.#interrupt = end
     })
   }

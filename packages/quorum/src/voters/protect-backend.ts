@@ -9,7 +9,8 @@ export function protectBackend(backend: Backend, gate: AccessGate): Backend {
     return denial && Promise.reject(denial)
   }
   return {
-    acquire: (claim) => deny(lockKey(claim.name)) ?? backend.acquire(claim),
+    acquire: (claim, isLikelyHeld) =>
+      deny(lockKey(claim.name)) ?? backend.acquire(claim, isLikelyHeld),
     renew: (claim) => deny(lockKey(claim.name)) ?? backend.renew(claim),
     release: (claim) => backend.release(claim),
     revoke: (name, holder) => deny(lockKey(name)) ?? backend.revoke(name, holder),

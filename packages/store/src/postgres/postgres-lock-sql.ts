@@ -13,12 +13,16 @@ export type LockSql = Readonly<
     | 'check'
     | 'isInTransaction'
     | 'read'
+    | 'readMany'
     | 'create'
     | 'update'
     | 'delete',
     string
   >
 >
+
+/** The start of the key of each declared schedule's register. */
+export const schedulePrefix = 'register/nodosum.schedule/'
 
 const claims = `claims AS (SELECT * FROM json_to_recordset($2::text::json)
   AS c(name text, id text, holder text, ms float8))`
@@ -67,6 +71,8 @@ export function lockSql(schema: string): LockSql {
     // The row lock of `check` gives its transaction an id.
     isInTransaction: 'SELECT 1 AS open WHERE txid_current_if_assigned() IS NOT NULL',
     read: `SELECT version::text, encode(value, 'base64') AS value FROM ${registers} WHERE ${register}`,
+    readMany: `SELECT name, version::text, encode(value, 'base64') AS value FROM ${registers}
+      WHERE cluster = $1::text AND name = ANY(ARRAY(SELECT json_array_elements_text($2::text::json)))`,
     create: `WITH ${floor} INSERT INTO ${registers} SELECT $1::text, $2::text, version + 1, ${value}
       FROM floor ON CONFLICT DO NOTHING RETURNING version::text`,
     update: `UPDATE ${registers} SET version = version + 1, value = ${value}

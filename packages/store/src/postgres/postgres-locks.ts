@@ -6,7 +6,7 @@ import {
   NodosumError,
 } from '@nodosum/kernel'
 import { PostgresConnection, patientWaitFactor } from './postgres-connection.ts'
-import { type LockSql, lockSql } from './postgres-lock-sql.ts'
+import { type LockSql, lockSql, schedulePrefix } from './postgres-lock-sql.ts'
 import type { SqlRow } from './sql-client.ts'
 import { libraryOf } from './sql-libraries.ts'
 import { WriteBatcher } from './write-batcher.ts'
@@ -19,6 +19,11 @@ const fencedWaitMs = 50
 
 /** How far tokens may fall behind the database's clock, in microseconds, as in `raise_lock_tokens`. */
 const tokenLagMax = 5e6
+
+interface Acquisition {
+  readonly claim: LockClaim
+  readonly isLikelyHeld: boolean
+}
 
 interface LockSettings {
   /** A quoted identifier. */
@@ -37,9 +42,10 @@ export class PostgresLocks implements LockStore {
   readonly #transactions: PostgresConnection
   readonly #sql: LockSql
   readonly #cluster: string
-  readonly #acquisitions = new WriteBatcher((claims: readonly LockClaim[]) => this.#acquire(claims))
+  readonly #acquisitions = new WriteBatcher((batch: readonly Acquisition[]) => this.#acquire(batch))
   readonly #renewals = new WriteBatcher((claims: readonly LockClaim[]) => this.#renew(claims))
   readonly #releases = new WriteBatcher((claims: readonly LockClaim[]) => this.#release(claims))
+  readonly #reads = new WriteBatcher((names: readonly string[]) => this.#readMany(names))
   #sweptMs = Number.NEGATIVE_INFINITY
 
   constructor(
@@ -52,8 +58,8 @@ export class PostgresLocks implements LockStore {
     this.#cluster = cluster
   }
 
-  acquire(claim: LockClaim): Promise<LockAttempt> {
-    return this.#acquisitions.add(claim)
+  acquire(claim: LockClaim, isLikelyHeld = false): Promise<LockAttempt> {
+    return this.#acquisitions.add({ claim, isLikelyHeld })
   }
 
   renew(claim: LockClaim): Promise<boolean> {
@@ -82,7 +88,11 @@ export class PostgresLocks implements LockStore {
   }
 
   async read(key: string): ReturnType<LockStore['read']> {
-    const [row] = await this.#run('read', escapeName(key))
+    const name = escapeName(key)
+    // Schedules are polled together. Other registers can be large, so that a batch of them might time out.
+    const row = key.startsWith(schedulePrefix)
+      ? await this.#reads.add(name)
+      : (await this.#run('read', name))[0]
     if (row === undefined) return { version: 0, value: null }
     return { version: Number(row.version), value: Buffer.from(String(row.value), 'base64') }
   }
@@ -101,15 +111,24 @@ export class PostgresLocks implements LockStore {
     await this.#connection.close(Promise.resolve(this.#releases.flushed))
   }
 
-  async #acquire(claims: readonly LockClaim[]): Promise<LockAttempt[]> {
+  async #readMany(names: readonly string[]): Promise<(SqlRow | undefined)[]> {
+    const rows = await this.#run('readMany', JSON.stringify(names))
+    const byName = new Map(rows.map((row) => [row.name, row]))
+    return names.map((name) => byName.get(name))
+  }
+
+  async #acquire(batch: readonly Acquisition[]): Promise<LockAttempt[]> {
+    const claims = batch.map(({ claim }) => claim)
     await this.#sweepIfDue()
     const rows = new Map<unknown, SqlRow>()
     const run = async (statement: 'insert' | 'contest'): Promise<void> => {
       const open = claims.filter(({ id }) => !rows.has(id))
       for (const row of await this.#runBatch(statement, open)) rows.set(row.id, row)
     }
+    if (!batch.every(({ isLikelyHeld }) => isLikelyHeld)) await run('insert')
     // `contest` deletes expired locks, and returns no row for a lock that is free afterwards.
-    for (const statement of ['insert', 'contest', 'insert'] as const) await run(statement)
+    await run('contest')
+    await run('insert')
     // A lagging sequence may have been rewound by a restore, or overtaken by voters. Raise it and draw again.
     const lagging = [...rows.values()].filter(
       ({ token, clock }) => token != null && Number(token) < Number(clock) - tokenLagMax,

@@ -47,30 +47,17 @@ export class PostgresRegistry implements NodeRegistry {
     }
   }
 
-  async renew({ bootId, nodeId, hosts, port, keyIds, isMember }: NodeRegistration): Promise<void> {
-    const written = this.#run(
-      `INSERT INTO ${this.#table} (cluster, boot_id, node_id, hosts, port, key_ids, member, client_host)
-      VALUES ($1::text, $2::text, $3::text, $4::text, $5::text::int, $6::text, $7::text::boolean,
-        host(inet_client_addr()))
-      ON CONFLICT (cluster, boot_id) DO UPDATE SET renewed = clock_timestamp(),
-        key_ids = excluded.key_ids, member = excluded.member`,
-      [bootId, nodeId, hosts.join(' '), port, keyIds.join(' '), isMember],
-    )
-    this.#lastRenewal = { bootId, settled: Promise.allSettled([written]) }
-    await written
+  async renew(self: NodeRegistration): Promise<void> {
+    await this.#renew(renewSql(this.#table), self)
   }
 
   async list(limit: number): Promise<readonly RegisteredNode[]> {
-    const rows = await this.#run(
-      `SELECT boot_id, node_id, hosts, port, key_ids, member::text, client_host,
-        extract(epoch FROM renewed)::text AS renewal,
-        (extract(epoch FROM clock_timestamp() - renewed) * 1000)::text AS age_ms
-      FROM (SELECT *, row_number() OVER (PARTITION BY member ORDER BY renewed DESC) AS rank
-        FROM ${this.#table} WHERE cluster = $1::text) ranked
-      WHERE rank <= $2::text::int ORDER BY registered, boot_id`,
-      [limit],
-    )
-    return rows.map(parseRow)
+    return (await this.#run(listSql(this.#table, '$2'), [limit])).map(parseRow)
+  }
+
+  async renewAndList(self: NodeRegistration, limit: number): Promise<readonly RegisteredNode[]> {
+    const text = `WITH own AS (${renewSql(this.#table)}) ${listSql(this.#table, '$8')}`
+    return (await this.#renew(text, self, limit)).map(parseRow)
   }
 
   /** Also deletes the rows of abandoned clusters, and those that a clock correction has left in the future. */
@@ -96,6 +83,14 @@ export class PostgresRegistry implements NodeRegistry {
     if (failure !== null) throw failure
   }
 
+  #renew(text: string, self: NodeRegistration, ...more: unknown[]): Promise<readonly SqlRow[]> {
+    const { bootId, nodeId, hosts, port, keyIds, isMember } = self
+    const values = [bootId, nodeId, hosts.join(' '), port, keyIds.join(' '), isMember, ...more]
+    const written = this.#run(text, values)
+    this.#lastRenewal = { bootId, settled: Promise.allSettled([written]) }
+    return written
+  }
+
   async #deregister(): Promise<void> {
     if (this.#lastRenewal === null) return
     const { bootId, settled } = this.#lastRenewal
@@ -110,6 +105,23 @@ export class PostgresRegistry implements NodeRegistry {
   #run(text: string, values: readonly unknown[]): Promise<readonly SqlRow[]> {
     return this.#connection.run(text, [this.#settings.cluster, ...values.map(String)])
   }
+}
+
+function renewSql(table: string): string {
+  return `INSERT INTO ${table} (cluster, boot_id, node_id, hosts, port, key_ids, member, client_host)
+    VALUES ($1::text, $2::text, $3::text, $4::text, $5::text::int, $6::text, $7::text::boolean,
+      host(inet_client_addr()))
+    ON CONFLICT (cluster, boot_id) DO UPDATE SET renewed = clock_timestamp(),
+      key_ids = excluded.key_ids, member = excluded.member`
+}
+
+function listSql(table: string, limit: string): string {
+  return `SELECT boot_id, node_id, hosts, port, key_ids, member::text, client_host,
+      extract(epoch FROM renewed)::text AS renewal,
+      (extract(epoch FROM clock_timestamp() - renewed) * 1000)::text AS age_ms
+    FROM (SELECT *, row_number() OVER (PARTITION BY member ORDER BY renewed DESC) AS rank
+      FROM ${table} WHERE cluster = $1::text) ranked
+    WHERE rank <= ${limit}::text::int ORDER BY registered, boot_id`
 }
 
 function parseRow(row: SqlRow): RegisteredNode {

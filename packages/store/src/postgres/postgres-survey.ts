@@ -1,11 +1,11 @@
 /** Finds out what a database holds, for a tool that has only its URL. Nothing here writes. */
 import type { DatabaseClient } from '@nodosum/kernel'
 import { PostgresConnection } from './postgres-connection.ts'
+import { schedulePrefix } from './postgres-lock-sql.ts'
 import { tables } from './postgres-schema.ts'
 
 const timeoutMs = 15_000
 const namesMax = 1_000
-const schedulePrefix = 'register/nodosum.schedule/'
 
 export class PostgresSurvey {
   readonly #client: DatabaseClient
