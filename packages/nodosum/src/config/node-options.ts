@@ -235,8 +235,8 @@ export interface NodeOptions {
   /** Level of the default logger. Conflicts with logger. Default: warn. */
   readonly logLevel?: LogLevel | undefined
   /**
-   * Of each debug event, logs the first 100 lines in ten seconds, then every 100th, and then the number left out.
-   * If false, logs all debug lines. Default: true.
+   * Of each debug event, logs the first 100 lines in ten seconds, then every 100th, and then the number left
+   * out. If false, logs all debug lines. Default: true.
    */
   readonly debugLogSampling?: boolean | undefined
   /** Also counts messages and requests by peer, for up to 128 peers (monitoring.md). Default: false. */
