@@ -181,14 +181,14 @@ export const linkCases: readonly Case[] = [
 
 /** The cost of a node at rest and at start. `entry` is the URL of another version's build. */
 function restCases(prefix: string, entry?: string): Case[] {
-  const idle = (name: string, hasAdmin: boolean): Case => ({
+  const idle = (name: string, hasAdmin: boolean, peers = 10): Case => ({
     name: prefix + name,
     subject: 'idle',
     group: 'idle',
     isPeer: false,
     isVariant: !hasAdmin,
     unit: 'ms/s',
-    work: { kind: 'idle', ms: 5_000, peers: 10, hasAdmin, entry },
+    work: { kind: 'idle', ms: 5_000, peers, hasAdmin, entry },
   })
   const start: Case = {
     name: `${prefix}start`,
@@ -198,7 +198,21 @@ function restCases(prefix: string, entry?: string): Case[] {
     unit: 'ms',
     work: { kind: 'start', entry },
   }
-  return [idle('idle', false), idle('idle-admin', true), start]
+  const memory = (name: string, module?: string): Case => ({
+    ...start,
+    name,
+    group: 'memory',
+    isVariant: true,
+    unit: 'MiB',
+    work: { kind: 'start', entry: module, restMs: 1_000 },
+  })
+  return [
+    idle('idle', false),
+    idle('idle-admin', true),
+    start,
+    memory(`${prefix}memory`, entry),
+    ...(entry === undefined ? [idle('idle-50', false, 50), memory('pg-memory', 'pg')] : []),
+  ]
 }
 
 const jobs = (isBulk: boolean): Measure => ({

@@ -7,7 +7,10 @@ import { RunningCluster } from './running-cluster.ts'
 import { type CaseResult, summarize } from './statistics.ts'
 
 /** The wait before the first round, in rounds. V8 shrinks its heap in the first seconds of rest. */
-const settlingRounds = 5
+const settlingRoundsMin = 5
+
+/** A node checks the TCP port of each new peer once, at one peer a second. That is part of joining. */
+const peersPerSettlingRound = 5
 
 /** Totals since the start, averaged over the nodes of a cluster. */
 interface Usage {
@@ -30,10 +33,12 @@ export async function measureIdle(
   await using clusters = new AsyncDisposableStack()
   const watched: Watched[] = []
   let roundMs = 0
+  let settlingRounds = settlingRoundsMin
   for (const one of cases) {
     if (one.work.kind !== 'idle') continue
     const { ms, peers, hasAdmin, entry } = one.work
     roundMs = ms
+    settlingRounds = Math.max(settlingRounds, Math.ceil(peers / peersPerSettlingRound))
     try {
       const cluster = await RunningCluster.start({
         nodes: peers + 1,

@@ -13,10 +13,11 @@ const timeoutMs = 60_000
 
 /**
  * Measures the CPU time of `import` and `createNode` in a new process, for the first node of a cluster with
- * certificates. Call `buildPackages()` first.
+ * certificates, or its resident memory. Call `buildPackages()` first.
  */
 export async function startRound({
   entry = 'nodosum',
+  restMs,
 }: Extract<Work, { readonly kind: 'start' }>): Promise<Round> {
   using directory = mkdtempDisposableSync(join(tmpdir(), 'nodosum-benchmark-'))
   const options: NodeOptions = {
@@ -35,16 +36,23 @@ export async function startRound({
     BENCHMARK_OPTIONS: JSON.stringify(options),
   }
   const startedMs = performance.now()
-  const { stdout } = await promisify(execFile)(process.execPath, [script, entry], {
-    env,
-    timeout: timeoutMs,
-  })
-  const { importUs, totalUs } = JSON.parse(stdout) as { importUs: number; totalUs: number }
+  const { stdout } = await promisify(execFile)(
+    process.execPath,
+    [script, entry, String(restMs ?? 0)],
+    {
+      env,
+      timeout: timeoutMs,
+    },
+  )
+  const { importUs, totalUs, rssBytes } = JSON.parse(stdout) as Record<
+    'importUs' | 'totalUs' | 'rssBytes',
+    number
+  >
   return {
     seconds: (performance.now() - startedMs) / 1_000,
     count: 1,
     cpuUs: totalUs,
-    value: totalUs / 1_000,
+    value: restMs === undefined ? totalUs / 1_000 : rssBytes / 2 ** 20,
     more: { importMs: importUs / 1_000 },
   }
 }

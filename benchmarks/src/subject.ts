@@ -49,8 +49,8 @@ export type Work =
       readonly hasAdmin: boolean
       readonly entry?: string | undefined
     }
-  /** `import` and `createNode` in a new process. */
-  | { readonly kind: 'start'; readonly entry?: string | undefined }
+  /** `import` and `createNode` in a new process. With `restMs`, the result is its resident memory after that time. */
+  | { readonly kind: 'start'; readonly entry?: string | undefined; readonly restMs?: number }
   /** A subject-specific measurement over `count` items. */
   | { readonly kind: 'own'; readonly count: number }
 
