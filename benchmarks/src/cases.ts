@@ -137,6 +137,7 @@ const clusterSizes = {
   'cluster-50': 50,
   'cluster-100': 100,
 }
+const controlSizes = { 'tls-cluster-3': 3, 'tls-cluster-100': 100 }
 const clusterCases = Object.values(clusterSizes).map((nodes) => clusterCase('cluster', nodes))
 
 /** `tls-cluster` is the control, with the same traffic on bare TLS sockets. */
@@ -289,7 +290,7 @@ export const cases: readonly Case[] = [
   ...linkCases,
   ...restCases(''),
   ...clusterCases,
-  ...[3, 100].map((nodes) => clusterCase('tls-cluster', nodes)),
+  ...Object.values(controlSizes).map((nodes) => clusterCase('tls-cluster', nodes)),
   ...casesOf('streams-quic', messages),
   ...casesOf('streams-h2', messages),
   ...casesOf('messaging-inside', messages),

@@ -7,10 +7,10 @@ import {
   payloadBytes as bytes,
   connectsInFlight,
   peersToContact,
+  resourcesReply,
   sendRoundRobin,
   type TrafficCommand,
   type TrafficReply,
-  usageReply,
 } from './cluster-traffic.ts'
 import { runWork } from './run-work.ts'
 import { median } from './statistics.ts'
@@ -57,11 +57,19 @@ export type Command =
   | ({ readonly command: 'pace' } & Pace)
   /** Reads the metrics, as Prometheus does. */
   | { readonly command: 'scrape' }
+  /** Like `resources`, but also counts the direct connections, which takes CPU time. */
+  | { readonly command: 'usage' }
   | TrafficCommand
 
 /** A response from the process. */
 export type Reply =
   | TrafficReply
+  | {
+      readonly reply: 'usage'
+      readonly cpuUs: number
+      readonly rssBytes: number
+      readonly connections: number
+    }
   | {
       readonly reply: 'account'
       readonly arrived: number
@@ -190,8 +198,14 @@ async function handle(command: Command): Promise<Reply | null> {
     case 'connect':
       await connectToPeers(node, command.pauseMs)
       return done
+    case 'resources':
+      return resourcesReply()
     case 'usage':
-      return usageReply(node.metrics().connections.connections.length)
+      return {
+        ...resourcesReply(),
+        reply: 'usage',
+        connections: node.metrics().connections.connections.length,
+      }
     case 'send':
       return sendRoundRobin(othersOf(node), command.ms, (to, body) =>
         application.trySend(to, body) === 'accepted' ? undefined : application.send(to, body),

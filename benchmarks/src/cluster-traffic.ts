@@ -5,7 +5,7 @@ export const payloadBytes = 128
 export const connectsInFlight = 4
 
 export type TrafficCommand =
-  | { readonly command: 'usage' }
+  | { readonly command: 'resources' }
   /** Sends to all peers round-robin. */
   | { readonly command: 'send'; readonly ms: number }
   /** Responds when this many messages have arrived since the start. */
@@ -15,10 +15,9 @@ export type TrafficCommand =
 export type TrafficReply =
   | { readonly reply: 'ready' | 'done' }
   | {
-      readonly reply: 'usage'
+      readonly reply: 'resources'
       readonly cpuUs: number
       readonly rssBytes: number
-      readonly connections: number
     }
   | {
       readonly reply: 'sent'
@@ -54,7 +53,7 @@ export async function sendRoundRobin(
   return { reply: 'sent', startedNs, counts: new Map(others.map(({ to, count }) => [to, count])) }
 }
 
-export function usageReply(connections: number): TrafficReply {
+export function resourcesReply(): Extract<TrafficReply, { reply: 'resources' }> {
   const { user, system } = process.cpuUsage()
-  return { reply: 'usage', cpuUs: user + system, rssBytes: process.memoryUsage.rss(), connections }
+  return { reply: 'resources', cpuUs: user + system, rssBytes: process.memoryUsage.rss() }
 }

@@ -59,11 +59,11 @@ export async function measureRest(
   all: ForAll<Sender>,
   ms: number,
 ): Promise<{ restingMiB: number; restingCorePercent: number; restingBytesPerS: number }> {
-  const before = await all((member) => member.request({ command: 'usage' }, 'usage'))
+  const before = await all((member) => member.request({ command: 'resources' }, 'resources'))
   const bytesBefore = loopbackBytes()
   await sleep(ms)
   const restingBytesPerS = ((loopbackBytes() - bytesBefore) * 1_000) / ms / before.length
-  const after = await all((member) => member.request({ command: 'usage' }, 'usage'))
+  const after = await all((member) => member.request({ command: 'resources' }, 'resources'))
   const shares = after.map(({ cpuUs }, at) => (cpuUs - (before[at]?.cpuUs ?? 0)) / (ms * 10))
   const restingMiB = median(after.map(({ rssBytes }) => rssBytes / 2 ** 20))
   return { restingMiB, restingCorePercent: median(shares), restingBytesPerS }
@@ -73,7 +73,9 @@ export async function measureRest(
 async function costOfRequests(members: ReadonlyMap<string, Member>, ms: number): Promise<number> {
   const ends = [...members.values()].slice(0, 2)
   const used = async (): Promise<number> => {
-    const usages = await Promise.all(ends.map((end) => end.request({ command: 'usage' }, 'usage')))
+    const usages = await Promise.all(
+      ends.map((end) => end.request({ command: 'resources' }, 'resources')),
+    )
     return usages.reduce((sum, { cpuUs }) => sum + cpuUs, 0)
   }
   const command = { command: 'request', to: 'node-2', ms } as const
@@ -109,7 +111,7 @@ async function sendToAll(
   totals: Map<string, number>,
 ): Promise<{ seconds: number; count: number; cpuUs: number }> {
   const used = async (): Promise<number> => {
-    const usages = await all((member) => member.request({ command: 'usage' }, 'usage'))
+    const usages = await all((member) => member.request({ command: 'resources' }, 'resources'))
     return usages.reduce((sum, { cpuUs }) => sum + cpuUs, 0)
   }
   const before = await used()

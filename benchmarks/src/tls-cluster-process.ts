@@ -17,10 +17,10 @@ import type { Start } from './cluster-process.ts'
 import {
   connectsInFlight,
   peersToContact,
+  resourcesReply,
   sendRoundRobin,
   type TrafficCommand,
   type TrafficReply,
-  usageReply,
 } from './cluster-traffic.ts'
 import { laneOf } from './duplex-lane.ts'
 import { MessageWriter, readMessages } from './messages.ts'
@@ -87,8 +87,8 @@ async function handle(command: TlsCommand): Promise<TlsReply | null> {
     case 'connect':
       await connectToPeers(command.ports)
       return { reply: 'done' }
-    case 'usage':
-      return usageReply(writers.size)
+    case 'resources':
+      return resourcesReply()
     case 'send':
       return sendRoundRobin([...writers.keys()], command.ms, (to, payload) => {
         const writer = writers.get(to) as MessageWriter

@@ -186,6 +186,20 @@ describe('the gossip keys of a cluster', () => {
     expect(gossipKeys.list()).toHaveLength(8)
   })
 
+  it('are compared without a request if they are equal, and merged on connecting if they differ', async () => {
+    const key = generateGossipKey()
+    const [first, second, third] = await buildOptions(['a', 'b', 'c'], key)
+    const [a, b] = (await startAll([first, second] as Plain[])) as [Node, Node]
+    b.application('work').onRequest(() => null)
+    for (let round = 0; round < 3; round++) await a.application('work').request('b', null)
+    const lanes = a.streams().sessions.flatMap((session) => session.lanes)
+    const applications = lanes.map(({ application }) => application)
+    expect(applications).toContain('work')
+    expect(applications).not.toContain('nodosum.keys')
+    await startNode({ ...third, gossipKeys: [key, generateGossipKey()] })
+    await expect.poll(() => a.gossipKeys.list(), { timeout: 10_000 }).toHaveLength(2)
+  })
+
   it('are exchanged over an internal application that user code cannot access', async () => {
     const [a, b] = (await startAll(await buildOptions(['a', 'b'], generateGossipKey()))) as [
       Node,

@@ -220,6 +220,8 @@ export interface Connection {
   stats(): ConnectionStats
   /** A cheaper subset of `stats`, which the pool polls frequently. */
   traffic?(): ConnectionTraffic
+  /** The subset of `stats` that needs no native call. */
+  sent?(): Pick<ConnectionStats, 'sentBytes' | 'sentPackets'>
   /**
    * Lets a pool whose node has a failure detector time the keep-alives, so that all connections share one
    * wake-up. It is called at both ends, at least every 20 s. If the calls stop, the transport pings by itself.

@@ -19,6 +19,7 @@ export function connectEvents(
   peerSecurity: PeerSecurity,
 ): void {
   sessions.onHeard = (peer) => membership.linkActivity(peer)
+  sessions.keysDigest = () => peerSecurity.keysDigest()
   sessions.onSession = (session) => {
     messaging.attach(session)
   }
@@ -36,7 +37,7 @@ export function connectEvents(
     if (membership.get(session.peer) === undefined) sessions.peerFailed(session.peer, false)
     // Only one side needs to compare gossip keys.
     if (attached.attachment.dialer === nodeId && !config.client)
-      scheduler.immediate(() => peerSecurity.compareKeysSoon(session.peer))
+      scheduler.immediate(() => peerSecurity.compareKeysSoon(session.peer, attached.peerKeysDigest))
   }
 
   const aheadMax = Math.min(config.connectAheadMax, config.layers.topology.fullMeshMax)

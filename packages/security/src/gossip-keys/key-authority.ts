@@ -37,7 +37,7 @@ export class KeyAuthority {
   /** Returns this node's own endorsement of its keys, or else the last one that it received, if any. */
   endorsement(): Uint8Array {
     const { ring, cluster, identity } = this.#dependencies
-    return this.#mayChange ? endorseKeys(ring.shared(), cluster, identity()) : this.#endorsement
+    return this.mayChange ? endorseKeys(ring.shared(), cluster, identity()) : this.#endorsement
   }
 
   authorizePush(caller: ControlCaller): NodosumError | null {
@@ -66,7 +66,7 @@ export class KeyAuthority {
         // The check is repeated, because the merge may be queued behind such a change.
         const mergeVersions = () =>
           ring.merging(this.#changesOnlyVersions(shared) ? shared : ring.shared())
-        return this.#mayChange ? mergeVersions : null
+        return this.mayChange ? mergeVersions : null
       }
     }
     const denial = access.authorizeControl('changeKeys', caller, 'keys without a valid endorsement')
@@ -76,7 +76,7 @@ export class KeyAuthority {
   /** Obtains an endorsement of the current keys, if this node needs one to pass them on. */
   async refresh(peer: NodeId, fetch: () => Promise<Uint8Array>): Promise<void> {
     const { ring, access, identityOf } = this.#dependencies
-    if (this.#mayChange) return
+    if (this.mayChange) return
     // A signer may have renewed its certificate, so its new endorsement outlasts the retained one.
     const isSigner = access.allows('changeKeys', { from: peer, identity: identityOf(peer) })
     if (!isSigner && this.#isValid(this.#endorsement, ring.shared())) return
@@ -106,7 +106,8 @@ export class KeyAuthority {
     )
   }
 
-  get #mayChange(): boolean {
+  /** Whether the access rules let this node change keys, so that it needs no endorsement. */
+  get mayChange(): boolean {
     const { access, self } = this.#dependencies
     return access.allows('changeKeys', { from: self, identity: null })
   }

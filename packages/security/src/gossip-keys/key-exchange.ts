@@ -117,9 +117,20 @@ export class KeyExchange {
     }
   }
 
+  /**
+   * Returns the digest that can replace a routine comparison. A node that may not change keys has none, because
+   * comparisons also renew its endorsement. Neither do keys from `secret`, which are never compared.
+   */
+  digest(): Uint8Array | undefined {
+    const { isFixed, authority, keyRing } = this.#dependencies
+    return isFixed || !authority.mayChange ? undefined : keyRing.ring.digest()
+  }
+
   /** Queues a routine comparison, because the two nodes may have been partitioned. */
-  compareSoon(peer: NodeId): void {
+  compareSoon(peer: NodeId, peerDigest?: Uint8Array): void {
     if (this.#dependencies.isFixed) return
+    const own = peerDigest && this.digest()
+    if (peerDigest && own && Buffer.compare(own, peerDigest) === 0) return
     if (this.#queued.size >= comparedMax) return this.compare(peer)
     this.#queued.add(peer)
     this.#compareNext()

@@ -40,7 +40,9 @@ export interface PeerSecurity {
   /** Compares gossip keys with a peer now. Call it when the keys appear to differ. */
   compareKeys(peer: NodeId): void
   /** Queues a routine comparison of gossip keys with a peer that has just connected. */
-  compareKeysSoon(peer: NodeId): void
+  compareKeysSoon(peer: NodeId, peerDigest?: Uint8Array): void
+  /** Returns what a peer passes to `compareKeysSoon`, so that equal keys need no request. */
+  keysDigest(): Uint8Array | undefined
   /** Switches to the given identity. Without an argument, reloads the configured identity. */
   reloadCertificates(identity?: IdentityOptions): Promise<void>
   /**
@@ -201,7 +203,8 @@ export function connectPeers(
     },
     removeMember: (nodeId) => removal.remove(nodeId),
     compareKeys: (peer) => exchange.compare(peer),
-    compareKeysSoon: (peer) => exchange.compareSoon(peer),
+    compareKeysSoon: (peer, digest) => exchange.compareSoon(peer, digest),
+    keysDigest: () => exchange.digest(),
     reloadCertificates: (given) => reloader.reload(given),
     reconfigure: async (next, paths, apply) => {
       const changes = (option: string): boolean =>

@@ -37,3 +37,35 @@ it('compares keys with three new peers immediately, and then with one per second
   expect(asked).toEqual(peers)
   exchange.close()
 })
+
+it.each([
+  { what: 'equal keys', peerByte: 0, mayChange: true, isFixed: false, requests: 0, offers: true },
+  { what: 'other keys', peerByte: 1, mayChange: true, isFixed: false, requests: 1, offers: true },
+  {
+    what: 'endorsed keys',
+    peerByte: 0,
+    mayChange: false,
+    isFixed: false,
+    requests: 1,
+    offers: false,
+  },
+  { what: 'a secret', peerByte: 1, mayChange: true, isFixed: true, requests: 0, offers: false },
+])('with $what, a digest in the handshake leaves $requests requests', (given) => {
+  let requests = 0
+  const request = async (): Promise<Uint8Array> => {
+    requests += 1
+    return new Uint8Array()
+  }
+  const exchange = new KeyExchange({
+    isFixed: given.isFixed,
+    keyRing: { ring: { digest: () => new Uint8Array(16) } },
+    channel: { onRequest: () => {}, request },
+    authority: { refresh: async () => {}, mayChange: given.mayChange },
+    treatAsPresent: () => () => {},
+    isConnecting: () => false,
+    scheduler: simulatedScheduler(),
+    logger: silentLogger,
+  } as unknown as KeyExchangeDependencies)
+  exchange.compareSoon(parseNodeId('peer'), new Uint8Array(16).fill(given.peerByte))
+  expect(given).toMatchObject({ requests, offers: exchange.digest() !== undefined })
+})

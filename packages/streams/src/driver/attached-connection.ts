@@ -41,6 +41,8 @@ export class AttachedConnection {
   readonly attachment: Attachment
   /** The URI in the peer's certificate. */
   readonly uri: string
+  /** The digest of the peer's gossip keys, if its HELLO had one. */
+  readonly peerKeysDigest: Uint8Array | undefined
   readonly state: ConnectionState
   /** Whether the last flush wrote at least `bulkBytes`, or followed that much incoming data. */
   carriesBulk = false
@@ -55,10 +57,15 @@ export class AttachedConnection {
   #readBytes = 0
   #isOver = false
 
-  constructor({ connection, attachment }: Established, core: SessionCore, host: ConnectionHost) {
+  constructor(
+    { connection, attachment, peer }: Established,
+    core: SessionCore,
+    host: ConnectionHost,
+  ) {
     this.connection = connection
     this.attachment = attachment
     this.uri = connection.peer.uri
+    this.peerKeysDigest = peer.keysDigest
     this.#core = core
     this.#host = host
     this.state = core.attach()

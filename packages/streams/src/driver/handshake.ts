@@ -43,7 +43,10 @@ export interface Offer {
 /** A connection after its handshake. */
 export interface Established {
   readonly connection: Connection
-  readonly peer: Pick<Hello, 'nodeId' | 'bootId' | 'windowBytes' | 'features' | 'messageLimit'>
+  readonly peer: Pick<
+    Hello,
+    'nodeId' | 'bootId' | 'windowBytes' | 'features' | 'messageLimit' | 'keysDigest'
+  >
   readonly attachment: Attachment
   /** The session that both ends agreed on. */
   readonly session: string
@@ -69,6 +72,7 @@ export interface HandshakeOptions {
   /** The receive window of each new lane. */
   readonly windowBytes: number
   readonly messageLimit?: Hello['messageLimit']
+  readonly keysDigest?: (() => Hello['keysDigest']) | null
 }
 
 type ExchangeOptions = Pick<HandshakeOptions, 'connection' | 'scheduler' | 'timeoutMs'>
@@ -174,7 +178,11 @@ export function acceptHandshake(
         peer = hello
         session = reply.session
         const { nodeId: expected, attachment } = hello
-        opened.write(frameType.hello, buildHello(options, { expected, attachment, ...reply }))
+        const keysDigest = options.keysDigest?.()
+        opened.write(
+          frameType.hello,
+          buildHello(options, { expected, attachment, keysDigest, ...reply }),
+        )
       }
     }
   })
@@ -276,7 +284,7 @@ class Exchange {
 
 function buildHello(
   { self, windowBytes, messageLimit }: HandshakeOptions,
-  offer: Offer,
+  offer: Offer & Pick<Hello, 'keysDigest'>,
 ): Uint8Array {
   return encodeHello({
     versionMin: protocolVersions.min,

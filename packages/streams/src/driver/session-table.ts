@@ -61,6 +61,8 @@ export class SessionTable {
   onAttached: ((session: Session, attached: AttachedConnection) => void) | null = null
   /** Called when data arrives from a peer, at most every 100 ms per peer. */
   onHeard: ((peer: NodeId) => void) | null = null
+  /** Returns the 16 bytes that an accepted peer gets as `peerKeysDigest`, if any. */
+  keysDigest: (() => Uint8Array | undefined) | null = null
   /** Called for each tunnel that a peer opens. If null, incoming tunnels are reset. */
   onTunnel: ((session: Session, tunnel: Tunnel) => void) | null = null
   /** Probes a peer's TCP port, so that a session can redial as soon as the port reopens. Must not reject. */
@@ -497,6 +499,7 @@ export class SessionTable {
       timeoutMs: options.helloTimeoutMs,
       windowBytes: firstWindowBytes(options),
       messageLimit: messageLimitOf(options),
+      keysDigest: this.keysDigest,
     }
   }
 

@@ -52,6 +52,8 @@ export interface Hello {
   readonly windowBytes: number
   /** Undefined if the sender runs an earlier release. */
   readonly messageLimit?: MessageLimit | undefined
+  /** The 16-byte digest of the acceptor's gossip keys, which saves the dialer a request to compare them. */
+  readonly keysDigest?: Uint8Array | undefined
 }
 
 /** The response to a rejected HELLO. */
@@ -66,6 +68,8 @@ export interface Reject {
 const nameBytesMax = 64
 const resumesBit = 1
 const messageLimitBit = 2
+const keysDigestBit = 4
+const keysDigestBytes = 16
 
 export function encodeHello(hello: Hello): Uint8Array {
   const writer = new ByteWriter()
@@ -79,12 +83,14 @@ export function encodeHello(hello: Hello): Uint8Array {
   writer.varint(hello.attachment)
   writer.bytes(sessionIdToBytes(hello.session))
   const limitBit = hello.messageLimit === undefined ? 0 : messageLimitBit
-  writer.varint((hello.resumes ? resumesBit : 0) | limitBit)
+  const digestBit = hello.keysDigest === undefined ? 0 : keysDigestBit
+  writer.varint((hello.resumes ? resumesBit : 0) | limitBit | digestBit)
   writer.varint(hello.windowBytes)
   if (hello.messageLimit !== undefined) {
     writer.varint(hello.messageLimit.bytesMax)
     writer.varint(hello.messageLimit.reserveBytes)
   }
+  if (hello.keysDigest !== undefined) writer.bytes(hello.keysDigest)
   return writer.finish()
 }
 
@@ -106,12 +112,26 @@ export function decodeHello(bytes: Uint8Array): Hello | null {
   const limit = (bits & messageLimitBit) !== 0 && {
     messageLimit: { bytesMax: reader.varint(), reserveBytes: reader.varint() },
   }
+  // A copy, so that the connection does not retain the receive buffer.
+  const digest = (bits & keysDigestBit) !== 0 && {
+    keysDigest: new Uint8Array(reader.bytes(keysDigestBytes)),
+  }
   if (reader.failed || !isClusterName(cluster) || !isNodeId(nodeId)) return null
   if (versionMin > versionMax || attachment < 1) return null
   if (expected !== '' && !isNodeId(expected)) return null
   const bootId = bootIdFromBytes(bootBytes)
   const names = { cluster, nodeId, bootId, expected, attachment }
-  return { versionMin, versionMax, features, ...names, session, resumes, windowBytes, ...limit }
+  return {
+    versionMin,
+    versionMax,
+    features,
+    ...names,
+    session,
+    resumes,
+    windowBytes,
+    ...limit,
+    ...digest,
+  }
 }
 
 export function encodeReject(reject: Reject): Uint8Array {

@@ -42,6 +42,15 @@ describe('HELLO', () => {
     expect(bytes.subarray(encodeHello(hello).length).toString('hex')).toBe('808040808010')
   })
 
+  it('carries the digest of the gossip keys last, and is malformed without all of it', () => {
+    const keysDigest = Uint8Array.from({ length: 16 }, (_, at) => at)
+    const withDigest = { ...hello, messageLimit: { bytesMax: 1, reserveBytes: 2 }, keysDigest }
+    const bytes = encodeHello(withDigest)
+    expect(decodeHello(bytes)).toEqual(withDigest)
+    expect([...bytes.subarray(-16)]).toEqual([...keysDigest])
+    expect(decodeHello(bytes.subarray(0, -1))).toBeNull()
+  })
+
   it('may have more fields after those of version 1', () => {
     const longer = Buffer.concat([encodeHello(hello), Buffer.from('more')])
     expect(decodeHello(longer)).toEqual(hello)

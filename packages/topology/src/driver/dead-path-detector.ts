@@ -21,6 +21,11 @@ export interface DeadPathDetectorDependencies extends HostProbeDependencies {
 const pollIntervalMs = 1_000
 /** If a poll is later than this, the event loop was blocked and received data may still be unread. */
 const lateMsMax = 50
+/**
+ * A poll probes this many hosts, and the others only if one of these is silent. When many members are late
+ * together, the usual cause is load, and probing all of them took 6 % of the CPU time in `cluster-100`.
+ */
+const sampledHosts = 3
 
 /**
  * Detects a broken network path early. A host responds to a TCP probe even when its process is busy. If both
@@ -34,6 +39,8 @@ export class DeadPathDetector {
   readonly #closed = newAbortController()
   #timer: TimerHandle
   #dueMs: number
+  /** The unresponsive members that the last poll left out. */
+  #unsampled: NodeId[] = []
 
   constructor(deps: DeadPathDetectorDependencies) {
     this.#deps = deps
@@ -64,11 +71,13 @@ export class DeadPathDetector {
         nowMs - atMs < options.hostReprobeMs && members.some(({ peer }) => peer === known)
       if (!isCurrent) this.#respondedMs.delete(known)
     }
+    this.#unsampled = []
     for (const { peer, isRelayed } of members) {
       // For a relayed connection, ping the peer: a TCP probe of its host would not test the relayed route.
       if (isRelayed) probe(peer)
-      else if (!isLate) this.reportUnresponsive(peer)
+      else if (!isLate && !this.#respondedMs.has(peer)) this.#unsampled.push(peer)
     }
+    for (const peer of this.#unsampled.splice(0, sampledHosts)) this.reportUnresponsive(peer)
   }
 
   async #probeHost(peer: NodeId): Promise<void> {
@@ -78,7 +87,10 @@ export class DeadPathDetector {
       const { signal } = this.#closed
       const isSilent = await isHostSilent(peer, signal, this.#deps)
       if (!isSilent) this.#respondedMs.set(peer, scheduler.nowMs())
-      else if (!signal.aborted) probe(peer)
+      else if (!signal.aborted) {
+        probe(peer)
+        for (const other of this.#unsampled.splice(0)) this.reportUnresponsive(other)
+      }
     } catch (error) {
       const fields = { event: 'task.failed', task: 'knock', peer_id: peer, ...errorFields(error) }
       logger.error(fields, `TCP probe of ${peer} failed`)

@@ -78,3 +78,34 @@ it.each([
     paths.close()
   },
 )
+
+it.each([
+  { answer: 'open', polls: 1, hosts: 3, pinged: 0 },
+  { answer: 'open', polls: 7, hosts: 20, pinged: 0 },
+  { answer: 'silent', polls: 1, hosts: 20, pinged: 20 },
+] as const)(
+  'of 20 late members whose hosts are $answer, probes $hosts in $polls polls',
+  async (given) => {
+    const scheduler = simulatedScheduler()
+    const hosts = new Set<NodeId>()
+    const pinged = new Set<NodeId>()
+    const paths = new DeadPathDetector({
+      unanswered: () =>
+        Array.from({ length: 20 }, (_, at) => ({ peer: parseNodeId(`n${at}`), isRelayed: false })),
+      knock: async (peer) => {
+        hosts.add(peer)
+        return given.answer
+      },
+      probe: (peer) => pinged.add(peer),
+      scheduler,
+      options: topologyOptions.defaults(),
+      logger: silentLogger,
+    })
+    for (let poll = 0; poll < given.polls; poll++) {
+      scheduler.runFor(1_000)
+      await new Promise((resolve) => setImmediate(resolve))
+    }
+    expect([hosts.size, pinged.size]).toEqual([given.hosts, given.pinged])
+    paths.close()
+  },
+)

@@ -1,4 +1,4 @@
-import type { EngineConnection } from '../ports.ts'
+import type { EngineConnection, EngineStats } from '../ports.ts'
 
 /** Path statistics from the engine. */
 export interface EngineReading {
@@ -22,25 +22,37 @@ export class ConnectionMeter {
   #reading: EngineReading = { rttMs: 0, congestionWindowBytes: 0, lostPackets: 0 }
   #readMs: number = Number.NEGATIVE_INFINITY
   #heardPackets = 0
+  #counters: EngineStats | null = null
 
   constructor(engine: EngineConnection) {
     this.#engine = engine
   }
 
-  /** Bytes in authenticated packets from the peer. */
-  get receivedBytes(): number {
-    return this.#engine.stats().recvBytes
+  /** The engine's counters. They are cached, because the binding builds an object of many fields for each read. */
+  get counters(): EngineStats {
+    this.#counters ??= this.#engine.stats()
+    return this.#counters
   }
 
-  /** The current loss count. It costs a native call, so code that runs at every flush uses `reading`. */
+  /** Call this when the engine has processed a datagram or a timeout, which alone change its counters. */
+  changed(): void {
+    this.#counters = null
+  }
+
+  /** Bytes in authenticated packets from the peer. */
+  get receivedBytes(): number {
+    return this.counters.recvBytes
+  }
+
+  /** The current loss count. It may cost a native call, so do not read it at every flush. */
   get lostPackets(): number {
-    return this.#engine.stats().lost
+    return this.counters.lost
   }
 
   /** Whether a packet from the peer has arrived since the previous call. */
   hasHeardPeer(): boolean {
     const before = this.#heardPackets
-    this.#heardPackets = this.#engine.stats().recv
+    this.#heardPackets = this.counters.recv
     return this.#heardPackets > before
   }
 
@@ -54,7 +66,7 @@ export class ConnectionMeter {
     if (nowMs - this.#readMs < betweenReadingsMs) return this.#reading
     this.#readMs = nowMs
     const path = this.#engine.pathStats()[0]
-    const { lost } = this.#engine.stats()
+    const { lost } = this.counters
     this.#reading = {
       rttMs: path?.rtt ?? 0,
       congestionWindowBytes: path?.cwnd ?? 0,

@@ -21,6 +21,8 @@ const packetsPerTurnMax = 64
 const writtenPacketsPerTurn = 60
 /** For this long after a large packet is sent, packet loss may mean that the size is too large. */
 const largeSuspectMs = 10_000
+/** Reading the loss count is costly. Lost packets are resent, so a size that is too large soon meets both limits. */
+const lossCheck = { intervalMs: 1_000, largeFlushes: 4 }
 
 /** Controls how many packets a connection sends per turn, and their size. */
 export class PacketFlow {
@@ -30,6 +32,9 @@ export class PacketFlow {
   readonly #size: PacketSize
   #probes: PathProbes | null = null
   #suspectUntilMs: number = Number.NEGATIVE_INFINITY
+  #nextLossCheckMs: number = Number.NEGATIVE_INFINITY
+  /** Flushes with a packet above the safe size since the last check for losses. */
+  #largeFlushes = 0
 
   constructor(options: PacketFlowOptions) {
     this.#options = options
@@ -62,21 +67,30 @@ export class PacketFlow {
     if (nowMs < this.#suspectUntilMs) this.#probes?.timedOut(nowMs)
   }
 
-  /** Answers and sends path probes. Call it before producing other packets. */
+  /** Reads the peer's path probes and replies. Call it after datagrams have arrived. */
+  read(nowMs: number): void {
+    this.#probes?.read(nowMs)
+  }
+
+  /** Sends a path probe if one is due. Call it before producing other packets. */
   step(nowMs: number): void {
     if (this.#probes === null) return
-    this.#probes.read(nowMs)
-    if (nowMs >= this.#suspectUntilMs && nowMs < this.#probes.deadlineMs) return
-    const { rttMs, lostPackets } = this.#options.meter.reading(nowMs)
-    this.#probes.lost(lostPackets, nowMs)
-    this.#probes.step(nowMs, rttMs)
+    const { meter } = this.#options
+    if (this.#largeFlushes >= lossCheck.largeFlushes && nowMs >= this.#nextLossCheckMs) {
+      this.#nextLossCheckMs = nowMs + lossCheck.intervalMs
+      this.#largeFlushes = 0
+      this.#probes.lost(meter.lostPackets, nowMs)
+    }
+    if (nowMs >= this.#probes.deadlineMs) this.#probes.step(nowMs, meter.reading(nowMs).rttMs)
   }
 
   /** Sends the engine's pending packets, up to the limit for one turn. */
   flush(nowMs: number): void {
     const { complete, largestBytes } = this.#send(packetsPerTurnMax, this.#size.bytes)
     this.isEmpty = complete
-    if (largestBytes > packetBytesSafe) this.#suspectUntilMs = nowMs + largeSuspectMs
+    if (largestBytes <= packetBytesSafe) return
+    this.#largeFlushes += 1
+    this.#suspectUntilMs = nowMs + largeSuspectMs
   }
 
   #send(packetsMax: number, packetBytes: number): FlushResult {

@@ -25,6 +25,7 @@ import type {
 } from '@nodosum/transport'
 import { alertFor } from '../core/close-codes.ts'
 import { KeepAlive } from '../core/keep-alive.ts'
+import { SendHold } from '../core/send-hold.ts'
 import type { QuicSettings } from '../options.ts'
 import type { EngineConnection } from '../ports.ts'
 import {
@@ -90,6 +91,9 @@ export interface ConnectionOptions {
   readonly onPeerHeard?: (() => void) | undefined
 }
 
+/** Data that is this recent keeps a connection alive until the pool's next round of keep-alives. */
+const inUseMs = 2_500
+
 export class QuicConnection implements Connection, Timed {
   readonly kind = 'quic'
   readonly role: 'dialer' | 'acceptor'
@@ -122,8 +126,9 @@ export class QuicConnection implements Connection, Timed {
   /** True when a datagram has arrived since the last turn. */
   #hasReceived = false
   #negotiatedIdleMs: number
-  /** True if the previous turn delayed sending in case the application replied. No second delay follows. */
-  #waitsForAnswer = false
+  /** When stream data was last read. Unlike a datagram, it proves that the idle timeout has restarted. */
+  #readMs = Number.NEGATIVE_INFINITY
+  readonly #hold = new SendHold()
 
   constructor(shared: ConnectionShared, options: ConnectionOptions) {
     const { engine, outlet, role } = options
@@ -234,8 +239,9 @@ export class QuicConnection implements Connection, Timed {
     const { mayShareKeepAlive, settings } = this.#shared
     if (this.#state !== 'open' || this.#keepAlive === null || mayShareKeepAlive !== true) return
     if (this.#negotiatedIdleMs < settings.idleTimeoutMs) return
+    const isInUse = this.#shared.scheduler.nowMs() - this.#readMs < inUseMs
     // The first call comes right after the handshake.
-    if (this.#keepAlive.isShared && this.role === 'dialer') this.#sendKeepAlive()
+    if (this.#keepAlive.isShared && this.role === 'dialer' && !isInUse) this.#sendKeepAlive()
     this.#keepAlive.isShared = true
   }
 
@@ -249,6 +255,11 @@ export class QuicConnection implements Connection, Timed {
   traffic(): ConnectionTraffic {
     const { sentPackets, receivedBytes } = this.#meter
     return { sentPackets, receivedBytes }
+  }
+
+  sent(): Pick<ConnectionStats, 'sentBytes' | 'sentPackets'> {
+    const { sentBytes, sentPackets } = this.#meter
+    return { sentBytes, sentPackets }
   }
 
   countTables(tables: TableSizes): void {
@@ -278,6 +289,7 @@ export class QuicConnection implements Connection, Timed {
     if (this.#state === 'closed') return this.#ending.answerLate()
     if (this.#state === 'handshaking') this.#onPeerHeard?.()
     this.#hasReceived = true
+    this.#meter.changed()
     this.#unread.received(bytes.length)
     try {
       this.#engine.recv(bytes, this.#path)
@@ -287,11 +299,15 @@ export class QuicConnection implements Connection, Timed {
     if (!this.isScheduled) this.#shared.schedule(this)
   }
 
-  /** Runs one turn: reads, writes, sends packets and sets the next deadline. */
-  turn(nowMs: number): void {
+  /**
+   * Runs one turn: reads, writes, sends packets and sets the next deadline.
+   *
+   * @param connections the number of connections that have a turn now
+   */
+  turn(nowMs: number, connections: number): void {
     if (this.#state === 'closed') return
     try {
-      this.#turn(nowMs)
+      this.#turn(nowMs, connections)
     } catch (error) {
       this.failed(error)
     }
@@ -306,6 +322,7 @@ export class QuicConnection implements Connection, Timed {
     this.deadlineMs = Number.POSITIVE_INFINITY
     if (this.#engine.timeout() === 0) this.#flow.timedOut(nowMs)
     this.#engine.onTimeout()
+    this.#meter.changed()
     if (this.#state === 'handshaking' && nowMs >= this.#handshakeDeadlineMs) {
       const { connectTimeoutMs } = this.#shared.settings
       return this.#terminate(handshakeTimedOut(this.#peerLabel, connectTimeoutMs))
@@ -313,9 +330,15 @@ export class QuicConnection implements Connection, Timed {
     this.#schedule()
   }
 
-  #turn(nowMs: number): void {
+  #turn(nowMs: number, connections: number): void {
+    const isHeld = this.#hold.continues(this.#streams.bufferedBytes, this.#meter.sentPackets)
+    const hasReceived = this.#hasReceived
+    if (isHeld && !hasReceived) return this.#schedule()
     if (this.#state === 'handshaking' && this.#engine.isEstablished()) this.#authenticate(nowMs)
-    if (this.#hasReceived) this.#keepAlive?.arrived(nowMs)
+    if (hasReceived) {
+      this.#keepAlive?.arrived(nowMs)
+      this.#flow.read(nowMs)
+    }
     this.#hasReceived = false
     let isComplete = true
     const readBefore = this.#streams.readBytes
@@ -324,10 +347,11 @@ export class QuicConnection implements Connection, Timed {
       this.#streams.settle()
     }
     if (this.#endedByEngine(isComplete) || this.#isOverLimit()) return
-    // Delay sending by one turn: the application often replies by then, so the ACK and reply share a packet.
-    const mayWait = !this.#waitsForAnswer && this.#streams.bufferedBytes === 0
-    this.#waitsForAnswer = mayWait && this.#streams.readBytes > readBefore
-    if (this.#waitsForAnswer) return this.#schedule()
+    const hasInput = this.#streams.readBytes > readBefore
+    if (hasInput && hasReceived) this.#readMs = nowMs
+    const { bufferedBytes } = this.#streams
+    if (isHeld || this.#hold.starts(hasInput, bufferedBytes, connections, this.#meter.sentPackets))
+      return this.#schedule()
     if (this.#isUp()) {
       this.#flow.step(nowMs)
       // Write only when the engine has no unsent bytes; otherwise they would pile up in the engine.
@@ -387,7 +411,7 @@ export class QuicConnection implements Connection, Timed {
       this.#terminate({ app: false, code: alertFor(refusal), reason: refusal.code, error: refusal })
       return
     }
-    const peerIdleMs = this.#engine.stats().peerMaxIdleTimeout
+    const peerIdleMs = this.#meter.counters.peerMaxIdleTimeout
     if (peerIdleMs > 0) this.#negotiatedIdleMs = Math.min(peerIdleMs, settings.idleTimeoutMs)
     this.#state = 'open'
     this.#keepAlive = new KeepAlive(settings, this.role, nowMs)
@@ -410,8 +434,10 @@ export class QuicConnection implements Connection, Timed {
   /** Pings an idle connection and checks whether the peer still reads half-closed streams. */
   #runKeepAlive(keepAlive: KeepAlive): void {
     const nowMs = this.#shared.scheduler.nowMs()
+    // While data is in flight, the engine's next timeout is a retransmission and not the idle timeout.
+    const idleInMs = this.#readMs + this.#negotiatedIdleMs - nowMs
     const isDue = keepAlive.isShared
-      ? keepAlive.pollShared(nowMs, this.#engine.timeout() ?? 0)
+      ? keepAlive.pollShared(nowMs, Math.max(idleInMs, this.#engine.timeout() ?? 0))
       : keepAlive.poll(nowMs, this.#meter.hasHeardPeer())
     this.#scheduleKeepAlive(keepAlive, nowMs)
     this.#streams.probeHalfClosed()

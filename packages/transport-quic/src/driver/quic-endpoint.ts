@@ -266,7 +266,7 @@ export class QuicEndpoint extends BaseEndpoint<QuicConnection> implements Transp
     this.#dirty = []
     for (const connection of dirty) {
       connection.isScheduled = false
-      connection.turn(nowMs)
+      connection.turn(nowMs, dirty.length)
     }
   }
 }

@@ -25,9 +25,13 @@ describe('the meter of a connection', () => {
 
   it('reports peer activity when the engine has accepted packets since the last call', () => {
     const counted = { recv: 0, recvBytes: 0, lost: 0, peerMaxIdleTimeout: 0 }
-    const meter = new ConnectionMeter({ stats: () => counted } as unknown as EngineConnection)
+    const meter = new ConnectionMeter({
+      stats: () => ({ ...counted }),
+    } as unknown as EngineConnection)
     expect(meter.hasHeardPeer()).toBe(false)
     Object.assign(counted, { recv: 3, recvBytes: 900 })
+    expect(meter.receivedBytes).toBe(0)
+    meter.changed()
     expect([meter.hasHeardPeer(), meter.hasHeardPeer()]).toEqual([true, false])
     expect(meter.receivedBytes).toBe(900)
   })

@@ -28,6 +28,8 @@ const reportIntervalMs = 500
 /** An empty report asks the peer to start sampling. */
 const startReport = new Uint8Array(0)
 
+type Counters = Pick<ConnectionStats, 'sentBytes' | 'sentPackets' | 'lostPackets'>
+
 /** The sampling state of one connection. */
 class SampledPath {
   readonly pooled: PooledConnection
@@ -36,20 +38,39 @@ class SampledPath {
   watchUntilMs = 0
   askedMs = 0
   wasPaused = false
-  #stats: ConnectionStats
+  #stats: Counters = { sentBytes: 0, sentPackets: 0, lostPackets: 0 }
   #sampledMs: number
 
   constructor(pooled: PooledConnection, use: PathUse, nowMs: number) {
     this.pooled = pooled
     this.use = use
     this.choice = pooled.connection.kind === 'quic' ? new QuicChoice() : new H2Choice()
-    this.#stats = pooled.connection.stats()
+    this.#stats = this.#readWithoutLoss()
     this.#sampledMs = nowMs
   }
 
   /** Returns the measurements since the previous call. */
   sample(nowMs: number, node: Pick<PathSample, 'lagMs' | 'socketDrops'>): PathSample {
-    const stats = this.pooled.connection.stats()
+    return this.#advance(nowMs, node, this.pooled.connection.stats())
+  }
+
+  /** Like `sample`, but without the losses, which are costly to read and matter only on a watched connection. */
+  sampleRate(nowMs: number): PathSample {
+    return this.#advance(nowMs, unmeasured, this.#readWithoutLoss())
+  }
+
+  #readWithoutLoss(): Counters & { readonly rttMs: number } {
+    const { connection } = this.pooled
+    const sent = connection.sent?.()
+    if (sent === undefined) return connection.stats()
+    return { ...sent, lostPackets: this.#stats.lostPackets, rttMs: 0 }
+  }
+
+  #advance(
+    nowMs: number,
+    node: Pick<PathSample, 'lagMs' | 'socketDrops'>,
+    stats: Counters & { readonly rttMs: number },
+  ): PathSample {
     const roundTripMs = this.pooled.health.pings.minRttMs ?? stats.rttMs
     const sample = {
       ...node,
@@ -105,7 +126,7 @@ export class PathMonitor {
     const path = this.#paths.get(pooled)
     if (path === undefined || this.#watched.has(path)) return
     // Earlier sweeps saw no traffic, so all of it belongs to the last interval.
-    const sample = { ...path.sample(nowMs, unmeasured), elapsedMs: this.#dependencies.sweepMs }
+    const sample = { ...path.sampleRate(nowMs), elapsedMs: this.#dependencies.sweepMs }
     if (!path.choice.isRelevant(sample)) return
     this.#watch(path, nowMs)
     path.use.reportPath(startReport)
