@@ -74,15 +74,17 @@ describe.each(['the owner', 'a role that cannot read the sequence'])('for %s', (
     return { pool, schema, one, other, moveOn }
   }
 
-  it('polls and claims do not read the rows of finished jobs', async () => {
-    const { pool, one, moveOn } = await setUp()
+  it('polls, claims and acks do not read the rows of finished jobs', async () => {
+    const { pool, schema, one, moveOn } = await setUp()
     await one.add('delayed', { dueMs: startMs + 100 })
     // Their rows fill 2,500 pages.
     await moveOn(0, 20_000)
-    await one.add('new')
+    await pool.query(`ANALYZE ${schema}.messages`)
+    const position = await one.add('new', { placement: { ...placement, orderingKey: 'cart' } })
     one.statements.length = 0
     await one.poll(100)
     expect(await one.claim()).toEqual(['delayed', 'new'])
+    await one.store.settle(position, { kind: 'delivered' })
     for (const [text, values] of one.statements) {
       const { rows } = await pool.query(`EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) ${text}`, values)
       const [{ Plan: plan }] = rows[0]['QUERY PLAN']

@@ -253,7 +253,14 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
   const sameKey = 'cluster = $1 AND application = $2 AND ordering_key = job.ordering_key'
   const jobKey =
     'cluster = $1 AND application = job.application AND ordering_key = job.ordering_key'
-  const givenKey = 'cluster = $1 AND application = r->>0 AND ordering_key = r->>1'
+  // With `=`, the primary key would also be in the wanted order, and a table that was analyzed while it was nearly
+  // empty would be scanned along it.
+  const firstOfKey = (
+    application: string,
+    key: string,
+  ): string => `(SELECT position FROM ${messages}
+    WHERE cluster = $1 AND application = ${application} AND ordering_key BETWEEN ${key} AND ${key}
+    ORDER BY ordering_key, position LIMIT 1)`
   const heldAttempts = '((SELECT $3::text::jsonb) ->> id)::int'
   const state = jobStateSql('$2::bigint')
   const shown = jobColumns('$2::bigint', hasWorkers)
@@ -344,7 +351,7 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
     park: `WITH blocked AS MATERIALIZED (
         SELECT position, id, application, ordering_key FROM ${messages} AS job
         WHERE position = ANY ($3::text::bigint[]) AND (
-          position > (SELECT position FROM ${messages} WHERE ${sameKey} ORDER BY position LIMIT 1)
+          position > ${firstOfKey('$2', 'job.ordering_key')}
           OR EXISTS (SELECT FROM ${messages} WHERE ${sameKey} AND running
             AND position <> ALL ($3::text::bigint[])))),
       parked AS (UPDATE ${messages} SET attempts = attempts - running::int, running = false,
@@ -356,13 +363,12 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
             SELECT position FROM ${messages} WHERE ${sameKey} AND position > first AND due_ms = 0 AND NOT running
             LIMIT 10000 FOR UPDATE SKIP LOCKED) AS later)))
       SELECT id, application, ordering_key FROM blocked`,
-    advance: `UPDATE ${messages} SET due_ms = 0, parked = false WHERE parked AND position = ANY (ARRAY(
-      SELECT (SELECT position FROM ${messages} WHERE ${givenKey} ORDER BY position LIMIT 1)
-      FROM jsonb_array_elements($2::text::jsonb) AS r
-      WHERE NOT EXISTS (SELECT FROM ${messages} WHERE ${givenKey} AND running))) RETURNING ${placeColumns}`,
+    advance: `UPDATE ${messages} AS job SET due_ms = 0, parked = false WHERE parked AND position = ANY (ARRAY(
+        SELECT ${firstOfKey('r->>0', 'r->>1')} FROM (SELECT DISTINCT jsonb_array_elements($2::text::jsonb) AS r) AS keys))
+      AND (SELECT true FROM ${messages} WHERE ${jobKey} AND running LIMIT 1) IS NULL RETURNING ${placeColumns}`,
     recoverKeys: `UPDATE ${messages} SET due_ms = 0, parked = false WHERE position = ANY (ARRAY(
       SELECT position FROM ${messages} WHERE parked AND position = ANY (ARRAY(
-        SELECT (SELECT position FROM ${messages} WHERE ${jobKey} ORDER BY position LIMIT 1)
+        SELECT ${firstOfKey('job.application', 'job.ordering_key')}
         FROM (SELECT DISTINCT application, ordering_key FROM ${messages} WHERE cluster = $1 AND ${parked}) AS job
         WHERE (SELECT true FROM ${messages} WHERE ${jobKey} AND running LIMIT 1) IS NULL))
       FOR UPDATE SKIP LOCKED)) RETURNING ${placeColumns}`,

@@ -1,0 +1,31 @@
+import { expect, it } from 'vitest'
+import type { Wake } from '../../src/workers/job-channel.ts'
+import { QueueWorkers, type QueueWorkersDependencies } from '../../src/workers/queue-workers.ts'
+import { virtualTime } from '../virtual-time.ts'
+
+it('delays a wake-up only after a burst, and never for a higher priority', async () => {
+  const { scheduler, advance } = virtualTime()
+  const counts: number[] = []
+  const trySend = (_: string, { count }: Wake) => counts.push(count) && 'accepted'
+  const workers = new QueueWorkers({ application: 'mail', route: '' }, () => undefined, {
+    self: 'sender',
+    scheduler,
+    random: { integer: () => 0 },
+    directory: { candidates: () => ['worker'] },
+    storePeers: () => ['worker'],
+    channel: () => ({ trySend }),
+  } as unknown as QueueWorkersDependencies)
+  const enqueue = async (jobs: number, priority = 0) => {
+    for (let job = 0; job < jobs; job++) workers.notify({ priority, isUncommitted: false })
+    await advance(1)
+  }
+  for (const jobs of [1, 2, 50, 30, 30]) await enqueue(jobs)
+  expect(counts).toEqual([1, 2, 50])
+  await advance(20)
+  await enqueue(3)
+  expect(counts).toEqual([1, 2, 50, 60])
+  await enqueue(1, 5)
+  expect(counts.slice(4)).toEqual([4])
+  await advance(100)
+  expect(counts).toHaveLength(5)
+})
