@@ -61,7 +61,7 @@ export type Effect =
    */
   | { readonly kind: 'ended'; readonly nodeId: NodeId; readonly bootId: BootId }
   /**
-   * A member that has failed or left is gone for good, is no longer listed, or shows signs of life again. `reason`
+   * A member that has failed or left is gone for good, is unlisted or forgotten, or shows signs of life again. `reason`
    * is set in the first case. Emitted only if listed in `handles`; otherwise no member is ever gone.
    */
   | { readonly kind: 'departure'; readonly member: Member; readonly reason: GoneReason | null }

@@ -1,3 +1,4 @@
+import type { Entry } from './entry.ts'
 import type { NodeState } from './node-state.ts'
 import type { Timer } from './timers.ts'
 
@@ -10,6 +11,8 @@ const reconnectorsMax = 20
 
 /** Gossips updates to random members and periodically contacts failed ones. */
 export class Gossip {
+  /** Called when a member that is down is dropped from the table, and so is no longer contacted. */
+  onForgotten: ((entry: Entry) => void) | null = null
   /** The earliest time of the next round. */
   #nextMs = Number.NEGATIVE_INFINITY
   readonly #state: NodeState
@@ -70,7 +73,8 @@ export class Gossip {
   #reconnect(nowMs: number): void {
     const { table, random, packetQueue, protocol, self, options } = this.#state
     this.#reconnectTimer.set(nowMs + this.#state.jittered(options.reconnectPeriodMs))
-    table.forget(nowMs, options.rememberFailedMs)
+    for (const forgotten of table.forget(nowMs, options.rememberFailedMs))
+      this.onForgotten?.(forgotten)
     const entry = random.targets.pick(table.failed)
     if (entry === undefined) return
     // The attempts pile up in the socket of a paused process, and delay its return.

@@ -147,9 +147,11 @@ export class MemberTable {
     }
   }
 
-  /** Forgets members that have been down for longer than `rememberMs`. */
-  forget(nowMs: number, rememberMs: number): void {
-    for (const entry of this.#down) if (nowMs - entry.sinceMs > rememberMs) this.drop(entry)
+  /** Forgets members that have been down for longer than `rememberMs`, and returns them. */
+  forget(nowMs: number, rememberMs: number): Entry[] {
+    const expired = [...this.#down].filter(({ sinceMs }) => nowMs - sinceMs > rememberMs)
+    for (const entry of expired) this.drop(entry)
+    return expired
   }
 
   #index(entry: Entry): void {

@@ -128,6 +128,11 @@ export class MembershipCore {
     }
     this.#antiEntropy = new AntiEntropy(state, random.stream('sync'))
     this.#gossip = new Gossip(state)
+    if (options.handles?.includes('departure')) {
+      // The attempts to reconnect have left new state in other layers since the member's departure.
+      this.#gossip.onForgotten = ({ member }) =>
+        state.push({ kind: 'departure', member, reason: null })
+    }
     this.#formation = new ClusterFormation(state, options.formation, nowMs, this.#own)
     this.#notices = new QuarantineNotices(state)
     this.#absence = new Absence(state.timers, nowMs, (durationMs) => {
