@@ -11,6 +11,7 @@ interface Given {
   readonly transport: SoakSettings['transport']
   readonly leak: number
   readonly save: string
+  readonly virtual?: boolean
 }
 
 export const soak: Command = new Command('soak')
@@ -29,7 +30,20 @@ export const soak: Command = new Command('soak')
     0,
   )
   .option('--save <file>', 'JSON file for intermediate results', '.nodosum/soak.json')
-  .action(async ({ hours, minutes, transport, leak: leakMib, save }: Given) => {
+  .addOption(
+    new Option('--virtual', 'run a day under light load on virtual time instead').conflicts([
+      'hours',
+      'minutes',
+      'transport',
+      'leak',
+      'save',
+    ]),
+  )
+  .action(async ({ hours, minutes, transport, leak: leakMib, save, virtual }: Given) => {
+    if (virtual === true) {
+      const { runVirtualSoak } = await import('../soak/virtual-soak.ts')
+      return printFindings(await runVirtualSoak())
+    }
     const forMs = hours === undefined ? minutes * 60_000 : hours * 3_600_000
     const keep = keepRecord(save)
     console.log(`Intermediate results are in ${save}`)
