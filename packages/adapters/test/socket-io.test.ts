@@ -11,6 +11,7 @@ import { setTimeout } from 'node:timers/promises'
 import { contract, createNode, type Gap, type Node, topic } from 'nodosum'
 import { createTestCluster, type TestCluster, type TestNodeOptions } from 'nodosum/testing'
 import { Server, type Socket } from 'socket.io'
+import { io as openClient } from 'socket.io-client'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { createAdapter, createEmitter, type SocketIoNamespaceAdapter } from '../src/socket-io.ts'
 import { connect, range } from './socket-io-client.ts'
@@ -116,6 +117,43 @@ function allRooms(io: Server, namespace = '/'): Promise<Set<string>> {
 }
 
 describe('events', () => {
+  it.for(['websocket', 'polling'])(
+    'of a burst share writes to a client that began with %s',
+    async (first) => {
+      const { a, b } = await startChat()
+      const upgrading = once(b.server, 'upgrade')
+      const client = openClient(b.url, {
+        transports: [first, 'websocket'],
+        forceNew: true,
+        auth: { room: 'den' },
+      })
+      onTestFinished(() => void client.disconnect())
+      const events: unknown[] = []
+      client.on('event', (value) => events.push(value))
+      const [, connection] = await upgrading
+      await expect
+        .poll(() => b.io.sockets.sockets.get(client.id ?? '')?.conn.transport.name, patiently)
+        .toBe('websocket')
+      const writes = [vi.spyOn(connection, '_write'), vi.spyOn(connection, '_writev')]
+      for (const index of range(50)) a.io.to('den').emit('event', index)
+      await expect.poll(() => events, patiently).toEqual(range(50))
+      expect(writes.flatMap(({ mock }) => mock.calls).length).toBeLessThan(5)
+    },
+  )
+
+  it('reach a room of any name that was joined in the same batch, and other servers still reply', async () => {
+    const { a, bob, cy } = await startChat()
+    const rooms = ['den', 'a"]', 'a\\', 'a\n', 'é😀', '\ud800', '']
+    for (const room of rooms) {
+      a.io.to(room).emit('event', 'too early')
+      a.io.in(bob.id).socketsJoin(room)
+      a.io.to(room).emit('event', room)
+    }
+    a.io.to(['nowhere', 'den']).emit('event', 'second')
+    expect([await who(a.io.to('den')), await who(a.io.to('attic'))]).toEqual([['bob'], ['cy']])
+    expect([bob.events, cy.events]).toEqual([[...rooms, 'second'], []])
+  })
+
   it('reach the selected clients once and in order', async () => {
     const { a, ann, bob, cy } = await startChat()
     a.io.to('lobby').emit('event', 'lobby')

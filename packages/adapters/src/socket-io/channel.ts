@@ -1,14 +1,17 @@
 import { type Node, NodosumError } from 'nodosum'
 import type { Reporter } from '../reporter.ts'
 import { announcesMore, Reassembler } from './fragments.ts'
-import { eventsTopic, type Message } from './messages.ts'
+import { eventsTopic, isForAbsentRoom, type Message } from './messages.ts'
 import { decodeRecords, encodeRecord } from './records.ts'
 import { everyServer, SendQueue } from './send-queue.ts'
 
 /** Well above the 100 nodes that topics are designed for. */
 const unfinishedMax = 256
 
-type Receiver = (message: Message, from: string) => void
+interface Receiver {
+  readonly receive: (message: Message, from: string) => void
+  readonly hasRoom: (nsp: string, room: string) => boolean
+}
 
 /**
  * Carries messages between the servers of one name, on one topic. Replies use it too: they then stay in order
@@ -107,9 +110,11 @@ export class Channel {
   }
 
   #deliver(batch: Buffer, from: string): void {
-    for (const message of decodeRecords(batch) as Iterable<Message | { kind: 'gap' }>) {
+    const { receive, hasRoom } = this.#receiver
+    const messages = decodeRecords(batch, (json) => isForAbsentRoom(json, hasRoom))
+    for (const message of messages as Iterable<Message | { kind: 'gap' }>) {
       if (message.kind === 'gap') this.#reporter.gap({ reason: 'missed', nodes: [from] })
-      else this.#receiver(message, from)
+      else receive(message, from)
     }
   }
 

@@ -12,6 +12,7 @@ const unacknowledgedMax = 10_000
 /** Runs the commands of other servers in one namespace. */
 export interface CommandHandler {
   readonly nsp: { readonly name: string; readonly server: object }
+  readonly rooms: ReadonlyMap<string, unknown>
   handle(command: Command, reply: (reply: Reply) => void): void
 }
 
@@ -28,9 +29,10 @@ export class ClusterServer {
   constructor(node: Node, name: string, options: SocketIoOptions) {
     this.#name = name
     this.reporter = new Reporter('Socket.IO', options)
-    this.channel = new Channel(node, name, this.reporter, (message, from) =>
-      this.#receive(message, from),
-    )
+    this.channel = new Channel(node, name, this.reporter, {
+      receive: (message, from) => this.#receive(message, from),
+      hasRoom: (nsp, room) => this.#namespaces.get(nsp)?.rooms.has(room) === true,
+    })
     this.requests = new Requests(this.channel)
     node.on('member', ({ kind, member }) => {
       if (member.state === 'failed' || kind === 'restarted') this.requests.nodeFailed(member.nodeId)

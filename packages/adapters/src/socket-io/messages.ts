@@ -57,6 +57,24 @@ export type Message =
       readonly typeHints?: TypeHints
     }
 
+/** The start of a broadcast to one room, if no name needs an escape. */
+const oneRoomStart = /^\{"kind":"broadcast","nsp":"([^"\\]*)","to":\{"rooms":\["([^"\\]*)"\]/
+
+/**
+ * Tells from a message's JSON whether it is an event for a room that this server lacks, and needs no reply.
+ * Every server gets every event, so most are of this kind, and parsing dominates their cost (benchmark
+ * `nodosum-socket-io`). Any other layout returns false.
+ */
+export function isForAbsentRoom(
+  json: string,
+  hasRoom: (nsp: string, room: Room) => boolean,
+): boolean {
+  const match = oneRoomStart.exec(json)
+  return (
+    match !== null && !hasRoom(match[1] as string, match[2] as Room) && !json.includes('requestId')
+  )
+}
+
 export function toSelection({ rooms, except, flags = {} }: BroadcastOptions): Selection {
   return { rooms: [...rooms], except: [...(except ?? [])], flags }
 }

@@ -1,6 +1,8 @@
+import { EventEmitter } from 'node:events'
 import { isNodosumError, NodosumError } from 'nodosum'
 import { Adapter, type BroadcastOptions, type Room } from 'socket.io-adapter'
 import { ClientTally } from './client-tally.ts'
+import { coalesceClientWrites } from './client-writes.ts'
 import type { ClusterServer, CommandHandler } from './cluster-server.ts'
 import { type Command, fromSelection, type Packet, type Reply, toSelection } from './messages.ts'
 import { withTypeHints } from './type-hints.ts'
@@ -11,6 +13,8 @@ export interface Namespace {
   readonly server: {
     /** Socket.IO 4.5 sets it only after it has created the main namespace. */
     readonly opts?: { readonly connectionStateRecovery?: unknown; readonly parser?: unknown }
+    /** Set when the server is attached, which may be after its adapter is created. */
+    readonly engine?: unknown
   }
   readonly sockets: ReadonlyMap<string, { readonly acks: Map<number | undefined, unknown> }>
   _onServerSideEmit(args: unknown[]): void
@@ -44,6 +48,12 @@ export class NamespaceAdapter extends Adapter implements CommandHandler {
     this.#server = server
     this.#requestTimeoutMs = requestTimeoutMs
     server.add(this)
+  }
+
+  override addAll(id: string, rooms: Set<Room>): Promise<void> | void {
+    const { engine } = this.nsp.server
+    if (engine instanceof EventEmitter) coalesceClientWrites(engine)
+    return super.addAll(id, rooms)
   }
 
   override close(): Promise<void> {

@@ -26,12 +26,17 @@ export function encodeRecord(value: object): Buffer {
   return toRecord(JSON.stringify(replaced), parts, end)
 }
 
-export function* decodeRecords(batch: Buffer): Generator<unknown> {
+/** @param isIrrelevant tells from a record's JSON that it need not be parsed */
+export function* decodeRecords(
+  batch: Buffer,
+  isIrrelevant: (json: string) => boolean,
+): Generator<unknown> {
   for (let start = 0; start < batch.length; ) {
     const jsonEnd = start + headerBytes + batch.readUInt32BE(start)
     const end = jsonEnd + batch.readUInt32BE(start + 4)
     const json = batch.toString('utf8', start + headerBytes, jsonEnd)
-    yield end === jsonEnd ? JSON.parse(json) : parseWithBinary(json, batch.subarray(jsonEnd, end))
+    if (!isIrrelevant(json))
+      yield end === jsonEnd ? JSON.parse(json) : parseWithBinary(json, batch.subarray(jsonEnd, end))
     start = end
   }
 }
@@ -62,7 +67,9 @@ function parseWithBinary(json: string, binary: Buffer): unknown {
 function hasBinary(value: unknown, isConverted = false): boolean {
   if (typeof value !== 'object' || value === null) return false
   if (Array.isArray(value)) return value.some((item) => hasBinary(item))
-  if (ArrayBuffer.isView(value) || types.isArrayBuffer(value)) return true
+  // The check for an ArrayBuffer is a native call.
+  if (value.constructor !== Object && (ArrayBuffer.isView(value) || types.isArrayBuffer(value)))
+    return true
   if (!isConverted && hasToJson(value)) return hasBinary(value.toJSON(), true)
   return hasBinary(Object.values(value))
 }
