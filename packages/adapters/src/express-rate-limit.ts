@@ -55,19 +55,18 @@ export function createStore(node: Node, options: RateLimitOptions): ExpressContr
       if (Number.isFinite(given)) limit = toAmount('limit', given)
       inits += 1
     },
-    async increment(key) {
-      // Checked here, because the library only logs an error from `init` and carries on.
-      if (inits !== 1)
-        throw invalid(`pass "${options.name}" to exactly one rateLimit(), not ${inits}`)
-      return toInfo(
-        await limiter.count([
-          keyOf(prefix, key),
-          operations.fixed,
-          toAmount('windowMs', windowMs),
-          limit,
-          0,
-        ]),
-      )
+    increment(key) {
+      try {
+        // Checked here, because the library only logs an error from `init` and carries on.
+        if (inits !== 1)
+          throw invalid(`pass "${options.name}" to exactly one rateLimit(), not ${inits}`)
+        return limiter.countAs(
+          [keyOf(prefix, key), operations.fixed, toAmount('windowMs', windowMs), limit, 0],
+          toInfo,
+        )
+      } catch (error) {
+        return Promise.reject(error as Error)
+      }
     },
     async get(key) {
       const count = await limiter.count([keyOf(prefix, key), operations.read, 0, 0, 0])
@@ -88,6 +87,6 @@ export function createStore(node: Node, options: RateLimitOptions): ExpressContr
   }
 }
 
-function toInfo([totalHits, resetMs]: Count): ClientRateLimitInfo {
+function toInfo({ 0: totalHits, 1: resetMs }: Count): ClientRateLimitInfo {
   return { totalHits, resetTime: new Date(Date.now() + resetMs) }
 }

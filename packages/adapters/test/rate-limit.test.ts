@@ -160,6 +160,40 @@ describe('a rate-limit store', { timeout: 120_000 }, () => {
     expect(await hit(c, [key])).toEqual([1_502])
   })
 
+  it.for([
+    { first: 1, requests: [1, 1, 1] },
+    { first: 20, requests: [20, 2] },
+  ])(
+    'sends requests of $requests commands to an owner that has not replied',
+    async ({ first, requests }) => {
+      const { cluster, open, hit, fallbacks } = await start({ nodes: ['a', 'b'] })
+      const sizes: number[] = []
+      const released = Promise.withResolvers<void>()
+      cluster
+        .node('b')
+        .application('rate-limits')
+        .onRequest(async (payload) => {
+          const commands = parseCommands(payload)
+          sizes.push(commands.length)
+          await released.promise
+          return encodeBatch(commands.map(() => [1, 1_000, 0]))
+        })
+      const a = open('a')
+      await cluster.advance(5_000)
+      const key =
+        users.find((user) => rendezvousOwner(keyOf(a.prefix ?? '', user), cluster.ids) === 'b') ??
+        ''
+      for (const count of [first, 1, 1]) {
+        for (let call = 0; call < count; call++) void a.increment(key)
+        await cluster.advance(1)
+      }
+      await cluster.advance(100)
+      expect(sizes).toEqual(requests)
+      released.resolve()
+      expect([await hit(a, [key]), fallbacks]).toEqual([[1], []])
+    },
+  )
+
   it('stops waiting for an owner that keeps rejecting, and reports a malformed reply', async () => {
     const { cluster, open, hit, fallbacks } = await start()
     const handler = vi.fn((commands: unknown): unknown =>

@@ -1,10 +1,15 @@
 import { AsyncResource } from 'node:async_hooks'
 import { type ErrorCode, isNodosumError, NodosumError } from 'nodosum'
-import type { ClusterCounters } from './cluster-counters.ts'
-import { type Command, type Count, clock } from './counter.ts'
+import { busyMin, type ClusterCounters } from './cluster-counters.ts'
+import { type Command, type Count, readClock } from './counter.ts'
 import { batchMax, isExtension, type Result, unsupported } from './wire.ts'
 
 const pendingMax = 65_536
+/**
+ * How long calls may wait for a busy owner's reply, to share the next request. Replies would otherwise split
+ * into ever smaller requests: of 15 commands instead of 25 in the benchmark `nodosum-rate-limit`.
+ */
+const holdMs = 4
 const retryDelayMs = 20
 const watchDelayMs = 20
 /** The extra time for an owner that responds but does not have its keys yet. A handover waits for gossip. */
@@ -20,12 +25,16 @@ const retryCodes: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   'ERR_NODOSUM_NO_HANDLER',
 ])
 
-interface Call {
+/** A command with the callbacks for its outcome, which must not throw. */
+export interface Call {
   readonly command: Command
-  /** Looked up again for each retry. */
-  owner: string | null
   resolve(count: Count): void
   reject(error: unknown): void
+}
+
+interface Queue {
+  readonly calls: Call[]
+  readonly sinceMs: number
 }
 
 /** Sends the commands of one event loop turn in one request per owner. No command is applied twice. */
@@ -35,17 +44,18 @@ export class Batcher {
   /** Owners with an overdue request. Its end shows when to try again, so no call has to wait as a probe. */
   readonly #stalled = new Map<string, NodosumError>()
   readonly #rejecting = new Set<string>()
-  readonly #local: Call[] = []
-  readonly #remote: Call[] = []
+  /** The calls that have yet to be sent, by owner. */
+  readonly #queues = new Map<string | null, Queue>()
+  /** So that a batch does not inherit the trace or deadline of its first caller. */
+  readonly #scope = new AsyncResource('RateLimitBatch')
+  /** The number of unanswered calls, by owner. */
+  readonly #inFlight = new Map<string | null, number>()
   /** Most batches end before they need a timer of their own (benchmark `nodosum-rate-limit`). */
   readonly #unwatched = new Set<() => void>()
   #watchTimer: NodeJS.Timeout | null = null
+  #holdTimer: NodeJS.Timeout | null = null
+  #isScheduled = false
   #pending = 0
-
-  /** Bound, so that a batch does not inherit the trace or deadline of its first caller. */
-  readonly #flush = AsyncResource.bind((queue: Call[]) => {
-    this.#dispatch(queue.splice(0), clock.nowMs + this.#timeoutMs + handoverMs)
-  })
 
   constructor(counters: ClusterCounters, timeoutMs: number) {
     this.#counters = counters
@@ -53,45 +63,93 @@ export class Batcher {
   }
 
   submit(command: Command): Promise<Count> {
-    return new Promise((resolve, reject) => {
-      if (this.#pending >= pendingMax) {
-        throw new NodosumError(
-          'ERR_NODOSUM_OVERLOAD',
-          `${pendingMax} rate-limit calls are in flight`,
-        )
-      }
-      this.#pending += 1
-      const call = { command, owner: this.#counters.owner(command[0]), resolve, reject }
-      // Local keys finish within this turn, so that the next commands of their callers join its batches.
-      if (call.owner === this.#counters.self) {
-        if (this.#local.push(call) === 1) process.nextTick(this.#flush, this.#local)
-      } else if (this.#remote.push(call) === 1) setImmediate(this.#flush, this.#remote)
-    })
+    return new Promise((resolve, reject) => this.add({ command, resolve, reject }))
   }
 
-  #dispatch(calls: readonly Call[], deadlineMs: number): void {
-    // `Map.groupBy` calls into the runtime for each element.
-    const byOwner = new Map<string | null, Call[]>()
-    for (const call of calls) {
-      const { owner } = call
-      if (byOwner.get(owner)?.push(call) === undefined) byOwner.set(owner, [call])
+  /** Resolves the call before it returns if this node holds the key. */
+  add(call: Call): void {
+    if (this.#pending >= pendingMax) {
+      return call.reject(
+        new NodosumError('ERR_NODOSUM_OVERLOAD', `${pendingMax} rate-limit calls are in flight`),
+      )
     }
-    for (const [owner, owned] of byOwner) {
-      if (owner === null) {
-        this.#fail(
-          owned,
-          new NodosumError('ERR_NODOSUM_NO_TARGET', 'no ready member has a rate-limit store'),
-        )
-      } else if (this.#stalled.has(owner)) this.#fail(owned, this.#stalled.get(owner))
-      else {
-        for (let at = 0; at < owned.length; at += batchMax) {
-          this.#send(owner, owned.slice(at, at + batchMax), deadlineMs)
-        }
+    const owner = this.#counters.owner(call.command[0])
+    // While a local call waits for a handover, later ones are batched, so that they share timers.
+    if (owner === this.#counters.self && !this.#inFlight.has(owner) && !this.#queues.has(owner))
+      return this.#applyHere(call)
+    this.#pending += 1
+    enqueue(this.#queues, owner, call)
+    if (!this.#isScheduled) this.#scope.runInAsyncScope(this.#schedule)
+  }
+
+  #applyHere(call: Call): void {
+    const result = this.#counters.applyHere(call.command)
+    if (!(result instanceof Promise)) return call.resolve(result)
+    this.#pending += 1
+    const reply = result.then((one) => [one])
+    this.#scope.runInAsyncScope(() =>
+      this.#await(this.#counters.self, [call], reply, this.#deadlineMs()),
+    )
+  }
+
+  readonly #schedule = (): void => {
+    if (this.#isScheduled || this.#queues.size === 0) return
+    this.#isScheduled = true
+    void this.#counters.endOfTurn().then(this.#flush)
+  }
+
+  readonly #flush = (): void => {
+    this.#isScheduled = false
+    const nowMs = readClock()
+    for (const [owner, { calls, sinceMs }] of [...this.#queues]) {
+      const isBusy = (this.#inFlight.get(owner) ?? 0) >= busyMin && calls.length < batchMax
+      if (isBusy && nowMs < sinceMs + holdMs) {
+        this.#holdTimer ??= setTimeout(this.#endHold, sinceMs + holdMs - nowMs)
+      } else {
+        this.#queues.delete(owner)
+        this.#send(owner, calls, this.#deadlineMs())
       }
     }
   }
 
-  #send(owner: string, calls: readonly Call[], deadlineMs: number): void {
+  readonly #endHold = (): void => {
+    this.#holdTimer = null
+    this.#schedule()
+  }
+
+  #addInFlight(owner: string, change: number): void {
+    const count = (this.#inFlight.get(owner) ?? 0) + change
+    if (count === 0) this.#inFlight.delete(owner)
+    else this.#inFlight.set(owner, count)
+  }
+
+  #deadlineMs(): number {
+    return readClock() + this.#timeoutMs + handoverMs
+  }
+
+  #send(owner: string | null, calls: readonly Call[], deadlineMs: number): void {
+    if (owner === null) {
+      return this.#fail(
+        calls,
+        new NodosumError('ERR_NODOSUM_NO_TARGET', 'no ready member has a rate-limit store'),
+      )
+    }
+    if (this.#stalled.has(owner)) return this.#fail(calls, this.#stalled.get(owner))
+    for (let at = 0; at < calls.length; at += batchMax) {
+      const batch = calls.slice(at, at + batchMax)
+      const commands = batch.map(({ command }) => command)
+      const reply = this.#counters.send(owner, commands, this.#timeoutMs + overdueMs)
+      this.#await(owner, batch, reply, deadlineMs)
+    }
+  }
+
+  #await(
+    owner: string,
+    calls: readonly Call[],
+    reply: Promise<readonly Result[]>,
+    deadlineMs: number,
+  ): void {
+    this.#addInFlight(owner, calls.length)
     let isOverdue = false
     const expire = (message: string): void => {
       isOverdue = true
@@ -104,11 +162,12 @@ export class Batcher {
     const stopWatching = this.#watch(owner, deadlineMs, expire)
     const end = (settle: () => void): void => {
       stopWatching()
+      this.#addInFlight(owner, -calls.length)
+      this.#schedule()
       if (isOverdue) this.#stalled.delete(owner)
       else settle()
     }
-    const commands = calls.map(({ command }) => command)
-    this.#counters.send(owner, commands, this.#timeoutMs + overdueMs).then(
+    reply.then(
       (results) => end(() => this.#settle(owner, calls, results, deadlineMs)),
       (error: unknown) =>
         end(() => {
@@ -132,7 +191,7 @@ export class Batcher {
         return expire(
           `${owner} did not respond within the store's timeout of ${this.#timeoutMs} ms`,
         )
-      if (checks > 0 && clock.nowMs >= deadlineMs) {
+      if (checks > 0 && readClock() >= deadlineMs) {
         return expire(`${owner} did not receive its keys within ${this.#timeoutMs + handoverMs} ms`)
       }
       checks += 1
@@ -143,9 +202,9 @@ export class Batcher {
       timer = setTimeout(check, intervalMs)
     }
     let timer: NodeJS.Timeout | undefined
-    const firstMs = clock.nowMs + intervalMs
+    const firstMs = readClock() + intervalMs
     const start = (): void => {
-      timer = setTimeout(check, Math.max(0, firstMs - clock.nowMs))
+      timer = setTimeout(check, Math.max(0, firstMs - readClock()))
     }
     this.#unwatched.add(start)
     this.#watchTimer ??= setTimeout(() => this.#startWatches(), Math.min(watchDelayMs, intervalMs))
@@ -185,14 +244,15 @@ export class Batcher {
   }
 
   #retry(owner: string, calls: readonly Call[], error: Error, deadlineMs: number): void {
-    if (clock.nowMs + retryDelayMs >= deadlineMs && !this.#rejecting.has(owner)) {
+    if (readClock() + retryDelayMs >= deadlineMs && !this.#rejecting.has(owner)) {
       this.#rejecting.add(owner)
       setTimeout(() => this.#rejecting.delete(owner), noRetryMs).unref()
     }
     if (this.#rejecting.has(owner)) return this.#fail(calls, error)
     setTimeout(() => {
-      for (const call of calls) call.owner = this.#counters.owner(call.command[0])
-      this.#dispatch(calls, deadlineMs)
+      const queues = new Map<string | null, Queue>()
+      for (const call of calls) enqueue(queues, this.#counters.owner(call.command[0]), call)
+      for (const [next, queue] of queues) this.#send(next, queue.calls, deadlineMs)
     }, retryDelayMs)
   }
 
@@ -200,4 +260,10 @@ export class Batcher {
     this.#pending -= calls.length
     for (const call of calls) call.reject(error)
   }
+}
+
+function enqueue(queues: Map<string | null, Queue>, owner: string | null, call: Call): void {
+  const queue = queues.get(owner)
+  if (queue === undefined) queues.set(owner, { calls: [call], sinceMs: readClock() })
+  else queue.calls.push(call)
 }

@@ -12,6 +12,8 @@ import {
   unsupported,
 } from './wire.ts'
 
+/** From this many commands in flight, fewer writes are worth a short delay. */
+export const busyMin = 8
 const resetTimeoutMs = 10_000
 const done: Count = [0, 0, 0, 0]
 const pingTimeoutMs = 30_000
@@ -27,6 +29,7 @@ export class ClusterCounters {
   readonly #table: CounterTable
   readonly #application: Application
   readonly #pings = new Map<string, Promise<boolean>>()
+  #endOfTurn: Promise<void> | null = null
 
   constructor(node: Node, entriesMax: number | undefined) {
     const notices = new ResetNotices((to, commands, timeoutMs) =>
@@ -40,7 +43,7 @@ export class ClusterCounters {
     this.#application = node
       .application(applicationId)
       .configure({ handlerConcurrencyMax })
-      .onRequest((payload, { from }) => this.#apply(parseCommands(payload), from).then(encodeBatch))
+      .onRequest((payload, { from }) => this.#serve(payload, from))
   }
 
   get entriesMax(): number {
@@ -54,6 +57,24 @@ export class ClusterCounters {
 
   owner(key: string): string | null {
     return this.#table.owner(key)
+  }
+
+  /** Requests and replies that wait for this promise leave in one write per peer. */
+  endOfTurn(): Promise<void> {
+    this.#endOfTurn ??= new Promise((resolve) => {
+      setImmediate(() => {
+        this.#endOfTurn = null
+        resolve()
+      })
+    })
+    return this.#endOfTurn
+  }
+
+  /** Applies one of this node's own commands. Returns a promise unless the node holds the key. */
+  applyHere(command: Command): Count | Promise<Result> {
+    const result = this.#table.apply(command, this.self)
+    this.#table.reportEvictions()
+    return result
   }
 
   async send(
@@ -122,9 +143,17 @@ export class ClusterCounters {
     return [this.self, ...others.map(({ nodeId }) => nodeId)]
   }
 
-  async #apply(commands: readonly Command[], caller: string): Promise<Result[]> {
+  #serve(payload: unknown, caller: string): Buffer | Promise<Buffer> {
+    const results = this.#apply(parseCommands(payload), caller)
+    if (results instanceof Promise) return results.then(encodeBatch)
+    const reply = encodeBatch(results)
+    // Under load this node has a request for the caller too (6 % in the benchmark `nodosum-rate-limit`).
+    return results.length < busyMin ? reply : this.endOfTurn().then(() => reply)
+  }
+
+  #apply(commands: readonly Command[], caller: string): Result[] | Promise<Result[]> {
     const results = commands.map((command) => {
-      const [key, operation] = command
+      const { 0: key, 1: operation } = command
       if (operation === operations.forget)
         for (const store of this.stores.values()) store.forget(key)
       else if (operation === operations.beginReset) this.#table.beginReset(key)
@@ -134,6 +163,6 @@ export class ClusterCounters {
     })
     this.#table.reportEvictions()
     if (!results.some((result) => result instanceof Promise)) return results as Result[]
-    return await Promise.all(results.map((result) => Promise.resolve(result)))
+    return Promise.all(results.map((result) => Promise.resolve(result)))
   }
 }

@@ -10,6 +10,7 @@ import {
   isReset,
   type OwnedCounter,
   operations,
+  readClock,
   type Scope,
   unknownScope,
 } from './counter.ts'
@@ -69,7 +70,7 @@ export class CounterTable {
         onlyCallersOwn: true,
         entriesMax,
         // The clocks round separately, and a counter must not vanish in its last millisecond.
-        expiresAt: (counter) => expiryOf(counter) - clock.nowMs + Date.now() + 1,
+        expiresAt: (counter) => expiryOf(counter) - readClock() + Date.now() + 1,
       }),
     )
   }
@@ -83,18 +84,23 @@ export class CounterTable {
   }
 
   /** Returns a promise only if the command has to wait for its key (benchmark `nodosum-rate-limit`). */
-  apply(command: Command, caller: string): Result | Promise<Result> {
+  apply(command: Command, caller: string): Count | Promise<Result> {
     const key = command[0]
     let count: Count | undefined
     const used = this.#state.use(key, (entry) => {
-      const { nowMs } = clock
+      const nowMs = readClock()
       if (entry.value.scope.prefix === '') entry.value.scope = this.#scopeOf(key)
       if (isReset(entry.value)) entry.value = this.#create(key)
       count = this.#update(entry.value, command, caller, nowMs)
       if (expiryOf(entry.value) <= nowMs) entry.delete()
-      return count
     })
-    return count ?? used.catch((error: Error) => error.message)
+    return (
+      count ??
+      used.then(
+        () => count as Count,
+        (error: Error) => error.message,
+      )
+    )
   }
 
   /** Marks the scope instead of visiting its counters, which also covers those on their way to this node. */
@@ -107,7 +113,7 @@ export class CounterTable {
       )
     }
     scope.resetMs = timeIn(scope)
-    this.#resets.set(prefix, clock.nowMs + noticeTimeoutMs)
+    this.#resets.set(prefix, readClock() + noticeTimeoutMs)
     if (this.#scopes.size === 1) this.#state.clear()
   }
 
@@ -127,7 +133,7 @@ export class CounterTable {
   }
 
   #update(counter: OwnedCounter, command: Command, caller: string, nowMs: number): Count {
-    const [key, operation] = command
+    const { 0: key, 1: operation } = command
     if (operation === operations.restore || operation === operations.restoreSliding) {
       const isRefused = [key, counter.scope.prefix].some(
         (one) => (this.#resets.get(one) ?? 0) > nowMs,
@@ -178,5 +184,5 @@ export class CounterTable {
 
 /** Returns the current time, but always one after the scope's last reset, to order the events of a millisecond. */
 function timeIn({ resetMs }: Scope): number {
-  return Math.max(clock.nowMs, (resetMs ?? 0) + 1)
+  return Math.max(readClock(), (resetMs ?? 0) + 1)
 }

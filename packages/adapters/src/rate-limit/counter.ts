@@ -31,6 +31,7 @@ export const operations = {
 
 export type Operation = (typeof operations)[keyof typeof operations]
 
+/** Hot paths read commands and counts by index, because array destructuring runs an iterator. */
 export type Command = readonly [
   key: string,
   operation: Operation,
@@ -84,9 +85,14 @@ const slots = 16
 export const bucketsMax: number = slots + 2
 
 /** Monotonic, so that setting the system time neither ends nor extends a window. */
+export function readClock(): number {
+  return Math.floor(performance.now())
+}
+
+/** An object with a getter is slow to read, so only handovers use this one. */
 export const clock: OwnedCounter['clock'] = {
   get nowMs(): number {
-    return Math.floor(performance.now())
+    return readClock()
   },
 }
 
@@ -111,7 +117,7 @@ export function countOf(counter: Counter, nowMs: number): Count {
 
 /** A count does not say when each hit of a sliding window expires, so all of them expire with the window. */
 export function setCount(counter: Counter, count: Count, isSliding: boolean, nowMs: number): void {
-  const [hits, resetMs, blockedMs] = count
+  const { 0: hits, 1: resetMs, 2: blockedMs } = count
   counter.hits = hits
   counter.endMs = nowMs + resetMs
   counter.blockEndMs = blockedMs === 0 ? 0 : nowMs + blockedMs
@@ -127,6 +133,7 @@ export function isStricter(
 }
 
 export function applyCommand(counter: Counter, command: Command, nowMs: number): Count {
+  if (command[1] === operations.fixed) return increment(counter, command, nowMs)
   const [, operation, windowMs, limit, blockMs, amount = 1] = command
   switch (operation) {
     case operations.sliding:
@@ -162,7 +169,7 @@ export function applyCommand(counter: Counter, command: Command, nowMs: number):
 }
 
 function increment(counter: Counter, command: Command, nowMs: number): Count {
-  const [, operation, windowMs, limit, , amount = 1] = command
+  const { 1: operation, 2: windowMs, 3: limit, 5: amount = 1 } = command
   const isFirst = counter.endMs <= nowMs
   counter.hits = clampAmount(isFirst ? amount : counter.hits + amount)
   const excess = counter.hits - limit

@@ -3,10 +3,10 @@ import {
   type Command,
   type Count,
   type Counter,
-  clock,
   countOf,
   expiryOf,
   operations,
+  readClock,
   setCount,
 } from './counter.ts'
 import { RecentMap } from './recent-map.ts'
@@ -44,7 +44,7 @@ export class LastCounts {
   }
 
   /** Whether a reply comes from a new counter although the window of the last one is still open. */
-  isLost(key: string, [, , , id]: Count, call: number): boolean {
+  isLost(key: string, { 3: id }: Count, call: number): boolean {
     const last = this.#get(key)
     return (
       last !== undefined &&
@@ -56,7 +56,12 @@ export class LastCounts {
   }
 
   /** Times count from `sentMs`, so that a window never lasts longer here than at its owner. */
-  record([key, operation, , limit]: Command, count: Count, call: number, sentMs: number): void {
+  record(
+    { 0: key, 1: operation, 3: limit }: Command,
+    count: Count,
+    call: number,
+    sentMs: number,
+  ): void {
     const last = this.#touch(key)
     if (call < last.call || call < this.#clearedAtCall) return
     setCount(last, count, operation === operations.sliding, sentMs)
@@ -71,20 +76,20 @@ export class LastCounts {
   apply(command: Command): Count {
     const last = this.#touch(command[0])
     last.limit = command[3] || last.limit
-    return applyCommand(last, command, clock.nowMs)
+    return applyCommand(last, command, readClock())
   }
 
   /** Returns the command that restores a key's counter, or null if there is nothing to restore. */
   restoreCommand(key: string): Command | null {
     const last = this.#get(key)
     if (last === undefined || !isRestorable(last)) return null
-    const [hits, resetMs, blockedMs] = countOf(last, clock.nowMs)
+    const [hits, resetMs, blockedMs] = countOf(last, readClock())
     const operation = last.buckets === null ? operations.restore : operations.restoreSliding
     return [key, operation, resetMs, last.id, blockedMs, hits]
   }
 
   limitedKeys(): string[] {
-    const { nowMs } = clock
+    const nowMs = readClock()
     return [...this.#recent.keys(), ...this.#limited.keys()].filter((key) =>
       isLimited(this.#get(key) as LastCount, nowMs),
     )
@@ -114,7 +119,7 @@ export class LastCounts {
   }
 
   #keepLimited(dropped: ReadonlyMap<string, LastCount>): void {
-    const { nowMs } = clock
+    const nowMs = readClock()
     const limited = this.#limited
     for (const [key, last] of limited) if (expiryOf(last) <= nowMs) limited.delete(key)
     for (const [key, last] of dropped) if (isLimited(last, nowMs)) limited.set(key, last)
@@ -133,13 +138,13 @@ function emptyCount(call: number): LastCount {
     blockEndMs: 0,
     buckets: null,
     call,
-    sentMs: clock.nowMs,
+    sentMs: readClock(),
     limit: 0,
   }
 }
 
 function isRestorable(last: LastCount): boolean {
-  const { nowMs } = clock
+  const nowMs = readClock()
   return last.id !== missingId && expiryOf(last) - nowMs > 1 + (nowMs - last.sentMs) * driftMax
 }
 

@@ -1,7 +1,7 @@
 import { type Node, NodosumError } from 'nodosum'
 import { Batcher } from './batcher.ts'
 import { ClusterCounters } from './cluster-counters.ts'
-import { type Command, type Count, clock, isStricter, type Operation } from './counter.ts'
+import { type Command, type Count, isStricter, type Operation, readClock } from './counter.ts'
 import { applicationId } from './counter-table.ts'
 import { LastCounts } from './last-counts.ts'
 import { checkOptions, invalid, type RateLimitControls, type RateLimitOptions } from './options.ts'
@@ -73,21 +73,30 @@ export class Limiter {
   }
 
   count(command: Command): Promise<Count> {
+    return this.countAs(command, (count) => count)
+  }
+
+  /** Converts the count without a further promise. `convert` must not throw. */
+  countAs<T>(command: Command, convert: (count: Count) => T): Promise<T> {
     if (this.#isClosed) return Promise.reject(this.#closedError())
     const call = this.#lastCounts.nextCall()
-    const sentMs = clock.nowMs
-    return this.#batcher.submit(command).then(
-      (count) => {
-        if (this.#lastCounts.isLost(command[0], count, call))
-          return this.#restore(command, count, call, sentMs)
-        this.#lastCounts.record(command, count, call, sentMs)
-        return count
-      },
-      (error: Error) => {
-        this.#fallBack(error)
-        return this.#lastCounts.apply(command)
-      },
-    )
+    const sentMs = readClock()
+    return new Promise((resolve, reject) => {
+      this.#batcher.add({
+        command,
+        resolve: (count) => {
+          if (this.#lastCounts.isLost(command[0], count, call))
+            return resolve(this.#restore(command, count, call, sentMs).then(convert))
+          this.#lastCounts.record(command, count, call, sentMs)
+          resolve(convert(count))
+        },
+        reject: (error) => {
+          if (this.#options.failClosed) return reject(error)
+          void this.report(error as Error)
+          resolve(convert(this.#lastCounts.apply(command)))
+        },
+      })
+    })
   }
 
   /** Rejects unless the owner confirms, because a local reset would leave the client limited. */

@@ -30,7 +30,7 @@ export function prefixOf(...scope: readonly string[]): string {
 
 /** Key generators often return a header, which may be missing, huge or malformed. */
 export function keyOf(prefix: string, key: unknown): string {
-  const text = String(key)
+  const text = typeof key === 'string' ? key : String(key)
   const isPlain = prefix.length + text.length < keyLengthMax && printableAscii.test(text)
   return isPlain ? `${prefix}:${text}` : `${prefix}#${digest(text)}`
 }
@@ -131,7 +131,14 @@ function isAmount(value: unknown): boolean {
 
 function isCommand(value: unknown): value is Command {
   if (!Array.isArray(value)) return false
-  const [key, operation, windowMs, limit, blockMs, amount = 0] = value as unknown[]
+  const {
+    0: key,
+    1: operation,
+    2: windowMs,
+    3: limit,
+    4: blockMs,
+    5: amount = 0,
+  } = value as unknown[]
   const isKey = typeof key === 'string' && key.length <= keyLengthMax
   return (
     isKey &&

@@ -1,3 +1,6 @@
+const prime = 0x01000193
+const primeSquared = Math.imul(prime, prime)
+
 /**
  * Returns the owner of a key by rendezvous hashing (Thaler and Ravishankar, 1998). All nodes with the same
  * candidates compute the same owner. When a candidate leaves, only its own keys move.
@@ -29,13 +32,16 @@ export function shareOf(key: string): number {
 }
 
 function fnv1a(text: string, start: number): number {
-  let hash = start
+  let hash = start | 0
   for (let at = 0; at < text.length; at++) {
     const unit = text.charCodeAt(at)
-    hash = Math.imul(hash ^ (unit & 0xff), 0x01000193)
-    hash = Math.imul(hash ^ (unit >>> 8), 0x01000193)
+    // A high byte of 0 changes nothing, so one multiplication does both rounds.
+    hash =
+      unit < 0x100
+        ? Math.imul(hash ^ unit, primeSquared)
+        : Math.imul(Math.imul(hash ^ (unit & 0xff), prime) ^ (unit >>> 8), prime)
   }
-  return hash >>> 0
+  return hash
 }
 
 /** Applies the MurmurHash3 finalizer, because FNV alone gives similar ids similar weights. */

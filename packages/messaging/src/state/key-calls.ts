@@ -76,8 +76,9 @@ export class KeyCalls {
     const status = this.#statusOf(call)
     if (status === 'moved' || status === 'closed') return this.#rejectAs(call, status)
     const queue = this.#queues.get(key)
-    if (status === 'held' && queue === undefined && table.get(key)?.isLocked !== true) {
-      this.#start(call)
+    const entry = table.get(key)
+    if (status === 'held' && queue === undefined && entry?.isLocked !== true) {
+      this.#start(call, entry)
       // A synchronous callback may have queued another call for its own key.
       return this.#advance(key, false)
     }
@@ -150,13 +151,13 @@ export class KeyCalls {
       if (!mayRun) this.#rejectAs(call, status)
       else if (call.caller?.isAborted())
         this.#reject(call, 'ERR_NODOSUM_CANCELLED', 'the caller cancelled or timed out')
-      else call.scope.runInAsyncScope(() => this.#start(call))
+      else call.scope.runInAsyncScope(() => this.#start(call, entry))
     }
   }
 
-  #start(call: KeyCall): void {
+  #start(call: KeyCall, known: Entry | undefined): void {
     const { table } = this.#deps
-    const entry = table.live(call.key) ?? table.add(call.key)
+    const entry = known === undefined || table.expire(known) ? table.add(call.key) : known
     if (entry === null) {
       return this.#reject(call, 'ERR_NODOSUM_OVERLOAD', `all ${table.max} entries are in use`)
     }
