@@ -102,6 +102,8 @@ export const goals: readonly Goal[] = [
     atMost: 1,
     aim: 0.2,
   },
+  { title: 'p99 within one node at 10,000 requests/s, ms', of: 'local-latency', atMost: 10 },
+  { title: 'p99 at that rate over a round trip of 50 ms, ms', of: 'rtt50-latency', atMost: 100 },
   {
     title: 'CPU time per request of 128 B at MTU 1,500, auto ÷ HTTP/2',
     of: 'auto-mtu1500-request-64',
@@ -129,6 +131,20 @@ export const goals: readonly Goal[] = [
     to: 'baseline-idle-admin',
     atMost: 1.2,
     aim: 0.5,
+  },
+  {
+    title: 'idle CPU time with 50 peers ÷ with 10',
+    of: 'idle-50',
+    to: 'idle',
+    atMost: Number.POSITIVE_INFINITY,
+    aim: 1.1,
+  },
+  {
+    title: 'memory of an idle node ÷ Node.js with pg',
+    of: 'memory',
+    to: 'pg-memory',
+    atMost: Number.POSITIVE_INFINITY,
+    aim: 1.25,
   },
   {
     title: 'idle wake-ups per second with 10 peers',
@@ -213,6 +229,14 @@ export const goals: readonly Goal[] = [
     to: 'sql-bulk-jobs',
     atLeast: 0,
     aim: 0.75,
+    isDurable: true,
+  },
+  {
+    title: 'jobs on PostgreSQL after 250,000 beside an open snapshot ÷ without one',
+    of: 'postgres-snapshot-jobs',
+    to: 'postgres-jobs',
+    atLeast: 0.5,
+    aim: 0.9,
     isDurable: true,
   },
   {

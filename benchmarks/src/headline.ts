@@ -93,6 +93,8 @@ function restTable(cases: readonly CaseResult[]): string {
     [
       row('an idle node with 10 peers', 'idle', idle),
       row('the same, with the admin port on every node', 'idle-admin', idle),
+      row('an idle node with 50 peers', 'idle-50', idle),
+      row('an idle node without peers', 'memory', ({ median }) => `${median.toFixed(0)} MiB`),
       row(
         '`import` and `createNode`',
         'start',

@@ -78,6 +78,7 @@ const headlineCases = [
 ]
 const selected = [
   ...flags.case.flatMap((name) => [name, ...comparedWith(name).filter(isOther)]),
+  ...goals.filter(({ of }) => flags.judge && flags.case.includes(of)).flatMap(casesOfGoal),
   ...(flags.headline ? headlineCases : []),
   ...(flags.jobs ? jobNames : []),
   ...(flags.redis && flags.case.length === 0 ? redisNames : []),
