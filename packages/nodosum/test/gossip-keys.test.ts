@@ -196,8 +196,9 @@ describe('the gossip keys of a cluster', () => {
     const applications = lanes.map(({ application }) => application)
     expect(applications).toContain('work')
     expect(applications).not.toContain('nodosum.keys')
-    await startNode({ ...third, gossipKeys: [key, generateGossipKey()] })
-    await expect.poll(() => a.gossipKeys.list(), { timeout: 10_000 }).toHaveLength(2)
+    await a.gossipKeys.install(generateGossipKey())
+    const c = await startNode(third as Plain)
+    await expect.poll(() => c.gossipKeys.list(), { timeout: 10_000 }).toHaveLength(2)
   })
 
   it('are exchanged over an internal application that user code cannot access', async () => {
