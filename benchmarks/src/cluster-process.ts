@@ -19,6 +19,8 @@ import { median } from './statistics.ts'
 export interface Variant {
   readonly profile: 'small' | 'medium'
   readonly hasAdmin: boolean
+  /** Set it to the number of nodes, so that no session of a large cluster is relayed. */
+  readonly fullMeshMax?: number
   /** The URL of another version of `nodosum`. */
   readonly entry?: string | undefined
 }
@@ -111,6 +113,7 @@ async function start({
     identity,
     gossipKeys: [gossipKey],
     logLevel: 'error',
+    ...(variant?.fullMeshMax ? { layers: { topology: { fullMeshMax: variant.fullMeshMax } } } : {}),
     ...(variant?.hasAdmin === true ? { admin: { port: 0 } } : {}),
   })
   node.on('member', ({ kind, member }) => {

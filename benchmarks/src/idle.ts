@@ -44,7 +44,7 @@ export async function measureIdle(
         nodes: peers + 1,
         transport: 'auto',
         isBuilt: true,
-        variant: { profile: 'small', hasAdmin, entry },
+        variant: { profile: 'small', hasAdmin, entry, fullMeshMax: peers + 1 },
       })
       watched.push({ one, cluster: clusters.use(cluster), readings: [] })
       progress(`${one.name}: connected after ${cluster.startTimes.allConnectedS.toFixed(1)} s`)
