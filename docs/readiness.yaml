@@ -510,6 +510,7 @@
 - id: 3.3.4
   requirement: high-volume debug logs are sampled
   status: done
+  note: With the option debugLogSampling. It is off by default, because released programs get every debug line.
   where: packages/kernel/src/core/repeated-lines.ts
   tests:
     - packages/kernel/test/core/repeated-lines.test.ts

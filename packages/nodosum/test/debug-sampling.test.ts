@@ -24,14 +24,16 @@ async function linesOfPortChecks(options: object, changes: object = {}) {
   }
 }
 
-it('a node samples frequent debug lines, and says how many it left out', async () => {
-  const { written, suppressed } = await linesOfPortChecks({})
+it('debugLogSampling samples frequent debug lines, and says how many it left out', async () => {
+  const { written, suppressed } = await linesOfPortChecks({ debugLogSampling: true })
   expect(written).toBeLessThan(connections)
   expect(written + suppressed).toBe(connections)
 })
 
-it('debugLogSampling: false logs them all, from the start or after reconfigure', async () => {
+it('a node logs them all by default, and after reconfigure turns sampling off', async () => {
   const all = { written: connections, suppressed: 0 }
-  expect(await linesOfPortChecks({ debugLogSampling: false })).toEqual(all)
-  expect(await linesOfPortChecks({}, { debugLogSampling: false })).toEqual(all)
+  expect(await linesOfPortChecks({})).toEqual(all)
+  expect(await linesOfPortChecks({ debugLogSampling: true }, { debugLogSampling: false })).toEqual(
+    all,
+  )
 })

@@ -365,7 +365,7 @@ export class RunningNode implements Node {
     this.#label = labelOf(next)
     membership.setTags(announcedTags(next))
     if (logLevel !== null) ports.setLogLevel?.(logLevel ?? 'warn')
-    this.#layers.logLimits.samplesDebug = next.debugLogSampling !== false
+    this.#layers.logLimits.samplesDebug = next.debugLogSampling === true
     this.#layers.messaging.reconfigure(messaging)
     if (access) {
       peerSecurity.configureAccess(next)

@@ -378,7 +378,7 @@ const table = defineOptions({
       }).optional(),
       debugLogSampling: flag({
         description:
-          'Of each debug event, logs the first 100 lines in ten seconds, then every 100th, and then the number left out. If false, logs all debug lines. Default: true.',
+          'Of each debug event, logs the first 100 lines in ten seconds, then every 100th, and then the number left out. Default: false, which logs all debug lines.',
         reload: 'hot',
       }).optional(),
       peerMetrics: flag({

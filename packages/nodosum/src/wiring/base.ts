@@ -52,7 +52,7 @@ export function createBase(
   const { random } = ports
   const bootId = newBootId(random)
   const lines = new RepeatedLines(ports.scheduler)
-  lines.samplesDebug = config.debugLogSampling !== false
+  lines.samplesDebug = config.debugLogSampling === true
   cleanup.add(() => lines.close())
   const events = new EventTap(
     lines.of(adaptWinston(rootLogger).child({ cluster, node_id: nodeId })),

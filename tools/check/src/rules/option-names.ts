@@ -19,6 +19,7 @@ const callOptions: ReadonlySet<string> = new Set([
   'expectedDurationMs',
   'handlerConcurrencyMax',
   'handlerTimeoutMs',
+  'jobLeaseMs',
   'keepMs',
   'notBeforeMs',
   'perMs',
