@@ -102,7 +102,8 @@ export class PostgresQueues implements JobQueues {
   }
 
   async #read(nowMs: number): Promise<Polled> {
-    const polled = await this.#cursor.poll(nowMs)
+    // The first poll must get a connection before the housekeeping, because only its failure is reported at once.
+    const polled = this.#cursor.isOff ? null : await this.#cursor.poll(nowMs)
     if (polled !== null) return polled
     let rows = await this.#run(this.#isIdle ? 'times' : 'heads', [])
     // Only a ready job has an expiry here.

@@ -81,6 +81,11 @@ export class QueueCursor {
     this.#run = run
   }
 
+  /** Whether the next poll is sure to read from the front. */
+  get isOff(): boolean {
+    return this.#place === null && !this.#isWorthwhile
+  }
+
   get fromMs(): number {
     return this.#place?.fromMs ?? 0
   }
