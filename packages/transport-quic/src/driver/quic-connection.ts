@@ -331,7 +331,7 @@ export class QuicConnection implements Connection, Timed {
   }
 
   #turn(nowMs: number, connections: number): void {
-    const isHeld = this.#hold.continues(this.#streams.bufferedBytes, this.#meter.sentPackets)
+    const isHeld = this.#hold.continues(this.#streams.bufferedBytes)
     const hasReceived = this.#hasReceived
     if (isHeld && !hasReceived) return this.#schedule()
     if (this.#state === 'handshaking' && this.#engine.isEstablished()) this.#authenticate(nowMs)
@@ -350,8 +350,7 @@ export class QuicConnection implements Connection, Timed {
     const hasInput = this.#streams.readBytes > readBefore
     if (hasInput && hasReceived) this.#readMs = nowMs
     const { bufferedBytes } = this.#streams
-    if (isHeld || this.#hold.starts(hasInput, bufferedBytes, connections, this.#meter.sentPackets))
-      return this.#schedule()
+    if (isHeld || this.#hold.starts(hasInput, bufferedBytes, connections)) return this.#schedule()
     if (this.#isUp()) {
       this.#flow.step(nowMs)
       // Write only when the engine has no unsent bytes; otherwise they would pile up in the engine.
