@@ -33,9 +33,6 @@ const relayedProbeMs = 2_000
 /** If a peer leaves data unacknowledged for this long, its reduced ping rate returns to normal. */
 const unansweredMs = 500
 
-/** The same on an overloaded node of a large cluster, where pings were a quarter of the packets (`cluster-100`). */
-const overloadedUnansweredMs = 3_000
-
 /** The arguments for the pool of relayed connections. */
 interface RelayedPoolSettings {
   readonly transports: readonly Transport[]
@@ -193,10 +190,6 @@ export class Relays<Pool extends RelayPool = RelayPool> {
     hasUserTraffic: () => boolean,
   ): Use {
     const { topology } = this
-    const isLate = (): boolean =>
-      session.isUnanswered(overloadedUnansweredMs) ||
-      (session.isUnanswered(unansweredMs) &&
-        !(topology.isSpare(session.peer) && topology.isOverloaded))
     return {
       ...use,
       isIdle: () => !topology.isUsed(connection) && !topology.isKept(session.peer) && use.isIdle(),
@@ -206,7 +199,7 @@ export class Relays<Pool extends RelayPool = RelayPool> {
       needsFewPings: () =>
         (topology.routeOf(connection) !== null ||
           (topology.isSpare(session.peer) && !topology.isUsed(connection))) &&
-        !isLate(),
+        !session.isUnanswered(unansweredMs),
       mayBackOffPings: () => !topology.isUsed(connection) && use.isIdle(),
       retire: async () => !topology.isUsed(connection) && (await use.retire()),
     }

@@ -111,7 +111,6 @@ const sustainedLoadWindowMs = 10_000
 /** Routes each connection directly or through relays. */
 export class Topology {
   readonly #deps: TopologyDependencies
-  readonly #load: LoadMonitor
   readonly #overlay: Overlay
   readonly #references = new LinkReferences()
   readonly #choice: RelayChoice
@@ -130,7 +129,6 @@ export class Topology {
     const monitorLoad = (windowMs: number): LoadMonitor =>
       new LoadMonitor(busyMs, options.relayLoadMax, windowMs, scheduler.nowMs())
     const load = monitorLoad(shortLoadWindowMs)
-    this.#load = load
     const sustainedLoad = monitorLoad(sustainedLoadWindowMs)
     const overlay = new Overlay(options.fullMeshMax, options.gateways)
     this.#overlay = overlay
@@ -248,11 +246,6 @@ export class Topology {
   /** Whether the cluster is so large that an unused connection to this member should be closed. */
   isSpare(peer: NodeId): boolean {
     return this.#overlay.isSparse && !this.#neighbours.has(peer)
-  }
-
-  /** Whether this node's event loop utilization has recently exceeded `relayLoadMax`. */
-  get isOverloaded(): boolean {
-    return this.#load.isHigh(this.#deps.scheduler.nowMs())
   }
 
   /** Call this when a member has opened a tunnel over its link to this node. */

@@ -18,9 +18,6 @@ export class ConnectionTimers {
   readonly #scheduler: Scheduler
   readonly #packetsSeen: () => number
   readonly #timed = new Set<Timed>()
-  /** The end of the latest postponement. Deadlines must have run after it before the next one. */
-  #postponedUntilMs = Number.NEGATIVE_INFINITY
-  #ranMs = 0
   #timer: TimerHandle | null = null
   #armedMs = Number.POSITIVE_INFINITY
   #deferral: TimerHandle | null = null
@@ -95,29 +92,13 @@ export class ConnectionTimers {
     const before = this.#packetsSeen()
     this.#deferral = this.#scheduler.immediate(() => {
       this.#deferral = null
-      if (left > 1 && this.#packetsSeen() !== before) return this.#defer(left - 1)
-      this.#postponeCrowd()
-      this.#run()
+      if (left > 1 && this.#packetsSeen() !== before) this.#defer(left - 1)
+      else this.#run()
     })
-  }
-
-  /**
-   * If many peers time out together while this process is late itself, they are probably short of CPU time too.
-   * `slackMs` learns that too slowly: the first burst of `cluster-100` was retransmitted on most connections.
-   */
-  #postponeCrowd(): void {
-    const nowMs = this.#scheduler.nowMs()
-    if (this.#ranMs < this.#postponedUntilMs) return
-    const due = [...this.#timed].filter((timed) => timed.deadlineMs <= nowMs)
-    if (due.length < crowd.connections) return
-    const untilMs = nowMs + Math.min(due.length * crowd.delayMsEach, crowd.delayMsMax)
-    for (const timed of due) timed.deadlineMs = untilMs
-    this.#postponedUntilMs = untilMs
   }
 
   #run(): void {
     const nowMs = this.#scheduler.nowMs()
-    this.#ranMs = nowMs
     // Prevent rearming during the loop: the earliest deadline is computed once, at the end.
     this.#armedMs = Number.NEGATIVE_INFINITY
     for (const timed of this.#timed) {
@@ -143,8 +124,6 @@ const slackTimes = 8
 const smoothing = 1 / 4
 /** A timer later than this means that the event loop was blocked. */
 const lateMsMax = 20
-/** This many deadlines in one late timer are postponed, by a delay that grows with their number. */
-const crowd = { connections: 16, delayMsEach: 25, delayMsMax: 2_000 }
 /** Maximum consecutive deferrals. Each reads up to 32 datagrams: 4 MiB of small ones in total. */
 const deferralsMax = 256
 /** Timer delays are limited to 31 bits. */

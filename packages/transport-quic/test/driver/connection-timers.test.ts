@@ -148,25 +148,3 @@ it('delay retransmissions while timers are late, by less than half a second', ()
   }
   expect([1, 12, 1_000, 1].map(slackWith)).toEqual([0, 80, 464, 0])
 })
-
-it.each([
-  { connections: 40, lateMs: 0, firedMs: 100 },
-  { connections: 10, lateMs: 50, firedMs: 150 },
-  { connections: 40, lateMs: 50, firedMs: 1_200 },
-  { connections: 500, lateMs: 50, firedMs: 2_200 },
-])('run $connections deadlines at $firedMs ms if timers are $lateMs ms late', (given) => {
-  const scheduler = simulatedScheduler()
-  const late = {
-    nowMs: () => scheduler.nowMs(),
-    immediate: (run) => scheduler.immediate(run),
-    after: (ms, run) => scheduler.after(ms + given.lateMs, run),
-  } as Scheduler
-  const timers = new ConnectionTimers(late, () => 0)
-  const all = Array.from({ length: given.connections }, () => timed())
-  for (const one of all) {
-    timers.add(one)
-    timers.update(one, 100)
-  }
-  scheduler.runFor(60_000)
-  expect(all.map(({ firedMs }) => firedMs)).toEqual(all.map(() => [given.firedMs]))
-})
