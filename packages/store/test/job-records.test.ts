@@ -145,3 +145,27 @@ it('a stack is stored in the one field that an earlier release hides from reader
   ])
   expect(await read(wrapped)).toEqual(failures)
 })
+
+it('a tick fires although a rival holds its row for a moment, and its neighbour fires only once', async () => {
+  const [{ pool }, schema] = [await server(), `records_${++schemas}`]
+  await createPostgresTables(pool, { schema })
+  const rival = await pool.connect()
+  onTestFinished(() => rival.release())
+  const query = async (text: string, values?: unknown[]) => {
+    const result = await pool.query(text, values)
+    await rival.query('ROLLBACK')
+    return result
+  }
+  const store = await postgresStore({ query }, { schema }).open({ cluster: 'shop' })
+  onTestFinished(() => store.close())
+  const shared = store.shared as SharedJobs
+  for (const key of ['a', 'b'])
+    await shared.setSchedule({ key, timing: 'hourly', value: '', tickMs: 100, revision: '1' }, 0)
+  const claimed = await shared.claimSchedules(100, 200, 9)
+  await rival.query(`BEGIN; SELECT FROM ${schema}.schedules WHERE key = 'a' FOR UPDATE`)
+  await shared.fire(
+    claimed.map((schedule) => ({ schedule, nextMs: later, job: message(schedule.key) })),
+  )
+  const { rows } = await pool.query(`SELECT id FROM ${schema}.messages ORDER BY id`)
+  expect(rows).toEqual([{ id: 'a' }, { id: 'b' }])
+})

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { DatabaseClient, MessageToStore, StoredJob } from '@nodosum/kernel'
 import type {
   JobRecord,
@@ -14,6 +15,12 @@ import { insertValues, type PostgresQueues } from './postgres-queues.ts'
 import type { PostgresRecords } from './postgres-records.ts'
 import { checkClient, type SqlRow } from './sql-client.ts'
 import { WriteBatcher } from './write-batcher.ts'
+
+/**
+ * A node that loses the race for a schedule may still lock its row until its statement commits. The winner would
+ * skip the row and fire it only after its claim, so it tries again after these pauses.
+ */
+const firePausesMs = [10, 40, 160]
 
 type Appended = Awaited<ReturnType<SharedJobs['appendUnique']>>
 
@@ -153,7 +160,14 @@ export class PostgresSharedJobs implements SharedJobs {
     const terms = ticks.map(({ schedule: { key, revision, tickMs, value }, nextMs }) => {
       return [key, revision, tickMs, nextMs, value]
     })
-    await this.#run('fire', [cluster, ...insertValues(jobs, terms)])
+    const values = [cluster, ...insertValues(jobs, terms)]
+    const fire = async (): Promise<number> => Number((await this.#run('fire', values))[0]?.count)
+    let fired = await fire()
+    for (const pauseMs of firePausesMs) {
+      if (fired === ticks.length) return
+      await sleep(pauseMs)
+      fired += await fire()
+    }
   }
 
   async #insert(
