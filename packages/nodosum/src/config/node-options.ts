@@ -236,7 +236,7 @@ export interface NodeOptions {
   readonly logLevel?: LogLevel | undefined
   /**
    * Of each debug event, logs the first 100 lines in ten seconds, then every 100th, and then the number left
-   * out. If false, logs all debug lines. Default: true.
+   * out. Default: false, which logs all debug lines.
    */
   readonly debugLogSampling?: boolean | undefined
   /** Also counts messages and requests by peer, for up to 128 peers (monitoring.md). Default: false. */
