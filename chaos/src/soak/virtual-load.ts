@@ -51,7 +51,7 @@ export class VirtualLoad {
     // The broadcast reaches the other nodes, and the stream has one item.
     this.expected += calls.length + nodes
     await lease.release()
-    await subscription.close()
+    subscription.close()
   }
 
   #newKey(): string {

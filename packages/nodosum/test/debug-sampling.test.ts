@@ -20,7 +20,7 @@ async function linesOfPortChecks(options: object, changes: object = {}) {
   await node.close()
   return {
     written: lines.filter(({ event }) => event === 'connection.lost').length,
-    suppressed: lines.find(({ event }) => event === 'log.limited')?.repeated ?? 0,
+    suppressed: lines.find(({ event }) => event === 'log.sampled')?.repeated ?? 0,
   }
 }
 

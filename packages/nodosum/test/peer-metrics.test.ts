@@ -66,7 +66,7 @@ it('is off by default, and does not change the counters by application', async (
 it("shows a dead peer's drops for five minutes, then forgets it, but keeps an idle member", async () => {
   await using cluster = await clusterAfterTraffic({ peerMetrics: true })
   const a = cluster.node('a')
-  await cluster.pause('c')
+  cluster.pause('c')
   await cluster.run(a.send(shop.sold, 'tea', { to: 'c' }))
   await cluster.kill('c')
   await cluster.advance(300_000)

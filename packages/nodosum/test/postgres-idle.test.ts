@@ -20,7 +20,6 @@ it('serves all idle schedules with one statement for each kind of poll, and stil
     }
     const listen = { host: '127.0.0.1', port: 0 }
     const node = await startNode({
-      cluster: 'shop',
       secret,
       listen,
       store: postgresStore({ query }),

@@ -91,7 +91,7 @@ export class Limiter {
           resolve(convert(count))
         },
         reject: (error) => {
-          if (this.#options.failClosed) return reject(error)
+          if (this.#options.failClosed) return reject(error as Error)
           void this.report(error as Error)
           resolve(convert(this.#lastCounts.apply(command)))
         },

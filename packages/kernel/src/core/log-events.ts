@@ -148,9 +148,13 @@ const events = {
   'lock.not_renewed': { levels: ['warn'], meaning: 'A lease renewal failed and will be retried.' },
   'lock.revoked': { levels: ['warn'], meaning: 'An operator revoked a lock through this node.' },
   'log.limited': {
-    levels: ['debug', 'info', 'warn', 'error'],
+    levels: ['info', 'warn', 'error'],
     meaning:
-      'The rate limit or `debugLogSampling` suppressed log lines of one event. Logged at the level of the suppressed lines.',
+      'The rate limit suppressed log lines of one event. Logged at the level of the suppressed lines.',
+  },
+  'log.sampled': {
+    levels: ['debug'],
+    meaning: '`debugLogSampling` left out debug lines of one event.',
   },
   'member.alive': { levels: ['info'], meaning: 'A member is responding again.' },
   'member.draining': { levels: ['info'], meaning: 'A member is draining.' },

@@ -113,7 +113,8 @@ export class RepeatedLines {
     lines.timer.cancel()
     const { event, isDebug, suppressed } = lines
     if (suppressed === 0) return
-    const fields = { event: 'log.limited', limited_event: event, repeated: suppressed }
+    const name = isDebug ? { event: 'log.sampled' } : { event: 'log.limited' }
+    const fields = { ...name, limited_event: event, repeated: suppressed }
     const remedy = isDebug ? '; set debugLogSampling to false to log them all' : ''
     lines.write(fields, `suppressed ${suppressed} more lines of ${event}${remedy}`)
   }

@@ -42,7 +42,7 @@ export class ApplicationTraffic {
   readonly latencyMs: Histogram = new Histogram(latencyBoundsMs)
   /** Null unless the node counts by peer, and for internal applications. */
   readonly peers: PeerTraffic | null
-  readonly #dropped = new ErrorCounts()
+  readonly dropped: ErrorCounts = new ErrorCounts()
   #notStored = 0
   /** Corrects `messages.accepted`, which includes a job only once its handler has succeeded. */
   #failedJobs = 0
@@ -52,7 +52,7 @@ export class ApplicationTraffic {
   }
 
   countDropped(to: NodeId, error: unknown): void {
-    this.#dropped.add(error)
+    this.dropped.add(error)
     this.peers?.countDropped(to, error)
   }
 
@@ -96,7 +96,7 @@ export class ApplicationTraffic {
       rejected,
       expired,
       unknown,
-      dropped: this.#dropped.snapshot(),
+      dropped: this.dropped.snapshot(),
       payloadBytes: this.payloadBytes.snapshot(),
       latencyMs: this.latencyMs.snapshot(),
     }
