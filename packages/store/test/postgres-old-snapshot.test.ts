@@ -96,6 +96,31 @@ describe.each(['the owner', 'a role that cannot read the sequence'])('for %s', (
     }
   })
 
+  it('polls and claims do not sort a backlog that the statistics have missed', async () => {
+    const { pool, schema, one } = await setUp()
+    const table = `${schema}.messages`
+    const fill = `INSERT INTO ${table} (cluster, id, application, route, envelope, payload, accepted_ms, expires_ms, due_ms, attempts)
+      SELECT 'shop', 'waiting', 'shop', '', repeat('x', 1000), '', 0, 1e9, 0, 0 FROM generate_series(1, 10000)`
+    for (const step of [
+      fill,
+      `ANALYZE ${table}`,
+      `DELETE FROM ${table}`,
+      `VACUUM ANALYZE ${table}`,
+      fill,
+    ])
+      await pool.query(step)
+    await one.poll()
+    await one.poll()
+    expect(await one.claim()).toHaveLength(10)
+    const sweep = one.statements.filter(([text]) => /RECURSIVE.*txid_current_snapshot/s.test(text))
+    expect(sweep).toHaveLength(1)
+    for (const [text, values] of [...sweep, ...one.statements.slice(-2)]) {
+      const { rows } = await pool.query(`EXPLAIN (ANALYZE, FORMAT JSON) ${text}`, values)
+      const counts = JSON.stringify(rows).match(/(?<="Actual Rows":)\d+/g) ?? []
+      expect.soft(Math.max(...counts.map(Number)), text).toBeLessThan(2_000)
+    }
+  })
+
   it.each([5_000, 500_000])('finds a job that commits %i jobs late', async (distance) => {
     const { one, other, moveOn } = await setUp()
     const transaction = await begin()

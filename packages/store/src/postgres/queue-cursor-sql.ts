@@ -1,5 +1,13 @@
 /** The statements of `QueueCursor`. In each, `$1` is the cluster. */
-import { expiring, insertNotice, noticeName, pausesAndTick, ready, walkMs } from './postgres-sql.ts'
+import {
+  expiring,
+  inIndexOrder,
+  insertNotice,
+  noticeName,
+  pausesAndTick,
+  ready,
+  walkMs,
+} from './postgres-sql.ts'
 import { gapMin, rangesMax } from './ready-ranges.ts'
 
 export interface CursorSql {
@@ -29,7 +37,8 @@ export function cursorSql(schema: string): CursorSql {
       ${first('expires_ms', `${expiring} AND expires_ms ${soon}`)}) AS due
     ${pausesAndTick(schema)}`
   const head = (after: string): string => `(SELECT application, route, priority, position
-    FROM ${messages} WHERE ${ready} ${after} ORDER BY application, route, priority DESC, position LIMIT 1)`
+    FROM ${messages}, ${inIndexOrder} WHERE ${ready} ${after}
+    ORDER BY application, route, priority DESC, position LIMIT 1)`
   const changed = `SELECT cluster, application, route, priority, position, due_ms, expires_ms FROM ${messages}`
   return {
     // A loose index scan, which reads one row per queue and priority.
