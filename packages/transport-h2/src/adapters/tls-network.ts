@@ -16,8 +16,12 @@ import {
 } from './tls-handshake.ts'
 import { hostOf, type LinkSetup, TlsLink } from './tls-link.ts'
 
-/** Listen backlog. Linux caps it at net.core.somaxconn (4,096 by default). */
-const backlog = 1_024
+/**
+ * As long an accept queue as the system allows: on Linux net.core.somaxconn, 4,096 by default. Node.js accepts one
+ * connection per turn of the event loop, so the probes of many peers pile up at a slow node. Once the queue is full,
+ * its host seems unreachable, and it is declared failed (benchmark `cluster-100`).
+ */
+const backlog = 65_535
 
 export interface TlsNetworkOptions {
   readonly credentials: TransportCredentials
