@@ -4,6 +4,7 @@ import { isNodosumError } from '@nodosum/kernel'
 import { describe, expect, it } from 'vitest'
 import { freePorts } from '../../../tools/test-support/src/free-ports.ts'
 import { generateGossipKey, type Node, type NodeOptions } from '../src/index.ts'
+import { createTestCluster } from '../src/testing/index.ts'
 import { ready, startMember } from './member-process.ts'
 import { certificateFor, cluster, scratch, seeEachOther, startNode, until } from './start-nodes.ts'
 
@@ -186,18 +187,26 @@ describe('the gossip keys of a cluster', () => {
     expect(gossipKeys.list()).toHaveLength(8)
   })
 
-  it('are compared without a request if they are equal, and merged on connecting if they differ', async () => {
-    const key = generateGossipKey()
-    const [first, second, third] = await buildOptions(['a', 'b', 'c'], key)
-    const [a, b] = (await startAll([first, second] as Plain[])) as [Node, Node]
-    b.application('work').onRequest(() => null)
-    for (let round = 0; round < 3; round++) await a.application('work').request('b', null)
-    const lanes = a.streams().sessions.flatMap((session) => session.lanes)
-    const applications = lanes.map(({ application }) => application)
-    expect(applications).toContain('work')
-    expect(applications).not.toContain('nodosum.keys')
-    await a.gossipKeys.install(generateGossipKey())
-    const c = await startNode(third as Plain)
+  it('are compared by request only with the first peer, if they are equal', async () => {
+    const names = ['a', 'b', 'c', 'd']
+    await using cluster = await createTestCluster({ time: 'virtual', nodes: names })
+    const nodes = names.map((name) => cluster.node(name))
+    for (const node of nodes) node.application('work').onRequest(() => null)
+    for (const node of nodes)
+      for (const { id } of nodes) await cluster.run(node.application('work').request(id, null))
+    await cluster.advance(5_000)
+    const sessions = nodes.flatMap((node) => node.streams().sessions)
+    const uncompared = sessions.filter(({ lanes }) =>
+      lanes.every(({ application }) => application !== 'nodosum.keys'),
+    )
+    // One request for each node, with a lane at both ends. All six links would make twelve.
+    expect(sessions.length - uncompared.length).toBeLessThanOrEqual(2 * names.length)
+  })
+
+  it('are merged on connecting if they differ', async () => {
+    const [first, second] = await buildOptions(['a', 'c'], generateGossipKey())
+    await (await startNode(first as Plain)).gossipKeys.install(generateGossipKey())
+    const c = await startNode(second as Plain)
     await expect.poll(() => c.gossipKeys.list(), { timeout: 10_000 }).toHaveLength(2)
   })
 

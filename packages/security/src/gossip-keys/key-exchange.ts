@@ -80,6 +80,7 @@ export class KeyExchange {
   readonly #pace: TokenBucket
   #queueTimer: TimerHandle | null = null
   #timer: TimerHandle | null = null
+  #hasQueued = false
   #closed = false
 
   constructor(dependencies: KeyExchangeDependencies) {
@@ -129,7 +130,9 @@ export class KeyExchange {
   /** Queues a routine comparison, because the two nodes may have been partitioned. */
   compareSoon(peer: NodeId, peerDigest?: Uint8Array): void {
     if (this.#dependencies.isFixed) return
-    const own = peerDigest && this.digest()
+    // A starting node asks its first peer, as in every release. Digests save the requests that grow with the cluster.
+    const own = this.#hasQueued && peerDigest && this.digest()
+    this.#hasQueued = true
     if (peerDigest && own && Buffer.compare(own, peerDigest) === 0) return
     if (this.#queued.size >= comparedMax) return this.compare(peer)
     this.#queued.add(peer)

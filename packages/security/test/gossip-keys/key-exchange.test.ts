@@ -66,6 +66,9 @@ it.each([
     scheduler: simulatedScheduler(),
     logger: silentLogger,
   } as unknown as KeyExchangeDependencies)
+  exchange.compareSoon(parseNodeId('first'), new Uint8Array(16))
+  expect(requests).toBe(given.isFixed ? 0 : 1)
+  requests = 0
   exchange.compareSoon(parseNodeId('peer'), new Uint8Array(16).fill(given.peerByte))
   expect(given).toMatchObject({ requests, offers: exchange.digest() !== undefined })
 })
