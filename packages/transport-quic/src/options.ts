@@ -173,7 +173,7 @@ export const quicOptions: OptionTable<QuicSettings> = defineOptions({
       max: 100_000,
       unit: '1/s',
       description:
-        'Maximum QUIC Retry packets per second, which validate the address of a dialer. Applies only without gossip keys. Handshakes above the rate are ignored and counted; dialers resend them.',
+        'Maximum QUIC Retry packets per second, which validate the address of a dialer. With gossip keys, these are sent only in a burst of handshakes. Handshakes above the rate are ignored and counted; dialers resend them.',
     }),
     retryTokenLifetimeMs: duration({
       default: 10_000,

@@ -444,6 +444,12 @@ export class MembershipCore {
     if (entry !== undefined && !this.#closed) this.#witness.linkActive(nowMs, entry)
   }
 
+  /** The longest of the recent delays of a member, of this node and of the cluster. */
+  expectedDelayMs(nowMs: number, peer: string): number {
+    const entry = this.#state.table.get(peer as NodeId)
+    return entry === undefined ? 0 : this.#state.delays.expected(nowMs, entry)
+  }
+
   /** Records a lost connection and probes the member immediately, since its process may have exited. */
   linkLost(nowMs: number, peer: string): void {
     const entry = this.#state.table.get(peer as NodeId)

@@ -330,6 +330,11 @@ export class MembershipService {
     if (this.#core.counters.packetsSent !== packetsSent) this.#perform()
   }
 
+  /** How late a member's responses are expected to be, judging by recent delays; 0 if they should be prompt. */
+  expectedDelayMs(nodeId: NodeId): number {
+    return this.#core.expectedDelayMs(this.#nowMs, nodeId)
+  }
+
   /** Records a lost connection and probes the member immediately. */
   linkLost(nodeId: NodeId): void {
     this.#core.linkLost(this.#nowMs, nodeId)

@@ -57,7 +57,6 @@ export function connectEvents(
     const member = membership.get(peer)
     return member?.isGone === true || member?.state === 'left'
   }
-  if (relays !== null) relays.pool.isGone = pool.isGone
   membership.onWitness = () => messaging.topics.membersChanged()
   membership.onDeparture = ({ nodeId: peer }) => {
     directory.changed()
@@ -69,7 +68,9 @@ export function connectEvents(
   }
   membership.onAway(() => messaging.topics.returned())
   pool.isSuspected = (peer) => ['suspect', 'failed'].includes(membership.get(peer)?.state ?? '')
-  if (relays !== null) relays.pool.isSuspected = pool.isSuspected
+  pool.expectedDelayMs = (peer) => membership.expectedDelayMs(peer)
+  const { isGone, isSuspected, expectedDelayMs } = pool
+  if (relays !== null) Object.assign(relays.pool, { isGone, isSuspected, expectedDelayMs })
   sessions.probePort = (peer) => membership.probePort(peer)
   sessions.onRedial = (peer) => {
     pool.resetBackoff(peer)

@@ -6,6 +6,10 @@ const packetsMin = 8
 const connectionsMin = 4
 /** Maximum consecutive deferrals: about 4 MiB of small datagrams. */
 const deferralsMax = 128
+/** Peers get no acknowledgement during a catch-up, and after 5 s they would take the connection for broken. */
+const durationMsMax = 1_500
+/** A process that ran out of time is slow rather than paused, and each of its turns may look like a pause. */
+const cooldownMs = 10_000
 
 /**
  * Decides when to read the socket's backlog before the connections get their turns. After a pause the backlog
@@ -16,6 +20,8 @@ export class CatchUp {
   #turnMs = Number.POSITIVE_INFINITY
   #packets = 0
   #deferralsLeft = 0
+  #startedMs = Number.NEGATIVE_INFINITY
+  #nextStartMs = Number.NEGATIVE_INFINITY
 
   /**
    * Returns whether to postpone a turn until the socket has been polled again.
@@ -24,7 +30,15 @@ export class CatchUp {
    * @param connections the number of connections that are waiting for a turn
    */
   defers(nowMs: number, packets: number, connections: number): boolean {
-    if (nowMs - this.#turnMs >= pauseMs) this.#deferralsLeft = deferralsMax
+    if (this.#deferralsLeft === 0) {
+      if (nowMs - this.#turnMs >= pauseMs && nowMs >= this.#nextStartMs) {
+        this.#deferralsLeft = deferralsMax
+        this.#startedMs = nowMs
+      }
+    } else if (nowMs - this.#startedMs >= durationMsMax) {
+      this.#deferralsLeft = 0
+      this.#nextStartMs = nowMs + cooldownMs
+    }
     const isBacklog = packets - this.#packets >= packetsMin && connections >= connectionsMin
     this.#turnMs = nowMs
     this.#packets = packets

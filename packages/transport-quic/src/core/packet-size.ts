@@ -12,7 +12,7 @@ const triesMax = 4
 /** Delay before probing resumes after a size is abandoned. It doubles up to `pauseMsMax` (RFC 8899). */
 const firstPauseMs = 5_000
 const pauseMsMax = 600_000
-/** A probe blocked by the congestion window waits this long, or until an acknowledgement arrives. */
+/** A probe blocked by the congestion window waits for an acknowledgement, and at least this long. */
 const blockedRetryMs = 20
 /** Minimum interval between revalidations, so that normal packet loss does not cripple throughput. */
 const revalidationIntervalMs = 500
@@ -36,6 +36,8 @@ export class PacketSize {
   #sentBytes = 0
   #receivedAtProbe = -1
   #dueMs: number = Number.POSITIVE_INFINITY
+  /** True while the next probe waits for a packet from the peer. Probes would only add to a busy peer's backlog. */
+  #isPeerSilent = false
   /** When to probe the next larger size. */
   #searchMs: number
   #pauseMs = firstPauseMs
@@ -63,6 +65,7 @@ export class PacketSize {
 
   /** When to call `next`. */
   get deadlineMs(): number {
+    if (this.#isPeerSilent) return this.#postponedMs
     return Math.min(this.#probedBytes === null ? this.#searchMs : this.#dueMs, this.#postponedMs)
   }
 
@@ -75,12 +78,12 @@ export class PacketSize {
   next(nowMs: number, receivedPackets: number): Probe | null {
     if (nowMs >= this.#postponedMs) {
       this.#postponedMs = Number.POSITIVE_INFINITY
-      this.revalidate(nowMs, this.#isPostponedStuck)
+      this.#revalidate(nowMs, this.#isPostponedStuck)
     }
     if (nowMs < this.deadlineMs) return null
     if (this.#probedBytes === null) this.#startProbing(this.#nextCandidate() as number, nowMs)
     else if (this.#receivedAtProbe >= 0) this.#unanswered(nowMs, receivedPackets)
-    return this.#probedBytes === null
+    return this.#probedBytes === null || this.#isPeerSilent
       ? null
       : { number: this.#number + 1, bytes: this.#probedBytes }
   }
@@ -103,6 +106,12 @@ export class PacketSize {
   /** Records that the congestion window blocked the probe. */
   markBlocked(nowMs: number): void {
     this.#dueMs = nowMs + blockedRetryMs
+    this.#isPeerSilent = true
+  }
+
+  /** Records that a packet has arrived. */
+  heard(): void {
+    this.#isPeerSilent = false
   }
 
   /** Records the peer's reply to a probe. Returns true when the size changed. */
@@ -128,6 +137,11 @@ export class PacketSize {
    * @returns true when the size changed
    */
   revalidate(nowMs: number, isStuck: boolean): boolean {
+    this.#isPeerSilent ||= isStuck
+    return this.#revalidate(nowMs, isStuck)
+  }
+
+  #revalidate(nowMs: number, isStuck: boolean): boolean {
     if (this.#bytes === packetBytesSafe) return false
     let fromMs = isStuck ? this.#nextFallbackMs : this.#nextRevalidationMs
     // Do not restart probing after an isolated loss; otherwise it would never finish on a lossy path.
@@ -164,7 +178,9 @@ export class PacketSize {
     const isInUse = (this.#probedBytes as number) <= this.#bytes
     if (isInUse) this.#bytes = packetBytesSafe
     // If nothing at all arrived from the peer, the lost probe does not count against the size.
-    if (receivedPackets === this.#receivedAtProbe) this.#tries -= 1
+    this.#isPeerSilent = receivedPackets === this.#receivedAtProbe
+    if (this.#isPeerSilent) this.#tries -= 1
+    this.#receivedAtProbe = -1
     if (this.#tries < triesMax) return
     this.#probedBytes = null
     this.#searchMs = nowMs + this.#pauseMs

@@ -58,6 +58,7 @@ export class PathProbes {
   /** Reads the peer's probes and replies. */
   read(nowMs: number): void {
     const { engine, size, onChanged } = this.#options
+    size.heard()
     for (let reads = 0; reads < readsMax; reads += 1) {
       const length = receive(engine, scratch)
       if (length === null) return
@@ -76,8 +77,9 @@ export class PathProbes {
     const receivedPackets = engine.stats().recv
     const probe = size.next(nowMs, receivedPackets)
     if (size.bytes !== before) onChanged(size.bytes)
-    if (probe === null || !this.#send(kindProbe, probe.number, probe.bytes - overheadBytes)) return
-    for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
+    if (probe === null) return
+    const isQueued = this.#send(kindProbe, probe.number, probe.bytes - overheadBytes)
+    for (let attempt = 0; isQueued && attempt < attemptsMax; attempt += 1) {
       const bytes = sendOne(probe.bytes)
       if (engine.dgramSendQueueLen() > 0) continue
       const timeoutMs = Math.max(timeoutMsMin, timeoutRoundTrips * rttMs)

@@ -20,7 +20,10 @@ class Path {
     const end = this.nowMs + ms
     for (; this.nowMs <= end; this.nowMs += 10) {
       // Small packets arrive continuously.
-      if (!this.isDown) this.received += 1
+      if (!this.isDown) {
+        this.received += 1
+        this.size.heard()
+      }
       const probe = this.size.next(this.nowMs, this.received)
       if (probe === null) continue
       this.probed.push(probe.bytes)
@@ -91,6 +94,22 @@ describe('the packet size', () => {
     path.run(400)
     expect(path.size.bytes).toBe(1_452)
   })
+
+  it.each(['unanswered', 'blocked', 'timed out'])(
+    'is not probed again, and sets no timer, until a silent peer responds: %s',
+    (cause) => {
+      const path = new Path(1_452, candidates, 1_452)
+      path.isDown = true
+      path.size.revalidate(0, cause === 'timed out')
+      if (cause === 'blocked') path.size.markBlocked(0)
+      path.run(20_000)
+      expect(path.probed).toHaveLength(cause === 'unanswered' ? 1 : 0)
+      expect(path.size.deadlineMs).toBe(Number.POSITIVE_INFINITY)
+      path.isDown = false
+      path.run(20)
+      expect([path.probed.at(-1), path.size.bytes]).toEqual([1_452, 1_452])
+    },
+  )
 
   it('is revalidated at most twice a second, so that a lossy path stays usable', () => {
     const path = new Path(1_452, candidates, 1_452)

@@ -170,7 +170,8 @@ export class ConnectionHealth {
     const { sweepMs, stallTimeoutMs } = this.#settings
     const sinceMs = listenedMs(sweepMs, nowMs - this.#checkedMs)
     // Delay pings while the process is overloaded, since they would add to its work.
-    this.#nextPingMs += nowMs - this.#checkedMs - sinceMs
+    const lagMs = nowMs - this.#checkedMs - sinceMs
+    this.#nextPingMs += lagMs
     this.#checkedMs = nowMs
     this.#observedMs = nowMs
     this.#isUnchecked = false
@@ -180,6 +181,8 @@ export class ConnectionHealth {
     if (this.#isPinged && !isResuming && reading.receivedBytes !== this.#receivedBytes) {
       this.#startInterval(nowMs + 2 * sweepMs)
     }
+    // A burst that wakes all connections of an overloaded process must not add a ping to each of them.
+    if (isResuming && lagMs > 0) this.#startInterval(nowMs)
     const isStuck = reading.waitingBytes > 0 && reading.movedBytes === this.#movedBytes
     this.#receivedBytes = reading.receivedBytes
     this.#movedBytes = reading.movedBytes

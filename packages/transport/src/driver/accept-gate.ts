@@ -1,13 +1,33 @@
-import { BoundedQueue, type Scheduler, type TableSizes, type TimerHandle } from '@nodosum/kernel'
-import { Admission, type AdmissionDecision, type Occupancy } from '../core/admission.ts'
+import {
+  BoundedQueue,
+  type Connection,
+  type Logger,
+  type Scheduler,
+  type TableSizes,
+  type TimerHandle,
+} from '@nodosum/kernel'
+import { Admission, type Occupancy, type RefusedBy } from '../core/admission.ts'
+import { leastRecentlyUsed } from '../core/least-recently-used.ts'
+import { refusalCodes } from '../core/refusal-codes.ts'
+import { sourceOf } from '../core/source-address.ts'
 import type { PoolSettings } from '../options.ts'
+import { refusalText } from './pool-errors.ts'
+import type { PoolCounters } from './pool-snapshot.ts'
 import type { PooledConnection } from './pooled-connection.ts'
 
 export interface AcceptGateDependencies {
   readonly settings: PoolSettings
   readonly scheduler: Scheduler
-  readonly occupancy: (source: string) => Omit<Occupancy, 'queued'>
-  /** Called when a queued connection is admitted. */
+  readonly logger: Logger
+  readonly counters: PoolCounters
+  readonly connections: () => Iterable<PooledConnection>
+  /** Number of connections plus dials in flight. */
+  readonly size: () => number
+  /** Adds a connection to the pool, where it waits to be admitted. */
+  readonly add: (connection: Connection) => PooledConnection
+  /** Closes an idle connection to make room. */
+  readonly evict: (pooled: PooledConnection) => void
+  /** Called when a connection is admitted. */
   readonly take: (pooled: PooledConnection) => void
 }
 
@@ -17,6 +37,7 @@ export class AcceptGate {
   readonly #admission: Admission
   readonly #queue: BoundedQueue<PooledConnection>
   #timer: TimerHandle | null = null
+  #isClosed = false
 
   constructor(dependencies: AcceptGateDependencies) {
     this.#dependencies = dependencies
@@ -33,22 +54,58 @@ export class AcceptGate {
     tables.add('waiting_connections', this.#queue)
   }
 
-  /** Decides whether to admit, queue or reject a connection. Call it before counting the connection. */
-  decide(source: string): AdmissionDecision {
-    const occupancy = { ...this.#dependencies.occupancy(source), queued: this.waiting }
-    return this.#admission.decide(this.#dependencies.scheduler.nowMs(), occupancy)
-  }
-
-  /** Queues a connection until the rate limit admits it. */
-  wait(pooled: PooledConnection): void {
+  /** Admits, queues or rejects a connection that a transport has accepted. */
+  accept(connection: Connection): void {
+    const { scheduler, counters, add, take } = this.#dependencies
+    if (this.#isClosed) return void connection.close({ reason: 'shutting down' })
+    const occupancy = this.#occupancy(sourceOf(connection.remote.host))
+    const decision = this.#admission.decide(scheduler.nowMs(), occupancy)
+    if (decision.kind === 'refuse') return this.#reject(connection, decision.by)
+    counters.accepted += 1
+    const pooled = add(connection)
+    if (pooled.state === 'closing') return
+    if (decision.kind === 'take') return take(pooled)
     this.#queue.offer(pooled)
     this.#arm()
   }
 
   close(): void {
+    this.#isClosed = true
     this.#timer?.cancel()
     this.#timer = null
     this.#queue.clear()
+  }
+
+  #occupancy(source: string): Occupancy {
+    const { connections, size } = this.#dependencies
+    let fromSource = 0
+    let halfOpen = 0
+    for (const pooled of connections()) {
+      if (pooled.connection.role === 'dialer') continue
+      if (sourceOf(pooled.connection.remote.host) === source) fromSource += 1
+      if (pooled.isHalfOpen) halfOpen += 1
+    }
+    return { total: size(), fromSource, halfOpen, queued: this.waiting }
+  }
+
+  #reject(connection: Connection, by: RefusedBy): void {
+    const { settings, logger, counters, connections, evict } = this.#dependencies
+    if (by === 'connectionsMax') {
+      counters.refusedConnectionLimit += 1
+      // Free a slot for the peer's next attempt.
+      const victim = leastRecentlyUsed(connections())
+      if (victim !== undefined) evict(victim)
+    } else if (by === 'connectionsPerSourceMax') counters.refusedSourceLimit += 1
+    else if (by === 'halfOpenMax') counters.refusedHalfOpenLimit += 1
+    else counters.refusedRate += 1
+    const { limitConnections, rateLimited } = refusalCodes
+    const code = by === 'acceptQueueMax' ? rateLimited : limitConnections
+    const { host, port } = connection.remote
+    logger.warn(
+      { event: 'connection.refused', remote: `${host}:${port}`, limit: by },
+      `rejected a connection: the limit ${by} (${settings[by]}) is reached`,
+    )
+    void connection.close({ code, reason: refusalText(by, settings) })
   }
 
   #arm(): void {

@@ -16,12 +16,9 @@ import {
   type TransportCredentials,
 } from '@nodosum/kernel'
 import { PeerBreakers } from '@nodosum/kernel/breaker'
-import type { RefusedBy } from '../core/admission.ts'
 import type { DialRoute, PeerAddress } from '../core/dial-plan.ts'
 import { leastRecentlyUsed } from '../core/least-recently-used.ts'
 import type { WatchPort } from '../core/port-state.ts'
-import { refusalCodes } from '../core/refusal-codes.ts'
-import { sourceOf } from '../core/source-address.ts'
 import { type PoolOptions, type PoolSettings, parsePoolOptions } from '../options.ts'
 import type { ConnectionUse } from '../ports.ts'
 import { AcceptGate } from './accept-gate.ts'
@@ -30,7 +27,7 @@ import { DialHolds } from './dial-holds.ts'
 import { FailureProbes } from './failure-probes.ts'
 import { PathMonitor } from './path-monitor.ts'
 import { PeerDialer } from './peer-dialer.ts'
-import { cancelled, poolFull, refusalText, shutDown } from './pool-errors.ts'
+import { cancelled, poolFull, shutDown } from './pool-errors.ts'
 import { PoolMaintenance } from './pool-maintenance.ts'
 import { newPoolCounters, type PoolSnapshot } from './pool-snapshot.ts'
 import { PooledConnection, type PooledState } from './pooled-connection.ts'
@@ -85,6 +82,8 @@ export class ConnectionPool {
    * silent connection is broken, whatever the TCP probe shows.
    */
   isSuspected: ((peer: NodeId) => boolean) | null = null
+  /** How late a peer's responses are expected to be. A failure detector is slow to suspect a peer that is late. */
+  expectedDelayMs: (peer: NodeId) => number = () => 0
   /** Whether a peer has most likely ended for good. Dials to it are not counted, and its breaker is not reported. */
   isGone: (peer: NodeId) => boolean = () => false
   /** Checks each connection as it enters the pool, because `expel` misses those that are still in their handshake. */
@@ -171,7 +170,12 @@ export class ConnectionPool {
     this.#gate = new AcceptGate({
       settings,
       scheduler,
-      occupancy: (source) => this.#occupancy(source),
+      logger,
+      counters: this.#counters,
+      connections: () => this.#connections.values(),
+      size: () => this.size,
+      add: (connection) => this.#add(connection, 'waiting', null),
+      evict: (pooled) => void this.#retire(pooled, 'closedForRoom'),
       take: (pooled) => this.#admit(pooled),
     })
     const abandon = (pooled: PooledConnection, error: NodosumError): void =>
@@ -224,7 +228,7 @@ export class ConnectionPool {
     this.#onConnection = onConnection
     try {
       for (const transport of this.#dependencies.transports) {
-        this.#listeners.push(await transport.listen((connection) => this.#accept(connection)))
+        this.#listeners.push(await transport.listen((connection) => this.#gate.accept(connection)))
       }
     } catch (error) {
       await this.#stopListening()
@@ -426,7 +430,7 @@ export class ConnectionPool {
       watchPort,
       address,
       isSuspected: () => this.isSuspected?.(peer) ?? true,
-      isKnownSlow,
+      isKnownSlow: () => isKnownSlow || this.expectedDelayMs(peer) >= this.#settings.probeTimeoutMs,
       isRelayed: relayed !== undefined,
     })
   }
@@ -483,39 +487,6 @@ export class ConnectionPool {
     }
   }
 
-  #accept(connection: Connection): void {
-    const decision = this.#gate.decide(sourceOf(connection.remote.host))
-    if (decision.kind === 'refuse' || this.#closing !== null) {
-      return this.#reject(connection, decision.kind === 'refuse' ? decision.by : null)
-    }
-    this.#counters.accepted += 1
-    const pooled = this.#add(connection, 'waiting', null)
-    if (pooled.state === 'closing') return
-    if (decision.kind === 'take') this.#admit(pooled)
-    else this.#gate.wait(pooled)
-  }
-
-  #reject(connection: Connection, by: RefusedBy | null): void {
-    if (by === null) return void connection.close({ reason: 'shutting down' })
-    if (by === 'connectionsMax') {
-      this.#counters.refusedConnectionLimit += 1
-      // Free a slot for the peer's next attempt.
-      const victim = leastRecentlyUsed(this.#connections.values())
-      if (victim !== undefined) void this.#retire(victim, 'closedForRoom')
-    } else if (by === 'connectionsPerSourceMax') this.#counters.refusedSourceLimit += 1
-    else if (by === 'halfOpenMax') this.#counters.refusedHalfOpenLimit += 1
-    else this.#counters.refusedRate += 1
-    const { limitConnections, rateLimited } = refusalCodes
-    const code = by === 'acceptQueueMax' ? rateLimited : limitConnections
-    const reason = refusalText(by, this.#settings)
-    const { host, port } = connection.remote
-    this.#dependencies.logger.warn(
-      { event: 'connection.refused', remote: `${host}:${port}`, limit: by },
-      `rejected a connection: the limit ${by} (${this.#settings[by]}) is reached`,
-    )
-    void connection.close({ code, reason })
-  }
-
   /** Without a failure detector, a transport's own frequent keep-alives are what finds a dead peer. */
   #keepAlive({ connection }: PooledConnection): void {
     if (this.isSuspected !== null) connection.keepAlive?.()
@@ -524,17 +495,6 @@ export class ConnectionPool {
   #admit(pooled: PooledConnection): void {
     pooled.state = 'open'
     this.#onConnection?.(pooled.connection)
-  }
-
-  #occupancy(source: string): { total: number; fromSource: number; halfOpen: number } {
-    let fromSource = 0
-    let halfOpen = 0
-    for (const pooled of this.#connections.values()) {
-      if (pooled.connection.role === 'dialer') continue
-      if (sourceOf(pooled.connection.remote.host) === source) fromSource += 1
-      if (pooled.isHalfOpen) halfOpen += 1
-    }
-    return { total: this.size, fromSource, halfOpen }
   }
 
   #add(connection: Connection, state: PooledState, dialed: NodeId | null): PooledConnection {

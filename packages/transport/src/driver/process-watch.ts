@@ -12,8 +12,8 @@ export interface ProcessWatchDependencies {
   readonly address: HostPort | undefined
   /** Whether the cluster gets no response from the peer either. */
   readonly isSuspected: () => boolean
-  /** Whether the peer was busy a moment ago. A failure detector is then slow to suspect it again. */
-  readonly isKnownSlow: boolean
+  /** Whether the peer or the cluster was busy a moment ago. A failure detector is then slow to suspect the peer. */
+  readonly isKnownSlow: () => boolean
   /** Whether the peer is reached through relays, so that a silent host is to be expected. */
   readonly isRelayed: boolean
 }
@@ -76,7 +76,7 @@ export class ProcessWatch {
     const { stallTimeoutMs, probeTimeoutMs } = settings
     this.#ageMs += elapsedMs
     this.#latestAgeMs += elapsedMs
-    this.#unsuspectedMs = isKnownSlow || isSuspected() ? 0 : this.#unsuspectedMs + elapsedMs
+    this.#unsuspectedMs = isKnownSlow() || isSuspected() ? 0 : this.#unsuspectedMs + elapsedMs
     const unsuspectedMaxMs = Math.max(probeTimeoutMs, stallTimeoutMs - probeTimeoutMs)
     this.#isOver ||=
       this.#ageMs >= busyLimitFactor * stallTimeoutMs || this.#unsuspectedMs >= unsuspectedMaxMs

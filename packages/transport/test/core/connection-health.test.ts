@@ -45,6 +45,24 @@ describe('the health of a connection', () => {
     expect(health.observe(65_000, quiet)).toBe('silent')
   })
 
+  it.each([
+    { lagMs: 0, checks: 1 },
+    { lagMs: 500, checks: 6 },
+  ])('pings a woken connection at check $checks if the first is $lagMs ms late', (given) => {
+    const health = new ConnectionHealth({ ...settings, pingMs: 5_000 }, 0)
+    health.pinged(0)
+    health.answered(1)
+    health.skipped(20_000)
+    let nowMs = 20_000 + given.lagMs
+    let checks = 0
+    for (; checks < 20 && !health.isPingDue(nowMs); checks++) {
+      nowMs += 1_000
+      health.recordWork()
+      health.observe(nowMs, quiet)
+    }
+    expect(checks).toBe(given.checks)
+  })
+
   it('waits longer, and pings less often, in an overloaded process', () => {
     const [silent, answered] = [waiting(), waiting()]
     answered.answered(1)

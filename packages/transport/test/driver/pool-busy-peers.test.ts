@@ -84,6 +84,18 @@ describe('a silent connection', () => {
     expect(use.abandonedWith).toHaveLength(1)
   })
 
+  it('stays open for 30 s in a slow cluster, which takes long to suspect a paused peer', async () => {
+    const { world, peer, connectSilently } = worldWith('paused')
+    const { use } = await connectSilently()
+    peer.isSuspected = false
+    world.pool.expectedDelayMs = () => 3_000
+    world.pool.probe(a)
+    await pass(world, 29_000)
+    expect(use.abandonedWith).toEqual([])
+    await pass(world, 3_000)
+    expect(use.abandonedWith).toHaveLength(1)
+  })
+
   it('stays open during a second pause, even if the peer is not suspected this time', async () => {
     const { world, peer, resume, connectSilently } = worldWith('paused')
     const { connection, use } = await connectSilently()
