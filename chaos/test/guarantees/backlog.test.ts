@@ -1,7 +1,7 @@
 import { expect } from 'vitest'
 import { delay, until } from './clock.ts'
 import { describeHistory } from './describe-history.ts'
-import { padding, shop } from './guarantees.ts'
+import { padding, shop } from './shop.ts'
 
 /** How long the receiver stays blocked after the checks have started. */
 const backlogMs = 500

@@ -1,7 +1,7 @@
 import { expect } from 'vitest'
 import { describeHistory } from './describe-history.ts'
-import { shop } from './guarantees.ts'
 import { workspaceLibrary } from './libraries.ts'
+import { shop } from './shop.ts'
 
 describeHistory('mixed releases', async (cluster, checks) => {
   const errors = await Promise.all(

@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { expect } from 'vitest'
 import { until } from './clock.ts'
 import { type Cluster, connectAheadMax, leaseMs } from './cluster.ts'
-import { shop, vault } from './guarantees.ts'
 import { codeOf } from './scene.ts'
 import { hasVoters } from './setups.ts'
+import { shop, vault } from './shop.ts'
 
 export async function proveSetup(cluster: Cluster): Promise<void> {
   proveSize(cluster)

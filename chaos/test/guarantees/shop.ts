@@ -1,0 +1,7 @@
+import * as nodosum from 'nodosum'
+import { contractsOf } from './application.ts'
+
+export const { shop, vault } = contractsOf(nodosum)
+
+/** 200 messages with this padding exceed a lane's handler slots, window and buffer. */
+export const padding = 'x'.repeat(8_192)
