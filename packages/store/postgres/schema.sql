@@ -230,3 +230,38 @@ EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
   PERFORM pg_sleep(0.5);
 END; END LOOP;
 END $$;
+
+DO $$
+DECLARE writer regrole;
+BEGIN
+-- Serializes nodes that start at the same time.
+PERFORM pg_advisory_xact_lock(1315923055);
+-- Other statements queue behind a lock request, so wait only briefly, and try again for 10 s.
+SET LOCAL lock_timeout = '100ms';
+LOOP BEGIN
+  IF to_regclass('nodosum.migrations') IS NOT NULL THEN
+    IF EXISTS (SELECT FROM nodosum.migrations WHERE number = 5) THEN RETURN; END IF;
+  END IF;
+  -- Voids the bookmarks of a cluster's ordering keys when an existing job joins a key, as a requeued dead letter does.
+  -- Earlier releases fire it too, and their roles may have no grant for job_records.
+  CREATE OR REPLACE FUNCTION nodosum.void_bookmarks() RETURNS trigger
+    LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $body$
+  BEGIN
+    INSERT INTO nodosum.job_records AS known (id, name, value, expires_ms)
+      VALUES ('rekeyed ' || NEW.cluster, '', txid_current()::text, 9007199254740991)
+      ON CONFLICT (id, name) DO UPDATE SET value = excluded.value WHERE known.value <> excluded.value;
+    RETURN NULL;
+  END $body$;
+  IF NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = to_regclass('nodosum.messages') AND tgname = 'rekeyed') THEN
+    CREATE TRIGGER rekeyed AFTER UPDATE OF cluster, application, ordering_key ON nodosum.messages FOR EACH ROW
+      WHEN (NEW.ordering_key IS NOT NULL AND (NEW.cluster, NEW.application, NEW.ordering_key)
+        IS DISTINCT FROM (OLD.cluster, OLD.application, OLD.ordering_key))
+      EXECUTE FUNCTION nodosum.void_bookmarks();
+  END IF;
+  INSERT INTO nodosum.migrations (number, name) VALUES (5, 'bookmarks');
+  RETURN;
+EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
+  IF clock_timestamp() > statement_timestamp() + interval '10 s' THEN RAISE; END IF;
+  PERFORM pg_sleep(0.5);
+END; END LOOP;
+END $$;

@@ -50,9 +50,9 @@ it('ships each migration as a file, numbered without gaps', () => {
 
 it('later migrations neither remove anything nor scan a table', () => {
   for (const { sql } of migrations.slice(1)) {
-    // The body of a function and a grant touch no row, and a table that the migration creates is empty.
+    // The body of a function, a grant and a trigger's event touch no row, and a table that the migration creates is empty.
     const statements = sql
-      .replaceAll(/\$body\$.*?\$body\$|'GRANT [^']*'/gs, '')
+      .replaceAll(/\$body\$.*?\$body\$|'GRANT [^']*'|AFTER UPDATE OF/gs, '')
       .replaceAll(/CREATE INDEX .* ON (nodosum\.\w+)/g, (index, table) =>
         sql.includes(`CREATE TABLE IF NOT EXISTS ${table} (`) ? '' : index,
       )

@@ -19,6 +19,8 @@ import {
   queueHeadOf,
   runAtOf,
 } from '../message-rows.ts'
+import { KeyBookmarks } from './key-bookmarks.ts'
+import type { KeySql } from './key-sql.ts'
 import {
   type PostgresConnection,
   patientWaitFactor,
@@ -46,6 +48,7 @@ interface PostgresQueuesDependencies {
   readonly sql: QueueSql
   readonly cluster: string
   readonly sharedId: string
+  readonly keySql: KeySql
   readonly cursorSql: CursorSql
   readonly hasRecords: boolean
   readonly hasWorkers: boolean
@@ -64,10 +67,14 @@ export class PostgresQueues implements JobQueues {
   #isIdle = false
   readonly #store: PostgresQueuesDependencies
   readonly #cursor: QueueCursor
+  readonly #bookmarks: KeyBookmarks
 
   constructor(store: PostgresQueuesDependencies) {
     this.#store = store
     this.sharedId = store.sharedId
+    this.#bookmarks = new KeyBookmarks((jobs) =>
+      store.connection.run(store.keySql.moveBookmarks, [store.cluster, positionsOf(jobs)]),
+    )
     this.#cursor = new QueueCursor(store.cursorSql, (text, values) =>
       store.connection.run(text, [store.cluster, ...values]),
     )
@@ -204,16 +211,16 @@ export class PostgresQueues implements JobQueues {
       row.ordering_key ? [[row.application, row.ordering_key]] : [],
     )
     if (keys.length === 0) return
-    await this.requeue(this.#store.sql.advance, [JSON.stringify(keys)], { client }).catch(
-      (error: unknown) => {
-        // `recoverKeys` wakes the jobs anyway, but a caller must learn that its transaction has failed.
-        if (client !== undefined) throw error
-      },
-    )
+    const { advance, advanceFromBookmark } = this.#store.keySql
+    const statement = this.#hasBookmark(rows) ? advanceFromBookmark : advance
+    await this.requeue(statement, [JSON.stringify(keys)], { client }).catch((error: unknown) => {
+      // `recoverKeys` wakes the jobs anyway, but a caller must learn that its transaction has failed.
+      if (client !== undefined) throw error
+    })
   }
 
   async recoverKeys(nowMs: number): Promise<void> {
-    await this.requeue(this.#store.sql.recoverKeys, [nowMs])
+    await this.requeue(this.#store.keySql.recover, [nowMs])
   }
 
   checkVacuum(nowMs: number): Promise<HealthProblem | null> {
@@ -265,16 +272,28 @@ export class PostgresQueues implements JobQueues {
     const keyed = rows.filter((row) => row.ordering_key)
     if (keyed.length === 0) return new Set()
     this.#hasSeenKeys = true
-    const parked = await this.#run('park', [application, positionsOf(keyed), nowMs])
+    const { connection, keySql, cluster } = this.#store
+    const parked = await connection.run(
+      this.#hasBookmark(keyed, application) ? keySql.parkFromBookmark : keySql.park,
+      [cluster, application, positionsOf(keyed), nowMs],
+      { waitMs: patientWaitFactor * connection.timeoutMs },
+    )
     // The job that held the key may have finished meanwhile.
     await this.advanceKeys(parked)
-    return new Set(parked.map(({ id }) => id))
+    const ids = new Set(parked.map(({ id }) => id))
+    const starting = keyed.filter(({ id }) => !ids.has(id))
+    if (!this.#cursor.isOff) await this.#bookmarks.starting(application, starting)
+    return ids
+  }
+
+  #hasBookmark(rows: readonly SqlRow[], application?: string): boolean {
+    if (this.#cursor.isOff) return false
+    return rows.some((row) => this.#bookmarks.has(application ?? row.application, row.ordering_key))
   }
 
   #run(name: keyof QueueSql, values: readonly unknown[]): Promise<readonly SqlRow[]> {
     const { connection, sql, cluster } = this.#store
-    const isLease = name === 'renew' || name === 'park'
-    const waitMs = isLease ? patientWaitFactor * connection.timeoutMs : undefined
+    const waitMs = name === 'renew' ? patientWaitFactor * connection.timeoutMs : undefined
     return connection.run(sql[name], [cluster, ...values], { waitMs })
   }
 }

@@ -213,11 +213,29 @@ const jobTables = `  -- Results, progress and steps by message id; the latest jo
 const claimedColumn = `  -- The number, start time and worker of the last attempt.
   ALTER TABLE nodosum.messages ADD IF NOT EXISTS claimed text;`
 
+const rekeyedTrigger = `  -- Voids the bookmarks of a cluster's ordering keys when an existing job joins a key, as a requeued dead letter does.
+  -- Earlier releases fire it too, and their roles may have no grant for job_records.
+  CREATE OR REPLACE FUNCTION nodosum.void_bookmarks() RETURNS trigger
+    LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $body$
+  BEGIN
+    INSERT INTO nodosum.job_records AS known (id, name, value, expires_ms)
+      VALUES ('rekeyed ' || NEW.cluster, '', txid_current()::text, ${Number.MAX_SAFE_INTEGER})
+      ON CONFLICT (id, name) DO UPDATE SET value = excluded.value WHERE known.value <> excluded.value;
+    RETURN NULL;
+  END $body$;
+  IF NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = to_regclass('nodosum.messages') AND tgname = 'rekeyed') THEN
+    CREATE TRIGGER rekeyed AFTER UPDATE OF cluster, application, ordering_key ON nodosum.messages FOR EACH ROW
+      WHEN (NEW.ordering_key IS NOT NULL AND (NEW.cluster, NEW.application, NEW.ordering_key)
+        IS DISTINCT FROM (OLD.cluster, OLD.application, OLD.ordering_key))
+      EXECUTE FUNCTION nodosum.void_bookmarks();
+  END IF;`
+
 export const migrations: readonly Migration[] = [
   { number: 1, name: 'tables', sql: withoutBlocking(firstTables), isRequired: true },
   { ...recordedMigration(2, 'migrations', migrationsTable), isRequired: false },
   { ...recordedMigration(3, 'jobs', jobTables), isRequired: false },
   { ...recordedMigration(4, 'workers', claimedColumn), isRequired: false },
+  { ...recordedMigration(5, 'bookmarks', rekeyedTrigger), isRequired: false },
 ]
 
 /** The tables of the first migration. */

@@ -154,9 +154,6 @@ export type QueueSql = Readonly<
     | 'unclaim'
     | 'retry'
     | 'renew'
-    | 'park'
-    | 'advance'
-    | 'recoverKeys'
     | 'count'
     | 'list'
     | `${Exclude<JobState, 'dead'>}Jobs`
@@ -176,7 +173,10 @@ const heldMaxMs = 600_000
  * A parked row is due when it expires, within these bounds. The upper one recovers a lost wake-up after a rollback
  * to a release without `recoverKeys`.
  */
-const parkedMs = { min: 60_000, max: 3_600_000 }
+export const parkedMs = { min: 60_000, max: 3_600_000 }
+
+/** `$2` is the current time. */
+export const isParked: string = `parked AND ordering_key IS NOT NULL AND due_ms > 0 AND due_ms <= $2::bigint + ${parkedMs.max + heldMaxMs}`
 
 /** A node renews its row in the table `nodes` several times within this time. */
 const abandonedMs = 60_000
@@ -256,23 +256,11 @@ export function walkMs(schema: string): string {
 export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatures): QueueSql {
   const messages = `${schema}.messages`
   const own = "cluster IN ($1, '')"
-  const sameKey = 'cluster = $1 AND application = $2 AND ordering_key = job.ordering_key'
-  const jobKey =
-    'cluster = $1 AND application = job.application AND ordering_key = job.ordering_key'
-  // With `=`, the primary key would also be in the wanted order, and a table that was analyzed while it was nearly
-  // empty would be scanned along it.
-  const firstOfKey = (
-    application: string,
-    key: string,
-  ): string => `(SELECT position FROM ${messages}
-    WHERE cluster = $1 AND application = ${application} AND ordering_key BETWEEN ${key} AND ${key}
-    ORDER BY ordering_key, position LIMIT 1)`
   const heldAttempts = '((SELECT $3::text::jsonb) ->> id)::int'
   const state = jobStateSql('$2::bigint')
   const shown = jobColumns('$2::bigint', hasWorkers)
   const jobs = `SELECT ${shown} FROM ${messages} WHERE ${own}`
   const held = `due_ms > 0 AND due_ms <= $2::bigint + ${heldMaxMs}`
-  const parked = `parked AND ordering_key IS NOT NULL AND due_ms > 0 AND due_ms <= $2::bigint + ${parkedMs.max + heldMaxMs}`
   const timed = 'due_ms > 0 AND NOT running'
   // Each condition matches an index, so that listing a few jobs does not scan the backlog.
   const listAmong = (...conditions: readonly string[]): string => {
@@ -357,31 +345,6 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
       SELECT id FROM ${messages} WHERE ${own} AND position = ANY ($2::text::bigint[])
         AND ${heldAttempts} <> CASE WHEN running THEN attempts ELSE -1 END
       ${hasRecords ? stopped : ''}`,
-    // Also parks the key's other ready jobs, so that claims need not skip them one by one.
-    park: `WITH blocked AS MATERIALIZED (
-        SELECT position, id, application, ordering_key FROM ${messages} AS job
-        WHERE position = ANY ($3::text::bigint[]) AND (
-          position > ${firstOfKey('$2', 'job.ordering_key')}
-          OR EXISTS (SELECT FROM ${messages} WHERE ${sameKey} AND running
-            AND position <> ALL ($3::text::bigint[])))),
-      parked AS (UPDATE ${messages} SET attempts = attempts - running::int, running = false,
-          due_ms = greatest($4::bigint + ${parkedMs.min}, least(expires_ms, $4::bigint + ${parkedMs.max})),
-          parked = true, run_at_ms = coalesce(run_at_ms, accepted_ms)
-        WHERE position = ANY (ARRAY(SELECT position FROM blocked) || ARRAY(
-          SELECT later.position
-          FROM (SELECT ordering_key, min(position) AS first FROM blocked GROUP BY 1) AS job, LATERAL (
-            SELECT position FROM ${messages} WHERE ${sameKey} AND position > first AND due_ms = 0 AND NOT running
-            LIMIT 10000 FOR UPDATE SKIP LOCKED) AS later)))
-      SELECT id, application, ordering_key FROM blocked`,
-    advance: `UPDATE ${messages} AS job SET due_ms = 0, parked = false WHERE parked AND position = ANY (ARRAY(
-        SELECT ${firstOfKey('r->>0', 'r->>1')} FROM (SELECT DISTINCT jsonb_array_elements($2::text::jsonb) AS r) AS keys))
-      AND (SELECT true FROM ${messages} WHERE ${jobKey} AND running LIMIT 1) IS NULL RETURNING ${placeColumns}`,
-    recoverKeys: `UPDATE ${messages} SET due_ms = 0, parked = false WHERE position = ANY (ARRAY(
-      SELECT position FROM ${messages} WHERE parked AND position = ANY (ARRAY(
-        SELECT ${firstOfKey('job.application', 'job.ordering_key')}
-        FROM (SELECT DISTINCT application, ordering_key FROM ${messages} WHERE cluster = $1 AND ${parked}) AS job
-        WHERE (SELECT true FROM ${messages} WHERE ${jobKey} AND running LIMIT 1) IS NULL))
-      FOR UPDATE SKIP LOCKED)) RETURNING ${placeColumns}`,
     // The last condition is not parallel safe, which keeps this background scan to one of the server's cores.
     count: `SELECT application, ${state} AS state, count(*) AS count, min(coalesce(run_at_ms, accepted_ms)) AS oldest
         FROM ${messages} WHERE ${own} GROUP BY 1, 2
@@ -392,7 +355,7 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
         WHERE true OR txid_current_if_assigned() IS NULL`,
     list: `SELECT * FROM (${jobs}) AS jobs WHERE application = coalesce($3, application)
       AND state = coalesce($4, state) AND position > $5 ORDER BY position LIMIT $6`,
-    waitingJobs: listAmong(ready, `${held} AND NOT (${parked})`, parked),
+    waitingJobs: listAmong(ready, `${held} AND NOT (${isParked})`, isParked),
     delayedJobs: listAmong(`${timed} AND attempts = 0`),
     retryingJobs: listAmong(`${timed} AND attempts > 0`),
     runningJobs: listAmong(`${ready} AND route = 'lost'`, held),

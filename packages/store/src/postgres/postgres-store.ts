@@ -13,6 +13,7 @@ import {
 } from '@nodosum/kernel'
 import { asciiJson } from '@nodosum/kernel/internal'
 import { deadLetterOf, filterValues, messageOf } from '../message-rows.ts'
+import { keySql } from './key-sql.ts'
 import { isBadData, type PostgresConnection, patientWaitFactor } from './postgres-connection.ts'
 import { jobSql } from './postgres-job-sql.ts'
 import { PostgresQueues, positionsOf, type Retry } from './postgres-queues.ts'
@@ -110,6 +111,7 @@ export class PostgresStore implements MessageStore {
       connection,
       cluster,
       sql: queueSql(schema, features),
+      keySql: keySql(schema),
       cursorSql: cursorSql(schema),
       hasRecords: features.hasRecords,
       hasWorkers: features.hasWorkers,
