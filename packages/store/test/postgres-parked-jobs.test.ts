@@ -34,19 +34,25 @@ async function blockedKey(schema: string, expiresInMs = dayMs) {
   return { pool, source, store, workAt }
 }
 
-it('lists them as waiting, and does not rewrite them for an hour', async () => {
+it('lists them as waiting, and does not rewrite them every minute', async () => {
   const { pool, store, workAt } = await blockedKey('resting')
   const versions = async () => (await pool.query('SELECT id, xmin FROM resting.messages')).rows
   const before = await versions()
-  for (const minute of [1, 2, 59]) await workAt(minute)
+  for (const minute of [1, 2, 8]) await workAt(minute)
   expect(await versions()).toEqual(before)
-  for (const nowMs of [Date.now(), Date.now() + 3_500_000]) {
+  for (const nowMs of [Date.now(), Date.now() + 500_000]) {
     const filter = { application: 'mail', state: 'waiting', nowMs } as const
     expect(await store.jobs?.(filter, { after: 0, limit: 9 })).toMatchObject([
       { id: 'b' },
       { id: 'c' },
     ])
   }
+})
+
+it('keeps them due within ten minutes, because the last release lists and recovers them by that time', async () => {
+  const { pool } = await blockedKey('released')
+  const soon = 'SELECT id FROM released.messages WHERE parked AND due_ms <= $1 ORDER BY id'
+  expect((await pool.query(soon, [Date.now() + 600_000])).rows).toEqual([{ id: 'b' }, { id: 'c' }])
 })
 
 it('runs them in order although their wake-up was lost', async () => {

@@ -171,9 +171,9 @@ const heldMaxMs = 600_000
 
 /**
  * A parked row is due when it expires, within these bounds. The upper one recovers a lost wake-up after a rollback
- * to a release without `recoverKeys`.
+ * to a release without `recoverKeys`, which also lists a job as waiting only if it is due within ten minutes.
  */
-export const parkedMs = { min: 60_000, max: 3_600_000 }
+export const parkedMs = { min: 60_000, max: 540_000 }
 
 /** `$2` is the current time. */
 export const isParked: string = `parked AND ordering_key IS NOT NULL AND due_ms > 0 AND due_ms <= $2::bigint + ${parkedMs.max + heldMaxMs}`
