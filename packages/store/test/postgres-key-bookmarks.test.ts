@@ -42,9 +42,16 @@ async function setUp() {
     const { rows } = await client.query(text, values)
     return rows.map((row) => ('walk_ms' in row ? { ...row, walk_ms: 10_000 } : row))
   }
-  const store = await postgresStore({ query }, { schema }).open({ cluster: 'shop' })
-  onTestFinished(() => store.close())
-  await store.queues?.poll(nowMs)
+  const open = async () => {
+    const opened = await postgresStore({ query }, { schema }).open({ cluster: 'shop' })
+    onTestFinished(() => opened.close())
+    await opened.queues?.poll(nowMs)
+    return opened
+  }
+  let store = await open()
+  const restart = async () => {
+    store = await open()
+  }
   const held: StoredMessage[] = []
   const add = (id: string, transaction?: pg.PoolClient) =>
     store.append({ ...message(id), dueMs: 0, placement }, transaction)
@@ -69,11 +76,11 @@ async function setUp() {
   const fill = (count: number) =>
     pool.query(`INSERT INTO ${table} (cluster, id, application, route, envelope, payload, accepted_ms, expires_ms, due_ms, attempts, ordering_key)
       SELECT 'shop', gen_random_uuid(), 'shop', '', repeat('x', 800), '', 0, 1e9, 0, 0, 'cart' FROM generate_series(1, ${count})`)
-  return { pool, schema, table, store, watch, add, claim, next, work, fill }
+  return { pool, schema, table, store, watch, add, claim, next, work, fill, restart }
 }
 
 it.each([0, 5_000])('reads neither its finished jobs nor %i waiting ones', async (waiting) => {
-  const { pool, schema, table, watch, work, fill } = await setUp()
+  const { pool, schema, table, watch, work, fill, restart } = await setUp()
   // A transaction that has written elsewhere must not hold the bookmark back.
   await (await begin()).query('SELECT txid_current()')
   await fill(5_000)
@@ -81,12 +88,24 @@ it.each([0, 5_000])('reads neither its finished jobs nor %i waiting ones', async
   await fill(waiting)
   await work()
   await pool.query(`ANALYZE ${table}, ${schema}.job_records`)
+  await restart()
   watch.isOn = true
   await work(16)
   expect(watch.pages).toBeGreaterThan(0)
   expect(watch.pages).toBeLessThan(400)
   // From 100,000 on, the server would compile the statement each time.
   expect(watch.cost).toBeLessThan(50_000)
+})
+
+it('without a bookmark, reads the finished jobs once for a whole claim', async () => {
+  const { pool, table, watch, claim, fill } = await setUp()
+  // Their rows fill 625 pages.
+  await fill(5_000)
+  await pool.query(`DELETE FROM ${table}`)
+  await fill(10)
+  watch.isOn = true
+  expect(await claim()).toHaveLength(1)
+  expect(watch.pages).toBeLessThan(1_500)
 })
 
 it('a job that commits late waits for the running one, and precedes the others', async () => {

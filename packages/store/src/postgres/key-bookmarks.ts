@@ -1,7 +1,5 @@
 import type { SqlRow } from './sql-client.ts'
 
-/** Reading this many finished jobs of a key costs about as much as reading its bookmark. */
-const startsMin = 64
 /** A node moves a key's bookmark after this many of its jobs. */
 const moveInterval = 16
 /** If this many keys take turns, none has many finished jobs. */
@@ -28,10 +26,6 @@ export class KeyBookmarks {
 
   constructor(move: (jobs: readonly SqlRow[]) => Promise<unknown>) {
     this.#move = move
-  }
-
-  has(application: unknown, key: unknown): boolean {
-    return (this.#starts.get(`${application} ${key}`) ?? 0) >= startsMin
   }
 
   /** Call with claimed jobs before they start. */

@@ -57,13 +57,15 @@ export function keySql(schema: string): KeySql {
     WHERE runs OR count >= ${limit} LIMIT 1)`
   /** Whether a later job is running, given that `job` is the first of its key. */
   const isOvertaken = (runs: string): string => `CASE WHEN job.position <= mark.checked THEN false
-    ELSE CASE ${runsAfter('job.position', runs, followersMax)}
+    ELSE CASE mark.start IS NOT NULL AND ${runsAfter('job.position', runs, followersMax)}
       WHEN true THEN true WHEN false THEN ${anyRuns(runs)} ELSE false END END`
 
   // Also parks the key's other ready jobs, so that claims need not skip them one by one.
   const park = (join: string, isBlocked: string): string => `WITH blocked AS MATERIALIZED (
-      SELECT job.* FROM (SELECT position, id, $2::text AS application, ordering_key FROM ${messages}
-        WHERE position = ANY ($3::text::bigint[])) AS job ${join} WHERE ${isBlocked}),
+      SELECT job.* FROM (SELECT position, id, $2::text AS application, ordering_key,
+          position > min(position) OVER (PARTITION BY ordering_key) AS is_behind
+        FROM ${messages} WHERE position = ANY ($3::text::bigint[])) AS job ${join}
+      WHERE is_behind OR ${isBlocked}),
     parked AS (UPDATE ${messages} SET attempts = attempts - running::int, running = false,
         due_ms = greatest($4::bigint + ${parkedMs.min}, least(expires_ms, $4::bigint + ${parkedMs.max})),
         parked = true, run_at_ms = coalesce(run_at_ms, accepted_ms)

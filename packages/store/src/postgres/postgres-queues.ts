@@ -212,7 +212,7 @@ export class PostgresQueues implements JobQueues {
     )
     if (keys.length === 0) return
     const { advance, advanceFromBookmark } = this.#store.keySql
-    const statement = this.#hasBookmark(rows) ? advanceFromBookmark : advance
+    const statement = this.#cursor.isOff ? advance : advanceFromBookmark
     await this.requeue(statement, [JSON.stringify(keys)], { client }).catch((error: unknown) => {
       // `recoverKeys` wakes the jobs anyway, but a caller must learn that its transaction has failed.
       if (client !== undefined) throw error
@@ -274,7 +274,7 @@ export class PostgresQueues implements JobQueues {
     this.#hasSeenKeys = true
     const { connection, keySql, cluster } = this.#store
     const parked = await connection.run(
-      this.#hasBookmark(keyed, application) ? keySql.parkFromBookmark : keySql.park,
+      this.#cursor.isOff ? keySql.park : keySql.parkFromBookmark,
       [cluster, application, positionsOf(keyed), nowMs],
       { waitMs: patientWaitFactor * connection.timeoutMs },
     )
@@ -284,11 +284,6 @@ export class PostgresQueues implements JobQueues {
     const starting = keyed.filter(({ id }) => !ids.has(id))
     if (!this.#cursor.isOff) await this.#bookmarks.starting(application, starting)
     return ids
-  }
-
-  #hasBookmark(rows: readonly SqlRow[], application?: string): boolean {
-    if (this.#cursor.isOff) return false
-    return rows.some((row) => this.#bookmarks.has(application ?? row.application, row.ordering_key))
   }
 
   #run(name: keyof QueueSql, values: readonly unknown[]): Promise<readonly SqlRow[]> {
