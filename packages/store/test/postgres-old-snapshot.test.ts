@@ -121,6 +121,29 @@ describe.each(['the owner', 'a role that cannot read the sequence'])('for %s', (
     }
   })
 
+  it.each(['sweep', 'step'])(
+    'after a %s, claims do not read the jobs that wait for their keys',
+    async (kind) => {
+      const { pool, schema, one } = await setUp()
+      const table = `${schema}.messages`
+      await one.add('first')
+      await pool.query(`INSERT INTO ${table} (cluster, id, application, route, envelope, payload, accepted_ms, expires_ms, due_ms, attempts)
+      SELECT 'shop', 'later', 'shop', '', repeat('x', 1000), '', 0, 1e9, 0, 0 FROM generate_series(1, 10000);
+      ANALYZE ${table}`)
+      await one.poll()
+      await pool.query(`UPDATE ${table} SET due_ms = 500000, parked = true WHERE id = 'later'`)
+      const now = performance.now.bind(performance)
+      const skippedMs = kind === 'sweep' ? 3_600_000 : 0
+      using _clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + skippedMs)
+      await one.poll()
+      expect(await one.claim()).toEqual(['first'])
+      const [text, values] = one.statements.at(-1) ?? []
+      const { rows } = await pool.query(`EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) ${text}`, values)
+      const [{ Plan: plan }] = rows[0]['QUERY PLAN']
+      expect(plan['Shared Hit Blocks'] + plan['Shared Read Blocks']).toBeLessThan(300)
+    },
+  )
+
   it.each([5_000, 500_000])('finds a job that commits %i jobs late', async (distance) => {
     const { one, other, moveOn } = await setUp()
     const transaction = await begin()

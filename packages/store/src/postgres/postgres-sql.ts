@@ -212,6 +212,11 @@ export const rescheduling = `due_ms = $3, run_at_ms = $3, parked = false,
 
 // The last conditions select the index. The statistics of a queue table are often too stale for that.
 export const ready = 'cluster = $1 AND due_ms = 0 AND attempts >= 0'
+/**
+ * The same, for `ORDER BY cluster, position` within one queue and priority. With `=`, the primary key would be in that
+ * order too, and a scan along it reads the jobs of all queues and states.
+ */
+export const readyByPosition = 'cluster = ANY (ARRAY[$1::text]) AND due_ms = 0 AND attempts >= 0'
 export const expiring = 'cluster = $1 AND due_ms = 0 AND expires_ms >= 0'
 
 /**
@@ -288,11 +293,8 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
       (SELECT due_ms FROM ${messages} WHERE cluster = '' AND due_ms > 0 ORDER BY due_ms LIMIT 1)) AS due,
     (SELECT expires_ms FROM ${messages} WHERE ${expiring} ORDER BY expires_ms LIMIT 1) AS expiry
     ${hasRecords ? pausesAndTick(schema) : ''}, ${walkMs(schema)} AS walk_ms`
-  const oldest = (
-    condition: string,
-    from = messages,
-  ): string => `SELECT position, octet_length(payload) AS bytes
-    FROM ${from} WHERE ${ready} AND application = $2 AND route = $3 AND ${condition}
+  const oldest = (condition: string): string => `SELECT position, octet_length(payload) AS bytes
+    FROM ${messages} WHERE ${ready} AND application = $2 AND route = $3 AND ${condition}
     ORDER BY priority DESC, position LIMIT $4 FOR UPDATE SKIP LOCKED`
   const claim = (candidates: string): string => `UPDATE ${messages}
     SET due_ms = $6, attempts = attempts + $7::int, running = running OR $7::int > 0 ${hasWorkers ? claimed : ''}
@@ -301,9 +303,10 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
       ) AS sums WHERE total = bytes OR total <= $5))
     RETURNING position, id, envelope, payload, accepted_ms, expires_ms, attempts, failures, run_at_ms,
       ordering_key, priority`
-  const backlog = `${messages}, ${inIndexOrder}`
-  const inRange = `s->3 IS NOT NULL AND priority = (s->0)::int
-    AND position BETWEEN (s->2)::bigint AND (s->3)::bigint`
+  const oldestInRange = `SELECT position, octet_length(payload) AS bytes FROM ${messages}, ${inIndexOrder}
+    WHERE ${readyByPosition} AND application = $2 AND route = $3 AND s->3 IS NOT NULL AND priority = (s->0)::int
+      AND position BETWEEN (s->2)::bigint AND (s->3)::bigint
+    ORDER BY cluster, position LIMIT $4 FOR UPDATE SKIP LOCKED`
   const inTail = `s->3 IS NULL AND priority BETWEEN (s->1)::int AND (s->0)::int AND position >= (s->2)::bigint`
   return {
     insert: `WITH added AS (
@@ -326,7 +329,7 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
     claim: claim(oldest('priority >= $8')),
     // The scans run one after the other, until the limit is reached.
     claimInScans: claim(`SELECT job.* FROM jsonb_array_elements($8::text::jsonb) AS s, LATERAL (
-      SELECT * FROM (${oldest(inRange, backlog)}) AS older UNION ALL SELECT * FROM (${oldest(inTail)}) AS newer) AS job
+      SELECT * FROM (${oldestInRange}) AS older UNION ALL SELECT * FROM (${oldest(inTail)}) AS newer) AS job
       LIMIT $4`),
     unclaim: `UPDATE ${messages} SET due_ms = 0, attempts = attempts - 1, running = false
       WHERE ${own} AND position = ANY ($2::text::bigint[]) AND running AND due_ms = $3 RETURNING ${placeColumns}`,

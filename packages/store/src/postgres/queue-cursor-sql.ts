@@ -6,6 +6,7 @@ import {
   noticeName,
   pausesAndTick,
   ready,
+  readyByPosition,
   walkMs,
 } from './postgres-sql.ts'
 import { gapMin, rangesMax } from './ready-ranges.ts'
@@ -39,6 +40,16 @@ export function cursorSql(schema: string): CursorSql {
   const head = (after: string): string => `(SELECT application, route, priority, position
     FROM ${messages}, ${inIndexOrder} WHERE ${ready} ${after}
     ORDER BY application, route, priority DESC, position LIMIT 1)`
+  // A range shrinks at both ends, because each job that waits for its ordering key leaves a dead entry at the far one.
+  const endOf = (
+    queue: string,
+    condition: string,
+    direction: 'ASC' | 'DESC',
+  ): string => `(SELECT position
+    FROM ${messages}, ${inIndexOrder} WHERE ${readyByPosition} AND application = ${queue}.application
+      AND route = ${queue}.route AND priority = ${queue}.priority AND ${condition}
+    ORDER BY cluster ${direction}, position ${direction} LIMIT 1)`
+  const inKnown = 'position BETWEEN known.first AND known.last'
   const changed = `SELECT cluster, application, route, priority, position, due_ms, expires_ms FROM ${messages}`
   return {
     // A loose index scan, which reads one row per queue and priority.
@@ -49,7 +60,8 @@ export function cursorSql(schema: string): CursorSql {
         state AS MATERIALIZED (${state(`CASE WHEN NOT has_sequence_privilege(${sequence}, 'SELECT, USAGE')
           THEN (SELECT max(position) FROM ${messages}) END`)})
       SELECT *, ${walkMs(schema)} AS walk_ms
-      FROM state LEFT JOIN (SELECT * FROM heads LIMIT ${rangesMax + 1}) AS found ON true`,
+      FROM state LEFT JOIN (SELECT *, ${endOf('heads', 'true', 'DESC')} AS last
+        FROM heads LIMIT ${rangesMax + 1}) AS found ON true`,
     // $4: the known ranges. $5: the tail. $6: the transactions that were open. $7: the first that had not begun.
     // The upper bound of the positions makes the planner expect few rows, and so use the primary key.
     step: `WITH ended AS MATERIALIZED (SELECT r->>0 AS xid, (r->1)::bigint AS tail
@@ -68,10 +80,10 @@ export function cursorSql(schema: string): CursorSql {
       SELECT * FROM state LEFT JOIN (
         SELECT application, route, priority, min(position) AS position, max(position) AS last FROM changed
         WHERE cluster = $1 AND due_ms = 0 GROUP BY 1, 2, 3, position / ${gapMin}
-        UNION ALL SELECT head.*, (r->4)::bigint FROM jsonb_array_elements($4::text::jsonb) AS r, LATERAL ${head(
-          `AND application = r->>0 AND route = r->>1 AND priority = (r->2)::int
-            AND position BETWEEN (r->3)::bigint AND (r->4)::bigint`,
-        )} AS head) AS found ON true`,
+        UNION ALL SELECT application, route, priority, head.position, ${endOf('known', inKnown, 'DESC')}
+        FROM jsonb_to_recordset($4::text::jsonb)
+            AS known (application text, route text, priority int, first bigint, last bigint),
+          LATERAL ${endOf('known', inKnown, 'ASC')} AS head) AS found ON true`,
     withNotice: (update) => `WITH changed AS (${update}),
       notice AS (${insertNotice(schema, '$1')})
       SELECT * FROM changed`,

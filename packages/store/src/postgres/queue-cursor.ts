@@ -137,7 +137,7 @@ export class QueueCursor {
     const [state = {}] = rows
     const end = Number(state.sequence ?? Math.max(newest, Number(state.newest ?? 0)))
     const found = rows.filter(({ route }) => typeof route === 'string')
-    const ranges = mergeRanges(found.map((row) => rangeOf({ last: end, ...row })))
+    const ranges = mergeRanges(found.map(rangeOf))
     const nextMs = Math.min(...[state.due, state.changed_due].map((ms) => Number(ms ?? Infinity)))
     const { xids, nextXid } = transactionsOf(state)
     const tail = end - tailMargin
@@ -174,15 +174,8 @@ export class QueueCursor {
   }
 
   #step({ ranges, tail, open, nextXid, fromMs }: Place, nowMs: number): Promise<readonly SqlRow[]> {
-    const known = ranges.map((one) => [
-      one.application,
-      one.route,
-      one.priority,
-      one.first,
-      one.last,
-    ])
     const rewinds = [...open].map(([xid, from]) => [xid, tail - from > rewindMax ? tail : from])
-    const positions = [JSON.stringify(known), tail, JSON.stringify(rewinds), nextXid]
+    const positions = [JSON.stringify(ranges), tail, JSON.stringify(rewinds), nextXid]
     return this.#run(this.#sql.step, [fromMs, nowMs + windowMs, ...positions])
   }
 }
