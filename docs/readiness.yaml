@@ -730,9 +730,8 @@
 # 5 Performance
 - id: 5.1.1
   requirement: "benchmark: throughput with 2, 3, 10, 50 and 100 nodes"
-  status: partial
+  status: done
   where: benchmarks/src/cluster.ts
-  note: "The case cluster-100 completes four of five rounds on two cores."
   benchmarks: [cluster-2, cluster-3, cluster-10, cluster-50, cluster-100]
 - id: 5.1.2
   requirement: "benchmark: latency at p50, p95 and p99"
@@ -776,7 +775,7 @@
   requirement: 100 or more nodes without degradation
   status: partial
   where: benchmarks/src/cluster.ts
-  note: "Not met with all nodes on two cores: the case cluster-100 does not pass reliably, and the load scenario few-links misses its latency limit. Not measured on more cores or machines."
+  note: "With all nodes on two cores, the case cluster-100 has no false death and loses no message, but is far slower than its control, and the load scenario few-links misses its latency limit. Not measured on more cores or machines."
   benchmarks: [cluster-100]
 - id: 5.2.5
   requirement: less than 1 GB for an idle node in a cluster of 100
