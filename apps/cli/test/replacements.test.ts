@@ -45,6 +45,8 @@ test('names the host of a killed process, and passes the check once it is replac
   const row = new RegExp(`^${name} .* ${hostname()} +${child.pid}$`, 'm')
   for (const line of ['members', 'keys list'])
     await expect.poll(async () => (await run(line)).stdout, eventually).toMatch(row)
+  // A refused connection proves that a process has ended only if its port was open before.
+  await expect.poll(() => cluster.nodes[0]?.metrics().membership.checkedPorts, eventually).toBe(1)
   child.kill('SIGKILL')
   await expect.poll(member, eventually).toMatchObject({ isGone: true })
   // The admin API caches its report for a second.
