@@ -75,7 +75,7 @@ describe('the goodput checks', () => {
 
   it('state the distance to the aim', () => {
     const limits = checkCell(resultOf('sync-5ms', curveOf({})), false).map(({ limit }) => limit)
-    expect(limits).toContain('at least 70 %; aim 90 %: 10 points short')
+    expect(limits).toContain('at least 70 %; aim 95 %: 15 points short')
   })
 })
 

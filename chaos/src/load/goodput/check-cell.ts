@@ -6,7 +6,7 @@ import type { CellResult } from './run-cell.ts'
 /** Steps from this load on must reach the floor. */
 const overloadFrom = 2
 const goodputFloor = 0.7
-const goodputAim = 0.9
+const goodputAim = 0.95
 const recoverWithinMs = 5_000
 const answeredShareMin = 0.99
 const offeredShareMin = 0.95
