@@ -109,7 +109,6 @@ export function createAdmin(dependencies: {
       service.calls.showsPayloads = true
       service.localDeadLetters.showsPayloads = true
     }
-    const isMounted = mounted !== undefined
     return httpApi({
       ...common,
       access,
@@ -117,7 +116,6 @@ export function createAdmin(dependencies: {
       hosts,
       publicMetrics,
       path: '',
-      isMounted,
       ...mounted,
     })
   }

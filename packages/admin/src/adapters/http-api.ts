@@ -70,8 +70,6 @@ interface HttpApiDependencies {
   readonly hosts: readonly string[]
   /** Skips the check of the Host header, because the application decides which names it serves. */
   readonly allowsAnyHost?: boolean
-  /** Whether the API shares its origin with an application. */
-  readonly isMounted?: boolean
   readonly startPeers?: (() => Promise<unknown>) | undefined
   readonly isClosed?: () => boolean
   /** Overrides how long a stream of an identified user lasts. */
@@ -107,8 +105,8 @@ export function httpApi(dependencies: HttpApiDependencies): CallHandler {
     secureHeaders({
       contentSecurityPolicy: policy,
       referrerPolicy: 'no-referrer',
-      // HSTS would bind the application's whole domain.
-      strictTransportSecurity: dependencies.isMounted !== true,
+      // HSTS binds a whole domain, so an application that brings its own login decides on it.
+      strictTransportSecurity: dependencies.login === undefined,
     }),
   )
   app.use(async (context, next) => {

@@ -108,6 +108,15 @@ it('cannot operate a worker with its own certificate until the worker allows it'
   await expect.poll(async () => (await drain()).status, { timeout: 20_000 }).toBe(202)
 })
 
+it("sends HSTS, except behind the application's login", async () => {
+  const node = await startOne()
+  const request = () => new Request('http://localhost/api/v1/members')
+  const withTokens = await adminHandler(node, { tokens: { read: 'r'.repeat(32) } })(request())
+  const withLogin = await adminHandler(node, { authorize })(request())
+  expect(withTokens.headers.get('strict-transport-security')).toMatch(/^max-age=/)
+  expect(withLogin.headers.get('strict-transport-security')).toBeNull()
+})
+
 it('ends its streams when the node closes', async () => {
   const node = await startOne()
   const handler = adminHandler(node, { authorize })
