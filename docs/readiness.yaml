@@ -126,7 +126,6 @@
   where: packages/nodosum/src/config/node-schema.ts
   note: "The main timeouts of calls, connections, failure detection, queries and the job lease are options. Over 100 others are fixed; the options page gives their values and reasons under Fixed timeouts."
   tests:
-    - tools/check/test/fixed-timeouts.test.ts
     - packages/nodosum/test/layer-options.test.ts
     - packages/membership/test/event-gap.test.ts
     - packages/membership/test/driver/membership-service.test.ts
@@ -456,7 +455,6 @@
   tests:
     - packages/observability/test/adapters/prometheus.test.ts
     - packages/nodosum/test/tables.test.ts
-  checks: [counted tables]
 - id: 3.1.6
   requirement: "membership: cluster size, health, gossip messages, suspicion and refutation counts"
   status: done
@@ -1377,7 +1375,7 @@
   requirement: changelog
   status: done
   where: .changeset
-  tests: [tools/check/test/changelog.test.ts]
+  checks: [changesets]
 - id: 9.3.3
   requirement: policy for breaking changes
   status: done

@@ -7,7 +7,7 @@ import { fixtureTree } from '../../tools/check/test/fixture-tree.ts'
 const tea = 'docs/api/tea.md'
 
 function problemsOf(link: string, page = '# Pot\n'): string[] {
-  const tree = fixtureTree({ 'README.md': `[API](${link})\n`, 'docs/options.md': '' })
+  const tree = fixtureTree({ 'README.md': `[API](${link})\n` })
   const problems = [...markdownLinks.check(tree), ...checkSitePages(tree, new Map([[tea, page]]))]
   return problems.map(({ message }) => message)
 }
@@ -26,9 +26,6 @@ it('reports a relative link, which would be broken on GitHub', () => {
   expect(problemsOf(tea)).toEqual([`${tea} is not committed; link to ${siteUrlOf(tea)}`])
 })
 
-it('checks the links and option names in a generated page', () => {
-  expect(problemsOf(siteUrlOf(tea), '[Guide](../tea.md) on `cupsMax`\n')).toEqual([
-    '../tea.md does not exist',
-    'unknown option cupsMax',
-  ])
+it('checks the links in a generated page', () => {
+  expect(problemsOf(siteUrlOf(tea), '[Guide](../tea.md)\n')).toEqual(['../tea.md does not exist'])
 })

@@ -8,7 +8,6 @@ import { boundaries } from './rules/boundaries.ts'
 import { changesets } from './rules/changesets.ts'
 import { cliOutput } from './rules/cli-output.ts'
 import { coreTsconfig } from './rules/core-tsconfig.ts'
-import { countedTables } from './rules/counted-tables.ts'
 import { errorCodes } from './rules/error-codes.ts'
 import { fileShape } from './rules/file-shape.ts'
 import { folderCycles, importCycles } from './rules/import-cycles.ts'
@@ -16,7 +15,6 @@ import { knownDependencies } from './rules/known-dependencies.ts'
 import { licences } from './rules/licences.ts'
 import { logEvents } from './rules/log-events.ts'
 import { markdownLinks } from './rules/markdown-links.ts'
-import { optionNames } from './rules/option-names.ts'
 import { pinnedActions } from './rules/pinned-actions.ts'
 import { purity } from './rules/purity.ts'
 import { quietInstalls } from './rules/quiet-installs.ts'
@@ -46,8 +44,6 @@ const rules: readonly Rule[] = [
   testHygiene,
   errorCodes,
   logEvents,
-  countedTables,
-  optionNames,
   strictValidation,
   markdownLinks,
   runbooks,

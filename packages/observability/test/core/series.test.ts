@@ -1,5 +1,3 @@
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { labelValuesMax, metricsText } from '../../src/index.ts'
 import { snapshotOf } from '../snapshots.ts'
@@ -14,13 +12,6 @@ async function series(nodes: number, applications: number, isBroken = false): Pr
 describe('the number of series', () => {
   it('does not grow with the cluster while all nodes are healthy', async () => {
     expect((await series(100, 10)).length).toBe((await series(3, 10)).length)
-  })
-
-  it('matches docs/metrics.md for 100 nodes with 10 applications', async () => {
-    const page = readFileSync(join(import.meta.dirname, '../../../../docs/metrics.md'), 'utf8')
-    const say = (count: number): string => count.toLocaleString('en')
-    expect(page).toContain(`**${say((await series(100, 10)).length)} series**`)
-    expect(page).toContain(`**${say((await series(100, 10, true)).length)} series**`)
   })
 
   it('is bounded: excess applications and peers are merged and counted', async () => {

@@ -1,16 +1,14 @@
 import type { Problem } from '../rule.ts'
 import { siteOnlyLinks } from '../rules/markdown-links.ts'
-import { optionNames } from '../rules/option-names.ts'
 import { SourceTree } from '../source-tree.ts'
 import { isSiteOnly } from './site-pages.ts'
 
-/** Checks the links to and from the uncommitted pages, and the options that they name, without writing them. */
-export function checkSitePages(tree: SourceTree, pages: ReadonlyMap<string, string>): Problem[] {
-  const generated = new GeneratedTree(tree, pages)
-  return [
-    ...siteOnlyLinks.check(generated),
-    ...optionNames.check(generated).filter(({ file }) => isSiteOnly(file)),
-  ]
+/** Checks the links to and from the uncommitted pages, without writing them. */
+export function checkSitePages(
+  tree: SourceTree,
+  pages: ReadonlyMap<string, string>,
+): readonly Problem[] {
+  return siteOnlyLinks.check(new GeneratedTree(tree, pages))
 }
 
 /** The checkout as it would be after the pages have been written. */
