@@ -158,10 +158,17 @@ describe('the program in the guide for', () => {
 })
 
 describe('on PostgreSQL', () => {
+  /** A pool without options would need PGPASSWORD, which would hide a connection that has lost its password. */
+  async function startOnPostgres(program: string) {
+    const { config, url } = await postgres()
+    const configured = program.replace('new pg.Pool()', `new pg.Pool(${JSON.stringify(config)})`)
+    return start(configured, { DATABASE_URL: url() })
+  }
+
   it("the README's production program needs only a secret and a database", async () => {
     const [, program = ''] = programsOf('../README.md')
     const { child, printed } = start(`${program}console.log('node started')`, {
-      DATABASE_URL: `postgres://app@/postgres?host=${(await postgres()).directory}`,
+      DATABASE_URL: (await postgres()).url(),
       NODOSUM_SECRET: generateSecret(),
       NODOSUM_LISTEN__HOST: '127.0.0.1',
       NODOSUM_LISTEN__PORT: '0',
@@ -172,14 +179,10 @@ describe('on PostgreSQL', () => {
   })
 
   it("the outbox guide's program records the payment of its order", async () => {
-    const { pool, directory } = await postgres()
+    const { pool } = await postgres()
     await pool.query('CREATE TABLE orders (id text); CREATE TABLE payments (order_id text)')
     const [program = ''] = programsOf('guide/outbox.md')
-    const { printed } = start(`${program}console.log('order placed')`, {
-      PGHOST: directory,
-      PGUSER: 'app',
-      PGDATABASE: 'postgres',
-    })
+    const { printed } = await startOnPostgres(`${program}console.log('order placed')`)
     await expect.poll(printed, startUp).toContain('order placed')
     const paid = 'SELECT id FROM orders JOIN payments ON order_id = id'
     await expect.poll(async () => (await pool.query(paid)).rows).toEqual([{ id: '1' }])
@@ -191,14 +194,10 @@ describe('on PostgreSQL', () => {
     ['guide/schedules.md', ['Asia/Tokyo', 'true']],
     ['recipes/scripts.md', ['added']],
   ])('the program in %s prints what its comments say, and exits', async (guide, lines) => {
-    const { pool, directory } = await postgres()
+    const { pool } = await postgres()
     await pool.query(readFileSync(join(docs, '../packages/store/postgres/schema.sql'), 'utf8'))
     const program = programsOf(guide).find((code) => code.includes('postgresStore('))
-    const { child, printed } = start(program ?? '', {
-      PGHOST: directory,
-      PGUSER: 'app',
-      PGDATABASE: 'postgres',
-    })
+    const { child, printed } = await startOnPostgres(program ?? '')
     await once(child, 'close')
     expect(await endOf(child), printed()).toBe('exit 0')
     expect(printed().split('\n')).toEqual(expect.arrayContaining(lines))

@@ -179,7 +179,7 @@ it('the pods in the manifests form a cluster, respond to probes, and exit in tim
 it('the pods of the Deployment form a cluster on an empty database, and respond to probes', async () => {
   const container = containerOf(rendered('postgres'))
   const env = {
-    DATABASE_URL: `postgres://app@/postgres?host=${(await postgres()).directory}`,
+    DATABASE_URL: (await postgres()).url(),
     NODOSUM_SECRET: generateSecret(),
     // Both pods run on one machine.
     NODOSUM_LISTEN__HOST: '127.0.0.1',

@@ -7,6 +7,7 @@ import { dirname, join } from 'node:path'
 import { generateSecret } from 'nodosum'
 import { chromium } from 'playwright-core'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
+import { cliMain } from '../../apps/cli/test/executable.ts'
 import { freePortRange, freePorts } from '../../tools/test-support/src/free-ports.ts'
 import { onePostgres } from '../../tools/test-support/src/postgres-server.ts'
 import {
@@ -138,7 +139,7 @@ const allPages = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10]
 it.concurrent('runs under nodosum dev, where an export continues after a kill', async () => {
   const port = await freePortRange(3)
   const command = /(?<=^npx nodosum )dev .*-n 3.*/m.exec(tutorial)?.[0] ?? ''
-  const dev = start([join(root, 'apps/cli/src/main.ts'), ...command.split(' ')], {
+  const dev = start([cliMain, ...command.split(' ')], {
     PORT: String(port),
   })
   const pages = await useDesk(
@@ -161,7 +162,7 @@ it.concurrent('runs in production, where a deploy repeats no step', async () => 
   const clusterPorts = await freePorts(3)
   const variables = {
     NODE_ENV: 'production',
-    DATABASE_URL: `postgres://app@/postgres?host=${(await postgres()).directory}`,
+    DATABASE_URL: (await postgres()).url(),
     NODOSUM_SECRET: generateSecret(),
     NODOSUM_LISTEN__HOST: '127.0.0.1',
   }

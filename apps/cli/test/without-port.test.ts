@@ -6,13 +6,13 @@ import { generateSecret } from '@nodosum/security'
 import { postgresStore } from '@nodosum/store'
 import { contract, createNode, job, type NodeOptions, request } from 'nodosum'
 import pg from 'pg'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { z } from 'zod'
 import { freePort } from '../../../tools/test-support/src/free-ports.ts'
 import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
-import { nodosum, startNodosum } from './cluster.ts'
+import { runExecutable, startNodosum } from './executable.ts'
+import { nodosum } from './in-process.ts'
 
-vi.setConfig({ testTimeout: 180_000 })
 const patiently = { timeout: 45_000 }
 const postgres = onePostgres()
 const secret = generateSecret()
@@ -28,7 +28,7 @@ const failing = worker(() => {
 async function deployment(database: string) {
   const server = await postgres()
   await server.pool.query(`CREATE DATABASE ${database}`)
-  const DATABASE_URL = `postgres://app:hunter2@/${database}?host=${server.directory}`
+  const DATABASE_URL = server.url({ database })
   const pool = new pg.Pool({ connectionString: DATABASE_URL })
   const directory = mkdtempSync(join(tmpdir(), 'nodosum-cli-'))
   onTestFinished(() => pool.end().then(() => rmSync(directory, { recursive: true })))
@@ -135,7 +135,7 @@ test('with the secret it operates nodes without an admin port, under their rules
 
   // These commands could use the database, but a refusal must stand.
   const pause = ['jobs', 'pause', 'mail', '--cluster', 'shop']
-  expect(await nodosum(pause, { ...env, NODOSUM_SECRET: generateSecret() })).toMatchObject(
+  expect(await runExecutable(pause, { ...env, NODOSUM_SECRET: generateSecret() })).toMatchObject(
     says(77, /^NODOSUM_SECRET differs/),
   )
   for (const application of ['nodosum.jobs', 'nodosum.admin']) {
@@ -155,7 +155,19 @@ test("in a node's environment, the secret and then the database stand in for its
   expect(await nodosum([...pause, '--url', String(node.adminUrl)], env)).toMatchObject({ code: 77 })
   expect(await nodosum(pause, env)).toMatchObject({ code: 0 })
   await node.close()
-  expect(await nodosum(['jobs'], env)).toMatchObject(says(0, /database alone.*mail are paused/s))
+  expect(await runExecutable(['jobs'], env)).toMatchObject(
+    says(0, /database alone.*mail are paused/s),
+  )
+})
+
+test('the executable exits by itself after it has connected as a client or to the database', async () => {
+  const { start, env } = await deployment('exits')
+  const node = await start('a')
+  await node.enqueue(mail.send, 'ada', { delayMs: 3_600_000 })
+  for (const way of ['client', 'database']) {
+    const ran = await runExecutable(['jobs', '--via', way], env)
+    expect(ran, way).toMatchObject(prints(/^mail +0 +1 /m))
+  }
 })
 
 test('a wrong token, a mistyped subcommand and a malformed URL are named as such', async () => {

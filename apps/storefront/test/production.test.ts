@@ -14,9 +14,9 @@ const postgres = onePostgres()
 it('all seven features stay correct through a kill, a rolling restart, scaling and a database restart', async () => {
   requireAbilities('signals')
   const server = await postgres()
-  const { directory, pool } = server
+  const { pool } = server
   const env = {
-    DATABASE_URL: `postgres://app@/postgres?host=${directory}`,
+    DATABASE_URL: server.url(),
     NODOSUM_SECRET: generateSecret(),
     REPORT_CRON: '*/3 * * * * *',
     ...longTimeouts,

@@ -43,6 +43,8 @@ export function paddingFor(bytes: number): string {
   return Buffer.alloc(bytes - JSON.stringify({ id: 100_000, text: '' }).length, 'x').toString()
 }
 
+export const postgresPassword = 'password-of-the-benchmarks'
+
 export function postgresUrl(port: number, database = 'postgres'): string {
-  return `postgres://benchmark@127.0.0.1:${port}/${database}`
+  return `postgres://benchmark:${postgresPassword}@127.0.0.1:${port}/${database}`
 }

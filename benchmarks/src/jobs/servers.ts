@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import pg from 'pg'
 import { freePort } from '../../../tools/test-support/src/free-ports.ts'
 import { canReadUsage, familyCpuUsOf } from '../process-usage.ts'
-import { postgresUrl } from './job-queue.ts'
+import { postgresPassword, postgresUrl } from './job-queue.ts'
 
 export interface DatabaseServer {
   readonly port: number
@@ -31,20 +31,24 @@ export function postgresProgram(name: string): string {
 /** Starts PostgreSQL with its default durability: each commit is synced. */
 export async function startPostgres(settings: readonly string[] = []): Promise<DatabaseServer> {
   const [directory, port] = [createDirectory(), await freePort()]
+  const [data, passwordFile] = [join(directory, 'data'), join(directory, 'password')]
+  writeFileSync(passwordFile, postgresPassword)
+  if (user !== null) chownSync(passwordFile, user.uid, user.gid)
   // `--no-sync` applies only to the files that initdb writes.
   const init = [
     '--no-sync',
-    '--auth=trust',
+    '--auth=scram-sha-256',
+    `--pwfile=${passwordFile}`,
     '--username=benchmark',
     '--locale=C',
     '--encoding=UTF8',
   ]
-  execFileSync(postgresProgram('initdb'), ['-D', directory, ...init], {
+  execFileSync(postgresProgram('initdb'), ['-D', data, ...init], {
     ...user,
     cwd: directory,
     stdio: 'pipe',
   })
-  const args = ['-D', directory, '-h', '127.0.0.1', '-p', String(port), '-k', '']
+  const args = ['-D', data, '-h', '127.0.0.1', '-p', String(port), '-k', '']
   args.push(...settings.map((setting) => `--${setting}`))
   return startServer(postgresProgram('postgres'), args, directory, port)
 }

@@ -19,10 +19,12 @@ export class Deployment {
   readonly #hosts = new Map<Replica, number>()
   readonly #freeHosts: number[]
   readonly #network: SwitchedNetwork
+  readonly #databaseUrl: string
   readonly #secret = generateSecret()
 
   constructor(
     directory: string,
+    databaseUrl: string,
     { nodes, leaseMs, ipv6 }: { nodes: number; leaseMs: number; ipv6?: boolean },
   ) {
     // A replacement gets a new address or that of a dead process.
@@ -31,6 +33,7 @@ export class Deployment {
     this.#harness = new ProcessHarness(program, directory)
     this.#harness.defer(() => this.#network.remove())
     this.#settings = { directory, leaseMs }
+    this.#databaseUrl = databaseUrl
   }
 
   /** Oldest first. */
@@ -90,10 +93,9 @@ export class Deployment {
   #spawn(variables = { NODOSUM_SECRET: this.#secret }, isForeign = false): Replica {
     const host = this.#freeHosts.shift() as number
     const settings: DisklessSettings = { ...this.#settings, isForeign }
-    const DATABASE_URL = `postgres://app@/postgres?host=${settings.directory}`
     const replica = this.#harness.spawn(`host${host}`, [settings], {
       wrapper: this.#network.enter(host),
-      env: { ...compileCache, ...variables, DATABASE_URL },
+      env: { ...compileCache, ...variables, DATABASE_URL: this.#databaseUrl },
     })
     this.#hosts.set(replica, host)
     this.started += 1

@@ -24,7 +24,7 @@ const pollIntervalMs = 100
 export async function runDiskless(run: DisklessRun): Promise<Audit> {
   const server = await PostgresServer.start(20 + 10 * run.nodes)
   try {
-    await using deployment = new Deployment(server.directory, run)
+    await using deployment = new Deployment(server.directory, server.url(), run)
     // No keys, so that duplicates are visible.
     await server.pool.query(`CREATE TABLE writes (name text, token float8, position serial);
       CREATE TABLE jobs (id text);

@@ -51,7 +51,7 @@ export async function runFailover(run: FailoverRun): Promise<FailoverAudit> {
   const outage = await faults[run.fault]({ network, nodeHosts, primary, cleanup })
 
   const env = {
-    DATABASE_URL: `postgres://app@${network.addressOf(primaryHost)}/postgres`,
+    DATABASE_URL: primary.url({ host: network.addressOf(primaryHost) }),
     NODOSUM_SECRET: generateSecret(),
     NODOSUM_LOG_LEVEL: run.logLevel,
     ...compileCache,

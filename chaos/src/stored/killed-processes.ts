@@ -1,9 +1,11 @@
+import type pg from 'pg'
 import type { NodeEndpoint } from '../member-options.ts'
 import { compileCache, loopbackEndpoints, ProcessHarness } from '../process-harness.ts'
 
 /** JSON settings passed to a program of `KilledProcesses`. */
 export interface ProcessSettings extends NodeEndpoint {
   readonly directory: string
+  readonly database?: pg.PoolConfig | undefined
   readonly role: 'sender' | 'receiver'
   /** Nodes that form the cluster. */
   readonly expect: number
@@ -33,11 +35,15 @@ export class KilledProcesses {
   }
 
   /** Resolves when all have joined. */
-  static async start(program: string, directory: string): Promise<KilledProcesses> {
+  static async start(
+    program: string,
+    directory: string,
+    database?: pg.PoolConfig,
+  ): Promise<KilledProcesses> {
     const harness = new ProcessHarness<ProcessOrder>(program, directory)
     const all = (await loopbackEndpoints(nodeIds)).map((place): ProcessSettings => {
       const role = roles[place.nodeId as keyof typeof roles]
-      return { ...place, role, directory, expect: nodeIds.length }
+      return { ...place, role, directory, database, expect: nodeIds.length }
     })
     await harness.provision(all)
     const processes = new KilledProcesses(harness, all)

@@ -50,7 +50,7 @@ export async function runTransactions(run: TransactionsRun): Promise<Transaction
     await createPostgresTables(pool)
     // The payments table has no key, so that duplicate payments are visible.
     await pool.query('CREATE TABLE orders (id text PRIMARY KEY); CREATE TABLE payments (id text)')
-    const processes = await KilledProcesses.start(program, directory)
+    const processes = await KilledProcesses.start(program, directory, server.config)
     try {
       while (processes.kills === 0 || (await countOf('orders')) < run.orders) {
         await processes.strike(2, Math.random() * run.pauseMs)

@@ -14,7 +14,7 @@ import { type ProcessOrder, type ProcessSettings, pause } from './killed-process
 const settings = JSON.parse(process.argv[2] ?? '{}') as ProcessSettings
 const { nodeId, directory, role, expect } = settings
 const journal = join(directory, `${nodeId}.journal`)
-const pool = new pg.Pool({ host: directory, user: 'app', database: 'postgres', max: 10 })
+const pool = new pg.Pool({ ...settings.database, max: 10 })
 const sendersAtOnce = 2
 /** Pause between the orders of one loop, for a steady load. */
 const betweenMs = 10

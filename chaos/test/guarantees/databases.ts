@@ -5,9 +5,9 @@ export function emptyDatabases() {
   const postgres = onePostgres()
   let databases = 0
   return async () => {
-    const { pool, directory } = await postgres()
+    const { pool, config } = await postgres()
     const database = `setup_${++databases}`
     await pool.query(`CREATE DATABASE ${database}`)
-    return { host: directory, user: 'app', database, max: 20 }
+    return { ...config, database, max: 20 }
   }
 }

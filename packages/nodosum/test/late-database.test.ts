@@ -55,10 +55,10 @@ it.each([
 
 it('does not wait after a permanent error or an abort', async () => {
   const join = { timeoutMs: 600_000 }
-  const wrong = await setUp('open', { user: 'nobody' })
+  const wrong = await setUp('open', { password: 'wrong' })
   expect(await rejection({ ...wrong.options, join })).toMatchObject({
     class: 'permanent',
-    message: expect.stringContaining('role "nobody" does not exist'),
+    message: expect.stringContaining('password authentication failed for user "app"'),
   })
   const { options } = await setUp('silent')
   expect(await rejection({ ...options, join, signal: AbortSignal.timeout(500) })).toMatchObject({

@@ -40,7 +40,7 @@ let installed: Promise<{ libraries: Readonly<Record<string, LibraryOpener>> }> |
 
 /** The client libraries are installed separately, on first use. */
 async function open(name: string, address: Partial<Connection> = {}): Promise<Library> {
-  const { directory } = await server()
+  const { config } = await server()
   if (installed === undefined) {
     const PATH = [join(root, 'node_modules/.bin'), process.env.PATH].join(delimiter)
     execFileSync('pnpm', ['install', '--frozen-lockfile', '--prefer-offline'], {
@@ -52,13 +52,7 @@ async function open(name: string, address: Partial<Connection> = {}): Promise<Li
   }
   const opener = (await installed).libraries[name]
   if (opener === undefined) throw new Error(`there is no ${name}`)
-  return await opener({
-    host: directory,
-    port: 5_432,
-    user: 'app',
-    database: 'postgres',
-    ...address,
-  })
+  return await opener({ ...config, port: 5_432, ...address })
 }
 
 /** Shares a library among the tests of a suite. Each call yields empty tables that it has created itself. */

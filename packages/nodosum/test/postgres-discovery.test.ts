@@ -2,7 +2,7 @@ import pg from 'pg'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { z } from 'zod'
 import { freePortRange } from '../../../tools/test-support/src/free-ports.ts'
-import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
+import { canLogIn, onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { createPostgresTables, postgresStore } from '../../store/src/index.ts'
 import { diagnose, validateConfiguration } from '../src/diagnosis/index.ts'
 import { contract, generateSecret, message, type NodeOptions } from '../src/index.ts'
@@ -14,9 +14,9 @@ const eventually = { timeout: 30_000 }
 
 /** Starts with a database without tables. */
 async function setUp(poolOptions: pg.PoolConfig = {}) {
-  const { pool: owner, directory: host } = await server()
+  const { pool: owner, config } = await server()
   await owner.query('DROP SCHEMA IF EXISTS nodosum CASCADE')
-  const pool = new pg.Pool({ host, user: 'app', database: 'postgres', max: 5, ...poolOptions })
+  const pool = new pg.Pool({ ...config, max: 5, ...poolOptions })
   onTestFinished(() => pool.end())
   const options = {
     cluster: 'test',
@@ -115,7 +115,7 @@ it('a node with another secret fails with the cause, and runs no job', async () 
 it('a role that cannot create the table gets the remedy, and then needs no new grant', async () => {
   const { owner, options, start, registered } = await setUp({ user: 'limited' })
   await createPostgresTables(owner)
-  await owner.query(`DROP TABLE nodosum.nodes; CREATE ROLE limited LOGIN;
+  await owner.query(`DROP TABLE nodosum.nodes; CREATE ROLE limited ${canLogIn};
     GRANT USAGE ON SCHEMA nodosum TO limited;
     GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA nodosum TO limited`)
   expect(await rejection(options)).toMatchObject({

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import pg from 'pg'
 import { expect, it, onTestFinished } from 'vitest'
 import { z } from 'zod'
-import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
+import { canLogIn, onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { createPostgresTables, postgresStore } from '../../store/src/index.ts'
 import { adminHandler, contract, message, type Node, type NodeOptions } from '../src/index.ts'
 import { scratch, seeEachOther, startNode } from './start-nodes.ts'
@@ -12,10 +12,10 @@ const eventually = { timeout: 30_000 }
 const healthOf = (node: Node) => node.health().checks.find(({ name }) => name === 'quorum')
 
 async function setUp(quorum = {}, poolOptions: pg.PoolConfig = {}) {
-  const { pool: owner, directory: host } = await server()
+  const { pool: owner, config } = await server()
   await owner.query('DROP SCHEMA IF EXISTS nodosum CASCADE')
   await createPostgresTables(owner)
-  const pool = new pg.Pool({ host, user: 'app', database: 'postgres', ...poolOptions })
+  const pool = new pg.Pool({ ...config, ...poolOptions })
   onTestFinished(() => pool.end())
   const developmentDirectory = scratch()
   const start = (options: Partial<NodeOptions> = {}) =>
@@ -128,7 +128,7 @@ it('works in a chosen schema, for a role that was granted only the earlier table
   const { owner, pool, start } = await setUp({}, { user: 'limited' })
   const schema = 'My-App'
   await createPostgresTables(owner, { schema })
-  await owner.query(`DROP TABLE "My-App".locks, "My-App".registers; CREATE ROLE limited LOGIN;
+  await owner.query(`DROP TABLE "My-App".locks, "My-App".registers; CREATE ROLE limited ${canLogIn};
     GRANT USAGE ON SCHEMA "My-App" TO limited;
     GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA "My-App" TO limited`)
   await createPostgresTables(owner, { schema })

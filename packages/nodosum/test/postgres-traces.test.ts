@@ -30,7 +30,7 @@ const names = () => exporter.getFinishedSpans().map(({ name }) => name)
 const mail = contract('mail', { send: job({ payload: z.string(), attempts: 1 }) })
 
 async function setUp(cluster: string, isWrapped = false) {
-  const pool = new pg.Pool({ host: (await server()).directory, user: 'app', database: 'postgres' })
+  const pool = new pg.Pool((await server()).config)
   onTestFinished(() => pool.end())
   const client = isWrapped
     ? { query: (text: string, values?: unknown[]) => pool.query(text, values) }

@@ -2,7 +2,7 @@
 import type { JobQueues } from '@nodosum/kernel'
 import type pg from 'pg'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
+import { canLogIn, onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { createPostgresTables, postgresStore } from '../src/index.ts'
 import { linkTo, poolOn, runningOutbox } from './postgres-set-up.ts'
 
@@ -13,7 +13,7 @@ async function setUp(schema: string, options: pg.PoolConfig = {}, queryTimeoutMs
   const owner = (await server()).pool
   await createPostgresTables(owner, { schema })
   if (options.user !== undefined) {
-    await owner.query(`CREATE ROLE ${options.user} LOGIN CONNECTION LIMIT ${options.max ?? -1};
+    await owner.query(`CREATE ROLE ${options.user} ${canLogIn} CONNECTION LIMIT ${options.max ?? -1};
       GRANT USAGE ON SCHEMA ${schema} TO PUBLIC; GRANT ALL ON ALL TABLES IN SCHEMA ${schema} TO PUBLIC`)
   }
   const pool = poolOn(await server(), options)

@@ -1,6 +1,6 @@
 /** The periodic tasks that every node runs on a shared store. */
 import { expect, it, onTestFinished } from 'vitest'
-import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
+import { canLogIn, onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { createPostgresTables, movePostgresJobs, postgresStore } from '../src/index.ts'
 import { poolOn, runningOutbox } from './postgres-set-up.ts'
 
@@ -44,7 +44,7 @@ it('keeps the newest deadLettersMax of a cluster, however many nodes prune', asy
 it('logs a task that keeps failing and degrades health, while the other tasks run', async () => {
   const { pool, addDeadLetters } = await setUp('denied')
   await addDeadLetters('shop', 1, 3)
-  await pool.query(`CREATE ROLE keeper LOGIN; GRANT USAGE ON SCHEMA denied TO keeper;
+  await pool.query(`CREATE ROLE keeper ${canLogIn}; GRANT USAGE ON SCHEMA denied TO keeper;
     GRANT ALL ON ALL TABLES IN SCHEMA denied TO keeper; REVOKE DELETE ON denied.handled FROM keeper`)
   const source = postgresStore(poolOn(await server(), { user: 'keeper' }), { schema: 'denied' })
   const { outbox, lines } = await runningOutbox(source, { ...often, deadLettersMax: 1 })

@@ -5,6 +5,7 @@ export interface Connection {
   readonly host: string
   readonly port: number
   readonly user: string
+  readonly password: string
   readonly database: string
 }
 

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type pg from 'pg'
 import { expect, it, onTestFinished } from 'vitest'
-import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
+import { canLogIn, onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { createPostgresTables, postgresStore } from '../src/index.ts'
 import { PostgresConnection } from '../src/postgres/postgres-connection.ts'
 import { migrate, readSchema } from '../src/postgres/postgres-migrations.ts'
@@ -120,7 +120,7 @@ it('works for a role with only the documented grants, before and after the owner
   await pool.query(sqlOf(`migrations/${files[0]}`, schema))
   const page = readFileSync(join(directory, '../../../docs/production/postgresql.md'), 'utf8')
   const grants = /```sql\n(GRANT[^`]*)```/.exec(page)?.[1] ?? ''
-  await pool.query(`CREATE ROLE shop LOGIN; REVOKE ALL ON ALL TABLES IN SCHEMA granted FROM PUBLIC;
+  await pool.query(`CREATE ROLE shop ${canLogIn}; REVOKE ALL ON ALL TABLES IN SCHEMA granted FROM PUBLIC;
     REVOKE ALL ON ALL SEQUENCES IN SCHEMA granted FROM PUBLIC;
     REVOKE ALL ON ALL FUNCTIONS IN SCHEMA granted FROM PUBLIC; ${grants.replaceAll('nodosum', schema)}`)
   const limited = poolOn(await server(), { user: 'shop' })

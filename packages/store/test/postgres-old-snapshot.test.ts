@@ -2,7 +2,7 @@
 import type { MessageToStore } from '@nodosum/kernel'
 import type pg from 'pg'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
+import { canLogIn, onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { message } from '../src/conformance/messages.ts'
 import { createPostgresTables, postgresStore } from '../src/index.ts'
 import { poolOn } from './postgres-set-up.ts'
@@ -51,7 +51,7 @@ describe.each(['the owner', 'a role that cannot read the sequence'])('for %s', (
     const { pool } = await server()
     const schema = `old_${++schemas}`
     await createPostgresTables(pool, { schema })
-    await pool.query(`CREATE ROLE ${schema} LOGIN; GRANT USAGE ON SCHEMA ${schema} TO ${schema};
+    await pool.query(`CREATE ROLE ${schema} ${canLogIn}; GRANT USAGE ON SCHEMA ${schema} TO ${schema};
       GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA ${schema} TO ${schema}`)
     await begin()
     const user = role === 'the owner' ? 'app' : schema

@@ -4,7 +4,7 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import pg from 'pg'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
+import { canLogIn, onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { message } from '../src/conformance/messages.ts'
 import { createPostgresTables, openOutbox, postgresStore, type StoreSource } from '../src/index.ts'
 import { version1Schema } from './version-1-schema.ts'
@@ -13,12 +13,7 @@ const server = onePostgres()
 const job = { application: 'mail', payload: Uint8Array.of(1) }
 
 async function newPool(options: pg.PoolConfig = {}) {
-  const pool = new pg.Pool({
-    host: (await server()).directory,
-    user: 'app',
-    database: 'postgres',
-    ...options,
-  })
+  const pool = new pg.Pool({ ...(await server()).config, ...options })
   onTestFinished(() => pool.end())
   return pool
 }
@@ -146,7 +141,7 @@ it('reports silent connections, replaces them, and recovers without a write', as
 it('works for a role without CREATE, before and after the owner migrates version 1', async () => {
   const { pool } = await server()
   await pool.query(version1Schema)
-  await pool.query(`CREATE ROLE limited LOGIN; GRANT USAGE ON SCHEMA nodosum TO limited;
+  await pool.query(`CREATE ROLE limited ${canLogIn}; GRANT USAGE ON SCHEMA nodosum TO limited;
     GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA nodosum TO limited`)
   const limited = await newPool({ user: 'limited' })
   const before = await outboxOn(postgresStore(limited), 'shop', 1)

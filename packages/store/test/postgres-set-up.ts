@@ -9,8 +9,8 @@ import { onTestFinished } from 'vitest'
 import type { PostgresServer } from '../../../tools/test-support/src/postgres-server.ts'
 import { type OpenOutboxOptions, type Outbox, openOutbox, type StoreSource } from '../src/index.ts'
 
-export function poolOn({ directory }: PostgresServer, options: pg.PoolConfig = {}): pg.Pool {
-  const pool = new pg.Pool({ host: directory, user: 'app', database: 'postgres', ...options })
+export function poolOn({ config }: PostgresServer, options: pg.PoolConfig = {}): pg.Pool {
+  const pool = new pg.Pool({ ...config, ...options })
   // A test may leave connection attempts hanging.
   onTestFinished(() => Promise.race([pool.end(), sleep(1_000)]))
   return pool

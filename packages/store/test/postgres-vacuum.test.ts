@@ -1,7 +1,11 @@
 /** What holds back vacuum, as a role without special rights sees it. */
 import pg from 'pg'
 import { beforeAll, expect, it, onTestFinished } from 'vitest'
-import { onePostgres, PostgresServer } from '../../../tools/test-support/src/postgres-server.ts'
+import {
+  canLogIn,
+  onePostgres,
+  PostgresServer,
+} from '../../../tools/test-support/src/postgres-server.ts'
 import { createPostgresTables, postgresStore } from '../src/index.ts'
 import { poolOn } from './postgres-set-up.ts'
 
@@ -9,15 +13,15 @@ const server = onePostgres()
 const snapshot = `BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 'private text'`
 
 beforeAll(async () => {
-  const { pool } = await server()
+  const { pool, config } = await server()
   await pool.query('ALTER SYSTEM SET max_prepared_transactions = 1')
   await pool.query('ALTER SYSTEM SET hot_standby_feedback = on')
   await pool.query('ALTER SYSTEM SET wal_receiver_status_interval = 1')
   await pool.query('ALTER SYSTEM SET autovacuum = off')
   await (await server()).crashAndRestart(0)
-  await pool.query('CREATE ROLE shop LOGIN; GRANT CREATE ON DATABASE postgres TO shop')
+  await pool.query(`CREATE ROLE shop ${canLogIn}; GRANT CREATE ON DATABASE postgres TO shop`)
   await pool.query('CREATE DATABASE other')
-  const client = new pg.Client({ ...pool.options, user: 'shop' })
+  const client = new pg.Client({ ...config, user: 'shop' })
   await client.connect()
   for (const schema of ['quiet', 'busy']) await createPostgresTables(client, { schema })
   await client.query(`BEGIN;
@@ -30,7 +34,7 @@ beforeAll(async () => {
 }, 60_000)
 
 async function session(sql: string, options: pg.ClientConfig = {}) {
-  const client = new pg.Client({ ...(await server()).pool.options, ...options })
+  const client = new pg.Client({ ...(await server()).config, ...options })
   await client.on('error', () => undefined).connect()
   onTestFinished(async () => {
     await client.query('ROLLBACK').catch(() => undefined)

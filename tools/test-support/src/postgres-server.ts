@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { isAbsolute, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import pg from 'pg'
 import { afterAll } from 'vitest'
@@ -23,6 +23,19 @@ const user = isRoot ? { uid: nobody, gid: nobody } : {}
 
 /** Selects another version of the server. It lacks the prefix NODOSUM_, which nodes read as options. */
 const { TEST_POSTGRES_BIN } = process.env
+
+const password = 'password-of-the-tests'
+
+/** For `CREATE ROLE name ${canLogIn}`. The role then connects with `{ ...server.config, user: name }`. */
+export const canLogIn: string = `LOGIN PASSWORD '${password}'`
+
+interface ConnectionConfig {
+  /** An IPv4 address, or the directory of a Unix socket. */
+  readonly host: string
+  readonly user: string
+  readonly password: string
+  readonly database: string
+}
 
 interface ServerOptions {
   /** A command that enters a private network namespace, where the server also listens on TCP. Needs root. */
@@ -56,6 +69,29 @@ function spawnOptions(directory: string) {
   return { ...user, cwd: directory, env: { ...process.env, HOME: directory } }
 }
 
+function createData(directory: string, { standbyOf }: ServerOptions): void {
+  const run = (program: string, args: readonly string[]): void =>
+    void execFileSync(programOf(program), ['-D', 'data', '--no-sync', ...args], {
+      ...spawnOptions(directory),
+      stdio: ['ignore', 'ignore', 'pipe'],
+    })
+  if (standbyOf) {
+    const primary = `--dbname=${standbyOf.url()}`
+    return run('pg_basebackup', [primary, '--checkpoint=fast', '--write-recovery-conf'])
+  }
+  writeServerFile(directory, 'password', [password])
+  const access = ['--auth=scram-sha-256', '--username=app', '--pwfile=password']
+  run('initdb', [...access, '--locale=C', '--encoding=UTF8'])
+}
+
+/** Writes a file that the server's user can read whatever the umask is. Returns its path. */
+function writeServerFile(directory: string, name: string, lines: readonly string[]): string {
+  const file = join(directory, name)
+  writeFileSync(file, `${lines.join('\n')}\n`)
+  if (isRoot) chownSync(file, nobody, nobody)
+  return file
+}
+
 async function startServer(directory: string, { enter }: ServerOptions): Promise<ChildProcess> {
   const data = join(directory, 'data')
   const settings = ['-c', `listen_addresses=${enter ? '*' : ''}`, '-c', 'fsync=off']
@@ -71,9 +107,14 @@ async function startServer(directory: string, { enter }: ServerOptions): Promise
   return server
 }
 
-/** A private PostgreSQL server in a temporary directory, by default reachable only through a Unix socket. */
+/**
+ * A private PostgreSQL server in a temporary directory, by default reachable only through a Unix socket.
+ * Every connection needs the password, so connect with `config` or `url()`. Do not set PGPASSWORD: `pg` falls
+ * back to it, which would hide code that loses the password.
+ */
 export class PostgresServer {
   readonly directory: string
+  readonly config: ConnectionConfig
   readonly pool: pg.Pool
   readonly #options: ServerOptions
   #server: ChildProcess
@@ -82,7 +123,8 @@ export class PostgresServer {
   private constructor(directory: string, server: ChildProcess, options: ServerOptions) {
     this.directory = directory
     this.#options = options
-    this.pool = new pg.Pool({ host: directory, user: 'app', database: 'postgres', max: 20 })
+    this.config = { host: directory, user: 'app', password, database: 'postgres' }
+    this.pool = new pg.Pool({ ...this.config, max: 20 })
     this.#server = server
   }
 
@@ -91,18 +133,18 @@ export class PostgresServer {
     chmodSync(directory, 0o755)
     if (isRoot) chownSync(directory, nobody, nobody)
     const data = join(directory, 'data')
-    const plain = ['--no-sync', '--auth=trust', '--username=app', '--locale=C', '--encoding=UTF8']
-    const copy = ['--no-sync', '--username=app', '--checkpoint=fast', '--write-recovery-conf']
-    const [program, args] = options.standbyOf
-      ? ['pg_basebackup', [...copy, `--host=${options.standbyOf.directory}`]]
-      : ['initdb', plain]
-    execFileSync(programOf(program), ['-D', data, ...args], {
-      ...spawnOptions(directory),
-      stdio: ['ignore', 'ignore', 'pipe'],
-    })
-    if (options.enter) appendFileSync(join(data, 'pg_hba.conf'), 'host all all samenet trust\n')
+    createData(directory, options)
+    if (options.enter)
+      appendFileSync(join(data, 'pg_hba.conf'), 'host all all samenet scram-sha-256\n')
     appendFileSync(join(data, 'postgresql.conf'), `max_connections = ${connectionsMax}\n`)
     return new PostgresServer(directory, await startServer(directory, options), options)
+  }
+
+  /** Returns `config` as a connection string, such as a program takes in DATABASE_URL. */
+  readonly url = (overrides: Partial<ConnectionConfig> = {}): string => {
+    const { host, user, password, database } = { ...this.config, ...overrides }
+    const address = isAbsolute(host) ? `/${database}?host=${host}` : `${host}/${database}`
+    return `postgres://${user}:${password}@${address}`
   }
 
   /** Stops the server without a checkpoint, so that it recovers from its log after `downMs`. */
@@ -130,16 +172,17 @@ export class PostgresServer {
   async #startBouncer(): Promise<{ port: number; process: ChildProcess }> {
     requirePrograms('pgbouncer')
     const port = 6_432
+    const users = writeServerFile(this.directory, 'pgbouncer.users', [`"app" "${password}"`])
     const settings = {
       ...{ unix_socket_dir: this.directory, listen_addr: '', listen_port: port },
-      ...{ auth_type: 'any', pool_mode: 'transaction' },
+      ...{ auth_type: 'scram-sha-256', auth_file: users, pool_mode: 'transaction' },
       // Smaller than the client pools, so that clients share connections.
       default_pool_size: 3,
     }
     const lines = Object.entries(settings).map(([name, value]) => `${name} = ${value}`)
-    const database = `postgres = host=${this.directory} user=app`
-    const file = join(this.directory, 'pgbouncer.ini')
-    writeFileSync(file, ['[databases]', database, '[pgbouncer]', ...lines, ''].join('\n'))
+    const database = `postgres = host=${this.directory}`
+    const sections = ['[databases]', database, '[pgbouncer]', ...lines]
+    const file = writeServerFile(this.directory, 'pgbouncer.ini', sections)
     const bouncer = spawn('pgbouncer', [file], { ...user, stdio: ['ignore', 'ignore', 'pipe'] })
     await started('PgBouncer', bouncer, 'process up')
     return { port, process: bouncer }

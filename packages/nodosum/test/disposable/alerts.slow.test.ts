@@ -19,7 +19,7 @@ const eventually = { timeout: 120_000, interval: 200 }
 const minuteMs = 5_000
 
 async function setUp(cluster: string) {
-  const database = { host: (await server()).directory, user: 'app', database: 'postgres', max: 4 }
+  const database = { ...(await server()).config, max: 4 }
   const listen = { host: '127.0.0.1', port: 0 }
   const options = { cluster, secret: generateSecret(), listen, logLevel: 'silent' } as const
   const pool = new pg.Pool(database)

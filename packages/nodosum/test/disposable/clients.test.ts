@@ -30,9 +30,9 @@ const news = contract('news', { said: topic({ payload: z.number() }) })
 const code = (name: string) => ({ code: `ERR_NODOSUM_${name}` })
 
 async function setUp(shared: Partial<NodeOptions> = {}) {
-  const { pool: owner, directory: host } = await server()
+  const { pool: owner, config } = await server()
   await owner.query('DROP SCHEMA IF EXISTS nodosum CASCADE')
-  const pool = new pg.Pool({ host, user: 'app', database: 'postgres', max: 8 })
+  const pool = new pg.Pool({ ...config, max: 8 })
   // `end` resolves before the connections have closed, and the server may stop first.
   pool.on('error', () => undefined)
   onTestFinished(() => pool.end())
@@ -47,7 +47,7 @@ async function setUp(shared: Partial<NodeOptions> = {}) {
     const applications = [shop.implement({ who: () => nodeId, tell: record, mail: record })]
     return startNode({ ...options, nodeId, applications, ...more })
   }
-  return { owner, start, handled, host, secret: options.secret }
+  return { owner, start, handled, secret: options.secret }
 }
 
 it('a client with the options of a server calls members, and is none itself', async () => {
@@ -122,14 +122,14 @@ it('without a server, a client enqueues and locks, fails other calls clearly, an
 })
 
 it('the handler of a killed client is aborted after retentionMs', async () => {
-  const { start, host, secret } = await setUp({ layers: { streams: { retentionMs: 1_000 } } })
+  const { start, secret } = await setUp({ layers: { streams: { retentionMs: 1_000 } } })
   const a = await start('a')
   const started = Promise.withResolvers<AbortSignal>()
   a.application('stock').onRequest((_, { signal }) => {
     started.resolve(signal)
     return once(signal, 'abort')
   })
-  const database = { host, user: 'app', database: 'postgres' }
+  const database = (await server()).config
   const layers = { messaging: { requestTimeoutMs: 120_000 } }
   const script = startMember({ cluster: 'test', secret, client: true, database, layers }, 'pod.ts')
   const signal = await started.promise
