@@ -1,16 +1,19 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
+import { hash, randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import {
   appendFileSync,
   chmodSync,
   chownSync,
   existsSync,
+  mkdirSync,
   mkdtempSync,
+  renameSync,
   rmSync,
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { isAbsolute, join } from 'node:path'
+import { dirname, isAbsolute, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import pg from 'pg'
 import { afterAll } from 'vitest'
@@ -81,7 +84,26 @@ function createData(directory: string, { standbyOf }: ServerOptions): void {
   }
   writeServerFile(directory, 'password', [password])
   const access = ['--auth=scram-sha-256', '--username=app', '--pwfile=password']
-  run('initdb', [...access, '--locale=C', '--encoding=UTF8'])
+  const args = [...access, '--locale=C', '--encoding=UTF8']
+  // Unpacking the result of an earlier initdb takes a fifth of its CPU time.
+  const archive = archiveFor(args)
+  if (existsSync(archive)) return void execFileSync('tar', ['-xpf', archive, '-C', directory])
+  run('initdb', args)
+  mkdirSync(dirname(archive), { recursive: true })
+  // Other test files run at the same time, and must never see half an archive.
+  const partial = `${archive}.${randomUUID()}`
+  execFileSync('tar', ['-cf', partial, '-C', directory, 'data'])
+  renameSync(partial, archive)
+}
+
+/** Names an archive after the inputs of initdb, so that a change of one never finds an outdated archive. */
+function archiveFor(args: readonly string[]): string {
+  const version = execFileSync(programOf('initdb'), ['--version'], { encoding: 'utf8' })
+  const inputs = JSON.stringify([version, args, password, process.getuid?.(), process.env.TZ])
+  return join(
+    import.meta.dirname,
+    `../../../node_modules/.cache/initdb/${hash('sha256', inputs)}.tar`,
+  )
 }
 
 /** Writes a file that the server's user can read whatever the umask is. Returns its path. */
