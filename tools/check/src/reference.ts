@@ -26,7 +26,7 @@ import { capacityPage } from './capacity-page.ts'
 import { metricsPage } from './metrics-page.ts'
 import { withOptionComments } from './option-comments.ts'
 import { profilesPage } from './profiles-page.ts'
-import { formatProblem } from './rule.ts'
+import { report } from './rule.ts'
 import { SourceTree } from './source-tree.ts'
 import { readThreats, threatsPage } from './threats.ts'
 
@@ -240,10 +240,7 @@ const pages = new Map<string, string>([
 const optionTypes = 'packages/nodosum/src/config/node-options.ts'
 pages.set(optionTypes, withOptionComments(tree.read(optionTypes), nodeOptions.reference()))
 
-for (const problem of [...api.problems, ...checkSitePages(tree, pages)]) {
-  process.stdout.write(`${formatProblem(problem)}\n`)
-  process.exitCode = 1
-}
+report([...api.problems, ...checkSitePages(tree, pages)])
 
 const isCheck = process.argv.includes('--check')
 for (const [file, text] of pages) {

@@ -19,3 +19,12 @@ export interface Rule {
 export function formatProblem({ file, line, message }: Problem): string {
   return `${file}${line === undefined ? '' : `:${line}`}: ${message}`
 }
+
+/** Prints the problems, and makes this process fail unless all of them are warnings. */
+export function report(problems: readonly Problem[]): void {
+  for (const problem of problems) {
+    const isWarning = problem.isWarning === true
+    process.stdout.write(`${isWarning ? 'warning: ' : ''}${formatProblem(problem)}\n`)
+    if (!isWarning) process.exitCode = 1
+  }
+}

@@ -27,7 +27,10 @@ function checkSize(tree: SourceTree, file: string): Problem[] {
 
 function checkExports(tree: SourceTree, file: string): Problem[] {
   if (!/^packages\/[^/]+\/src\//.test(file)) return []
-  const source = ts.createSourceFile(file, tree.read(file), ts.ScriptTarget.ES2024, true)
+  const text = tree.read(file)
+  // Parsing is the main cost, and few files have these tokens.
+  if (!/\bexport\s+(default\b|=|(type\s+)?\*)/.test(text)) return []
+  const source = ts.createSourceFile(file, text, ts.ScriptTarget.ES2024, true)
   const problems: Problem[] = []
   const report = (node: ts.Node, message: string): void => {
     const line = source.getLineAndCharacterOfPosition(node.getStart()).line + 1

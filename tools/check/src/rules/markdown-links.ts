@@ -31,12 +31,13 @@ function needsSitePages({ file, page }: Link): boolean {
 }
 
 function checkLinks(tree: SourceTree, isSelected: (link: Link) => boolean): Problem[] {
+  const anchors = new Map<string, readonly string[]>()
   return tree.files
     .filter((file) => file.endsWith('.md'))
     .flatMap((file) => linksOf(tree, file))
     .filter(isSelected)
     .flatMap((link) => {
-      const message = brokenLink(tree, link)
+      const message = brokenLink(tree, link, anchors)
       return message === undefined ? [] : [{ file: link.file, line: link.line, message }]
     })
 }
@@ -64,15 +65,23 @@ function pageAt(path: string, from: string): string | undefined {
   return path === '' ? from : posix.join(posix.dirname(from), path)
 }
 
-function brokenLink(tree: SourceTree, { file, target, page, anchor }: Link): string | undefined {
+/** @param anchors a cache by page, because thousands of links point to a few long pages */
+function brokenLink(
+  tree: SourceTree,
+  { file, target, page, anchor }: Link,
+  anchors: Map<string, readonly string[]>,
+): string | undefined {
   const exists = isSiteOnly(page) ? tree.files.includes(page) : existsSync(join(tree.root, page))
   if (!exists) return `${target} does not exist`
   if (isSiteOnly(page) && !isSiteOnly(file) && !target.startsWith(siteUrlOf(page))) {
     return `${page} is not committed; link to ${siteUrlOf(page)}`
   }
   if (anchor === undefined || !page.endsWith('.md')) return undefined
-  const titles = [...tree.read(page).matchAll(/^#+ (.*)$/gm)].map(([, title = '']) => title)
-  return anchorsOf(titles).includes(anchor) ? undefined : `${page} has no heading #${anchor}`
+  if (!anchors.has(page)) {
+    const titles = [...tree.read(page).matchAll(/^#+ (.*)$/gm)].map(([, title = '']) => title)
+    anchors.set(page, anchorsOf(titles))
+  }
+  return anchors.get(page)?.includes(anchor) ? undefined : `${page} has no heading #${anchor}`
 }
 
 /** The anchors that GitHub generates for a page's headings. Duplicates get a numeric suffix. */

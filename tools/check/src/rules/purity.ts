@@ -1,8 +1,9 @@
 import ts from 'typescript'
 import type { Problem, Rule } from '../rule.ts'
 import type { SourceTree } from '../source-tree.ts'
+import { isPure } from './pure-files.ts'
 
-/** Globals that give access to time, randomness or I/O. `lib: ES2024` alone allows some of them. */
+/** Globals that give access to time, randomness or I/O. */
 const ambient = new Set(
   (
     'Date performance setTimeout setInterval setImmediate clearTimeout clearInterval ' +
@@ -17,20 +18,10 @@ const wrappers: Readonly<Record<string, string>> = {
   'packages/kernel/src/core/utf8.ts': 'globalThis',
 }
 
-/** `core/`, `wire/` and the files that a `tsconfig.core.json` lists receive bytes and time only as arguments. */
+/** Pure files receive bytes and time only as arguments. */
 export const purity: Rule = {
   name: 'purity of core/ and wire/',
-  check: (tree) =>
-    tree.packageSources
-      .filter((file) => /^packages\/[^/]+\/src\/(core|wire)\//.test(file) || isListed(tree, file))
-      .flatMap((file) => checkFile(tree, file)),
-}
-
-/** A package that is grouped by feature lists its pure files one by one. */
-function isListed(tree: SourceTree, file: string): boolean {
-  const [, name, ...path] = file.split('/')
-  const config = `packages/${name}/tsconfig.core.json`
-  return tree.files.includes(config) && tree.read(config).includes(`"${path.join('/')}"`)
+  check: (tree) => tree.files.filter(isPure).flatMap((file) => checkFile(tree, file)),
 }
 
 function checkFile(tree: SourceTree, file: string): Problem[] {
@@ -57,10 +48,12 @@ function ambientUse(node: ts.Node): string | undefined {
     const isRandom = text === 'random' && ts.isIdentifier(owner) && owner.text === 'Math'
     return isRandom ? 'Math.random' : undefined
   }
-  if (!ambient.has(text)) return undefined
-  if (ts.isBindingElement(parent) && parent.propertyName === node) return undefined
-  // The name of a property or of a declaration is not a use of the global.
-  const isName =
-    'name' in parent && parent.name === node && !ts.isShorthandPropertyAssignment(parent)
-  return isName ? undefined : text
+  return ambient.has(text) && isReference(node) ? text : undefined
+}
+
+/** The name of a property or of a declaration is not a use of the global with that name. */
+export function isReference(node: ts.Identifier): boolean {
+  const { parent } = node
+  if ('propertyName' in parent && parent.propertyName === node) return false
+  return !('name' in parent && parent.name === node) || ts.isShorthandPropertyAssignment(parent)
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { coreTsconfig } from '../../src/rules/core-tsconfig.ts'
 import { purity } from '../../src/rules/purity.ts'
+import { withoutNode } from '../../src/rules/without-node.ts'
 import { problemsOf } from '../fixture-tree.ts'
 
 const core = 'packages/membership/src/core/probe.ts'
@@ -37,48 +37,43 @@ describe('purity of core/ and wire/', () => {
     expect(problemsOf(purity, { 'packages/membership/src/wire/a.ts': text })).toHaveLength(1)
   })
 
-  it('also checks the single files that tsconfig.core.json lists', () => {
+  it('also checks the listed files of messaging', () => {
     const text = 'export const now = () => Date.now()\n'
     const files = {
-      'packages/messaging/tsconfig.core.json': '{ "include": ["src/send/a.ts"] }',
-      'packages/messaging/src/send/a.ts': text,
+      'packages/messaging/src/base/limit.ts': text,
       'packages/messaging/src/send/b.ts': text,
     }
-    expect(problemsOf(purity, files)).toEqual([expect.stringContaining('send/a.ts:1 ')])
+    expect(problemsOf(purity, files)).toEqual([expect.stringContaining('base/limit.ts:1 ')])
   })
 })
 
-describe('core/ and wire/ in tsconfig.core.json', () => {
-  const config = (text: object): Record<string, string> => ({
-    'packages/membership/package.json': '{}',
-    'packages/membership/tsconfig.core.json': JSON.stringify(text),
-    [core]: 'export const a = 1\n',
-    'packages/membership/src/wire/packet.ts': 'export const b = 1\n',
-  })
-  const pure = { types: [], lib: ['ES2024'], noEmit: true }
-
-  it('passes when every file is included and Node.js types are off', () => {
-    const files = config({ compilerOptions: pure, include: ['src/core', 'src/wire'] })
-    expect(problemsOf(coreTsconfig, files)).toEqual([])
-  })
-
-  it('names a file that is not included', () => {
-    const files = config({ compilerOptions: pure, include: ['src/core'] })
-    expect(problemsOf(coreTsconfig, files)).toEqual([
-      expect.stringContaining('packages/membership/src/wire/packet.ts is not included'),
-    ])
+describe('no Node.js in pure code', () => {
+  it('finds its modules, globals and types', () => {
+    const lines = [
+      "import { readFileSync } from 'node:fs'",
+      "export { connect } from 'net'",
+      "export const load = () => import('node:os')",
+      "export type Socket = import('node:net').Socket",
+      'export const encoder = new TextEncoder()',
+      'export type Timer = NodeJS.Timeout',
+      'export const folder = import.meta.dirname',
+    ]
+    expect(problemsOf(withoutNode, { [core]: lines.join('\n') })).toEqual(
+      lines.map((_, at) => expect.stringContaining(`${core}:${at + 1} `)),
+    )
   })
 
-  it('rejects Node.js and DOM types', () => {
-    const include = ['src/core', 'src/wire']
-    const node = config({ compilerOptions: { ...pure, types: ['node'] }, include })
-    expect(problemsOf(coreTsconfig, node)).toEqual([expect.stringContaining('"types"')])
-    const browser = config({ compilerOptions: { ...pure, lib: ['ES2024', 'DOM'] }, include })
-    expect(problemsOf(coreTsconfig, browser)).toEqual([expect.stringContaining('"lib"')])
+  it('checks the files that a pure file imports, and no others', () => {
+    const files = {
+      'packages/messaging/src/base/limit.ts': "import './imported.ts'",
+      'packages/messaging/src/base/imported.ts': "import 'node:fs'",
+      'packages/messaging/src/base/other.ts': "import 'node:fs'",
+    }
+    expect(problemsOf(withoutNode, files)).toEqual([expect.stringContaining('imported.ts:1 ')])
   })
 
-  it('reports a missing tsconfig.core.json', () => {
-    const files = { 'packages/membership/package.json': '{}', [core]: 'export const a = 1\n' }
-    expect(problemsOf(coreTsconfig, files)).toEqual([expect.stringContaining('missing')])
+  it('accepts the globals of ECMAScript, and names that the file declares', () => {
+    const text = "type Event = { URL: 'net' }\nexport const events = new Map<string, Event>()"
+    expect(problemsOf(withoutNode, { [core]: text })).toEqual([])
   })
 })
