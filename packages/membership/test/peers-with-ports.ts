@@ -1,4 +1,5 @@
 import type { PortAnswer } from '../src/core/member.ts'
+import type { MembershipCoreOptions } from '../src/core/membership-core.ts'
 import type { MembershipOptions } from '../src/options.ts'
 import { recordOf, ScriptedPeers } from './scripted-peers.ts'
 
@@ -7,8 +8,8 @@ export class PeersWithPorts extends ScriptedPeers {
   readonly answers: Map<string, PortAnswer> = new Map()
   readonly checked: string[] = []
 
-  constructor(options: Partial<MembershipOptions> = {}) {
-    super(options, { handles: ['checkPort'] })
+  constructor(options: Partial<MembershipOptions> = {}, more: Partial<MembershipCoreOptions> = {}) {
+    super(options, { handles: ['checkPort'], ...more })
   }
 
   override join(...ids: readonly string[]): void {

@@ -1,0 +1,59 @@
+import { describe, expect, it } from 'vitest'
+import { PeersWithPorts } from './peers-with-ports.ts'
+import { bootOf, recordOf, stateOf } from './scripted-peers.ts'
+
+const answering = ['b', 'c']
+
+function fail(peers: PeersWithPorts): void {
+  peers.say('b', { kind: 'gossip' }, stateOf('a', 'failed', { counter: 1 }))
+  peers.run(1_500, { answering })
+  expect(peers.stateOf('a')).toBe('failed')
+}
+
+/** Each lets `a` fail with one kind of evidence that its process has ended. */
+const endings: Readonly<Record<string, (peers: PeersWithPorts) => void>> = {
+  'whose port keeps refusing connections'(peers) {
+    peers.answers.set('a', 'refused')
+    fail(peers)
+  },
+  'that was draining'(peers) {
+    peers.say('a', { kind: 'gossip' }, stateOf('a', 'draining', { counter: 1 }))
+    fail(peers)
+  },
+  'whose address another member has taken'(peers) {
+    fail(peers)
+    const addresses = [{ host: 'a', udpPort: 1, tcpPort: 2 }]
+    peers.say('c', { kind: 'gossip' }, recordOf('c', { addresses }))
+  },
+}
+
+describe.each(Object.entries(endings))('a failed member %s', (_, end) => {
+  /** Returns what is known of `a` after eight more seconds, which is too soon for its row to count as abandoned. */
+  function observe({ isRenewing }: { isRenewing: boolean }) {
+    const peers = new PeersWithPorts({}, { handles: ['checkPort', 'departure'] })
+    peers.join('a', 'b')
+    peers.run(10_000, { answering: ['a', 'b'] })
+    peers.answers.set('a', 'silent')
+    end(peers)
+    const endedMs = peers.nowMs
+    for (let second = 0; second < 8; second++) {
+      peers.run(1_000, { answering })
+      const atMs = peers.nowMs
+      const row = { nodeId: 'a', bootId: bootOf('a'), host: 'a', isMember: true, renewedMs: atMs }
+      if (isRenewing) peers.core.registryRead(atMs, { atMs, unbrokenSinceMs: 0, rows: [row] })
+    }
+    const lost = peers.core.lost(peers.nowMs).find(({ nodeId }) => nodeId === 'a')
+    return { lost, endedMs, nowMs: peers.nowMs }
+  }
+
+  it('is gone for good', () => {
+    const { lost, endedMs } = observe({ isRenewing: false })
+    expect(lost?.isGone).toBe(true)
+    expect(lost?.mayRunUntilMs).toBeLessThanOrEqual(endedMs)
+  })
+
+  it('may still be running while it renews its row in the table of nodes', () => {
+    const { lost, nowMs } = observe({ isRenewing: true })
+    expect(lost).toMatchObject({ isGone: false, mayHaveRunApart: true, mayRunUntilMs: nowMs })
+  })
+})
