@@ -1,4 +1,4 @@
-import type { Mutant } from './instrument.ts'
+import type { Mutant } from './stryker.ts'
 import { TestThread } from './test-thread.ts'
 
 /** A `static` mutant is in code that runs only on import, before it can be switched on. */
