@@ -1,13 +1,13 @@
 import { parseArgs } from 'node:util'
 import { closestKey } from '@nodosum/kernel/options'
+import { nodesMax as stackNodesMax, nodesMin as stackNodesMin } from './cluster/run-cluster.ts'
+import type { ClusterCommand } from './cluster-command.ts'
+import { clusterScenarios } from './cluster-scenarios.ts'
 import { gates } from './gates.ts'
 import type { RoutingCommand } from './routing/routing-command.ts'
 import { routingScenarios } from './routing/routing-scenarios.ts'
 import { scenarios } from './scenarios/all.ts'
 import { type SessionScenario, sessionScenarios } from './sessions/session-scenarios.ts'
-import { nodesMax as stackNodesMax, nodesMin as stackNodesMin } from './stack/run-stack.ts'
-import type { StackCommand } from './stack/stack-command.ts'
-import { wholeScenarios } from './stack/whole-scenarios.ts'
 import type { Scenario } from './step.ts'
 
 /** A parsed command line. */
@@ -29,7 +29,7 @@ export type Command =
       readonly seeds: { readonly first: number; readonly last: number }
       readonly json: boolean
     }
-  | ({ readonly kind: 'stack' } & StackCommand)
+  | ({ readonly kind: 'stack' } & ClusterCommand)
   | ({ readonly kind: 'routing' } & RoutingCommand)
   | {
       readonly kind: 'run'
@@ -106,14 +106,14 @@ export function parseCommandLine(args: readonly string[]): Command {
     return { kind: 'sessions', scenario: ofSessions, seeds, json: flags.json }
   }
   const repeat = flags.repeat === undefined ? 1 : number('--repeat', flags.repeat, 2, 10_000)
-  const ofStack = wholeScenarios.get(flags.scenario ?? '')
-  if (ofStack !== undefined) {
-    refuse(flags, ofStack.name, ['keep', 'print'])
+  const ofCluster = clusterScenarios.get(flags.scenario ?? '')
+  if (ofCluster !== undefined) {
+    refuse(flags, ofCluster.name, ['keep', 'print'])
     const nodes =
       flags.nodes === undefined
         ? null
         : number('--nodes', flags.nodes, stackNodesMin, stackNodesMax)
-    return { kind: 'stack', scenario: ofStack, nodes, seeds, repeat, json: flags.json }
+    return { kind: 'stack', scenario: ofCluster, nodes, seeds, repeat, json: flags.json }
   }
   const ofRouting = routingScenarios.get(flags.scenario ?? '')
   if (ofRouting !== undefined) {
@@ -171,7 +171,7 @@ function scenarioOf(name: string | undefined): Scenario {
   const close = closestKey(name, [
     ...scenarios.keys(),
     ...sessionScenarios.keys(),
-    ...wholeScenarios.keys(),
+    ...clusterScenarios.keys(),
     ...routingScenarios.keys(),
   ])
   const hint = close === undefined ? 'see --list' : `did you mean '${close}'?`

@@ -2,6 +2,7 @@
 import { machine } from '../save-record.ts'
 import { reportBugSearch } from './bug-search.ts'
 import { churnBugs } from './churn/churn-bugs.ts'
+import { formatClusterList, simulateCluster } from './cluster-command.ts'
 import { type Command, parseCommandLine, UsageError, usage } from './command-line.ts'
 import { formatGates, measureGates } from './gates.ts'
 import { formatBugSearch, searchPlantedBugs } from './planted-bugs.ts'
@@ -13,7 +14,6 @@ import { sessionBugs } from './sessions/session-bugs.ts'
 import { formatSessionList, simulateSessions } from './sessions/session-command.ts'
 import { shrinkFailure } from './shrink.ts'
 import { stackBugs } from './stack/stack-bugs.ts'
-import { formatStackList, simulateStack } from './stack/stack-command.ts'
 import { isRemovable } from './step.ts'
 import { storedBugs } from './stored/stored-bugs.ts'
 
@@ -30,14 +30,14 @@ async function main(args: readonly string[]): Promise<number> {
   if (command.kind === 'help') say(usage)
   else if (command.kind === 'list') {
     say(
-      [formatScenarioList(), formatSessionList(), formatStackList(), formatRoutingList()].join(
+      [formatScenarioList(), formatSessionList(), formatClusterList(), formatRoutingList()].join(
         '\n',
       ),
     )
   } else if (command.kind === 'gates') return gates(command)
   else if (command.kind === 'planted-bugs') return await bugs(command)
   else if (command.kind === 'sessions') return await simulateSessions(command, say)
-  else if (command.kind === 'stack') return await simulateStack(command, say)
+  else if (command.kind === 'stack') return await simulateCluster(command, say)
   else if (command.kind === 'routing') return await simulateRouting(command, say)
   else if (command.print) printSteps(command)
   else return simulate(command)

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { plantedChurnBugs } from '../../src/simulate/churn/churn-bugs.ts'
-import { runChurn } from '../../src/simulate/churn/churn-scenarios.ts'
+import { runCluster } from '../../src/simulate/cluster/run-cluster.ts'
+import { scenarioOf } from '../../src/simulate/cluster-scenarios.ts'
 
 const restarts = ['fault drain', 'fault join']
 const outages = ['fault kill', 'fault pause', 'fault partition', 'fault one-way partition']
@@ -26,7 +27,7 @@ describe('topics and state per key on simulated time', { timeout: 300_000 }, () 
   it.each(cases)('meet their guarantees: %s', async (name, seeds, events) => {
     const seen: string[] = []
     for (const seed of seeds) {
-      const result = await runChurn(name, seed)
+      const result = await runCluster(scenarioOf(name), seed)
       expect(result).toMatchObject({ seed, outcome: 'ok', violations: [] })
       seen.push(...Object.keys(result.metrics))
     }
@@ -36,8 +37,8 @@ describe('topics and state per key on simulated time', { timeout: 300_000 }, () 
   it.each(['topics-swarm', 'state-swarm'])(
     'give the same run for the same seed: %s',
     async (name) => {
-      const { traceHash } = await runChurn(name, 1, { nodes: 3 })
-      expect(await runChurn(name, 1, { nodes: 3 })).toMatchObject({ traceHash })
+      const { traceHash } = await runCluster(scenarioOf(name), 1, { nodes: 3 })
+      expect(await runCluster(scenarioOf(name), 1, { nodes: 3 })).toMatchObject({ traceHash })
     },
   )
 
@@ -47,7 +48,7 @@ describe('topics and state per key on simulated time', { timeout: 300_000 }, () 
     // Any timing change alters a seed's run, so the known seed may stop detecting its bug.
     for (let seed = knownSeed; seed <= knownSeed + 10 && !broken.includes(breaks); seed += 1) {
       const repair = plant()
-      const { violations } = await runChurn(name, seed).finally(repair)
+      const { violations } = await runCluster(scenarioOf(name), seed).finally(repair)
       broken.push(...violations.map(({ invariant }) => invariant))
     }
     expect(broken).toContain(breaks)

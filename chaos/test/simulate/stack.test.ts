@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import { sized } from '../../../tools/test-support/src/test-mode.ts'
 import { searchBugs } from '../../src/simulate/bug-search.ts'
-import { runStack } from '../../src/simulate/stack/run-stack.ts'
+import { runCluster } from '../../src/simulate/cluster/run-cluster.ts'
+import { scenarioOf } from '../../src/simulate/cluster-scenarios.ts'
 import { stackBugs } from '../../src/simulate/stack/stack-bugs.ts'
-import { type StackScenario, stackScenarios } from '../../src/simulate/stack/stack-scenarios.ts'
+import { stackScenarios } from '../../src/simulate/stack/stack-scenarios.ts'
 
 /** Events that must occur in these seeds; otherwise the scenario tests nothing. */
 const happens: Readonly<Record<string, readonly string[]>> = {
@@ -15,17 +16,11 @@ const happens: Readonly<Record<string, readonly string[]>> = {
   'stack-swarm': ['fault kill', 'fault break', 'fault pause', 'told replied'],
 }
 
-function scenarioOf(name: string): StackScenario {
-  const scenario = stackScenarios.get(name)
-  if (scenario === undefined) throw new Error(`unknown scenario ${name}`)
-  return scenario
-}
-
 describe('the whole stack on simulated time', () => {
-  it.each([...stackScenarios.keys()])('meets its guarantees: %s', async (name) => {
+  it.each(stackScenarios.map(({ name }) => name))('meets its guarantees: %s', async (name) => {
     const total: Record<string, number> = {}
     for (let seed = 1; seed <= sized({ short: 2, long: 3 }); seed += 1) {
-      const result = await runStack(scenarioOf(name), seed)
+      const result = await runCluster(scenarioOf(name), seed)
       expect(result).toMatchObject({ seed, outcome: 'ok', violations: [] })
       for (const [what, count] of Object.entries(result.metrics)) {
         total[what] = (total[what] ?? 0) + count
@@ -37,16 +32,16 @@ describe('the whole stack on simulated time', () => {
 
   it('gives a message one id, even when two nodes dial each other simultaneously', async () => {
     // One node adopts the other's session id while messages are in flight.
-    const result = await runStack(scenarioOf('stack-swarm'), 984)
+    const result = await runCluster(scenarioOf('stack-swarm'), 984)
     expect(result).toMatchObject({ outcome: 'ok', violations: [] })
   })
 
   it('is deterministic for a given seed, and accepts an explicit node count', async () => {
     const swarm = scenarioOf('stack-swarm')
-    const one = await runStack(swarm, 7)
-    const again = await runStack(swarm, 7, { nodes: one.nodes })
+    const one = await runCluster(swarm, 7)
+    const again = await runCluster(swarm, 7, { nodes: one.nodes })
     expect({ ...again, wallMs: 0 }).toEqual({ ...one, wallMs: 0 })
-    const other = await runStack(swarm, 7, { nodes: one.nodes === 3 ? 4 : 3 })
+    const other = await runCluster(swarm, 7, { nodes: one.nodes === 3 ? 4 : 3 })
     expect(other.traceHash).not.toBe(one.traceHash)
   })
 })

@@ -2,10 +2,11 @@ import { seededRandom } from '@nodosum/kernel'
 import { describe, expect, it } from 'vitest'
 import { storeConformanceTests } from '../../../packages/store/src/conformance/index.ts'
 import { searchBugs } from '../../src/simulate/bug-search.ts'
-import { simulateStored } from '../../src/simulate/stored/simulate-stored.ts'
+import { runCluster } from '../../src/simulate/cluster/run-cluster.ts'
+import { scenarioOf } from '../../src/simulate/cluster-scenarios.ts'
 import { SimulatedDisk } from '../../src/simulate/stored/simulated-store.ts'
 import { storedBugs } from '../../src/simulate/stored/stored-bugs.ts'
-import { type StoredScenario, storedScenarios } from '../../src/simulate/stored/stored-scenarios.ts'
+import { storedScenarios } from '../../src/simulate/stored/stored-scenarios.ts'
 
 /** Events that must occur in these seeds; otherwise the scenario tests nothing. */
 const happens: Readonly<Record<string, readonly string[]>> = {
@@ -14,18 +15,12 @@ const happens: Readonly<Record<string, readonly string[]>> = {
   'stored-swarm': ['killed processes', 'partitions', 'full disks', 'refused', 'drained nodes'],
 }
 
-function scenarioOf(name: string): StoredScenario {
-  const scenario = storedScenarios.get(name)
-  if (scenario === undefined) throw new Error(`unknown scenario ${name}`)
-  return scenario
-}
-
 describe('stored messages on simulated time', () => {
-  it.each([...storedScenarios.keys()])('meet their guarantees: %s', async (name) => {
+  it.each(storedScenarios.map(({ name }) => name))('meet their guarantees: %s', async (name) => {
     const total: Record<string, number> = {}
     // Together, these seeds cover every fault.
     for (const seed of [12, 13, 14, 15]) {
-      const result = await simulateStored(scenarioOf(name), seed)
+      const result = await runCluster(scenarioOf(name), seed)
       expect(result).toMatchObject({ seed, outcome: 'ok', violations: [] })
       for (const [what, count] of Object.entries(result.metrics)) {
         total[what] = (total[what] ?? 0) + count
@@ -36,13 +31,13 @@ describe('stored messages on simulated time', () => {
   })
 
   it('use up no attempt when their receiver closes while a session with it is opening', async () => {
-    const result = await simulateStored(scenarioOf('stored-drain'), 82, { nodes: 3 })
+    const result = await runCluster(scenarioOf('stored-drain'), 82, { nodes: 3 })
     expect(result).toMatchObject({ outcome: 'ok', violations: [] })
   })
 
   it('are deterministic for a given seed', async () => {
-    const one = await simulateStored(scenarioOf('stored-swarm'), 7)
-    const again = await simulateStored(scenarioOf('stored-swarm'), 7, { nodes: one.nodes })
+    const one = await runCluster(scenarioOf('stored-swarm'), 7)
+    const again = await runCluster(scenarioOf('stored-swarm'), 7, { nodes: one.nodes })
     expect({ ...again, wallMs: 0 }).toEqual({ ...one, wallMs: 0 })
   })
 })

@@ -10,8 +10,8 @@ import { HandlerSubscription } from '../../../../packages/messaging/src/topics/h
 import { KeyIndex } from '../../../../packages/messaging/src/topics/key-index.ts'
 import type { Delivery } from '../../../../packages/messaging/src/topics/subscription.ts'
 import type { BugSearch } from '../bug-search.ts'
-import type { StackResult } from '../stack/run-to-completion.ts'
-import { runChurn } from './churn-scenarios.ts'
+import { type ClusterResult, runCluster } from '../cluster/run-cluster.ts'
+import { scenarioOf } from '../cluster-scenarios.ts'
 
 interface ChurnBug extends PlantedBug {
   /** The invariant that must detect the bug. */
@@ -154,12 +154,12 @@ export const plantedChurnBugs: readonly ChurnBug[] = [
   },
 ]
 
-export const churnBugs: BugSearch<StackResult> = {
+export const churnBugs: BugSearch<ClusterResult> = {
   bugs: plantedChurnBugs,
   places: Object.fromEntries(plantedChurnBugs.map(({ name, place }) => [name, place])),
   elsewhere: 'topics-swarm',
   seedsMax: 50,
-  run: runChurn,
+  run: (name, seed) => runCluster(scenarioOf(name), seed),
 }
 
 function deliverInstead(

@@ -1,20 +1,7 @@
-import { type Random, seededRandom } from '@nodosum/kernel'
-import { nodesMax, nodesMin } from '../stack/run-stack.ts'
-import { runToCompletion, type StackResult } from '../stack/run-to-completion.ts'
-import { qualityOf } from '../stack/stack-limits.ts'
-import { ChurnCluster, type ChurnFault } from './churn-cluster.ts'
+import type { ChurnFault, ChurnScenario } from './churn-rounds.ts'
 import { LimitWorkload } from './limit-workload.ts'
-import { RunLog } from './run-log.ts'
 import { StateWorkload } from './state-workload.ts'
 import { TopicWorkload } from './topic-workload.ts'
-import type { Workload } from './workload.ts'
-
-interface ChurnScenario {
-  readonly name: string
-  readonly summary: string
-  readonly faults: readonly ChurnFault[]
-  readonly workload: (log: RunLog, toss: () => boolean) => Workload
-}
 
 const orderly: readonly ChurnFault[] = [
   'break',
@@ -115,31 +102,3 @@ export const churnScenarios: readonly ChurnScenario[] = [
     workload: (log) => new LimitWorkload(log, { isOrderly: false }),
   },
 ]
-
-/** Runs one scenario with one seed; the same seed and number of nodes give the same run. */
-export async function runChurn(
-  name: string,
-  seed: number,
-  { nodes = null }: { readonly nodes?: number | null } = {},
-): Promise<StackResult> {
-  const scenario = churnScenarios.find((one) => one.name === name)
-  if (scenario === undefined) throw new Error(`unknown scenario ${name}`)
-  const random = seededRandom(`${name} ${seed}`)
-  const count = nodes ?? random.stream('nodes').integer(nodesMin, nodesMax)
-  const settings: Random = random.stream('settings')
-  const toss = (): boolean => settings.integer(0, 1) === 0
-  let nowMs = (): number => 0
-  const log = new RunLog(() => nowMs())
-  const cluster = new ChurnCluster({
-    seed: `${name} ${seed}`,
-    nodes: count,
-    faults: scenario.faults,
-    quality: qualityOf(toss(), settings),
-    random,
-    log,
-    workload: scenario.workload(log, toss),
-  })
-  nowMs = () => cluster.nowMs()
-  const run = { name, seed, nodes: count }
-  return await runToCompletion(run, cluster, { verdict: log, trace: log.trace }, () => cluster.go())
-}

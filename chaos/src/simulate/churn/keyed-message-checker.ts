@@ -1,8 +1,8 @@
-import type { ChurnProcess } from './churn-process.ts'
-import type { RunLog } from './run-log.ts'
+import type { RunLog } from '../cluster/run-log.ts'
+import type { SimulatedProcess } from '../cluster/simulated-process.ts'
 
 interface Sent {
-  readonly from: ChurnProcess
+  readonly from: SimulatedProcess
   readonly key: string
   isAccepted: boolean
   stage: 'sent' | 'started' | 'applied'
@@ -22,7 +22,7 @@ export class KeyedMessageChecker {
   }
 
   /** Returns the id of a new message. */
-  sent(from: ChurnProcess, key: string): number {
+  sent(from: SimulatedProcess, key: string): number {
     const id = this.#log.record('messages', `${key} from ${from.name}`)
     this.#messages.set(id, { from, key, isAccepted: false, stage: 'sent' })
     return id
@@ -32,7 +32,7 @@ export class KeyedMessageChecker {
     this.#get(id).isAccepted = true
   }
 
-  started(id: number, process: ChurnProcess): void {
+  started(id: number, process: SimulatedProcess): void {
     const message = this.#get(id)
     const flow = `${message.key} from ${message.from.name}`
     const words = `message ${id} for ${flow} on ${process.name}`

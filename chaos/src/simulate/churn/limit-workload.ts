@@ -5,9 +5,10 @@ import {
   type ExpressStore,
 } from '../../../../packages/adapters/src/express-rate-limit.ts'
 import { useClusterClock } from '../../../../packages/adapters/test/cluster-clock.ts'
-import type { ChurnProcess } from './churn-process.ts'
-import type { RunLog } from './run-log.ts'
-import { remainingProblem, type Workload } from './workload.ts'
+import type { RunLog } from '../cluster/run-log.ts'
+import type { SimulatedCluster } from '../cluster/simulated-cluster.ts'
+import type { SimulatedProcess } from '../cluster/simulated-process.ts'
+import type { Workload } from './workload.ts'
 
 const keys = Array.from({ length: 8 }, (_, index) => `k${index}`)
 const limit = 3
@@ -32,7 +33,7 @@ interface Server {
 export class LimitWorkload implements Workload {
   readonly #log: RunLog
   readonly #isOrderly: boolean
-  readonly #servers = new Map<ChurnProcess, Server>()
+  readonly #servers = new Map<SimulatedProcess, Server>()
   /** The hits of each key of `api` since its reset. */
   readonly #hits = new Map<string, { sent: number; confirmed: number }>()
   #restoreClock: (() => void) | null = null
@@ -48,7 +49,7 @@ export class LimitWorkload implements Workload {
     return {}
   }
 
-  started(process: ChurnProcess, node: Node, cluster: TestCluster): void {
+  started(process: SimulatedProcess, node: Node, cluster: TestCluster): void {
     this.#restoreClock ??= useClusterClock(cluster)
     const open = (name: string, windowMs: number) => {
       const onFallback = (): number => this.#log.record('fallbacks', `${name} on ${process.name}`)
@@ -74,7 +75,7 @@ export class LimitWorkload implements Workload {
     this.#restoreClock?.()
   }
 
-  step(process: ChurnProcess): void {
+  step(process: SimulatedProcess): void {
     const server = this.#serverOf(process)
     const key = process.random.pick(keys) as string
     server.pending += 1
@@ -85,29 +86,23 @@ export class LimitWorkload implements Workload {
     ]).finally(() => server.pending--)
   }
 
-  async audit(cluster: TestCluster, running: readonly ChurnProcess[]): Promise<void> {
-    const expect = async (invariant: string, problem: () => string | null): Promise<void> => {
-      const remaining = await remainingProblem(cluster, problem)
-      if (remaining !== null) this.#log.violated(invariant, remaining)
-    }
-    await expect(
+  async audit(cluster: SimulatedCluster, running: readonly SimulatedProcess[]): Promise<void> {
+    await cluster.eventually(
       'every hit is answered',
       () => running.find((one) => this.#serverOf(one).pending > 0)?.name ?? null,
     )
     // A hit that has timed out may still arrive while its request is open.
-    if (!this.#isOrderly) await cluster.advance(20_000)
-    await expect('expired counters are removed', () => {
-      const sizes = running.map(
-        ({ id }) => cluster.node(id).metrics().state['rate-limits']?.entries ?? 0,
-      )
+    if (!this.#isOrderly) await cluster.testCluster.advance(20_000)
+    await cluster.eventually('expired counters are removed', () => {
+      const sizes = running.map(({ node }) => node.metrics().state['rate-limits']?.entries ?? 0)
       return sizes.some((size) => size > 2 * keys.length)
         ? `the tables hold ${sizes.join(', ')}`
         : null
     })
-    await cluster.run(this.#checkAndReset(running), { withinMs: 120_000 })
+    await cluster.testCluster.run(this.#checkAndReset(running), { withinMs: 120_000 })
   }
 
-  async #checkAndReset(running: readonly ChurnProcess[]): Promise<void> {
+  async #checkAndReset(running: readonly SimulatedProcess[]): Promise<void> {
     for (const process of running) {
       const server = this.#serverOf(process)
       const check = async (key: string): Promise<void> => {
@@ -117,7 +112,7 @@ export class LimitWorkload implements Workload {
       await Promise.all(keys.map(check))
       server.isWitness = true
     }
-    const { api } = this.#serverOf(running[0] as ChurnProcess)
+    const { api } = this.#serverOf(running[0] as SimulatedProcess)
     const reset =
       ++this.#audits % 2 === 0 ? api.resetAll() : Promise.all(keys.map((key) => api.resetKey(key)))
     try {
@@ -132,7 +127,7 @@ export class LimitWorkload implements Workload {
     await running[0]?.wait(3_000)
   }
 
-  async #logIn(process: ChurnProcess, key: string): Promise<number> {
+  async #logIn(process: SimulatedProcess, key: string): Promise<number> {
     const server = this.#serverOf(process)
     const { totalHits } = await server.login.increment(key)
     if (server.isWitness && process.isUp) {
@@ -143,7 +138,7 @@ export class LimitWorkload implements Workload {
     return totalHits
   }
 
-  async #count(process: ChurnProcess, key: string): Promise<void> {
+  async #count(process: SimulatedProcess, key: string): Promise<void> {
     const hits = this.#hits.get(key) ?? { sent: 0, confirmed: 0 }
     const { confirmed } = hits
     this.#hits.set(key, hits)
@@ -168,7 +163,7 @@ export class LimitWorkload implements Workload {
     this.#log.record('rejections', error.message)
   }
 
-  #serverOf(process: ChurnProcess): Server {
+  #serverOf(process: SimulatedProcess): Server {
     return this.#servers.get(process) as Server
   }
 }

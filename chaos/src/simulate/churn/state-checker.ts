@@ -1,5 +1,5 @@
-import type { ChurnProcess } from './churn-process.ts'
-import type { RunLog } from './run-log.ts'
+import type { RunLog } from '../cluster/run-log.ts'
+import type { SimulatedProcess } from '../cluster/simulated-process.ts'
 
 /** The value of a key. Its numbers are positions in the run's log. */
 export interface Copy {
@@ -12,7 +12,7 @@ export interface Copy {
 
 interface Update {
   readonly id: number
-  readonly process: ChurnProcess
+  readonly process: SimulatedProcess
   readonly pausesBefore: number
   isRunning: boolean
   confirmedAt: number | null
@@ -30,7 +30,7 @@ export class StateChecker {
   }
 
   /** Checks the copy that a callback has received. The caller clears `isRunning` when it returns. */
-  started(process: ChurnProcess, key: string, copy: Copy): Update {
+  started(process: SimulatedProcess, key: string, copy: Copy): Update {
     const log = this.#log
     const id = log.record('uses', `${key} on ${process.name} after ${copy.updates.at(-1)}`)
     const updates = this.#updates.get(key) ?? []
@@ -75,7 +75,7 @@ export class StateChecker {
   }
 
   /** No node can stop a callback on a peer that is paused or unreachable. */
-  #excludes({ process, pausesBefore }: Update, next: ChurnProcess): boolean {
+  #excludes({ process, pausesBefore }: Update, next: SimulatedProcess): boolean {
     if (process === next) return true
     return !process.isKilled && process.pauses === pausesBefore && this.#log.partitionedAt === null
   }

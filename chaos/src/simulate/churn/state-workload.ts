@@ -1,12 +1,13 @@
 import { contract, isNodosumError, message, type Node, ownerOf, request } from 'nodosum'
 import { keyedState } from 'nodosum/state'
-import type { TestCluster, TestNodeOptions } from 'nodosum/testing'
+import type { TestNodeOptions } from 'nodosum/testing'
 import { z } from 'zod'
-import type { ChurnProcess } from './churn-process.ts'
+import type { RunLog } from '../cluster/run-log.ts'
+import type { SimulatedCluster } from '../cluster/simulated-cluster.ts'
+import type { SimulatedProcess } from '../cluster/simulated-process.ts'
 import { KeyedMessageChecker } from './keyed-message-checker.ts'
-import type { RunLog } from './run-log.ts'
 import { type Copy, StateChecker } from './state-checker.ts'
-import { remainingProblem, type Workload } from './workload.ts'
+import type { Workload } from './workload.ts'
 
 const lists = contract('lists', {
   append: request({ input: z.string(), output: z.number() }),
@@ -46,7 +47,7 @@ export class StateWorkload implements Workload {
     log.record('runs', JSON.stringify(settings))
   }
 
-  options(process: ChurnProcess): TestNodeOptions {
+  options(process: SimulatedProcess): TestNodeOptions {
     const { handsOver, entriesMax = keys.length } = this.#settings
     const state = keyedState<Copy>({
       load: (key) => this.#load(process, key),
@@ -78,7 +79,7 @@ export class StateWorkload implements Workload {
     return { applications: [implementation] }
   }
 
-  step(process: ChurnProcess, node: Node): void {
+  step(process: SimulatedProcess, node: Node): void {
     const key = process.random.pick(keys) as string
     // A node that closes right after a send cannot reroute it.
     const isOneWay = process.phase === 'running' && process.random.integer(0, 2) === 0
@@ -86,22 +87,20 @@ export class StateWorkload implements Workload {
       void (isOneWay ? this.#send(process, node, key) : this.#append(node, key))
   }
 
-  async audit(cluster: TestCluster, running: readonly ChurnProcess[]): Promise<void> {
+  async audit(cluster: SimulatedCluster, running: readonly SimulatedProcess[]): Promise<void> {
     const unserved = new Set(keys)
-    const node = cluster.node((running[0] as ChurnProcess).id)
-    const problem = await remainingProblem(cluster, () => {
+    const { node } = running[0] as SimulatedProcess
+    await cluster.eventually('every key is served after the faults', () => {
       if (this.#pending > 0) return `${this.#pending} calls are pending`
       for (const key of unserved) {
         void this.#append(node, key).then((isConfirmed) => isConfirmed && unserved.delete(key))
       }
       return unserved.size > 0 ? `calls fail for ${[...unserved].join(', ')}` : null
     })
-    if (problem !== null) this.#log.violated('every key is served after the faults', problem)
-    const missing = await remainingProblem(cluster, () => this.#messages.missing())
-    if (missing !== null) this.#log.violated('every accepted message is applied', missing)
+    await cluster.eventually('every accepted message is applied', () => this.#messages.missing())
   }
 
-  async #send(process: ChurnProcess, node: Node, key: string): Promise<void> {
+  async #send(process: SimulatedProcess, node: Node, key: string): Promise<void> {
     const id = this.#messages.sent(process, key)
     try {
       await node.send(lists.note, { key, id }, { to: ownerOf(key) })
@@ -129,13 +128,13 @@ export class StateWorkload implements Workload {
     }
   }
 
-  #load(process: ChurnProcess, key: string): Copy | Promise<Copy> {
+  #load(process: SimulatedProcess, key: string): Copy | Promise<Copy> {
     const loadedAt = this.#log.record('loads', `${key} on ${process.name}`)
     const copy = { loadedAt, updates: [...(this.#database.get(key) ?? [])] }
     return afterLatency(process, () => copy)
   }
 
-  #update(process: ChurnProcess, key: string, copy: Copy): number | Promise<number> {
+  #update(process: SimulatedProcess, key: string, copy: Copy): number | Promise<number> {
     if (process.isKilled) return 0
     const { lifetimeMs } = this.#settings
     if (lifetimeMs !== undefined) {
@@ -155,7 +154,10 @@ export class StateWorkload implements Workload {
 }
 
 /** Runs `finish` synchronously, soon, or late enough for ownership to move meanwhile. */
-function afterLatency<Value>(process: ChurnProcess, finish: () => Value): Value | Promise<Value> {
+function afterLatency<Value>(
+  process: SimulatedProcess,
+  finish: () => Value,
+): Value | Promise<Value> {
   const maxMs = process.random.pick([0, 0, 0, 20, 20, 20, 20, 600]) as number
   return maxMs === 0 ? finish() : process.wait(process.random.integer(1, maxMs)).then(finish)
 }

@@ -1,5 +1,5 @@
-import type { ChurnProcess } from './churn-process.ts'
-import type { RunLog } from './run-log.ts'
+import type { RunLog } from '../cluster/run-log.ts'
+import type { SimulatedProcess } from '../cluster/simulated-process.ts'
 
 /** A topic and a key, which is partial for a subscription. */
 export interface Address {
@@ -11,19 +11,19 @@ export interface Publication extends Address {
   /** The position of the call in the run's log. */
   readonly id: number
   readonly atMs: number
-  readonly process: ChurnProcess
+  readonly process: SimulatedProcess
   readonly includeSelf: boolean
   outcome: 'pending' | 'accepted' | 'rejected'
 }
 
 export interface Subscriber extends Address {
   readonly name: string
-  readonly process: ChurnProcess
+  readonly process: SimulatedProcess
   /** Publications since `subscribe` resolved, without a delivery or a later gap. */
   readonly owed: Set<Publication>
   readonly received: Set<number>
-  readonly firstFrom: Map<ChurnProcess, number>
-  readonly lastFrom: Map<ChurnProcess, number>
+  readonly firstFrom: Map<SimulatedProcess, number>
+  readonly lastFrom: Map<SimulatedProcess, number>
   isResolved: boolean
   closedMs: number
 }
@@ -45,7 +45,7 @@ export class TopicChecker {
     this.#isLossless = isLossless
   }
 
-  subscribing(process: ChurnProcess, address: Address): Subscriber {
+  subscribing(process: SimulatedProcess, address: Address): Subscriber {
     const name = `s${this.#subscribers.length}@${process.name}`
     this.#log.record('subscribes', `${name} ${JSON.stringify(address)}`)
     const subscriber: Subscriber = {
@@ -73,7 +73,7 @@ export class TopicChecker {
     subscriber.closedMs = this.#log.nowMs()
   }
 
-  publishing(process: ChurnProcess, address: Address, includeSelf: boolean): Publication {
+  publishing(process: SimulatedProcess, address: Address, includeSelf: boolean): Publication {
     const id = this.#log.record('publishes', `${process.name} ${JSON.stringify(address)}`)
     const atMs = this.#log.nowMs()
     const publication: Publication = {

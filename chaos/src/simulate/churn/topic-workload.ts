@@ -1,10 +1,11 @@
 import { contract, isNodosumError, type Node, topic } from 'nodosum'
-import type { TestCluster, TestNodeOptions } from 'nodosum/testing'
+import type { TestNodeOptions } from 'nodosum/testing'
 import { z } from 'zod'
-import type { ChurnProcess } from './churn-process.ts'
-import type { RunLog } from './run-log.ts'
+import type { RunLog } from '../cluster/run-log.ts'
+import type { SimulatedCluster } from '../cluster/simulated-cluster.ts'
+import type { SimulatedProcess } from '../cluster/simulated-process.ts'
 import { type Publication, TopicChecker } from './topic-checker.ts'
-import { remainingProblem, type Workload } from './workload.ts'
+import type { Workload } from './workload.ts'
 
 const payload = z.object({ id: z.number(), padding: z.instanceof(Uint8Array).optional() })
 const roomTopic = () => topic({ key: ['tenant', 'room'], payload })
@@ -41,8 +42,8 @@ export class TopicWorkload implements Workload {
   readonly #log: RunLog
   readonly #settings: TopicSettings
   readonly #checker: TopicChecker
-  readonly #clients = new Map<ChurnProcess, Client>()
-  readonly #pending = new Set<{ readonly process: ChurnProcess; readonly call: string }>()
+  readonly #clients = new Map<SimulatedProcess, Client>()
+  readonly #pending = new Set<{ readonly process: SimulatedProcess; readonly call: string }>()
 
   constructor(log: RunLog, settings: TopicSettings) {
     this.#log = log
@@ -51,7 +52,7 @@ export class TopicWorkload implements Workload {
     log.record('runs', JSON.stringify(settings))
   }
 
-  options(process: ChurnProcess): TestNodeOptions {
+  options(process: SimulatedProcess): TestNodeOptions {
     this.#clients.set(process, {
       idleSteps: process.random.pick([0, 0, 0, 20]) as number,
       subscribes: process.random.integer(0, 4) > 0,
@@ -70,7 +71,7 @@ export class TopicWorkload implements Workload {
     return { layers: { streams, messaging } }
   }
 
-  step(process: ChurnProcess, node: Node): void {
+  step(process: SimulatedProcess, node: Node): void {
     const client = this.#clients.get(process) as Client
     if (this.#settings.isLossless) return this.#burst(process, node, client)
     if (client.idleSteps-- > 0) return
@@ -96,10 +97,9 @@ export class TopicWorkload implements Workload {
     }
   }
 
-  async audit(cluster: TestCluster, running: readonly ChurnProcess[]): Promise<void> {
+  async audit(cluster: SimulatedCluster, running: readonly SimulatedProcess[]): Promise<void> {
     const eventually = async (invariant: string, problem: () => string | null): Promise<void> => {
-      const remaining = this.#log.hasFailed ? null : await remainingProblem(cluster, problem)
-      if (remaining !== null) this.#log.violated(invariant, remaining)
+      if (!this.#log.hasFailed) await cluster.eventually(invariant, problem)
     }
     await eventually('every call settles', () => {
       const pending = [...this.#pending].find(({ process }) => !process.isKilled)
@@ -117,7 +117,7 @@ export class TopicWorkload implements Workload {
       if (cluster.nowMs() >= nextProbeMs) {
         nextProbeMs = cluster.nowMs() + 7_000
         probes = running.flatMap((process) =>
-          topicNames.map((name) => this.#publish(process, cluster.node(process.id), name, false)),
+          topicNames.map((name) => this.#publish(process, process.node, name, false)),
         )
       }
       return this.#checker.undelivered(probes)
@@ -126,7 +126,7 @@ export class TopicWorkload implements Workload {
   }
 
   /** Now and then publishes more than a lane takes, so that the rest waits in the publisher's queue. */
-  #burst(process: ChurnProcess, node: Node, client: Client): void {
+  #burst(process: SimulatedProcess, node: Node, client: Client): void {
     if (!client.hasSubscribed) void this.#subscribe(process, node, 'said', {})
     client.hasSubscribed = true
     const count = process.random.integer(0, 30) === 0 ? 40 : process.random.integer(0, 1)
@@ -134,7 +134,7 @@ export class TopicWorkload implements Workload {
   }
 
   async #subscribe(
-    process: ChurnProcess,
+    process: SimulatedProcess,
     node: Node,
     name: TopicName,
     key: Record<string, string>,
@@ -157,7 +157,7 @@ export class TopicWorkload implements Workload {
     })
   }
 
-  #publish(process: ChurnProcess, node: Node, name: TopicName, isLarge: boolean): Publication {
+  #publish(process: SimulatedProcess, node: Node, name: TopicName, isLarge: boolean): Publication {
     const key = drawKey(process)
     const includeSelf = process.random.integer(0, 4) > 0
     const publication = this.#checker.publishing(process, { topic: name, key }, includeSelf)
@@ -169,7 +169,11 @@ export class TopicWorkload implements Workload {
     return publication
   }
 
-  async #attempt(process: ChurnProcess, call: string, run: () => Promise<void>): Promise<boolean> {
+  async #attempt(
+    process: SimulatedProcess,
+    call: string,
+    run: () => Promise<void>,
+  ): Promise<boolean> {
     const pending = { process, call }
     this.#pending.add(pending)
     try {
@@ -186,6 +190,6 @@ export class TopicWorkload implements Workload {
   }
 }
 
-function drawKey({ random }: ChurnProcess): { tenant: string; room: string } {
+function drawKey({ random }: SimulatedProcess): { tenant: string; room: string } {
   return { tenant: random.pick(keyParts) as string, room: random.pick(keyParts) as string }
 }

@@ -1,25 +1,16 @@
 import type { Node } from 'nodosum'
 import type { TestCluster, TestNodeOptions } from 'nodosum/testing'
-import type { ChurnProcess } from './churn-process.ts'
+import type { SimulatedCluster } from '../cluster/simulated-cluster.ts'
+import type { SimulatedProcess } from '../cluster/simulated-process.ts'
 
-/** An application with its checker, run by a `ChurnCluster`. */
+/** An application with its checker, run by `ChurnRounds`. */
 export interface Workload {
-  options(process: ChurnProcess): TestNodeOptions
+  options(process: SimulatedProcess): TestNodeOptions
   /** Sets up what needs a running node, before its first step. */
-  started?(process: ChurnProcess, node: Node, cluster: TestCluster): void
+  started?(process: SimulatedProcess, node: Node, cluster: TestCluster): void
   close?(): void
   /** Makes a few random calls, without waiting for them. */
-  step(process: ChurnProcess, node: Node): void
+  step(process: SimulatedProcess, node: Node): void
   /** Checks a round, once its faults have ended and membership has converged. */
-  audit(cluster: TestCluster, running: readonly ChurnProcess[]): Promise<void>
-}
-
-/** Advances time until `problem` returns null. Returns the problem that remains after two minutes. */
-export async function remainingProblem(
-  cluster: TestCluster,
-  problem: () => string | null,
-): Promise<string | null> {
-  const deadlineMs = cluster.nowMs() + 120_000
-  while (problem() !== null && cluster.nowMs() < deadlineMs) await cluster.advance(250)
-  return problem()
+  audit(cluster: SimulatedCluster, running: readonly SimulatedProcess[]): Promise<void>
 }

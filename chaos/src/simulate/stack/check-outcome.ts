@@ -17,7 +17,7 @@ const full: ReadonlySet<string> = new Set(
 export function checkOutcome(checker: OutcomeChecker, call: Call): void {
   const { answer, process, askedMs, timeoutMs, way } = call
   if (answer === null) return
-  const nowMs = checker.terms.nowMs()
+  const nowMs = checker.log.nowMs()
   const tookMs = nowMs - askedMs
   const words = describe(call, `${answer} after ${Math.round(tookMs)} ms of ${timeoutMs}`)
   const stoodStill = process.isPaused || process.resumedMs >= askedMs

@@ -1,15 +1,14 @@
 import { plantedBugs as ofMessaging } from '../../../../packages/messaging/test/planted-bugs.ts'
 import { plantedBugs as ofFacade } from '../../../../packages/nodosum/test/planted-bugs.ts'
 import type { BugSearch } from '../bug-search.ts'
-import { runStack } from './run-stack.ts'
-import type { StackResult } from './run-to-completion.ts'
-import { type StackScenario, stackScenarios } from './stack-scenarios.ts'
+import { type ClusterResult, runCluster } from '../cluster/run-cluster.ts'
+import { scenarioOf } from '../cluster-scenarios.ts'
 
-export const stackBugs: BugSearch<StackResult> = {
+export const stackBugs: BugSearch<ClusterResult> = {
   bugs: [...ofMessaging, ...ofFacade],
   elsewhere: 'stack-swarm',
   seedsMax: 50,
-  run: (name, seed) => runStack(stackScenarios.get(name) as StackScenario, seed),
+  run: (name, seed) => runCluster(scenarioOf(name), seed),
   places: {
     'confirms-what-it-sent': ['stack-quiet', 1],
     'calls-lost-ones-delivered': ['stack-restarts', 1],

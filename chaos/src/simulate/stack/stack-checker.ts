@@ -1,4 +1,6 @@
 import { neverRan, neverTaken } from '../../delivery/outcome-codes.ts'
+import type { RunLog } from '../cluster/run-log.ts'
+import type { SimulatedProcess } from '../cluster/simulated-process.ts'
 import { checkOutcome } from './check-outcome.ts'
 import {
   type Asked,
@@ -11,7 +13,6 @@ import {
   type Start,
   startsOf,
 } from './stack-records.ts'
-import { ViolationLog } from './violation-log.ts'
 
 /** Context that a handler receives with its job. */
 export interface HandlerContext {
@@ -34,7 +35,8 @@ export interface HandlerProgress {
 const cancelsWithinMs = 100
 
 /** Records calls, their outcomes and handler starts at the public API, and checks each as it is recorded. */
-export class StackChecker extends ViolationLog {
+export class StackChecker {
+  readonly log: RunLog
   readonly terms: StackTerms
   readonly processes: StackProcess[] = []
   readonly #calls = new Map<string, Call>()
@@ -49,34 +51,31 @@ export class StackChecker extends ViolationLog {
   /** Nodes that have had a process killed or closed. */
   readonly touched = new Set<string>()
 
-  constructor(terms: StackTerms) {
-    super(() => terms.nowMs())
+  constructor(log: RunLog, terms: StackTerms) {
+    this.log = log
     this.terms = terms
   }
 
-  /** Records a process start. */
-  begin(node: string): StackProcess {
-    const boot = this.processes.filter((one) => one.node === node).length + 1
-    const process: StackProcess = {
-      name: `${node}#${boot}`,
-      node,
-      boot,
-      calls: [],
-      pending: new Map(),
-      undelivered: new Map(),
-      running: new Map(),
-      state: 'running',
-      isPaused: false,
-      resumedMs: 0,
-    }
+  violated(invariant: string, detail: string): void {
+    this.log.violated(invariant, detail)
+  }
+
+  /** Adds empty records to a new process. */
+  begin(started: SimulatedProcess): StackProcess {
+    const records = { calls: [], pending: new Map(), undelivered: new Map(), running: new Map() }
+    const process = Object.assign(started, records)
     this.processes.push(process)
     return process
+  }
+
+  latest(id: string): StackProcess {
+    return this.processes.findLast((process) => process.id === id) as StackProcess
   }
 
   /** Records a call. Must precede the real call, so that nothing arrives unrecorded. */
   asked(process: StackProcess, asked: Asked): Call {
     const number = process.calls.length
-    const askedMs = this.terms.nowMs()
+    const askedMs = this.log.nowMs()
     const call: Call = {
       ...asked,
       process,
@@ -96,7 +95,7 @@ export class StackChecker extends ViolationLog {
 
   /** Records that the caller cancelled. */
   cancelled(call: Call): void {
-    if (call.answer === null) call.cancelledMs = this.terms.nowMs()
+    if (call.answer === null) call.cancelledMs = this.log.nowMs()
   }
 
   /**
@@ -146,13 +145,13 @@ export class StackChecker extends ViolationLog {
     const start: Start = {
       messageId: meeting.messageId,
       at: process,
-      startedMs: terms.nowMs(),
+      startedMs: this.log.nowMs(),
       ended: null,
       isAborted: false,
     }
     const unseen: HandlerProgress = { aborted: () => undefined, ended: () => undefined }
     // Ignore the activity of a killed process.
-    if (process.state === 'killed') return unseen
+    if (process.isKilled) return unseen
     const call = this.#calls.get(id)
     if (call === undefined) {
       this.violated('no phantom messages', `${process.name} received ${id}, which was never sent`)
@@ -160,7 +159,7 @@ export class StackChecker extends ViolationLog {
     }
     this.#note(call, `started at ${process.name}`)
     this.#checkStart(call, process, meeting)
-    copyOf(call, process.node).starts.push(start)
+    copyOf(call, process.id).starts.push(start)
     const key = `${meeting.application} ${meeting.kind}`
     const running = (process.running.get(key) ?? 0) + 1
     process.running.set(key, running)
@@ -177,7 +176,7 @@ export class StackChecker extends ViolationLog {
         start.ended = how
         process.running.set(key, (process.running.get(key) ?? 0) - 1)
         this.#note(call, `${how} at ${process.name}`)
-        const gaveUpMs = terms.nowMs() - (call.cancelledMs ?? Number.POSITIVE_INFINITY)
+        const gaveUpMs = this.log.nowMs() - (call.cancelledMs ?? Number.POSITIVE_INFINITY)
         const mustHear = meeting.kind === 'request' && terms.isCalm
         if (mustHear && gaveUpMs > cancelsWithinMs && !start.isAborted) {
           const words = describe(call, `${how} at ${process.name} ${gaveUpMs} ms later`)
@@ -191,12 +190,12 @@ export class StackChecker extends ViolationLog {
     process: StackProcess,
     told: { messageId: string; application: string; to: string; code: string },
   ): void {
-    if (process.state === 'killed') return
+    if (process.isKilled) return
     const { messageId, application, to, code } = told
     const words = `${process.name} to ${to}: ${messageId} ${code}`
     if (process.undelivered.has(messageId)) this.violated('every message has one outcome', words)
     process.undelivered.set(messageId, { application, to, code })
-    this.terms.trace.text(words)
+    this.log.trace.text(words)
     if (neverRan.has(code) && this.hasStarted(messageId)) {
       this.violated('a message reported as rejected never ran', words)
     }
@@ -211,22 +210,22 @@ export class StackChecker extends ViolationLog {
 
   /** Whether a session with these nodes may have ended. */
   mayBeUnknown(process: StackProcess, nodes: readonly string[] | null): boolean {
-    if (this.terms.sessionsMayEnd || this.touched.has(process.node)) return true
+    if (this.terms.sessionsMayEnd || this.touched.has(process.id)) return true
     return nodes === null ? this.touched.size > 0 : nodes.some((node) => this.touched.has(node))
   }
 
   #checkStart(call: Call, process: StackProcess, meeting: HandlerContext): void {
     const { application, lane, from, messageId, key } = meeting
     const words = describe(call, `started at ${process.name}`)
-    const isForIt = call.to === null || call.to.includes(process.node)
+    const isForIt = call.to === null || call.to.includes(process.id)
     const isSame =
       application === call.application && (call.way === 'request' || lane === call.lane)
-    if (!isForIt || !isSame || from !== call.process.node) {
+    if (!isForIt || !isSame || from !== call.process.id) {
       this.violated('everything arrives where it was sent', `${words} as ${application}/${lane}`)
     }
     if (key !== call.key)
       this.violated('the routing key reaches the handler', `${words} with the key ${key}`)
-    if (process.state === 'drained' || process.state === 'closed') {
+    if (process.drainReport?.complete === true || process.phase === 'closed') {
       this.violated('a drained node starts nothing', words)
     }
     if (this.#messageIds.has(messageId)) {
@@ -234,7 +233,7 @@ export class StackChecker extends ViolationLog {
     }
     this.#messageIds.add(messageId)
     const before = startsOf(call)
-    const here = before.filter(({ at }) => at.node === process.node)
+    const here = before.filter(({ at }) => at.id === process.id)
     const mayRepeat = call.way === 'request' && call.isIdempotent
     const repeated = call.way === 'request' ? before : here
     if (!mayRepeat && repeated.length > 0) {
@@ -274,8 +273,8 @@ export class StackChecker extends ViolationLog {
   }
 
   #note(call: Call, what: string): void {
-    this.terms.trace.number(this.terms.nowMs())
-    this.terms.trace.text(`${call.job.id} ${what}`)
+    this.log.trace.number(this.log.nowMs())
+    this.log.trace.text(`${call.job.id} ${what}`)
   }
 }
 

@@ -1,6 +1,6 @@
-import type { ApplicationMetrics, Node } from 'nodosum'
+import type { ApplicationMetrics } from 'nodosum'
 import type { StackChecker } from './stack-checker.ts'
-import { messageApplications, requestApplication } from './stack-node.ts'
+import { messageApplications, requestApplication } from './stack-handlers.ts'
 import { type Call, countedOf, type StackProcess, startsOf } from './stack-records.ts'
 
 /** Counter values that the checker expects for one application of a process. */
@@ -17,15 +17,15 @@ interface Expected {
 }
 
 /** No node misbehaves here, so no fault or load may cause a ban. */
-export function checkBans(checker: StackChecker, process: StackProcess, node: Node): void {
-  for (const { nodeId, reason } of node.bans.list()) {
+export function checkBans(checker: StackChecker, process: StackProcess): void {
+  for (const { nodeId, reason } of process.node.bans.list()) {
     checker.violated('no honest node is banned', `${process.name} banned ${nodeId}: ${reason}`)
   }
 }
 
 /** Checks that the node's counters match the checker; valid at any time. */
-export function checkCounters(checker: StackChecker, process: StackProcess, node: Node): void {
-  const { applications } = node.metrics()
+export function checkCounters(checker: StackChecker, process: StackProcess): void {
+  const { applications } = process.node.metrics()
   const violated = (application: string, words: string, counters: ApplicationMetrics): void =>
     checker.violated(
       'the counters agree with the checker',
@@ -107,8 +107,8 @@ export function checkAnswered(checker: StackChecker): void {
 }
 
 /** Checks that everything this process accepted has completed. */
-export function checkIdle(checker: StackChecker, process: StackProcess, node: Node): void {
-  for (const [application, { inFlight }] of Object.entries(node.metrics().applications)) {
+export function checkIdle(checker: StackChecker, process: StackProcess): void {
+  for (const [application, { inFlight }] of Object.entries(process.node.metrics().applications)) {
     if (inFlight === 0) continue
     const words = `${inFlight} of ${application} in flight at ${process.name}`
     checker.violated('nothing is in flight at rest', words)
@@ -162,7 +162,7 @@ export function checkOwners(checker: StackChecker, calls: readonly Call[]): void
   const owners = new Map<string, Set<string>>()
   for (const call of calls) {
     const nodes = owners.get(call.key ?? '') ?? new Set<string>()
-    for (const { at } of startsOf(call)) nodes.add(at.node)
+    for (const { at } of startsOf(call)) nodes.add(at.id)
     owners.set(call.key ?? '', nodes)
   }
   for (const [key, nodes] of owners) {

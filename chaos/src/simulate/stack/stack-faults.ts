@@ -72,3 +72,7 @@ export function drawFaults(
   every(faults.drainsEveryMs, (atMs) => void all.push({ atMs, kind: 'drain', node: node() }))
   return all.sort((a, b) => a.atMs - b.atMs)
 }
+
+export function isCalm({ drainsInTurn, unreliableNetwork, ...every }: StackFaults): boolean {
+  return !drainsInTurn && !unreliableNetwork && Object.values(every).every((ms) => ms === null)
+}

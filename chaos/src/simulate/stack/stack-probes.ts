@@ -2,8 +2,7 @@ import { ownerOf, type Target } from 'nodosum'
 import { codeOf } from './call-results.ts'
 import { checkReply } from './check-outcome.ts'
 import type { StackChecker } from './stack-checker.ts'
-import type { StackNode } from './stack-node.ts'
-import type { Call } from './stack-records.ts'
+import type { Call, StackProcess } from './stack-records.ts'
 
 const probeTimeoutMs = 5_000
 /** Keys whose owners are compared. */
@@ -12,11 +11,11 @@ const keys = ['key 1', 'key 2', 'key 3', 'key 4']
 /** Sends one request between every pair of nodes; all must succeed. */
 export async function askAll(
   checker: StackChecker,
-  nodes: readonly StackNode[],
+  nodes: readonly StackProcess[],
   application: string,
 ): Promise<void> {
   const asked = nodes.flatMap((from) =>
-    nodes.map(({ process: { node } }) => ask(checker, from, application, node, node, null)),
+    nodes.map(({ id }) => ask(checker, from, application, id, id, null)),
   )
   await Promise.all(asked.map(({ done }) => done))
 }
@@ -24,7 +23,7 @@ export async function askAll(
 /** Sends a request from every node to the owner of each key. */
 export function askOwners(
   checker: StackChecker,
-  nodes: readonly StackNode[],
+  nodes: readonly StackProcess[],
   application: string,
 ): { readonly calls: readonly Call[]; readonly done: Promise<void> } {
   const asked = nodes.flatMap((from) =>
@@ -36,21 +35,20 @@ export function askOwners(
 
 function ask(
   checker: StackChecker,
-  from: StackNode,
+  from: StackProcess,
   application: string,
   target: Target,
   to: string | null,
   key: string | null,
 ): { readonly call: Call; readonly done: Promise<void> } {
-  const { process } = from
-  const call = checker.asked(process, {
+  const call = checker.asked(from, {
     way: 'request',
     application,
     lane: 'requests',
     to: to === null ? null : [to],
     key,
     job: {
-      id: `${process.name}.probe ${process.calls.length} ${key ?? to}`,
+      id: `${from.name}.probe ${from.calls.length} ${key ?? to}`,
       work: 0,
       fails: 0,
       pad: '',

@@ -1,4 +1,5 @@
-import type { TraceHash } from '@nodosum/testkit'
+import type { RunLog } from '../cluster/run-log.ts'
+import type { SimulatedProcess } from '../cluster/simulated-process.ts'
 
 /** Kind of call. */
 export type CallKind = 'fire' | 'try' | 'received' | 'handled' | 'broadcast' | 'request' | 'stream'
@@ -74,21 +75,14 @@ export interface UndeliveredReport {
   readonly code: string
 }
 
-/** One process of a node; each restart creates a new one. */
-export interface StackProcess {
-  readonly name: string
-  readonly node: string
-  readonly boot: number
+/** A process with the records that the checker keeps of it. */
+export interface StackProcess extends SimulatedProcess {
   readonly calls: Call[]
   /** Pending calls, by application. */
   readonly pending: Map<string, number>
   readonly undelivered: Map<string, UndeliveredReport>
   /** Running handlers, by application and kind. */
   readonly running: Map<string, number>
-  state: 'running' | 'draining' | 'drained' | 'closing' | 'closed' | 'killed'
-  isPaused: boolean
-  /** When the process last resumed from a pause. */
-  resumedMs: number
 }
 
 /** Returns the copy for one node, creating it when it is first accepted or started. */
@@ -134,8 +128,6 @@ export function describe(call: Call, what: string): string {
 
 /** Conditions of a run that the checks depend on. */
 export interface StackTerms {
-  readonly nowMs: () => number
-  readonly trace: TraceHash
   /** Whether the run has no faults. */
   readonly isCalm: boolean
   /** Whether the queues never fill up. */
@@ -150,6 +142,7 @@ export interface StackTerms {
 
 /** The subset of `StackChecker` needed to check an outcome. */
 export interface OutcomeChecker {
+  readonly log: RunLog
   readonly terms: StackTerms
   violated(invariant: string, detail: string): void
   /** Whether a session with these nodes may have ended. */

@@ -85,7 +85,7 @@ function scenario(name: string, summary: string, given: Given = {}): StackScenar
   }
 }
 
-const allScenarios: readonly StackScenario[] = [
+export const stackScenarios: readonly StackScenario[] = [
   scenario('quiet', 'calls of every kind, without faults'),
   scenario('overload', 'load exceeds the capacity of handlers, queues and windows', {
     limits: 'small',
@@ -121,8 +121,3 @@ const allScenarios: readonly StackScenario[] = [
     },
   }),
 ]
-
-/** Full-stack scenarios by name. */
-export const stackScenarios: ReadonlyMap<string, StackScenario> = new Map(
-  allScenarios.map((each) => [each.name, each]),
-)

@@ -4,8 +4,8 @@ import { codeOf, failedOf, takeStream } from './call-results.ts'
 import { checkReply } from './check-outcome.ts'
 import type { StackChecker } from './stack-checker.ts'
 import { desk, shop } from './stack-contracts.ts'
-import { requestApplication, type StackNode } from './stack-node.ts'
-import type { Asked, Call, Job } from './stack-records.ts'
+import { requestApplication } from './stack-handlers.ts'
+import type { Asked, Call, Job, StackProcess } from './stack-records.ts'
 import type { StackTraffic } from './stack-scenarios.ts'
 
 /** Timeout that exceeds any queueing delay. */
@@ -23,18 +23,17 @@ interface CallTarget {
 
 /** Generates the workload of one process from its seed. */
 export class Traffic {
-  readonly #from: StackNode
+  readonly #from: StackProcess
   readonly #checker: StackChecker
   readonly #random: Random
   readonly #ids: readonly string[]
   readonly #traffic: StackTraffic
   /** Whether a failed request is retried once. */
   readonly #retries: boolean
-  #isOver = false
   #number = 0
 
   constructor(parts: {
-    from: StackNode
+    from: StackProcess
     checker: StackChecker
     random: Random
     ids: readonly string[]
@@ -49,18 +48,15 @@ export class Traffic {
     this.#retries = parts.retries
   }
 
-  begin(): void {
+  /** Makes calls until the signal aborts or the process stops serving. */
+  begin(signal: AbortSignal): void {
     this.#from.after(this.#random.integer(0, this.#traffic.pauseMaxMs), () => {
-      if (this.#isOver || !this.#from.isServing) return
+      if (signal.aborted || !this.#from.isServing) return
       // Send the whole burst in one event loop turn, to expose reordering.
       const burst = this.#random.integer(1, this.#traffic.burstMax)
       for (let count = 0; count < burst; count += 1) this.#call()
-      this.begin()
+      this.begin(signal)
     })
-  }
-
-  end(): void {
-    this.#isOver = true
   }
 
   #call(): void {
@@ -206,12 +202,12 @@ export class Traffic {
     const work = hangs ? this.#random.integer(500, 3_000) : this.#random.integer(1, workMaxMs)
     this.#number += 1
     const job: Job = {
-      id: `${this.#from.process.name}.${this.#number}`,
+      id: `${this.#from.name}.${this.#number}`,
       work: isSync ? 0 : work,
       fails: this.#oneOf(throwsOneOf) ? 1 : 0,
       pad: this.#random.integer(0, 19) === 0 ? 'x'.repeat(this.#random.integer(0, 30_000)) : '',
     }
-    return this.#checker.asked(this.#from.process, {
+    return this.#checker.asked(this.#from, {
       isIdempotent: false,
       ...rest,
       job,

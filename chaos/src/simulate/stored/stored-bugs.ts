@@ -5,10 +5,9 @@ import { Outbox } from '../../../../packages/jobs/src/engine/outbox.ts'
 import { Lane } from '../../../../packages/messaging/src/application/lane.ts'
 import { HandledMessages } from '../../../../packages/messaging/src/environment/handled-messages.ts'
 import type { BugSearch } from '../bug-search.ts'
-import type { StackResult } from '../stack/run-to-completion.ts'
-import { simulateStored } from './simulate-stored.ts'
+import { type ClusterResult, runCluster } from '../cluster/run-cluster.ts'
+import { scenarioOf } from '../cluster-scenarios.ts'
 import { SimulatedStore } from './simulated-store.ts'
-import { type StoredScenario, storedScenarios } from './stored-scenarios.ts'
 
 /** Changes the delivery result that the outbox sees. */
 function wrongEnd(wrong: (error: unknown) => void): () => void {
@@ -120,11 +119,11 @@ const bugs: readonly PlantedBug[] = [
   },
 ]
 
-export const storedBugs: BugSearch<StackResult> = {
+export const storedBugs: BugSearch<ClusterResult> = {
   bugs,
   elsewhere: 'stored-swarm',
   seedsMax: 100,
-  run: (name, seed) => simulateStored(storedScenarios.get(name) as StoredScenario, seed),
+  run: (name, seed) => runCluster(scenarioOf(name), seed),
   places: {
     'accepts-before-the-disk': ['stored-crashes', 1],
     'forgets-what-fails': ['stored-crashes', 1],

@@ -1,6 +1,6 @@
-import type { TraceHash } from '@nodosum/testkit'
 import type { DeadLetter, MessageContext } from 'nodosum'
-import { ViolationLog } from '../stack/violation-log.ts'
+import type { RunLog } from '../cluster/run-log.ts'
+import type { SimulatedProcess } from '../cluster/simulated-process.ts'
 
 /** A test message, which also determines its handler's behaviour. */
 export interface Order {
@@ -23,16 +23,9 @@ export interface Terms {
   readonly expiresMs: number
 }
 
-/** One process of a node. */
-export interface StoredProcess {
-  readonly name: string
-  readonly node: string
-  state: 'running' | 'leaving' | 'closed' | 'killed'
-}
-
 /** One run of a handler. */
 export interface Run {
-  readonly process: StoredProcess
+  readonly process: SimulatedProcess
   ended: 'done' | 'threw' | null
 }
 
@@ -45,32 +38,16 @@ interface Sent {
 }
 
 /** Records accepted messages and handler runs at the public API. Ignores the activity of killed processes. */
-export class StoredChecker extends ViolationLog {
-  readonly processes: StoredProcess[] = []
+export class StoredChecker {
   readonly #sent = new Map<string, Sent>()
-  readonly #trace: TraceHash
-  readonly #wallMs: () => number
+  readonly #log: RunLog
   /** Whether no process is ever drained or closed gracefully. */
   readonly #countsExactly: boolean
   repeated = 0
 
-  constructor(parts: {
-    nowMs: () => number
-    wallMs: () => number
-    trace: TraceHash
-    countsExactly: boolean
-  }) {
-    super(parts.nowMs)
-    this.#trace = parts.trace
-    this.#wallMs = parts.wallMs
-    this.#countsExactly = parts.countsExactly
-  }
-
-  begin(node: string): StoredProcess {
-    const boot = this.processes.filter((one) => one.node === node).length + 1
-    const process: StoredProcess = { name: `${node}#${boot}`, node, state: 'running' }
-    this.processes.push(process)
-    return process
+  constructor(log: RunLog, countsExactly: boolean) {
+    this.#log = log
+    this.#countsExactly = countsExactly
   }
 
   /** Records a send. Must precede the real call. */
@@ -79,46 +56,46 @@ export class StoredChecker extends ViolationLog {
   }
 
   /** Records the outcome reported to a live process. */
-  told(process: StoredProcess, { id }: Order, answer: 'accepted' | 'refused'): void {
+  told(process: SimulatedProcess, { id }: Order, answer: 'accepted' | 'refused'): void {
     const sent = this.#sent.get(id)
-    if (sent === undefined || process.state === 'killed') return
+    if (sent === undefined || process.isKilled) return
     sent.answer = answer
-    this.#trace.text(`${id} ${answer}`)
+    this.#log.trace.text(`${id} ${answer}`)
     if (answer === 'refused' && sent.runs.length > 0) {
-      this.violated('a rejected message is never handled', id)
+      this.#log.violated('a rejected message is never handled', id)
     }
   }
 
-  started(process: StoredProcess, order: Order, { redelivered }: MessageContext): Run {
+  started(process: SimulatedProcess, order: Order, { redelivered }: MessageContext): Run {
     const run: Run = { process, ended: null }
     const sent = this.#sent.get(order.id)
-    if (process.state === 'killed') return run
+    if (process.isKilled) return run
     if (sent === undefined) {
-      this.violated('no phantom messages', order.id)
+      this.#log.violated('no phantom messages', order.id)
       return run
     }
     const { runs, terms, answer } = sent
     const words = `${order.id} on ${process.name}, after ${JSON.stringify(runs)}`
-    this.#trace.text(`${order.id} on ${process.name}`)
-    if (answer === 'refused') this.violated('a rejected message is never handled', words)
+    this.#log.trace.text(`${order.id} on ${process.name}`)
+    if (answer === 'refused') this.#log.violated('a rejected message is never handled', words)
     if (runs.length > 0) {
       this.repeated += 1
-      if (!redelivered) this.violated('a redelivery is marked as redelivered', words)
+      if (!redelivered) this.#log.violated('a redelivery is marked as redelivered', words)
     }
     if (runs.some((one) => one.process === process && one.ended !== 'threw')) {
-      this.violated('a process handles a message once', words)
+      this.#log.violated('a process handles a message once', words)
     }
-    if (this.#wallMs() < terms.notBeforeMs)
-      this.violated('no delayed message is delivered early', words)
+    if (process.wallMs() < terms.notBeforeMs)
+      this.#log.violated('no delayed message is delivered early', words)
     if (this.#countsExactly && runs.length >= terms.deliveriesMax) {
-      this.violated('no message exceeds its delivery limit', words)
+      this.#log.violated('no message exceeds its delivery limit', words)
     }
     runs.push(run)
     return run
   }
 
   ended(run: Run, how: 'done' | 'threw'): void {
-    if (run.process.state !== 'killed') run.ended = how
+    if (!run.process.isKilled) run.ended = how
   }
 
   /** Returns the number of failed handler runs for an order. */
@@ -129,17 +106,17 @@ export class StoredChecker extends ViolationLog {
   /** Checks a dead letter after the cluster has settled. */
   found(letter: DeadLetter, { id }: Order): void {
     const sent = this.#sent.get(id)
-    if (sent === undefined) return this.violated('no phantom messages', id)
+    if (sent === undefined) return this.#log.violated('no phantom messages', id)
     sent.isDead = true
     const { order, runs } = sent
     const words = `${id} (${order.kind}): ${JSON.stringify({ ...letter, runs })}`
     if (order.kind === 'sound') {
-      this.violated('only unprocessable messages are dead-lettered', words)
+      this.#log.violated('only unprocessable messages are dead-lettered', words)
     }
     const isExpired = letter.reason === 'ERR_NODOSUM_EXPIRED'
     const isInTime = letter.diedMs < sent.terms.expiresMs
     if (isExpired !== (order.kind === 'hurried') || isExpired === isInTime) {
-      this.violated('a dead letter has its reason', words)
+      this.#log.violated('a dead letter has its reason', words)
     }
   }
 
@@ -149,15 +126,15 @@ export class StoredChecker extends ViolationLog {
       const isHandled = runs.some(({ ended }) => ended === 'done')
       const words = `${order.id} (${order.kind}): ${JSON.stringify(runs)}`
       if (answer !== 'accepted') continue
-      if (!isHandled && !isDead) this.violated('nothing accepted is missing', words)
+      if (!isHandled && !isDead) this.#log.violated('nothing accepted is missing', words)
       const isPoison = order.kind === 'poison' || order.kind === 'deadly'
-      if (isPoison && !isDead) this.violated('poison ends as a dead letter', words)
+      if (isPoison && !isDead) this.#log.violated('poison ends as a dead letter', words)
     }
   }
 
   /** Returns event counts, to verify that the faults occurred. */
   metrics(): Record<string, number> {
-    const counts: Record<string, number> = { processes: this.processes.length }
+    const counts: Record<string, number> = {}
     const add = (name: string): void => {
       counts[name] = (counts[name] ?? 0) + 1
     }

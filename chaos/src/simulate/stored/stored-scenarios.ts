@@ -1,3 +1,5 @@
+import type { Random } from '@nodosum/kernel'
+
 /** Fault rates, as intervals in milliseconds; null for never. */
 export interface StoredFaults {
   /** Kills one process, or two at once. */
@@ -31,7 +33,7 @@ const noFaults: StoredFaults = {
 /** More failures than any run produces. */
 const patient = 100
 
-const allScenarios: readonly StoredScenario[] = [
+export const storedScenarios: readonly StoredScenario[] = [
   {
     name: 'stored-crashes',
     summary: 'senders and receivers of stored messages crash at any step, one or two at once',
@@ -62,7 +64,15 @@ const allScenarios: readonly StoredScenario[] = [
   },
 ]
 
-/** Stored-message scenarios by name. */
-export const storedScenarios: ReadonlyMap<string, StoredScenario> = new Map(
-  allScenarios.map((each) => [each.name, each]),
-)
+/** In a randomized scenario, each seed enables about half of the faults. */
+export function faultsOf({ faults, draws }: StoredScenario, random: Random): StoredFaults {
+  if (!draws) return faults
+  const keep = (value: number | null): number | null => (random.integer(0, 1) === 0 ? null : value)
+  return {
+    killsEveryMs: keep(faults.killsEveryMs),
+    diesOneOf: keep(faults.diesOneOf),
+    partitionsEveryMs: keep(faults.partitionsEveryMs),
+    fullDisksEveryMs: keep(faults.fullDisksEveryMs),
+    drainsEveryMs: keep(faults.drainsEveryMs),
+  }
+}

@@ -2,7 +2,8 @@
 import { contract, job, type Node, NodosumError } from 'nodosum'
 import { expect } from 'vitest'
 import { z } from 'zod'
-import type { Process, Workload } from './simulation.ts'
+import type { SimulatedProcess } from '../../../src/simulate/cluster/simulated-process.ts'
+import type { Workload } from './simulation.ts'
 
 function queue(name: string) {
   const schemas = { payload: z.string(), result: z.string(), progress: z.number() }
@@ -20,7 +21,7 @@ export const results: Workload = (simulation) => {
         async run(name, { progress }) {
           if (!startedMs.has(name)) startedMs.set(name, simulation.nowMs)
           for (let part = 0; part < 3; part++) {
-            await process.work(1_000)
+            await simulation.work(process, 1_000)
             progress(++reported)
           }
           return `result of ${name}`
@@ -56,7 +57,7 @@ export const failures: Workload = (simulation) => {
     implement: (process) =>
       jobs.implement({
         async run(name, { postpone }) {
-          await process.work(1_000)
+          await simulation.work(process, 1_000)
           if (simulation.random.float() < 0.3) postpone(500)
           throw new RangeError('planned', { cause: new Error(`cause of ${name}`) })
         },
@@ -95,16 +96,16 @@ export const failures: Workload = (simulation) => {
 /** No two runs of an own id overlap, and the last replacement always runs, after all others. */
 export const ownIds: Workload = (simulation) => {
   const jobs = queue('own-ids')
-  const running = new Map<string, Process>()
+  const running = new Map<string, SimulatedProcess>()
   const [enqueued, finished] = [new Map<string, string>(), new Map<string, string>()]
   const overlaps: string[] = []
   return {
     implement: (process) =>
       jobs.implement({
         async run(version, { jobId }) {
-          if (running.get(jobId)?.isDead === false) overlaps.push(jobId)
+          if (running.get(jobId)?.hasExited === false) overlaps.push(jobId)
           running.set(jobId, process)
-          await process.work(2_000)
+          await simulation.work(process, 2_000)
           running.delete(jobId)
           if (simulation.random.float() < 0.2) throw new Error('planned')
           finished.set(jobId, version)
@@ -141,7 +142,7 @@ export const steps: Workload = (simulation) => {
             const key = `${jobId} ${part}`
             text += await step(part, async () => {
               if (finished.has(key)) repeated.push(key)
-              await process.work(2_000)
+              await simulation.work(process, 2_000)
               return part
             })
             finished.add(key)
@@ -173,7 +174,7 @@ export const schedules: Workload = (simulation) => {
     implement: (process) =>
       jobs.implement({
         async run(name, { messageId, schedule }) {
-          await process.work(1_000)
+          await simulation.work(process, 1_000)
           plannedMs.set(messageId, Number(schedule?.plannedAt))
           return name
         },
@@ -233,7 +234,7 @@ export const stops: Workload = (simulation) => {
     implement: (process) =>
       jobs.implement({
         async run(name, { signal, draining }) {
-          for (; ; await process.work(500)) {
+          for (; ; await simulation.work(process, 500)) {
             signal.throwIfAborted()
             draining.throwIfAborted()
             workedMs.set(name, simulation.nowMs)

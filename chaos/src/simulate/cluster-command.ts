@@ -1,17 +1,17 @@
-import type { StackResult } from './run-to-completion.ts'
-import { type WholeScenario, wholeScenarios } from './whole-scenarios.ts'
+import { type ClusterResult, type ClusterScenario, runCluster } from './cluster/run-cluster.ts'
+import { clusterScenarios } from './cluster-scenarios.ts'
 
 type Say = (text: string) => void
 
-const exitCodes: Readonly<Record<StackResult['outcome'], number>> = {
+const exitCodes: Readonly<Record<ClusterResult['outcome'], number>> = {
   ok: 0,
   violation: 1,
   crash: 3,
 }
 
 /** Parsed command line for a full-stack scenario. */
-export interface StackCommand {
-  readonly scenario: WholeScenario
+export interface ClusterCommand {
+  readonly scenario: ClusterScenario
   /** Null to derive the count from each seed. */
   readonly nodes: number | null
   readonly seeds: { readonly first: number; readonly last: number }
@@ -21,16 +21,16 @@ export interface StackCommand {
 }
 
 /** Lists the full-stack scenarios, one per line. */
-export function formatStackList(): string {
-  return [...wholeScenarios.values()]
+export function formatClusterList(): string {
+  return [...clusterScenarios.values()]
     .map(({ name, summary }) => `${name.padEnd(20)} 3-5  ${summary}`)
     .join('\n')
 }
 
 /** Runs a scenario with every seed of a range; resolves to the exit code. */
-export async function simulateStack(command: StackCommand, say: Say): Promise<number> {
+export async function simulateCluster(command: ClusterCommand, say: Say): Promise<number> {
   const { scenario, seeds, json } = command
-  const failed: StackResult[] = []
+  const failed: ClusterResult[] = []
   const total: Record<string, number> = {}
   const isOne = seeds.first === seeds.last
   for (let seed = seeds.first; seed <= seeds.last; seed += 1) {
@@ -59,12 +59,12 @@ export async function simulateStack(command: StackCommand, say: Say): Promise<nu
 
 /** Returns the first result, or a violation if a repetition produced a different trace. */
 async function repeated(
-  { scenario, nodes, repeat }: StackCommand,
+  { scenario, nodes, repeat }: ClusterCommand,
   seed: number,
-): Promise<StackResult> {
-  const first = await scenario.run(seed, { nodes })
+): Promise<ClusterResult> {
+  const first = await runCluster(scenario, seed, { nodes })
   for (let run = 2; run <= repeat; run += 1) {
-    const { traceHash } = await scenario.run(seed, { nodes })
+    const { traceHash } = await runCluster(scenario, seed, { nodes })
     if (traceHash === first.traceHash) continue
     const detail = `run ${run} has trace ${traceHash}, but the first run had ${first.traceHash}`
     const violation = { invariant: 'the same seed gives the same run', atMs: 0, detail }
@@ -74,11 +74,11 @@ async function repeated(
 }
 
 /** Returns the command that reproduces a run. */
-export function replayCommand({ scenario, nodes, seed }: StackResult): string {
+export function replayCommand({ scenario, nodes, seed }: ClusterResult): string {
   return `npm run simulate -- --scenario ${scenario} --nodes ${nodes} --seed ${seed}`
 }
 
-function formatResult(result: StackResult): string {
+function formatResult(result: ClusterResult): string {
   const { scenario, nodes, seed, outcome, virtualMs, wallMs, violations, metrics } = result
   const seconds = `${(virtualMs / 1_000).toFixed(1)} s simulated in ${(wallMs / 1_000).toFixed(1)} s`
   return [

@@ -1,8 +1,10 @@
 import type { Random } from '@nodosum/kernel'
-import type { Node } from 'nodosum'
-import { createTestCluster, type NetworkQuality, type TestCluster } from 'nodosum/testing'
-import { ChurnProcess } from './churn-process.ts'
-import type { RunLog } from './run-log.ts'
+import type { NetworkQuality } from 'nodosum/testing'
+import type { ClusterWorkload } from '../cluster/run-cluster.ts'
+import type { RunLog } from '../cluster/run-log.ts'
+import type { SimulatedCluster } from '../cluster/simulated-cluster.ts'
+import type { SimulatedProcess } from '../cluster/simulated-process.ts'
+import { qualityOf } from '../stack/stack-limits.ts'
 import type { Workload } from './workload.ts'
 
 export type ChurnFault =
@@ -20,14 +22,11 @@ export type ChurnFault =
   | 'one-way partition'
   | 'death behind a partition'
 
-interface ChurnDependencies {
-  readonly seed: string
-  readonly nodes: number
+export interface ChurnScenario {
+  readonly name: string
+  readonly summary: string
   readonly faults: readonly ChurnFault[]
-  readonly quality: NetworkQuality
-  readonly random: Random
-  readonly log: RunLog
-  readonly workload: Workload
+  readonly workload: (log: RunLog, toss: () => boolean) => Workload
 }
 
 const rounds = 4
@@ -43,83 +42,62 @@ const busyMs = 1_500
  * Runs a workload through rounds of overlapping faults. Rounds are short and audited separately, because
  * the gap notice or eviction that a later fault causes would hide an earlier one that is missing.
  */
-export class ChurnCluster {
-  readonly #dependencies: ChurnDependencies
+export class ChurnRounds implements ClusterWorkload {
+  readonly #cluster: SimulatedCluster
+  readonly #faults: readonly ChurnFault[]
+  readonly #quality: NetworkQuality
+  readonly #workload: Workload
   readonly #random: Random
   readonly #log: RunLog
-  /** The latest process of each node. */
-  readonly #processes = new Map<string, ChurnProcess>()
-  #started: TestCluster | null = null
-  #starts = 0
   #trafficUntilMs = 0
   #busyUntilMs = 0
 
-  constructor(dependencies: ChurnDependencies) {
-    this.#dependencies = dependencies
-    this.#random = dependencies.random.stream('faults')
-    this.#log = dependencies.log
+  constructor(cluster: SimulatedCluster, scenario: ChurnScenario) {
+    const settings = cluster.random.stream('settings')
+    const toss = (): boolean => settings.integer(0, 1) === 0
+    this.#cluster = cluster
+    this.#faults = scenario.faults
+    this.#quality = qualityOf(toss(), settings)
+    this.#workload = scenario.workload(cluster.log, toss)
+    this.#random = cluster.random.stream('faults')
+    this.#log = cluster.log
   }
 
-  nowMs(): number {
-    return this.#started?.nowMs() ?? 0
-  }
-
-  get packets(): string {
-    return this.#started?.traceHash ?? ''
-  }
-
-  metrics(): Record<string, number> {
-    return { ...this.#log.counts }
-  }
-
-  async close(): Promise<void> {
-    for (const process of this.#processes.values()) process.end('killed')
-    await this.#started?.close().finally(() => this.#dependencies.workload.close?.())
-  }
-
-  async go(): Promise<void> {
-    const { seed, nodes, random, workload, quality } = this.#dependencies
-    const cluster = await createTestCluster({
-      nodes: Array.from({ length: nodes }, (_, index) => `n${index + 1}`),
-      time: 'virtual',
-      seed,
-      ledgerMax: 1,
-      options: (id) => {
-        const process = new ChurnProcess(id, ++this.#starts, random, () => this.#cluster.scheduler)
-        this.#processes.set(id, process)
-        return workload.options(process)
-      },
+  async run(): Promise<void> {
+    const cluster = this.#cluster
+    await cluster.start({
+      options: (process) => this.#workload.options(process),
+      // The seeds of the regression tests depend on these names.
+      nameOf: (id) => `${id}.${cluster.processes.length + 1}`,
     })
-    this.#started = cluster
-    cluster.setNetwork(quality)
-    for (const node of cluster.nodes) void this.#work(node)
+    cluster.testCluster.setNetwork(this.#quality)
+    for (const process of cluster.serving) void this.#work(process)
     for (let round = 1; round <= rounds && !this.#log.hasFailed; round += 1) {
       this.#note('rounds', `${round}`)
-      await cluster.run(this.#round(), { withinMs: 1_800_000 })
-      await cluster.converge()
+      await cluster.testCluster.run(this.#round(), { withinMs: 1_800_000 })
+      await cluster.testCluster.converge()
       this.#log.partitionedAt = null
       this.#log.record('audits', `${round}`)
-      await workload.audit(cluster, this.#inPhase('running'))
+      await this.#workload.audit(cluster, cluster.inPhase('running'))
     }
   }
 
-  get #cluster(): TestCluster {
-    if (this.#started === null) throw new Error('the cluster has not started')
-    return this.#started
+  close(): void {
+    this.#workload.close?.()
   }
 
-  async #work(node: Node): Promise<void> {
-    const process = this.#processes.get(node.id) as ChurnProcess
-    process.phase = 'running'
-    this.#dependencies.workload.started?.(process, node, this.#cluster)
+  async #work(process: SimulatedProcess): Promise<void> {
+    const { node } = process
+    this.#workload.started?.(process, node, this.#cluster.testCluster)
     node.on('member', ({ kind, member }) => {
-      if (kind === 'failed' && this.#processes.get(member.nodeId)?.pauses)
+      if (kind === 'failed' && this.#cluster.latest(member.nodeId).pauses > 0)
         this.#log.hasPausedNodeFailed = true
       this.#log.record('member events', `${process.name} sees ${member.nodeId} ${kind}`)
     })
     while (process.isUp) {
-      if (this.nowMs() < this.#trafficUntilMs) this.#dependencies.workload.step(process, node)
-      await process.wait(process.random.integer(1, this.nowMs() < this.#busyUntilMs ? 200 : 1_500))
+      const nowMs = this.#cluster.nowMs()
+      if (nowMs < this.#trafficUntilMs) this.#workload.step(process, node)
+      await process.wait(process.random.integer(1, nowMs < this.#busyUntilMs ? 200 : 1_500))
     }
   }
 
@@ -127,13 +105,13 @@ export class ChurnCluster {
     const random = this.#random
     // Traffic sometimes ends during a fault: a loss must be reported even if no message follows it.
     const trafficMs = random.integer(0, 2) === 0 ? random.integer(1_000, 12_000) : 200_000
-    this.#trafficUntilMs = this.nowMs() + trafficMs
+    this.#trafficUntilMs = this.#cluster.nowMs() + trafficMs
     const faults = Array.from({ length: random.integer(1, faultsPerRoundMax) }, async () => {
-      await this.#wait(500 + this.#drawMs([20, 1_000, 8_000]))
-      await this.#inflict(random.pick(this.#dependencies.faults) as ChurnFault)
+      await this.#cluster.wait(500 + this.#drawMs([20, 1_000, 8_000]))
+      await this.#inflict(random.pick(this.#faults) as ChurnFault)
     })
     await Promise.all(faults)
-    await this.#wait(this.#drawMs([10, 3_000]))
+    await this.#cluster.wait(this.#drawMs([10, 3_000]))
     this.#trafficUntilMs = 0
   }
 
@@ -142,20 +120,20 @@ export class ChurnCluster {
       case 'break':
         return await this.#breakConnections()
       case 'join':
-        return await this.#restart(this.#random.pick(this.#inPhase('closed', 'killed')))
+        return await this.#restart(this.#random.pick(this.#cluster.inPhase('closed', 'killed')))
       case 'drain':
       case 'kill':
         return void (await this.#stop(fault))
       case 'drain and restart':
       case 'kill and restart': {
         const stopped = await this.#stop(fault === 'kill and restart' ? 'kill' : 'drain')
-        await this.#wait(this.#drawMs([10, 1_000, 10_000]))
+        await this.#cluster.wait(this.#drawMs([10, 1_000, 10_000]))
         return await this.#restart(stopped)
       }
       case 'rolling restart':
-        for (const process of this.#inPhase('running')) {
+        for (const process of this.#cluster.inPhase('running')) {
           await this.#restart(await this.#stop('drain', process))
-          await this.#wait(this.#drawMs([10, 1_500]))
+          await this.#cluster.wait(this.#drawMs([10, 1_500]))
         }
         return
       case 'pause':
@@ -177,55 +155,53 @@ export class ChurnCluster {
     for (let left = this.#random.integer(1, 4); left > 0; left -= 1) {
       const ids = this.#random.shuffle([...this.#cluster.ids]).slice(0, this.#random.integer(0, 2))
       this.#note('fault break', ids.join(' '))
-      this.#cluster.breakConnections(...ids)
-      await this.#wait(this.#drawMs([20, 500]))
+      this.#cluster.testCluster.breakConnections(...ids)
+      await this.#cluster.wait(this.#drawMs([20, 500]))
     }
   }
 
   /** Returns the stopped process, if any. One node always keeps running. */
-  async #stop(how: 'drain' | 'kill', chosen?: ChurnProcess): Promise<ChurnProcess | undefined> {
-    const awake = this.#inPhase('running').filter(({ isPaused }) => !isPaused)
-    const process = chosen ?? (this.#random.pick(awake) as ChurnProcess)
+  async #stop(
+    how: 'drain' | 'kill',
+    chosen?: SimulatedProcess,
+  ): Promise<SimulatedProcess | undefined> {
+    const awake = this.#cluster.serving
+    const process = chosen ?? (this.#random.pick(awake) as SimulatedProcess)
     if (awake.length < 2 || !awake.includes(process)) return undefined
-    const node = this.#cluster.node(process.id)
     this.#note(`fault ${how}`, process.name)
     if (how === 'kill') {
-      process.end('killed')
-      await this.#cluster.kill(process.id)
+      await this.#cluster.kill(process)
       return process
     }
-    process.phase = 'draining'
-    await node.drain()
-    await this.#wait(this.#drawMs([1, 300]))
-    // The last calls are still queued when the node closes.
-    this.#dependencies.workload.step(process, node)
-    this.#note('closes', process.name)
-    process.end('closing')
-    await node.close()
-    await this.#wait(1)
-    process.phase = 'closed'
+    await this.#cluster.drain(process, {
+      beforeClose: async () => {
+        await this.#cluster.wait(this.#drawMs([1, 300]))
+        // The last calls are still queued when the node closes.
+        this.#workload.step(process, process.node)
+        this.#note('closes', process.name)
+      },
+    })
+    await this.#cluster.wait(1)
     return process
   }
 
-  async #restart(stopped: ChurnProcess | undefined): Promise<void> {
-    if (stopped === undefined || this.#processes.get(stopped.id) !== stopped) return
-    if (this.#cluster.nodes.some(({ id }) => id === stopped.id)) return
+  async #restart(stopped: SimulatedProcess | undefined): Promise<void> {
+    if (stopped === undefined || !this.#cluster.canRestart(stopped)) return
+    if (this.#cluster.testCluster.nodes.some(({ id }) => id === stopped.id)) return
     this.#note('starts', stopped.id)
-    const node = await this.#cluster.restart(stopped.id)
+    const process = await this.#cluster.restart(stopped)
     this.#note('fault join', stopped.id)
-    void this.#work(node)
+    void this.#work(process)
   }
 
   async #pause(maxima: readonly number[], minMs = 0): Promise<void> {
-    const process = this.#random.pick(this.#inPhase('running').filter((one) => !one.isPaused))
+    const process = this.#random.pick(this.#cluster.serving)
     if (process === undefined) return
     this.#note('fault pause', process.name)
-    this.#cluster.pause(process.id)
-    process.pause()
-    await this.#wait(minMs + this.#drawMs(maxima))
+    this.#cluster.pause(process)
+    await this.#cluster.wait(minMs + this.#drawMs(maxima))
     this.#note('resumes', process.name)
-    this.#cluster.resume(process.id)
-    process.resume()
+    this.#cluster.resume(process)
   }
 
   async #partition(fault: 'partition' | 'one-way partition'): Promise<void> {
@@ -235,52 +211,44 @@ export class ChurnCluster {
     const side = ids.splice(0, this.#random.integer(1, ids.length - 1))
     const position = this.#note(`fault ${fault}`, `${side.join(' ')} > ${ids.join(' ')}`)
     this.#log.partitionedAt ??= position
-    if (fault === 'partition') this.#cluster.partition(side, ids)
-    else for (const from of side) for (const to of ids) this.#cluster.cut(from, to)
-    await this.#wait(this.#drawMs(outagesMaxMs))
+    if (fault === 'partition') this.#cluster.testCluster.partition(side, ids)
+    else for (const from of side) for (const to of ids) this.#cluster.testCluster.cut(from, to)
+    await this.#cluster.wait(this.#drawMs(outagesMaxMs))
     this.#note('heals', '')
-    this.#cluster.heal()
+    this.#cluster.testCluster.heal()
   }
 
   /** Restarts other nodes meanwhile, so that their new processes never see the victim alive. */
   async #killBehindPartition(): Promise<void> {
-    const [victim, ...others] = this.#random.shuffle(this.#inPhase('running'))
+    const [victim, ...others] = this.#random.shuffle(this.#cluster.inPhase('running'))
     if (victim === undefined || others.length < 2 || this.#log.partitionedAt !== null) return
     this.#log.partitionedAt = this.#note('fault isolation', victim.name)
-    this.#cluster.partition(
+    this.#cluster.testCluster.partition(
       [victim.id],
       this.#cluster.ids.filter((id) => id !== victim.id),
     )
-    await this.#wait(this.#drawMs([8_000, 20_000]))
+    await this.#cluster.wait(this.#drawMs([8_000, 20_000]))
     const restarts: Promise<void>[] = []
     for (const process of others.slice(0, this.#random.integer(1, others.length))) {
       // A restart may be unable to join until the partition heals.
       const restarted = this.#restart(await this.#stop('drain', process))
       restarts.push(restarted)
-      await Promise.race([restarted, this.#wait(5_000)])
-      await this.#wait(this.#drawMs([3_000]))
+      await Promise.race([restarted, this.#cluster.wait(5_000)])
+      await this.#cluster.wait(this.#drawMs([3_000]))
     }
     await this.#stop('kill', victim)
     this.#note('heals', '')
-    this.#cluster.heal()
+    this.#cluster.testCluster.heal()
     await Promise.all(restarts)
   }
 
-  #inPhase(...phases: readonly ChurnProcess['phase'][]): ChurnProcess[] {
-    return [...this.#processes.values()].filter(({ phase }) => phases.includes(phase))
-  }
-
   #note(kind: string, detail: string): number {
-    this.#busyUntilMs = this.nowMs() + busyMs
+    this.#busyUntilMs = this.#cluster.nowMs() + busyMs
     return this.#log.record(kind, detail)
   }
 
   /** Draws a scale first, so that short durations are as likely as long ones. */
   #drawMs(maxima: readonly number[]): number {
     return this.#random.integer(1, this.#random.pick(maxima) as number)
-  }
-
-  #wait(delayMs: number): Promise<void> {
-    return new Promise((resolve) => void this.#cluster.scheduler.after(delayMs, resolve))
   }
 }
