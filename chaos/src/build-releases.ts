@@ -1,6 +1,9 @@
-/** Builds the released commits ahead of the tests, several of which would otherwise build the same one at once. */
-import { buildRelease, firstRelease, lastRelease, secondRelease } from './releases.ts'
+/**
+ * Builds the released commits ahead of the tests, several of which would otherwise build the same one at once.
+ * `--last` builds only the last release.
+ */
+import { parseArgs } from 'node:util'
+import { buildRelease, lastRelease, releasedCommits } from './releases.ts'
 
-for (const commit of [firstRelease, secondRelease, lastRelease]) {
-  process.stdout.write(`${buildRelease(commit)}\n`)
-}
+const { values } = parseArgs({ options: { last: { type: 'boolean' } } })
+for (const commit of values.last ? [lastRelease] : releasedCommits) buildRelease(commit)

@@ -1,4 +1,4 @@
-import { lastRelease } from '../releases.ts'
+import { releasedCommits } from '../releases.ts'
 import type { DeliveryCluster } from './delivery-cluster.ts'
 import type { DeliveryFault } from './delivery-faults.ts'
 import type { DeliverySettings } from './delivery-settings.ts'
@@ -44,13 +44,12 @@ export function runUpgrade(upgrade: Upgrade): Promise<DeliveryResult> {
 
 /**
  * A sender that stalls for longer than the drain notice gets `undelivered`, as documented. All nodes share one
- * busy machine here, so they get a longer notice. The earlier releases keep their default.
+ * busy machine here, so they get a longer notice. The first two releases keep their default.
  */
 function settingsOf(release: string | null): Pick<DeliverySettings, 'release' | 'drainNoticeMs'> {
-  return {
-    release,
-    drainNoticeMs: release === null || release.includes(lastRelease) ? 2_000 : undefined,
-  }
+  const isRecent =
+    release === null || releasedCommits.slice(2).some((commit) => release.includes(commit))
+  return { release, drainNoticeMs: isRecent ? 2_000 : undefined }
 }
 
 async function replace(

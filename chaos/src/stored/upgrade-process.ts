@@ -34,6 +34,7 @@ export interface UpgradeEntry {
 const settings = JSON.parse(process.argv[2] ?? '{}') as UpgradeSettings
 const { nodeId, directory, database, role, everyMs } = settings
 const isUpgraded = process.env.CHAOS_RELEASE === undefined
+const hasJobFeatures = Object.hasOwn(nodosum, 'job')
 
 function write(event: UpgradeEntry['event'], kind: UpgradeEntry['kind'], name: string): void {
   appendFileSync(
@@ -50,8 +51,10 @@ async function run(kind: UpgradeEntry['kind'], name: string): Promise<string> {
 const message = () => nodosum.message({ payload: z.string(), guarantee: 'at-least-once' })
 const work = nodosum.contract('work', {
   message: message(),
-  // A released node has this method too, so that only the product keeps it from these jobs.
-  job: isUpgraded ? nodosum.job({ payload: z.string(), result: z.string() }) : (message() as never),
+  // A node without `job()` has this method too, so that only the product keeps it from these jobs.
+  job: hasJobFeatures
+    ? nodosum.job({ payload: z.string(), result: z.string() })
+    : (message() as never),
 })
 const implementation = work.implement({
   message: async (name) => void (await run(name.startsWith('own') ? 'own id' : 'message', name)),
@@ -89,7 +92,7 @@ async function enqueue(): Promise<void> {
 async function send(): Promise<void> {
   for (; !isResting; await sleep(50)) {
     await accept('message', (name) => node.send(work.message, name))
-    if (isUpgraded) await enqueue()
+    if (hasJobFeatures) await enqueue()
   }
 }
 
@@ -112,7 +115,7 @@ const does: Readonly<Record<UpgradeOrder['order'], () => Promise<unknown>>> = {
   resume: () => node.jobs.resume(work),
   stop: async () => {
     await rest()
-    // No released node can take a sender's jobs to an end, so its drain may last until the deadline.
+    // No node without `job()` can take a sender's jobs to an end, so its drain may last until the deadline.
     await node.drain(role === 'SQLite sender' ? { deadlineMs: 3_000 } : {})
     await node.close()
   },

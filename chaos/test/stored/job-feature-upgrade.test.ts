@@ -1,10 +1,10 @@
-/** Real processes on PostgreSQL are upgraded from the last release without `job()`, rolled back and upgraded again. */
+/** Real processes on PostgreSQL are upgraded from a release, rolled back and upgraded again. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import pg from 'pg'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished } from 'vitest'
 import { loopbackEndpoints, ProcessHarness } from '../../src/process-harness.ts'
-import { buildRelease, lastRelease, releaseOptions } from '../../src/releases.ts'
+import { buildRelease, lastRelease, releaseOptions, thirdRelease } from '../../src/releases.ts'
 import type {
   UpgradeEntry,
   UpgradeOrder,
@@ -14,6 +14,7 @@ import { emptyDatabases } from '../guarantees/databases.ts'
 
 const createDatabase = emptyDatabases()
 const program = join(import.meta.dirname, '../../src/stored/upgrade-process.ts')
+const timeout = 600_000
 const patiently = { timeout: 120_000, interval: 200 }
 const everyMs = 1_000
 const roles = { a: 'worker', b: 'worker', killed: 'stuck worker', sender: 'SQLite sender' } as const
@@ -45,6 +46,10 @@ class Journal {
     return this.entries('accepted').flatMap(({ name }) => (ran.has(name) ? [] : name))
   }
 
+  kindsOnReleasedNodes(): Set<string> {
+    return new Set(this.entries('ran').flatMap(({ kind, isUpgraded }) => (isUpgraded ? [] : kind)))
+  }
+
   async nextTick(kind: 'tick' | 'stored tick'): Promise<void> {
     await expect.poll(() => Number(this.runs(kind).at(-1)), patiently).toBeGreaterThan(Date.now())
   }
@@ -58,17 +63,15 @@ class Journal {
   }
 }
 
-it('loses and doubles no job or tick, and keeps the new kinds of job for upgraded workers', {
-  timeout: 600_000,
-}, async () => {
-  const [released, upgraded] = [releaseOptions(buildRelease(lastRelease)), releaseOptions(null)]
+const upgraded = releaseOptions(null)
+
+async function setUp(commit: string) {
+  const released = releaseOptions(buildRelease(commit))
   const database = await createDatabase()
-  await using harness = new ProcessHarness<UpgradeOrder>(program)
+  const harness = new ProcessHarness<UpgradeOrder>(program)
+  onTestFinished(() => harness.end())
   const { directory } = harness
   const journal = new Journal(directory)
-  const client = new pg.Client(database)
-  await client.connect()
-  harness.defer(() => client.end())
   const endpoints = await loopbackEndpoints(Object.keys(roles))
   await harness.provision(endpoints)
   const ask = (name: Name, order: UpgradeOrder['order']) => harness.get(name).ask({ order })
@@ -90,11 +93,60 @@ it('loses and doubles no job or tick, and keeps the new kinds of job for upgrade
     await ask(name, 'load')
     await journal.nextTick('tick')
   }
-  const kindsOnReleasedNodes = () =>
-    new Set(journal.entries('ran').flatMap(({ kind, isUpgraded }) => (isUpgraded ? [] : kind)))
+  /** Continues from a cluster in which only `a` is upgraded, and checks that each job and tick ran once. */
+  const finishAndRollBack = async () => {
+    await deploy('b', upgraded)
+
+    await deploy('a', released)
+    // While no node has stored schedules, they may skip ticks, as in an outage.
+    const rollbackMs = Date.now()
+    await journal.nextTick('stored tick')
+    await deploy('b', released)
+
+    await deploy('a', upgraded)
+    await Promise.all([ask('a', 'rest'), ask('b', 'rest'), journal.nextTick('stored tick')])
+    await expect.poll(() => journal.waiting(), patiently).toEqual([])
+    await expect
+      .poll(() => journal.intervals('stored tick', rollbackMs), patiently)
+      .toEqual([everyMs])
+    expect(journal.intervals('stored tick', Date.now())).not.toContain(0)
+    expect(journal.intervals('tick', Date.now())).toEqual([everyMs])
+    expect(journal.runs('message', 'job', 'own id')).toEqual(
+      journal
+        .entries('accepted')
+        .map(({ name }) => name)
+        .sort(),
+    )
+  }
+  await Promise.all([start('a', released), start('b', released)])
+  return { database, harness, journal, ask, start, stop, deploy, finishAndRollBack }
+}
+
+it('shares jobs, own ids, pauses and stored schedules with the last release', {
+  timeout,
+}, async () => {
+  const { journal, ask, deploy, finishAndRollBack } = await setUp(lastRelease)
+  await Promise.all([ask('a', 'load'), ask('b', 'load'), ask('b', 'setSchedule')])
+  await journal.nextTick('stored tick')
+  await deploy('a', upgraded)
+  await expect.poll(() => ask('a', 'pause'), patiently).toEqual({ ignoredBy: [], unconfirmed: [] })
+  await ask('b', 'resume')
+  await finishAndRollBack()
+  expect(journal.kindsOnReleasedNodes()).toEqual(
+    new Set(['message', 'job', 'own id', 'tick', 'stored tick']),
+  )
+})
+
+it('loses and doubles no job or tick of the third release, and keeps the new kinds of job for upgraded workers', {
+  timeout,
+}, async () => {
+  const { database, harness, journal, ask, start, stop, deploy, finishAndRollBack } =
+    await setUp(thirdRelease)
+  const client = new pg.Client(database)
+  await client.connect()
+  harness.defer(() => client.end())
 
   // The kill comes before the load, because it may repeat any job that it interrupts.
-  await Promise.all([start('a', released), start('b', released)])
   await Promise.all([start('killed', upgraded), start('sender', upgraded)])
   await ask('killed', 'enqueue')
   await ask('sender', 'enqueue')
@@ -123,27 +175,6 @@ it('loses and doubles no job or tick, and keeps the new kinds of job for upgrade
     .poll(() => ask('a', 'pause'), patiently)
     .toEqual({ ignoredBy: ['b'], unconfirmed: [] })
   await ask('a', 'resume')
-  await deploy('b', upgraded)
-
-  await deploy('a', released)
-  // While no node is upgraded, a stored schedule may skip ticks, as in an outage.
-  const rollbackMs = Date.now()
-  await journal.nextTick('stored tick')
-  await deploy('b', released)
-
-  await deploy('a', upgraded)
-  await Promise.all([ask('a', 'rest'), ask('b', 'rest'), journal.nextTick('stored tick')])
-  await expect.poll(() => journal.waiting(), patiently).toEqual([])
-  await expect
-    .poll(() => journal.intervals('stored tick', rollbackMs), patiently)
-    .toEqual([everyMs])
-  expect(journal.intervals('stored tick', Date.now())).not.toContain(0)
-  expect(journal.intervals('tick', Date.now())).toEqual([everyMs])
-  expect(journal.runs('message', 'job', 'own id')).toEqual(
-    journal
-      .entries('accepted')
-      .map(({ name }) => name)
-      .sort(),
-  )
-  expect(kindsOnReleasedNodes()).toEqual(new Set(['message', 'tick']))
+  await finishAndRollBack()
+  expect(journal.kindsOnReleasedNodes()).toEqual(new Set(['message', 'tick']))
 })

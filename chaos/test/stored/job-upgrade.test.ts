@@ -6,18 +6,18 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import pg from 'pg'
 import { expect, it, onTestFinished } from 'vitest'
 import { z } from 'zod'
-import { lastRelease, secondRelease } from '../../src/releases.ts'
+import { releasedCommits, secondRelease } from '../../src/releases.ts'
 import { emptyDatabases } from '../guarantees/databases.ts'
 import { type Library, releasedLibrary, workspaceLibrary } from '../guarantees/libraries.ts'
 
 const createDatabase = emptyDatabases()
 
-it.each([
-  [secondRelease, 'SQLite'],
-  [secondRelease, 'PostgreSQL'],
-  [lastRelease, 'SQLite'],
-  [lastRelease, 'PostgreSQL'],
-])(
+/** The first release has no jobs. */
+const cases = releasedCommits
+  .slice(1)
+  .flatMap((release) => ['SQLite', 'PostgreSQL'].map((kind) => [release, kind] as const))
+
+it.each(cases)(
   'loses no waiting, delayed or dead job of %s on %s',
   { timeout: 300_000 },
   async (release, kind) => {

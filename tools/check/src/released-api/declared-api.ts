@@ -18,6 +18,8 @@ interface Manifest {
 
 /** The standard library and third-party types are the same for all commits, and parsed once. */
 const libraries = new Map<string, ts.SourceFile | undefined>()
+/** So are most of our own files. */
+const ownFiles = new Map<string, ts.SourceFile>()
 
 /** @param root the checkout whose installed dependencies supply third-party types */
 export function compileApi(root: string, files: PackageFiles): DeclaredApi {
@@ -45,7 +47,10 @@ export function compileApi(root: string, files: PackageFiles): DeclaredApi {
     getSourceFile: (path, version) => {
       if (isOwn(path)) {
         const text = host.readFile(path)
-        return text === undefined ? undefined : ts.createSourceFile(path, text, version)
+        if (text === undefined) return undefined
+        if (ownFiles.get(path)?.text !== text)
+          ownFiles.set(path, ts.createSourceFile(path, text, version))
+        return ownFiles.get(path)
       }
       if (!libraries.has(path)) libraries.set(path, disk.getSourceFile(path, version))
       return libraries.get(path)

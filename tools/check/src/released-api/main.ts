@@ -1,10 +1,16 @@
-/** Part of `npm run check`: fails if a package entry lacks anything that a release declared, or has an undocumented new export. */
+/**
+ * Fails if a package entry lacks anything that the last release declared, or has an undocumented new export.
+ * `--all` compares with every release.
+ */
 import { join } from 'node:path'
+import { parseArgs } from 'node:util'
 import { SourceTree } from '../source-tree.ts'
 import { checkReleases } from './check-releases.ts'
 import { releases } from './releases.ts'
 
-const problems = checkReleases(new SourceTree(join(import.meta.dirname, '../../../..')), releases)
+const { values } = parseArgs({ options: { all: { type: 'boolean' } } })
+const tree = new SourceTree(join(import.meta.dirname, '../../../..'))
+const problems = checkReleases(tree, values.all ? releases : releases.slice(-1))
 if (problems.length > 0) {
   const remedy =
     'Restore what is gone and mark it @deprecated. Describe a new export in the manual, or move it to an ' +

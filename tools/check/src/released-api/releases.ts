@@ -5,12 +5,19 @@ export interface Release {
   readonly exceptions: Readonly<Record<string, string>>
 }
 
+/** The first release. Every later one must work with its programs, data and protocol. */
+export const firstRelease = 'a5193f6'
+/** The last release without topics, job queues and locks on PostgreSQL. */
+export const secondRelease = '6894512'
+/** The last release without `job()`, job records, stored schedules and client nodes. */
+export const thirdRelease = 'b3def7df'
+
 const changedType = 'The release 6894512 declares an object here, and the member cannot be both.'
 
 /** Each release adds its commit at the end. */
 export const releases: readonly Release[] = [
   {
-    commit: 'a5193f6',
+    commit: firstRelease,
     exceptions: {
       '@nodosum/streams: SessionTable.constructor(rules)':
         'A hook with which tests planted faults in the protocol. No entry exported its type or its default.',
@@ -21,6 +28,11 @@ export const releases: readonly Release[] = [
         'Part of the object in `attachment` since 6894512. Only the handshake creates this argument.',
     },
   },
-  { commit: '6894512', exceptions: {} },
-  { commit: 'b3def7df', exceptions: {} },
+  { commit: secondRelease, exceptions: {} },
+  { commit: thirdRelease, exceptions: {} },
+  { commit: '3039cf92', exceptions: {} },
 ]
+
+export const releasedCommits: readonly string[] = releases.map(({ commit }) => commit)
+/** CI compares with this release. `npm run test:release` also covers the earlier ones. */
+export const lastRelease = releasedCommits.at(-1) as string
