@@ -2,7 +2,7 @@
 import { type CaseResult, median, quantile } from './statistics.ts'
 
 /** The release that the goals compare with. */
-export const goalBaseline = 'b3def7df'
+export const goalBaseline = '3039cf92'
 
 /** A floor must hold. An aim is what the project works toward; missing it fails nothing. */
 export type Goal = {
@@ -123,14 +123,14 @@ export const goals: readonly Goal[] = [
     of: 'idle',
     to: 'baseline-idle',
     atMost: 1.2,
-    aim: 0.5,
+    aim: 0.6,
   },
   {
     title: 'idle CPU time with 10 peers and admin ports ÷ baseline',
     of: 'idle-admin',
     to: 'baseline-idle-admin',
     atMost: 1.2,
-    aim: 0.5,
+    aim: 0.6,
   },
   {
     title: 'idle CPU time with 50 peers ÷ with 10',
@@ -156,7 +156,7 @@ export const goals: readonly Goal[] = [
     title: 'CPU time of import and createNode ÷ baseline',
     of: 'start',
     to: 'baseline-start',
-    atMost: 1.4,
+    atMost: 1.2,
     aim: 0.7,
   },
   {

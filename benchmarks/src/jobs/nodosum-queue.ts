@@ -55,14 +55,14 @@ export async function nodosumQueue(
     keepsResults,
   }: { readonly release?: string | undefined; readonly keepsResults?: boolean },
 ): Promise<JobQueue> {
-  if (release !== undefined) return releasedQueue(store, release)
-  const { contract, createNode, job } = await import('nodosum')
+  const { contract, createNode, job } = await load<typeof import('nodosum')>('nodosum', release)
+  if (release !== undefined && job === undefined) return messageQueue(store, release)
   const plain = contract('benchmark-jobs', { run: job({ payload }) })
   const kept = contract('benchmark-jobs', { run: job({ payload, result: z.number(), keepMs }) })
   const method = keepsResults ? kept.run : plain.run
   return {
     async startProducer(settings) {
-      const node = await createNode(await prepareNode(store, settings))
+      const node = await createNode(await prepareNode(store, settings, release))
       return {
         enqueue: (one) => node.enqueue(method, one),
         resultOf: async ({ id }) => (await node.jobs.get(kept.run, id))?.result,
@@ -72,13 +72,13 @@ export async function nodosumQueue(
       const worker = keepsResults
         ? kept.implement({ run: (one) => handle(one).then(() => one.id) })
         : plain.implement({ run: handle })
-      await createNode({ ...(await prepareNode(store, settings)), applications: [worker] })
+      await createNode({ ...(await prepareNode(store, settings, release)), applications: [worker] })
     },
   }
 }
 
-/** Uses `send`, because not every release has `job()` and `enqueue`. */
-async function releasedQueue(store: StoreKind, release: string): Promise<JobQueue> {
+/** Uses `send`, for a release without `job()` and `enqueue`. */
+async function messageQueue(store: StoreKind, release: string): Promise<JobQueue> {
   const { contract, createNode, message } = await load<typeof import('nodosum')>('nodosum', release)
   const jobs = contract('benchmark-jobs', { run: message({ payload }) })
   return {
