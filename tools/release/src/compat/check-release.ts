@@ -18,6 +18,8 @@ export interface ReleaseCheck {
   readonly checkout: string
   readonly build: SourceTree
   readonly isSelected: (file: string) => boolean
+  /** Whether files with unexpected results get a second run. */
+  readonly mayRepeat: boolean
   readonly print: (line: string) => void
 }
 
@@ -25,7 +27,7 @@ export interface ReleaseCheck {
 const repeatedFilesMax = 10
 
 export async function checkRelease(check: ReleaseCheck): Promise<Verdict> {
-  const { commit, checkout, build, isSelected, print } = check
+  const { commit, checkout, build, isSelected, mayRepeat, print } = check
   const listFile = join(import.meta.dirname, 'differences', `${commit}.yaml`)
   const list = parseDifferences(
     existsSync(listFile) ? readFileSync(listFile, 'utf8') : 'differences: []',
@@ -55,8 +57,9 @@ export async function checkRelease(check: ReleaseCheck): Promise<Verdict> {
     ]
     return (await Promise.all(runs)).flat()
   }
-  const outcomes = await run(() => true, 2 * availableParallelism() + 1)
+  const outcomes = await run(() => true, availableParallelism() + 1)
   const verdict = judge(outcomes, list)
+  if (!mayRepeat) return verdict
   // A released test that depends on timing cannot be repaired, so it gets a second run on a quiet machine.
   const known = new Set([...tests, ...pages.map(({ file }) => file)])
   const deviations = [...verdict.unexpected.map(nameOf), ...verdict.outdated]

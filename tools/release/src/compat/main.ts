@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { Command, Option } from 'commander'
 import { installSystemPackages } from '../../../check/src/install-system-packages.ts'
-import { releases } from '../../../check/src/released-api/releases.ts'
+import { lastRelease, releasedCommits } from '../../../check/src/released-api/releases.ts'
 import { SourceTree } from '../../../check/src/source-tree.ts'
 import { outputOf } from '../child-process.ts'
 import { checkRelease } from './check-release.ts'
@@ -12,12 +12,12 @@ import { quickPart } from './quick-part.ts'
 import { nameOf } from './verdict.ts'
 
 /** The first release is left out, because the tests of the second include programs written for it. */
-const commits = releases.slice(1).map(({ commit }) => commit)
+const commits = releasedCommits.slice(1)
 const command = new Command('npm run compat --')
   .description("Runs the released commits' own tests and manual programs on today's build.")
   .argument('[names...]', 'run only the test files and pages whose paths contain one of these')
   .addOption(new Option('--release <commit>', 'check only this release').choices(commits))
-  .option('--quick', 'run only the part that CI runs')
+  .option('--quick', 'run only the part that CI runs, by default of the last release')
   .option('--built', 'use the existing build')
   .option('--checkout <folder>', "use another checkout's packages instead of this one's")
   .option('--keep', 'leave the released files on disk')
@@ -39,7 +39,8 @@ else process.on('exit', () => rmSync(scratch, { recursive: true, force: true }))
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1))
 
 const root = resolve(flags.checkout ?? join(import.meta.dirname, '../../../..'))
-await installSystemPackages(true)
+// The quick part needs only PostgreSQL, which `npm test` installs.
+if (!flags.quick) await installSystemPackages(true)
 if (!flags.built) {
   print(`building ${root}`)
   await outputOf('npm', ['run', 'build'], { cwd: root })
@@ -52,9 +53,17 @@ const isSelected = (file: string): boolean =>
 let passed = 0
 let failed = 0
 let expected = 0
-for (const commit of flags.release === undefined ? commits : [flags.release]) {
+const defaultCommits = flags.quick ? [lastRelease] : commits
+for (const commit of flags.release === undefined ? defaultCommits : [flags.release]) {
   const checkout = join(scratch, commit)
-  const verdict = await checkRelease({ commit, checkout, build, isSelected, print })
+  const verdict = await checkRelease({
+    commit,
+    checkout,
+    build,
+    isSelected,
+    mayRepeat: !flags.quick,
+    print,
+  })
   for (const outcome of verdict.unexpected) {
     const lines = outcome.failure?.message.split('\n', messageLinesMax) ?? []
     print(`FAIL ${nameOf(outcome)}\n    ${lines.join('\n    ')}`)

@@ -1,7 +1,9 @@
 /** Finds the test files of a release that reach the product only through its public names. */
 import { posix } from 'node:path'
 import ts from 'typescript'
+import { isInternalEntry } from '../../../check/src/internal-entry.ts'
 import type { SourceTree } from '../../../check/src/source-tree.ts'
+import { isOwnPackage } from './install-build.ts'
 import type { PublicNames } from './replace-sources.ts'
 
 /**
@@ -10,11 +12,12 @@ import type { PublicNames } from './replace-sources.ts'
  */
 const productTests = [
   /^(packages\/[^/]+|apps\/(cli|bazaar|storefront))\/test\/.*\.test\.ts$/,
-  /^docs\/test\/(?!site\.|diagrams\.).*\.test\.ts$/,
+  /^docs\/test\/(?!(site|diagrams|api-links)\.).*\.test\.ts$/,
   /^chaos\/test\/guarantees\/fresh\.test\.ts$/,
 ]
 
 interface Reference {
+  /** A file of the release, or the name of a package entry. */
   readonly path: string
   /** The imported values; null if the file is used as a whole. */
   readonly names: readonly string[] | null
@@ -34,6 +37,7 @@ export function selectPublicTests(release: SourceTree, publicNames: PublicNames)
     for (const file of reached) {
       if (!parsed.has(file)) parsed.set(file, referencesOf(file, release.read(file)))
       for (const { path, names } of parsed.get(file) ?? []) {
+        if (isInternalEntry(path)) return path
         const allowed = publicNames.get(path)
         if (allowed === undefined && files.has(path)) reached.add(path)
         if (allowed === undefined || allowed === 'entry') continue
@@ -61,6 +65,9 @@ function referencesOf(file: string, text: string): Reference[] {
     if (ts.isStringLiteral(node) && /\.ts(\?.*)?$/.test(node.text)) {
       const path = posix.join(posix.dirname(file), node.text.replace(/\?.*/, ''))
       if (!isTypeOnly(node.parent)) references.push({ path, names: valuesOf(node.parent) })
+    }
+    if (ts.isStringLiteral(node) && isOwnPackage(node.text) && !isTypeOnly(node.parent)) {
+      references.push({ path: node.text, names: valuesOf(node.parent) })
     }
     ts.forEachChild(node, visit)
   }

@@ -1,9 +1,23 @@
-/** The files that CI runs. They use much of the API, and none of them waits for a listed failure to time out. */
+/**
+ * The files of the last release that CI runs, within 90 CPU-seconds. They use much of the API, run on simulated
+ * time or wait only for conditions, and need no system program but PostgreSQL.
+ */
 export const quickPart: readonly RegExp[] = [
-  /^packages\/nodosum\/test\/(compatibility\/|(calls|contracts|environment|transactions)\.)/,
-  /^packages\/nodosum\/test\/diagnosis\/validate-configuration\./,
-  /^packages\/messaging\/test\/(broadcast\/broadcast|driver\/outcomes|\w+\/requests)\./,
-  /^apps\/cli\/test\/dead-letters\./,
-  /^apps\/bazaar\/test\/shop-processes\./,
-  /^(README|docs\/guide\/(requests|jobs|locks))\.md$/,
+  /^packages\/nodosum\/test\/compatibility\/(options|security)\./,
+  /^packages\/nodosum\/test\/(admin-jobs|calls|transactions)\./,
+  /^packages\/nodosum\/test\/(middleware\/middleware|state\/jobs|topics\/calls)\./,
+  /^packages\/messaging\/test\/(broadcast|contracts|request|send|service|streaming)\//,
+  /^packages\/(jobs\/test\/engine|kernel\/test\/(contracts|options)|streams\/test\/driver)\//,
+  /^packages\/(admin|security)\/test\/core\//,
+  /^packages\/adapters\/test\/rate-limit-libraries\./,
+  /^packages\/discovery\/test\/registry-discovery\./,
+  /^packages\/membership\/test\/driver\//,
+  /^packages\/observability\/test\/core\/job-metrics\./,
+  /^packages\/store\/test\/conformance\./,
+  /^packages\/testkit\/test\/simulated-/,
+  /^packages\/topology\/test\/core\/cohorts\./,
+  /^packages\/transport\/test\/driver\/pool-(accepting|dialing|lifetime)\./,
+  /^apps\/cli\/test\/call\./,
+  /^docs\/test\/bullmq-equivalents\./,
+  /^(README|docs\/guide\/(job-results|locks))\.md$/,
 ]

@@ -2,7 +2,6 @@
 import { writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { readPublicApi } from '../../../check/src/api/public-api.ts'
-import { exportOf } from '../../../check/src/released-api/type-shapes.ts'
 import type { SourceTree } from '../../../check/src/source-tree.ts'
 import { buildFolder } from './install-build.ts'
 
@@ -26,10 +25,11 @@ export function replaceSources(release: SourceTree): PublicNames {
     const bridge = join(release.root, buildFolder, `entry-${index}.mjs`)
     writeFileSync(bridge, `export * from '${entry.name}'\n`)
     entries.set(relative(release.root, entry.file), `export * from '${bridge}'`)
+    // A class behind `export type` is not among these.
+    const values = api.checker.getTypeOfSymbol(entry.module)
     for (const { name, symbol } of entry.exports) {
       const file = symbol.valueDeclaration?.getSourceFile().fileName
-      if (file === undefined || exportOf(api.checker, entry.module, name).value === undefined)
-        continue
+      if (file === undefined || api.checker.getPropertyOfType(values, name) === undefined) continue
       const line = `export { ${name} as ${symbol.name} } from '${bridge}'`
       lines.get(relative(release.root, file))?.set(symbol.name, line)
     }

@@ -55,14 +55,17 @@ it('a test is left out only if it, a helper or a program that it starts needs a 
     'class.test.ts': "import { Cart } from '../src/price.ts'",
     'helper.ts': "import { cost, margin } from '../src/price.ts'",
     'helped.test.ts': "import './helper.ts'",
+    'internal.test.ts': "import { margin } from '@nodosum/shop/internal'",
+    'internal-type.test.ts': "import type { Hidden } from '@nodosum/shop/internal'",
     'started.test.ts': "fork(new URL('./helper.ts', import.meta.url))",
     'whole.test.ts': "await import('../src/price.ts?copy')",
   })
   const inShop = (name: string) => `packages/shop/test/${name}.test.ts`
-  expect(publicFiles).toEqual(['entry', 'named', 'types'].map(inShop))
+  expect(publicFiles).toEqual(['entry', 'internal-type', 'named', 'types'].map(inShop))
   expect([...privateFiles]).toEqual([
     [inShop('class'), 'Cart of packages/shop/src/price.ts'],
     [inShop('helped'), 'margin of packages/shop/src/price.ts'],
+    [inShop('internal'), '@nodosum/shop/internal'],
     [inShop('started'), 'margin of packages/shop/src/price.ts'],
     [inShop('whole'), 'packages/shop/src/price.ts'],
   ])
