@@ -29,14 +29,19 @@ export function commandCases(
       run: async () => {
         const project = newProject('dev', 'npm')
         await project.install('@nodosum/cli', 'nodosum')
-        project.write('app.mts', program)
-        const command = 'node_modules/@nodosum/cli/dist/main.js'
-        const dev = project.start(command, 'dev', '-n', '3', 'app.mts')
-        await dev.prints('app-1, app-2, app-3 formed a cluster')
-        const how = await dev.stop()
-        if (how !== 'exit 143') throw new Error(`exited with ${how}:\n${dev.output}`)
+        await runDevCommand(project)
         await oldNode.checkRefusals(project)
       },
     },
   ]
+}
+
+/** Runs `nodosum dev` in a project that has `nodosum` and the CLI. */
+export async function runDevCommand(project: Project): Promise<void> {
+  project.write('app.mts', program)
+  const command = 'node_modules/@nodosum/cli/dist/main.js'
+  const dev = project.start(command, 'dev', '-n', '3', 'app.mts')
+  await dev.prints('app-1, app-2, app-3 formed a cluster').finally(dev.stop)
+  const how = await dev.ended
+  if (how !== 'exit 143') throw new Error(`exited with ${how}:\n${dev.output}`)
 }

@@ -25,7 +25,6 @@ export function facadeCases(
   newProject: (name: string, manager: Manager) => Project,
 ): Case[] {
   const tree = new SourceTree(root)
-  const page = tree.read('packages/nodosum/README.md')
   const deployment = tree.read('docs/production/deployment.md')
   const certificates = tree.read('docs/production/certificates.md')
   const copies = installs.map(({ what, manager, words, hasQuic }) => ({
@@ -33,9 +32,7 @@ export function facadeCases(
     run: async () => {
       const project = newProject(`facade ${what}`.replaceAll(' ', '-'), manager)
       await project.install('nodosum', 'zod', ...words)
-      project.setVariables(variablesOf(page))
-      project.write('app.mts', blockOf(sectionOf(page, 'Quick start'), 'ts snippet'))
-      await twoCopies(project, hasQuic)
+      await runQuickStart(tree, project, hasQuic)
     },
   }))
   const production: Case = {
@@ -59,7 +56,15 @@ export function facadeCases(
   return [production, openssl, ...copies]
 }
 
-async function twoCopies(project: Project, hasQuic: boolean): Promise<void> {
+/** Runs two copies of the README's first program in a project that has `nodosum` and `zod`. */
+export async function runQuickStart(
+  tree: SourceTree,
+  project: Project,
+  hasQuic: boolean,
+): Promise<void> {
+  const page = tree.read('packages/nodosum/README.md')
+  project.setVariables(variablesOf(page))
+  project.write('app.mts', blockOf(sectionOf(page, 'Quick start'), 'ts snippet'))
   const first = project.start('app.mts')
   const copies = [first]
   try {

@@ -4,7 +4,7 @@ import type { Project } from '../project.ts'
 import type { Manifest } from '../workspace-copy.ts'
 
 /** The optional peers that adapters load. Of the others they use only types. */
-const loadedPeers = [
+export const loadedPeers: readonly string[] = [
   'graphql',
   'graphql-subscriptions',
   'rate-limiter-flexible',
@@ -17,13 +17,17 @@ export function importCase(manifests: readonly Manifest[], project: Project): Ca
     name: 'every entry loads with import and require',
     run: async () => {
       await project.install(...manifests.map(({ name }) => name), ...loadedPeers)
-      const entries = manifests.flatMap(({ name, exports }) =>
-        Object.keys(exports ?? {}).map((entry) => name + entry.slice(1)),
-      )
-      project.write('entries.cjs', `const entries = ${JSON.stringify(entries)}\n${script}`)
-      await project.run('node', 'entries.cjs')
+      await loadEntries(manifests, project)
     },
   }
+}
+
+export async function loadEntries(manifests: readonly Manifest[], project: Project): Promise<void> {
+  const entries = manifests.flatMap(({ name, exports }) =>
+    Object.keys(exports ?? {}).map((entry) => name + entry.slice(1)),
+  )
+  project.write('entries.cjs', `const entries = ${JSON.stringify(entries)}\n${script}`)
+  await project.run('node', 'entries.cjs')
 }
 
 const script = `
