@@ -1,6 +1,6 @@
 import { once } from 'node:events'
-import { join } from 'node:path'
 import { expect, it } from 'vitest'
+import { commandLine } from '../../apps/cli/test/executable.ts'
 import {
   newVersion,
   oldVersion,
@@ -15,7 +15,6 @@ import {
 
 /** The documented command that checks whether the new cluster is complete. */
 const [, check] = /`npx @nodosum\/cli (check members [^`]*)`/.exec(page) ?? []
-const cli = join(import.meta.dirname, '../../apps/cli/src/main.ts')
 
 async function membersSeenBy({ admin }: Shop): Promise<string[]> {
   const headers = { Authorization: `Bearer ${token}` }
@@ -31,7 +30,7 @@ it('two clusters run side by side, and traffic switches from one to the other wi
   const greens = ['shop-1', 'shop-2', 'shop-3'].map((id) => startShop(newVersion, id, 'shop-green'))
   const [green] = (await Promise.all(greens)) as [Shop, Shop, Shop]
   const isComplete = (): Promise<number | null> => {
-    const command = `${process.execPath} -C nodosum-source ${cli} ${check}`
+    const command = `${commandLine.join(' ')} ${check}`
     return run(command, { NODOSUM_URL: green.admin, NODOSUM_TOKEN: token }).ended
   }
   await expect.poll(isComplete, { timeout: 60_000 }).toBe(0)

@@ -1,6 +1,5 @@
 import { writeFileSync } from 'node:fs'
-import { vi } from 'vitest'
-import { run } from '../../apps/cli/src/program.ts'
+import { nodosum } from '../../apps/cli/test/in-process.ts'
 
 export interface Output {
   /** The command produced a result, even if it is a warning or critical. */
@@ -12,21 +11,9 @@ export interface Output {
 export async function output(words: string): Promise<Output> {
   // Shorten profiling for the test.
   const quick = words.replace(/^profile (.*?)( --seconds \d+)?$/, 'profile $1 --seconds 0.2')
-  let text = ''
-  const hear = (chunk: string | Uint8Array): boolean => {
-    text += chunk
-    return true
-  }
-  const spies = [process.stdout, process.stderr].map((stream) =>
-    vi.spyOn(stream, 'write').mockImplementation(hear),
-  )
-  try {
-    // 1 is a warning, and 2 is critical.
-    return { isDone: (await run(quick.split(' '))) <= 2, text }
-  } finally {
-    for (const spy of spies) spy.mockRestore()
-    process.exitCode = undefined
-  }
+  const { code, stdout, stderr } = await nodosum(quick.split(' '), process.env)
+  // 1 is a warning, and 2 is critical.
+  return { isDone: code <= 2, text: stdout + stderr }
 }
 
 /** Creates certificates and a gossip key as the production guide describes. */

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createNode, type Node, type NodeOptions } from 'nodosum'
 import { expect, vi } from 'vitest'
-import { startNodosum } from '../../apps/cli/test/cluster.ts'
+import { startNodosum } from '../../apps/cli/test/executable.ts'
 import { Child } from '../../chaos/src/child.ts'
 import { freePorts } from '../../tools/test-support/src/free-ports.ts'
 import { issueKeys, type Output, output } from './nodosum-command.ts'
@@ -55,7 +55,7 @@ export class RunbookCluster {
     return node
   }
 
-  async startNode(nodeId: string, options: NodeOptions = {}): Promise<Node> {
+  async startNode(nodeId: string, options: Partial<NodeOptions> = {}): Promise<Node> {
     const node = await createNode({
       ...optionsOf(nodeId, this.#ports),
       logger: quiet,

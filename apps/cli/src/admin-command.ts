@@ -4,6 +4,7 @@ import { AdminClient } from './admin-client.ts'
 import { Portless } from './connection/portless.ts'
 import { type ClusterFlags, clusterSettings, ways } from './connection/settings.ts'
 import { Failure } from './failure.ts'
+import { type Invocation, invocation } from './invocation.ts'
 import { rejectUnknownSubcommands } from './suggestion.ts'
 
 /** The flags shared by all commands that use the admin API. */
@@ -53,10 +54,16 @@ export function adminCommand(
 }
 
 /** The requests of one command share a connection. */
-const clients = new Map<AdminFlags, AdminClient>()
+const clientsByInvocation = new WeakMap<Invocation, Map<AdminFlags, AdminClient>>()
+
+function openClients(): Map<AdminFlags, AdminClient> {
+  const clients = clientsByInvocation.get(invocation()) ?? new Map<AdminFlags, AdminClient>()
+  clientsByInvocation.set(invocation(), clients)
+  return clients
+}
 
 export async function createClient(flags: AdminFlags): Promise<AdminClient> {
-  const known = clients.get(flags)
+  const known = openClients().get(flags)
   if (known !== undefined) return known
   const { via, cluster, schema, seeds, member, url, tokenFile, certFile } = flags
   const skipsPort =
@@ -66,14 +73,15 @@ export async function createClient(flags: AdminFlags): Promise<AdminClient> {
       'usage',
       'Pass either the flags of an admin port, such as --url, or those of a connection without one, such as --cluster',
     )
-  const access = await resolveAccess(flags, skipsPort ? {} : process.env)
-  const portless = new Portless(clusterSettings(flags, process.env), access, skipsPort)
+  const { env } = invocation()
+  const access = await resolveAccess(flags, skipsPort ? {} : env)
+  const portless = new Portless(clusterSettings(flags, env), access, skipsPort)
   const client = new AdminClient(access, portless, member)
-  clients.set(flags, client)
+  openClients().set(flags, client)
   return client
 }
 
 export async function closeClients(): Promise<void> {
-  await Promise.all([...clients.values()].map((client) => client.close()))
-  clients.clear()
+  await Promise.all([...openClients().values()].map((client) => client.close()))
+  openClients().clear()
 }

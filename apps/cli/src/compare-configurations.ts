@@ -1,5 +1,6 @@
 import { type AdminFlags, createClient } from './admin-command.ts'
 import { exitCodes } from './failure.ts'
+import { invocation } from './invocation.ts'
 import { fetchDetails } from './node-details.ts'
 import { show, table } from './output.ts'
 
@@ -39,7 +40,7 @@ export async function compareConfigurations(flags: AdminFlags): Promise<void> {
       differences.map(({ option, value, nodes }) => [option, textOf(value), nodes.join(', ')]),
     )
   })
-  if (labels.size > 1) process.exitCode = exitCodes.failed
+  if (labels.size > 1) invocation().exitCode = exitCodes.failed
 }
 
 /** Returns one row per distinct value, for each option that differs between nodes. */

@@ -1,5 +1,6 @@
 /** Runs `config` and `doctor` on a node's options, in this process or inside the user's program. */
 import type { Environment, NodeOptions } from 'nodosum'
+import { invocation } from './invocation.ts'
 
 export type Task = 'config' | 'validate' | 'doctor'
 
@@ -16,7 +17,7 @@ export async function* examine(task: Task, { options, env }: Given): AsyncGenera
   const { diagnose, explainConfiguration, validateConfiguration } = await import(
     'nodosum/diagnosis'
   )
-  if (task === 'config') yield explainConfiguration(options, env, process.env)
-  else if (task === 'validate') yield await validateConfiguration(options, env, process.env)
+  if (task === 'config') yield explainConfiguration(options, env, invocation().env)
+  else if (task === 'validate') yield await validateConfiguration(options, env, invocation().env)
   else yield* diagnose(options, env)
 }

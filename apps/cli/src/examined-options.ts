@@ -4,6 +4,7 @@ import { examine, type Task } from './examination.ts'
 import { examineProgram } from './examined-program.ts'
 import { Failure } from './failure.ts'
 import { parseSeconds } from './format.ts'
+import { invocation } from './invocation.ts'
 import { readTextFile } from './read-file.ts'
 
 export interface OptionsFlags {
@@ -43,7 +44,7 @@ export async function* examineOptions(
     return yield* examineProgram(argv, task, flags.wait * 1_000)
   }
   const options = flags.file === undefined ? {} : await optionsIn(flags.file)
-  yield* examine(task, { options, env: process.env })
+  yield* examine(task, { options, env: invocation().env })
 }
 
 const optionsFileBytesMax = 16_777_216

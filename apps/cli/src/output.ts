@@ -5,6 +5,8 @@
 
 import { stripVTControlCharacters } from 'node:util'
 import { redactSecrets } from '@nodosum/kernel/internal'
+import type { OutputConfiguration } from 'commander'
+import { invocation } from './invocation.ts'
 import { joinLines, keepLines, paint, toTerminal } from './terminal-text.ts'
 
 export { joinLines, keepLines, paint, toTerminal }
@@ -36,21 +38,29 @@ export function stackLines(stack: string | undefined): string[] {
 
 /** Prints a result to stdout. Notices go to stderr. */
 export function write(text: string): void {
-  process.stdout.write(`${toTerminal(text)}\n`)
+  invocation().stdout.write(`${toTerminal(text)}\n`)
 }
 
 export function printNotice(text: string): void {
-  process.stderr.write(`${toTerminal(text)}\n`)
+  invocation().stderr.write(`${toTerminal(text)}\n`)
 }
 
 /** Errors quote arguments and variables, any of which may be a misplaced secret. */
 export function printError(text: string): void {
-  process.stderr.write(`${redactSecrets(toTerminal(text))}\n`)
+  invocation().stderr.write(`${redactSecrets(toTerminal(text))}\n`)
+}
+
+/** Where Commander prints. It lays out its help itself, which contains no data. */
+export const commanderOutput: OutputConfiguration = {
+  writeOut: (text) => invocation().stdout.write(text),
+  writeErr: (text) => invocation().stderr.write(text),
+  outputError: (text) => printError(keepLines(text.trimEnd())),
 }
 
 /** Overwrites the progress line on stderr. Does nothing outside a terminal. */
 export function progress(text: string): void {
-  if (process.stderr.isTTY) process.stderr.write(`\r${toTerminal(text)}\x1b[K`)
+  const { stderr } = invocation()
+  if (stderr.isTTY) stderr.write(`\r${toTerminal(text)}\x1b[K`)
 }
 
 /** Prints the data as JSON with `--json`, and through `render` otherwise. */

@@ -32,7 +32,8 @@ import { tap } from './commands/tap.ts'
 import { top } from './commands/top.ts'
 import { voters } from './commands/voters.ts'
 import { exitCodes, Failure } from './failure.ts'
-import { keepLines, printError } from './output.ts'
+import { invocation } from './invocation.ts'
+import { commanderOutput, keepLines, printError } from './output.ts'
 import { suggestArgument } from './unknown-names.ts'
 
 /** Registers one command with its flags, example and action. */
@@ -82,7 +83,7 @@ export function nodosum(): Command {
     .showSuggestionAfterError()
     // Arguments after the user's program belong to that program.
     .enablePositionalOptions()
-    .configureOutput({ outputError: (text) => printError(keepLines(text.trimEnd())) })
+    .configureOutput(commanderOutput)
   for (const [heading, group] of Object.entries(commands)) {
     program.commandsGroup(heading)
     for (const add of group) add(program)
@@ -98,7 +99,7 @@ export async function run(argv: readonly string[]): Promise<number> {
   })
   try {
     await program.parseAsync(argv, { from: 'user' })
-    return Number(process.exitCode ?? 0)
+    return Number(invocation().exitCode ?? 0)
   } catch (error) {
     const code = exitCodeOf(error)
     const isRejected =

@@ -1,4 +1,5 @@
 import { exitCodes } from './failure.ts'
+import { invocation } from './invocation.ts'
 import { printNotice } from './output.ts'
 
 /** The nodes that are missing from a result, each with the reason. */
@@ -16,6 +17,6 @@ export function reportSkipped(
 ): void {
   for (const [node, reason] of Object.entries(skipped)) {
     printNotice(`Skipped ${node}: ${reason}`)
-    if (!isExpected(reason)) process.exitCode = exitCodes.failed
+    if (!isExpected(reason)) invocation().exitCode = exitCodes.failed
   }
 }

@@ -5,6 +5,7 @@
  */
 import { randomUUID } from 'node:crypto'
 import { styleText } from 'node:util'
+import { invocation } from './invocation.ts'
 
 type Style = Parameters<typeof styleText>[0]
 
@@ -18,8 +19,9 @@ const shortEscapes: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r
 
 /** Colours text, except in pipes, with NO_COLOR, or with TERM=dumb. */
 export function paint(style: Style, text: string): string {
-  if (process.env.TERM === 'dumb' && !process.env.FORCE_COLOR) return text
-  const codes = styleText(style, ' ', { stream: process.stdout })
+  const { env, stdout } = invocation()
+  if (env.TERM === 'dumb' && !env.FORCE_COLOR) return text
+  const codes = styleText(style, ' ', { stream: stdout })
   const [open, close] = codes.replaceAll('\x1b', `${mark}\x1b`).split(' ')
   return `${open}${text}${close}`
 }

@@ -6,7 +6,8 @@ import { developmentIdentity } from '@nodosum/security'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { resolveAccess } from '../src/admin-access.ts'
 import { AdminClient } from '../src/admin-client.ts'
-import { nodosum, startCluster, type TestCluster } from './cluster.ts'
+import { startCluster, type TestCluster } from './cluster.ts'
+import { runExecutable } from './executable.ts'
 
 const read = 'r'.repeat(32)
 const operate = 'o'.repeat(32)
@@ -89,7 +90,7 @@ test('authenticates over HTTPS with a client certificate from the same CA', asyn
     join(directory, 'keyFile'),
   ]
   const trusted = { NODE_EXTRA_CA_CERTS: join(directory, 'caFile') }
-  const { code, stderr } = await nodosum(['members', '--url', own.url, ...shows], trusted)
+  const { code, stderr } = await runExecutable(['members', '--url', own.url, ...shows], trusted)
   expect(code).toBe(69)
   expect(stderr).toContain('ERR_TLS_CERT_ALTNAME_INVALID')
 })

@@ -9,7 +9,9 @@ import { keyedState } from 'nodosum/state'
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { z } from 'zod'
 import { adminUrlOf } from '../src/node-port.ts'
-import { nodosum, startCluster, startNodosum, type TestCluster } from './cluster.ts'
+import { startCluster, type TestCluster } from './cluster.ts'
+import { runExecutable, startNodosum } from './executable.ts'
+import { nodosum } from './in-process.ts'
 
 const stock = contract('stock', { count: request({ input: z.string(), output: z.string() }) })
 const counted = Promise.withResolvers<string>()
@@ -29,7 +31,7 @@ afterAll(async () => {
 
 test('saves a CPU profile of another node to a private file', async () => {
   const argv = ['profile', '--node', 'shop-2', '--seconds', '0.2', '--url', cluster.url]
-  const { code, stdout, stderr } = await nodosum(argv, {}, folder)
+  const { code, stdout, stderr } = await runExecutable(argv, {}, folder)
   expect(code).toBe(0)
   expect(stdout).toMatch(/^shop-2\.[\dT-]+\.cpuprofile\n$/)
   expect(stderr).toContain(`npx speedscope ${stdout.trim()}`)
@@ -44,7 +46,7 @@ test('saves a heap profile and a support bundle', async () => {
   expect(await nodosum(argv)).toMatchObject({ code: 0, stdout: `${heap}\n` })
   expect(gunzipSync(readFileSync(heap)).length).toBeGreaterThan(0)
 
-  const shown = await nodosum(
+  const shown = await runExecutable(
     ['bundle', '--json', '--node', 'shop-3', '--url', cluster.url],
     {},
     folder,

@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createNode } from 'nodosum'
 import { afterAll, expect, test } from 'vitest'
-import { nodosum } from './cluster.ts'
+import { nodosum } from './in-process.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'nodosum-cli-audit-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 
-const audit = (...argv: readonly string[]) => nodosum(['audit', ...argv], {}, folder)
+const audit = (...argv: readonly string[]) => nodosum(['audit', ...argv])
 
 test('verifies and prints an audit log', async () => {
   const file = join(folder, 'audit.log')
@@ -27,16 +27,16 @@ test('verifies and prints an audit log', async () => {
   const head = node.metrics().audit?.head
   const { line = 0, hash = '' } = head ?? {}
 
-  const good = await audit('verify', 'audit.log', '--key-file', 'key', '--head', `${line}:${hash}`)
+  const good = await audit('verify', file, '--key-file', keyFile, '--head', `${line}:${hash}`)
   expect(good).toMatchObject({ code: 0, stdout: expect.stringContaining('unchanged and in order') })
-  const shown = await audit('show', 'audit.log', '--action', 'config')
+  const shown = await audit('show', file, '--action', 'config')
   expect(shown.stdout).toMatch(/^\S+ shop-1 allow config\.change tags\.zone\n$/)
-  const last = await audit('show', 'audit.log', '--last', '1', '--json')
+  const last = await audit('show', file, '--last', '1', '--json')
   expect(JSON.parse(last.stdout)).toMatchObject({ line, hash, action: 'audit.close' })
 
   writeFileSync(file, readFileSync(file, 'utf8').replace('tags.zone', 'tags.zonk'))
-  const bad = await audit('verify', 'audit.log', '--key-file', 'key')
+  const bad = await audit('verify', file, '--key-file', keyFile)
   expect(bad.code).toBe(1)
   expect(bad.stdout).toContain('was modified: its hash does not match')
-  expect(await audit('verify', 'nothing.log')).toMatchObject({ code: 78 })
+  expect(await audit('verify', join(folder, 'nothing.log'))).toMatchObject({ code: 78 })
 })

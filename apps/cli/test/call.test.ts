@@ -1,7 +1,9 @@
 import { contract, message, type Node, request } from 'nodosum'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { z } from 'zod'
-import { nodosum, type Ran, startCluster, startNodosum, type TestCluster } from './cluster.ts'
+import { startCluster, type TestCluster } from './cluster.ts'
+import { type Ran, startNodosum } from './executable.ts'
+import { nodosum } from './in-process.ts'
 
 const stock = contract('stock', {
   reserve: request({

@@ -5,7 +5,9 @@ import { promisify } from 'node:util'
 import { contract, type Node, request } from 'nodosum'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { z } from 'zod'
-import { nodosum, startCluster, type TestCluster } from './cluster.ts'
+import { startCluster, type TestCluster } from './cluster.ts'
+import { runExecutable } from './executable.ts'
+import { nodosum } from './in-process.ts'
 
 const shopWith = (input: z.ZodType) =>
   contract('shop', { price: request({ input, output: z.string() }) })
@@ -38,7 +40,12 @@ afterAll(async () => {
 const flags = (calls = 5) => ['--url', cluster.url, '--tag', 'version=2', '--calls', `${calls}`]
 
 test('drains and rolls back a canary that rejects its callers, and undrains it', async () => {
-  const { code, stdout, stderr } = await nodosum(['canary', ...flags(), '--json', ...rollback])
+  const { code, stdout, stderr } = await runExecutable([
+    'canary',
+    ...flags(),
+    '--json',
+    ...rollback,
+  ])
   expect(code, stderr).toBe(1)
   expect(JSON.parse(stdout)).toMatchObject({
     result: 'failed',
@@ -53,7 +60,7 @@ test('drains and rolls back a canary that rejects its callers, and undrains it',
 })
 
 test('exits with 2 and does not roll back without enough calls', async () => {
-  const { code, stdout, stderr } = await nodosum([
+  const { code, stdout, stderr } = await runExecutable([
     'canary',
     ...flags(1e6),
     '--minutes',

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { type Capacity, capacityOf, type Load } from '../src/capacity/capacity.ts'
 import { atRest, costsOf } from '../src/capacity/constants.ts'
-import { nodosum } from './cluster.ts'
+import { nodosum } from './in-process.ts'
 
 const idle: Load = {
   requestsPerS: 0,

@@ -2,7 +2,8 @@ import type { ClusterReport } from '@nodosum/admin'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { worstOf } from '../src/check/formats.ts'
 import { rules } from '../src/check/rules.ts'
-import { nodosum, startCluster, type TestCluster } from './cluster.ts'
+import { startCluster, type TestCluster } from './cluster.ts'
+import { nodosum } from './in-process.ts'
 
 let cluster: TestCluster
 beforeAll(async () => {

@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { nodosum } from './cluster.ts'
+import { runExecutable } from './executable.ts'
+import { nodosum } from './in-process.ts'
 
 const shop = join(import.meta.dirname, 'programs/shop.ts')
 const folder = mkdtempSync(join(tmpdir(), 'nodosum-config-'))
@@ -10,7 +11,7 @@ afterAll(() => rmSync(folder, { recursive: true }))
 
 test("shows a program's options and their sources without starting a node", async () => {
   const env = { NODOSUM_LISTEN__PORT: '7000' }
-  const { code, stdout, stderr } = await nodosum(['config', 'show', shop], env)
+  const { code, stdout, stderr } = await runExecutable(['config', 'show', shop], env)
   expect(code).toBe(0)
   expect(stdout).toMatch(/^profile +medium +options$/m)
   expect(stdout).toMatch(/^listen\.port +7000 +NODOSUM_LISTEN__PORT$/m)
@@ -27,7 +28,7 @@ test('also runs a command that starts the program', async () => {
   const argv = ['config', 'show', '--all', '--json', '--', 'npm', '--prefix', folder, 'start']
   // Run npm itself on this Node.js version too.
   const env = { PATH: dirname(process.execPath) + delimiter + process.env.PATH }
-  const { stdout } = await nodosum(argv, env)
+  const { stdout } = await runExecutable(argv, env)
   const options = JSON.parse(stdout) as object[]
   expect(options).toContainEqual({ path: 'join.expect', value: 3, from: 'options', name: null })
   const usual = { path: 'transport', value: 'auto', from: 'default', name: null }
@@ -40,7 +41,7 @@ test.each([
   ['idle', 'did not call createNode() within 1 s'],
 ])('explains why no options were found: %s', async (how, why) => {
   const argv = ['config', 'show', '--wait', how === 'idle' ? '1' : '30', '--', shop, how]
-  const { code, stdout, stderr } = await nodosum(argv)
+  const { code, stdout, stderr } = await runExecutable(argv)
   expect({ code, stdout }).toEqual({ code: 78, stdout: '' })
   expect(stderr).toContain(why)
   expect(stderr.includes('no money in the till')).toBe(how === 'broken')

@@ -1,7 +1,8 @@
 import { contract, request } from 'nodosum'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { z } from 'zod'
-import { nodosum, startCluster, type TestCluster } from './cluster.ts'
+import { startCluster, type TestCluster } from './cluster.ts'
+import { nodosum } from './in-process.ts'
 
 const stock = contract('stock', { count: request({ input: z.string(), output: z.string() }) })
 const counted = Promise.withResolvers<string>()

@@ -7,7 +7,7 @@ import { expect, test } from 'vitest'
 import { developmentOptions } from '../src/dev/development-options.ts'
 import { listenToKeys } from '../src/dev/keys.ts'
 import { readable } from '../src/dev/log.ts'
-import { nodosum } from './cluster.ts'
+import { runExecutable } from './executable.ts'
 
 test('pretty-prints Nodosum log lines and leaves other lines unchanged', () => {
   const line = { level: 'warn', msg: 'member b: failed', node_id: 'a', err: { message: 'why' } }
@@ -85,7 +85,7 @@ test('--json wraps each line in an object with its source', async () => {
   try {
     writeFileSync(join(folder, 'hello.mjs'), "console.log('hello')")
     const argv = ['dev', '--json', '--no-watch', '-n', '1', join(folder, 'hello.mjs')]
-    const { stdout } = await nodosum(argv, { HOST: '127.0.0.1', PORT: '21100' })
+    const { stdout } = await runExecutable(argv, { HOST: '127.0.0.1', PORT: '21100' })
     const lines = stdout
       .trimEnd()
       .split('\n')

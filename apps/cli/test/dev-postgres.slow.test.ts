@@ -11,7 +11,7 @@ import { z } from 'zod'
 import { createPostgresTables, postgresStore } from '../../../packages/store/src/index.ts'
 import { freePorts } from '../../../tools/test-support/src/free-ports.ts'
 import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
-import { startNodosum } from './cluster.ts'
+import { startNodosum } from './executable.ts'
 
 const patiently = { timeout: 300_000 }
 const eventually = { timeout: 120_000 }

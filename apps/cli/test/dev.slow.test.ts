@@ -6,7 +6,7 @@ import { basename, delimiter, dirname, join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
-import { startNodosum } from './cluster.ts'
+import { startNodosum } from './executable.ts'
 
 /** A copy's HTTP response: its pid and the state of each member. */
 type Answer = { readonly pid: number } & Readonly<Record<string, string>>

@@ -2,12 +2,14 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { nodosum, startCluster } from './cluster.ts'
+import { startCluster } from './cluster.ts'
+import { runExecutable } from './executable.ts'
+import { nodosum } from './in-process.ts'
 
 const shop = join(import.meta.dirname, 'programs/shop.ts')
 
 test("checks a program's options and ends with the cause and the remedy", async () => {
-  const { code, stdout } = await nodosum(['doctor', shop])
+  const { code, stdout } = await runExecutable(['doctor', shop])
   expect(code).toBe(1)
   expect(stdout).toMatch(/^✓ options: valid\n✗ options: .*shop\.crt/)
   expect(stdout).toMatch(/\n\nCause: wrong options: .*shop\.crt.*\nRemedy: /s)

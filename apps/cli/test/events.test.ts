@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest'
-import { nodosum, startCluster, startNodosum } from './cluster.ts'
+import { startCluster } from './cluster.ts'
+import { startNodosum } from './executable.ts'
+import { nodosum } from './in-process.ts'
 
 test('lists past events and follows new ones', async () => {
   await using cluster = await startCluster(1)

@@ -5,7 +5,8 @@ import { contract, job, type Node } from 'nodosum'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { z } from 'zod'
 import { sharedMemoryStore } from '../../../packages/store/src/memory/memory-store.ts'
-import { nodosum, startCluster, type TestCluster } from './cluster.ts'
+import { startCluster, type TestCluster } from './cluster.ts'
+import { nodosum } from './in-process.ts'
 
 const shop = contract('shop', {
   pack: job({ payload: z.string(), result: z.string(), progress: z.string(), attempts: 1 }),

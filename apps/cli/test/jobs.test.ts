@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { contract, message, type Node } from 'nodosum'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { z } from 'zod'
-import { nodosum, startCluster, type TestCluster } from './cluster.ts'
+import { startCluster, type TestCluster } from './cluster.ts'
+import { nodosum } from './in-process.ts'
 
 const shop = contract('shop', {
   placed: message({ payload: z.string(), guarantee: 'at-least-once' }),

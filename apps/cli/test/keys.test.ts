@@ -4,7 +4,9 @@ import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { generateGossipKey } from 'nodosum'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { nodosum, type Ran, startCluster, type TestCluster } from './cluster.ts'
+import { startCluster, type TestCluster } from './cluster.ts'
+import type { Ran } from './executable.ts'
+import { nodosum } from './in-process.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'nodosum-keys-'))
 let cluster: TestCluster

@@ -1,8 +1,7 @@
 import type { LockReport } from '@nodosum/admin'
-import { expect, test, vi } from 'vitest'
-import { nodosum, startCluster } from './cluster.ts'
-
-vi.setConfig({ testTimeout: 120_000 })
+import { expect, test } from 'vitest'
+import { startCluster } from './cluster.ts'
+import { nodosum } from './in-process.ts'
 
 const eventually = { timeout: 40_000 }
 const layers = { quorum: { leaseMs: 600_000, timeoutMs: 20_000 } }

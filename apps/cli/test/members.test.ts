@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { nodeTable } from '../src/node-names.ts'
-import { nodosum, startCluster, type TestCluster } from './cluster.ts'
+import { startCluster, type TestCluster } from './cluster.ts'
+import { nodosum } from './in-process.ts'
 
 let cluster: TestCluster
 beforeAll(async () => {

@@ -3,7 +3,8 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
 import { resolveAccess } from '../src/admin-access.ts'
-import { nodosum } from './cluster.ts'
+import { runExecutable } from './executable.ts'
+import { nodosum } from './in-process.ts'
 
 const secret = 'ncs1_hunterVw9TbR4nLc8YhJ3sDf6GpA1eUo5XiN0tWyBkq'
 const url = 'postgres://shop:hunter2@127.0.0.1/shop'
@@ -17,7 +18,7 @@ it.each([
   ['a program', ['config', 'validate', url]],
   ['an audit log', ['audit', 'verify', secret]],
   ['a job', ['jobs', 'show', secret]],
-])('a secret in place of %s is not printed', async (_, argv) => {
+])('a secret in place of %s is not printed', async (place, argv) => {
   const server = createServer((request, response) => {
     response.writeHead(404, { 'content-type': 'application/problem+json' })
     response.end(JSON.stringify({ code: 'ERR_NODOSUM_NO_TARGET', detail: `No ${request.url}` }))
@@ -25,7 +26,8 @@ it.each([
   onTestFinished(() => void server.close())
   await once(server, 'listening')
   const NODOSUM_URL = `127.0.0.1:${(server.address() as AddressInfo).port}`
-  const { code, stdout, stderr } = await nodosum(argv, { NODOSUM_URL })
+  const run = place === 'a program' ? runExecutable : nodosum
+  const { code, stdout, stderr } = await run(argv, { NODOSUM_URL })
   expect(code).not.toBe(0)
   expect(stdout + stderr).toContain('[redacted]')
   expect(stdout + stderr).not.toContain('hunter')

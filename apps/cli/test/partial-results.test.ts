@@ -1,12 +1,12 @@
 import { createServer } from 'node:http'
 import { contract, message, type Node, PermanentError } from 'nodosum'
-import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { describe, expect, onTestFinished, test } from 'vitest'
 import { z } from 'zod'
 import { createPostgresTables, postgresStore } from '../../../packages/store/src/index.ts'
 import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
-import { nodosum, type Ran, startCluster } from './cluster.ts'
-
-vi.setConfig({ testTimeout: 120_000 })
+import { startCluster } from './cluster.ts'
+import type { Ran } from './executable.ts'
+import { nodosum } from './in-process.ts'
 
 const eventually = { timeout: 40_000 }
 const postgres = onePostgres()

@@ -4,7 +4,8 @@ import { hostname, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
-import { nodosum, startCluster } from './cluster.ts'
+import { startCluster } from './cluster.ts'
+import { nodosum } from './in-process.ts'
 
 const name = 'node-0123456789ab'
 const tokens = { read: 'r'.repeat(32), operate: 'o'.repeat(32) }

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { nodosum, startCluster } from './cluster.ts'
+import { startCluster } from './cluster.ts'
+import { nodosum } from './in-process.ts'
 
 test("lists, pauses, triggers and resumes another node's schedule, in development without a store", async () => {
   await using cluster = await startCluster(1)

@@ -1,7 +1,7 @@
 import { gunzipSync } from 'node:zlib'
 import { createNode } from 'nodosum'
 import { expect, onTestFinished, test } from 'vitest'
-import { nodosum } from './cluster.ts'
+import { nodosum } from './in-process.ts'
 
 test('a generated secret starts a node, and the tools show only its id', async () => {
   const generated = await nodosum(['secret', 'generate', '--json'])

@@ -2,7 +2,8 @@ import { once } from 'node:events'
 import { contract, message, request } from 'nodosum'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { z } from 'zod'
-import { startCluster, startNodosum, type TestCluster } from './cluster.ts'
+import { startCluster, type TestCluster } from './cluster.ts'
+import { startNodosum } from './executable.ts'
 
 const stock = contract('stock', {
   reserve: request({ input: z.object({ sku: z.string() }), output: z.number() }),

@@ -8,7 +8,9 @@ import {
   requirePrograms,
 } from '../../../tools/test-support/src/system-programs.ts'
 import { frameOf, orders } from '../src/top/frame.ts'
-import { commandLine, nodosum, startCluster, startNodosum, type TestCluster } from './cluster.ts'
+import { startCluster, type TestCluster } from './cluster.ts'
+import { commandLine, startNodosum } from './executable.ts'
+import { nodosum } from './in-process.ts'
 
 let cluster: TestCluster
 beforeAll(async () => {

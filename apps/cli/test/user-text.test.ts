@@ -1,13 +1,15 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { PassThrough } from 'node:stream'
 import { contract, message, type Node, request } from 'nodosum'
-import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { z } from 'zod'
 import { readable } from '../src/dev/log.ts'
+import { withInvocation } from '../src/invocation.ts'
 import { paint, table, toTerminal } from '../src/output.ts'
-import { run } from '../src/program.ts'
 import { startCluster, type TestCluster } from './cluster.ts'
+import { nodosum } from './in-process.ts'
 
 const typed = '\x1b[32m\r\nOK\x9b\u2028\u202e'
 const escaped = String.raw`\u001b[32m\r\nOK\u009b\u2028\u202e`
@@ -30,18 +32,9 @@ let cluster: TestCluster
 let first: Node
 let letterId: string
 
-/** Runs the CLI in this process, which is much cheaper than starting it. Returns stdout and stderr. */
-async function nodosum(...argv: string[]): Promise<string> {
-  let printed = ''
-  const collect = (chunk: unknown): boolean => {
-    printed += String(chunk)
-    return true
-  }
-  using _stdout = vi.spyOn(process.stdout, 'write').mockImplementation(collect)
-  using _stderr = vi.spyOn(process.stderr, 'write').mockImplementation(collect)
-  await run([...argv, '--url', first.adminUrl ?? ''])
-  process.exitCode = undefined
-  return printed
+async function output(...argv: string[]): Promise<string> {
+  const { stdout, stderr } = await nodosum([...argv, '--url', first.adminUrl ?? ''])
+  return stdout + stderr
 }
 
 const get = async (path: string): Promise<string> => (await fetch(first.adminUrl + path)).text()
@@ -70,7 +63,6 @@ beforeAll(async () => {
     node.schedule(node.id, { cron: '0 9 29 2 *' }, () => undefined)
   }
 })
-afterEach(() => void vi.unstubAllEnvs())
 afterAll(async () => {
   await cluster[Symbol.asyncDispose]()
   rmSync(folder, { recursive: true })
@@ -84,7 +76,7 @@ describe('control characters', () => {
     ['an error of a handler', () => ['call', 'prototype/fail', JSON.stringify(typed), '--message']],
   ])('are escaped in %s', async (_, argv) => {
     await vi.waitFor(async () => {
-      const printed = await nodosum(...argv())
+      const printed = await output(...argv())
       expect(printed).toContain(escaped)
       expect(printed.replaceAll(escaped, '')).not.toMatch(/OK|\\n/)
     }, patiently)
@@ -92,8 +84,8 @@ describe('control characters', () => {
 
   test('are escaped in JSON, which keeps its value', async () => {
     await vi.waitFor(async () => {
-      const line = await nodosum('call', '__proto__/echo', JSON.stringify(typed), '--json')
-      const indented = await nodosum('dead-letters', 'show', letterId, '--json')
+      const line = await output('call', '__proto__/echo', JSON.stringify(typed), '--json')
+      const indented = await output('dead-letters', 'show', letterId, '--json')
       expect(line + indented).toMatch(/^[\n -~]+$/)
       expect(JSON.parse(line).reply).toBe(typed)
       expect(Object.entries(JSON.parse(indented).headers)).toEqual([['__proto__', typed]])
@@ -101,16 +93,18 @@ describe('control characters', () => {
   })
 
   test("are escaped inside the CLI's own colours, and columns stay aligned", () => {
-    vi.stubEnv('NO_COLOR', undefined).stubEnv('FORCE_COLOR', '1')
-    const rows = [
-      [paint('red', typed), 'שלום 👩‍💻'],
-      ['', 'C:\\tea'],
-    ]
-    expect(
-      toTerminal(table(['A', 'B'], rows))
-        .split('\n')
-        .slice(1),
-    ).toEqual([`\x1b[31m${escaped}\x1b[39m  שלום 👩‍💻`, `${' '.repeat(escaped.length)}  C:\\tea`])
+    const screen = Object.assign(new PassThrough(), { isTTY: true })
+    const text = withInvocation({ env: {}, stdin: screen, stdout: screen, stderr: screen }, () => {
+      const rows = [
+        [paint('red', typed), 'שלום 👩‍💻'],
+        ['', 'C:\\tea'],
+      ]
+      return toTerminal(table(['A', 'B'], rows))
+    })
+    expect(text.split('\n').slice(1)).toEqual([
+      `\x1b[31m${escaped}\x1b[39m  שלום 👩‍💻`,
+      `${' '.repeat(escaped.length)}  C:\\tea`,
+    ])
   })
 
   test('are escaped in the log of dev', () => {
@@ -133,7 +127,7 @@ describe('names that objects inherit or payloads forbid', () => {
     ['dead-letters replay --dry-run', '1 on NAME'],
   ])('appear in %s', async (command, pattern) => {
     await vi.waitFor(async () => {
-      const printed = await nodosum(...command.split(' '))
+      const printed = await output(...command.split(' '))
       for (const name of names) {
         expect(printed).toMatch(new RegExp(pattern.replaceAll('NAME', name), 'm'))
       }
@@ -156,8 +150,8 @@ describe('names that objects inherit or payloads forbid', () => {
 
   test('can become voters', async () => {
     await vi.waitFor(async () => {
-      await nodosum('voters', 'change', '__proto__', 'prototype', 'toString')
-      expect(await nodosum('voters', 'list')).toMatch(/^toString +voting/m)
+      await output('voters', 'change', '__proto__', 'prototype', 'toString')
+      expect(await output('voters', 'list')).toMatch(/^toString +voting/m)
     }, patiently)
   })
 })

@@ -12,16 +12,16 @@ import {
   requirePrograms,
 } from '../../../tools/test-support/src/system-programs.ts'
 import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
+import { cliMain } from '../../cli/test/executable.ts'
 import { eventually, longTimeouts } from './instance.ts'
 
 /** Resolves with the URLs of two instances. */
 async function startDev(): Promise<string[]> {
   const cwd = mkdtempSync(join(tmpdir(), 'nodosum-storefront-'))
-  const cli = join(import.meta.dirname, '../../cli/src/main.ts')
   const main = join(import.meta.dirname, '../src/main.ts')
   const dev = spawn(
     process.execPath,
-    [...packageFlags, cli, 'dev', '--postgres', '-n', '2', main],
+    [...packageFlags, cliMain, 'dev', '--postgres', '-n', '2', main],
     {
       cwd,
       env: {

@@ -2,6 +2,7 @@ import type { AuditHead, AuditKey, AuditLine, AuditVerdict } from '@nodosum/secu
 import { type Command, InvalidArgumentError } from 'commander'
 import { exitCodes, Failure } from '../failure.ts'
 import { integerIn } from '../format.ts'
+import { invocation } from '../invocation.ts'
 import { joinLines, paint, printNotice, show, write } from '../output.ts'
 import { readSmallFile } from '../read-file.ts'
 
@@ -43,7 +44,7 @@ function addVerify(group: Command): void {
       const all = await withRotatedFiles(files)
       const verdict = await readable(() => verifyAuditLog(all, { keys, head: flags.head }))
       show(flags, verdict, () => render(verdict, flags))
-      if (verdict.faultCount > 0 || verdict.lines === 0) process.exitCode = exitCodes.failed
+      if (verdict.faultCount > 0 || verdict.lines === 0) invocation().exitCode = exitCodes.failed
     })
 }
 

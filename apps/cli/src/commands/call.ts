@@ -4,6 +4,7 @@ import type { Command } from 'commander'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
 import { exitCodes, Failure } from '../failure.ts'
 import { parseSeconds } from '../format.ts'
+import { invocation } from '../invocation.ts'
 import { formatJson, printNotice, write } from '../output.ts'
 import { readTextFile, toText } from '../read-file.ts'
 
@@ -44,7 +45,7 @@ The payload is JSON, @FILE, or - for stdin. Other types are written like this, i
         body,
         timeoutMs: timeoutMs + roundTripMs,
       })
-      if ('error' in answer) process.exitCode = exitCodes.failed
+      if ('error' in answer) invocation().exitCode = exitCodes.failed
       if (flags.json === true) write(JSON.stringify(answer))
       else print(answer)
     })
@@ -83,7 +84,7 @@ const payloadFileBytesMax = 16_777_216
 async function contentOf(given: string): Promise<string> {
   if (given !== '-' && !given.startsWith('@')) return given
   try {
-    if (given === '-') return await toText(await buffer(process.stdin))
+    if (given === '-') return await toText(await buffer(invocation().stdin))
     return await readTextFile(given.slice(1), payloadFileBytesMax)
   } catch (error) {
     throw new Failure(

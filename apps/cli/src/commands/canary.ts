@@ -7,6 +7,7 @@ import type { AdminClient } from '../admin-client.ts'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
 import { type AnalysisSettings, analyse } from '../canary/analysis.ts'
 import { Failure } from '../failure.ts'
+import { invocation } from '../invocation.ts'
 import { joinLines, printNotice, show } from '../output.ts'
 import { drained } from './drain.ts'
 
@@ -50,7 +51,7 @@ export function canary(program: Command): void {
       )
       const isStuck =
         result === 'failed' && command.length > 0 && !(await rollBack(client, report, command))
-      process.exitCode = isStuck ? 2 : exitCodeOf[result]
+      invocation().exitCode = isStuck ? 2 : exitCodeOf[result]
     })
 }
 

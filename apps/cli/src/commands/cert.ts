@@ -5,6 +5,7 @@ import type { CertificateReport, IssuedCertificate } from '@nodosum/security'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { exitCodes, Failure } from '../failure.ts'
 import { duration } from '../format.ts'
+import { invocation } from '../invocation.ts'
 import { joinLines, paint, printNotice, show } from '../output.ts'
 import { readSmallFile } from '../read-file.ts'
 
@@ -138,7 +139,7 @@ function addInspect(group: Command): void {
       show(flags, { file, ca: ca ?? null, ...report, ...(further.length > 0 && { further }) }, () =>
         joinLines(reports.flatMap((each, index) => ['', render(nameOf(index), ca, each)]).slice(1)),
       )
-      if (reports.some(({ refusal }) => refusal !== null)) process.exitCode = exitCodes.failed
+      if (reports.some(({ refusal }) => refusal !== null)) invocation().exitCode = exitCodes.failed
     })
 }
 

@@ -13,6 +13,7 @@ import {
 } from '../check/rules.ts'
 import { Failure } from '../failure.ts'
 import { numberIn } from '../format.ts'
+import { invocation } from '../invocation.ts'
 import { keepLines, write } from '../output.ts'
 import { problemLines } from '../problem-lines.ts'
 
@@ -60,7 +61,7 @@ export function check(program: Command): void {
       }
       const { results, list } = await resultsOf(what, flags, { warning, critical })
       write(formats[flags.json === true ? 'json' : flags.format](results, list))
-      process.exitCode = levels.indexOf(worstOf(results))
+      invocation().exitCode = levels.indexOf(worstOf(results))
     })
 }
 

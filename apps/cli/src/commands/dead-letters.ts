@@ -15,6 +15,7 @@ import {
   parseDuration,
   shortError,
 } from '../format.ts'
+import { invocation } from '../invocation.ts'
 import { fetchProcesses, nodeTable } from '../node-names.ts'
 import {
   formatJson,
@@ -274,7 +275,8 @@ async function exportAll(flags: FilterFlags & { readonly output?: string }): Pro
     }
   }
   const { output } = flags
-  if (output === undefined) await pipeline(Readable.from(lines()), process.stdout, { end: false })
+  if (output === undefined)
+    await pipeline(Readable.from(lines()), invocation().stdout, { end: false })
   else await pipeline(Readable.from(lines()), createWriteStream(output, { mode: 0o600 }))
   const where = output === undefined ? '' : ` to ${output}`
   printNotice(`Exported ${count} dead letters${where}${incompleteNote(skipped)}`)

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs'
 import type { Command } from 'commander'
 import { Failure } from '../failure.ts'
 import { integerIn } from '../format.ts'
+import { invocation } from '../invocation.ts'
 import { isScript } from '../user-program.ts'
 
 interface Flags {
@@ -29,7 +30,7 @@ export function dev(program: Command): void {
       const [file = ''] = argv
       if (isScript(argv) && !existsSync(file)) throw new Failure('usage', `${file} does not exist`)
       const { dev } = await import('../dev/dev.ts')
-      process.exitCode = await dev(argv, {
+      invocation().exitCode = await dev(argv, {
         count: flags.copies,
         watch: flags.watch,
         json: flags.json === true,

@@ -3,6 +3,7 @@ import type { Conclusion, Finding } from 'nodosum/diagnosis'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
 import { examineOptions, type OptionsFlags, withOptionsSource } from '../examined-options.ts'
 import { exitCodes, Failure } from '../failure.ts'
+import { invocation } from '../invocation.ts'
 import { joinLines, paint, write } from '../output.ts'
 
 interface Flags extends OptionsFlags, AdminFlags {}
@@ -26,7 +27,7 @@ export function doctor(program: Command): void {
         last = result
         write(flags.json === true ? JSON.stringify(result) : render(result))
       }
-      if (last?.status !== 'ok') process.exitCode = exitCodes.failed
+      if (last?.status !== 'ok') invocation().exitCode = exitCodes.failed
     })
 }
 

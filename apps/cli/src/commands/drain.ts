@@ -3,6 +3,7 @@ import type { Command } from 'commander'
 import type { AdminClient } from '../admin-client.ts'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
 import { Failure } from '../failure.ts'
+import { invocation } from '../invocation.ts'
 import { printNotice, progress, show } from '../output.ts'
 
 /** More than one, because a report may have been collected before the drain began. */
@@ -28,7 +29,7 @@ export function drain(program: Command): void {
       const result = await drained(client, node)
       progress('')
       show(flags, { node, ...result }, () => textOf(node, result))
-      if (result.left > 0 || result.stateLost !== undefined) process.exitCode = 1
+      if (result.left > 0 || result.stateLost !== undefined) invocation().exitCode = 1
     })
 }
 

@@ -4,6 +4,7 @@ import type { AdminClient } from '../admin-client.ts'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
 import { exitCodes, Failure } from '../failure.ts'
 import { duration } from '../format.ts'
+import { invocation } from '../invocation.ts'
 import { type Details, fetchDetails } from '../node-details.ts'
 import { fetchProcesses, nodeTable } from '../node-names.ts'
 import { printNotice, show } from '../output.ts'
@@ -46,7 +47,7 @@ async function list(flags: Flags): Promise<void> {
     return 'It is unknown whether locks are held. The nodes that respond report none.'
   })
   for (const warning of warnings) printNotice(warning)
-  if (report?.backend?.problem || report?.failing.length) process.exitCode = exitCodes.failed
+  if (report?.backend?.problem || report?.failing.length) invocation().exitCode = exitCodes.failed
 }
 
 /** Resolves with null if the node's release has no such route. */

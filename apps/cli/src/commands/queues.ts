@@ -3,6 +3,7 @@ import { type Command, Option } from 'commander'
 import { type AdminFlags, adminCommand } from '../admin-command.ts'
 import { exitCodes, Failure } from '../failure.ts'
 import { methodName } from '../format.ts'
+import { invocation } from '../invocation.ts'
 import { type Missing, request, skippedOf } from '../job-request.ts'
 import { joinLines, printNotice, show } from '../output.ts'
 import { reportSkipped } from '../skipped-nodes.ts'
@@ -77,7 +78,7 @@ async function pause(application: string, flags: QueueFlags): Promise<void> {
   await suggestMethod(flags, application)
   if (gaps.length === 0) return
   printNotice(joinLines(gaps))
-  process.exitCode = exitCodes.failed
+  invocation().exitCode = exitCodes.failed
 }
 
 async function resume(application: string, flags: QueueFlags): Promise<void> {
@@ -98,7 +99,7 @@ async function resume(application: string, flags: QueueFlags): Promise<void> {
   const isStillPaused = paused?.some(
     (one) => one.application === application && one.method === undefined,
   )
-  if (!wasPaused || isStillPaused) process.exitCode = exitCodes.failed
+  if (!wasPaused || isStillPaused) invocation().exitCode = exitCodes.failed
 }
 
 async function cancelAll(application: string, flags: BulkFlags): Promise<void> {

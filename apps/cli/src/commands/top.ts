@@ -1,6 +1,7 @@
 import type { ClusterReport } from '@nodosum/admin'
 import type { Command } from 'commander'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
+import { invocation } from '../invocation.ts'
 import { write } from '../output.ts'
 
 export function top(program: Command): void {
@@ -14,7 +15,7 @@ export function top(program: Command): void {
     if (flags.json === true) {
       const { liveReports } = await import('../top/live-reports.ts')
       for await (const report of liveReports(client)) write(JSON.stringify(report))
-    } else if (process.stdin.isTTY && process.stdout.isTTY) {
+    } else if (invocation().stdin.isTTY && invocation().stdout.isTTY) {
       const { showLive } = await import('../top/live-view.ts')
       await showLive(client)
     } else {

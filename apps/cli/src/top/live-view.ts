@@ -1,5 +1,6 @@
 import type { ClusterReport } from '@nodosum/admin'
 import type { AdminClient } from '../admin-client.ts'
+import { invocation } from '../invocation.ts'
 import { frameOf, type Order, orders } from './frame.ts'
 import { reportsWithFailover } from './live-reports.ts'
 import { Screen } from './screen.ts'
@@ -19,7 +20,7 @@ export async function showLive(client: AdminClient): Promise<void> {
     if (report !== null) screen.draw(frameOf(report, { ...screen.size, order, skipped, note }))
   }
   const end = (how: keyof typeof codes): void => {
-    process.exitCode = codes[how]
+    invocation().exitCode = codes[how]
     ended.abort()
   }
   const press = (key: string): void => {

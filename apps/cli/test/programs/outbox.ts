@@ -1,8 +1,9 @@
 /** A production program that rolls one job back and commits another. The handler records each in a table. */
+
+import { postgresStore } from '@nodosum/store'
 import { closeOnSignals, contract, createNode, job } from 'nodosum'
 import pg from 'pg'
 import { z } from 'zod'
-import { postgresStore } from '../../../../packages/store/src/index.ts'
 
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL })
 await pool.query('CREATE TABLE IF NOT EXISTS notes (note text)')
