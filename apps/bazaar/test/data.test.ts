@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, it } from 'vitest'
+import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 import { readOrders } from '../src/customers.ts'
 import { readCatalogue } from '../src/modules/catalog.ts'
 
@@ -11,7 +12,7 @@ const data = fileURLToPath(new URL('../data/', import.meta.url))
 
 it('matches the output of its generator', () => {
   const directory = mkdtempSync(join(tmpdir(), 'bazaar-data-'))
-  const flags = ['--conditions=nodosum-source', '--disable-warning=ExperimentalWarning']
+  const flags = [...packageFlags, '--disable-warning=ExperimentalWarning']
   const { status, stderr } = spawnSync(
     process.execPath,
     [...flags, join(data, 'generate.ts'), directory],

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 import type { Product } from '../src/modules/contracts.ts'
 import { ShopDatabase } from '../src/shop-database.ts'
 
@@ -82,7 +83,7 @@ describe('several processes that all act as the owner of a product', () => {
   })
 
   function linesOf(name: string): { child: ChildProcess; next(): Promise<string> } {
-    const flags = ['--conditions=nodosum-source', '--disable-warning=ExperimentalWarning']
+    const flags = [...packageFlags, '--disable-warning=ExperimentalWarning']
     const child = spawn(process.execPath, [...flags, stockTaker, file, name], {
       stdio: ['pipe', 'pipe', 'inherit'],
     })

@@ -6,12 +6,13 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
+import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 
 const program = fileURLToPath(new URL('./standalone-node.ts', import.meta.url))
 
 it('sends a request between two processes, which exit after close', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'nodosum-messaging-'))
-  const args = ['-C', 'nodosum-source', program, directory]
+  const args = [...packageFlags, program, directory]
   const server = spawn(process.execPath, [...args, 'server'], {
     stdio: ['pipe', 'pipe', 'inherit'],
   })

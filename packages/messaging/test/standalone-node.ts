@@ -1,8 +1,9 @@
 /** A node without the facade. Arguments: CA directory, node id, and for a client the server's port. */
+
+import { openMessaging } from '@nodosum/messaging'
 import { developmentTls } from '@nodosum/security'
 import { openSessions } from '@nodosum/streams'
 import { createH2Transport } from '@nodosum/transport-h2'
-import { openMessaging } from '../src/index.ts'
 
 const [directory = '', nodeId = '', port] = process.argv.slice(2)
 const host = '127.0.0.1'

@@ -5,6 +5,7 @@ import { promisify } from 'node:util'
 import { type LogFields, type Logger, silentLogger } from '@nodosum/kernel'
 import { describe, expect, it } from 'vitest'
 import { requireNamespaces } from '../../../tools/test-support/src/system-programs.ts'
+import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 import { generateGossipKey, type NodeOptions } from '../src/index.ts'
 import { certificateFor, cluster, scratch, seeEachOther, startNode, until } from './start-nodes.ts'
 
@@ -77,7 +78,7 @@ describe('membership state in the data directory', () => {
     const options = { cluster, ...(await buildOptions('a', directory, generateGossipKey())) }
     const program = join(import.meta.dirname, 'programs', 'full-disk.ts')
     const { stdout } = await promisify(execFile)('unshare', [
-      ...['--map-root-user', '--mount', '--', process.execPath, '-C', 'nodosum-source'],
+      ...['--map-root-user', '--mount', '--', process.execPath, ...packageFlags],
       ...[program, scratch(), JSON.stringify(options)],
     ])
     expect(JSON.parse(stdout)).toEqual({

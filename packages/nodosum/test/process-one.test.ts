@@ -6,6 +6,7 @@ import {
   requireNamespaces,
   requirePrograms,
 } from '../../../tools/test-support/src/system-programs.ts'
+import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 import { scratch, until } from './start-nodes.ts'
 
 interface Container {
@@ -24,7 +25,7 @@ async function startContainer(mode: string): Promise<Container> {
     'unshare',
     [
       ...['--map-root-user', '--pid', '--fork', '--mount-proc', '--kill-child', '--'],
-      ...[process.execPath, '-C', 'nodosum-source', program, scratch(), mode],
+      ...[process.execPath, ...packageFlags, program, scratch(), mode],
     ],
     { stdio: ['ignore', 'pipe', 'inherit'] },
   )

@@ -1,4 +1,3 @@
-import { z } from 'zod'
 import {
   type Contract,
   contract,
@@ -9,7 +8,8 @@ import {
   request,
   type StreamingDefinition,
   streaming,
-} from '../src/index.ts'
+} from 'nodosum'
+import { z } from 'zod'
 
 const number: z.ZodNumber = z.number()
 

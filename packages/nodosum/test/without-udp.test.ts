@@ -5,6 +5,7 @@ import {
   requireAbilities,
   requireNamespaces,
 } from '../../../tools/test-support/src/system-programs.ts'
+import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 import { generateGossipKey, type NodeOptions } from '../src/index.ts'
 import { certificateFor, cluster, scratch, until } from './start-nodes.ts'
 
@@ -49,7 +50,7 @@ async function startIsolatedNetwork(
     'unshare',
     [
       ...['--map-root-user', '--net', '--', process.execPath],
-      ...['-C', 'nodosum-source', program, JSON.stringify(plans)],
+      ...[...packageFlags, program, JSON.stringify(plans)],
     ],
     { stdio: ['pipe', 'pipe', 'inherit'] },
   )

@@ -6,6 +6,7 @@ import { type LogFields, type Logger, silentLogger } from '@nodosum/kernel'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { z } from 'zod'
 import { freePortRange } from '../../../tools/test-support/src/free-ports.ts'
+import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 import {
   anyNode,
   contract,
@@ -195,7 +196,7 @@ describe('workers with one configuration', () => {
   it('start at once under node:cluster, each with its own admin port', async () => {
     const { logger: _, ...options } = (await setUp()).options
     const { stdout } = await promisify(execFile)(process.execPath, [
-      ...['-C', 'nodosum-source', join(import.meta.dirname, 'programs/cluster-workers.ts')],
+      ...[...packageFlags, join(import.meta.dirname, 'programs/cluster-workers.ts')],
       JSON.stringify({ ...options, cluster, admin: { port: 0 } }),
     ])
     const [one, other] = JSON.parse(stdout)

@@ -6,8 +6,8 @@
 import { execFileSync } from 'node:child_process'
 import { appendFileSync, rmSync, statSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
+import { openSqliteStore } from '@nodosum/store'
 import { message } from '../src/conformance/messages.ts'
-import { openSqliteStore } from '../src/index.ts'
 import { ack, deadLetter, fill, retryAt, settleAll } from './fill.ts'
 
 const [, , directory = '', cause = '', payloadBytes = ''] = process.argv

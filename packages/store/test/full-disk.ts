@@ -5,8 +5,8 @@
 import { execFileSync } from 'node:child_process'
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { openSqliteStore } from '@nodosum/store'
 import { message } from '../src/conformance/messages.ts'
-import { openSqliteStore } from '../src/index.ts'
 
 const [, , directory = ''] = process.argv
 execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=4m', 'none', directory])

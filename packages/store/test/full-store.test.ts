@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { describe, expect, it } from 'vitest'
 import { requireNamespaces } from '../../../tools/test-support/src/system-programs.ts'
+import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 import { message } from '../src/conformance/messages.ts'
 import { openSqliteStore } from '../src/index.ts'
 import { ack, deadLetter, fill, retryAt, settleAll } from './fill.ts'
@@ -110,7 +111,7 @@ describe('a store on a disk that stays full', () => {
     requireNamespaces('mounts')
     const program = join(import.meta.dirname, 'emptying-disk.ts')
     const { stdout } = await promisify(execFile)('unshare', [
-      ...['--map-root-user', '--mount', '--', process.execPath, '-C', 'nodosum-source'],
+      ...['--map-root-user', '--mount', '--', process.execPath, ...packageFlags],
       ...[program, scratch(), cause, String(payloadBytes)],
     ])
     const { accepted, ...outcome } = JSON.parse(stdout)

@@ -15,6 +15,7 @@ import { promisify } from 'node:util'
 import type { Worker } from 'node:worker_threads'
 import { describe, expect, it, vi } from 'vitest'
 import { requireNamespaces } from '../../../tools/test-support/src/system-programs.ts'
+import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 import { message } from '../src/conformance/messages.ts'
 import { openSqliteStore, type SqliteStore } from '../src/index.ts'
 import { scratch } from './scratch.ts'
@@ -60,7 +61,7 @@ describe('the SQLite store', () => {
     const confirmed = (): string[] => readFileSync(journal, 'utf8').split('\n').slice(0, -1)
     const program = join(import.meta.dirname, 'writing-process.ts')
     for (let kill = 1; kill <= 5; kill += 1) {
-      const words = ['-C', 'nodosum-source', program, path, journal, `run ${kill}`]
+      const words = [...packageFlags, program, path, journal, `run ${kill}`]
       const child = spawn(process.execPath, words, { stdio: 'inherit' })
       await vi.waitUntil(() => confirmed().length > 500 * kill, { timeout: 20_000 })
       child.kill('SIGKILL')
@@ -137,7 +138,7 @@ describe('the SQLite store', () => {
     requireNamespaces('mounts')
     const program = join(import.meta.dirname, 'full-disk.ts')
     const { stdout } = await promisify(execFile)('unshare', [
-      ...['--map-root-user', '--mount', '--', process.execPath, '-C', 'nodosum-source'],
+      ...['--map-root-user', '--mount', '--', process.execPath, ...packageFlags],
       ...[program, scratch()],
     ])
     const { code, confirmed, missing, after } = JSON.parse(stdout)

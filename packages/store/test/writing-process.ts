@@ -3,7 +3,7 @@
  * killed: `writing-process.ts <store> <journal> <name>`.
  */
 import { appendFileSync } from 'node:fs'
-import { openSqliteStore } from '../src/index.ts'
+import { openSqliteStore } from '@nodosum/store'
 
 const [, , path = '', journal = '', name = ''] = process.argv
 const store = await openSqliteStore(path)

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type NodeId, silentLogger } from '@nodosum/kernel'
 import { systemScheduler } from '@nodosum/kernel/node'
-import { createH2Transport } from '../src/create-h2-transport.ts'
+import { createH2Transport } from '@nodosum/transport-h2'
 
 const [directory] = process.argv.slice(2) as [string]
 const transport = createH2Transport({

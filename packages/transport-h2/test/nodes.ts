@@ -16,6 +16,7 @@ import type {
   VerifyPeer,
 } from '@nodosum/transport'
 import { afterAll, afterEach } from 'vitest'
+import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 import { type Certificates, makeCertificates } from '../../transport/test/certificates.ts'
 import { createH2Transport } from '../src/create-h2-transport.ts'
 import type { H2Options } from '../src/options.ts'
@@ -151,7 +152,7 @@ export async function startChild(
   options: H2Options = {},
 ): Promise<{ child: ChildProcess; address: HostPort }> {
   const child = fork(new URL('./child-node.ts', import.meta.url), [directory], {
-    execArgv: ['-C', 'nodosum-source'],
+    execArgv: [...packageFlags],
     env: { ...process.env, H2_OPTIONS: JSON.stringify(options) },
   })
   closers.push(() => child.kill('SIGKILL'))

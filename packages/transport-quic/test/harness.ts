@@ -11,7 +11,7 @@ import {
   type UdpPort,
   type VerifyPeer,
 } from '@nodosum/transport'
-import { createQuicTransport } from '../src/create-quic-transport.ts'
+import { createQuicTransport } from '@nodosum/transport-quic'
 import type { QuicOptions } from '../src/options.ts'
 import type { SealedHandshakes } from '../src/ports.ts'
 import { testSeal } from './sealed.ts'

@@ -7,6 +7,7 @@ import { isNodosumError } from '@nodosum/kernel'
 import type { TransportCredentials } from '@nodosum/transport'
 import { afterAll, afterEach } from 'vitest'
 import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
+import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 import { type Certificates, makeCertificates } from '../../transport/test/certificates.ts'
 import { connectPair, startNode, type TestNode } from './harness.ts'
 
@@ -58,7 +59,7 @@ export async function startChild(
 ): Promise<{ child: ChildProcess; port: number }> {
   requireAbilities('binding of QUIC')
   const child = fork(new URL('./child-node.ts', import.meta.url), [mode, directory], {
-    execArgv: ['-C', 'nodosum-source'],
+    execArgv: [...packageFlags],
     env: { ...process.env, QUIC_OPTIONS: JSON.stringify(options) },
   })
   closers.push(() => child.kill('SIGKILL'))

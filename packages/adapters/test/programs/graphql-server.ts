@@ -1,11 +1,11 @@
 /** One schema, served by Yoga over SSE and by graphql-subscriptions over graphql-ws. */
 import { createServer } from 'node:http'
+import { createPubSub } from '@nodosum/adapters/graphql-subscriptions'
+import { createEventTarget } from '@nodosum/adapters/graphql-yoga'
 import { withFilter } from 'graphql-subscriptions'
 import { useServer } from 'graphql-ws/use/ws'
 import { createSchema, createYoga, createPubSub as createYogaPubSub } from 'graphql-yoga'
 import { WebSocketServer } from 'ws'
-import { createPubSub } from '../../src/graphql-subscriptions.ts'
-import { createEventTarget } from '../../src/graphql-yoga.ts'
 import { joinCluster, serve } from './cluster-member.ts'
 
 type Room = { room: string }

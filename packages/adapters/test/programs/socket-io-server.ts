@@ -1,7 +1,7 @@
 import { createServer } from 'node:http'
+import { createAdapter } from '@nodosum/adapters/socket.io'
 import type { Gap } from 'nodosum'
 import { Server } from 'socket.io'
-import { createAdapter } from '../../src/socket-io.ts'
 import { joinCluster, serve } from './cluster-member.ts'
 
 const node = await joinCluster()

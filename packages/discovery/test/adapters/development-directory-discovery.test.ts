@@ -10,6 +10,7 @@ import {
   requireAbilities,
   requirePrograms,
 } from '../../../../tools/test-support/src/system-programs.ts'
+import { packageFlags } from '../../../../tools/test-support/src/test-mode.ts'
 import { developmentDirectoryDiscovery } from '../../src/adapters/development-directory-discovery.ts'
 import { recordText } from '../../src/adapters/node-record.ts'
 import type { Announcement, Found } from '../../src/discovery.ts'
@@ -105,7 +106,7 @@ describe('a record', () => {
   it('of a killed process is skipped and removed', async () => {
     const directory = await temporaryDirectory()
     const script = fileURLToPath(new URL('../children/announce.ts', import.meta.url))
-    const values = ['--conditions=nodosum-source', script, directory, 'shop-9']
+    const values = [...packageFlags, script, directory, 'shop-9']
     const child = spawn(process.execPath, values, { stdio: ['ignore', 'pipe', 'inherit'] })
     onTestFinished(() => {
       child.kill('SIGKILL')

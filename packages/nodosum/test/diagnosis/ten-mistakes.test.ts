@@ -14,6 +14,7 @@ import {
   requireNamespaces,
   requirePrograms,
 } from '../../../../tools/test-support/src/system-programs.ts'
+import { packageFlags } from '../../../../tools/test-support/src/test-mode.ts'
 import { startNameServer } from '../../../discovery/test/name-server.ts'
 import { type Conclusion, diagnose, type Finding } from '../../src/diagnosis/index.ts'
 import { createNode, generateGossipKey, type Node, type NodeOptions } from '../../src/index.ts'
@@ -65,7 +66,7 @@ async function conclusionOf(program: string, ...words: readonly string[]): Promi
 
 const diagnosed = [
   process.execPath,
-  ...['-C', 'nodosum-source', join(import.meta.dirname, '../programs/diagnosed.ts')],
+  ...[...packageFlags, join(import.meta.dirname, '../programs/diagnosed.ts')],
 ]
 
 test('finds no problem in a healthy setup, and leaves the cluster unchanged', async () => {

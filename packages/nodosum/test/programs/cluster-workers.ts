@@ -9,7 +9,7 @@ if (cluster.isPrimary) {
   for (const worker of workers) worker.process.kill('SIGKILL')
   console.log(JSON.stringify(reports.map(([report]) => report)))
 } else {
-  const { createNode } = await import('../../src/index.ts')
+  const { createNode } = await import('nodosum')
   const node = await createNode(JSON.parse(process.argv[2] as string))
   process.send?.({ id: node.id, adminUrl: node.adminUrl })
 }

@@ -5,8 +5,8 @@
  */
 import { execFileSync } from 'node:child_process'
 import { silentLogger } from '@nodosum/kernel'
-import { diagnose } from '../../src/diagnosis/index.ts'
-import { createNode, type Node, type NodeOptions } from '../../src/index.ts'
+import { createNode, type Node, type NodeOptions } from 'nodosum'
+import { diagnose } from 'nodosum/diagnosis'
 
 const [, , options = '', plan, rules = ''] = process.argv
 

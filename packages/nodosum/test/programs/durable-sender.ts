@@ -5,8 +5,8 @@
 import { writeSync } from 'node:fs'
 import { join } from 'node:path'
 import { silentLogger } from '@nodosum/kernel'
+import { contract, createNode, message } from 'nodosum'
 import { z } from 'zod'
-import { contract, createNode, message } from '../../src/index.ts'
 
 const [, , directory = '', ...markers] = process.argv
 const mail = contract('mail', {

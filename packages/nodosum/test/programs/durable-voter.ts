@@ -5,7 +5,7 @@
 import { writeSync } from 'node:fs'
 import { join } from 'node:path'
 import { silentLogger } from '@nodosum/kernel'
-import { createNode } from '../../src/index.ts'
+import { createNode } from 'nodosum'
 
 const [, , directory = '', ...markers] = process.argv
 

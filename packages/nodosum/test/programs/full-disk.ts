@@ -7,7 +7,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type LogFields, type Logger, silentLogger } from '@nodosum/kernel'
-import { createNode, type Node, type NodeOptions } from '../../src/index.ts'
+import { createNode, type Node, type NodeOptions } from 'nodosum'
 
 const [, , directory = '', plan = '{}'] = process.argv
 const mount = (...words: string[]): void => void execFileSync('mount', words)

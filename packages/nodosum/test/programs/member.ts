@@ -1,6 +1,6 @@
 /** Runs a node in a child process and prints its events: `member.ts <options as JSON>`. */
 import { silentLogger } from '@nodosum/kernel'
-import { closeOnSignals, createNode, isNodosumError, type NodeOptions } from '../../src/index.ts'
+import { closeOnSignals, createNode, isNodosumError, type NodeOptions } from 'nodosum'
 
 const { handleMs = 0, ...options } = JSON.parse(process.argv[2] ?? '{}') as NodeOptions & {
   handleMs?: number

@@ -1,7 +1,7 @@
 /** Runs a node and a web server, which keeps the process alive: `process-one.ts <directory> <mode>`. */
 import { once } from 'node:events'
 import { createServer } from 'node:http'
-import { closeOnSignals, createNode } from '../../src/index.ts'
+import { closeOnSignals, createNode } from 'nodosum'
 
 const [developmentDirectory = '', mode] = process.argv.slice(2)
 const node = await createNode({ cluster: 'one', profile: 'development', developmentDirectory })

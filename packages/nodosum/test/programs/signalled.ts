@@ -1,6 +1,6 @@
 /** Handles one request until stdin ends: `signalled.ts <directory> <mode>`. */
 import { text } from 'node:stream/consumers'
-import { closeOnSignals, createNode } from '../../src/index.ts'
+import { closeOnSignals, createNode } from 'nodosum'
 
 const [developmentDirectory = '', mode] = process.argv.slice(2)
 const print = (line: string): void => void process.stdout.write(`${line}\n`)

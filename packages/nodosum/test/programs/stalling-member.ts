@@ -3,7 +3,7 @@
  * changes that it saw and its local health score.
  */
 import { silentLogger } from '@nodosum/kernel'
-import { createNode, type NodeOptions } from '../../src/index.ts'
+import { createNode, type NodeOptions } from 'nodosum'
 
 const options = JSON.parse(process.argv[2] ?? '{}') as NodeOptions
 const node = await createNode({ logger: silentLogger, ...options })

@@ -1,6 +1,6 @@
 /** Runs a node with the contract of `ticks.ts` in a child process. */
 import { silentLogger } from '@nodosum/kernel'
-import { createNode, type NodeOptions } from '../../src/index.ts'
+import { createNode, type NodeOptions } from 'nodosum'
 import { runTicks } from '../ticks.ts'
 
 const options = JSON.parse(process.argv[2] ?? '{}') as NodeOptions

@@ -1,6 +1,6 @@
 /** Uses topics for the first time without a free file descriptor, and then again. Prints both outcomes. */
 import { closeSync, openSync } from 'node:fs'
-import { contract, createNode, generateSecret, topic } from '../../src/index.ts'
+import { contract, createNode, generateSecret, topic } from 'nodosum'
 
 const { said } = contract('chat', { said: topic({}) })
 const node = await createNode({

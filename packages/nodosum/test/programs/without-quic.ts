@@ -14,7 +14,7 @@ registerHooks({
 })
 
 const { silentLogger } = await import('@nodosum/kernel')
-const { createNode, isNodosumError } = await import('../../src/index.ts')
+const { createNode, isNodosumError } = await import('nodosum')
 
 function print(fact: object): void {
   process.stdout.write(`${JSON.stringify(fact)}\n`)

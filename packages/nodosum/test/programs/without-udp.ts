@@ -6,7 +6,7 @@
 import { execFileSync } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { isNodosumError, silentLogger } from '@nodosum/kernel'
-import { createNode, generateGossipKey, type Node, type NodeOptions } from '../../src/index.ts'
+import { createNode, generateGossipKey, type Node, type NodeOptions } from 'nodosum'
 
 const plans = JSON.parse(process.argv[2] ?? '[]') as NodeOptions[]
 const nodes = new Map<string, Node>()

@@ -3,13 +3,14 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
 import { requirePrograms } from '../../../../tools/test-support/src/system-programs.ts'
+import { packageFlags } from '../../../../tools/test-support/src/test-mode.ts'
 
 test('topics work after their first use found no free file descriptor', async () => {
   requirePrograms('prlimit')
   const { stdout } = await promisify(execFile)('prlimit', [
     '--nofile=1024',
     process.execPath,
-    '--conditions=nodosum-source',
+    ...packageFlags,
     join(import.meta.dirname, '../programs/topics-after-shortage.ts'),
   ])
   expect(stdout).toBe('EMFILE published')

@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import { expect, it } from 'vitest'
+import { packageFlags } from '../../../../tools/test-support/src/test-mode.ts'
 
 const source = new URL('../../src/adapters/heap-check.ts', import.meta.url)
 
@@ -13,7 +14,7 @@ console.log(check?.detail ?? 'no warning')
 `
 
 function run(flags: string[], program: string): string {
-  const args = ['-C', 'nodosum-source', '--input-type=module', ...flags, '-e', program]
+  const args = [...packageFlags, '--input-type=module', ...flags, '-e', program]
   return execFileSync(process.execPath, args, { encoding: 'utf8' })
 }
 

@@ -7,7 +7,7 @@ import { utimesSync } from 'node:fs'
 import { join } from 'node:path'
 import { type AuditRecord, silentLogger } from '@nodosum/kernel'
 import { systemScheduler } from '@nodosum/kernel/node'
-import { AuditLog, rotatedFiles, verifyAuditLog } from '../../src/audit.ts'
+import { AuditLog, rotatedFiles, verifyAuditLog } from '@nodosum/security/audit'
 
 const [, , directory = '', remedy = ''] = process.argv
 execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=512k', 'none', directory])

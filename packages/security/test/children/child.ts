@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import { onTestFinished } from 'vitest'
 import { requireNamespaces } from '../../../../tools/test-support/src/system-programs.ts'
+import { packageFlags } from '../../../../tools/test-support/src/test-mode.ts'
 
 /** A child process that runs a script from this directory. It is killed when the test ends. */
 export interface Child {
@@ -25,7 +26,7 @@ export function startWithOwnMounts(script: string, ...values: readonly string[])
 
 function start(before: readonly string[], script: string, values: readonly string[]): Child {
   const file = fileURLToPath(new URL(script, import.meta.url))
-  const node = [process.execPath, '--conditions=nodosum-source', file, ...values]
+  const node = [process.execPath, ...packageFlags, file, ...values]
   const [command = '', ...rest] = [...before, ...node]
   const child = spawn(command, rest, {
     stdio: 'pipe',

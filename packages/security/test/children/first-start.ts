@@ -1,7 +1,7 @@
 /** Waits for the start signal, then creates and prints a development identity and gossip key. */
 import { once } from 'node:events'
 import { parseClusterName, parseNodeId } from '@nodosum/kernel'
-import { developmentGossipKey, developmentIdentity } from '../../src/index.ts'
+import { developmentGossipKey, developmentIdentity } from '@nodosum/security'
 
 const [, , directory = '', name] = process.argv
 const nodeId = parseNodeId(name)

@@ -7,7 +7,7 @@ import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type AuditRecord, isNodosumError, silentLogger } from '@nodosum/kernel'
 import { systemScheduler } from '@nodosum/kernel/node'
-import { AuditLog, readAuditLog, verifyAuditLog } from '../../src/audit.ts'
+import { AuditLog, readAuditLog, verifyAuditLog } from '@nodosum/security/audit'
 
 const [, , directory = ''] = process.argv
 execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=64k', 'none', directory])

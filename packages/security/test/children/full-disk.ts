@@ -11,7 +11,7 @@ import {
   generateGossipKey,
   PersistentKeyRing,
   parseGossipKey,
-} from '../../src/index.ts'
+} from '@nodosum/security'
 
 const [, , directory = ''] = process.argv
 execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=64k', 'none', directory])

@@ -4,9 +4,9 @@
  */
 import { silentLogger } from '@nodosum/kernel'
 import { systemScheduler } from '@nodosum/kernel/node'
+import { createH2Transport } from '@nodosum/transport-h2'
 import { majorCollections } from '../../../kernel/test/major-collections.ts'
 import { makeCertificates } from '../../../transport/test/certificates.ts'
-import { createH2Transport } from '../../src/create-h2-transport.ts'
 
 const bytesMax = Number(process.argv[2]) * 2 ** 20
 const chunk = new Uint8Array(65_536)

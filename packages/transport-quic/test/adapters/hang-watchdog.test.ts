@@ -10,6 +10,7 @@ import {
   requireAbilities,
   requireNamespaces,
 } from '../../../../tools/test-support/src/system-programs.ts'
+import { packageFlags } from '../../../../tools/test-support/src/test-mode.ts'
 import { makeCertificates } from '../../../transport/test/certificates.ts'
 
 const certificates = makeCertificates()
@@ -29,7 +30,7 @@ async function startProcess(
   [command = process.execPath, ...before]: readonly string[] = [],
 ): Promise<{ child: ChildProcess; stderr(): string }> {
   requireAbilities('binding of QUIC')
-  const child = spawn(command, [...before, '-C', 'nodosum-source', program, directory], {
+  const child = spawn(command, [...before, ...packageFlags, program, directory], {
     env: { ...process.env, QUIC_OPTIONS: JSON.stringify(options) },
     stdio: ['ignore', 'inherit', 'pipe', 'ipc'],
   })

@@ -4,8 +4,8 @@
  */
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
+import { bindUdpPort } from '@nodosum/transport'
 import { majorCollections } from '../../../kernel/test/major-collections.ts'
-import { bindUdpPort } from '../../src/index.ts'
 
 const bytesMax = Number(process.argv[2]) * 2 ** 20
 const packet = Buffer.alloc(16_000, 0x41)

@@ -7,6 +7,7 @@ import { promisify } from 'node:util'
 import { isNodosumError, type NodosumError } from '@nodosum/kernel'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { requireAbilities } from '../../../../tools/test-support/src/system-programs.ts'
+import { packageFlags } from '../../../../tools/test-support/src/test-mode.ts'
 import { bindUdpPort, type HostPort, type UdpPort } from '../../src/index.ts'
 
 async function bind(host = '127.0.0.1'): Promise<UdpPort> {
@@ -41,7 +42,7 @@ async function refusal(options: { host: string; port: number }): Promise<Nodosum
 describe('a UDP port', () => {
   it('receives datagrams without triggering major GCs', async () => {
     const program = join(import.meta.dirname, 'major-collections.ts')
-    const flags = ['--expose-gc', '-C', 'nodosum-source']
+    const flags = ['--expose-gc', ...packageFlags]
     const { stdout } = await promisify(execFile)(process.execPath, [...flags, program, '400'])
     // Without freeing the buffers there are about ten.
     expect(Number(stdout)).toBeLessThanOrEqual(3)
