@@ -1,7 +1,7 @@
 import { Command, Option } from 'commander'
 import { keepRecord } from '../save-record.ts'
 import { runSoak } from '../soak/run-soak.ts'
-import type { SoakSettings } from '../soak/soak-orders.ts'
+import type { SoakSettings } from '../soak/soak-process.ts'
 import { positive } from './options.ts'
 import { printFindings } from './print-results.ts'
 

@@ -12,7 +12,8 @@ import { makeNetwork, type Network } from '../network-namespaces.ts'
 import { ProcessHarness } from '../process-harness.ts'
 import { releaseOptions, workspace } from '../releases.ts'
 import type { RunHistory } from './delivery-audit.ts'
-import type { DeliveryOrder, DeliverySettings } from './delivery-settings.ts'
+import type { DeliveryOrder } from './delivery-process.ts'
+import type { DeliverySettings } from './delivery-settings.ts'
 
 /** Network conditions of a run. */
 export interface NetworkConditions {

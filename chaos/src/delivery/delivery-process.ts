@@ -6,11 +6,14 @@ import { join } from 'node:path'
 import { createNode, generateGossipKey } from 'nodosum'
 import { answerParent } from '../child.ts'
 import { memberOptions } from '../member-options.ts'
+import { dispatch, type OrderOf } from '../orders.ts'
 import { JournalWriter } from './delivery-journal.ts'
-import type { DeliveryOrder, DeliverySettings } from './delivery-settings.ts'
+import type { DeliverySettings } from './delivery-settings.ts'
 import { countingApplication, followStream } from './followed-stream.ts'
 import { worker } from './handler-faults.ts'
 import { countersOf, RecordedCalls, untilDelivered } from './recorded-calls.ts'
+
+export type DeliveryOrder = OrderOf<typeof commands>
 
 const settings = JSON.parse(process.argv[2] ?? '{}') as DeliverySettings
 const { nodeId, directory, burst, firesMax, drainNoticeMs } = settings
@@ -134,12 +137,13 @@ async function leave(): Promise<void> {
   await close()
 }
 
-const does: Readonly<Record<DeliveryOrder['order'], () => Promise<unknown>>> = {
-  count: async () => fires,
+const commands = {
+  /** Returns the number of unconfirmed messages accepted so far. */
+  count: () => fires,
   'replace-gossip-key': replaceGossipKey,
   'warm-up': warmUp,
   rest,
   close,
   leave,
 }
-answerParent(({ order }: DeliveryOrder) => does[order](), import.meta.resolve('nodosum'))
+answerParent(dispatch(commands), import.meta.resolve('nodosum'))

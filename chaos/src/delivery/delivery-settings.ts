@@ -26,11 +26,3 @@ export interface DeliverySettings extends NodeEndpoint {
   /** Maximum unconfirmed messages over the life of the process. */
   readonly firesMax: number
 }
-
-/**
- * A command from the runner. `count` returns the number of unconfirmed messages accepted so far; `leave`
- * shuts down as a service does on SIGTERM.
- */
-export interface DeliveryOrder {
-  readonly order: 'count' | 'replace-gossip-key' | 'warm-up' | 'rest' | 'close' | 'leave'
-}

@@ -1,6 +1,13 @@
 import { isNodosumError, type Member, type Node } from 'nodosum'
-import type { LinkCounts } from './load-orders.ts'
 import { type Tally, TallyRecorder } from './tally.ts'
+
+/** Connections, counted at each end. */
+export interface LinkCounts {
+  readonly direct: number
+  readonly relayed: number
+  /** Forwarded connections, counted at each relay. */
+  readonly forwarded: number
+}
 
 const application = 'around'
 

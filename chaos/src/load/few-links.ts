@@ -1,5 +1,5 @@
+import type { LinkCounts } from './ask-around.ts'
 import { LoadCluster } from './load-cluster.ts'
-import type { LinkCounts } from './load-orders.ts'
 import {
   checkAllAnswered,
   checkAudits,

@@ -1,6 +1,6 @@
 import type { Finding } from '../cluster/view-audit.ts'
 import { type Audits, LoadCluster } from './load-cluster.ts'
-import type { LargeTally } from './load-orders.ts'
+import type { LargeTally } from './make-load.ts'
 import type { MemoryUse } from './memory-watch.ts'
 import {
   checkAllAnswered,

@@ -7,8 +7,9 @@ import type { DeliveryAudit } from '../delivery/delivery-audit.ts'
 import type { DeliveryCounters } from '../delivery/delivery-journal.ts'
 import type { NodeEndpoint } from '../member-options.ts'
 import { loopbackEndpoints, ProcessHarness } from '../process-harness.ts'
+import type { LinkCounts } from './ask-around.ts'
 import { auditChapters } from './chapters.ts'
-import type { LinkCounts, LoadOrder, LoadSettings } from './load-orders.ts'
+import type { LoadOrder, LoadSettings } from './load-process.ts'
 import { MemoryWatch } from './memory-watch.ts'
 
 export interface ClusterWanted {

@@ -2,16 +2,35 @@
  * A process under load: `load-process.ts <settings as JSON>`. Its nodes start in sequence and journal their
  * views. The first node sends on command and journals every message.
  */
-import type { Node } from 'nodosum'
+import type { Node, NodeOptions } from 'nodosum'
 import { answerParent } from '../child.ts'
+import type { MemberSettings } from '../cluster/member-settings.ts'
 import { recordedNode } from '../cluster/recorded-node.ts'
 import { block } from '../delivery/handler-faults.ts'
 import { countersOf, RecordedCalls, untilDelivered } from '../delivery/recorded-calls.ts'
+import { dispatch, type OrderOf } from '../orders.ts'
 import { answerAround, askAround, askEverybody, countLinks } from './ask-around.ts'
 import { Chapters } from './chapters.ts'
 import { idOfLarge } from './large-payload.ts'
-import type { LoadOrder, LoadSettings } from './load-orders.ts'
-import { broadcastAll, carry, offer, sendLarge } from './make-load.ts'
+import {
+  broadcastAll,
+  type Carry,
+  carry,
+  type Offer,
+  offer,
+  type SendLarge,
+  sendLarge,
+} from './make-load.ts'
+
+/** Settings of a process under load. Only its first node sends and receives, if any does. */
+export interface LoadSettings extends MemberSettings {
+  readonly isLoaded: boolean
+  readonly layers: NodeOptions['layers']
+  /** How long each request and message blocks the event loop of its receiver. */
+  readonly workMs: number
+}
+
+export type LoadOrder = OrderOf<typeof commands & ReturnType<typeof loadCommands>>
 
 const settings = JSON.parse(process.argv[2] ?? '{}') as LoadSettings
 const application = 'load'
@@ -32,9 +51,19 @@ const nodes: Node[] = await Promise.all(
 for (const node of nodes) answerAround(node)
 const [first] = nodes
 if (first === undefined) throw new Error('a process has at least one node')
-const handleCommand = settings.isLoaded ? loaded(first) : idle
 
-function loaded(node: Node): (order: LoadOrder) => Promise<unknown> {
+const commands = {
+  'ask-around': (order: { perSecond: number; forMs: number }) => askAround(nodes, order),
+  'ask-everybody': ({ timeoutMs }: { timeoutMs: number }) => askEverybody(nodes, timeoutMs),
+  'count-links': () => countLinks(nodes),
+  /** Returns milliseconds. */
+  'processor-time': () => {
+    const { user, system } = process.cpuUsage()
+    return (user + system) / 1_000
+  },
+}
+
+function loadCommands(node: Node) {
   const load = node.application(application)
   const journals = new Chapters(settings.directory, node.id)
   const calls = new RecordedCalls({
@@ -56,50 +85,27 @@ function loaded(node: Node): (order: LoadOrder) => Promise<unknown> {
   )
   let ceasing = new AbortController()
 
-  return async (order) => {
-    switch (order.order) {
-      case 'carry':
-        return await carry(calls, order)
-      case 'offer':
-        return await offer(calls, order, ceasing.signal)
-      case 'cease':
-        ceasing.abort()
-        ceasing = new AbortController()
-        return null
-      case 'send-large':
-        return await sendLarge(calls, order)
-      case 'broadcast':
-        return await broadcastAll(calls, order.forMs)
-      case 'rest': {
-        await calls.settled()
-        await untilDelivered(node, application, restMs)
-        return countersOf(node, application)
-      }
-      case 'close':
-        await calls.settled()
-        journals.close(load.nodes())
-        return await node.close()
-      default:
-        return await idle(order)
-    }
+  return {
+    carry: (order: Carry) => carry(calls, order),
+    offer: (order: Offer) => offer(calls, order, ceasing.signal),
+    /** Ends an offer early. */
+    cease: () => {
+      ceasing.abort()
+      ceasing = new AbortController()
+    },
+    'send-large': (order: SendLarge) => sendLarge(calls, order),
+    broadcast: ({ forMs }: { forMs: number }) => broadcastAll(calls, forMs),
+    rest: async () => {
+      await calls.settled()
+      await untilDelivered(node, application, restMs)
+      return countersOf(node, application)
+    },
+    close: async () => {
+      await calls.settled()
+      journals.close(load.nodes())
+      await node.close()
+    },
   }
 }
 
-async function idle(order: LoadOrder): Promise<unknown> {
-  switch (order.order) {
-    case 'processor-time': {
-      const { user, system } = process.cpuUsage()
-      return (user + system) / 1_000
-    }
-    case 'ask-around':
-      return await askAround(nodes, order)
-    case 'ask-everybody':
-      return await askEverybody(nodes, order.timeoutMs)
-    case 'count-links':
-      return countLinks(nodes)
-    default:
-      throw new Error(`a process without load does not support ${order.order}`)
-  }
-}
-
-answerParent(handleCommand)
+answerParent(dispatch({ ...commands, ...(settings.isLoaded && loadCommands(first)) }))

@@ -1,9 +1,26 @@
+import { setTimeout as pause } from 'node:timers/promises'
 import type { RecordedCalls } from '../delivery/recorded-calls.ts'
 import { largePayload } from './large-payload.ts'
-import type { LargeTally, LoadOrder } from './load-orders.ts'
 import { type Tally, TallyRecorder } from './tally.ts'
 
-type OrderOf<Name extends LoadOrder['order']> = Extract<LoadOrder, { order: Name }>
+interface Requests {
+  readonly to: string
+  readonly forMs: number
+  /** Also send an unconfirmed message with each request. */
+  readonly withMessages: boolean
+}
+
+export type Carry = Requests & { readonly atOnce: number }
+export type Offer = Requests & { readonly perSecond: number }
+export type SendLarge = Pick<Requests, 'to' | 'forMs'> & { readonly bytes: number }
+
+export interface LargeTally {
+  readonly handled: number
+  /** Counts of the other outcomes, by code. */
+  readonly codes: Readonly<Record<string, number>>
+  /** Outcome of a message one byte over the limit. */
+  readonly oneByteMore: string
+}
 
 /** Large messages in flight per sender. */
 const largeAtOnce = 4
@@ -18,7 +35,7 @@ const confirmEvery = 4
 /** Closed loop: keeps a fixed number of requests in flight. */
 export async function carry(
   calls: RecordedCalls,
-  { to, forMs, atOnce, withMessages }: OrderOf<'carry'>,
+  { to, forMs, atOnce, withMessages }: Carry,
 ): Promise<Tally> {
   const keeper = new TallyRecorder()
   const startMs = performance.now()
@@ -40,7 +57,7 @@ export async function carry(
  */
 export async function offer(
   calls: RecordedCalls,
-  { to, forMs, perSecond, withMessages }: OrderOf<'offer'>,
+  { to, forMs, perSecond, withMessages }: Offer,
   ceased: AbortSignal,
 ): Promise<Tally> {
   const keeper = new TallyRecorder()
@@ -66,9 +83,10 @@ export async function offer(
   return keeper.tally(offeredMs)
 }
 
+/** Sends confirmed messages of this size on a bulk lane, a few at a time. */
 export async function sendLarge(
   calls: RecordedCalls,
-  { to, forMs, bytes }: OrderOf<'send-large'>,
+  { to, forMs, bytes }: SendLarge,
 ): Promise<LargeTally> {
   const codes: Record<string, number> = {}
   let handled = 0
@@ -103,8 +121,4 @@ export async function broadcastAll(calls: RecordedCalls, forMs: number): Promise
     isRefused = false
   }
   return made
-}
-
-function pause(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms))
 }

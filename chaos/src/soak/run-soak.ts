@@ -12,7 +12,7 @@ import {
   type SoakHistory,
 } from './soak-checks.ts'
 import { SoakCluster } from './soak-cluster.ts'
-import type { SoakSettings } from './soak-orders.ts'
+import type { SoakSettings } from './soak-process.ts'
 
 export interface SoakRun {
   readonly forMs: number

@@ -1,7 +1,7 @@
 import type { Finding } from '../cluster/view-audit.ts'
 import { finding } from '../load/scenario.ts'
 import { percentile } from '../statistics.ts'
-import type { Sample } from './soak-orders.ts'
+import type { Sample } from './soak-process.ts'
 import { type Trend, trendOf } from './trend.ts'
 
 /** A sample from one process, with its time since the load started. */

@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 import type { Child } from '../child.ts'
 import { loopbackEndpoints, ProcessHarness } from '../process-harness.ts'
-import type { Sample, SoakOrder, SoakSettings } from './soak-orders.ts'
+import type { Sample, SoakOrder, SoakSettings } from './soak-process.ts'
 
 const program = join(import.meta.dirname, 'soak-process.ts')
 const options = { flags: [...packageFlags, '--expose-gc'] }

@@ -4,9 +4,40 @@ import { join } from 'node:path'
 import { createHistogram, monitorEventLoopDelay } from 'node:perf_hooks'
 import { createNode, isNodosumError } from 'nodosum'
 import { answerParent } from '../child.ts'
-import { memberOptions } from '../member-options.ts'
+import { memberOptions, type NodeEndpoint } from '../member-options.ts'
+import { dispatch, type OrderOf } from '../orders.ts'
 import { breakConnections, countBroken } from './breakage.ts'
-import type { Sample, SoakOrder, SoakSettings } from './soak-orders.ts'
+
+export interface SoakSettings extends NodeEndpoint {
+  readonly directory: string
+  /** Cluster size. */
+  readonly nodes: number
+  readonly transport: 'auto' | 'quic' | 'h2'
+  /** Planted leak in MiB per hour, to test the leak detection. */
+  readonly leakMib: number
+}
+
+export type SoakOrder = OrderOf<typeof commands>
+
+/** Stats of a process since its last sample. */
+export interface Sample {
+  /** Metrics that must not grow, by name. */
+  readonly figures: Readonly<Record<string, number>>
+  /** How many requests ended with each outcome: `replied`, or a code. */
+  readonly outcomes: Readonly<Record<string, number>>
+  /** First error message for each code. */
+  readonly examples: Readonly<Record<string, string>>
+  /** Unconfirmed messages received. */
+  readonly received: number
+  /** Messages that were reordered, duplicated or lost. */
+  readonly misplaced: number
+  /** Connections and packets that `break` has hit. */
+  readonly broken: number
+  /** Members that this node declared dead. */
+  readonly deaths: readonly string[]
+  /** Members in the current view, including this node. */
+  readonly present: number
+}
 
 /** An unconfirmed message, numbered consecutively per sender and receiver. */
 interface Numbered {
@@ -87,7 +118,8 @@ async function ask(): Promise<string> {
   return outcome
 }
 
-async function carry(forMs: number): Promise<number> {
+/** Sends requests as fast as the peers reply. Returns the replies per second. */
+async function carry({ forMs }: { forMs: number }): Promise<number> {
   const startMs = performance.now()
   let answered = 0
   const work = async (): Promise<void> => {
@@ -102,7 +134,8 @@ async function carry(forMs: number): Promise<number> {
 }
 
 let offering: NodeJS.Timeout | undefined
-function offer(perSecond: number): void {
+/** Starts sending requests at a fixed rate, regardless of their outcomes. */
+function offer({ perSecond }: { perSecond: number }): void {
   clearInterval(offering)
   let [dueMs, storedMs] = [performance.now(), performance.now()]
   offering = setInterval(() => {
@@ -183,18 +216,14 @@ function sample(): Sample {
   return taken
 }
 
-answerParent(async (order: SoakOrder) => {
-  switch (order.order) {
-    case 'carry':
-      return await carry(order.forMs)
-    case 'offer':
-      return offer(order.perSecond)
-    case 'break':
-      return await breakConnections(order.forMs)
-    case 'sample':
-      return sample()
-    case 'close':
-      clearInterval(offering)
-      return await node.close()
-  }
-})
+const commands = {
+  carry,
+  offer,
+  sample,
+  break: ({ forMs }: { forMs: number }) => breakConnections(forMs),
+  close: () => {
+    clearInterval(offering)
+    return node.close()
+  },
+}
+answerParent(dispatch(commands))

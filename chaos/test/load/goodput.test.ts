@@ -1,8 +1,8 @@
 /** Tests the checks of the goodput matrix against results with a single defect. */
 import { describe, expect, it } from 'vitest'
+import type { StepResult } from '../../src/load/goodput/caller.ts'
 import { type Cell, selectCells } from '../../src/load/goodput/cells.ts'
 import { checkCell } from '../../src/load/goodput/check-cell.ts'
-import type { StepResult } from '../../src/load/goodput/goodput-orders.ts'
 import { summaryTables } from '../../src/load/goodput/goodput-tables.ts'
 import type { CellResult } from '../../src/load/goodput/run-cell.ts'
 

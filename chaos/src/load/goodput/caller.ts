@@ -3,11 +3,37 @@ import { seededRandom } from '@nodosum/kernel'
 import { isNodosumError, type Node } from 'nodosum'
 import { Times } from '../tally.ts'
 import type { Cell } from './cells.ts'
-import { type Step, type StepResult, timeoutMs } from './goodput-orders.ts'
 import { poolSize, workload } from './workload.ts'
+
+/** A period of constant load. */
+export interface Step {
+  /** Offered load ÷ capacity. */
+  readonly load: number
+  readonly forMs: number
+}
+
+export interface StepResult extends Step {
+  /** Calls that the schedule contained. */
+  readonly intended: number
+  /** Calls that the caller made on time. */
+  readonly offered: number
+  /** Handler time of the answers that arrived in the last three quarters of the step ÷ capacity. */
+  readonly goodput: number
+  /** Outcomes of the step's calls: `answered` or an error code. */
+  readonly outcomes: Readonly<Record<string, number>>
+  /** The part of `outcomes` that belongs to the second method. */
+  readonly secondOutcomes: Readonly<Record<string, number>>
+  readonly answerP50Ms: number
+  readonly answerP99Ms: number
+  readonly failureP99Ms: number
+  /** Start of the last failed call, relative to the step; null if none failed. */
+  readonly lastFailedMs: number | null
+}
 
 type Method = 'main' | 'second'
 
+/** The default timeout of a request. Messages and streams get the same. */
+export const timeoutMs = 5_000
 /** A call that the caller cannot make within this time is left out, and reported as not offered. */
 const lagMsMax = 250
 /** Calls per turn, so that a caller that is behind still reads its replies. */

@@ -1,6 +1,6 @@
 import type { Finding } from '../../cluster/view-audit.ts'
 import { finding } from '../scenario.ts'
-import type { StepResult } from './goodput-orders.ts'
+import type { StepResult } from './caller.ts'
 import type { CellResult } from './run-cell.ts'
 
 /** Steps from this load on must reach the floor. */

@@ -1,6 +1,7 @@
 /** Results as Markdown, ready for a page. */
+
+import type { StepResult } from './caller.ts'
 import { answeredShareOf, failingAfterPeakMs, percent, sumOutcomes } from './check-cell.ts'
-import type { StepResult } from './goodput-orders.ts'
 import type { CellResult } from './run-cell.ts'
 
 /** One row for each step of a cell. */

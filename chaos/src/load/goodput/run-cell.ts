@@ -6,15 +6,9 @@ import { ViewJournals, writeAction } from '../../cluster/view-journal.ts'
 import { ViewTimeline } from '../../cluster/view-timeline.ts'
 import { type CpuQuota, limitCpu, type Throttle } from '../../cpu-quota.ts'
 import { compileCache, loopbackEndpoints, ProcessHarness } from '../../process-harness.ts'
+import { type Step, type StepResult, timeoutMs } from './caller.ts'
 import type { Cell } from './cells.ts'
-import {
-  type GoodputOrder,
-  type GoodputSettings,
-  type NodeStats,
-  type Step,
-  type StepResult,
-  timeoutMs,
-} from './goodput-orders.ts'
+import type { GoodputOrder, GoodputSettings, NodeStats } from './goodput-process.ts'
 
 export interface CellRun {
   readonly steps: readonly Step[]
