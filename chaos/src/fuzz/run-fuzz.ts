@@ -54,6 +54,7 @@ export async function runFuzz(options: FuzzOptions): Promise<FuzzResult> {
   }
   const worker = new Worker(new URL('./fuzz-worker.ts', import.meta.url), {
     workerData: { options, current } satisfies WorkerData,
+    // The targets import source files, so the build would add a second copy of their packages.
     execArgv: ['-C', 'nodosum-source'],
     // The parsers run on the main thread in production, whose stack is smaller than a worker's.
     resourceLimits: { maxOldGenerationSizeMb: heapMiBMax, stackSizeMb: 1 },

@@ -9,6 +9,7 @@ import {
   requireNamespaces,
   requirePrograms,
 } from '../../../tools/test-support/src/system-programs.ts'
+import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 import type { FaultName } from '../../src/cluster/faults.ts'
 import { runCluster } from '../../src/cluster/run-cluster.ts'
 
@@ -39,16 +40,7 @@ describe('an interrupted run', () => {
     requirePrograms('pgrep')
     requireNamespaces('joined networks')
     const program = join(import.meta.dirname, '../../src/main.ts')
-    const args = [
-      '-C',
-      'nodosum-source',
-      program,
-      'cluster',
-      '--nodes',
-      '2',
-      '--fault',
-      'partition',
-    ]
+    const args = [...packageFlags, program, 'cluster', '--nodes', '2', '--fault', 'partition']
     const child = spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'pipe'] })
     onTestFinished(() => void child.kill('SIGINT'))
     const lines: string[] = []

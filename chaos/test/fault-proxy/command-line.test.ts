@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
+import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 
 const program = join(import.meta.dirname, '../../src/fault-proxy/main.ts')
 
@@ -29,7 +30,7 @@ interface Running {
 }
 
 function start(...words: string[]): Running {
-  const child = spawn(process.execPath, ['-C', 'nodosum-source', program, ...words])
+  const child = spawn(process.execPath, [...packageFlags, program, ...words])
   onTestFinished(() => void child.kill('SIGKILL'))
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
   const next = async (): Promise<Line> => {

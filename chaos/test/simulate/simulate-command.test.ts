@@ -2,11 +2,12 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { requirePrograms } from '../../../tools/test-support/src/system-programs.ts'
+import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 
 const program = join(import.meta.dirname, '../../src/simulate/main.ts')
 
 function simulate(...args: string[]) {
-  const command = ['-C', 'nodosum-source', program, ...args]
+  const command = [...packageFlags, program, ...args]
   const { status, stdout, stderr } = spawnSync(process.execPath, command, { encoding: 'utf8' })
   return { status, stdout, stderr }
 }

@@ -6,6 +6,7 @@ import { checkVirtualGrowth } from '../../src/soak/virtual-checks.ts'
 
 it('no table, timer or heap grows in a day on virtual time', async () => {
   // A process of its own keeps the test runner out of the measured heap.
+  // It cannot use the build, because the virtual cluster imports source files.
   const args = [
     '-C',
     'nodosum-source',
