@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
-import { PoolAccess } from '../src/postgres/pool-access.ts'
+import { type Pool, PoolAccess } from '../src/postgres/pool-access.ts'
 import { runSql } from '../src/postgres/sql-client.ts'
 import { poolOn } from './postgres-set-up.ts'
 
@@ -14,7 +14,7 @@ it.each([
   const pool = poolOn(postgres, { max: 1, password: wrap(postgres.config.password) })
   const held = await pool.connect()
   onTestFinished(() => held.release())
-  const access = new PoolAccess(pool)
+  const access = new PoolAccess(pool as unknown as Pool)
   onTestFinished(() => access.close())
   const { obstacle } = access
 

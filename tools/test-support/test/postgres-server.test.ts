@@ -6,7 +6,8 @@ const server = onePostgres()
 
 async function logIn(config: pg.ClientConfig): Promise<void> {
   const client = new pg.Client(config)
-  await client.connect().finally(() => client.end())
+  await client.connect()
+  await client.end()
 }
 
 it('accepts only the right password, and has no rule that trusts a connection', async () => {
