@@ -41,7 +41,11 @@ export async function runDevCommand(project: Project): Promise<void> {
   project.write('app.mts', program)
   const command = 'node_modules/@nodosum/cli/dist/main.js'
   const dev = project.start(command, 'dev', '-n', '3', 'app.mts')
-  await dev.prints('app-1, app-2, app-3 formed a cluster').finally(dev.stop)
+  try {
+    await dev.prints('app-1, app-2, app-3 formed a cluster')
+  } finally {
+    await dev.stop()
+  }
   const how = await dev.ended
   if (how !== 'exit 143') throw new Error(`exited with ${how}:\n${dev.output}`)
 }
