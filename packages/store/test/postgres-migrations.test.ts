@@ -63,7 +63,7 @@ it('later migrations neither remove anything nor scan a table', () => {
 })
 
 it.each(['read\\ committed', 'serializable'])(
-  'twenty nodes at %s apply a new migration once to the schema of the last release',
+  'twenty nodes at %s apply a new migration once to the schema of b3def7df',
   async (level) => {
     const { pool: owner } = await server()
     const schema = level.slice(0, 4)
@@ -75,7 +75,7 @@ it.each(['read\\ committed', 'serializable'])(
     await Promise.all(Array.from({ length: 20 }, () => upgrade(pool, schema)))
     expect(await applied(schema)).toEqual([...numbers, next.number])
     await owner.query(`SELECT note FROM ${schema}.messages`)
-    // The last release refuses any higher version.
+    // b3def7df refuses any higher version.
     expect((await owner.query(`SELECT version FROM ${schema}.version`)).rows).toEqual([
       { version: 2 },
     ])

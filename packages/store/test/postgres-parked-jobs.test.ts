@@ -49,7 +49,7 @@ it('lists them as waiting, and does not rewrite them every minute', async () => 
   }
 })
 
-it('keeps them due within ten minutes, because the last release lists and recovers them by that time', async () => {
+it('keeps them due within ten minutes, because b3def7df lists and recovers them by that time', async () => {
   const { pool } = await blockedKey('released')
   const soon = 'SELECT id FROM released.messages WHERE parked AND due_ms <= $1 ORDER BY id'
   expect((await pool.query(soon, [Date.now() + 600_000])).rows).toEqual([{ id: 'b' }, { id: 'c' }])
