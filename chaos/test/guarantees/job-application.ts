@@ -1,21 +1,20 @@
 /** Jobs of `job()`. Each check brings its own handler. */
-import { contract, type JobContext, job } from 'nodosum'
+import type { JobContext } from 'nodosum'
 import { z } from 'zod'
 import { type Library, workspaceLibrary } from './libraries.ts'
 
-const task = () =>
-  job({ payload: z.string(), result: z.unknown(), progress: z.number(), redeliveryMinMs: 20 })
+function tasksOf({ nodosum: { contract, job } }: Library) {
+  const schemas = { payload: z.string(), result: z.unknown(), progress: z.number() }
+  const task = () => job({ ...schemas, redeliveryMinMs: 20 })
+  return contract('tasks', {
+    run: task(),
+    controlled: task(),
+    brief: job({ ...schemas, expectedDurationMs: 200 }),
+  })
+}
+
 /** `controlled` belongs to the check that pauses it and changes all of its jobs. */
-export const tasks = contract('tasks', {
-  run: task(),
-  controlled: task(),
-  brief: job({
-    payload: z.string(),
-    result: z.unknown(),
-    progress: z.number(),
-    expectedDurationMs: 200,
-  }),
-})
+export const tasks = tasksOf(workspaceLibrary)
 
 type Handler = (context: JobContext<number>, worker: string) => unknown
 
@@ -29,9 +28,9 @@ export class Tasks {
   }
 
   implement(library: Library, node: string) {
-    if (library !== workspaceLibrary) return []
+    if (!library.hasJob) return []
     const run = (payload: string, context: JobContext<number>) =>
       (this.#handlers[Number(payload)] as Handler)(context, node)
-    return [tasks.implement({ run, controlled: run, brief: run })]
+    return [tasksOf(library).implement({ run, controlled: run, brief: run })]
   }
 }

@@ -255,9 +255,9 @@ function currentNodes({ processes }: Scene) {
   return processes.flatMap(({ node, library }) => (library === workspaceLibrary ? [node] : []))
 }
 
-/** A released receiver has no `job()`, so any other node takes its place. */
+/** If the receiver has no `job()`, any other node takes its place. */
 function targetOf({ cluster, to }: Scene): { to?: string } {
-  return cluster.receiver.library === workspaceLibrary ? { to } : {}
+  return cluster.receiver.library.hasJob ? { to } : {}
 }
 
 function databaseOf({ cluster: { database } }: Scene) {

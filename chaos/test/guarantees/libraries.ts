@@ -4,7 +4,7 @@ import * as store from '@nodosum/store'
 import * as nodosum from 'nodosum'
 import * as state from 'nodosum/state'
 import * as rateLimit from '../../../packages/adapters/src/express-rate-limit.ts'
-import { buildRelease, secondRelease } from '../../src/releases.ts'
+import { buildRelease, secondRelease, thirdRelease } from '../../src/releases.ts'
 
 /** The public API of one release. */
 export interface Library {
@@ -13,9 +13,11 @@ export interface Library {
   /** Null in the second release, which also lacks topics, middleware and the `away` notice of broadcasts. */
   readonly state: typeof state | null
   readonly rateLimit: typeof rateLimit | null
+  /** Whether it has `job()`, with results, progress and steps. */
+  readonly hasJob: boolean
 }
 
-export const workspaceLibrary: Library = { nodosum, store, state, rateLimit }
+export const workspaceLibrary: Library = { nodosum, store, state, rateLimit, hasJob: true }
 
 /** Loads the build of a release beside the sources of the workspace. */
 export function releasedLibrary(commit: string): Library {
@@ -25,8 +27,9 @@ export function releasedLibrary(commit: string): Library {
     nodosum: load('nodosum'),
     store: load('@nodosum/store'),
     state: commit === secondRelease ? null : load('nodosum/state'),
-    // The build of a release leaves out the adapters.
+    // The facade does not depend on the adapters, so their name does not resolve from there.
     rateLimit: commit === secondRelease ? null : load('../adapters/src/express-rate-limit.ts'),
+    hasJob: commit !== secondRelease && commit !== thirdRelease,
   }
 }
 

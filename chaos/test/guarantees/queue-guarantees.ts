@@ -2,7 +2,7 @@
 import * as nodosum from 'nodosum'
 import { expect } from 'vitest'
 import { z } from 'zod'
-import { secondRelease } from '../../src/releases.ts'
+import { secondRelease, thirdRelease } from '../../src/releases.ts'
 import { until } from './clock.ts'
 import { handlerSlots } from './cluster.ts'
 import { each } from './each.ts'
@@ -17,7 +17,8 @@ const earlierShop = nodosum.contract('shop', { enqueue: anyJob(), removed: anyJo
 
 const hasJobQueues = ({ release }: Setup): boolean => release !== secondRelease
 
-const hasOnlyCurrentNodes = ({ history }: Setup): boolean => history !== 'mixed releases'
+const setsJobsAside = (setup: Setup): boolean =>
+  hasJobQueues(setup) && setup.release !== thirdRelease
 
 export const queueGuarantees = [
   {
@@ -44,7 +45,7 @@ export const queueGuarantees = [
   {
     name: 'jobs without a method or with an invalid payload hold up no others, and health names them',
     rejection: needsStore,
-    appliesTo: hasOnlyCurrentNodes,
+    appliesTo: setsJobsAside,
     isDisruptive: true,
     async check(scene) {
       const { node, to, journal, processes } = scene

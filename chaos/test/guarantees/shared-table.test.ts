@@ -1,12 +1,13 @@
 import pg from 'pg'
 import { expect, it, onTestFinished } from 'vitest'
-import { lastRelease } from '../../src/releases.ts'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
+import { thirdRelease } from '../../src/releases.ts'
 import { emptyDatabases } from './databases.ts'
 import { type Library, releasedLibrary, workspaceLibrary } from './libraries.ts'
 
 const newDatabase = emptyDatabases()
 const secret = workspaceLibrary.nodosum.generateSecret()
-const eventually = { timeout: 60_000 }
+const eventually = { timeout: patienceMs }
 
 async function setUp() {
   const pool = new pg.Pool(await newDatabase())
@@ -27,9 +28,9 @@ async function setUp() {
   return { pool, start }
 }
 
-it('nodes of the last release share the table with current ones, and a client needs one current server', async () => {
+it('nodes of a release without clients share the table with current ones, and a client needs one current server', async () => {
   const { start } = await setUp()
-  const released = releasedLibrary(lastRelease)
+  const released = releasedLibrary(thirdRelease)
   const old = await start(released)
   const client = await start(workspaceLibrary, { client: true })
   const ask = (to: string) =>
@@ -47,7 +48,7 @@ it('nodes of the last release share the table with current ones, and a client ne
   await old.subscribe(news(released), {}, record, { onGap: record })
   await current.subscribe(news(workspaceLibrary), {}, record, { onGap: record })
   await client.publish(news(workspaceLibrary), {}, 'hello')
-  // The last release reports the client as departed after 10 s, in which it sends fewer probes than this.
+  // That release reports the client as departed after 10 s, in which it sends fewer probes than this.
   const probes = () => old.metrics().membership.probes
   const enough = probes() + 25
   await expect.poll(probes, eventually).toBeGreaterThan(enough)
