@@ -9,6 +9,7 @@ import { buildFolder } from './install-build.ts'
 export type PublicNames = ReadonlyMap<string, ReadonlySet<string> | 'entry'>
 
 const commandLine = 'apps/cli/src/main.ts'
+const inProcessCommandLine = 'apps/cli/test/in-process.ts'
 
 /**
  * A test may import a public name from the file that declares it, so that file re-exports it too.
@@ -36,6 +37,11 @@ export function replaceSources(release: SourceTree): PublicNames {
   }
   const cli = join(release.root, buildFolder, 'node_modules/@nodosum/cli/dist/main.js')
   entries.set(commandLine, `import '${cli}'`)
+  if (release.files.includes(inProcessCommandLine)) {
+    // It imports private code, so the released tests run the built executable instead.
+    const text = "export { runExecutable as nodosum } from './executable.ts'"
+    writeFileSync(join(release.root, inProcessCommandLine), text)
+  }
   const names = new Map<string, ReadonlySet<string> | 'entry'>()
   for (const [file, byName] of lines) {
     const entry = entries.get(file)

@@ -71,6 +71,15 @@ it('a test is left out only if it, a helper or a program that it starts needs a 
   ])
 })
 
+it('a released test that runs the CLI in-process is not left out', () => {
+  const { publicFiles } = prepare({
+    '../../../apps/cli/src/program.ts': 'export const run = 1',
+    '../../../apps/cli/test/in-process.ts': "import { run } from '../src/program.ts'",
+    '../../../apps/cli/test/call.test.ts': "import { nodosum } from './in-process.ts'",
+  })
+  expect(publicFiles).toEqual(['apps/cli/test/call.test.ts'])
+})
+
 it('a checkout without a build is named', () => {
   const build = fixtureTree({ 'packages/shop/package.json': manifest })
   expect(() => installBuild(build, build.root)).toThrow('packages/shop is not built')
