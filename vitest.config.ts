@@ -1,14 +1,14 @@
 import { readdirSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
-import { join, relative, sep } from 'node:path'
+import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
-import { BaseSequencer, type TestSpecification } from 'vitest/node'
-import { startRank, testProjects } from './tools/check/src/test-suites.ts'
+import { type Suite, testFiles, tiers, workerKinds } from './tools/check/src/test-files.ts'
+import { patienceMs } from './tools/test-support/src/patience.ts'
 
 const root = import.meta.dirname
 
 const coverageMin = { lines: 90, functions: 90, statements: 90, branches: 85 }
-/** Parts of these packages run only in worker threads, child processes or the release suite, which are not measured. */
+/** Parts of these packages run only in worker threads, child processes or the release tier, which are not measured. */
 const lowerCoverage: Readonly<Record<string, Partial<typeof coverageMin>>> = {
   store: { lines: 87, functions: 87, statements: 87, branches: 81 },
   workers: { branches: 78 },
@@ -19,13 +19,11 @@ const packageThresholds = readdirSync(join(root, 'packages')).map((name) => [
   { ...coverageMin, ...lowerCoverage[name] },
 ])
 
-class LongestFirst extends BaseSequencer {
-  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rank = ({ moduleId, project }: TestSpecification): number =>
-      startRank(relative(root, moduleId).replaceAll(sep, '/'), project.name)
-    return (await super.sort(files)).sort((a, b) => rank(a) - rank(b))
-  }
-}
+const suite = (process.env.TEST_SUITE ?? 'all') as Suite
+const files = testFiles(root, suite)
+
+/** Node.js loads the library itself, with its compile cache. That saves a fifth to a third of the CPU time. */
+const nativeSources = { server: { deps: { external: [/\/packages\/[^/]+\/src\//] } } }
 
 export default defineConfig({
   ssr: { resolve: { conditions: ['nodosum-source'] } },
@@ -37,21 +35,24 @@ export default defineConfig({
     onUnhandledError: ({ message, stack = '' }) =>
       !(message.includes('is closing or closed') && /openLane .*releases.6894512/.test(stack)),
     // Tests poll for conditions, which takes long on a slow machine.
-    testTimeout: 120_000,
-    hookTimeout: 120_000,
-    expect: { poll: { timeout: 20_000 } },
+    testTimeout: 3 * patienceMs,
+    hookTimeout: 3 * patienceMs,
+    expect: { poll: { timeout: patienceMs } },
     // Print whole values in failures, not `[ Array(1) ]`.
     chaiConfig: { truncateThreshold: 0 },
     // Many tests start whole clusters. With more workers, their nodes starve and suspect each other.
-    maxWorkers: availableParallelism() + 1,
-    sequence: { sequencer: LongestFirst },
-    projects: testProjects(root).map(({ name, include, exclude }) => ({
+    // The files of the CI tier mostly wait for timers, which leaves room for one more.
+    maxWorkers: availableParallelism() + (suite === 'ci' ? 2 : 1),
+    tags: [...tiers, ...workerKinds].map((name) => ({ name })),
+    // A shared server would apply `nativeSources` to the files that mock modules too.
+    sharedViteServer: false,
+    projects: workerKinds.map((name) => ({
       extends: true,
       test: {
         name,
-        include,
-        exclude,
-        ...(name === 'unit' && { isolate: false }),
+        include: files.filter(({ worker }) => worker === name).map(({ path }) => path),
+        isolate: name !== 'shared',
+        ...(name !== 'mocking' && !process.argv.includes('--coverage') && nativeSources),
         ...(name === 'alone' && { maxWorkers: 1, sequence: { groupOrder: 1 } }),
       },
     })),

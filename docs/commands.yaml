@@ -79,7 +79,7 @@
     - npx nest start
     - curl -X POST http://127.0.0.1:3000/orders/tea
 - reason: They run the tests.
-  commands: [npm test, npm run test:release]
+  commands: [npm test, npm test -- chaos/test]
 - reason: They take minutes. Tests run short versions, and docs/test/commands.test.ts checks their arguments.
   commands:
     - npm run chaos …

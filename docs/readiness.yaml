@@ -177,7 +177,7 @@
     - packages/store/test/sqlite-store.test.ts
     - packages/nodosum/test/synced-messages.test.ts
     - packages/nodosum/test/full-store.test.ts
-    - packages/nodosum/test/jobs/every-store.slow.test.ts
+    - packages/nodosum/test/jobs/every-store.test.ts
     - packages/nodosum/test/jobs/simulated-faults.test.ts
     - chaos/test/stored/job-upgrade.test.ts
     - chaos/test/stored/job-feature-upgrade.test.ts
@@ -222,7 +222,7 @@
     - packages/messaging/test/durable/stored-messages.test.ts
     - packages/messaging/test/durable/dead-letters.test.ts
     - apps/cli/test/dead-letters.test.ts
-    - apps/dashboard/test/page.slow.test.ts
+    - apps/dashboard/test/page.test.ts
 - id: 2.2.1
   requirement: "atomic broadcast: all members of the frozen view or none; an in-doubt outcome is reported"
   status: done
@@ -277,7 +277,7 @@
   tests:
     - packages/nodosum/test/create-node.test.ts
     - packages/nodosum/test/stored-messages.test.ts
-    - packages/nodosum/test/shutdown.slow.test.ts
+    - packages/nodosum/test/shutdown.test.ts
 - id: 2.3.2
   requirement: "malformed input: after a bounded number of errors the stream closes with a code; no endless loop"
   status: done
@@ -291,7 +291,7 @@
     - packages/kernel/test/core/supervisor.test.ts
     - packages/nodosum/test/supervised-scheduler.test.ts
     - packages/transport-quic/test/conformance.test.ts
-    - packages/nodosum/test/shutdown.slow.test.ts
+    - packages/nodosum/test/shutdown.test.ts
     - packages/nodosum/test/topics/calls.test.ts
 - id: 2.3.4
   requirement: errors carry stable code, class (temporary, permanent, overload, ambiguous, security), cause, and whether to retry
@@ -312,7 +312,7 @@
     - packages/messaging/test/request/breakers.test.ts
     - packages/nodosum/test/targets.test.ts
     - packages/messaging/test/send/budgets.test.ts
-    - packages/observability/test/prometheus/alerts.slow.test.ts
+    - packages/observability/test/prometheus/alerts.test.ts
 - id: 2.4.1
   requirement: health endpoint for load balancers
   status: done
@@ -337,7 +337,7 @@
   where: packages/nodosum/src/wiring/wire-layers.ts
   note: Nodes rejoin, sessions reconnect, stalled connections are replaced unless their peer is only busy, the membership file is rewritten, and the store's writer thread is restarted.
   tests:
-    - packages/nodosum/test/shutdown.slow.test.ts
+    - packages/nodosum/test/shutdown.test.ts
     - packages/nodosum/test/startup.test.ts
     - packages/nodosum/test/member-churn.test.ts
     - packages/nodosum/test/broken-connections.test.ts
@@ -368,7 +368,7 @@
   status: done
   where: packages/membership/src/core/failure-detector.ts
   tests:
-    - packages/nodosum/test/shutdown.slow.test.ts
+    - packages/nodosum/test/shutdown.test.ts
     - packages/membership/test/port-checks.test.ts
     - packages/membership/test/failure-detector.test.ts
     - packages/nodosum/test/member-churn.test.ts
@@ -384,7 +384,7 @@
   where: packages/quorum
   tests:
     - packages/quorum/test/registers.test.ts
-    - packages/quorum/test/simulation.slow.test.ts
+    - packages/quorum/test/simulation.test.ts
     - packages/quorum/test/voters.test.ts
     - packages/nodosum/test/locks.test.ts
     - packages/quorum/test/empty-disks.test.ts
@@ -549,13 +549,13 @@
   status: done
   where: packages/observability/prometheus/nodosum.rules.yml
   tests:
-    - packages/observability/test/prometheus/alerts.slow.test.ts
+    - packages/observability/test/prometheus/alerts.test.ts
     - packages/nodosum/test/prometheus.test.ts
 - id: 3.5.2
   requirement: "warning alerts: churn, stream growth, pending requests, slow processing; all tested with promtool"
   status: done
   where: packages/observability/prometheus/nodosum.rules.yml
-  tests: [packages/observability/test/prometheus/alerts.slow.test.ts]
+  tests: [packages/observability/test/prometheus/alerts.test.ts]
 
 # 4 Security
 - id: 4.1.1
@@ -575,7 +575,7 @@
     - packages/nodosum/test/certificate-files.test.ts
     - packages/security/test/files/file-watch.test.ts
     - packages/nodosum/test/connections.test.ts
-    - packages/nodosum/test/simultaneous-reload.slow.test.ts
+    - packages/nodosum/test/simultaneous-reload.test.ts
     - packages/transport/test/driver/pool-lifetime.test.ts
 - id: 4.1.3
   requirement: strict certificate validation that no option disables
@@ -596,7 +596,7 @@
   tests:
     - packages/nodosum/test/probes.test.ts
     - packages/nodosum/test/metrics-text.test.ts
-    - packages/observability/test/prometheus/alerts.slow.test.ts
+    - packages/observability/test/prometheus/alerts.test.ts
 - id: 4.1.5
   requirement: "revocation: signed CRL or deny list; live connections of a revoked node close within 5 s"
   status: done
@@ -697,7 +697,7 @@
   where: packages/streams/src/wire/frame-decoder.ts
   tests:
     - packages/streams/test/wire/frames.test.ts
-    - packages/nodosum/test/payloads.slow.test.ts
+    - packages/nodosum/test/payloads.test.ts
     - packages/messaging/test/send/sending.test.ts
     - packages/kernel/test/adapters/codec/hostile-payloads.test.ts
 - id: 4.4.3
@@ -823,7 +823,7 @@
     - packages/nodosum/test/state/large-handover.test.ts
     - packages/nodosum/test/state/drain-report.test.ts
     - packages/adapters/test/rate-limit.test.ts
-    - packages/adapters/test/rate-limit-processes.slow.test.ts
+    - packages/adapters/test/rate-limit-processes.test.ts
     - apps/storefront/test/production.test.ts
 - id: 6.1.2
   requirement: "blue/green: two clusters side by side, traffic switched by tag or cluster name"
@@ -946,7 +946,7 @@
   requirement: coverage over 80 % on critical paths, enforced
   status: done
   where: vitest.config.ts
-  checks: ["tests, with coverage"]
+  checks: [coverage]
   docs: [vitest.config.ts]
 - id: 7.1.2
   requirement: tests of the connection lifecycle
@@ -955,9 +955,9 @@
   note: "QUIC and HTTP/2 are tested on real sockets, also over faulty links. The simulator replaces them with a transport that passes the same conformance suite."
   tests:
     - packages/nodosum/test/broken-connections.test.ts
-    - packages/nodosum/test/simultaneous-reload.slow.test.ts
+    - packages/nodosum/test/simultaneous-reload.test.ts
     - packages/transport/test/conformance/simulated-transport.test.ts
-    - packages/transport/test/conformance/planted-faults.slow.test.ts
+    - packages/transport/test/conformance/planted-faults.test.ts
     - packages/transport-quic/test/conformance.test.ts
     - packages/transport-h2/test/conformance.test.ts
     - packages/transport-h2/test/driver/lifecycle.test.ts
@@ -1255,7 +1255,7 @@
   requirement: examples that run in CI
   status: done
   where: packages
-  note: "`npm run test:release` runs every whole program in a README or page against the packed packages, and tests the example apps Storefront and Bazaar."
+  note: "`npm run test:release` runs every whole program in a README or page against the packed packages, and tests the example apps Storefront and Bazaar. The workflow runs it for every commit on main."
   tests:
     - tools/release/test/pages.test.ts
     - docs/test/guides.test.ts

@@ -167,7 +167,7 @@
     - attack: read or modify relayed traffic, or impersonate an endpoint
       mitigation: TLS runs end to end through the relay.
       tests:
-        - packages/transport-h2/test/conformance-over-streams.slow.test.ts
+        - packages/transport-h2/test/conformance-over-streams.test.ts
         - packages/nodosum/test/access.test.ts
 
 - attacker: An attacker who can reach the admin port
@@ -183,7 +183,7 @@
       mitigation: The port accepts only its own host names and rejects other origins. Under an application's login, links and images of other sites cannot start an action either.
       residualRisk: Over plain HTTP, a sibling subdomain can forge a request if the application also allows it CORS with credentials. Scripts of the application share the origin of a mounted dashboard.
       tests:
-        - packages/nodosum/test/mount/browser.slow.test.ts
+        - packages/nodosum/test/mount/browser.test.ts
         - packages/admin/test/application-login.test.ts
         - packages/admin/test/http-api.test.ts
     - attack: overload the port
@@ -198,7 +198,7 @@
       residualRisk: "Your own error messages, lock names and heap snapshots are among [the exceptions](production/privacy.md#exceptions), each of which has a reason. The `development` profile is for one user on one machine: read access to its directory is enough to join."
       tests:
         - packages/nodosum/test/privacy/canary.test.ts
-        - packages/nodosum/test/privacy/misplaced-secrets.slow.test.ts
+        - packages/nodosum/test/privacy/misplaced-secrets.test.ts
         - apps/cli/test/misplaced-secrets.test.ts
         - packages/nodosum/test/secrets.test.ts
         - packages/nodosum/test/admin.test.ts

@@ -17,7 +17,7 @@ jobs:
   test:
     name: ${{ matrix.platform }}
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 90
+    timeout-minutes: ${{ github.event_name == 'pull_request' && 90 || 180 }}
     permissions:
       contents: read
     strategy:
@@ -25,20 +25,20 @@ jobs:
       matrix:
         include:
           # Nothing may be skipped here. As root, the run installs the system packages that tests need.
-          # Commits on main and releases get the long forms of the tests.
+          # Commits on main and releases get the release tier, with the long forms of the tests.
           - platform: Linux x64
             runner: ubuntu-24.04
-            command: sudo env "PATH=$PATH" TEST_LONG=${{ github.event_name == 'pull_request' && '0' || '1' }} .ci/run
+            command: sudo env "PATH=$PATH" NODOSUM_NO_SKIP=1 ${{ github.event_name == 'pull_request' && '.ci/run' || 'TEST_LONG=1 npm run test:release' }}
           # Tests that these platforms cannot run are skipped and listed with the reason.
           - platform: Linux arm64
             runner: ubuntu-24.04-arm
-            command: npm test && npm run test:release
+            command: npm test -- ${{ github.event_name == 'pull_request' && '--ci' || '--release' }}
           - platform: macOS
             runner: macos-15
-            command: npm test && npm run test:release
+            command: npm test -- ${{ github.event_name == 'pull_request' && '--ci' || '--release' }}
           - platform: Windows
             runner: windows-2025
-            command: npm test && npm run test:release
+            command: npm test -- ${{ github.event_name == 'pull_request' && '--ci' || '--release' }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:

@@ -22,4 +22,4 @@ it('a cluster of ten processes matches the estimates of nodosum capacity', async
   expect(output).toMatch(/connections: calculated 9, measured 9, .*: ok/)
   expect(output).toMatch(/memoryMiB: .*: ok/)
   expect(output).toMatch(/bytesPerS: .*: ok/)
-}, 120_000)
+})

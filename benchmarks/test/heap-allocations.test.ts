@@ -24,11 +24,11 @@ describe('heap allocations per message', () => {
 
   it('are no higher through a session than with manual framing', async () => {
     expect(await bytesPerMessage('sessions')).toBeLessThanOrEqual(frames + 16)
-  }, 60_000)
+  })
 
   it('are only slightly higher with a handler: no string, promise or closure', async () => {
     // About 122 bytes for the handler context and for running it in a clean async context. The smallest
     // string would add 24, and the sampling error is about one byte.
     expect(await bytesPerMessage('messaging')).toBeLessThanOrEqual(frames + 138)
-  }, 60_000)
+  })
 })

@@ -14,4 +14,4 @@ it('QUIC over the link sends a request of 16 KiB in packets of at most 1,500 byt
   expect(count).toBeGreaterThan(0)
   expect(more.udpPercent).toBeGreaterThan(90)
   expect(more.packetsPerMessage).toBeGreaterThan(16_384 / 1_500)
-}, 60_000)
+})

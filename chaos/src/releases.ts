@@ -29,7 +29,7 @@ export function buildRelease(revision: string): string {
   const draft = `${directory}.${process.pid}`
   try {
     checkOut(commit, draft)
-    runSync(draft, process.execPath, join(import.meta.dirname, 'bundle-packages.ts'))
+    runSync(draft, process.execPath, join(workspace, 'tools/build/src/build-modules.ts'))
     // Another process may have built the same commit meanwhile.
     if (!existsSync(directory)) renameSync(draft, directory)
   } finally {

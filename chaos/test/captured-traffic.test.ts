@@ -35,10 +35,10 @@ it('a capture of a cluster under load contains no payload, name or key', async (
   const { bytes, packets, missed } = await captureTraffic(words, [{ order: 'talk', calls: 50 }])
   expect(found(bytes)).toEqual([])
   expect({ missed, isLoad: packets > 1_000 }).toEqual({ missed: 0, isLoad: true })
-}, 120_000)
+})
 
 it('a capture contains data that is sent unencrypted', async () => {
   const text = Object.values(words).join(' ')
   const { bytes } = await captureTraffic(words, [{ order: 'shout', text }])
   expect(found(bytes)).toEqual(Object.keys(words))
-}, 120_000)
+})

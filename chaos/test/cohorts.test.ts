@@ -1,3 +1,4 @@
+// @module-tag alone
 /** Cohorts behind firewalls that let only their gateways through. */
 import { afterEach, describe, expect, it } from 'vitest'
 import { RelayCluster } from '../src/relays/relay-cluster.ts'
@@ -38,7 +39,7 @@ async function everybodySees(
       const { members } = await cluster.look(node)
       return seen.map((other) => members[other])
     }
-    await expect.poll(look, { timeout: 60_000 }).toEqual(seen.map(() => state))
+    await expect.poll(look).toEqual(seen.map(() => state))
   }
 }
 
@@ -72,7 +73,7 @@ it('a node of the first release belongs to no cohort and connects to all members
   }
   await cluster.askOnce('eu-3', 'us-3')
   expect((await route()).join()).toMatch(/^eu-[12],us-1$/)
-}, 180_000)
+})
 
 describe('two cohorts whose firewalls let only gateways through', () => {
   it('communicate in both directions, even when the active gateway is killed', async () => {
@@ -97,7 +98,7 @@ describe('two cohorts whose firewalls let only gateways through', () => {
     }
     // Nodes without traffic between them have no session.
     await expect.poll(async () => (await cluster.look('eu-3')).sessions).toBe(2)
-  }, 120_000)
+  })
 
   it('fail over to other gateways when the active ones drain', async () => {
     await start()
@@ -114,7 +115,7 @@ describe('two cohorts whose firewalls let only gateways through', () => {
     expect({ answered, errors }).toEqual({ answered: asked, errors: [] })
     expect(silentMs).toBeLessThan(1_000)
     expect((await cluster.look('us-3')).doubled).toEqual([])
-  }, 120_000)
+  })
 
   it('detect the loss of the other cohort, and reconnect', async () => {
     await start()
@@ -131,5 +132,5 @@ describe('two cohorts whose firewalls let only gateways through', () => {
     cluster.blockAll(isBlocked)
     await everybodySees(nodes, 'alive', nodes)
     await cluster.askOnce('us-3', 'eu-3')
-  }, 180_000)
+  })
 })

@@ -11,10 +11,10 @@ it('a process out of file descriptors rejects work that needs one with an error 
   requirePrograms('prlimit')
   const findings = checkFileExhaustion(await withoutFiles('h2'))
   expect(findings.filter(({ isKept }) => !isKept)).toEqual([])
-}, 90_000)
+})
 
 it('a process with 256 MiB rejects excess load with an error code, stays within the limit, and recovers', async () => {
   requireAbilities('binding of QUIC')
   const findings = checkMemoryPressure(await littleMemory('quic', 1_000))
   expect(findings.filter(({ isKept }) => !isKept)).toEqual([])
-}, 90_000)
+})

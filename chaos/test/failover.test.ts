@@ -1,19 +1,27 @@
+// @module-tag ci
 import { expect, it } from 'vitest'
 import { requireNamespaces, requirePrograms } from '../../tools/test-support/src/system-programs.ts'
 import { auditFailover, type Entry } from '../src/failover/failover-audit.ts'
 import { defaultOutageMs, runFailover } from '../src/failover/run-failover.ts'
 
-it.concurrent.each(['silent', 'read-only'] as const)(
-  'jobs, locks and ticks stay correct, and resume within 30 s, after the primary was %s',
-  async (fault) => {
-    requirePrograms('pg_ctlcluster')
-    requireNamespaces('joined networks')
-    const run = { fault, nodes: 2, outageMs: defaultOutageMs, logLevel: 'silent' }
-    const { problems, resumedMs } = await runFailover(run)
-    expect(problems, JSON.stringify(resumedMs)).toEqual([])
-  },
-  600_000,
-)
+for (const fault of ['silent', 'read-only'] as const) {
+  const options = {
+    concurrent: true,
+    timeout: 600_000,
+    tags: fault === 'silent' ? [] : ['release'],
+  }
+  it(
+    `jobs, locks and ticks stay correct, and resume within 30 s, after the primary was ${fault}`,
+    options,
+    async () => {
+      requirePrograms('pg_ctlcluster')
+      requireNamespaces('joined networks')
+      const run = { fault, nodes: 2, outageMs: defaultOutageMs, logLevel: 'silent' }
+      const { problems, resumedMs } = await runFailover(run)
+      expect(problems, JSON.stringify(resumedMs)).toEqual([])
+    },
+  )
+}
 
 it('the audit reports each kind of violation', () => {
   const name = 'invoices'

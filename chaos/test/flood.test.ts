@@ -1,3 +1,4 @@
+// @module-tag alone
 import { describe, expect, it } from 'vitest'
 import { requireAbilities } from '../../tools/test-support/src/system-programs.ts'
 import { type FloodRound, p99FactorOf, problemsOf } from '../src/flood/flood-checks.ts'
@@ -25,7 +26,7 @@ describe('a flood', () => {
     expect(retry?.retries).toBeGreaterThan(400)
     expect(retry?.refusedRetryRate).toBeGreaterThan(100)
     expect(retry?.droppedToken).toBeGreaterThan(1_000)
-  }, 120_000)
+  })
 })
 
 describe('the flood checks', () => {

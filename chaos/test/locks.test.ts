@@ -1,3 +1,4 @@
+// @module-tag alone
 /** A lock held by real processes that are killed, paused and partitioned by firewalls. */
 import { afterEach, expect, it } from 'vitest'
 import { LockCluster } from '../src/locks/lock-cluster.ts'
@@ -7,7 +8,7 @@ let cluster: LockCluster
 afterEach(() => cluster?.end())
 
 const holder = (): string => cluster.done().turns.at(-1)?.node ?? ''
-const nextAfter = (former: string) => expect.poll(holder, { timeout: 60_000 }).not.toBe(former)
+const nextAfter = (former: string) => expect.poll(holder).not.toBe(former)
 
 it('a lock has at most one holder among five nodes, under every fault', async () => {
   cluster = await LockCluster.start(['a', 'b', 'c', 'd', 'e'], 2_000)
@@ -38,19 +39,17 @@ it('a lock has at most one holder among five nodes, under every fault', async ()
   expect(await cluster.try(company)).toBe('ERR_NODOSUM_NO_QUORUM')
   // On a busy machine, one of the three required voters may respond too late.
   const tried = () => cluster.try(majority[0] as string)
-  await expect.poll(tried, { timeout: 60_000 }).toBe('done')
+  await expect.poll(tried).toBe('done')
 
   // Two of five are killed and at most two remain on each side, so neither has a majority.
   cluster.heal()
-  await expect.poll(async () => await cluster.try(company), { timeout: 60_000 }).toBe('done')
+  await expect.poll(async () => await cluster.try(company)).toBe('done')
   const killed = holder()
   cluster.signal(killed, 'SIGKILL')
   await nextAfter(killed)
   const [one, two, three, four] = cluster.nodes.filter((node) => node !== killed) as string[]
   cluster.split([one as string, two as string], [three as string, four as string])
-  await expect
-    .poll(async () => await cluster.try(one as string), { timeout: 60_000 })
-    .not.toBe('done')
+  await expect.poll(async () => await cluster.try(one as string)).not.toBe('done')
   expect(await cluster.try(three as string)).not.toBe('done')
 
   const { turns, refused: late } = cluster.done()

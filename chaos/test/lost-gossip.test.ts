@@ -1,3 +1,4 @@
+// @module-tag alone
 /** Processes in separate network namespaces, where gossip to some is blocked but connections work. */
 import { expect, it, onTestFinished } from 'vitest'
 import { RelayCluster } from '../src/relays/relay-cluster.ts'
@@ -50,4 +51,4 @@ it('two of five processes whose gossip is lost or refused stay members, and no m
     expect(changes.filter((change) => / (failed|left)$/.test(change))).toEqual([])
     expect(doubled).toEqual([])
   }
-}, 90_000)
+})

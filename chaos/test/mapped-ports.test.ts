@@ -1,13 +1,11 @@
 /** Nodes in containers, whose published port differs from the bound port. */
 import { generateGossipKey } from 'nodosum'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import {
-  certificateFor,
-  scratch,
-  seeEachOther,
-  startNode,
-} from '../../packages/nodosum/test/start-nodes.ts'
+import { certificateFor, scratch, startNode } from '../../packages/nodosum/test/start-nodes.ts'
 import { freePorts } from '../../tools/test-support/src/free-ports.ts'
+import { statusIgnoringLoad } from '../../tools/test-support/src/machine-load.ts'
+import { patienceMs } from '../../tools/test-support/src/patience.ts'
+import { settled } from '../../tools/test-support/src/settled.ts'
 import { startTcpProxy, startUdpProxy } from '../src/fault-proxy/index.ts'
 
 const host = '127.0.0.1'
@@ -42,15 +40,15 @@ it.each(['quic', 'h2'] as const)(
       return node
     }
     const [a, b] = await Promise.all([start('a', outerA, ports[2]), start('b', outerB, ports[3])])
-    await seeEachOther([a, b])
+    await settled([a, b])
 
     expect(a.address).toEqual({ host, port: outerA })
     const seen = a.members().find(({ nodeId }) => nodeId === 'b')
     expect(seen?.addresses).toEqual([{ host, udpPort: outerB, tcpPort: outerB }])
-    await vi.waitUntil(() => a.application('echo').nodes().length === 2, { timeout: 20_000 })
-    await vi.waitUntil(() => b.application('echo').nodes().length === 2, { timeout: 20_000 })
+    await vi.waitUntil(() => a.application('echo').nodes().length === 2, { timeout: patienceMs })
+    await vi.waitUntil(() => b.application('echo').nodes().length === 2, { timeout: patienceMs })
     expect(await a.application('echo').request('b', 'tea')).toBe('b: tea')
     expect(await b.application('echo').request('a', 'tea')).toBe('a: tea')
-    expect([a.health().status, b.health().status]).toEqual(['ok', 'ok'])
+    expect([statusIgnoringLoad(a), statusIgnoringLoad(b)]).toEqual(['ok', 'ok'])
   },
 )

@@ -26,5 +26,5 @@ describe('an IPv6 path of 1,280 bytes', () => {
       handshakeFragments: 0,
       fragments: 0,
     })
-  }, 60_000)
+  })
 })

@@ -3,6 +3,7 @@ import type { Connection, UdpPort } from '@nodosum/transport'
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { makeCertificates } from '../../packages/transport/test/certificates.ts'
 import { startNode } from '../../packages/transport-quic/test/harness.ts'
+import { patienceMs } from '../../tools/test-support/src/patience.ts'
 import { startUdpProxy, type UdpProxy } from '../src/fault-proxy/index.ts'
 
 const certificates = makeCertificates()
@@ -89,7 +90,7 @@ describe('a path that no longer carries large packets', () => {
         expect(bytes).toBeGreaterThan(1_200)
         expect(bytes).toBeLessThan(1_400)
       },
-      { timeout: 25_000, interval: 50 },
+      { timeout: patienceMs, interval: 50 },
     )
     path.proxy.clear()
     await vi.waitFor(
@@ -97,9 +98,9 @@ describe('a path that no longer carries large packets', () => {
         await bulk(path, 100_000)
         expect(path.largest()).toBeGreaterThan(8_000)
       },
-      { timeout: 30_000, interval: 100 },
+      { timeout: patienceMs, interval: 100 },
     )
     // The connection has survived throughout.
     await path.dialer.ping()
-  }, 70_000)
+  })
 })

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Lease, Node } from 'nodosum'
 import { expect, it, onTestFinished } from 'vitest'
 import { freePorts } from '../../tools/test-support/src/free-ports.ts'
+import { patienceMs } from '../../tools/test-support/src/patience.ts'
 import { onePostgres } from '../../tools/test-support/src/postgres-server.ts'
 import { issueCredentials } from '../src/issue-credentials.ts'
 import { memberOptions } from '../src/member-options.ts'
@@ -15,7 +16,7 @@ import { codeOf } from './guarantees/scene.ts'
 
 const postgres = onePostgres()
 const timeout = 300_000
-const patiently = { timeout: 60_000 }
+const patiently = { timeout: patienceMs }
 const leaseMs = 1_500
 const host = '127.0.0.1'
 const oldNames = ['old-1', 'old-2', 'old-3']

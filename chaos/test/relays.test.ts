@@ -1,3 +1,4 @@
+// @module-tag alone
 /** Nodes that cannot reach each other, in network namespaces with firewalls. */
 import { afterEach, describe, expect, it } from 'vitest'
 import { RelayCluster, type RelayClusterOptions } from '../src/relays/relay-cluster.ts'
@@ -86,7 +87,7 @@ describe('two nodes that are partitioned from each other', () => {
     expect(await relayOf('a', 'c')).toBeDefined()
     const [sent] = (await cluster.look('a')).traces
     expect((await cluster.look('c')).traces).toEqual([sent])
-  }, 60_000)
+  })
 
   it('fail over to another relay when theirs drains', async () => {
     await start({ nodes: ['a', 'b', 'c', 'd'] })
@@ -104,7 +105,7 @@ describe('two nodes that are partitioned from each other', () => {
     // The new connection is established before the old one closes.
     expect(silentMs).toBeLessThan(500)
     expect((await cluster.look('c')).doubled).toEqual([])
-  }, 60_000)
+  })
 
   it('get new relayed connections when their certificates are reloaded', async () => {
     await start({ nodes: ['a', 'b', 'c'] })
@@ -118,7 +119,7 @@ describe('two nodes that are partitioned from each other', () => {
     const { asked, answered, errors } = await cluster.stop('a')
     expect({ answered, errors }).toEqual({ answered: asked, errors: [] })
     expect((await cluster.look('c')).doubled).toEqual([])
-  }, 60_000)
+  })
 
   it('never use a node of the first release as a relay, and that node keeps working', async () => {
     const released = { directory: buildRelease(firstRelease), nodes: ['b'] }
@@ -134,5 +135,5 @@ describe('two nodes that are partitioned from each other', () => {
     const { asked, answered, errors } = await cluster.stop('a')
     expect({ answered, errors }).toEqual({ answered: asked - 1, errors: [expect.any(String)] })
     expect((await cluster.look('b')).doubled).toEqual([])
-  }, 180_000)
+  })
 })

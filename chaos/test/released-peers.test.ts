@@ -83,7 +83,7 @@ it('a node with an application named prototype and a released node read each oth
   node.application('prototype').onRequest((payload) => payload)
   for (const { adminUrl } of [old, node]) {
     await expect
-      .poll(async () => (await fetch(`${adminUrl}/api/v1/members`)).json(), { timeout: 60_000 })
+      .poll(async () => (await fetch(`${adminUrl}/api/v1/members`)).json())
       .toMatchObject({ old: { isAnswering: true }, new: { isAnswering: true } })
   }
 })

@@ -7,7 +7,7 @@ describe('a rolling restart under load', () => {
     const run = { processes: 3, ordersPerSecond: 15, rounds: 1 }
     const { problems, summary } = await runRollingRestart(run, () => undefined)
     expect(problems, summary).toEqual([])
-  }, 180_000)
+  })
 })
 
 describe('the restart checks', () => {

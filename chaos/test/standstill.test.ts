@@ -10,5 +10,5 @@ describe('a process that blocks its event loop for 2 s', () => {
       expect(refused).toEqual({})
       expect(Object.values(sent)[0]).toBeGreaterThan(1_000)
     }
-  }, 120_000)
+  })
 })

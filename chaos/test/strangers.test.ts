@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { connect as secure } from 'node:tls'
 import { createNode, type Node } from 'nodosum'
 import { expect, it, onTestFinished, vi } from 'vitest'
+import { patienceMs } from '../../tools/test-support/src/patience.ts'
 import { requireAbilities } from '../../tools/test-support/src/system-programs.ts'
 import { issueCredentials } from '../src/issue-credentials.ts'
 import { readCredentials } from '../src/member-options.ts'
@@ -73,7 +74,7 @@ it.each(Object.entries(visits))(
     for (let count = 1; count <= 200; count += 1) expect(await ask(second, count)).toBe(count)
     expect(await ask(await joined, 1)).toBe(1)
     const open = (): number => sockets.filter(({ destroyed }) => !destroyed).length
-    await vi.waitFor(() => expect(open()).toBe(0), 30_000)
+    await vi.waitFor(() => expect(open()).toBe(0), patienceMs)
 
     const members = first.members().filter(({ state }) => state === 'alive')
     expect(members.map(({ nodeId }) => nodeId).sort()).toEqual(['shop-1', 'shop-2', 'shop-3'])

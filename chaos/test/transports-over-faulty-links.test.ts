@@ -20,7 +20,7 @@ const brief = [
 const tooLong: Readonly<Record<string, readonly string[]>> = {
   far: ['a slow reader does not block other streams'],
 }
-/** Links that are too slow for CI. */
+/** Links that are too slow for a test. */
 const notBriefly = ['clean', 'rough', 'leaky']
 
 describe.each(

@@ -1,12 +1,13 @@
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { patienceMs } from '../../tools/test-support/src/patience.ts'
 import type { Child } from '../src/child.ts'
 import type { VoterOrder } from '../src/locks/voter-process.ts'
 import { ProcessHarness } from '../src/process-harness.ts'
 import { buildRelease, releaseOptions, secondRelease } from '../src/releases.ts'
 
 const program = join(import.meta.dirname, '../src/locks/voter-process.ts')
-const patiently = { timeout: 30_000 }
+const patiently = { timeout: patienceMs }
 
 const tea = { version: 1, value: 'tea' }
 

@@ -18,6 +18,7 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { parse } from 'yaml'
 import { z } from 'zod'
 import { scratch } from '../../packages/nodosum/test/start-nodes.ts'
+import { patienceMs } from '../../tools/test-support/src/patience.ts'
 import { onePostgres } from '../../tools/test-support/src/postgres-server.ts'
 import { output } from './nodosum-command.ts'
 
@@ -34,7 +35,7 @@ const payments = contract('payments', {
 const queue = { application: 'payments' }
 const mark = 'card-4242'
 const tokens = { operate: 'a1'.repeat(32), payloads: 'b2'.repeat(32) }
-const patience = { timeout: 60_000 }
+const patience = { timeout: patienceMs }
 const postgres = onePostgres()
 
 async function startShop(storeOf: () => Partial<NodeOptions>) {

@@ -33,7 +33,7 @@ it('two clusters run side by side, and traffic switches from one to the other wi
     const command = `${commandLine.join(' ')} ${check}`
     return run(command, { NODOSUM_URL: green.admin, NODOSUM_TOKEN: token }).ended
   }
-  await expect.poll(isComplete, { timeout: 60_000 }).toBe(0)
+  await expect.poll(isComplete).toBe(0)
   expect(await membersSeenBy(green)).toEqual(['shop-1', 'shop-2', 'shop-3'])
   expect(await membersSeenBy(blue)).toEqual(['shop-1'])
   expect(new Set(answers)).toEqual(new Set([says('1')]))
@@ -46,4 +46,4 @@ it('two clusters run side by side, and traffic switches from one to the other wi
   await stop()
   expect(new Set(answers)).toEqual(new Set([says('1'), says('2')]))
   expect(new Set(answers.slice(before))).toEqual(new Set([says('2')]))
-}, 180_000)
+})

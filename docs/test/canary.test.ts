@@ -61,7 +61,7 @@ describe('a canary', () => {
     await startShop(oldVersion, 'shop-3')
     await stop()
     expect(new Set(answers)).toEqual(new Set([says('1')]))
-  }, 180_000)
+  })
 
   it('that is killed is also rolled back', async () => {
     const [first, canary] = await Promise.all([
@@ -71,15 +71,15 @@ describe('a canary', () => {
     const { answers, stop } = startCustomers(() => first)
     // Otherwise its failed calls could cause the rollback before its death is detected.
     const { ended, said } = watchCanary(first, '--calls 1000000')
-    await expect.poll(said, { timeout: 60_000 }).toContain('shop-3: ')
-    await expect.poll(() => answers, { timeout: 60_000 }).toContain(says('2'))
+    await expect.poll(said).toContain('shop-3: ')
+    await expect.poll(() => answers).toContain(says('2'))
     canary.child.kill('SIGKILL')
     expect(await ended, said()).toBe(1)
     await stop()
     expect(said()).toContain('shop-3 failed or restarted')
     expect(undone()).toBe('rollout undo deployment/shop-canary')
     expect(new Set(answers)).toEqual(new Set([says('1'), says('2')]))
-  }, 180_000)
+  })
 
   it('that is healthy stays, and receives its share of traffic', async () => {
     const [first, canary] = await Promise.all([
@@ -97,7 +97,7 @@ describe('a canary', () => {
     const share = answers.filter((answer) => answer === says('2')).length / answers.length
     expect(share).toBeGreaterThan(0.01)
     expect(share).toBeLessThan(0.15)
-  }, 180_000)
+  })
 })
 
 describe('the script exits with 2 and prints the reason', () => {
@@ -124,5 +124,5 @@ describe('the script exits with 2 and prints the reason', () => {
     const stranger = watchCanary(shop)
     expect(await stranger.ended).toBe(2)
     expect(stranger.said()).toContain('returned 401')
-  }, 90_000)
+  })
 })

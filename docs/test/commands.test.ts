@@ -15,6 +15,7 @@ import { chaos } from '../../chaos/src/program.ts'
 import { parseCommandLine } from '../../chaos/src/simulate/command-line.ts'
 import { commandsInGroup, commandsOf } from '../../tools/check/src/page-commands.ts'
 import { SourceTree } from '../../tools/check/src/source-tree.ts'
+import { settled } from '../../tools/test-support/src/settled.ts'
 import { requireAbilities } from '../../tools/test-support/src/system-programs.ts'
 import { output } from './nodosum-command.ts'
 
@@ -43,7 +44,7 @@ it('runs next to a running cluster', async () => {
   await audited.close()
   const { line, hash } = audited.metrics().audit?.head ?? {}
   await using cluster = await startCluster(3)
-  await expect.poll(() => cluster.nodes.map((node) => node.members().length)).toEqual([3, 3, 3])
+  await settled(cluster.nodes)
   vi.stubEnv('NODOSUM_URL', cluster.url)
   onTestFinished(() => {
     vi.unstubAllEnvs()

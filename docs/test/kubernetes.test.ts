@@ -13,6 +13,7 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { parseAllDocuments } from 'yaml'
 import { issue } from '../../packages/security/test/certificates.ts'
 import { freePorts } from '../../tools/test-support/src/free-ports.ts'
+import { patienceMs } from '../../tools/test-support/src/patience.ts'
 import { onePostgres } from '../../tools/test-support/src/postgres-server.ts'
 import { requirePrograms } from '../../tools/test-support/src/system-programs.ts'
 import { packageFlags } from '../../tools/test-support/src/test-mode.ts'
@@ -154,7 +155,7 @@ it('the pods in the manifests form a cluster, respond to probes, and exit in tim
     (await fetch(url + httpGet.path)).status
   for (const { container, url } of pods) {
     for (const name of ['startupProbe', 'readinessProbe', 'livenessProbe']) {
-      await vi.waitFor(async () => expect(await probe(url, container[name])).toBe(200), 60_000)
+      await vi.waitFor(async () => expect(await probe(url, container[name])).toBe(200), patienceMs)
     }
     const headers = { authorization: `Bearer ${secrets['read.token']}` }
     expect((await fetch(`${url}/api/v1/cluster`)).status).toBe(401)
@@ -174,7 +175,7 @@ it('the pods in the manifests form a cluster, respond to probes, and exit in tim
     [null, 'SIGTERM'],
     [null, 'SIGTERM'],
   ])
-}, 180_000)
+})
 
 it('the pods of the Deployment form a cluster on an empty database, and respond to probes', async () => {
   const container = containerOf(rendered('postgres'))
@@ -205,4 +206,4 @@ it('the pods of the Deployment form a cluster on an empty database, and respond 
   }
   const metrics = await (await fetch(`http://127.0.0.1:${ports[2]}/metrics`)).text()
   expect(metrics).toContain('nodosum_store_shared{cluster="shop"} 1')
-}, 180_000)
+})

@@ -8,6 +8,7 @@ import { expect, vi } from 'vitest'
 import { startNodosum } from '../../apps/cli/test/executable.ts'
 import { Child } from '../../chaos/src/child.ts'
 import { freePorts } from '../../tools/test-support/src/free-ports.ts'
+import { patienceMs } from '../../tools/test-support/src/patience.ts'
 import { issueKeys, type Output, output } from './nodosum-command.ts'
 import type { PageCommand } from './runbook-pages.ts'
 import { optionsOf, stock, tokens } from './stock.ts'
@@ -38,7 +39,10 @@ export class RunbookCluster {
       this.startNode('shop-3'),
     ])
     vi.stubEnv('NODOSUM_URL', this.node('shop-1').adminUrl ?? '')
-    await vi.waitUntil(() => this.node('shop-1').application('stock').nodes().length === 1, 20_000)
+    await vi.waitUntil(
+      () => this.node('shop-1').application('stock').nodes().length === 1,
+      patienceMs,
+    )
   }
 
   async close(): Promise<void> {
@@ -125,7 +129,7 @@ async function readLiveOutput(words: string): Promise<Output> {
   })
   const ended = once(child, 'exit')
   try {
-    await vi.waitUntil(() => child.text().split('\n').length > 5, 30_000)
+    await vi.waitUntil(() => child.text().split('\n').length > 5, patienceMs)
     return { isDone: true, text: child.text() }
   } finally {
     child.kill()

@@ -5,12 +5,10 @@ import { join } from 'node:path'
 import { parseClusterName, parseNodeId } from '@nodosum/kernel'
 import { issueNodeCertificate } from '@nodosum/security'
 import { PermanentError } from 'nodosum'
-import { afterAll, beforeAll, expect, it, vi } from 'vitest'
+import { afterAll, beforeAll, expect, it } from 'vitest'
 import { RunbookCluster, repeat } from './runbook-cluster.ts'
 import { commandsOf, partOf, readPage } from './runbook-pages.ts'
 import { handlersMax, stock } from './stock.ts'
-
-vi.setConfig({ testTimeout: 180_000, hookTimeout: 60_000 })
 
 const cluster = new RunbookCluster()
 beforeAll(() => cluster.start())

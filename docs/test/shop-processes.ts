@@ -66,7 +66,7 @@ export async function startShop(program: string, nodeId: string, cluster = 'shop
   children.push(child)
   child.stdin?.end(program)
   const url = `http://127.0.0.1:${port}`
-  await expect.poll(() => priceAt(url), { timeout: 60_000 }).toContain('tea costs 3')
+  await expect.poll(() => priceAt(url)).toContain('tea costs 3')
   return { child, url, admin: `http://127.0.0.1:${adminPort}` }
 }
 

@@ -82,7 +82,7 @@ it('draws a diagram after navigation, and again in dark mode', async () => {
   const fill = (): Promise<string> => shape.evaluate((rect) => getComputedStyle(rect).fill)
   const light = await fill()
   await page.getByRole('switch').first().click()
-  await expect.poll(fill, { timeout: 60_000 }).toMatch(/^rgb\(\d\d, \d\d, \d\d\)$/)
+  await expect.poll(fill).toMatch(/^rgb\(\d\d, \d\d, \d\d\)$/)
   expect(light).toMatch(/^rgb\(2\d\d, 2\d\d, 2\d\d\)$/)
   expect(problems).toEqual([])
 })

@@ -78,4 +78,4 @@ it('every order is decided once, even if a node is killed mid-run', async () => 
   for (const { orderId, outcome } of reported) {
     expect(decided.find((entry) => entry.orderId === orderId)?.outcome).toBe(outcome)
   }
-}, 60_000)
+})

@@ -1,3 +1,4 @@
+// @module-tag alone
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -185,7 +186,7 @@ describe('the demo', () => {
   }, async () => {
     requireAbilities('signals')
     const { child, output, ended } = runBazaar('--once')
-    await expect.poll(output, { timeout: 30_000 }).toContain('customers are placing orders')
+    await expect.poll(output).toContain('customers are placing orders')
     children = childrenOf(child.pid as number)
     expect(children).toHaveLength(5)
     process.kill(-(child.pid as number), 'SIGINT')
@@ -197,11 +198,11 @@ describe('the demo', () => {
 
   it('leaves no process behind when it is killed', { timeout: 60_000 }, async () => {
     const { child, output } = runBazaar('--once')
-    await expect.poll(output, { timeout: 30_000 }).toContain('customers are placing orders')
+    await expect.poll(output).toContain('customers are placing orders')
     children = childrenOf(child.pid as number)
     expect(children).toHaveLength(5)
     child.kill('SIGKILL')
-    await expect.poll(() => children.filter(isRunning), { timeout: 30_000 }).toEqual([])
+    await expect.poll(() => children.filter(isRunning)).toEqual([])
   })
 
   it('reports an invalid flag and starts nothing', async () => {

@@ -6,8 +6,9 @@ import { gunzipSync } from 'node:zlib'
 import type { ClusterReport } from '@nodosum/admin'
 import { contract, request } from 'nodosum'
 import { keyedState } from 'nodosum/state'
-import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { z } from 'zod'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { adminUrlOf } from '../src/node-port.ts'
 import { startCluster, type TestCluster } from './cluster.ts'
 import { runExecutable, startNodosum } from './executable.ts'
@@ -21,8 +22,7 @@ let cluster: TestCluster
 beforeAll(async () => {
   const applications = [stock.implement({ count: () => counted.promise })]
   cluster = await startCluster(3, { applications })
-  const [first] = cluster.nodes
-  await vi.waitUntil(() => first?.members().length === 3, { timeout: 20_000 })
+  await settled(cluster.nodes)
 })
 afterAll(async () => {
   await cluster[Symbol.asyncDispose]()
@@ -63,14 +63,12 @@ test('drains a node, and waits for its last request', async () => {
   const drain = startNodosum(['drain', 'shop-2', '--url', cluster.url])
   onTestFinished(() => void drain.kill())
   const exit = once(drain, 'exit')
-  await expect.poll(() => second?.readiness().status, { timeout: 20_000 }).toBe('draining')
+  await expect.poll(() => second?.readiness().status).toBe('draining')
   const row = async () => {
     const answer = await fetch(`${cluster.url}/api/v1/members/shop-2`)
     return (await answer.json()) as ClusterReport['nodes'][string]
   }
-  await expect
-    .poll(row, { timeout: 20_000 })
-    .toMatchObject({ state: 'draining', drain: { left: 1, isOver: false } })
+  await expect.poll(row).toMatchObject({ state: 'draining', drain: { left: 1, isOver: false } })
   expect(drain.exitCode).toBeNull()
   counted.resolve('3')
   expect(await asked).toBe('3')
@@ -99,9 +97,7 @@ test('names the jobs and state entries that a drain could not hand over', async 
 test('drains the node at --url by default, and returns early with --no-wait', async () => {
   const { code, stdout } = await nodosum(['drain', '--no-wait', '--url', cluster.url])
   expect({ code, stdout }).toEqual({ code: 0, stdout: 'shop-1 is draining\n' })
-  await expect
-    .poll(() => cluster.nodes[0]?.readiness().status, { timeout: 20_000 })
-    .toBe('draining')
+  await expect.poll(() => cluster.nodes[0]?.readiness().status).toBe('draining')
 })
 
 test.each([

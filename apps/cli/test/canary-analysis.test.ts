@@ -1,3 +1,4 @@
+// @module-tag ci
 /** The analysis against the admin API of a cluster on virtual time. */
 import type { CanaryReport } from '@nodosum/admin'
 import { adminHandler, contract, message, type Node, request, streaming } from 'nodosum'

@@ -71,7 +71,7 @@ test("derives the level from the nodes' reports when no thresholds are given", a
 test('lists a problem below the first line, and in JSON', async () => {
   await Promise.all(cluster.nodes.map((node) => node.drain()))
   await expect
-    .poll(() => nodosum(['check', '--url', cluster.url]), { timeout: 60_000 })
+    .poll(() => nodosum(['check', '--url', cluster.url]))
     .toMatchObject({
       code: 2,
       stdout: expect.stringMatching(
@@ -80,4 +80,4 @@ test('lists a problem below the first line, and in JSON', async () => {
     })
   const { stdout } = await nodosum(['check', 'health', '--json', '--url', cluster.url])
   expect(JSON.parse(stdout).problems[0]).toMatchObject({ title: 'No node accepts work', nodes: [] })
-}, 120_000)
+})

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { contract, message } from 'nodosum'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { z } from 'zod'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
 import { startCluster, type TestCluster } from './cluster.ts'
 import { nodosum } from './in-process.ts'
 
@@ -28,7 +29,7 @@ beforeAll(async () => {
   for (const sku of ['tea', 'milk']) {
     ids.push(String(await node?.send(shop.placed, { sku }, options)))
   }
-  await vi.waitUntil(() => node?.metrics().stored?.dead === 2, { timeout: 20_000 })
+  await vi.waitUntil(() => node?.metrics().stored?.dead === 2, { timeout: patienceMs })
 })
 afterAll(async () => {
   await cluster[Symbol.asyncDispose]()
@@ -51,7 +52,7 @@ test('failed jobs count as sent and as failures, not as delivered, and are one e
   expect(await output('applications')).toMatch(/shop +2 +2 +2 handler errors/)
   expect(cluster.nodes[0]?.metrics().applications.shop).toMatchObject({ delivered: 0, inFlight: 0 })
   await expect
-    .poll(async () => (await output('events')).match(/shop\/placed.*/g), { timeout: 20_000 })
+    .poll(async () => (await output('events')).match(/shop\/placed.*/g))
     .toEqual(['shop/placed failed on shop-1: Error (2 times)'])
 })
 
@@ -70,7 +71,10 @@ test("backs up a running node's messages to a file that another node can open", 
   const { code, stdout } = await nodosum(['backup', '--output', file, '--url', cluster.url])
   expect({ code, stdout }).toEqual({ code: 0, stdout: `${file}\n` })
   expect(statSync(file).mode & 0o777).toBe(0o600)
-  expect(readdirSync(join(folder, 'data')).filter((name) => name.endsWith('.tmp'))).toEqual([])
+  // The node removes its copy after it has sent the last byte.
+  await expect
+    .poll(() => readdirSync(join(folder, 'data')).filter((name) => name.endsWith('.tmp')))
+    .toEqual([])
   const options = { dataDirectory: join(folder, 'restored') }
   await using other = await startCluster(1, { cluster: 'other', ...options })
   const letters = (await other.nodes[0]?.deadLetters.list()) ?? []
@@ -88,7 +92,7 @@ test('replays and purges selected dead letters, and counts them in a dry run', a
     code: 0,
     stdout: '1 message replayed\n',
   })
-  await expect.poll(() => handled, { timeout: 20_000 }).toEqual(['tea'])
+  await expect.poll(() => handled).toEqual(['tea'])
   expect((await run('purge', '--all', '--yes')).stdout).toBe('1 message deleted\n')
   expect((await run('list')).stdout).toBe('No dead letters.\n')
 })

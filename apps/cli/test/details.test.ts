@@ -1,6 +1,7 @@
 import { contract, request } from 'nodosum'
-import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import { afterAll, beforeAll, expect, test } from 'vitest'
 import { z } from 'zod'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { startCluster, type TestCluster } from './cluster.ts'
 import { nodosum } from './in-process.ts'
 
@@ -14,7 +15,7 @@ beforeAll(async () => {
   const voters = ['shop-1', 'shop-2', 'shop-3']
   cluster = await startCluster(3, { applications, voters })
   const [first] = cluster.nodes
-  await vi.waitUntil(() => first?.members().length === 3, { timeout: 20_000 })
+  await settled(cluster.nodes)
   asked = first?.request(stock.count, 'tea', { to: 'shop-2', timeoutMs: 60_000 }) as Promise<string>
 })
 afterAll(async () => {
@@ -30,7 +31,7 @@ async function until(argv: readonly string[], pattern: RegExp): Promise<string> 
     seen = (await nodosum([...argv, '--url', cluster.url])).stdout
     return seen
   }
-  await expect.poll(run, { timeout: 20_000 }).toMatch(pattern)
+  await expect.poll(run).toMatch(pattern)
   return seen
 }
 

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { startCluster } from './cluster.ts'
 import { runExecutable } from './executable.ts'
 import { nodosum } from './in-process.ts'
@@ -34,7 +35,7 @@ test('reports a healthy cluster as healthy', async () => {
 
 test('runs the checks on a running node', async () => {
   await using cluster = await startCluster(2)
-  await expect.poll(() => cluster.nodes[0]?.members().length).toBe(2)
+  await settled(cluster.nodes)
   const { code, stdout } = await nodosum(['doctor', '--url', cluster.url])
   expect(code).toBe(0)
   expect(stdout).toMatch(/^✓ shop-1: has joined a cluster$/m)

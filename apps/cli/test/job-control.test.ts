@@ -5,6 +5,7 @@ import { contract, job, type Node } from 'nodosum'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { z } from 'zod'
 import { sharedMemoryStore } from '../../../packages/store/src/memory/memory-store.ts'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
 import { startCluster, type TestCluster } from './cluster.ts'
 import { nodosum } from './in-process.ts'
 
@@ -57,7 +58,7 @@ test('shows the steps, stack and result of a job as text, before and after it is
 
 test('lists the worker of a running job, and stops the job', async () => {
   const { id } = await node.enqueue(shop.pack, 'slow')
-  await vi.waitUntil(() => signals.has('slow'), 20_000)
+  await vi.waitUntil(() => signals.has('slow'), patienceMs)
   expect((await run('jobs', 'list')).stdout).toMatch(/WORKER +RUNNING FOR\n.* shop-1 +shop-1 +\d/)
   expect(await run('jobs', 'stop', id)).toMatchObject({
     code: 0,
@@ -88,7 +89,7 @@ test('lists stored schedules beyond the first page', async () => {
 test('pauses a method, names the node that ignores the pause, and resumes it', async () => {
   const other = await cluster.add('shop-2', { dataDirectory: folder })
   const delayed = await other.enqueue(shop.pack, 'later', { delayMs: 3_600_000 })
-  await vi.waitUntil(() => stateOf(delayed.id), 20_000)
+  await vi.waitUntil(() => stateOf(delayed.id), patienceMs)
   expect(await run('jobs', 'pause', 'shop', '--method', 'pack')).toMatchObject({
     code: 1,
     stderr: expect.stringContaining('shop-2 ignores the pause'),

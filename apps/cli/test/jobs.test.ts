@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { contract, message, type Node } from 'nodosum'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { z } from 'zod'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
 import { startCluster, type TestCluster } from './cluster.ts'
 import { nodosum } from './in-process.ts'
 
@@ -35,7 +36,10 @@ beforeAll(async () => {
   ids.milk = String(await sender.send(shop.placed, 'milk', { notBefore }))
   ids.broken = String(await sender.send(shop.placed, 'broken', { deliveriesMax: 1 }))
   ids.slow = String(await sender.send(shop.placed, 'slow'))
-  await vi.waitUntil(() => started.includes('slow') && sender.metrics().stored?.dead === 1, 20_000)
+  await vi.waitUntil(
+    () => started.includes('slow') && sender.metrics().stored?.dead === 1,
+    patienceMs,
+  )
 })
 afterAll(async () => {
   slowJob.resolve()
@@ -48,7 +52,7 @@ test("counts another node's jobs by default, as its metrics do", async () => {
     /^APPLICATION +WAITING +DELAYED +RUNNING +RETRYING +DEAD +LONGEST WAIT\nshop +0 +2 +1 +0 +1\n$/,
   )
   await expect
-    .poll(async () => (await fetch(`${sender.adminUrl}/metrics`)).text(), { timeout: 15_000 })
+    .poll(async () => (await fetch(`${sender.adminUrl}/metrics`)).text())
     .toContain('nodosum_jobs{cluster="shop",application="shop",state="delayed"} 2\n')
 })
 

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { generateGossipKey } from 'nodosum'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { startCluster, type TestCluster } from './cluster.ts'
 import type { Ran } from './executable.ts'
 import { nodosum } from './in-process.ts'
@@ -31,7 +32,7 @@ test('generates a key without a cluster', async () => {
 })
 
 test('rotates the key on all nodes, saves it to a private file and never prints it', async () => {
-  await expect.poll(() => cluster.nodes[0]?.members().length).toBe(2)
+  await settled(cluster.nodes)
   const [old = ''] = idsOf(0)
   const file = join(directory, 'gossip.key')
   const { code, stderr, stdout } = await keys('rotate', '--out', file)

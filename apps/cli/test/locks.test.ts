@@ -1,9 +1,11 @@
+// @module-tag ci
 import type { LockReport } from '@nodosum/admin'
 import { expect, test } from 'vitest'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
 import { startCluster } from './cluster.ts'
 import { nodosum } from './in-process.ts'
 
-const eventually = { timeout: 40_000 }
+const eventually = { timeout: patienceMs }
 const layers = { quorum: { leaseMs: 600_000, timeoutMs: 20_000 } }
 
 const report = (url: string, query = '') =>

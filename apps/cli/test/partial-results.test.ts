@@ -1,14 +1,16 @@
+// @module-tag ci
 import { createServer } from 'node:http'
 import { contract, message, type Node, PermanentError } from 'nodosum'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { z } from 'zod'
 import { createPostgresTables, postgresStore } from '../../../packages/store/src/index.ts'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
 import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { startCluster } from './cluster.ts'
 import type { Ran } from './executable.ts'
 import { nodosum } from './in-process.ts'
 
-const eventually = { timeout: 40_000 }
+const eventually = { timeout: patienceMs }
 const postgres = onePostgres()
 const mail = contract('mail', {
   receipt: message({ payload: z.string(), guarantee: 'at-least-once' }),

@@ -1,15 +1,18 @@
+// @module-tag ci
 import { spawn } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { hostname, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 import { startCluster } from './cluster.ts'
 import { nodosum } from './in-process.ts'
 
 const name = 'node-0123456789ab'
 const tokens = { read: 'r'.repeat(32), operate: 'o'.repeat(32) }
-const eventually = { timeout: 40_000 }
+const eventually = { timeout: patienceMs }
 
 /** Starts one node in this process, and one in a child process. */
 async function start(hasDisk: boolean) {
@@ -35,7 +38,7 @@ async function start(hasDisk: boolean) {
     rmSync(developmentDirectory, { recursive: true, force: true })
   })
   const member = () => cluster.nodes[0]?.members().find(({ nodeId }) => nodeId === name)
-  await expect.poll(member, eventually).toMatchObject({ state: 'alive' })
+  await settled(cluster.nodes, { others: [name], beforeKill: true })
   const run = (line: string, token = tokens.operate) =>
     nodosum(line.split(' '), { NODOSUM_URL: cluster.url, NODOSUM_TOKEN: token })
   return { cluster, child, member, run }
@@ -46,8 +49,6 @@ test('names the host of a killed process, and passes the check once it is replac
   const row = new RegExp(`^${name} .* ${hostname()} +${child.pid}$`, 'm')
   for (const line of ['members', 'keys list'])
     await expect.poll(async () => (await run(line)).stdout, eventually).toMatch(row)
-  // A refused connection proves that a process has ended only if its port was open before.
-  await expect.poll(() => cluster.nodes[0]?.metrics().membership.checkedPorts, eventually).toBe(1)
   child.kill('SIGKILL')
   await expect.poll(member, eventually).toMatchObject({ isGone: true })
   // The admin API caches its report for a second.
@@ -61,7 +62,7 @@ test('names the host of a killed process, and passes the check once it is replac
     })
   await cluster.add('shop-2')
   await expect.poll(() => run('check members'), eventually).toMatchObject({ code: 0 })
-}, 120_000)
+})
 
 test('removes only a failed member, with a confirmation and the operate scope', async () => {
   const { child, member, run } = await start(true)
@@ -74,4 +75,4 @@ test('removes only a failed member, with a confirmation and the operate scope', 
   expect(member()?.state).toBe('failed')
   expect(await run(`remove ${name} --yes`)).toMatchObject({ code: 0 })
   expect(member()?.state).toBe('left')
-}, 120_000)
+})

@@ -5,7 +5,7 @@ import { nodosum } from './in-process.ts'
 test("lists, pauses, triggers and resumes another node's schedule, in development without a store", async () => {
   await using cluster = await startCluster(1)
   const run = (...argv: string[]) => nodosum(['schedules', ...argv, '--url', cluster.url])
-  const listed = () => expect.poll(async () => (await run()).stdout, { timeout: 20_000 })
+  const listed = () => expect.poll(async () => (await run()).stdout)
   await listed().toBe('No schedules.\n')
   const node = await cluster.add('shop-2')
   const ran: string[] = []
@@ -39,7 +39,7 @@ test('shows a read-only token that a tick is retrying, but not its error, and de
     fetch(new URL(`/api/v1/schedules${path}`, cluster.url), { method, headers })
   const failures = [{ message: expect.stringMatching(/^\w+ \[needs the payloads scope]$/) }]
   await expect
-    .poll(async () => (await call('', 'GET')).json(), { timeout: 40_000 })
+    .poll(async () => (await call('', 'GET')).json())
     .toMatchObject({ schedules: [{ last: null, current: { state: 'retrying', failures } }] })
   expect((await call('/report/trigger', 'POST')).status).toBe(403)
-}, 60_000)
+})

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { stripVTControlCharacters } from 'node:util'
@@ -49,7 +50,7 @@ test('prints the report once without a terminal', async () => {
 test('fits the terminal, handles keys, fails over to another node and quits on q', async () => {
   const top = inTerminal(['top', '--url', cluster.url])
   const line = (at: number) => () => top.screen().at(at)
-  await expect.poll(line(-1), { timeout: 20_000 }).toContain('[busy]')
+  await expect.poll(line(-1)).toContain('[busy]')
   top.stdin?.write('n')
   await expect.poll(line(-1)).toContain('[name]')
   expect(top.screen()).toHaveLength(rows)
@@ -57,7 +58,7 @@ test('fits the terminal, handles keys, fails over to another node and quits on q
 
   await cluster.nodes[0]?.close()
   const all = () => top.screen().join('\n')
-  await expect.poll(all, { timeout: 20_000 }).toContain('reported by shop-2')
+  await expect.poll(all).toContain('reported by shop-2')
   top.stdin?.write('q')
   expect(await once(top, 'exit')).toEqual([0, null])
 })
@@ -65,7 +66,7 @@ test('fits the terminal, handles keys, fails over to another node and quits on q
 test('streams JSON lines and exits when the pipe closes', async () => {
   const top = startNodosum(['top', '--json', '--url', cluster.nodes[1]?.adminUrl ?? ''])
   onTestFinished(() => void top.kill())
-  await expect.poll(() => top.text().split('\n').length, { timeout: 20_000 }).toBeGreaterThan(2)
+  await expect.poll(() => top.text().split('\n').length).toBeGreaterThan(2)
   const [first = '', second = ''] = top.text().split('\n')
   const atMs = (line: string): number => (JSON.parse(line) as ClusterReport).atMs
   expect(atMs(second)).toBeGreaterThan(atMs(first))

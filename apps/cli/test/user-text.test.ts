@@ -5,6 +5,7 @@ import { PassThrough } from 'node:stream'
 import { contract, message, type Node, request } from 'nodosum'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { z } from 'zod'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
 import { readable } from '../src/dev/log.ts'
 import { withInvocation } from '../src/invocation.ts'
 import { paint, table, toTerminal } from '../src/output.ts'
@@ -15,7 +16,7 @@ const typed = '\x1b[32m\r\nOK\x9b\u2028\u202e'
 const escaped = String.raw`\u001b[32m\r\nOK\u009b\u2028\u202e`
 const voters = ['__proto__', 'constructor', 'prototype']
 const names = [...voters, 'toString']
-const patiently = { timeout: 60_000, interval: 200 }
+const patiently = { timeout: patienceMs, interval: 200 }
 const folder = mkdtempSync(join(tmpdir(), 'nodosum-cli-text-'))
 
 const contractOf = (name: string) =>

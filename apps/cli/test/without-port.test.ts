@@ -1,3 +1,4 @@
+// @module-tag ci
 /** The CLI with only the production variables. `--via` keeps it from looking for other tests' admin ports. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -9,11 +10,12 @@ import pg from 'pg'
 import { expect, onTestFinished, test } from 'vitest'
 import { z } from 'zod'
 import { freePort } from '../../../tools/test-support/src/free-ports.ts'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
 import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { runExecutable, startNodosum } from './executable.ts'
 import { nodosum } from './in-process.ts'
 
-const patiently = { timeout: 45_000 }
+const patiently = { timeout: patienceMs }
 const postgres = onePostgres()
 const secret = generateSecret()
 const mail = contract('mail', {

@@ -3,7 +3,7 @@ import type { ProcessCluster } from './process-cluster.ts'
 /** Context for a running fault. */
 export interface Stage {
   readonly cluster: ProcessCluster
-  /** Use shorter durations, for CI. */
+  /** Use shorter durations, for tests. */
   readonly isBrief: boolean
   /** Returns a seeded random number below the argument. */
   readonly pick: (below: number) => number

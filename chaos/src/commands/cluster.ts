@@ -23,7 +23,7 @@ export const cluster: Command = new Command('cluster')
       .choices(Object.keys(faults))
       .default('kill'),
   )
-  .option('--brief', 'use the short durations from CI', false)
+  .option('--brief', 'use the short durations of the tests', false)
   .option('--seed <text>', 'seed that selects the affected nodes', '1')
   .addOption(
     new Option('--from <what>', 'the code to run; dist needs npm run build')

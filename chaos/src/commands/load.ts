@@ -40,7 +40,11 @@ export const load: Command = new Command('load')
   )
   .option('--minutes <number>', 'duration of the load, except for goodput', positive, 10)
   .option('--rounds <number>', 'repeat the scenario, each time with a new cluster', positive, 1)
-  .option('--brief', 'use the short durations from CI; skip the latency and memory checks', false)
+  .option(
+    '--brief',
+    'use the short durations of the tests; skip the latency and memory checks',
+    false,
+  )
   .option('--save <file>', 'append the findings and measurements to this JSON file')
   .optionsGroup('Options of the goodput scenario:')
   .option(

@@ -1,3 +1,4 @@
+// @module-tag alone
 /** Short runs; `npm run chaos -- cluster` runs longer and with more nodes. */
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -63,5 +64,5 @@ describe('an interrupted run', () => {
     for (const pid of children.trim().split('\n')) {
       expect(() => process.kill(Number(pid), 0)).toThrow()
     }
-  }, 60_000)
+  })
 })

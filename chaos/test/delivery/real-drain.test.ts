@@ -1,3 +1,5 @@
+// @module-tag ci
+// @module-tag alone
 /** Runs alone, because a message must reach a draining node within the default `drainNoticeMs`. */
 import { expect, it } from 'vitest'
 import { deliveryFaults } from '../../src/delivery/delivery-faults.ts'
@@ -14,4 +16,4 @@ it('three processes that drain and restart in turn lose no message and duplicate
   })
   expect(problems).toEqual([])
   expect(counts.started).toBeGreaterThan(5_000)
-}, 150_000)
+})

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { describe, expect, it } from 'vitest'
 import { type DeliveryFaultName, deliveryFaults } from '../../src/delivery/delivery-faults.ts'
 import { runDelivery } from '../../src/delivery/run-delivery.ts'
@@ -12,9 +13,9 @@ const brief = [
 ] as const satisfies readonly DeliveryFaultName[]
 
 describe('three processes that send to each other', () => {
-  it.each(brief)(
-    'lose no message, duplicate none and report every outcome: %s',
-    async (fault) => {
+  for (const fault of brief) {
+    const tags = fault === 'kill' ? [] : ['release']
+    it(`lose no message, duplicate none and report every outcome: ${fault}`, { tags }, async () => {
       const { problems, counts } = await runDelivery({
         fault: deliveryFaults[fault],
         nodes: 3,
@@ -25,13 +26,14 @@ describe('three processes that send to each other', () => {
       })
       expect(problems).toEqual([])
       expect(counts.started).toBeGreaterThan(5_000)
-    },
-    150_000,
-  )
+    })
+  }
 
   // Over TCP a node detects a kill immediately. With a long send interval, its next requests then queue in
   // their lane.
-  it('count the requests to a killed process that were never sent', async () => {
+  it('count the requests to a killed process that were never sent', {
+    tags: ['release'],
+  }, async () => {
     const { problems } = await runDelivery({
       fault: { ...deliveryFaults.kill, everyone: { transport: 'h2', turnMs: 20 } },
       nodes: 3,
@@ -41,10 +43,10 @@ describe('three processes that send to each other', () => {
       keep: false,
     })
     expect(problems).toEqual([])
-  }, 150_000)
+  })
 })
 
-describe('processes without a fault', () => {
+describe('processes without a fault', { tags: ['release'] }, () => {
   it.each([5, 10])(
     '%i processes form a cluster and make every kind of call, and every copy has an outcome',
     async (nodes) => {
@@ -60,6 +62,5 @@ describe('processes without a fault', () => {
       expect(counts).toMatchObject({ journals: nodes, wholeViews: nodes })
       expect(counts.started).toBeGreaterThan(10_000)
     },
-    150_000,
   )
 })

@@ -1,3 +1,4 @@
+// @module-tag alone
 /** Upgrades from releases before the last one. */
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -39,11 +40,11 @@ describe('an incompatible release is detected', () => {
     const to = changed('streams/dist/index.js', '{ min: 1, max: 1 }', '{ min: 2, max: 2 }')
     const { problems } = await runUpgrade({ from: release, to, transport: 'h2', nodes: 2 })
     expect(problems.join()).toContain('ERR_NODOSUM_VERSION_INCOMPATIBLE')
-  }, 180_000)
+  })
 
   it('when it writes data that the other release cannot read', async () => {
     const to = changed('membership/dist/index.js', 'var version = 1;', 'var version = 2;')
     const { problems } = await runUpgrade({ from: release, to, transport: 'h2', nodes: 2 })
     expect(problems.join()).toContain('could not read its own data: n0/membership.newer')
-  }, 180_000)
+  })
 })

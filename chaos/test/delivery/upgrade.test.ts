@@ -1,3 +1,5 @@
+// @module-tag ci
+// @module-tag alone
 /** Needs only the build of the last release, so that CI can run it. */
 import { expect, it } from 'vitest'
 import { transportKinds } from '../../src/conformance/transports.ts'

@@ -11,7 +11,7 @@ it('every parser survives mutated input, and both accepts and rejects at least 5
   for (const [name, { accepted, rejected }] of Object.entries(stats)) {
     expect(Math.min(accepted, rejected), name).toBeGreaterThanOrEqual(50)
   }
-}, 120_000)
+})
 
 it.each([
   ['exception', 'SyntaxError', {}],

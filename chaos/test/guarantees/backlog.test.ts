@@ -1,3 +1,4 @@
+// @module-tag ci
 import { expect } from 'vitest'
 import { delay, until } from './clock.ts'
 import { describeHistory } from './describe-history.ts'

@@ -6,7 +6,7 @@ import { emptyDatabases } from './databases.ts'
 import { guaranteesOf } from './guarantees.ts'
 import { appliesTo, knownFailures } from './known-failures.ts'
 import { type History, SetupRun } from './run-setup.ts'
-import { nameOf, type Setup, setups } from './setups.ts'
+import { ciSetups, nameOf, type Setup, setups } from './setups.ts'
 import { assertExpectedFailures } from './verdict.ts'
 
 /** The first test of a set-up runs all of it. Each failing guarantee waits for its timeout. */
@@ -29,7 +29,8 @@ export function describeHistory(historyName: Setup['history'], history: History)
   }
 
   for (const setup of setups.filter((one) => one.history === historyName)) {
-    describe(nameOf(setup), { timeout }, () => {
+    const tags = ciSetups.includes(setup) ? [] : ['release']
+    describe(nameOf(setup), { timeout, tags }, () => {
       let running: ReturnType<typeof run> | undefined
       const failures = () => (running ??= run(setup))
 

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { expect } from 'vitest'
 import { describeHistory } from './describe-history.ts'
 import { workspaceLibrary } from './libraries.ts'

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { expect } from 'vitest'
 import { until } from './clock.ts'
 import { newNameOf } from './cluster.ts'

@@ -3,10 +3,11 @@ import { contract, createNode, generateSecret, job } from 'nodosum'
 import pg from 'pg'
 import { expect, it, onTestFinished } from 'vitest'
 import { z } from 'zod'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
 import { emptyDatabases } from './databases.ts'
 
 const newDatabase = emptyDatabases()
-const eventually = { timeout: 20_000 }
+const eventually = { timeout: patienceMs }
 const mail = contract('mail', { send: job({ payload: z.string(), redeliveryMinMs: 20 }) })
 
 it('beside an old snapshot, late commits, retries, lost jobs and priorities start without a sweep', async () => {

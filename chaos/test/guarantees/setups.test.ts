@@ -1,8 +1,13 @@
+// @module-tag ci
 import { readdirSync } from 'node:fs'
+import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { testFiles } from '../../../tools/check/src/test-files.ts'
 import { appliesTo, type KnownFailure, knownFailures } from './known-failures.ts'
-import { dimensions, hasVoters, impossiblePairs, setups, type Value } from './setups.ts'
+import { ciSetups, dimensions, hasVoters, impossiblePairs, setups, type Value } from './setups.ts'
 import { assertExpectedFailures } from './verdict.ts'
+
+const fileOf = (history: string) => `${history.replace(' ', '-')}.test.ts`
 
 describe('the set-ups of the guarantee suite', () => {
   it('cover every pair of values, except exactly those that cannot exist', () => {
@@ -32,8 +37,17 @@ describe('the set-ups of the guarantee suite', () => {
     expect(uncovered(false)).toEqual(['no store', 'SQLite'])
   })
 
+  it('cover every value in CI, except for the idle hours', () => {
+    const files = testFiles(join(import.meta.dirname, '../../..'), 'ci').map(({ path }) => path)
+    const covered = ciSetups
+      .filter(({ history }) => files.includes(`chaos/test/guarantees/${fileOf(history)}`))
+      .flatMap(Object.values)
+    const values = Object.values(dimensions).flat()
+    expect(values.filter((value) => !covered.includes(value))).toEqual(['idle'])
+  })
+
   it('each have a test file for their history', () => {
-    const files = dimensions.history.map((history) => `${history.replace(' ', '-')}.test.ts`)
+    const files = dimensions.history.map(fileOf)
     expect(readdirSync(import.meta.dirname)).toEqual(expect.arrayContaining(files))
   })
 })

@@ -1,5 +1,5 @@
 /** The set-ups in which every guarantee runs. `setups.test.ts` proves that they cover every pair. */
-import { lastRelease, secondRelease } from '../../src/releases.ts'
+import { lastRelease, secondRelease, thirdRelease } from '../../src/releases.ts'
 
 export const dimensions = {
   history: ['fresh', 'idle', 'backlog', 'rolling restart', 'new names', 'mixed releases'],
@@ -34,11 +34,19 @@ type Row = readonly [
   release?: string,
 ]
 
-const rows: readonly Row[] = [
+/** CI runs these, which have every store and every path. */
+const ciRows: readonly Row[] = [
   ['fresh', 'QUIC', 'above connectAheadMax', 'PostgreSQL', 'no rules', 'plain'],
+  ['fresh', 'same node', '1 node', 'SQLite', 'no rules', 'plain'],
+  ['backlog', 'relayed', 'above connectAheadMax', 'SQLite', 'rules', 'encrypted'],
+  ['rolling restart', 'relayed', '3 nodes', 'no store', 'no rules', 'plain'],
+  ['new names', 'HTTP/2', '3 nodes', 'PostgreSQL', 'no rules', 'plain'],
+  ['mixed releases', 'HTTP/2', '3 nodes', 'PostgreSQL', 'no rules', 'encrypted', lastRelease],
+]
+
+const releaseRows: readonly Row[] = [
   ['fresh', 'HTTP/2', '3 nodes', 'SQLite', 'rules', 'encrypted'],
   ['fresh', 'relayed', '3 nodes', 'no store', 'rules', 'plain'],
-  ['fresh', 'same node', '1 node', 'SQLite', 'no rules', 'plain'],
 
   ['idle', 'QUIC', '3 nodes', 'SQLite', 'rules', 'plain'],
   ['idle', 'HTTP/2', 'above connectAheadMax', 'no store', 'no rules', 'plain'],
@@ -47,29 +55,28 @@ const rows: readonly Row[] = [
 
   ['backlog', 'QUIC', '3 nodes', 'no store', 'no rules', 'encrypted'],
   ['backlog', 'HTTP/2', '3 nodes', 'PostgreSQL', 'rules', 'plain'],
-  ['backlog', 'relayed', 'above connectAheadMax', 'SQLite', 'rules', 'encrypted'],
   ['backlog', 'same node', '1 node', 'PostgreSQL', 'no rules', 'encrypted'],
 
   ['rolling restart', 'QUIC', '3 nodes', 'PostgreSQL', 'rules', 'encrypted'],
   ['rolling restart', 'HTTP/2', 'above connectAheadMax', 'SQLite', 'no rules', 'plain'],
-  ['rolling restart', 'relayed', '3 nodes', 'no store', 'no rules', 'plain'],
   ['rolling restart', 'same node', '1 node', 'SQLite', 'rules', 'plain'],
 
   ['new names', 'QUIC', '3 nodes', 'SQLite', 'no rules', 'encrypted'],
-  ['new names', 'HTTP/2', '3 nodes', 'PostgreSQL', 'no rules', 'plain'],
   ['new names', 'relayed', '3 nodes', 'SQLite', 'rules', 'plain'],
   ['new names', 'same node', '1 node', 'no store', 'rules', 'plain'],
   ['new names', 'same node', 'above connectAheadMax', 'no store', 'no rules', 'plain'],
 
   ['mixed releases', 'QUIC', 'above connectAheadMax', 'SQLite', 'rules', 'plain', lastRelease],
-  ['mixed releases', 'HTTP/2', '3 nodes', 'PostgreSQL', 'no rules', 'encrypted', lastRelease],
   ['mixed releases', 'relayed', '3 nodes', 'no store', 'rules', 'plain', lastRelease],
+  ['mixed releases', 'QUIC', 'above connectAheadMax', 'SQLite', 'rules', 'plain', thirdRelease],
+  ['mixed releases', 'HTTP/2', '3 nodes', 'PostgreSQL', 'no rules', 'encrypted', thirdRelease],
+  ['mixed releases', 'relayed', '3 nodes', 'no store', 'rules', 'plain', thirdRelease],
   ['mixed releases', 'QUIC', '3 nodes', 'no store', 'rules', 'plain', secondRelease],
   ['mixed releases', 'relayed', '3 nodes', 'SQLite', 'no rules', 'encrypted', secondRelease],
   ['mixed releases', 'same node', '3 nodes', 'PostgreSQL', 'no rules', 'plain', secondRelease],
 ]
 
-export const setups: readonly Setup[] = rows.map(
+export const setups: readonly Setup[] = [...ciRows, ...releaseRows].map(
   ([history, path, size, store, access, encryption, release]) => ({
     history,
     path,
@@ -80,6 +87,8 @@ export const setups: readonly Setup[] = rows.map(
     ...(release !== undefined && { release }),
   }),
 )
+
+export const ciSetups: readonly Setup[] = setups.slice(0, ciRows.length)
 
 /**
  * Whether the locks are on voters rather than in PostgreSQL. The second release needs voters, and one more

@@ -1,3 +1,4 @@
+// @module-tag alone
 /** Short runs; `npm run chaos -- load` runs longer and also checks latency and memory. */
 import { describe, expect, it } from 'vitest'
 import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'

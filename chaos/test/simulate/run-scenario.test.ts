@@ -1,5 +1,5 @@
 import type { FaultKind } from '@nodosum/testkit'
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { withBug } from '../../../packages/membership/test/planted-bugs.ts'
 import { sized } from '../../../tools/test-support/src/test-mode.ts'
 import { type RunResult, runScenario } from '../../src/simulate/run-scenario.ts'
@@ -7,9 +7,6 @@ import { scenarios } from '../../src/simulate/scenarios/all.ts'
 import { startCluster } from '../../src/simulate/scenarios/start-cluster.ts'
 import { shrinkFailure } from '../../src/simulate/shrink.ts'
 import type { Scenario, Step } from '../../src/simulate/step.ts'
-
-// Simulated time does not depend on machine load, but the test timeout does.
-vi.setConfig({ testTimeout: 180_000 })
 
 function scenario(name: string): Scenario {
   const found = scenarios.get(name)

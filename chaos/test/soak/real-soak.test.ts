@@ -1,3 +1,4 @@
+// @module-tag alone
 import { expect, it } from 'vitest'
 import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
 import { runSoak } from '../../src/soak/run-soak.ts'
@@ -11,4 +12,4 @@ it('a soak test detects a leaking process and ends as soon as the result is sign
   expect(findings.filter(({ isKept }) => !isKept).map(({ what }) => what)).toContain(
     'growth: heap after collection',
   )
-}, 60_000)
+})

@@ -119,5 +119,5 @@ it('a job that is brought forward keeps its new time when the second release cla
   const received: unknown[] = []
   const old = await start('old', released)
   old.application('work').onMessage((_, context) => void received.push(context.headers))
-  await expect.poll(() => received, { timeout: 60_000 }).toEqual([headers])
+  await expect.poll(() => received).toEqual([headers])
 })

@@ -8,7 +8,6 @@ import { createEventTarget } from '../src/graphql-yoga.ts'
 
 vi.mock('graphql', () => import('graphql-15'))
 vi.mock('graphql-subscriptions', () => import('graphql-subscriptions-2'))
-vi.setConfig({ testTimeout: 120_000 })
 
 it('serves a filtered subscription with graphql 15 and graphql-subscriptions 2', async () => {
   await using cluster = await createTestCluster({ nodes: ['a'], time: 'virtual' })

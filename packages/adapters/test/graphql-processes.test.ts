@@ -1,3 +1,4 @@
+// @module-tag ci
 import { createInterface } from 'node:readline'
 import { Readable } from 'node:stream'
 import { createClient } from 'graphql-ws'
@@ -79,7 +80,6 @@ it('delivers across three processes, catches up after a pause, and reports a kil
   })
   onTestFinished(() => cluster.close())
   const [a, b, c] = await cluster.start('a', 'b', 'c')
-  await cluster.untilPortsChecked()
   const transports = [overWebSocket, overSse]
   const watchBoth = (member: MemberProcess, room: string) =>
     Promise.all(transports.map((transport) => watch(transport, member, room)))

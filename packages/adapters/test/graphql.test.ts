@@ -1,3 +1,4 @@
+// @module-tag ci
 import { Readable } from 'node:stream'
 import { setImmediate } from 'node:timers/promises'
 import { queryObjects } from 'node:v8'
@@ -9,8 +10,6 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { EventIterator } from '../src/graphql/event-iterator.ts'
 import { createPubSub, type GraphqlOptions } from '../src/graphql-subscriptions.ts'
 import { createEventTarget } from '../src/graphql-yoga.ts'
-
-vi.setConfig({ testTimeout: 120_000 })
 
 interface Adapter {
   publish(trigger: string, payload: unknown): Promise<void>

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Member, NodeOptions } from 'nodosum'
 import { expect } from 'vitest'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
 import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 
@@ -34,34 +35,21 @@ export class ProcessCluster {
     })
     this.#members.push(...started)
     await Promise.all(started.map(({ listening }) => listening))
-    await this.converge()
+    await this.converge(true)
     return started as { [Index in keyof Ids]: MemberProcess }
   }
 
   /** Waits until all running processes see each other as alive, and all others as failed or left. */
-  async converge(): Promise<void> {
+  async converge(beforeKill = false): Promise<void> {
     const running = this.#members.filter(({ isRunning }) => isRunning)
-    const viewOf = async (member: MemberProcess): Promise<string[]> =>
-      (await member.call<Member[]>('members'))
-        .filter(({ state }) => state !== 'failed' && state !== 'left')
-        .map(({ nodeId, state }) => `${nodeId} ${state}`)
-        .sort()
-    const expected = running.map(({ id }) => `${id} alive`).sort()
-    await expect
-      .poll(() => Promise.all(running.map(viewOf)), { timeout: 90_000 })
-      .toEqual(running.map(() => expected))
-  }
-
-  /**
-   * Waits until the processes of a new cluster have found each other's ports open. Until then, a closed port
-   * proves nothing, and detecting a kill takes a multiple of `suspicionMinMs`.
-   */
-  async untilPortsChecked(): Promise<void> {
-    for (const member of this.#members) {
-      await expect
-        .poll(() => member.call('checkedPorts'), { timeout: 90_000 })
-        .toBe(this.#members.length - 1)
-    }
+    const nodes = running.map((member) => ({
+      id: member.id,
+      members: () => member.call<Member[]>('members'),
+      metrics: async () => ({
+        membership: { checkedPorts: await member.call<number>('checkedPorts') },
+      }),
+    }))
+    await settled(nodes, { beforeKill, timeoutMs: 90_000 })
   }
 
   async close(): Promise<void> {

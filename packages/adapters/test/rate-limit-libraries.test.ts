@@ -105,7 +105,7 @@ describe('express-rate-limit', () => {
     await get('false/200')
     await get('true/200')
     expect(statuses).toEqual([200, 200, 401, 429, 500, 200])
-  }, 120_000)
+  })
 })
 
 describe('@fastify/rate-limit', () => {

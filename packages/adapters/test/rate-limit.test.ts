@@ -1,3 +1,4 @@
+// @module-tag ci
 /** The behaviour that all stores share, with the default timeout. */
 import type { Node } from 'nodosum'
 import type { TestClusterOptions } from 'nodosum/testing'

@@ -1,10 +1,12 @@
+// @module-tag ci
 import { randomBytes } from 'node:crypto'
 import type { Gap } from 'nodosum'
 import { expect, it, onTestFinished } from 'vitest'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
 import { ProcessCluster } from './process-cluster.ts'
 import { connect, range } from './socket-io-client.ts'
 
-const patiently = { timeout: 60_000 }
+const patiently = { timeout: patienceMs }
 
 it('three Socket.IO processes serve their clients through a pause, a kill and a graceful stop', async () => {
   // On a busy machine, the pause must not last long enough to count as a failure.
@@ -13,7 +15,6 @@ it('three Socket.IO processes serve their clients through a pause, a kill and a 
   })
   onTestFinished(() => cluster.close())
   const [a, b, c] = await cluster.start('a', 'b', 'c')
-  await cluster.untilPortsChecked()
   for (const member of [a, b, c])
     await expect.poll(() => member.call('serverCount'), patiently).toBe(3)
   const ann = await connect(a.url, 'ann')

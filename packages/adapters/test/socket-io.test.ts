@@ -1,3 +1,4 @@
+// @module-tag ci
 /** Real Socket.IO servers and clients. Only the network between the nodes is simulated. */
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
@@ -544,7 +545,7 @@ describe('an emitter', () => {
     await script.close()
     await expect.poll(() => ann.events.length, patiently).toBe(500)
     expect([ann.events, await who(io)]).toEqual([range(500), ['ann']])
-  }, 180_000)
+  })
 })
 
 describe('failures', () => {

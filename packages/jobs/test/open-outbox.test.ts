@@ -1,11 +1,11 @@
 import { join } from 'node:path'
 import { NodosumError } from '@nodosum/kernel'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { until } from '../../../tools/test-support/src/patience.ts'
 import { type OpenOutboxOptions, openOutbox, openSqliteStore } from '../../store/src/index.ts'
 import { scratch } from '../../store/test/scratch.ts'
 
 const tea = { application: 'shop', payload: new TextEncoder().encode('tea') }
-const until = (isTrue: () => boolean) => vi.waitUntil(isTrue, { timeout: 15_000, interval: 10 })
 
 async function open(options: Omit<OpenOutboxOptions, 'store'>, directory = scratch()) {
   const store = await openSqliteStore(join(directory, 'messages.db'))

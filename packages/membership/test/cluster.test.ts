@@ -1,3 +1,4 @@
+// @module-tag ci
 import { describe, expect, it } from 'vitest'
 import { SimulatedCluster, type SimulatedNode } from './simulated-cluster.ts'
 

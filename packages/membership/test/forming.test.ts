@@ -1,3 +1,4 @@
+// @module-tag ci
 import { describe, expect, it } from 'vitest'
 import type { SimulatedNode, SimulatedNodeOptions } from './simulated-cluster.ts'
 import { SimulatedCluster } from './simulated-cluster.ts'

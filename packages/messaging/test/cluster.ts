@@ -13,7 +13,6 @@ import {
   silentLogger,
 } from '@nodosum/kernel'
 import { type SimulatedScheduler, simulatedScheduler } from '@nodosum/testkit'
-import { vi } from 'vitest'
 import {
   type Directory,
   type MessagingOptions,
@@ -174,9 +173,7 @@ export class TestCluster {
   }
 }
 
-export async function until(condition: () => boolean): Promise<void> {
-  await vi.waitUntil(condition, { timeout: 15_000, interval: 1 })
-}
+export { until } from '../../../tools/test-support/src/patience.ts'
 
 /** Runs pending callbacks without advancing simulated time. */
 export async function settle(): Promise<void> {

@@ -25,4 +25,4 @@ it('sends a request between two processes, which exit after close', async () => 
   expect(JSON.parse(stdout)).toEqual({ payload: 'tea', from: 'client', pid: server.pid })
   server.stdin.end()
   expect(await once(server, 'exit')).toEqual([0, null])
-}, 60_000)
+})

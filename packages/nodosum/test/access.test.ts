@@ -1,9 +1,11 @@
+// @module-tag ci
 import { join } from 'node:path'
 import { isNodosumError, parseClusterName, parseNodeId, silentLogger } from '@nodosum/kernel'
 import { createAuthority, type IssuedCertificate, issueNodeCertificate } from '@nodosum/security'
 import { readAuditLog } from '@nodosum/security/audit'
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { z } from 'zod'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { nodeConfig } from '../src/config/node-config.ts'
 import {
   contract,
@@ -16,10 +18,7 @@ import {
   request,
   streaming,
 } from '../src/index.ts'
-import { aliveOf, rejection, scratch, seeEachOther, until } from './start-nodes.ts'
-
-// The tests wait for conditions, and the machine may be busy.
-vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 })
+import { aliveOf, rejection, scratch, until } from './start-nodes.ts'
 
 type AccessOptions = NonNullable<NodeOptions['access']>
 type Rule = NonNullable<AccessOptions['rules']>[number]
@@ -208,7 +207,7 @@ describe('rules for applications', () => {
     const web = await start(identityOf('web'), [shop], { access: { join } })
     const worker = await start(identityOf('worker'), [shop], { access: { join } })
     const nodes = [web, worker, shop]
-    await seeEachOther(nodes)
+    await settled(nodes)
     await until(() => nodes.every((node) => node.application('free').nodes().length === 3))
     await expectRights(nodes, shop, allowed)
     const sessions = shop.streams().sessions.map(({ id }) => id)
@@ -254,7 +253,7 @@ describe('rules for applications', () => {
     const first = await start({ nodeId: 'eu-1' }, [], more('eu-1'))
     const rest = ids.slice(1).map((nodeId) => start({ nodeId }, [first], more(nodeId)))
     const nodes = [first, ...(await Promise.all(rest))]
-    await seeEachOther(nodes)
+    await settled(nodes)
     await until(() => nodes.every((node) => node.application('free').nodes().length === 4))
     for (const node of nodes) {
       for (const { id } of nodes) expect(await outcome(node, 'pay', 'read', id)).toBeNull()
@@ -293,7 +292,7 @@ describe('rules for joining', () => {
       await node.reconfigure({ access: { join: [...access.join, 'guest'] } })
     }
     const guest = await start({ nodeId: 'guest' }, [shop])
-    await seeEachOther([shop, web, guest])
+    await settled([shop, web, guest])
     await Promise.all([shop, web, guest].map((node) => node.close()))
   })
 
@@ -301,7 +300,7 @@ describe('rules for joining', () => {
     const access = { join: [`${domain}/${cluster}/shop`, `${domain}/${cluster}/web`] }
     const shop = await start({ nodeId: 'a', role: 'shop' }, [], { access })
     const web = await start({ nodeId: 'b', role: 'web' }, [shop], { access })
-    await seeEachOther([shop, web])
+    await settled([shop, web])
     expect(await outcome(web, 'free', 'read', 'a')).toBeNull()
     const strange = await optionsOf({ nodeId: 'c', role: 'guest' }, [shop], { access })
     expect((await rejection(strange)).code).toBe('ERR_NODOSUM_IDENTITY_MISMATCH')
@@ -320,7 +319,7 @@ it('a rule controls which nodes may inspect and drain other nodes', async () => 
   const shop = await start({ nodeId: 'shop' }, [], more)
   const web = await start({ nodeId: 'web' }, [shop], more)
   const ops = await start({ nodeId: 'ops' }, [shop], more)
-  await seeEachOther([shop, web, ops])
+  await settled([shop, web, ops])
   const drain = async ({ adminUrl }: Node): Promise<[number, string]> => {
     const headers = { authorization: `Bearer ${admin.tokens.operate}` }
     const answer = await fetch(`${adminUrl}/api/v1/members/shop/drain`, { method: 'POST', headers })

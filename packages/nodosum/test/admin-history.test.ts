@@ -44,7 +44,7 @@ it('an unknown outcome is still reported after every process has been replaced',
   }
   const { account } = await report(cluster, 'c')
   expect(account).toMatchObject({ accepted: 1, unknownNew: 1, incomplete: ['c'], missing: [] })
-}, 60_000)
+})
 
 it('only nodes that may call nodosum.admin push their history', async () => {
   const rule = { application: 'nodosum.admin', verbs: ['request'], from: ['a', 'b'] } as const
@@ -55,4 +55,4 @@ it('only nodes that may call nodosum.admin push their history', async () => {
   expect((await report(cluster, 'a')).account).toMatchObject({ ended: ['b'], missing: ['c'] })
   const events = await cluster.run(get(cluster.node('a'), '/api/v1/events'))
   expect(await events.text()).not.toContain('access.denied')
-}, 60_000)
+})

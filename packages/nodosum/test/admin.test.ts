@@ -1,3 +1,4 @@
+// @module-tag ci
 import { once } from 'node:events'
 import { createServer, type Server } from 'node:http'
 import { request as httpsRequest } from 'node:https'
@@ -11,6 +12,7 @@ import express from 'express'
 import fastify from 'fastify'
 import { Hono } from 'hono'
 import { expect, it, onTestFinished, vi } from 'vitest'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
 import { adminHandler, createNode, type Node, type NodeOptions } from '../src/index.ts'
 import { cluster, scratch } from './start-nodes.ts'
 
@@ -54,7 +56,7 @@ it('any node serves the state of the whole cluster and can drain another node', 
         b: { room: { busy: expect.any(Number) } },
       })
     },
-    { timeout: 20_000 },
+    { timeout: patienceMs },
   )
   const streams = await json(`${c?.adminUrl}/debug/streams?node=b`)
   expect(JSON.stringify(streams)).toContain('"application":"shelf"')
@@ -63,7 +65,7 @@ it('any node serves the state of the whole cluster and can drain another node', 
   expect(drained.status).toBe(202)
   await vi.waitFor(
     async () => expect(JSON.stringify((await report()).verdict)).toContain('has drained'),
-    { timeout: 20_000 },
+    { timeout: patienceMs },
   )
   expect(b?.readiness().status).toBe('draining')
 })
@@ -88,7 +90,7 @@ it('responds before the node has joined', async () => {
         verdict: { level: 'starting', title: 'a is starting' },
       })
     },
-    { timeout: 20_000 },
+    { timeout: patienceMs },
   )
   expect([(await ask('/readyz')).status, (await ask('/livez')).status]).toEqual([503, 200])
   const second = createNode({ ...options, nodeId: 'b' })

@@ -1,15 +1,9 @@
+// @module-tag ci
 import { isNodosumError, type LogFields, type Logger, silentLogger } from '@nodosum/kernel'
 import { describe, expect, it } from 'vitest'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { type Admit, generateGossipKey, type Node, type NodeOptions } from '../src/index.ts'
-import {
-  aliveOf,
-  certificateFor,
-  rejection,
-  scratch,
-  seeEachOther,
-  startNode,
-  until,
-} from './start-nodes.ts'
+import { aliveOf, certificateFor, rejection, scratch, startNode, until } from './start-nodes.ts'
 
 type Plan = Omit<NodeOptions, 'cluster'>
 
@@ -41,7 +35,7 @@ describe('a node that a member does not admit', () => {
       const open = await startNode(await plan('z', { join: { alone: true } }))
       const discovery = { seeds: [at(open)] }
       const guarded = await startNode(await plan('m', { discovery, admit: withoutB, transport }))
-      await seeEachOther([open, guarded])
+      await settled([open, guarded])
       // z admits it, so it and m learn of each other through gossip.
       const banned = await startNode(await plan('b', { discovery, transport }))
       await until(() => aliveOf(open).join() === 'b,m,z')
@@ -103,7 +97,7 @@ describe('a node that a member does not admit', () => {
     const error = await rejection(await plan('b', { discovery, tags: { zone: 'south' } }))
     expect(error.message).toContain('zone south')
     const other = await startNode(await plan('c', { discovery, tags: { zone: 'north' } }))
-    await seeEachOther([guarded, other])
+    await settled([guarded, other])
     other.application('work').onRequest(() => 1)
     await until(() => guarded.application('work').nodes().length === 1)
     expect(await guarded.application('work').request('c', 1)).toBe(1)

@@ -1,8 +1,9 @@
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { contract, message, type Node, type NodeOptions } from '../src/index.ts'
-import { scratch, seeEachOther, startNode, until } from './start-nodes.ts'
+import { scratch, startNode, until } from './start-nodes.ts'
 
 const prices = contract('prices', { changed: message({ payload: z.object({ tea: z.number() }) }) })
 
@@ -24,7 +25,7 @@ async function startShops(options: Record<string, Partial<NodeOptions>> = {}) {
       ...options[nodeId],
     })
   const nodes = (await Promise.all(['a', 'b', 'c'].map(start))) as [Node, Node, Node]
-  await seeEachOther(nodes)
+  await settled(nodes)
   const run = 'prices'
   await until(() => nodes.every((node) => node.application(run).nodes().length === 3))
   return { nodes, seen }

@@ -1,8 +1,10 @@
+// @module-tag ci
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
 import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { createPostgresTables, postgresStore, type SqlClient } from '../../store/src/index.ts'
 import {
   contract,
@@ -11,7 +13,7 @@ import {
   type Node,
   type NodeOptions,
 } from '../src/index.ts'
-import { scratch, seeEachOther, startNode, until } from './start-nodes.ts'
+import { scratch, startNode, until } from './start-nodes.ts'
 
 const server = onePostgres()
 const prices = contract('prices', { changed: message({ payload: z.number() }) })
@@ -41,10 +43,10 @@ async function startMembers(
       ...optionsOf(nodeId, pool),
     })
   const nodes = await Promise.all(names.map(start))
-  await seeEachOther(nodes)
+  await settled(nodes)
   await until(() => nodes.every((node) => node.application('prices').nodes().length === 3))
   const pending = async () => (await pool.query('SELECT id FROM nodosum.messages')).rows
-  const drained = () => expect.poll(pending, { timeout: 20_000 }).toEqual([])
+  const drained = () => expect.poll(pending).toEqual([])
   return { sender: nodes[0] as Node, drained }
 }
 

@@ -1,17 +1,12 @@
+// @module-tag ci
 import { rmSync, writeFileSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { type AuditLine, fullFiles, readAuditLog, verifyAuditLog } from '@nodosum/security/audit'
 import { describe, expect, it } from 'vitest'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { generateGossipKey, type Node, type NodeOptions } from '../src/index.ts'
-import {
-  certificateFor,
-  rejection,
-  scratch,
-  seeEachOther,
-  startNode,
-  until,
-} from './start-nodes.ts'
+import { certificateFor, rejection, scratch, startNode, until } from './start-nodes.ts'
 
 const operate = 'o'.repeat(32)
 
@@ -50,7 +45,7 @@ describe('the option audit', () => {
     )
     expect((await rejection(options('shop-9'))).code).toBe('ERR_NODOSUM_JOIN_REFUSED')
     const other = await startNode(options('shop-2'))
-    await seeEachOther([node, other])
+    await settled([node, other])
     const key = generateGossipKey()
     const { keyId } = await node.gossipKeys.install(key)
     await node.gossipKeys.use(keyId)
@@ -154,6 +149,6 @@ describe('the option audit', () => {
     rmSync(dirname(file))
     await until(() => auditOf(node)?.status === 'ok')
     await node.reconfigure({ tags: { zone: 'a' } })
-    await seeEachOther([node, await startNode(options('shop-2'))])
+    await settled([node, await startNode(options('shop-2'))])
   })
 })

@@ -1,8 +1,11 @@
+// @module-tag ci
 import { MessagingService } from '@nodosum/messaging'
 import { expect, it, vi } from 'vitest'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import type { PeerBans } from '../../security/src/access/bans.ts'
 import type { Node, NodeOptions } from '../src/index.ts'
-import { scratch, seeEachOther, startNode, until } from './start-nodes.ts'
+import { scratch, startNode, until } from './start-nodes.ts'
 
 const { attach } = MessagingService.prototype
 
@@ -32,7 +35,7 @@ async function startThreeNodes(options: Omit<NodeOptions, 'cluster'> = {}) {
     node.application('echo').onRequest((payload) => payload)
     nodes.push(node)
   }
-  await seeEachOther(nodes)
+  await settled(nodes)
   const [first, second, third] = nodes as [Node, Node, Node]
   const ask = (from: Node, to: Node) => from.application('echo').request(to.id, 'tea')
   for (const from of nodes) for (const to of nodes) await ask(from, to)
@@ -47,7 +50,7 @@ async function startThreeNodes(options: Omit<NodeOptions, 'cluster'> = {}) {
   /** Violates the protocol once more than the limit allows. */
   const misbehave = async (): Promise<void> => {
     for (let fault = 1; fault <= 5; fault += 1) {
-      if (fault > 1) await vi.waitFor(() => ask(third, first), 10_000)
+      if (fault > 1) await vi.waitFor(() => ask(third, first), patienceMs)
       expect(first.bans.list()).toEqual([])
       await breakRules()
     }
@@ -67,13 +70,13 @@ it('a member that repeatedly violates the protocol is banned until the ban is li
     '1 member is banned; shop-3',
   )
   await expect(ask(first, third)).rejects.toMatchObject(banned)
-  await vi.waitFor(() => expect(ask(third, first)).rejects.toMatchObject(banned), 10_000)
+  await vi.waitFor(() => expect(ask(third, first)).rejects.toMatchObject(banned), patienceMs)
   // A single report does not make other members ban it.
   expect(await Promise.all([ask(second, third), ask(third, second)])).toEqual(['tea', 'tea'])
   expect(await ask(first, second)).toBe('tea')
 
   expect([first.bans.lift('shop-2'), first.bans.lift('shop-3')]).toEqual([false, true])
-  await vi.waitFor(async () => expect(await ask(third, first)).toBe('tea'), 20_000)
+  await vi.waitFor(async () => expect(await ask(third, first)).toBe('tea'), patienceMs)
   expect(await ask(first, third)).toBe('tea')
 })
 
@@ -81,7 +84,7 @@ it('a ban expires', async () => {
   const { first, third, ask, misbehave } = await startThreeNodes({ banMs: 2_000 })
   await misbehave()
   await until(() => first.bans.list().length === 1)
-  await vi.waitFor(async () => expect(await ask(third, first)).toBe('tea'), 20_000)
+  await vi.waitFor(async () => expect(await ask(third, first)).toBe('tea'), patienceMs)
   expect(first.bans.list()).toEqual([])
 })
 
@@ -99,7 +102,7 @@ it('a single member cannot get another one banned', async () => {
 it('banMs: 0 disables bans', async () => {
   const { first, third, ask, misbehave } = await startThreeNodes({ banMs: 0 })
   await misbehave()
-  await vi.waitFor(async () => expect(await ask(third, first)).toBe('tea'), 20_000)
+  await vi.waitFor(async () => expect(await ask(third, first)).toBe('tea'), patienceMs)
   expect(first.bans.list()).toEqual([])
 })
 

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { memoryStore } from '@nodosum/testkit'
 import { expect, it, onTestFinished } from 'vitest'
 import { z } from 'zod'

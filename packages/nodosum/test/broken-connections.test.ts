@@ -1,3 +1,4 @@
+// @module-tag ci
 import { settle } from '@nodosum/testkit'
 import { describe, expect, it } from 'vitest'
 import { simulatedPair } from './simulated-pair.ts'
@@ -88,7 +89,7 @@ describe('messages over connections that break', () => {
       delivered += (await run(`break-${number}`, { pauseMaxMs: 60, laneIdleMs: 60_000 })).delivered
     }
     expect(delivered).toBeGreaterThan(seeds * 100)
-  }, 120_000)
+  })
 
   it('have the same guarantees when idle lanes close and reopen', async () => {
     let delivered = 0
@@ -100,5 +101,5 @@ describe('messages over connections that break', () => {
     }
     expect(delivered).toBeGreaterThan(seeds * 50)
     expect(lanesClosed).toBeGreaterThan(seeds * 10)
-  }, 120_000)
+  })
 })

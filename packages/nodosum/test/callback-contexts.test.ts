@@ -1,3 +1,4 @@
+// @module-tag ci
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { randomBytes } from 'node:crypto'
 import { expect, it } from 'vitest'

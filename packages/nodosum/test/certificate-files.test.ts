@@ -1,9 +1,11 @@
+// @module-tag ci
 import { mkdirSync, readlinkSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { type Issued, issue, newKeys } from '../../security/test/certificates.ts'
 import { generateGossipKey, type Node, type NodeOptions } from '../src/index.ts'
-import { certificateFor, cluster, scratch, seeEachOther, startNode, until } from './start-nodes.ts'
+import { certificateFor, cluster, scratch, startNode, until } from './start-nodes.ts'
 
 const hourMs = 3_600_000
 const dayMs = 24 * hourMs
@@ -132,7 +134,7 @@ async function start(identities: Readonly<Record<string, Identity>>): Promise<No
     })
     nodes.push(node)
   }
-  await seeEachOther(nodes)
+  await settled(nodes)
   return nodes
 }
 

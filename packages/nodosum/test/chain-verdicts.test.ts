@@ -1,3 +1,4 @@
+// @module-tag ci
 import { generateKeyPairSync } from 'node:crypto'
 import { afterAll, expect, it } from 'vitest'
 import { type Certificate, OpensslPki } from '../../security/test/openssl-pki.ts'

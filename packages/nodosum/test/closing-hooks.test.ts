@@ -4,8 +4,9 @@ import { NestFactory } from '@nestjs/core'
 import fastify from 'fastify'
 import { expect, it } from 'vitest'
 import { z } from 'zod'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { contract, type Node, request, type WebServer } from '../src/index.ts'
-import { scratch, seeEachOther, startNode, until } from './start-nodes.ts'
+import { scratch, startNode, until } from './start-nodes.ts'
 
 const shop = contract('shop', {
   order: request({ input: z.string(), output: z.string(), idempotent: true }),
@@ -48,7 +49,7 @@ it.each(Object.entries(frameworks))(
       await mayEnd.promise
       return database
     })
-    await seeEachOther([staying, leaving])
+    await settled([staying, leaving])
     const toStaying = (): Promise<string> => leaving.request(shop.order, 'end', { to: 'staying' })
     const server = await start(async () => {
       database = await toStaying().then(

@@ -1,6 +1,9 @@
+// @module-tag ci
 import { describe, expect, it } from 'vitest'
+import { statusIgnoringLoad } from '../../../tools/test-support/src/machine-load.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { anyNode, isNodosumError, type Node, ownerOf, type Undelivered } from '../src/index.ts'
-import { scratch, seeEachOther, startDevelopment, startNode, until } from './start-nodes.ts'
+import { scratch, startDevelopment, startNode, until } from './start-nodes.ts'
 
 function runEverywhere(nodes: readonly Node[]): { heard: Map<string, unknown[]> } {
   const heard = new Map<string, unknown[]>(nodes.map(({ id }) => [id, []]))
@@ -98,7 +101,7 @@ describe('three nodes', () => {
     const first = feed.next()
     const b = await startNode({ nodeId: 'b', tags: { zone: 'north' }, ...options })
     expect((await first).value).toMatchObject({ kind: 'joined', member: { nodeId: 'b' } })
-    await seeEachOther([a, b])
+    await settled([a, b])
     await until(() => a.members().some(({ tags }) => tags.zone === 'north'))
     await b.close()
     await until(() => kinds.includes('b left'))
@@ -136,7 +139,7 @@ describe('three nodes', () => {
   it('are healthy, and name an unresponsive member', async () => {
     const nodes = await startDevelopment('a', 'b')
     const [a] = nodes as [Node]
-    await until(() => a.health().status === 'ok')
+    await until(() => statusIgnoringLoad(a) === 'ok')
     // Internal applications are hidden from users.
     const messaging = a.health().checks.find(({ name }) => name === 'messaging')
     expect(messaging?.detail).toBe(`${Object.keys(a.metrics().applications).length} applications`)

@@ -1,6 +1,8 @@
+// @module-tag ci
 import { parseNodeId } from '@nodosum/kernel'
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { nodeConfig } from '../src/config/node-config.ts'
 import {
   anyNode,
@@ -13,7 +15,7 @@ import {
   request,
 } from '../src/index.ts'
 import { ClusterDirectory } from '../src/wiring/cluster-directory.ts'
-import { scratch, seeEachOther, startNode, until } from './start-nodes.ts'
+import { scratch, startNode, until } from './start-nodes.ts'
 
 /** Starts a development cluster. Each node's cohort is the prefix of its name. */
 async function startCohorts(...names: readonly string[]): Promise<Node[]> {
@@ -29,7 +31,7 @@ async function startCohorts(...names: readonly string[]): Promise<Node[]> {
       }),
     ),
   )
-  await seeEachOther(nodes)
+  await settled(nodes)
   for (const node of nodes) node.application('orders').onRequest(() => node.id)
   await until(() =>
     nodes.every((node) => node.application('orders').nodes().length === names.length),
@@ -88,7 +90,7 @@ describe('nodes in cohorts', () => {
     const shared = { profile: 'development', developmentDirectory: scratch() } as const
     const gateway = await startNode({ ...shared, nodeId: 'eu-1', cohort: 'eu', gateway: true })
     const inside = await startNode({ ...shared, nodeId: 'eu-2', cohort: 'eu' })
-    await seeEachOther([gateway, inside])
+    await settled([gateway, inside])
     const orders = contract('orders', { count: request({ input: z.null(), output: z.number() }) })
     const answer = new Promise((resolve) => {
       inside.on('member', ({ kind, member: { nodeId: to } }) => {

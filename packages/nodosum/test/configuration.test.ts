@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { statusIgnoringLoad } from '../../../tools/test-support/src/machine-load.ts'
 import type { Node } from '../src/index.ts'
 import { createTestCluster } from '../src/testing/index.ts'
 import { rejection } from './start-nodes.ts'
@@ -48,7 +49,7 @@ describe('the configuration of members', () => {
     expect(differingOf(b)).toEqual(['c'])
     expect(differingOf(c).sort()).toEqual(['a', 'b'])
     expect(detailOf(a)).toContain(`others have c (${hash}, version release 8)`)
-    expect(a.health().status).toBe('ok')
+    expect(statusIgnoringLoad(a)).toBe('ok')
     // A dead member no longer counts as different.
     await cluster.kill('c')
     await cluster.until('a has nobody that differs', () => differingOf(a).length === 0)

@@ -1,11 +1,14 @@
+// @module-tag ci
 import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { statusIgnoringLoad } from '../../../tools/test-support/src/machine-load.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
 import { generateGossipKey, type Node, type NodeOptions } from '../src/index.ts'
 import { ready, startMember } from './member-process.ts'
-import { certificateFor, cluster, scratch, seeEachOther, startNode, until } from './start-nodes.ts'
+import { certificateFor, cluster, scratch, startNode, until } from './start-nodes.ts'
 
 type Pool = NonNullable<NonNullable<NodeOptions['layers']>['pool']>
 
@@ -25,7 +28,7 @@ async function startPair(
     })
   const nodes = [await start('a'), await start('b')] as [Node, Node]
   for (const node of nodes) node.application('work').onRequest((payload) => payload)
-  await seeEachOther(nodes)
+  await settled(nodes)
   await until(() => nodes.every((node) => node.application('work').nodes().length === 2))
   return nodes
 }
@@ -232,7 +235,7 @@ describe('an idle connection', () => {
     for (let round = 2; round < 4; round++) {
       await until(() => [a, b].every((node) => node.metrics().sessions === 0))
       await until(() => [a, b].every((node) => connections(node).length === 0))
-      expect([a.health().status, b.health().status]).toEqual(['ok', 'ok'])
+      expect([statusIgnoringLoad(a), statusIgnoringLoad(b)]).toEqual(['ok', 'ok'])
       const sender = round % 2 === 0 ? a : b
       const target = round % 2 === 0 ? 'b' : 'a'
       expect(await sender.application('work').request(target, round)).toBe(round)
@@ -281,7 +284,7 @@ describe('reloaded certificates', () => {
     const a = await start('a', [])
     const b = await start('b', [`127.0.0.1:${a.address.port}`])
     for (const node of [a, b]) node.application('work').onMessage(() => undefined)
-    await seeEachOther([a, b])
+    await settled([a, b])
     await until(() => [a, b].every((node) => node.application('work').nodes().length === 2))
     return { a, b, renew }
   }

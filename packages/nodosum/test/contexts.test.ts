@@ -2,8 +2,9 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { setImmediate as turn } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { contract, message, type Node, request, streaming } from '../src/index.ts'
-import { scratch, seeEachOther, startNode, until } from './start-nodes.ts'
+import { scratch, startNode, until } from './start-nodes.ts'
 
 const tenant = new AsyncLocalStorage<string>()
 
@@ -127,7 +128,7 @@ describe.each(['quic', 'h2'] as const)('over %s, a user callback', (transport) =
       await start(transport, 'b', directory),
     ])
     const [a, b] = nodes as [Node, Node]
-    await seeEachOther(nodes)
+    await settled(nodes)
     for (const who of ['alice', 'bob']) {
       await useAll(a, 'b', who)
       await useAll(b, 'a', who)
@@ -152,5 +153,5 @@ describe.each(['quic', 'h2'] as const)('over %s, a user callback', (transport) =
         ].map((who) => [who, new Set([undefined])]),
       ),
     )
-  }, 60_000)
+  })
 })

@@ -1,11 +1,13 @@
+// @module-tag ci
 import { settle } from '@nodosum/testkit'
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
 import { contract, type Node, request } from '../src/index.ts'
 import { ready, startMember } from './member-process.ts'
 import { simulatedPair } from './simulated-pair.ts'
-import { cluster, rejection, scratch, seeEachOther, startNode, until } from './start-nodes.ts'
+import { cluster, rejection, scratch, startNode, until } from './start-nodes.ts'
 import { runTicks, ticks } from './ticks.ts'
 
 async function ticking(
@@ -16,7 +18,7 @@ async function ticking(
   const shared = { profile: 'development', developmentDirectory, transport } as const
   const runner = await startNode({ ...shared, nodeId: 'b', applications: [runTicks(notes)] })
   const caller = await startNode({ ...shared, nodeId: 'a' })
-  await seeEachOther([caller, runner])
+  await settled([caller, runner])
   return { caller, runner }
 }
 
@@ -68,7 +70,7 @@ describe.each(['quic', 'h2'] as const)('contracts over %s', (transport) => {
       details: { node: 'b' },
     })
     expect(await stream.next()).toEqual({ done: true, value: undefined })
-  }, 60_000)
+  })
 })
 
 describe('streams over connections that break', () => {
@@ -98,7 +100,7 @@ describe('streams over connections that break', () => {
     expect(mesh.counters.broken).toBeGreaterThan(3)
     expect(taken).toEqual(Array.from({ length: items }, (_, index) => index + 1))
     expect(b.messaging.busy).toBe(0)
-  }, 60_000)
+  })
 })
 
 describe('createNode', () => {

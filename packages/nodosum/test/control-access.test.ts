@@ -1,7 +1,9 @@
+// @module-tag ci
 import { join } from 'node:path'
 import { readAuditLog } from '@nodosum/security/audit'
 import { expect, it, vi } from 'vitest'
 import { z } from 'zod'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import {
   adminHandler,
   contract,
@@ -10,16 +12,7 @@ import {
   type Node,
   type NodeOptions,
 } from '../src/index.ts'
-import {
-  certificateFor,
-  rejection,
-  scratch,
-  seeEachOther,
-  startNode,
-  until,
-} from './start-nodes.ts'
-
-vi.setConfig({ testTimeout: 60_000 })
+import { certificateFor, rejection, scratch, startNode, until } from './start-nodes.ts'
 
 type Options = Omit<NodeOptions, 'cluster'>
 
@@ -90,7 +83,7 @@ it('denies control operations on the affected node and on the caller, and audits
   const applications = [mail.implement({ send: (text) => void received.push(text) })]
   const voter = await start('voter', { access, applications, admin: { port: 0 } })
   const [ops, web] = await Promise.all([start('ops', { access }), start('web')])
-  await seeEachOther([voter, ops, web])
+  await settled([voter, ops, web])
   const tick = vi.fn()
   web.schedule('report', { everyMs: 1_000, overlap: 'allow' }, tick)
   const job = await voter.send(mail.send, 'later', {
@@ -126,9 +119,7 @@ it('denies control operations on the affected node and on the caller, and audits
   tick.mockClear()
   await web.broadcastAtomic(mail.send, 'atomic')
   await until(() => tick.mock.calls.length > 0 && received.includes('atomic'))
-  await expect
-    .poll(() => ops.schedules.list(), { timeout: 20_000 })
-    .toMatchObject([{ isPaused: false }])
+  await expect.poll(() => ops.schedules.list()).toMatchObject([{ isPaused: false }])
   for (const run of operations(ops)) await run()
   expect(await ops.register('flags').get()).toMatchObject({ value: 'on' })
   expect(await ops.jobs.get(job)).toBeNull()
@@ -164,7 +155,7 @@ it('stops a running singleton when its node loses the right, but not in a dry ru
 it('lets an absent node catch up on gossip keys from a member without the right to change them', async () => {
   const { start } = createCluster({ gossipKeys: [generateGossipKey()], access: onlyOps('admin') })
   const [web, ops] = [await start('web'), await start('ops')]
-  await seeEachOther([web, ops])
+  await settled([web, ops])
   await expectDenial(rotate(web), 'web')
   const keys = await rotate(ops)
   await ops.close()
@@ -177,7 +168,7 @@ it('rotates gossip keys from a new node, after a rotation that has no endorsemen
   await rotate(web, key)
   await web.reconfigure({ access })
   const ops = await start('ops', { access, gossipKeys: [key] })
-  await seeEachOther([web, ops])
+  await settled([web, ops])
   const keys = await rotate(ops)
   expect(web.gossipKeys.list()).toEqual(keys)
 

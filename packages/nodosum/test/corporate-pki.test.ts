@@ -1,3 +1,4 @@
+// @module-tag ci
 import { writeFileSync } from 'node:fs'
 import { afterAll, describe, expect, it } from 'vitest'
 import {

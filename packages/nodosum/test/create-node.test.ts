@@ -1,19 +1,13 @@
+// @module-tag ci
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { freePorts } from '../../../tools/test-support/src/free-ports.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { generateGossipKey, type NodeOptions } from '../src/index.ts'
-import {
-  aliveOf,
-  certificateFor,
-  rejection,
-  scratch,
-  seeEachOther,
-  startNode,
-  until,
-} from './start-nodes.ts'
+import { aliveOf, certificateFor, rejection, scratch, startNode, until } from './start-nodes.ts'
 
 const dayMs = 86_400_000
 
@@ -236,7 +230,7 @@ describe('createNode rejects', () => {
     const options = { profile: 'development', developmentDirectory } as const
     const first = await startNode({ nodeId: 'shop-1', ...options })
     const second = await startNode({ nodeId: 'shop-2', ...options })
-    await seeEachOther([first, second])
+    await settled([first, second])
     const error = await rejection({ nodeId: 'shop-1', ...options })
     expect(error.code).toBe('ERR_NODOSUM_NODE_ID_CONFLICT')
     expect(aliveOf(second)).toEqual(['shop-1', 'shop-2'])
@@ -263,7 +257,7 @@ describe('createNode in profile development', () => {
     const options = { profile: 'development', developmentDirectory: scratch() } as const
     const listen = { host: '127.0.0.1' }
     const nodes = [await startNode({ ...options, listen }), await startNode({ ...options, listen })]
-    await seeEachOther(nodes)
+    await settled(nodes)
   })
 })
 
@@ -283,7 +277,7 @@ describe('createNode with certificates and seeds', () => {
         }),
       ),
     )
-    await seeEachOther(nodes)
+    await settled(nodes)
     expect(nodes.map(({ id }) => id)).toEqual(['shop-0', 'shop-1', 'shop-2'])
   })
 
@@ -336,7 +330,7 @@ describe('createNode with certificates and seeds', () => {
       discovery: async () => [`127.0.0.1:${first.address.port}`],
       gossipKeys,
     })
-    await seeEachOther([first, second])
+    await settled([first, second])
     expect(aliveOf(first)).toEqual(['shop-1', 'shop-2'])
   })
 })

@@ -1,13 +1,16 @@
+// @module-tag ci
 import { execFile } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { type LogFields, type Logger, silentLogger } from '@nodosum/kernel'
 import { describe, expect, it } from 'vitest'
+import { statusIgnoringLoad } from '../../../tools/test-support/src/machine-load.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { requireNamespaces } from '../../../tools/test-support/src/system-programs.ts'
 import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 import { generateGossipKey, type NodeOptions } from '../src/index.ts'
-import { certificateFor, cluster, scratch, seeEachOther, startNode, until } from './start-nodes.ts'
+import { certificateFor, cluster, scratch, startNode, until } from './start-nodes.ts'
 
 type Plan = Omit<NodeOptions, 'cluster'>
 
@@ -50,7 +53,7 @@ describe('membership state in the data directory', () => {
     const path = join(dataDirectory, 'membership')
     for (let starts = 0; starts < 3; starts += 1) {
       const second = await startNode(options)
-      await seeEachOther([first, second])
+      await settled([first, second])
       await second.close()
     }
     const epoch = readEpoch(path)
@@ -61,7 +64,7 @@ describe('membership state in the data directory', () => {
     writeFileSync(path, bytes)
     const { logger, lines } = collectWarnings()
     const again = await startNode({ ...options, logger })
-    await seeEachOther([first, again])
+    await settled([first, again])
     const shown = first.members().find(({ nodeId }) => nodeId === 'b')
     expect(shown?.bootId).toBe(again.bootId)
     expect(lines.filter(({ event }) => event === 'snapshot.unusable')).toMatchObject([
@@ -69,7 +72,7 @@ describe('membership state in the data directory', () => {
     ])
     expect(readFileSync(`${path}.damaged`)).toEqual(bytes)
     await until(() => existsSync(path) && readEpoch(path) > epoch)
-    expect(again.health().status).toBe('ok')
+    expect(statusIgnoringLoad(again)).toBe('ok')
   })
 
   it('is not required when the disk is full or read-only, and health and log report an error code', async () => {

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { writeFile } from 'node:fs/promises'
@@ -7,16 +8,10 @@ import { join } from 'node:path'
 import type { LogFields, Logger } from '@nodosum/kernel'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { freePorts } from '../../../tools/test-support/src/free-ports.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { requirePrograms } from '../../../tools/test-support/src/system-programs.ts'
 import { anyNode, generateGossipKey, type Node, type NodeOptions, nearest } from '../src/index.ts'
-import {
-  certificateFor,
-  rejection,
-  scratch,
-  seeEachOther,
-  startNode,
-  until,
-} from './start-nodes.ts'
+import { certificateFor, rejection, scratch, startNode, until } from './start-nodes.ts'
 
 type Discovery = NodeOptions['discovery']
 
@@ -125,7 +120,7 @@ describe('a node finds a cluster', () => {
     )
     const discovery = await sourceOf(first.address.port)
     const second = await startNode(await buildOptions('shop-2', directory, { discovery }))
-    await seeEachOther([first, second])
+    await settled([first, second])
   })
 })
 
@@ -207,7 +202,7 @@ describe('a node that discovers no peers', () => {
       ),
       startNode(await buildOptions('shop-2', directory, expected)),
     ])) as [Node, Node]
-    await seeEachOther([first, second])
+    await settled([first, second])
     await second.close()
     const membership = (): string | undefined =>
       first.health().checks.find(({ name }) => name === 'membership')?.detail
@@ -246,7 +241,7 @@ describe('nearest()', () => {
     const third = await startNode(await buildOptions('shop-3', directory, { discovery }))
     const nodes = [first, second, third]
     for (const node of [second, third]) node.application('stock').onRequest(() => node.id)
-    await seeEachOther(nodes)
+    await settled(nodes)
     const stock = first.application('stock')
     await until(() => stock.nodes().length === 2)
     expect(['shop-2', 'shop-3']).toContain(await stock.request(nearest(), 1))

@@ -1,10 +1,12 @@
+// @module-tag ci
 import { randomBytes } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { contract, type KeyProvider, message, type Node, type NodeOptions } from '../src/index.ts'
-import { rejection, scratch, seeEachOther, startNode, until } from './start-nodes.ts'
+import { rejection, scratch, startNode, until } from './start-nodes.ts'
 
 const payload = z.object({ card: z.string() })
 const shop = contract('shop', { paid: message({ payload, guarantee: 'at-least-once' }) })
@@ -92,14 +94,14 @@ describe('stored messages with payloadKeys', () => {
     const payloadKeys = keyOf('k1')
     const plain = await startNode(planOf('plain'))
     const leaving = await startNode({ ...planOf('leaving'), payloadKeys })
-    await seeEachOther([plain, leaving])
+    await settled([plain, leaving])
     await leaving.send(shop.paid, planted)
     expect(await leaving.drain({ deadlineMs: 1_000 })).toMatchObject({ stored: 1 })
     await leaving.close()
 
     const heir = await startNode({ ...planOf('heir'), payloadKeys: keyOf('k2') })
     const next = await startNode({ ...planOf('next'), payloadKeys })
-    await seeEachOther([plain, heir, next])
+    await settled([plain, heir, next])
     await next.send(shop.paid, planted)
     expect(await next.drain()).toMatchObject({ stored: 0 })
     expect(heir.metrics().stored).toMatchObject({ pending: 1 })

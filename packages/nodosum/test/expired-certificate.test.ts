@@ -1,9 +1,11 @@
+// @module-tag ci
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { issue } from '../../security/test/certificates.ts'
 import { generateGossipKey, type Node } from '../src/index.ts'
-import { cluster, scratch, seeEachOther, startNode, until } from './start-nodes.ts'
+import { cluster, scratch, startNode, until } from './start-nodes.ts'
 
 /** Long enough for three nodes to start on a busy machine. */
 const lifetimeMs = 12_000
@@ -58,7 +60,7 @@ async function start() {
   }
   const endsMs = await renew('c', lifetimeMs)
   await add('c')
-  await seeEachOther(nodes)
+  await settled(nodes)
   await until(() => nodes.every((node) => node.application('work').nodes().length === 3))
   return { nodes: nodes as [Node, Node, Node], received, renew, add, endsMs }
 }

@@ -1,16 +1,10 @@
+// @module-tag ci
 import type { LogFields, Logger } from '@nodosum/kernel'
 import { describe, expect, it } from 'vitest'
 import { freePorts } from '../../../tools/test-support/src/free-ports.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { anyNode, generateGossipKey, type Node, type NodeOptions } from '../src/index.ts'
-import {
-  aliveOf,
-  certificateFor,
-  rejection,
-  scratch,
-  seeEachOther,
-  startNode,
-  until,
-} from './start-nodes.ts'
+import { aliveOf, certificateFor, rejection, scratch, startNode, until } from './start-nodes.ts'
 
 interface Line {
   readonly fields: LogFields
@@ -152,7 +146,7 @@ describe('a node with the gossip key and a certificate of another CA', () => {
     }
     const second = await startNode({ ...options, ...join, identity: two })
     const third = await startNode({ ...options, ...join, identity: { ...three, ca: both } })
-    await seeEachOther([first, second, third])
+    await settled([first, second, third])
     for (const node of [first, second, third]) node.application('work').onRequest(() => node.id)
     await until(() => first.application('work').nodes().length === 3)
     await until(() => second.health().status === 'degraded')

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { describe, expect, it } from 'vitest'
 import type { Node } from '../src/index.ts'
 import { type MemberProcess, ready, startMember } from './member-process.ts'

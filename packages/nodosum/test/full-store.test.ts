@@ -1,3 +1,4 @@
+// @module-tag ci
 import { join } from 'node:path'
 import { openSqliteStore } from '@nodosum/store'
 import { describe, expect, it } from 'vitest'

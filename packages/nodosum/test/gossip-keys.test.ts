@@ -1,12 +1,14 @@
+// @module-tag ci
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isNodosumError } from '@nodosum/kernel'
 import { describe, expect, it } from 'vitest'
 import { freePorts } from '../../../tools/test-support/src/free-ports.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { generateGossipKey, type Node, type NodeOptions } from '../src/index.ts'
 import { createTestCluster } from '../src/testing/index.ts'
 import { ready, startMember } from './member-process.ts'
-import { certificateFor, cluster, scratch, seeEachOther, startNode, until } from './start-nodes.ts'
+import { certificateFor, cluster, scratch, startNode, until } from './start-nodes.ts'
 
 type Plain = Omit<NodeOptions, 'cluster'>
 
@@ -30,7 +32,7 @@ async function buildOptions(names: readonly string[], key: string): Promise<Plai
 async function startAll(given: readonly Plain[]): Promise<Node[]> {
   const nodes: Node[] = []
   for (const plan of given) nodes.push(await startNode(plan))
-  await seeEachOther(nodes)
+  await settled(nodes)
   return nodes
 }
 
@@ -138,7 +140,7 @@ describe('the gossip keys of a cluster', () => {
     await Promise.all([rotate(a), rotate(c)])
     await until(() => new Set(nodes.map(shown)).size === 1)
     expect(a.gossipKeys.list()).toHaveLength(3)
-    await seeEachOther(nodes)
+    await settled(nodes)
   })
 
   it('survive a restart with the old options, even without the rest of the cluster', async () => {
@@ -207,7 +209,7 @@ describe('the gossip keys of a cluster', () => {
     const [first, second] = await buildOptions(['a', 'c'], generateGossipKey())
     await (await startNode(first as Plain)).gossipKeys.install(generateGossipKey())
     const c = await startNode(second as Plain)
-    await expect.poll(() => c.gossipKeys.list(), { timeout: 10_000 }).toHaveLength(2)
+    await expect.poll(() => c.gossipKeys.list()).toHaveLength(2)
   })
 
   it('are exchanged over an internal application that user code cannot access', async () => {

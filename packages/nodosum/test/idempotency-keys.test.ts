@@ -1,10 +1,12 @@
+// @module-tag ci
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
 import { contract, type Node, type NodeOptions, request } from '../src/index.ts'
 import { ready, startMember } from './member-process.ts'
-import { cluster, scratch, seeEachOther, startNode, until } from './start-nodes.ts'
+import { cluster, scratch, startNode, until } from './start-nodes.ts'
 
 const shop = contract('shop', {
   order: request({ input: z.object({ sku: z.string() }), output: z.string() }),
@@ -30,7 +32,7 @@ describe.each(['quic', 'h2'] as const)('over %s, an idempotency key', (transport
         ],
       })
     const nodes = await Promise.all(['shop-1', 'shop-2', 'shop-3'].map(start))
-    await seeEachOther(nodes)
+    await settled(nodes)
     await until(() => nodes.every((node) => node.application('shop').nodes().length === 3))
     const keys = Array.from({ length: 20 }, (_, index) => `order-${index}`)
     const answers = await Promise.all(

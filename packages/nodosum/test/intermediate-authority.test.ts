@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest'
 import { z } from 'zod'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { type Issued, issue } from '../../security/test/certificates.ts'
 import { contract, generateGossipKey, type NodeOptions, request } from '../src/index.ts'
-import { cluster, rejection, seeEachOther, startNode } from './start-nodes.ts'
+import { cluster, rejection, startNode } from './start-nodes.ts'
 
 const dates = { notBeforeMs: Date.now() - 3_600_000, notAfterMs: Date.now() + 86_400_000 }
 const greeter = contract('greeter', { greet: request({ input: z.string(), output: z.string() }) })
@@ -42,7 +43,7 @@ it.each(['quic', 'h2'] as const)(
       discovery,
       identity: await identityOf('c', middle, middle.pem),
     })
-    await seeEachOther([a, b, c])
+    await settled([a, b, c])
     for (const [from, to] of [
       [a, b],
       [b, c],

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import type { Node, Streams } from '../src/index.ts'
-import { scratch, seeEachOther, startNode, until } from './start-nodes.ts'
+import { scratch, startNode, until } from './start-nodes.ts'
 
 type LaneView = Streams['sessions'][number]['lanes'][number]
 
@@ -15,7 +16,7 @@ async function startPair(transport: 'quic' | 'h2'): Promise<[a: Node, b: Node]> 
   const start = (nodeId: string): Promise<Node> =>
     startNode({ nodeId, profile: 'development', developmentDirectory, transport })
   const nodes = [await start('a'), await start('b')] as [Node, Node]
-  await seeEachOther(nodes)
+  await settled(nodes)
   return nodes
 }
 

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { silentLogger } from '@nodosum/kernel'
 import { afterEach, expect, it, vi } from 'vitest'
 import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { expect, it } from 'vitest'
 import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { postgresStore } from '../../store/src/index.ts'
@@ -37,7 +38,7 @@ it('waits for a read-only database in which it must create the tables', async ()
   await pool.query('ALTER DATABASE standby SET default_transaction_read_only = on')
   const { lines, options } = await setUp('open', { database: 'standby' })
   const starting = startNode({ ...options, join: { timeoutMs: 60_000 } })
-  await expect.poll(() => lines.join(), { timeout: 30_000 }).toMatch(/store.waiting.*read-only/)
+  await expect.poll(() => lines.join()).toMatch(/store.waiting.*read-only/)
   await pool.query('ALTER DATABASE standby RESET default_transaction_read_only')
   expect(await (await starting).jobs.count()).toEqual([])
 })

@@ -1,12 +1,14 @@
+// @module-tag ci
 /** What locks, singletons and registers do on every back end. */
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { createPostgresTables, postgresStore } from '../../store/src/index.ts'
 import type { Node, NodeOptions } from '../src/index.ts'
 import { createTestCluster } from '../src/testing/index.ts'
-import { scratch, seeEachOther, startNode, until } from './start-nodes.ts'
+import { scratch, startNode, until } from './start-nodes.ts'
 
 type Three = [Node, Node, Node]
 const ids = ['a', 'b', 'c']
@@ -25,7 +27,7 @@ async function startThree(options: (directory: string) => Partial<NodeOptions>):
       }),
     ),
   )
-  await seeEachOther(nodes)
+  await settled(nodes)
   await until(() => nodes.every((node) => node.metrics().quorum?.vote?.isReady !== false))
   return nodes as Three
 }

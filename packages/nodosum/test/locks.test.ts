@@ -1,15 +1,10 @@
+// @module-tag ci
 import { cpSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import type { Node } from '../src/index.ts'
-import {
-  rejection,
-  scratch,
-  seeEachOther,
-  startDevelopment,
-  startNode,
-  until,
-} from './start-nodes.ts'
+import { rejection, scratch, startDevelopment, startNode, until } from './start-nodes.ts'
 
 const voters = ['a', 'b', 'c']
 
@@ -31,7 +26,7 @@ function voterFactory(timeoutMs = 8_000) {
     })
   const startAll = async (): Promise<Node[]> => {
     const nodes = await Promise.all(voters.map((nodeId) => start(nodeId)))
-    await seeEachOther(nodes)
+    await settled(nodes)
     await until(() => nodes.every((node) => node.metrics().quorum?.vote?.isReady === true))
     return nodes
   }
@@ -153,7 +148,7 @@ describe('nodes with voters', () => {
     // Simulate a machine cloned from c.
     cpSync(directoryOf('c'), directoryOf('d'), { recursive: true })
     const d = await start('d', ['a', 'b', 'd'])
-    await seeEachOther([a, b, d])
+    await settled([a, b, d])
     await until(() => d.metrics().quorum?.vote === null)
     await a.changeVoters(['a', 'b', 'd'])
     expect(readdirSync(directoryOf('d')).some((name) => name.includes('.foreign-'))).toBe(true)

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { once } from 'node:events'
 import { createServer, type Server, type ServerResponse } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
@@ -9,9 +10,10 @@ import { io } from 'socket.io-client'
 import { expect, it, onTestFinished } from 'vitest'
 import { WebSocket, WebSocketServer } from 'ws'
 import { z } from 'zod'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { contract, message, type WebServer } from '../src/index.ts'
 import { closeServer } from '../src/lifecycle/close-server.ts'
-import { certificateFor, scratch, seeEachOther, startNode, until } from './start-nodes.ts'
+import { certificateFor, scratch, startNode, until } from './start-nodes.ts'
 
 /** Longer than a test may take, so a connection that holds the shutdown fails the test. */
 const timeoutMs = 3_600_000
@@ -50,7 +52,7 @@ it('a WebSocket receives broadcasts during the notice period, and a drain then c
     return { app, node, ...(await open(url)) }
   }
   const [slow, quick] = await Promise.all([startWeb(), startWeb()])
-  await seeEachOther([slow.node, quick.node])
+  await settled([slow.node, quick.node])
   void slow.node.drain({ server: slow.app, deadlineMs: timeoutMs, noticeMs: timeoutMs / 4 })
   await quick.node.broadcast(news.said, 'during the notice')
   await until(() => slow.received.length > 0)

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { describe, expect, it, onTestFinished } from 'vitest'
 import type { Node } from '../src/index.ts'
 import { createTestCluster, type TestCluster } from '../src/testing/index.ts'

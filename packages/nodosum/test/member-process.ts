@@ -45,6 +45,5 @@ export function startMember(
 }
 
 export async function ready(member: MemberProcess): Promise<void> {
-  // Three processes that start at once on a busy machine take half a minute.
-  await until(() => member.facts.some((fact) => 'ready' in fact), 45_000)
+  await until(() => member.facts.some((fact) => 'ready' in fact))
 }

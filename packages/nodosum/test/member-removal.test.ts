@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, type TestContext } from 'vitest'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { createTestCluster } from '../src/testing/index.ts'
-import { seeEachOther, until } from './start-nodes.ts'
+import { until } from './start-nodes.ts'
 import { ask, type Shop, startShop, stateOf, uriOf } from './trusted-shop.ts'
 
 const access = { rules: [{ application: 'nodosum.admin', from: ['a'] }] }
@@ -40,7 +41,7 @@ describe.concurrent('under a rule for nodosum.admin', () => {
       expect.objectContaining({ code: 'ERR_NODOSUM_ACL_DENIED' }),
     )
     c.removeMember('b')
-    await seeEachOther([a, b, c])
+    await settled([a, b, c])
     await until(() => removalsIn(shop, 'b').includes(uriOf('c')))
     expect(removalsIn(shop, 'b')).not.toContain('"allow"')
     expect(kinds).not.toContain('left')

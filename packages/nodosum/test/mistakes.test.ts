@@ -1,3 +1,4 @@
+// @module-tag ci
 import { describe, expect, it } from 'vitest'
 import { errorOf, type Mistake } from './mistaken-nodes.ts'
 import { mistakes } from './mistakes.ts'
@@ -27,7 +28,7 @@ function page(): string {
   return `# Common mistakes
 
 \`packages/nodosum/test/mistakes.test.ts\` makes each of these mistakes and writes this page
-(\`npm run vitest -- --project nodosum packages/nodosum/test/mistakes.test.ts -u\`).
+(\`npm run vitest -- packages/nodosum/test/mistakes.test.ts -u\`).
 [Errors](errors.md) explains the codes.
 
 ${sections.join('\n')}`

@@ -1,8 +1,9 @@
 import { setImmediate as turn } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { contract, message, type Node, request, streaming } from '../src/index.ts'
-import { scratch, seeEachOther, startNode } from './start-nodes.ts'
+import { scratch, startNode } from './start-nodes.ts'
 
 interface Order {
   n: number
@@ -129,7 +130,7 @@ describe.each(['quic', 'h2'] as const)('over %s', (transport) => {
     const directory = scratch()
     const nodes = [await start(transport, 'a', directory), await start(transport, 'b', directory)]
     const [a] = nodes as [Node, Node]
-    await seeEachOther(nodes)
+    await settled(nodes)
     for (const to of ['a', 'b']) {
       expect(await callsOf(a, to)).toMatchObject({
         'bytes of requests': inOrder,
@@ -150,5 +151,5 @@ describe.each(['quic', 'h2'] as const)('over %s', (transport) => {
       a.broadcast(shops.slow.tell, order, { includeSelf: true, confirm: 'handled' }),
     )
     expect(received.toSorted()).toEqual([1, 1, 2, 2, 3, 3, 4, 4, 5, 5])
-  }, 60_000)
+  })
 })

@@ -2,15 +2,17 @@ import pg from 'pg'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { z } from 'zod'
 import { freePortRange } from '../../../tools/test-support/src/free-ports.ts'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
 import { canLogIn, onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { createPostgresTables, postgresStore } from '../../store/src/index.ts'
 import { diagnose, validateConfiguration } from '../src/diagnosis/index.ts'
 import { contract, generateSecret, message, type NodeOptions } from '../src/index.ts'
-import { aliveOf, rejection, scratch, seeEachOther, startNode } from './start-nodes.ts'
+import { aliveOf, rejection, scratch, startNode } from './start-nodes.ts'
 
 const server = onePostgres()
 const secret = generateSecret()
-const eventually = { timeout: 30_000 }
+const eventually = { timeout: patienceMs }
 
 /** Starts with a database without tables. */
 async function setUp(poolOptions: pg.PoolConfig = {}) {
@@ -35,7 +37,7 @@ async function setUp(poolOptions: pg.PoolConfig = {}) {
 it('nodes that start at once create the tables, form one cluster, and leave no rows', async () => {
   const { start, registered } = await setUp()
   const nodes = await Promise.all(Array.from({ length: 5 }, () => start()))
-  await seeEachOther(nodes)
+  await settled(nodes)
   await Promise.all(nodes.map((node) => node.close()))
   expect(await registered()).toEqual([])
 })
@@ -51,7 +53,7 @@ it('PM2 workers register their own ids and ports, and a successor replaces its p
   }
   const [first, second] = [await startWorker('0'), await startWorker('1')]
   const [successor] = await Promise.all([startWorker('1'), second.close()])
-  await seeEachOther([first, successor])
+  await settled([first, successor])
   expect(await registered()).toEqual(['web', 'web-w1'])
 })
 
@@ -151,7 +153,7 @@ it('join.expect replaces the election', async () => {
   const { options, start } = await setUp()
   const { message } = await rejection({ ...options, join: { expect: 2, timeoutMs: 300 } })
   expect(message).toContain('1 of 2 expected nodes')
-  await seeEachOther(await Promise.all([1, 2].map(() => start({ join: { expect: 2 } }))))
+  await settled(await Promise.all([1, 2].map(() => start({ join: { expect: 2 } }))))
 })
 
 it('diagnose reads the table without registering', async () => {

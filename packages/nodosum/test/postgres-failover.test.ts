@@ -58,7 +58,7 @@ describe('after a PostgreSQL failover', () => {
     const { node, failOver } = await startShop()
     const deadLetter = async (numbers: readonly number[]): Promise<void> => {
       for (const number of numbers) await node.send(shop.fail, number, { deliveriesMax: 1 })
-      await expect.poll(() => node.deadLetters.list(), { timeout: 20_000 }).toHaveLength(2)
+      await expect.poll(() => node.deadLetters.list()).toHaveLength(2)
     }
     await deadLetter([1, 2])
     const letters = node.deadLetters.export()

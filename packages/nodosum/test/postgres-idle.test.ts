@@ -1,11 +1,13 @@
+// @module-tag ci
 import { expect, it } from 'vitest'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
 import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { postgresStore } from '../../store/src/index.ts'
 import { generateSecret } from '../src/index.ts'
 import { startNode } from './start-nodes.ts'
 
 const server = onePostgres()
-const eventually = { timeout: 30_000 }
+const eventually = { timeout: patienceMs }
 const names = Array.from({ length: 10 }, (_, index) => `report-${index}`)
 
 it('serves all idle schedules with one statement for each kind of poll, and still follows a trigger', async () => {

@@ -1,14 +1,17 @@
+// @module-tag ci
 import { once } from 'node:events'
 import pg from 'pg'
 import { expect, it, onTestFinished } from 'vitest'
 import { z } from 'zod'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
 import { canLogIn, onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { createPostgresTables, postgresStore } from '../../store/src/index.ts'
 import { adminHandler, contract, message, type Node, type NodeOptions } from '../src/index.ts'
-import { scratch, seeEachOther, startNode } from './start-nodes.ts'
+import { scratch, startNode } from './start-nodes.ts'
 
 const server = onePostgres()
-const eventually = { timeout: 30_000 }
+const eventually = { timeout: patienceMs }
 const healthOf = (node: Node) => node.health().checks.find(({ name }) => name === 'quorum')
 
 async function setUp(quorum = {}, poolOptions: pg.PoolConfig = {}) {
@@ -174,7 +177,7 @@ it('decides atomic broadcasts, and aborts those that include a member with voter
   await a.broadcastAtomic(prices.set, 5, { deadlineMs: 20_000 })
   await expect.poll(() => seen, eventually).toEqual([5, 5])
   const voter = await start({ nodeId: 'voter', voters: ['voter'] })
-  await seeEachOther([a, b, voter])
+  await settled([a, b, voter])
   await expect(voter.broadcastAtomic(prices.set, 6)).rejects.toMatchObject({
     code: 'ERR_NODOSUM_TX_ABORTED',
   })

@@ -1,13 +1,14 @@
-import { describe, expect, it, vi } from 'vitest'
+// @module-tag ci
+import { describe, expect, it } from 'vitest'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
 import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { postgresStore } from '../../store/src/index.ts'
 import { adminHandler, type Node, type NodeOptions } from '../src/index.ts'
-import { scratch, seeEachOther, startNode } from './start-nodes.ts'
-
-vi.setConfig({ testTimeout: 120_000 })
+import { scratch, startNode } from './start-nodes.ts'
 
 const server = onePostgres()
-const eventually = { timeout: 40_000 }
+const eventually = { timeout: patienceMs }
 const name = "Zoë's invoices/100%"
 let clusters = 0
 
@@ -36,7 +37,7 @@ describe.each(['PostgreSQL', 'voters', 'SQLite'])('a lock on %s', (backend) => {
     } as const
     const operator = await startNode({ ...options, nodeId: 'operator' })
     const holder = await startNode({ ...options, nodeId: 'holder', admin: { port: 0 } })
-    await seeEachOther([operator, holder])
+    await settled([operator, holder])
     return { operator, holder }
   }
 

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { createRequire } from 'node:module'
 import { SpanStatusCode, trace } from '@opentelemetry/api'
 import { PgInstrumentation } from '@opentelemetry/instrumentation-pg'
@@ -8,12 +9,12 @@ import {
 } from '@opentelemetry/sdk-trace-node'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { z } from 'zod'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
 import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { postgresStore } from '../../store/src/index.ts'
 import { contract, job } from '../src/index.ts'
-import { scratch, seeEachOther, startNode } from './start-nodes.ts'
-
-vi.setConfig({ testTimeout: 120_000 })
+import { scratch, startNode } from './start-nodes.ts'
 
 const exporter = new InMemorySpanExporter()
 const provider = new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] })
@@ -25,7 +26,7 @@ const pg = require('pg')
 createRequire(require.resolve('pg'))('pg-pool')
 
 const server = onePostgres()
-const eventually = { timeout: 60_000 }
+const eventually = { timeout: patienceMs }
 const names = () => exporter.getFinishedSpans().map(({ name }) => name)
 const mail = contract('mail', { send: job({ payload: z.string(), attempts: 1 }) })
 
@@ -52,7 +53,7 @@ async function setUp(cluster: string, isWrapped = false) {
   const start = () => startNode({ ...options, store: postgresStore(client) })
   exporter.reset()
   const nodes = [await start(), await start()] as const
-  await seeEachOther(nodes)
+  await settled(nodes)
   return { pool, nodes }
 }
 

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { describe, expect, it } from 'vitest'
 import { anyNode, type Node, ownerOf } from '../src/index.ts'
 import { createTestCluster, type TestCluster } from '../src/testing/index.ts'

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { statusIgnoringLoad } from '../../../tools/test-support/src/machine-load.ts'
 import { nodeConfig } from '../src/config/node-config.ts'
 import { generateGossipKey, nodeOptions } from '../src/index.ts'
 import { certificateFor, scratch, startNode } from './start-nodes.ts'
@@ -64,7 +65,7 @@ describe('a profile', () => {
         gossipKeys: [generateGossipKey()],
       })
       expect(node.metrics().memory.maxBytes).toBe(mebibytes * 1_048_576)
-      expect(node.health().status).toBe('ok')
+      expect(statusIgnoringLoad(node)).toBe('ok')
     },
   )
 })

@@ -6,6 +6,7 @@ import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { onTestFinished, vi } from 'vitest'
 import { freePort } from '../../../tools/test-support/src/free-ports.ts'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
 import { metricsText, type Node } from '../src/index.ts'
 import { scratch } from './start-nodes.ts'
 
@@ -105,6 +106,6 @@ export async function startPrometheus(
       () => false,
     )
   }
-  await vi.waitUntil(isReady, { timeout: 20_000, interval: 50 })
+  await vi.waitUntil(isReady, { timeout: patienceMs, interval: 50 })
   return { query }
 }

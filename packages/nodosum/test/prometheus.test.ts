@@ -1,11 +1,14 @@
+// @module-tag ci
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, it, onTestFinished, vi } from 'vitest'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { requirePrograms } from '../../../tools/test-support/src/system-programs.ts'
 import { contract, type Node, topic } from '../src/index.ts'
 import { keyedState } from '../src/state/index.ts'
 import { serveMetrics, startPrometheus } from './prometheus-server.ts'
-import { scratch, seeEachOther, startNode, until } from './start-nodes.ts'
+import { scratch, startNode, until } from './start-nodes.ts'
 
 beforeAll(() => requirePrograms('prometheus'))
 
@@ -29,7 +32,7 @@ it('Prometheus scrapes a cluster, and an alert fires during a fault and resolves
       startNode({ nodeId, profile: 'development', developmentDirectory, dataDirectory: scratch() }),
     ),
   )
-  await seeEachOther(nodes)
+  await settled(nodes)
   const [first, second] = nodes as [Node, Node, Node]
   let isStuck = false
   second.application('stock').onRequest(() => (isStuck ? new Promise(() => undefined) : 'tea'))
@@ -49,7 +52,7 @@ it('Prometheus scrapes a cluster, and an alert fires during a fault and resolves
   }, 20)
   onTestFinished(() => clearInterval(asking))
   const { query } = await startPrometheus(await Promise.all(nodes.map(serveMetrics)))
-  const wait = { timeout: 30_000, interval: 200 }
+  const wait = { timeout: patienceMs, interval: 200 }
   const isFiring = async (): Promise<boolean> => {
     const alerts = 'ALERTS{alertname="NodosumRequestTimeoutsHigh",alertstate="firing"}'
     return (await query(alerts)).length === 1
@@ -70,4 +73,4 @@ it('Prometheus scrapes a cluster, and an alert fires during a fault and resolves
   await vi.waitUntil(isFiring, wait)
   isStuck = false
   await vi.waitUntil(async () => !(await isFiring()), wait)
-}, 120_000)
+})

@@ -1,3 +1,4 @@
+// @module-tag ci
 import type { PortAnswer } from '@nodosum/membership'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { z } from 'zod'

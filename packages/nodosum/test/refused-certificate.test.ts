@@ -57,6 +57,6 @@ describe('a member whose certificate is rejected', () => {
       backoffMaxMs: 1,
     })
     // With the default of 15 s, this many dials would take minutes.
-    await until(() => a.metrics().connections.counters.dialFailed >= 10)
+    await until(() => a.metrics().connections.counters.dialFailed >= 10, 20_000)
   })
 })

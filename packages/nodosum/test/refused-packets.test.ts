@@ -1,3 +1,4 @@
+// @module-tag ci
 import { createSocket, type Socket } from 'node:dgram'
 import { once } from 'node:events'
 import { newBootId, parseClusterName, parseNodeId } from '@nodosum/kernel'

@@ -1,3 +1,4 @@
+// @module-tag ci
 /** Tests register values and names just below, at and above each limit, with remote voters. */
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'

@@ -5,10 +5,11 @@ import { createServer as createHttpsServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { connect } from 'node:tls'
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { type Certificate, OpensslPki } from '../../security/test/openssl-pki.ts'
 import { controlPath } from '../../transport-h2/src/wire/request-path.ts'
 import { generateGossipKey, type Node, type NodeOptions } from '../src/index.ts'
-import { rejection, seeEachOther, startNode, until } from './start-nodes.ts'
+import { rejection, startNode, until } from './start-nodes.ts'
 
 const pki = new OpensslPki()
 afterAll(() => pki.remove())
@@ -90,7 +91,7 @@ it.each(['itself', 'its peers'])(
   async (by) => {
     const a = await startNode(optionsOf(ofA))
     const x = await startNode(optionsOf(ofX, a))
-    await seeEachOther([a, x])
+    await settled([a, x])
     await (by === 'itself' ? x : a).reconfigure({ revoked })
     await until(() => x.readiness().status === 'fail')
     expect(x.readiness().checks.map(({ detail }) => detail)).toContain('the certificate is revoked')

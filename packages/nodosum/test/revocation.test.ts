@@ -1,12 +1,14 @@
+// @module-tag ci
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { type Issued, issue, issueRevocationList } from '../../security/test/certificates.ts'
 import { generateGossipKey, type Node, type NodeOptions } from '../src/index.ts'
-import { cluster, rejection, scratch, seeEachOther, startNode, until } from './start-nodes.ts'
+import { cluster, rejection, scratch, startNode, until } from './start-nodes.ts'
 
 const hourMs = 3_600_000
 const yearMs = 365 * 24 * hourMs
@@ -56,7 +58,7 @@ async function startShop(
     }
   }
   for (const nodeId of ['a', 'b', 'c']) nodes.push(await startNode(options(nodeId)))
-  await seeEachOther(nodes)
+  await settled(nodes)
   return { ca, certificates, options, nodes: nodes as [Node, Node, Node] }
 }
 
@@ -164,7 +166,7 @@ describe('a revoked node', () => {
     expect((await c.closed).error).toMatchObject({ code: 'ERR_NODOSUM_REMOVED' })
     for (const node of [a, b]) await node.reconfigure({ revoked: { uris: [] } })
     const again = await startNode(options('c'))
-    await seeEachOther([a, b, again])
+    await settled([a, b, again])
   })
 })
 

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { silentLogger } from '@nodosum/kernel'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import {

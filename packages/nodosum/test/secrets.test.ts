@@ -12,6 +12,7 @@ import {
 import { pino } from 'pino'
 import { expect, it, onTestFinished } from 'vitest'
 import { z } from 'zod'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import {
   contract,
   fromVault,
@@ -25,14 +26,7 @@ import {
   type Schema,
   streaming,
 } from '../src/index.ts'
-import {
-  certificateFor,
-  rejection,
-  scratch,
-  seeEachOther,
-  startNode,
-  until,
-} from './start-nodes.ts'
+import { certificateFor, rejection, scratch, startNode, until } from './start-nodes.ts'
 import { vaultServer } from './vault-server.ts'
 
 /** A marker in every payload, header and key of these calls. */
@@ -168,7 +162,7 @@ it('no failure leaks a secret or payload into debug logs, metrics, traces or hea
     identity: await identityOf('b'),
     discovery: { seeds },
   })
-  await seeEachOther([a, b])
+  await settled([a, b])
 
   const errors: unknown[] = []
   const failing = async (call: Promise<unknown>): Promise<void> => {

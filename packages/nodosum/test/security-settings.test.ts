@@ -1,19 +1,14 @@
+// @module-tag ci
 import { truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { silentLogger } from '@nodosum/kernel'
 import { expect, it, onTestFinished, vi } from 'vitest'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { nodeConfig } from '../src/config/node-config.ts'
 import { explainConfiguration } from '../src/diagnosis/explain-configuration.ts'
 import { createNode, generateGossipKey, type Node, ownerOf } from '../src/index.ts'
-import {
-  certificateFor,
-  cluster,
-  rejection,
-  scratch,
-  seeEachOther,
-  startNode,
-  until,
-} from './start-nodes.ts'
+import { certificateFor, cluster, rejection, scratch, startNode, until } from './start-nodes.ts'
 
 const development = { cluster, profile: 'development' } as const
 const tokens = { read: 'r'.repeat(32), operate: 'o'.repeat(32), payloads: 'p'.repeat(32) }
@@ -136,7 +131,7 @@ it("shows a dead letter's headers, keys and errors only with the payloads scope,
   const common = { ...development, developmentDirectory: scratch(), admin: { port: 0, tokens } }
   const a = await startNode({ ...common, nodeId: 'a', dataDirectory: scratch() })
   const b = await startNode({ ...common, nodeId: 'b' })
-  await seeEachOther([a, b])
+  await settled([a, b])
   const shop = a.application('shop').onMessage(() => {
     throw new Error('planted-error')
   })
@@ -146,7 +141,7 @@ it("shows a dead letter's headers, keys and errors only with the payloads scope,
     headers: { authorization: 'planted-header' },
     idempotencyKey: 'planted-key',
   })
-  await vi.waitUntil(async () => (await a.deadLetters.list()).length > 0, 20_000)
+  await vi.waitUntil(async () => (await a.deadLetters.list()).length > 0, patienceMs)
   for (const node of [a, b]) {
     const get = async (route: string, token: string): Promise<string> => {
       const headers = { authorization: `Bearer ${token}` }

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
-import { scratch, seeEachOther, startNode, until } from './start-nodes.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
+import { scratch, startNode, until } from './start-nodes.ts'
 
 const bytesMax = 2_097_152
 const payload = new Uint8Array(100_000)
@@ -16,7 +17,7 @@ it('a node whose peer stops reading reserves buffer capacity for non-bulk traffi
     nodeId: 'sender',
     layers: { streams: { nodeBufferBytesMax: bytesMax } },
   })
-  await seeEachOther([slow, node])
+  await settled([slow, node])
   const free = Promise.withResolvers<void>()
   let handled = 0
   slow.application('work').onMessage(async () => {

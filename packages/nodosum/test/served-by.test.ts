@@ -1,3 +1,4 @@
+// @module-tag ci
 import { Readable } from 'node:stream'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { z } from 'zod'

@@ -1,9 +1,12 @@
+// @module-tag ci
 import { inspect } from 'node:util'
 import { parseClusterName, parseNodeId } from '@nodosum/kernel'
 import { jsonLogger } from '@nodosum/kernel/node'
 import { createAuthority, issueNodeCertificate, secretIds } from '@nodosum/security'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { z } from 'zod'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
 import { diagnose, explainConfiguration } from '../src/diagnosis/index.ts'
 import {
@@ -15,15 +18,7 @@ import {
   type NodeOptions,
   request,
 } from '../src/index.ts'
-import {
-  certificateFor,
-  cluster,
-  rejection,
-  scratch,
-  seeEachOther,
-  startNode,
-  until,
-} from './start-nodes.ts'
+import { certificateFor, cluster, rejection, scratch, startNode, until } from './start-nodes.ts'
 
 type Options = Omit<NodeOptions, 'cluster'>
 
@@ -44,7 +39,7 @@ function joining(peers: readonly Node[], options: Options): Options {
 }
 
 async function expectCalls(a: Node, b: Node): Promise<void> {
-  await seeEachOther([a, b])
+  await settled([a, b])
   expect(await a.request(shop.echo, 1, { to: b.id, ...patient })).toBe(1)
   expect(await b.request(shop.echo, 2, { to: a.id, ...patient })).toBe(2)
 }
@@ -88,7 +83,7 @@ describe.each(['quic', 'h2'] as const)('over %s', (transport) => {
     offsetMs = 20 * hourMs
     await until(() => [a, b].every((node) => node.metrics().certificate.notAfterMs > Date.now()))
     // On a slow machine, the nodes may exclude each other until the new handshake is complete.
-    await vi.waitFor(() => expectCalls(a, b), { timeout: 20_000 })
+    await vi.waitFor(() => expectCalls(a, b), { timeout: patienceMs })
   })
 })
 
@@ -136,7 +131,7 @@ it('takes no gossip key from a peer, a call or its data directory', async () => 
   const b = await startNode(
     joining([a], { ...(await own('b')), secret, authenticateWith: 'identity' }),
   )
-  await seeEachOther([a, b])
+  await settled([a, b])
   const { keyId, missing } = await a.gossipKeys.install(generateGossipKey(), patient)
   expect(missing).toEqual([{ nodeId: 'b', code: 'ERR_NODOSUM_CONFIG_INVALID' }])
   expect(keyIdsOf(b)).not.toContain(keyId)
@@ -198,7 +193,7 @@ it('enforces rules that name no node, and rejects the others at run time too', a
   const access = { rules: [{ application: 'shop', methods: ['other'], from: ['*'] }] }
   const a = await startNode(joining([], { secret, access }))
   const b = await startNode(joining([a], { secret, applications: [] }))
-  await seeEachOther([a, b])
+  await settled([a, b])
   await expect(b.request(shop.echo, 1, { to: a.id, ...patient })).rejects.toMatchObject({
     code: 'ERR_NODOSUM_ACL_DENIED',
   })

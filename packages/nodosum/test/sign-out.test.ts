@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import type { Node } from '../src/index.ts'
-import { scratch, seeEachOther, startNode } from './start-nodes.ts'
+import { scratch, startNode } from './start-nodes.ts'
 
 it('a sign-out ends the open streams of its session on another node, and holds on a new node', async () => {
   const token = 'r'.repeat(32)
@@ -10,7 +11,7 @@ it('a sign-out ends the open streams of its session on another node, and holds o
     startNode({ nodeId, profile: 'development', developmentDirectory, admin })
   const session = (node: Node, init: RequestInit) => fetch(`${node.adminUrl}/api/v1/session`, init)
   const [a, b] = [await start('a'), await start('b')]
-  await seeEachOther([a, b])
+  await settled([a, b])
   const signedIn = await session(a, { method: 'POST', body: JSON.stringify({ token }) })
   const headers = { cookie: signedIn.headers.get('set-cookie')?.split(';')[0] ?? '' }
   const live = await fetch(`${b.adminUrl}/api/v1/live`, { headers })
@@ -18,8 +19,6 @@ it('a sign-out ends the open streams of its session on another node, and holds o
   await session(a, { method: 'DELETE', headers })
   expect(await live.text()).toContain('event: report')
   for (const node of [a, b, await start('c')]) {
-    await expect
-      .poll(async () => (await session(node, { headers })).status, { timeout: 30_000 })
-      .toBe(401)
+    await expect.poll(async () => (await session(node, { headers })).status).toBe(401)
   }
 })

@@ -21,7 +21,7 @@ async function start(mode: string) {
   for (const stream of [child.stdout, child.stderr])
     stream.on('data', (chunk) => chunks.push(chunk))
   const output = () => chunks.join('')
-  const prints = (text: string) => expect.poll(output, { timeout: 60_000 }).toContain(text)
+  const prints = (text: string) => expect.poll(output).toContain(text)
   await prints('working')
   return { child, closed, output, prints }
 }

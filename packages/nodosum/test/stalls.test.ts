@@ -1,7 +1,9 @@
+// @module-tag ci
 import { describe, expect, it } from 'vitest'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { generateGossipKey, type Node } from '../src/index.ts'
 import { type MemberProcess, ready, startMember } from './member-process.ts'
-import { certificateFor, cluster, scratch, seeEachOther, startNode, until } from './start-nodes.ts'
+import { certificateFor, cluster, scratch, startNode, until } from './start-nodes.ts'
 
 interface NodeView {
   readonly changes: readonly string[]
@@ -34,7 +36,7 @@ async function startFixture(): Promise<Fixture> {
   const a = await startNode({ ...(await plan('a')), join: { alone: true } })
   const discovery = { seeds: [`127.0.0.1:${a.address.port}`] }
   const b = await startNode({ ...(await plan('b')), discovery })
-  await seeEachOther([a, b])
+  await settled([a, b])
   const c = startMember({ cluster, ...(await plan('c')), discovery }, 'stalling-member.ts')
   await ready(c)
   const isThere = (node: Node): boolean =>

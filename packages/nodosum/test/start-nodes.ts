@@ -9,7 +9,8 @@ import {
   silentLogger,
 } from '@nodosum/kernel'
 import { developmentIdentity } from '@nodosum/security'
-import { onTestFinished, vi } from 'vitest'
+import { onTestFinished } from 'vitest'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { createNode, type IdentityOptions, type Node, type NodeOptions } from '../src/index.ts'
 
 export const cluster = 'test'
@@ -45,7 +46,7 @@ export async function startDevelopment(...nodeIds: readonly string[]): Promise<N
   const nodes = await Promise.all(
     nodeIds.map((nodeId) => startNode({ nodeId, profile: 'development', developmentDirectory })),
   )
-  await seeEachOther(nodes)
+  await settled(nodes)
   return nodes
 }
 
@@ -54,14 +55,7 @@ export function aliveOf(node: Node): string[] {
   return alive.map(({ nodeId }) => nodeId).sort()
 }
 
-export async function seeEachOther(nodes: readonly Node[]): Promise<void> {
-  const ids = nodes.map(({ id }) => id).sort()
-  await until(() => nodes.every((node) => aliveOf(node).join() === ids.join()))
-}
-
-export async function until(condition: () => boolean, timeout = 20_000): Promise<void> {
-  await vi.waitUntil(condition, { timeout, interval: 10 })
-}
+export { until } from '../../../tools/test-support/src/patience.ts'
 
 /** Issues a node certificate from a CA stored in the directory. */
 export async function certificateFor(

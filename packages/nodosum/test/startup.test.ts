@@ -1,18 +1,13 @@
+// @module-tag ci
 import { join } from 'node:path'
 import { type LogFields, type Logger, silentLogger } from '@nodosum/kernel'
 import { openSqliteStore } from '@nodosum/store'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { freePorts } from '../../../tools/test-support/src/free-ports.ts'
+import { statusIgnoringLoad } from '../../../tools/test-support/src/machine-load.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { createNode, generateGossipKey, type NodeOptions } from '../src/index.ts'
-import {
-  certificateFor,
-  cluster,
-  rejection,
-  scratch,
-  seeEachOther,
-  startNode,
-  until,
-} from './start-nodes.ts'
+import { certificateFor, cluster, rejection, scratch, startNode, until } from './start-nodes.ts'
 
 /** Founders that know each other's addresses. */
 async function founderOptions(count: number, expected: number): Promise<NodeOptions[]> {
@@ -49,7 +44,7 @@ it('a node that is dialed while opening its store responds over that session', a
     return await openSqliteStore(join(scratch(), 'messages.db'))
   }
   const nodes = await Promise.all([startNode(one), startNode({ ...two, logger, store: { open } })])
-  await seeEachOther(nodes)
+  await settled(nodes)
   const [first, second] = nodes
   second.application('echo').onRequest((text) => text)
   expect(await first.application('echo').request(second.id, 'tea')).toBe('tea')
@@ -71,9 +66,9 @@ describe('a node that waits for founders', () => {
     await until(() => joining().includes(words))
     expect(first.health().status).toBe('starting')
     const second = await startNode(two)
-    await seeEachOther([await first, second])
+    await settled([await first, second])
     expect(first.health()).toEqual((await first).health())
-    expect(first.health().status).toBe('ok')
+    expect(statusIgnoringLoad(first)).toBe('ok')
   })
 
   it('reports the wait in the log and in the error', async () => {
@@ -107,11 +102,11 @@ describe('a restart of all nodes while one machine is missing', () => {
   it('re-forms the cluster from the state in the data directories', async () => {
     const plans = await founderOptions(3, 3)
     const nodes = await Promise.all(plans.map(startNode))
-    await seeEachOther(nodes)
+    await settled(nodes)
     for (const node of nodes) await node.close()
     const again = await Promise.all(plans.slice(1).map(startNode))
-    await seeEachOther(again)
+    await settled(again)
     const last = await startNode(plans[0] as NodeOptions)
-    await seeEachOther([...again, last])
+    await settled([...again, last])
   })
 })

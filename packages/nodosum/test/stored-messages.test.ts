@@ -1,3 +1,4 @@
+// @module-tag ci
 import { join } from 'node:path'
 import type { Worker } from 'node:worker_threads'
 import { describe, expect, it, onTestFinished } from 'vitest'

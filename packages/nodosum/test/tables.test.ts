@@ -3,9 +3,10 @@ import type { HostPort } from '@nodosum/kernel'
 import { keyedState } from '@nodosum/messaging/state'
 import { expect, it } from 'vitest'
 import { z } from 'zod'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { tableKinds } from '../../observability/test/snapshots.ts'
 import { contract, message, metricsText, type Node, streaming, topic } from '../src/index.ts'
-import { scratch, seeEachOther, startNode, until } from './start-nodes.ts'
+import { scratch, startNode, until } from './start-nodes.ts'
 
 const stock = contract('stock', {
   watch: streaming({ input: z.string(), item: z.string() }),
@@ -49,7 +50,7 @@ it('the metrics include the size of every table, including per-lane queues', asy
   }
   const first = await start('shop-1')
   const second = await start('shop-2')
-  await seeEachOther([first, second])
+  await settled([first, second])
   const handled = Promise.withResolvers<void>()
   second.application('orders').onMessage(() => handled.promise)
   const sends = ['tea', 'tea', 'tea', 'tea', 'tea', 'jam', 'jam'].map((sku) =>

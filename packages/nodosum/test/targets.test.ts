@@ -1,4 +1,6 @@
+// @module-tag ci
 import { describe, expect, it } from 'vitest'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import {
   adminHandler,
   anyNode,
@@ -8,7 +10,7 @@ import {
   nearest,
   ownerOf,
 } from '../src/index.ts'
-import { scratch, seeEachOther, startNode, until } from './start-nodes.ts'
+import { scratch, startNode, until } from './start-nodes.ts'
 
 const read = 'r'.repeat(32)
 
@@ -20,7 +22,7 @@ async function startInZones(...all: readonly (readonly [string, string])[]): Pro
       startNode({ nodeId, profile: 'development', developmentDirectory, tags: { zone } }),
     ),
   )
-  await seeEachOther(nodes)
+  await settled(nodes)
   return nodes
 }
 

@@ -18,7 +18,7 @@ it('shows topics and state in the metrics and the admin API, without their keys'
   await node.publish(said, { room: 'private-room' }, 'hello')
 
   const report = async () => (await fetch(new URL('/api/v1/cluster', node.adminUrl ?? ''))).json()
-  await expect.poll(report, { timeout: 60_000 }).toMatchObject({
+  await expect.poll(report).toMatchObject({
     topics: { 'chat/said': { nodes: [node.id], subscriptions: 1, published: 1, received: 1 } },
     state: { carts: { uses: 1, loads: 1 } },
   })
@@ -27,4 +27,4 @@ it('shows topics and state in the metrics and the admin API, without their keys'
   expect(text).toMatch(/^nodosum_topic_received_total\{.*application="chat",topic="said"\} 1$/m)
   expect(text).toMatch(/^nodosum_state_calls_total\{.*application="carts",outcome="used"\} 1$/m)
   expect(text + JSON.stringify(await report())).not.toContain('private-')
-}, 120_000)
+})

@@ -208,7 +208,7 @@ it('a tracer can be registered and removed at runtime, and without one handlers 
     await send()
     return exporter.getFinishedSpans().length > 0
   }
-  await expect.poll(traced, { timeout: 20_000 }).toBe(true)
+  await expect.poll(traced).toBe(true)
   trace.disable()
   await nodes.advance(1_000)
   exporter.reset()

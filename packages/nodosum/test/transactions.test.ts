@@ -1,10 +1,13 @@
 import { join } from 'node:path'
 import { describe, expect, it, vi } from 'vitest'
 import { z } from 'zod'
+import { statusIgnoringLoad } from '../../../tools/test-support/src/machine-load.ts'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
 import {
   onePostgres,
   type PostgresServer,
 } from '../../../tools/test-support/src/postgres-server.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { createPostgresTables, postgresStore } from '../../store/src/index.ts'
 import {
   contract,
@@ -13,7 +16,7 @@ import {
   type Node,
   type NodeOptions,
 } from '../src/index.ts'
-import { scratch, seeEachOther, startNode, until } from './start-nodes.ts'
+import { scratch, startNode, until } from './start-nodes.ts'
 
 const shop = contract('shop', { placed: message({ payload: z.object({ id: z.number() }) }) })
 
@@ -81,10 +84,10 @@ describe('messages in an application transaction', () => {
       const { rows } = await pool.query('SELECT count(*)::int AS count FROM nodosum.messages')
       return rows[0].count as number
     }
-    await vi.waitUntil(async () => (await waiting()) === 0, { timeout: 30_000, interval: 20 })
+    await vi.waitUntil(async () => (await waiting()) === 0, { timeout: patienceMs, interval: 20 })
     expect(await idsOf(pool, 'payments')).toEqual(all.slice(0, 30))
     expect(failed.size).toBe(15)
-    await until(() => receiver.health().status === 'ok')
+    await until(() => statusIgnoringLoad(receiver) === 'ok')
   })
 
   it.each([
@@ -140,7 +143,7 @@ describe('messages in an application transaction', () => {
       return node
     }
     const nodes = await Promise.all(['a', 'b'].map(start))
-    await seeEachOther(nodes)
+    await settled(nodes)
     const bills = (nodes[0] as Node).application('bills')
     // Neither node has the other's idempotency cache, as after an owner crashes.
     const ask = (to: string, id: number) => bills.request(to, id, { idempotencyKey: 'bill-1' })
@@ -155,7 +158,7 @@ describe('messages in an application transaction', () => {
     expect(rows).toEqual([{ id: 1 }, { id: 2 }])
     // A third node has not seen this key either.
     const third = await start('c')
-    await seeEachOther([...nodes, third])
+    await settled([...nodes, third])
     await expect(ask('c', 3)).rejects.toMatchObject({
       details: { remoteCode: 'ERR_NODOSUM_IDEMPOTENCY_KEY_REUSED' },
     })

@@ -1,8 +1,9 @@
 import { silentLogger } from '@nodosum/kernel'
 import { expect, it } from 'vitest'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
 import { metricsText, type Node } from '../src/index.ts'
-import { scratch, seeEachOther, startNode, until } from './start-nodes.ts'
+import { scratch, startNode, until } from './start-nodes.ts'
 
 const kinds = (node: Node): string[] =>
   node.metrics().connections.connections.map(({ kind }) => kind)
@@ -22,7 +23,7 @@ it('a busy link moves to HTTP/2 with every message delivered once and in order',
     node.application('work').onMessage((payload) => void numbers.push((payload as unknown[])[0]))
     return numbers
   })
-  await seeEachOther(nodes)
+  await settled(nodes)
   await until(() => nodes.every((node) => node.application('work').nodes().length === 2))
   await until(() => nodes.every((node) => kinds(node).join() === 'quic'))
 
@@ -50,4 +51,4 @@ it('a busy link moves to HTTP/2 with every message delivered once and in order',
   }
   const texts = await Promise.all(nodes.map((node) => metricsText(node)))
   expect(texts.join('')).toMatch(/^nodosum_transport_moves_total\{.*outcome="h2".*\} 1$/m)
-}, 60_000)
+})

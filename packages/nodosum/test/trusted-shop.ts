@@ -3,9 +3,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { silentLogger } from '@nodosum/kernel'
 import type { TestContext } from 'vitest'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { type Issued, issue } from '../../security/test/certificates.ts'
 import { createNode, generateGossipKey, type Node, type NodeOptions } from '../src/index.ts'
-import { cluster, seeEachOther, until } from './start-nodes.ts'
+import { cluster, until } from './start-nodes.ts'
 
 export const hourMs = 3_600_000
 const validFor = (ms: number) => ({ notBeforeMs: Date.now() - hourMs, notAfterMs: Date.now() + ms })
@@ -79,7 +80,7 @@ export async function startShop(
   }
   const b = await start('b')
   const [a, c] = (await Promise.all(['a', 'c', ...others].map((id) => start(id)))) as [Node, Node]
-  await seeEachOther(nodes)
+  await settled(nodes)
   await until(() => nodes.every((node) => node.application('work').nodes().length === nodes.length))
   return { a, b, c, nodes, ca, oldCa, stolen, directory, start, freshIdentity }
 }

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { once } from 'node:events'
 import { Agent, createServer, request as httpRequest, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -5,8 +6,10 @@ import express from 'express'
 import fastify, { type FastifyInstance } from 'fastify'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { z } from 'zod'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { anyNode, contract, type Node, request } from '../src/index.ts'
-import { scratch, seeEachOther, startNode } from './start-nodes.ts'
+import { scratch, startNode } from './start-nodes.ts'
 
 const shop = contract('shop', {
   order: request({ input: z.string(), output: z.string(), idempotent: true }),
@@ -60,7 +63,7 @@ it.each(Object.entries(frameworks))(
         return { node, served: 0, ...(await start(node)) }
       }),
     )
-    await seeEachOther(replicas.map(({ node }) => node))
+    await settled(replicas.map(({ node }) => node))
     const lost: string[] = []
     let isOver = false
     // Like a load balancer, poll readiness and send new connections only to ready replicas.
@@ -84,11 +87,11 @@ it.each(Object.entries(frameworks))(
     }
     const load = Array.from({ length: clients }, client)
     const [leaving, staying] = replicas as [(typeof replicas)[0], (typeof replicas)[0]]
-    await vi.waitUntil(() => leaving.served > 200 && staying.served > 200, { timeout: 30_000 })
+    await vi.waitUntil(() => leaving.served > 200 && staying.served > 200, { timeout: patienceMs })
     const report = await leaving.node.drain({ server: leaving.server, noticeMs: 2_000 })
     await leaving.node.close()
     const before = staying.served
-    await vi.waitUntil(() => staying.served > before + 200, { timeout: 30_000 })
+    await vi.waitUntil(() => staying.served > before + 200, { timeout: patienceMs })
     isOver = true
     await Promise.all(load)
 

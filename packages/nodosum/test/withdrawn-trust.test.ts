@@ -1,11 +1,13 @@
+// @module-tag ci
 /** Crosses every way of withdrawing trust with every path that a node can use. */
 import { writeFileSync } from 'node:fs'
 import { request } from 'node:https'
 import { join } from 'node:path'
 import { describe, expect, it, type TestContext, vi } from 'vitest'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { issueRevocationList } from '../../security/test/certificates.ts'
 import { generateGossipKey, type Node } from '../src/index.ts'
-import { seeEachOther, until } from './start-nodes.ts'
+import { until } from './start-nodes.ts'
 import { ask, hourMs, outcomeOf, type Shop, startShop, stateOf, uriOf } from './trusted-shop.ts'
 
 interface Way {
@@ -109,8 +111,8 @@ async function closesEveryPath(context: TestContext, way: Way): Promise<void> {
       ([path, isOpen]) => (isOpen ? path : []),
     )
   }
-  await expect.poll(() => ask(c, 'a'), { timeout: 40_000 }).toBe('ok')
-  await expect.poll(() => outcomeOf(c.register('any').get()), { timeout: 40_000 }).toBe('ok')
+  await expect.poll(() => ask(c, 'a')).toBe('ok')
+  await expect.poll(() => outcomeOf(c.register('any').get())).toBe('ok')
   await expect
     .poll(() => paths(20_000), { timeout: 40_000, interval: 2_000 })
     .toEqual(['direct', 'toIt', 'relay', 'votes', 'keys', 'adminPort'])
@@ -135,7 +137,7 @@ async function closesEveryPath(context: TestContext, way: Way): Promise<void> {
   expect(await outcomeOf(shop.start('c', { gossipKeys: [key], dataDirectory: undefined }))).toMatch(
     /_CERT_|_JOIN_REFUSED/,
   )
-  await seeEachOther([a, b])
+  await settled([a, b])
   expect((await a.register('after').get()).value).toBeUndefined()
 }
 
@@ -171,7 +173,7 @@ describe.concurrent('an excluded node', () => {
       })
 
       await c.reloadCertificates(await shop.freshIdentity('c'))
-      await seeEachOther([a, b, c])
+      await settled([a, b, c])
       expect([await ask(a, 'c'), await ask(c, 'b')]).toEqual(['ok', 'ok'])
     },
   )
@@ -183,7 +185,7 @@ describe.concurrent('an excluded node', () => {
       connectAheadMax: 0,
     }))
     const { a, b, c } = shop
-    await context.expect.poll(() => ask(c, 'a'), { timeout: 40_000 }).toBe('ok')
+    await context.expect.poll(() => ask(c, 'a')).toBe('ok')
     await bySerial.withdraw(b, shop)
     await until(() => stateOf(b, 'c') === 'left' && a.metrics().relays.relayed.length === 0)
     await bySerial.withdraw(a, shop)

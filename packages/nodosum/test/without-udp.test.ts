@@ -1,3 +1,4 @@
+// @module-tag ci
 import { spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'

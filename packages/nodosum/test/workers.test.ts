@@ -1,3 +1,4 @@
+// @module-tag ci
 import { execFile } from 'node:child_process'
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -6,6 +7,7 @@ import { type LogFields, type Logger, silentLogger } from '@nodosum/kernel'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { z } from 'zod'
 import { freePortRange } from '../../../tools/test-support/src/free-ports.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 import {
   anyNode,
@@ -15,15 +17,7 @@ import {
   message,
   type NodeOptions,
 } from '../src/index.ts'
-import {
-  certificateFor,
-  cluster,
-  rejection,
-  scratch,
-  seeEachOther,
-  startNode,
-  until,
-} from './start-nodes.ts'
+import { certificateFor, cluster, rejection, scratch, startNode, until } from './start-nodes.ts'
 
 const mail = contract('mail', { welcome: message({ payload: z.string() }) })
 const durably = { to: anyNode(), guarantee: 'at-least-once' } as const
@@ -61,7 +55,7 @@ describe('workers with one configuration', () => {
     const { directory, port, options, start } = await setUp()
     const more = { admin: { port: port + 1 }, audit: { file: join(directory, 'audit.log') } }
     const [first, second] = [await start(0, more), await start(1, more)]
-    await seeEachOther([first, second])
+    await settled([first, second])
     expect(
       [first, second].map(({ id, address, adminUrl }) => [id, address.port, adminUrl]),
     ).toEqual([
@@ -157,7 +151,7 @@ describe('workers with one configuration', () => {
     })
     await first.close()
     const shared = { ...own, identity: { ...identity, match: 'cluster' } } as const
-    await seeEachOther([await start(0, shared), await start(1, shared)])
+    await settled([await start(0, shared), await start(1, shared)])
   })
 
   it('report the conflicts that they cannot resolve', async () => {

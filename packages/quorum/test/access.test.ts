@@ -1,9 +1,10 @@
 import { type ControlAccess, type ControlCaller, NodosumError } from '@nodosum/kernel'
 import { expect, it, onTestFinished } from 'vitest'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
 import { openQuorum, type QuorumOptions, readMessage } from '../src/index.ts'
 
 const denied = { code: 'ERR_NODOSUM_ACL_DENIED' }
-const patiently = { timeout: 20_000, interval: 10 }
+const patiently = { timeout: patienceMs, interval: 10 }
 
 /** Starts the voters a, b and c, the node ops with all rights, and the node web, which has no rules itself. */
 async function start(options: Partial<QuorumOptions> = {}) {

@@ -1,3 +1,4 @@
+// @module-tag ci
 import type { ControlChannel } from '@nodosum/kernel'
 import { describe, expect, expectTypeOf, it, onTestFinished } from 'vitest'
 import { openQuorum, type Quorum } from '../src/index.ts'

@@ -1,3 +1,4 @@
+// @module-tag ci
 /** The store shares a pool with the application, and the database may stop responding or accepting writes. */
 import type { JobQueues } from '@nodosum/kernel'
 import type pg from 'pg'
@@ -91,11 +92,11 @@ it('resumes on a new primary although old connections and connection attempts ne
   link.silence()
   await expect(outbox.enqueue(job)).rejects.toMatchObject({ class: 'ambiguous' })
   // The application's own queries fill the pool with attempts that hang.
-  await expect.poll(() => pool.idleCount, { timeout: 30_000 }).toBe(0)
+  await expect.poll(() => pool.idleCount).toBe(0)
   for (let n = 0; n < 8; n++) pool.query('SELECT 1').catch(() => undefined)
   await expect(outbox.enqueue(job)).rejects.toMatchObject({ class: 'temporary' })
   link.mode = 'open'
-  await expect.poll(() => outbox.enqueue(job).catch(() => null), { timeout: 30_000 }).not.toBeNull()
+  await expect.poll(() => outbox.enqueue(job).catch(() => null)).not.toBeNull()
   await expect.poll(() => handled.length).toBeGreaterThan(0)
 })
 
@@ -133,7 +134,7 @@ it('reports a read-only database as temporary, also while reads succeed', async 
   await owner.query('ALTER ROLE frozen RESET default_transaction_read_only')
   await expect.poll(rejected).not.toBe('temporary')
   await expect.poll(() => handled.length).toBeGreaterThan(0)
-  await expect.poll(() => outbox.health().status, { timeout: 30_000 }).toBe('ok')
+  await expect.poll(() => outbox.health().status).toBe('ok')
 })
 
 it('retries serialization conflicts without an error', async () => {

@@ -1,3 +1,4 @@
+// @module-tag ci
 /** The periodic tasks that every node runs on a shared store. */
 import { expect, it, onTestFinished } from 'vitest'
 import { canLogIn, onePostgres } from '../../../tools/test-support/src/postgres-server.ts'

@@ -1,3 +1,4 @@
+// @module-tag ci
 /** A heavily used ordering key beside a snapshot that keeps the rows of its finished jobs. */
 import type { StoredMessage } from '@nodosum/kernel'
 import type pg from 'pg'

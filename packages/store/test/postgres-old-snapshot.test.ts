@@ -1,3 +1,4 @@
+// @module-tag ci
 /** Polls and claims beside a snapshot that keeps the rows of finished jobs. */
 import type { MessageToStore } from '@nodosum/kernel'
 import type pg from 'pg'

@@ -1,3 +1,4 @@
+// @module-tag ci
 /** PostgreSQL as people run it. */
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'

@@ -103,7 +103,7 @@ describe('the PostgreSQL store', () => {
     const left = async (): Promise<unknown> =>
       (await pool.query('SELECT id FROM nodosum.handled UNION ALL SELECT key FROM nodosum.keys'))
         .rows
-    await expect.poll(left, { timeout: 20_000 }).toEqual([{ id: 'new' }])
+    await expect.poll(left).toEqual([{ id: 'new' }])
     await store.close()
   })
 

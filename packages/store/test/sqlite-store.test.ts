@@ -1,3 +1,4 @@
+// @module-tag ci
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import {
@@ -14,6 +15,7 @@ import { DatabaseSync } from 'node:sqlite'
 import { promisify } from 'node:util'
 import type { Worker } from 'node:worker_threads'
 import { describe, expect, it, vi } from 'vitest'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
 import { requireNamespaces } from '../../../tools/test-support/src/system-programs.ts'
 import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 import { message } from '../src/conformance/messages.ts'
@@ -63,7 +65,7 @@ describe('the SQLite store', () => {
     for (let kill = 1; kill <= 5; kill += 1) {
       const words = [...packageFlags, program, path, journal, `run ${kill}`]
       const child = spawn(process.execPath, words, { stdio: 'inherit' })
-      await vi.waitUntil(() => confirmed().length > 500 * kill, { timeout: 20_000 })
+      await vi.waitUntil(() => confirmed().length > 500 * kill, { timeout: patienceMs })
       child.kill('SIGKILL')
       await once(child, 'close')
     }

@@ -9,7 +9,8 @@ import {
   silentLogger,
 } from '@nodosum/kernel'
 import { type SimulatedScheduler, simulatedScheduler } from '@nodosum/testkit'
-import { expect, vi } from 'vitest'
+import { expect } from 'vitest'
+import { until } from '../../../tools/test-support/src/patience.ts'
 import {
   type Answer,
   type IncomingLane,
@@ -210,9 +211,7 @@ export function write(session: Session, lane: ReturnType<Session['openLane']>, t
   lane.buffer.set(body, at)
 }
 
-export async function until(condition: () => boolean): Promise<void> {
-  await vi.waitUntil(condition, { timeout: 15_000, interval: 1 })
-}
+export { until }
 
 /** Runs all pending work without advancing time. */
 export async function settle(): Promise<void> {

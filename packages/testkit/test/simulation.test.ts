@@ -194,7 +194,7 @@ describe('a simulation', () => {
     const traces = new Set(Array.from({ length: 100 }, () => traceOf(7)))
     expect([...traces]).toHaveLength(1)
     expect(traces).not.toContain(traceOf(8))
-  }, 60_000)
+  })
 
   it('shrinks to the single fault that triggers a planted bug', () => {
     /** Stops sending for good after one second without a packet. */

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { type NodosumError, parseNodeId } from '@nodosum/kernel'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { Overlay } from '../src/core/overlay.ts'

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { conformanceTestsFor } from '@nodosum/transport/conformance'
 import { afterAll, describe, expect, it } from 'vitest'
 import { makeCertificates } from '../../transport/test/certificates.ts'

@@ -16,6 +16,7 @@ import type {
   VerifyPeer,
 } from '@nodosum/transport'
 import { afterAll, afterEach } from 'vitest'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
 import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 import { type Certificates, makeCertificates } from '../../transport/test/certificates.ts'
 import { createH2Transport } from '../src/create-h2-transport.ts'
@@ -111,7 +112,7 @@ export async function pair(
 export async function until(
   what: string,
   isTrue: () => boolean,
-  timeoutMs = 15_000,
+  timeoutMs: number = patienceMs,
 ): Promise<void> {
   const deadline = performance.now() + timeoutMs
   while (!isTrue()) {

@@ -12,6 +12,7 @@ import {
   type VerifyPeer,
 } from '@nodosum/transport'
 import { createQuicTransport } from '@nodosum/transport-quic'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
 import type { QuicOptions } from '../src/options.ts'
 import type { SealedHandshakes } from '../src/ports.ts'
 import { testSeal } from './sealed.ts'
@@ -104,7 +105,7 @@ export async function connectPair(first: TestNodeOptions, second: TestNodeOption
 export async function until(
   what: string,
   isTrue: () => boolean,
-  timeoutMs = 10_000,
+  timeoutMs: number = patienceMs,
 ): Promise<void> {
   const deadline = performance.now() + timeoutMs
   while (!isTrue()) {

@@ -10,8 +10,8 @@ import { SourceTree } from './source-tree.ts'
 import { run } from './stage.ts'
 
 const root = join(import.meta.dirname, '../../..')
-/** It only ends a program that hangs. A check that runs beside tests may wait long for a core. */
-const timeoutMs = 3_600_000
+/** It only ends a program that hangs. */
+const timeoutMs = 900_000
 
 const flag = { type: 'boolean', default: false } as const
 const { quick, rest, verbose } = parseArgs({

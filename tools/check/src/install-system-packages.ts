@@ -1,5 +1,6 @@
 import { isInstalled, missingPackages } from '../../test-support/src/system-programs.ts'
 import { run } from './stage.ts'
+import type { Tier } from './test-files.ts'
 
 /** Without a network, apt-get fails well before this timeout. */
 const timeoutMs = 300_000
@@ -9,8 +10,8 @@ const networkOptions = ['-o', 'Acquire::Retries=1', '-o', 'Acquire::http::Timeou
  * Installs the Debian packages that tests need, if running as root with apt-get. Otherwise, or if that fails,
  * the tests that need them are skipped with a reason.
  */
-export async function installSystemPackages(withPeers: boolean): Promise<void> {
-  const packages = missingPackages(withPeers)
+export async function installSystemPackages(tier: Tier): Promise<void> {
+  const packages = missingPackages(tier)
   const mayInstall = process.getuid?.() === 0 && isInstalled('apt-get')
   if (packages.length === 0 || !mayInstall) return
   process.stdout.write(`Installing for the tests: ${packages.join(' ')}\n`)

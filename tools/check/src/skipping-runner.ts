@@ -3,7 +3,7 @@ import { it, type RunnerTestCase, TestRunner } from 'vitest'
 
 declare module 'vitest' {
   interface TaskMeta {
-    /** Why the test was skipped. Vitest's JSON report has no other field for it. */
+    /** Why the test was skipped. */
     skipped?: string
   }
 }

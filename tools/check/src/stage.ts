@@ -4,14 +4,24 @@ import { spawn } from 'cross-spawn'
 
 const programs = join(import.meta.dirname, '../../../node_modules/.bin')
 
-export interface Counts {
+/** Whether stages stream their output, instead of printing it only when they fail. */
+export const isVerbose: boolean = process.env.TEST_VERBOSE === '1'
+
+/** Ends a hung stage before the CI job times out. */
+export const stageTimeoutMs = 3_600_000
+
+export interface Outcome {
   readonly passed: number
   readonly failed: number
+  /** Failures and remarks for the final summary. */
+  readonly notes?: readonly string[]
 }
 
-export interface StageResult extends Counts {
+export interface Stage {
   readonly name: string
-  readonly seconds: number
+  readonly work: () => Promise<Outcome>
+  /** Whether its failure ends the run. */
+  readonly isGate?: boolean
 }
 
 /** Runs a system or workspace program, streams its output, and resolves to its exit code and output. */
@@ -50,28 +60,40 @@ export function run(
   })
 }
 
-/** Runs one stage and prints its start and result. Never throws. */
-export async function stage(name: string, work: () => Promise<Counts>): Promise<StageResult> {
-  process.stdout.write(`\n=== ${name}\n`)
-  const startedMs = performance.now()
-  let counts: Counts = { passed: 0, failed: 1 }
-  try {
-    counts = await work()
-  } catch (error) {
-    process.stdout.write(`${error instanceof Error ? (error.stack ?? error.message) : error}\n`)
+/** Runs the stages in order, and prints a summary that ends with `N passed, N failed`. Resolves to whether all passed. */
+export async function runStages(
+  stages: readonly Stage[],
+  print: (line: string) => void,
+): Promise<boolean> {
+  const summary: string[] = []
+  const total = { passed: 0, failed: 0 }
+  for (const { name, work, isGate } of stages) {
+    const startedMs = performance.now()
+    const { passed, failed, notes = [] } = await work().catch(crashed)
+    const seconds = ((performance.now() - startedMs) / 1_000).toFixed(0)
+    print(`${failed === 0 ? 'ok    ' : 'FAILED'} ${name} (${seconds} s)`)
+    total.passed += passed
+    total.failed += failed
+    // Repeated at the end, because a log viewer may show only the last lines.
+    if (failed > 0) summary.push(`FAILED ${name}${isGate ? ', so no later stage ran' : ''}`)
+    summary.push(...notes)
+    if (failed > 0 && isGate) break
   }
-  const seconds = (performance.now() - startedMs) / 1_000
-  const status = counts.failed === 0 ? 'ok' : 'FAILED'
-  process.stdout.write(`=== ${name}: ${status} in ${seconds.toFixed(1)} s\n`)
-  return { name, ...counts, seconds }
+  for (const line of ['', ...summary, `${total.passed} passed, ${total.failed} failed`]) print(line)
+  return total.failed === 0
+}
+
+function crashed(error: Error): Outcome {
+  return { passed: 0, failed: 1, notes: [error.stack ?? String(error)] }
 }
 
 /** Counts a program as one pass or one failure, by its exit code. */
-export async function program(
-  command: string,
-  args: readonly string[],
-  options: { env?: Readonly<Record<string, string>>; timeoutMs?: number } = {},
-): Promise<Counts> {
-  const { code } = await run(command, args, options)
-  return code === 0 ? { passed: 1, failed: 0 } : { passed: 0, failed: 1 }
+export async function program(command: string, ...args: readonly string[]): Promise<Outcome> {
+  const { code, output } = await run(command, args, {
+    quiet: !isVerbose,
+    timeoutMs: stageTimeoutMs,
+  })
+  if (code === 0) return { passed: 1, failed: 0 }
+  if (!isVerbose) process.stdout.write(`${output.trimEnd()}\n`)
+  return { passed: 0, failed: 1 }
 }

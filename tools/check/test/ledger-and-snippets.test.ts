@@ -1,3 +1,4 @@
+// @module-tag ci
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -12,7 +13,7 @@ import {
   uncompiledBlocks,
 } from '../src/snippets.ts'
 import { threatProblems } from '../src/threats.ts'
-import { countTests, failures, passedFiles } from '../src/vitest-report.ts'
+import { passedFiles } from '../src/vitest-report.ts'
 import { fixtureTree } from './fixture-tree.ts'
 
 const root = join(import.meta.dirname, '../../..')
@@ -171,44 +172,13 @@ describe('snippets in pages', () => {
   })
 })
 
-describe('test run counts', () => {
+describe('test reports', () => {
   const report = (content: object): string => {
     const folder = mkdtempSync(join(tmpdir(), 'nodosum-report-'))
     onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
     writeFileSync(join(folder, 'report.json'), JSON.stringify(content))
     return join(folder, 'report.json')
   }
-  const counts = { numPassedTests: 3, numFailedTests: 0, numPendingTests: 1, numTodoTests: 0 }
-
-  it('count a skip as a failure when skipping is forbidden', () => {
-    const file = report({ ...counts, testResults: [] })
-    expect(countTests(file, false)).toEqual({ passed: 3, failed: 0 })
-    expect(countTests(file, true)).toEqual({ passed: 3, failed: 1 })
-  })
-
-  it('count a file that fails to load as a failure', () => {
-    const broken = {
-      name: '/r/a.test.ts',
-      status: 'failed',
-      message: 'no such module',
-      assertionResults: [],
-    }
-    expect(countTests(report({ ...counts, testResults: [broken] }), false).failed).toBe(1)
-  })
-
-  it('list failed tests and files that fail to load', () => {
-    const stack = 'no\nat until (/r/wait.ts:3:1)\nat /r/a.test.ts:12:5'
-    const failed = { title: 'b', fullName: 'a b', status: 'failed', failureMessages: [stack] }
-    const testResults = [
-      { name: '/r/a.test.ts', status: 'failed', message: '', assertionResults: [failed] },
-      { name: '/r/b.test.ts', status: 'failed', message: 'no module\nat y', assertionResults: [] },
-      { name: '/r/c.test.ts', status: 'passed', message: '', assertionResults: [] },
-    ]
-    expect(failures(report({ ...counts, testResults }), '/r')).toEqual([
-      'a.test.ts:12 > a b: no',
-      'b.test.ts: no module',
-    ])
-  })
 
   it('list as passed only the files in which every test ran and passed', () => {
     const result = (name: string, status: string, ...tests: string[]): object => ({
@@ -222,6 +192,6 @@ describe('test run counts', () => {
       result('empty', 'passed'),
       result('failed-hook', 'failed', 'passed'),
     ]
-    expect(passedFiles(report({ ...counts, testResults }), '/r')).toEqual(['good.test.ts'])
+    expect(passedFiles(report({ testResults }), '/r')).toEqual(['good.test.ts'])
   })
 })

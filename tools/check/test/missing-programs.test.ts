@@ -17,7 +17,7 @@ function testWithoutSystemPrograms(noSkip: string): { status: number | null; end
     env: { HOME: tmpdir(), PATH: join(root, 'node_modules/.bin'), NODOSUM_NO_SKIP: noSkip },
   })
   const lines = stdout.trimEnd().split('\n')
-  return { status, end: lines.slice(lines.lastIndexOf('') + 2) }
+  return { status, end: lines.slice(lines.lastIndexOf('') + 1) }
 }
 
 describe('npm test where dnsmasq and openssl are missing', () => {

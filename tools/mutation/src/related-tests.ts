@@ -10,7 +10,6 @@ export function relatedTests(root: string, source: string): string[] {
   const [, name, ...path] = source.split('/')
   const words = wordsOf(source)
   return globSync(`packages/{${name},nodosum}/test/**/*.test.ts`, { cwd: root })
-    .filter((file) => !file.endsWith('.slow.test.ts'))
     .map((file) => {
       const text = readFileSync(join(root, file), 'utf8').toLowerCase()
       const isOwn = file.startsWith(`packages/${name}/`)
@@ -18,7 +17,11 @@ export function relatedTests(root: string, source: string): string[] {
       const inText = words.filter((word) => text.includes(word)).length
       const importsSource = text.includes(`/${path.join('/')}'`)
       const score = 100 * Number(isOwn) + 10 * Number(importsSource) + 2 * inName + inText
-      return { file, score, isRelated: isOwn || inName > 0 }
+      return {
+        file,
+        score,
+        isRelated: (isOwn || inName > 0) && !text.includes('@module-tag release'),
+      }
     })
     .filter(({ isRelated }) => isRelated)
     .sort((a, b) => b.score - a.score || a.file.localeCompare(b.file))

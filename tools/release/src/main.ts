@@ -68,7 +68,6 @@ const pages = pagesOf(new SourceTree(root))
 const cases = [
   // These cases include a build and take longest, so they start first.
   ...allInOneCases(copy.folder, newPlainProject, oldNode('20.20.2'), isBuilt),
-  // In CI the first minutes get only idle cores, so these follow: they start nodes late, or none.
   nextCase(root, newToolProject),
   ...manifestCases(packages, registry),
   ...toolCases(pages, newToolProject),

@@ -33,7 +33,7 @@ const packageOf = {
   unshare: 'util-linux',
 } as const
 
-/** Servers of other products, for benchmarks and guides. They are installed in CI only. */
+/** Servers of other products, for benchmarks and guides. Only the release tier installs them. */
 const packageOfPeer: Readonly<Record<string, string>> = {
   etcd: 'etcd-server',
   'nats-server': 'nats-server',
@@ -41,6 +41,9 @@ const packageOfPeer: Readonly<Record<string, string>> = {
 }
 
 export type SystemProgram = keyof typeof packageOf
+
+/** What the fast tier may use: a clone implies Git, and Debian's PostgreSQL depends on OpenSSL. */
+const fastPrograms: readonly SystemProgram[] = ['pg_ctlcluster', 'git', 'openssl']
 
 type SystemAbility =
   | 'signals'
@@ -83,6 +86,11 @@ export class MissingFromSystem extends Error {
 
 /** @throws {MissingFromSystem} naming the missing programs and how to install them */
 export function requirePrograms(...names: readonly SystemProgram[]): void {
+  const extra = names.find((name) => !fastPrograms.includes(name))
+  // Otherwise the test would pass here, and be skipped on a fresh machine.
+  if (extra !== undefined && process.env.TEST_SUITE === 'fast') {
+    throw new Error(`npm test does not install ${extra}: give this file the module tag "ci"`)
+  }
   const missing = names.filter((name) => !isInstalled(name))
   if (missing.length === 0) return
   const packages = new Set(missing.map((name) => packageOf[name]))
@@ -131,9 +139,12 @@ export function requireTracing(): void {
   )
 }
 
-/** Debian packages of the programs that are missing here. */
-export function missingPackages(withPeers: boolean): string[] {
-  const all = Object.entries({ ...packageOf, ...(withPeers ? packageOfPeer : {}) })
+/** Debian packages of the programs that a tier needs and that are missing here. */
+export function missingPackages(tier: 'fast' | 'ci' | 'release'): string[] {
+  const fast = { pg_ctlcluster: packageOf.pg_ctlcluster }
+  const all = Object.entries(
+    { fast, ci: packageOf, release: { ...packageOf, ...packageOfPeer } }[tier],
+  )
   return [...new Set(all.filter(([name]) => !isInstalled(name)).map(([, name]) => name))]
 }
 

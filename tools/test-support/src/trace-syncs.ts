@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { requireTracing } from './system-programs.ts'
+import { packageFlags } from './test-mode.ts'
 
 /** The state of a marker in the file at the moment the program confirmed it. */
 export type Durability = 'synced' | 'written, not synced' | 'not written'
@@ -44,7 +45,7 @@ export async function traceSyncs(
       `--inject=${syncCalls}:delay_enter=${syncDelayMs}ms`,
       `--string-limit=${tracedBytesMax}`,
       `--output=${output}`,
-      ...[process.execPath, '-C', 'nodosum-source', ...programAndArguments],
+      ...[process.execPath, ...packageFlags, ...programAndArguments],
     ])
     const realFile = join(await realpath(dirname(file)), basename(file))
     return readTrace(await readFile(output, 'utf8'), realFile)

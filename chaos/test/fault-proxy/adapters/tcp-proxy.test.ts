@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { connect, createServer, type Socket } from 'node:net'
 import { seededRandom } from '@nodosum/kernel'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { patienceMs, until } from '../../../../tools/test-support/src/patience.ts'
 import {
   type FaultChange,
   startTcpProxy,
@@ -12,7 +13,6 @@ import {
 } from '../../../src/fault-proxy/index.ts'
 
 const loopback = '127.0.0.1'
-const until = (holds: () => boolean): Promise<unknown> => vi.waitUntil(holds, { timeout: 10_000 })
 
 interface World {
   readonly proxy: TcpProxy
@@ -224,7 +224,7 @@ describe('the TCP proxy on real sockets', () => {
         before = read()
         return isStill
       },
-      { interval: 100, timeout: 10_000 },
+      { interval: 100, timeout: patienceMs },
     )
     expect(read()).toBeLessThanOrEqual(limits.laneBytesMax + 65_536)
     expect(proxy.counters.forward.deliveredBytes).toBe(0)
@@ -248,7 +248,7 @@ describe('the TCP proxy on real sockets', () => {
         before = proxy.counters.forward.receivedBytes
         return isStill
       },
-      { interval: 100, timeout: 10_000 },
+      { interval: 100, timeout: patienceMs },
     )
     expect(before).toBeLessThan(large.length)
     const got = everything(server)

@@ -1,6 +1,7 @@
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram'
 import { once } from 'node:events'
-import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { until } from '../../../../tools/test-support/src/patience.ts'
 import {
   type FaultChange,
   startUdpProxy,
@@ -9,7 +10,6 @@ import {
 } from '../../../src/fault-proxy/index.ts'
 
 const loopback = '127.0.0.1'
-const until = (holds: () => boolean): Promise<unknown> => vi.waitUntil(holds, { timeout: 10_000 })
 
 async function bound(host = loopback): Promise<Socket> {
   const socket = createSocket(host === loopback ? 'udp4' : 'udp6')

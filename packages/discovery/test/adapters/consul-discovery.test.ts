@@ -6,6 +6,7 @@ import type { AddressInfo } from 'node:net'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { patienceMs } from '../../../../tools/test-support/src/patience.ts'
 import { requirePrograms } from '../../../../tools/test-support/src/system-programs.ts'
 import {
   type ConsulDiscoveryOptions,
@@ -91,7 +92,7 @@ describe('consulDiscovery', () => {
     consul.register({ address: '10.0.0.1', port: 1 })
     const shop = discovery({ url: consul.url })
     expect(hostsOf(await shop.find(noSignal))).toEqual(['10.0.0.1 1'])
-    await vi.waitUntil(() => consul.waiting === 1, 20_000)
+    await vi.waitUntil(() => consul.waiting === 1, patienceMs)
     for (let count = 0; count < 5; count++) await shop.find(noSignal)
     expect(consul.asked.length).toBe(2)
     expect(consul.asked[1]?.searchParams.get('index')).toBe('2')
@@ -99,7 +100,7 @@ describe('consulDiscovery', () => {
     consul.register({ address: '10.0.0.2', port: 2 })
     await expect.poll(async () => hostsOf(await shop.find(noSignal))).toEqual(['10.0.0.2 2'])
     // A blocking query that times out reports no change, so the next one uses the same index.
-    await vi.waitUntil(() => consul.waiting === 1, 20_000)
+    await vi.waitUntil(() => consul.waiting === 1, patienceMs)
     consul.release()
     await expect
       .poll(async () => {
@@ -116,7 +117,7 @@ describe('consulDiscovery', () => {
     consul.register({ address: '10.0.0.1', port: 1 })
     const shop = discovery({ url: consul.url })
     await shop.find(noSignal)
-    await vi.waitUntil(() => consul.waiting === 1, 20_000)
+    await vi.waitUntil(() => consul.waiting === 1, patienceMs)
     consul.index = 5
     consul.release()
     const indexes = (): (string | null)[] =>
@@ -134,7 +135,7 @@ describe('consulDiscovery', () => {
     consul.register({ address: '10.0.0.1', port: 1 })
     const shop = discovery({ url: consul.url })
     await shop.find(noSignal)
-    await vi.waitUntil(() => consul.waiting === 1, 20_000)
+    await vi.waitUntil(() => consul.waiting === 1, patienceMs)
     consul.answer = (_, response) => void response.writeHead(500).end('No cluster leader')
     consul.register({ address: '10.0.0.2', port: 2 })
     consul.release()
@@ -251,9 +252,9 @@ describe('consulDiscovery', () => {
     const consul = await startConsul()
     const stop = new AbortController()
     await consulDiscovery({ ...base, url: consul.url }).find(stop.signal)
-    await vi.waitUntil(() => consul.waiting === 1, 20_000)
+    await vi.waitUntil(() => consul.waiting === 1, patienceMs)
     stop.abort()
-    await vi.waitUntil(() => consul.waiting === 0, 20_000)
+    await vi.waitUntil(() => consul.waiting === 0, patienceMs)
   })
 })
 

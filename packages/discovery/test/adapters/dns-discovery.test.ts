@@ -1,3 +1,4 @@
+// @module-tag ci
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { describe, expect, it, onTestFinished } from 'vitest'

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { execFileSync } from 'node:child_process'
 import { rename, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'

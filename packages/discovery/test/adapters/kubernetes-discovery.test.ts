@@ -1,3 +1,4 @@
+// @module-tag ci
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'

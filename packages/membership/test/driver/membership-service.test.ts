@@ -11,6 +11,7 @@ import {
 import { systemScheduler } from '@nodosum/kernel/node'
 import { settle, simulatedScheduler } from '@nodosum/testkit'
 import { afterEach, describe, expect, it, vi } from 'vitest'
+import { patienceMs } from '../../../../tools/test-support/src/patience.ts'
 import type { MembershipSnapshot } from '../../src/core/effects.ts'
 import { MembershipService } from '../../src/driver/membership-service.ts'
 import type { MembershipServiceOptions } from '../../src/driver/service-options.ts'
@@ -67,7 +68,7 @@ function service(id: string, more: Partial<MembershipServiceOptions> = {}): Memb
 }
 
 const joining = { timeoutMs: 20_000, signal: undefined }
-const waiting = { timeout: 20_000, interval: 20 }
+const waiting = { timeout: patienceMs, interval: 20 }
 
 describe('MembershipService', () => {
   it('propagates views, events, tags and round-trip estimates between nodes', async () => {

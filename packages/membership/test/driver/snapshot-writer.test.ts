@@ -1,6 +1,7 @@
 import { type LogFields, type Logger, NodosumError, Supervisor } from '@nodosum/kernel'
 import { type SimulatedScheduler, simulatedScheduler } from '@nodosum/testkit'
 import { describe, expect, it, vi } from 'vitest'
+import { patienceMs } from '../../../../tools/test-support/src/patience.ts'
 import type { MembershipSnapshot } from '../../src/core/effects.ts'
 import { SnapshotWriter } from '../../src/driver/snapshot-writer.ts'
 
@@ -69,7 +70,7 @@ describe('snapshots on a full disk', () => {
     at.problem = null
     expect(at.written).toEqual([])
     at.scheduler.runFor(30_000)
-    await vi.waitFor(() => expect(at.written).toEqual([2]), 20_000)
+    await vi.waitFor(() => expect(at.written).toEqual([2]), patienceMs)
     expect(at.writer.problem).toBe(null)
     expect(at.lines.at(-1)).toBe('info snapshot.saved')
     at.scheduler.runFor(120_000)

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { type BootId, bootIdFromBytes, isNodeId, type NodeId } from '@nodosum/kernel'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'

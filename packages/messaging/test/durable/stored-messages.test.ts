@@ -1,9 +1,11 @@
+// @module-tag ci
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { MessageStore } from '@nodosum/kernel'
 import { memoryStore } from '@nodosum/testkit'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { patienceMs } from '../../../../tools/test-support/src/patience.ts'
 import { openSqliteStore } from '../../../store/src/index.ts'
 import type { MessageContext, MessagingOptions, SendOptions } from '../../src/index.ts'
 import { failure, gate, settle, TestCluster, type TestNode } from '../cluster.ts'
@@ -48,7 +50,7 @@ async function eventually(cluster: TestCluster, isTrue: () => boolean): Promise<
       await settle()
       return isTrue()
     },
-    { timeout: 15_000, interval: 1 },
+    { timeout: patienceMs, interval: 1 },
   )
 }
 

@@ -5,9 +5,10 @@
 import { setTimeout as work } from 'node:timers/promises'
 import { expect, it } from 'vitest'
 import { z } from 'zod'
+import { settled } from '../../../../tools/test-support/src/settled.ts'
 import { contract, ownerOf, request } from '../../src/index.ts'
 import { createTestCluster } from '../../src/testing/index.ts'
-import { scratch, seeEachOther, startNode } from '../start-nodes.ts'
+import { scratch, startNode } from '../start-nodes.ts'
 
 it("one caller's requests start in the order of the calls, across methods", async () => {
   const step = () => request({ input: z.number(), output: z.null() })
@@ -24,7 +25,7 @@ it("one caller's requests start in the order of the calls, across methods", asyn
     applications: [basket.implement({ add: handle, pay: handle })],
   })
   const caller = await startNode({ ...common, nodeId: 'caller' })
-  await seeEachOther([server, caller])
+  await settled([server, caller])
   const positions = Array.from({ length: 101 }, (_, position) => position)
   const options = { to: 'server', timeoutMs: 60_000 }
   await caller.request(basket.pay, -1, options)

@@ -1,3 +1,4 @@
+// @module-tag ci
 /**
  * Compatibility tests for the public API of nodosum. Documented behaviour must keep working: only add lines
  * here, never change or remove one.

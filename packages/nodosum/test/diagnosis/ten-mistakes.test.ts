@@ -1,3 +1,4 @@
+// @module-tag ci
 /** Ten misconfigurations, each diagnosed against a real cluster. */
 import { execFile } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -9,6 +10,7 @@ import { silentLogger } from '@nodosum/kernel'
 import { checkTcpPort } from '@nodosum/membership'
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { freePorts } from '../../../../tools/test-support/src/free-ports.ts'
+import { patienceMs } from '../../../../tools/test-support/src/patience.ts'
 import {
   requireAbilities,
   requireNamespaces,
@@ -152,7 +154,7 @@ test('a founder that has not started', async () => {
   ).catch((error: unknown) => error)
   const isOpen = async () =>
     (await checkTcpPort({ host: '127.0.0.1', port }, stop.signal)) === 'open'
-  await vi.waitUntil(isOpen, { timeout: 20_000 })
+  await vi.waitUntil(isOpen, { timeout: patienceMs })
   const discovery = { seeds: [`127.0.0.1:${port}`, `127.0.0.1:${silent}`] }
   expect(await conclusion({ join, discovery })).toMatchObject({
     cause: 'missing founders',

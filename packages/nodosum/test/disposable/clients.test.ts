@@ -1,10 +1,13 @@
+// @module-tag ci
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { hostname } from 'node:os'
 import pg from 'pg'
-import { expect, it, onTestFinished, vi } from 'vitest'
+import { expect, it, onTestFinished } from 'vitest'
 import { z } from 'zod'
+import { patienceMs } from '../../../../tools/test-support/src/patience.ts'
 import { onePostgres } from '../../../../tools/test-support/src/postgres-server.ts'
+import { settled } from '../../../../tools/test-support/src/settled.ts'
 import { postgresStore } from '../../../store/src/index.ts'
 import {
   contract,
@@ -16,11 +19,10 @@ import {
   topic,
 } from '../../src/index.ts'
 import { startMember } from '../member-process.ts'
-import { aliveOf, scratch, seeEachOther, startNode } from '../start-nodes.ts'
+import { aliveOf, scratch, startNode } from '../start-nodes.ts'
 
-vi.setConfig({ testTimeout: 90_000 })
 const server = onePostgres()
-const eventually = { timeout: 30_000 }
+const eventually = { timeout: patienceMs }
 const shop = contract('shop', {
   who: request({ input: z.null(), output: z.string() }),
   tell: message({ payload: z.number() }),
@@ -54,7 +56,7 @@ it('a client with the options of a server calls members, and is none itself', as
   const { start, handled, owner } = await setUp()
   const dataDirectory = scratch()
   const [a, b] = [await start('a', { dataDirectory }), await start('b')]
-  await seeEachOther([a, b])
+  await settled([a, b])
   const client = await start('a', { client: true, dataDirectory, listen: a.address })
   await expect.poll(() => client.application('shop').nodes(), eventually).toEqual(['a', 'b'])
   for (const to of ['1', '2', '3', '4', '5', '6'].map((key) => ownerOf(key)))

@@ -1,12 +1,12 @@
+// @module-tag ci
 import { memoryStore } from '@nodosum/testkit'
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
 import { contract, type Node, ownerOf, request } from '../../src/index.ts'
 import { keyedState } from '../../src/state/index.ts'
 import { chat, range, room } from '../topics/chat.ts'
 import { Fleet, problemsOf } from './fleet.ts'
 
-vi.setConfig({ testTimeout: 120_000 })
 const split = 'The cluster is split'
 const seen = (by: Node, { id }: Node) => by.members().find(({ nodeId }) => nodeId === id)
 

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { expect, it } from 'vitest'
 import { onePostgres } from '../../../../tools/test-support/src/postgres-server.ts'
 import { movePostgresJobs, postgresStore } from '../../../store/src/index.ts'

@@ -1,12 +1,10 @@
 import type { LetterCount, LetterPage } from '@nodosum/admin'
-import { expect, it, vi } from 'vitest'
+import { expect, it } from 'vitest'
 import { onePostgres } from '../../../../tools/test-support/src/postgres-server.ts'
 import { createPostgresTables, postgresStore } from '../../../store/src/index.ts'
 import { adminHandler, PermanentError, type StoreSource } from '../../src/index.ts'
 import type { TestCluster } from '../../src/testing/index.ts'
 import { jobCluster, numbered } from './job-cluster.ts'
-
-vi.setConfig({ testTimeout: 120_000 })
 
 const postgres = onePostgres()
 const tokens = { read: 'r'.repeat(32), operate: 'o'.repeat(32) }
@@ -52,7 +50,7 @@ async function twoDatabases() {
     ...(await send(numbered('invoice', 3), {}, 'billing-1')),
   ].sort()
   const { jobs } = cluster.node('worker-1')
-  await expect.poll(() => jobs.count(), { timeout: 60_000 }).toMatchObject([{ dead: 5 }])
+  await expect.poll(() => jobs.count()).toMatchObject([{ dead: 5 }])
   const api = await adminOf(cluster, ...nodes)
   const list = async (limit = 100) => {
     const pages = [await api<LetterPage>(`dead-letters?limit=${limit}`)]

@@ -1,3 +1,4 @@
+// @module-tag ci
 /** Jobs that a deploy has left without a method, or with an invalid payload. */
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { z } from 'zod'

@@ -1,8 +1,10 @@
+// @module-tag ci
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { get } from 'node:http'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
+import { settled } from '../../../../tools/test-support/src/settled.ts'
 import {
   adminHandler,
   enableAdmin,
@@ -12,13 +14,7 @@ import {
   type Node,
   nextAdmin,
 } from '../../src/index.ts'
-import {
-  certificateFor,
-  scratch,
-  seeEachOther,
-  startDevelopment,
-  startNode,
-} from '../start-nodes.ts'
+import { certificateFor, scratch, startDevelopment, startNode } from '../start-nodes.ts'
 import { prefix, webApps } from './web-apps.ts'
 
 const authorize = () => ({ user: 'ada', scopes: ['operate'] as const })
@@ -72,15 +68,13 @@ it('operates a worker without admin options, and both audit logs name the user',
       audit: { file: file(nodeId) },
     })
   const [web, worker] = [await start('web'), await start('worker')]
-  await seeEachOther([web, worker])
+  await settled([web, worker])
   const { POST } = nextAdmin(() => web, { authorize })
   const params = Promise.resolve({ tenant: 'x', path: 'api/v1/members/worker/drain'.split('/') })
   const drain = new Request('http://shop.test/x/ops/api/v1/members/worker/drain', {
     method: 'POST',
   })
-  await expect
-    .poll(async () => (await POST(drain, { params })).status, { timeout: 20_000 })
-    .toBe(202)
+  await expect.poll(async () => (await POST(drain, { params })).status).toBe(202)
   expect(readFileSync(file('web'), 'utf8')).toContain(
     '"user":"ada","what":"POST /api/v1/members/worker/drain"',
   )
@@ -99,13 +93,13 @@ it('cannot operate a worker with its own certificate until the worker allows it'
   const web = await startNode({ ...(await optionsOf('web')), join: { alone: true } })
   const seeds = [`127.0.0.1:${web.address.port}`]
   const worker = await startNode({ ...(await optionsOf('worker')), discovery: { seeds } })
-  await seeEachOther([web, worker])
+  await settled([web, worker])
   const handler = adminHandler(web, { authorize })
   const drain = () =>
     handler(new Request('http://shop.test/api/v1/members/worker/drain', { method: 'POST' }))
   expect(await (await drain()).json()).toMatchObject({ code: 'ERR_NODOSUM_NO_HANDLER' })
   enableAdmin(worker)
-  await expect.poll(async () => (await drain()).status, { timeout: 20_000 }).toBe(202)
+  await expect.poll(async () => (await drain()).status).toBe(202)
 })
 
 it("sends HSTS, except behind the application's login", async () => {

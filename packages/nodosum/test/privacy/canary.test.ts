@@ -1,4 +1,5 @@
-/** postgres-clients.slow.test.ts repeats the part on jobs and database faults with every client library. */
+// @module-tag ci
+/** postgres-clients.test.ts repeats the part on jobs and database faults with every client library. */
 import {
   InMemorySpanExporter,
   NodeTracerProvider,
@@ -6,9 +7,10 @@ import {
 } from '@opentelemetry/sdk-trace-node'
 import { expect, it } from 'vitest'
 import { onePostgres } from '../../../../tools/test-support/src/postgres-server.ts'
+import { settled } from '../../../../tools/test-support/src/settled.ts'
 import { createPostgresTables, postgresStore } from '../../../store/src/index.ts'
 import { createJobClient, type JobClient, type Node, type NodeOptions } from '../../src/index.ts'
-import { cluster, scratch, seeEachOther } from '../start-nodes.ts'
+import { cluster, scratch } from '../start-nodes.ts'
 import { failDatabase } from './database-faults.ts'
 import { leaksOf } from './exceptions.ts'
 import { Outputs } from './outputs.ts'
@@ -35,7 +37,7 @@ async function failEveryFeature(
   const a = await startShop(outputs, { ...options(), nodeId: 'a', join: { alone: true } })
   const discovery = { seeds: [`127.0.0.1:${a.address.port}`] }
   const b = await startShop(outputs, { ...options(), nodeId: 'b', discovery })
-  await seeEachOther([a, b])
+  await settled([a, b])
   for (const node of [a, b]) await failCalls(node)
   await failTopic(a, b)
   const ids = await failJobs(a, client)
@@ -73,7 +75,7 @@ it('no output has application data after every feature has failed on SQLite', as
   await fillStore(a, outputs)
   await outputs.readRoutes(a, ids)
   await expectNoLeaks(outputs, [a, b])
-}, 180_000)
+})
 
 it('no output has application data after every feature has failed on PostgreSQL', async () => {
   const [outputs, server] = [new Outputs(), await postgres()]
@@ -88,4 +90,4 @@ it('no output has application data after every feature has failed on PostgreSQL'
   await outputs.readRoutes(b, ids)
   expect(outputs.textOf('errors of callers')).toMatch(/connect (ENOENT|ECONNREFUSED)/)
   await expectNoLeaks(outputs, [a, b])
-}, 180_000)
+})

@@ -2,6 +2,7 @@
 import { Readable } from 'node:stream'
 import { expect, vi } from 'vitest'
 import { z } from 'zod'
+import { patienceMs } from '../../../../tools/test-support/src/patience.ts'
 import {
   contract,
   generateSecret,
@@ -37,7 +38,7 @@ const shop = contract('shop', {
 
 const payload = canary('payload')
 const headers = { authorization: canary('header') }
-const patience = { timeout: 60_000, interval: 50 }
+const patience = { timeout: patienceMs, interval: 50 }
 const inAnHour = new Date(Date.now() + 3_600_000)
 const secret = generateSecret()
 

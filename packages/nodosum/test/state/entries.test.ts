@@ -1,12 +1,10 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { z } from 'zod'
 import { anyNode, contract, ownerOf, request } from '../../src/index.ts'
 import { keyedState } from '../../src/state/index.ts'
 import type { TestNodeOptions } from '../../src/testing/index.ts'
 import { add, attach, keys, sleep, virtualCluster } from './counters.ts'
-
-vi.setConfig({ testTimeout: 120_000 })
 
 const shop = contract('shop', {
   add: request({ input: z.string(), output: z.number(), errors: { FULL: z.null() } }),

@@ -1,8 +1,7 @@
-import { describe, expect, test, vi } from 'vitest'
+// @module-tag ci
+import { describe, expect, test } from 'vitest'
 import type { TestCluster } from '../../src/testing/index.ts'
 import { keys, sleep, startCounters } from './counters.ts'
-
-vi.setConfig({ testTimeout: 120_000 })
 
 async function stop(cluster: TestCluster, ids: string[], drains = true): Promise<void> {
   const stopping = ids.map(async (id) => {

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { isNodosumError } from '@nodosum/kernel'
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'

@@ -1,11 +1,10 @@
+// @module-tag ci
 import { getEventListeners } from 'node:events'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { z } from 'zod'
 import { contract, type Node, topic } from '../../src/index.ts'
 import type { TestCluster } from '../../src/testing/index.ts'
 import { chat, listen, range, room, say, start } from './chat.ts'
-
-vi.setConfig({ testTimeout: 120_000 })
 
 /** A queue then holds about 720 numbers, or 240 for a stalled subscriber. Callers wait from 120. */
 const layers = { messaging: { memoryBytesMax: 262_144, inFlightMax: 16 } }

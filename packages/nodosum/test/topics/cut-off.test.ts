@@ -1,8 +1,7 @@
-import { expect, test, vi } from 'vitest'
+// @module-tag ci
+import { expect, test } from 'vitest'
 import type { TestCluster } from '../../src/testing/index.ts'
 import { listen, say, start } from './chat.ts'
-
-vi.setConfig({ testTimeout: 120_000 })
 
 async function replace(cluster: TestCluster, id: string): ReturnType<typeof listen> {
   await cluster.run(cluster.node(id).close())

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -14,4 +15,4 @@ test('topics work after their first use found no free file descriptor', async ()
     join(import.meta.dirname, '../programs/topics-after-shortage.ts'),
   ])
   expect(stdout).toBe('EMFILE published')
-}, 120_000)
+})

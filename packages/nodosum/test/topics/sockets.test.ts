@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
+import { settled } from '../../../../tools/test-support/src/settled.ts'
 import { contract, type Node, topic } from '../../src/index.ts'
-import { scratch, seeEachOther, startNode, until } from '../start-nodes.ts'
+import { scratch, startNode, until } from '../start-nodes.ts'
 
 const { counted } = contract('counter', { counted: topic({ key: ['name'] }) })
 
@@ -23,7 +24,7 @@ test('calls keep their order and arguments while the code loads, and messages cr
       }),
     ),
   )
-  await seeEachOther(nodes)
+  await settled(nodes)
   const [first] = nodes as [Node]
   const own: string[] = []
   const subscribing = first.subscribe(counted, {}, (payload, { key }) =>
@@ -45,4 +46,4 @@ test('calls keep their order and arguments while the code loads, and messages cr
   for (const node of nodes) await node.publish(counted, { name: 'all' }, null)
   await until(() => pairs.size === 16)
   expect(nodes.some((node) => node.metrics().relays.forwarded > 0)).toBe(true)
-}, 120_000)
+})

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { writeFile } from 'node:fs/promises'
 import { describe, expect, it } from 'vitest'
 import { readAuditLog, verifyAuditLog } from '../../src/audit.ts'

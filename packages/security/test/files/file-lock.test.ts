@@ -1,3 +1,4 @@
+// @module-tag ci
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
@@ -96,7 +97,7 @@ describe('the lock', () => {
     await plant(path)
     const waiting = withFileLock(path, waitMs, async () => 'done')
     const claims = async () => (await readdir(directory)).filter((name) => name.endsWith('.new'))
-    await expect.poll(claims, { timeout: 20_000 }).toHaveLength(1)
+    await expect.poll(claims).toHaveLength(1)
     for (const name of await claims()) await unlink(join(directory, name))
     await unlink(path)
     expect(await waiting).toBe('done')
@@ -179,7 +180,7 @@ describe('the lock of a live process', () => {
     const record = JSON.stringify({ ...dead, ...younger })
     await pipe.writeFile(record)
     await pipe.close()
-    await expect.poll(() => existsSync(`${right}.${dead.token}`), { timeout: 20_000 }).toBe(true)
+    await expect.poll(() => existsSync(`${right}.${dead.token}`)).toBe(true)
     await writeFile(right, record)
     expect((await waiting).message).toContain('held by process')
     expect(work).not.toHaveBeenCalled()

@@ -1,11 +1,11 @@
+// @module-tag ci
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { systemScheduler } from '@nodosum/kernel/node'
 import { expect, it, onTestFinished, vi } from 'vitest'
+import { patienceMs, until } from '../../../../tools/test-support/src/patience.ts'
 import { FileWatch, statFiles } from '../../src/files/file-watch.ts'
 import { temporaryDirectory } from '../temporary-directory.ts'
-
-const until = (condition: () => boolean): Promise<unknown> => vi.waitUntil(condition, 20_000)
 
 async function watching(...files: string[]): Promise<() => number> {
   const watch = new FileWatch(systemScheduler())
@@ -55,5 +55,5 @@ it('reports a change made between an earlier statFiles and the start of watching
   const changed = vi.fn()
   watch.onChange = changed
   await watch.follow(files, since)
-  await vi.waitFor(() => expect(changed).toHaveBeenCalledOnce(), 10_000)
+  await vi.waitFor(() => expect(changed).toHaveBeenCalledOnce(), patienceMs)
 })

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isNodosumError } from '@nodosum/kernel'

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { X509Certificate } from 'node:crypto'
 import { readdir, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'

@@ -7,6 +7,7 @@ import { inspect } from 'node:util'
 import { parseClusterName, silentAudit, silentLogger } from '@nodosum/kernel'
 import { simulatedScheduler } from '@nodosum/testkit'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { patienceMs } from '../../../../tools/test-support/src/patience.ts'
 import { type RevokedOptions, revokedOptions } from '../../src/options/revoked.ts'
 import { Revocations } from '../../src/revocation/revocations.ts'
 import { dayMs, issue, issueRevocationList, nowMs, shopUri } from '../certificates.ts'
@@ -51,7 +52,7 @@ async function open(options: RevokedOptions, dataDirectory?: string) {
           scheduler.runFor(10_000)
           return condition()
         },
-        { timeout: 20_000, interval: 10 },
+        { timeout: patienceMs, interval: 10 },
       ),
   }
 }

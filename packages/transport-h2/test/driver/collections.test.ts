@@ -10,4 +10,4 @@ it('receiving data does not trigger major GCs', async () => {
   const { stdout } = await promisify(execFile)(process.execPath, [...flags, program, '400'])
   // Without pacing there are more than ten.
   expect(Number(stdout)).toBeLessThanOrEqual(3)
-}, 60_000)
+})

@@ -1,3 +1,4 @@
+// @module-tag ci
 import type { ByteStream, Connection } from '@nodosum/transport'
 import { describe, expect, it } from 'vitest'
 import { closers, collect, echo, pair, second, start, until } from '../nodes.ts'

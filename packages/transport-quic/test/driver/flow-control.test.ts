@@ -38,7 +38,7 @@ describe('flow control', () => {
     stream.end()
     // The resets discarded 100 MiB of window credit.
     expect(await echo).toHaveLength(1_000_000)
-  }, 60_000)
+  })
 
   it('survives the loss of every kind of packet, with many short streams', async () => {
     const wrap = losing(0.2)
@@ -56,7 +56,7 @@ describe('flow control', () => {
       while (next < 1_000) await one(next++)
     }
     await Promise.all(Array.from({ length: 100 }, lane))
-  }, 60_000)
+  })
 
   it('delivers the end of a stream after all its bytes, however the window splits them', async () => {
     for (const bytes of [65_535, 65_536, 65_537, 200_001]) {
@@ -121,5 +121,5 @@ describe('unread data', () => {
       }
       await until('it is all there', () => bytes === 1_048_576)
     }
-  }, 120_000)
+  })
 })

@@ -1,3 +1,4 @@
+// @module-tag ci
 import type { Scheduler } from '@nodosum/kernel'
 import { systemScheduler } from '@nodosum/kernel/node'
 import { describe, expect, it } from 'vitest'

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { NodosumError } from '@nodosum/kernel'
 import type { UdpPort } from '@nodosum/transport'
 import { describe, expect, it } from 'vitest'

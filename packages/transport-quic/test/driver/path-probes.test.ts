@@ -16,9 +16,9 @@ it('sends no path MTU probe to a silent peer, and probes as soon as the peer res
   const probes = (): number => wire.sent.filter(({ bytes }) => bytes.length > 16_000).length
 
   dialer.openStream().write(new Uint8Array(2_000))
-  await expect.poll(() => wire.sent.length, { timeout: 10_000 }).toBeGreaterThanOrEqual(7)
+  await expect.poll(() => wire.sent.length).toBeGreaterThanOrEqual(7)
   expect(probes()).toBe(0)
 
   replies.release()
-  await expect.poll(probes, { timeout: 10_000 }).toBeGreaterThan(0)
+  await expect.poll(probes).toBeGreaterThan(0)
 })

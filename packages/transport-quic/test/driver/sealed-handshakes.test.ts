@@ -1,3 +1,4 @@
+// @module-tag ci
 import { datagramKind } from '@nodosum/transport'
 import { describe, expect, it } from 'vitest'
 import { losing } from '../losing-port.ts'
@@ -94,7 +95,7 @@ describe('a handshake', () => {
         droppedUnsealed: 0,
       })
     }
-  }, 60_000)
+  })
 
   it('with an address that has no known member fails at once with a clear error', async () => {
     const handshakes = testSeal({ processAt: () => undefined })

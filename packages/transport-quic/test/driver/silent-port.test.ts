@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { native } from '@matrixai/quic'
 import { datagramKind } from '@nodosum/transport'
 import { describe, expect, it, vi } from 'vitest'
+import { patienceMs } from '../../../../tools/test-support/src/patience.ts'
 import { type Attacker, newAttacker, sendAll } from '../attacker.ts'
 import { countAccepts } from '../counted-engine.ts'
 import type { TestNode } from '../harness.ts'
@@ -136,7 +137,7 @@ describe('a recorded handshake', () => {
     const connection = await dialer.transport.connect(world.node.address)
     await connection.ping()
     await connection.close()
-    await vi.waitUntil(() => world.node.transport.snapshot().connections.length === 0, 20_000)
+    await vi.waitUntil(() => world.node.transport.snapshot().connections.length === 0, patienceMs)
     const recorded = world.incoming.map(({ bytes }) => bytes)
     const kinds = recorded.map((bytes) => datagramKind(bytes.readUInt8(0)))
     expect(kinds.filter((kind) => kind === 'handshake').length).toBeGreaterThanOrEqual(2)

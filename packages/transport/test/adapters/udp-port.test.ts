@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { isNodosumError, type NodosumError } from '@nodosum/kernel'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { until } from '../../../../tools/test-support/src/patience.ts'
 import { requireAbilities } from '../../../../tools/test-support/src/system-programs.ts'
 import { packageFlags } from '../../../../tools/test-support/src/test-mode.ts'
 import { bindUdpPort, type HostPort, type UdpPort } from '../../src/index.ts'
@@ -14,11 +15,6 @@ async function bind(host = '127.0.0.1'): Promise<UdpPort> {
   const port = await bindUdpPort({ host, port: 0 })
   onTestFinished(() => port.close())
   return port
-}
-
-/** The timeout is generous, for busy machines. */
-async function until(condition: () => boolean): Promise<void> {
-  await vi.waitUntil(condition, { timeout: 15_000, interval: 5 })
 }
 
 function udpHandles(): number {
@@ -46,7 +42,7 @@ describe('a UDP port', () => {
     const { stdout } = await promisify(execFile)(process.execPath, [...flags, program, '400'])
     // Without freeing the buffers there are about ten.
     expect(Number(stdout)).toBeLessThanOrEqual(3)
-  }, 60_000)
+  })
 
   it('distinguishes QUIC from gossip by the first byte, and ignores other datagrams', async () => {
     const [a, b] = [await bind(), await bind()]

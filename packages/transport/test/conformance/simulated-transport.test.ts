@@ -1,3 +1,4 @@
+// @module-tag ci
 import { unkindPath } from '@nodosum/testkit'
 import { describe, expect, it } from 'vitest'
 import { formerNames } from '../../src/conformance/former-names.ts'

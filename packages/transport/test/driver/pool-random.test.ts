@@ -1,3 +1,4 @@
+// @module-tag ci
 import { type NodeId, NodosumError, parseNodeId, type Random } from '@nodosum/kernel'
 import { describe, expect, it } from 'vitest'
 import type { Connection } from '../../src/index.ts'

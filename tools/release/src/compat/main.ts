@@ -39,8 +39,7 @@ else process.on('exit', () => rmSync(scratch, { recursive: true, force: true }))
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1))
 
 const root = resolve(flags.checkout ?? join(import.meta.dirname, '../../../..'))
-// The quick part needs only PostgreSQL, which `npm test` installs.
-if (!flags.quick) await installSystemPackages(true)
+await installSystemPackages(flags.quick ? 'fast' : 'release')
 if (!flags.built) {
   print(`building ${root}`)
   await outputOf('npm', ['run', 'build'], { cwd: root })

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { Decoder, Encoder } from 'cbor-x/index-no-eval'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'

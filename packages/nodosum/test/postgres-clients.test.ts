@@ -1,3 +1,4 @@
+// @module-tag ci
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
@@ -289,7 +290,7 @@ describe.each([...names, 'Drizzle on postgres.js', 'a Drizzle wrapper'])('%s', (
     await failDatabase((await server()).pool, node, client, outputs)
     await outputs.readRoutes(node, ids)
     expect(leaksOf(outputs)).toEqual([])
-  }, 120_000)
+  })
 })
 
 describe.each(variants)('%s', (name) => {

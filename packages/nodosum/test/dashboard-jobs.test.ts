@@ -1,18 +1,20 @@
+// @module-tag release
 /** Operates jobs and stored schedules in Chromium, on the dashboard of a node that runs none of them. */
 import { type Browser, chromium } from 'playwright-core'
-import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { z } from 'zod'
 import { buildPage } from '../../../apps/dashboard/src/build-page.ts'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
 import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { pathOf, requirePrograms } from '../../../tools/test-support/src/system-programs.ts'
 import { postgresStore } from '../../store/src/index.ts'
 import { contract, job } from '../src/index.ts'
-import { scratch, seeEachOther, startNode } from './start-nodes.ts'
+import { scratch, startNode } from './start-nodes.ts'
 
 requirePrograms('chromium')
-vi.setConfig({ testTimeout: 180_000, hookTimeout: 60_000 })
 
-const patience = { timeout: 30_000 }
+const patience = { timeout: patienceMs }
 const server = onePostgres()
 const mail = contract('mail', {
   welcome: job({ payload: z.string(), attempts: 1 }),
@@ -59,7 +61,7 @@ async function start() {
     applications: [handlers],
     admin: { port: 0, tokens },
   })
-  await seeEachOther([web, worker])
+  await settled([web, worker])
   const page = await browser.newPage({
     viewport: { width: 360, height: 800 },
     timezoneId: 'Asia/Tokyo',

@@ -1,7 +1,9 @@
+// @module-tag ci
 import { silentLogger } from '@nodosum/kernel'
 import pg from 'pg'
 import { beforeAll, expect, it, onTestFinished } from 'vitest'
 import { onePostgres } from '../../../../tools/test-support/src/postgres-server.ts'
+import { settled } from '../../../../tools/test-support/src/settled.ts'
 import { requirePrograms } from '../../../../tools/test-support/src/system-programs.ts'
 import { postgresStore } from '../../../store/src/index.ts'
 import { nodeConfig } from '../../src/config/node-config.ts'
@@ -10,7 +12,7 @@ import { startNode } from '../../src/lifecycle/start-node.ts'
 import { systemPorts } from '../../src/wiring/node-ports.ts'
 import { ready, startMember } from '../member-process.ts'
 import { scaledRules, serveMetrics, startPrometheus } from '../prometheus-server.ts'
-import { aliveOf, seeEachOther } from '../start-nodes.ts'
+import { aliveOf } from '../start-nodes.ts'
 
 beforeAll(() => requirePrograms('prometheus'))
 const server = onePostgres()
@@ -40,7 +42,7 @@ async function setUp(cluster: string) {
     node.application('stock').onRequest(() => 'tea')
     nodes.push(node)
   }
-  await seeEachOther(nodes)
+  await settled(nodes)
   const targets = await Promise.all(nodes.map(serveMetrics))
   const { query } = await startPrometheus(targets, scaledRules(minuteMs))
   await expect.poll(() => query('nodosum_cluster_size'), eventually).toHaveLength(2)

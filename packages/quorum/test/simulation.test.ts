@@ -1,3 +1,4 @@
+// @module-tag ci
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { sized } from '../../../tools/test-support/src/test-mode.ts'
 import { problemsOf, type Seen } from './history.ts'

@@ -1,16 +1,21 @@
 /**
- * Run in the checkout of a release: bundles its packages with its own tsup and configuration, without type
- * declarations and CommonJS. One process builds them all, because loading tsup takes longer than a build.
+ * Builds only the ES modules of the checkout in the working directory, with its own tsup and configuration.
+ * It takes seconds, because it loads tsup once and writes neither declarations nor CommonJS. `--apps` adds
+ * the CLI and the dashboard.
  */
+import { execFileSync } from 'node:child_process'
 import { globSync, mkdirSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 
 const root = process.cwd()
+const withApps = process.argv.includes('--apps')
 const tsup = createRequire(join(root, 'package.json'))('tsup') as typeof import('tsup')
-// The admin package embeds this directory. No scenario needs an earlier release's dashboard.
+
+// The admin package embeds this directory.
 mkdirSync('packages/admin/page', { recursive: true })
-for (const config of globSync('packages/*/tsup.config.ts')) {
+if (withApps) execFileSync(process.execPath, ['apps/dashboard/src/build-page.ts'])
+for (const config of globSync(`${withApps ? '{packages,apps}' : 'packages'}/*/tsup.config.ts`)) {
   const absWorkingDir = join(root, dirname(config))
   process.chdir(absWorkingDir)
   // esbuild does not follow `chdir`.

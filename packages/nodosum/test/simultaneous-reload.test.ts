@@ -1,3 +1,4 @@
+// @module-tag ci
 import type { Random } from '@nodosum/kernel'
 import { type SimulatedScheduler, settle } from '@nodosum/testkit'
 import { poolOptions } from '@nodosum/transport'

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { type ConformanceHarness, conformanceTestsFor } from '@nodosum/transport/conformance'
 import { afterAll, describe, expect, it } from 'vitest'
 import { sized } from '../../../tools/test-support/src/test-mode.ts'

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { describe, expect, it } from 'vitest'
 import { type ConformanceHarness, conformanceTests } from '../../src/conformance/index.ts'
 import { breakTransport, override, type PlantedFault } from './broken-transport.ts'
@@ -46,7 +47,7 @@ describe('exactly the intended conformance tests fail for a transport that', () 
     it(fault.name, async () => {
       const red = await failingTests(fault)
       expect(red.toSorted()).toEqual([...fault.red].toSorted())
-    }, 60_000)
+    })
   }
 
   it('breaks any guarantee: every test has a fault that it detects', () => {

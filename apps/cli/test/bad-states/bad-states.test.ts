@@ -1,8 +1,11 @@
+// @module-tag isolated
+// @module-tag ci
 import type { ClusterReport } from '@nodosum/admin'
 import { adminHandler, type Node } from 'nodosum'
 import { createTestCluster } from 'nodosum/testing'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { ProcessMeter } from '../../../../packages/admin/src/adapters/process-meter.ts'
+import { patienceMs } from '../../../../tools/test-support/src/patience.ts'
 import { requirePrograms } from '../../../../tools/test-support/src/system-programs.ts'
 import { formats } from '../../src/check/formats.ts'
 import { rules } from '../../src/check/rules.ts'
@@ -15,8 +18,6 @@ import { realStates } from './real-states.ts'
 import { runRuleTests, Scrapes } from './scrapes.ts'
 import { stuckStates } from './stuck-states.ts'
 import { enqueue, stockKeeper, type VirtualState, virtualStates, work } from './virtual-states.ts'
-
-vi.setConfig({ testTimeout: 180_000 })
 
 const token = 'r'.repeat(32)
 const ruleTests: object[] = []
@@ -129,7 +130,7 @@ test.for(realStates)('reports that $name, until it is fixed', async (state) => {
   // A kept-alive connection could time out while the process is paused.
   const get = (path: string) => fetch(url + path, { headers: { connection: 'close' } })
   const report = async () => (await (await get('/api/v1/cluster')).json()) as ClusterReport
-  const eventually = { timeout: 60_000, interval: 100 }
+  const eventually = { timeout: patienceMs, interval: 100 }
   try {
     await vi.waitFor(async () => expectReported(await report(), state), eventually)
     await expectProbes(get)

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import express from 'express'
@@ -6,9 +7,10 @@ import { beforeAll, expect, it, onTestFinished } from 'vitest'
 import { z } from 'zod'
 import { buildPage } from '../../../../apps/dashboard/src/build-page.ts'
 import { startNginx } from '../../../../tools/test-support/src/nginx.ts'
+import { settled } from '../../../../tools/test-support/src/settled.ts'
 import { pathOf, requirePrograms } from '../../../../tools/test-support/src/system-programs.ts'
 import { contract, expressAdmin, job, PermanentError } from '../../src/index.ts'
-import { scratch, seeEachOther, startDevelopment, startNode, until } from '../start-nodes.ts'
+import { scratch, startDevelopment, startNode, until } from '../start-nodes.ts'
 import { prefix, running, webApps } from './web-apps.ts'
 
 const mail = contract('mail', { receipt: job({ payload: z.string() }) })
@@ -44,9 +46,9 @@ async function startShop() {
       applications: [mail.implement({ receipt })],
     })
   const nodes = [await start('a'), await start('b')] as const
-  await seeEachOther(nodes)
+  await settled(nodes)
   await nodes[0].enqueue(mail.receipt, 'tea')
-  await expect.poll(() => nodes[0].deadLetters.list(), { timeout: 20_000 }).toHaveLength(1)
+  await expect.poll(() => nodes[0].deadLetters.list()).toHaveLength(1)
   const retryJob = async (page: Page): Promise<void> => {
     await page.getByRole('navigation').getByRole('link', { name: 'Jobs' }).click()
     await page.locator('#job-errors a[href*="job="]').click()

@@ -1,3 +1,4 @@
+// @module-tag ci
 /** Express, Fastify and Nest in real processes. The cases share one cluster, and run in order. */
 import { setTimeout } from 'node:timers/promises'
 import { afterAll, beforeEach, describe, expect, it } from 'vitest'
@@ -107,7 +108,7 @@ describe('a limit of 5', { timeout }, () => {
       await hit(fresh, a, a, a, b, b, b, c, c, c)
       return allowedOf(fresh)
     }
-    await expect.poll(allowedOfNewClients, { timeout: 60_000 }).toEqual([5])
+    await expect.poll(allowedOfNewClients).toEqual([5])
   })
 
   it('keeps clients limited whose owner is killed', async () => {

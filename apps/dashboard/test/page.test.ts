@@ -1,3 +1,4 @@
+// @module-tag release
 /** Tests the dashboard in a real browser against recorded clusters. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -110,7 +111,7 @@ describe('schedules and locks', () => {
     await respond('schedules', { title: 'No quorum' }, 503)
     await page.getByText('The state of the schedules is unknown').waitFor()
     expect(await runNow().count()).toBe(0)
-  }, 60_000)
+  })
 
   it('revokes the lease that it has shown, once confirmed, and reports a refusal', async () => {
     const report = recordLocks(['shop-1', 'shop-2'])
@@ -133,7 +134,7 @@ describe('schedules and locks', () => {
     await respond('cluster/locks/revoke', {})
     await revoke()
     await page.getByText('The lock was revoked.').waitFor()
-  }, 60_000)
+  })
 
   it('shows both views to a read-only token on a phone, without actions', async () => {
     server.scopes = ['read']
@@ -434,7 +435,7 @@ describe('dead letters', () => {
     server.send('report', recordCluster('well', 6).report)
     await page.getByRole('heading', { name: 'All 6 nodes are healthy' }).waitFor()
     expect(await name.inputValue()).toBe('shop')
-  }, 60_000)
+  })
 
   it('are counted, then replayed or deleted once their application is typed', async () => {
     await decide()

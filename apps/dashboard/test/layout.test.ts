@@ -1,3 +1,4 @@
+// @module-tag release
 /** Measures in a real browser that no text of the overview is cut off, whatever the width and the names. */
 import { createHash } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { describe, expect, it } from 'vitest'
 import { onePostgres } from '../../../../tools/test-support/src/postgres-server.ts'
 import { createPostgresTables, postgresStore } from '../../../store/src/index.ts'

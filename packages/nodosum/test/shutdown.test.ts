@@ -1,5 +1,8 @@
+// @module-tag ci
 import { readdirSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
+import { statusIgnoringLoad } from '../../../tools/test-support/src/machine-load.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { generateGossipKey, type Node, ownerOf } from '../src/index.ts'
 import { createTestCluster } from '../src/testing/index.ts'
 import { type MemberProcess, ready, startMember } from './member-process.ts'
@@ -188,7 +191,7 @@ describe('closing', () => {
     const [a] = (await startDevelopment('a')) as [Node]
     {
       await using node: Node = a
-      expect(node.health().status).toBe('ok')
+      expect(statusIgnoringLoad(node)).toBe('ok')
     }
     expect(a.health().status).toBe('fail')
   })
@@ -265,18 +268,18 @@ describe('a process that is killed', () => {
     expect(await reply).toBe('coffee')
     expect(await undecided).toBe('ERR_NODOSUM_DELIVERY_UNKNOWN')
     expect(first.facts.concat(second.facts).filter((fact) => 'unhandled' in fact)).toEqual([])
-  }, 60_000)
+  })
 
   it('is distinguished from a slow one because its host refuses connections', async () => {
     const shared = { profile: 'development', developmentDirectory: scratch() } as const
     const a = await startNode({ nodeId: 'a', ...shared })
     const b = startMember({ nodeId: 'b', cluster, ...shared })
     await ready(b)
-    await until(() => a.metrics().membership.checkedPorts === 1)
+    await settled([a], { others: ['b'], beforeKill: true })
     b.kill('SIGKILL')
     await until(() => a.metrics().members.failed === 1)
     expect(a.metrics().membership.refusals).toBe(1)
-  }, 60_000)
+  })
 
   it('loses its keys to a new owner, and its messages are reported undelivered, with default options', async () => {
     const shared = { profile: 'development', developmentDirectory: scratch() } as const
@@ -284,7 +287,8 @@ describe('a process that is killed', () => {
     const b = startMember({ nodeId: 'b', cluster, ...shared })
     await ready(b)
     const work = a.application('work').onRequest(() => 'a')
-    await until(() => work.nodes().length === 2 && a.metrics().membership.checkedPorts === 1)
+    await until(() => work.nodes().length === 2)
+    await settled([a], { others: ['b'], beforeKill: true })
     const ask = (key: string): Promise<unknown> =>
       work.request(ownerOf(key), 'b', { idempotent: true })
     const keys = Array.from({ length: 10 }, (_, each) => `key ${each}`)
@@ -296,9 +300,9 @@ describe('a process that is killed', () => {
     const sent = await work.send('b', 'tea')
     expect(new Set(await Promise.all(keys.map(ask)))).toEqual(new Set(['a']))
     // Waiting for the dead process to resume its session would delay this to 65 s.
-    await until(() => undelivered.length > 0)
+    await until(() => undelivered.length > 0, 20_000)
     expect(undelivered).toEqual([sent])
-  }, 60_000)
+  })
 
   it('has its queued calls released soon after it is declared failed', async () => {
     const developmentDirectory = scratch()
@@ -326,7 +330,7 @@ describe('a process that is killed', () => {
     await until(() => codes.length === 2, 10_000)
     expect(codes).toContain('ERR_NODOSUM_DELIVERY_UNKNOWN')
     expect(a.metrics().applications.work).toMatchObject({ unknown: 2, inFlight: 0 })
-  }, 60_000)
+  })
 
   it('is detected within 15 s, and is seen again when it rejoins', async () => {
     const developmentDirectory = scratch()
@@ -351,5 +355,5 @@ describe('a process that is killed', () => {
       expect(kindsOfC(member).filter((kind) => kind === 'failed')).toHaveLength(1)
     }
     expect(a.facts.filter((fact) => 'unhandled' in fact)).toEqual([])
-  }, 60_000)
+  })
 })

@@ -1,9 +1,11 @@
+// @module-tag ci
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
 import { createPostgresTables, postgresStore } from '../../store/src/index.ts'
 import { type KeyProvider, type NodeOptions, ownerOf } from '../src/index.ts'
 import { createTestCluster, type TestNodeOptions } from '../src/testing/index.ts'
@@ -21,7 +23,7 @@ import {
   storedPaths,
   transactionPath,
 } from './payload-paths.ts'
-import { scratch, seeEachOther, startNode, until } from './start-nodes.ts'
+import { scratch, startNode, until } from './start-nodes.ts'
 
 const mebibyte = 1_048_576
 const livePaths = [...callPaths, ...answerPaths]
@@ -203,7 +205,7 @@ async function overSockets(optionsOf: (id: string) => Options, others: string[] 
   const nodes = []
   for (const id of others) nodes.push(await start(id))
   const from = await start('a')
-  await seeEachOther([...nodes, from, await start('b')])
+  await settled([...nodes, from, await start('b')])
   await until(() => from.application('mirror').nodes().length === 1)
   return { from, to: 'b', receiver, tick: () => delay(5), run: (work) => work } satisfies Setup
 }

@@ -1,0 +1,51 @@
+/** Selects the tests that also run on the oldest supported Node. */
+import { readdirSync } from 'node:fs'
+import { join } from 'node:path'
+
+/**
+ * Packages of which only these files and folders run on the oldest Node. Their other tests use simulated
+ * hosts, exercise only promtool, or take minutes. All other packages run in full.
+ */
+const oldestNodeSubsets: Readonly<Record<string, readonly string[]>> = {
+  adapters: ['entries', 'graphql.', 'rate-limit.', 'rate-limit-libraries', 'socket-io.'],
+  membership: ['adapters', 'driver'],
+  nodosum: [
+    'callback-contexts',
+    'calls',
+    'cluster',
+    'corporate-pki',
+    'create-node',
+    'shutdown',
+    'testing',
+  ],
+  observability: ['adapters', 'core'],
+  testkit: [],
+  transport: ['adapters'],
+}
+
+/**
+ * The short run keeps what calls into Node.js: sockets, TLS, files, threads and the codec. The compiler checks
+ * the other code against the ECMAScript version that the oldest Node has.
+ */
+const shortOldestNodeSubsets: typeof oldestNodeSubsets = {
+  ...oldestNodeSubsets,
+  admin: ['adapters', 'http-api', 'open-admin'],
+  jobs: ['open-outbox', 'schedules/plan'],
+  membership: ['adapters'],
+  messaging: ['base', 'open-messaging', 'request/requests.', 'durable/stored-messages'],
+  nodosum: ['callback-contexts', 'calls', 'corporate-pki', 'create-node', 'testing/test-cluster'],
+  quorum: ['open-quorum'],
+  store: ['conformance', 'damaged-files', 'encrypted-store', 'sqlite-thread', 'voter-disk'],
+  streams: ['wire'],
+  topology: ['open-relays'],
+  'transport-h2': ['adapters', 'conformance.', 'driver'],
+  'transport-quic': ['adapters', 'conformance.', 'driver/authentication'],
+}
+
+/** Path prefixes of the tests that also run on the oldest supported Node. */
+export function oldestNodeFilters(root: string, isLong: boolean): string[] {
+  const subsets = isLong ? oldestNodeSubsets : shortOldestNodeSubsets
+  return readdirSync(join(root, 'packages')).flatMap((name) =>
+    (subsets[name] ?? ['']).map((prefix) => `packages/${name}/test/${prefix}`),
+  )
+}

@@ -1,0 +1,85 @@
+/** Decides from a test file's folder and `@module-tag` lines when it runs, and in which kind of worker. */
+import { existsSync, readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { SourceTree } from './source-tree.ts'
+
+/** Each tier includes the ones before it. */
+export const tiers = ['fast', 'ci', 'release'] as const
+export type Tier = (typeof tiers)[number]
+
+/** The Vitest projects. Files that are `alone` measure time or CPU usage, and run one at a time after all others. */
+export const workerKinds = ['isolated', 'mocking', 'shared', 'alone'] as const
+type WorkerKind = (typeof workerKinds)[number]
+
+export interface TestFile {
+  readonly path: string
+  /** The first tier that runs it. */
+  readonly tier: Tier
+  readonly worker: WorkerKind
+}
+
+/** Their tests run whole applications or inject faults, so they default to the release tier. */
+const scenarioFolders = /^(apps\/bazaar|apps\/storefront|benchmarks|chaos|docs)\//
+
+/** A file that changes or measures its process needs one of its own. */
+const usesProcess =
+  /\bvi\.(?!fn|wait|setConfig)|\bprocess\.(?!execPath|pid|platform|arch|getuid|ts\b)\w|\bglobalThis\b|'node:(v8|vm|perf_hooks|async_hooks)'|major-collections|@opentelemetry|@sentry/
+
+/** Vitest can replace or reload only the modules that it has transformed. */
+const mocksModules = /\bvi\.(mock|doMock|resetModules)\(/
+
+/** A shared worker imports a helper once, so its hooks would apply only to the first file. */
+const registersHooks = /^((before|after)(All|Each)\(|(export )?const \w+ = onePostgres\()/m
+
+/** The text of a test file, followed by the texts of the helpers that it imports, directly or not. */
+export function readWithHelpers(file: string): string[] {
+  const files = new Set([file])
+  const texts: string[] = []
+  for (const importer of files) {
+    const text = readFileSync(importer, 'utf8')
+    texts.push(text)
+    for (const [, path = ''] of text.matchAll(/ '(\.\.?\/[^']+\.ts)'$/gm)) {
+      const helper = join(dirname(importer), path)
+      if (!path.includes('/src/') && existsSync(helper)) files.add(helper)
+    }
+  }
+  return texts
+}
+
+function classify(root: string, path: string): TestFile {
+  const [text = '', ...helpers] = readWithHelpers(join(root, path))
+  const tags = [...text.matchAll(/^\s*(?:\/\/|\/?\*+)\s*@module-tag\s+(\w+)/gm)].map(
+    ([, tag]) => tag,
+  )
+  const isScenario = scenarioFolders.test(path)
+  const canShare = !isScenario && !usesProcess.test(text) && !registersHooks.test(helpers.join(''))
+  return {
+    path,
+    tier: tiers.find((tier) => tags.includes(tier)) ?? (isScenario ? 'release' : 'fast'),
+    worker:
+      workerKinds.find((kind) => tags.includes(kind)) ??
+      (mocksModules.test(text) ? 'mocking' : canShare ? 'shared' : 'isolated'),
+  }
+}
+
+function countsForCoverage({ path, tier }: TestFile): boolean {
+  return tier !== 'release' && !scenarioFolders.test(path)
+}
+
+/** The files of one Vitest run. The release tier runs every file once, in `coverage` or in `long`. */
+export type Suite = 'all' | 'fast' | 'ci' | 'coverage' | 'long'
+
+const suites: Readonly<Record<Suite, (file: TestFile) => boolean>> = {
+  all: () => true,
+  fast: ({ tier }) => tier === 'fast',
+  ci: ({ tier }) => tier === 'ci',
+  coverage: countsForCoverage,
+  long: (file) => !countsForCoverage(file),
+}
+
+export function testFiles(root: string, suite: Suite): TestFile[] {
+  return new SourceTree(root).files
+    .filter((path) => /\.test\.tsx?$/.test(path))
+    .map((path) => classify(root, path))
+    .filter(suites[suite])
+}

@@ -1,0 +1,104 @@
+/** The stages of each tier. CONTRIBUTING.md describes them. */
+import { isInstalled } from '../../test-support/src/system-programs.ts'
+import { isLongRun } from '../../test-support/src/test-mode.ts'
+import { installSystemPackages } from './install-system-packages.ts'
+import { installNewestPostgres, postgresTestFiles } from './newest-postgres.ts'
+import { oldestNodeFilters } from './oldest-node.ts'
+import { releasedCommits } from './released-api/releases.ts'
+import { runVitest, skipsForbidden, type VitestRun } from './run-vitest.ts'
+import { type Outcome, program, type Stage } from './stage.ts'
+import type { Suite, Tier } from './test-files.ts'
+
+const isWindows = process.platform === 'win32'
+
+/** Other platforms skip the tests of QUIC or /proc, and would miss the coverage thresholds. */
+const hasFullCoverage = process.platform === 'linux' && process.arch === 'x64'
+
+function script(name: string, ...args: readonly string[]): Stage {
+  return { name, work: () => program('node', ...args) }
+}
+
+function suite(name: Suite, options: VitestRun = {}): Stage {
+  return { name: `${name} tests`, work: () => runVitest({ ...options, env: { TEST_SUITE: name } }) }
+}
+
+/** Skips a stage that needs signals and executable scripts, which Windows lacks. */
+function unlessWindows(stage: Stage): Stage {
+  const skipped = { passed: 0, failed: 0, notes: [`skipped on Windows: ${stage.name}`] }
+  return isWindows ? { ...stage, work: async () => skipped } : stage
+}
+
+function check(...flags: readonly string[]): Stage {
+  return { ...script('static checks', 'tools/check/src/check.ts', ...flags), isGate: true }
+}
+
+/** Installs the system packages, and builds what the child processes of later stages load. */
+function setUp(tier: Tier): Stage {
+  const work = async (): Promise<Outcome> => {
+    const [built] = await Promise.all([
+      tier === 'fast'
+        ? program('node', 'tools/build/src/build-modules.ts', '--apps')
+        : program('pnpm', '-r', '--workspace-concurrency=2', 'run', 'build'),
+      installSystemPackages(tier),
+    ])
+    process.env.TEST_BUILT = '1'
+    return built
+  }
+  return { name: 'build', work, isGate: true }
+}
+
+/** Users may run Node 22.18; tools/floor installs it. */
+function runOnOldestNode(): Promise<Outcome> {
+  const node = `tools/floor/node_modules/node/bin/node${isWindows ? '.exe' : ''}`
+  return runVitest({ node, names: oldestNodeFilters('.', isLongRun) })
+}
+
+/** The other stages use Debian's PostgreSQL, which is several releases older. */
+async function runOnNewestPostgres(): Promise<Outcome> {
+  if (!isInstalled('micromamba')) {
+    const notes = ['skipped the newest PostgreSQL: micromamba not found']
+    return { passed: 0, failed: skipsForbidden ? 1 : 0, notes }
+  }
+  using postgres = await installNewestPostgres()
+  process.stdout.write(`${postgres.version}\n`)
+  const env = { TEST_POSTGRES_BIN: postgres.programs }
+  return await runVitest({ names: postgresTestFiles('.'), env })
+}
+
+const withoutReleaseTests = { flags: ['--tags-filter=!release'] }
+const fast = { ...withoutReleaseTests, fileSecondsMax: 30 }
+const buildReleases = 'chaos/src/build-releases.ts'
+const compat = ['tools/release/src/compat/main.ts', '--built']
+const benchmarks = ['-C', 'nodosum-source', 'benchmarks/src/main.ts', '--brief', '--built']
+
+export const tierStages: Readonly<Record<Tier, readonly Stage[]>> = {
+  fast: [check('--quick'), setUp('fast'), suite('fast', fast)],
+  ci: [
+    check(),
+    setUp('ci'),
+    suite('fast', { ...fast, reruns: true }),
+    unlessWindows(script('build of the last release', buildReleases, '--last')),
+    suite('ci', { ...withoutReleaseTests, reruns: true }),
+    unlessWindows(script('quick compat', ...compat, '--quick')),
+    unlessWindows(script('packed install', 'tools/release/src/packed-install.ts')),
+  ],
+  release: [
+    check(),
+    setUp('release'),
+    script('API of all releases', 'tools/check/src/released-api/main.ts', '--all'),
+    script('sizes and licences', 'tools/check/src/check-contents.ts'),
+    suite('coverage', { flags: hasFullCoverage ? ['--coverage'] : [] }),
+    unlessWindows(script('earlier releases for the long tests', buildReleases)),
+    suite('long'),
+    { name: 'oldest Node', work: runOnOldestNode },
+    unlessWindows({ name: 'newest PostgreSQL', work: runOnNewestPostgres }),
+    // The tests of the second release include the programs of the first.
+    ...releasedCommits
+      .slice(1)
+      .map((commit) =>
+        unlessWindows(script(`compat with ${commit}`, ...compat, '--release', commit)),
+      ),
+    unlessWindows(script('benchmark smoke test', ...benchmarks)),
+    unlessWindows(script('release rehearsal', 'tools/release/src/main.ts', '--built')),
+  ],
+}
