@@ -1,16 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 
-const skipped = new Set([
-  'node_modules',
-  'dist',
-  'coverage',
-  'sbom',
-  '.git',
-  '.nodosum',
-  '.temp',
-  'results',
-])
+const skipped = /(^|\/)(node_modules|dist|\.git|\.nodosum|\.temp)$|^(coverage|sbom|\w+\/results)$/
 
 /**
  * The source files of a checkout, without dependencies and build output, as sorted paths relative to its
@@ -54,7 +45,7 @@ export class SourceTree {
 function walk(root: string, folder: string): string[] {
   return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
     const path = folder === '' ? entry.name : `${folder}/${entry.name}`
-    if (entry.isDirectory()) return skipped.has(entry.name) ? [] : walk(root, path)
+    if (entry.isDirectory()) return skipped.test(path) ? [] : walk(root, path)
     return entry.isFile() ? [path] : []
   })
 }

@@ -46,11 +46,19 @@ export function readWithHelpers(file: string): string[] {
   return texts
 }
 
+/** Vitest would ignore a second tag on a line, and the file would run in the wrong way unnoticed. */
+function tagsOf(path: string, text: string): string[] {
+  const known = [...tiers, ...workerKinds]
+  return [...text.matchAll(/^\s*(?:\/\/|\/?\*+)\s*@module-tag([^*\n]*)/gm)].map(([line, rest]) => {
+    const tag = known.find((name) => name === rest?.trim())
+    if (tag !== undefined) return tag
+    throw new Error(`${path}: "${line.trim()}" must name exactly one of ${known.join(', ')}`)
+  })
+}
+
 function classify(root: string, path: string): TestFile {
   const [text = '', ...helpers] = readWithHelpers(join(root, path))
-  const tags = [...text.matchAll(/^\s*(?:\/\/|\/?\*+)\s*@module-tag\s+(\w+)/gm)].map(
-    ([, tag]) => tag,
-  )
+  const tags = tagsOf(path, text)
   const isScenario = scenarioFolders.test(path)
   const canShare = !isScenario && !usesProcess.test(text) && !registersHooks.test(helpers.join(''))
   return {

@@ -36,6 +36,22 @@ it.each(Object.entries(tierStages))('failed static checks end the %s tier', asyn
 })
 
 it.each([
+  [['bare-patterns', 'no-such-name'], 'No test file has this in its path'],
+  [['--release', 'coverage', 'no-such-name'], 'The stages are: static checks, build'],
+])('%j runs nothing and fails', (args, problem) => {
+  const { stdout, status } = spawnSync(
+    process.execPath,
+    ['tools/check/src/run-tests.ts', ...args],
+    {
+      cwd: join(import.meta.dirname, '../../..'),
+      encoding: 'utf8',
+    },
+  )
+  expect(stdout).toContain(`FAILED no-such-name\n${problem}`)
+  expect(status).toBe(1)
+})
+
+it.each([
   ['echo "3 passed, 0 failed"', '3 passed, 0 failed', 0],
   ['echo "2 passed, 10 failed"; exit 1', '2 passed, 10 failed', 1],
   ['echo "3 passed, 0 failed"; exit 1', '0 passed, 1 failed', 1],

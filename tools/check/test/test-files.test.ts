@@ -10,7 +10,7 @@ const tag = (name: string) => `// @module-tag ${name}\n`
 
 it.each([
   ['packages/new/test/a.test.ts', '', 'fast', 'shared'],
-  ['anywhere/a.test.ts', '', 'fast', 'shared'],
+  ['anywhere/test/results/a.test.ts', '', 'fast', 'shared'],
   ['packages/new/test/a.test.ts', tag('ci') + tag('isolated'), 'ci', 'isolated'],
   ['packages/new/test/a.test.ts', tag('release'), 'release', 'shared'],
   ['packages/new/test/a.test.ts', 'vi.useFakeTimers()', 'fast', 'isolated'],
@@ -25,6 +25,14 @@ it.each([
   })
   expect(testFiles(tree.root, 'all')).toEqual([{ path, tier, worker }])
 })
+
+it.each([tag('cii'), tag('ci alone'), tag('ci').replace('tag', 'tags')])(
+  '%j is rejected',
+  (text) => {
+    const tree = fixtureTree({ 'a.test.ts': text })
+    expect(() => testFiles(tree.root, 'all')).toThrow(/^a\.test\.ts: .* one of fast, ci, release/)
+  },
+)
 
 it('the release tier runs every test file exactly once', () => {
   expect([...paths('coverage'), ...paths('long')].sort()).toEqual(paths('all'))
