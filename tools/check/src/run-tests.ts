@@ -46,7 +46,9 @@ function selectStages(): readonly Stage[] {
   const names = all.map(({ name }) => name)
   const unknown = words.find((word) => !names.some((name) => contains(name, word)))
   if (unknown !== undefined) return mistake(unknown, `The stages are: ${names.join(', ')}`)
-  return all.filter(({ name }) => name === 'build' || words.some((word) => contains(name, word)))
+  const isNamed = ({ name }: Stage): boolean => words.some((word) => contains(name, word))
+  const last = all.findLastIndex(isNamed)
+  return all.filter((stage, index) => isNamed(stage) || (stage.isSetUp && index < last))
 }
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`)

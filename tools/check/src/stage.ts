@@ -22,6 +22,8 @@ export interface Stage {
   readonly work: () => Promise<Outcome>
   /** Whether its failure ends the run. */
   readonly isGate?: boolean
+  /** Whether later stages need it, also when they run singly. */
+  readonly isSetUp?: boolean
 }
 
 /** Runs a system or workspace program, streams its output, and resolves to its exit code and output. */

@@ -44,7 +44,7 @@ function setUp(tier: Tier): Stage {
     process.env.TEST_BUILT = '1'
     return built
   }
-  return { name: 'build', work, isGate: true }
+  return { name: tier === 'fast' ? 'module build' : 'build', work, isGate: true, isSetUp: true }
 }
 
 /** Users may run Node 22.18; tools/floor installs it. */
@@ -74,9 +74,11 @@ const benchmarks = ['-C', 'nodosum-source', 'benchmarks/src/main.ts', '--brief',
 export const tierStages: Readonly<Record<Tier, readonly Stage[]>> = {
   fast: [check('--quick'), setUp('fast'), suite('fast', fast)],
   ci: [
-    check(),
-    setUp('ci'),
+    check('--quick'),
+    { ...check('--rest'), name: 'other static checks' },
+    setUp('fast'),
     suite('fast', { ...fast, reruns: true }),
+    setUp('ci'),
     unlessWindows(script('build of the last release', buildReleases, '--last')),
     suite('ci', { ...withoutReleaseTests, reruns: true }),
     unlessWindows(script('quick compat', ...compat, '--quick')),
