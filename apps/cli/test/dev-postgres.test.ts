@@ -1,4 +1,4 @@
-// @module-tag ci
+// @module-tag release
 import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

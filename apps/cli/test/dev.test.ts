@@ -1,4 +1,4 @@
-// @module-tag ci
+// @module-tag release
 import { once } from 'node:events'
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { get } from 'node:http'

@@ -1,4 +1,4 @@
-// @module-tag ci
+// @module-tag release
 /** Express, Fastify and Nest in real processes. The cases share one cluster, and run in order. */
 import { setTimeout } from 'node:timers/promises'
 import { afterAll, beforeEach, describe, expect, it } from 'vitest'

@@ -1,4 +1,4 @@
-// @module-tag ci
+// @module-tag release
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'

@@ -1,4 +1,4 @@
-// @module-tag ci
+// @module-tag release
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'

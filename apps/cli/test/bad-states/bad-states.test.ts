@@ -1,5 +1,5 @@
+// @module-tag release
 // @module-tag isolated
-// @module-tag ci
 import type { ClusterReport } from '@nodosum/admin'
 import { adminHandler, type Node } from 'nodosum'
 import { createTestCluster } from 'nodosum/testing'

@@ -1,4 +1,4 @@
-// @module-tag ci
+// @module-tag release
 import { silentLogger } from '@nodosum/kernel'
 import pg from 'pg'
 import { beforeAll, expect, it, onTestFinished } from 'vitest'

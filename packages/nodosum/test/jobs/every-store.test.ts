@@ -1,4 +1,4 @@
-// @module-tag ci
+// @module-tag release
 import { describe, expect, it } from 'vitest'
 import { onePostgres } from '../../../../tools/test-support/src/postgres-server.ts'
 import { createPostgresTables, postgresStore } from '../../../store/src/index.ts'

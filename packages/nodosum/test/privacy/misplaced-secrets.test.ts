@@ -1,4 +1,4 @@
-// @module-tag ci
+// @module-tag release
 import { writeFileSync } from 'node:fs'
 import { beforeEach, expect, it } from 'vitest'
 import { nodeOptions } from '../../src/config/node-schema.ts'

@@ -1,4 +1,4 @@
-// @module-tag ci
+// @module-tag release
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'

@@ -1,4 +1,4 @@
-// @module-tag ci
+// @module-tag release
 import { describe, expect, it } from 'vitest'
 import { type ConformanceHarness, conformanceTests } from '../../src/conformance/index.ts'
 import { breakTransport, override, type PlantedFault } from './broken-transport.ts'
