@@ -51,7 +51,13 @@ export interface IncomingLane {
   readonly kind: LaneKind
   readonly application: string
   readonly name: string
+  /** The number of the last delivered frame. */
+  readonly sequence?: number
+  /** Bytes that have arrived but are not delivered yet. */
+  readonly heldBytes?: number
   receiver: {
+    /** If true, a paused lane delivers its frames even after the session has ended, and calls `closed` afterwards. */
+    readonly keepsBacklog?: boolean | undefined
     frame(type: number, sequence: number, bytes: Uint8Array, start: number, end: number): void
     /** The sender closed the lane, and all its frames have been delivered. */
     ended?(): void
@@ -80,6 +86,8 @@ export interface Session {
   readonly closed: boolean
   /** False if the peer runs a release without topics. */
   readonly takesTopics?: boolean
+  /** False if the peer runs a release that does not confirm a drain. */
+  readonly takesDrains?: boolean
   /** Whether the peer process has exited or is disconnected. */
   readonly isPeerAway?: boolean
   /** Whether the peer is disconnected and its port refuses connections. The session may still resume. */
@@ -170,8 +178,17 @@ export interface Directory {
   }[]
   /** Whether `lost` also reports running processes that this node has never met. */
   readonly seesStrangers?: boolean
-  /** Set if this process is a client. `problem` says why it knows no member. */
-  readonly client?: { readonly problem: NodosumError | null } | undefined
+  /** Set if this process is a client. */
+  readonly client?:
+    | {
+        /** Why it knows no member. */
+        readonly problem: NodosumError | null
+        /** Whether it has not read the list of members since it started, or since its event loop was blocked. */
+        readonly isStale?: boolean
+        /** Resolves when the list has been read again, or `problem` is set. */
+        refresh?(): Promise<void>
+      }
+    | undefined
   /** Whether this node has yet to learn who the members are. */
   readonly isJoining?: boolean
   /** Whether at least half of the members are unresponsive, as they are for a node behind a partition. */

@@ -179,6 +179,11 @@ const events = {
     levels: ['warn'],
     meaning: 'A job was moved to the dead-letter queue.',
   },
+  'message.dropped': {
+    levels: ['warn'],
+    meaning:
+      '`count` accepted messages of `application` and `method` reached no handler, or may not have. `code` is the cause. Logged at most every 10 s for each method and code.',
+  },
   'message.forgotten': {
     levels: ['warn'],
     meaning: 'Dead letters were deleted by the retention limits; `count` has the number.',

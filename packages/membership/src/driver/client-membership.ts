@@ -20,6 +20,9 @@ const refreshMs = 500
 const confirmMs = 50
 /** The start goes on without a member after this long, because jobs and locks need none. */
 const startMsMax = 4_000
+/** The list is stale after the event loop was blocked for this long. A timer shows that it is running. */
+const blockedMs = 750
+const heartbeatMs = 250
 const greetedMax = 4
 
 const noMembers: MemberList = { hash: 0, members: [] }
@@ -46,11 +49,32 @@ export class ClientMembership extends MembershipService {
   #members = new Map<string, Member>()
   /** The member that is asked, at the address at which this client has reached it. */
   #source: Member | null = null
+  /** Starts the next round. Null during a round. */
   #timer: TimerHandle | null = null
+  #heartbeat: TimerHandle | null = null
+  #activeMs: number
+  /** Set while the list is stale. */
+  #refreshed: PromiseWithResolvers<void> | null = Promise.withResolvers()
+  /** Whether the current round began before the list became stale, so that its result proves nothing. */
+  #isRoundStale = false
+  #hasStopped = false
 
   constructor(settings: MembershipServiceOptions) {
     super(settings)
     this.#settings = settings
+    this.#activeMs = settings.scheduler.nowMs()
+  }
+
+  /** Whether the list has not been read since the start, or since the event loop was blocked. */
+  get isStale(): boolean {
+    this.#checkBlocked()
+    return this.#refreshed !== null
+  }
+
+  /** Resolves once the list has been read again, or `problem` says why it cannot be. */
+  refresh(): Promise<void> {
+    if (!this.isStale) this.#invalidate()
+    return this.#refreshed?.promise ?? Promise.resolve()
   }
 
   /** Call it before `start`. */
@@ -67,6 +91,7 @@ export class ClientMembership extends MembershipService {
     const stop = (): void => this.#started.resolve()
     const timer = this.#settings.scheduler.after(Math.min(timeoutMs, startMsMax), stop)
     signal?.addEventListener('abort', stop, { once: true })
+    this.#beat()
     if (signal?.aborted) stop()
     else void this.#round()
     await this.#started.promise
@@ -111,34 +136,76 @@ export class ClientMembership extends MembershipService {
 
   override close(): Promise<void> {
     this.#closing.abort()
-    this.#timer?.cancel()
+    this.#stop()
     return super.close()
   }
 
+  #stop(): void {
+    this.#hasStopped = true
+    this.#timer?.cancel()
+    this.#heartbeat?.cancel()
+    this.#settle()
+  }
+
+  #beat(): void {
+    this.#checkBlocked()
+    this.#heartbeat = this.#settings.scheduler.after(heartbeatMs, () => this.#beat())
+  }
+
+  #checkBlocked(): void {
+    const nowMs = this.#settings.scheduler.nowMs()
+    if (nowMs - this.#activeMs > blockedMs) this.#invalidate()
+    this.#activeMs = nowMs
+  }
+
+  #invalidate(): void {
+    if (this.#hasStopped) return
+    this.#refreshed ??= Promise.withResolvers()
+    this.#isRoundStale = true
+    if (this.#timer !== null) this.#schedule(0)
+  }
+
+  #settle(): void {
+    this.#started.resolve()
+    this.#refreshed?.resolve()
+    this.#refreshed = null
+  }
+
+  #schedule(delayMs: number): void {
+    this.#timer?.cancel()
+    this.#timer = this.#settings.scheduler.after(delayMs, () => void this.#round())
+  }
+
   async #round(): Promise<void> {
-    const { scheduler, options } = this.#settings
-    let delayMs = refreshMs
+    this.#timer = null
+    this.#checkBlocked()
+    this.#isRoundStale = false
+    let isRead = false
+    let problem: NodosumError | null = null
     try {
       // The source may have ended, and then another member takes its place.
-      const isCurrent = await this.#refresh().catch(() => false)
-      if (!isCurrent && !(await this.#findSource())) delayMs = confirmMs
-      else this.#started.resolve()
+      isRead = (await this.#read().catch(() => false)) || (await this.#findSource())
     } catch (error) {
-      if (this.#closing.signal.aborted) return
-      this.problem = isNodosumError(error) ? error : unreachable(String(error))
-      this.#source = null
-      this.#show([])
-      this.#started.resolve()
-      // It would otherwise take the id while its owner restarts.
-      if (isConflict(error)) return
-      delayMs = options.joinRetryMs
+      problem = isNodosumError(error) ? error : unreachable(String(error))
     }
-    if (!this.#closing.signal.aborted)
-      this.#timer = scheduler.after(delayMs, () => void this.#round())
+    if (this.#hasStopped) return
+    this.#checkBlocked()
+    if (this.#isRoundStale && !isConflict(problem)) return this.#schedule(0)
+    if (problem === null) {
+      if (isRead) this.#settle()
+      return this.#schedule(isRead ? refreshMs : confirmMs)
+    }
+    this.problem = problem
+    this.#source = null
+    this.#show([])
+    this.#settle()
+    // It would otherwise take the id while its owner restarts.
+    if (isConflict(problem)) this.#stop()
+    else this.#schedule(this.#settings.options.joinRetryMs)
   }
 
   /** Resolves with false if there is no source. */
-  async #refresh(): Promise<boolean> {
+  async #read(): Promise<boolean> {
     const source = this.#source
     if (source === null || this.#routes === null) return false
     const { signal } = this.#closing
@@ -186,7 +253,7 @@ export class ClientMembership extends MembershipService {
     const listed = this.#members.get(source.nodeId)
     if (listed?.bootId !== source.bootId || isDown(listed.state))
       this.#show([...this.#members.values(), source])
-    return await this.#refresh()
+    return await this.#read()
   }
 
   async #greetAny(addresses: readonly PacketAddress[]): Promise<Member> {

@@ -12,7 +12,9 @@ import { MemoryBudget } from '../overload/memory-budget.ts'
 import type { AccessRules, Sessions } from '../ports.ts'
 import type { KeyGate } from '../routing/key-gate.ts'
 import { CanaryCounters } from '../stats/canary-counters.ts'
+import { DropLog } from '../stats/drop-log.ts'
 import type { PeerTraffic } from '../stats/peer-traffic.ts'
+import { FreshView } from './fresh-view.ts'
 import { GapListeners } from './gap-listeners.ts'
 import { HandledMessages } from './handled-messages.ts'
 import { IdempotentCalls } from './idempotent-calls.ts'
@@ -28,6 +30,8 @@ export interface Environment extends NodeContext {
   readonly turn: HandlerTimeSlice
   readonly loop: EventLoopMonitor
   readonly waits: Waits
+  readonly view: FreshView
+  readonly drops: DropLog
   readonly canary: CanaryCounters
   readonly handled: HandledMessages
   readonly jobs: RunningJobs
@@ -59,6 +63,7 @@ export function createEnvironment(
 ): Environment {
   const { directory, scheduler, logger } = given
   const { memoryBytesMax, handlerTurnMs } = given.options
+  const waits = new Waits(scheduler)
   const handled = new HandledMessages()
   const isLosingLeases = (): boolean => given.outbox.isLosingLeases
   return {
@@ -69,7 +74,9 @@ export function createEnvironment(
     turn: new HandlerTimeSlice(scheduler, handlerTurnMs),
     loop: new EventLoopMonitor(scheduler, handlerTurnMs),
     canary: new CanaryCounters(directory, scheduler, isControl),
-    waits: new Waits(scheduler),
+    waits,
+    view: new FreshView(given, waits),
+    drops: new DropLog(logger, scheduler),
     handled,
     jobs: new RunningJobs({ directory, scheduler, sessions, handled, isLosingLeases }),
     keyed: new IdempotentCalls(given),

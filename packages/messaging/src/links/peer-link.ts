@@ -61,6 +61,8 @@ interface Sender {
 
 /** The receiving side of a lane that the peer opened. */
 interface Receiver {
+  /** Whether the frames that wait in a paused lane are delivered even after the session has ended. */
+  readonly keepsBacklog?: boolean
   readonly isIdle: boolean
   frame(type: number, sequence: number, bytes: Uint8Array, start: number, end: number): void
   /** Called when the caller cancels a request or times out. */
@@ -248,6 +250,7 @@ export class PeerLink {
     }
     this.#receivers.set(lane.stream, receiver)
     lane.receiver = {
+      keepsBacklog: receiver.keepsBacklog,
       frame: receiver.frame.bind(receiver),
       ended: () => {
         this.#receivers.delete(lane.stream)
@@ -306,6 +309,6 @@ export class PeerLink {
     this.#ended.clear()
     this.#events.closed(this)
     for (const sender of senders) sender.lost(reason)
-    for (const receiver of receivers) receiver.closed()
+    for (const receiver of receivers) if (receiver.keepsBacklog !== true) receiver.closed()
   }
 }

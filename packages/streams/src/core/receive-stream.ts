@@ -6,6 +6,11 @@ import type { ReceiveWindow } from './receive-window.ts'
 
 /** Receives the messages of one lane. The body is `bytes[start..end)` and stays valid after the call. */
 export interface LaneReceiver {
+  /**
+   * If true, a paused lane still delivers the messages that it has received after its connection or session has
+   * ended. `closed` then follows the last of them.
+   */
+  readonly keepsBacklog?: boolean | undefined
   frame(type: number, sequence: number, bytes: Uint8Array, start: number, end: number): void
   /** Called when the sender has closed the lane and all its messages have arrived. The session stays open. */
   ended?(): void
@@ -39,7 +44,7 @@ export class ReceiveStream {
   receiver: LaneReceiver | null = null
   /** The reason sent to the peer if `receiver` is null. */
   refusal: LaneRefusal | null = null
-  /** The frame decoder for the current connection; null while disconnected. */
+  /** The frame decoder of the latest connection; null while disconnected, unless the backlog is kept. */
   decoder: FrameDecoder | null = null
   /** The next expected sequence number. */
   expected = 1
@@ -55,6 +60,9 @@ export class ReceiveStream {
   grantedBytes: number
   #number = 0
   #isPaused = false
+  #isResuming = false
+  /** `finishing`: the session has ended, and the backlog is being delivered. */
+  #state: 'open' | 'finishing' | 'ended' = 'open'
   #assembled: Uint8Array | null = null
   #assembledBytes = 0
   /** Null for the control stream, which has no flow control. */
@@ -123,9 +131,25 @@ export class ReceiveStream {
 
   resume(): void {
     this.#isPaused = false
+    const isNested = this.#isResuming
+    this.#isResuming = true
     this.decoder?.resume()
-    this.#host.handedOn(this)
-    this.#host.wake()
+    this.#isResuming = isNested
+    if (this.#state === 'open') {
+      this.#host.handedOn(this)
+      this.#host.wake()
+    } else if (this.#state === 'finishing' && !isNested) this.end()
+  }
+
+  /** Stops reading from the current connection. @param isReplaced a new connection resends the backlog */
+  disconnect(isReplaced: boolean): void {
+    if (this.#keepsBacklog && !isReplaced) return
+    this.decoder?.stop()
+    this.decoder = null
+  }
+
+  get #keepsBacklog(): boolean {
+    return this.#isPaused && this.receiver?.keepsBacklog === true
   }
 
   /** Processes one frame. Returns a protocol violation, or null. */
@@ -175,6 +199,8 @@ export class ReceiveStream {
 
   /** Cleans up when the session ends. */
   end(): void {
+    this.#state = this.#keepsBacklog ? 'finishing' : 'ended'
+    if (this.#state === 'finishing') return
     this.#window?.close()
     this.receiver?.closed()
   }

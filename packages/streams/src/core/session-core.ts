@@ -161,7 +161,7 @@ export class SessionCore implements ReaderHost {
 
   /** Switches to a new connection. Late data on the previous one is ignored. */
   attach(): ConnectionState {
-    this.#fence()
+    this.#fence(true)
     const connection = { isFenced: false, peerHasResumed: false, arrivedBytes: 0 }
     this.#schedule.restart()
     this.connection = connection
@@ -404,12 +404,10 @@ export class SessionCore implements ReaderHost {
   }
 
   /** Fences the current connection: nothing more is read from it or written to it. */
-  #fence(): void {
+  #fence(isReplaced = false): void {
     if (this.connection !== null) this.connection.isFenced = true
-    for (const stream of [this.#controlIn, ...this.#incoming.values()]) {
-      stream.decoder?.stop()
-      stream.decoder = null
-    }
+    for (const stream of [this.#controlIn, ...this.#incoming.values()])
+      stream.disconnect(isReplaced)
     for (const stream of [this.control, ...this.#outgoing.values()]) stream.isBlocked = true
   }
 

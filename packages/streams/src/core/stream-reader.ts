@@ -89,7 +89,8 @@ export class StreamReader implements FrameSink {
     start: number,
     end: number,
   ): boolean {
-    if (this.#connection.isFenced) return true
+    // A lane may keep the frames that had arrived when its connection ended.
+    if (this.#connection.isFenced && this.stream?.decoder !== this.#decoder) return true
     if (sequence === 0) {
       // Only the first frame of a byte stream opens a tunnel.
       if (type === frameType.tunnel && stream === 0 && this.stream === null && !this.#isRefused) {

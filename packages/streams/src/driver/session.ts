@@ -61,6 +61,8 @@ export class Session implements ConnectionHost {
   readonly takesTunnels: boolean
   /** Whether the peer's release has topics. */
   readonly takesTopics: boolean
+  /** Whether the peer's release confirms a drain. */
+  readonly takesDrains: boolean
   /** The stream for replies and confirmations. */
   readonly control: SendStream
   /** Called once, at the next traffic in either direction. */
@@ -86,6 +88,7 @@ export class Session implements ConnectionHost {
     this.peerMessageLimit = established.peer.messageLimit
     this.takesTunnels = (established.peer.features & helloFeatures.tunnels) !== 0
     this.takesTopics = (established.peer.features & helloFeatures.topics) !== 0
+    this.takesDrains = (established.peer.features & helloFeatures.drains) !== 0
     this.#connections = new SessionConnections(self)
     this.#shared = shared
     this.#budgets = shared.budgets.ofSession()

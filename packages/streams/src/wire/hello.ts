@@ -21,6 +21,8 @@ export const helloFeatures = {
   tunnels: 1,
   /** The node responds on the application `nodosum.topics`. */
   topics: 2,
+  /** The node understands the control frames with which messaging agrees on a drain. */
+  drains: 4,
 } as const
 
 /** The largest message that a node accepts. */

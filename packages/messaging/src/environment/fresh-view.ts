@@ -1,0 +1,57 @@
+import { isNodosumError, NodosumError } from '@nodosum/kernel'
+import { limitReached } from '../base/failure.ts'
+import { messagingLimit } from '../base/limit.ts'
+import type { NodeContext } from '../base/node-context.ts'
+import type { Waits } from '../base/waits.ts'
+
+/** Holds back a client's calls while its list of members may be out of date. A member's calls never wait. */
+export class FreshView {
+  /** Called when a new list has arrived, before the calls that waited for it continue. */
+  onRefreshed: (() => void) | null = null
+  readonly #node: NodeContext
+  readonly #waits: Waits
+  #waiting = 0
+
+  constructor(node: NodeContext, waits: Waits) {
+    this.#node = node
+    this.#waits = waits
+  }
+
+  /** Whether a call must go through `whenFresh`. This includes waiting behind earlier calls, to keep their order. */
+  get isStale(): boolean {
+    return this.#waiting > 0 || this.#node.directory.client?.isStale === true
+  }
+
+  /**
+   * Waits for a current list, and then calls `run` with the time that is left. Calls continue in order.
+   *
+   * @throws `NOT_CONNECTED` after `timeoutMs`, `CANCELLED`, `LIMIT_PENDING`, `SHUT_DOWN`
+   */
+  async whenFresh<Result = void>(
+    timeoutMs: number,
+    signal: AbortSignal | undefined,
+    run?: (leftMs: number) => Result | Promise<Result>,
+  ): Promise<Result> {
+    const { directory, options, scheduler } = this.#node
+    const { client } = directory
+    const endMs = scheduler.nowMs() + timeoutMs
+    if (this.#waiting >= options.waitingSendsMax) {
+      const limit = messagingLimit('waitingSendsMax', options.waitingSendsMax)
+      const message = 'too many calls are waiting for the list of members'
+      throw limitReached('ERR_NODOSUM_LIMIT_PENDING', message, limit)
+    }
+    this.#waiting += 1
+    try {
+      const refreshed = client?.isStale === true ? client.refresh?.() : undefined
+      await this.#waits.during(refreshed ?? Promise.resolve(), timeoutMs, signal)
+    } catch (error) {
+      if (!isNodosumError(error, 'ERR_NODOSUM_NOT_CONNECTED')) throw error
+      const message = `this client reaches no member: none has responded within ${Math.round(timeoutMs)} ms`
+      throw client?.problem ?? new NodosumError('ERR_NODOSUM_NOT_CONNECTED', message)
+    } finally {
+      this.#waiting -= 1
+    }
+    this.onRefreshed?.()
+    return (await run?.(Math.max(1, Math.ceil(endMs - scheduler.nowMs())))) as Result
+  }
+}
