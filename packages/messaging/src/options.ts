@@ -261,7 +261,7 @@ export const messagingOptions: OptionTable<MessagingOptions> = defineOptions({
       min: 1,
       max: 65_536,
       description:
-        'Maximum sends queued for buffer space or a session, per lane and node. Further sends fail with LIMIT_PENDING.',
+        'Maximum sends queued for buffer space or a session, per lane and node. Further sends fail with LIMIT_PENDING. The default of a client is 65,536.',
     }),
     pendingRequestsMax: integer({
       default: 16_384,
@@ -292,7 +292,7 @@ export const messagingOptions: OptionTable<MessagingOptions> = defineOptions({
       min: 0,
       max: 60_000,
       description:
-        'How long a draining node keeps accepting new work, so that other nodes learn of the drain first.',
+        'How long a draining node keeps accepting new work, so that other nodes learn of the drain first. It takes longer for a sender that has not confirmed by then.',
       reload: 'hot',
     }),
     flushTimeoutMs: duration({
@@ -300,7 +300,7 @@ export const messagingOptions: OptionTable<MessagingOptions> = defineOptions({
       min: 0,
       max: 60_000,
       description:
-        'How long a closing node waits for its accepted messages to reach their handlers. Messages still unconfirmed by then have an unknown outcome.',
+        'How long a closing node waits for its accepted messages to reach their handlers. Messages still unconfirmed by then have an unknown outcome. A client waits until they have made no progress for this long, and its default is 10 s.',
       reload: 'hot',
     }),
     payloadDepthMax: integer({

@@ -31,6 +31,9 @@ export interface OutgoingLane {
   readonly closed: boolean
   readonly buffer: Uint8Array
   readonly sequence: number
+  /** The number of frames written, and how many of them the peer has acknowledged. */
+  readonly frames?: number
+  readonly acknowledgedFrames?: number
   /** Frames with a higher sequence have not left this process. If undefined, assume all frames were sent. */
   readonly lastSent?: number
   /** Tells the peer to skip these messages, which must not have been sent yet (see `lastSent`). */
@@ -155,6 +158,10 @@ export interface Directory {
   readonly self: NodeId
   /** Sorted ids of the alive or suspect, non-draining members that run the application, including this node. */
   candidates(application: ApplicationId): readonly NodeId[]
+  /** Makes `candidates` omit these members too. They have announced a drain that gossip may not show. */
+  excludeDraining?(isDraining: (node: NodeId) => boolean): void
+  /** Whether a member has failed, and its process has ended for good. */
+  isGone?(node: NodeId): boolean
   /** Who may run an application. The lists of members already omit the others. Default: every member. */
   readonly servers?: ServerRules | undefined
   /** Like `candidates`, but including draining members. */
@@ -185,6 +192,8 @@ export interface Directory {
         readonly problem: NodosumError | null
         /** Whether it has not read the list of members since it started, or since its event loop was blocked. */
         readonly isStale?: boolean
+        /** Whether its event loop was blocked a moment ago. */
+        readonly hasJustResumed?: boolean
         /** Resolves when the list has been read again, or `problem` is set. */
         refresh?(): Promise<void>
       }

@@ -53,6 +53,10 @@ const events = {
   },
   'certificate.reloaded': { levels: ['info'], meaning: 'The certificate was reloaded or renewed.' },
   'close.failed': { levels: ['error'], meaning: 'A component failed to close.' },
+  'close.unfinished': {
+    levels: ['warn'],
+    meaning: 'The node closed while `count` handlers of `application` were running or queued.',
+  },
   'config.changed': { levels: ['info'], meaning: '`node.reconfigure` changed options.' },
   'config.ineffective': {
     levels: ['warn'],

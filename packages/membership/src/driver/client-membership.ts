@@ -53,9 +53,10 @@ export class ClientMembership extends MembershipService {
   #timer: TimerHandle | null = null
   #heartbeat: TimerHandle | null = null
   #activeMs: number
-  /** Set while the list is stale. */
-  #refreshed: PromiseWithResolvers<void> | null = Promise.withResolvers()
-  /** Whether the current round began before the list became stale, so that its result proves nothing. */
+  #resumedMs = Number.NEGATIVE_INFINITY
+  /** Not empty while the list is stale. A round settles only the entries that are older than itself. */
+  readonly #refreshes: PromiseWithResolvers<void>[] = [Promise.withResolvers()]
+  /** Whether the list has become stale since the latest round began. */
   #isRoundStale = false
   #hasStopped = false
 
@@ -68,13 +69,18 @@ export class ClientMembership extends MembershipService {
   /** Whether the list has not been read since the start, or since the event loop was blocked. */
   get isStale(): boolean {
     this.#checkBlocked()
-    return this.#refreshed !== null
+    return this.#refreshes.length > 0
+  }
+
+  /** Whether the event loop was blocked a moment ago. The members may have given up their sessions meanwhile. */
+  get hasJustResumed(): boolean {
+    return this.#activeMs - this.#resumedMs < startMsMax
   }
 
   /** Resolves once the list has been read again, or `problem` says why it cannot be. */
   refresh(): Promise<void> {
     if (!this.isStale) this.#invalidate()
-    return this.#refreshed?.promise ?? Promise.resolve()
+    return this.#refreshes.at(-1)?.promise ?? Promise.resolve()
   }
 
   /** Call it before `start`. */
@@ -154,21 +160,23 @@ export class ClientMembership extends MembershipService {
 
   #checkBlocked(): void {
     const nowMs = this.#settings.scheduler.nowMs()
-    if (nowMs - this.#activeMs > blockedMs) this.#invalidate()
+    if (nowMs - this.#activeMs > blockedMs) {
+      this.#resumedMs = nowMs
+      this.#invalidate()
+    }
     this.#activeMs = nowMs
   }
 
   #invalidate(): void {
     if (this.#hasStopped) return
-    this.#refreshed ??= Promise.withResolvers()
+    if (!this.#isRoundStale) this.#refreshes.push(Promise.withResolvers())
     this.#isRoundStale = true
     if (this.#timer !== null) this.#schedule(0)
   }
 
-  #settle(): void {
+  #settle(count: number = this.#refreshes.length): void {
     this.#started.resolve()
-    this.#refreshed?.resolve()
-    this.#refreshed = null
+    for (const { resolve } of this.#refreshes.splice(0, count)) resolve()
   }
 
   #schedule(delayMs: number): void {
@@ -180,6 +188,7 @@ export class ClientMembership extends MembershipService {
     this.#timer = null
     this.#checkBlocked()
     this.#isRoundStale = false
+    const due = this.#refreshes.length
     let isRead = false
     let problem: NodosumError | null = null
     try {
@@ -190,11 +199,10 @@ export class ClientMembership extends MembershipService {
     }
     if (this.#hasStopped) return
     this.#checkBlocked()
+    if (isRead) this.#settle(due)
+    // A failure proves nothing if this process was blocked meanwhile.
     if (this.#isRoundStale && !isConflict(problem)) return this.#schedule(0)
-    if (problem === null) {
-      if (isRead) this.#settle()
-      return this.#schedule(isRead ? refreshMs : confirmMs)
-    }
+    if (problem === null) return this.#schedule(isRead ? refreshMs : confirmMs)
     this.problem = problem
     this.#source = null
     this.#show([])

@@ -16,13 +16,21 @@ import {
 import { type EncodedPayload, toOwnedPayload } from '@nodosum/kernel/codec'
 import { checkBroadcast, checkNode, checkSend } from '../base/call-checks.ts'
 import type { BroadcastOptions, Outcome, SendOptions } from '../base/call-options.ts'
-import { copiedTarget, copyOf } from '../base/copied-options.ts'
+import { copiedOptions, copiedTarget, copyOf } from '../base/copied-options.ts'
 import { currentHandler, waitingFor } from '../base/current-handler.ts'
+import { errorOf } from '../base/failure.ts'
 import { messagingLimit, withLimit } from '../base/limit.ts'
 import { allOrThrow } from '../base/send-to-each.ts'
 import { isTooLarge, tooLarge } from '../base/size-limit.ts'
 import type { StoredCall } from '../base/stored-call.ts'
-import { isRule, keyOf, type MessageIds, type Target, targetWithKey } from '../base/target.ts'
+import {
+  isRule,
+  keyOf,
+  type MessageIds,
+  type Target,
+  type TargetRule,
+  targetWithKey,
+} from '../base/target.ts'
 import { cancelled } from '../base/waits.ts'
 import { fanOut, queuedCopyMs } from '../broadcast/broadcast.ts'
 import { BroadcastQueue, outcomeOf } from '../broadcast/broadcast-queue.ts'
@@ -33,12 +41,14 @@ import type { PeerLinks } from '../links/peer-links.ts'
 import { type OutgoingChain, untypedCall } from '../middleware/outgoing-middleware.ts'
 import type { ApplicationPolicy } from '../policy/application-policy.ts'
 import type { LaneClass } from '../ports.ts'
+import { drainingFailure } from '../receive/admission.ts'
 import type { Handlers } from '../receive/handlers.ts'
 import { tracedFailure, withTrace } from '../receive/tracing.ts'
 import { type NodeLoad, noLoad } from '../routing/node-load.ts'
 import { type Choice, canaryDraw, chooseByRule } from '../send/choose-node.ts'
 import { KeyedSends } from '../send/keyed-sends.ts'
 import { type LaneIdentity, PeerLane, type SendSettings } from '../send/peer-lane.ts'
+import { RoutedSend, type Routes } from '../send/routed-send.ts'
 import { encodeHeaders, envelopeBit } from '../wire/envelope.ts'
 import type { JobTerms } from '../wire/job-terms.ts'
 import { type ApplicationHost, hostOf } from './deprecated.ts'
@@ -61,6 +71,7 @@ export class Lane {
   readonly #queues = new WeakMap<PeerLane, BroadcastQueue>()
   readonly #durable: DurableBroadcasts
   readonly #keyed: KeyedSends
+  readonly #routes: Routes
   #flushing: PeerLane[] = []
   #lastBroadcastMs = Number.NEGATIVE_INFINITY
 
@@ -78,7 +89,14 @@ export class Lane {
     this.links = links
     this.environment = environment
     this.#durable = new DurableBroadcasts(environment.waits)
-    this.#keyed = new KeyedSends(handlers, links, environment, (node) => this.#peer(node))
+    this.#routes = {
+      handlers,
+      links,
+      environment,
+      laneTo: (node) => this.#peer(node),
+      loadOf: this.#loadOf,
+    }
+    this.#keyed = new KeyedSends(this.#routes)
     this.#identity = {
       application,
       name,
@@ -181,7 +199,12 @@ export class Lane {
       confirm,
       timeoutMs: options?.timeoutMs ?? policy.settings.sendTimeoutMs,
       signal: options?.signal,
-      marks: nestedMark(confirm),
+      // A draining node takes the messages that its own handlers send to it by name.
+      marks:
+        nestedMark(confirm) |
+        (to === this.environment.self && this.environment.drain.isFollowUp
+          ? envelopeBit.reroutable
+          : 0),
       isDurable: false,
     } as const
     const extra = {
@@ -190,7 +213,21 @@ export class Lane {
       correlationId: options?.correlationId,
       idempotencyKey,
     }
+    if (this.environment.view.isStale && !policy.isControl)
+      return this.#routeWhenFresh(copiedTarget(to), toOwnedPayload(encoded), extra, settings)
     return this.#route(to, encoded, extra, settings)
+  }
+
+  #routeWhenFresh(
+    to: Target,
+    payload: EncodedPayload,
+    extra: EnvelopeFields,
+    settings: SendSettings,
+  ): Promise<string | readonly string[]> {
+    const fields = { ...extra, headers: extra.headers && { ...extra.headers } }
+    return this.environment.view.whenFresh(settings.timeoutMs, settings.signal, (timeoutMs) =>
+      this.#route(to, payload, fields, { ...settings, timeoutMs }),
+    )
   }
 
   /**
@@ -243,32 +280,67 @@ export class Lane {
     extra: EnvelopeFields,
     settings: SendSettings,
   ): Promise<string | readonly string[]> {
-    if (isRule(to)) {
-      const { environment } = this
-      const { application, policy } = this.handlers
-      // Messages also avoid nodes whose request circuit breaker is open.
-      const draw = canaryDraw(to, environment)
-      const { avoided } = policy
-      const key = keyOf(to)
-      if (key !== null && !settings.isDurable) {
-        const choose = (): Choice =>
-          chooseByRule(to, application, environment, avoided, draw, this.#loadOf)
-        return this.#keyed.send(key, choose, encoded, extra, settings)
-      }
+    if (isRule(to)) return this.#routeByRule(to, encoded, extra, settings)
+    const headers = encodeHeaders(extra)
+    if (typeof to === 'string') return this.#peer(to).send(encoded, headers, settings)
+    return this.#sendToEach(to, encoded, headers, settings)
+  }
+
+  #routeByRule(
+    rule: TargetRule,
+    encoded: EncodedPayload,
+    extra: EnvelopeFields,
+    settings: SendSettings,
+  ): Promise<string> {
+    const { environment } = this
+    const { application, policy } = this.handlers
+    const draw = canaryDraw(rule, environment)
+    // Messages also avoid nodes whose request circuit breaker is open.
+    const { avoided } = policy
+    const key = keyOf(rule)
+    if (settings.isDurable) {
+      const { directory, random } = environment
       const { node, group } = chooseByRule(
-        to,
+        rule,
         application,
-        environment,
+        { directory, random },
         avoided,
         draw,
         this.#loadOf,
       )
-      const headers = encodeHeaders({ key, group, ...extra })
-      return this.#peer(node).send(encoded, headers, settings)
+      return this.#peer(node).send(encoded, encodeHeaders({ key, group, ...extra }), settings)
     }
+    if (key !== null) {
+      const choose = (isCommitted: boolean): Choice =>
+        chooseByRule(
+          rule,
+          application,
+          environment,
+          isCommitted ? { ...avoided, isCommitted } : avoided,
+          draw,
+          this.#loadOf,
+        )
+      return this.#keyed.send(key, choose, encoded, extra, settings)
+    }
+    const { node } = chooseByRule(rule, application, environment, avoided, draw, this.#loadOf)
+    const untilMs = environment.scheduler.nowMs() + settings.timeoutMs
+    const payload = toOwnedPayload(encoded)
     const headers = encodeHeaders(extra)
-    if (typeof to === 'string') return this.#peer(to).send(encoded, headers, settings)
-    return this.#sendToEach(to, encoded, headers, settings)
+    return new Promise((resolve, reject) => {
+      const message = {
+        rule,
+        draw,
+        payload,
+        headers,
+        settings,
+        resolve,
+        reject,
+        untilMs,
+        id: null,
+        tried: null,
+      }
+      new RoutedSend(message, node, this.#routes).start(settings.timeoutMs)
+    })
   }
 
   async #sendTraced(
@@ -413,7 +485,29 @@ export class Lane {
     })
   }
 
-  async #broadcast(
+  #broadcast(
+    payload: unknown,
+    options: BroadcastOptions | undefined,
+    method: string | null,
+  ): Promise<ReadonlyMap<string, Outcome>> {
+    const { view, codec } = this.environment
+    const { policy } = this.handlers
+    view.hasBroadcast = true
+    if (!view.isStale || policy.isControl) return this.#fanOut(payload, options, method)
+    const [snapshot, copy] = [codec.take(payload, 'payload'), copiedOptions(options)]
+    return view.whenFresh(
+      copy?.timeoutMs ?? policy.settings.sendTimeoutMs,
+      copy?.signal,
+      (timeoutMs) =>
+        this.#fanOut(
+          snapshot,
+          copy?.timeoutMs === undefined ? copy : { ...copy, timeoutMs },
+          method,
+        ),
+    )
+  }
+
+  async #fanOut(
     given: unknown,
     options: BroadcastOptions = {},
     method: string | null,
@@ -499,7 +593,9 @@ export class Lane {
 
   memberDraining(peer: NodeId): void {
     const lane = this.#peers.get(peer)
-    if (lane !== undefined) this.#queues.get(lane)?.draining()
+    if (lane === undefined) return
+    this.#queues.get(lane)?.draining()
+    lane.reroute(errorOf(drainingFailure(), peer))
   }
 
   /** Called when a peer is no longer listed as a member. @internal */

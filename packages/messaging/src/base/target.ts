@@ -79,6 +79,8 @@ export function otherGroup({ tags, canary }: TargetRule, group: Group): Group | 
 
 /** Nodes that a call should not go to. */
 export interface Avoided {
+  /** Whether the call must not be lost now, so that a draining member may take it if no other is ready. */
+  readonly isCommitted?: boolean
   /** Nodes that failed an earlier attempt. They are used only as a last resort. */
   readonly failed: ReadonlySet<NodeId>
   /** Nodes that reported overload. They are not tried again. */

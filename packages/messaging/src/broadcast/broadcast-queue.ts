@@ -7,6 +7,7 @@ import type { LaneLinks } from '../links/peer-links.ts'
 import { copyOverheadBytes, type SharedPayload } from '../overload/broadcast-budget.ts'
 import type { Handlers } from '../receive/handlers.ts'
 import type { PeerLane, SendSettings } from '../send/peer-lane.ts'
+import { methodOf } from '../wire/envelope.ts'
 import { GapNotifier, type GapNotifierDependencies } from './gap-notifier.ts'
 
 /** A receiver that keeps up for this long regains its full grace period for delaying broadcasts. */
@@ -156,7 +157,7 @@ export class BroadcastQueue {
         outcome = { status: 'refused', code: error.code, error }
         counters[isCounted ? 'expired' : 'refused'] += 1
         broadcast.onDropped?.()
-        this.#dropped(error, calledMs)
+        this.#dropped(broadcast, error, calledMs)
       },
     )
     return {
@@ -175,7 +176,7 @@ export class BroadcastQueue {
     return new Promise((resolve) => {
       const refuse = (error: NodosumError): void => {
         this.#handlers.traffic.messages.refused += 1
-        this.#dropped(error, calledMs)
+        this.#dropped(broadcast, error, calledMs)
         resolve({ status: 'refused', code: error.code, error })
       }
       if (this.isStalled && this.lane.waiting > 0) return refuse(this.lane.notReady())
@@ -278,11 +279,11 @@ export class BroadcastQueue {
     this.#drainedOrStuck = null
   }
 
-  #dropped(error: NodosumError, calledMs: number): void {
+  #dropped({ headers }: QueuedBroadcast, error: NodosumError, calledMs: number): void {
     const { application, traffic } = this.#handlers
     traffic.countDropped(this.lane.peer, error)
     this.#gaps.missed(calledMs, this.#bootId())
-    this.#links.reportDropped(application, this.lane.peer, error.code)
+    this.#links.reportDropped(application, this.lane.peer, error.code, methodOf(headers))
   }
 
   #bootId(): string {

@@ -25,6 +25,7 @@ interface Gap {
 }
 
 export type GapNotifierDependencies = Pick<Environment, 'scheduler' | 'waits'> & {
+  readonly broadcasts: { notices: number }
   readonly directory: Pick<Environment['directory'], 'isPresent' | 'bootId'>
 }
 
@@ -64,6 +65,7 @@ export class GapNotifier {
   resume(): void {
     if (this.#gap === null || this.#isSending) return
     this.#isSending = true
+    this.#deps.broadcasts.notices += 1
     void this.#sendAll()
   }
 
@@ -83,6 +85,7 @@ export class GapNotifier {
         .catch(() => undefined)
     }
     this.#isSending = false
+    this.#deps.broadcasts.notices -= 1
   }
 
   /** Resolves with false if the notice must be sent again. */

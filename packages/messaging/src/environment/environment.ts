@@ -14,6 +14,7 @@ import type { KeyGate } from '../routing/key-gate.ts'
 import { CanaryCounters } from '../stats/canary-counters.ts'
 import { DropLog } from '../stats/drop-log.ts'
 import type { PeerTraffic } from '../stats/peer-traffic.ts'
+import { DrainState } from './drain-state.ts'
 import { FreshView } from './fresh-view.ts'
 import { GapListeners } from './gap-listeners.ts'
 import { HandledMessages } from './handled-messages.ts'
@@ -30,6 +31,7 @@ export interface Environment extends NodeContext {
   readonly turn: HandlerTimeSlice
   readonly loop: EventLoopMonitor
   readonly waits: Waits
+  readonly drain: DrainState
   readonly view: FreshView
   readonly drops: DropLog
   readonly canary: CanaryCounters
@@ -39,7 +41,7 @@ export interface Environment extends NodeContext {
   readonly keyed: IdempotentCalls
   /** The applications that have state per key. */
   readonly keyGates: Map<string, KeyGate>
-  /** Counts the messages that have had to wait for their key's owner, and have no outcome yet. */
+  /** Counts the messages that are looking for another node, or have had to wait for their key's owner. */
   readonly rerouting: { messages: number }
   /** Stores jobs. */
   readonly outbox: OutboxPort
@@ -75,6 +77,7 @@ export function createEnvironment(
     loop: new EventLoopMonitor(scheduler, handlerTurnMs),
     canary: new CanaryCounters(directory, scheduler, isControl),
     waits,
+    drain: new DrainState(directory),
     view: new FreshView(given, waits),
     drops: new DropLog(logger, scheduler),
     handled,

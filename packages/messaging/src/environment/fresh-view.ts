@@ -6,8 +6,10 @@ import type { Waits } from '../base/waits.ts'
 
 /** Holds back a client's calls while its list of members may be out of date. A member's calls never wait. */
 export class FreshView {
-  /** Called when a new list has arrived, before the calls that waited for it continue. */
-  onRefreshed: (() => void) | null = null
+  /** Set while a closing client waits for its accepted messages. New calls fail with this error. */
+  closing: NodosumError | null = null
+  /** Whether this node has broadcast, which a member that it does not know yet would have missed. */
+  hasBroadcast = false
   readonly #node: NodeContext
   readonly #waits: Waits
   #waiting = 0
@@ -19,7 +21,9 @@ export class FreshView {
 
   /** Whether a call must go through `whenFresh`. This includes waiting behind earlier calls, to keep their order. */
   get isStale(): boolean {
-    return this.#waiting > 0 || this.#node.directory.client?.isStale === true
+    return (
+      this.#waiting > 0 || this.closing !== null || this.#node.directory.client?.isStale === true
+    )
   }
 
   /**
@@ -32,6 +36,7 @@ export class FreshView {
     signal: AbortSignal | undefined,
     run?: (leftMs: number) => Result | Promise<Result>,
   ): Promise<Result> {
+    if (this.closing !== null) throw this.closing
     const { directory, options, scheduler } = this.#node
     const { client } = directory
     const endMs = scheduler.nowMs() + timeoutMs
@@ -51,7 +56,6 @@ export class FreshView {
     } finally {
       this.#waiting -= 1
     }
-    this.onRefreshed?.()
     return (await run?.(Math.max(1, Math.ceil(endMs - scheduler.nowMs())))) as Result
   }
 }

@@ -6,9 +6,10 @@ import {
   type TableSizes,
 } from '@nodosum/kernel'
 import type { EncodedPayload } from '@nodosum/kernel/codec'
-import { errorOf, laneError } from '../base/failure.ts'
+import { errorOf, laneError, notConnected } from '../base/failure.ts'
 import { messageIdPrefix } from '../base/message-id.ts'
 import { fitsFrame, type SizeLimit, tooLarge } from '../base/size-limit.ts'
+import { isWithdrawable, withdraw } from '../base/withdrawal.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { Undelivered } from '../policy/application-snapshot.ts'
 import type { LaneRefusal, OutgoingLane } from '../ports.ts'
@@ -17,11 +18,15 @@ import { CallCost } from '../routing/node-load.ts'
 import type { PeerChannel } from '../session/peer-channel.ts'
 import type { ApplicationTraffic } from '../stats/application-traffic.ts'
 import { type Confirmation, LaneLedger } from '../stats/delivery-ledger.ts'
-import { envelopeBit } from '../wire/envelope.ts'
+import { envelopeBit, methodOf } from '../wire/envelope.ts'
 import { jobTermsBytesMax } from '../wire/job-terms.ts'
 import { decodeFailure, messageFrame } from '../wire/message-frames.ts'
+import { SentMethods } from './sent-methods.ts'
 
 type OutboundMessagesDependencies = Pick<Environment, 'bootId' | 'options' | 'scheduler'>
+
+/** @param isLoss false for a copy of a broadcast that a draining node has skipped */
+export type ReportUndelivered = (message: Undelivered, isLoss: boolean) => void
 
 /** The outgoing messages of one lane within one session. */
 export class OutboundMessages {
@@ -34,13 +39,16 @@ export class OutboundMessages {
   onRefused: ((error: NodosumError) => void) | null = null
   /** Called if the lane ends while it has broadcasts whose handlers may not have started. */
   onBroadcastsLost: ((peerBootId: string) => void) | null = null
+  /** Returns the number of sends that wait for room in this lane. */
+  queued: () => number = () => 0
+  readonly #methods = new SentMethods()
   readonly #channel: PeerChannel
   readonly #clock: Clock
   readonly #ledger: LaneLedger
   readonly #inFlightMax: number
   readonly #limit: SizeLimit
   readonly #idPrefix: string
-  readonly #undelivered: (message: Undelivered) => void
+  readonly #undelivered: ReportUndelivered
   readonly #traffic: ApplicationTraffic
   /** The sequence of the message sampled for latency (0 for none), and when it was accepted. */
   #timed = 0
@@ -55,7 +63,7 @@ export class OutboundMessages {
     lane: OutgoingLane,
     { application, traffic, policy }: Handlers,
     { options, bootId, scheduler }: OutboundMessagesDependencies,
-    undelivered: (message: Undelivered) => void,
+    undelivered: ReportUndelivered,
   ) {
     this.#clock = scheduler
     this.lane = lane
@@ -127,6 +135,7 @@ export class OutboundMessages {
     buffer.set(bytes, at)
     const when = confirm === 'handled' ? 'handled' : 'started'
     this.#ledger.accept(lane.sequence, when, confirmation)
+    this.#methods.add(lane.sequence, headers, marks)
     if ((marks & envelopeBit.broadcast) !== 0 && confirmation?.isDurable !== true) {
       this.#lastBroadcast = lane.sequence
     }
@@ -161,6 +170,7 @@ export class OutboundMessages {
     if (sequence <= this.#abandoned && this.#abandoned > 0) return null
     if (type === messageFrame.started) {
       if (!this.#ledger.settle(sequence)) return 'refers to a message that is not in flight'
+      this.#methods.settled(sequence)
       if (this.#timed !== 0 && sequence >= this.#timed) this.#timedStarted()
     } else if (type === messageFrame.handled && reader.remaining === 0) {
       if (!this.#ledger.handle(sequence, null)) return null
@@ -172,20 +182,19 @@ export class OutboundMessages {
       if (type === messageFrame.handled) {
         if (!this.#ledger.handle(sequence, error)) return null
       } else if (type !== messageFrame.refused) return 'is not valid for a message lane'
-      else {
-        const mayBeResent = this.#ledger.isDurable(sequence) || this.#ledger.isWatched(sequence)
-        if (!this.#ledger.reject(sequence, error))
-          return 'refers to a message that is not in flight'
-        if (sequence === this.#timed) this.#timed = 0
-        if (!mayBeResent) this.#reportUndelivered(sequence, error)
-      }
+      else if (!this.#reject(sequence, error)) return 'refers to a message that is not in flight'
     }
     // Wake queued sends, because finished messages no longer count towards the in-flight limit.
     this.lane.onRoom?.()
     return null
   }
 
+  refuseAfter(last: number, error: NodosumError): void {
+    for (const sequence of this.#unstarted()) if (sequence > last) this.#reject(sequence, error)
+  }
+
   failOver(reason: NodosumError): void {
+    this.#moveUnsent(reason)
     this.#ledger.failStored(this.#unconfirmed('it became unreachable', reason))
   }
 
@@ -196,6 +205,7 @@ export class OutboundMessages {
   }
 
   lost(reason: NodosumError): void {
+    this.#moveUnsent(reason)
     this.#lose('unknown', this.#unconfirmed('its session ended', reason))
   }
 
@@ -204,6 +214,35 @@ export class OutboundMessages {
     if (isUntouched) this.#lose('rejected', reason)
     else this.#lose('unknown', this.#unconfirmed('it rejected the lane', reason))
     this.onRefused?.(reason)
+  }
+
+  #unstarted(): number[] {
+    const { settled, accepted } = this.#ledger
+    return Array.from({ length: accepted - settled }, (_, at) => settled + 1 + at)
+  }
+
+  /** Gives back the messages that never left this process, if another node can take them. */
+  #moveUnsent(reason: NodosumError): void {
+    const movable = this.#unstarted().filter(
+      (one) =>
+        isWithdrawable(this.lane, one) && this.#ledger.confirmationOf(one)?.watcher?.canMove(false),
+    )
+    if (movable.length === 0) return
+    const error = notConnected(
+      `the message to ${this.#channel.session.peer} was never sent`,
+      reason,
+    )
+    for (const sequence of withdraw(this.lane, movable)) this.#reject(sequence, error)
+  }
+
+  /** Returns false if the message is not waiting for its handler. */
+  #reject(sequence: number, error: NodosumError): boolean {
+    const confirmation = this.#ledger.confirmationOf(sequence)
+    if (!this.#ledger.reject(sequence, error)) return false
+    if (sequence === this.#timed) this.#timed = 0
+    const mayBeResent = confirmation?.isDurable === true || confirmation?.watcher != null
+    if (!mayBeResent) this.#reportUndelivered(sequence, error)
+    return true
   }
 
   #timedStarted(): void {
@@ -223,13 +262,21 @@ export class OutboundMessages {
     if (this.#lastBroadcast > this.#ledger.settled) {
       this.onBroadcastsLost?.(this.#channel.session.peerBootId)
     }
-    for (const sequence of this.#ledger.lose(as, error)) this.#reportUndelivered(sequence, error)
+    const handling = this.#ledger.handling()
+    for (const sequence of this.#ledger.lose(as, error))
+      this.#reportUndelivered(sequence, error, handling.get(sequence))
   }
 
-  #reportUndelivered(sequence: number, error: NodosumError): void {
+  #reportUndelivered(sequence: number, error: NodosumError, headers?: Uint8Array | null): void {
+    const { method, marks } =
+      headers === undefined ? this.#methods.get(sequence) : { method: methodOf(headers), marks: 0 }
+    const { code } = error
     const messageId = this.#idPrefix + sequence
     const to = this.#channel.session.peer
     this.#traffic.countDropped(to, error)
-    this.#undelivered({ application: this.application, messageId, to, code: error.code })
+    this.#undelivered(
+      { application: this.application, ...(method !== null && { method }), messageId, to, code },
+      (marks & envelopeBit.broadcast) === 0 || code !== 'ERR_NODOSUM_PEER_DRAINING',
+    )
   }
 }

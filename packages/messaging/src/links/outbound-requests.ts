@@ -252,6 +252,14 @@ export class OutboundRequests {
     if (this.#pending.take(attempt.sequence) !== null) this.#cancelAtPeer(attempt, error)
   }
 
+  refuseAfter(last: number, error: NodosumError): void {
+    for (const attempt of this.#pending.all()) {
+      if (attempt.sequence <= last || this.#pending.take(attempt.sequence) === null) continue
+      this.#counters.rejected += 1
+      attempt.failed(error)
+    }
+  }
+
   failOver(reason: NodosumError): void {
     const all = this.#pending.all()
     const moving = all.filter((one) => one.failsOver(!isWithdrawable(this.lane, one.sequence)))

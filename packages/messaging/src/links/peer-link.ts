@@ -1,12 +1,14 @@
 import {
   type ApplicationId,
   ByteReader,
+  type ErrorCode,
   isApplicationId,
+  type NodeId,
   type NodosumError,
   type TableSizes,
 } from '@nodosum/kernel'
+import { errorOf } from '../base/failure.ts'
 import type { Environment } from '../environment/environment.ts'
-import type { Undelivered } from '../policy/application-snapshot.ts'
 import type {
   AccessRules,
   IncomingLane,
@@ -15,6 +17,7 @@ import type {
   OutgoingLane,
   Session,
 } from '../ports.ts'
+import { drainingFailure } from '../receive/admission.ts'
 import type { Handlers } from '../receive/handlers.ts'
 import { InboundMessages } from '../receive/inbound-messages.ts'
 import { InboundRequests } from '../receive/inbound-requests.ts'
@@ -23,9 +26,11 @@ import { type NodeLoad, noLoad } from '../routing/node-load.ts'
 import { PeerChannel } from '../session/peer-channel.ts'
 import type { OldestRequests } from '../stats/oldest-requests.ts'
 import { StreamLane } from '../streaming/stream-lane.ts'
+import { drainFrame, type LaneMark } from '../wire/drain-frames.ts'
 import { messageFrame } from '../wire/message-frames.ts'
 import { topicsApplication } from '../wire/topics-application.ts'
-import { OutboundMessages } from './outbound-messages.ts'
+import { DrainAgreement, type DrainedLanes } from './drain-agreement.ts'
+import { OutboundMessages, type ReportUndelivered } from './outbound-messages.ts'
 import { OutboundRequests } from './outbound-requests.ts'
 
 /** Callbacks from a link to the messaging service. */
@@ -35,7 +40,9 @@ export interface LinkEvents {
   /** Returns the receiver for a lane of topic messages, or null if topics are not in use. */
   topicReceiver(channel: PeerChannel, lane: IncomingLane): Receiver | null
   jobIntake(session: Session, handlers: Handlers): IncomingJobs
-  readonly undelivered: (message: Undelivered) => void
+  readonly undelivered: ReportUndelivered
+  /** Called when a member announces on its session that it is draining, or no longer is. */
+  peerDraining(peer: NodeId, isDraining: boolean): void
   /** Called when the peer becomes unreachable. The link accepts no new work until its session resumes. */
   unreachable(link: PeerLink): void
   closed(link: PeerLink): void
@@ -51,6 +58,8 @@ interface Sender {
   control(type: number, sequence: number, reader: ByteReader, chunk: Uint8Array): string | null
   /** Called when the peer rejects the lane, either when it is opened or later. */
   laneRefused(refusal: LaneRefusal, isUntouched: boolean): void
+  /** Rejects the calls after this sequence, which the closing peer has declared that it will not start. */
+  refuseAfter(last: number, error: NodosumError): void
   /** Called when the peer is unreachable. Fails the calls that can be retried on another node. */
   failOver(reason: NodosumError): void
   /** Fails all calls, even though the session may resume and the peer may still answer them. */
@@ -75,6 +84,7 @@ interface Receiver {
 /** The messaging state of one session. */
 export class PeerLink {
   readonly session: Session
+  readonly agreement: DrainAgreement
   readonly #channel: PeerChannel
   readonly #environment: Environment
   readonly #events: LinkEvents
@@ -83,7 +93,11 @@ export class PeerLink {
   readonly #streams = new Map<string, StreamLane>()
   readonly #senders = new Map<number, Sender>()
   readonly #receivers = new Map<number, Receiver>()
-  /** Receivers whose lane the peer closed while handlers were still running. */
+  /** The open lanes of user applications, which a drain agrees on. */
+  readonly #outgoing = new Map<OutgoingLane, Sender>()
+  readonly #incoming = new Map<IncomingLane, Receiver>()
+  #isRefusing = false
+  /** Receivers whose lane was closed while handlers were still running. */
   readonly #ended = new Set<Receiver>()
   /** The highest lane number that this node has opened. Used to recognise late frames for closed lanes. */
   #lastStream = 0
@@ -93,6 +107,18 @@ export class PeerLink {
     this.#channel = new PeerChannel(session, environment.scheduler, environment.messageBytesMax)
     this.#environment = environment
     this.#events = events
+    const lanes: DrainedLanes = {
+      hasBacklog: () => this.hasBacklog,
+      taken: () => this.#taken(),
+      sent: () => this.#sent(),
+      responding: () => [
+        session.control,
+        ...[...this.#outgoing].flatMap(([lane, one]) => (one instanceof StreamLane ? [lane] : [])),
+      ],
+      peerChanged: (isDraining) => events.peerDraining(session.peer, isDraining),
+    }
+    this.agreement = new DrainAgreement(this.#channel, lanes, environment)
+    this.#channel.owes = this.agreement.owes
     session.handler = {
       control: this.#received,
       lane: (lane) => this.#opened(lane),
@@ -102,6 +128,7 @@ export class PeerLink {
         for (const sender of [...this.#senders.values()]) sender.failOver(reason)
       },
       graceExpired: (reason) => {
+        this.#takeBackRefused()
         for (const sender of [...this.#senders.values()]) sender.abandon(reason)
       },
       closed: (reason) => this.#closed(reason),
@@ -165,7 +192,7 @@ export class PeerLink {
       const { undelivered } = this.#events
       messages = new OutboundMessages(this.#channel, lane, handlers, this.#environment, undelivered)
       this.#messages.set(key, messages)
-      this.#own(lane, messages, () => this.#messages.delete(key))
+      this.#own(lane, handlers, messages, () => this.#messages.delete(key))
     }
     return messages
   }
@@ -178,7 +205,7 @@ export class PeerLink {
       const handlers = this.#handlers(application)
       requests = new OutboundRequests(this.#channel, lane, handlers, this.#environment)
       this.#requests.set(application, requests)
-      this.#own(lane, requests, () => this.#requests.delete(application))
+      this.#own(lane, handlers, requests, () => this.#requests.delete(application))
     }
     return requests
   }
@@ -191,16 +218,73 @@ export class PeerLink {
     const streams: StreamLane = new StreamLane(this.#channel, handlers, this.#environment, () => {
       const lane = this.session.openLane('streams', application, 'streams', 'interactive')
       // Streams are identified by this lane's sequence numbers, so the lane must stay open.
-      this.#own(lane, streams, null)
+      this.#own(lane, handlers, streams, null)
       return lane
     })
     this.#streams.set(application, streams)
     return streams
   }
 
-  /** Stops the streaming replies, because the node is draining. */
-  drain(): void {
-    for (const streams of this.#streams.values()) streams.drain()
+  get hasBacklog(): boolean {
+    return this.#messageLanes.some((one) => one.keepsBacklog && one.hasBacklog)
+  }
+
+  get hasReceivedWork(): boolean {
+    for (const receiver of this.#receivers.values()) if (!receiver.isIdle) return true
+    this.#forgetEnded()
+    return this.#ended.size > 0
+  }
+
+  get overlongStreams(): number {
+    return [...this.#streams.values()].reduce((sum, one) => sum + one.overlong.length, 0)
+  }
+
+  /** See `StreamLane.stopOverlong`. */
+  stopStreams(sparesFinite: boolean): void {
+    for (const streams of this.#streams.values()) streams.stopOverlong(sparesFinite)
+  }
+
+  /** Call this when this node is closing, and starts no more calls. */
+  refuseAll(): void {
+    this.#isRefusing = true
+    this.stopStreams(false)
+    this.agreement.closing()
+  }
+
+  /** Aborts the one-way handlers of an ended session, and drops their backlog. */
+  abortReceived(code: ErrorCode): void {
+    for (const lane of this.#messageLanes) lane.abort(code)
+  }
+
+  get #messageLanes(): readonly InboundMessages[] {
+    return [...this.#receivers.values(), ...this.#ended].filter(
+      (one) => one instanceof InboundMessages,
+    )
+  }
+
+  #taken(): Map<number, LaneMark> {
+    const marks = new Map<number, LaneMark>()
+    for (const [{ stream, sequence = Number.MAX_SAFE_INTEGER }, receiver] of this.#incoming) {
+      const isHolding = receiver instanceof InboundMessages && receiver.isHolding
+      marks.set(stream, { sequence: sequence - Number(isHolding), queued: 0 })
+    }
+    return marks
+  }
+
+  #sent(): Map<number, LaneMark> {
+    const marks = new Map<number, LaneMark>()
+    for (const [{ stream, sequence }, sender] of this.#outgoing) {
+      const queued = sender instanceof OutboundMessages ? sender.queued() : 0
+      if (!sender.isIdle) marks.set(stream, { sequence, queued })
+    }
+    return marks
+  }
+
+  #takeBackRefused(): void {
+    for (const [{ stream }, sender] of [...this.#outgoing]) {
+      const last = this.agreement.lastTakenByPeer(stream)
+      if (last !== null) sender.refuseAfter(last, errorOf(drainingFailure(), this.session.peer))
+    }
   }
 
   /** Applies new access rules to open streams. Other calls need no recheck; they are checked on arrival. */
@@ -210,9 +294,7 @@ export class PeerLink {
 
   get #isIdle(): boolean {
     for (const sender of this.#senders.values()) if (!sender.isIdle) return false
-    for (const receiver of this.#receivers.values()) if (!receiver.isIdle) return false
-    this.#forgetEnded()
-    return this.#ended.size === 0
+    return !this.hasReceivedWork
   }
 
   /** `handlersOf` cannot return null here, because a sending application is already registered. */
@@ -221,8 +303,14 @@ export class PeerLink {
   }
 
   /** @param forget called when the lane closes; null keeps the lane open while it is idle */
-  #own(lane: OutgoingLane, sender: Sender, forget: (() => void) | null): void {
+  #own(
+    lane: OutgoingLane,
+    { policy }: Handlers,
+    sender: Sender,
+    forget: (() => void) | null,
+  ): void {
     this.#senders.set(lane.stream, sender)
+    if (!policy.isControl) this.#outgoing.set(lane, sender)
     this.#lastStream = lane.stream
     lane.owner = {
       get isIdle() {
@@ -230,6 +318,7 @@ export class PeerLink {
       },
       closed: (refusal, isUntouched) => {
         this.#senders.delete(lane.stream)
+        this.#outgoing.delete(lane)
         forget?.()
         if (refusal !== null) sender.laneRefused(refusal, isUntouched)
       },
@@ -249,15 +338,20 @@ export class PeerLink {
       return
     }
     this.#receivers.set(lane.stream, receiver)
+    if (this.#events.handlersOf(lane.application as ApplicationId)?.policy.isControl === false)
+      this.#incoming.set(lane, receiver)
+    const ended = (): void => {
+      this.#receivers.delete(lane.stream)
+      this.#incoming.delete(lane)
+      if (!receiver.isIdle) this.#ended.add(receiver)
+    }
     lane.receiver = {
       keepsBacklog: receiver.keepsBacklog,
       frame: receiver.frame.bind(receiver),
-      ended: () => {
-        this.#receivers.delete(lane.stream)
-        if (!receiver.isIdle) this.#ended.add(receiver)
-      },
+      ended,
       closed: () => {
-        this.#receivers.delete(lane.stream)
+        if (receiver instanceof InboundMessages) ended()
+        else this.#receivers.delete(lane.stream)
         receiver.closed()
       },
     }
@@ -287,6 +381,8 @@ export class PeerLink {
   /** Dispatches a control frame to the lane that it refers to. */
   readonly #received = (type: number, bytes: Uint8Array, start: number, end: number): void => {
     const reader = new ByteReader(bytes, start, end)
+    if (type >= drainFrame.drain && type <= drainFrame.closing)
+      return this.agreement.received(type, reader)
     const stream = reader.varint()
     const sequence = reader.varint()
     if (reader.failed) return this.#channel.broken(`malformed control frame of type ${type}`)
@@ -303,12 +399,19 @@ export class PeerLink {
 
   #closed(reason: NodosumError): void {
     const senders = new Set([...this.#senders.values(), ...this.#streams.values()])
-    const receivers = [...this.#receivers.values(), ...this.#ended]
     for (const all of [this.#senders, this.#messages, this.#requests, this.#streams]) all.clear()
-    this.#receivers.clear()
-    this.#ended.clear()
     this.#events.closed(this)
+    this.#takeBackRefused()
+    this.#outgoing.clear()
     for (const sender of senders) sender.lost(reason)
-    for (const receiver of receivers) if (receiver.keepsBacklog !== true) receiver.closed()
+    this.agreement.ended()
+    for (const receiver of [...this.#receivers.values(), ...this.#ended])
+      if (receiver.keepsBacklog !== true || receiver instanceof InboundMessages) receiver.closed()
+    // A sender that exits in good order has cancelled nothing, so its messages are still handled.
+    if (this.#isRefusing)
+      this.abortReceived(
+        this.session.takesDrains ? 'ERR_NODOSUM_PEER_DRAINING' : 'ERR_NODOSUM_SHUT_DOWN',
+      )
+    else if (reason.details.isOrderly !== true) this.abortReceived(reason.code)
   }
 }

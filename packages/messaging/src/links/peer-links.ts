@@ -2,7 +2,6 @@ import { type ApplicationId, type NodeId, NodosumError, type TableSizes } from '
 import { inRootContext } from '@nodosum/kernel/node'
 import { messageIdPrefix } from '../base/message-id.ts'
 import type { Environment } from '../environment/environment.ts'
-import type { Undelivered } from '../policy/application-snapshot.ts'
 import type { AccessRules, Session, Sessions } from '../ports.ts'
 import type { NodeLoad } from '../routing/node-load.ts'
 import { OldestRequests, type PendingRequest } from '../stats/oldest-requests.ts'
@@ -10,7 +9,10 @@ import { type LinkEvents, PeerLink } from './peer-link.ts'
 
 /** The part of `PeerLinks` through which a message lane reaches its peer. */
 export type LaneLinks = Pick<PeerLinks, 'get' | 'open' | 'problem' | 'reportDropped'> &
-  Partial<Pick<PeerLinks, 'denial'>>
+  Partial<Pick<PeerLinks, 'denial' | 'isInDoubt'>>
+
+/** Beyond this many ended sessions with unfinished messages, those of the oldest are dropped. */
+const departedMax = 1_024
 
 /** Holds one `PeerLink` for each session of this node. */
 export class PeerLinks {
@@ -18,10 +20,11 @@ export class PeerLinks {
   readonly #sessions: Sessions
   readonly #events: LinkEvents
   readonly #links = new Map<Session, PeerLink>()
+  readonly #departed = new Set<PeerLink>()
   /** The number of calls that are waiting for a session, by peer. */
   readonly #opening = new Map<NodeId, number>()
   #closed: NodosumError | null = null
-  #droppedCopies = 0
+  #ownIds = 0
 
   constructor(environment: Environment, sessions: Sessions, events: LinkEvents) {
     this.#environment = environment
@@ -30,6 +33,7 @@ export class PeerLinks {
       ...events,
       closed: (link) => {
         this.#links.delete(link.session)
+        this.#keep(link)
         events.closed(link)
       },
     }
@@ -45,7 +49,7 @@ export class PeerLinks {
     if (this.#closed !== null) return null
     const session = this.#sessions.get(peer)
     if (session === null || session.closed || session.isUnreachable === true) return null
-    return this.#links.get(session) ?? null
+    return this.isInDoubt(peer) ? null : (this.#links.get(session) ?? null)
   }
 
   /** Returns the link to a peer, opening a session if needed. */
@@ -98,16 +102,64 @@ export class PeerLinks {
     return this.#environment.directory.servers?.denial(application, peer) ?? null
   }
 
-  /** Reports a broadcast as undelivered to one receiver, because it never reached a session. */
-  reportDropped(application: string, to: NodeId, code: string): void {
-    // Use lane serial number 0, which no lane has, so that this id cannot match a real message id.
-    const messageId =
-      messageIdPrefix(this.#environment.bootId, { serial: 0 }) + ++this.#droppedCopies
-    this.#events.undelivered({ application, messageId, to, code })
+  /** Whether a client's session is disconnected, and may have expired while the client was blocked. */
+  isInDoubt(peer: NodeId): boolean {
+    const hasResumed = this.#environment.directory.client?.hasJustResumed === true
+    return hasResumed && this.#sessions.get(peer)?.isPeerAway === true
   }
 
-  reportUndelivered(message: Undelivered): void {
-    this.#events.undelivered(message)
+  /** Whether a member has left, but is still connected and will say which messages it has not started. */
+  isLeaving(peer: NodeId): boolean {
+    const { takesDrains, isPeerAway } = this.#sessions.get(peer) ?? {}
+    if (takesDrains !== true || isPeerAway === true) return false
+    const members = this.#environment.directory.processes?.() ?? []
+    return members.some(({ nodeId, state }) => nodeId === peer && state === 'left')
+  }
+
+  /** Returns an id for a message that no session has accepted. No lane has the serial number 0. */
+  newMessageId(): string {
+    return messageIdPrefix(this.#environment.bootId, { serial: 0 }) + ++this.#ownIds
+  }
+
+  /** Reports a message as undelivered. @param id null for a broadcast copy that never reached a session */
+  reportDropped(
+    application: string,
+    to: NodeId,
+    code: string,
+    method: string | null = null,
+    id: string | null = null,
+  ): void {
+    const messageId = id ?? this.newMessageId()
+    this.#events.undelivered(
+      { application, ...(method !== null && { method }), messageId, to, code },
+      true,
+    )
+  }
+
+  get all(): readonly PeerLink[] {
+    return [...this.#links.values()]
+  }
+
+  /** Tells the peers which of their calls have not started, and aborts the work of senders that have exited. */
+  refuseAll(): void {
+    for (const link of this.#links.values()) link.refuseAll()
+    for (const link of this.#departed) link.abortReceived('ERR_NODOSUM_SHUT_DOWN')
+    this.#departed.clear()
+  }
+
+  /** Keeps the link of an ended session until its received messages have been handled. */
+  #keep(ended: PeerLink): void {
+    for (const link of this.#departed.add(ended)) {
+      const isIdle = !link.hasReceivedWork
+      if (!isIdle && this.#departed.size <= departedMax) continue
+      if (!isIdle) link.abortReceived('ERR_NODOSUM_LIMIT_PENDING')
+      this.#departed.delete(link)
+    }
+  }
+
+  /** The number of sessions, open or ended, with messages that wait for a handler. */
+  get backlogs(): number {
+    return [...this.#links.values(), ...this.#departed].filter((link) => link.hasBacklog).length
   }
 
   /** Blocks new outgoing calls. Replies and confirmations are still sent. */
@@ -124,10 +176,6 @@ export class PeerLinks {
 
   reauthorize(rules: AccessRules): void {
     for (const link of this.#links.values()) link.reauthorize(rules)
-  }
-
-  drain(): void {
-    for (const link of this.#links.values()) link.drain()
   }
 
   countTables(tables: TableSizes): void {

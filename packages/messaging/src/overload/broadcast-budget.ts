@@ -17,6 +17,8 @@ export interface SharedPayload {
  * receiver cannot cause `MEMORY_PRESSURE` for calls to healthy receivers.
  */
 export class BroadcastBudget {
+  /** The number of receivers to which a gap notice is on its way. */
+  notices = 0
   readonly maxBytes: number
   bytes = 0
   copies = 0

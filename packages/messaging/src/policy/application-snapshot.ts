@@ -5,6 +5,8 @@ import type { PolicySnapshot } from './application-policy.ts'
 /** An accepted message or broadcast that did not reach one receiver, or whose delivery is unknown. */
 export interface Undelivered {
   readonly application: string
+  /** The contract method. Absent for an untyped message. */
+  readonly method?: string
   readonly messageId: string
   readonly to: string
   /** The error code, such as `ERR_NODOSUM_DELIVERY_UNKNOWN` if the peer was lost before confirming. */

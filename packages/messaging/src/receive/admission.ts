@@ -1,5 +1,5 @@
 import { delivererDeniedCode, jobsApplication } from '@nodosum/jobs/internal'
-import type { ApplicationId } from '@nodosum/kernel'
+import type { ApplicationId, NodeId } from '@nodosum/kernel'
 import { type Group, isInGroup } from '@nodosum/kernel/internal'
 import { refusal } from '../base/failure.ts'
 import type { Environment } from '../environment/environment.ts'
@@ -22,7 +22,10 @@ const handlerKinds = {
   stream: 'streaming',
 } as const
 
-export type AdmissionDependencies = Pick<Environment, 'access' | 'directory' | 'memory' | 'self'>
+export type AdmissionDependencies = Pick<
+  Environment,
+  'access' | 'directory' | 'drain' | 'memory' | 'self'
+>
 
 /** The source of the calls that one `Admission` checks. */
 interface CallSource {
@@ -47,8 +50,12 @@ export class Admission {
     this.#deps = deps
   }
 
-  /** Returns a rejection, or null. Call `policy.quotas.finished` when an admitted request or stream ends. */
-  admit(call: Envelope, hasHandler: boolean, bytes = 0, nowMs = 0): Failure | null {
+  /**
+   * Returns a rejection, or null. Call `policy.quotas.finished` when an admitted request or stream ends.
+   *
+   * @param isOwed whether a drain has to finish this call
+   */
+  admit(call: Envelope, hasHandler: boolean, bytes = 0, nowMs = 0, isOwed = false): Failure | null {
     const { verb, session, checkCapacity } = this.#source
     const handlers = this.#handlers
     const { access, directory, self } = this.#deps
@@ -71,7 +78,7 @@ export class Admission {
       }
     if (verb === 'request' && session.controlIsLate) return slowReaderFailure(session.peer)
     // Check draining before capacity, because only a draining rejection makes the caller retry elsewhere.
-    if (handlers.draining) return drainingFailure()
+    if (handlers.draining && !isOwed) return drainingFailure()
     const full = checkCapacity?.() ?? null
     if (full !== null) return full
     if (key !== null && !this.#owns(handlers.application, key, call.group)) {
@@ -104,10 +111,11 @@ export class Admission {
 
   /** Whether this node owns a routing key, according to its view of the cluster. */
   #owns(application: ApplicationId, key: string, group: Group | null): boolean {
-    const { directory, self } = this.#deps
-    const all = directory.candidates(application)
-    const members =
+    const { directory, drain, self } = this.#deps
+    const inGroup = (all: readonly NodeId[]): readonly NodeId[] =>
       group === null ? all : all.filter((node) => isInGroup(directory.tags(node), group))
+    const ready = inGroup(directory.candidates(application))
+    const members = ready.length > 0 ? ready : inGroup(drain.working(application))
     return rendezvousOwner(key, members) === self
   }
 

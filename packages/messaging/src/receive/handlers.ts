@@ -76,6 +76,8 @@ export class Handlers {
   slots: JobSlots | null = null
   /** Whether the node is draining and rejects new work. */
   draining = false
+  /** The number of running handlers whose calls `currentHandler` does not recognise. */
+  untracked = 0
   /** Whether the contract has a `job()`. */
   hasJobs = false
   /** Calls denied by the access rules, or that would have been denied in a dry run. */

@@ -1,5 +1,6 @@
-import { ByteReader, isNodosumError } from '@nodosum/kernel'
+import { ByteReader, type ErrorCode, isNodosumError } from '@nodosum/kernel'
 import { type CallEntry, CallTable } from '../base/call-table.ts'
+import type { CallingHandler } from '../base/calling-handler.ts'
 import { runHandler } from '../base/current-handler.ts'
 import { handlerFailure, jobFailure, ReadyFailure, refusal } from '../base/failure.ts'
 import { payloadView } from '../base/payload-view.ts'
@@ -24,7 +25,7 @@ import { type Failure, messageFrame } from '../wire/message-frames.ts'
 import { Admission, type AdmissionDependencies } from './admission.ts'
 import type { Handlers } from './handlers.ts'
 import type { IncomingJobs } from './incoming-jobs.ts'
-import { KeyedIntake, reserving } from './keyed-intake.ts'
+import { isReroutable, KeyedIntake, reserving } from './keyed-intake.ts'
 import { LanePauses, type LanePausesDependencies } from './lane-pauses.ts'
 import { runTraced, traceRejection } from './tracing.ts'
 
@@ -36,6 +37,9 @@ const undecodableMax = 16
  * confirms them all. A write after each chunk costs both ends more than the chunk's messages.
  */
 const bulkMessages = 32
+
+/** The sender reroutes these messages or gets an error, and a broadcast is not meant for a draining node. */
+const notLostIfRefused = envelopeBit.reroutable | envelopeBit.confirmHandled | envelopeBit.broadcast
 
 const stackFrameBytes = 16_384
 
@@ -50,6 +54,7 @@ type InboundMessagesDependencies = AdmissionDependencies &
     Environment,
     | 'bootId'
     | 'codec'
+    | 'drops'
     | 'gaps'
     | 'handled'
     | 'outbox'
@@ -63,6 +68,7 @@ type InboundMessagesDependencies = AdmissionDependencies &
 
 /** Runs the handlers of one incoming lane in the order of its messages. */
 export class InboundMessages {
+  readonly keepsBacklog: boolean
   readonly #lane: IncomingLane
   readonly #channel: PeerChannel
   readonly #handlers: Handlers
@@ -78,8 +84,8 @@ export class InboundMessages {
   #startedSequence = 0
   #confirmedSequence = 0
   #undecodable = 0
-  #hasBroadcasts = false
-  #isClosed = false
+  /** Set by `abort`: why the messages that are still waiting will not be handled. */
+  #aborted: Failure | null = null
 
   constructor(
     channel: PeerChannel,
@@ -89,6 +95,7 @@ export class InboundMessages {
     jobs: IncomingJobs,
   ) {
     const { session } = channel
+    this.keepsBacklog = !handlers.policy.isControl
     this.#lane = lane
     this.#channel = channel
     this.#handlers = handlers
@@ -105,10 +112,11 @@ export class InboundMessages {
       return this.#channel.broken(`unexpected frame type ${type} on a message lane`)
     }
     const bits = bytes[start] as number
-    if (this.#handlers.messagesAreFull && this.#hold(sequence, bytes.subarray(start, end))) return
+    const isFull = this.#handlers.messagesAreFull && this.#aborted === null
+    if (isFull && this.#hold(sequence, bytes.subarray(start, end))) return
     this.#started(sequence)
     const isNotice = (bits & envelopeBit.gap) !== 0
-    if (!isNotice) {
+    if (!isNotice && this.#aborted === null) {
       const { messages, peers } = this.#handlers.traffic
       messages.received += 1
       peers?.count(this.#channel.session.peer, 'messagesReceived')
@@ -119,26 +127,38 @@ export class InboundMessages {
       const reader = new ByteReader(bytes, at, end)
       envelope = this.#headers.decode(reader, bytes)
       if (reader.failed) {
-        return this.#refuse(sequence, refusal('ERR_NODOSUM_DECODE_FAILED', 'headers'))
+        return this.#refuse(
+          sequence,
+          plainEnvelope,
+          refusal('ERR_NODOSUM_DECODE_FAILED', 'headers'),
+        )
       }
       at = reader.offset
     }
     if (isNotice) return this.#gapNotice(bytes.subarray(at, end))
     const isBroadcast = (bits & envelopeBit.broadcast) !== 0 && envelope.storedId === null
-    if (isBroadcast) this.#hasBroadcasts = true
+    // The store of a job delivers it again when the session ends.
+    if (envelope.storedId !== null && this.#channel.session.closed) return
+    if (this.#aborted !== null) return this.#discard(bits, envelope, this.#aborted)
     const admission = (bits & envelopeBit.broadcast) === 0 ? this.#sends : this.#broadcasts
     const handler = this.#handlers.messageHandler(envelope.method) as MessageHandler
     const { job, key } = envelope
     const gate = key === null ? undefined : this.#gateOf(envelope)
+    const { draining } = this.#handlers
+    const isOwed =
+      draining && this.#channel.owes(this.#lane, sequence, bits) && envelope.storedId === null
     let rejection =
       (job &&
         this.#jobs.admit(job, envelope.method, admission === this.#sends ? 'send' : 'broadcast')) ??
-      admission.admit(envelope, handler !== null)
+      admission.admit(envelope, handler !== null, 0, 0, isOwed)
     if (key !== null && (bits & envelopeBit.reroutable) !== 0) {
       this.#keyed ??= new KeyedIntake()
       rejection = this.#keyed.admit(key, bits, gate, rejection)
     }
-    if (rejection !== null) return this.#reject(sequence, envelope, end - at, rejection)
+    if (rejection !== null) {
+      if (draining && (bits & notLostIfRefused) === 0) this.#deps.drain.refused += 1
+      return this.#reject(sequence, envelope, end - at, rejection)
+    }
     this.#handlers.failures.called(envelope.method)
     let payload: unknown = payloadView(bytes, at, end)
     if ((bits & envelopeBit.cbor) !== 0) {
@@ -155,7 +175,10 @@ export class InboundMessages {
         ? new HandlerContext(this.#origin, sequence, envelope, null)
         : this.#jobs.contextOf(this.#origin, sequence, envelope)
     const confirm = (bits & envelopeBit.confirmHandled) !== 0
-    const caller = this.#handlers.trackMessageHandler((bits & envelopeBit.nested) !== 0)
+    const caller = this.#handlers.trackMessageHandler(
+      (bits & envelopeBit.nested) !== 0 ||
+        (draining && this.#deps.drain.stageOf(this.#channel.session.peer) !== 'serving'),
+    )
     const isOrdinary = envelope.storedId === null && envelope.idempotencyKey === null
     const once = isOrdinary ? handler : this.#once(envelope, handler)
     const run = gate === undefined ? once : reserving(gate, key as string, once)
@@ -175,16 +198,15 @@ export class InboundMessages {
     } catch (error) {
       count?.(codeOf(error))
       if (isBroadcast) this.#checkRejected(error)
-      if (error instanceof ReadyFailure) this.#refuse(sequence, error.failure)
+      if (error instanceof ReadyFailure) this.#refuse(sequence, envelope, error.failure)
       else this.#threw(sequence, confirm, context, error)
       return this.#pauses.returned(end - start)
     }
     this.#pauses.returned(end - start)
     if (count !== null) countResult(count, result)
     if (isThenable(result)) {
-      this.#wait(sequence, confirm, context, result, end - start, pacer, startedMs)
+      this.#wait(sequence, confirm, context, result, end - start, pacer, startedMs, caller)
       if (this.#handlers.messagesAreFull && job?.hasSlot !== true) this.#pauses.filled()
-      if (caller !== null) result.then(caller.end, caller.end)
       if (isBroadcast) result.then(undefined, this.#checkRejected)
     } else {
       pacer?.returned(startedMs)
@@ -192,19 +214,38 @@ export class InboundMessages {
     }
   }
 
-  /** Whether no handler is running and every started message has been confirmed. */
+  /** Whether no handler is running or due, and every started message has been confirmed. */
   get isIdle(): boolean {
-    return this.#running.size === 0 && this.#confirmedSequence === this.#startedSequence
+    const isConfirmed = this.#confirmedSequence === this.#startedSequence
+    return this.#running.size === 0 && isConfirmed && !this.hasBacklog
   }
 
+  /** Whether messages have arrived and wait for their turn. */
+  get hasBacklog(): boolean {
+    return this.#pauses.isHolding || (this.#pauses.isPaused && (this.#lane.heldBytes ?? 0) > 0)
+  }
+
+  /** Whether the lane has delivered a message that has neither started nor been rejected. */
+  get isHolding(): boolean {
+    return this.#pauses.isHolding
+  }
+
+  /** Received messages outlive the session, until `abort`. Jobs that will be delivered again do not. */
   closed(): void {
-    this.#isClosed = true
-    // A paused lane loses its backlog here. Report the gap locally, as the sender may never reconnect.
-    if (this.#hasBroadcasts && this.#pauses.isPaused) this.#missedBroadcasts(0)
+    if (!this.keepsBacklog) return this.abort('ERR_NODOSUM_CONNECTION_LOST')
+    for (const { context } of this.#running.all())
+      if (context.isDurable) this.#abortHandler(context)
+  }
+
+  /** Aborts the handlers and drops the backlog. Call it only after the session has ended. */
+  abort(code: ErrorCode): void {
+    this.#aborted = refusal(code, 'the session has ended')
     this.#pauses.close()
-    for (const { context } of this.#running.all()) {
-      if (!this.#jobs.running.outlivesSession(context)) context.abort()
-    }
+    for (const { context } of this.#running.all()) this.#abortHandler(context)
+  }
+
+  #abortHandler(context: HandlerContext): void {
+    if (!this.#jobs.running.outlivesSession(context)) context.abort()
   }
 
   /** Holds a message back until a slot is free. Returns false if it needs none. */
@@ -218,7 +259,6 @@ export class InboundMessages {
     const leftMs = job && this.#jobs.timeLeftMs(job, this.#deps.scheduler.nowMs())
     // A late job is rejected.
     if (leftMs !== null && leftMs < 0) return false
-    if ((bits & envelopeBit.broadcast) !== 0 && job === null) this.#hasBroadcasts = true
     const copy = new Uint8Array(body)
     this.#pauses.hold(
       () => this.frame(messageFrame.message, sequence, copy, 0, copy.length),
@@ -266,7 +306,6 @@ export class InboundMessages {
   }
 
   readonly #confirm = (): void => {
-    if (this.#isClosed) return
     this.#confirmedSequence = this.#startedSequence
     this.#channel.mark(messageFrame.started, this.#lane.stream, this.#startedSequence)
   }
@@ -321,7 +360,7 @@ export class InboundMessages {
     const { from } = this.#origin
     const call = { kind: 'message', method, from, payloadBytes, code: failure.code } as const
     traceRejection(this.#deps.tracing, this.#handlers, call)
-    this.#refuse(sequence, failure)
+    this.#refuse(sequence, envelope, failure)
   }
 
   #beginCount(method: string | null): CountOutcome | null {
@@ -329,7 +368,26 @@ export class InboundMessages {
     return canary.begin(this.#handlers.application, method, this.#channel.session.peer, self)
   }
 
-  #refuse(sequence: number, failure: Failure): void {
+  #discard(bits: number, { method }: Envelope, failure: Failure): void {
+    // The sender may never reconnect, so this node reports the gap itself.
+    if ((bits & envelopeBit.broadcast) !== 0) this.#missedBroadcasts(0)
+    const isReturned =
+      failure.code === 'ERR_NODOSUM_PEER_DRAINING' && (bits & notLostIfRefused) !== 0
+    if (!isReturned) this.#dropped(method, failure)
+  }
+
+  #dropped(method: string | null, { code }: Failure): void {
+    const { application, policy } = this.#handlers
+    if (!policy.isControl)
+      this.#deps.drops.report({ application, method, code, peer: this.#channel.session.peer })
+  }
+
+  #refuse(sequence: number, { method, storedId, key }: Envelope, failure: Failure): void {
+    const { closed, isPeerAway, takesDrains } = this.#channel.session
+    // The sender logs the drop, unless it has ended, or runs a release that reroutes only keyed messages.
+    const isOlder = takesDrains === false && (key === null || !isReroutable(failure.code))
+    if (storedId === null && (closed || isPeerAway === true || isOlder))
+      this.#dropped(method, failure)
     this.#channel.failure(messageFrame.refused, this.#lane.stream, sequence, failure)
   }
 
@@ -348,11 +406,15 @@ export class InboundMessages {
     bytes: number,
     known: HandlerPacer | null,
     startedMs: number,
+    caller: CallingHandler | null,
   ): void {
     const pacer = known ?? this.#handlers.pacer(context.method)
     this.#running.add({ sequence, next: null, context })
     this.#pauses.started(bytes, pacer)
+    if (caller === null) this.#handlers.untracked += 1
     const finished = (): void => {
+      if (caller === null) this.#handlers.untracked -= 1
+      else caller.end()
       this.#running.take(sequence)
       pacer.finished(startedMs)
       this.#pauses.finished(bytes)
@@ -371,6 +433,8 @@ export class InboundMessages {
 
   #threw(sequence: number, confirm: boolean, context: HandlerContext, error: unknown): void {
     this.#handlers.failed('message', context, error)
+    // An asynchronous schema rejects a message after its start has been confirmed.
+    if (!confirm && error instanceof ReadyFailure) this.#dropped(context.method, error.failure)
     if (!confirm) return
     const { stream } = this.#lane
     // A peer of the first releases reserves no space beyond its message limit, which a stack could exceed.

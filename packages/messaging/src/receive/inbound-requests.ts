@@ -106,6 +106,7 @@ class InboundRequest implements QueuedRequest, CallEntry {
 
   start(caller: CallingHandler | null): boolean {
     this.#caller = caller
+    if (caller === null) this.#lane.handlers.untracked += 1
     let payload: unknown
     try {
       const isCbor = (this.#bits & envelopeBit.cbor) !== 0
@@ -214,7 +215,8 @@ class InboundRequest implements QueuedRequest, CallEntry {
   }
 
   #finish(): void {
-    this.#caller?.end()
+    if (this.#caller === null) this.#lane.handlers.untracked -= 1
+    else this.#caller.end()
     this.#lane.release(this)
     this.#lane.handlers.requests.finished(this)
   }
@@ -229,6 +231,7 @@ export class InboundRequests {
   readonly stream: number
   /** The size limit for replies. */
   readonly limit: SizeLimit
+  readonly #lane: IncomingLane
   readonly #origin: Origin
   readonly #admission: Admission
   readonly #headers = new HeaderDecoder()
@@ -250,6 +253,7 @@ export class InboundRequests {
     this.handlers = handlers
     this.deps = deps
     this.stream = lane.stream
+    this.#lane = lane
     this.limit = channel.sizeLimit(handlers.policy)
     this.#origin = originOf(channel.session, lane, handlers, deps)
     this.#admission = new Admission({ verb: 'request', session: channel.session }, handlers, deps)
@@ -286,7 +290,8 @@ export class InboundRequests {
       return this.reject(sequence, envelope.method, end - start, expiredInBuffers(timeoutMs))
     }
     let handler = handlers.requestHandler(envelope.method) as RequestHandler
-    const rejection = this.#admission.admit(envelope, handler !== null, end - start, nowMs)
+    const isOwed = handlers.draining && this.channel.owes(this.#lane, sequence, bits)
+    const rejection = this.#admission.admit(envelope, handler !== null, end - start, nowMs, isOwed)
     if (rejection !== null) return this.reject(sequence, envelope.method, end - start, rejection)
     if (envelope.idempotencyKey !== null) {
       handler = this.deps.keyed.once('request', envelope, handler)

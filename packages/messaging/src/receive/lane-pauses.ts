@@ -32,7 +32,6 @@ export class LanePauses {
   /** Starts the message that arrived while all slots were taken. */
   #held: (() => void) | null = null
   #heldTimer: TimerHandle | null = null
-  #isClosed = false
 
   constructor(lane: IncomingLane, peer: string, handlers: Handlers, deps: LanePausesDependencies) {
     this.#lane = lane
@@ -43,6 +42,11 @@ export class LanePauses {
 
   get isPaused(): boolean {
     return this.#reasons !== 0
+  }
+
+  /** Whether `hold` has a message. */
+  get isHolding(): boolean {
+    return this.#held !== null
   }
 
   /** Pauses the lane until a slot is free or `timeoutMs` has passed, and then calls `retry`. */
@@ -106,10 +110,11 @@ export class LanePauses {
     this.#release(pauseReason.memory)
   }
 
+  /** Ends all pauses, so that the lane delivers its backlog at once. The caller must start no handler for it. */
   close(): void {
-    this.#isClosed = true
     this.#rateTimer?.cancel()
-    this.#dropHeld()
+    this.#retryHeld()
+    this.#release(this.#reasons)
     this.#handlers.forget(this.#onSlotFree)
     this.#pacer?.forget(this.#onPacerOpen)
     this.#deps.turn.forget(this.#nextTurn)
@@ -122,7 +127,7 @@ export class LanePauses {
   }
 
   #release(reason: number): void {
-    if (this.#isClosed || (this.#reasons & reason) === 0) return
+    if ((this.#reasons & reason) === 0) return
     this.#reasons &= ~reason
     if (this.#reasons === 0) this.#lane.resume()
   }

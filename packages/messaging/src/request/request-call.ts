@@ -71,7 +71,7 @@ export function performRequest(
 }
 
 type RequestDependencies = AttemptsDependencies &
-  Pick<Environment, 'memory' | 'tracing' | 'canary' | 'self'>
+  Pick<Environment, 'memory' | 'tracing' | 'canary' | 'self' | 'drain' | 'view'>
 
 /**
  * A request and its current attempt. If a session exists, the first attempt is sent before `begin` returns.
@@ -82,6 +82,7 @@ class Request implements Attempt, Waiting {
   next: this | null = null
   untilMs = 0
   timeoutMs = 0
+  readonly isNested: boolean
   readonly #call: RequestCall
   readonly #to: Target
   readonly #options: RequestOptions | undefined
@@ -123,6 +124,7 @@ class Request implements Attempt, Waiting {
   ) {
     const { requestTimeoutMs } = handlers.policy.settings
     this.#call = call
+    this.isNested = this.#caller !== null || (deps.drain.isFollowUp && !handlers.policy.isControl)
     const key = call.options?.idempotencyKey
     this.#to = copiedTarget(key === undefined ? call.to : targetWithKey(call.to, key))
     this.#options = copiedOptions(call.options)
@@ -134,10 +136,6 @@ class Request implements Attempt, Waiting {
     this.#draw = canaryDraw(call.to, deps)
     this.beganMs = deps.scheduler.nowMs()
     this.#endMs = this.beganMs + (call.options?.timeoutMs ?? requestTimeoutMs)
-  }
-
-  get isNested(): boolean {
-    return this.#caller !== null
   }
 
   get method(): string | null {
@@ -156,7 +154,7 @@ class Request implements Attempt, Waiting {
     this.#caller?.callBegan()
     const { policy, importance, codec } = this.#handlers
     policy.requestBegan()
-    const { memory, tracing } = this.#deps
+    const { memory, tracing, view } = this.#deps
     if (tracing !== null) this.#trace = this.#traced(tracing)
     try {
       this.#payload = codec.encode(this.#call.payload)
@@ -170,8 +168,16 @@ class Request implements Attempt, Waiting {
     policy.retries.requested(this.beganMs)
     this.#heldBytes = this.#payload.bytes.length + pendingBytes
     memory.take(this.#heldBytes)
-    this.#startAttempt(this.beganMs)
+    if (view.isStale && !policy.isControl) this.#startWhenFresh()
+    else this.#startAttempt(this.beganMs)
     this.#copyPayload()
+  }
+
+  #startWhenFresh(): void {
+    const { view, scheduler } = this.#deps
+    view
+      .whenFresh(this.leftMs, this.signal, () => this.#startAttempt(scheduler.nowMs()))
+      .catch((error: unknown) => this.#end(error))
   }
 
   #traced(tracing: Tracing): SendingTrace | null {

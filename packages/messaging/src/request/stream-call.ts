@@ -32,7 +32,7 @@ export interface StreamRequest {
 const done: IteratorReturnResult<undefined> = { done: true, value: undefined }
 
 type StreamCallDependencies = AttemptsDependencies &
-  Pick<Environment, 'tracing' | 'canary' | 'self'>
+  Pick<Environment, 'tracing' | 'canary' | 'self' | 'drain' | 'view'>
 
 /**
  * The async iterator of one streaming call. Nothing is sent until the first `next()`. If the call is rejected
@@ -172,7 +172,12 @@ export class StreamCall implements AsyncIterableIterator<unknown> {
     const payload = await this.#call.payload
     const draw = canaryDraw(to, deps)
     const startMs = deps.scheduler.nowMs()
-    const endMs = startMs + requestTimeoutMs
+    if (deps.view.isStale)
+      await deps.view.whenFresh(
+        this.#call.options.timeoutMs ?? requestTimeoutMs,
+        this.#ending.signal,
+      )
+    const endMs = deps.scheduler.nowMs() + requestTimeoutMs
     const attempted = { to, policy, isIdempotent: false, attemptsMax, startMs, endMs, draw }
     const attempts = new Attempts(attempted, this.#links, deps)
     policy.retries.requested(startMs)
@@ -203,7 +208,7 @@ export class StreamCall implements AsyncIterableIterator<unknown> {
         const trace = this.#trace
         const all = trace === null ? given : withTrace(given, trace.headers)
         const headers = encodeHeaders({ ...envelope, headers: all, correlationId })
-        const isNested = currentHandler() !== null
+        const isNested = currentHandler() !== null || deps.drain.isFollowUp
         const consumer = lane.open(payload, headers, this.#leftMs(startMs), isNested)
         sentMs = deps.scheduler.nowMs()
         this.#consumer = consumer

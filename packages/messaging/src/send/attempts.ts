@@ -61,6 +61,11 @@ export class Attempts implements Avoided {
     this.#deps = deps
   }
 
+  /** A draining node finishes the calls that it has begun. */
+  get isCommitted(): boolean {
+    return this.failed.size > 0 && this.#deps.drain?.stage === 'finishing'
+  }
+
   isOpen(node: NodeId): boolean {
     return this.#call.policy.avoids(node)
   }

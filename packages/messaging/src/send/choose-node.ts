@@ -30,7 +30,9 @@ export interface Choice {
 
 type LoadOf = (node: NodeId, application: ApplicationId) => NodeLoad
 
-export type RoutingDependencies = Pick<Environment, 'directory' | 'random'>
+/** Without `drain`, a call never goes to a draining member. */
+export type RoutingDependencies = Pick<Environment, 'directory' | 'random'> &
+  Partial<Pick<Environment, 'drain'>>
 
 /** Draws a random number from 0 to 1, once per call. It decides whether the call goes to the canary. */
 export function canaryDraw(to: Target, { random }: RoutingDependencies): number {
@@ -77,12 +79,40 @@ export function chooseNode(
 export function chooseByRule(
   rule: TargetRule,
   application: ApplicationId,
-  { directory, random }: RoutingDependencies,
+  deps: RoutingDependencies,
   avoided: Avoided,
   draw: number,
   loadOf: LoadOf,
 ): Choice {
-  const all = directory.candidates(application)
+  const { directory, drain } = deps
+  const among = (nodes: readonly NodeId[]): Choice | null =>
+    chooseAmong(nodes, rule, application, deps, avoided, draw, loadOf)
+  let choice = among(directory.candidates(application))
+  if (
+    choice === null &&
+    drain !== undefined &&
+    (avoided.isCommitted === true || drain.isFollowUp)
+  ) {
+    // No member is ready, so the draining ones finish the work that has begun.
+    const working = drain.working(application)
+    const staysHere =
+      rule.kind !== 'owner' && working.includes(directory.self) && !avoided.busy.has(directory.self)
+    choice = (staysHere ? among([directory.self]) : null) ?? among(working)
+  }
+  if (choice === null) throw noTarget(rule, application, directory)
+  return choice
+}
+
+/** Returns null if the rule matches none of the nodes. @throws `NO_TARGET` if all its matches are overloaded */
+function chooseAmong(
+  all: readonly NodeId[],
+  rule: TargetRule,
+  application: ApplicationId,
+  { directory, random }: RoutingDependencies,
+  avoided: Avoided,
+  draw: number,
+  loadOf: LoadOf,
+): Choice | null {
   const membersOf = (group: Group | null): readonly NodeId[] =>
     group === null ? all : all.filter((node) => isInGroup(directory.tags(node), group))
   let group = groupOf(rule, (key) => (key === null ? draw : shareOf(key)))
@@ -94,6 +124,7 @@ export function chooseByRule(
       members = membersOf(group)
     }
   }
+  if (members.length === 0) return null
   if (rule.kind === 'owner' && rule.key !== null) {
     const owner = rendezvousOwner(rule.key, members)
     if (owner === undefined || avoided.busy.has(owner)) throw noTarget(rule, application, directory)

@@ -1,22 +1,26 @@
 import { type NodeId, NodosumError, type TimerHandle } from '@nodosum/kernel'
 import { type EncodedPayload, toOwnedPayload } from '@nodosum/kernel/codec'
 import { inRootContext } from '@nodosum/kernel/node'
-import { limitReached } from '../base/failure.ts'
+import { errorOf, limitReached } from '../base/failure.ts'
 import { isTooLarge } from '../base/size-limit.ts'
 import { cancelled } from '../base/waits.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { PeerLinks } from '../links/peer-links.ts'
+import { drainingFailure } from '../receive/admission.ts'
 import type { Handlers } from '../receive/handlers.ts'
 import { isReroutable } from '../receive/keyed-intake.ts'
-import { stateChannelOf } from '../routing/state-channel.ts'
 import { encodeHeaders, envelopeBit, withFirstId } from '../wire/envelope.ts'
 import type { Choice } from './choose-node.ts'
 import { type PeerLane, type SendSettings, waitingBytes } from './peer-lane.ts'
+import type { Routes } from './routed-send.ts'
 
 /** How long a message whose `send` has resolved looks for its owner: as long as a call waits for its key. */
 const rerouteMs = 10_000
 const retryMinMs = 10
 const retryMaxMs = 250
+
+/** Returns the key's current owner, or throws `NO_TARGET`. See `Avoided.isCommitted`. */
+type Choose = (isCommitted: boolean) => Choice
 
 type Fields = Parameters<typeof encodeHeaders>[0]
 
@@ -39,7 +43,7 @@ interface Message {
 /** The messages of one key whose handlers are not known to have started. */
 interface Flow {
   readonly name: string
-  readonly choose: () => Choice
+  readonly choose: Choose
   node: NodeId
   /** The messages on their way to `node`. */
   readonly sent: Set<Message>
@@ -63,28 +67,22 @@ export class KeyedSends {
   #serial = 0
   #isClosed = false
 
-  constructor(
-    handlers: Handlers,
-    links: PeerLinks,
-    environment: Environment,
-    laneTo: (node: NodeId) => PeerLane,
-  ) {
+  constructor({ handlers, links, environment, laneTo }: Routes) {
     this.#handlers = handlers
     this.#links = links
     this.#environment = environment
     this.#laneTo = laneTo
   }
 
-  /** @param choose returns the key's current owner, or throws `NO_TARGET` */
   send(
     key: string,
-    choose: () => Choice,
+    choose: Choose,
     payload: EncodedPayload,
     extra: Fields,
     settings: SendSettings,
   ): Promise<string> {
     const { memory, scheduler } = this.#environment
-    const choice = choose()
+    const choice = choose(false)
     return new Promise((resolve, reject) => {
       const message: Message = {
         serial: ++this.#serial,
@@ -118,7 +116,7 @@ export class KeyedSends {
     }
   }
 
-  #flowOf(key: string, { node, group }: Choice, choose: () => Choice): Flow {
+  #flowOf(key: string, { node, group }: Choice, choose: Choose): Flow {
     const name = group === null ? key : `${key}\0${JSON.stringify(group)}`
     let flow = this.#flows.get(name)
     if (flow === undefined) {
@@ -139,7 +137,8 @@ export class KeyedSends {
 
   /** Whether no earlier message can still come back. A failed member is not waited for. */
   #isIdle(flow: Flow): boolean {
-    if (this.#links.problem(flow.node) !== null) flow.sent.clear()
+    if (this.#links.problem(flow.node) !== null && !this.#links.isLeaving(flow.node))
+      flow.sent.clear()
     return flow.sent.size === 0
   }
 
@@ -164,9 +163,20 @@ export class KeyedSends {
       this.#release(message)
       if (flow.sent.delete(message)) this.#continue(flow)
     }
+    // A message that has reached the session of a failed owner stays there, to keep its order.
+    const canMove = (isQueued: boolean): boolean =>
+      isQueued &&
+      !this.#isClosed &&
+      flow.sent.has(message) &&
+      (ownerOrNull(flow)?.node ?? node) !== node &&
+      message.untilMs > scheduler.nowMs()
     const reject = (error: NodosumError): void => {
       if (stage === 'returned') return
       if (stage === 'queued') {
+        if (canMove(true) && isUnsent(error)) {
+          flow.sent.delete(message)
+          return this.#hold(flow, message)
+        }
         this.#fail(message, error)
         return ended()
       }
@@ -189,6 +199,7 @@ export class KeyedSends {
         },
         resolve: () => message.resolve(message.id as string),
         reject,
+        canMove,
         started: () => {
           flow.isRefused = false
           flow.retryMs = retryMinMs
@@ -215,14 +226,10 @@ export class KeyedSends {
     }
   }
 
-  /** A caller that awaits a confirmation gets the rejection, unless state per key makes rejections routine. */
+  /** A caller that awaits a confirmation gets the rejection if the members are fixed, since the owner then is too. */
   #mayReroute({ settings }: Message): boolean {
     if (this.#isClosed) return false
-    if (settings.confirm === 'accepted') return true
-    const holders = this.#environment.directory.members?.(
-      stateChannelOf(this.#handlers.application),
-    )
-    return holders !== undefined && holders.length > 0
+    return settings.confirm === 'accepted' || this.#environment.directory.members !== undefined
   }
 
   #headersOf({ fields, id, payload }: Message, group: Choice['group']): Uint8Array {
@@ -262,6 +269,7 @@ export class KeyedSends {
 
   #retry(flow: Flow): void {
     const choice = ownerOrNull(flow)
+    if (!this.#isIdle(flow)) this.#waitBehindBacklog(flow, choice)
     // Leave time for a response. Otherwise a last attempt would turn a rejection into an unknown outcome.
     const soonMs = this.#environment.scheduler.nowMs() + flow.retryMs
     // The last node of an application would wait for itself.
@@ -283,6 +291,22 @@ export class KeyedSends {
     for (const message of over) this.#fail(message, finalError(message, flow.node))
   }
 
+  /** The key's earlier messages come back only when their turn has come, which no waiting message may fail for. */
+  #waitBehindBacklog(flow: Flow, choice: Choice | null): void {
+    const { drain, scheduler } = this.#environment
+    const isDraining = choice !== null && drain.stageOf(flow.node) === 'finishing'
+    for (const message of flow.waiting) {
+      if (message.settings.confirm !== 'accepted' || isCancelled(message)) continue
+      message.untilMs += message.id === null ? 0 : flow.retryMs
+      if (message.id !== null || !isDraining) continue
+      message.id = this.#links.newMessageId()
+      message.untilMs = scheduler.nowMs() + Math.max(rerouteMs, message.settings.timeoutMs)
+      message.returned = { by: flow.node, error: errorOf(drainingFailure(), flow.node) }
+      this.#handlers.traffic.messages.accepted += 1
+      message.resolve(message.id)
+    }
+  }
+
   /** Ends a message that no session has. */
   #fail(message: Message, error: NodosumError): void {
     const { returned } = message
@@ -300,10 +324,10 @@ export class KeyedSends {
     this.#environment.memory.give(heldBytes)
   }
 
-  #report({ id }: Message, to: NodeId, error: NodosumError): void {
+  #report({ id, fields }: Message, to: NodeId, error: NodosumError): void {
     const { application, traffic } = this.#handlers
     traffic.countDropped(to, error)
-    this.#links.reportUndelivered({ application, messageId: id as string, to, code: error.code })
+    this.#links.reportDropped(application, to, error.code, fields.method ?? null, id)
   }
 }
 
@@ -316,9 +340,13 @@ function isCancelled(message: Message): boolean {
   return isAwaited(message) && message.settings.signal?.aborted === true
 }
 
+function isUnsent({ code }: NodosumError): boolean {
+  return code === 'ERR_NODOSUM_PEER_DRAINING' || code === 'ERR_NODOSUM_NOT_CONNECTED'
+}
+
 function ownerOrNull(flow: Flow): Choice | null {
   try {
-    return flow.choose()
+    return flow.choose(true)
   } catch {
     return null
   }

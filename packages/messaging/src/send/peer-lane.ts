@@ -1,7 +1,6 @@
 import {
   type ApplicationId,
   BoundedQueue,
-  ByteReader,
   type ErrorCode,
   isNodosumError,
   type NodeId,
@@ -22,7 +21,7 @@ import type { Importance, MemoryBudget } from '../overload/memory-budget.ts'
 import type { LaneClass } from '../ports.ts'
 import type { NodeLoad } from '../routing/node-load.ts'
 import type { Confirmation, DeliveryCounters, Watcher } from '../stats/delivery-ledger.ts'
-import { decodeHeaders } from '../wire/envelope.ts'
+import { methodOf } from '../wire/envelope.ts'
 
 export interface SendSettings {
   readonly confirm: 'accepted' | 'received' | 'handled'
@@ -46,7 +45,7 @@ export interface CopyListener {
 }
 
 /** Synchronous callbacks for one attempt of a message that may be rerouted. */
-interface AttemptListener extends Watcher, Omit<CopyListener, 'accepted'> {
+export interface AttemptListener extends Watcher, Omit<CopyListener, 'accepted'> {
   /** Whether the caller has charged the message to the memory budget, so that it is queued like a copy. */
   readonly isBudgeted: boolean
   accepted(messageId: string): void
@@ -168,7 +167,7 @@ export class PeerLane {
       const error = this.#timeoutError(send)
       const { headers, isDurable } = send
       // The receiver counts the other outcomes of a message, but cannot see this one.
-      const method = headers && decodeHeaders(new ByteReader(headers, 0, headers.length)).method
+      const method = methodOf(headers)
       if (!isDurable) deps.canary.begin(lane.application, method, deps.self, peer)?.(error.code)
       this.#end(send, error)
     })
@@ -219,7 +218,7 @@ export class PeerLane {
 
   /** Writes a broadcast copy to the session's buffer, if it fits without waiting. */
   offerCopy(payload: EncodedPayload, headers: Uint8Array | null, marks: number): boolean {
-    if (this.waiting > 0 || this.#out === null) return false
+    if (this.waiting > 0 || this.#out === null || this.#isInDoubt) return false
     return this.#out.offer(payload, headers, 'accepted', null, marks) === 'accepted'
   }
 
@@ -270,7 +269,7 @@ export class PeerLane {
   /** Like `send`, but the listener follows the message until its handler starts, and counts a refusal. */
   sendWatched(
     payload: EncodedPayload,
-    headers: Uint8Array,
+    headers: Uint8Array | null,
     settings: SendSettings,
     listener: AttemptListener,
   ): void {
@@ -365,6 +364,12 @@ export class PeerLane {
     if (this.#waiting.size > 0) this.#connect()
   }
 
+  /** Gives back the queued sends that another node can take. */
+  reroute(error: NodosumError): void {
+    for (const send of [...this.#waiting])
+      if (!send.done && send.watcher?.canMove(true) === true) this.settle(send, error)
+  }
+
   /** Called when the node is closing. Fails queued sends, but lets broadcasts use the open session. */
   flush(error: NodosumError): void {
     if (this.#out === null) return this.close(error)
@@ -436,12 +441,17 @@ export class PeerLane {
     return this.#links.denial?.(this.peer, this.#lane.application) ?? null
   }
 
+  get #isInDoubt(): boolean {
+    return this.#links.isInDoubt?.(this.peer) === true
+  }
+
   #openLane(): OutboundMessages | null {
-    if (this.#out !== null && !this.#out.lane.closed) return this.#out
+    if (this.#out !== null && !this.#out.lane.closed && !this.#isInDoubt) return this.#out
     const { application, name, class: laneClass } = this.#lane
     this.#out = this.#links.get(this.peer)?.messages(application, name, laneClass) ?? null
     if (this.#out === null) return null
     this.#out.lane.onRoom = this.#pump
+    this.#out.queued = () => this.waiting
     this.#out.onRefused = (error) => this.close(error)
     this.#out.onBroadcastsLost = (bootId) => this.onBroadcastsLost?.(bootId)
     return this.#out
@@ -470,10 +480,10 @@ export class PeerLane {
       },
       (error: unknown) => {
         this.#lastError = isNodosumError(error) ? error : null
-        if (reasonOf(error)?.class === 'security') {
-          // A security rejection is permanent, so fail now instead of waiting.
-          this.close(notConnected(`no session to ${this.peer}`, this.#lastError))
-        }
+        const unsent = notConnected(`no session to ${this.peer}`, this.#lastError)
+        // A security rejection is permanent, so fail now instead of waiting.
+        if (reasonOf(error)?.class === 'security') this.close(unsent)
+        else this.reroute(unsent)
         this.#scheduler.after(reconnectMs, () => {
           this.#connecting = false
           // Reconnect only if sends are still queued.

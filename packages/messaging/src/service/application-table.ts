@@ -41,6 +41,7 @@ export class ApplicationTable {
   readonly topicChannel: Registered
   readonly #applications: BoundedMap<string, Registered>
   readonly #deps: ApplicationTableDependencies
+  #isDraining = false
 
   constructor(deps: ApplicationTableDependencies) {
     this.#deps = deps
@@ -85,11 +86,35 @@ export class ApplicationTable {
 
   /** The number of user handlers that are running. */
   get busy(): number {
-    let sum = 0
-    for (const { handlers } of this.values()) {
-      if (!handlers.policy.isControl) sum += handlers.busy
+    return this.#ofUsers.reduce((sum, { busy }) => sum + busy, 0)
+  }
+
+  /** The number of running user handlers whose calls are not tracked. */
+  get untracked(): number {
+    return this.#ofUsers.reduce((sum, { untracked }) => sum + untracked, 0)
+  }
+
+  get #ofUsers(): readonly Handlers[] {
+    return [...this.values()].map(({ handlers }) => handlers).filter((one) => !one.policy.isControl)
+  }
+
+  /** Internal applications never drain, because other nodes poll the progress of the drain. */
+  setDraining(isDraining: boolean): void {
+    this.#isDraining = isDraining
+    for (const handlers of this.#ofUsers) {
+      handlers.draining = isDraining
+      if (!isDraining) handlers.slots?.schedule()
     }
-    return sum
+  }
+
+  /** Logs the calls that a closing node abandons. Streams may be endless, so they do not count. */
+  logUnfinished(): void {
+    for (const { application, busy, running } of this.#ofUsers) {
+      const count = busy - running.streams
+      if (count === 0) continue
+      const message = `the node closed before ${count} ${count === 1 ? 'handler' : 'handlers'} of ${application} had finished; drain it first, with enough time`
+      this.#deps.environment.logger.warn({ event: 'close.unfinished', application, count }, message)
+    }
   }
 
   snapshot(): Record<string, ApplicationSnapshot> {
@@ -143,6 +168,7 @@ export class ApplicationTable {
       random: random.stream(`breakers of ${id}`),
     })
     const handlers = new Handlers(policy, environment, calls)
+    handlers.draining = this.#isDraining && !policy.isControl
     const application = new Application(handlers, links, environment, handlersChanged)
     return { application, handlers }
   }

@@ -7,7 +7,7 @@ import type { ApplicationSnapshot } from '../policy/application-snapshot.ts'
 const congestedRatio = 2 / 3
 
 /**
- * The `messaging` health check: memory, send buffers, error budgets and circuit breakers.
+ * The `messaging` health check: dropped messages, memory, send buffers, error budgets and circuit breakers.
  *
  * @param buffered `budgets.buffered` of the session table
  */
@@ -15,8 +15,9 @@ export function messagingHealth(
   applications: Readonly<Record<string, ApplicationSnapshot>>,
   { sheds, heldBytes, maxBytes }: MemorySnapshot,
   buffered: { readonly bytes: number; readonly bytesMax: number },
+  drops: readonly HealthProblem[] = [],
 ): HealthCheck {
-  const problems: HealthProblem[] = []
+  const problems: HealthProblem[] = [...drops]
   if (sheds !== 'nothing') {
     const effect = sheds === 'bulk' ? 'messages wait' : 'messages wait and requests are rejected'
     problems.push({

@@ -7,6 +7,7 @@ import {
 } from '@nodosum/jobs/internal'
 import {
   type HealthCheck,
+  type HealthProblem,
   type NodeId,
   NodosumError,
   parseApplicationId,
@@ -15,6 +16,7 @@ import {
   type Tracing,
 } from '@nodosum/kernel'
 import { type EncodedPayload, PayloadCodec } from '@nodosum/kernel/codec'
+import { within } from '@nodosum/kernel/internal'
 import type { Application } from '../application/application.ts'
 import { type AtomicBroadcastOptions, captureMessage } from '../application/captured-message.ts'
 import { contractCalls } from '../application/contract-calls.ts'
@@ -51,6 +53,7 @@ import { LazyTopics, loadTopics } from '../topics/lazy-topics.ts'
 import { topicsApplication } from '../wire/topics-application.ts'
 import { ApplicationTable } from './application-table.ts'
 import type { MessagingDependencies } from './dependencies.ts'
+import { WorkDrain } from './work-drain.ts'
 
 /** How often `close` checks whether the handlers of all sent messages have started. */
 const flushCheckMs = 5
@@ -74,6 +77,8 @@ export class MessagingService {
   readonly namedJobs: NamedJobs
   readonly topics: LazyTopics
   readonly states: StateRegistry
+  /** The steps of a drain that membership announces. @internal */
+  readonly work: WorkDrain
   readonly #jobs: NodeJobs
   readonly #environment: Environment
   readonly #options: MessagingOptions
@@ -136,8 +141,16 @@ export class MessagingService {
       jobIntake: (session, handlers) =>
         new JobIntake(session, handlers, this.#environment, this.#jobs),
       topicReceiver: (peer, lane) => this.topics.service?.receiver(peer, lane) ?? null,
-      undelivered: (message) => {
-        if (message.application !== jobsApplication) this.onUndelivered?.(message)
+      undelivered: (message, isLoss) => {
+        const { application, method = null, code, to: peer } = message
+        if (isLoss && !isControl(application))
+          this.#environment.drops.report({ application, method, code, peer })
+        if (application !== jobsApplication) this.onUndelivered?.(message)
+      },
+      peerDraining: (peer, isDraining) => {
+        if (this.#closing !== null) return
+        if (isDraining) this.memberDraining(peer)
+        else this.memberAppeared(peer)
       },
       unreachable: ({ session }) => this.#sessionLost(session.peer),
       closed: ({ session }) => this.#sessionLost(session.peer),
@@ -157,6 +170,7 @@ export class MessagingService {
       isControl,
       handlersChanged: () => this.#announce(),
     })
+    this.work = new WorkDrain(this.#environment, this.#links, this.#applications)
     this.#jobs = new NodeJobs({
       ...{ environment: this.#environment, durable: outbox, audit, control },
       registers: async () => {
@@ -282,6 +296,7 @@ export class MessagingService {
   /** Call this when a member has ended for good, so that its circuit breakers and error budgets end too. */
   memberGone(peer: NodeId): void {
     const isListed = this.#environment.directory.bootId?.(peer) !== undefined
+    if (!isListed) this.#environment.drain.forget(peer)
     for (const { application, handlers } of this.#applications.all) {
       handlers.policy.breakers.delete(peer)
       if (!isListed) application.memberForgotten(peer)
@@ -379,6 +394,11 @@ export class MessagingService {
     return this.#applications.health(this.states.problems())
   }
 
+  /** The methods whose messages keep being dropped. @internal */
+  dropProblems(): readonly HealthProblem[] {
+    return this.#environment.drops.problems()
+  }
+
   /** Traffic by peer; null without `peerMetrics`. */
   get peers(): Record<string, PeerTrafficSnapshot> | null {
     return this.#environment.peers?.snapshot() ?? null
@@ -389,9 +409,13 @@ export class MessagingService {
     return this.#environment.memory.snapshot()
   }
 
-  /** The number of outgoing calls in flight plus user handlers running on this node. At least 1 while jobs are due. */
+  /** The number of outgoing calls in flight plus user handlers running on this node. At least 1 while messages or jobs wait. */
   get busy(): number {
-    return this.#links.inFlight + this.#applications.busy || Number(this.hasDueJobs)
+    return (
+      this.#links.inFlight + this.#applications.busy ||
+      this.#links.backlogs ||
+      Number(this.hasDueJobs)
+    )
   }
 
   /** Whether this node is about to start or settle jobs. */
@@ -400,26 +424,20 @@ export class MessagingService {
   }
 
   /**
-   * Starts rejecting new work with `PEER_DRAINING`. Running handlers continue, and so do internal
-   * applications, because other nodes poll the progress of the drain.
+   * Starts rejecting new work with `PEER_DRAINING`. Running handlers continue, and so do waiting messages and
+   * internal applications.
    */
   drain(): void {
     this.#drainedMs ??= this.#environment.scheduler.nowMs()
     this.#jobs.running.drain()
-    for (const { handlers } of this.#applications.values()) {
-      if (!handlers.policy.isControl) handlers.draining = true
-    }
-    this.#links.drain()
+    this.work.cutOff()
   }
 
   /** Accepts work again. Call it only after `handOverStored` has resolved. @throws `SHUT_DOWN` */
   undrain(): void {
     if (this.#closing !== null)
       throw new NodosumError('ERR_NODOSUM_SHUT_DOWN', 'this node is closed')
-    for (const { handlers } of this.#applications.values()) {
-      handlers.draining = false
-      handlers.slots?.schedule()
-    }
+    this.work.undo()
     this.#durable.undrain()
     this.#jobs.running.isDraining = false
     const { gaps, scheduler } = this.#environment
@@ -432,7 +450,9 @@ export class MessagingService {
   /** Hands over state per key and signs off from topics. Call it while this node is still a member. */
   async leave(): Promise<void> {
     try {
-      const { rerouting } = this.#environment
+      const { rerouting, directory } = this.#environment
+      this.work.finish()
+      if (directory.client !== undefined) await this.#flushClient()
       if (rerouting.messages > 0) await this.#flushed(() => rerouting.messages)
       await this.states.leave()
       // The handover has returned the messages that this node had sent to itself.
@@ -450,11 +470,13 @@ export class MessagingService {
    */
   close(): Promise<void> {
     if (this.#closing === null) {
-      const message = 'this node is closed; call createNode() to start a new one'
-      const error = new NodosumError('ERR_NODOSUM_SHUT_DOWN', message)
+      const error = closedError()
+      const hasFlushed = this.#environment.view.closing !== null
       this.states.close()
       // Reject incoming calls after the flush, so that senders get a definite outcome, not an unknown one.
-      this.#closing = this.#flushed(() => this.#links.notStarted).then(() => this.#refuseAll(error))
+      this.#closing = this.#flushed(() => (hasFlushed ? 0 : this.#links.notStarted)).then(() =>
+        this.#refuseAll(error),
+      )
       this.#durable.stop(error)
       this.#jobs.stop(error)
       this.#links.close(error)
@@ -470,7 +492,13 @@ export class MessagingService {
   }
 
   #refuseAll(error: NodosumError): void {
-    this.drain()
+    const { drain } = this.#environment
+    drain.untilMs = Number.NEGATIVE_INFINITY
+    drain.enter('done')
+    this.#jobs.running.drain()
+    this.#applications.setDraining(true)
+    this.#applications.logUnfinished()
+    this.#links.refuseAll()
     for (const { application, handlers } of this.#applications.all) {
       handlers.draining = true
       application.closeAll(error)
@@ -526,15 +554,33 @@ export class MessagingService {
   /** Closes the store. Call this after `close`, once the sessions have ended. */
   closeStore(): Promise<void> {
     this.#jobs.running.close()
+    this.#environment.drops.flush()
     return this.#durable.closeStore()
   }
 
-  #flushed(pending: () => number): Promise<void> {
+  /** A script has no drain, so its `close` waits for its messages while they can still be rerouted. */
+  async #flushClient(): Promise<void> {
+    const { view, directory, rerouting, broadcasts, scheduler } = this.#environment
+    view.closing = closedError()
+    // A member that this reveals gets a gap notice for the broadcasts that it has missed.
+    const refreshed = view.hasBroadcast ? directory.client?.refresh?.() : undefined
+    if (refreshed !== undefined) await within(scheduler, this.#options.flushTimeoutMs, refreshed)
+    await this.#flushed(
+      () => this.#links.notStarted + rerouting.messages + broadcasts.notices,
+      true,
+    )
+  }
+
+  /** @param followsProgress restarts the timeout whenever the number of pending messages changes */
+  #flushed(pending: () => number, followsProgress = false): Promise<void> {
     const { scheduler } = this.#environment
-    const untilMs = scheduler.nowMs() + this.#options.flushTimeoutMs
+    let sinceMs = scheduler.nowMs()
+    let before = 0
     return new Promise((resolve) => {
       const check = (): void => {
-        if (pending() === 0 || scheduler.nowMs() >= untilMs) resolve()
+        const [count, nowMs] = [pending(), scheduler.nowMs()]
+        if (followsProgress && count !== before) [before, sinceMs] = [count, nowMs]
+        if (count === 0 || nowMs - sinceMs >= this.#options.flushTimeoutMs) resolve()
         else scheduler.after(flushCheckMs, check)
       }
       check()
@@ -564,4 +610,11 @@ export class MessagingService {
       this.topics.service?.feeds.sessionLost(peer)
     })
   }
+}
+
+function closedError(): NodosumError {
+  return new NodosumError(
+    'ERR_NODOSUM_SHUT_DOWN',
+    'this node is closed; call createNode() to start a new one',
+  )
 }

@@ -1,6 +1,6 @@
 import { NodosumError, type Scheduler, varintLength, writeVarint } from '@nodosum/kernel'
 import { type SizeLimit, sizeLimitOf } from '../base/size-limit.ts'
-import type { Session } from '../ports.ts'
+import type { IncomingLane, Session } from '../ports.ts'
 import { type Failure, failureBody, messageFrame } from '../wire/message-frames.ts'
 import { ReplyQueue } from './reply-queue.ts'
 import { SessionClock } from './session-clock.ts'
@@ -10,6 +10,8 @@ export class PeerChannel {
   readonly session: Session
   readonly replies: ReplyQueue
   readonly clock: SessionClock = new SessionClock()
+  /** Whether a draining node takes this call all the same. Set by the link. */
+  owes: (lane: IncomingLane, sequence: number, bits: number) => boolean = () => false
   readonly #scheduler: Scheduler
   readonly #messageBytesMax: number
   #atEnd: (() => void)[] = []

@@ -182,7 +182,9 @@ export class NodeState implements OpenState {
 
   get isBusy(): boolean {
     const { candidates, holders } = this.#peers
-    const { self } = this.#host.environment
+    const { self, drain } = this.#host.environment
+    // When all nodes drain together, this one keeps its keys until its calls have finished.
+    if (drain.stage === 'finishing' && candidates.includes(self)) return false
     if (!candidates.some((node) => node !== self && holders.includes(node))) return false
     return (
       this.#claims.isTransferring ||

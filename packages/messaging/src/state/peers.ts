@@ -21,7 +21,7 @@ export class Peers {
 
   /** The nodes among which `ownerOf` chooses. Some may run a version without this state. */
   get candidates(): readonly NodeId[] {
-    return this.#host.environment.directory.candidates(this.#host.application)
+    return this.#host.environment.drain.owners(this.#host.application)
   }
 
   /** The nodes that may hold entries, including draining ones and this one. */

@@ -40,6 +40,8 @@ export interface Watcher {
   /** Called again when a handler whose end is awaited has finished. */
   started(): void
   undelivered(error: NodosumError): void
+  /** Whether another node would take the message if it were given back now, without having been sent. */
+  canMove(isQueued: boolean): boolean
 }
 
 /** Receives the outcome of a message, once. */
@@ -50,6 +52,7 @@ export interface Confirmation {
    */
   readonly isDurable?: boolean
   readonly watcher?: Watcher | null
+  readonly headers?: Uint8Array | null
   confirmed(): void
   failed(error: NodosumError): void
 }
@@ -155,12 +158,15 @@ export class LaneLedger {
     return true
   }
 
-  isDurable(sequence: number): boolean {
-    return this.#tracked.get(sequence)?.confirmation?.isDurable === true
+  confirmationOf(sequence: number): Confirmation | null {
+    const message = this.#tracked.get(sequence)
+    return message === null || message.hasEnded ? null : message.confirmation
   }
 
-  isWatched(sequence: number): boolean {
-    return this.#tracked.get(sequence)?.confirmation?.watcher != null
+  /** Returns the headers of the messages that have started and await their handler's end, by sequence. */
+  handling(): Map<number, Uint8Array | null> {
+    const started = this.#tracked.all().filter(({ sequence }) => sequence <= this.settled)
+    return new Map(started.map((one) => [one.sequence, one.confirmation?.headers ?? null]))
   }
 
   /** Fails the current delivery of jobs so that they are retried. They stay in flight. */

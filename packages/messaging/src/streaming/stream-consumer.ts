@@ -20,6 +20,8 @@ export interface ConsumerHost {
 
 /** The receiving end of one streaming reply. Buffers items until they are read. */
 export class StreamConsumer {
+  /** When the stream times out. */
+  untilMs: number = Infinity
   readonly #host: ConsumerHost
   readonly #codec: PayloadCodec
   readonly #window: StreamWindow

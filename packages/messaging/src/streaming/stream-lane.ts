@@ -86,9 +86,13 @@ export class StreamLane {
     this.#producers = new BoundedMap(streamsPerPeerMax)
   }
 
-  /** The number of requested streams that have no outcome yet. */
+  /** The number of requested streams that have no outcome yet. A drain waits for those that end in time. */
   get inFlight(): number {
-    return this.#unanswered
+    const { stage, untilMs } = this.#deps.drain
+    if (stage === 'serving') return this.#unanswered
+    return [...this.#consumers.values()].filter(
+      (one) => one.untilMs <= untilMs || (!one.hasStarted && one.untilMs < Infinity),
+    ).length
   }
 
   /** The number of requested streams that have not ended. */
@@ -171,6 +175,7 @@ export class StreamLane {
       },
     }
     const consumer = new StreamConsumer(host, codec, window)
+    consumer.untilMs = scheduler.nowMs() + (deadlineMs ?? Infinity)
     this.#consumers.set(sequence, consumer)
     return consumer
   }
@@ -210,10 +215,20 @@ export class StreamLane {
     return null
   }
 
-  /** Stops all producers with `PEER_DRAINING`, so that consumers try another node. */
-  drain(): void {
-    const failure = drainingFailure()
-    for (const producer of this.#producers.values()) producer.stop(failure)
+  /** The producers that may outlast the deadline of this node's drain. */
+  get overlong(): readonly StreamProducer[] {
+    return [...this.#producers.values()].filter(({ untilMs }) => untilMs > this.#deps.drain.untilMs)
+  }
+
+  /** Stops those producers with `PEER_DRAINING`. @param sparesFinite keeps the ones with a timeout */
+  stopOverlong(sparesFinite: boolean): void {
+    for (const producer of this.overlong)
+      if (!sparesFinite || producer.untilMs === Infinity) producer.stop(drainingFailure())
+  }
+
+  refuseAfter(last: number, error: NodosumError): void {
+    for (const sequence of [...this.#consumers.keys()])
+      if (sequence > last) this.#endConsumer(sequence, 'rejected', error)
   }
 
   /** Applies new access rules, and stops the streams that they deny. */
@@ -316,7 +331,20 @@ export class StreamLane {
     const sentMs = timestamp === null ? nowMs : this.#channel.clock.received(timestamp, nowMs)
     const deadlineMs = timeoutMs === 0 ? null : timeoutMs - Math.max(0, Math.floor(nowMs - sentMs))
     if (deadlineMs !== null && deadlineMs <= 0) return refuse(expiredInBuffers(timeoutMs))
-    const rejection = this.#admission.admit(envelope, handler !== null, reader.remaining, nowMs)
+    const isNested = (bits & envelopeBit.nested) !== 0
+    const { drain } = this.#deps
+    const isOwed =
+      handlers.draining &&
+      this.#channel.owes(incoming, sequence, bits) &&
+      (nowMs + (deadlineMs ?? Infinity) <= drain.untilMs ||
+        (isNested && drain.stageOf(session.peer) !== 'serving'))
+    const rejection = this.#admission.admit(
+      envelope,
+      handler !== null,
+      reader.remaining,
+      nowMs,
+      isOwed,
+    )
     if (rejection !== null) return refuse(rejection)
     if (!handlers.streamPacing(envelope.method).accepts(deadlineMs, nowMs)) {
       handlers.policy.quotas.finished(session.peer)
@@ -340,7 +368,8 @@ export class StreamLane {
     )
     this.#producers.set(sequence, producer)
     const body = reader.copy(reader.remaining)
-    const caller = (bits & envelopeBit.nested) === 0 ? null : new CallingHandler(null)
+    const caller = isNested ? new CallingHandler(null) : null
+    if (caller === null) handlers.untracked += 1
     const run = (): Promise<void> => producer.run(body, (bits & envelopeBit.cbor) !== 0)
     const { tracing } = this.#deps
     const traced = { kind: 'stream', payloadBytes: body.length, waitedMs: 0 } as const
@@ -348,7 +377,7 @@ export class StreamLane {
       tracing === null
         ? runHandler(caller, run)
         : runTraced(tracing, traced, caller, run, null, context)
-    void running.then(caller?.end)
+    void running.then(caller?.end ?? (() => (handlers.untracked -= 1)))
   }
 
   /** Checks that this session can carry one more stream. Opens the outgoing lane if needed. */

@@ -35,6 +35,8 @@ export type StreamProducerDependencies = Pick<
 
 /** The sending end of one streaming reply. Pulls from the handler only as fast as the consumer reads. */
 export class StreamProducer {
+  /** When the stream times out; Infinity without a timeout. */
+  readonly untilMs: number
   readonly #host: ProducerHost
   readonly #handler: StreamHandler
   readonly #context: HandlerContext
@@ -63,6 +65,7 @@ export class StreamProducer {
     this.#context = context
     this.#pacing = host.handlers.streamPacing(context.method)
     this.#limits = window
+    this.untilMs = deps.scheduler.nowMs() + (context.deadlineMs ?? Infinity)
   }
 
   get method(): string | null {

@@ -25,6 +25,7 @@ export function healthOf(
       applicationsOf(layers.messaging),
       layers.messaging.memory,
       layers.sessions.budgets.buffered,
+      layers.messaging.dropProblems(),
     ),
     layers.messaging.handlerHealth(),
     layers.messaging.storeHealth(),

@@ -116,14 +116,33 @@ export const profileDefaults: Readonly<Record<ProfileName, readonly ProfileDefau
   ],
 }
 
+const clientDefaults: readonly ProfileDefault[] = [
+  {
+    path: 'layers.messaging.flushTimeoutMs',
+    value: 10_000,
+    reason:
+      'a script does not drain, and its next message may wait behind handlers that take seconds',
+  },
+  {
+    path: 'layers.messaging.waitingSendsMax',
+    value: 65_536,
+    reason: 'a script sends its batch at once, before its sessions are open',
+  },
+]
+
 /** Resolves the profile's name and adds its defaults to the options. Invalid values are left for validation to reject. */
-export function withProfileDefaults(options: unknown): unknown {
+export function withProfileDefaults(given: unknown): unknown {
+  const options = isObject(given) && given.client === true ? fillAll(given, clientDefaults) : given
   if (!isObject(options)) return options
   const { profile } = options
   // Members compare their profiles, and earlier releases know these two only as `small`.
   if (profile === 'production' || profile === 'staging') return { ...options, profile: 'small' }
   if (typeof profile !== 'string' || !Object.hasOwn(profileDefaults, profile)) return options
-  return profileDefaults[profile as ProfileName].reduce<unknown>(
+  return fillAll(options, profileDefaults[profile as ProfileName])
+}
+
+function fillAll(options: unknown, defaults: readonly ProfileDefault[]): unknown {
+  return defaults.reduce<unknown>(
     (filled, { path, value }) => fill(filled, path.split('.'), value),
     options,
   )

@@ -44,6 +44,7 @@ export async function drain(
   }
 
   const inFlightAtStart = messaging.busy
+  const droppedAtStart = messaging.work.dropped
   const { worker } = layers.ports
   const noticeMaxMs = worker === undefined ? defaultNoticeMs : await worker.beginDrain(deadlineMs)
   if (server !== undefined) {
@@ -59,6 +60,7 @@ export async function drain(
   const reportHandover = messaging.states.watchHandover()
   membership.drain()
   directory.changed()
+  if (!node.isClosing()) messaging.work.announce(leftMs())
   relays?.topology.drain()
   const relayDeadlineMs = Math.min(startedMs + deadlineMs, scheduler.nowMs() + relayHandoffMs)
   // Stop singletons in parallel with the rest of the drain; other nodes cannot take over until then.
@@ -87,8 +89,10 @@ export async function drain(
   }
   const isBusy = (): boolean =>
     messaging.busy > 0 || messaging.states.isBusy || quorum?.isBusy === true
+  const awaitsPeers = (): boolean =>
+    !undone.aborted && messaging.work.review(quorum?.isBusy === true)
   const finishWork = async (spareMs: number): Promise<void> => {
-    while (isBusy() && leftMs() > spareMs && !isOver()) {
+    while ((awaitsPeers() || isBusy()) && leftMs() > spareMs && !isOver()) {
       warnOfLocks()
       await pause(Math.min(pollIntervalMs, leftMs()))
     }
@@ -101,9 +105,13 @@ export async function drain(
   // This moves the jobs that handlers have sent meanwhile, and those that will outlast the deadline.
   if (!undone.aborted) await handOff(true)
   await finishWork(0)
+  if (!undone.aborted) messaging.work.finish()
+  // Peers get their last replies, and those that are still finishing take over this node's keys.
+  await finishWork(0)
   const inFlightAtEnd = messaging.busy
   const { lost, remaining } = reportHandover()
-  const complete = !isBusy() && lost === 0 && !undone.aborted
+  const hasDropped = lost > 0 || messaging.work.dropped > droppedAtStart
+  const complete = !isBusy() && !hasDropped && !undone.aborted
   const isRelaying = (): boolean => relays !== null && relays.topology.forwarding > 0
   while (isRelaying() && scheduler.nowMs() < relayDeadlineMs && !isOver()) {
     await pause(pollIntervalMs)

@@ -13,7 +13,10 @@ const absencesMax = 3
 const generatedName = /^node-[0-9a-f]{12}$/
 
 interface DirectoryDependencies
-  extends Pick<Directory, 'self' | 'announce' | 'rttMs' | 'lost' | 'servers' | 'seesStrangers'> {
+  extends Pick<
+    Directory,
+    'self' | 'announce' | 'rttMs' | 'lost' | 'isGone' | 'servers' | 'seesStrangers'
+  > {
   members(): readonly Member[]
   /** Unresponsive members that are still expected to return. */
   missing(): readonly string[]
@@ -27,6 +30,7 @@ interface DirectoryDependencies
 export class ClusterDirectory implements Directory {
   readonly self: NodeId
   readonly absence: DirectoryDependencies['absence']
+  readonly isGone: Directory['isGone']
   readonly lost: Directory['lost']
   readonly servers: Directory['servers']
   readonly seesStrangers: boolean
@@ -39,12 +43,14 @@ export class ClusterDirectory implements Directory {
   #bootIds: Map<string, string> | null = null
   #present: Set<string> | null = null
   #tags: Map<string, Readonly<Record<string, string>>> | null = null
+  #isDraining: (node: NodeId) => boolean = () => false
   readonly #treatedAsPresent = new Map<NodeId, number>()
 
   constructor(cluster: DirectoryDependencies) {
     this.#cluster = cluster
     this.self = cluster.self
     this.absence = cluster.absence
+    this.isGone = cluster.isGone
     this.lost = cluster.lost
     this.servers = cluster.servers
     this.seesStrangers = cluster.seesStrangers === true
@@ -67,6 +73,11 @@ export class ClusterDirectory implements Directory {
     )
   }
 
+  excludeDraining(isDraining: (node: NodeId) => boolean): void {
+    this.#isDraining = isDraining
+    this.#candidates = new Map()
+  }
+
   members(application: ApplicationId): readonly NodeId[] {
     return (
       this.#members.get(application) ??
@@ -86,6 +97,7 @@ export class ClusterDirectory implements Directory {
       )
       .map(({ nodeId }) => nodeId as NodeId)
       .filter((nodeId) => !this.#cluster.isRefused(nodeId))
+      .filter((nodeId) => states.includes('draining') || !this.#isDraining(nodeId))
       .sort()
     // Bounded, because messaging limits the number of applications.
     cache.set(application, found)

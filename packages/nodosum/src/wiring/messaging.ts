@@ -49,6 +49,8 @@ export function createMessaging(
       })),
     servers,
     missing: () => membership.missing().map((one) => one.nodeId),
+    isGone: (peer) =>
+      membership.get(peer)?.state === 'failed' && membership.get(peer)?.isGone === true,
     lost: () => membership.lost(),
     seesStrangers: usesStoreDiscovery(config),
     isRefused: (peer) => trust.refuses(peer),

@@ -289,7 +289,7 @@ function buildHello(
   return encodeHello({
     versionMin: protocolVersions.min,
     versionMax: protocolVersions.max,
-    features: helloFeatures.tunnels | helloFeatures.topics,
+    features: helloFeatures.tunnels | helloFeatures.topics | helloFeatures.drains,
     ...self,
     windowBytes,
     messageLimit,

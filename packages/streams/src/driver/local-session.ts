@@ -2,6 +2,7 @@ import type { NodeId, Scheduler } from '@nodosum/kernel'
 import { Attachment } from '../core/attachment.ts'
 import { firstWindowBytes, messageLimitOf } from '../options.ts'
 import type { ByteStream, Connection, ConnectionCloseReason } from '../ports.ts'
+import { helloFeatures } from '../wire/hello.ts'
 import type { Established, Self } from './handshake.ts'
 import { Session, type SessionDependencies } from './session.ts'
 
@@ -21,7 +22,7 @@ export function localSession(
       connection: connections[side],
       peer: {
         ...self,
-        features: 0,
+        features: helloFeatures.drains,
         windowBytes: firstWindowBytes(options),
         messageLimit: messageLimitOf(options),
       },

@@ -1,0 +1,174 @@
+import type { NodeId, NodosumError } from '@nodosum/kernel'
+import type { EncodedPayload } from '@nodosum/kernel/codec'
+import { isTooLarge } from '../base/size-limit.ts'
+import type { TargetRule } from '../base/target.ts'
+import type { Environment } from '../environment/environment.ts'
+import type { PeerLinks } from '../links/peer-links.ts'
+import type { Handlers } from '../receive/handlers.ts'
+import type { NodeLoad } from '../routing/node-load.ts'
+import { envelopeBit, methodOf, withFirstId } from '../wire/envelope.ts'
+import { chooseByRule } from './choose-node.ts'
+import {
+  type AttemptListener,
+  type PeerLane,
+  type SendSettings,
+  waitingBytes,
+} from './peer-lane.ts'
+
+/** How long a message whose `send` has resolved waits for room at its next node. Nobody else would retry it. */
+const rerouteMs = 60_000
+
+/** The errors that prove that the handler has not started, and that another node may not have. */
+const movableCodes: ReadonlySet<string> = new Set([
+  'ERR_NODOSUM_PEER_DRAINING',
+  'ERR_NODOSUM_NOT_CONNECTED',
+  'ERR_NODOSUM_PEER_UNKNOWN',
+  'ERR_NODOSUM_LIMIT_PENDING',
+])
+
+/** What the messages of one lane share. */
+export interface Routes {
+  readonly handlers: Handlers
+  readonly links: PeerLinks
+  readonly environment: Environment
+  readonly laneTo: (node: NodeId) => PeerLane
+  readonly loadOf: (node: NodeId) => NodeLoad
+}
+
+/** A message that any of several nodes may handle. */
+export interface RoutedMessage {
+  readonly rule: TargetRule
+  readonly draw: number
+  readonly payload: EncodedPayload
+  readonly headers: Uint8Array | null
+  readonly settings: SendSettings
+  readonly resolve: (messageId: string) => void
+  readonly reject: (error: NodosumError) => void
+  /** The deadline of the caller's `send`. */
+  readonly untilMs: number
+  /** The id of the first attempt that a session accepted. */
+  id: string | null
+  tried: Set<NodeId> | null
+}
+
+/** One attempt of such a message. If it is refused by a draining node, or never sent, another node gets the next. */
+export class RoutedSend implements AttemptListener {
+  readonly isBudgeted: boolean
+  readonly #message: RoutedMessage
+  readonly #node: NodeId
+  readonly #routes: Routes
+  #stage: 'queued' | 'accepted' | 'abandoned' | 'moved' = 'queued'
+
+  constructor(message: RoutedMessage, node: NodeId, routes: Routes) {
+    this.#message = message
+    this.#node = node
+    this.#routes = routes
+    this.isBudgeted = message.id !== null
+  }
+
+  start(timeoutMs: number): void {
+    const { payload, settings, id } = this.#message
+    const { messageBytesMax } = this.#routes.environment
+    let { headers } = this.#message
+    if (id !== null) {
+      this.#charge(1)
+      const withId = withFirstId(headers, id)
+      // A message at the size limit gets a new id instead of being lost.
+      if (!isTooLarge(payload.bytes.length, withId.length, messageBytesMax)) headers = withId
+    }
+    const attempt = {
+      confirm: settings.confirm,
+      timeoutMs,
+      signal: this.#isAwaited ? settings.signal : undefined,
+      marks: settings.marks | envelopeBit.reroutable,
+      isDurable: false,
+    }
+    try {
+      this.#routes.laneTo(this.#node).sendWatched(payload, headers, attempt, this)
+    } catch (error) {
+      this.reject(error as NodosumError)
+    }
+  }
+
+  accepted(id: string): void {
+    this.#stage = 'accepted'
+    this.#message.id ??= id
+    if (!this.isBudgeted) return
+    this.#charge(-1)
+    // The ledger counts each attempt, but the counters are of messages.
+    this.#routes.handlers.traffic.messages.accepted -= 1
+  }
+
+  readonly resolve = (): void => this.#message.resolve(this.#message.id as string)
+
+  readonly reject = (error: NodosumError): void => {
+    if (this.#stage === 'moved') return
+    if (this.#stage === 'queued') {
+      if (this.isBudgeted) this.#charge(-1)
+      if (this.#move(error)) return
+      this.#routes.handlers.traffic.messages[this.isBudgeted ? 'rejected' : 'refused'] += 1
+      if (this.isBudgeted) this.#report(error)
+    }
+    this.#stage = 'abandoned'
+    this.#message.reject(error)
+  }
+
+  started(): void {}
+
+  undelivered(error: NodosumError): void {
+    if (this.#move(error)) this.#routes.handlers.traffic.messages.rejected -= 1
+    else this.#report(error)
+  }
+
+  canMove(): boolean {
+    return this.#next() !== null
+  }
+
+  get #isAwaited(): boolean {
+    return this.#message.id === null || this.#message.settings.confirm !== 'accepted'
+  }
+
+  get #leftMs(): number {
+    const nowMs = this.#routes.environment.scheduler.nowMs()
+    return this.#isAwaited ? Math.floor(this.#message.untilMs - nowMs) : rerouteMs
+  }
+
+  #move({ code }: NodosumError): boolean {
+    const next = movableCodes.has(code) ? this.#next() : null
+    if (next === null) return false
+    this.#stage = 'moved'
+    new RoutedSend(this.#message, next, this.#routes).start(Math.max(1, this.#leftMs))
+    return true
+  }
+
+  #next(): NodeId | null {
+    if (this.#stage === 'abandoned' || this.#leftMs <= 0) return null
+    const { handlers, environment, loadOf } = this.#routes
+    const message = this.#message
+    message.tried ??= new Set()
+    const tried = message.tried.add(this.#node)
+    const avoided = { failed: tried, busy: tried, isOpen: () => false, isCommitted: true }
+    const { rule, draw } = message
+    try {
+      return chooseByRule(rule, handlers.application, environment, avoided, draw, loadOf).node
+    } catch {
+      return null
+    }
+  }
+
+  /** Accounts for a message that was accepted, but that no session has at present. */
+  #charge(sign: 1 | -1): void {
+    const { memory, rerouting } = this.#routes.environment
+    const bytes = this.#message.payload.bytes.length + waitingBytes
+    rerouting.messages += sign
+    if (sign === 1) memory.take(bytes)
+    else memory.give(bytes)
+  }
+
+  #report(error: NodosumError): void {
+    const { handlers, links } = this.#routes
+    const { id, headers } = this.#message
+    handlers.traffic.countDropped(this.#node, error)
+    links.reportDropped(handlers.application, this.#node, error.code, methodOf(headers), id)
+  }
+}
