@@ -86,6 +86,8 @@ export interface OutboxDependencies<
   readonly format: DeadLetterFormat<Letter>
   /** While it returns true, the outbox only enqueues, and leaves the store's jobs and upkeep to other nodes. */
   readonly onlyEnqueues?: (() => boolean) | undefined
+  /** Whether this node runs the jobs of the application, or of any, although it is draining. @internal */
+  readonly lastResort?: ((application?: string) => boolean) | undefined
   /** Returns null for a malformed envelope, which dead-letters its message. Default: any JSON object is valid. */
   readonly parseEnvelope?: ((envelope: string) => Envelope | null) | undefined
   /** Default: `JSON.stringify`. */

@@ -324,6 +324,16 @@ export class Quorum {
     await Promise.all([...this.#singletons].map((singleton) => this.#stop(singleton)))
   }
 
+  /**
+   * Aborts the signals of the held locks, and waits up to `waitMs` for their release. New locks are still granted.
+   *
+   * @param closeByMs the time on the monotonic clock beyond which `release` waits for no holder
+   * @internal
+   */
+  abortHolders(waitMs: number, closeByMs: number): Promise<void> {
+    return this.#dependencies.locks.abortHolders(waitMs, closeByMs)
+  }
+
   /** Enters the singletons that `drain` has stopped into their elections again. */
   undrain(): void {
     if (!this.#isDraining) return

@@ -55,7 +55,10 @@ interface Queue {
 }
 
 export interface ClaimerDependencies
-  extends Pick<OutboxDependencies, 'store' | 'options' | 'scheduler' | 'onlyEnqueues' | 'pauses'> {
+  extends Pick<
+    OutboxDependencies,
+    'store' | 'options' | 'scheduler' | 'onlyEnqueues' | 'pauses' | 'lastResort'
+  > {
   readonly state: OutboxState
   readonly lease: Lease
   readonly workers: Pick<Workers<never>, 'open'>
@@ -265,8 +268,9 @@ export class Claimer {
   }
 
   get #isStopped(): boolean {
-    const { state } = this.#dependencies
-    return state.isClosed || state.isPaused || this.#pause !== null
+    const { state, lease, lastResort } = this.#dependencies
+    const isPaused = state.isPaused && !(lease.isShared && lastResort?.(this.#application))
+    return state.isClosed || isPaused || this.#pause !== null
   }
 
   get #capacity(): number {

@@ -80,6 +80,22 @@ export class Executor<Call extends Envelope> {
     return work.then(() => undefined, state.reportError)
   }
 
+  /** Gives up the claims on the running attempts. Their workers continue, and report to the next claimant. */
+  async abandonRunning(): Promise<void> {
+    const { completer, nowMs } = this.#dependencies
+    const failure = { ...resultNotReceived, atMs: nowMs() }
+    await Promise.all(
+      this.running.all.map((attempt) => {
+        attempt.isGivenUp = true
+        return this.#rescuer.abandon(
+          attempt.message,
+          completer.callOf(attempt.message) as Call,
+          failure,
+        )
+      }),
+    )
+  }
+
   #mayStart(message: StoredMessage, call: Call, { route, isAttempt, lacksSlot }: Claim): boolean {
     const { nowMs, completer, workers } = this.#dependencies
     const atMs = nowMs()
@@ -128,6 +144,8 @@ export class Executor<Call extends Envelope> {
     }
     this.running.remove(attempt)
     slot?.release()
+    if (attempt.isGivenUp && lease.isShared)
+      return kept === null ? undefined : recorder.failed(kept)
     if (failure?.mayHaveRun !== false) totals.runMs.add(scheduler.nowMs() - startedMs)
     if (failure === null) {
       state.counters.delivered += 1

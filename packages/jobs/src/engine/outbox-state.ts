@@ -52,6 +52,10 @@ export class OutboxState {
     this.delivering(0)
   }
 
+  get isClaiming(): boolean {
+    return this.#claims > 0
+  }
+
   writeSucceeded(): void {
     this.problem = null
     this.jobs.changed()

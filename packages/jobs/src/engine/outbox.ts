@@ -348,9 +348,12 @@ export class Outbox<
     if (this.#lease.isShared) return
     const { running } = this.#executor
     await Promise.all(
-      running.all.map(async ({ message }) => {
+      running.all.map(async (attempt) => {
+        if (attempt.isGivenUp) return
+        const { message } = attempt
         const hasStarted = typeof (await this.#workers.locate(message)) === 'object'
-        if (hasStarted && running.find(message) !== undefined) await this.#give(message, give)
+        if (hasStarted && running.find(message) !== undefined)
+          attempt.isGivenUp = await this.#give(message, give)
       }),
     )
   }
@@ -371,6 +374,28 @@ export class Outbox<
     return this.#poller.hasWork || this.#state.inFlight > this.#executor.running.all.length
   }
 
+  /** Whether a claim or an outcome is being written, or this node's own worker has yet to report one. @internal */
+  get isSettling(): boolean {
+    const { all } = this.#executor.running
+    const elsewhere = all.filter(({ slot }) => slot?.worker !== this.#dependencies.self)
+    return this.#state.isClaiming || this.#state.inFlight > elsewhere.length
+  }
+
+  /**
+   * Ends all claims and background work in a shared store, for good. Jobs can still be enqueued.
+   *
+   * @param settled resolves when the attempts that are still running should be left to other nodes
+   * @internal
+   */
+  async leaveStore(settled: Promise<void>): Promise<void> {
+    this.#state.isPaused = true
+    this.#poller.reconsider()
+    await settled
+    const stopped = this.#stopTasks()
+    this.#lease.close()
+    await Promise.all([stopped, this.#executor.abandonRunning()])
+  }
+
   /** Whether other nodes may soon claim this node's running jobs, because their leases cannot be renewed. */
   get isLosingLeases(): boolean {
     return this.#lease.isLapsing
@@ -378,7 +403,10 @@ export class Outbox<
 
   /** Returns the ids of the jobs whose outcome this node is waiting for. */
   runningIds(): ReadonlySet<string> {
-    return new Set(this.#executor.running.all.map(({ message }) => message.id))
+    const held = this.#executor.running.all.filter(
+      ({ isGivenUp }) => !(isGivenUp && this.#lease.isShared),
+    )
+    return new Set(held.map(({ message }) => message.id))
   }
 
   /** Returns the worker and the start of an attempt whose outcome this node is waiting for. @internal */
@@ -517,12 +545,16 @@ export class Outbox<
     return this.#closing
   }
 
-  async #close(): Promise<void> {
-    const { scheduler } = this.#dependencies
+  #stopTasks(): Promise<void> {
     this.#state.isClosed = true
     this.#state.jobs.close()
     this.#poller.close()
-    const finished = Promise.all([this.#cleaner.close(), this.#state.idle()])
+    return this.#cleaner.close()
+  }
+
+  async #close(): Promise<void> {
+    const { scheduler } = this.#dependencies
+    const finished = Promise.all([this.#stopTasks(), this.#state.idle()])
     if (!this.#lease.isShared) await finished
     for (let isOver = !this.#lease.isShared; !isOver; ) {
       const awaitsOnlyStore = this.#executor.running.all.length === 0

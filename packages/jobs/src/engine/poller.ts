@@ -68,12 +68,12 @@ export class Poller {
   }
 
   async poll(): Promise<void> {
-    const { store, state, lease, scheduler } = this.#dependencies
+    const { store, state, lease, scheduler, lastResort } = this.#dependencies
     if (this.#isPolling || state.isClosed) return
     this.#resetTimer()
     this.#isPolling = true
     try {
-      if (!state.isPaused) await this.#findReady()
+      if (!state.isPaused || lastResort?.()) await this.#findReady()
     } catch (error) {
       state.reportError(error)
     }

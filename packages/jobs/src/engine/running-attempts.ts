@@ -6,6 +6,8 @@ interface Attempt {
   readonly slot: Slot | undefined
   /** On the monotonic clock. */
   readonly startedMs: number
+  /** Set once the job is back in a shared store, or in the store of another node. */
+  isGivenUp: boolean
   index: number
 }
 
@@ -22,7 +24,7 @@ export class RunningAttempts {
   }
 
   add(message: StoredMessage, slot: Slot | undefined, startedMs = 0): Attempt {
-    const attempt = { message, slot, startedMs, index: this.#attempts.length }
+    const attempt = { message, slot, startedMs, isGivenUp: false, index: this.#attempts.length }
     this.#attempts.push(attempt)
     return attempt
   }

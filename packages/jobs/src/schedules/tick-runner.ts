@@ -107,6 +107,8 @@ export class TickRunner {
     } finally {
       this.#startedMs.delete(job)
     }
+    // A handler that a shutdown has aborted may have returned without doing its work.
+    if (this.#closed.aborted && job.signal.aborted) throw job.signal.reason
     const finishedMs = Math.floor(this.#dependencies.scheduler.wallMs())
     const result = { outcome: 'succeeded', error: null, finishedMs } as const
     await this.#retry(

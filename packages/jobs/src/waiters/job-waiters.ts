@@ -97,6 +97,12 @@ export class JobWaiters {
     return waiter?.found ?? null
   }
 
+  /** Whether the application of some awaited job passes the test. */
+  awaitsAny(test: (application: string) => boolean): boolean {
+    for (const { found } of this.#all) if (found !== null && test(found.application)) return true
+    return false
+  }
+
   close(error: Error): void {
     this.#closeError = error
     for (const { end } of this.#all) end.reject(error)

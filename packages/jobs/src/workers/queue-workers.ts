@@ -25,6 +25,8 @@ export interface QueueWorkersDependencies
   readonly pauses?: Pauses
   /** Whether this node's store and the worker's release can both handle `upgraded` jobs. */
   readonly isUpgraded?: (worker: NodeId) => boolean
+  /** Whether this node runs the application's jobs although it is draining. */
+  readonly lastResort?: (application: string) => boolean
   channel(): JobChannel
   /** The nodes that claim from this node's store by themselves. */
   storePeers(): readonly NodeId[]
@@ -72,7 +74,10 @@ export class QueueWorkers implements Route, CreditUser {
     if (directory.isJoining === true || (pinned && node !== self)) return 'none'
     if (pauses?.stops(this.#name.application, method)) return 'none'
     if (open) return 'open'
-    const eligible = eligibleNodes(this.#route, this.#name.application, directory)
+    // A draining node owns no keys, so it cannot stand in for a chosen worker.
+    const standIns =
+      !chosen && this.#dependencies.lastResort?.(this.#name.application) ? [self] : undefined
+    const eligible = eligibleNodes(this.#route, this.#name.application, directory, standIns)
     if (chosen && (node === undefined ? eligible.length > 0 : !eligible.includes(node)))
       return 'stale'
     if (node === undefined) this.#all = eligible

@@ -55,8 +55,8 @@ export function eligibleNodes(
   { groups }: JobRoute,
   application: string,
   directory: Directory,
+  all: readonly NodeId[] = directory.candidates(application as ApplicationId),
 ): readonly NodeId[] {
-  const all = directory.candidates(application as ApplicationId)
   if (groups === undefined) return all
   const matches = groups.map((group) =>
     all.filter((node) => isInGroup(directory.tags(node), group)),

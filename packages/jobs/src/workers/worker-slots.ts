@@ -54,6 +54,8 @@ export interface SuspectGate {
 interface WorkerSlotsDependencies {
   readonly scheduler: Scheduler
   readonly gate: SuspectGate
+  /** Whether this node runs the application's jobs although it is draining. */
+  readonly lastResort?: (application: string) => boolean
   channel(): JobChannel
 }
 
@@ -170,7 +172,8 @@ export class WorkerSlots {
     const { freeMessageSlots, draining } = this.#handlers
     const nowMs = this.#dependencies.scheduler.nowMs()
     const wanting = [...this.#demands.values()].filter(({ isWanted }) => isWanted)
-    const served = draining ? [] : this.#eligible(wanting, nowMs)
+    const isClosed = draining && !this.#dependencies.lastResort?.(this.#handlers.application)
+    const served = isClosed ? [] : this.#eligible(wanting, nowMs)
     let free = freeMessageSlots - this.#reserved
     if (this.#isCrowded && this.#reserved === 0) free = Math.max(free, 1)
     let unpermitted = 0

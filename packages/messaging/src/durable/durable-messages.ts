@@ -68,6 +68,8 @@ export class DurableMessages implements OutboxPort {
   readonly deadLetterListeners: Set<(letter: DeadLetter) => void> = new Set()
   onJobEvent: ((event: JobEvent) => void) | null = null
   workerStatus: WorkerStatus | undefined
+  /** See `JobShutdown.lastResort`. */
+  lastResort: (application?: string) => boolean = () => false
   /** Opens a store for named jobs only, on a node that has no durable one. */
   openVolatileStore: (() => Promise<MessageStore>) | null = null
   readonly #dependencies: DurableMessagesDependencies
@@ -307,6 +309,7 @@ export class DurableMessages implements OutboxPort {
       {
         ...this.#dependencies,
         random: random.stream('jobs'),
+        lastResort: this.lastResort,
       },
       pauses,
     )
@@ -321,6 +324,7 @@ export class DurableMessages implements OutboxPort {
       pauses,
       onJobEvent: (event) => this.onJobEvent?.(event),
       workers: sender,
+      lastResort: this.lastResort,
       workerStatus: this.workerStatus,
       onlyEnqueues: this.#dependencies.onlyEnqueues,
       onDeadLetter: (summary, envelope) => this.#reportDead(format.describe(summary, envelope)),

@@ -227,7 +227,12 @@ export class JobControl {
     if (worker === undefined) {
       const handlers = this.#dependencies.handlersOf(application)
       if (handlers?.isRunning !== true) throw unsupported('this node does not run the application')
-      const slots = new WorkerSlots(handlers, { ...this.#dependencies, gate: this.#gate })
+      const { lastResort } = this.#dependencies.running
+      const slots = new WorkerSlots(handlers, {
+        ...this.#dependencies,
+        gate: this.#gate,
+        lastResort,
+      })
       handlers.slots = slots
       worker = { slots, ledger: new PermitLedger(application, this.#dependencies) }
       this.#workers.set(application, worker)

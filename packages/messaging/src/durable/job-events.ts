@@ -40,7 +40,14 @@ export class JobEvents {
           : membersOf(directory, sharedStoreApplication(durable.sharedId)),
       ended: (id) => this.waiters.receive({ id }),
     })
-    this.waiters = new JobWaiters({ scheduler, watch: this.#watches.watch })
+    this.waiters = new JobWaiters({
+      scheduler,
+      watch: (job, isFirst) => {
+        this.#watches.watch(job, isFirst)
+        // This waiter may be the reason why a draining node runs the job.
+        if (isFirst && durable.lastResort(job.application)) durable.outbox?.wake()
+      },
+    })
     this.#watchers = new JobWatchers({
       scheduler,
       send: (caller, event) => {

@@ -49,6 +49,7 @@ export class JobRun extends HandlerContext implements JobAttempt {
   readonly #terms: JobTerms | null
   readonly #sender: NodeId
   readonly #dependencies: JobRunDependencies
+  readonly #startedInDrain: boolean
   #method: JobMethod | null = null
   #draining: AbortController | null = null
   #postponed: JobPostponed | null = null
@@ -68,6 +69,13 @@ export class JobRun extends HandlerContext implements JobAttempt {
     this.#terms = envelope.job
     this.#sender = sender
     this.#dependencies = dependencies
+    this.#startedInDrain = dependencies.jobs.isDraining
+  }
+
+  /** A job that this node has started as the last resort has no worker to move to. */
+  get #shouldMove(): boolean {
+    const { jobs } = this.#dependencies
+    return jobs.isDraining && !(this.#startedInDrain && jobs.lastResort(this.application))
   }
 
   get jobId(): string {
@@ -86,12 +94,12 @@ export class JobRun extends HandlerContext implements JobAttempt {
 
   get draining(): AbortSignal {
     this.#draining ??= new AbortController()
-    if (this.#dependencies.jobs.isDraining) this.drain()
+    this.drain()
     return this.#draining.signal
   }
 
   drain(): void {
-    if (this.#draining?.signal.aborted !== false) return
+    if (this.#draining?.signal.aborted !== false || !this.#shouldMove) return
     inRootContext(() => this.#draining?.abort(drained()))
   }
 
@@ -110,7 +118,7 @@ export class JobRun extends HandlerContext implements JobAttempt {
       ...{ store: durable.store, codec, scheduler, signal: this.signal },
       checkpoint: () => {
         jobs.progressed(this)
-        if (jobs.isDraining) this.#postponed ??= drained()
+        if (this.#shouldMove) this.#postponed ??= drained()
         if (this.#postponed !== null) throw this.#postponed
         this.signal.throwIfAborted()
       },

@@ -41,7 +41,8 @@ const resultTimeoutMs = 10_000
 const anonymous = { from: '', identity: null }
 
 export interface JobSenderDependencies
-  extends Pick<Environment, 'self' | 'directory' | 'scheduler' | 'random' | 'options'> {
+  extends Pick<Environment, 'self' | 'directory' | 'scheduler' | 'random' | 'options'>,
+    Pick<QueueWorkersDependencies, 'lastResort'> {
   channel(): JobChannel
   isControl(application: string): boolean
   hasFreeSlot(application: string): boolean

@@ -26,12 +26,14 @@ import { JobControl, type JobControlDependencies } from './job-control.ts'
 import { JobEvents } from './job-events.ts'
 import type { JobRunDependencies } from './job-run.ts'
 import { jobSchemas } from './job-schemas.ts'
+import { JobShutdown, type JobShutdownDependencies } from './job-shutdown.ts'
 import { StoreQueries, type StoreQueriesDependencies } from './store-queries.ts'
 import { parseStoredCall } from './stored-json.ts'
 import { UnusableJobs } from './unusable-jobs.ts'
 
 interface NodeJobsDependencies
   extends Omit<JobControlDependencies, 'channel' | 'running' | 'queries' | 'events'>,
+    Pick<JobShutdownDependencies, 'hasRunningHandlers'>,
     StoreQueriesDependencies {
   /** The internal application for the control messages of jobs. */
   readonly application: JobChannel & {
@@ -45,6 +47,7 @@ export class NodeJobs {
   readonly channel: JobChannel
   readonly control: JobControl
   readonly running: RunningJobs
+  readonly shutdown: JobShutdown
   readonly unusable: UnusableJobs
   readonly queries: Jobs
   readonly inspector: JobInspector
@@ -100,6 +103,9 @@ export class NodeJobs {
     this.guardedDeadLetters = DeadLetterQueue.lazy(async () => durable, authorize, access)
     this.visibleDeadLetters = DeadLetterQueue.lazy(async () => durable, undefined, access)
     this.running = environment.jobs
+    this.shutdown = new JobShutdown(dependencies, events.waiters)
+    this.running.lastResort = this.shutdown.lastResort
+    durable.lastResort = this.shutdown.lastResort
     this.unusable = new UnusableJobs({
       self,
       directory,

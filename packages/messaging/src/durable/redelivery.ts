@@ -10,6 +10,7 @@ import {
 } from '@nodosum/jobs/internal'
 import { type ErrorCode, isNodosumError, type StoredMessage, utf8Decode } from '@nodosum/kernel'
 import { isServerDenial, RemoteError } from '../base/failure.ts'
+import { returnedName } from '../environment/running-jobs.ts'
 
 /** Failures after which the handler may have started. */
 const inDoubtCodes: ReadonlySet<string> = new Set<ErrorCode>([
@@ -52,6 +53,8 @@ export function classifyError(error: unknown): Omit<DeliveryFailure, 'atMs'> {
     return { code, message: String(error), mayHaveRun: true, isExcused: false }
   }
   const { code, message, cause, details } = error
+  if (details.remoteCode === keyMovedCode && details.remoteName === returnedName)
+    return { code: 'ERR_NODOSUM_DELIVERY_UNKNOWN', message, mayHaveRun: true, isExcused: true }
   const isGraceful =
     details.remoteCode === keyMovedCode ||
     isNodosumError(cause, 'ERR_NODOSUM_SHUT_DOWN') ||

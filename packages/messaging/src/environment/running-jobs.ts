@@ -1,12 +1,16 @@
-import { type JobInProgress, stoppedCode } from '@nodosum/jobs/internal'
+import { type JobInProgress, keyMovedCode, stoppedCode } from '@nodosum/jobs/internal'
 import {
   BoundedMap,
+  type ErrorCode,
+  isError,
+  isNodosumError,
   type NodeId,
   type Scheduler,
   type TableSizes,
   type TimerHandle,
 } from '@nodosum/kernel'
-import { jobFailure, ReadyFailure, refusal } from '../base/failure.ts'
+import { within } from '@nodosum/kernel/internal'
+import { handlerFailure, jobFailure, ReadyFailure, refusal } from '../base/failure.ts'
 import { isThenable } from '../base/thenable.ts'
 import type { HandlerContext } from '../contracts/handler-context.ts'
 import type { Directory, Session, Sessions } from '../ports.ts'
@@ -21,6 +25,25 @@ const stoppedMax = 1_024
 const checkIntervalMs = 1_000
 /** Checks for which a job's holder may be disconnected before the job is aborted. */
 const absentChecksMax = 20
+
+/** The errors that a shutdown causes in the calls and locks of a handler. */
+const shutdownCodes: ReadonlySet<string> = new Set<ErrorCode>([
+  'ERR_NODOSUM_SHUT_DOWN',
+  'ERR_NODOSUM_LOCK_LOST',
+  'ERR_NODOSUM_PEER_DRAINING',
+  'ERR_NODOSUM_NO_TARGET',
+])
+
+export const returnedName = 'JobReturned'
+
+/** Ends an attempt as a graceful close does: it is not counted, and the next one is marked as redelivered. */
+class JobReturned extends ReadyFailure {
+  constructor() {
+    // Earlier releases do not know the name, but excuse an attempt that ends with this code.
+    const error = { code: keyMovedCode, message: 'the worker shut down during the attempt' }
+    super({ ...handlerFailure(error), name: returnedName })
+  }
+}
 
 interface RunningJob {
   readonly context: HandlerContext & { drain?(): void; readonly schedule?: object | null }
@@ -49,6 +72,10 @@ export class RunningJobs {
   /** Set when the node closes. Jobs then end with their sessions. */
   isClosing = false
   isDraining = false
+  /** Set by `returnAll`. No job starts or succeeds afterwards. */
+  isReturning = false
+  /** See `JobShutdown.lastResort`. */
+  lastResort: (application: string) => boolean = () => false
   readonly #dependencies: RunningJobsDependencies
   /** By id. Bounded by the handler concurrency limits. */
   readonly #running = new Map<string, RunningJob>()
@@ -76,12 +103,15 @@ export class RunningJobs {
       onEnd()
     }
     const failed = (error: unknown): void => {
-      this.#failures.setNewest(id, { attempt: context.attempt, failure: jobFailure(error) })
+      // The next claimant of a returned job must not find an attempt to attach to.
+      if (!(error instanceof JobReturned))
+        this.#failures.setNewest(id, { attempt: context.attempt, failure: jobFailure(error) })
       ended()
     }
     let result: unknown
     try {
       if (this.#isStopped(context)) throw stopped()
+      if (this.isReturning) throw new JobReturned()
       result = handler()
     } catch (error) {
       failed(error)
@@ -93,7 +123,11 @@ export class RunningJobs {
     }
     const progressedMs = this.#dependencies.scheduler.nowMs()
     const { promise: outcome, resolve, reject: end } = Promise.withResolvers()
-    result.then(resolve, end)
+    result.then(
+      // An aborted handler may return without having done its work.
+      (value) => (this.isReturning ? end(new JobReturned()) : resolve(value)),
+      (error: unknown) => end(this.#isDueToShutdown(error, context) ? new JobReturned() : error),
+    )
     this.#running.set(id, { context, outcome, end, holder, absentChecks: 0, progressedMs })
     this.#timer ??= this.#dependencies.scheduler.after(checkIntervalMs, this.#check)
     outcome.then(() => {
@@ -146,6 +180,25 @@ export class RunningJobs {
   drain(): void {
     this.isDraining = true
     for (const { context } of this.#running.values()) context.drain?.()
+  }
+
+  /** Aborts all jobs. Each goes back to its queue when its handler has ended, or after `waitMs`. */
+  async returnAll(waitMs: number): Promise<void> {
+    this.isReturning = true
+    const jobs = [...this.#running.values()]
+    for (const { context } of jobs) context.abort()
+    const ended = Promise.allSettled(jobs.map(({ outcome }) => outcome))
+    await within(this.#dependencies.scheduler, waitMs, ended)
+    for (const { end } of jobs) end(new JobReturned())
+  }
+
+  #isDueToShutdown(error: unknown, { application }: HandlerContext): boolean {
+    if (this.isReturning) return true
+    // As the last resort, this node would get the job back at once, and fail it again.
+    if (!this.isDraining || this.lastResort(application)) return false
+    // Node's APIs wrap the reason of an aborted signal.
+    const reason = isError(error) && error.name === 'AbortError' ? error.cause : error
+    return isNodosumError(reason) && shutdownCodes.has(reason.code)
   }
 
   #isStopped({ messageId, application, method }: HandlerContext): boolean {
@@ -208,6 +261,8 @@ export class RunningJobs {
       const isSilent =
         !closed && isUnreachable !== true && (isPeerAway ?? !directory.isPresent(peer))
       job.absentChecks = isSilent ? job.absentChecks + 1 : 0
+      // This node may have stopped being the job's last resort.
+      if (this.isDraining) job.context.drain?.()
       if (job.absentChecks >= absentChecksMax) job.context.abort()
       if (peer === directory.self ? isLosingLeases() : closed) {
         isCutOff ??= directory.isCutOff?.() === true

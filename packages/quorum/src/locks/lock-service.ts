@@ -42,6 +42,7 @@ export class LockService {
   #claims = 0
   #isDraining = false
   #isClosed = false
+  #closeByMs = Number.POSITIVE_INFINITY
 
   constructor(dependencies: LockServiceDependencies) {
     const { self: holder, process, options } = dependencies
@@ -175,12 +176,24 @@ export class LockService {
   async close(waitMs: number): Promise<void> {
     if (this.#isClosed) return
     this.rejectCallers()
-    for (const lease of this.#leases()) lease.abort(`lock ${lease.name}: this node is closing`)
-    if (waitMs > 0 && this.#queues.size > 0) {
-      const released = Promise.all([...this.#queues.values()].map(({ idle }) => idle))
-      await within(this.#dependencies.scheduler, waitMs, released)
-    }
+    const leftMs = this.#closeByMs - this.#dependencies.scheduler.nowMs()
+    await this.#abort([...this.#queues.values()], Math.min(waitMs, leftMs))
     this.loseAll('the node closed before lease.release(), so the lock stays taken until it expires')
+  }
+
+  /** See `Quorum.abortHolders`. */
+  abortHolders(waitMs: number, closeByMs: number): Promise<void> {
+    this.#closeByMs = closeByMs
+    return this.#abort(
+      [...this.#queues.values()].filter(({ lease }) => lease !== null),
+      waitMs,
+    )
+  }
+
+  async #abort(queues: readonly LockQueue[], waitMs: number): Promise<void> {
+    for (const lease of this.#leases()) lease.abort(`lock ${lease.name}: this node is closing`)
+    if (waitMs <= 0 || queues.length === 0) return
+    await within(this.#dependencies.scheduler, waitMs, Promise.all(queues.map(({ idle }) => idle)))
   }
 
   #enqueue(
