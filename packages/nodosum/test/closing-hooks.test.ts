@@ -1,19 +1,20 @@
 import 'reflect-metadata'
+import { setImmediate } from 'node:timers/promises'
 import { Module, type OnModuleDestroy } from '@nestjs/common'
 import { NestFactory } from '@nestjs/core'
 import fastify from 'fastify'
 import { expect, it } from 'vitest'
 import { z } from 'zod'
 import { settled } from '../../../tools/test-support/src/settled.ts'
-import { contract, type Node, request, type WebServer } from '../src/index.ts'
+import { type ClosableApplication, contract, type Node, request } from '../src/index.ts'
 import { scratch, startNode, until } from './start-nodes.ts'
 
 const shop = contract('shop', {
   order: request({ input: z.string(), output: z.string(), idempotent: true }),
 })
 
-/** Starts a server on a free loopback port, with a shutdown hook. */
-type Start = (whenItCloses: () => Promise<void>) => Promise<WebServer>
+/** Starts an application with a shutdown hook. */
+type Start = (whenItCloses: () => Promise<void>) => Promise<ClosableApplication>
 
 const frameworks: Readonly<Record<string, Start>> = {
   fastify: async (whenItCloses) => {
@@ -30,7 +31,29 @@ const frameworks: Readonly<Record<string, Start>> = {
     await app.listen(0, '127.0.0.1')
     return app
   },
+  'nest without HTTP': (whenItCloses) => {
+    class Worker implements OnModuleDestroy {
+      onModuleDestroy = whenItCloses
+    }
+    Module({})(Worker)
+    return NestFactory.createApplicationContext(Worker, { logger: false })
+  },
 }
+
+it.each(Object.entries(frameworks))(
+  'a %s hook can drain and close the node, and go on',
+  async (_, start) => {
+    const node = await startNode({ profile: 'development', developmentDirectory: scratch() })
+    let seen: unknown
+    const server = await start(async () => {
+      const report = await node.drain()
+      await node.close()
+      seen = await setImmediate(report)
+    })
+    await node.drain({ server, deadlineMs: 100 })
+    expect(seen).toMatchObject({ inFlightAtStart: 0 })
+  },
+)
 
 it.each(Object.entries(frameworks))(
   '%s shutdown hooks close a database once no peer needs it, and can still use the node',

@@ -4,6 +4,7 @@ import { createServer, type Server, type ServerResponse } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
 import { type AddressInfo, connect } from 'node:net'
 import websocket from '@fastify/websocket'
+import { systemScheduler } from '@nodosum/kernel/node'
 import fastify from 'fastify'
 import { Server as SocketIo } from 'socket.io'
 import { io } from 'socket.io-client'
@@ -18,8 +19,21 @@ import { certificateFor, scratch, startNode, until } from './start-nodes.ts'
 /** Longer than a test may take, so a connection that holds the shutdown fails the test. */
 const timeoutMs = 3_600_000
 
-const pause = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms))
-const close = (server: WebServer) => closeServer(server, { noticeMs: 0, timeoutMs, pause })
+const scheduler = systemScheduler()
+
+/** Returns options for `closeServer` whose clock advances by `lateness` times each delay, without the wait. */
+function skipping(lateness: number) {
+  let nowMs = 0
+  const after = (ms: number, run: () => void) =>
+    scheduler.after(0, () => {
+      nowMs += ms * lateness
+      run()
+    })
+  return { ...options, timeoutMs: 15_000, scheduler: { ...scheduler, after, nowMs: () => nowMs } }
+}
+
+const options = { noticeMs: 0, timeoutMs, scheduler, ended: new Promise(() => {}) }
+const close = (server: WebServer) => closeServer(server, options)
 
 async function listen(server: Server): Promise<number> {
   await once(server.listen(0, '127.0.0.1'), 'listening')
@@ -83,14 +97,20 @@ it('an upgraded client that never closes its side does not hold the shutdown', a
   onTestFinished(() => void client.destroy())
   client.write('GET / HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: other\r\n\r\n')
   const [, socket] = await once(server, 'upgrade')
-  let waitedMs = 0
-  const skip = (ms: number): Promise<void> => {
-    waitedMs += ms
-    return pause(0)
-  }
-  await closeServer(server, { noticeMs: 0, timeoutMs: 15_000, pause: skip })
+  const fast = skipping(1)
+  await closeServer(server, fast)
   expect(socket.destroyed).toBe(true)
-  expect(waitedMs).toBeLessThan(3_000)
+  expect(fast.scheduler.nowMs()).toBeLessThan(3_000)
+})
+
+it('a request that never ends is cut off on time, even if timers fire late', async () => {
+  const server = createServer()
+  const response = fetch(`http://127.0.0.1:${await listen(server)}`).catch(() => 'cut off')
+  await once(server, 'request')
+  const late = skipping(5)
+  await closeServer(server, late)
+  expect(await response).toBe('cut off')
+  expect(late.scheduler.nowMs()).toBe(15_000)
 })
 
 it.each(['websocket', 'polling'])(

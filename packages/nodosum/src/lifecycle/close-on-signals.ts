@@ -22,7 +22,7 @@ const isPid1 = process.pid === 1
  * closed.
  *
  * @param options passed to `node.drain`. With `server`, the HTTP server closes first, without losing a
- * request
+ * request, and the application's close hooks run last
  * @returns a function that removes the signal handlers
  * @throws `CONFIG_INVALID` if `node` is not a node, for example if `createNode` was not awaited
  */

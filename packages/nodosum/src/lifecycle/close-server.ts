@@ -1,3 +1,6 @@
+import { Server } from 'node:net'
+import type { Scheduler } from '@nodosum/kernel'
+import { within } from '@nodosum/kernel/internal'
 import { LongLivedConnections } from './long-lived-connections.ts'
 
 /** An HTTP server, from `createServer()` of node:http or node:https, or from Express's `app.listen()`. */
@@ -29,14 +32,17 @@ export interface NestApplication {
 /** A server that `node.drain` and `closeOnSignals` can close. */
 export type WebServer = HttpServer | WebFramework | NestApplication
 
+/** An application without an HTTP server, such as a Nest application context. Its `close` runs its hooks. */
+export interface ClosableApplication {
+  close(): unknown
+}
+
 /** Describes the accepted values in error messages. */
 export const serverForms =
-  'an HTTP server, such as the result of createServer() or app.listen(), or a Fastify or Nest application'
+  'an HTTP server, such as the result of createServer() or app.listen(), or a Fastify or Nest application, or another object with close()'
 
 /** Keep-alive timeout while the server is closing. */
 const idleMs = 1_000
-
-const pollMs = 20
 
 /** How often a closing server is searched for long-lived connections. */
 const sweepMs = 200
@@ -45,81 +51,65 @@ const sweepMs = 200
  * Checks whether `closeServer` accepts the value. An Express app does not qualify, but the result of its
  * `listen` does.
  */
-export function isServer(value: unknown): value is WebServer {
-  if ((typeof value !== 'object' && typeof value !== 'function') || value === null) return false
-  const { close, closeAllConnections } = value as Partial<HttpServer>
-  if (typeof close !== 'function') return false
-  if (typeof closeAllConnections === 'function') return true
-  const inner = serverOf(value as WebServer)
-  return inner !== value && isServer(inner)
+export function isServer(value: unknown): value is ClosableApplication {
+  if (typeof (value as Partial<ClosableApplication> | null)?.close !== 'function') return false
+  const inner = serverOf(value as ClosableApplication)
+  // A TCP or HTTP/2 server would otherwise pass for an application, and accept requests throughout the drain.
+  return isHttpServer(inner) || !(inner instanceof Server)
 }
 
-function serverOf(given: WebServer): HttpServer {
+/** Whether `close` runs an application's hooks, as opposed to closing a bare HTTP server. */
+export function hasCloseHooks(given: ClosableApplication): boolean {
+  return serverOf(given) !== given || !isHttpServer(given)
+}
+
+function serverOf(given: WebServer | ClosableApplication): unknown {
   if ('getHttpServer' in given) return given.getHttpServer()
   return 'server' in given ? given.server : given
+}
+
+function isHttpServer(value: unknown): value is HttpServer {
+  return typeof (value as Partial<HttpServer> | null)?.closeAllConnections === 'function'
 }
 
 /**
  * Closes a server without losing a request. It keeps accepting requests for `noticeMs`, so that load
  * balancers can react, and closes each connection after its next response, so that clients reconnect
  * elsewhere. It then stops listening, ends WebSockets and event streams, and gives in-flight requests
- * `timeoutMs` to finish.
+ * `timeoutMs` to finish. It does nothing for an application without an HTTP server.
  */
 export async function closeServer(
-  given: WebServer,
+  given: ClosableApplication,
   options: {
     readonly noticeMs: number
     readonly timeoutMs: number
-    readonly pause: (ms: number) => Promise<void>
+    readonly scheduler: Pick<Scheduler, 'after' | 'immediate' | 'nowMs'>
+    /** Ends all waiting. */
+    readonly ended: Promise<unknown>
   },
 ): Promise<void> {
-  const { noticeMs, timeoutMs, pause } = options
+  const { noticeMs, timeoutMs, scheduler, ended } = options
   const server = serverOf(given)
+  if (!isHttpServer(server)) return
   server.prependListener('request', (request, response) => {
     // HTTP/2 has no `Connection` header.
     if (request.httpVersionMajor < 2) response.setHeader('Connection', 'close')
   })
   server.keepAliveTimeout = idleMs
-  await pause(noticeMs)
-  const closed = new Promise<void>((resolve) => void server.close(() => resolve()))
+  const untilMs = scheduler.nowMs() + noticeMs + timeoutMs
+  await within(scheduler, Math.max(0, noticeMs), ended)
+  const closedMs = scheduler.nowMs()
+  const closed = new Promise((resolve) => void server.close(resolve))
+  const done = Promise.race([closed, ended]).then(() => true)
+  const wait = (ms: number): Promise<boolean | null> =>
+    within(scheduler, Math.max(0, Math.min(sweepMs, ms)), done)
   const longLived = new LongLivedConnections(server)
   // Even without a notice period, broadcasts that are in flight should still reach the clients.
-  let waitedMs = Math.min(sweepMs, timeoutMs / 2)
-  await waitAtMost(closed, waitedMs, pause)
+  await wait(timeoutMs / 2)
   do {
-    longLived.end(waitedMs)
-    if (await waitAtMost(closed, Math.min(sweepMs, timeoutMs - waitedMs), pause)) break
-    waitedMs += sweepMs
-  } while (waitedMs < timeoutMs)
+    longLived.end(scheduler.nowMs() - closedMs)
+    if (await wait(untilMs - scheduler.nowMs())) break
+  } while (scheduler.nowMs() < untilMs)
   server.closeAllConnections()
   longLived.destroy()
-}
-
-/**
- * Runs a framework's close hooks. Call it last, because hooks close resources that handlers use, such as a
- * database.
- */
-export async function runClosingHooks(
-  given: WebServer,
-  timeoutMs: number,
-  pause: (ms: number) => Promise<void>,
-): Promise<void> {
-  if (serverOf(given) !== given) await waitAtMost(Promise.resolve(given.close()), timeoutMs, pause)
-}
-
-/** Waits up to `timeoutMs` for the work, and rethrows its error. Resolves to false on a timeout. */
-async function waitAtMost(
-  work: Promise<unknown>,
-  timeoutMs: number,
-  pause: (ms: number) => Promise<void>,
-): Promise<boolean> {
-  let isOver = false
-  const over = (): void => {
-    isOver = true
-  }
-  work.then(over, over)
-  let leftMs = timeoutMs
-  for (; leftMs > 0 && !isOver; leftMs -= pollMs) await pause(pollMs)
-  if (isOver) await work
-  return isOver
 }

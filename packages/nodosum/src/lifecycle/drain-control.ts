@@ -3,7 +3,8 @@ import { inRootContext } from '@nodosum/kernel/node'
 import type { Probes } from '@nodosum/observability/health'
 import type { DrainOptions, DrainReport } from '../api/node.ts'
 import type { Layers } from '../wiring/wire-layers.ts'
-import { drain, undrain } from './drain.ts'
+import { reportForCloseHook } from './close-hooks.ts'
+import { defaultDeadlineMs, drain, undrain } from './drain.ts'
 
 /** The nodes that `closeOnSignals` will close after their drain. */
 export const signalledNodes: WeakSet<object> = new WeakSet()
@@ -43,6 +44,8 @@ export class DrainControl {
   }
 
   async drain(options: DrainOptions, requester: Requester): Promise<DrainReport> {
+    const known = reportForCloseHook(this.#node)
+    if (known !== undefined) return known
     const addsServer = options.server !== undefined && !this.#closesServer
     // A shutdown has a deadline, so it takes over from an operator's drain instead of waiting for it.
     if (addsServer && this.#current?.isAwaitedByProgram === false) this.#current.undo.abort()
@@ -82,14 +85,21 @@ export class DrainControl {
   }
 
   #start(options: DrainOptions): Drain {
-    const { nodeId, security } = this.#layers
+    const { nodeId, security, scheduler } = this.#layers
     const previous = this.#current
     this.#probes.draining()
     // Drain even if the audit write fails: a full disk may be the reason for draining.
     security.record('node.drain', nodeId)
     const undo = new AbortController()
-    const run = (): Promise<DrainReport> =>
-      inRootContext(() => drain(this.#layers, this.#node, options, undo.signal))
+    const requestedMs = scheduler.nowMs()
+    const run = (): Promise<DrainReport> => {
+      // The wait for an earlier drain counts, because the supervisor's grace period is already running.
+      const waitedMs = Math.floor(scheduler.nowMs() - requestedMs)
+      const deadlineMs = Math.max(0, (options.deadlineMs ?? defaultDeadlineMs) - waitedMs)
+      return inRootContext(() =>
+        drain(this.#layers, this.#node, { ...options, deadlineMs }, undo.signal),
+      )
+    }
     const report = previous === null ? run() : previous.report.then(run, run)
     return { report, undo, result: null, isOver: false, isAwaitedByProgram: false }
   }
@@ -97,7 +107,8 @@ export class DrainControl {
   #assertStaying(requester: Requester): void {
     let reason: string
     if (this.#node.isClosing() || signalledNodes.has(this.#node)) reason = 'it is shutting down'
-    else if (this.#closesServer) reason = 'its drain closes its HTTP server; restart the process'
+    else if (this.#closesServer)
+      reason = 'its drain closes its HTTP server or application; restart the process'
     else if (
       requester === 'operator' &&
       this.#current?.isAwaitedByProgram &&
