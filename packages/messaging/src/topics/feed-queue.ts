@@ -1,5 +1,6 @@
 import {
   BoundedQueue,
+  type ErrorCode,
   type NodosumError,
   type Scheduler,
   type TableSizes,
@@ -12,6 +13,7 @@ import type { CopyListener, PeerLane, SendSettings } from '../send/peer-lane.ts'
 import { encodeHeaders, envelopeBit } from '../wire/envelope.ts'
 import { gapMethod } from '../wire/gap-notice.ts'
 import type { FeedBudget } from './feed-budget.ts'
+import type { Topic } from './topic-table.ts'
 
 export const copySettings: SendSettings = {
   confirm: 'accepted',
@@ -30,13 +32,13 @@ export interface QueuedMessage extends SharedPayload {
   readonly payload: EncodedPayload
   readonly prefix: Uint8Array
   readonly settings: SendSettings
-  /** The counters of its topic; null for a notice. */
-  readonly stats: { dropped: number } | null
+  /** Null for a notice. */
+  readonly topic: Topic | null
 }
 
 export function toNotice(prefix: Uint8Array, settings: SendSettings = copySettings): QueuedMessage {
   const payload = { bytes: new Uint8Array(), cbor: false }
-  return { payload, prefix, settings, stats: null, bytes: prefix.length, copies: 0 }
+  return { payload, prefix, settings, topic: null, bytes: prefix.length, copies: 0 }
 }
 
 interface FeedQueueEvents {
@@ -95,7 +97,7 @@ export class FeedQueue {
   /** Replaces the waiting messages with a gap notice. */
   shed(): void {
     if (this.#rest.size <= (this.#endsWithGap ? 1 : 0)) return
-    this.#dropRest()
+    this.#dropRest('ERR_NODOSUM_BACKPRESSURE')
     this.addGap()
   }
 
@@ -135,20 +137,20 @@ export class FeedQueue {
       const head = this.#head as QueuedMessage
       if (code === 'ERR_NODOSUM_BACKPRESSURE' && this.#lane.hasSession)
         return this.#sendAsHead(head)
-      this.#drop(head)
+      this.#drop(head, code)
       this.#head = null
-      if (code !== 'ERR_NODOSUM_MESSAGE_TOO_LARGE') this.#dropRest()
+      if (code !== 'ERR_NODOSUM_MESSAGE_TOO_LARGE') this.#dropRest(code)
       this.#events.refused()
       this.#pump()
     },
   }
 
-  #dropRest(): void {
-    for (const message of this.#rest.clear()) this.#drop(message)
+  #dropRest(code: ErrorCode): void {
+    for (const message of this.#rest.clear()) this.#drop(message, code)
   }
 
-  #drop(message: QueuedMessage): void {
-    if (message.stats !== null) message.stats.dropped += 1
+  #drop(message: QueuedMessage, code: ErrorCode): void {
+    message.topic?.dropped(code, this.#lane.peer)
     this.#release(message)
   }
 

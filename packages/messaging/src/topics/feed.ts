@@ -106,11 +106,11 @@ export class Feed {
     )
   }
 
-  close(): void {
-    this.#closed = new NodosumError(
-      'ERR_NODOSUM_NOT_CONNECTED',
-      `${this.peer.nodeId} no longer subscribes`,
-    )
+  /** @param error set if this node closes, and not the subscription */
+  close(error?: NodosumError): void {
+    this.#closed =
+      error ??
+      new NodosumError('ERR_NODOSUM_NOT_CONNECTED', `${this.peer.nodeId} no longer subscribes`)
     this.#denialTimer?.cancel()
     this.lane.close(this.#closed)
   }

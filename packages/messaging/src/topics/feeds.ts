@@ -1,4 +1,4 @@
-import type { NodeId, TableSizes } from '@nodosum/kernel'
+import type { ErrorCode, NodeId, NodosumError, TableSizes } from '@nodosum/kernel'
 import { type EncodedPayload, toOwnedPayload } from '@nodosum/kernel/codec'
 import { BroadcastBudget } from '../overload/broadcast-budget.ts'
 import type { TopicDependencies } from './dependencies.ts'
@@ -9,6 +9,14 @@ import type { Peer } from './peer.ts'
 import { type Pace, PublishPacer } from './publish-pacer.ts'
 import type { Topic, TopicTable } from './topic-table.ts'
 import { WriteCoalescer } from './write-coalescer.ts'
+
+/** The outcome of a client's message at one subscriber. */
+export interface ConfirmedCopy {
+  readonly peer: Peer
+  /** Null if the subscriber has the message. */
+  readonly code: ErrorCode | null
+  readonly hasLostSession?: boolean
+}
 
 /** Fans published messages out to the subscribing processes. */
 export class Feeds {
@@ -61,7 +69,7 @@ export class Feeds {
       if (!includeSelf && peer.nodeId === self) continue
       if (isFlood) this.#coalescer.cork(feed.lane.sessionLane)
       if (topic.authorize(access, 'subscribe', peer) !== null) {
-        topic.stats.dropped += 1
+        topic.dropped('ERR_NODOSUM_ACL_DENIED', peer.nodeId)
         feed.deny(topic.name)
       } else if (!feed.offer(payload, prefix)) {
         isBehind = true
@@ -69,7 +77,7 @@ export class Feeds {
           queued ??= toQueued(topic, prefix, payload)
           queue.add(queued)
         } else {
-          topic.stats.dropped += 1
+          topic.dropped('ERR_NODOSUM_BACKPRESSURE', peer.nodeId)
           queue.addGap()
         }
       }
@@ -79,22 +87,40 @@ export class Feeds {
     return this.#pacers[pace].pace(topic, addressed)
   }
 
-  /** Sends a copy to each subscriber, and resolves with those that did not confirm it. */
-  async sendConfirmed(topic: Topic, prefix: Uint8Array, payload: EncodedPayload): Promise<Peer[]> {
+  /** Sends a copy to each subscriber, and resolves with their outcomes. */
+  async sendConfirmed(
+    topic: Topic,
+    prefix: Uint8Array,
+    payload: EncodedPayload,
+  ): Promise<ConfirmedCopy[]> {
     const { access } = this.#deps.environment
     const timeoutMs = topic.handlers.policy.settings.sendTimeoutMs
     const settings = { ...copySettings, confirm: 'received', timeoutMs } as const
     const shared = toQueued(topic, prefix, payload)
     const queued = { payload: shared.payload, headers: prefix, shared, settings }
     topic.stats.published += 1
-    const copies = (this.#routes.get(topic) ?? this.#route(topic)).map(async (feed) => {
-      const isAllowed = topic.authorize(access, 'subscribe', feed.peer) === null
-      if (isAllowed && (await feed.confirmed.confirm(queued)).status === 'delivered') return []
-      topic.stats.dropped += 1
-      if (!isAllowed) feed.deny(topic.name)
-      return isAllowed ? [feed.peer] : []
-    })
-    return (await Promise.all(copies)).flat()
+    const copies = (this.#routes.get(topic) ?? this.#route(topic)).map(
+      async (feed): Promise<ConfirmedCopy> => {
+        const { peer } = feed
+        if (topic.authorize(access, 'subscribe', peer) !== null) {
+          feed.deny(topic.name)
+          return { peer, code: 'ERR_NODOSUM_ACL_DENIED' }
+        }
+        // A subscriber that denies the message still gets it, so that it audits the attempt and reports a gap.
+        const isDenied = peer.denied.includes(topic.id)
+        const outcome = await feed.confirmed.confirm(queued)
+        if ('code' in outcome)
+          return { peer, code: outcome.code, hasLostSession: !feed.lane.hasSession }
+        return { peer, code: isDenied ? 'ERR_NODOSUM_ACL_DENIED' : null }
+      },
+    )
+    return await Promise.all(copies)
+  }
+
+  /** Changes whenever a subscriber confirms messages or makes room for more. */
+  get progress(): number {
+    const feeds = [...this.#subscribers.keys()].flatMap((peer) => this.#feedsOf(peer))
+    return feeds.reduce((sum, { lane }) => sum + lane.progress, 0)
   }
 
   topicsChanged(peer: Peer): void {
@@ -137,10 +163,10 @@ export class Feeds {
     }
   }
 
-  close(): void {
+  close(error: NodosumError): void {
     this.#coalescer.close()
     this.#routes.clear()
-    for (const peer of this.#subscribers.keys()) this.#remove(peer)
+    for (const peer of this.#subscribers.keys()) this.#remove(peer, error)
   }
 
   /** A member that was declared failed may only be paused. A client keeps nothing for it, as its calls would wait. */
@@ -173,8 +199,8 @@ export class Feeds {
     return [...(this.#subscribers.get(peer)?.values() ?? [])]
   }
 
-  #remove(peer: Peer): void {
-    for (const feed of this.#feedsOf(peer)) feed.close()
+  #remove(peer: Peer, error?: NodosumError): void {
+    for (const feed of this.#feedsOf(peer)) feed.close(error)
     this.#subscribers.delete(peer)
     this.#routes.clear()
   }
@@ -196,12 +222,12 @@ export class Feeds {
   }
 }
 
-function toQueued({ stats }: Topic, prefix: Uint8Array, payload: EncodedPayload): QueuedMessage {
+function toQueued(topic: Topic, prefix: Uint8Array, payload: EncodedPayload): QueuedMessage {
   return {
     payload: toOwnedPayload(payload),
     prefix,
     settings: copySettings,
-    stats,
+    topic,
     bytes: payload.bytes.length + prefix.length,
     copies: 0,
   }

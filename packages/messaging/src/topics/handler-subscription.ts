@@ -10,6 +10,7 @@ import {
   type SubscriptionOwner,
   type SubscriptionTerms,
 } from './subscription.ts'
+import { runningHandler, type TopicDrain } from './topic-drain.ts'
 
 export type TopicHandler = (payload: unknown, context: MessageContext) => unknown
 
@@ -52,7 +53,8 @@ export class HandlerSubscription extends BaseSubscription {
     const context = isPlain
       ? new KeyedContext(delivery)
       : new HandlerContext(origin, delivery.sequence, delivery.envelope, null)
-    const run = isPlain ? this.#handler : withMiddleware(this.#handler, delivery.key)
+    const handler = isPlain ? this.#handler : withMiddleware(this.#handler, delivery.key)
+    const run: TopicHandler = (given, its) => runningHandler.run(its, handler, given, its)
     topic.handlers.failures.called(topic.name)
     try {
       const result =
@@ -70,6 +72,17 @@ export class HandlerSubscription extends BaseSubscription {
     } catch (error) {
       this.#failed(context, error)
     }
+  }
+
+  unfinished(drain: TopicDrain): number {
+    let count = 0
+    for (const [context, { epoch }] of this.#running ?? [])
+      if (drain.awaits(context, epoch)) count++
+    return count
+  }
+
+  abandoned(drain: TopicDrain): number {
+    return [...(this.#running?.keys() ?? [])].filter((context) => !drain.isExempt(context)).length
   }
 
   interrupt(): void {}

@@ -31,6 +31,8 @@ export class InboundFeed {
   #burstBytes = 0
   #deliveredSequence = 0
   #confirmedSequence = 0
+  /** The lane's bytes that had arrived at the latest cut-off of a drain. */
+  #cutOffBytes = 0
   #isWaiting = false
   #isClosed = false
 
@@ -67,7 +69,7 @@ export class InboundFeed {
     if (key === undefined || subscriptions === undefined) return this.#delivered(sequence)
 
     const { turn } = this.#environment
-    const { budget } = this.#subscriber
+    const { budget, drain } = this.#subscriber
     const backlogBytes = budget.bytes
     turn.begin()
     const pending = subscriptions.receive({
@@ -75,6 +77,7 @@ export class InboundFeed {
       key,
       sequence,
       envelope,
+      epoch: this.#isBeforeCutOff ? drain.epoch - 1 : drain.epoch,
       origin: this.#origin ?? this.#createOrigin(subscriptions.topic),
       bytes: payloadView(bytes, reader.offset, end),
       cbor: (bits & envelopeBit.cbor) !== 0,
@@ -85,14 +88,28 @@ export class InboundFeed {
     // Once stalled subscriptions have used up the budget, the others have only their minimum backlog.
     const isShort = budget.bytes >= budget.maxBytes && this.#burstBytes >= burstBytesMax / 32
     if (turn.returned() || isShort || this.#burstBytes >= burstBytesMax) {
-      this.#lane.pause()
+      this.#pause()
       turn.whenNext(this.#resume)
     }
+  }
+
+  cutOff(): void {
+    const { handedOnBytes = 0, heldBytes = 0 } = this.#lane
+    this.#cutOffBytes = handedOnBytes + heldBytes
+  }
+
+  unfinished(): number {
+    return Number(this.#subscriber.paused.has(this) && this.#isBeforeCutOff)
   }
 
   /** Unconfirmed messages are the publisher's to report, or its disappearance is. */
   closed(): void {
     this.#isClosed = true
+  }
+
+  /** Whether the lane's latest frame had arrived at the cut-off. */
+  get #isBeforeCutOff(): boolean {
+    return this.#cutOffBytes > 0 && (this.#lane.handedOnBytes ?? 0) <= this.#cutOffBytes
   }
 
   #subscriptionsOf({ method }: Envelope): TopicSubscriptions | undefined {
@@ -109,9 +126,14 @@ export class InboundFeed {
     return this.#origin
   }
 
+  #pause(): void {
+    this.#subscriber.paused.add(this)
+    this.#lane.pause()
+  }
+
   async #pauseFor(pending: Promise<unknown>, sequence: number): Promise<void> {
     this.#isWaiting = true
-    this.#lane.pause()
+    this.#pause()
     await pending
     this.#isWaiting = false
     this.#delivered(sequence)
@@ -122,6 +144,7 @@ export class InboundFeed {
 
   readonly #resume = (): void => {
     this.#burstBytes = 0
+    this.#subscriber.paused.delete(this)
     if (!this.#isClosed) this.#lane.resume()
   }
 

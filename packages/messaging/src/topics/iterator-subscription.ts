@@ -1,6 +1,7 @@
 import { NodosumError } from '@nodosum/kernel'
 import type { Gap, SubscriptionIterator } from '../contracts/topic-calls.ts'
 import { BaseSubscription, type Delivery } from './subscription.ts'
+import type { TopicDrain } from './topic-drain.ts'
 
 type Result = Awaited<ReturnType<SubscriptionIterator['next']>>
 
@@ -11,14 +12,34 @@ export class IteratorSubscription extends BaseSubscription implements Subscripti
   /** The pending calls of `next`. */
   #readers: ((result: Result | Promise<Result>) => void)[] | null = null
   #gap: Gap | null = null
+  /** When the reader last took a message. */
+  #readMs = Number.NEGATIVE_INFINITY
+  /** The epoch of the message that the reader has last taken from `#unread`, until it asks for the next one. */
+  #takenEpoch = Number.POSITIVE_INFINITY
+  /** The latest cut-off at which it had unread messages. */
+  #awaitedEpoch = 0
 
   deliver(delivery: Delivery): void {
     const reader = this.#readers?.shift()
     if (this.#readers?.length === 0) this.#readers = null
-    if (reader !== undefined) return reader(resultOf(delivery))
+    if (reader !== undefined) return reader(this.#take(delivery))
     this.#unread ??= []
     this.#unread.push(delivery)
     this.retain(delivery)
+  }
+
+  /** A reader that has stopped cannot be told from a slow one, so it counts only while it takes messages. */
+  unfinished({ epoch, isFinishing }: TopicDrain): number {
+    const { scheduler, options } = this.owner.environment
+    if (this.isClosed || isFinishing || scheduler.nowMs() - this.#readMs >= options.flushTimeoutMs)
+      return 0
+    const unread = this.#unread?.filter((delivery) => delivery.epoch < epoch).length ?? 0
+    if (unread > 0) this.#awaitedEpoch = epoch
+    return unread + Number(this.#takenEpoch < this.#awaitedEpoch)
+  }
+
+  abandoned(): number {
+    return this.#unread?.length ?? 0
   }
 
   interrupt(gap: Gap): void {
@@ -31,9 +52,10 @@ export class IteratorSubscription extends BaseSubscription implements Subscripti
 
   next(): Promise<Result> {
     const delivery = this.#unread?.shift()
+    this.#takenEpoch = delivery?.epoch ?? Number.POSITIVE_INFINITY
     if (delivery !== undefined) {
       if (!this.isClosed) this.release(delivery)
-      return Promise.resolve(resultOf(delivery))
+      return Promise.resolve(this.#take(delivery))
     }
     this.#unread = null
     if (!this.isClosed) {
@@ -66,6 +88,11 @@ export class IteratorSubscription extends BaseSubscription implements Subscripti
     this.#unread = null
   }
 
+  #take({ payload, key, origin }: Delivery): Result {
+    this.#readMs = this.owner.environment.scheduler.nowMs()
+    return { done: false, value: { payload, key, from: origin.from } }
+  }
+
   /** Frees the budget at once, because the reader may never return. */
   #end(): void {
     if (this.isClosed) return
@@ -73,8 +100,4 @@ export class IteratorSubscription extends BaseSubscription implements Subscripti
     for (const delivery of this.#unread ?? []) this.release(delivery)
     for (const reader of this.#readers?.splice(0) ?? []) reader(this.next())
   }
-}
-
-function resultOf({ payload, key, origin }: Delivery): Result {
-  return { done: false, value: { payload, key, from: origin.from } }
 }

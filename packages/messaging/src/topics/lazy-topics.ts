@@ -9,6 +9,7 @@ import type { PublishOptions } from '../contracts/publish-call.ts'
 import type { TopicCalls, TopicSnapshot } from '../contracts/topic-calls.ts'
 import { burstBytesMax, copyOverheadBytes } from '../overload/broadcast-budget.ts'
 import type { TopicDependencies } from './dependencies.ts'
+import { TopicDrain } from './topic-drain.ts'
 import type { TopicService } from './topic-service.ts'
 
 let Service: typeof TopicService | null = null
@@ -23,6 +24,7 @@ export async function loadTopics(): Promise<void> {
 export class LazyTopics {
   /** Null until first use. */
   service: TopicService | null = null
+  readonly drain: TopicDrain
   readonly #deps: TopicDependencies
   #loading: Promise<void> | null = null
   /** Memory held by the calls that wait for the code. While there are any, new calls queue behind them. */
@@ -33,6 +35,7 @@ export class LazyTopics {
 
   constructor(deps: TopicDependencies) {
     this.#deps = deps
+    this.drain = new TopicDrain(deps.environment, () => this.service?.subscriber.cutOff() ?? [])
     deps.channel.application.onRequest((status, context) =>
       this.#call(0, (service) => service.respond(status, context)),
     )
@@ -142,7 +145,7 @@ export class LazyTopics {
 
   #start(): TopicService {
     if (!this.#mayStart) throw closed()
-    this.service = inRootContext(() => new (Service as typeof TopicService)(this.#deps))
+    this.service = inRootContext(() => new (Service as typeof TopicService)(this.#deps, this.drain))
     return this.service
   }
 

@@ -139,6 +139,7 @@ export class PeerTable {
       if (nodeId === self) continue
       const peer = this.#peers.get(keyOf(nodeId, bootId)) ?? this.#add(nodeId as NodeId, bootId)
       peer.wasListed = true
+      peer.hasLeft = state === 'left'
       listed.add(peer)
       if (state !== 'failed') this.#move(peer, state === 'left' ? 'gone' : 'present')
       else this.#move(peer, peer.mayPublish && !this.#lostOf(peer)?.isGone ? 'cutOff' : 'gone')

@@ -19,6 +19,10 @@ export class Peer {
   version = -1
   /** The topics to which it subscribes, each with the time of this node's last publish before it knew that. */
   topics: Map<string, number | null> = new Map()
+  /** The topics on which it denies this node's messages. Only a client is told. */
+  denied: readonly string[] = []
+  /** Whether membership has reported its orderly exit. */
+  hasLeft = false
   /** The latest version of this node's topics that it has confirmed. */
   confirmedVersion = -1
   /** The latest `PeerTable.revision` that it has confirmed. */

@@ -11,7 +11,7 @@ import type { Environment } from '../environment/environment.ts'
 import { burstBytesMax, copyOverheadBytes } from '../overload/broadcast-budget.ts'
 import { tracedFailure, withTrace } from '../receive/tracing.ts'
 import { encodeHeaders } from '../wire/envelope.ts'
-import type { Feeds } from './feeds.ts'
+import type { ConfirmedCopy, Feeds } from './feeds.ts'
 import type { Peer } from './peer.ts'
 import { PrefixCache } from './prefix-cache.ts'
 import type { Pace } from './publish-pacer.ts'
@@ -48,7 +48,7 @@ export class Publisher {
   /** Pending until the subscribers know that this node publishes. It delays calls, but not their messages. */
   #announcement: Promise<void> | null = null
   /** The lookup of subscribers that a client's calls of this turn share. */
-  #lookup: Promise<readonly Peer[]> | null = null
+  #lookup: Promise<readonly Peer[] | NodosumError> | null = null
   #stopped: NodosumError | null = null
   #isClosed = false
 
@@ -174,27 +174,42 @@ export class Publisher {
   ): Promise<void> {
     const { topic } = call
     const { client } = this.#environment.directory
-    if (client?.problem) throw client.problem
-    this.#lookup ??= resolved.then(() => {
-      this.#lookup = null
-      return this.#exchange.fetchAll(topic.handlers.policy.settings.sendTimeoutMs)
+    if (client?.problem && !client.isStale) throw client.problem
+    const lookup = this.#lookUp(topic)
+    let silent: readonly Peer[] | NodosumError = []
+    let sent: Promise<readonly ConfirmedCopy[]> = Promise.resolve([])
+    const ready = lookup.then((result) => {
+      silent = result
+      return validation
     })
-    const lookup = this.#lookup
-    let sent: Promise<readonly Peer[]> = Promise.resolve([])
-    await this.#hold(
-      call,
-      prefix,
-      lookup.then(() => validation),
-      () => {
-        if (client?.problem) throw client.problem
-        sent = this.#feeds.sendConfirmed(topic, prefix, payload)
-        return null
-      },
-    )
-    const nodes = [...new Set([...(await lookup), ...(await sent)])].map(({ nodeId }) => nodeId)
-    if (nodes.length === 0) return
-    const message = `${listNames(nodes)} did not confirm the message to ${topic.label}; all other subscribers have it`
-    throw new NodosumError('ERR_NODOSUM_DELIVERY_UNKNOWN', message, { details: { nodes } })
+    await this.#hold(call, prefix, ready, () => {
+      if (silent instanceof Error) throw silent
+      if (client?.problem) throw client.problem
+      sent = this.#feeds.sendConfirmed(topic, prefix, payload)
+      return null
+    })
+    let copies = await sent
+    if (copies.some(isUnconfirmed)) {
+      // A subscriber that has shut down since the lookup has missed nothing, and another lookup shows that.
+      if (copies.some((copy) => isUnconfirmed(copy) && copy.hasLostSession))
+        await this.#lookUp(topic)
+      copies = copies.filter((copy) => !isUnconfirmed(copy) || subscribes(copy.peer, topic))
+    }
+    checkCopies(topic, copies, silent)
+  }
+
+  /** Resolves with the members that did not list their topics, or with the reason why the members are unknown. */
+  #lookUp({ handlers }: Topic): Promise<readonly Peer[] | NodosumError> {
+    const { directory, view } = this.#environment
+    const { sendTimeoutMs } = handlers.policy.settings
+    this.#lookup ??= resolved
+      .then(async () => {
+        this.#lookup = null
+        if (directory.client?.isStale) await view.whenFresh(sendTimeoutMs, undefined)
+        return await this.#exchange.fetchAll(sendTimeoutMs)
+      })
+      .catch((error: unknown) => error as NodosumError)
+    return this.#lookup
   }
 
   #prefixOf({ method, values }: Publication, options: PublishOptions | undefined): Uint8Array {
@@ -236,4 +251,31 @@ export class Publisher {
       return send()
     })
   }
+}
+
+function isUnconfirmed({ code }: ConfirmedCopy): boolean {
+  return code !== null && code !== 'ERR_NODOSUM_ACL_DENIED'
+}
+
+function subscribes(peer: Peer, topic: Topic): boolean {
+  return !peer.hasLeft && peer.endedMs === null && peer.topics.has(topic.id)
+}
+
+/** Logs the dropped copies of a client's message. @throws `DELIVERY_UNKNOWN`, `ACL_DENIED` */
+function checkCopies(
+  topic: Topic,
+  copies: readonly ConfirmedCopy[],
+  silent: readonly Peer[],
+): void {
+  for (const { peer, code } of copies) if (code !== null) topic.dropped(code, peer.nodeId)
+  const unconfirmed = new Set([...silent, ...copies.filter(isUnconfirmed).map(({ peer }) => peer)])
+  if (unconfirmed.size > 0) {
+    const nodes = [...unconfirmed].map(({ nodeId }) => nodeId)
+    const message = `${listNames(nodes)} did not confirm the message to ${topic.label}; all other subscribers have it`
+    throw new NodosumError('ERR_NODOSUM_DELIVERY_UNKNOWN', message, { details: { nodes } })
+  }
+  if (copies.length === 0 || copies.some(({ code }) => code === null)) return
+  const nodes = copies.map(({ peer }) => peer.nodeId)
+  const message = `access rules denied the message to ${topic.label} for every subscriber (${listNames(nodes)}); allow this client to publish, and them to subscribe`
+  throw new NodosumError('ERR_NODOSUM_ACL_DENIED', message, { details: { nodes } })
 }

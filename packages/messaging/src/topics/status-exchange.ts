@@ -106,13 +106,24 @@ export class StatusExchange {
     return this.#active((peer) => !peer.hasConfirmedEnd).length === 0
   }
 
+  /** Whether a subscriber would report a gap if this node left now. */
+  get owesSignOff(): boolean {
+    if (this.#isClient || (!this.#isPublisher && this.#mayAwaitAnnouncement)) return false
+    return this.#active((peer) => peer.topics.size > 0 && !peer.hasConfirmedEnd).length > 0
+  }
+
   respond(status: unknown, { from, identity }: MessageContext): Status {
     if (isStatus(status) && status.isClient === true) {
       // A member on an earlier release will report its departure, which is no gap for a known process.
       if (this.#peers.addDeparted(from as NodeId, status.bootId)) this.#peers.refresh()
       const nowMs = this.#deps.environment.scheduler.nowMs()
       const reply = this.#statusFor(new Peer(from as NodeId, status.bootId, nowMs))
-      return { ...reply, departed: [], cutOff: [] }
+      const { access } = this.#deps.environment
+      const client = { nodeId: from as NodeId, identity: identity ?? '' }
+      const denied = reply.topics.filter((id) =>
+        this.#topics.byId.get(id)?.wouldDeny(access, client),
+      )
+      return { ...reply, departed: [], cutOff: [], denied }
     }
     const peer = this.#accept(status, from as NodeId, identity)
     this.sync()
@@ -218,6 +229,7 @@ export class StatusExchange {
     // Never null, which access rules read as this node's own certificate.
     peer.identity = identity ?? ''
     const nowMs = this.#deps.environment.scheduler.nowMs()
+    peer.denied = status.denied ?? []
     if (status.hasEnded) peer.endedMs ??= nowMs
     if (this.#isClient || nowMs - this.self.firstSeenMs < joinMs)
       this.#expect(status.present, nowMs)

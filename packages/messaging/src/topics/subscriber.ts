@@ -14,6 +14,7 @@ import { HandlerSubscription, type TopicHandler } from './handler-subscription.t
 import { IteratorSubscription } from './iterator-subscription.ts'
 import type { Peer } from './peer.ts'
 import type { StatusExchange } from './status-exchange.ts'
+import type { Backlog, TopicDrain } from './topic-drain.ts'
 import { parseKey } from './topic-key.ts'
 import { TopicSubscriptions } from './topic-subscriptions.ts'
 import type { Topic, TopicTable } from './topic-table.ts'
@@ -35,10 +36,18 @@ interface Announced {
   linger: TimerHandle | null
 }
 
+/** A publisher's lane that is paused, so that its messages have arrived but reached no subscription yet. */
+interface PausedFeed extends Backlog {
+  cutOff(): void
+}
+
 /** Opens subscriptions, and announces a topic to the cluster for as long as it has any. */
 export class Subscriber {
   /** The memory of unread messages and unfinished handlers. */
   readonly budget: BroadcastBudget
+  readonly drain: TopicDrain
+  /** At most one entry per incoming lane. */
+  readonly paused: Set<PausedFeed> = new Set()
   readonly #environment: Environment
   readonly #topics: TopicTable
   readonly #exchange: StatusExchange
@@ -46,7 +55,13 @@ export class Subscriber {
   #count = 0
   #closed: NodosumError | null = null
 
-  constructor(environment: Environment, topics: TopicTable, exchange: StatusExchange) {
+  constructor(
+    environment: Environment,
+    topics: TopicTable,
+    exchange: StatusExchange,
+    drain: TopicDrain,
+  ) {
+    this.drain = drain
     this.#environment = environment
     this.#topics = topics
     this.#exchange = exchange
@@ -109,6 +124,13 @@ export class Subscriber {
     }
   }
 
+  /** Marks the messages that wait in lanes as arrived, and returns everything that may hold messages. */
+  cutOff(): Backlog[] {
+    for (const feed of this.paused) feed.cutOff()
+    const topics = [...this.#announced.values()]
+    return [...this.paused, ...topics.flatMap(({ subscriptions }) => subscriptions.all())]
+  }
+
   countTables(tables: TableSizes): void {
     tables.add('subscriptions', { size: this.#count, max: subscriptionsMax })
     tables.add('subscription_backlog_bytes', { size: this.budget.bytes, max: this.budget.maxBytes })
@@ -127,11 +149,17 @@ export class Subscriber {
 
   #announce(topic: Topic): Announced {
     const { scheduler } = this.#environment
-    const subscriptions = new TopicSubscriptions(topic, this.#environment, this.budget, () => {
-      this.#count -= 1
-      if (topic.stats.subscriptions > 0 || this.#closed !== null) return
-      announced.linger = scheduler.after(lingerMs, () => this.#withdraw([topic.id]))
-    })
+    const subscriptions = new TopicSubscriptions(
+      topic,
+      this.#environment,
+      this.budget,
+      this.drain,
+      () => {
+        this.#count -= 1
+        if (topic.stats.subscriptions > 0 || this.#closed !== null) return
+        announced.linger = scheduler.after(lingerMs, () => this.#withdraw([topic.id]))
+      },
+    )
     const ready = this.#exchange
       .add(topic.id, topic.handlers.policy.settings.sendTimeoutMs)
       .then(() => {

@@ -10,6 +10,7 @@ import {
 import type { Envelope } from '../wire/envelope.ts'
 import { addAbortListener, removeAbortListener } from './abort-listeners.ts'
 import { CatchUp } from './catch-up.ts'
+import type { TopicDrain } from './topic-drain.ts'
 import type { KeyPattern } from './topic-key.ts'
 import type { Topic } from './topic-table.ts'
 
@@ -30,6 +31,8 @@ export interface Delivery extends SharedPayload {
   readonly origin: Origin
   readonly sequence: number
   readonly envelope: Envelope
+  /** `TopicDrain.epoch` when it arrived. */
+  readonly epoch: number
 }
 
 /** The subscriptions of one topic, as each of them sees it. */
@@ -94,6 +97,11 @@ export abstract class BaseSubscription implements Subscription {
   }
 
   abstract deliver(delivery: Delivery): void
+
+  abstract unfinished(drain: TopicDrain): number
+
+  /** Returns how many messages would stay unread or unfinished if the node closed now. */
+  abstract abandoned(drain: TopicDrain): number
 
   /** Called at the position of a gap, before any later message. */
   abstract interrupt(gap: Gap): void

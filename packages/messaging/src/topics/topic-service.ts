@@ -12,11 +12,15 @@ import { PeerTable } from './peer-table.ts'
 import { Publisher } from './publisher.ts'
 import { StatusExchange } from './status-exchange.ts'
 import { Subscriber } from './subscriber.ts'
+import type { TopicDrain } from './topic-drain.ts'
 import { topicHealth } from './topic-health.ts'
 import { TopicTable } from './topic-table.ts'
 import { type Status, topicId } from './topic-wire.ts'
 
 const leavePollMs = 5
+
+/** A longer poll means that this process was paused, which must not count as the silence of its subscribers. */
+const pollMaxMs = 100
 
 /** Connects the parts of topics on one node. */
 export class TopicService {
@@ -29,7 +33,7 @@ export class TopicService {
   readonly #environment: Environment
   #isClosed = false
 
-  constructor(deps: TopicDependencies) {
+  constructor(deps: TopicDependencies, drain: TopicDrain) {
     const { environment } = deps
     if (environment.directory.processes === undefined)
       throw invalid('topics need membership: use createNode()')
@@ -49,7 +53,7 @@ export class TopicService {
       hasEnded: (peer) => !this.#isClosed && this.publisher.hasEnded && this.feeds.isSettled(peer),
     })
     this.publisher = new Publisher(environment, this.topics, this.exchange, this.feeds)
-    this.subscriber = new Subscriber(environment, this.topics, this.exchange)
+    this.subscriber = new Subscriber(environment, this.topics, this.exchange, drain)
     this.peers.refresh()
   }
 
@@ -93,14 +97,24 @@ export class TopicService {
       owner.countTables(tables)
   }
 
-  /** Takes at most `flushTimeoutMs`. A subscriber that has no sign-off by then reports a gap. */
+  /**
+   * Continues while subscribers take messages, of which there are no new ones. A silent peer gets `flushTimeoutMs`,
+   * and twice that if it would report a gap, so that a pause of a few seconds loses nothing.
+   */
   async leave(): Promise<void> {
     const { scheduler, options, waits } = this.#environment
-    const endMs = scheduler.nowMs() + options.flushTimeoutMs
+    const isFlushed = (): boolean =>
+      this.peers.all.every((peer) => !peer.isActive || this.feeds.isSettled(peer))
+    const isOwing = (): boolean =>
+      !this.publisher.hasEnded || this.exchange.owesSignOff || !isFlushed()
+    let silentMs = 0
     const until = async (isDone: () => boolean): Promise<void> => {
-      while (!isDone() && scheduler.nowMs() < endMs) {
+      while (!isDone() && silentMs < options.flushTimeoutMs * (isOwing() ? 2 : 1)) {
+        const [sinceMs, progress] = [scheduler.nowMs(), this.feeds.progress]
         this.exchange.sync()
         await waits.pause(leavePollMs, undefined)
+        if (this.feeds.progress !== progress) silentMs = 0
+        else silentMs += Math.min(scheduler.nowMs() - sinceMs, pollMaxMs)
       }
     }
     this.publisher.stop(closed())
@@ -109,7 +123,7 @@ export class TopicService {
     await until(() => this.exchange.isSignedOff)
     if (this.#environment.directory.client === undefined) return
     // A client does not sign off, so nothing has waited for its messages yet.
-    await until(() => this.peers.all.every((peer) => !peer.isActive || this.feeds.isSettled(peer)))
+    await until(isFlushed)
   }
 
   close(): void {
@@ -117,7 +131,7 @@ export class TopicService {
     this.publisher.close(closed())
     this.peers.close()
     this.subscriber.close(closed())
-    this.feeds.close()
+    this.feeds.close(closed())
   }
 }
 

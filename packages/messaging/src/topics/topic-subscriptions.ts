@@ -8,6 +8,7 @@ import { GapMerger } from './gap-merger.ts'
 import { type CachedKey, KeyCache } from './key-cache.ts'
 import { KeyIndex } from './key-index.ts'
 import type { BaseSubscription, Delivery, SubscriptionOwner } from './subscription.ts'
+import type { TopicDrain } from './topic-drain.ts'
 import type { Caller, Topic } from './topic-table.ts'
 import type { WireKey } from './topic-wire.ts'
 import { validatePayload } from './validation.ts'
@@ -15,8 +16,14 @@ import { validatePayload } from './validation.ts'
 /** Longer lists are not cached, because each key would hold its own copy of the wildcard subscriptions. */
 const cachedMatchesMax = 16
 
+const dropCodes = {
+  denied: 'ERR_NODOSUM_ACL_DENIED',
+  invalid: 'ERR_NODOSUM_PAYLOAD_INVALID',
+  missed: 'ERR_NODOSUM_BACKPRESSURE',
+} as const
+
 /** A message as it arrives. Its payload is decoded only if a subscription matches. */
-export interface Arrival extends Pick<Delivery, 'origin' | 'sequence' | 'envelope'> {
+export interface Arrival extends Pick<Delivery, 'origin' | 'sequence' | 'envelope' | 'epoch'> {
   readonly caller: Caller
   readonly key: CachedKey<readonly Group[]>
   readonly bytes: Uint8Array
@@ -44,18 +51,21 @@ export class TopicSubscriptions implements SubscriptionOwner {
   /** By definition, because two modules may declare the same topic with different schemas. */
   readonly #indexes = new Map<TopicMethod, KeyIndex<BaseSubscription>>()
   readonly #gaps: GapMerger
+  readonly #drain: TopicDrain
   readonly #removed: () => void
 
   constructor(
     topic: Topic,
     environment: Environment,
     budget: BroadcastBudget,
+    drain: TopicDrain,
     removed: () => void,
   ) {
     this.topic = topic
     this.environment = environment
     this.budget = budget
     this.#gaps = new GapMerger(topic, environment)
+    this.#drain = drain
     this.#removed = removed
   }
 
@@ -111,13 +121,20 @@ export class TopicSubscriptions implements SubscriptionOwner {
   }
 
   report(reason: Gap['reason'], node: string): void {
-    if (this.readyMs !== null) this.#gaps.add(reason, node, this.#all())
+    if (this.readyMs !== null) this.#gaps.add(reason, node, this.all())
   }
 
   close(): void {
     this.isClosed = true
     this.#gaps.close()
-    for (const subscription of this.#all()) subscription.close()
+    const all = this.all()
+    const count = all.reduce((sum, subscription) => sum + subscription.abandoned(this.#drain), 0)
+    if (count > 0) this.topic.reportDropped('ERR_NODOSUM_SHUT_DOWN', this.environment.self, count)
+    for (const subscription of all) subscription.close()
+  }
+
+  all(): BaseSubscription[] {
+    return [...this.#indexes.values()].flatMap((index) => index.all())
   }
 
   #match(published: WireKey): readonly Group[] {
@@ -130,10 +147,6 @@ export class TopicSubscriptions implements SubscriptionOwner {
       groups = groups.length === 0 ? [group] : [...groups, group]
     }
     return groups
-  }
-
-  #all(): BaseSubscription[] {
-    return [...this.#indexes.values()].flatMap((index) => index.all())
   }
 
   #validate(
@@ -159,23 +172,27 @@ export class TopicSubscriptions implements SubscriptionOwner {
       this.#drop('invalid', arrival, matches)
       return null
     }
-    const { origin, sequence, envelope, bytes } = arrival
+    const { origin, sequence, envelope, epoch, bytes } = arrival
     const delivery = {
       payload: result.value,
       key,
       origin,
       sequence,
       envelope,
+      epoch,
       bytes: bytes.length,
       copies: 0,
     }
     let pending: Promise<unknown> | null = null
     for (const subscription of matches) {
-      if (subscription.isClosed) continue
+      if (subscription.isClosed || this.#drain.hasStopped(subscription, epoch)) continue
       if (subscription.isFull) {
         this.topic.losses.dropped(subscription, this.environment.scheduler.nowMs())
         this.#drop('missed', arrival, [subscription])
-      } else subscription.deliver(delivery)
+      } else {
+        subscription.deliver(delivery)
+        this.#drain.delivered(subscription, epoch)
+      }
       const room = subscription.whenRoom()
       if (room !== null) pending = Promise.all([pending, room])
     }
@@ -183,12 +200,12 @@ export class TopicSubscriptions implements SubscriptionOwner {
   }
 
   #drop(
-    reason: Gap['reason'],
-    { origin }: Arrival,
+    reason: keyof typeof dropCodes,
+    { caller }: Arrival,
     subscriptions: readonly BaseSubscription[],
   ): void {
-    this.topic.stats.dropped += 1
-    this.#gaps.add(reason, origin.from, subscriptions)
+    this.topic.dropped(dropCodes[reason], caller.nodeId)
+    this.#gaps.add(reason, caller.nodeId, subscriptions)
   }
 }
 

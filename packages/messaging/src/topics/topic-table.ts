@@ -1,6 +1,13 @@
-import { type ApplicationId, type NodeId, NodosumError, type TableSizes } from '@nodosum/kernel'
+import {
+  type ApplicationId,
+  type ErrorCode,
+  type NodeId,
+  NodosumError,
+  type TableSizes,
+} from '@nodosum/kernel'
 import type { TopicMethod } from '../contracts/method.ts'
 import type { Gap, TopicSnapshot } from '../contracts/topic-calls.ts'
+import type { Environment } from '../environment/environment.ts'
 import type { AccessDecision, AccessRules } from '../ports.ts'
 import type { Handlers } from '../receive/handlers.ts'
 import type { TopicDependencies } from './dependencies.ts'
@@ -43,11 +50,13 @@ export class Topic {
   lastPublishMs: number | null = null
   /** The latest gap that a contract mismatch or an access rule caused. */
   lastRejection: (Gap & { readonly atMs: number }) | null = null
+  readonly #drops: Environment['drops']
   #decisions:
     | ({ readonly rules: AccessRules } & Record<Verb, WeakMap<Caller, AccessDecision>>)
     | null = null
 
-  constructor(handlers: Handlers, name: string) {
+  constructor(handlers: Handlers, name: string, drops: Environment['drops']) {
+    this.#drops = drops
     this.id = topicId(handlers.application, name)
     this.name = name
     this.handlers = handlers
@@ -56,6 +65,27 @@ export class Topic {
   /** The name in errors and logs. */
   get label(): string {
     return `${this.handlers.application}.${this.name}`
+  }
+
+  /** Counts and logs one copy that this node has dropped. */
+  dropped(code: ErrorCode, peer: NodeId): void {
+    this.stats.dropped += 1
+    this.reportDropped(code, peer, 1)
+  }
+
+  reportDropped(code: ErrorCode, peer: NodeId, count: number): void {
+    const { application } = this.handlers
+    this.#drops.report({ application, method: this.name, code, peer, count })
+  }
+
+  /** Whether `authorize` would deny the caller's messages. Unlike it, this logs and counts nothing. */
+  wouldDeny(rules: AccessRules | null, { nodeId: from, identity }: Caller): boolean {
+    if (rules === null || rules.isDryRun) return false
+    const { application } = this.handlers
+    return (
+      rules.judge({ application, method: this.name, verb: 'publish', from, identity }).refusal !==
+      null
+    )
   }
 
   /** Returns the reason for a denial, or null. Denials never count toward a ban: the caller gets no error. */
@@ -118,7 +148,11 @@ export class TopicTable {
         const message = `a node can use at most ${topicsMax} topics in ${contractsMax} contracts; put names made at run time in the key`
         throw new NodosumError('ERR_NODOSUM_LIMIT_PENDING', message)
       }
-      topic = new Topic(this.#deps.handlersOf(method.application as ApplicationId), method.name)
+      topic = new Topic(
+        this.#deps.handlersOf(method.application as ApplicationId),
+        method.name,
+        this.#deps.environment.drops,
+      )
       this.byId.set(topic.id, topic)
     }
     this.#byMethod.set(method, topic)

@@ -84,11 +84,13 @@ export interface Status {
   readonly isPublisher?: boolean
   /** The sender only asks for the receiver's topics, and is not to be followed. */
   readonly isClient?: boolean
+  /** In a reply to a client: those of `topics` on which the sender's access rules deny the client's messages. */
+  readonly denied?: readonly string[]
 }
 
 export function isStatus(value: unknown): value is Status {
-  const { bootId, version, topics, nowMs, skipped, present, departed, cutOff, hasEnded } = (value ??
-    {}) as Record<string, unknown>
+  const { bootId, version, topics, nowMs, skipped, present, departed, cutOff, hasEnded, denied } =
+    (value ?? {}) as Record<string, unknown>
   return (
     isId(bootId) &&
     Number.isSafeInteger(version) &&
@@ -101,6 +103,7 @@ export function isStatus(value: unknown): value is Status {
     isList(departed, isProcessEntry) &&
     isList(cutOff, (entry) => isProcessEntry(entry) && typeof entry[3] === 'boolean') &&
     isList(present, isId) &&
+    (denied === undefined || isList(denied, isId)) &&
     typeof hasEnded === 'boolean'
   )
 }
