@@ -110,7 +110,7 @@ export class Feeds {
         const isDenied = peer.denied.includes(topic.id)
         const outcome = await feed.confirmed.confirm(queued)
         if ('code' in outcome)
-          return { peer, code: outcome.code, hasLostSession: !feed.lane.hasSession }
+          return { peer, code: outcome.code as ErrorCode, hasLostSession: !feed.lane.hasSession }
         return { peer, code: isDenied ? 'ERR_NODOSUM_ACL_DENIED' : null }
       },
     )

@@ -200,12 +200,12 @@ export class Publisher {
 
   /** Resolves with the members that did not list their topics, or with the reason why the members are unknown. */
   #lookUp({ handlers }: Topic): Promise<readonly Peer[] | NodosumError> {
-    const { directory, view } = this.#environment
+    const { view } = this.#environment
     const { sendTimeoutMs } = handlers.policy.settings
     this.#lookup ??= resolved
       .then(async () => {
         this.#lookup = null
-        if (directory.client?.isStale) await view.whenFresh(sendTimeoutMs, undefined)
+        if (view.isStale) await view.whenFresh(sendTimeoutMs, undefined)
         return await this.#exchange.fetchAll(sendTimeoutMs)
       })
       .catch((error: unknown) => error as NodosumError)
@@ -271,7 +271,7 @@ function checkCopies(
   const unconfirmed = new Set([...silent, ...copies.filter(isUnconfirmed).map(({ peer }) => peer)])
   if (unconfirmed.size > 0) {
     const nodes = [...unconfirmed].map(({ nodeId }) => nodeId)
-    const message = `${listNames(nodes)} did not confirm the message to ${topic.label}; all other subscribers have it`
+    const message = `${listNames(nodes)} did not confirm the message to ${topic.label}; all other subscribers have it, unless access rules denied it`
     throw new NodosumError('ERR_NODOSUM_DELIVERY_UNKNOWN', message, { details: { nodes } })
   }
   if (copies.length === 0 || copies.some(({ code }) => code === null)) return

@@ -1,3 +1,4 @@
+// @module-tag ci
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { z } from 'zod'
@@ -69,4 +70,21 @@ test('a subscriber that shuts down before it confirms fails no publish', async (
   await leaving.subscribe(contract('chat', { said: topic({ payload }) }).said, {}, () => undefined)
   const client = await join({ client: true })
   await expect(client.publish(chat.said, room, 1)).resolves.toBeUndefined()
+})
+
+test('a server that appeared during a synchronous step gets the messages in order', async () => {
+  const { server, join } = await setUp()
+  const received: number[] = []
+  await server.subscribe(chat.said, {}, (n) => received.push(n))
+  const seeds: string[] = []
+  const client = await join({ client: true, discovery: () => seeds })
+  seeds.push(`127.0.0.1:${server.address.port}`)
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 800)
+  const calls: Promise<void>[] = []
+  for (const n of range(20)) {
+    calls.push(client.publish(chat.said, room, n))
+    await sleep(1)
+  }
+  await Promise.all(calls)
+  expect(received).toEqual(range(20))
 })

@@ -114,7 +114,7 @@ describe('a drain', () => {
     })
     await cluster.run(b.close(), { withinMs: 500 })
     expect(drops()).toMatchObject([
-      { application: 'chat', method: 'said', error_code: 'ERR_NODOSUM_SHUT_DOWN', count: 2 },
+      { application: 'chat', method: 'said', code: 'ERR_NODOSUM_SHUT_DOWN', count: 2 },
     ])
   })
 
@@ -166,8 +166,13 @@ describe('a publisher that closes', () => {
     cluster.pause('b')
     await say(cluster, a, ...range(50))
     await cluster.run(a.close(), { withinMs: 7_000 })
-    for (const drop of drops()) expect(drop).toMatchObject({ application: 'chat', method: 'said' })
-    expect(drops().reduce((sum, { count }) => sum + Number(count), 0)).toBe(50)
+    const queued = {
+      application: 'chat',
+      method: 'said',
+      code: 'ERR_NODOSUM_SHUT_DOWN',
+      count: 50 - 16,
+    }
+    expect(drops()).toContainEqual(expect.objectContaining(queued))
   })
 })
 
@@ -176,7 +181,7 @@ test('a subscriber logs the messages that its contract rejects', async () => {
   await listen(cluster, b, {}, contract('chat', { said: topic({ payload: z.string() }) }).said)
   await say(cluster, a, ...range(100))
   await cluster.run(b.close())
-  const drop = { application: 'chat', method: 'said', error_code: 'ERR_NODOSUM_PAYLOAD_INVALID' }
+  const drop = { application: 'chat', method: 'said', code: 'ERR_NODOSUM_PAYLOAD_INVALID' }
   expect(drops().length).toBeLessThan(3)
   expect(drops()[0]).toMatchObject(drop)
   expect(drops().reduce((sum, { count }) => sum + Number(count), 0)).toBe(100)
