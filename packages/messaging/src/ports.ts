@@ -69,6 +69,8 @@ export interface IncomingLane {
   } | null
   /** The reason for rejecting the lane. Used only if no `receiver` is set. */
   refusal: LaneRefusal | null
+  /** The bytes of the frames delivered so far. */
+  readonly handedOnBytes?: number
   pause(): void
   resume(): void
 }

@@ -166,6 +166,7 @@ export { nodeOptions } from './config/node-schema.ts'
 export type { ConfigurationLabel, ConfigurationMetrics } from './config/shared-configuration.ts'
 export { closeOnSignals } from './lifecycle/close-on-signals.ts'
 export type {
+  ClosableApplication,
   HttpServer,
   NestApplication,
   WebFramework,

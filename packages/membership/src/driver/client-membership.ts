@@ -59,6 +59,8 @@ export class ClientMembership extends MembershipService {
   /** Whether the list has become stale since the latest round began. */
   #isRoundStale = false
   #hasStopped = false
+  /** The number of members in a row that have accepted this client, but not sent their list. */
+  #failedSources = 0
 
   constructor(settings: MembershipServiceOptions) {
     super(settings)
@@ -219,6 +221,7 @@ export class ClientMembership extends MembershipService {
     const { signal } = this.#closing
     const list = await readMemberList(this.#routes.channel, source.nodeId, this.#list, signal)
     this.problem = null
+    this.#failedSources = 0
     if (list === this.#list) return true
     this.#list = list
     const { nodeId } = this.#settings
@@ -235,7 +238,7 @@ export class ClientMembership extends MembershipService {
     return true
   }
 
-  /** Resolves with false if discovery is about to find a member. @throws why no member can be used */
+  /** Resolves with false if the next round may find a member. @throws why no member can be used */
   async #findSource(): Promise<boolean> {
     const { discovery, expectsPeers, random } = this.#settings
     const lost = this.#source
@@ -261,7 +264,12 @@ export class ClientMembership extends MembershipService {
     const listed = this.#members.get(source.nodeId)
     if (listed?.bootId !== source.bootId || isDown(listed.state))
       this.#show([...this.#members.values(), source])
-    return await this.#read()
+    return await this.#read().catch((error: unknown) => {
+      // A member that pauses or leaves right now says nothing about the others.
+      const isFinal = isNodosumError(error) && ['permanent', 'security'].includes(error.class)
+      if (isFinal || ++this.#failedSources >= greetedMax) throw error
+      return false
+    })
   }
 
   async #greetAny(addresses: readonly PacketAddress[]): Promise<Member> {

@@ -4,6 +4,9 @@ import type { CallingHandler } from './calling-handler.ts'
 
 const current = new AsyncLocalStorage<CallingHandler>()
 
+/** The context of the topic handler that makes the current call, also after an `await`. */
+export const topicHandler: AsyncLocalStorage<object> = new AsyncLocalStorage()
+
 /** False until a handler is first tracked, so that most processes skip the AsyncLocalStorage lookup. */
 let isUsed = false
 

@@ -1,5 +1,5 @@
 import type { ApplicationId, NodeId } from '@nodosum/kernel'
-import { currentHandler } from '../base/current-handler.ts'
+import { currentHandler, topicHandler } from '../base/current-handler.ts'
 import type { Directory, Session } from '../ports.ts'
 import type { DrainStage } from '../wire/drain-frames.ts'
 
@@ -11,7 +11,7 @@ export class DrainState {
   /** False for a drain without membership, in which senders keep choosing this node. */
   isAnnounced = false
   /**
-   * Set once the calls of every running handler are tracked. Other calls of the program are then new work, which
+   * Set while the calls of every running handler are tracked. Other calls of the program are then new work, which
    * would otherwise keep the drain going for ever.
    */
   isNestedOnly = false
@@ -35,7 +35,7 @@ export class DrainState {
   /** Whether a call that is made now belongs to the work that this node's drain is finishing. */
   get isFollowUp(): boolean {
     if (this.stage !== 'finishing' || !this.isAnnounced) return false
-    return !this.isNestedOnly || currentHandler() !== null
+    return !this.isNestedOnly || currentHandler() !== null || topicHandler.getStore() !== undefined
   }
 
   /** Records what a peer has announced. Returns whether that is news. */

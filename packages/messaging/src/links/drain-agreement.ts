@@ -70,9 +70,20 @@ export class DrainAgreement {
   }
 
   /** Whether this node takes a call although it rejects new work. */
-  readonly owes = ({ stream, kind }: IncomingLane, sequence: number, bits: number): boolean => {
-    const { stage, isAnnounced } = this.#deps.drain
+  readonly owes = (lane: IncomingLane, sequence: number, bits: number): boolean => {
     this.tell()
+    const isOwed = this.#isOwed(lane, sequence, bits)
+    // The handler may not be tracked, and may make a call before the next review.
+    if (
+      isOwed &&
+      !(this.isPeerDraining && (lane.kind === 'messages' || (bits & envelopeBit.nested) !== 0))
+    )
+      this.#deps.drain.isNestedOnly = false
+    return isOwed
+  }
+
+  #isOwed({ stream, kind }: IncomingLane, sequence: number, bits: number): boolean {
+    const { stage, isAnnounced } = this.#deps.drain
     if (stage !== 'finishing') return false
     if (this.#takes === 'all' || this.#channel.session.closed) return true
     const mark = this.#marks?.get(stream)

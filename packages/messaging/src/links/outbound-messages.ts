@@ -2,6 +2,7 @@ import {
   type ByteReader,
   type Clock,
   type ErrorCode,
+  isNodosumError,
   NodosumError,
   type TableSizes,
 } from '@nodosum/kernel'
@@ -21,12 +22,13 @@ import { type Confirmation, LaneLedger } from '../stats/delivery-ledger.ts'
 import { envelopeBit, methodOf } from '../wire/envelope.ts'
 import { jobTermsBytesMax } from '../wire/job-terms.ts'
 import { decodeFailure, messageFrame } from '../wire/message-frames.ts'
+import { topicsApplication } from '../wire/topics-application.ts'
 import { SentMethods } from './sent-methods.ts'
 
 type OutboundMessagesDependencies = Pick<Environment, 'bootId' | 'options' | 'scheduler'>
 
-/** @param isLoss false for a copy of a broadcast that a draining node has skipped */
-export type ReportUndelivered = (message: Undelivered, isLoss: boolean) => void
+/** @param lostBy the application under which to log the loss, or null if nothing is missing */
+export type ReportUndelivered = (message: Undelivered, lostBy: string | null) => void
 
 /** The outgoing messages of one lane within one session. */
 export class OutboundMessages {
@@ -39,6 +41,8 @@ export class OutboundMessages {
   onRefused: ((error: NodosumError) => void) | null = null
   /** Called if the lane ends while it has broadcasts whose handlers may not have started. */
   onBroadcastsLost: ((peerBootId: string) => void) | null = null
+  /** The contract of a member's topic lane. A client logs its unconfirmed publishes itself. */
+  topicContract: string | null = null
   /** Returns the number of sends that wait for room in this lane. */
   queued: () => number = () => 0
   readonly #methods = new SentMethods()
@@ -276,7 +280,18 @@ export class OutboundMessages {
     this.#traffic.countDropped(to, error)
     this.#undelivered(
       { application: this.application, ...(method !== null && { method }), messageId, to, code },
-      (marks & envelopeBit.broadcast) === 0 || code !== 'ERR_NODOSUM_PEER_DRAINING',
+      this.#lostBy(marks, error),
     )
+  }
+
+  /** Broadcasts are not meant for a draining node, nor topic messages for a subscriber that has closed. */
+  #lostBy(marks: number, { code, cause }: NodosumError): string | null {
+    if (this.application !== topicsApplication) {
+      const isSkipped =
+        (marks & envelopeBit.broadcast) !== 0 && code === 'ERR_NODOSUM_PEER_DRAINING'
+      return isSkipped ? null : this.application
+    }
+    const hasClosed = isNodosumError(cause) && cause.details.isOrderly === true
+    return hasClosed || (marks & envelopeBit.gap) !== 0 ? null : this.topicContract
   }
 }

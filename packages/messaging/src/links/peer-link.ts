@@ -191,6 +191,8 @@ export class PeerLink {
       const handlers = this.#handlers(application)
       const { undelivered } = this.#events
       messages = new OutboundMessages(this.#channel, lane, handlers, this.#environment, undelivered)
+      if (application === topicsApplication && this.#environment.directory.client === undefined)
+        messages.topicContract = name
       this.#messages.set(key, messages)
       this.#own(lane, handlers, messages, () => this.#messages.delete(key))
     }

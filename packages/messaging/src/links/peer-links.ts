@@ -132,7 +132,7 @@ export class PeerLinks {
     const messageId = id ?? this.newMessageId()
     this.#events.undelivered(
       { application, ...(method !== null && { method }), messageId, to, code },
-      true,
+      application,
     )
   }
 

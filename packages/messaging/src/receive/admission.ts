@@ -24,7 +24,7 @@ const handlerKinds = {
 
 export type AdmissionDependencies = Pick<
   Environment,
-  'access' | 'directory' | 'drain' | 'memory' | 'self'
+  'access' | 'directory' | 'drain' | 'jobs' | 'memory' | 'self'
 >
 
 /** The source of the calls that one `Admission` checks. */
@@ -78,7 +78,12 @@ export class Admission {
       }
     if (verb === 'request' && session.controlIsLate) return slowReaderFailure(session.peer)
     // Check draining before capacity, because only a draining rejection makes the caller retry elsewhere.
-    if (handlers.draining && !isOwed) return drainingFailure()
+    if (
+      handlers.draining &&
+      !isOwed &&
+      !(call.job && this.#deps.jobs.lastResort(handlers.application))
+    )
+      return drainingFailure()
     const full = checkCapacity?.() ?? null
     if (full !== null) return full
     if (key !== null && !this.#owns(handlers.application, key, call.group)) {

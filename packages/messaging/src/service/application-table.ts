@@ -89,9 +89,12 @@ export class ApplicationTable {
     return this.#ofUsers.reduce((sum, { busy }) => sum + busy, 0)
   }
 
-  /** The number of running user handlers whose calls are not tracked. */
+  /** The number of running or queued user handlers whose calls may not be tracked. */
   get untracked(): number {
-    return this.#ofUsers.reduce((sum, { untracked }) => sum + untracked, 0)
+    return this.#ofUsers.reduce(
+      (sum, { untracked, requests }) => sum + untracked + requests.waiting,
+      0,
+    )
   }
 
   get #ofUsers(): readonly Handlers[] {

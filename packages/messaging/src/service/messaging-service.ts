@@ -30,6 +30,7 @@ import type { TypedCalls } from '../contracts/typed-calls.ts'
 import type { DeadLetter, DeadLetters } from '../durable/dead-letters.ts'
 import { type CallOutbox, DurableMessages } from '../durable/durable-messages.ts'
 import { JobIntake } from '../durable/job-intake.ts'
+import type { JobShutdown } from '../durable/job-shutdown.ts'
 import { type NamedJobs, namedJobs } from '../durable/named-jobs.ts'
 import { NodeJobs } from '../durable/node-jobs.ts'
 import { storedSizeError } from '../durable/stored-size.ts'
@@ -75,6 +76,8 @@ export class MessagingService {
   readonly jobInspector: JobInspector
   /** Enqueues jobs with given ids, for schedules. */
   readonly namedJobs: NamedJobs
+  /** @internal */
+  readonly jobShutdown: JobShutdown
   readonly topics: LazyTopics
   readonly states: StateRegistry
   /** The steps of a drain that membership announces. @internal */
@@ -141,10 +144,10 @@ export class MessagingService {
       jobIntake: (session, handlers) =>
         new JobIntake(session, handlers, this.#environment, this.#jobs),
       topicReceiver: (peer, lane) => this.topics.service?.receiver(peer, lane) ?? null,
-      undelivered: (message, isLoss) => {
+      undelivered: (message, lostBy) => {
         const { application, method = null, code, to: peer } = message
-        if (isLoss && !isControl(application))
-          this.#environment.drops.report({ application, method, code, peer })
+        if (lostBy !== null && !isControl(lostBy))
+          this.#environment.drops.report({ application: lostBy, method, code, peer })
         if (application !== jobsApplication) this.onUndelivered?.(message)
       },
       peerDraining: (peer, isDraining) => {
@@ -170,7 +173,6 @@ export class MessagingService {
       isControl,
       handlersChanged: () => this.#announce(),
     })
-    this.work = new WorkDrain(this.#environment, this.#links, this.#applications)
     this.#jobs = new NodeJobs({
       ...{ environment: this.#environment, durable: outbox, audit, control },
       registers: async () => {
@@ -181,7 +183,9 @@ export class MessagingService {
       },
       application: this.#applications.jobChannel.application,
       handlersOf: (id) => this.#applications.get(id)?.handlers,
+      hasRunningHandlers: () => this.#applications.busy > 0,
     })
+    this.jobShutdown = this.#jobs.shutdown
     this.jobs = this.#jobs.queries
     this.jobInspector = this.#jobs.inspector
     this.guardedDeadLetters = this.#jobs.guardedDeadLetters
@@ -196,6 +200,7 @@ export class MessagingService {
       isAlwaysPublisher: options.hasManualClock,
       handlersOf: (id) => this.#applications.register(id).handlers,
     })
+    this.work = new WorkDrain(this.#environment, this.#links, this.#applications, this.topics.drain)
     this.states = new StateRegistry({
       environment: this.#environment,
       cluster: options.cluster,
@@ -412,7 +417,7 @@ export class MessagingService {
   /** The number of outgoing calls in flight plus user handlers running on this node. At least 1 while messages or jobs wait. */
   get busy(): number {
     return (
-      this.#links.inFlight + this.#applications.busy ||
+      this.#links.inFlight + this.#applications.busy + this.topics.drain.unfinished ||
       this.#links.backlogs ||
       Number(this.hasDueJobs)
     )

@@ -1,15 +1,23 @@
 import type { Environment } from '../environment/environment.ts'
 import type { PeerLinks } from '../links/peer-links.ts'
+import type { TopicDrain } from '../topics/topic-drain.ts'
 import type { DrainStage } from '../wire/drain-frames.ts'
 import type { ApplicationTable } from './application-table.ts'
 
 /** Takes a node's calls through a drain: `announce`, `cutOff` after the notice, and `finish` when none is left. */
 export class WorkDrain {
   readonly #environment: Environment
+  readonly #topics: TopicDrain
   readonly #links: PeerLinks
   readonly #applications: ApplicationTable
 
-  constructor(environment: Environment, links: PeerLinks, applications: ApplicationTable) {
+  constructor(
+    environment: Environment,
+    links: PeerLinks,
+    applications: ApplicationTable,
+    topics: TopicDrain,
+  ) {
+    this.#topics = topics
     this.#environment = environment
     this.#links = links
     this.#applications = applications
@@ -33,6 +41,7 @@ export class WorkDrain {
   cutOff(): void {
     if (this.#environment.drain.stage === 'serving') this.#enter('finishing')
     this.#applications.setDraining(true)
+    this.#topics.cutOff()
     for (const link of this.#links.all) {
       link.agreement.cutOff()
       link.stopStreams(link.agreement.isPeerDraining && this.#environment.drain.isAnnounced)
@@ -42,13 +51,16 @@ export class WorkDrain {
   /**
    * Call this often after `cutOff`. Returns whether a peer has yet to confirm, or to deliver what it has sent.
    *
-   * @param hasOtherWork whether code other than handlers is finishing, such as the holder of a lock
+   * @param holdsLocks whether the holder of a lock is finishing, and may make calls
+   * @param isShutdown whether the node will close, so that subscriptions must come to an end too
    */
-  review(hasOtherWork: boolean): boolean {
+  review(holdsLocks: boolean, isShutdown: boolean): boolean {
+    const hasOtherWork = holdsLocks || this.#topics.unfinished > 0
     const links = this.#links.all
     const awaitsPeers = links.filter((link) => link.agreement.review()).length > 0
     const isTracked = !hasOtherWork && this.#applications.untracked === 0
     this.#environment.drain.isNestedOnly = isTracked
+    if (isShutdown && isTracked && this.#links.backlogs === 0) void this.#topics.finish()
     // Streams without a fitting timeout were spared for the handlers that might be reading them.
     const overlong = links.reduce((sum, link) => sum + link.overlongStreams, 0)
     if (overlong > 0 && !hasOtherWork && this.#applications.busy === overlong)
@@ -61,12 +73,21 @@ export class WorkDrain {
     if (this.#environment.drain.stage === 'finishing') this.#enter('done')
   }
 
+  /** Call this first when the node closes. A drained node keeps its subscriptions, whose handlers may be running. */
+  finishTopics(): Promise<void> | null {
+    const handlers = this.#topics.finish()
+    // They may call this node.
+    if (handlers !== null) this.#enter('finishing')
+    return handlers
+  }
+
   undo(): void {
     const { drain } = this.#environment
     drain.isAnnounced = false
     drain.untilMs = Number.NEGATIVE_INFINITY
     this.#enter('serving')
     this.#applications.setDraining(false)
+    this.#topics.undo()
   }
 
   #enter(stage: DrainStage): void {

@@ -1,5 +1,6 @@
 import { errorFields } from '@nodosum/kernel'
 import { inRootContext } from '@nodosum/kernel/node'
+import { topicHandler } from '../base/current-handler.ts'
 import { isThenable } from '../base/thenable.ts'
 import { callHandler, HandlerContext, type MessageContext } from '../contracts/handler-context.ts'
 import type { Gap, SubscribeOptions } from '../contracts/topic-calls.ts'
@@ -10,7 +11,7 @@ import {
   type SubscriptionOwner,
   type SubscriptionTerms,
 } from './subscription.ts'
-import { runningHandler, type TopicDrain } from './topic-drain.ts'
+import type { TopicDrain } from './topic-drain.ts'
 
 export type TopicHandler = (payload: unknown, context: MessageContext) => unknown
 
@@ -54,11 +55,7 @@ export class HandlerSubscription extends BaseSubscription {
       ? new KeyedContext(delivery)
       : new HandlerContext(origin, delivery.sequence, delivery.envelope, null)
     const handler = isPlain ? this.#handler : withMiddleware(this.#handler, delivery.key)
-    const run: TopicHandler = (given, its) => {
-      // The root context ends with the call, so nothing needs to restore the store.
-      runningHandler.enterWith(its)
-      return handler(given, its)
-    }
+    const run: TopicHandler = (given, its) => topicHandler.run(its, handler, given, its)
     topic.handlers.failures.called(topic.name)
     try {
       const result =

@@ -200,12 +200,13 @@ export class Publisher {
 
   /** Resolves with the members that did not list their topics, or with the reason why the members are unknown. */
   #lookUp({ handlers }: Topic): Promise<readonly Peer[] | NodosumError> {
-    const { view } = this.#environment
+    const { view, directory } = this.#environment
     const { sendTimeoutMs } = handlers.policy.settings
     this.#lookup ??= resolved
       .then(async () => {
         this.#lookup = null
-        if (view.isStale) await view.whenFresh(sendTimeoutMs, undefined)
+        if (directory.client?.isStale === true && view.closing === null)
+          await view.whenFresh(sendTimeoutMs, undefined)
         return await this.#exchange.fetchAll(sendTimeoutMs)
       })
       .catch((error: unknown) => error as NodosumError)

@@ -1,10 +1,7 @@
-import { AsyncLocalStorage } from 'node:async_hooks'
+import { topicHandler } from '../base/current-handler.ts'
 import type { Environment } from '../environment/environment.ts'
 
 const pollMs = 20
-
-/** The context of the topic handler that makes the current call, also after an `await`. */
-export const runningHandler: AsyncLocalStorage<object> = new AsyncLocalStorage()
 
 /** A subscription, or a publisher's lane in which messages wait. */
 export interface Backlog {
@@ -36,7 +33,7 @@ export class TopicDrain {
 
   /** Call this in the async context of each caller of `drain()` or `close()`, who would otherwise wait for itself. */
   exemptCaller(): void {
-    const context = runningHandler.getStore()
+    const context = topicHandler.getStore()
     if (context !== undefined) this.#exempt.add(context)
   }
 

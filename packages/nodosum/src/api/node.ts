@@ -28,7 +28,7 @@ import type { Health, Probe } from '@nodosum/observability/health'
 import type { Committed, Lease, Register, SingletonContext, SingletonHandle } from '@nodosum/quorum'
 import type { Bans, GossipKeys, IdentityOptions } from '@nodosum/security'
 import type { NodeOptions } from '../config/node-options.ts'
-import type { WebServer } from '../lifecycle/close-server.ts'
+import type { ClosableApplication, WebServer } from '../lifecycle/close-server.ts'
 import type { Member, MemberChange } from './member.ts'
 import type { Metrics, Streams } from './metrics.ts'
 
@@ -75,14 +75,15 @@ export interface Application extends Omit<Lane, 'name' | 'class'> {
 
 /** Options for a graceful shutdown. */
 export interface DrainOptions {
-  /** Deadline for the whole drain. Default: 30,000 ms. */
+  /** Deadline for the drain. Close hooks may run for 7 s beyond it. Default: 30,000 ms. */
   readonly deadlineMs?: number | undefined
   /**
    * This process's HTTP server, such as the result of Express's `app.listen()`, or a Fastify or Nest
    * application. It closes first, without losing a request, while the node is still usable. The framework's
-   * close hooks run last, after the node's handlers have finished.
+   * close hooks run last, after the node's handlers have finished and its unfinished jobs are back in their
+   * queues. An application without an HTTP server only needs a `close` method.
    */
-  readonly server?: WebServer | undefined
+  readonly server?: WebServer | ClosableApplication | undefined
   /**
    * How long the server keeps accepting requests after `readiness()` turns `draining`, so that load balancers
    * can react. At most half of `deadlineMs`. WebSockets and event streams are closed afterwards. Default:

@@ -40,6 +40,7 @@ import {
   labelOf,
 } from '../config/shared-configuration.ts'
 import { isServer, serverForms } from '../lifecycle/close-server.ts'
+import { defaultDeadlineMs } from '../lifecycle/drain.ts'
 import { DrainControl } from '../lifecycle/drain-control.ts'
 import { isInternal } from '../wiring/internal-applications.ts'
 import type { Layers } from '../wiring/wire-layers.ts'
@@ -385,6 +386,9 @@ export class RunningNode implements Node {
 
   async drain(options: DrainOptions = {}): Promise<DrainReport> {
     checkCallOptions('node.drain(options)', options, drainOptions)
+    const { topics } = this.#layers.messaging
+    topics.drain.exemptCaller()
+    topics.drain.setDeadline(options.deadlineMs ?? defaultDeadlineMs)
     return await this.#drains.drain(options, 'program')
   }
 
@@ -393,6 +397,7 @@ export class RunningNode implements Node {
   }
 
   close(): Promise<void> {
+    this.#layers.messaging.topics.drain.exemptCaller()
     return this.#close({ kind: 'closed', error: null })
   }
 
@@ -408,6 +413,9 @@ export class RunningNode implements Node {
 
   async #shutDown(reason: CloseReason): Promise<void> {
     const { membership, quorum, discovery, beforeLeave, cleanup, logger } = this.#layers
+    // First, because topic handlers may use locks and state.
+    const handlers = reason.kind === 'closed' ? this.#layers.messaging.work.finishTopics() : null
+    if (handlers !== null) await handlers
     // Release locks before leaving, because voters only respond to members.
     await quorum?.release(reason.kind === 'closed' ? undefined : 0)
     const failures = reason.kind === 'closed' ? await beforeLeave.run() : []

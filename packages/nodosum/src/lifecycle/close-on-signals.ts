@@ -4,7 +4,7 @@ import { NodosumError } from '@nodosum/kernel'
 import { described } from '@nodosum/kernel/options'
 import type { DrainOptions, Node } from '../api/node.ts'
 import { isServer, serverForms } from './close-server.ts'
-import { signalledNodes } from './drain-control.ts'
+import { signalledNodes } from './drain.ts'
 import { isNextServer, NextServer } from './next-server.ts'
 import { onRestartSignal } from './restart-signal.ts'
 

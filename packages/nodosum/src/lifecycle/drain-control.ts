@@ -4,10 +4,7 @@ import type { Probes } from '@nodosum/observability/health'
 import type { DrainOptions, DrainReport } from '../api/node.ts'
 import type { Layers } from '../wiring/wire-layers.ts'
 import { reportForCloseHook } from './close-hooks.ts'
-import { defaultDeadlineMs, drain, undrain } from './drain.ts'
-
-/** The nodes that `closeOnSignals` will close after their drain. */
-export const signalledNodes: WeakSet<object> = new WeakSet()
+import { defaultDeadlineMs, drain, signalledNodes, undrain } from './drain.ts'
 
 /** The node's own program, or a client of the admin API. */
 type Requester = 'program' | 'operator'

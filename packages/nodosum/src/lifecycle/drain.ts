@@ -2,7 +2,10 @@ import { errorFields, type Logger, listNames } from '@nodosum/kernel'
 import type { DrainOptions, DrainReport } from '../api/node.ts'
 import type { NodeConfig } from '../config/node-options.ts'
 import type { Layers } from '../wiring/wire-layers.ts'
-import { closeServer, runClosingHooks } from './close-server.ts'
+import { type CloseHookLayers, runCloseHooks } from './close-hooks.ts'
+import { closeServer } from './close-server.ts'
+
+export const defaultDeadlineMs = 30_000
 
 const pollIntervalMs = 20
 const defaultNoticeMs = 5_000
@@ -19,13 +22,16 @@ const lastHandoffMs = 2_000
 /** How long lock holders get to react to a drain before it logs their locks. */
 const lockWarningMs = 1_000
 
+/** The nodes that `closeOnSignals` will close after their drain. */
+export const signalledNodes: WeakSet<object> = new WeakSet()
+
 type Drained = 'membership' | 'messaging' | 'directory' | 'relays' | 'quorum'
 
 /** Runs a graceful shutdown up to the point of closing. It ends early if the node closes or `undone` aborts. */
 export async function drain(
-  layers: Pick<Layers, Drained | 'scheduler' | 'logger' | 'ports'>,
+  layers: Pick<Layers, Drained | 'scheduler' | 'logger' | 'ports'> & CloseHookLayers,
   node: { readonly config: NodeConfig; readonly closed: Promise<unknown>; isClosing(): boolean },
-  { deadlineMs = 30_000, server, noticeMs }: DrainOptions,
+  { deadlineMs = defaultDeadlineMs, server, noticeMs }: DrainOptions,
   undone: AbortSignal,
 ): Promise<DrainReport> {
   const { membership, messaging, directory, relays, quorum, scheduler, logger } = layers
@@ -52,7 +58,7 @@ export async function drain(
     const serverMs = leftMs() / 2
     const notice = Math.min(noticeMs ?? Math.min(usualMs, noticeMaxMs), serverMs)
     const timeoutMs = serverMs - notice
-    await logFailure(closeServer(server, { noticeMs: notice, timeoutMs, pause }), logger)
+    await logFailure(closeServer(server, { noticeMs: notice, timeoutMs, scheduler, ended }), logger)
   }
   const startsEndMs = scheduler.nowMs() + Math.min(lastStartsMs, deadlineMs / 4)
   while (messaging.hasDueJobs && scheduler.nowMs() < startsEndMs && !isOver())
@@ -90,7 +96,8 @@ export async function drain(
   const isBusy = (): boolean =>
     messaging.busy > 0 || messaging.states.isBusy || quorum?.isBusy === true
   const awaitsPeers = (): boolean =>
-    !undone.aborted && messaging.work.review(quorum?.isBusy === true)
+    !undone.aborted &&
+    messaging.work.review(quorum?.isBusy === true, server !== undefined || signalledNodes.has(node))
   const finishWork = async (spareMs: number): Promise<void> => {
     while ((awaitsPeers() || isBusy()) && leftMs() > spareMs && !isOver()) {
       warnOfLocks()
@@ -99,38 +106,41 @@ export async function drain(
   }
   const backlogMoved = handOff(false)
   await pause(Math.min(node.config.layers.messaging.drainNoticeMs, leftMs()))
-  if (!undone.aborted) messaging.drain()
+  if (!undone.aborted && !node.isClosing()) messaging.drain()
   await backlogMoved
   await finishWork(Math.min(lastHandoffMs, deadlineMs / 4))
   // This moves the jobs that handlers have sent meanwhile, and those that will outlast the deadline.
   if (!undone.aborted) await handOff(true)
   await finishWork(0)
+  const inFlightAtEnd = messaging.busy
+  const hasFinished = !isBusy()
   if (!undone.aborted) messaging.work.finish()
   // Peers get their last replies, and those that are still finishing take over this node's keys.
-  await finishWork(0)
-  const inFlightAtEnd = messaging.busy
+  while ((awaitsPeers() || messaging.states.isBusy) && !isOver())
+    await pause(Math.min(pollIntervalMs, leftMs()))
   const { lost, remaining } = reportHandover()
   const hasDropped = lost > 0 || messaging.work.dropped > droppedAtStart
-  const complete = !isBusy() && !hasDropped && !undone.aborted
+  const complete = hasFinished && !hasDropped && !undone.aborted
   const isRelaying = (): boolean => relays !== null && relays.topology.forwarding > 0
   while (isRelaying() && scheduler.nowMs() < relayDeadlineMs && !isOver()) {
     await pause(pollIntervalMs)
   }
-  if (server !== undefined) await logFailure(runClosingHooks(server, leftMs(), pause), logger)
-  worker?.publish({ state: 'drained' })
-  const stored = messaging.stored?.pending ?? 0
-  if (stored > 0 && !messaging.isStoreShared && !undone.aborted) {
-    const message = `no other node took ${stored} jobs; they wait until a node starts with this data directory`
-    logger.warn({ event: 'message.stranded', count: stored }, message)
-  }
-  return {
+  const report = (): DrainReport => ({
     complete,
     durationMs: scheduler.nowMs() - startedMs,
     inFlightAtStart,
     inFlightAtEnd,
-    stored,
+    stored: messaging.stored?.pending ?? 0,
     stateLost: lost + remaining,
+  })
+  await runCloseHooks(server, layers, { node, leftMs, report })
+  worker?.publish({ state: 'drained' })
+  const { stored } = report()
+  if (stored > 0 && !messaging.isStoreShared && !undone.aborted) {
+    const message = `no other node took ${stored} jobs; they wait until a node starts with this data directory`
+    logger.warn({ event: 'message.stranded', count: stored }, message)
   }
+  return report()
 }
 
 /** Reverses a drain that has ended. */
