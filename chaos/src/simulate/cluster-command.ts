@@ -47,14 +47,29 @@ export async function simulateCluster(command: ClusterCommand, say: Say): Promis
     const runs = seeds.last - seeds.first + 1
     const failedSeeds = failed.map(({ seed }) => seed)
     const summary = { scenario: scenario.name, seeds, runs, failed: failed.length, failedSeeds }
+    const kinds = seedsByInvariant(failed)
     const which = failed.length === 0 ? '' : `: seeds ${failedSeeds.join(', ')}`
     const lines = [
       `${scenario.name}: ${runs} seeds, ${failed.length} failed${which}`,
       ...countsOf(total),
+      ...Object.entries(kinds).map(
+        ([kind, where]) =>
+          `  ${where.length} failed: ${kind} (seeds ${where.slice(0, 8).join(', ')})`,
+      ),
     ]
-    say(json ? JSON.stringify({ ...summary, metrics: total }) : lines.join('\n'))
+    say(json ? JSON.stringify({ ...summary, kinds, metrics: total }) : lines.join('\n'))
   }
   return Math.max(0, ...failed.map(({ outcome }) => exitCodes[outcome]))
+}
+
+/** Groups the failed seeds by what they violated, the most frequent invariant first. */
+function seedsByInvariant(failed: readonly ClusterResult[]): Record<string, number[]> {
+  const seeds = new Map<string, number[]>()
+  for (const { seed, violations } of failed) {
+    for (const invariant of new Set(violations.map((one) => one.invariant)))
+      seeds.set(invariant, [...(seeds.get(invariant) ?? []), seed])
+  }
+  return Object.fromEntries([...seeds].sort(([, a], [, b]) => b.length - a.length))
 }
 
 /** Returns the first result, or a violation if a repetition produced a different trace. */
@@ -86,7 +101,10 @@ function formatResult(result: ClusterResult): string {
     `  ${seconds}, trace ${result.traceHash}`,
     ...countsOf(metrics),
     ...violations
-      .slice(0, 5)
+      .filter(
+        ({ invariant }, at) =>
+          at < 5 || violations.findIndex((one) => one.invariant === invariant) === at,
+      )
       .map(({ atMs, invariant, detail }) => `  at ${atMs} ms: ${invariant}: ${detail}`),
     ...(outcome === 'ok' ? [] : [`  replay: ${replayCommand(result)}`]),
   ].join('\n')

@@ -1,3 +1,4 @@
+import { virtualDays } from '../ordinary-day/virtual-day.ts'
 import { ChurnRounds } from './churn/churn-rounds.ts'
 import { churnScenarios } from './churn/churn-scenarios.ts'
 import type { ClusterScenario, ClusterWorkload } from './cluster/run-cluster.ts'
@@ -12,6 +13,7 @@ export const clusterScenarios: ReadonlyMap<string, ClusterScenario> = new Map([
   ...entriesOf(stackScenarios, StackWorkload),
   ...entriesOf(storedScenarios, StoredWorkload),
   ...entriesOf(churnScenarios, ChurnRounds),
+  ...virtualDays.map((day) => [day.name, day] as const),
 ])
 
 export function scenarioOf(name: string): ClusterScenario {

@@ -65,7 +65,7 @@ export const usage: string = `npm run simulate -- --scenario NAME [--nodes N] [-
   --planted-bugs   inject bugs into the cores and check that each is detected. --brief: use
                    seeds known to detect them
   --scenario NAME  scenario to run; --list shows its default node count.
-                   sessions-* accept only --seed, --seeds and --json. stack-* and stored-* also
+                   sessions-* accept only --seed, --seeds and --json. Those with whole nodes also
                    accept --repeat and --nodes from ${stackNodesMin} to ${stackNodesMax} (default: derived from the seed).
                    routing* accept --nodes up to ${routingNodesMax}
   --nodes N        number of nodes, up to ${nodesMax}

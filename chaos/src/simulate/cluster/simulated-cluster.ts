@@ -6,10 +6,11 @@ import {
   type TestClusterOptions,
   type TestNodeOptions,
 } from 'nodosum/testing'
+import { type AddNode, addNodeKey } from '../../../../packages/nodosum/src/testing/add-node.ts'
 import { RunLog } from './run-log.ts'
 import { type Phase, SimulatedProcess } from './simulated-process.ts'
 
-interface StartOptions extends Pick<TestClusterOptions, 'network' | 'sharedStore'> {
+interface StartOptions extends Pick<TestClusterOptions, 'nodes' | 'network' | 'sharedStore'> {
   /** Called for each new process, before its node exists. */
   options(process: SimulatedProcess): TestNodeOptions
   joined?(process: SimulatedProcess, node: Node): void
@@ -44,8 +45,8 @@ export class SimulatedCluster {
   /** Resolves when all nodes have joined and see each other. */
   async start({ options, joined, nameOf, ...rest }: StartOptions): Promise<void> {
     this.#testCluster = await createTestCluster({
-      ...rest,
       nodes: this.ids,
+      ...rest,
       time: 'virtual',
       seed: this.#seed,
       // Workloads keep their own records instead of the ledger.
@@ -120,6 +121,12 @@ export class SimulatedCluster {
     this.#replaced.add(process)
     await this.testCluster.restart(process.id)
     return this.latest(process.id)
+  }
+
+  /** Starts a member or a client with a new id, while other code advances time. */
+  async add(id: string, options: Parameters<AddNode>[1]): Promise<SimulatedProcess> {
+    await (Reflect.get(this.testCluster, addNodeKey) as AddNode)(id, options)
+    return this.latest(id)
   }
 
   pause(process: SimulatedProcess): void {

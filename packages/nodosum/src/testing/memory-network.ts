@@ -1,5 +1,6 @@
 import { formatHostPort, type HostPort, type Random, type Scheduler } from '@nodosum/kernel'
 import type { PortAnswer } from '@nodosum/membership'
+import { ask } from '@nodosum/streams'
 import {
   type LinkQuality,
   type SimulatedMesh,
@@ -114,7 +115,7 @@ export class MemoryNetwork {
       options: dependencies.config.layers.pool,
     })
     cleanup.add(() => pool.close())
-    await pool.listen(dependencies.accept)
+    if (!dependencies.config.client) await pool.listen(dependencies.accept)
     const own = formatHostPort(listen)
     this.#listening.add(own)
     cleanup.add(async () => void this.#listening.delete(own))
@@ -128,6 +129,13 @@ export class MemoryNetwork {
         const connection = await transport.connect(address, { signal })
         void connection.close({ reason: 'asked who is here' })
         return connection.peer.nodeId
+      },
+      ask: async (address, question, signal) => {
+        const connection = await transport.connect(address, { signal })
+        const timeoutMs = dependencies.config.layers.streams.helloTimeoutMs
+        return await ask(question, { connection, scheduler, timeoutMs }).finally(
+          () => void connection.close({ reason: 'answered' }),
+        )
       },
       overStreams: null,
       expectIdentity: true,

@@ -7,6 +7,7 @@ import { TraceHash } from '@nodosum/testkit'
 import type { Node } from '../api/node.ts'
 import type { NodeOptions } from '../config/node-options.ts'
 import { requireBuiltIns } from '../config/node-version.ts'
+import { type AddNode, addNodeKey } from './add-node.ts'
 import { type ClusterTime, realTime, virtualTime } from './cluster-time.ts'
 import {
   asDelivered,
@@ -72,6 +73,8 @@ export class TestCluster implements AsyncDisposable {
   readonly #network: MemoryNetwork
   readonly #book: DeliveryBook
   readonly #members = new Map<string, TestMember>()
+  /** The members that discovery lists. */
+  readonly #seeds = new Set<TestMember>()
   readonly #trace = new TraceHash()
   readonly #timeoutMs: number
   #groups: readonly (readonly string[])[] = []
@@ -94,10 +97,10 @@ export class TestCluster implements AsyncDisposable {
     const voterEpoch = {}
     const stores = new TestStores(config)
     const locks = new MemoryLocks(scheduler)
-    for (const [index, id] of ids.entries()) {
+    const createMember = (id: string): TestMember => {
       const member = new TestMember({
         id: parseNodeId(id),
-        address: `10.0.0.${index + 1}`,
+        address: `10.0.0.${this.#members.size + 1}`,
         scheduler,
         random: random.stream(`node ${id}`),
         network: this.#network,
@@ -108,7 +111,11 @@ export class TestCluster implements AsyncDisposable {
         stores,
       })
       this.#members.set(id, member)
+      return member
     }
+    for (const id of ids) this.#seeds.add(createMember(id))
+    const addNode: AddNode = (id, { client }) => this.#add(createMember(id), client)
+    Object.defineProperty(this, addNodeKey, { value: addNode })
   }
 
   /** Starts all nodes. `createTestCluster` calls it. */
@@ -349,13 +356,24 @@ export class TestCluster implements AsyncDisposable {
     await this.run(Promise.all(this.nodes.map((node) => node.close()))).catch(() => undefined)
   }
 
-  async #start(member: TestMember, join: NonNullable<NodeOptions['join']>): Promise<Node> {
+  #add(member: TestMember, client: boolean): Promise<Node> {
+    // As with a table of nodes, discovery forgets the replicas that have been replaced.
+    for (const seed of this.#seeds) if (seed.hasExited) this.#seeds.delete(seed)
+    const isFirst = !client && this.#seeds.size === 0
+    if (!client) this.#seeds.add(member)
+    return this.#start(member, isFirst ? { alone: true } : {}, client)
+  }
+
+  async #start(
+    member: TestMember,
+    join: NonNullable<NodeOptions['join']>,
+    client = false,
+  ): Promise<Node> {
     const { options, logger, applications, time } = this.#config
     const { voters, ...given } = options(member.id)
     // Options that are shared with production may name voters that this cluster does not have.
     const areForeign = Array.isArray(voters) && !voters.some((id) => this.#members.has(id))
     const membership = { ...(time === 'real' && quickMembership), ...given.layers?.membership }
-    const seeds = [...this.#members.values()].map(({ address }) => `${address}:${testPort}`)
     const node = await member.start({
       ...given,
       voters: areForeign ? undefined : voters,
@@ -366,7 +384,8 @@ export class TestCluster implements AsyncDisposable {
       cluster: clusterName,
       nodeId: member.id,
       listen: { host: member.address, port: testPort },
-      discovery: () => seeds,
+      ...(client && { client }),
+      discovery: () => [...this.#seeds].map(({ address }) => `${address}:${testPort}`),
       join: { ...join, timeoutMs: this.#timeoutMs },
       layers: { ...given.layers, membership },
       logger: given.logger ?? logger,

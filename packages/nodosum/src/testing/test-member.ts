@@ -52,6 +52,7 @@ export class TestMember {
   readonly id: NodeId
   readonly address: string
   isPaused = false
+  hasExited = false
   readonly #dependencies: TestMemberDependencies
   #running: Running | null = null
   #starts = 0
@@ -71,6 +72,7 @@ export class TestMember {
   async start(options: NodeOptions & { readonly logger: Logger }): Promise<Node> {
     const { network, book, voterEpoch, locks, stores } = this.#dependencies
     const host = this.#newHost()
+    this.hasExited = false
     const process = host.start(() => undefined)
     let isKilled = false
     let silence = (): void => undefined
@@ -109,7 +111,9 @@ export class TestMember {
         book.undelivered({ application, from: this.id, to, messageId }),
       )
       void node.closed.then(() => {
-        if (this.#running === running) this.#running = null
+        if (this.#running !== running) return
+        this.#running = null
+        this.hasExited = true
       })
       return node
     } catch (error) {

@@ -1,0 +1,273 @@
+/** The app of the ordinary day. It uses only the public API, never retries, and expects no error. */
+import { anyNode, type MessageContext, type Node, type NodeOptions, ownerOf } from 'nodosum'
+import { keyedState } from 'nodosum/state'
+import { z } from 'zod'
+import { carts, chat, orders, prices, shipping, type Task } from './contracts.ts'
+import {
+  type CallKind,
+  callKinds,
+  type Fact,
+  missedAfterMs,
+  type Origin,
+  policies,
+  steps,
+  streamItems,
+  tickIntervalsMs,
+} from './records.ts'
+
+/** What differs between a simulated process and a real one. */
+export interface Host {
+  readonly name: string
+  /** The mean time between two calls of the outside traffic to this replica. */
+  readonly callEveryMs: number
+  random(): number
+  sleep(ms: number, signal?: AbortSignal): Promise<void>
+  record(fact: Fact): void
+  /** These two are the app's database. */
+  load(key: string): Promise<number>
+  save(key: string, count: number): Promise<void>
+}
+
+export interface Burst {
+  readonly kind: CallKind
+  readonly count: number
+  readonly workMs: number
+  /** A node id. Default: any node. */
+  readonly to?: string | undefined
+}
+
+interface CallSettings extends Partial<Pick<Burst, 'workMs' | 'to'>> {
+  readonly via?: MessageContext['node']
+}
+
+/** Covers a backlog, a nested call and a pause, and ends before the 30 s of a drain. */
+const timeoutMs = 25_000
+const keys = ['ada', 'bob', 'cy', 'dee', 'eve', 'flo', 'gus', 'hal']
+const nestingKinds: readonly CallKind[] = ['request', 'message', 'confirmed message', 'job']
+/** These run one at a time per key, so long work would be an overload. */
+const serialKinds: readonly CallKind[] = ['keyed request', 'keyed message', 'lock']
+const rememberedMessagesMax = 5_000
+
+export class App {
+  readonly #host: Host
+  readonly #joined = Promise.withResolvers<Node>()
+  readonly #outsideCalls = new Set<Promise<void>>()
+  readonly #idsOfMessages = new Map<string, string>()
+  #calls = 0
+  #hasTraffic = false
+
+  constructor(host: Host) {
+    this.#host = host
+  }
+
+  /** The modules, for `createNode`. Every replica runs all of them. */
+  applications(): NonNullable<NodeOptions['applications']> {
+    const host = this.#host
+    const handle = (task: Task, context: MessageContext) => this.#handle(task, context)
+    const reply = (task: Task, context: MessageContext) => handle(task, context).then(() => task.id)
+    const state = keyedState({ load: (key) => host.load(key), handover: z.number() })
+    const count = (task: Task, context: MessageContext) =>
+      state.use(context, task.key, async (entry) => {
+        const next = entry.value + 1
+        await handle(task, context)
+        await host.save(task.key, next)
+        entry.value = next
+        host.record({ type: 'counted', key: task.key, count: next })
+      })
+    return [
+      orders.implement({
+        place: reply,
+        look: reply,
+        note: handle,
+        async *rows({ id, workMs }, { signal }) {
+          host.record({ type: 'started', id })
+          for (let row = 0; row < streamItems; row += 1) {
+            if (workMs > 0) await host.sleep(workMs / streamItems, signal)
+            yield row
+          }
+          host.record({ type: 'effect', id })
+        },
+      }),
+      prices.implement({ changed: handle }),
+      carts.implement(
+        { add: (task, context) => count(task, context).then(() => task.id), touch: count },
+        { state },
+      ),
+      shipping.implement({
+        mail: handle,
+        fulfil: async (task, context) => {
+          for (const name of steps)
+            await context.step(name, () => this.#handle(task, context, name))
+        },
+      }),
+    ]
+  }
+
+  /** Gives a replica or a script its node. */
+  joined(node: Node): void {
+    this.#joined.resolve(node)
+    node.on('undelivered', ({ messageId, code }) => {
+      const id = this.#idsOfMessages.get(messageId)
+      if (id !== undefined) this.#host.record({ type: 'undelivered', id, code })
+    })
+  }
+
+  /** Finishes the start of a replica, which then gets outside traffic. */
+  async serve(): Promise<void> {
+    const host = this.#host
+    const node = await this.#joined.promise
+    await node.subscribe(chat.said, {}, (task, context) => this.#handle(task, context), {
+      onGap: (gap) => host.record({ type: 'gap', text: JSON.stringify(gap) }),
+    })
+    for (const policy of policies) {
+      const options = { everyMs: tickIntervalsMs[policy], missed: policy, missedAfterMs }
+      node.schedule(policy, options, async ({ plannedAt, signal }) => {
+        await host.sleep(host.random() * 500, signal)
+        host.record({ type: 'tick', policy, plannedMs: plannedAt.getTime() })
+      })
+    }
+    host.record({ type: 'serving' })
+    this.#hasTraffic = true
+    void this.#takeTraffic()
+  }
+
+  /** Ends the outside traffic as a closing HTTP server does: the calls in flight finish. */
+  async endTraffic(): Promise<void> {
+    this.#hasTraffic = false
+    await Promise.all(this.#outsideCalls)
+  }
+
+  /** Resolves when the backlog exists: messages and jobs are accepted, and requests are in flight. */
+  async burst({ kind, count, ...settings }: Burst, origin: Origin = 'backlog'): Promise<void> {
+    for (let made = 0; made < count; made += 1) {
+      const call = this.#call(kind, origin, settings)
+      if (kind === 'request') this.#track(call)
+      else await call
+    }
+  }
+
+  /** The whole work of a script, which closes its node as soon as its last call has resolved. */
+  async runScript(last: Burst): Promise<void> {
+    await Promise.all(callKinds.map((kind) => this.#call(kind, 'script')))
+    await this.burst(last, 'script backlog')
+    await this.endTraffic()
+    await (await this.#joined.promise).close()
+  }
+
+  async #takeTraffic(): Promise<void> {
+    while (this.#hasTraffic) {
+      this.#track(this.#call(this.#pick(callKinds), 'outside'))
+      await this.#host.sleep(2 * this.#host.random() * this.#host.callEveryMs)
+    }
+  }
+
+  #track(call: Promise<void>): void {
+    this.#outsideCalls.add(call)
+    void call.then(() => this.#outsideCalls.delete(call))
+  }
+
+  async #handle(
+    { id, workMs, nested }: Task,
+    { signal, node }: Pick<MessageContext, 'signal' | 'node'>,
+    step?: string,
+  ): Promise<void> {
+    const host = this.#host
+    host.record({ type: 'started', id })
+    try {
+      signal.throwIfAborted()
+      if (workMs > 0) await host.sleep(workMs, signal)
+    } catch (error) {
+      host.record({ type: 'aborted', id, code: codeOf(signal.reason) })
+      throw error
+    }
+    if (nested !== undefined) await this.#call(nested, 'nested', { via: node })
+    host.record({ type: 'effect', id, step })
+  }
+
+  /** Makes one call and records its outcome. It never rejects. */
+  async #call(kind: CallKind, origin: Origin, settings: CallSettings = {}): Promise<void> {
+    const host = this.#host
+    const id = `${host.name}/${++this.#calls}`
+    const mayNest = (origin === 'outside' || origin === 'script') && nestingKinds.includes(kind)
+    const longestMs = this.#pick(serialKinds.includes(kind) ? [0, 20, 300] : [0, 20, 300, 4_000])
+    const task: Task = {
+      id,
+      key: this.#pick(keys),
+      workMs: settings.workMs ?? Math.round(host.random() * longestMs),
+      ...(mayNest && host.random() < 0.5 && { nested: this.#pick(callKinds) }),
+    }
+    const to = serialKinds.includes(kind) ? task.key : (settings.to ?? 'default')
+    host.record({ type: 'call', id, kind, origin, to })
+    try {
+      host.record({ type: 'resolved', id, reply: await this.#perform(kind, task, settings) })
+    } catch (error) {
+      host.record({ type: 'rejected', id, code: codeOf(error), text: String(error) })
+    }
+  }
+
+  async #perform(kind: CallKind, task: Task, { via, to }: CallSettings): Promise<unknown> {
+    const node = via ?? (await this.#joined.promise)
+    const options = { to: to ?? anyNode(), timeoutMs }
+    const keyed = { to: ownerOf(task.key), timeoutMs }
+    switch (kind) {
+      case 'request':
+        return await node.request(orders.place, task, options)
+      case 'idempotent request':
+        return await node.request(orders.look, task, options)
+      case 'keyed request':
+        return await node.request(carts.add, task, keyed)
+      case 'message':
+        return this.#remember(await node.send(orders.note, task, options), task)
+      case 'keyed message':
+        return this.#remember(await node.send(carts.touch, task, keyed), task)
+      case 'confirmed message':
+        return await node.send(orders.note, task, { ...options, confirm: 'handled' })
+      case 'broadcast': {
+        const outcomes = await node.broadcast(prices.changed, task, {
+          includeSelf: true,
+          timeoutMs,
+        })
+        return [...outcomes].map(([id, { status }]) => `${id} ${status}`)
+      }
+      case 'stream':
+        return await Array.fromAsync(node.stream(orders.rows, task, options))
+      case 'publish':
+        return await node.publish(chat.said, { room: task.key }, task)
+      case 'job': {
+        const delay = this.#pick([{}, {}, { delayMs: 5_000 }])
+        return (await node.enqueue(shipping.mail, task, delay)).id
+      }
+      case 'job with steps':
+        return (await node.enqueue(shipping.fulfil, task)).id
+      case 'lock':
+        return await this.#underLock(task)
+    }
+  }
+
+  async #underLock(task: Task): Promise<void> {
+    const node = await this.#joined.promise
+    await using lease = await node.lock(task.key)
+    const { name, token, signal } = lease
+    this.#host.record({ type: 'locked', name, token })
+    try {
+      await this.#handle(task, { signal, node })
+    } finally {
+      this.#host.record({ type: 'unlocked', name, token })
+    }
+  }
+
+  #remember(messageId: string, { id }: Task): string {
+    const ids = this.#idsOfMessages.set(messageId, id)
+    if (ids.size > rememberedMessagesMax) ids.delete(ids.keys().next().value as string)
+    return messageId
+  }
+
+  #pick<Item>(items: readonly Item[]): Item {
+    return items[Math.floor(this.#host.random() * items.length)] as Item
+  }
+}
+
+function codeOf(error: unknown): string {
+  const { code, name } = (error ?? {}) as { code?: unknown; name?: string }
+  return typeof code === 'string' ? code : String(name)
+}

@@ -1,0 +1,78 @@
+/** What each call must have led to. */
+import { isDeepStrictEqual } from 'node:util'
+import { pauseMsMax } from './plan.ts'
+import { type DayRecord, steps, streamItems } from './records.ts'
+
+/** A call, and all later records with its id. */
+export type CallHistory = [Extract<DayRecord, { type: 'call' }>, ...DayRecord[]]
+
+export interface Lifetime {
+  readonly servingMs: number
+  terminatingMs: number
+  hasDrained: boolean
+}
+
+interface CallFault {
+  readonly what: string
+  readonly remark?: string
+}
+
+/** A copy, or the news of a join, may be under way for this long, because either end may be paused. */
+const transitMs = pauseMsMax + 1_000
+const rows = Array.from({ length: streamItems }, (_, row) => row)
+
+/** Returns what is wrong with a call if nothing more happens, or null. */
+export function faultOfCall(
+  history: CallHistory,
+  replicas: ReadonlyMap<string, Lifetime>,
+): CallFault | null {
+  const [{ kind, id }] = history
+  const isForAll = kind === 'broadcast' || kind === 'publish'
+  const effects = history
+    .filter((one) => one.type === 'effect')
+    .map(({ by, step }) => (isForAll ? by : (step ?? id)))
+  if (kind !== 'idempotent request' && new Set(effects).size < effects.length)
+    return { what: 'took effect twice' }
+  const rejected = history.find((one) => one.type === 'rejected')
+  if (rejected !== undefined) return { what: `failed with ${rejected.code}` }
+  const resolved = history.find((one) => one.type === 'resolved')
+  if (resolved === undefined) return { what: 'never ended' }
+  if (
+    kind === 'stream'
+      ? !isDeepStrictEqual(resolved.reply, rows)
+      : kind.endsWith('request') && resolved.reply !== id
+  )
+    return { what: 'got a wrong reply' }
+  const parts = kind === 'job with steps' ? steps : [id]
+  const owed = isForAll ? receiversOf(history, resolved.atMs, replicas) : parts
+  const missing = owed.filter((one) => !effects.includes(one))
+  if (missing.length === 0) return null
+  const clues = isForAll ? history.filter(({ by }) => missing.includes(by)) : history
+  return { what: `was lost, ${causeOf(clues)}`, remark: `no effect for ${missing.join(', ')}` }
+}
+
+/** The replicas that served throughout the call, and those that started its handler while they served. */
+function receiversOf(
+  history: CallHistory,
+  resolvedMs: number,
+  replicas: ReadonlyMap<string, Lifetime>,
+): string[] {
+  const [call] = history
+  // A subscription holds from the moment that it resolves, but a broadcast goes to the members that its sender knows.
+  const fromMs = call.kind === 'publish' ? call.atMs : call.atMs - transitMs
+  return [...replicas]
+    .filter(
+      ([name, { servingMs, terminatingMs }]) =>
+        (servingMs < fromMs && terminatingMs > resolvedMs + transitMs) ||
+        history.some(
+          ({ type, by, atMs }) => type === 'started' && by === name && atMs <= terminatingMs,
+        ),
+    )
+    .map(([name]) => name)
+}
+
+function causeOf(records: readonly DayRecord[]): string {
+  const clue = records.find((one) => 'code' in one)
+  if (clue !== undefined) return `${clue.type} with ${clue.code}`
+  return records.some(({ type }) => type === 'started') ? 'never finished' : 'never started'
+}

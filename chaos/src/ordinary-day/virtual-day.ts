@@ -1,0 +1,152 @@
+/** The ordinary day on virtual time. */
+import { debuglog } from 'node:util'
+import { jsonLogger } from '@nodosum/kernel/node'
+import type { ClusterScenario, ClusterWorkload } from '../simulate/cluster/run-cluster.ts'
+import type { SimulatedCluster } from '../simulate/cluster/simulated-cluster.ts'
+import type { SimulatedProcess } from '../simulate/cluster/simulated-process.ts'
+import { App, type Host } from './app.ts'
+import { Judge } from './judge.ts'
+import { type AppProcess, Operator, type Platform } from './operator.ts'
+import { type DayEvent, eventKinds, planEvents } from './plan.ts'
+import type { Fact } from './records.ts'
+
+export const virtualDays: readonly ClusterScenario[] = [
+  {
+    name: 'ordinary-day',
+    summary:
+      'a whole app through a deploy, scaling, scripts, pauses and a full stop: no error, no loss',
+    workload: (cluster) =>
+      new VirtualDay(
+        cluster,
+        planEvents(cluster.random.stream('plan'), cluster.ids.length).take(eventKinds.length),
+      ),
+  },
+  {
+    name: 'ordinary-day-quiet',
+    summary: 'the same app without any event, as a control',
+    workload: (cluster) => new VirtualDay(cluster, [{ kind: 'nothing', afterMs: 30_000 }]),
+  },
+]
+
+const debug = debuglog('simulate')
+/** A test cluster starts with a node. This one closes at once, so that all replicas start in the same way. */
+const placeholder = 'placeholder'
+const queryMs = 2
+
+class VirtualDay implements ClusterWorkload, Platform {
+  readonly #cluster: SimulatedCluster
+  readonly #events: Iterable<DayEvent>
+  readonly #judge = new Judge()
+  readonly #apps = new Map<SimulatedProcess, App>()
+  readonly #database = new Map<string, number>()
+  #starts = 0
+
+  constructor(cluster: SimulatedCluster, events: Iterable<DayEvent>) {
+    this.#cluster = cluster
+    this.#events = events
+  }
+
+  async run(): Promise<void> {
+    const cluster = this.#cluster
+    await cluster.start({
+      nodes: [placeholder],
+      sharedStore: true,
+      network: { delayMs: 1, jitterMs: cluster.random.stream('network').pick([0, 2, 10]) },
+      options: (process) => {
+        if (process.id === placeholder) return {}
+        const app = new App(this.#hostOf(process))
+        this.#apps.set(process, app)
+        const write = (line: string): void =>
+          debug(`${Math.round(cluster.nowMs())} log: ${process.id} ${line.trim()}`)
+        return {
+          applications: app.applications(),
+          ...(debug.enabled && { logger: jsonLogger({ level: () => 'info', write }) }),
+        }
+      },
+    })
+    this.record('operator', { type: 'event', text: 'the day begins' })
+    await cluster.testCluster.run(cluster.latest(placeholder).node.close())
+    try {
+      await cluster.testCluster.run(
+        new Operator(this).run({ replicas: cluster.ids.length, events: this.#events }),
+      )
+    } finally {
+      for (const { kind, count, atMs, example } of this.#judge.verdict(cluster.wallMs()))
+        cluster.log.violations.push({
+          invariant: kind,
+          atMs,
+          detail: `first of ${count}: ${example}`,
+        })
+    }
+  }
+
+  async start(role: 'replica' | 'script'): Promise<AppProcess> {
+    const cluster = this.#cluster
+    const random = cluster.random.stream(`start ${++this.#starts}`)
+    const name = `${role}-${Buffer.from(random.bytes(3)).toString('hex')}`
+    await this.sleep(random.integer(0, 1_000))
+    const process = await cluster.add(name, { client: role === 'script' })
+    const app = this.#apps.get(process) as App
+    app.joined(process.node)
+    if (role === 'replica') await app.serve()
+    // A paused process acts on a command or a signal only when it runs again.
+    const awake = (): Promise<void> => process.wait(0)
+    return {
+      name,
+      endTraffic: () => app.endTraffic(),
+      burst: (burst) => awake().then(() => app.burst(burst)),
+      runScript: async (last) => {
+        await app.runScript(last)
+        process.phase = 'closed'
+      },
+      terminate: async () => {
+        await awake()
+        await cluster.drain(process, {
+          beforeClose: async ({ complete, ...rest }) =>
+            this.record(name, { type: 'drained', complete, text: JSON.stringify(rest) }),
+        })
+      },
+      pause: () => cluster.pause(process),
+      resume: () => cluster.resume(process),
+    }
+  }
+
+  sleep(ms: number): Promise<void> {
+    return this.#cluster.wait(ms)
+  }
+
+  record(by: string, fact: Fact): void {
+    const kind = fact.type === 'call' ? fact.kind : fact.type
+    this.#cluster.log.record(kind, `${by} ${JSON.stringify(fact)}`)
+    this.#judge.add({ ...fact, by, atMs: this.#cluster.wallMs() })
+  }
+
+  isSettled(): boolean {
+    return this.#judge.isSettled(this.#cluster.wallMs())
+  }
+
+  /** The code of a process that has exited neither wakes up nor records anything. */
+  #hostOf(process: SimulatedProcess): Host {
+    const sleep: Host['sleep'] = (ms, signal) =>
+      new Promise((resolve, reject) => {
+        signal?.throwIfAborted()
+        const abort = (): void => reject(signal?.reason)
+        signal?.addEventListener('abort', abort)
+        process.after(ms, () => {
+          signal?.removeEventListener('abort', abort)
+          if (!process.hasExited) resolve()
+        })
+      })
+    return {
+      name: process.id,
+      callEveryMs: 300,
+      random: () => process.random.float(),
+      sleep,
+      record: (fact) => {
+        if (!process.hasExited) this.record(process.id, fact)
+      },
+      load: (key) => sleep(queryMs).then(() => this.#database.get(key) ?? 0),
+      save: (key, count) => sleep(queryMs).then(() => void this.#database.set(key, count)),
+    }
+  }
+}
