@@ -13,8 +13,8 @@ import { fuzz } from './commands/fuzz.ts'
 import { load } from './commands/load.ts'
 import { lockNames } from './commands/lock-names.ts'
 import { locks } from './commands/locks.ts'
+import { ordinaryDay } from './commands/ordinary-day.ts'
 import { replacements } from './commands/replacements.ts'
-import { rollingRestart } from './commands/rolling-restart.ts'
 import { soak } from './commands/soak.ts'
 import { standstill } from './commands/standstill.ts'
 import { stoppedReader } from './commands/stopped-reader.ts'
@@ -30,7 +30,7 @@ const commands = [
   standstill,
   stoppedReader,
   replacements,
-  rollingRestart,
+  ordinaryDay,
   upgrade,
   exhaustion,
   flood,

@@ -11,6 +11,8 @@ registerHooks({
   resolve: (specifier, context, next) =>
     next(
       specifier,
-      ['nodosum', '@nodosum/store'].includes(specifier) ? { ...context, parentURL } : context,
+      ['nodosum', 'nodosum/state', '@nodosum/store'].includes(specifier)
+        ? { ...context, parentURL }
+        : context,
     ),
 })

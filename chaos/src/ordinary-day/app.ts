@@ -229,8 +229,11 @@ export class App {
         })
         return [...outcomes].map(([id, { status }]) => `${id} ${status}`)
       }
-      case 'stream':
-        return await Array.fromAsync(node.stream(orders.rows, task, options))
+      case 'stream': {
+        const rows: number[] = []
+        for await (const row of node.stream(orders.rows, task, options)) rows.push(row)
+        return rows
+      }
       case 'publish':
         return await node.publish(chat.said, { room: task.key }, task)
       case 'job': {

@@ -49,9 +49,10 @@ export class Judge {
   /** Whether nothing is outstanding that more time could bring. */
   isSettled(nowMs: number): boolean {
     const isOver = (history: CallHistory): boolean =>
-      history.some(({ type }) => type === 'rejected') ||
-      faultOfCall(history, this.#replicas) === null
-    return this.#ticks.overdue(nowMs).length === 0 && this.#calls.values().every(isOver)
+      history.some(
+        ({ type }) => type === 'rejected' || (type === 'aborted' && history[0].kind === 'message'),
+      ) || faultOfCall(history, this.#replicas) === null
+    return this.#ticks.overdue(nowMs).length === 0 && [...this.#calls.values()].every(isOver)
   }
 
   /** Ends the day. */
@@ -141,4 +142,8 @@ function formatRecord({ atMs, by, type, ...fields }: DayRecord, startMs: number)
       name === 'text' ? value : `${name}=${name === 'plannedMs' ? Number(value) - startMs : value}`,
     )
   return [String(Math.round(atMs - startMs)).padStart(7), by, type, ...words].join(' ')
+}
+
+export function formatFinding({ kind, count, example }: Finding): string {
+  return `${kind}: first of ${count}: ${example}`
 }

@@ -39,11 +39,11 @@ export type DayEvent = MainEvent & {
   readonly meanwhile?: readonly (SideEvent & { readonly afterMs: number })[]
 }
 
-export const eventKinds = ['deploy', 'scale', 'script', 'pause', 'full stop'] as const
+const eventKinds = ['deploy', 'scale', 'script', 'pause', 'full stop'] as const
 export const pauseMsMax = 3_000
 
 /** Yields events without end, in rounds that have each kind once. */
-export function* planEvents(random: Random, replicas: number): Generator<DayEvent, never> {
+export function* planRounds(random: Random, replicas: number): Generator<DayEvent[], never> {
   const pick = <const Item>(items: readonly Item[]): Item => random.pick(items) as Item
   const toss = (): boolean => random.float() < 0.5
   const backlog = (): Backlog | null => {
@@ -93,7 +93,23 @@ export function* planEvents(random: Random, replicas: number): Generator<DayEven
     }),
   }
   for (;;) {
-    for (const kind of random.shuffle([...eventKinds]))
-      yield { ...draw[kind](), afterMs: random.integer(1_000, 4_000) }
+    yield random
+      .shuffle([...eventKinds])
+      .map((kind) => ({ ...draw[kind](), afterMs: random.integer(1_000, 4_000) }))
+  }
+}
+
+/** Yields the planned events until the real time is up. */
+export function* planEventsFor(
+  seconds: number,
+  random: Random,
+  replicas: number,
+): Generator<DayEvent> {
+  const endMs = performance.now() + seconds * 1_000
+  for (const round of planRounds(random, replicas)) {
+    for (const event of round) {
+      if (performance.now() >= endMs) return
+      yield event
+    }
   }
 }

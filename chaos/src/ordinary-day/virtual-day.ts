@@ -7,7 +7,7 @@ import type { SimulatedProcess } from '../simulate/cluster/simulated-process.ts'
 import { App, type Host } from './app.ts'
 import { Judge } from './judge.ts'
 import { type AppProcess, Operator, type Platform } from './operator.ts'
-import { type DayEvent, eventKinds, planEvents } from './plan.ts'
+import { type DayEvent, planRounds } from './plan.ts'
 import type { Fact } from './records.ts'
 
 export const virtualDays: readonly ClusterScenario[] = [
@@ -18,7 +18,7 @@ export const virtualDays: readonly ClusterScenario[] = [
     workload: (cluster) =>
       new VirtualDay(
         cluster,
-        planEvents(cluster.random.stream('plan'), cluster.ids.length).take(eventKinds.length),
+        planRounds(cluster.random.stream('plan'), cluster.ids.length).next().value,
       ),
   },
   {
@@ -130,7 +130,7 @@ class VirtualDay implements ClusterWorkload, Platform {
     const sleep: Host['sleep'] = (ms, signal) =>
       new Promise((resolve, reject) => {
         signal?.throwIfAborted()
-        const abort = (): void => reject(signal?.reason)
+        const abort = (): void => reject(signal?.reason as Error)
         signal?.addEventListener('abort', abort)
         process.after(ms, () => {
           signal?.removeEventListener('abort', abort)

@@ -1,0 +1,36 @@
+import { seededRandom } from '@nodosum/kernel'
+import { Command } from 'commander'
+import { formatFinding } from '../ordinary-day/judge.ts'
+import { planEventsFor } from '../ordinary-day/plan.ts'
+import { runRealDay } from '../ordinary-day/real-day.ts'
+import { buildRelease } from '../releases.ts'
+import { positive } from './options.ts'
+import { printProblems } from './print-results.ts'
+
+interface Flags {
+  readonly seconds: number
+  readonly seed: number
+  readonly release?: string
+  readonly control?: boolean
+}
+
+const replicas = 3
+
+export const ordinaryDay: Command = new Command('ordinary-day')
+  .description('Deploy, scale, pause and stop a whole app on PostgreSQL. No call may fail.')
+  .option('--seconds <number>', 'time after which no further event starts', positive, 1_800)
+  .option('--seed <number>', 'selects the events', positive, 1)
+  .option('--release <commit>', 'run this release instead of the workspace')
+  .option('--control', 'run without events')
+  .action(async ({ seconds, seed, release, control }: Flags) => {
+    const { counts, findings, directory } = await runRealDay({
+      replicas,
+      release: release === undefined ? null : buildRelease(release),
+      events: control
+        ? [{ kind: 'nothing', afterMs: seconds * 1_000 }]
+        : planEventsFor(seconds, seededRandom(seed), replicas),
+    })
+    console.log(JSON.stringify(counts))
+    printProblems(findings.map(formatFinding))
+    if (findings.length > 0) console.log(`The journal is in ${directory}`)
+  })

@@ -1,0 +1,36 @@
+import { closeSync, openSync, readSync, writeSync } from 'node:fs'
+import type { DayRecord, Fact } from './records.ts'
+
+const chunkBytes = 262_144
+
+/** One file to which all processes append their records, so that a cause always precedes its effect. */
+export class SharedJournal {
+  readonly #descriptor: number
+  #position = 0
+
+  constructor(file: string) {
+    this.#descriptor = openSync(file, 'a+')
+  }
+
+  /** It is synchronous, so that the record survives the end of the process. */
+  append(by: string, fact: Fact): void {
+    writeSync(this.#descriptor, `${JSON.stringify({ atMs: Date.now(), by, ...fact })}\n`)
+  }
+
+  /** Yields the records that were completed since the last call. */
+  *readNew(): Generator<DayRecord> {
+    const buffer = Buffer.allocUnsafe(chunkBytes)
+    for (;;) {
+      const length = readSync(this.#descriptor, buffer, 0, chunkBytes, this.#position)
+      const end = buffer.subarray(0, length).lastIndexOf('\n')
+      if (end === -1) return
+      this.#position += end + 1
+      for (const line of buffer.toString('utf8', 0, end).split('\n'))
+        yield JSON.parse(line) as DayRecord
+    }
+  }
+
+  [Symbol.dispose](): void {
+    closeSync(this.#descriptor)
+  }
+}

@@ -1,0 +1,60 @@
+// @module-tag ci
+import { seededRandom } from '@nodosum/kernel'
+import { expect, it } from 'vitest'
+import {
+  requireAbilities,
+  requirePrograms,
+} from '../../../tools/test-support/src/system-programs.ts'
+import { sized } from '../../../tools/test-support/src/test-mode.ts'
+import { formatFinding } from '../../src/ordinary-day/judge.ts'
+import type { Day } from '../../src/ordinary-day/operator.ts'
+import { type Backlog, planEventsFor } from '../../src/ordinary-day/plan.ts'
+import { runRealDay } from '../../src/ordinary-day/real-day.ts'
+import { callKinds } from '../../src/ordinary-day/records.ts'
+
+async function expectNoLoss(day: Day): Promise<void> {
+  requirePrograms('pg_ctlcluster')
+  requireAbilities('signals')
+  const { findings, counts, directory } = await runRealDay(day)
+  expect(findings.map(formatFinding), `the journal is in ${directory}`).toEqual([])
+  for (const kind of [...callKinds, 'tick', 'drained', 'restarted'])
+    expect(counts[kind], kind).toBeGreaterThan(0)
+}
+
+it('real processes lose nothing in a deploy with backlogs, a pause, a script and a full stop', {
+  timeout: 300_000,
+}, async () => {
+  const backlog: Backlog = { kind: 'message', isNamed: true, isOutgoing: false, workMs: 2_500 }
+  await expectNoLoss({
+    replicas: 2,
+    events: [
+      {
+        kind: 'deploy',
+        afterMs: 1_000,
+        starts: 'before',
+        backlogs: [backlog, { ...backlog, isOutgoing: true }],
+      },
+      {
+        kind: 'script',
+        afterMs: 0,
+        stallMs: 1_000,
+        backlog,
+        meanwhile: [{ kind: 'pause', afterMs: 0, which: 0, ms: 3_000 }],
+      },
+      {
+        kind: 'full stop',
+        afterMs: 1_000,
+        downMs: 2_000,
+        backlog: { ...backlog, kind: 'job with steps', workMs: 1_000 },
+      },
+    ],
+  })
+})
+
+it('real processes lose nothing in a long day', {
+  tags: ['release'],
+  timeout: 2_400_000,
+}, async () => {
+  const seconds = sized({ short: 300, long: 1_800 })
+  await expectNoLoss({ replicas: 3, events: planEventsFor(seconds, seededRandom(1), 3) })
+})

@@ -1,0 +1,35 @@
+// @module-tag ci
+import { expect, it } from 'vitest'
+import { sized } from '../../../tools/test-support/src/test-mode.ts'
+import { callKinds } from '../../src/ordinary-day/records.ts'
+import { runCluster } from '../../src/simulate/cluster/run-cluster.ts'
+import { simulateCluster } from '../../src/simulate/cluster-command.ts'
+import { scenarioOf } from '../../src/simulate/cluster-scenarios.ts'
+
+const scenario = scenarioOf('ordinary-day')
+
+async function expectSeedsPass(first: number, last: number): Promise<void> {
+  const output: string[] = []
+  const command = { scenario, nodes: null, seeds: { first, last }, repeat: 1, json: false }
+  const exitCode = await simulateCluster(command, (text) => output.push(text))
+  expect(exitCode, output.join('\n')).toBe(0)
+}
+
+it('without events, the app makes every kind of call and loses nothing', async () => {
+  const { violations, metrics } = await runCluster(scenarioOf('ordinary-day-quiet'), 1, {
+    nodes: 3,
+  })
+  expect(violations).toEqual([])
+  for (const kind of [...callKinds, 'tick']) expect(metrics[kind], kind).toBeGreaterThan(10)
+})
+
+it('an ordinary day loses nothing', () => expectSeedsPass(1, 8))
+
+it('the same seed gives the same day', { tags: ['release'] }, async () => {
+  const { traceHash } = await runCluster(scenario, 1)
+  expect(await runCluster(scenario, 1)).toMatchObject({ traceHash })
+})
+
+it('many ordinary days lose nothing', { tags: ['release'], timeout: 3_600_000 }, () =>
+  expectSeedsPass(9, sized({ short: 100, long: 500 })),
+)
