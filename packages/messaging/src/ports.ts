@@ -58,6 +58,8 @@ export interface IncomingLane {
   readonly sequence?: number
   /** Bytes that have arrived but are not delivered yet. */
   readonly heldBytes?: number
+  /** How many bytes the sender may send beyond the delivered ones. */
+  readonly creditBytes?: number
   receiver: {
     /** If true, a paused lane delivers its frames even after the session has ended, and calls `closed` afterwards. */
     readonly keepsBacklog?: boolean | undefined

@@ -84,6 +84,9 @@ export class InboundMessages {
   #startedSequence = 0
   #confirmedSequence = 0
   #undecodable = 0
+  #hasBroadcasts = false
+  /** Whether messages were lost when the session ended. */
+  #isCutShort = false
   /** Set by `abort`: why the messages that are still waiting will not be handled. */
   #aborted: Failure | null = null
 
@@ -137,6 +140,7 @@ export class InboundMessages {
     }
     if (isNotice) return this.#gapNotice(bytes.subarray(at, end))
     const isBroadcast = (bits & envelopeBit.broadcast) !== 0 && envelope.storedId === null
+    if (isBroadcast) this.#hasBroadcasts = true
     // The store of a job delivers it again when the session ends.
     if (envelope.storedId !== null && this.#channel.session.closed) return
     if (this.#aborted !== null) return this.#discard(bits, envelope, this.#aborted)
@@ -233,6 +237,10 @@ export class InboundMessages {
   /** Received messages outlive the session, until `abort`. Jobs that will be delivered again do not. */
   closed(): void {
     if (!this.keepsBacklog) return this.abort('ERR_NODOSUM_CONNECTION_LOST')
+    const { heldBytes = 0, creditBytes = 0 } = this.#lane
+    // A sender that had used up its credit may have had more to send.
+    if (this.#pauses.isPaused) this.#isCutShort ||= heldBytes >= creditBytes
+    else this.#reportCut()
     for (const { context } of this.#running.all())
       if (context.isDurable) this.#abortHandler(context)
   }
@@ -240,8 +248,16 @@ export class InboundMessages {
   /** Aborts the handlers and drops the backlog. Call it only after the session has ended. */
   abort(code: ErrorCode): void {
     this.#aborted = refusal(code, 'the session has ended')
+    this.#isCutShort ||= this.#pauses.isPaused
     this.#pauses.close()
+    this.#reportCut()
     for (const { context } of this.#running.all()) this.#abortHandler(context)
+  }
+
+  /** The sender may never reconnect, so this node reports the gap itself. */
+  #reportCut(): void {
+    if (this.#isCutShort && this.#hasBroadcasts) this.#missedBroadcasts(0)
+    this.#isCutShort = false
   }
 
   #abortHandler(context: HandlerContext): void {
@@ -369,8 +385,6 @@ export class InboundMessages {
   }
 
   #discard(bits: number, { method }: Envelope, failure: Failure): void {
-    // The sender may never reconnect, so this node reports the gap itself.
-    if ((bits & envelopeBit.broadcast) !== 0) this.#missedBroadcasts(0)
     const isReturned =
       failure.code === 'ERR_NODOSUM_PEER_DRAINING' && (bits & notLostIfRefused) !== 0
     if (!isReturned) this.#dropped(method, failure)

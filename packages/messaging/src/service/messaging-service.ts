@@ -559,7 +559,7 @@ export class MessagingService {
   /** Closes the store. Call this after `close`, once the sessions have ended. */
   closeStore(): Promise<void> {
     this.#jobs.running.close()
-    this.#environment.drops.flush()
+    this.#environment.drops.close()
     return this.#durable.closeStore()
   }
 

@@ -40,6 +40,7 @@ interface DropKind {
   readonly firstMs: number
   /** The start of the latest second with a drop. */
   lastMs: number
+  loggedMs: number
   timer: TimerHandle | null
 }
 
@@ -48,6 +49,7 @@ export class DropLog {
   /** The number of drops since this node started. */
   total = 0
   readonly #kinds = new BoundedMap<string, DropKind>(kindsMax)
+  #isClosed = false
   readonly #logger: Logger
   readonly #scheduler: Scheduler
 
@@ -68,8 +70,11 @@ export class DropLog {
       kind.seconds += 1
       kind.lastMs = nowMs
     }
-    // The first warning waits for the rest of its burst.
-    if (kind.timer === null) this.#logAfter(kind, 0)
+    if (kind.unlogged > count) return
+    const waitMs = this.#isClosed ? 0 : kind.loggedMs + logIntervalMs - nowMs
+    // Even the first warning waits for the rest of its burst.
+    if (waitMs <= 0) inRootContext(queueMicrotask, () => this.#log(kind))
+    else kind.timer = this.#scheduler.after(waitMs, () => this.#log(kind))
   }
 
   problems(): HealthProblem[] {
@@ -86,8 +91,9 @@ export class DropLog {
       }))
   }
 
-  /** Writes the warnings that are still due. Call this last when the node closes. */
-  flush(): void {
+  /** Writes the warnings that are still due. Later ones are not delayed. */
+  close(): void {
+    this.#isClosed = true
     for (const kind of this.#kinds.values()) this.#log(kind)
   }
 
@@ -97,33 +103,24 @@ export class DropLog {
     if (known !== undefined && nowMs - known.lastMs < recoveryMs) return known
     const [oldest] = this.#kinds.values()
     if (oldest !== undefined && this.#kinds.isFull) this.#log(oldest)
-    const times = { seconds: 1, firstMs: nowMs, lastMs: nowMs, timer: null }
+    const times = { seconds: 1, firstMs: nowMs, lastMs: nowMs, loggedMs: -Infinity, timer: null }
     const kind = { latest: drop, unlogged: 0, total: 0, ...times }
     this.#kinds.setNewest(key, kind)
     return kind
   }
 
-  #logAfter(kind: DropKind, delayMs: number): void {
-    kind.timer = inRootContext(() =>
-      this.#scheduler.after(delayMs, () => {
-        if (this.#log(kind)) this.#logAfter(kind, logIntervalMs)
-      }),
-    )
-  }
-
-  /** Returns false if there was nothing to log. */
-  #log(kind: DropKind): boolean {
+  #log(kind: DropKind): void {
     const { latest, unlogged: count } = kind
     kind.timer?.cancel()
     kind.timer = null
     kind.unlogged = 0
-    if (count === 0) return false
+    if (count === 0) return
+    kind.loggedMs = this.#scheduler.nowMs()
     const { application, method, code, peer } = latest
     this.#logger.warn(
       { event: 'message.dropped', application, method, code, count, peer_id: peer },
       describe(latest, count),
     )
-    return true
   }
 }
 

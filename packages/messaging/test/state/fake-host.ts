@@ -67,6 +67,7 @@ export class FakeHost {
         self: 'b',
         bootId: 'b1',
         directory,
+        drain: { owners: directory.candidates },
         access: null,
         messageBytesMax: 100,
         scheduler: {
