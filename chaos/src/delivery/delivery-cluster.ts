@@ -150,7 +150,7 @@ export class DeliveryCluster {
 
   /**
    * Waits until calls flow from every node. On a busy machine, the first messages of a process can take longer
-   * than the notice of a drain, and the draining node then rightly rejects them.
+   * than the notice of a drain, and a node of an earlier release then rejects them.
    */
   async warmUp(): Promise<void> {
     await this.#harness.askAll({ order: 'warm-up' })

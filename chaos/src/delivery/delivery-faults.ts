@@ -44,7 +44,6 @@ export const deliveryFaults: Readonly<Record<DeliveryFaultName, DeliveryFault>> 
     everyone: { handlerFault: 'works' },
     strike: async (cluster) => {
       for (const nodeId of cluster.ids) {
-        await cluster.warmUp()
         await cluster.leave(nodeId)
         await cluster.start(nodeId)
         await cluster.pass(500)

@@ -16,7 +16,7 @@ import { countersOf, RecordedCalls, untilDelivered } from './recorded-calls.ts'
 export type DeliveryOrder = OrderOf<typeof commands>
 
 const settings = JSON.parse(process.argv[2] ?? '{}') as DeliverySettings
-const { nodeId, directory, burst, firesMax, drainNoticeMs } = settings
+const { nodeId, directory, burst, firesMax } = settings
 const application = 'trade'
 /** Calls in flight to each peer. */
 const confirmsMax = 2
@@ -36,7 +36,6 @@ const node = await createNode({
   dataDirectory: join(directory, 'data', nodeId),
   join: { expect: settings.expect, timeoutMs: 60_000 },
   applications: [countingApplication],
-  ...(drainNoticeMs !== undefined && { layers: { messaging: { drainNoticeMs } } }),
 })
 const trade = node.application(application)
 const calls = new RecordedCalls({ application: trade, nodeId, journalOf: () => journal })

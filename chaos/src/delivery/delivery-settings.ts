@@ -19,8 +19,6 @@ export interface DeliverySettings extends NodeEndpoint {
   readonly reloadEveryMs: number
   /** Interval between sends, in milliseconds. */
   readonly turnMs: number
-  /** Default: that of the release. */
-  readonly drainNoticeMs?: number | undefined
   /** Unconfirmed messages per peer and interval. */
   readonly burst: number
   /** Maximum unconfirmed messages over the life of the process. */

@@ -1,7 +1,5 @@
-import { releasedCommits } from '../releases.ts'
 import type { DeliveryCluster } from './delivery-cluster.ts'
 import type { DeliveryFault } from './delivery-faults.ts'
-import type { DeliverySettings } from './delivery-settings.ts'
 import { type DeliveryResult, runDelivery } from './run-delivery.ts'
 
 /** An upgrade from one release to another. */
@@ -27,40 +25,32 @@ export function runUpgrade(upgrade: Upgrade): Promise<DeliveryResult> {
     isOrderly: true,
     // Handlers take time, so that draining has something to wait for. Fewer sends leave cores for
     // the restarts.
-    everyone: { handlerFault: 'works', ...settingsOf(from), transport, turnMs: 10 },
+    everyone: { handlerFault: 'works', release: from, transport, turnMs: 10 },
     strike: async (cluster) => {
       await cluster.pass(sideBySideMs)
       await cluster.replaceGossipKey()
       const half = cluster.ids.slice(0, Math.floor(nodes / 2))
-      await replace(cluster, cluster.ids, to)
+      await replace(cluster, cluster.ids, from, to)
       await cluster.replaceGossipKey()
-      await replace(cluster, half, from)
-      await replace(cluster, half, to)
+      await replace(cluster, half, to, from)
+      await replace(cluster, half, from, to)
     },
   }
   const messages = nodes * 1_000
   return runDelivery({ fault, nodes, messages, strikes: 1, secondsMax: 300, keep: false })
 }
 
-/**
- * A sender that stalls for longer than the drain notice gets `undelivered`, as documented. All nodes share one
- * busy machine here, so they get a longer notice. The first two releases keep their default.
- */
-function settingsOf(release: string | null): Pick<DeliverySettings, 'release' | 'drainNoticeMs'> {
-  const isRecent =
-    release === null || releasedCommits.slice(2).some((commit) => release.includes(commit))
-  return { release, drainNoticeMs: isRecent ? 2_000 : undefined }
-}
-
 async function replace(
   cluster: DeliveryCluster,
   ids: readonly string[],
+  running: string | null,
   release: string | null,
 ): Promise<void> {
   for (const nodeId of ids) {
-    await cluster.warmUp()
+    // The drain of an earlier release does not wait for a slow sender.
+    if (running !== null) await cluster.warmUp()
     await cluster.leave(nodeId)
-    await cluster.start(nodeId, settingsOf(release))
+    await cluster.start(nodeId, { release })
     await cluster.pass(sideBySideMs)
   }
 }

@@ -3,8 +3,9 @@ import { describe, expect, it } from 'vitest'
 import { type DeliveryFaultName, deliveryFaults } from '../../src/delivery/delivery-faults.ts'
 import { runDelivery } from '../../src/delivery/run-delivery.ts'
 
-/** Drains have a file of their own. The other faults are inherently slow; `npm run chaos -- delivery` runs them all. */
+/** The other faults are inherently slow; `npm run chaos -- delivery` runs them all. */
 const brief = [
+  'drain',
   'kill',
   'partition',
   'reload',

@@ -26,7 +26,10 @@ export const jobGuarantees = [
       const { node, cluster } = scene
       const dueMs = Date.now() + 100
       const payload = cluster.tasks.payloadFor(({ jobId }) => [jobId, Date.now() >= dueMs])
-      const job = await scene.attempt(node.enqueue(tasks.run, payload, { delayMs: 100 }))
+      const job = await scene.attemptFrom(
+        scene.sender,
+        node.enqueue(tasks.run, payload, { delayMs: 100 }),
+      )
       if (job === undefined) return
       let result: unknown
       await until('the result has arrived', async () => {
@@ -141,7 +144,7 @@ export const jobGuarantees = [
           transaction.release()
         }
       })
-      if (!(await scene.attempt(node.enqueue(tasks.run, payload)))) return
+      if (!(await scene.attemptFrom(scene.sender, node.enqueue(tasks.run, payload)))) return
       await until('the job has finished', () => results !== undefined)
       expect(results).toEqual([1, 3])
       scene.audit(() => expect(ran).toEqual(['plain', 'write', 'write']))

@@ -12,8 +12,8 @@ export const lockGuarantees = [
     async check(scene) {
       const name = scene.newId()
       const leases: Lease[] = []
-      await each([...scene.processes, ...scene.processes], async ({ node }) => {
-        await using lease = await scene.attempt(node.lock(name))
+      await each([...scene.processes, ...scene.processes], async (caller) => {
+        await using lease = await scene.attemptFrom(caller, caller.node.lock(name))
         if (lease === undefined) return
         expectSuccessor(leases, lease)
         leases.push(lease)

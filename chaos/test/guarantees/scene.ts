@@ -3,7 +3,7 @@ import type { Node } from 'nodosum'
 import type { Journal } from './application.ts'
 import type { Cluster, Process } from './cluster.ts'
 
-/** The errors that a call may end with while nodes restart. At any other time, none is allowed. */
+/** The errors of a call that needs a node which is restarting. At any other time, none is allowed. */
 const restartCodes: readonly string[] = [
   'ERR_NODOSUM_DELIVERY_UNKNOWN',
   'ERR_NODOSUM_NO_QUORUM',
@@ -57,7 +57,18 @@ export class Scene {
     return Array.from({ length: count }, () => this.newId())
   }
 
-  /** Resolves with undefined if the call fails because of a restart. Any other error fails the check. */
+  /** For a call that any node can serve. It may fail, and resolve with undefined, only if its own node is stopping. */
+  async attemptFrom<Value>(caller: Process, call: Promise<Value>): Promise<Value | undefined> {
+    try {
+      return await call
+    } catch (error) {
+      if (caller.isUp) throw error
+      this.excuse(error)
+      return undefined
+    }
+  }
+
+  /** For a call that needs particular nodes. Resolves with undefined if it fails because of a restart. */
   async attempt<Value>(call: Promise<Value>): Promise<Value | undefined> {
     try {
       return await call

@@ -30,9 +30,10 @@ async function sendToOwners(scene: Scene): Promise<void> {
   const { notes } = scene.cluster.lists
   await each(scene.newIds(4), async (id) => {
     const key = `note ${id[0]}`
-    // The sender restarts too, and only a confirmation tells what became of its last messages.
-    const confirm = scene.isRestarting ? 'received' : 'accepted'
-    const sent = await scene.attempt(
+    // A stopping node may close before the message has left it, which only a confirmation shows.
+    const confirm = scene.sender.isUp ? 'accepted' : 'received'
+    const sent = await scene.attemptFrom(
+      scene.sender,
       scene.node.send(memoryLists.note, { key, id }, { to: ownerOf(key), confirm }),
     )
     if (sent !== undefined) await until('the message has used its key', () => notes.includes(id))
@@ -48,15 +49,13 @@ async function appendConcurrently(
 ): Promise<void> {
   const { confirmed, overlaps } = scene.cluster.lists
   const keys = Array.from({ length: 3 }, (_, index) => `${prefix} ${index}`)
-  // A node that misses the gossip about a restart catches up with a probe, and these clusters probe ten times
-  // less often than the default. The call must still succeed within its timeout.
-  const retries = scene.isRestarting ? { attemptsMax: 100 } : {}
   await each(keys, async (key) => {
-    const append = async ({ node }: Scene['sender']): Promise<void> => {
+    const append = async (caller: Scene['sender']): Promise<void> => {
       const id = scene.newId().slice(0, 8)
       const before = confirmed.get(key) ?? []
-      const list = await scene.attempt(
-        node.request(lists.append, { key, id }, { to: ownerOf(key), ...retries }),
+      const list = await scene.attemptFrom(
+        caller,
+        caller.node.request(lists.append, { key, id }, { to: ownerOf(key) }),
       )
       if (list === undefined) return
       confirmed.set(key, [...(confirmed.get(key) ?? []), id])

@@ -36,7 +36,7 @@ export const topicGuarantees = [
       const inboxes = await each(nodesWithTopics(scene), (one) =>
         subscribe(scene, one, alerts, { room }),
       )
-      await scene.attempt(scene.node.publish(alerts.posted, { room: 'other' }, 0))
+      await scene.attemptFrom(scene.sender, scene.node.publish(alerts.posted, { room: 'other' }, 0))
       await expectDelivery(scene, alerts, room, inboxes)
       for (const inbox of inboxes) {
         expect(inbox?.received.get(`other ${scene.node.id}`)).toBeUndefined()
