@@ -18,7 +18,7 @@ export const virtualDays: readonly ClusterScenario[] = [
     workload: (cluster) =>
       new VirtualDay(
         cluster,
-        planRounds(cluster.random.stream('plan'), cluster.ids.length).next().value,
+        planRounds(cluster.random.stream('plan'), replicasOf(cluster)).next().value,
       ),
   },
   {
@@ -32,6 +32,11 @@ const debug = debuglog('simulate')
 /** A test cluster starts with a node. This one closes at once, so that all replicas start in the same way. */
 const placeholder = 'placeholder'
 const queryMs = 2
+
+/** One of the run's nodes is the additional replica of a deploy. */
+function replicasOf({ ids }: SimulatedCluster): number {
+  return ids.length - 1
+}
 
 class VirtualDay implements ClusterWorkload, Platform {
   readonly #cluster: SimulatedCluster
@@ -68,7 +73,7 @@ class VirtualDay implements ClusterWorkload, Platform {
     await cluster.testCluster.run(cluster.latest(placeholder).node.close())
     try {
       await cluster.testCluster.run(
-        new Operator(this).run({ replicas: cluster.ids.length, events: this.#events }),
+        new Operator(this).run({ replicas: replicasOf(cluster), events: this.#events }),
       )
     } finally {
       for (const { kind, count, atMs, example } of this.#judge.verdict(cluster.wallMs()))
