@@ -1,4 +1,3 @@
-import { virtualDays } from '../ordinary-day/virtual-day.ts'
 import { ChurnRounds } from './churn/churn-rounds.ts'
 import { churnScenarios } from './churn/churn-scenarios.ts'
 import type { ClusterScenario, ClusterWorkload } from './cluster/run-cluster.ts'
@@ -7,6 +6,7 @@ import { stackScenarios } from './stack/stack-scenarios.ts'
 import { StackWorkload } from './stack/stack-workload.ts'
 import { storedScenarios } from './stored/stored-scenarios.ts'
 import { StoredWorkload } from './stored/stored-workload.ts'
+import { virtualDays } from './virtual-day.ts'
 
 /** All scenarios with complete nodes, by name. */
 export const clusterScenarios: ReadonlyMap<string, ClusterScenario> = new Map([

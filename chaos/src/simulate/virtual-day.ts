@@ -1,14 +1,14 @@
 /** The ordinary day on virtual time. */
 import { debuglog } from 'node:util'
 import { jsonLogger } from '@nodosum/kernel/node'
-import type { ClusterScenario, ClusterWorkload } from '../simulate/cluster/run-cluster.ts'
-import type { SimulatedCluster } from '../simulate/cluster/simulated-cluster.ts'
-import type { SimulatedProcess } from '../simulate/cluster/simulated-process.ts'
-import { App, type Host } from './app.ts'
-import { Judge } from './judge.ts'
-import { type AppProcess, Operator, type Platform } from './operator.ts'
-import { type DayEvent, planRounds } from './plan.ts'
-import type { Fact } from './records.ts'
+import { App, type Host } from '../ordinary-day/app.ts'
+import { Judge } from '../ordinary-day/judge.ts'
+import { type AppProcess, Operator, type Platform } from '../ordinary-day/operator.ts'
+import { type DayEvent, planRounds } from '../ordinary-day/plan.ts'
+import type { Fact } from '../ordinary-day/records.ts'
+import type { ClusterScenario, ClusterWorkload } from './cluster/run-cluster.ts'
+import type { SimulatedCluster } from './cluster/simulated-cluster.ts'
+import type { SimulatedProcess } from './cluster/simulated-process.ts'
 
 export const virtualDays: readonly ClusterScenario[] = [
   {
