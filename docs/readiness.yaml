@@ -845,8 +845,8 @@
   status: done
   where: packages/nodosum/src/api/running-node.ts
   tests:
-    - chaos/test/delivery/real-drain.test.ts
-    - chaos/test/rolling-restart.test.ts
+    - chaos/test/ordinary-day/virtual-day.test.ts
+    - chaos/test/ordinary-day/real-day.test.ts
     - packages/nodosum/test/testing/test-cluster.test.ts
     - apps/storefront/test/production.test.ts
 - id: 6.2.1
@@ -1078,7 +1078,7 @@
     - chaos/test/simulate/run-scenario.test.ts
     - chaos/test/cluster/real-clusters.test.ts
     - chaos/test/simulate/stack.test.ts
-    - chaos/test/rolling-restart.test.ts
+    - chaos/test/ordinary-day/real-day.test.ts
     - chaos/test/simulate/churn.test.ts
 - id: 7.3.7
   requirement: "chaos: resource exhaustion"

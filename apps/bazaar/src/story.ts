@@ -92,21 +92,6 @@ export class Story {
     this.#report(`${victim} rejoined ${since(killedMs)} after it was killed`)
   }
 
-  /** Performs a rolling restart of all processes. */
-  async restartAll(): Promise<void> {
-    for (const name of this.names) {
-      const startedMs = performance.now()
-      for (const killed of await this.#processes.stop([name])) {
-        this.#problem(`${killed} did not exit after SIGTERM and was killed`)
-      }
-      this.#report(`${name} drained and exited after ${since(startedMs)}`)
-      await this.#until('the process to leave', () => this.#stateOf(name) !== 'alive')
-      await this.#processes.start(name)
-      await this.#until('the process to rejoin', () => this.#stateOf(name) === 'alive')
-      this.#report(`${name} rejoined ${since(startedMs)} after SIGTERM`)
-    }
-  }
-
   /** Stops the customers and processes, then runs reconciliation as a separate program. */
   async account(): Promise<{ balanced: boolean; text: string }> {
     await this.#until('killed processes to rejoin', () => this.#killed.size === 0)

@@ -34,6 +34,8 @@ export interface OutgoingLane {
   /** The number of frames written, and how many of them the peer has acknowledged. */
   readonly frames?: number
   readonly acknowledgedFrames?: number
+  /** Bytes that the peer has not acknowledged. */
+  readonly bufferedBytes?: number
   /** Frames with a higher sequence have not left this process. If undefined, assume all frames were sent. */
   readonly lastSent?: number
   /** Tells the peer to skip these messages, which must not have been sent yet (see `lastSent`). */

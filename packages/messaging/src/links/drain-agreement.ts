@@ -30,7 +30,7 @@ export interface DrainedLanes {
   taken(): Marks
   /** The last call of each outgoing lane that has calls in flight. */
   sent(): Marks
-  /** The lanes on which replies and stream items travel. */
+  /** The lanes with replies or stream items that a close could cut off. */
   responding(): readonly OutgoingLane[]
   /** Called when the peer has started or undone its drain. */
   peerChanged(isDraining: boolean): void
@@ -100,10 +100,9 @@ export class DrainAgreement {
     const { stage, isAnnounced } = this.#deps.drain
     if (stage === this.#told || session.closed) return
     if (this.#told === 'serving' && session.isPeerAway === true) return
-    const isSender = this.#lanes.taken().size > 0
-    const responding = stage === 'done' && isSender ? this.#lanes.responding() : []
+    const wasSilent = session.takesDrains === true && this.#marks === null
+    const responding = stage === 'done' && !wasSilent ? this.#lanes.responding() : []
     this.#responses = responding.map((lane) => [lane, lane.frames ?? 0])
-    this.#told = stage
     this.#awaySinceMs = null
     this.#ask(stage === 'finishing' && isAnnounced ? 'all' : 'marked')
   }

@@ -33,6 +33,9 @@ import { DrainAgreement, type DrainedLanes } from './drain-agreement.ts'
 import { OutboundMessages, type ReportUndelivered } from './outbound-messages.ts'
 import { OutboundRequests } from './outbound-requests.ts'
 
+/** A closing connection still sends this much, so a drain need not wait for its acknowledgement. */
+const flushedBytesMax = 8_192
+
 /** Callbacks from a link to the messaging service. */
 export interface LinkEvents {
   /** Returns the handlers of an application, or null if the node has reached `applicationsMax`. */
@@ -77,7 +80,7 @@ interface Receiver {
   /** Called when the caller cancels a request or times out. */
   cancel?(sequence: number): void
   countTables?(tables: TableSizes): void
-  /** Called when the session has ended. */
+  /** Called when the session has ended, and again when the lane has delivered its backlog. */
   closed(): void
 }
 
@@ -112,7 +115,7 @@ export class PeerLink {
       taken: () => this.#taken(),
       sent: () => this.#sent(),
       responding: () => [
-        session.control,
+        ...((session.control.bufferedBytes ?? 0) > flushedBytesMax ? [session.control] : []),
         ...[...this.#outgoing].flatMap(([lane, one]) => (one instanceof StreamLane ? [lane] : [])),
       ],
       peerChanged: (isDraining) => events.peerDraining(session.peer, isDraining),
@@ -342,20 +345,15 @@ export class PeerLink {
     this.#receivers.set(lane.stream, receiver)
     if (this.#events.handlersOf(lane.application as ApplicationId)?.policy.isControl === false)
       this.#incoming.set(lane, receiver)
-    const ended = (): void => {
-      this.#receivers.delete(lane.stream)
-      this.#incoming.delete(lane)
-      if (!receiver.isIdle) this.#ended.add(receiver)
-    }
     lane.receiver = {
       keepsBacklog: receiver.keepsBacklog,
       frame: receiver.frame.bind(receiver),
-      ended,
-      closed: () => {
-        if (receiver instanceof InboundMessages) ended()
-        else this.#receivers.delete(lane.stream)
-        receiver.closed()
+      ended: () => {
+        this.#receivers.delete(lane.stream)
+        this.#incoming.delete(lane)
+        if (!receiver.isIdle) this.#ended.add(receiver)
       },
+      closed: () => receiver.closed(),
     }
   }
 
@@ -407,8 +405,7 @@ export class PeerLink {
     this.#outgoing.clear()
     for (const sender of senders) sender.lost(reason)
     this.agreement.ended()
-    for (const receiver of [...this.#receivers.values(), ...this.#ended])
-      if (receiver.keepsBacklog !== true || receiver instanceof InboundMessages) receiver.closed()
+    for (const receiver of [...this.#receivers.values(), ...this.#ended]) receiver.closed()
     // A sender that exits in good order has cancelled nothing, so its messages are still handled.
     if (this.#isRefusing)
       this.abortReceived(

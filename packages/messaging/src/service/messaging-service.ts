@@ -404,6 +404,13 @@ export class MessagingService {
     return this.#environment.drops.problems()
   }
 
+  /** Resolves when a client knows the current members. @throws why it knows none @internal */
+  async whenMembersKnown(): Promise<void> {
+    const { view, directory } = this.#environment
+    if (view.isStale) await view.whenFresh(this.#options.requestTimeoutMs, undefined)
+    if (directory.client?.problem) throw directory.client.problem
+  }
+
   /** Traffic by peer; null without `peerMetrics`. */
   get peers(): Record<string, PeerTrafficSnapshot> | null {
     return this.#environment.peers?.snapshot() ?? null

@@ -86,6 +86,7 @@ export function keyedState<T>(options: KeyedStateOptions<T>): KeyedState<T> {
       const call = context as HandlerContext
       const start = (entry: StateEntry<unknown>): R | Promise<R> => {
         started.add(context)
+        state.used(call)
         return run(entry as StateEntry<T>)
       }
       return await state.use(key, start, {
@@ -95,6 +96,7 @@ export function keyedState<T>(options: KeyedStateOptions<T>): KeyedState<T> {
         toError: (error) => {
           if (started.has(call)) return error
           if (state.isRequest(call)) return toRejection(error)
+          if (state.isPlainMessage(call)) state.dropped(call, error.code)
           return call.isDurable && error.code === 'ERR_NODOSUM_NOT_OWNER'
             ? toKeyMoved(error)
             : error

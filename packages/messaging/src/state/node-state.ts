@@ -152,6 +152,15 @@ export class NodeState implements OpenState {
     return this.#status(key) === 'held' ? this.#handover.reservations.add(key, context) : null
   }
 
+  used(context: HandlerContext): void {
+    this.#handover.reservations.used(context.key as string, context)
+  }
+
+  /** Logs a message whose handler could not use its key. Nobody repeats it. */
+  dropped({ application, method, from }: HandlerContext, code: string): void {
+    this.#host.environment.drops.report({ application, method, code, peer: from })
+  }
+
   isReserved(key: string, context: object): boolean {
     if (!this.#handover.reservations.has(key, context)) return false
     // A version without this state does not wait for the key.

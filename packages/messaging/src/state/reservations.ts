@@ -6,9 +6,16 @@ import type { Clock } from '@nodosum/kernel'
  */
 const graceMs = 3_000
 
+/** The same for a handler that is expected to use the key, and would be lost. Calls wait 10 s for their key. */
+const expectedGraceMs = 9_000
+
+interface Handler {
+  readonly method?: string | null
+}
+
 interface Reservation {
-  readonly handlers: Set<object>
-  untilMs: number | null
+  readonly handlers: Set<Handler>
+  askedMs: number | null
 }
 
 /**
@@ -18,6 +25,9 @@ interface Reservation {
 export class Reservations {
   /** Bounded by the running handlers. */
   readonly #byKey = new Map<string, Reservation>()
+  /** The methods whose handlers have used the state. The contract bounds it. */
+  readonly #methods = new Set<Handler['method']>()
+  readonly #users = new WeakSet<Handler>()
   readonly #clock: Clock
 
   constructor(clock: Clock) {
@@ -33,10 +43,10 @@ export class Reservations {
   }
 
   /** Reserves a key that this node holds. Returns the function that ends the reservation. */
-  add(key: string, handler: object): () => void {
-    const reservation = this.#byKey.get(key) ?? { handlers: new Set<object>(), untilMs: null }
+  add(key: string, handler: Handler): () => void {
+    const reservation = this.#byKey.get(key) ?? { handlers: new Set<Handler>(), askedMs: null }
     reservation.handlers.add(handler)
-    reservation.untilMs = null
+    reservation.askedMs = null
     this.#byKey.set(key, reservation)
     return () => {
       reservation.handlers.delete(handler)
@@ -45,7 +55,14 @@ export class Reservations {
     }
   }
 
-  has(key: string, handler: object): boolean {
+  /** Call this when a handler uses its key. */
+  used(key: string, handler: Handler): void {
+    if (!this.has(key, handler)) return
+    this.#methods.add(handler.method)
+    this.#users.add(handler)
+  }
+
+  has(key: string, handler: Handler): boolean {
     return this.#byKey.get(key)?.handlers.has(handler) === true
   }
 
@@ -54,8 +71,11 @@ export class Reservations {
     const reservation = this.#byKey.get(key)
     if (reservation === undefined) return false
     const nowMs = this.#clock.nowMs()
-    reservation.untilMs ??= nowMs + graceMs
-    if (nowMs < reservation.untilMs) return true
+    reservation.askedMs ??= nowMs
+    const isExpected = [...reservation.handlers].some(
+      (one) => this.#methods.has(one.method) && !this.#users.has(one),
+    )
+    if (nowMs - reservation.askedMs < (isExpected ? expectedGraceMs : graceMs)) return true
     this.#byKey.delete(key)
     return false
   }

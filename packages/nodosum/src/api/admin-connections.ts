@@ -25,11 +25,11 @@ export async function connectAsClient(
 ): Promise<AdminConnection> {
   const config = nodeConfig({ ...options, client: true }, environment)
   const { node, layers } = await startNode(config, silentLogger, systemPorts())
-  const { messaging, membership, directory } = layers
+  const { messaging, membership } = layers
   const tunnel = new TunnelClient(messaging.application(tunnelApplication), () => node.members())
   const close = () => node.close()
   try {
-    if (directory.client?.problem) throw directory.client.problem
+    await messaging.whenMembersKnown()
     // The reports name a member whose service does not start.
     membership.onChange(() => queueMicrotask(() => void tunnel.start().catch(() => undefined)))
     const nodeId = await tunnel.start()

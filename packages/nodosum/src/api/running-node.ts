@@ -249,20 +249,23 @@ export class RunningNode implements Node {
   }
 
   get schedules(): Schedules {
+    const known = async (call: string): Promise<ScheduleService> => {
+      const schedules = this.#schedules(call)
+      // Only the members know which schedules exist.
+      await this.#layers.messaging.whenMembersKnown()
+      return schedules
+    }
     return {
-      list: async () => await this.#schedules('schedules.list()').list(),
-      trigger: async (name) => await this.#schedules('schedules.trigger(name)').trigger(name),
-      pause: async (name) => await this.#schedules('schedules.pause(name)').pause(name),
-      resume: async (name) => await this.#schedules('schedules.resume(name)').resume(name),
+      list: async () => await (await known('schedules.list()')).list(),
+      trigger: async (name) => await (await known('schedules.trigger(name)')).trigger(name),
+      pause: async (name) => await (await known('schedules.pause(name)')).pause(name),
+      resume: async (name) => await (await known('schedules.resume(name)')).resume(name),
     }
   }
 
   #schedules(call: string): ScheduleService {
     // Schedules exist wherever locks do, and are rejected for the same reasons.
     this.#quorum(call)
-    // Only the members know which schedules exist.
-    const problem = this.#layers.directory.client?.problem
-    if (problem) throw problem
     return this.#layers.schedules as ScheduleService
   }
 
