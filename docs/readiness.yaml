@@ -155,8 +155,10 @@
   requirement: "no silent drops: bounded queues with backpressure to the sender; every message has exactly one counted outcome"
   status: done
   where: packages/messaging/src/links/outbound-messages.ts
-  note: "A topic reports lost messages to its subscribers as a gap."
+  note: "Each drop is logged. A topic also reports lost messages to its subscribers as a gap."
   tests:
+    - chaos/test/ordinary-day/virtual-day.test.ts
+    - packages/nodosum/test/deploys/senders.test.ts
     - packages/messaging/test/send/outcomes.test.ts
     - chaos/test/delivery/real-faults.test.ts
     - chaos/test/delivery/delivery-audit.test.ts
@@ -843,8 +845,10 @@
 - id: 6.1.5
   requirement: drain and restart without a failed request
   status: done
-  where: packages/nodosum/src/api/running-node.ts
+  where: packages/nodosum/src/lifecycle/drain.ts
   tests:
+    - packages/nodosum/test/deploys/drain.test.ts
+    - packages/nodosum/test/jobs/shutdown.test.ts
     - chaos/test/ordinary-day/virtual-day.test.ts
     - chaos/test/ordinary-day/real-day.test.ts
     - packages/nodosum/test/testing/test-cluster.test.ts

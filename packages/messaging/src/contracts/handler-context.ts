@@ -21,7 +21,7 @@ export interface MessageContext extends DeclaredLocals {
   readonly messageId: string
   readonly application: string
   readonly lane: string
-  /** Aborts when the sender cancels, the deadline passes or the node closes. */
+  /** Aborts when the sender cancels, the deadline passes or the node closes. A sender's orderly exit does not abort a message. */
   readonly signal: AbortSignal
   /** Milliseconds until the request's deadline; null for a message. */
   readonly deadlineMs: number | null

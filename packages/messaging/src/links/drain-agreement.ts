@@ -54,7 +54,6 @@ export class DrainAgreement {
   /** The last frame of each responding lane when the drain was done. */
   #responses: (readonly [OutgoingLane, number])[] = []
   #awaySinceMs: number | null = null
-  #peerStage: DrainStage = 'serving'
   /** Set once the peer is closing. */
   #peerTaken: Marks | null = null
 
@@ -66,7 +65,7 @@ export class DrainAgreement {
 
   /** Whether the peer drains too, or is this node. */
   get isPeerDraining(): boolean {
-    return this.#peerStage !== 'serving'
+    return this.#deps.drain.stageOf(this.#channel.session.peer) !== 'serving'
   }
 
   /** Whether this node takes a call although it rejects new work. */
@@ -178,7 +177,6 @@ export class DrainAgreement {
   }
 
   #peerEntered(stage: DrainStage): void {
-    this.#peerStage = stage
     if (this.#deps.drain.peerEntered(this.#channel.session, stage))
       this.#lanes.peerChanged(stage !== 'serving')
   }

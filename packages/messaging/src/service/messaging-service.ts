@@ -304,6 +304,8 @@ export class MessagingService {
     if (!isListed) this.#environment.drain.forget(peer)
     for (const { application, handlers } of this.#applications.all) {
       handlers.policy.breakers.delete(peer)
+      // This moves the sends that still wait for its session.
+      application.memberDraining(peer)
       if (!isListed) application.memberForgotten(peer)
     }
   }

@@ -94,7 +94,7 @@ export interface DrainOptions {
 
 /** The result of a drain. */
 export interface DrainReport {
-  /** True if all work in flight ended and all locks were released before the deadline, and no handover of state failed. */
+  /** True if all work in flight ended and all locks were released before the deadline, no message was dropped, and no handover of state failed. */
   readonly complete: boolean
   readonly durationMs: number
   readonly inFlightAtStart: number
@@ -288,7 +288,7 @@ export interface Node extends TypedCalls, TopicCalls, EnqueueCall {
    * invalid id
    */
   outcomeOf(id: string): Promise<'committed' | 'aborted'>
-  /** Graceful shutdown: announces the drain to peers, rejects new work and waits for in-flight work. */
+  /** Graceful shutdown: agrees with its senders on their last calls, finishes those, and rejects new work. */
   drain(options?: DrainOptions): Promise<DrainReport>
   /**
    * Undoes a drain: the node becomes ready, accepts calls and jobs, owns its keys and runs for its singletons
@@ -303,7 +303,8 @@ export interface Node extends TypedCalls, TopicCalls, EnqueueCall {
    * Rejects new work, flushes accepted messages, leaves the cluster and closes.
    *
    * Waits up to `layers.messaging.flushTimeoutMs` (2 s) for receivers to start handling those messages, but
-   * not for this node's own handlers: call `drain` first to let them finish. Unconfirmed messages are
+   * not for this node's own handlers: call `drain` first to let them finish. A client waits until its messages
+   * have made no progress for 10 s. Unconfirmed messages are logged and
    * reported to `undelivered` as unknown, and pending requests reject with `DELIVERY_UNKNOWN`. Idempotent,
    * never rejects, and is called by `await using`.
    */
