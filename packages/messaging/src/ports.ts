@@ -99,6 +99,8 @@ export interface Session {
   readonly takesDrains?: boolean
   /** Whether the peer process has exited or is disconnected. */
   readonly isPeerAway?: boolean
+  /** Whether it is disconnected, and not just because it was idle. */
+  readonly needsConnection?: boolean
   /** Whether the peer is disconnected and its port refuses connections. The session may still resume. */
   readonly isUnreachable?: boolean
   /** Pings the peer process. Resolves to false if the connection closes before the response. */

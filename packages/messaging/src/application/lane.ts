@@ -413,7 +413,8 @@ export class Lane {
    */
   trySend(to: string, payload: unknown): 'accepted' | ErrorCode {
     const lane = this.#peers.get(to) ?? this.#checkedPeer(to)
-    const { tracing } = this.environment
+    const { tracing, view } = this.environment
+    if (view.closing !== null) return view.closing.code
     if (tracing !== null && !this.handlers.policy.isControl)
       return this.#trySendTraced(tracing, lane, payload)
     if (isBytes(payload) && payload.length > 0) return lane.trySend({ bytes: payload, cbor: false })

@@ -18,6 +18,9 @@ const silentMs = 5_000
 /** How long a peer gets to learn of the drain by gossip if it is older, or to reconnect if it is a client. */
 const catchUpMs = 1_500
 
+/** A lane that stays empty for this long has no more messages waiting behind its window. */
+const refillMs = 50
+
 type Marks = ReadonlyMap<number, LaneMark>
 
 const noMarks: Marks = new Map()
@@ -98,7 +101,7 @@ export class DrainAgreement {
     const { session } = this.#channel
     const { stage, isAnnounced } = this.#deps.drain
     if (stage === this.#told || session.closed) return
-    if (this.#told === 'serving' && session.isPeerAway === true) return
+    if (this.#told === 'serving' && session.isPeerAway === true && !session.needsConnection) return
     const wasSilent = session.takesDrains === true && this.#marks === null
     const responding = stage === 'done' && !wasSilent ? this.#lanes.responding() : []
     this.#responses = responding.map((lane) => [lane, lane.frames ?? 0])
@@ -121,27 +124,38 @@ export class DrainAgreement {
     this.tell()
     const standing = this.#standing(nowMs)
     if (standing === 'gone') {
+      this.giveUp()
       const message = `${session.peer} has ended, and this node is draining`
       const details = { isOrderly: true }
       session.end(new NodosumError('ERR_NODOSUM_CONNECTION_LOST', message, { details }))
     }
-    if (this.#marks === null && this.#told !== 'done' && this.#lanes.hasBacklog()) {
-      // Without a mark, only an empty lane shows that nothing else waits in the sender's buffer.
-      this.#waitsUntilMs = Math.max(this.#waitsUntilMs, nowMs + catchUpMs)
-      if (this.#takes === 'marked') this.#takes = 'messages'
-    }
+    // Without a mark, only an empty lane shows that nothing else waits in the sender's buffer.
+    if (this.#takes !== 'marked' && this.#lanes.hasBacklog())
+      this.#waitsUntilMs = Math.max(this.#waitsUntilMs, nowMs + refillMs)
     const isInTime = nowMs < this.#waitsUntilMs
     if (!isInTime) this.#takes = 'marked'
     if (standing !== 'present') return false
     if (this.#told === 'done')
       return isInTime && this.#responses.some(([one, last]) => (one.acknowledgedFrames ?? 0) < last)
+    if (this.#marks !== null) return this.#lacksMarkedCalls()
+    return (
+      this.#takes !== 'marked' && (session.takesDrains === true || this.#lanes.taken().size > 0)
+    )
+  }
+
+  /** Call this when the drain stops waiting for the peer. Calls that it has announced and not delivered are lost. */
+  giveUp(): void {
+    if (this.#lacksMarkedCalls()) this.#deps.drain.refused += 1
+  }
+
+  #lacksMarkedCalls(): boolean {
     const taken = this.#lanes.taken()
-    if (this.#marks === null)
-      return this.#takes !== 'marked' && (session.takesDrains === true || taken.size > 0)
-    return [...this.#marks].some(([stream, { sequence }]) => {
+    return [...(this.#marks ?? [])].some(([stream, { sequence }]) => {
       const last = taken.get(stream)?.sequence
-      // A lane that this node has refused never appears.
-      return last === undefined ? isInTime : last < sequence
+      // An unknown lane may have been refused, or closed since.
+      return last === undefined
+        ? this.#deps.scheduler.nowMs() < this.#waitsUntilMs
+        : last < sequence
     })
   }
 

@@ -41,7 +41,9 @@ export class PeerLinks {
 
   /** Adopts a new session. Call this before any frame arrives on it. */
   attach(session: Session): void {
-    this.#links.set(session, new PeerLink(session, this.#environment, this.#events))
+    const link = new PeerLink(session, this.#environment, this.#events)
+    this.#links.set(session, link)
+    link.agreement.tell()
   }
 
   /** Returns the link to a peer, or null if there is no session or the peer is unreachable. */

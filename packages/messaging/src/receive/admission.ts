@@ -1,5 +1,5 @@
 import { delivererDeniedCode, jobsApplication } from '@nodosum/jobs/internal'
-import type { ApplicationId, NodeId } from '@nodosum/kernel'
+import type { ApplicationId } from '@nodosum/kernel'
 import { type Group, isInGroup } from '@nodosum/kernel/internal'
 import { refusal } from '../base/failure.ts'
 import type { Environment } from '../environment/environment.ts'
@@ -30,7 +30,8 @@ export type AdmissionDependencies = Pick<
 /** The source of the calls that one `Admission` checks. */
 interface CallSource {
   readonly verb: CallVerb
-  readonly session: Pick<Session, 'peer' | 'uri' | 'controlIsLate'>
+  readonly session: Pick<Session, 'peer' | 'uri' | 'controlIsLate'> &
+    Partial<Pick<Session, 'closed'>>
   /** Checks the lane's own limits. Returns a rejection, or null. */
   readonly checkCapacity?: () => Failure | null
 }
@@ -117,10 +118,12 @@ export class Admission {
   /** Whether this node owns a routing key, according to its view of the cluster. */
   #owns(application: ApplicationId, key: string, group: Group | null): boolean {
     const { directory, drain, self } = this.#deps
-    const inGroup = (all: readonly NodeId[]): readonly NodeId[] =>
+    const all = directory.candidates(application)
+    const members =
       group === null ? all : all.filter((node) => isInGroup(directory.tags(node), group))
-    const ready = inGroup(directory.candidates(application))
-    const members = ready.length > 0 ? ready : inGroup(drain.working(application))
+    // A refusal would lose the call if no member is ready, or its sender has exited. State checks its keys itself.
+    if (this.#source.session.closed || (members.length === 0 && drain.stage === 'finishing'))
+      return true
     return rendezvousOwner(key, members) === self
   }
 

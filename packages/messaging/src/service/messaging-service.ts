@@ -585,15 +585,15 @@ export class MessagingService {
     )
   }
 
-  /** @param followsProgress restarts the timeout whenever the number of pending messages changes */
+  /** @param followsProgress restarts the timeout whenever fewer messages are pending than ever before */
   #flushed(pending: () => number, followsProgress = false): Promise<void> {
     const { scheduler } = this.#environment
     let sinceMs = scheduler.nowMs()
-    let before = 0
+    let fewest = Infinity
     return new Promise((resolve) => {
       const check = (): void => {
         const [count, nowMs] = [pending(), scheduler.nowMs()]
-        if (followsProgress && count !== before) [before, sinceMs] = [count, nowMs]
+        if (followsProgress && count < fewest) [fewest, sinceMs] = [count, nowMs]
         if (count === 0 || nowMs - sinceMs >= this.#options.flushTimeoutMs) resolve()
         else scheduler.after(flushCheckMs, check)
       }

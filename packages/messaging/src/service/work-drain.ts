@@ -70,12 +70,14 @@ export class WorkDrain {
 
   /** Rejects every call from now on. `review` then waits until the peers have the last replies. */
   finish(): void {
-    if (this.#environment.drain.stage === 'finishing') this.#enter('done')
+    if (this.#environment.drain.stage !== 'finishing') return
+    for (const link of this.#links.all) link.agreement.giveUp()
+    this.#enter('done')
   }
 
   /** Call this first when the node closes. A drained node keeps its subscriptions, whose handlers may be running. */
   finishTopics(): Promise<void> | null {
-    const handlers = this.#topics.finish()
+    const handlers = this.#topics.finish(() => this.#applications.busy + this.#links.notStarted > 0)
     // They may call this node.
     if (handlers !== null) this.#enter('finishing')
     return handlers

@@ -20,7 +20,7 @@ export interface ConsumerHost {
 
 /** The receiving end of one streaming reply. Buffers items until they are read. */
 export class StreamConsumer {
-  /** When the stream times out. */
+  /** When the stream times out, or Infinity if a drain must not wait for it. */
   untilMs: number = Infinity
   readonly #host: ConsumerHost
   readonly #codec: PayloadCodec

@@ -175,7 +175,8 @@ export class StreamLane {
       },
     }
     const consumer = new StreamConsumer(host, codec, window)
-    consumer.untilMs = scheduler.nowMs() + (deadlineMs ?? Infinity)
+    // A drain waits for a later stream only through the handler that reads it.
+    if (!this.#handlers.draining) consumer.untilMs = scheduler.nowMs() + (deadlineMs ?? Infinity)
     this.#consumers.set(sequence, consumer)
     return consumer
   }

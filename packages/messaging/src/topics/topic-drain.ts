@@ -63,14 +63,16 @@ export class TopicDrain {
   /**
    * Waits for the handlers that started after the cut-off, and ends the delivery to their subscriptions for good.
    * Returns null if there are none, or if no drain has finished the earlier ones.
+   *
+   * @param hasFollowUps whether calls that they have made are still unfinished
    */
-  finish(): Promise<void> | null {
+  finish(hasFollowUps: () => boolean = () => false): Promise<void> | null {
     if (!this.isFinishing) {
       if (this.#awaited === null || this.unfinished > 0) return null
       this.isFinishing = true
       this.cutOff()
     }
-    return this.unfinished === 0 ? null : this.#finished()
+    return this.unfinished === 0 ? null : this.#finished(hasFollowUps)
   }
 
   isExempt(context: object): boolean {
@@ -97,9 +99,9 @@ export class TopicDrain {
       this.#awaited.add(backlog)
   }
 
-  async #finished(): Promise<void> {
+  async #finished(hasFollowUps: () => boolean): Promise<void> {
     const { scheduler } = this.#environment
-    while (this.unfinished > 0 && scheduler.nowMs() < this.#untilMs)
+    while ((this.unfinished > 0 || hasFollowUps()) && scheduler.nowMs() < this.#untilMs)
       await new Promise<void>((resolve) => void scheduler.after(pollMs, resolve))
   }
 }

@@ -1,6 +1,7 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { z } from 'zod'
-import { anyNode, ownerOf } from '../../src/index.ts'
+import { helloFeatures } from '../../../streams/src/wire/hello.ts'
+import { anyNode, contract, ownerOf, topic } from '../../src/index.ts'
 import { keyedState } from '../../src/state/index.ts'
 import { range, shop, work } from './shop.ts'
 
@@ -107,6 +108,17 @@ describe('the backlog of a draining node', () => {
     expect(logged('message.dropped')).toEqual([])
   })
 
+  it('is handled by the last owner beside a node that was drained long ago', async () => {
+    const { cluster, stop, handled } = await shop({ nodes: pair })
+    await cluster.run(cluster.node('worker-2').drain())
+    await cluster.restart('worker-1')
+    await cluster.advance(5_000)
+    const send = (n: number) =>
+      cluster.node('web').send(work.note, { n, ms: 200 }, { to: ownerOf(`${n}`) })
+    await cluster.run(Promise.all(range(40).map(send)).then(() => stop('worker-1')))
+    expect(handled()).toEqual(range(40))
+  })
+
   it('is not sent again if the node is killed, because it may have run', async () => {
     const { cluster, done, logged } = await shop({ nodes: pair })
     for (const n of range(40)) await cluster.node('web').send(work.note, { n, ms: 500 })
@@ -148,6 +160,46 @@ describe('the senders of a draining node', () => {
     expect(handled()).toEqual([0])
   })
 
+  it.each([
+    [2_000, true],
+    [60_000, false],
+  ])('that lose their connection for %i ms lead to complete: %s', async (awayMs, complete) => {
+    const { cluster, stop, done } = await shop({ nodes: pair })
+    for (const n of range(60))
+      await cluster
+        .node('web')
+        .send(work.note, { n, ms: 300, pad: 'x'.repeat(24_000) }, { to: 'worker-1' })
+    // The first one is away from the start, and the second after it has confirmed.
+    const early = complete ? null : stop('worker-1')
+    await cluster.advance(700)
+    cluster.pause('web')
+    cluster.breakConnections('worker-1')
+    await cluster.advance(100)
+    const stopping = early ?? stop('worker-1')
+    await cluster.advance(awayMs)
+    cluster.resume('web')
+    expect(await cluster.run(stopping)).toMatchObject({ complete })
+    expect(done.length === 60).toBe(complete)
+  })
+
+  it('of an earlier release lose no backlog, and cannot hold it up with later messages', async () => {
+    const features = { ...helloFeatures }
+    Object.assign(helloFeatures, { drains: 0 })
+    onTestFinished(() => void Object.assign(helloFeatures, features))
+    const { cluster, stop, handled } = await shop({ nodes: pair })
+    const web = cluster.node('web')
+    const send = (n: number) =>
+      web.send(work.note, { n, ms: 100, pad: 'x'.repeat(9_000) }, { to: 'worker-1' })
+    for (const n of range(200)) await send(n)
+    for (const n of range(400))
+      cluster.scheduler.after(
+        1_000 * Math.ceil(n / 10),
+        () => void send(999).catch(() => undefined),
+      )
+    expect((await cluster.run(stop('worker-1'))).durationMs).toBeLessThan(8_000)
+    expect(handled().slice(0, 200)).toEqual(range(200))
+  })
+
   it.each(['pause', 'kill'] as const)('hold it up for at most 5 s after a %s', async (fault) => {
     const { cluster, add, aborted } = await shop({ nodes: ['worker-1'] })
     const script = await add('script')
@@ -164,6 +216,18 @@ describe('the senders of a draining node', () => {
 })
 
 describe('a stream', () => {
+  it('that the program opens again and again does not hold up its own drain', async () => {
+    const { cluster, stop } = await shop({ nodes: single })
+    const web = cluster.node('web')
+    const read = (): Promise<unknown> =>
+      readAll(web.stream(work.rows, { n: 20, ms: 20 }, { timeoutMs: 2_000 })).then(
+        read,
+        () => undefined,
+      )
+    void read()
+    expect((await cluster.run(stop('web'))).durationMs).toBeLessThan(1_500)
+  })
+
   it.each(['worker-1', 'web'])(
     'that ends before the deadline outlasts a stop of %s',
     async (id) => {
@@ -255,4 +319,22 @@ it('keeps a key for a message handler that uses its state after several seconds'
   expect(await cluster.run(stop('worker-1'))).toMatchObject({ complete: true })
   await cluster.advance(7_000)
   expect(handled()).toEqual(range(20))
+})
+
+it('finishes the message that a topic handler sends after the drain of the last worker', async () => {
+  const { cluster, sleep, handled } = await shop({ nodes: single })
+  const { posted } = contract('news', { posted: topic({}) })
+  const worker = cluster.node('worker-1')
+  await cluster.run(
+    worker.subscribe(
+      posted,
+      {},
+      async () => void (await sleep(300).then(() => worker.send(work.note, { n: 0, ms: 500 }))),
+    ),
+  )
+  await cluster.run(worker.drain())
+  await cluster.run(cluster.node('web').publish(posted, {}, 1))
+  await cluster.advance(100)
+  await cluster.run(worker.close())
+  expect(handled()).toEqual([0])
 })

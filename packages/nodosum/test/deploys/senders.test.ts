@@ -19,6 +19,15 @@ describe('received messages', () => {
     },
   )
 
+  it('for an owner stay with it when their sender has closed and cannot reroute them', async () => {
+    const { cluster, stop, handled } = await shop({ nodes: ['web', 'worker-1', 'worker-2'] })
+    const web = cluster.node('web')
+    for (const n of range(60)) await web.send(work.note, { n, ms: 1_000 }, { to: ownerOf(`${n}`) })
+    await cluster.run(web.close().then(() => stop('worker-1')))
+    await cluster.advance(10_000)
+    expect(handled()).toEqual(range(60))
+  })
+
   it('of a sender that has closed are logged if the receiver closes too', async () => {
     const { cluster, aborted, logged } = await shop({ nodes: ['web', 'worker-1'] })
     for (const n of range(20)) await cluster.node('web').send(work.note, { n, ms: 9_000 })
@@ -55,6 +64,7 @@ describe('a client', () => {
     await expect(script.send(work.note, { n: 99, ms: 0 })).rejects.toMatchObject({
       code: 'ERR_NODOSUM_SHUT_DOWN',
     })
+    expect(script.application('work').trySend('worker-1', 1)).toBe('ERR_NODOSUM_SHUT_DOWN')
     await cluster.run(closing)
     await cluster.advance(4_000)
     expect(handled()).toEqual(range(40))

@@ -256,6 +256,7 @@ export const facadeSections: readonly Section[] = [
       'HttpServer',
       'WebFramework',
       'NestApplication',
+      'ClosableApplication',
       'Node.close',
       'Node.closed',
       'CloseReason',
