@@ -92,7 +92,7 @@ const retryFields = {
     min: 1,
     max: 100,
     description:
-      'Maximum attempts per request, including the first. A call can override it. Failing to find a node or open a session does not count as an attempt.',
+      'Maximum attempts per request, including the first. A call can override it. Failing to find a node or the owner of a key, or to open a session does not count as an attempt.',
     source: 'covers two seconds of full jitter, enough for membership views to converge',
   }),
   retryBaseMs: duration({

@@ -52,6 +52,7 @@ export class TestNode {
     const directory: Directory = {
       self: this.id,
       candidates: (application) => (cluster.viewOf.get(id) ?? cluster).candidates(application),
+      ...(cluster.hasMembership && { members: (application) => cluster.candidates(application) }),
       isPresent: (node) => cluster.nodes.has(node) && cluster.nodes.get(node)?.state !== 'failed',
       tags: (node) => cluster.tags.get(node),
       rttMs: (node) => cluster.rttsMs.get(node),
@@ -98,6 +99,8 @@ export class TestCluster {
   readonly nodes: Map<string, TestNode> = new Map()
   /** Per-node overrides of the membership view, for tests in which views differ. */
   readonly viewOf: Map<string, { candidates(application: string): readonly NodeId[] }> = new Map()
+  /** Whether the nodes that are created next know that their members can change. */
+  hasMembership = false
   readonly wire: FakeWire = { holds: false, roomBytes: 1_000_000 }
   /** Simulated round-trip times, the same for all observers. */
   readonly rttsMs: Map<string, number> = new Map()

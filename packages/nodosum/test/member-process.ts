@@ -20,6 +20,7 @@ export function startMember(
     | 'ticking.ts'
     | 'without-quic.ts'
     | 'stalling-member.ts'
+    | 'blocking-script.ts'
     | 'pod.ts' = 'member.ts',
 ): MemberProcess {
   const program = join(import.meta.dirname, 'programs', file)

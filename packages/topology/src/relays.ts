@@ -96,6 +96,8 @@ export class Relays<Pool extends RelayPool = RelayPool> {
       carriers: function* (forMs) {
         for (const session of sessions.sessions()) {
           if (forMs !== undefined && !session.isUnanswered(forMs)) continue
+          // A client has no port to probe, so a busy one would pass for a broken path.
+          if (forMs !== undefined && members.get(session.peer) === undefined) continue
           if (session.attached === null) continue
           const { connection } = session.attached
           const isUnanswered = (ms: number): boolean => session.isUnanswered(ms)

@@ -213,9 +213,13 @@ export class Lane {
       correlationId: options?.correlationId,
       idempotencyKey,
     }
-    if (this.environment.view.isStale && !policy.isControl)
-      return this.#routeWhenFresh(copiedTarget(to), toOwnedPayload(encoded), extra, settings)
-    return this.#route(to, encoded, extra, settings)
+    if (policy.isControl) return this.#route(to, encoded, extra, settings)
+    const { view } = this.environment
+    return view.whenWritten(
+      view.isStale
+        ? this.#routeWhenFresh(copiedTarget(to), toOwnedPayload(encoded), extra, settings)
+        : this.#route(to, encoded, extra, settings),
+    )
   }
 
   #routeWhenFresh(
@@ -563,7 +567,9 @@ export class Lane {
     const settings = { confirm, timeoutMs, signal, marks, isDurable }
     // A call that sets `timeoutMs` has chosen how long it waits for a receiver that pauses.
     const skipsStuck = options.timeoutMs === undefined
-    return await fanOut(receivers, { payload, headers, settings, waitMs, skipsStuck }, environment)
+    return await environment.view.whenWritten(
+      fanOut(receivers, { payload, headers, settings, waitMs, skipsStuck }, environment),
+    )
   }
 
   /** Returns a short description for logs. */

@@ -27,6 +27,22 @@ export class FreshView {
   }
 
   /**
+   * Delays a client's result until the transport has had its turn to write. A script may block right after a send,
+   * and find its connections closed when it continues.
+   */
+  whenWritten<Result>(sent: Promise<Result>): Promise<Result> {
+    const { directory, scheduler } = this.#node
+    if (directory.client === undefined) return sent
+    // The session flushes at the end of this turn, and HTTP/2 in the next.
+    return sent.then(
+      (result) =>
+        new Promise((resolve) =>
+          scheduler.immediate(() => scheduler.immediate(() => resolve(result))),
+        ),
+    )
+  }
+
+  /**
    * Waits for a current list, and then calls `run` with the time that is left. Calls continue in order.
    *
    * @throws `NOT_CONNECTED` after `timeoutMs`, `CANCELLED`, `LIMIT_PENDING`, `SHUT_DOWN`

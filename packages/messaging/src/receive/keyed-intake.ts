@@ -8,6 +8,9 @@ import type { Failure } from '../wire/message-frames.ts'
 /** Beyond this, the oldest key is forgotten, and its next message can overtake a returned one. */
 const returnedKeysMax = 16_384
 
+/** Tells the sender that it has found the owner, and only has to wait. */
+const retryAfterMs = 10
+
 /** Returns the messages of one lane to their sender until their key has arrived. See `KeyedSends`. */
 export class KeyedIntake {
   /** Keys that went to another node stay until they are displaced, so a full set is healthy and not reported. */
@@ -23,7 +26,7 @@ export class KeyedIntake {
     const wouldOvertake = (bits & envelopeBit.follows) !== 0 && this.#returned.has(key)
     const failure =
       rejection === null && (wouldOvertake || gate?.lacks(key))
-        ? refusal('ERR_NODOSUM_NOT_OWNER', `not yet the owner of ${key}`)
+        ? refusal('ERR_NODOSUM_NOT_OWNER', `not yet the owner of ${key}`, { retryAfterMs })
         : rejection
     if (failure === null) this.#returned.delete(key)
     else if (isReroutable(failure.code)) this.#remember(key)

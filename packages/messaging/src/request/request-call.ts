@@ -423,7 +423,7 @@ class Request implements Attempt, Waiting {
     const leftMs = this.#endMs - nowMs
     if (!this.#isIdempotent()) return leftMs
     const { retries, settings } = this.#handlers.policy
-    const attempt = this.#attempts === null ? 1 : this.#attempts.asked.length + 1
+    const attempt = this.#attempts === null ? 1 : this.#attempts.counted + 1
     if (attempt >= this.#attemptsMax() || this.#attempts?.isAfterDeath(session) === true)
       return leftMs
     if (!retries.allows(nowMs, settings)) {

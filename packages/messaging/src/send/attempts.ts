@@ -2,7 +2,7 @@ import { fullJitter, isNodosumError, type NodeId, NodosumError } from '@nodosum/
 import { isServerDenial, notConnected, reasonOf, withoutStack } from '../base/failure.ts'
 import { messagingLimit } from '../base/limit.ts'
 import { classifyFailure } from '../base/retry-rule.ts'
-import type { Avoided, Target } from '../base/target.ts'
+import { type Avoided, isRule, type Target } from '../base/target.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { PeerLinks } from '../links/peer-links.ts'
 import type { ApplicationPolicy } from '../policy/application-policy.ts'
@@ -51,6 +51,7 @@ export class Attempts implements Avoided {
   /** The entry of `#unanswered` whose process then failed a liveness check. */
   #silent: Session | null = null
   #failures = 0
+  #redirects = 0
   readonly #call: AttemptedCall
   readonly #links: PeerLinks
   readonly #deps: AttemptsDependencies
@@ -59,6 +60,11 @@ export class Attempts implements Avoided {
     this.#call = call
     this.#links = links
     this.#deps = deps
+  }
+
+  /** The number of attempts that count toward `attemptsMax`. */
+  get counted(): number {
+    return this.asked.length - this.#redirects
   }
 
   /** A draining node finishes the calls that it has begun. */
@@ -104,7 +110,13 @@ export class Attempts implements Avoided {
     // A call that was not sent failed for a local reason, unless it was throttled for its target.
     const isLocal = sentMs === null && code !== 'ERR_NODOSUM_OVERLOAD'
     if (retry === 'other-node' && (isLocal || !this.#hasOtherNode(node))) return null
-    if (this.asked.length >= this.#call.attemptsMax) return null
+    // The members agree on an owner only when all have heard of a change, which a pause can delay for seconds.
+    const isRedirect =
+      code === 'ERR_NODOSUM_NOT_OWNER' &&
+      this.#call.attemptsMax > 1 &&
+      this.#deps.directory.members !== undefined
+    if (isRedirect) this.#redirects += 1
+    if (this.counted >= this.#call.attemptsMax) return null
     const { scheduler } = this.#deps
     const nowMs = scheduler.nowMs()
     const waitMs = this.#backoffMs()
@@ -112,6 +124,10 @@ export class Attempts implements Avoided {
     const answerMs = retry === 'if-idempotent' || sentMs === null ? 0 : nowMs - sentMs
     const neededMs = Math.max(policy.settings.retryBaseMs, 2 * answerMs)
     if (this.#call.endMs - nowMs - waitMs < neededMs) return null
+    if (isRedirect || (code === 'ERR_NODOSUM_PEER_DRAINING' && isRule(this.#call.to))) {
+      policy.retries.retries += 1
+      return waitMs
+    }
     // An attempt that was never sent caused no load, so it costs no retry budget.
     this.#isOverBudget = sentMs !== null && !policy.retries.tryRetry(nowMs, policy.settings)
     return this.#isOverBudget ? null : waitMs

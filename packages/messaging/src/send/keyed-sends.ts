@@ -1,12 +1,11 @@
 import { type NodeId, NodosumError, type TimerHandle } from '@nodosum/kernel'
 import { type EncodedPayload, toOwnedPayload } from '@nodosum/kernel/codec'
 import { inRootContext } from '@nodosum/kernel/node'
-import { errorOf, limitReached } from '../base/failure.ts'
+import { limitReached } from '../base/failure.ts'
 import { isTooLarge } from '../base/size-limit.ts'
 import { cancelled } from '../base/waits.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { PeerLinks } from '../links/peer-links.ts'
-import { drainingFailure } from '../receive/admission.ts'
 import type { Handlers } from '../receive/handlers.ts'
 import { isReroutable } from '../receive/keyed-intake.ts'
 import { encodeHeaders, envelopeBit, withFirstId } from '../wire/envelope.ts'
@@ -16,6 +15,8 @@ import type { Routes } from './routed-send.ts'
 
 /** How long a message whose `send` has resolved looks for its owner: as long as a call waits for its key. */
 const rerouteMs = 10_000
+/** The time that does not count while the owner waits for the key. Its previous owner may have a long queue for it. */
+const handoverMs = 60_000
 const retryMinMs = 10
 const retryMaxMs = 250
 
@@ -50,6 +51,8 @@ interface Flow {
   waiting: Message[]
   /** Whether `node` has returned a message, and started none since. */
   isRefused: boolean
+  /** Since when the owner has been waiting for the key, or null. */
+  lackedSinceMs: number | null
   retryMs: number
   timer: TimerHandle | null
 }
@@ -127,6 +130,7 @@ export class KeyedSends {
         sent: new Set(),
         waiting: [],
         isRefused: false,
+        lackedSinceMs: null,
         retryMs: retryMinMs,
         timer: null,
       }
@@ -202,6 +206,7 @@ export class KeyedSends {
         canMove,
         started: () => {
           flow.isRefused = false
+          flow.lackedSinceMs = null
           flow.retryMs = retryMinMs
           ended()
         },
@@ -217,6 +222,10 @@ export class KeyedSends {
             message.untilMs = scheduler.nowMs() + Math.max(rerouteMs, timeoutMs)
           message.returned = { by: node, error }
           flow.isRefused = true
+          flow.lackedSinceMs =
+            error.details.retryAfterMs === undefined
+              ? null
+              : (flow.lackedSinceMs ?? scheduler.nowMs())
           flow.sent.delete(message)
           this.#hold(flow, message)
         },
@@ -269,7 +278,7 @@ export class KeyedSends {
 
   #retry(flow: Flow): void {
     const choice = ownerOrNull(flow)
-    if (!this.#isIdle(flow)) this.#waitBehindBacklog(flow, choice)
+    this.#waitBehindBacklog(flow, choice)
     // Leave time for a response. Otherwise a last attempt would turn a rejection into an unknown outcome.
     const soonMs = this.#environment.scheduler.nowMs() + flow.retryMs
     // The last node of an application would wait for itself.
@@ -291,17 +300,23 @@ export class KeyedSends {
     for (const message of over) this.#fail(message, finalError(message, flow.node))
   }
 
-  /** The key's earlier messages come back only when their turn has come, which no waiting message may fail for. */
+  /** Keeps the waiting messages from expiring while the key's earlier ones are in a backlog. */
   #waitBehindBacklog(flow: Flow, choice: Choice | null): void {
     const { drain, scheduler } = this.#environment
-    const isDraining = choice !== null && drain.stageOf(flow.node) === 'finishing'
+    const lackedMs = scheduler.nowMs() - (flow.lackedSinceMs ?? -Infinity)
+    if (this.#isIdle(flow) && (choice === null || lackedMs > handoverMs)) return
+    // Such a wait can outlast the timeout of a `send`, so the message counts as accepted from now on.
+    const isLong =
+      choice !== null &&
+      (drain.stageOf(flow.node) === 'finishing' ||
+        (lackedMs <= handoverMs && flow.retryMs === retryMaxMs))
     for (const message of flow.waiting) {
       if (message.settings.confirm !== 'accepted' || isCancelled(message)) continue
       message.untilMs += message.id === null ? 0 : flow.retryMs
-      if (message.id !== null || !isDraining) continue
+      if (message.id !== null || !isLong) continue
       message.id = this.#links.newMessageId()
       message.untilMs = scheduler.nowMs() + Math.max(rerouteMs, message.settings.timeoutMs)
-      message.returned = { by: flow.node, error: errorOf(drainingFailure(), flow.node) }
+      message.returned = { by: flow.node, error: finalError(message, flow.node) }
       this.#handlers.traffic.messages.accepted += 1
       message.resolve(message.id)
     }

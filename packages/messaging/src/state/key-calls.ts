@@ -12,6 +12,8 @@ export const waitingMax = 65_536
 
 /** The handler on whose behalf a key is used. */
 export interface Caller {
+  /** True for a message, which has no deadline and is never repeated. It waits while the key's queue advances. */
+  isPatient?(): boolean
   isAborted(): boolean
   /** Whether the key stays on this node for the handler, whoever owns it now. */
   hasReservation?(): boolean
@@ -101,12 +103,17 @@ export class KeyCalls {
     const nowMs = clock.nowMs()
     for (const [key, queue] of [...this.#queues]) {
       this.#advance(key, false)
-      while (queue[0] !== undefined && queue[0].untilMs <= nowMs) {
+      const isAdvancing = nowMs - (this.#startedMs.get(key) ?? -Infinity) < waitMs
+      for (let at = 0; (queue[at]?.untilMs ?? Infinity) <= nowMs; ) {
+        if (isAdvancing && queue[at]?.caller?.isPatient?.()) {
+          at += 1
+          continue
+        }
         const reason = table.get(key)?.isLocked
           ? 'an earlier call is still using it'
           : this.#deps.obstacle(key)
         const message = `the key was not free within ${waitMs} ms: ${reason}`
-        this.#reject(this.#shift(key, queue), 'ERR_NODOSUM_STATE_UNAVAILABLE', message)
+        this.#reject(this.#shift(key, queue, at), 'ERR_NODOSUM_STATE_UNAVAILABLE', message)
       }
     }
   }
@@ -129,10 +136,10 @@ export class KeyCalls {
     this.waiting += 1
   }
 
-  #shift(key: string, queue: WaitingCall[]): WaitingCall {
+  #shift(key: string, queue: WaitingCall[], at = 0): WaitingCall {
     if (queue.length === 1) this.#queues.delete(key)
     this.waiting -= 1
-    return queue.shift() as WaitingCall
+    return (at === 0 ? queue.shift() : queue.splice(at, 1)[0]) as WaitingCall
   }
 
   /**

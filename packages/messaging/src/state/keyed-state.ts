@@ -90,6 +90,7 @@ export function keyedState<T>(options: KeyedStateOptions<T>): KeyedState<T> {
         return run(entry as StateEntry<T>)
       }
       return await state.use(key, start, {
+        isPatient: () => state.isPlainMessage(call),
         // Nobody repeats a message, so it runs even if its sender has closed meanwhile.
         isAborted: () => call.aborted && !state.isPlainMessage(call),
         hasReservation: () => state.isReserved(call.key as string, call),

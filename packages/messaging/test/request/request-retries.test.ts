@@ -9,6 +9,21 @@ function twoNodes(options: object = {}) {
 }
 
 describe('request retries', () => {
+  it('continue while the members disagree on the owner for seconds, whatever the budget', async () => {
+    const cluster = Object.assign(new TestCluster(), { hasMembership: true })
+    const [a, b] = [cluster.node('a', { retriesPerSecondMin: 0 }), cluster.node('b')]
+    b.orders.onRequest(() => 'b')
+    cluster.viewOf.set('b', { candidates: () => [a.id] })
+    const reply = a.orders.request({ kind: 'owner', key: 'key' }, null).catch(({ code }) => code)
+    for (let ms = 0; ms < 4_000; ms += 20) {
+      if (ms === 3_000) cluster.viewOf.clear()
+      await settle()
+      cluster.scheduler.runFor(20)
+    }
+    expect(await reply).toBe('b')
+    expect(a.counts.rejected).toBeGreaterThan(8)
+  })
+
   it("retries when the key's owner has moved", async () => {
     const { cluster, a, b } = twoNodes()
     for (const node of [a, b]) node.orders.onRequest(() => node.id)

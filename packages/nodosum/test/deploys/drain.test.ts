@@ -338,3 +338,24 @@ it('finishes the message that a topic handler sends after the drain of the last 
   await cluster.run(worker.close())
   expect(handled()).toEqual([0])
 })
+
+it.each(['nothing', 'a drain'])(
+  'loses none of a long queue for one key when %s happens',
+  async (event) => {
+    const state = counter()
+    const { cluster, stop, done, sleep } = await shop({
+      nodes: pair,
+      state,
+      concurrency: 256,
+      after: (_, context) => state.use(context, 'key', (): Promise<void> => sleep(80)),
+    })
+    const send = (n: number) =>
+      cluster.node('web').send(work.note, { n, ms: 0 }, { to: ownerOf('key') })
+    await cluster.run(Promise.all(range(300).map(send)))
+    await cluster.advance(200)
+    const stopping = event === 'nothing' ? null : stop(done[0]?.by as string)
+    await cluster.run(Promise.all([stopping, sleep(2_000).then(() => send(300))]))
+    await cluster.advance(30_000)
+    expect(done.map(({ n }) => n)).toEqual(range(301))
+  },
+)

@@ -58,7 +58,7 @@ describe('a client', () => {
     const { cluster, add, handled, logged } = await shop({ nodes: ['worker-1'] })
     const script = await add('script')
     for (const n of range(40))
-      await script.send(work.note, { n, ms: 4_000, pad: 'x'.repeat(50_000) })
+      await cluster.run(script.send(work.note, { n, ms: 4_000, pad: 'x'.repeat(50_000) }))
     const closing = script.close()
     await cluster.advance(10)
     await expect(script.send(work.note, { n: 99, ms: 0 })).rejects.toMatchObject({
@@ -74,7 +74,7 @@ describe('a client', () => {
   it('gives up after 10 s without progress, and logs what is left', async () => {
     const { cluster, add, logged } = await shop({ nodes: ['worker-1'] })
     const script = await add('script')
-    for (const n of range(8)) await script.send(work.note, { n, ms: 100_000 })
+    for (const n of range(8)) await cluster.run(script.send(work.note, { n, ms: 100_000 }))
     await cluster.run(script.close(), { withinMs: 10_500 })
     expect(logged('message.dropped')).toMatchObject([{ by: 'script', count: 3 }])
   })

@@ -51,14 +51,14 @@ test.each(['its key stays blocked', 'its sender closes'])(
     const [key = ''] = keysOf('c')
     const undelivered: unknown[] = []
     cluster.node('a').on('undelivered', (one) => undelivered.push(one))
-    void add('c', key, 20_000).catch(() => null)
+    void add('c', key, 100_000).catch(() => null)
     await cluster.advance(100)
     void cluster.node('c').drain()
     await cluster.advance(1_000)
     const messageId = await cluster.run(send('a', key, 0))
     await cluster.advance(500)
     if (event === 'its sender closes') await cluster.run(cluster.node('a').close())
-    else await cluster.advance(10_000)
+    else await cluster.advance(71_000)
     expect(undelivered).toMatchObject([{ messageId, code: 'ERR_NODOSUM_NOT_OWNER' }])
   },
 )

@@ -261,7 +261,8 @@ export class SendStream {
     if (this.isBlocked) return null
     this.#cut()
     const segment = this.#segments.next(this.#limit)
-    if (segment !== null) this.#lastSent = this.#number
+    // A message's number is at most that of its first frame.
+    if (segment !== null) this.#lastSent = Math.min(this.#number, this.#segments.sentSequence)
     return segment
   }
 
