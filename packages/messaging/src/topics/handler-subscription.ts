@@ -4,6 +4,7 @@ import { topicHandler } from '../base/current-handler.ts'
 import { isThenable } from '../base/thenable.ts'
 import { callHandler, HandlerContext, type MessageContext } from '../contracts/handler-context.ts'
 import type { Gap, SubscribeOptions } from '../contracts/topic-calls.ts'
+import type { TopicDrain } from '../environment/topic-drain.ts'
 import { runTraced } from '../receive/tracing.ts'
 import {
   BaseSubscription,
@@ -11,7 +12,6 @@ import {
   type SubscriptionOwner,
   type SubscriptionTerms,
 } from './subscription.ts'
-import type { TopicDrain } from './topic-drain.ts'
 
 export type TopicHandler = (payload: unknown, context: MessageContext) => unknown
 

@@ -2,6 +2,7 @@ import type { Origin } from '../contracts/handler-context.ts'
 import type { TopicMethod } from '../contracts/method.ts'
 import type { Gap, Subscription } from '../contracts/topic-calls.ts'
 import type { Environment } from '../environment/environment.ts'
+import type { TopicDrain } from '../environment/topic-drain.ts'
 import {
   type BroadcastBudget,
   copyOverheadBytes,
@@ -10,7 +11,6 @@ import {
 import type { Envelope } from '../wire/envelope.ts'
 import { addAbortListener, removeAbortListener } from './abort-listeners.ts'
 import { CatchUp } from './catch-up.ts'
-import type { TopicDrain } from './topic-drain.ts'
 import type { KeyPattern } from './topic-key.ts'
 import type { Topic } from './topic-table.ts'
 
