@@ -327,24 +327,10 @@ export class Lane {
       return this.#keyed.send(key, choose, encoded, extra, settings)
     }
     const { node } = chooseByRule(rule, application, environment, avoided, draw, this.#loadOf)
-    const untilMs = environment.scheduler.nowMs() + settings.timeoutMs
     const payload = toOwnedPayload(encoded)
     const headers = encodeHeaders(extra)
-    return new Promise((resolve, reject) => {
-      const message = {
-        rule,
-        draw,
-        payload,
-        headers,
-        settings,
-        resolve,
-        reject,
-        untilMs,
-        id: null,
-        tried: null,
-      }
-      new RoutedSend(message, node, this.#routes).start(settings.timeoutMs)
-    })
+    const message = { rule, draw, payload, headers, settings, call: null, id: null, tried: null }
+    return new RoutedSend(message, node, this.#routes).send()
   }
 
   async #sendTraced(

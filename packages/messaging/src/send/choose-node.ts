@@ -85,19 +85,19 @@ export function chooseByRule(
   loadOf: LoadOf,
 ): Choice {
   const { directory, drain } = deps
-  const among = (nodes: readonly NodeId[]): Choice | null =>
-    chooseAmong(nodes, rule, application, deps, avoided, draw, loadOf)
-  let choice = among(directory.candidates(application))
+  const ready = directory.candidates(application)
+  let choice = chooseAmong(ready, rule, application, deps, avoided, draw, loadOf)
   if (
     choice === null &&
     drain !== undefined &&
     (avoided.isCommitted === true || drain.isFollowUp)
   ) {
-    // No member is ready, so the draining ones finish the work that has begun.
+    // No member is ready, so the draining ones finish the work that has begun, and this node is the surest.
+    const { self } = directory
     const working = drain.working(application)
-    const staysHere =
-      rule.kind !== 'owner' && working.includes(directory.self) && !avoided.busy.has(directory.self)
-    choice = (staysHere ? among([directory.self]) : null) ?? among(working)
+    if (rule.kind !== 'owner' && working.includes(self) && !avoided.busy.has(self))
+      choice = chooseAmong([self], rule, application, deps, avoided, draw, loadOf)
+    choice ??= chooseAmong(working, rule, application, deps, avoided, draw, loadOf)
   }
   if (choice === null) throw noTarget(rule, application, directory)
   return choice

@@ -44,8 +44,10 @@ export interface CopyListener {
   readonly reject: (error: NodosumError) => void
 }
 
+type Caller = Omit<CopyListener, 'accepted'>
+
 /** Synchronous callbacks for one attempt of a message that may be rerouted. */
-export interface AttemptListener extends Watcher, Omit<CopyListener, 'accepted'> {
+export interface AttemptListener extends Watcher, Caller {
   /** Whether the caller has charged the message to the memory budget, so that it is queued like a copy. */
   readonly isBudgeted: boolean
   accepted(messageId: string): void
@@ -67,10 +69,9 @@ class Send implements TimedCall, Confirmation {
   /** Bytes charged to the memory budget while the send is queued. */
   heldBytes = 0
   /** Set only for a broadcast. `BroadcastQueue` then enforces the limits and updates the counters. */
-  copy: CopyListener | null = null
+  copy: Pick<CopyListener, 'accepted'> | null = null
   watcher: AttemptListener | null = null
-  readonly resolve: (messageId: string) => void
-  readonly reject: (error: NodosumError) => void
+  readonly caller: Caller
   readonly #lane: PeerLane
 
   constructor(
@@ -78,16 +79,14 @@ class Send implements TimedCall, Confirmation {
     payload: EncodedPayload,
     headers: Uint8Array | null,
     settings: SendSettings,
-    resolve: (messageId: string) => void,
-    reject: (error: NodosumError) => void,
+    caller: Caller,
   ) {
     this.#lane = lane
     this.payload = payload
     this.headers = headers
     this.settings = settings
     this.isDurable = settings.isDurable
-    this.resolve = resolve
-    this.reject = reject
+    this.caller = caller
   }
 
   confirmed(): void {
@@ -222,6 +221,21 @@ export class PeerLane {
     return this.#out.offer(payload, headers, 'accepted', null, marks) === 'accepted'
   }
 
+  /** Writes a watched message that needs no confirmation, if it need not wait. Returns its id, or null. */
+  offerWatched(
+    payload: EncodedPayload,
+    headers: Uint8Array | null,
+    marks: number,
+    confirmation: Confirmation,
+  ): string | null {
+    const out = this.#out
+    if (out === null || this.#waiting.size > 0 || this.#isInDoubt) return null
+    if ((this.#links.problem(this.peer) ?? this.#denial()) !== null) return null
+    return out.offer(payload, headers, 'accepted', confirmation, marks) === 'accepted'
+      ? out.lastId
+      : null
+  }
+
   /** The lane of the current session. */
   get sessionLane(): OutboundMessages['lane'] | undefined {
     return this.#out?.lane
@@ -247,7 +261,7 @@ export class PeerLane {
         if (!settings.isDurable) this.#lane.counters.refused += 1
         return reject(problem ?? cancelled('send'))
       }
-      this.#start(new Send(this, payload, headers, settings, resolve, reject), payload)
+      this.#start(new Send(this, payload, headers, settings, { resolve, reject }), payload)
     })
   }
 
@@ -261,7 +275,7 @@ export class PeerLane {
     const problem = this.#links.problem(this.peer)
     if (problem !== null) return listener.reject(problem)
     if (settings.signal?.aborted) return listener.reject(cancelled('send'))
-    const send = new Send(this, payload, headers, settings, listener.resolve, listener.reject)
+    const send = new Send(this, payload, headers, settings, listener)
     send.copy = listener
     this.#start(send, payload)
   }
@@ -273,12 +287,12 @@ export class PeerLane {
     settings: SendSettings,
     listener: AttemptListener,
   ): void {
-    const { resolve, reject } = listener
     const problem = this.#links.problem(this.peer)
-    if (problem !== null || settings.signal?.aborted) return reject(problem ?? cancelled('send'))
-    const send = new Send(this, payload, headers, settings, resolve, reject)
+    if (problem !== null || settings.signal?.aborted)
+      return listener.reject(problem ?? cancelled('send'))
+    const send = new Send(this, payload, headers, settings, listener)
     send.watcher = listener
-    if (listener.isBudgeted) send.copy = { resolve, reject }
+    if (listener.isBudgeted) send.copy = {}
     this.#start(send, payload)
   }
 
@@ -315,10 +329,10 @@ export class PeerLane {
     send.done = true
     this.#release(send)
     send.settings.signal?.removeEventListener('abort', send)
-    if (error === null) return send.resolve(send.messageId)
+    if (error === null) return send.caller.resolve(send.messageId)
     const isRefused = send.messageId === '' && !send.isDurable && send.copy === null
     if (isRefused && send.watcher === null) this.#lane.counters.refused += 1
-    send.reject(error)
+    send.caller.reject(error)
   }
 
   /** Queues a send. Returns an error if a limit prevents it. */

@@ -6,6 +6,7 @@ import type { Environment } from '../environment/environment.ts'
 import type { PeerLinks } from '../links/peer-links.ts'
 import type { Handlers } from '../receive/handlers.ts'
 import type { NodeLoad } from '../routing/node-load.ts'
+import type { Confirmation } from '../stats/delivery-ledger.ts'
 import { envelopeBit, methodOf, withFirstId } from '../wire/envelope.ts'
 import { chooseByRule } from './choose-node.ts'
 import {
@@ -36,24 +37,23 @@ export interface Routes {
 }
 
 /** A message that any of several nodes may handle. */
-export interface RoutedMessage {
+interface RoutedMessage {
   readonly rule: TargetRule
   readonly draw: number
   readonly payload: EncodedPayload
   readonly headers: Uint8Array | null
   readonly settings: SendSettings
-  readonly resolve: (messageId: string) => void
-  readonly reject: (error: NodosumError) => void
-  /** The deadline of the caller's `send`. */
-  readonly untilMs: number
+  /** The caller's `send` and its deadline. Null if it did not have to wait. */
+  call: (PromiseWithResolvers<string> & { readonly untilMs: number }) | null
   /** The id of the first attempt that a session accepted. */
   id: string | null
   tried: Set<NodeId> | null
 }
 
 /** One attempt of such a message. If it is refused by a draining node, or never sent, another node gets the next. */
-export class RoutedSend implements AttemptListener {
+export class RoutedSend implements AttemptListener, Confirmation {
   readonly isBudgeted: boolean
+  readonly watcher: this = this
   readonly #message: RoutedMessage
   readonly #node: NodeId
   readonly #routes: Routes
@@ -66,7 +66,30 @@ export class RoutedSend implements AttemptListener {
     this.isBudgeted = message.id !== null
   }
 
-  start(timeoutMs: number): void {
+  /** Makes the first attempt. Most messages are accepted at once, and then need neither a queue entry nor a deadline. */
+  send(): Promise<string> {
+    const message = this.#message
+    const { confirm, signal, timeoutMs, marks } = message.settings
+    if (confirm === 'accepted' && signal?.aborted !== true) {
+      const lane = this.#routes.laneTo(this.#node)
+      const id = lane.offerWatched(
+        message.payload,
+        message.headers,
+        marks | envelopeBit.reroutable,
+        this,
+      )
+      if (id !== null) {
+        this.accepted(id)
+        return Promise.resolve(id)
+      }
+    }
+    const untilMs = this.#routes.environment.scheduler.nowMs() + timeoutMs
+    message.call = Object.assign(Promise.withResolvers<string>(), { untilMs })
+    this.#start(timeoutMs)
+    return message.call.promise
+  }
+
+  #start(timeoutMs: number): void {
     const { payload, settings, id } = this.#message
     const { messageBytesMax } = this.#routes.environment
     let { headers } = this.#message
@@ -99,9 +122,11 @@ export class RoutedSend implements AttemptListener {
     this.#routes.handlers.traffic.messages.accepted -= 1
   }
 
-  readonly resolve = (): void => this.#message.resolve(this.#message.id as string)
+  resolve(): void {
+    this.#message.call?.resolve(this.#message.id as string)
+  }
 
-  readonly reject = (error: NodosumError): void => {
+  reject(error: NodosumError): void {
     if (this.#stage === 'moved') return
     if (this.#stage === 'queued') {
       if (this.isBudgeted) this.#charge(-1)
@@ -110,10 +135,13 @@ export class RoutedSend implements AttemptListener {
       if (this.isBudgeted) this.#report(error)
     }
     this.#stage = 'abandoned'
-    this.#message.reject(error)
+    this.#message.call?.reject(error)
   }
 
+  // Only `undelivered` matters once the message is accepted.
   started(): void {}
+  confirmed(): void {}
+  failed(): void {}
 
   undelivered(error: NodosumError): void {
     if (this.#move(error)) this.#routes.handlers.traffic.messages.rejected -= 1
@@ -130,14 +158,14 @@ export class RoutedSend implements AttemptListener {
 
   get #leftMs(): number {
     const nowMs = this.#routes.environment.scheduler.nowMs()
-    return this.#isAwaited ? Math.floor(this.#message.untilMs - nowMs) : rerouteMs
+    return this.#isAwaited ? Math.floor((this.#message.call?.untilMs ?? 0) - nowMs) : rerouteMs
   }
 
   #move({ code }: NodosumError): boolean {
     const next = movableCodes.has(code) ? this.#next() : null
     if (next === null) return false
     this.#stage = 'moved'
-    new RoutedSend(this.#message, next, this.#routes).start(Math.max(1, this.#leftMs))
+    new RoutedSend(this.#message, next, this.#routes).#start(Math.max(1, this.#leftMs))
     return true
   }
 

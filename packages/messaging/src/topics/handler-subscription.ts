@@ -55,7 +55,11 @@ export class HandlerSubscription extends BaseSubscription {
       ? new KeyedContext(delivery)
       : new HandlerContext(origin, delivery.sequence, delivery.envelope, null)
     const handler = isPlain ? this.#handler : withMiddleware(this.#handler, delivery.key)
-    const run: TopicHandler = (given, its) => topicHandler.run(its, handler, given, its)
+    const run: TopicHandler = (given, its) => {
+      // The root context ends with the call, so nothing needs to restore the store.
+      topicHandler.enterWith(its)
+      return handler(given, its)
+    }
     topic.handlers.failures.called(topic.name)
     try {
       const result =
