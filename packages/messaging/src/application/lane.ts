@@ -20,22 +20,14 @@ import { copiedOptions, copiedTarget, copyOf } from '../base/copied-options.ts'
 import { currentHandler, waitingFor } from '../base/current-handler.ts'
 import { errorOf } from '../base/failure.ts'
 import { messagingLimit, withLimit } from '../base/limit.ts'
-import { allOrThrow } from '../base/send-to-each.ts'
 import { isTooLarge, tooLarge } from '../base/size-limit.ts'
 import type { StoredCall } from '../base/stored-call.ts'
-import {
-  isRule,
-  keyOf,
-  type MessageIds,
-  type Target,
-  type TargetRule,
-  targetWithKey,
-} from '../base/target.ts'
+import { isRule, keyOf, type MessageIds, type Target, targetWithKey } from '../base/target.ts'
 import { cancelled } from '../base/waits.ts'
 import { fanOut, queuedCopyMs } from '../broadcast/broadcast.ts'
 import { BroadcastQueue, outcomeOf } from '../broadcast/broadcast-queue.ts'
 import { DurableBroadcasts } from '../durable/durable-broadcast.ts'
-import { attemptEnvelope, type EnvelopeFields, enqueuer } from '../durable/job-envelope.ts'
+import { attemptEnvelope, enqueuer } from '../durable/job-envelope.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { PeerLinks } from '../links/peer-links.ts'
 import { type OutgoingChain, untypedCall } from '../middleware/outgoing-middleware.ts'
@@ -45,10 +37,8 @@ import { drainingFailure } from '../receive/admission.ts'
 import type { Handlers } from '../receive/handlers.ts'
 import { tracedFailure, withTrace } from '../receive/tracing.ts'
 import { type NodeLoad, noLoad } from '../routing/node-load.ts'
-import { type Choice, canaryDraw, chooseByRule } from '../send/choose-node.ts'
-import { KeyedSends } from '../send/keyed-sends.ts'
+import { MessageRouter } from '../send/message-router.ts'
 import { type LaneIdentity, PeerLane, type SendSettings } from '../send/peer-lane.ts'
-import { RoutedSend, type Routes } from '../send/routed-send.ts'
 import { encodeHeaders, envelopeBit } from '../wire/envelope.ts'
 import type { JobTerms } from '../wire/job-terms.ts'
 import { type ApplicationHost, hostOf } from './deprecated.ts'
@@ -70,8 +60,7 @@ export class Lane {
   readonly #peers: BoundedMap<string, PeerLane> = new BoundedMap(peersMax)
   readonly #queues = new WeakMap<PeerLane, BroadcastQueue>()
   readonly #durable: DurableBroadcasts
-  readonly #keyed: KeyedSends
-  readonly #routes: Routes
+  readonly #router: MessageRouter
   #flushing: PeerLane[] = []
   #lastBroadcastMs = Number.NEGATIVE_INFINITY
 
@@ -89,14 +78,13 @@ export class Lane {
     this.links = links
     this.environment = environment
     this.#durable = new DurableBroadcasts(environment.waits)
-    this.#routes = {
+    this.#router = new MessageRouter({
       handlers,
       links,
       environment,
       laneTo: (node) => this.#peer(node),
       loadOf: this.#loadOf,
-    }
-    this.#keyed = new KeyedSends(this.#routes)
+    })
     this.#identity = {
       application,
       name,
@@ -213,24 +201,12 @@ export class Lane {
       correlationId: options?.correlationId,
       idempotencyKey,
     }
-    if (policy.isControl) return this.#route(to, encoded, extra, settings)
+    if (policy.isControl) return this.#router.send(to, encoded, extra, settings)
     const { view } = this.environment
     return view.whenWritten(
       view.isStale
-        ? this.#routeWhenFresh(copiedTarget(to), toOwnedPayload(encoded), extra, settings)
-        : this.#route(to, encoded, extra, settings),
-    )
-  }
-
-  #routeWhenFresh(
-    to: Target,
-    payload: EncodedPayload,
-    extra: EnvelopeFields,
-    settings: SendSettings,
-  ): Promise<string | readonly string[]> {
-    const fields = { ...extra, headers: extra.headers && { ...extra.headers } }
-    return this.environment.view.whenFresh(settings.timeoutMs, settings.signal, (timeoutMs) =>
-      this.#route(to, payload, fields, { ...settings, timeoutMs }),
+        ? this.#router.sendWhenFresh(copiedTarget(to), toOwnedPayload(encoded), extra, settings)
+        : this.#router.send(to, encoded, extra, settings),
     )
   }
 
@@ -247,7 +223,7 @@ export class Lane {
   ): Promise<unknown> {
     // A rule with a key resolves to the same worker, and adds the headers for its ownership check.
     const to = worker === undefined || keyOf(call.to) !== null ? call.to : worker
-    const delivery = this.#route(
+    const delivery = this.#router.send(
       to,
       { bytes: message.payload, cbor: call.cbor },
       attemptEnvelope(message, call, job),
@@ -276,61 +252,6 @@ export class Lane {
       marks: 0,
     } as const
     return this.#peer(to).send(codec.encode(payload), null, settings)
-  }
-
-  #route(
-    to: Target,
-    encoded: EncodedPayload,
-    extra: EnvelopeFields,
-    settings: SendSettings,
-  ): Promise<string | readonly string[]> {
-    if (isRule(to)) return this.#routeByRule(to, encoded, extra, settings)
-    const headers = encodeHeaders(extra)
-    if (typeof to === 'string') return this.#peer(to).send(encoded, headers, settings)
-    return this.#sendToEach(to, encoded, headers, settings)
-  }
-
-  #routeByRule(
-    rule: TargetRule,
-    encoded: EncodedPayload,
-    extra: EnvelopeFields,
-    settings: SendSettings,
-  ): Promise<string> {
-    const { environment } = this
-    const { application, policy } = this.handlers
-    const draw = canaryDraw(rule, environment)
-    // Messages also avoid nodes whose request circuit breaker is open.
-    const { avoided } = policy
-    const key = keyOf(rule)
-    if (settings.isDurable) {
-      const { directory, random } = environment
-      const { node, group } = chooseByRule(
-        rule,
-        application,
-        { directory, random },
-        avoided,
-        draw,
-        this.#loadOf,
-      )
-      return this.#peer(node).send(encoded, encodeHeaders({ key, group, ...extra }), settings)
-    }
-    if (key !== null) {
-      const choose = (isCommitted: boolean): Choice =>
-        chooseByRule(
-          rule,
-          application,
-          environment,
-          isCommitted ? { ...avoided, isCommitted } : avoided,
-          draw,
-          this.#loadOf,
-        )
-      return this.#keyed.send(key, choose, encoded, extra, settings)
-    }
-    const { node } = chooseByRule(rule, application, environment, avoided, draw, this.#loadOf)
-    const payload = toOwnedPayload(encoded)
-    const headers = encodeHeaders(extra)
-    const message = { rule, draw, payload, headers, settings, call: null, id: null, tried: null }
-    return new RoutedSend(message, node, this.#routes).send()
   }
 
   async #sendTraced(
@@ -381,19 +302,6 @@ export class Lane {
       trace.ended({ payloadBytes }, tracedFailure(error))
       throw error
     }
-  }
-
-  async #sendToEach(
-    to: readonly string[],
-    encoded: EncodedPayload,
-    headers: Uint8Array | null,
-    settings: SendSettings,
-  ): Promise<readonly string[]> {
-    // Copy the payload once for all nodes, in case some sends are queued.
-    const payload = toOwnedPayload(encoded)
-    const nodes = [...to]
-    const sends = nodes.map((node) => this.#peer(node).send(payload, headers, settings))
-    return await allOrThrow(nodes, sends)
   }
 
   /**
@@ -598,7 +506,7 @@ export class Lane {
 
   /** Called when the node is closing. Fails queued sends. Queued broadcasts stay until `closeAll`. */
   flushAll(error: NodosumError): void {
-    this.#keyed.close(error)
+    this.#router.close(error)
     this.#flushing = [...this.#peers.values()]
     // Clear the map, so that later calls create new peer lanes, which fail because the node is closed.
     this.#peers.clear()

@@ -23,7 +23,7 @@ const retryMaxMs = 250
 /** Returns the key's current owner, or throws `NO_TARGET`. See `Avoided.isCommitted`. */
 type Choose = (isCommitted: boolean) => Choice
 
-type Fields = Parameters<typeof encodeHeaders>[0]
+export type Fields = Parameters<typeof encodeHeaders>[0]
 
 interface Message {
   readonly serial: number

@@ -32,7 +32,7 @@ export interface Routes {
   readonly handlers: Handlers
   readonly links: PeerLinks
   readonly environment: Environment
-  readonly laneTo: (node: NodeId) => PeerLane
+  readonly laneTo: (node: string) => PeerLane
   readonly loadOf: (node: NodeId) => NodeLoad
 }
 

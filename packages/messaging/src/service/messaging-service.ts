@@ -16,7 +16,6 @@ import {
   type Tracing,
 } from '@nodosum/kernel'
 import { type EncodedPayload, PayloadCodec } from '@nodosum/kernel/codec'
-import { within } from '@nodosum/kernel/internal'
 import type { Application } from '../application/application.ts'
 import { type AtomicBroadcastOptions, captureMessage } from '../application/captured-message.ts'
 import { contractCalls } from '../application/contract-calls.ts'
@@ -54,10 +53,8 @@ import { LazyTopics, loadTopics } from '../topics/lazy-topics.ts'
 import { topicsApplication } from '../wire/topics-application.ts'
 import { ApplicationTable } from './application-table.ts'
 import type { MessagingDependencies } from './dependencies.ts'
+import { flushClient, flushed } from './flush.ts'
 import { WorkDrain } from './work-drain.ts'
-
-/** How often `close` checks whether the handlers of all sent messages have started. */
-const flushCheckMs = 5
 
 /** The applications of one node and their in-flight calls. */
 export class MessagingService {
@@ -464,13 +461,16 @@ export class MessagingService {
   /** Hands over state per key and signs off from topics. Call it while this node is still a member. */
   async leave(): Promise<void> {
     try {
-      const { rerouting, directory } = this.#environment
+      const { rerouting, directory, view } = this.#environment
       this.work.finish()
-      if (directory.client !== undefined) await this.#flushClient()
-      if (rerouting.messages > 0) await this.#flushed(() => rerouting.messages)
+      if (directory.client !== undefined) {
+        view.closing = closedError()
+        await flushClient(this.#environment, this.#links)
+      }
+      if (rerouting.messages > 0) await flushed(this.#environment, () => rerouting.messages)
       await this.states.leave()
       // The handover has returned the messages that this node had sent to itself.
-      if (rerouting.messages > 0) await this.#flushed(() => rerouting.messages)
+      if (rerouting.messages > 0) await flushed(this.#environment, () => rerouting.messages)
     } finally {
       // Last, because the callbacks of a state may publish.
       await this.topics.leave()
@@ -488,9 +488,9 @@ export class MessagingService {
       const hasFlushed = this.#environment.view.closing !== null
       this.states.close()
       // Reject incoming calls after the flush, so that senders get a definite outcome, not an unknown one.
-      this.#closing = this.#flushed(() => (hasFlushed ? 0 : this.#links.notStarted)).then(() =>
-        this.#refuseAll(error),
-      )
+      this.#closing = flushed(this.#environment, () =>
+        hasFlushed ? 0 : this.#links.notStarted,
+      ).then(() => this.#refuseAll(error))
       this.#durable.stop(error)
       this.#jobs.stop(error)
       this.#links.close(error)
@@ -570,35 +570,6 @@ export class MessagingService {
     this.#jobs.running.close()
     this.#environment.drops.close()
     return this.#durable.closeStore()
-  }
-
-  /** A script has no drain, so its `close` waits for its messages while they can still be rerouted. */
-  async #flushClient(): Promise<void> {
-    const { view, directory, rerouting, broadcasts, scheduler } = this.#environment
-    view.closing = closedError()
-    // A member that this reveals gets a gap notice for the broadcasts that it has missed.
-    const refreshed = view.hasBroadcast ? directory.client?.refresh?.() : undefined
-    if (refreshed !== undefined) await within(scheduler, this.#options.flushTimeoutMs, refreshed)
-    await this.#flushed(
-      () => this.#links.notStarted + rerouting.messages + broadcasts.notices,
-      true,
-    )
-  }
-
-  /** @param followsProgress restarts the timeout whenever fewer messages are pending than ever before */
-  #flushed(pending: () => number, followsProgress = false): Promise<void> {
-    const { scheduler } = this.#environment
-    let sinceMs = scheduler.nowMs()
-    let fewest = Infinity
-    return new Promise((resolve) => {
-      const check = (): void => {
-        const [count, nowMs] = [pending(), scheduler.nowMs()]
-        if (followsProgress && count < fewest) [fewest, sinceMs] = [count, nowMs]
-        if (count === 0 || nowMs - sinceMs >= this.#options.flushTimeoutMs) resolve()
-        else scheduler.after(flushCheckMs, check)
-      }
-      check()
-    })
   }
 
   #announce(): void {

@@ -9,9 +9,7 @@ const graceMs = 3_000
 /** The same for a handler that is expected to use the key, and would be lost. Calls wait 10 s for their key. */
 const expectedGraceMs = 9_000
 
-interface Handler {
-  readonly method?: string | null
-}
+type Handler = object & { readonly method?: string | null }
 
 interface Reservation {
   readonly handlers: Set<Handler>

@@ -18,6 +18,10 @@ export interface ConfirmedCopy {
   readonly hasLostSession?: boolean
 }
 
+export function isUnconfirmed({ code }: ConfirmedCopy): boolean {
+  return code !== null && code !== 'ERR_NODOSUM_ACL_DENIED'
+}
+
 /** Fans published messages out to the subscribing processes. */
 export class Feeds {
   readonly #deps: FeedDependencies
@@ -87,8 +91,15 @@ export class Feeds {
     return this.#pacers[pace].pace(topic, addressed)
   }
 
-  /** Sends a copy to each subscriber, and resolves with their outcomes. */
-  async sendConfirmed(
+  /** Resolves with the subscribers that did not confirm their copy. @deprecated Use `publish` on a client. */
+  async sendConfirmed(topic: Topic, prefix: Uint8Array, payload: EncodedPayload): Promise<Peer[]> {
+    return (await this.sendCopies(topic, prefix, payload))
+      .filter(isUnconfirmed)
+      .map(({ peer }) => peer)
+  }
+
+  /** Sends a copy to each subscriber, and resolves with their outcomes. @internal */
+  async sendCopies(
     topic: Topic,
     prefix: Uint8Array,
     payload: EncodedPayload,
@@ -163,7 +174,7 @@ export class Feeds {
     }
   }
 
-  close(error: NodosumError): void {
+  close(error?: NodosumError): void {
     this.#coalescer.close()
     this.#routes.clear()
     for (const peer of this.#subscribers.keys()) this.#remove(peer, error)

@@ -11,7 +11,7 @@ import type { Environment } from '../environment/environment.ts'
 import { burstBytesMax, copyOverheadBytes } from '../overload/broadcast-budget.ts'
 import { tracedFailure, withTrace } from '../receive/tracing.ts'
 import { encodeHeaders } from '../wire/envelope.ts'
-import type { ConfirmedCopy, Feeds } from './feeds.ts'
+import { type ConfirmedCopy, type Feeds, isUnconfirmed } from './feeds.ts'
 import type { Peer } from './peer.ts'
 import { PrefixCache } from './prefix-cache.ts'
 import type { Pace } from './publish-pacer.ts'
@@ -185,7 +185,7 @@ export class Publisher {
     await this.#hold(call, prefix, ready, () => {
       if (silent instanceof Error) throw silent
       if (client?.problem) throw client.problem
-      sent = this.#feeds.sendConfirmed(topic, prefix, payload)
+      sent = this.#feeds.sendCopies(topic, prefix, payload)
       return null
     })
     let copies = await sent
@@ -252,10 +252,6 @@ export class Publisher {
       return send()
     })
   }
-}
-
-function isUnconfirmed({ code }: ConfirmedCopy): boolean {
-  return code !== null && code !== 'ERR_NODOSUM_ACL_DENIED'
 }
 
 function subscribes(peer: Peer, topic: Topic): boolean {

@@ -62,7 +62,11 @@ describe('LaneLedger', () => {
     }
     for (let sequence = 2; sequence <= 5; sequence++) ledger.accept(sequence, 'handled', stored)
     ledger.accept(6, 'started', null)
-    expect([ledger.confirmationOf(2)?.isDurable === true, ledger.confirmationOf(6)?.isDurable === true, ledger.inFlight]).toEqual([true, false, 5])
+    expect([
+      ledger.confirmationOf(2)?.isDurable === true,
+      ledger.confirmationOf(6)?.isDurable === true,
+      ledger.inFlight,
+    ]).toEqual([true, false, 5])
     ledger.settle(3)
     ledger.handle(2, null)
     ledger.reject(4, error)
