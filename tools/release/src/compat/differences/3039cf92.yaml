@@ -8,4 +8,8 @@ private:
   packages/nodosum/test/second-copy.test.ts: It makes Vitest evaluate the sources twice.
   packages/adapters/test/graphql-older-majors.test.ts: It mocks imports of the sources, and Vitest cannot mock those of a build.
 
-differences: []
+differences:
+  - reason: corrected result
+    what: A message whose key a draining owner still uses after 10 s waits for up to a minute more, instead of being dropped.
+    failures:
+      - packages/nodosum/test/state/messages.test.ts:62 > a message is reported once if its key stays blocked
