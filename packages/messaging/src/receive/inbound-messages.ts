@@ -155,7 +155,8 @@ export class InboundMessages {
       (job &&
         this.#jobs.admit(job, envelope.method, admission === this.#sends ? 'send' : 'broadcast')) ??
       admission.admit(envelope, handler !== null, 0, 0, isOwed)
-    if (key !== null && (bits & envelopeBit.reroutable) !== 0) {
+    // Once the sender is gone, the handler waits for its key or borrows it.
+    if (key !== null && (bits & envelopeBit.reroutable) !== 0 && !this.#channel.session.closed) {
       this.#keyed ??= new KeyedIntake()
       rejection = this.#keyed.admit(key, bits, gate, rejection)
     }

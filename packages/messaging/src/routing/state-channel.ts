@@ -1,9 +1,11 @@
 import type { ApplicationId } from '@nodosum/kernel'
 import { shareOf } from './rendezvous.ts'
 
+export const stateChannelPrefix = 'nodosum.state.'
+
 /** The internal application that the nodes with an application's state per key announce. */
 export function stateChannelOf(application: string): ApplicationId {
   // Hashed, because the application's own id may already have the maximum length.
   const hash = (shareOf(application) * 2 ** 32).toString(16).padStart(8, '0')
-  return `nodosum.state.${hash}` as ApplicationId
+  return `${stateChannelPrefix}${hash}` as ApplicationId
 }

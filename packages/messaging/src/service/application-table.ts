@@ -18,6 +18,7 @@ import type { PeerLinks } from '../links/peer-links.ts'
 import { ApplicationPolicy } from '../policy/application-policy.ts'
 import type { ApplicationSnapshot } from '../policy/application-snapshot.ts'
 import { Handlers } from '../receive/handlers.ts'
+import { stateChannelPrefix } from '../routing/state-channel.ts'
 import { inFlight } from '../stats/delivery-ledger.ts'
 import { topicsApplication } from '../wire/topics-application.ts'
 
@@ -162,11 +163,12 @@ export class ApplicationTable {
   #create(id: ApplicationId): Registered {
     const { environment, links, calls, isControl, handlersChanged } = this.#deps
     const { scheduler, random, options } = environment
+    // A control handler waits for each job that outlives its sender, and for each key that is lent.
+    const hasLongHandlers = id === jobsApplication || id.startsWith(stateChannelPrefix)
     const policy = new ApplicationPolicy({
       application: id,
       isControl: isControl(id),
-      // Each job that outlives its sender has a control handler waiting for it.
-      settings: id === jobsApplication ? { ...options, handlerConcurrencyMax: 65_536 } : options,
+      settings: hasLongHandlers ? { ...options, handlerConcurrencyMax: 65_536 } : options,
       scheduler,
       random: random.stream(`breakers of ${id}`),
     })

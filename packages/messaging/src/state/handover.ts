@@ -119,21 +119,47 @@ export class Handover {
       return 0
     }
     let stored = 0
-    for (const [key, bytes, cbor, leftMs = Infinity] of values) {
-      let decoded: unknown
-      try {
-        // Copied, because binary values would otherwise retain the whole page.
-        decoded = this.#host.environment.codec.decode(new Uint8Array(bytes), cbor)
-      } catch {
-        this.lose(1, `a value from ${peer} exceeds this node's payload limits`)
-        continue
-      }
-      const { value, issues } = await validate(this.#schema, decoded, 'value')
+    for (const packed of values) {
+      const unpacked = await this.unpack(packed, peer)
       if (!isCurrent()) break
-      if (issues !== null) this.lose(1, `the handover schema rejects a value from ${peer}`)
-      else if (this.#store(key, value, leftMs)) stored += 1
+      const [key, , , leftMs = Infinity] = packed
+      if (unpacked !== null && this.#store(key, unpacked.value, leftMs)) stored += 1
     }
     return stored
+  }
+
+  /** Whether the access rules let this node exchange entries with the peer. */
+  trusts(peer: NodeId): boolean {
+    const { application, environment } = this.#host
+    return this.#schema === undefined
+      ? !environment.directory.servers?.denial(application, peer)
+      : this.#authorize(peer) === null
+  }
+
+  /** Encodes the value of a loan, if it can be sent. */
+  pack(key: string, value: unknown): { value?: PageValue } {
+    if (this.#schema === undefined) return {}
+    const packed = this.#encode({ key, value, expiresAtMs: 0 }, this.bytesMax)
+    if (typeof packed !== 'string') return { value: [key, packed[1], packed[2]] }
+    this.lose(1, packed)
+    return {}
+  }
+
+  /** Returns null if there is no valid value. */
+  async unpack(packed: PageValue | undefined, peer = 'a peer'): Promise<{ value: unknown } | null> {
+    if (packed === undefined || this.#schema === undefined) return null
+    let decoded: unknown
+    try {
+      // Copied, because binary values would otherwise retain the whole page.
+      decoded = this.#host.environment.codec.decode(new Uint8Array(packed[1]), packed[2])
+    } catch {
+      this.lose(1, `a value from ${peer} exceeds this node's payload limits`)
+      return null
+    }
+    const { value, issues } = await validate(this.#schema, decoded, 'value')
+    if (issues === null) return { value }
+    this.lose(1, `the handover schema rejects a value from ${peer}`)
+    return null
   }
 
   /** Counts and logs entries that could not be handed over. Keys and values stay out of the log. */
@@ -180,7 +206,10 @@ export class Handover {
   }
 
   /** Returns the encoded entry, or the reason why it cannot be sent. */
-  #encode({ key, value, expiresAtMs }: Entry, bytesMax: number): PageValue | string {
+  #encode(
+    { key, value, expiresAtMs }: Pick<Entry, 'key' | 'value' | 'expiresAtMs'>,
+    bytesMax: number,
+  ): PageValue | string {
     try {
       const { bytes, cbor } = this.#host.environment.codec.take(value, 'value')
       if (bytes.length <= bytesMax)

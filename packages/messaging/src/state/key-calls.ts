@@ -34,6 +34,13 @@ interface WaitingCall extends KeyCall {
   readonly scope: AsyncScope
 }
 
+/** The call of a message whose key is on another node. */
+export interface MovedCall extends KeyCall {
+  readonly scope: AsyncScope
+  /** Rejects the call with `NOT_OWNER`. */
+  giveUp(): void
+}
+
 /** `claiming`: this node owns the key, but a peer may still hold it. */
 export type KeyStatus = 'held' | 'claiming' | 'moved' | 'closed'
 
@@ -50,6 +57,7 @@ interface KeyCallsDependencies {
   isInDoubt(): boolean
   /** Describes what a `claiming` key is waiting for. */
   obstacle(key: string): string
+  borrow(call: MovedCall): void
 }
 
 /** Runs the calls of each key one at a time, in order of arrival. */
@@ -205,8 +213,7 @@ export class KeyCalls {
         call.resolve(result)
       },
       (error) => {
-        // The value may be half changed, or ahead of a database write that failed.
-        if (!(error instanceof ContractError && error.node === null)) this.#discard(entry)
+        if (!keepsEntry(error)) this.#discard(entry)
         this.#release(call, entry, handle)
         call.reject(error)
       },
@@ -259,8 +266,12 @@ export class KeyCalls {
   }
 
   #rejectAs(call: KeyCall, status: KeyStatus): void {
-    if (status === 'closed') this.#reject(call, 'ERR_NODOSUM_SHUT_DOWN', 'this node is closed')
-    else this.#reject(call, 'ERR_NODOSUM_NOT_OWNER', 'this node does not own the key')
+    if (status === 'closed')
+      return this.#reject(call, 'ERR_NODOSUM_SHUT_DOWN', 'this node is closed')
+    const giveUp = (): void =>
+      this.#reject(call, 'ERR_NODOSUM_NOT_OWNER', 'this node does not own the key')
+    if (call.caller?.isPatient?.()) this.#deps.borrow({ scope: captureScope(), ...call, giveUp })
+    else giveUp()
   }
 
   #reject(call: KeyCall, code: ErrorCode, reason: string): void {
@@ -273,8 +284,13 @@ export class KeyCalls {
   }
 }
 
+/** After an undeclared error, the value may be half changed, or ahead of a database write that failed. */
+export function keepsEntry(error: unknown): boolean {
+  return error instanceof ContractError && error.node === null
+}
+
 /** Separate from the entry, so that a callback that keeps it cannot replace a later call's value. */
-class EntryHandle implements StateEntry<unknown> {
+export class EntryHandle implements StateEntry<unknown> {
   value: unknown
   isDeleted = false
 

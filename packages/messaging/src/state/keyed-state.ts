@@ -86,7 +86,6 @@ export function keyedState<T>(options: KeyedStateOptions<T>): KeyedState<T> {
       const call = context as HandlerContext
       const start = (entry: StateEntry<unknown>): R | Promise<R> => {
         started.add(context)
-        state.used(call)
         return run(entry as StateEntry<T>)
       }
       return await state.use(key, start, {

@@ -52,6 +52,25 @@ export interface Page {
   readonly served?: number
 }
 
+/** Asks the owner to lock a key and to send a `Lend`. The reply follows when it is unlocked. */
+export interface Borrow {
+  readonly type: 'borrow'
+  readonly loan: number
+  readonly key: string
+}
+
+/** Runs the borrower's callback, once however often it is sent. Without a value, the borrower loads one. */
+export interface Lend extends Omit<Borrow, 'type'> {
+  readonly type: 'lend'
+  readonly value?: PageValue
+}
+
+/** The reply to `Lend`. If the callback has run and left no value, the owner loads the key again. */
+export interface Return {
+  readonly hasRun: boolean
+  readonly value?: PageValue
+}
+
 /** An upper bound of the space that a key takes in a message. */
 export function keyBytes(key: string): number {
   return 3 * key.length + 32
@@ -74,6 +93,12 @@ const tupleOf =
   (...checks: Check[]): Check =>
   (value) =>
     Array.isArray(value) && checks.every((check, at) => check(value[at]))
+const isValue = tupleOf(
+  isText,
+  (bytes) => ArrayBuffer.isView(bytes),
+  isFlag,
+  optional(Number.isFinite),
+)
 
 function parse<Message>(payload: unknown, fields: Record<keyof Message, Check>): Message {
   const given = (payload ?? {}) as Record<string, unknown>
@@ -108,6 +133,22 @@ export function parseRequest(payload: unknown): Prepare | Pull {
       })
 }
 
+/** Returns null for a request of another type. */
+export function parseLoan(payload: unknown): Borrow | Lend | null {
+  const type = (payload as { type?: unknown } | null)?.type
+  if (type !== 'borrow' && type !== 'lend') return null
+  return parse<Lend>(payload, {
+    type: isText,
+    loan: isCount,
+    key: isText,
+    value: optional(isValue),
+  })
+}
+
+export function parseReturn(payload: unknown): Return {
+  return parse<Return>(payload, { hasRun: isFlag, value: optional(isValue) })
+}
+
 export function parsePermission(payload: unknown): Permission {
   const peers = listOf(tupleOf(isText, isText))
   return parse<Permission>(payload, {
@@ -120,11 +161,8 @@ export function parsePermission(payload: unknown): Permission {
 }
 
 export function parsePage(payload: unknown): Page {
-  const values = listOf(
-    tupleOf(isText, (bytes) => ArrayBuffer.isView(bytes), isFlag, optional(Number.isFinite)),
-  )
   return parse<Page>(payload, {
-    values,
+    values: listOf(isValue),
     busy: listOf(isText),
     isLast: isFlag,
     served: optional(isCount),

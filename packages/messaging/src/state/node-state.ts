@@ -12,6 +12,8 @@ import { type Entry, EntryTable } from './entry-table.ts'
 import { Expiry } from './expiry.ts'
 import { Handover } from './handover.ts'
 import { type Caller, KeyCalls, type KeyStatus, waitingMax, waitMs } from './key-calls.ts'
+import { Loans } from './loans.ts'
+import { parseLoan } from './messages.ts'
 import { Peers } from './peers.ts'
 import { Staleness } from './staleness.ts'
 import type {
@@ -56,6 +58,7 @@ export class NodeState implements OpenState {
   readonly #claims: Claims
   readonly #staleness: Staleness
   readonly #calls: KeyCalls
+  readonly #loans: Loans
   #timer: TimerHandle
   #isClosed = false
 
@@ -101,6 +104,12 @@ export class NodeState implements OpenState {
       status: (key) => this.#status(key),
       isInDoubt: () => claims.isInDoubt,
       obstacle: (key) => claims.obstacle(key),
+      borrow: (call) => this.#loans.borrow(call),
+    })
+    this.#loans = new Loans({
+      ...{ host, peers, handover, load: options.load },
+      use: (key, run) => this.use(key, run, null),
+      isClosed: () => this.#isClosed,
     })
     this.local = {
       owner: (key) => {
@@ -111,7 +120,12 @@ export class NodeState implements OpenState {
       stats: () => this.stats(),
       clear: () => table.clear(),
     }
-    peers.channel.onRequest((payload, { from }) => claims.handle(payload, from as NodeId))
+    peers.channel.onRequest((payload, { from }) => {
+      const loan = parseLoan(payload)
+      return loan
+        ? this.#loans.handle(loan, from as NodeId)
+        : claims.handle(payload, from as NodeId)
+    })
     this.#timer = scheduler.after(0, () => this.#tick())
   }
 
@@ -150,10 +164,6 @@ export class NodeState implements OpenState {
 
   reserve(key: string, context: object): (() => void) | null {
     return this.#status(key) === 'held' ? this.#handover.reservations.add(key, context) : null
-  }
-
-  used(context: HandlerContext): void {
-    this.#handover.reservations.used(context.key as string, context)
   }
 
   /** Logs a message whose handler could not use its key. Nobody repeats it. */
@@ -269,6 +279,7 @@ export class NodeState implements OpenState {
     this.#claims.checkNewPeers()
     this.#claims.ensure()
     this.#calls.review()
+    this.#loans.review()
     this.#table.sweep(sweepMax)
   }
 }

@@ -1,6 +1,6 @@
 import type { ApplicationId, ControlChannel, NodeId, NodosumError } from '@nodosum/kernel'
 import { stateChannelOf } from '../routing/state-channel.ts'
-import type { Prepare, Pull } from './messages.ts'
+import type { Borrow, Lend, Prepare, Pull } from './messages.ts'
 import type { StateHost } from './types.ts'
 
 /** One process of a member. */
@@ -31,10 +31,12 @@ export class Peers {
 
   /** Returns the processes of the given nodes, except for this one. */
   others(nodes: readonly NodeId[] = this.holders): Peer[] {
-    const { self, directory } = this.#host.environment
-    return nodes
-      .filter((node) => node !== self)
-      .map((node) => [node, directory.bootId?.(node) ?? ''])
+    const { self } = this.#host.environment
+    return nodes.filter((node) => node !== self).map((node) => this.processOf(node))
+  }
+
+  processOf(node: NodeId): Peer {
+    return [node, this.#host.environment.directory.bootId?.(node) ?? '']
   }
 
   /** Returns an error if the access rules do not let the node run the application. */
@@ -53,7 +55,11 @@ export class Peers {
     return !directory.isPresent(node) || directory.absence?.(node) != null
   }
 
-  async request(peer: Peer, message: Prepare | Pull, timeoutMs: number): Promise<unknown> {
+  async request(
+    peer: Peer,
+    message: Prepare | Pull | Borrow | Lend,
+    timeoutMs: number,
+  ): Promise<unknown> {
     const abort = new AbortController()
     this.#requests.set(abort, peer)
     try {

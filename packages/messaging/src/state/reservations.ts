@@ -6,14 +6,9 @@ import type { Clock } from '@nodosum/kernel'
  */
 const graceMs = 3_000
 
-/** The same for a handler that is expected to use the key, and would be lost. Calls wait 10 s for their key. */
-const expectedGraceMs = 9_000
-
-type Handler = object & { readonly method?: string | null }
-
 interface Reservation {
-  readonly handlers: Set<Handler>
-  askedMs: number | null
+  readonly handlers: Set<object>
+  untilMs: number | null
 }
 
 /**
@@ -23,9 +18,6 @@ interface Reservation {
 export class Reservations {
   /** Bounded by the running handlers. */
   readonly #byKey = new Map<string, Reservation>()
-  /** The methods whose handlers have used the state. The contract bounds it. */
-  readonly #methods = new Set<Handler['method']>()
-  readonly #users = new WeakSet<Handler>()
   readonly #clock: Clock
 
   constructor(clock: Clock) {
@@ -41,10 +33,10 @@ export class Reservations {
   }
 
   /** Reserves a key that this node holds. Returns the function that ends the reservation. */
-  add(key: string, handler: Handler): () => void {
-    const reservation = this.#byKey.get(key) ?? { handlers: new Set<Handler>(), askedMs: null }
+  add(key: string, handler: object): () => void {
+    const reservation = this.#byKey.get(key) ?? { handlers: new Set<object>(), untilMs: null }
     reservation.handlers.add(handler)
-    reservation.askedMs = null
+    reservation.untilMs = null
     this.#byKey.set(key, reservation)
     return () => {
       reservation.handlers.delete(handler)
@@ -53,14 +45,7 @@ export class Reservations {
     }
   }
 
-  /** Call this when a handler uses its key. */
-  used(key: string, handler: Handler): void {
-    if (!this.has(key, handler)) return
-    this.#methods.add(handler.method)
-    this.#users.add(handler)
-  }
-
-  has(key: string, handler: Handler): boolean {
+  has(key: string, handler: object): boolean {
     return this.#byKey.get(key)?.handlers.has(handler) === true
   }
 
@@ -69,11 +54,8 @@ export class Reservations {
     const reservation = this.#byKey.get(key)
     if (reservation === undefined) return false
     const nowMs = this.#clock.nowMs()
-    reservation.askedMs ??= nowMs
-    const isExpected = [...reservation.handlers].some(
-      (one) => this.#methods.has(one.method) && !this.#users.has(one),
-    )
-    if (nowMs - reservation.askedMs < (isExpected ? expectedGraceMs : graceMs)) return true
+    reservation.untilMs ??= nowMs + graceMs
+    if (nowMs < reservation.untilMs) return true
     this.#byKey.delete(key)
     return false
   }

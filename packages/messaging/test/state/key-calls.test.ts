@@ -23,6 +23,7 @@ function setup(initial: KeyStatus = 'held') {
     checkAbsence: vi.fn(),
     isInDoubt: vi.fn(() => false),
     obstacle: () => 'a peer is silent',
+    borrow: vi.fn(),
   }
   const calls = new KeyCalls(deps)
   /** Resolves with the result or the error. */

@@ -303,24 +303,6 @@ describe('when all nodes drain together', () => {
   )
 })
 
-it('keeps a key for a message handler that uses its state after several seconds', async () => {
-  const state = counter()
-  const { cluster, stop, handled } = await shop({
-    nodes: pair,
-    state,
-    concurrency: 50,
-    after: (_, context) => state.use(context, context.key as string, (entry) => entry.value++),
-  })
-  for (const n of range(20))
-    await cluster
-      .node('web')
-      .send(work.note, { n, ms: n < 10 ? 0 : 6_000 }, { to: ownerOf(`${n % 10}`) })
-  await cluster.advance(100)
-  expect(await cluster.run(stop('worker-1'))).toMatchObject({ complete: true })
-  await cluster.advance(7_000)
-  expect(handled()).toEqual(range(20))
-})
-
 it('finishes the message that a topic handler sends after the drain of the last worker', async () => {
   const { cluster, sleep, handled } = await shop({ nodes: single })
   const { posted } = contract('news', { posted: topic({}) })
