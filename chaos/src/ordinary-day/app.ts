@@ -74,6 +74,11 @@ export class App {
         entry.value = next
         host.record({ type: 'counted', key: task.key, count: next })
       })
+    // Some messages do other work first, so their keys can move before they use them.
+    const touch = async (task: Task, context: MessageContext) => {
+      if (host.random() < 0.3) await host.sleep(host.random() * 6_000, context.signal)
+      await count(task, context)
+    }
     return [
       orders.implement({
         place: reply,
@@ -90,7 +95,7 @@ export class App {
       }),
       prices.implement({ changed: handle }),
       carts.implement(
-        { add: (task, context) => count(task, context).then(() => task.id), touch: count },
+        { add: (task, context) => count(task, context).then(() => task.id), touch },
         { state },
       ),
       shipping.implement({
