@@ -17,6 +17,9 @@ const mayHaveRun: ReadonlySet<string> = new Set([
   'ERR_NODOSUM_CANCELLED',
 ])
 
+/** A node that was slow to send a call elsewhere has probably paused, which says nothing about the next node. */
+const movedAnswerMs = 250
+
 export interface AttemptedCall {
   readonly to: Target
   readonly policy: ApplicationPolicy
@@ -122,9 +125,11 @@ export class Attempts implements Avoided {
     const waitMs = this.#backoffMs()
     // Leave time for a response. Otherwise the retry would turn a rejection into an unknown outcome.
     const answerMs = retry === 'if-idempotent' || sentMs === null ? 0 : nowMs - sentMs
-    const neededMs = Math.max(policy.settings.retryBaseMs, 2 * answerMs)
+    const hasMoved = isRedirect || (code === 'ERR_NODOSUM_PEER_DRAINING' && isRule(this.#call.to))
+    const expectedMs = hasMoved ? Math.min(answerMs, movedAnswerMs) : answerMs
+    const neededMs = Math.max(policy.settings.retryBaseMs, 2 * expectedMs)
     if (this.#call.endMs - nowMs - waitMs < neededMs) return null
-    if (isRedirect || (code === 'ERR_NODOSUM_PEER_DRAINING' && isRule(this.#call.to))) {
+    if (hasMoved) {
       policy.retries.retries += 1
       return waitMs
     }

@@ -78,3 +78,21 @@ describe.each(['handover', 'a database'])('a message whose key has moved, with %
     expect([...stored.values()]).toEqual(range(30).map(() => [1]))
   })
 })
+
+it('retries a request within the default timeout after its owner has paused and drained', async () => {
+  const { cluster, stop } = await shop({ nodes: ['web', 'worker-1', 'worker-2'] })
+  const askAll = () =>
+    Promise.all(
+      range(40).map((n) =>
+        cluster.node('web').request(work.ask, { n, ms: 0 }, { to: ownerOf(`${n}`) }),
+      ),
+    )
+  expect(await cluster.run(askAll())).toContain('worker-1')
+  cluster.pause('worker-1')
+  const asked = askAll()
+  const stopping = stop('worker-1')
+  await cluster.advance(3_000)
+  cluster.resume('worker-1')
+  const [replies] = await cluster.run(Promise.all([asked, stopping]))
+  expect(new Set(replies)).toEqual(new Set(['worker-2']))
+})
