@@ -9,6 +9,7 @@ import {
   NodosumError,
   type TimerHandle,
 } from '@nodosum/kernel'
+import { within } from '@nodosum/kernel/internal'
 import type { PacketAddress } from '../core/effects.ts'
 import { changeKind, isDown, isWildcardAddress, type Member } from '../core/member.ts'
 import { type MemberList, readMemberList } from './member-list.ts'
@@ -24,6 +25,8 @@ const startMsMax = 4_000
 const blockedMs = 750
 const heartbeatMs = 250
 const greetedMax = 4
+/** Discovery starts after this long, because the hosts of the known members may have vanished in a deploy. */
+const headStartMs = 250
 
 const noMembers: MemberList = { hash: 0, members: [] }
 
@@ -240,7 +243,7 @@ export class ClientMembership extends MembershipService {
 
   /** Resolves with false if the next round may find a member. @throws why no member can be used */
   async #findSource(): Promise<boolean> {
-    const { discovery, expectsPeers, random } = this.#settings
+    const { random, scheduler } = this.#settings
     const lost = this.#source
     this.#source = null
     this.#list = noMembers
@@ -248,18 +251,14 @@ export class ClientMembership extends MembershipService {
     const known = [...this.#members.values()]
       .filter(({ state }) => state === 'alive')
       .flatMap(({ addresses }) => addresses.map(({ host, tcpPort: port }) => ({ host, port })))
-    let source = lost && (await this.#greetAny(random.shuffle(known)).catch(() => null))
+    const greeted = this.#greetAny(lost === null ? [] : random.shuffle(known)).catch(() => null)
+    let source = lost && (await within(scheduler, headStartMs, greeted))
     if (source === null) {
-      const { addresses, detail } = await discovery.find(this.#closing.signal)
-      try {
-        if (addresses.length === 0) throw unreachable(detail)
-        source = await this.#greetAny(random.shuffle([...addresses]))
-      } catch (error) {
-        // During an upgrade, the next member that discovery confirms may accept clients.
-        if (expectsPeers?.() === true && !isConflict(error)) return false
-        throw error
-      }
+      const discovered = this.#discover()
+      const knownFirst = greeted.then((member) => member ?? discovered)
+      source = await Promise.race([knownFirst, discovered.catch(() => knownFirst)])
     }
+    if (source === null) return false
     this.#source = source
     const listed = this.#members.get(source.nodeId)
     if (listed?.bootId !== source.bootId || isDown(listed.state))
@@ -270,6 +269,20 @@ export class ClientMembership extends MembershipService {
       if (isFinal || ++this.#failedSources >= greetedMax) throw error
       return false
     })
+  }
+
+  /** Resolves with null if the next round may find a member. */
+  async #discover(): Promise<Member | null> {
+    const { discovery, expectsPeers, random } = this.#settings
+    const { addresses, detail } = await discovery.find(this.#closing.signal)
+    try {
+      if (addresses.length === 0) throw unreachable(detail)
+      return await this.#greetAny(random.shuffle([...addresses]))
+    } catch (error) {
+      // During an upgrade, the next member that discovery confirms may accept clients.
+      if (expectsPeers?.() === true && !isConflict(error)) return null
+      throw error
+    }
   }
 
   async #greetAny(addresses: readonly PacketAddress[]): Promise<Member> {

@@ -90,6 +90,17 @@ describe('a client', () => {
     await cluster.until('all are handled', () => done.length === 2_500)
   })
 
+  it('finds a new member in time if the hosts of all known ones have vanished', async () => {
+    const { cluster, add, stop } = await shop({ nodes: ['worker-1', 'worker-2'] })
+    const script = await add('script')
+    cluster.pause('script')
+    await add('worker-3')
+    await cluster.run(Promise.all([stop('worker-1'), stop('worker-2')]))
+    const reply = script.request(work.ask, { n: 0, ms: 0 })
+    cluster.resume('script')
+    expect(await cluster.run(reply)).toBe('worker-3')
+  })
+
   it('calls the current members, in order, after a long synchronous step', async () => {
     const { cluster, add, stop, done } = await shop({ nodes: ['worker-1', 'worker-2'] })
     const script = await add('script')
