@@ -17,7 +17,7 @@ interface CallFault {
   readonly remark?: string
 }
 
-/** A copy, or the news of a join, may be under way for this long, because either end may be paused. */
+/** A copy, or the gossip about a join, may be in flight for this long, because either end may be paused. */
 const transitMs = pauseMsMax + 1_000
 const rows = Array.from({ length: streamItems }, (_, row) => row)
 
