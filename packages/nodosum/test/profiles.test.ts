@@ -80,3 +80,14 @@ it.each([
   const config = nodeOptions.parse({ cluster: 'shop', profile: 'large', layers })
   expect(config.layers.topology.directConnectionsMax).toBe(max)
 })
+
+it.each([
+  [{}, true],
+  [{ acknowledgeWithinMs: 20 }, undefined],
+])(
+  'acknowledgements are deferred unless the operator limits their delay: %j',
+  (streams, isDeferred) => {
+    const config = nodeOptions.parse({ cluster: 'shop', layers: { streams } })
+    expect(config.layers.streams.deferAcknowledgements).toBe(isDeferred)
+  },
+)

@@ -2,14 +2,13 @@ import {
   bytes,
   defineOptions,
   duration,
+  flag,
   integer,
   type OptionTable,
   lazyZod as z,
 } from '@nodosum/kernel/options'
 import type { SessionLimits } from './core/session-types.ts'
 import type { MessageLimit } from './wire/hello.ts'
-
-const acknowledgeWithinMsDefault = 20
 
 /** See `streamsOptions` for defaults, ranges and meanings. */
 export interface StreamsOptions {
@@ -30,6 +29,7 @@ export interface StreamsOptions {
   readonly sessionsMax: number
   readonly helloTimeoutMs: number
   readonly acknowledgeWithinMs: number
+  readonly deferAcknowledgements?: boolean | undefined
   readonly retentionMs: number
   readonly refusalGraceMs: number
   readonly detachedMaxMs: number
@@ -158,12 +158,15 @@ export const streamsOptions: OptionTable<StreamsOptions> = defineOptions({
       description: 'How long the handshake of a session may take on a new connection.',
     }),
     acknowledgeWithinMs: duration({
-      default: acknowledgeWithinMsDefault,
+      default: 20,
       min: 1,
       max: 1_000,
-      description:
-        'Maximum delay of an acknowledgement. After 64 KiB it is sent immediately. With the default, the acknowledgement of a prompt reply, which nobody waits for, travels with later data.',
+      description: 'Maximum delay of an acknowledgement. After 64 KiB it is sent immediately.',
     }),
+    deferAcknowledgements: flag({
+      description:
+        'Whether the acknowledgement of a prompt reply, which nobody waits for, travels with later data instead. Default: true in `createNode`, unless you set `acknowledgeWithinMs`.',
+    }).optional(),
     retentionMs: duration({
       default: 60_000,
       min: 0,
@@ -233,7 +236,6 @@ export function sessionLimits(options: StreamsOptions): SessionLimits {
     ...options,
     messageBytesMax: options.messageBytesMax + reserveBytes,
     laneWindowBytesMin: firstWindowBytes(options),
-    defersAcknowledgements: options.acknowledgeWithinMs === acknowledgeWithinMsDefault,
     acknowledgeBytes: Math.min(acknowledgeBytes, options.laneWindowBytes / 2),
   }
 }

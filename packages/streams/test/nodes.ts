@@ -100,7 +100,10 @@ export class TestNode {
       scheduler: world.scheduler,
       random: random.stream(`${id} ${this.bootId}`),
       logger: { ...silentLogger, warn: (fields) => void this.logged.push(fields) },
-      options: streamsOptions.parse(options.streams ?? {}),
+      options: streamsOptions.parse({
+        deferAcknowledgements: options.streams?.acknowledgeWithinMs === undefined,
+        ...options.streams,
+      }),
     })
     this.table.onSession = (session) => this.#adopt(session)
     this.table.onHeard = (peer) => this.heard.push(peer)

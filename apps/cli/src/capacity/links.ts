@@ -1,3 +1,4 @@
+import { nodeOptions } from 'nodosum'
 import { defaultOf } from './options.ts'
 
 /** How a process is connected to its peers; see docs/contributing/network.md. */
@@ -9,8 +10,7 @@ export interface Links {
 }
 
 const fullMeshMax = defaultOf('layers.topology.fullMeshMax')
-/** The default of `createNode`, which the table of options does not hold. */
-const directConnectionsMax = 256
+const { directConnectionsMax = fullMeshMax } = nodeOptions.parse({ cluster: 'any' }).layers.topology
 const directPerS = defaultOf('layers.topology.directMessagesPerSecond')
 
 /** @param messagesPerS cluster-wide, including requests and replies, assuming uniform all-to-all traffic */

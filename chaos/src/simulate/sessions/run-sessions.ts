@@ -90,7 +90,11 @@ class SessionRun {
       scheduler: this.scheduler,
       mesh: this.#mesh,
       checks: this.checks,
-      options: streamsOptions.parse({ redialMaxMs: 500, ...scenario.options }),
+      options: streamsOptions.parse({
+        redialMaxMs: 500,
+        deferAcknowledgements: true,
+        ...scenario.options,
+      }),
       addressOf: (name) => this.#addresses.get(name) ?? { host: '10.9.9.9', port: 1 },
       mayEnd: (one, other) => this.#touched.has(one) || this.#touched.has(other),
     }

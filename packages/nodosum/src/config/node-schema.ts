@@ -44,7 +44,7 @@ import type { RefinementCtx, ZodType } from 'zod'
 import { reservedTags } from '../api/member.ts'
 import { isInternal, mayHaveRules } from '../wiring/internal-applications.ts'
 import type { Admit, NodeConfig, NodeOptions } from './node-options.ts'
-import { withDirectConnections, withProfileDefaults } from './profile-defaults.ts'
+import { withConditionalDefaults, withProfileDefaults } from './profile-defaults.ts'
 
 const name = (what: string, check: (value: unknown) => boolean): ZodType<string, string> =>
   z.string().refine(check, { error: `${what}: 1 to 64 characters of A-Z a-z 0-9 . _ -` })
@@ -425,7 +425,7 @@ const table = defineOptions({
 export const nodeOptions: OptionTable<NodeConfig, NodeOptions> = {
   ...table,
   parse: (input, context) =>
-    table.parse(withProfileDefaults(withDirectConnections(withoutSchemaKey(input))), context),
+    table.parse(withProfileDefaults(withConditionalDefaults(withoutSchemaKey(input))), context),
   jsonSchema: () => ({
     ...table.jsonSchema(),
     patternProperties: { '^\\$schema$': { type: 'string' } },

@@ -141,20 +141,28 @@ export function withProfileDefaults(given: unknown): unknown {
   return fillAll(options, profileDefaults[profile as ProfileName])
 }
 
-/** Operators who have set one of these have planned for at most `fullMeshMax` direct connections. */
-const connectionLimits = [
-  'fullMeshMax',
-  'directMessagesPerSecond',
-  'connectionsMax',
-  'connectionsPerSourceMax',
+/** Defaults that would override what an operator has meant by one of the layers' options in `unless`. */
+const conditionalDefaults = [
+  {
+    // A relayed connection has its own handshake, and costs more per message.
+    path: ['layers', 'topology', 'directConnectionsMax'],
+    value: 256,
+    unless: ['fullMeshMax', 'directMessagesPerSecond', 'connectionsMax', 'connectionsPerSourceMax'],
+  },
+  {
+    path: ['layers', 'streams', 'deferAcknowledgements'],
+    value: true,
+    unless: ['acknowledgeWithinMs'],
+  },
 ]
 
-/** Prefers direct connections, because a relayed one has its own handshake and costs more per message. */
-export function withDirectConnections(given: unknown): unknown {
+export function withConditionalDefaults(given: unknown): unknown {
   if (!isObject(given)) return given
   const layers = isObject(given.layers) ? Object.values(given.layers).filter(isObject) : []
-  const isLimited = layers.some((layer) => connectionLimits.some((key) => layer[key] !== undefined))
-  return isLimited ? given : fill(given, ['layers', 'topology', 'directConnectionsMax'], 256)
+  const isSet = (key: string): boolean => layers.some((layer) => layer[key] !== undefined)
+  return conditionalDefaults
+    .filter(({ unless }) => !unless.some(isSet))
+    .reduce<unknown>((filled, { path, value }) => fill(filled, path, value), given)
 }
 
 function fillAll(options: unknown, defaults: readonly ProfileDefault[]): unknown {
@@ -165,7 +173,7 @@ function fillAll(options: unknown, defaults: readonly ProfileDefault[]): unknown
 }
 
 /** Sets a default. Copies the objects along the path, to avoid mutating the caller's options. */
-function fill(target: unknown, path: readonly string[], value: number): unknown {
+function fill(target: unknown, path: readonly string[], value: unknown): unknown {
   const [key, ...rest] = path
   if (key === undefined) return target === undefined ? value : target
   if (target !== undefined && !isObject(target)) return target

@@ -45,7 +45,7 @@ export class Acknowledgements {
   constructor(limits: SessionLimits) {
     this.#atOnceBytes = limits.acknowledgeBytes
     this.#withinMs = limits.acknowledgeWithinMs
-    this.#mayDefer = limits.defersAcknowledgements === true
+    this.#mayDefer = limits.deferAcknowledgements === true
   }
 
   get isEmpty(): boolean {

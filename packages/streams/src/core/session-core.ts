@@ -254,7 +254,7 @@ export class SessionCore implements ReaderHost {
       this.control.isListed &&
       this.#acknowledgements.piggyback() &&
       this.#acknowledgements.coversLane &&
-      this.#limits.defersAcknowledgements === true &&
+      this.#limits.deferAcknowledgements === true &&
       this.connection?.peerHasResumed === true &&
       !this.control.isBlocked &&
       this.control.deferAcknowledgement()

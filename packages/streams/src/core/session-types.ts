@@ -43,7 +43,7 @@ export interface SessionLimits {
   readonly acknowledgeBytes: number
   readonly acknowledgeWithinMs: number
   /** Whether the ACK of a prompt reply may wait for other data or until the session is idle. */
-  readonly defersAcknowledgements?: boolean
+  readonly deferAcknowledgements?: boolean | undefined
   readonly retentionMs: number
   readonly detachedMaxMs: number
 }

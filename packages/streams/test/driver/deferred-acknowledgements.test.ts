@@ -35,7 +35,7 @@ it('nobody waits for the ACK of a prompt reply, which is sent once the session i
 it.each([
   ['that follows the ACK of its request', 50, 'reply', {}],
   ['that is large', 0, 'x'.repeat(40_000), {}],
-  ['if the operator has set the delay', 0, 'reply', { acknowledgeWithinMs: 30 }],
+  ['if deferring is off', 0, 'reply', { deferAcknowledgements: false }],
 ])('a reply is acknowledged promptly %s', async (_, ms, reply, options) => {
   expect((await exchange(ms, reply, options)).b.session.bufferedBytes).toBe(0)
 })
