@@ -69,8 +69,8 @@ export async function runCluster({
     start,
   )
   await Promise.all(members.map((member) => member.request({ command: 'see' }, 'seen')))
-  // A publisher cannot ask whether gossip has brought it every subscription.
-  if (traffic.call === 'publish') await sleep(1_000 + 50 * traffic.processes)
+  // The goals are defined for traffic that begins after this pause, in which gossip also spreads the subscriptions.
+  await sleep(2_000 + 50 * traffic.processes)
 
   const errors: string[] = []
   const phase = async (among: readonly Member[], lengthS: number) => {
