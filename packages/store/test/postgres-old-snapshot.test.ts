@@ -20,6 +20,13 @@ async function begin(): Promise<pg.PoolClient> {
   return client
 }
 
+/** Makes the next poll of every node a sweep. */
+function skipAnHour(): void {
+  const now = performance.now.bind(performance)
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + 3_600_000)
+  onTestFinished(() => clock.mockRestore())
+}
+
 async function openNode(schema: string, user: string) {
   const pool = poolOn(await server(), { user })
   const statements: [string, unknown[]][] = []
@@ -77,9 +84,9 @@ describe.each(['the owner', 'a role that cannot read the sequence'])('for %s', (
 
   it('polls, claims and acks do not read the rows of finished jobs', async () => {
     const { pool, schema, one, moveOn } = await setUp()
-    await one.add('delayed', { dueMs: startMs + 100 })
     // Their rows fill 2,500 pages.
     await moveOn(0, 20_000)
+    await one.add('delayed', { dueMs: startMs + 100 })
     await pool.query(`ANALYZE ${schema}.messages`)
     const position = await one.add('new', { placement: { ...placement, orderingKey: 'cart' } })
     one.statements.length = 0
@@ -89,12 +96,22 @@ describe.each(['the owner', 'a role that cannot read the sequence'])('for %s', (
     for (const [text, values] of one.statements) {
       const { rows } = await pool.query(`EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) ${text}`, values)
       const [{ Plan: plan }] = rows[0]['QUERY PLAN']
-      const isPoll = text.includes('txid_current_snapshot')
+      const isPoll = text.includes('soon')
       // A poll alternates between the two versions of the newest rows.
       expect(plan['Shared Hit Blocks'] + plan['Shared Read Blocks'], text).toBeLessThan(
         isPoll ? 2_400 : 300,
       )
     }
+  })
+
+  it('a claim stays far below the cost at which the server compiles it', async () => {
+    const { pool, schema, one } = await setUp()
+    await pool.query(`INSERT INTO ${schema}.messages (cluster, id, application, route, envelope, payload, accepted_ms, expires_ms, due_ms, attempts)
+      SELECT 'shop', 'waiting', 'shop', '', '', '', 0, 1e9, 0, 0 FROM generate_series(1, 20000); ANALYZE ${schema}.messages`)
+    await one.claim()
+    const [text, values] = one.statements.at(-1) ?? []
+    const { rows } = await pool.query(`EXPLAIN (FORMAT JSON) ${text}`, values)
+    expect(rows[0]['QUERY PLAN'][0].Plan['Total Cost']).toBeLessThan(1_000)
   })
 
   it('polls and claims do not sort a backlog that the statistics have missed', async () => {
@@ -113,8 +130,8 @@ describe.each(['the owner', 'a role that cannot read the sequence'])('for %s', (
     await one.poll()
     await one.poll()
     expect(await one.claim()).toHaveLength(10)
-    const sweep = one.statements.filter(([text]) => /RECURSIVE.*txid_current_snapshot/s.test(text))
-    expect(sweep).toHaveLength(1)
+    const sweep = one.statements.filter(([text]) => /RECURSIVE heads/.test(text))
+    expect(sweep).toHaveLength(2)
     for (const [text, values] of [...sweep, ...one.statements.slice(-2)]) {
       const { rows } = await pool.query(`EXPLAIN (ANALYZE, FORMAT JSON) ${text}`, values)
       const counts = JSON.stringify(rows).match(/(?<="Actual Rows":)\d+/g) ?? []
@@ -122,55 +139,45 @@ describe.each(['the owner', 'a role that cannot read the sequence'])('for %s', (
     }
   })
 
-  it.each(['sweep', 'step'])(
-    'after a %s, claims do not read the jobs that wait for their keys',
-    async (kind) => {
-      const { pool, schema, one } = await setUp()
-      const table = `${schema}.messages`
-      await one.add('first')
-      await pool.query(`INSERT INTO ${table} (cluster, id, application, route, envelope, payload, accepted_ms, expires_ms, due_ms, attempts)
-      SELECT 'shop', 'later', 'shop', '', repeat('x', 1000), '', 0, 1e9, 0, 0 FROM generate_series(1, 10000);
-      ANALYZE ${table}`)
-      await one.poll()
-      await pool.query(`UPDATE ${table} SET due_ms = 500000, parked = true WHERE id = 'later'`)
-      const now = performance.now.bind(performance)
-      const skippedMs = kind === 'sweep' ? 3_600_000 : 0
-      using _clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + skippedMs)
-      await one.poll()
-      expect(await one.claim()).toEqual(['first'])
-      const [text, values] = one.statements.at(-1) ?? []
-      const { rows } = await pool.query(`EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) ${text}`, values)
-      const [{ Plan: plan }] = rows[0]['QUERY PLAN']
-      expect(plan['Shared Hit Blocks'] + plan['Shared Read Blocks']).toBeLessThan(300)
-    },
-  )
-
-  it.each([5_000, 500_000])('finds a job that commits %i jobs late', async (distance) => {
+  it.each([
+    ['poll', 500],
+    ['sweep', 5_000],
+  ])('a %s finds a job that commits %i jobs late', async (kind, distance) => {
     const { one, other, moveOn } = await setUp()
     const transaction = await begin()
     await one.add('late', {}, transaction)
     await one.add('overdue', { dueMs: 20 }, transaction)
     await moveOn(distance)
     await transaction.query('COMMIT')
+    if (kind === 'sweep') skipAnHour()
     expect(await other.poll()).toEqual([''])
     expect(await other.claim()).toEqual(['late', 'overdue'])
   })
 
-  it('finds the jobs of a transaction during which no other has ended', async () => {
-    const { schema, one, other } = await setUp()
-    const transaction = await begin()
-    await one.add('late', {}, transaction)
-    await transaction.query(
-      `SELECT setval(pg_get_serial_sequence('${schema}.messages', 'position'), 20000)`,
-    )
-    await other.poll()
-    await transaction.query('COMMIT')
-    await other.poll()
-    expect(await other.claim()).toEqual(['late'])
+  it('finds a delayed job that another node has made ready', async () => {
+    const { one, other, moveOn } = await setUp()
+    await one.add('delayed', { dueMs: startMs + 5_000 })
+    await moveOn()
+    expect(await other.poll(4_600)).toEqual([])
+    await one.poll(5_000)
+    await other.poll(5_100)
+    expect(await other.claim()).toEqual(['delayed'])
   })
 
-  it('finds the jobs that another node has released, retried, rescheduled or found lost or expired', async () => {
-    const { one, other, moveOn } = await setUp()
+  it('keeps the order of more priorities than a sweep reads', async () => {
+    const { one, moveOn } = await setUp()
+    for (let priority = 1; priority <= 70; priority++)
+      await one.add(`job ${priority}`, { placement: { ...placement, priority } })
+    await moveOn()
+    await one.add('new')
+    skipAnHour()
+    await one.poll()
+    await one.claim(69)
+    expect(await one.claim(1)).toEqual(['job 1'])
+  })
+
+  it('finds the jobs that it has released, retried, rescheduled or found lost or expired', async () => {
+    const { one, moveOn } = await setUp()
     const [released, retried] = await Promise.all([
       one.add('released'),
       one.add('retried'),
@@ -181,9 +188,8 @@ describe.each(['the owner', 'a role that cannot read the sequence'])('for %s', (
     await one.claim()
     await moveOn()
     const afterPolls = async (afterMs: number, route = '') => {
-      await one.poll(afterMs)
-      expect(await other.poll(afterMs)).toContain(route)
-      return await other.claim(10, route)
+      expect(await one.poll(afterMs)).toContain(route)
+      return await one.claim(10, route)
     }
     await one.putBack(released, 0)
     await one.putBack(retried, startMs + 5_000)
@@ -192,7 +198,7 @@ describe.each(['the owner', 'a role that cannot read the sequence'])('for %s', (
     await one.store.queues?.reschedule('rescheduled', 1)
     expect(await afterPolls(5_000)).toEqual(['rescheduled'])
     expect(await afterPolls(35_000, 'lost')).toContain('lost')
-    expect(await other.claim(10, 'unrouted')).toEqual(['expired'])
+    expect(await one.claim(10, 'unrouted')).toEqual(['expired'])
   })
 
   it('claims by priority and then by age, without a poll', async () => {
@@ -228,6 +234,7 @@ describe.each(['the owner', 'a role that cannot read the sequence'])('for %s', (
     await one.store.settle(first, { kind: 'delivered' })
     expect(await one.claim()).toEqual(['b'])
     await one.store.settle(second, { kind: 'delivered' })
+    skipAnHour()
     await other.poll()
     expect(await other.claim()).toEqual(['c'])
   })
@@ -238,8 +245,7 @@ describe.each(['the owner', 'a role that cannot read the sequence'])('for %s', (
     await moveOn()
     await pool.query(`UPDATE ${schema}.messages SET due_ms = 0`)
     expect(await one.poll()).toEqual([])
-    const now = performance.now.bind(performance)
-    using _clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + 3_600_000)
+    skipAnHour()
     await one.poll()
     expect(await one.claim()).toEqual(['delayed'])
   })

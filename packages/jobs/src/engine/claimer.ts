@@ -17,6 +17,8 @@ const largeClaimBytes = 1_048_576
 const reroutesMax = 256
 const rerouteLeaseMs = 30_000
 const claimRetryMs = 500
+/** A claim that follows a wake-up finds its job within this time. */
+const promptMs = 50
 
 /** The terms on which a message was claimed. */
 export interface Claim {
@@ -81,6 +83,11 @@ function inStartOrder(claimed: [Queue, StoredMessage, Claim][]): typeof claimed 
     .map(({ entry }) => entry)
 }
 
+/** Such a job may have had no wake-up, and so has used up the count of a later one. */
+function isOverlooked({ acceptedMs, runAtMs }: StoredMessage, nowMs: number): boolean {
+  return runAtMs === undefined && nowMs - acceptedMs > promptMs
+}
+
 /** Claims one application's jobs: as many as its workers have free slots for. */
 export class Claimer {
   /** Counts the times that a queue was found empty or forgotten. A job being written may have been missed. */
@@ -112,6 +119,13 @@ export class Claimer {
       if (claims > 0 || isUnranked || (waiting > 0 && workers.mode() !== 'none')) return true
     }
     return this.#claimed.length > 0
+  }
+
+  /** Whether further claims are likely. */
+  get hasBacklog(): boolean {
+    for (const { waiting, prefetch } of this.#queues.values())
+      if (waiting > 0 || prefetch.isActive) return !this.#isStopped
+    return false
   }
 
   /** Records that a queue has jobs ready. @param count default: an unknown number */
@@ -272,7 +286,7 @@ export class Claimer {
   readonly #run = (): void => {
     this.#isScheduled = false
     for (const [queue, message, claim] of inStartOrder(this.#claimed.splice(0))) {
-      if (claim.lacksSlot) queue.prefetch.buffer.push(message)
+      if (claim.lacksSlot) queue.prefetch.add(message)
       else this.#dispatch(queue, message, claim)
     }
     const queues = [...this.#queues.values()]
@@ -335,12 +349,12 @@ export class Claimer {
       const slots = mayStart ? workers.acquire(prefetch.buffer.length) : []
       const leaving = prefetch.buffer.splice(
         0,
-        mayStart && prefetch.isActive ? slots.length : prefetch.ahead,
+        mayStart && prefetch.mayKeep(slots.length) ? slots.length : prefetch.ahead,
       )
       const { route } = queue
       prefetch.ahead -= leaving.length
       prefetch.isUnwinding = leaving.length > slots.length
-      for (const [index, message] of leaving.entries()) {
+      for (const [index, { message }] of leaving.entries()) {
         const slot = slots[index]
         this.#dispatch(queue, message, {
           route,
@@ -391,6 +405,7 @@ export class Claimer {
     const priorityMin = isAttempt ? this.#nextPriority(queue) : undefined
     const which = { queue: name, isAttempt, priorityMin, worker: queue.workers.onlyWorker }
     queue.waiting -= limit
+    if (queue.waiting === 0 && slots.length > 0) queue.workers.cancelWakeUp?.()
     queue.claims += 1
     if (lacksSlot) queue.prefetch.ahead += limit
     this.#inFlight += limit
@@ -420,7 +435,8 @@ export class Claimer {
         if (bytes > largeClaimBytes) queue.waiting += limit - messages.length
         else if (queue.wakeUps === wakeUps)
           queue.waiting = Math.min(queue.waiting, queue.added - added)
-      }
+      } else if (lease.isShared && messages.some((one) => isOverlooked(one, nowMs)))
+        this.wake(route.text)
       this.#count(queue, messages.length, bytes)
     } catch (error) {
       state.reportError(error)

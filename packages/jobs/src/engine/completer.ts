@@ -18,6 +18,7 @@ const pausePerFailureMs = 1
 const offerPauseMs = 750
 
 const acked: Settlement = { kind: 'delivered' }
+const ackedInBacklog: Settlement = { kind: 'delivered', precedesClaim: true }
 
 interface CompleterDependencies<Call>
   extends Pick<
@@ -70,12 +71,17 @@ export class Completer<Call extends Envelope> {
 
   /** Resolves with false if the job was already gone. */
   ack(message: StoredMessage, call?: Call): Promise<boolean> {
+    const { store, lease, poller } = this.#dependencies
+    if (call?.orderingKey === undefined) {
+      const isInBacklog = lease.isShared && poller.claimer(message.application).hasBacklog
+      return this.#settle(message, isInBacklog ? ackedInBacklog : acked)
+    }
     const settled = this.#settle(message, acked)
-    if (call?.orderingKey === undefined) return settled
+    if (store.queues?.watchKeys !== undefined) return settled
     // The key's next job is ready now, most likely in the same queue.
     const queue = { application: message.application, route: this.routeOf(message, call, 0) }
     return settled.then((isSettled) => {
-      this.#dependencies.poller.placed(queue, 0, call.priority)
+      poller.placed(queue, 0, call.priority)
       return isSettled
     })
   }

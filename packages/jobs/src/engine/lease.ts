@@ -73,7 +73,9 @@ export class Lease {
     return this.#rows.settle(
       position,
       // Every job is acked, and a literal is cheaper than a spread (benchmark `h2-stored-64`).
-      settlement.kind === 'delivered' ? { kind: 'delivered', claim } : { ...settlement, claim },
+      settlement.kind === 'delivered'
+        ? { kind: 'delivered', claim, precedesClaim: settlement.precedesClaim }
+        : { ...settlement, claim },
     )
   }
 

@@ -457,12 +457,8 @@ export class Outbox<
 
   /** Schedules a poll, or a claim from one queue. Call it after making messages due directly in the store. */
   wake(queue?: QueueName & NewJobs): void {
-    if (queue !== undefined) {
-      const claimer = this.#poller.claimer(queue.application)
-      claimer.added(queue.route, queue)
-      // Older jobs, whose wake-ups went to a worker that has died, would otherwise use up the count.
-      return claimer.wake(queue.route)
-    }
+    if (queue !== undefined)
+      return this.#poller.claimer(queue.application).added(queue.route, queue)
     this.#state.jobs.changed()
     this.#poller.pollWithin(0)
   }

@@ -35,6 +35,8 @@ export interface Route {
   demand(jobs: number): void
   /** Wakes the workers that claim from a shared store by themselves. */
   notify?(jobs: NewJobs): void
+  /** Call when this node has slots for all new jobs, so that another worker would find none. */
+  cancelWakeUp?(): void
 }
 
 /** The whereabouts of an attempt whose outcome was not recorded. */

@@ -18,6 +18,8 @@ const fallbacksMax = 8
  * then need fewer statements per job (benchmark `postgres-jobs`).
  */
 const burst = { jobs: 32, pauseMs: 20 }
+/** A node with a free slot has this long to begin its own claim for a single job, before it wakes another. */
+const ownClaimMs = 5
 
 export interface QueueWorkersDependencies
   extends Pick<Host, 'self' | 'directory' | 'scheduler' | 'random'> {
@@ -153,26 +155,27 @@ export class QueueWorkers implements Route, CreditUser {
     news.count += 1
     if (!isFirstOfRank) return
     const waitMs = priority > this.#pause.priority ? 0 : this.#pause.untilMs - scheduler.nowMs()
-    const wake = (): void => this.#wakePeers()
+    const wake = (): void => this.#wakePeers(true)
     this.#waking?.cancel()
     this.#waking = waitMs > 0 ? scheduler.after(waitMs, wake) : scheduler.immediate(wake)
   }
 
-  #wakePeers(): void {
-    const { self, channel, storePeers, scheduler } = this.#dependencies
-    const { count, priority, isUncommitted } = this.#news
+  cancelWakeUp(): void {
     this.#news.count = 0
+    this.#waking?.cancel()
     this.#waking = null
-    this.#pause = { untilMs: count < burst.jobs ? 0 : scheduler.nowMs() + burst.pauseMs, priority }
+  }
+
+  #wakePeers(mayWait: boolean): void {
+    const { self, channel, storePeers, scheduler, hasFreeSlot } = this.#dependencies
+    const { count, priority, isUncommitted } = this.#news
     this.mode()
-    // A second worker would keep looking for the job after this node has taken it.
-    if (
-      isUncommitted &&
-      count === 1 &&
-      this.#all.includes(self) &&
-      this.#dependencies.hasFreeSlot(this.#name.application)
-    )
+    if (mayWait && count === 1 && this.#all.includes(self) && hasFreeSlot(this.#name.application)) {
+      this.#waking = scheduler.after(ownClaimMs, () => this.#wakePeers(false))
       return
+    }
+    this.cancelWakeUp()
+    this.#pause = { untilMs: count < burst.jobs ? 0 : scheduler.nowMs() + burst.pauseMs, priority }
     const all = this.#all.filter((node) => node !== self && storePeers().includes(node))
     const first = this.#turn++ % all.length
     const peers = [...all.slice(first), ...all.slice(0, first)]

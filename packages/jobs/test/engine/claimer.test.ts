@@ -209,6 +209,13 @@ describe('Claimer', () => {
     },
   )
 
+  it('looks further if a job without a wake-up has used up the count of another', async () => {
+    const { write, add, startedAfter } = await claiming({ slots: 2, leaseMs: 300 })
+    write(1)
+    add(1)
+    expect(await startedAfter(1)).toEqual([1, 2])
+  })
+
   it('keeps claiming until the job of an open transaction appears', async () => {
     const { claimer, write, advance, startedAfter } = await claiming({ slots: 1 })
     claimer.added('any', { count: 1, priority: 0, isUncommitted: true })
@@ -511,6 +518,16 @@ describe('Claimer, with fast handlers', () => {
     offer(20)
     expect(claimer.tryClaimNew('any', 1, false)).toBeNull()
     expect(await startedAfter(5)).toEqual(upTo(102))
+  })
+
+  it('keeps young prefetched jobs although the rate has dropped', async () => {
+    const { add, advance, counts } = await prefetching(100)
+    await advance(150)
+    add(5)
+    await advance(199)
+    expect(await counts()).toMatchObject({ running: 5, waiting: 0 })
+    await advance(100)
+    expect(await counts()).toMatchObject({ running: 0, waiting: 5 })
   })
 
   it('does not start jobs that were claimed while earlier ones were being put back', async () => {

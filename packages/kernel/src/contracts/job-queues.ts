@@ -72,6 +72,8 @@ export interface JobQueues {
   ): Promise<readonly { readonly cluster: string; readonly count: number }[]>
   /** Reports what keeps the database from reclaiming the rows of finished jobs. `nowMs` is on a monotonic clock. */
   checkVacuum?(nowMs: number): Promise<HealthProblem | null>
+  /** Sets the listener for jobs that this process makes ready because their ordering key is free. @internal */
+  watchKeys?(onReady: (job: QueueName & { readonly priority: number }) => void): void
   /** Makes the first job of each ordering key ready if its wake-up was lost. */
   recoverKeys?(nowMs: number): Promise<void>
   /** Deletes a job. Resolves with false if it is running, dead or unknown. */

@@ -36,7 +36,11 @@ interface Claim {
 export type Settlement = {
   readonly claim?: Claim | undefined
 } /** Ack: the handler has finished, so the message is deleted. */ & (
-  | { readonly kind: 'delivered' }
+  | {
+      readonly kind: 'delivered'
+      /** A call of `due` is likely to follow, so a shared store may write both together. */
+      readonly precedesClaim?: boolean | undefined
+    }
   /** Retry: the message is due again at `dueMs`. Also renews the lease of an in-flight message. */
   | {
       readonly kind: 'postponed'

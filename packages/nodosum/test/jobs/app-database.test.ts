@@ -121,7 +121,7 @@ it("neither replaces the app's functions nor stops at an overload", async () => 
   const schema = await schemaWith(`CREATE FUNCTION void_bookmarks() RETURNS trigger ${body};
     CREATE FUNCTION reserve_job_id(int) RETURNS int ${body}`)
   await using app = await start(pool, schema)
-  expect(app.warnings).toEqual([expect.stringContaining('void_bookmarks')])
+  expect(app.warnings).toEqual([])
   expect(await app.node.enqueue(mail.echo, 'a', { id: 'a' })).toMatchObject({ status: 'added' })
   expect(
     (await pool.query("SELECT FROM pg_proc WHERE prosrc = 'BEGIN RETURN NULL; END'")).rowCount,

@@ -39,12 +39,6 @@ SET LOCAL lock_timeout = '100ms';
       AND oidvectortypes(proargtypes) = 'text, text, text, boolean, bigint, boolean' AND prosrc LIKE '%.job_records AS known%')) THEN
     RAISE WARNING 'skipped migration 5: the function nodosum.reserve_job_id does not belong to Nodosum'; EXIT migration;
   END IF;
-  IF EXISTS (SELECT FROM pg_proc WHERE pronamespace = to_regnamespace('nodosum') AND proname = 'void_bookmarks'
-      AND oidvectortypes(proargtypes) = '')
-    AND NOT (EXISTS (SELECT FROM pg_proc WHERE pronamespace = to_regnamespace('nodosum') AND proname = 'void_bookmarks'
-      AND oidvectortypes(proargtypes) = '' AND prosrc LIKE '%.job_records AS known%')) THEN
-    RAISE WARNING 'skipped migration 5: the function nodosum.void_bookmarks does not belong to Nodosum'; EXIT migration;
-  END IF;
   IF EXISTS (SELECT FROM pg_class WHERE relnamespace = to_regnamespace('nodosum') AND relname = 'migrations') THEN
     IF NOT (EXISTS (SELECT FROM nodosum.migrations WHERE number = 1 AND name = 'tables')
       OR NOT EXISTS (SELECT FROM nodosum.migrations WHERE name NOT IN ('migrations', 'jobs', 'workers', 'bookmarks'))
@@ -56,22 +50,7 @@ SET LOCAL lock_timeout = '100ms';
     END IF;
     IF EXISTS (SELECT FROM nodosum.migrations WHERE number = 5) THEN EXIT migration; END IF;
   END IF;
-  IF NOT (EXISTS (SELECT FROM pg_trigger WHERE tgrelid = to_regclass('nodosum.messages') AND tgname = 'rekeyed')) THEN
-  -- Voids the bookmarks of a cluster's ordering keys when an existing job joins a key, as a requeued dead letter does.
-  -- Earlier releases fire it too, and their roles may have no grant for job_records.
-  CREATE OR REPLACE FUNCTION nodosum.void_bookmarks() RETURNS trigger
-    LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $body$
-  BEGIN
-    INSERT INTO nodosum.job_records AS known (id, name, value, expires_ms)
-      VALUES ('rekeyed ' || NEW.cluster, '', txid_current()::text, 9007199254740991)
-      ON CONFLICT (id, name) DO UPDATE SET value = excluded.value WHERE known.value <> excluded.value;
-    RETURN NULL;
-  END $body$;
-  CREATE TRIGGER rekeyed AFTER UPDATE OF cluster, application, ordering_key ON nodosum.messages FOR EACH ROW
-    WHEN (NEW.ordering_key IS NOT NULL AND (NEW.cluster, NEW.application, NEW.ordering_key)
-      IS DISTINCT FROM (OLD.cluster, OLD.application, OLD.ordering_key))
-    EXECUTE FUNCTION nodosum.void_bookmarks();
-  END IF;
+  -- This record keeps an earlier release from adding its optional trigger rekeyed. Where that trigger exists, it stays.
   INSERT INTO nodosum.migrations (number, name) VALUES (1, 'tables'), (5, 'bookmarks') ON CONFLICT DO NOTHING;
   EXIT migration;
 EXCEPTION WHEN lock_not_available OR deadlock_detected THEN

@@ -9,13 +9,8 @@ const tableColumns = {
   schedules: 'cluster text,key text,timing text,value text,revision text,tick_ms int8,due_ms int8',
 }
 
-const functionArguments = {
-  reserve_job_id: 'text, text, text, boolean, bigint, boolean',
-  void_bookmarks: '',
-}
-
 type TableName = 'migrations' | 'job_records' | 'schedules'
-type FunctionName = 'reserve_job_id' | 'void_bookmarks'
+type FunctionName = 'reserve_job_id'
 export type ObjectName = TableName | FunctionName
 
 export const schemaComment = 'Messages of Nodosum, version 1'
@@ -68,5 +63,5 @@ function isTable(name: ObjectName): name is TableName {
 
 function findFunction(name: FunctionName, namespace: string): string {
   return `SELECT FROM pg_proc WHERE pronamespace = ${namespace} AND proname = '${name}'
-      AND oidvectortypes(proargtypes) = '${functionArguments[name]}'`
+      AND oidvectortypes(proargtypes) = 'text, text, text, boolean, bigint, boolean'`
 }

@@ -62,12 +62,22 @@ export function copyOf(pool: Pool, settings: object): Pool {
   return copy
 }
 
-/** After its `query_timeout`, pg leaves a statement running and discards the result. Zero would not turn that off. */
-export function withoutQueryTimeout(client: DatabaseClient): DatabaseClient {
-  return {
+/** Names a client's statements, and lifts the pool's `query_timeout`, after which pg leaves them running. */
+export function withQueryConfig(
+  client: DatabaseClient,
+  name: string | undefined,
+  hasTimeout: boolean,
+): DatabaseClient {
+  if (name === undefined && !hasTimeout) return client
+  // Zero would not turn the timeout off.
+  const config = { name, ...(hasTimeout && { query_timeout: 2 ** 31 - 1 }) }
+  // `connect` marks a client of pg, which takes repeated parameters.
+  const named = {
+    connect: null,
     query: (text: string, values?: unknown[]) =>
-      (client as unknown as Client).query({ text, values, query_timeout: 2 ** 31 - 1 }),
+      (client as unknown as Client).query({ text, values, ...config }),
   }
+  return named
 }
 
 /**

@@ -4,7 +4,7 @@ import { withoutTracing } from '@nodosum/kernel/node/internal'
 import { BoundTransaction } from './bound-transaction.ts'
 import { withDeadline } from './deadline.ts'
 import { isAmong, stalledStatementsSql } from './overdue-statements.ts'
-import { withoutQueryTimeout } from './pg-pool.ts'
+import { withQueryConfig } from './pg-pool.ts'
 import { type Pool, PoolAccess } from './pool-access.ts'
 import {
   lockTimeoutState,
@@ -13,6 +13,7 @@ import {
   sqlStateOf,
   storeFailed,
 } from './postgres-errors.ts'
+import { isPreparationLost, statementName } from './prepared-statements.ts'
 import { poolOf, runSql, type SqlRow } from './sql-client.ts'
 import { decodeRows, encodeStatement } from './text-mode.ts'
 
@@ -39,6 +40,8 @@ export interface RunOptions {
   readonly waitMs?: number | undefined
   /** The callers have already waited for a statement that failed. With other clients, `waitMs` is then the deadline. */
   readonly isAfterTimeout?: boolean
+  /** Prepares the statement if it runs on a `pg.Pool`, and so never in the caller's transaction. */
+  readonly isPrepared?: boolean
 }
 
 /** Runs statements on the user's client, each with a deadline. */
@@ -46,6 +49,10 @@ export class PostgresConnection {
   readonly timeoutMs: number
   /** Set for a client that changes values. It applies to the callers' transactions too, which share its plugins. */
   isInTextMode = false
+  /** See `planGenerationSql`. */
+  planGeneration = 'small'
+  /** False once a prepared statement was lost, as behind PgBouncer before 1.21. */
+  #canPrepare: boolean
   readonly #client: DatabaseClient
   readonly #pool: PoolAccess | null
   readonly #timeoutOption: string
@@ -67,6 +74,7 @@ export class PostgresConnection {
     this.timeoutMs = timeoutMs
     this.#client = client
     this.#timeoutOption = timeoutOption
+    this.#canPrepare = pool?.options !== undefined
     this.#pool = pool && new PoolAccess(pool)
   }
 
@@ -101,16 +109,20 @@ export class PostgresConnection {
     const { client } = options
     const target = client ?? this.#client
     if (target instanceof BoundTransaction) return await target.run(this, statement, given)
-    const [text, values] = this.isInTextMode
+    const [plain, values] = this.isInTextMode
       ? encodeStatement(statement, given)
       : [statement, given]
+    const isPrepared = options.isPrepared === true && client === undefined
+    // Clients that prepare all statements by themselves need the comment too.
+    const text = isPrepared ? `${plain} /* ${this.planGeneration} */` : plain
     if (this.#overdue.size > 0 && client === undefined && statement !== stalledStatementsSql)
       await this.#awaitOverdue(text, options)
     for (let attempt = 1; ; attempt++) {
       if (this.#isClosed) throw new NodosumError('ERR_NODOSUM_SHUT_DOWN', 'the store is closed')
+      const name = isPrepared && this.#canPrepare ? statementName(text) : undefined
       const work =
         client === undefined && this.#pool !== null
-          ? this.#runPooled(this.#pool, text, values, options)
+          ? this.#runPooled(this.#pool, text, values, options, name)
           : this.#runOn(client ?? this.#client, text, values, options)
       this.#inFlight.set(work, performance.now())
       try {
@@ -120,7 +132,8 @@ export class PostgresConnection {
         // A conflict has rolled back the caller's whole transaction, so only the caller can retry it.
         if (client !== undefined) throw error
         if (sqlStateOf(cause) === readOnlyState) this.#linger(error, readOnlyReportMs)
-        if (!isConflict(cause) || attempt === conflictAttemptsMax) throw error
+        if (name !== undefined && isPreparationLost(cause)) this.#canPrepare = false
+        else if (!isConflict(cause) || attempt >= conflictAttemptsMax) throw error
       } finally {
         this.#inFlight.delete(work)
       }
@@ -181,6 +194,7 @@ export class PostgresConnection {
     text: string,
     values: readonly unknown[],
     { waitMs = this.timeoutMs, onLate }: RunOptions,
+    name: string | undefined,
   ): Promise<readonly SqlRow[]> {
     const { client, release } = await pool.borrow(waitMs, () => {
       const error = this.#waitError(waitMs)
@@ -188,7 +202,7 @@ export class PostgresConnection {
     })
     const { queryTimeoutMs } = pool
     const timeoutMs = Math.min(this.timeoutMs, queryTimeoutMs ?? this.timeoutMs)
-    const target = queryTimeoutMs === undefined ? client : withoutQueryTimeout(client)
+    const target = withQueryConfig(client, name, queryTimeoutMs !== undefined)
     const running = withoutTracing(() => this.#query(target, text, values))
     let ended: Promise<unknown> | undefined
     const timeoutError = (): Error => {

@@ -2,10 +2,8 @@
 
 import {
   briefLockWait,
-  insertNotice,
   insertRows,
   jobColumns,
-  needsCursor,
   placeColumns,
   rescheduling,
   type SchemaFeatures,
@@ -115,8 +113,6 @@ export function jobSql(schema: string, { hasWorkers }: SchemaFeatures): JobSql {
           $1::text, r->>15, r->>0, (r->16)::boolean, (r->17)::bigint, $4::int > 0) AS status),
       added AS (${insertRows(schema)} FROM given WHERE status IN ('added', 'replaced') AND (${inherits}) IS NOT TRUE ${inserted}),
       replaced AS (${insertRows(schema, '(former->0)::bigint')} FROM given WHERE ${inherits} ${inserted}),
-      changed AS (SELECT position FROM replaced WHERE ${needsCursor(schema)}),
-      notice AS (${insertNotice(schema, '$1')}),
       placed AS (${insertRecord} SELECT id, 'position', position::text, start_ms + ${renewalMs}
         FROM (TABLE added UNION ALL TABLE replaced) AS job
         WHERE current_setting('transaction_isolation') = 'serializable' ON CONFLICT DO NOTHING)

@@ -29,7 +29,7 @@ const staleSnapshot = /^(23505|42P06|42P07|42701|42710|XX000)$/
 const attemptsMax = 3
 
 const namespace = 'to_regnamespace($1::text)'
-const laterObjects: readonly ObjectName[] = ['migrations', ...jobObjects, 'void_bookmarks']
+const laterObjects: readonly ObjectName[] = ['migrations', ...jobObjects]
 
 /** One statement, so that a concurrent migration cannot make the store's objects seem foreign. */
 const objectsSql = [

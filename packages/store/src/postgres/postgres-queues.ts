@@ -11,27 +11,22 @@ import type {
   StoredMessage,
 } from '@nodosum/kernel'
 import { asciiJson } from '@nodosum/kernel/internal'
-import {
-  countsOf,
-  jobOf,
-  lowestPriority,
-  messageOf,
-  queueHeadOf,
-  runAtOf,
-} from '../message-rows.ts'
-import { KeyBookmarks } from './key-bookmarks.ts'
+import { countsOf, jobOf, lowestPriority, messageOf, runAtOf } from '../message-rows.ts'
+import { claimSql } from './claim-sql.ts'
 import type { KeySql } from './key-sql.ts'
 import { type LateClaim, LateClaims } from './late-claims.ts'
-import { isLocked, LockAwareBatcher, retryWhileLocked } from './lock-aware-batcher.ts'
+import { LockAwareBatcher, retryWhileLocked } from './lock-aware-batcher.ts'
+import { OrderingKeys } from './ordering-keys.ts'
+import { pollSql } from './poll-sql.ts'
+import type { PostgresAcks } from './postgres-acks.ts'
 import {
   type PostgresConnection,
   patientWaitFactor,
   type RunOptions,
 } from './postgres-connection.ts'
-import { keyColumn, type QueueSql, withBriefLockWait } from './postgres-sql.ts'
+import { keyColumn, positionsOf, type QueueSql, withBriefLockWait } from './postgres-sql.ts'
 import type { PostgresVacuum } from './postgres-vacuum.ts'
-import { type Polled, QueueCursor } from './queue-cursor.ts'
-import type { CursorSql } from './queue-cursor-sql.ts'
+import { QueueCursor } from './queue-cursor.ts'
 import { SkippedJobs } from './skipped-jobs.ts'
 import type { SqlRow } from './sql-client.ts'
 
@@ -41,8 +36,7 @@ const updateRows = 2_000
 /** Bounds the statements of one claim that keeps finding jobs whose key is busy. */
 const claimRoundsMax = 8
 
-/** Bounds the background retries for keys whose next job is locked. Beyond it, `recoverKeys` wakes them. */
-const lockedMax = { ms: 60_000, keys: 10_000 }
+type Wanted = Parameters<MessageStore['due']>[0]
 
 export interface Retry {
   readonly position: number
@@ -55,7 +49,8 @@ interface PostgresQueuesDependencies {
   readonly cluster: string
   readonly sharedId: string
   readonly keySql: KeySql
-  readonly cursorSql: CursorSql
+  readonly schema: string
+  readonly acks: PostgresAcks
   readonly hasRecords: boolean
   readonly hasWorkers: boolean
   readonly vacuum: PostgresVacuum
@@ -67,13 +62,10 @@ export class PostgresQueues implements JobQueues {
   readonly sharedId: string
   readonly supportsOrdering = true
   scannedBytes = 0
-  /** Whether this node has claimed a job with an ordering key. */
-  #hasSeenKeys = false
-  /** The last poll found no ready job. Planning `heads` is much of an idle server's work (benchmark `stored-schedules-idle`). */
-  #isIdle = false
+  readonly keys: OrderingKeys
   readonly #store: PostgresQueuesDependencies
   readonly #cursor: QueueCursor
-  readonly #bookmarks: KeyBookmarks
+  readonly #claimSql: string
   /** It has no timeout of its own, because `LateClaims` retries. */
   readonly #unclaims = new LockAwareBatcher(
     (claims: readonly LateClaim[]) =>
@@ -86,22 +78,22 @@ export class PostgresQueues implements JobQueues {
   readonly #skipped = new SkippedJobs((name, values) =>
     this.#run(name, values).catch(() => undefined),
   )
-  readonly #lockedKeys = new Set<string>()
-  readonly #lateAdvances = new LockAwareBatcher(async (keys: readonly string[]) => {
-    const { connection, keySql, cluster } = this.#store
-    await connection.run(keySql.awaitFirst, [cluster, `[${keys.join()}]`])
-    return await this.#advance(keys)
-  }, lockedMax.ms)
 
   constructor(store: PostgresQueuesDependencies) {
     this.#store = store
     this.sharedId = store.sharedId
-    this.#bookmarks = new KeyBookmarks((jobs) =>
-      store.connection.run(store.keySql.moveBookmarks, [store.cluster, positionsOf(jobs)]),
-    )
-    this.#cursor = new QueueCursor(store.cursorSql, (text, values) =>
-      store.connection.run(text, [store.cluster, ...values]),
-    )
+    this.keys = new OrderingKeys(store.keySql, this)
+    this.#claimSql = claimSql(store.schema, store.hasWorkers)
+    const polls = pollSql(store.schema, store.hasRecords)
+    this.#cursor = new QueueCursor(async (name, values) => {
+      const rows = await this.run(polls[name], values, { isPrepared: true })
+      store.connection.planGeneration = rows[0]?.plans as string
+      return rows
+    })
+  }
+
+  watchKeys(onReady: OrderingKeys['onReady']): void {
+    this.keys.onReady = onReady
   }
 
   /** Inserts messages in one statement, and resolves with their positions. */
@@ -109,7 +101,7 @@ export class PostgresQueues implements JobQueues {
     const { connection, sql, cluster } = this.#store
     const values = [cluster, ...insertValues(messages)]
     const onLate = ([late]: readonly SqlRow[]): void => this.#unclaimInserted(messages, late)
-    const [row] = await connection.run(sql.insert, values, { ...options, onLate })
+    const [row] = await connection.run(sql.insert, values, { ...options, onLate, isPrepared: true })
     const positions = String(row?.positions).split(',').map(Number)
     this.#cursor.saw(positions.at(-1) as number)
     return positions
@@ -133,15 +125,14 @@ export class PostgresQueues implements JobQueues {
 
   async poll(nowMs: number): ReturnType<JobQueues['poll']> {
     // Read first: most polls find nothing to update.
-    let polled = await this.#read(nowMs)
+    let polled = await this.#cursor.poll(nowMs)
     if (polled.nextMs <= nowMs) {
       const promoted = await this.requeue(this.#store.sql.promote, [
         nowMs,
         updateRows,
         this.#cursor.fromMs,
       ])
-      this.#isIdle = false
-      polled = await this.#read(nowMs)
+      polled = await this.#cursor.poll(nowMs)
       if (this.#store.hasRecords && polled.nextMs <= nowMs && promoted.length < updateRows)
         void this.#skipped.leftDue(polled.nextMs, nowMs)
     }
@@ -156,29 +147,18 @@ export class PostgresQueues implements JobQueues {
     }
   }
 
-  async #read(nowMs: number): Promise<Polled> {
-    // The first poll must get a connection before the housekeeping, because only its failure is reported at once.
-    const polled = this.#cursor.isOff ? null : await this.#cursor.poll(nowMs)
-    if (polled !== null) return polled
-    let rows = await this.#run(this.#isIdle ? 'times' : 'heads', [])
-    // Only a ready job has an expiry here.
-    if (rows[0]?.expiry != null && rows[0].route === undefined) rows = await this.#run('heads', [])
-    // The cursor keeps its notices in the table of records.
-    if (this.#store.hasRecords) this.#cursor.walked(rows)
-    const heads = rows.filter(({ route }) => typeof route === 'string').map(queueHeadOf)
-    this.#isIdle = heads.length === 0
-    return { heads, nextMs: nextMsOf(rows), rows }
+  /** Runs a statement whose first parameter is the cluster. */
+  run(text: string, values: readonly unknown[], options?: RunOptions): Promise<readonly SqlRow[]> {
+    return this.#store.connection.run(text, [this.#store.cluster, ...values], options)
   }
 
-  /** Runs a statement that may make jobs ready or due, so that every node finds them. `values` start at `$2`. */
+  /** Like `run`, for a statement that may make jobs ready or due. The next claim then finds them. */
   async requeue(
     statement: string,
     values: readonly unknown[],
     options?: RunOptions,
   ): Promise<readonly SqlRow[]> {
-    const { connection, cluster, cursorSql } = this.#store
-    const text = this.#cursor.needsNotices ? cursorSql.withNotice(statement) : statement
-    const rows = await connection.run(text, [cluster, ...values], options)
+    const rows = await this.run(statement, values, options)
     this.#cursor.requeued(rows)
     return rows
   }
@@ -198,11 +178,8 @@ export class PostgresQueues implements JobQueues {
     values: readonly unknown[],
     client?: DatabaseClient,
   ): Promise<readonly SqlRow[]> {
-    const { connection, cluster } = this.#store
-    const rows = await this.#change(statement, client, (text) =>
-      connection.run(text, [cluster, ...values], { client }),
-    )
-    await this.advanceKeys(rows, client)
+    const rows = await this.#change(statement, client, (text) => this.run(text, values, { client }))
+    await this.keys.advance(rows, client)
     return rows
   }
 
@@ -217,18 +194,31 @@ export class PostgresQueues implements JobQueues {
     )
   }
 
-  get ackStatement(): 'delivered' | 'deliveredInOrder' | 'deliveredWithNotice' {
-    if (!this.#hasSeenKeys) return 'delivered'
-    return this.#cursor.needsNotices ? 'deliveredWithNotice' : 'deliveredInOrder'
-  }
-
-  /** Call with the jobs that a statement with a notice of its own has made ready. */
   requeued(rows: readonly SqlRow[]): void {
     this.#cursor.requeued(rows)
   }
 
-  async claim(
-    { application, route }: QueueName,
+  async claim(queue: QueueName, wanted: Wanted): Promise<readonly StoredMessage[]> {
+    const claimed: StoredMessage[] = []
+    let { limit, bytesMax } = wanted
+    for (let round = 0; round < claimRoundsMax; round++) {
+      const { jobs, parked } = await this.#claim(queue, { ...wanted, limit, bytesMax }).catch(
+        (error: unknown) => {
+          // The jobs of earlier rounds must still run. The next claim reports a lasting fault.
+          if (claimed.length === 0) throw error
+          return { jobs: [], parked: 0 }
+        },
+      )
+      claimed.push(...jobs)
+      limit -= jobs.length
+      for (const { payload } of jobs) bytesMax -= payload.length
+      if (parked === 0 || (claimed.length > 0 && (parked < limit || bytesMax <= 0))) break
+    }
+    return claimed
+  }
+
+  async #claim(
+    queue: QueueName,
     {
       nowMs,
       untilMs,
@@ -237,42 +227,42 @@ export class PostgresQueues implements JobQueues {
       isAttempt = true,
       worker = '',
       priorityMin = lowestPriority,
-    }: Parameters<MessageStore['due']>[0],
-  ): Promise<readonly StoredMessage[]> {
-    const { connection, sql, cluster } = this.#store
-    const step = Number(isAttempt)
+    }: Wanted,
+  ): Promise<{ jobs: StoredMessage[]; parked: number }> {
+    const { connection, acks, hasWorkers } = this.#store
+    const { application, route } = queue
     const claimant = ` ${nowMs} ${worker}`
     const unclaim = (rows: readonly SqlRow[]): void => {
       const claims = rows
-        .filter(({ mark }) => mark !== 'parked')
+        .filter(({ id, mark }) => id != null && mark !== 'parked')
         .map((row) => {
           const { position, id, attempts } = messageOf(row, application, untilMs)
           return { position, id, attempts, untilMs, route, claimed: attempts + claimant }
         })
       if (isAttempt) this.#lateClaims.undo(claims)
     }
-    const claimed: SqlRow[] = []
-    for (let round = 0; round < claimRoundsMax && claimed.length === 0; round++) {
-      const scans = this.#cursor.beginClaim({ application, route }, priorityMin)
-      const among = scans === null ? priorityMin : JSON.stringify(scans)
-      const values = [cluster, application, route, limit, bytesMax, untilMs, step, among]
-      values.push(Number(this.#cursor.isOff))
-      if (this.#store.hasWorkers) values.push(claimant)
-      const rows = await connection.run(scans === null ? sql.claim : sql.claimInScans, values, {
+    const scans = JSON.stringify(this.#cursor.scans(queue, priorityMin))
+    const terms = [application, route, limit, bytesMax, untilMs, Number(isAttempt), scans]
+    const rows = await acks.carryWith((acked) =>
+      this.run(this.#claimSql, [...terms, ...acked, ...(hasWorkers ? [claimant] : [])], {
         onLate: unclaim,
+        isPrepared: true,
+      }),
+    )
+    for (const row of rows) this.#cursor.saw(Number(row.position), Number(row.priority))
+    void this.#skipped.claimed(queue, priorityMin, rows)
+    const waitMs = patientWaitFactor * connection.timeoutMs
+    const parked = await this.keys
+      .park(isAttempt ? rows : [], { application, nowMs, waitMs }, unclaim)
+      .catch((error: unknown) => {
+        unclaim(rows)
+        throw error
       })
-      for (const row of rows) this.#cursor.saw(Number(row.position), Number(row.priority))
-      void this.#skipped.claimed({ application, route }, priorityMin, rows)
-      const parked = isAttempt
-        ? await this.#park(application, rows, nowMs, unclaim).catch((error: unknown) => {
-            unclaim(rows)
-            throw error
-          })
-        : new Set()
-      claimed.push(...rows.filter(({ id }) => !parked.has(id)))
-      if (parked.size === 0) break
+    const starting = rows.filter(({ id }) => !parked.has(id))
+    return {
+      jobs: starting.map((row) => messageOf(row, application, untilMs)),
+      parked: parked.size,
     }
-    return claimed.map((row) => messageOf(row, application, untilMs))
   }
 
   /** Resolves with whether each claim was still held. */
@@ -316,33 +306,6 @@ export class PostgresQueues implements JobQueues {
     const held = JSON.stringify(Object.fromEntries(claims.map((one) => [one.id, one.attempts])))
     const rows = await this.#run('renew', [positionsOf(claims), held, untilMs])
     return rows.map(({ id }) => id as string)
-  }
-
-  /** Makes the next job of each row's ordering key ready. Call it after the rows have left their queue. */
-  async advanceKeys(rows: readonly SqlRow[], client?: DatabaseClient): Promise<void> {
-    const keys = rows.flatMap((row) =>
-      row.ordering_key ? [JSON.stringify([row.application, row.ordering_key])] : [],
-    )
-    if (keys.length === 0) return
-    await this.#advance(keys, client).catch((error: unknown) => {
-      // `recoverKeys` wakes the jobs anyway, but a caller must learn that its transaction has failed.
-      if (client !== undefined) throw error
-      if (isLocked(error)) for (const key of keys) void this.#advanceLater(key)
-    })
-  }
-
-  #advance(keys: readonly string[], client?: DatabaseClient): Promise<readonly SqlRow[]> {
-    const { advance, advanceFromBookmark } = this.#store.keySql
-    const statement = this.#cursor.isOff ? advance : advanceFromBookmark
-    const text = client === undefined ? withBriefLockWait(statement) : statement
-    return this.requeue(text, [`[${keys.join()}]`], { client })
-  }
-
-  async #advanceLater(key: string): Promise<void> {
-    if (this.#lockedKeys.has(key) || this.#lockedKeys.size >= lockedMax.keys) return
-    this.#lockedKeys.add(key)
-    await this.#lateAdvances.add(key).catch(() => undefined)
-    this.#lockedKeys.delete(key)
   }
 
   async recoverKeys(nowMs: number): Promise<void> {
@@ -401,63 +364,11 @@ export class PostgresQueues implements JobQueues {
     return rows.map(({ name, count }) => ({ cluster: String(name), count: Number(count) }))
   }
 
-  /**
-   * Releases the claimed rows whose ordering key is busy, and returns their ids. This runs after the claim has
-   * committed, so that of two nodes that claim at once, at least one sees the other.
-   */
-  async #park(
-    application: string,
-    rows: readonly SqlRow[],
-    nowMs: number,
-    unclaim: (rows: readonly SqlRow[]) => void,
-  ): Promise<Set<unknown>> {
-    const keyed = rows.filter((row) => row.ordering_key)
-    if (keyed.length === 0) return new Set()
-    this.#hasSeenKeys = true
-    const { connection, keySql, cluster } = this.#store
-    const parked = await connection.run(
-      this.#cursor.isOff ? keySql.park : keySql.parkFromBookmark,
-      [cluster, application, positionsOf(keyed), nowMs],
-      { waitMs: patientWaitFactor * connection.timeoutMs },
-    )
-    const locked = new Set(parked.filter((row) => row.locked != null).map(({ id }) => id))
-    if (locked.size > 0) unclaim(keyed.filter(({ id }) => locked.has(id)))
-    // The job that held the key may have finished meanwhile.
-    await this.advanceKeys(parked)
-    // An open transaction may have cancelled that job, before there was a parked one to wake.
-    for (const row of parked)
-      if (row.changing != null)
-        void this.#advanceLater(JSON.stringify([application, row.ordering_key]))
-    const ids = new Set(
-      [...parked, ...keyed.filter(({ mark }) => mark === 'parked')].map(({ id }) => id),
-    )
-    // A replacement that commits after its predecessor has failed is noticed at the next claim of either.
-    const blocking = parked.flatMap(({ failed }) => (failed ? [String(failed).split(' ')] : []))
-    this.giveWay(Object.fromEntries(blocking)).catch(() => undefined)
-    const retried = keyed.filter(({ id, mark }) => mark === 'failed' && !ids.has(id))
-    for (const id of await this.giveWay(
-      Object.fromEntries(retried.map(({ id, attempts }) => [id, Number(attempts)])),
-    ))
-      ids.add(id)
-    const starting = keyed.filter(({ id }) => !ids.has(id))
-    if (!this.#cursor.isOff) await this.#bookmarks.starting(application, starting)
-    return ids
-  }
-
   #run(name: keyof QueueSql, values: readonly unknown[]): Promise<readonly SqlRow[]> {
-    const { connection, sql, cluster } = this.#store
+    const { connection, sql } = this.#store
     const waitMs = name === 'renew' ? patientWaitFactor * connection.timeoutMs : undefined
-    return connection.run(sql[name], [cluster, ...values], { waitMs })
+    return this.run(sql[name], values, { waitMs })
   }
-}
-
-function nextMsOf([row]: readonly SqlRow[]): number {
-  return Math.min(...[row?.due, row?.expiry].map((ms) => Number(ms ?? Number.POSITIVE_INFINITY)))
-}
-
-/** Formats an array literal, because clients disagree on how to bind arrays. */
-export function positionsOf(rows: readonly { readonly position?: unknown }[]): string {
-  return `{${rows.map(({ position }) => Number(position)).join()}}`
 }
 
 /** Returns the payloads and the rows for `insertRows`. @param terms further values for each row, from index 15 */

@@ -77,6 +77,7 @@ export class PostgresRecords implements JobRecords {
     const stored = await this.#connection.run(text, [JSON.stringify(rows), mayWait], {
       client,
       waitMs,
+      isPrepared: true,
     })
     if (statement !== 'fill') return []
     const values = new Map(

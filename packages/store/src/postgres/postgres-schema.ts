@@ -267,20 +267,7 @@ const jobTables = `  -- Results, progress and steps by message id; the latest jo
 const claimedColumn = `  -- The number, start time and worker of the last attempt.
   ALTER TABLE nodosum.messages ADD IF NOT EXISTS claimed text;`
 
-const rekeyedTrigger = `  -- Voids the bookmarks of a cluster's ordering keys when an existing job joins a key, as a requeued dead letter does.
-  -- Earlier releases fire it too, and their roles may have no grant for job_records.
-  CREATE OR REPLACE FUNCTION nodosum.void_bookmarks() RETURNS trigger
-    LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $body$
-  BEGIN
-    INSERT INTO nodosum.job_records AS known (id, name, value, expires_ms)
-      VALUES ('rekeyed ' || NEW.cluster, '', txid_current()::text, ${Number.MAX_SAFE_INTEGER})
-      ON CONFLICT (id, name) DO UPDATE SET value = excluded.value WHERE known.value <> excluded.value;
-    RETURN NULL;
-  END $body$;
-  CREATE TRIGGER rekeyed AFTER UPDATE OF cluster, application, ordering_key ON nodosum.messages FOR EACH ROW
-    WHEN (NEW.ordering_key IS NOT NULL AND (NEW.cluster, NEW.application, NEW.ordering_key)
-      IS DISTINCT FROM (OLD.cluster, OLD.application, OLD.ordering_key))
-    EXECUTE FUNCTION nodosum.void_bookmarks();`
+const noTrigger = `  -- This record keeps an earlier release from adding its optional trigger rekeyed. Where that trigger exists, it stays.`
 
 export const deadLetterIndex = 'dead_letters_id_idx'
 
@@ -320,7 +307,6 @@ const isApplied = {
   migrations: isOwnSql('migrations', namespace),
   jobs: `${isOwnSql('job_records', namespace)} AND ${isOwnSql('schedules', namespace)}`,
   workers: `EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass('nodosum.messages') AND attname = 'claimed')`,
-  bookmarks: `EXISTS (SELECT FROM pg_trigger WHERE tgrelid = to_regclass('nodosum.messages') AND tgname = 'rekeyed')`,
   ids: `EXISTS (SELECT FROM pg_proc WHERE pronamespace = ${namespace} AND proname = 'reserve_job_id' AND prosrc LIKE '%own_id.replaced%')`,
 }
 
@@ -338,13 +324,7 @@ export const migrations: readonly Migration[] = [
     ...recordedMigration(4, 'workers', unless(isApplied.workers, claimedColumn)),
     isRequired: false,
   },
-  {
-    ...recordedMigration(5, 'bookmarks', unless(isApplied.bookmarks, rekeyedTrigger), [
-      ...jobObjects,
-      'void_bookmarks',
-    ]),
-    isRequired: false,
-  },
+  { ...recordedMigration(5, 'bookmarks', noTrigger, jobObjects), isRequired: false },
   { ...lookups(), onlineSql: lookups(exitIfLarge).sql },
   {
     ...recordedMigration(7, 'ids', unless(isApplied.ids, ownIdFunction), jobObjects),

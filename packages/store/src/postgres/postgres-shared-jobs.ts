@@ -231,7 +231,7 @@ export class PostgresSharedJobs implements SharedJobs {
     const values = [this.#store.cluster, ...insertValues(messages, terms), Number(mayWait)]
     const rows = await this.#run('appendUnique', values, client)
     this.#store.queues.requeued(rows.filter(({ position }) => position != null))
-    await this.#store.queues.advanceKeys(rows, client)
+    await this.#store.queues.keys.advance(rows, client)
     const statuses = new Map(rows.map(({ id, status }) => [id, status as string]))
     return messages.map(({ id }) => {
       const status = statuses.get(id) as string
@@ -266,7 +266,10 @@ export class PostgresSharedJobs implements SharedJobs {
     client?: DatabaseClient,
   ): Promise<readonly SqlRow[]> {
     if (client !== undefined) checkClient('the option transaction', client)
-    return this.#store.connection.run(this.#store.sql[name], values, { client })
+    return this.#store.connection.run(this.#store.sql[name], values, {
+      client,
+      isPrepared: name === 'appendUnique',
+    })
   }
 }
 

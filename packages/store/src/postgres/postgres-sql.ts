@@ -31,6 +31,13 @@ export function withBriefLockWait(statement: string): string {
   return statement.replace(/\bRETURNING\b/, `AND ${briefLockWait} RETURNING`)
 }
 
+/** Deletes the jobs that two parameters from `PostgresAcks` name. */
+export function deleteAcked(schema: string, positions: string, ids: string): string {
+  return `DELETE FROM ${schema}.messages WHERE position = ANY ((SELECT ${positions}::text::bigint[])::bigint[])
+    AND jsonb_exists_any((SELECT ${ids}::text::jsonb), ARRAY[position || ' ' || id, position || ' '])
+    AND CASE WHEN (SELECT ${positions}::text) <> '{}' THEN ${briefLockWait} END`
+}
+
 const requeuedColumns = 'id, application, envelope, payload, accepted_ms, failures'
 
 export type StoreSql = Readonly<
@@ -39,8 +46,6 @@ export type StoreSql = Readonly<
     | 'append'
     | 'due'
     | 'delivered'
-    | 'deliveredInOrder'
-    | 'deliveredWithNotice'
     | 'postponed'
     | 'dead'
     | 'list'
@@ -75,16 +80,17 @@ export function storeSql(schema: string, cluster: string | null): StoreSql {
   const key = cluster === null ? '' : ', application, ordering_key'
   // Without it, the job would return to the delay in its envelope.
   const [runAt, runAtValue] = cluster === null ? ['', ''] : [', run_at_ms', ', due_ms']
-  const delivered = `DELETE FROM ${schema}.messages WHERE position = ANY ($1::text::bigint[])
-    AND jsonb_exists_any((SELECT $2::text::jsonb), ARRAY[position || ' ' || id, position || ' '])
-    AND ${briefLockWait} RETURNING position, id${key}`
+  const delivered = `${deleteAcked(schema, '$1', '$2')} RETURNING position, id`
   // Also wakes the next job of each ordering key, so that a crash cannot come between the two.
-  const inOrder = `WITH gone AS (${delivered}, cluster),
-    changed AS (UPDATE ${schema}.messages SET due_ms = 0, parked = false WHERE position = ANY (ARRAY(
-      SELECT position FROM ${schema}.messages WHERE parked AND position = ANY (ARRAY(
-      SELECT (SELECT position FROM ${schema}.messages WHERE cluster = gone.cluster AND application = gone.application
-        AND ordering_key = gone.ordering_key AND position > gone.position ORDER BY position LIMIT 1) FROM gone))
-      FOR NO KEY UPDATE SKIP LOCKED)) RETURNING ${placeColumns})`
+  const deliveredInOrder = `WITH gone AS (${delivered}, cluster, application, ordering_key),
+    followed AS MATERIALIZED (SELECT position, id, application, ordering_key, CASE WHEN ordering_key IS NOT NULL THEN (
+      SELECT position FROM ${schema}.messages WHERE cluster = gone.cluster AND application = gone.application
+        AND ordering_key <= gone.ordering_key AND (ordering_key, position) >= (gone.ordering_key, 0)
+        AND position <> gone.position ORDER BY ordering_key, position LIMIT 1) END AS next FROM gone),
+    woken AS (UPDATE ${schema}.messages SET due_ms = 0, parked = false WHERE position = ANY (ARRAY(
+      SELECT position FROM ${schema}.messages WHERE parked AND position = ANY (ARRAY(SELECT next FROM followed))
+      FOR NO KEY UPDATE SKIP LOCKED)) RETURNING position AS next, route, priority)
+    SELECT * FROM followed LEFT JOIN woken USING (next)`
   const list = (
     id: string,
     position: string,
@@ -108,11 +114,7 @@ export function storeSql(schema: string, cluster: string | null): StoreSql {
       WHERE total = bytes OR total <= $5)
     UPDATE ${schema}.messages AS m SET due_ms = $6, attempts = attempts + 1
     FROM few WHERE m.position = few.position RETURNING m.*`,
-    delivered,
-    deliveredInOrder: `${inOrder} SELECT * FROM gone`,
-    deliveredWithNotice: `${inOrder}, notice AS (${insertNotice(schema, `'${cluster}'`)})
-      SELECT *, CASE WHEN row_number() OVER () = 1 THEN (SELECT json_agg(changed)::text FROM changed) END AS woken
-      FROM gone`,
+    delivered: cluster === null ? delivered : deliveredInOrder,
     postponed: `UPDATE ${schema}.messages SET due_ms = $1, attempts = $2, failures = $3
     WHERE ${matchClaim(4)} RETURNING position`,
     // If a restore rewinds the sequence, a dead letter may already have this position. Then pick a new one.
@@ -177,13 +179,9 @@ export function storeSql(schema: string, cluster: string | null): StoreSql {
 export type QueueSql = Readonly<
   Record<
     | 'insert'
-    | 'heads'
-    | 'times'
     | 'promote'
     | 'wantReady'
     | 'wantDue'
-    | 'claim'
-    | 'claimInScans'
     | 'unclaim'
     | 'retry'
     | 'renew'
@@ -269,38 +267,7 @@ export const inIndexOrder = 'generate_series(1, (SELECT 1))'
 /** What a statement returns that may make jobs ready or due. Run it with `PostgresQueues.requeue`. */
 export const placeColumns = 'position, application, route, priority, due_ms'
 
-const noticeKeptMs = 60_000
-
-/** Notices sort by the id of their transaction. */
-export function noticeName(xid: string): string {
-  return `lpad((${xid})::text, 20, '0')`
-}
-
-/** Tells the `QueueCursor` of every node about the rows of `changed`. */
-export function insertNotice(schema: string, cluster: string): string {
-  return `INSERT INTO ${schema}.job_records AS old (id, name, value, expires_ms)
-    SELECT 'requeued ' || ${cluster}::text, ${noticeName('txid_current()')}, string_agg(position::text, ','),
-      extract(epoch FROM clock_timestamp()) * 1000 + ${noticeKeptMs}
-    FROM changed HAVING count(*) > 0
-    ON CONFLICT (id, name) DO UPDATE SET value = old.value || ',' || excluded.value`
-}
-
-/** These come with each poll, so that an idle node needs no further statement. */
-export function pausesAndTick(schema: string): string {
-  return `,
-    (SELECT string_agg(name, ',') FROM ${schema}.job_records WHERE id = 'paused ' || $1::text) AS pauses,
-    (SELECT due_ms FROM ${schema}.schedules WHERE cluster = $1 AND due_ms > 0 ORDER BY due_ms LIMIT 1) AS tick`
-}
-
-export function needsCursor(schema: string): string {
-  return `pg_relation_size('${schema}.messages') > 2000000`
-}
-
-/** The time that a statement has taken so far. Null while the table is too small to need a cursor. */
-export function walkMs(schema: string): string {
-  return `CASE WHEN ${needsCursor(schema)}
-    THEN date_part('epoch', clock_timestamp() - statement_timestamp()) * 1000 END`
-}
+const wantedKeptMs = 60_000
 
 /** In each statement, `$1` is the cluster. A batch is a JSON array of rows, which every client can bind. */
 export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatures): QueueSql {
@@ -316,7 +283,7 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
   const want = (
     candidates: string,
   ): string => `INSERT INTO ${schema}.job_records (id, name, value, expires_ms)
-    SELECT DISTINCT ${ownId}, 'wanted ' || $1::text, '', extract(epoch FROM now()) * 1000 + ${noticeKeptMs}
+    SELECT DISTINCT ${ownId}, 'wanted ' || $1::text, '', extract(epoch FROM now()) * 1000 + ${wantedKeptMs}
     FROM (SELECT id, position FROM ${messages}, ${inIndexOrder} WHERE ${candidates} LIMIT 1000) AS job
     WHERE ${briefLockWait} AND CASE WHEN ${hasOwnId}
       THEN (SELECT true FROM ${messages} WHERE position = job.position FOR UPDATE SKIP LOCKED) IS NULL END
@@ -329,9 +296,6 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
     const parts = conditions.map((condition) => `(${jobs} AND ${condition} AND ${wanted} ${page})`)
     return `SELECT * FROM (${parts.join(' UNION ALL ')}) AS jobs ${page}`
   }
-  const head = (after: string): string => `SELECT application, route, priority, position,
-      CASE WHEN ${hasOwnId} THEN 'own' ELSE 'generated' END AS id_kind FROM ${messages}
-    WHERE ${ready} ${after} ORDER BY application, route, priority DESC, position LIMIT 1`
   const due = (cluster: string, fromMs: string): string => `ARRAY(SELECT position FROM ${messages}
     WHERE cluster = ${cluster} AND due_ms > 0 AND due_ms BETWEEN ${fromMs} AND $2::bigint
     ORDER BY due_ms LIMIT $3 FOR NO KEY UPDATE SKIP LOCKED)`
@@ -341,47 +305,11 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
     WHERE cluster = ${cluster} AND renewed > clock_timestamp() - interval '${abandonedMs} ms')`
   const stopped = `UNION ALL SELECT id FROM ${schema}.job_records
     WHERE name = 'stopped' AND id = ANY (ARRAY(SELECT jsonb_object_keys($3::text::jsonb)))`
-  const times = `SELECT least(
-      (SELECT due_ms FROM ${messages} WHERE cluster = $1 AND due_ms > 0 ORDER BY due_ms LIMIT 1),
-      (SELECT due_ms FROM ${messages} WHERE cluster = '' AND due_ms > 0 ORDER BY due_ms LIMIT 1)) AS due,
-    (SELECT expires_ms FROM ${messages} WHERE ${expiring} ORDER BY expires_ms LIMIT 1) AS expiry
-    ${hasRecords ? pausesAndTick(schema) : ''}, ${walkMs(schema)} AS walk_ms`
-  const oldest = (condition: string): string => `SELECT position, octet_length(payload) AS bytes
-    FROM ${messages} WHERE ${ready} AND application = $2 AND route = $3 AND ${condition}
-    ORDER BY priority DESC, position LIMIT $4 FOR UPDATE SKIP LOCKED`
-  const lastClaim = `CASE WHEN NOT starts THEN taken.claimed
-    ELSE concat(taken.attempts + 1, $10::text, CASE WHEN taken.claimed = 'failed' THEN ' (failed)' END) END`
-  // A job behind another of its key never counts as running, so that it can always be replaced or cancelled.
-  // While the cursor is on, a busy key is left to `park`, which has its bookmark.
-  const checksKey = `($9::int > 0 OR taken.ordering_key LIKE '%~')`
-  const claim = (candidates: string): string => `UPDATE ${messages} AS taken
-    SET due_ms = $6, (attempts, running, parked ${hasWorkers ? ', claimed' : ''}) = (
-      SELECT taken.attempts + starts::int, taken.running OR starts, $7::int > 0 AND NOT starts ${hasWorkers ? `, ${lastClaim}` : ''}
-      FROM (SELECT $7::int > 0 AND (taken.ordering_key IS NULL OR NOT ${checksKey} OR taken.position <= (
-        SELECT position FROM ${messages} WHERE cluster = $1 AND application = $2 AND ordering_key <= taken.ordering_key
-          AND (ordering_key, position) >= (taken.ordering_key, 0) ORDER BY ordering_key, position LIMIT 1)
-      ) AS starts OFFSET 0) AS checked)
-    WHERE position = ANY (ARRAY(SELECT position FROM (
-      SELECT position, bytes, sum(bytes) OVER (ROWS UNBOUNDED PRECEDING) AS total FROM (${candidates}) AS oldest
-      ) AS sums WHERE total = bytes OR total <= $5))
-    RETURNING position, id, envelope, payload, accepted_ms, expires_ms, attempts, failures, run_at_ms, ordering_key, priority,
-      CASE WHEN parked THEN 'parked' ${hasWorkers ? "WHEN claimed LIKE '% (failed)' THEN 'failed'" : ''} END AS mark`
-  const oldestInRange = `SELECT position, octet_length(payload) AS bytes FROM ${messages}, ${inIndexOrder}
-    WHERE ${readyByPosition} AND application = $2 AND route = $3 AND s->3 IS NOT NULL AND priority = (s->0)::int
-      AND position BETWEEN (s->2)::bigint AND (s->3)::bigint
-    ORDER BY cluster, position LIMIT $4 FOR UPDATE SKIP LOCKED`
-  const inTail = `s->3 IS NULL AND priority BETWEEN (s->1)::int AND (s->0)::int AND position >= (s->2)::bigint`
   return {
     insert: `WITH added AS (
         ${insertRows(schema)}
         FROM jsonb_array_elements($3::text::jsonb) AS r RETURNING position)
       SELECT string_agg(position::text, ',' ORDER BY position) AS positions FROM added`,
-    // A loose index scan, which reads one row per queue.
-    heads: `WITH RECURSIVE heads AS ((${head('')}) UNION ALL SELECT later.* FROM heads, LATERAL (
-          (${head('AND application = heads.application AND route > heads.route')})
-          UNION ALL (${head('AND application > heads.application')}) LIMIT 1) AS later)
-      SELECT heads.*, times.* FROM (${times}) AS times LEFT JOIN heads ON true`,
-    times,
     // Rows of an earlier release have no cluster. The first cluster that finds them due adopts them.
     promote: `UPDATE ${messages} SET cluster = $1, due_ms = 0, parked = false,
         route = CASE WHEN running THEN 'lost'
@@ -393,13 +321,6 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
       AND position >= $5::bigint ORDER BY cluster, position`),
     wantDue: want(
       'cluster = $1 AND due_ms > 0 AND due_ms BETWEEN $2::bigint AND $3::bigint ORDER BY due_ms',
-    ),
-    claim: claim(oldest('priority >= $8')),
-    // The scans run one after the other, until the limit is reached.
-    claimInScans: claim(
-      `SELECT job.* FROM jsonb_array_elements($8::text::jsonb) AS s, LATERAL (
-      SELECT * FROM (${oldestInRange}) AS older UNION ALL SELECT * FROM (${oldest(inTail)}) AS newer) AS job
-      LIMIT $4`,
     ),
     // The lease may have lapsed before the claim committed, so that a poll has already marked the job as lost.
     unclaim: `UPDATE ${messages} SET due_ms = 0, attempts = attempts - 1, running = false, route = r->>'route'
@@ -467,4 +388,9 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
 /** Hex-encodes a key that contains NUL, which PostgreSQL rejects. Padding prevents collisions. */
 export function keyColumn(key: string): string {
   return key.includes('\0') ? Buffer.from(key).toString('hex').padStart(512, '-') : key
+}
+
+/** Formats an array literal, because clients disagree on how to bind arrays. */
+export function positionsOf(rows: readonly { readonly position?: unknown }[]): string {
+  return `{${rows.map(({ position }) => Number(position)).join()}}`
 }

@@ -16,9 +16,10 @@ import { deadLetterOf, filterValues, messageOf } from '../message-rows.ts'
 import { BoundTransaction } from './bound-transaction.ts'
 import { keySql } from './key-sql.ts'
 import { LockAwareBatcher, retryWhileLocked } from './lock-aware-batcher.ts'
+import { PostgresAcks } from './postgres-acks.ts'
 import { isBadData, type PostgresConnection, patientWaitFactor } from './postgres-connection.ts'
 import { jobSql } from './postgres-job-sql.ts'
-import { PostgresQueues, positionsOf, type Retry } from './postgres-queues.ts'
+import { PostgresQueues, type Retry } from './postgres-queues.ts'
 import { PostgresRecords } from './postgres-records.ts'
 import { PostgresSharedJobs } from './postgres-shared-jobs.ts'
 import {
@@ -29,7 +30,6 @@ import {
   storeSql,
 } from './postgres-sql.ts'
 import { PostgresVacuum } from './postgres-vacuum.ts'
-import { cursorSql } from './queue-cursor-sql.ts'
 import type { SchemaWatch } from './schema-watch.ts'
 import { checkClient, isInTransaction, type SqlRow, withOptionalRows } from './sql-client.ts'
 import { WriteBatcher } from './write-batcher.ts'
@@ -67,11 +67,6 @@ interface Insert {
   readonly sinceMs: number
 }
 
-interface Ack {
-  readonly position: number
-  readonly id: string | null
-}
-
 /** The messages of one cluster in PostgreSQL. */
 export class PostgresStore implements MessageStore {
   readonly leaseMs: number
@@ -85,7 +80,7 @@ export class PostgresStore implements MessageStore {
   readonly #watch: SchemaWatch | null
   #outdated: NodosumError | null
   readonly #isUtf8: boolean
-  readonly #acks: LockAwareBatcher<Ack, boolean>
+  readonly #acks: PostgresAcks
   readonly #inserts: WriteBatcher<Insert, number> | undefined
   readonly #retries: LockAwareBatcher<Retry, boolean> | undefined
   #stats = { pending: 0, dead: 0, bytes: 0 }
@@ -117,14 +112,19 @@ export class PostgresStore implements MessageStore {
     this.#watch = watch
     this.#isUtf8 = isUtf8
     this.#sql = storeSql(schema, sharedId === null ? null : cluster)
-    this.#acks = new LockAwareBatcher((acks) => this.#ack(acks), connection.timeoutMs)
+    this.#acks = new PostgresAcks(async (values) => {
+      const gone = await this.#run('delivered', values)
+      await this.queues?.keys.acked(gone)
+      return gone
+    }, connection.timeoutMs)
     if (sharedId === null) return
     const queues = new PostgresQueues({
       connection,
       cluster,
       sql: queueSql(schema, features),
       keySql: keySql(schema, features.hasWorkers),
-      cursorSql: cursorSql(schema),
+      schema,
+      acks: this.#acks,
       hasRecords: features.hasRecords,
       hasWorkers: features.hasWorkers,
       sharedId,
@@ -245,7 +245,11 @@ export class PostgresStore implements MessageStore {
   async settle(position: number, settlement: Settlement): Promise<boolean> {
     const { claim } = settlement
     const id = claim?.id ?? null
-    if (settlement.kind === 'delivered') return await this.#acks.add({ position, id })
+    if (settlement.kind === 'delivered') {
+      const isDeleted = await this.#acks.add(position, id, settlement.precedesClaim)
+      this.#stats.pending -= Number(isDeleted)
+      return isDeleted
+    }
     const row = [position, id, claim?.attempts ?? null, claim ? Math.round(claim.untilMs) : null]
     const failures = asciiJson(JSON.stringify(settlement.failures))
     if (settlement.kind === 'postponed') {
@@ -259,25 +263,8 @@ export class PostgresStore implements MessageStore {
     const gone = await retryWhileLocked(this.#connection.timeoutMs, () => this.#run('dead', values))
     this.#stats.dead += gone.length
     this.#stats.pending -= gone.length
-    await this.queues?.advanceKeys(gone)
+    await this.queues?.keys.advance(gone)
     return gone.length > 0
-  }
-
-  async #ack(acks: readonly Ack[]): Promise<boolean[]> {
-    // After a failover, two messages in flight can have the same position.
-    const keys = acks.map(({ position, id }) => `${position} ${id ?? ''}`)
-    const wanted = `{${keys.map((key) => `${JSON.stringify(key)}:0`).join()}}`
-    const gone = await this.#run(this.queues?.ackStatement ?? 'delivered', [
-      positionsOf(acks),
-      wanted,
-    ])
-    this.#stats.pending -= gone.length
-    if (gone[0]?.woken) this.queues?.requeued(JSON.parse(gone[0].woken as string))
-    await this.queues?.advanceKeys(gone)
-    const ids = new Map(gone.map((row) => [Number(row.position), row.id]))
-    return acks.map(
-      ({ position, id }) => (id === null || ids.get(position) === id) && ids.delete(position),
-    )
   }
 
   async jobs(...query: Parameters<PostgresQueues['list']>): Promise<readonly StoredJob[]> {
@@ -394,8 +381,10 @@ export class PostgresStore implements MessageStore {
 
   /** Does not close the client, which the caller owns. */
   async close(): Promise<void> {
-    const batchers = [this.#inserts, this.#acks, this.#retries]
-    await this.#connection.close(Promise.all(batchers.map(async (one) => await one?.flushed)))
+    const acked = this.#acks.flush().then(() => this.queues?.keys.recheck())
+    await this.#connection.close(
+      Promise.all([this.#inserts?.flushed, acked, this.#retries?.flushed]),
+    )
   }
 
   #run(
@@ -405,7 +394,11 @@ export class PostgresStore implements MessageStore {
   ): Promise<readonly SqlRow[]> {
     const endsLease = /^(delivered|postponed|dead$)/.test(name)
     const waitMs = endsLease ? patientWaitFactor * this.#connection.timeoutMs : undefined
-    return this.#connection.run(this.#sql[name], values, { client, waitMs })
+    return this.#connection.run(this.#sql[name], values, {
+      client,
+      waitMs,
+      isPrepared: name === 'delivered',
+    })
   }
 
   async prune(): Promise<void> {

@@ -72,7 +72,7 @@ export class PostgresVacuum {
     const age = ageMs === null ? `at least ${formatAge(heldMs)}` : formatAge(ageMs)
     return {
       title: 'An old snapshot is holding back vacuum',
-      detail: `${holder} has held a snapshot for ${age}, and ${this.#table} has about ${deadRows} dead rows; jobs get slower as these add up`,
+      detail: `${holder} has held a snapshot for ${age}, and ${this.#table} has about ${deadRows} dead rows; jobs get slower as these add up, above all those of a busy ordering key`,
       remedy,
       severity: deadRows < deadRowsMin.major ? 'minor' : 'major',
     }

@@ -1,5 +1,5 @@
 import type { QueueName } from '@nodosum/kernel'
-import type { Polled } from './queue-cursor.ts'
+import { nameOf, type Polled } from './queue-cursor.ts'
 import type { SqlRow } from './sql-client.ts'
 
 /** Two skips that are this far apart suggest more than one short transaction. */
@@ -24,7 +24,9 @@ export class SkippedJobs {
 
   polled({ heads, rows }: Polled): void {
     this.#heads = new Map(heads.map((head) => [nameOf(head), head]))
-    for (const row of rows) if (row.id_kind === 'generated') this.#heads.delete(nameOf(row))
+    for (const row of rows)
+      if (Number(row.rank) === 1 && !(row.id as string).includes('~'))
+        this.#heads.delete(nameOf(row))
     for (const [name, atMs] of this.#skippedMs)
       if (performance.now() - atMs > apartMs.max) this.#skippedMs.delete(name)
   }
@@ -49,8 +51,4 @@ export class SkippedJobs {
     this.#skippedMs.set(name, nowMs)
     return earlierMs !== undefined
   }
-}
-
-function nameOf({ application, route }: QueueName | SqlRow): string {
-  return `${application as string} ${route as string}`
 }

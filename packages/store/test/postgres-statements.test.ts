@@ -1,0 +1,148 @@
+// @module-tag ci
+/** The statements on a job's path: their cached plans, and the acks that a claim carries. */
+import type { StoredMessage } from '@nodosum/kernel'
+import type pg from 'pg'
+import { expect, it, onTestFinished } from 'vitest'
+import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
+import { message } from '../src/conformance/messages.ts'
+import { createPostgresTables, postgresStore } from '../src/index.ts'
+import { poolOn } from './postgres-set-up.ts'
+
+const server = onePostgres()
+const nowMs = 50_000
+let schemas = 0
+
+async function shop(config: pg.PoolConfig = { max: 1 }) {
+  const [{ pool: owner }, schema] = [await server(), `path_${schemas++}`]
+  const table = `${schema}.messages`
+  await createPostgresTables(owner, { schema })
+  await owner.query(`ALTER TABLE ${table} SET (autovacuum_enabled = false)`)
+  const pool = poolOn(await server(), config)
+  const store = await postgresStore(pool, { schema }).open({ cluster: 'shop' })
+  onTestFinished(() => store.close())
+  const add = (id: string, orderingKey?: string, transaction?: pg.PoolClient) => {
+    const placement = { route: '', priority: 0, isRunning: false, orderingKey }
+    return store.append({ ...message(id), dueMs: 0, placement }, transaction)
+  }
+  const claim = (limit = 1) => {
+    const queue = { application: 'shop', route: '' }
+    return store.due({ nowMs, untilMs: 2 * nowMs, limit, bytesMax: 1e6, queue })
+  }
+  const ack = ({ position, id }: StoredMessage, precedesClaim = false) =>
+    store.settle(position, {
+      kind: 'delivered',
+      precedesClaim,
+      claim: { id, attempts: 1, untilMs: 0 },
+    })
+  const work = async (count: number, orderingKey?: string) => {
+    for (let done = 0; done < count; done++) {
+      await add('job', orderingKey)
+      await store.queues?.poll(nowMs)
+      expect(await ack((await claim())[0] as StoredMessage)).toBe(true)
+    }
+  }
+  const ids = async () =>
+    (await owner.query(`SELECT id FROM ${table} ORDER BY position`)).rows.map(({ id }) => id)
+  return { owner, pool, schema, table, store, add, claim, ack, work, ids }
+}
+
+it('plans the insert, poll, claim, key check and ack once', async () => {
+  const { pool, work } = await shop()
+  await work(20, 'cart')
+  const { rowCount } = await pool.query(
+    'SELECT FROM pg_prepared_statements WHERE generic_plans > 10',
+  )
+  expect(rowCount).toBe(5)
+})
+
+it("prepares nothing in the caller's transaction", async () => {
+  const { add } = await shop()
+  const client = await poolOn(await server()).connect()
+  onTestFinished(() => client.release(true))
+  await client.query('BEGIN')
+  await add('a', undefined, client)
+  expect((await client.query('TABLE pg_prepared_statements')).rows).toEqual([])
+})
+
+it('fails no call after the app has discarded the statements', async () => {
+  const { pool, add, ids } = await shop()
+  await add('a')
+  await pool.query('DISCARD ALL')
+  await add('b')
+  expect(await ids()).toEqual(['a', 'b'])
+})
+
+it('fails no call behind a pooler that mixes up the statements of its clients', async () => {
+  const { work, ids } = await shop({ port: await (await server()).startBouncer(), maxUses: 2 })
+  await work(10)
+  expect(await ids()).toEqual([])
+})
+
+it.each(['NULL', "'key ' || n"])(
+  'does not read a backlog with the plans of an empty table (ordering key: %s)',
+  async (key) => {
+    const { owner, pool, table, work } = await shop()
+    // Statistics of the session are flushed only between transactions.
+    const rowsRead = async () => {
+      const { rows } =
+        await pool.query(`SELECT sum(pg_stat_get_xact_tuples_returned(oid)) FROM pg_class
+        WHERE oid = '${table}'::regclass OR oid IN (SELECT indexrelid FROM pg_index WHERE indrelid = '${table}'::regclass)`)
+      return Number(rows[0].sum)
+    }
+    for (let burst = 0; burst < 3; burst++) {
+      await owner.query(`DELETE FROM ${table}`)
+      await owner.query(`VACUUM ANALYZE ${table}`)
+      await work(8, 'cart')
+      await owner.query(`INSERT INTO ${table} (cluster, id, application, route, envelope, payload, accepted_ms, expires_ms, due_ms, attempts, ordering_key)
+        SELECT 'shop', n, 'shop', '', repeat('x', 300), '', 0, 1e9, 0, 0, ${key} FROM generate_series(1, 10000) AS n`)
+      await work(8)
+      await pool.query('BEGIN')
+      const before = await rowsRead()
+      await work(1)
+      expect((await rowsRead()) - before).toBeLessThan(3_000)
+      await pool.query('COMMIT')
+    }
+  },
+)
+
+it('a claim carries the acks, and reports each by itself', async () => {
+  const { pool, add, claim, ack, ids } = await shop()
+  for (const id of 'abcd') await add(id)
+  const [a, b] = (await claim(2)) as [StoredMessage, StoredMessage]
+  let statements = 0
+  pool.on('acquire', () => statements++)
+  expect(await Promise.all([ack(a, true), claim()])).toMatchObject([true, [{ id: 'c' }]])
+  expect(statements).toBe(1)
+  const stranger = { ...b, id: 'another job at this position' }
+  expect(await Promise.all([ack(stranger, true), claim()])).toMatchObject([false, [{ id: 'd' }]])
+  expect(await ids()).toEqual(['b', 'c', 'd'])
+})
+
+it('sends an ack whose claim does not come, also when the store closes', async () => {
+  const { store, add, claim, ack, ids } = await shop()
+  for (const id of 'ab') await add(id)
+  const [a, b] = (await claim(2)) as [StoredMessage, StoredMessage]
+  expect(await ack(a, true)).toBe(true)
+  await Promise.all([ack(b, true), store.close()])
+  expect(await ids()).toEqual([])
+})
+
+it('a locked job delays its own ack, but not the claim', async () => {
+  const { owner, table, add, claim, ack } = await shop()
+  for (const id of 'ab') await add(id)
+  const [a] = (await claim()) as [StoredMessage]
+  const client = await owner.connect()
+  onTestFinished(() => client.release(true))
+  await client.query(`BEGIN; SELECT FROM ${table} WHERE id = 'a' FOR UPDATE`)
+  const acked = ack(a, true)
+  expect(await claim()).toMatchObject([{ id: 'b', attempts: 1 }])
+  await client.query('COMMIT')
+  expect(await acked).toBe(true)
+})
+
+it('a new database has no trigger', async () => {
+  const { owner, table } = await shop()
+  expect(
+    (await owner.query(`SELECT FROM pg_trigger WHERE tgrelid = '${table}'::regclass`)).rows,
+  ).toEqual([])
+})
