@@ -49,6 +49,7 @@ export {
   authorizeJob,
   authorizeSend,
   denialOf,
+  isRestricted,
 } from './queries/job-access.ts'
 export type {
   JobLookups,
@@ -70,6 +71,7 @@ export type { Job, JobFeatures, JobStatus } from './records/job-status.ts'
 export { encodeValue, progressBytesMax } from './records/job-values.ts'
 export { checkTransaction, requireRecords, requireShared } from './records/store-support.ts'
 export type { StoredSnapshot } from './stats/snapshot.ts'
+export type { CountingNode, StoreCount } from './stats/store-counter.ts'
 export { type JobInProgress, stuckJobProblems } from './stats/stuck-jobs.ts'
 export { HandlerWaits } from './waiters/handler-waits.ts'
 export { JobReporter, RecentResults, type ResultRequest } from './waiters/job-reporter.ts'

@@ -12,6 +12,7 @@ import type { Pauses } from './engine/pauses.ts'
 import type { Slot, Workers } from './engine/workers.ts'
 import type { OutboxOptions } from './options.ts'
 import type { EncodedStatus, JobFeatures, Progress } from './records/job-status.ts'
+import type { CountingNode } from './stats/store-counter.ts'
 
 /** The envelope fields that the outbox reads. The whole envelope is stored as JSON and passed to `deliver`. */
 export interface Envelope {
@@ -97,6 +98,8 @@ export interface OutboxDependencies<
   /** Receives the store's pauses with each poll. `workers` must obey them. */
   readonly pauses?: Pauses | undefined
   readonly workerStatus?: WorkerStatus | undefined
+  /** @internal */
+  readonly countingNode?: CountingNode | undefined
   readonly onJobEvent?: ((event: JobEvent) => void) | undefined
   /** Makes one delivery attempt. The message is acked when the promise resolves. */
   deliver(message: StoredMessage, call: Call, slot?: Slot): Promise<unknown>

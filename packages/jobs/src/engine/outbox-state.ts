@@ -35,7 +35,8 @@ export class OutboxState {
 
   constructor(store: MessageStore, logger: Logger, scheduler: Scheduler) {
     this.taskFailures = new TaskFailures(logger, scheduler)
-    this.jobs = new JobStats({ store, scheduler, failures: this.taskFailures })
+    const hasStoreProblem = (): boolean => this.problem !== null
+    this.jobs = new JobStats({ store, scheduler, failures: this.taskFailures, hasStoreProblem })
     this.activity = new JobActivity(scheduler)
     this.#store = store
     this.#logger = logger

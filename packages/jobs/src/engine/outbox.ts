@@ -27,6 +27,7 @@ import {
 } from '../stats/health.ts'
 import type { QueueProgress } from '../stats/job-stats.ts'
 import type { StoredSnapshot } from '../stats/snapshot.ts'
+import { StoreCounter } from '../stats/store-counter.ts'
 import { VacuumWatch } from '../stats/vacuum-watch.ts'
 import { WaitCauses } from '../stats/wait-causes.ts'
 import type { Claim } from './claimer.ts'
@@ -94,6 +95,8 @@ export class Outbox<
   readonly keys: IdempotencyKeys
   /** @internal */
   readonly recorder: Recorder
+  /** @internal */
+  readonly counter: StoreCounter
   /** Settles when the messages that `handOver` has claimed have moved or are back in their queues. @internal */
   handoffInFlight: Promise<unknown> | null = null
   readonly #dependencies: OutboxDependencies<Call, Letter>
@@ -131,7 +134,8 @@ export class Outbox<
     const poller = new Poller({ ...shared, dispatch })
     this.#rows = queues.rows
     this.#workers = workers
-    state.jobs.isDormant = workers.isDormant?.bind(workers)
+    this.counter = new StoreCounter(shared)
+    state.jobs.counter = this.counter
     this.#completer = new Completer<Call>({ ...shared, poller })
     this.recorder = new Recorder(shared)
     const parts = { ...shared, poller, completer: this.#completer, recorder: this.recorder }

@@ -28,6 +28,8 @@ import type { ParseEnvelope } from './ports.ts'
 
 export type JobQuery = { readonly kind: 'query' } & (
   | { readonly verb: 'store' | 'count' }
+  /** Asks for a `StoreCount`. Earlier releases reply with the id of their store, and log no error. */
+  | { readonly verb: 'store'; readonly countOf: string | null; readonly ageMaxMs: number }
   | { readonly verb: 'report'; readonly application: string | undefined }
   | { readonly verb: 'get' | 'cancel'; readonly id: string; readonly withStacks?: true }
   /** `dueMs` is null for now. */

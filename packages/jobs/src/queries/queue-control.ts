@@ -38,7 +38,7 @@ export type ControlRequest =
   /** Makes a node read the pauses. It replies whether it obeys those of this store. */
   | { readonly kind: 'pauses'; readonly sharedId: string | null }
   /** Answered once each job of the application that the node has claimed has started, or is back in its queue. */
-  | { readonly kind: 'claims'; readonly application: string }
+  | { readonly kind: 'claims'; readonly application: string; readonly method?: string | undefined }
   /** Aborts a job's handler. The worker replies whether it was running. */
   | ({ readonly kind: 'stop' } & Pick<Job, 'messageId' | 'application' | 'method'>)
 
@@ -125,7 +125,7 @@ export class QueueControl {
     // A pass misses the jobs that are claimed just then. Those of a paused queue come back instead of starting.
     let mayHaveMissed = verb === 'cancelAll' && !dryRun && (await this.#isPaused(names))
     for (let round = 0; mayHaveMissed && round < laterPassesMax; round++) {
-      await this.#askAll(this.#stores.nodes(), { kind: 'claims', application })
+      await this.#askAll(this.#stores.nodes(), { kind: 'claims', application, method })
       const count = await pass()
       total += count
       mayHaveMissed = count > 0

@@ -9,6 +9,7 @@ import {
 } from '@nodosum/kernel'
 import { noJobs } from '@nodosum/kernel/internal'
 import type { OutboxDependencies } from '../ports.ts'
+import type { StoreCounter } from './store-counter.ts'
 import type { TaskFailures } from './task-failures.ts'
 
 const countTask = 'count the jobs'
@@ -60,6 +61,7 @@ interface Totals {
 
 interface JobStatsDependencies extends Pick<OutboxDependencies, 'store' | 'scheduler'> {
   readonly failures: TaskFailures
+  hasStoreProblem(): boolean
 }
 
 function hasActiveJobs({ waiting, running, retrying }: JobCounts): boolean {
@@ -68,8 +70,8 @@ function hasActiveJobs({ waiting, running, retrying }: JobCounts): boolean {
 
 /** Keeps the stats of each application, and recounts the store in the background. */
 export class JobStats {
-  /** See `Workers.isDormant`. */
-  isDormant: ((route: string) => boolean) | undefined
+  /** The outbox sets this before its first poll. */
+  counter!: StoreCounter
   readonly #dependencies: JobStatsDependencies
   readonly #totals = new BoundedMap<string, Totals>(applicationsMax)
   #counts: ReadonlyMap<string, JobCounts> = new Map()
@@ -82,6 +84,7 @@ export class JobStats {
   #timer: TimerHandle | null = null
   #isCounting = false
   #isStale = false
+  #changedMs = Number.NEGATIVE_INFINITY
   #isClosed = false
 
   constructor(dependencies: JobStatsDependencies) {
@@ -142,18 +145,24 @@ export class JobStats {
   /** Schedules one count after the shorter interval. */
   watched(): void {
     this.#isWatched = true
-    this.changed()
+    this.#schedule()
   }
 
   polled(): void {
     const { store, scheduler } = this.#dependencies
     const isOld = scheduler.nowMs() - this.#countedMs >= idleCountIntervalMs
     const isActive = [...this.#counts.values()].some(hasActiveJobs)
-    if (isOld || isActive || (store.figures.pending > 0 && this.#counts.size === 0)) this.changed()
+    if (isOld || isActive || (store.figures.pending > 0 && this.#counts.size === 0))
+      this.#schedule()
   }
 
-  /** Schedules a count. */
+  /** Schedules a count that includes what this node has just written. */
   changed(): void {
+    this.#changedMs = this.#dependencies.scheduler.nowMs()
+    this.#schedule()
+  }
+
+  #schedule(): void {
     const { store, scheduler } = this.#dependencies
     this.#isStale = true
     if (this.#timer !== null || this.#isCounting || this.#isClosed || store.queues === undefined)
@@ -175,21 +184,23 @@ export class JobStats {
     const { pending, dead } = store.figures
     this.#timer = null
     // In a shared store, `pending` also has the jobs that other nodes have finished since the last count.
-    if (
-      scheduler.nowMs() - this.#countedMs >=
-      Math.max(
-        Math.min(this.#countedRows, pending + dead),
-        (store.queues?.scannedBytes ?? 0) / scannedBytesPerRow,
-      ) *
-        (this.#isWatched ? watchedIntervalPerRowMs : countIntervalPerRowMs)
-    ) {
+    const rows = Math.max(
+      Math.min(this.#countedRows, pending + dead),
+      (store.queues?.scannedBytes ?? 0) / scannedBytesPerRow,
+    )
+    const intervalMs = rows * (this.#isWatched ? watchedIntervalPerRowMs : countIntervalPerRowMs)
+    if (scheduler.nowMs() - this.#countedMs >= intervalMs) {
       this.#isCounting = true
       this.#isWatched = false
       this.#isStale = false
       try {
-        const wallMs = Math.floor(scheduler.wallMs())
-        const counts = (await store.queues?.count(wallMs, this.isDormant)) ?? []
-        this.#countedWallMs = wallMs
+        const { counts, ageMs, tookMs } = await (this.#sharesCount()
+          ? this.counter.shared(Math.max(countIntervalMinMs, intervalMs))
+          : this.counter.own(0))
+        this.#countedMs = scheduler.nowMs() - ageMs
+        this.#countedWallMs = Math.floor(scheduler.wallMs() - ageMs - tookMs)
+        // A count that began for another node may lack this node's latest writes.
+        this.#isStale ||= this.#changedMs > this.#countedMs - tookMs
         this.#counts = new Map(counts.map((one) => [one.application, one]))
         for (const { application } of counts) this.of(application)
         // The failing jobs may have been cancelled, dead-lettered or completed by another node.
@@ -197,18 +208,26 @@ export class JobStats {
           if (!hasActiveJobs(this.#counts.get(application) ?? noJobs(application)))
             totals.failedInARow = 0
         }
-        this.#succeededMs = scheduler.nowMs()
+        this.#succeededMs = this.#countedMs
         this.#countError = null
         failures.succeeded(countTask)
       } catch (error) {
         this.#countError = (error as Error).message
         if (!this.#isClosed) failures.failed(countTask, error)
         this.#isStale = true
+        this.#countedMs = scheduler.nowMs()
       }
-      this.#countedMs = scheduler.nowMs()
       this.#countedRows = store.figures.pending + store.figures.dead
       this.#isCounting = false
     }
-    if (this.#isStale) this.changed()
+    if (this.#isStale) this.#schedule()
+  }
+
+  /** An idle node must not wake another, and a peer's count must not hide that this node cannot read the store. */
+  #sharesCount(): boolean {
+    const canCount = this.#succeededMs !== null && this.#countError === null
+    const isBusy =
+      this.#changedMs > this.#countedMs || [...this.#counts.values()].some(hasActiveJobs)
+    return isBusy && canCount && !this.#dependencies.hasStoreProblem()
   }
 }

@@ -38,6 +38,8 @@ export interface JobQueues {
   readonly supportsOrdering: boolean
   /** What the last count had to read, including the rows of finished jobs that await vacuum. @internal */
   readonly scannedBytes?: number
+  /** Updates the store's figures from a count, which another node may have made. @internal */
+  adoptCount?(counts: readonly JobCounts[], bytes: number, scannedBytes: number): void
   /** The jobs whose claim committed after its deadline, and is being undone. @internal */
   readonly unclaimingIds?: readonly string[]
   /**

@@ -1,5 +1,6 @@
 import {
   authorizeSend,
+  type CountingNode,
   DeadLetters,
   Handoff,
   type HandoffChannel,
@@ -70,6 +71,7 @@ export class DurableMessages implements OutboxPort {
   readonly deadLetterListeners: Set<(letter: DeadLetter) => void> = new Set()
   onJobEvent: ((event: JobEvent) => void) | null = null
   workerStatus: WorkerStatus | undefined
+  countingNode: CountingNode | undefined
   /** See `JobShutdown.lastResort`. */
   lastResort: (application?: string) => boolean = () => false
   /** See `KeyReservations.outdated`. */
@@ -345,6 +347,7 @@ export class DurableMessages implements OutboxPort {
       workers: sender,
       lastResort: this.lastResort,
       workerStatus: this.workerStatus,
+      countingNode: this.countingNode,
       onlyEnqueues: this.#dependencies.onlyEnqueues,
       onDeadLetter: (summary, envelope) => this.#reportDead(format.describe(summary, envelope)),
       deliver: (message, call, slot) => {

@@ -7,6 +7,7 @@ import {
   type ControlRequest,
   CrashIsolation,
   delivererDeniedCode,
+  denialOf,
   isolationMax,
   type JobChannel,
   type JobMessage,
@@ -230,13 +231,30 @@ export class JobControl {
   ): Promise<unknown> {
     const { queries, durable, events, running } = this.#dependencies
     if (request.kind === 'pauses') return await durable.readPauses(request.sharedId)
-    if (request.kind === 'claims')
-      return await durable.outbox?.settleClaims(String(request.application))
+    if (request.kind === 'claims') return await this.#settleClaims(request, caller)
     if (request.kind === 'result') return events.resultOf(request, caller)
     if (request.kind !== 'stop') return await queries.answer(request, caller)
     authorizeJob(request, queries.accessOf(caller))
     authorizeChange(`stop ${request.messageId}`, queries.accessOf(caller))
     return running.stop(request)
+  }
+
+  /** This is a step of cancelling jobs, and needs the same rights. The store's nodes ask for callers that they have checked. */
+  async #settleClaims(
+    { application, method }: ControlRequest & { kind: 'claims' },
+    caller: AccessContext['caller'],
+  ): Promise<void> {
+    const { queries, durable, handlersOf, self } = this.#dependencies
+    if (caller.from !== self && !queries.peers().includes(caller.from)) {
+      const access = queries.accessOf(caller)
+      // Earlier releases name no method.
+      const allowed = handlersOf(application)?.messageMethods.find(
+        (one) => denialOf({ application, method: one }, access) === null,
+      )
+      authorizeJob({ application, method: method ?? allowed ?? null }, access)
+      authorizeChange(`cancelAll ${application}`, access)
+    }
+    await durable.outbox?.settleClaims(application)
   }
 
   /** @throws `NO_HANDLER` if this node does not run the application */

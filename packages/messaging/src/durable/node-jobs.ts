@@ -85,6 +85,7 @@ export class NodeJobs {
     }
     this.#events = events
     this.#dependencies = dependencies
+    durable.countingNode = store.countingNode
     durable.workerStatus = workerStatus(directory, channel, () =>
       this.#stuckJobs().flatMap(({ subject }) => subject?.name ?? []),
     )

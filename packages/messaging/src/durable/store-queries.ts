@@ -2,12 +2,15 @@ import {
   type AccessContext,
   answerQuery,
   answerRequest,
+  type CountingNode,
   checkTransaction,
+  isRestricted,
   type JobChannel,
   type JobQuery,
   type JobRequest,
   membersOf,
   type QueryContext,
+  type StoreCount,
   sharedStoreApplication,
 } from '@nodosum/jobs/internal'
 import type { DatabaseClient, NodeId } from '@nodosum/kernel'
@@ -35,15 +38,36 @@ export class StoreQueries {
     this.#dependencies = dependencies
   }
 
+  /** The first node of the store counts it. A node that the access rules restrict is not trusted with that. */
+  readonly countingNode: CountingNode = {
+    find: () => {
+      const node = this.peers().find((peer) => this.#mayCount(peer))
+      return node === this.#dependencies.environment.self ? undefined : node
+    },
+    ask: async (node, ageMaxMs, timeoutMs) => {
+      const countOf = this.#dependencies.durable.sharedId
+      const query: JobQuery = { kind: 'query', verb: 'store', countOf, ageMaxMs }
+      const answer = (await this.#channel().request(node, query, {
+        timeoutMs,
+      })) as StoreCount | null
+      // The node's certificate may have been unknown before this request.
+      return Array.isArray(answer?.counts) && this.#mayCount(node) ? answer : null
+    },
+  }
+
   async answer(
     request: JobQuery | JobRequest,
     caller: Caller,
     transaction?: DatabaseClient,
   ): Promise<unknown> {
-    const { store, outbox } = this.#dependencies.durable
+    const { store, outbox, sharedId } = this.#dependencies.durable
     checkTransaction(store, transaction, 'node.jobs with a transaction')
     const context = this.contextOf(caller)
     if (context === null) return null
+    if ('countOf' in request) {
+      if (!sharedId || request.countOf !== sharedId || isRestricted(context)) return null
+      return await outbox?.counter.own(request.ageMaxMs).catch(() => null)
+    }
     const answer = await (request.kind === 'query'
       ? answerQuery(request, context)
       : answerRequest(request, { ...context, transaction }))
@@ -61,6 +85,7 @@ export class StoreQueries {
   contextOf(caller: Caller): QueryContext | null {
     const { environment, durable } = this.#dependencies
     const { store, outbox } = durable
+    const { self } = environment
     if (store === null || outbox === null) return null
     return {
       ...this.accessOf(caller),
@@ -69,9 +94,10 @@ export class StoreQueries {
       nowMs: Math.floor(environment.scheduler.wallMs()),
       expiresInMs: environment.options.expiresInMs,
       attemptOf: (id) => outbox.attemptOf(id),
-      report: (application) => outbox.jobReport(application, this.#isCounter()),
+      // Of the nodes that share a store, only the first recounts it for dashboards.
+      report: (application) => outbox.jobReport(application, (this.peers()[0] ?? self) >= self),
       handoffInFlight: () => outbox.handoffInFlight,
-      settleClaim: ({ application, worker = environment.self }) =>
+      settleClaim: ({ application, worker = self }) =>
         this.#channel()
           .request(
             worker as NodeId,
@@ -84,10 +110,15 @@ export class StoreQueries {
     }
   }
 
-  /** Of the nodes that share a store, only the first recounts it for dashboards. */
-  #isCounter(): boolean {
-    const { directory, self } = this.#dependencies.environment
-    const id = this.#dependencies.durable.sharedId
-    return !id || membersOf(directory, sharedStoreApplication(id)).every((node) => node >= self)
+  #mayCount(from: NodeId): boolean {
+    const identity = this.#dependencies.environment.identityOf(from)
+    return !isRestricted(this.accessOf({ from, identity }))
+  }
+
+  /** Returns the sorted ids of the members that share this node's store. */
+  peers(): readonly NodeId[] {
+    const { environment, durable } = this.#dependencies
+    const id = durable.sharedId
+    return id ? membersOf(environment.directory, sharedStoreApplication(id)).toSorted() : []
   }
 }

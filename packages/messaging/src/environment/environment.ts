@@ -1,4 +1,4 @@
-import type { Tracing } from '@nodosum/kernel'
+import type { NodeId, Tracing } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
 import type { NodeContext } from '../base/node-context.ts'
 import type { OutboxPort } from '../base/stored-call.ts'
@@ -37,6 +37,8 @@ export interface Environment extends NodeContext {
   readonly canary: CanaryCounters
   readonly handled: HandledMessages
   readonly jobs: RunningJobs
+  /** Returns the URI in a peer's certificate, or null without a session. */
+  identityOf(peer: NodeId): string | null
   /** Deduplicates calls with idempotency keys. */
   readonly keyed: IdempotentCalls
   /** The applications that have state per key. */
@@ -81,6 +83,7 @@ export function createEnvironment(
     view: new FreshView(given, waits),
     drops: new DropLog(logger, scheduler),
     handled,
+    identityOf: (peer) => sessions.get(peer)?.uri || null,
     jobs: new RunningJobs({ directory, scheduler, sessions, handled, isLosingLeases }),
     keyed: new IdempotentCalls(given),
     keyGates: new Map(),

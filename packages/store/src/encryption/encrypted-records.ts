@@ -15,10 +15,8 @@ export interface Cipher {
 export function encryptedRecords(records: JobRecords, cipher: Cipher): JobRecords {
   return {
     read: async (...query) => await openRecords(await records.read(...query), cipher),
-    write: async (record, ...terms) => {
-      const value = await cipher.seal(record.value, bindingOf(record))
-      await records.write({ ...record, value }, ...terms)
-    },
+    write: async (record, ...terms) =>
+      await records.write(await sealRecord(record, cipher), ...terms),
     prune: (nowMs) => records.prune(nowMs),
   }
 }
@@ -54,14 +52,8 @@ export function encryptedSharedJobs(shared: SharedJobs, cipher: Cipher): SharedJ
     ended: shared.ended?.bind(shared),
     find: async (...query) => await Promise.all((await shared.find(...query)).map(cipher.openJob)),
     change: async (ids, dueMs, transaction, { records = [], stops } = {}) => {
-      const all = records.map(async (one) => ({
-        ...one,
-        value: await cipher.seal(one.value, bindingOf(one)),
-      }))
-      return await shared.change(ids, dueMs, transaction, {
-        records: await Promise.all(all),
-        stops,
-      })
+      const all = await Promise.all(records.map((one) => sealRecord(one, cipher)))
+      return await shared.change(ids, dueMs, transaction, { records: all, stops })
     },
     giveWay: async (...job) => (await shared.giveWay?.(...job)) === true,
     beginStep: async (step, transaction) => {
@@ -112,6 +104,10 @@ export function encryptedSharedJobs(shared: SharedJobs, cipher: Cipher): SharedJ
       await shared.fire(await Promise.all(all))
     },
   }
+}
+
+async function sealRecord(record: JobRecord, cipher: Cipher): Promise<JobRecord> {
+  return { ...record, value: await cipher.seal(record.value, bindingOf(record)) }
 }
 
 function openRecords(records: readonly JobRecord[], cipher: Cipher): Promise<JobRecord[]> {

@@ -1,7 +1,6 @@
 import {
   BoundedMap,
   type DeadLetter,
-  type DeadLetterFilter,
   type FailedDelivery,
   type HandledKey,
   type JobQueues,
@@ -52,8 +51,12 @@ const missingKeyReportMs = 30_000
 /** Size of the dead-letter cache, which saves a lookup when a payload is read. */
 const cachedDeadLettersMax = 1_000
 
-/** The optional methods that touch nothing encrypted. */
+/** The methods that need no key. A backup is encrypted like the store itself. */
 const unencrypted = [
+  'revive',
+  'purge',
+  'remove',
+  'backUp',
   'maintain',
   'reportMissingRecords',
   'bindTransaction',
@@ -92,12 +95,10 @@ export function encryptedStore(
 }
 
 class EncryptedStore implements MessageStore {
-  readonly bindTransaction?: NonNullable<MessageStore['bindTransaction']>
-  readonly firstTime?: NonNullable<MessageStore['firstTime']>
-  readonly isTransaction?: NonNullable<MessageStore['isTransaction']>
-  readonly undoRecord?: NonNullable<MessageStore['undoRecord']>
-  readonly prune?: NonNullable<MessageStore['prune']>
-  readonly trimDeadLetters?: NonNullable<MessageStore['trimDeadLetters']>
+  declare readonly revive: MessageStore['revive']
+  declare readonly purge: MessageStore['purge']
+  declare readonly remove: MessageStore['remove']
+  declare readonly backUp: MessageStore['backUp']
   readonly rewrite?: NonNullable<MessageStore['rewrite']>
   readonly records: JobRecords | undefined
   readonly shared: SharedJobs | undefined
@@ -117,12 +118,13 @@ class EncryptedStore implements MessageStore {
     this.#keys = keys
     this.#sender = sender
     for (const name of unencrypted) {
-      if (store[name] !== undefined) Object.assign(this, { [name]: store[name].bind(store) })
+      const forward = (...given: unknown[]): unknown =>
+        Reflect.apply(store[name] as () => unknown, store, given)
+      if (store[name] !== undefined) Object.assign(this, { [name]: forward })
     }
     if (store.rewrite !== undefined) this.rewrite = (job) => this.#rewrite(job)
     const cipher: Cipher = {
-      seal: async (text, binding) =>
-        keys === null ? text : sealText(text, await keys.current(), sender, binding),
+      seal: (text, binding) => this.#sealText(text, binding),
       open: (text, binding) => this.#openText(text, binding),
       sealJob: (job) => {
         if (keys === null) return job
@@ -271,7 +273,7 @@ class EncryptedStore implements MessageStore {
 
   async fingerprintOf(application: string, key: string, sinceMs: number): Promise<string | null> {
     const known = await this.#store.fingerprintOf(application, key, sinceMs)
-    return await this.#decryptFingerprint(known, application, key)
+    return known && (await this.#openText(known, ['key', application, key]))
   }
 
   async recordKey(
@@ -280,21 +282,13 @@ class EncryptedStore implements MessageStore {
     transaction?: SqlClient,
   ): Promise<string | null> {
     const { application, key } = handled
-    const payloadKey = await this.#keys?.current()
-    const fingerprint =
-      payloadKey === undefined
-        ? handled.fingerprint
-        : sealText(handled.fingerprint, payloadKey, this.#sender, ['key', application, key])
+    const fingerprint = await this.#sealText(handled.fingerprint, ['key', application, key])
     const known = await this.#store.recordKey({ ...handled, fingerprint }, times, transaction)
-    return await this.#decryptFingerprint(known, application, key)
+    return known && (await this.#openText(known, ['key', application, key]))
   }
 
   async forgetKeys(untilMs: number): Promise<void> {
     await this.#store.forgetKeys?.(untilMs)
-  }
-
-  revive(position: number, dueMs: number, expiresMs: number, id?: string): Promise<boolean> {
-    return this.#store.revive(position, dueMs, expiresMs, id)
   }
 
   /** Keeps the key and the sender of the old envelope, because they also open the payload. */
@@ -313,19 +307,6 @@ class EncryptedStore implements MessageStore {
       }
     }
     return (await this.#store.rewrite?.({ ...job, envelope })) === true
-  }
-
-  purge(filter: DeadLetterFilter): Promise<number> {
-    return this.#store.purge(filter)
-  }
-
-  remove(positions: readonly number[], ids?: readonly string[]): Promise<number> {
-    return this.#store.remove(positions, ids)
-  }
-
-  /** The backup is encrypted like the store itself. */
-  backUp(path: string): Promise<void> {
-    return this.#store.backUp(path)
   }
 
   async close(): Promise<void> {
@@ -426,23 +407,15 @@ class EncryptedStore implements MessageStore {
       return failures.map(unpackFailure)
     return await Promise.all(
       failures.map(async (failure) => {
-        const message = await this.#decryptText(failure.message, ['failure', position])
+        const sealed = failure.message
+        const message = await this.#openText(sealed, ['failure', position]).catch(() => sealed)
         return unpackFailure({ ...failure, message })
       }),
     )
   }
 
-  /** Returns the text unchanged if it cannot be decrypted. */
-  #decryptText(text: string, binding: Binding): Promise<string> {
-    return this.#openText(text, binding).catch(() => text)
-  }
-
-  async #decryptFingerprint(
-    known: string | null,
-    application: string,
-    key: string,
-  ): Promise<string | null> {
-    return known && (await this.#openText(known, ['key', application, key]))
+  async #sealText(text: string, binding: Binding): Promise<string> {
+    return this.#keys ? sealText(text, await this.#keys.current(), this.#sender, binding) : text
   }
 
   async #openText(text: string, binding: Binding): Promise<string> {

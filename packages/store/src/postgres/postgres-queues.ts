@@ -327,9 +327,13 @@ export class PostgresQueues implements JobQueues {
     )
     const { count: totalBytes, oldest: heapBytes } =
       rows.find(({ state }) => state === 'bytes') ?? {}
-    this.scannedBytes = Number(heapBytes ?? 0)
-    this.#store.counted(counts, Number(totalBytes))
+    this.adoptCount(counts, Number(totalBytes), Number(heapBytes ?? 0))
     return counts
+  }
+
+  adoptCount(counts: readonly JobCounts[], bytes: number, scannedBytes: number): void {
+    this.scannedBytes = scannedBytes
+    this.#store.counted(counts, bytes)
   }
 
   async list(

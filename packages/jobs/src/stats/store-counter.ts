@@ -1,0 +1,71 @@
+import type { JobCounts, NodeId } from '@nodosum/kernel'
+import type { OutboxDependencies } from '../ports.ts'
+
+const timeoutMinMs = 500
+/** A node that has given no count is left alone for this long, so that it delays only one count. */
+const askAgainMs = 30_000
+
+/** One count of a store. Its times are durations, because the clocks of nodes may differ. */
+export interface StoreCount {
+  readonly counts: readonly JobCounts[]
+  readonly bytes: number
+  readonly scannedBytes: number
+  readonly tookMs: number
+  readonly ageMs: number
+}
+
+/** Reaches the node that counts a shared store for all of its nodes. */
+export interface CountingNode {
+  /** Returns undefined if this node has to count. */
+  find(): NodeId | undefined
+  ask(node: NodeId, ageMaxMs: number, timeoutMs: number): Promise<StoreCount | null>
+}
+
+type Dependencies = Pick<OutboxDependencies, 'store' | 'scheduler' | 'workers' | 'countingNode'>
+
+/** Gets a recent count of the store, without a scan if this node or the counting node has one. */
+export class StoreCounter {
+  readonly #dependencies: Dependencies
+  #last: { readonly count: Omit<StoreCount, 'ageMs'>; readonly atMs: number } | null = null
+  #scanning: Promise<StoreCount> | null = null
+  #failed: { readonly node: NodeId; readonly untilMs: number } | null = null
+
+  constructor(dependencies: Dependencies) {
+    this.#dependencies = dependencies
+  }
+
+  /** Scans the store, unless this node has done so within `ageMaxMs`. */
+  async own(ageMaxMs: number): Promise<StoreCount> {
+    const ageMs = this.#dependencies.scheduler.nowMs() - (this.#last?.atMs ?? 0)
+    if (this.#last !== null && ageMs < ageMaxMs) return { ...this.#last.count, ageMs }
+    this.#scanning ??= this.#scan().finally(() => {
+      this.#scanning = null
+    })
+    return await this.#scanning
+  }
+
+  /** Asks the counting node, and falls back to `own`. */
+  async shared(ageMaxMs: number): Promise<StoreCount> {
+    const { store, scheduler, countingNode } = this.#dependencies
+    if (store.queues?.adoptCount === undefined) return await this.own(0)
+    const node = countingNode?.find()
+    if (!node || (node === this.#failed?.node && scheduler.nowMs() < this.#failed.untilMs))
+      return await this.own(ageMaxMs)
+    // A large table has a long interval, and takes long to scan.
+    const timeoutMs = Math.ceil(Math.max(timeoutMinMs, ageMaxMs / 10))
+    const count = await countingNode?.ask(node, ageMaxMs, timeoutMs).catch(() => null)
+    if (count) store.queues.adoptCount(count.counts, count.bytes, count.scannedBytes)
+    else this.#failed = { node, untilMs: scheduler.nowMs() + askAgainMs }
+    return count ?? (await this.own(ageMaxMs))
+  }
+
+  async #scan(): Promise<StoreCount> {
+    const { store, scheduler, workers } = this.#dependencies
+    const [startedMs, wallMs] = [scheduler.nowMs(), Math.floor(scheduler.wallMs())]
+    const counts = (await store.queues?.count(wallMs, workers?.isDormant?.bind(workers))) ?? []
+    const [atMs, scannedBytes] = [scheduler.nowMs(), store.queues?.scannedBytes ?? 0]
+    const count = { counts, bytes: store.figures.bytes, scannedBytes, tookMs: atMs - startedMs }
+    this.#last = { count, atMs }
+    return { ...count, ageMs: 0 }
+  }
+}
