@@ -226,7 +226,7 @@ export class Lane {
     const to = worker === undefined || keyOf(call.to) !== null ? call.to : worker
     const { directory, self } = this.environment
     const group = to === self ? ownerGroupOf(call, directory.tags(self)) : null
-    const delivery = this.#router.send(
+    const delivery = this.#router.sendJob(
       to,
       { bytes: message.payload, cbor: call.cbor },
       attemptEnvelope(message, call, job, group),

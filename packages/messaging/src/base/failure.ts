@@ -279,6 +279,12 @@ export function errorOf(failure: Failure, peer: string): NodosumError {
   })
 }
 
+/** Builds the error for the messages whose outcome was still open at `event`. */
+export function unconfirmed(peer: string, event: string, reason: NodosumError): NodosumError {
+  const message = `${peer} did not confirm before ${event}: ${reason.message}`
+  return new NodosumError('ERR_NODOSUM_DELIVERY_UNKNOWN', message, { cause: reason })
+}
+
 /** Builds the error for calls on a lane that the peer rejected. */
 export function laneError({ code, message }: LaneRefusal, peer: string): NodosumError {
   const lane = { name: '', remoteCode: code, retryable: false, retryAfterMs: 0 }

@@ -27,7 +27,6 @@ import {
   type TableSizes,
 } from '@nodosum/kernel'
 import { inRootContext } from '@nodosum/kernel/node'
-import { copiedOptions } from '../base/copied-options.ts'
 import { invalid, keyReused } from '../base/failure.ts'
 import type { DurableMessage, OutboxPort, StoredCall } from '../base/stored-call.ts'
 import { isRule } from '../base/target.ts'
@@ -113,10 +112,7 @@ export class DurableMessages implements OutboxPort {
     return this.#opening
   }
 
-  enqueue(given: DurableMessage): Promise<string> {
-    // Copying all fields one by one would leave a slow dictionary-mode object (benchmark `sqlite-jobs`).
-    const { to, headers } = given.call
-    const message = { ...given, call: { ...given.call, ...copiedOptions({ to, headers }) } }
+  enqueue(message: DurableMessage): Promise<string> {
     const error = this.#dependencies.sizeError(message) ?? this.#denialOf(message)
     if (error !== null) return Promise.reject(error)
     if (!this.hasStore && message.call.features !== undefined)

@@ -2,17 +2,16 @@
 import type { NodeId, StoredMessage } from '@nodosum/kernel'
 import type { EncodedPayload } from '@nodosum/kernel/codec'
 import type { SendOptions } from '../base/call-options.ts'
+import { copiedTarget, copyOf } from '../base/copied-options.ts'
 import type { DurableMessage, JobTicket, StoredCall } from '../base/stored-call.ts'
 import { type Target, targetWithKey } from '../base/target.ts'
 import { ownOptionsOf } from '../contracts/declared-guarantee.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { LaneClass } from '../ports.ts'
 import type { Handlers } from '../receive/handlers.ts'
-import type { Envelope } from '../wire/envelope.ts'
+import type { Envelope, EnvelopeFields } from '../wire/envelope.ts'
 import type { JobTerms } from '../wire/job-terms.ts'
 import { isRedelivered } from './redelivery.ts'
-
-export type EnvelopeFields = { readonly [Name in keyof Envelope]?: Envelope[Name] | undefined }
 
 /** The lane on which a job travels to its worker. */
 export interface JobLane {
@@ -68,7 +67,7 @@ export function durableMessage(
   const { idempotencyKey } = options
   const to = idempotencyKey === undefined ? given : targetWithKey(given, idempotencyKey)
   const call: StoredCall = {
-    to,
+    to: copiedTarget(to),
     isOwnerImplied: to !== given || undefined,
     lane: lane.name,
     class: lane.class,
@@ -76,7 +75,7 @@ export function durableMessage(
     cbor,
     deliveriesMax: options.deliveriesMax ?? defaults.deliveriesMax,
     notBeforeMs: options.notBefore?.getTime(),
-    headers: options.headers,
+    headers: options.headers && copyOf(options.headers),
     correlationId: options.correlationId,
     idempotencyKey,
     isBroadcast: copy && true,

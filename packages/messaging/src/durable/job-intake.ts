@@ -79,7 +79,10 @@ export class JobIntake implements IncomingJobs {
     const envelope = given.job?.isKeyImplied ? { ...given, key: given.idempotencyKey } : given
     const sender = envelope.job?.sender
     // The original sender is trusted only if this node has read it from the store itself.
-    const origin = sender?.from && this.#isLocal ? { ...lane, ...sender } : lane
+    const origin =
+      sender?.from && this.#isLocal
+        ? { ...lane, from: sender.from, identity: sender.identity || null }
+        : lane
     const method = this.#handlers.methods.get(envelope.method ?? '')
     return method !== undefined && 'isJob' in method
       ? new JobRun(origin, sequence, envelope, this.#session.peer, this.#runs)
@@ -150,7 +153,7 @@ export class JobIntake implements IncomingJobs {
       const decision = access.judge({
         ...call,
         from: sender.from as NodeId,
-        identity: sender.identity,
+        identity: sender.identity || null,
       })
       if (this.#isLocal || decision.refusal !== null) {
         return this.#handlers.enforce(access, decision, verb, method, sender.from)

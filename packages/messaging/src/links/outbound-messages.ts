@@ -3,11 +3,11 @@ import {
   type Clock,
   type ErrorCode,
   isNodosumError,
-  NodosumError,
+  type NodosumError,
   type TableSizes,
 } from '@nodosum/kernel'
 import type { EncodedPayload } from '@nodosum/kernel/codec'
-import { errorOf, laneError, notConnected } from '../base/failure.ts'
+import { errorOf, laneError, notConnected, unconfirmed } from '../base/failure.ts'
 import { messageIdPrefix } from '../base/message-id.ts'
 import { fitsFrame, type SizeLimit, tooLarge } from '../base/size-limit.ts'
 import { isWithdrawable, withdraw } from '../base/withdrawal.ts'
@@ -264,9 +264,7 @@ export class OutboundMessages {
   }
 
   #unconfirmed(event: string, reason: NodosumError): NodosumError {
-    const { peer } = this.#channel.session
-    const message = `${peer} did not confirm before ${event}: ${reason.message}`
-    return new NodosumError('ERR_NODOSUM_DELIVERY_UNKNOWN', message, { cause: reason })
+    return unconfirmed(this.#channel.session.peer, event, reason)
   }
 
   #lose(as: 'unknown' | 'rejected', error: NodosumError): void {

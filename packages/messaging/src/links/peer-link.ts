@@ -30,6 +30,7 @@ import { drainFrame, type LaneMark } from '../wire/drain-frames.ts'
 import { messageFrame } from '../wire/message-frames.ts'
 import { topicsApplication } from '../wire/topics-application.ts'
 import { DrainAgreement, type DrainedLanes } from './drain-agreement.ts'
+import { LocalJobs } from './local-jobs.ts'
 import { OutboundMessages, type ReportUndelivered } from './outbound-messages.ts'
 import { OutboundRequests } from './outbound-requests.ts'
 
@@ -94,6 +95,8 @@ export class PeerLink {
   readonly #messages = new Map<string, OutboundMessages>()
   readonly #requests = new Map<string, OutboundRequests>()
   readonly #streams = new Map<string, StreamLane>()
+  /** Empty unless the peer is this node. Bounded by the lanes of its applications. */
+  readonly #localJobs = new Map<string, LocalJobs>()
   readonly #senders = new Map<number, Sender>()
   readonly #receivers = new Map<number, Receiver>()
   /** The open lanes of user applications, which a drain agrees on. */
@@ -153,9 +156,9 @@ export class PeerLink {
   }
 
   /** A shutdown does not wait for control messages to a failed member, which have no timeout and no caller. */
-  #awaitedSenders(): Iterable<Sender> {
+  #awaitedSenders(): Iterable<Sender | LocalJobs> {
     // Topics flush themselves, and a draining node may keep publishing until it closes.
-    const senders = [...this.#senders.values()].filter(
+    const senders = [...this.#senders.values(), ...this.#localJobs.values()].filter(
       (one) => !(one instanceof OutboundMessages && one.application === topicsApplication),
     )
     if (this.#environment.directory.isPresent(this.session.peer)) return senders
@@ -200,6 +203,21 @@ export class PeerLink {
       this.#own(lane, handlers, messages, () => this.#messages.delete(key))
     }
     return messages
+  }
+
+  /** The jobs of a lane that this node runs itself. They end with its session, as those of a peer do. */
+  localJobs(application: ApplicationId, name: string): LocalJobs {
+    const key = `${application} ${name}`
+    let jobs = this.#localJobs.get(key)
+    if (jobs === undefined) {
+      const handlers = this.#handlers(application)
+      const intake = this.#events.jobIntake(this.session, handlers)
+      jobs = new LocalJobs(this.session, name, handlers, this.#environment, intake)
+      this.#localJobs.set(key, jobs)
+      // No lane of the session has a negative number.
+      this.#receivers.set(-this.#localJobs.size, jobs.receiver)
+    }
+    return jobs
   }
 
   /** Finds or opens a request lane. @throws `LIMIT_STREAMS`, or the error that ended the session */
@@ -299,6 +317,7 @@ export class PeerLink {
 
   get #isIdle(): boolean {
     for (const sender of this.#senders.values()) if (!sender.isIdle) return false
+    for (const jobs of this.#localJobs.values()) if (jobs.inFlight > 0) return false
     return !this.hasReceivedWork
   }
 
@@ -403,7 +422,7 @@ export class PeerLink {
     this.#events.closed(this)
     this.#takeBackRefused()
     this.#outgoing.clear()
-    for (const sender of senders) sender.lost(reason)
+    for (const sender of [...senders, ...this.#localJobs.values()]) sender.lost(reason)
     this.agreement.ended()
     for (const receiver of [...this.#receivers.values(), ...this.#ended]) receiver.closed()
     // A sender that exits in good order has cancelled nothing, so its messages are still handled.

@@ -119,11 +119,7 @@ export class InboundMessages {
     if (isFull && this.#hold(sequence, bytes.subarray(start, end))) return
     this.#started(sequence)
     const isNotice = (bits & envelopeBit.gap) !== 0
-    if (!isNotice && this.#aborted === null) {
-      const { messages, peers } = this.#handlers.traffic
-      messages.received += 1
-      peers?.count(this.#channel.session.peer, 'messagesReceived')
-    }
+    if (!isNotice) this.#countReceived()
     let at = start + 1
     let envelope = plainEnvelope
     if ((bits & envelopeBit.headers) !== 0) {
@@ -139,6 +135,28 @@ export class InboundMessages {
       at = reader.offset
     }
     if (isNotice) return this.#gapNotice(bytes.subarray(at, end))
+    this.#run(sequence, bits, envelope, payloadView(bytes, at, end), end - start)
+  }
+
+  /** Like `frame`, for a job that this node has claimed itself. */
+  localJob(sequence: number, bits: number, envelope: Envelope, body: Uint8Array): void {
+    if (this.#handlers.messagesAreFull && this.#aborted === null) {
+      const retry = (): void => this.localJob(sequence, bits, envelope, body)
+      if (this.#holdUnlessLate(envelope.job, retry)) return
+    }
+    this.#countReceived()
+    this.#run(sequence, bits, envelope, body, body.length)
+  }
+
+  #countReceived(): void {
+    if (this.#aborted !== null) return
+    const { messages, peers } = this.#handlers.traffic
+    messages.received += 1
+    peers?.count(this.#channel.session.peer, 'messagesReceived')
+  }
+
+  /** Checks a message or job, and runs its handler. @param bytes its size for quotas and the memory budget */
+  #run(sequence: number, bits: number, envelope: Envelope, body: Uint8Array, bytes: number): void {
     const isBroadcast = (bits & envelopeBit.broadcast) !== 0 && envelope.storedId === null
     if (isBroadcast) this.#hasBroadcasts = true
     // The store of a job delivers it again when the session ends.
@@ -165,20 +183,20 @@ export class InboundMessages {
       return this.#reject(
         sequence,
         envelope,
-        end - at,
+        body.length,
         rejection,
         key === null && (bits & envelopeBit.reroutable) !== 0,
       )
     }
     this.#handlers.failures.called(envelope.method)
-    let payload: unknown = payloadView(bytes, at, end)
+    let payload: unknown = body
     if ((bits & envelopeBit.cbor) !== 0) {
       try {
-        payload = this.#handlers.codec.decode(payload as Uint8Array, true)
+        payload = this.#handlers.codec.decode(body, true)
         this.#undecodable = 0
       } catch (error) {
         if (isBroadcast) this.#missedBroadcasts(0)
-        return this.#undecoded(sequence, envelope, end - at, error)
+        return this.#undecoded(sequence, envelope, body.length, error)
       }
     }
     const context =
@@ -204,7 +222,7 @@ export class InboundMessages {
       if (tracing === null || this.#handlers.policy.isControl) {
         result = runHandler(caller, run, payload, context)
       } else {
-        const arrival = { kind: 'message', payloadBytes: end - at, waitedMs: 0 } as const
+        const arrival = { kind: 'message', payloadBytes: body.length, waitedMs: 0 } as const
         result = runTraced(tracing, arrival, caller, run, payload, context)
       }
     } catch (error) {
@@ -212,12 +230,12 @@ export class InboundMessages {
       if (isBroadcast) this.#checkRejected(error)
       if (error instanceof ReadyFailure) this.#refuse(sequence, envelope, error.failure)
       else this.#threw(sequence, bits, context, error)
-      return this.#pauses.returned(end - start)
+      return this.#pauses.returned(bytes)
     }
-    this.#pauses.returned(end - start)
+    this.#pauses.returned(bytes)
     if (count !== null) countResult(count, result)
     if (isThenable(result)) {
-      this.#wait(sequence, bits, context, result, end - start, pacer, startedMs, caller)
+      this.#wait(sequence, bits, context, result, bytes, pacer, startedMs, caller)
       if (this.#handlers.messagesAreFull && job?.hasSlot !== true) this.#pauses.filled()
       if (isBroadcast) result.then(undefined, this.#checkRejected)
     } else {
@@ -280,14 +298,17 @@ export class InboundMessages {
       return false
     const hasHeaders = (bits & envelopeBit.headers) !== 0
     const job = hasHeaders ? decodeHeaders(new ByteReader(body, 1, body.length)).job : null
+    const copy = new Uint8Array(body)
+    return this.#holdUnlessLate(job, () =>
+      this.frame(messageFrame.message, sequence, copy, 0, copy.length),
+    )
+  }
+
+  #holdUnlessLate(job: Envelope['job'], retry: () => void): boolean {
     const leftMs = job && this.#jobs.timeLeftMs(job, this.#deps.scheduler.nowMs())
     // A late job is rejected.
     if (leftMs !== null && leftMs < 0) return false
-    const copy = new Uint8Array(body)
-    this.#pauses.hold(
-      () => this.frame(messageFrame.message, sequence, copy, 0, copy.length),
-      leftMs,
-    )
+    this.#pauses.hold(retry, leftMs)
     return true
   }
 
@@ -334,7 +355,7 @@ export class InboundMessages {
     this.#channel.mark(messageFrame.started, this.#lane.stream, this.#startedSequence)
   }
 
-  /** Wraps a handler with deduplication. Kept out of `frame` to avoid allocating a closure per message. */
+  /** Wraps a handler with deduplication. Kept out of `#run` to avoid allocating a closure per message. */
   #once(envelope: Envelope, handler: MessageHandler): MessageHandler {
     const { handled, keyed } = this.#deps
     const { storedId, job } = envelope

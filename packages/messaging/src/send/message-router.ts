@@ -1,8 +1,9 @@
 import type { NodosumError } from '@nodosum/kernel'
 import { type EncodedPayload, toOwnedPayload } from '@nodosum/kernel/codec'
 import { allOrThrow } from '../base/send-to-each.ts'
+import { isTooLarge } from '../base/size-limit.ts'
 import { isRule, keyOf, type Target, type TargetRule } from '../base/target.ts'
-import { encodeHeaders } from '../wire/envelope.ts'
+import { asReceived, encodeHeaders } from '../wire/envelope.ts'
 import { type Choice, canaryDraw, chooseByRule } from './choose-node.ts'
 import { type Fields, KeyedSends } from './keyed-sends.ts'
 import type { SendSettings } from './peer-lane.ts'
@@ -34,6 +35,31 @@ export class MessageRouter {
     return this.#sendToEach(to, encoded, headers, settings)
   }
 
+  /** Makes one attempt of a job, which is never rerouted. If this node is the worker, nothing is framed. */
+  sendJob(
+    to: Target,
+    encoded: EncodedPayload,
+    fields: Fields,
+    settings: SendSettings,
+  ): Promise<unknown> {
+    const { environment, handlers, loadOf } = this.#routes
+    const { self, directory, random, messageBytesMax } = environment
+    if (isRule(to)) {
+      const { application, policy } = handlers
+      const [view, draw] = [{ directory, random }, canaryDraw(to, environment)]
+      const { node, group } = chooseByRule(to, application, view, policy.avoided, draw, loadOf)
+      return this.sendJob(node, encoded, { key: keyOf(to), group, ...fields }, settings)
+    }
+    // The lane rejects an oversized job, which a node with a higher limit may have stored.
+    const isLocal =
+      to === self && fields.job && !isTooLarge(encoded.bytes.length, 0, messageBytesMax)
+    const local = isLocal ? this.#routes.laneTo(self).localJobs() : null
+    return (
+      local?.run(encoded, asReceived(fields), settings.marks) ??
+      this.send(to, encoded, fields, settings)
+    )
+  }
+
   #sendByRule(
     rule: TargetRule,
     encoded: EncodedPayload,
@@ -46,20 +72,6 @@ export class MessageRouter {
     // Messages also avoid nodes whose request circuit breaker is open.
     const { avoided } = policy
     const key = keyOf(rule)
-    if (settings.isDurable) {
-      const { directory, random } = environment
-      const { node, group } = chooseByRule(
-        rule,
-        application,
-        { directory, random },
-        avoided,
-        draw,
-        loadOf,
-      )
-      return this.#routes
-        .laneTo(node)
-        .send(encoded, encodeHeaders({ key, group, ...extra }), settings)
-    }
     if (key !== null) {
       const choose = (isCommitted: boolean): Choice =>
         chooseByRule(

@@ -14,6 +14,7 @@ import { messagingLimit } from '../base/limit.ts'
 import { deliveryMsMax } from '../base/stored-call.ts'
 import { cancelled } from '../base/waits.ts'
 import type { Environment } from '../environment/environment.ts'
+import type { LocalJobs } from '../links/local-jobs.ts'
 import type { OutboundMessages } from '../links/outbound-messages.ts'
 import { type LaneLinks, openingPatienceMs } from '../links/peer-links.ts'
 import { type TimedCall, TimedCalls } from '../links/timed-calls.ts'
@@ -147,6 +148,7 @@ export class PeerLane {
   #out: OutboundMessages | null = null
   /** Outlives `#out` while the peer is unreachable, when messages may still be in flight. */
   #lastOut: OutboundMessages | null = null
+  #localJobs: LocalJobs | null = null
   /** All pending sends, with their deadlines. */
   readonly #open: TimedCalls<Send>
   #sends = 0
@@ -180,8 +182,9 @@ export class PeerLane {
   /** Counts queued sends, messages that have not started, and handlers whose confirmation is awaited. */
   get load(): NodeLoad {
     const out = this.#out
-    if (out === null) return { pending: this.waiting, costMs: 0 }
-    return { pending: this.waiting + out.inFlight, costMs: out.cost.ms(this.#scheduler.nowMs()) }
+    const pending = this.waiting + (this.#localJobs?.inFlight ?? 0)
+    if (out === null) return { pending, costMs: 0 }
+    return { pending: pending + out.inFlight, costMs: out.cost.ms(this.#scheduler.nowMs()) }
   }
 
   /** Whether nothing is queued or in flight. */
@@ -234,6 +237,15 @@ export class PeerLane {
     return out.offer(payload, headers, 'accepted', confirmation, marks) === 'accepted'
       ? out.lastId
       : null
+  }
+
+  /** For the lane to this node. Returns null if a job cannot run here now, in which case `send` reports why. */
+  localJobs(): LocalJobs | null {
+    if ((this.#links.problem(this.peer) ?? this.#denial()) !== null) return null
+    const { application, name } = this.#lane
+    if (this.#localJobs?.session.closed !== false)
+      this.#localJobs = this.#links.get(this.peer)?.localJobs(application, name) ?? null
+    return this.#localJobs
   }
 
   /** The lane of the current session. */
