@@ -35,7 +35,8 @@ function bullmq(server: 'redis' | 'postgres', keepsResults: boolean): JobQueue {
             })
       await queue.waitUntilReady()
       return {
-        enqueue: (job) => queue.add(name, job),
+        enqueue: (job, jobId?: string) =>
+          queue.add(name, job, jobId === undefined ? undefined : { jobId }),
         enqueueBulk: (jobs) => queue.addBulk(jobs.map((data) => ({ name, data }))),
         resultOf: async ({ id }) => (await queue.getJob(id))?.returnvalue,
       }
@@ -50,6 +51,12 @@ function bullmq(server: 'redis' | 'postgres', keepsResults: boolean): JobQueue {
           ? new Worker<Job>(name, run, { connection: redisClient(settings), concurrency })
           : new postgres.Worker<Job>(name, run, { connection: poolConfig(settings), concurrency })
       await worker.waitUntilReady()
+    },
+
+    async startNode(settings, handle) {
+      const { enqueue } = await this.startProducer(settings)
+      await this.startWorker(settings, handle)
+      return enqueue
     },
   }
 }

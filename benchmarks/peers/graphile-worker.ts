@@ -1,5 +1,6 @@
 /** graphile-worker, with the batching options of https://worker.graphile.org/docs/performance. */
-import { Logger, makeWorkerUtils, run } from 'graphile-worker'
+import { Logger, makeWorkerUtils, type Runner, type RunnerOptions, run } from 'graphile-worker'
+import pg from 'pg'
 import { type Job, type JobQueue, postgresUrl, workerSlots } from '../src/jobs/job-queue.ts'
 
 const identifier = 'benchmark'
@@ -19,20 +20,37 @@ export const jobQueue: JobQueue = {
   },
 
   async startWorker({ port, database }, handle) {
-    await run({
-      logger,
-      noHandleSignals: true,
-      taskList: { [identifier]: (job) => handle(job as Job) },
-      parsedCronItems: [],
-      preset: {
-        worker: {
-          connectionString: postgresUrl(port, database),
-          concurrentJobs: workerSlots,
-          localQueue: { size: 500 },
-          completeJobBatchDelay: 0,
-          failJobBatchDelay: 0,
-        },
-      },
-    })
+    await startRunner({ connectionString: postgresUrl(port, database) }, handle)
   },
+
+  async startNode({ port, poolIdleMs }, handle) {
+    const pgPool = new pg.Pool({
+      connectionString: postgresUrl(port),
+      idleTimeoutMillis: poolIdleMs,
+    })
+    pgPool.on('error', console.error).on('connect', (client) => client.on('error', console.error))
+    const runner = await startRunner({ pgPool }, handle)
+    return (job, jobKey) => runner.addJob(identifier, job, jobKey === undefined ? {} : { jobKey })
+  },
+}
+
+function startRunner(
+  connection: RunnerOptions,
+  handle: (job: Job) => Promise<void>,
+): Promise<Runner> {
+  return run({
+    ...connection,
+    logger,
+    noHandleSignals: true,
+    taskList: { [identifier]: (job) => handle(job as Job) },
+    parsedCronItems: [],
+    preset: {
+      worker: {
+        concurrentJobs: workerSlots,
+        localQueue: { size: 500 },
+        completeJobBatchDelay: 0,
+        failJobBatchDelay: 0,
+      },
+    },
+  })
 }

@@ -30,6 +30,7 @@ export interface Case {
     | 'connections/s'
     | 'streams/s'
     | 'statements/s'
+    | 'statements/job'
     | '% of a core'
     | 's'
     | 'KiB'
@@ -232,6 +233,19 @@ const queueCases = Object.entries(jobSubjects).flatMap(
     ),
 )
 
+const sparseJobs = (hasIds: boolean): Measure => ({
+  unit: 'statements/job',
+  work: { kind: 'sparse-jobs', ms: 3 * roundMs, bytes: 128, perSecond: 20, hasIds },
+})
+const sparse = { 'sparse-jobs': sparseJobs(false), 'sparse-id-jobs': sparseJobs(true) }
+
+const sparseCases = ['postgres', 'bullmq', 'bullmq-postgres', 'graphile-worker'].flatMap(
+  (subject) => {
+    const isPeer = subject !== 'postgres'
+    return casesOf(subject, sparse, { isPeer, isVariant: isPeer, group: 'sparse-jobs' })
+  },
+)
+
 /** Each is a group of its own, so that nothing runs beside it. */
 function scheduleCase(name: string, unit: Case['unit'], work: Omit<SchedulesWork, 'kind'>): Case {
   const isVariant = work.measure !== 'due'
@@ -248,6 +262,7 @@ function scheduleCase(name: string, unit: Case['unit'], work: Omit<SchedulesWork
 
 export const jobCases: readonly Case[] = [
   ...queueCases,
+  ...sparseCases,
   scheduleCase('stored-schedules-idle', '% of a core', {
     measure: 'cpu',
     count: 100_000,
@@ -355,7 +370,7 @@ export function casesWithBaseline(release: string): Case[] {
         },
       ),
     ),
-    ...queueCases
+    ...jobCases
       .filter(({ subject }) => subject === 'sqlite' || subject === 'postgres')
       .map((one) => ({
         ...one,
@@ -382,6 +397,7 @@ const comparisons: Readonly<Record<string, readonly string[]>> = {
     'bullmq-postgres',
     'bullmq-postgres-bulk',
     'sql-bulk',
+    'graphile-worker',
     'graphile-worker-bulk',
     'postgres-rows',
   ],
@@ -411,9 +427,16 @@ export function comparedWith(name: string): string[] {
 }
 
 function worksOf(subject: string): string[] {
-  return Object.keys({ ...ours, ...overLink, ...messages, ...stored, ...locks, ...web, jobs }).map(
-    (work) => `${subject}-${work}`,
-  )
+  return Object.keys({
+    ...ours,
+    ...overLink,
+    ...messages,
+    ...stored,
+    ...locks,
+    ...web,
+    ...sparse,
+    jobs,
+  }).map((work) => `${subject}-${work}`)
 }
 
 /** Scales the duration of a workload, if it has one. */

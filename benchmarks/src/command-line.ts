@@ -12,7 +12,8 @@ Runs every case except everyday traffic by default, each in separate processes o
   --subject NAME     With --everyday: only this one of ${everydaySubjects.join(', ')}. May be repeated.
   --warm-up SECONDS  With --everyday: the length of the cold phase. Default: 25, or 40 from 50 processes on.
   --seconds SECONDS  With --everyday: the length of the warm phase. Default: 10.
-  --render           Measures nothing; writes the tables and the capacity coefficients from the saved everyday runs.
+  --render           Measures nothing; writes the tables and the capacity coefficients from the saved everyday runs
+                     and job results.
 
   --case NAME        Only this case and what it is compared with. May be repeated.
   --headline         Only the cases at MTU 1,500, and those of the goals for messaging, idling and start-up.

@@ -25,6 +25,7 @@ import { measure } from './measure.ts'
 import { buildPackages, installPeers, isInstalled } from './prepare.ts'
 import { canReadUsage } from './process-usage.ts'
 import {
+  savedJobs,
   saveHeadline,
   saveJobs,
   saveMeasurements,
@@ -61,18 +62,23 @@ if (flags.help) {
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1))
 if (flags.everyday || flags.render) {
   if (flags.everyday && !(await measureEveryday(flags))) process.exitCode = 1
-  if (flags.render) renderEveryday()
+  if (flags.render) {
+    saveJobs(savedJobs())
+    renderEveryday()
+  }
   process.exit()
 }
 const isPaired = flags.judge || flags.headline || ((flags.jobs || flags.redis) && !flags.brief)
-const jobNames = jobCases.map(({ name }) => name)
+const jobNames = jobCases.flatMap(({ name }) => [name, `baseline-${name}`])
 const redisNames = redisCases.map(({ name }) => name)
-/** These cases are compared only with other products, so they need no baseline. */
-const isPeersOnly =
+/** Such a run prints only the goals of its own cases. */
+const isJobsOrRedis =
   (flags.jobs || flags.redis || flags.case.length > 0) &&
   !(flags.headline || flags.table || flags.capacity) &&
   flags.case.every((name) => jobNames.includes(name) || redisNames.includes(name))
-const baseline = flags.baseline ?? (isPaired && !isPeersOnly ? goalBaseline : undefined)
+const needsBaseline =
+  !isJobsOrRedis || flags.jobs || flags.case.some((name) => name.endsWith('-jobs'))
+const baseline = flags.baseline ?? (isPaired && needsBaseline ? goalBaseline : undefined)
 const cases = baseline === undefined ? workspaceCases : casesWithBaseline(buildRelease(baseline))
 const names = cases.map(({ name }) => name)
 const unknown = flags.case.find((name) => !names.includes(name))
@@ -175,8 +181,9 @@ else process.stdout.write(`\n${summaryOf(results)}\n`)
 if (flags.save) progress(`\nwrote ${save(report)}`)
 if (flags.capacity) progress(`\nwrote ${saveMeasurements(report)}`)
 if (flags.judge || (flags.redis && !flags.brief)) {
-  const goalResults = checkGoals(results).filter(({ goal }) => !isPeersOnly || asked.has(goal.of))
+  const goalResults = checkGoals(results).filter(({ goal }) => !isJobsOrRedis || asked.has(goal.of))
   progress(`\n${goalLines(goalResults)}`)
+  if (flags.peers === 'none') for (const { name, isPeer } of cases) if (isPeer) asked.delete(name)
   if (flags.judge && goalResults.some((result) => isFailure(result, asked))) process.exitCode = 1
 }
 if (isAllGoals && !(await measureEveryday({ ...flags, built: isBuilt }))) process.exitCode = 1

@@ -6,6 +6,7 @@ import { clusterRound } from './cluster.ts'
 import { JobCluster } from './jobs/job-cluster.ts'
 import { ScheduleCluster } from './jobs/schedule-cluster.ts'
 import { SharedPostgres } from './jobs/servers.ts'
+import { SparseCluster } from './jobs/sparse-cluster.ts'
 import { Pair, type Round } from './pair.ts'
 import { topFunctions } from './profile.ts'
 import { WebCluster } from './redis/web-cluster.ts'
@@ -43,7 +44,7 @@ const gossipPercentMax = 2
 interface Running {
   readonly one: Case
   /** Null for workloads that start new processes in each round. */
-  processes: Pair | JobCluster | ScheduleCluster | WebCluster | null
+  processes: Pair | JobCluster | SparseCluster | ScheduleCluster | WebCluster | null
   readonly done: Round[]
   hasFailed: boolean
 }
@@ -70,6 +71,7 @@ async function runRounds(
 ): Promise<void> {
   const pairs = new Map<string, Pair>()
   const jobClusters = new Map<string, JobCluster>()
+  const sparseClusters = new Map<string, SparseCluster>()
   const webClusters = new Map<string, WebCluster>()
   const scheduleClusters: ScheduleCluster[] = []
   const postgres = new SharedPostgres()
@@ -99,6 +101,12 @@ async function runRounds(
         if (!isBrief) await run.processes.warmUp(work)
         return
       }
+      if (work.kind === 'sparse-jobs') {
+        run.processes = sparseClusters.get(subject) ?? (await SparseCluster.start(subject, isBuilt))
+        sparseClusters.set(subject, run.processes)
+        if (!isBrief) await run.processes.warmUp(work)
+        return
+      }
       if (work.kind === 'schedules') {
         run.processes = await ScheduleCluster.start(work, isBuilt)
         scheduleClusters.push(run.processes)
@@ -122,9 +130,17 @@ async function runRounds(
         await run.processes.round(scaled(load, movingRounds))
       }
     })
+    // All clusters idle at the same time, and one that has crashed fails only its own cases.
+    await Promise.all(
+      running.map((run) =>
+        forEach([run], async ({ processes }) => {
+          if (processes instanceof SparseCluster && !isBrief) await processes.measureIdle()
+        }),
+      ),
+    )
     for (let slice = 0; slice < warmUpSlices && !isBrief; slice++) {
       await forEach(running, async ({ one, processes }) => {
-        if (processes === null || one.work.kind === 'jobs' || one.work.kind === 'schedules') return
+        if (!(processes instanceof Pair || processes instanceof WebCluster)) return
         const load = warmUpWork(one.work)
         // A workload without a duration cannot be sliced.
         if (slice > 0 && !('ms' in load)) return
@@ -146,14 +162,16 @@ async function runRounds(
     if (profiles !== null) {
       mkdirSync(profiles, { recursive: true })
       await forEach(running, async ({ one, processes }) => {
-        if (processes instanceof ScheduleCluster) return
+        if (processes instanceof ScheduleCluster || processes instanceof SparseCluster) return
         const files = await processes?.profile(one.work, join(profiles, one.name))
         for (const file of files ?? []) progress(`\n${topFunctions(file, functionsShown)}`)
       })
     }
   } finally {
     const all = [...pairs.values(), ...jobClusters.values(), ...webClusters.values()]
-    await Promise.all([...all, ...scheduleClusters].map((one) => one.close()))
+    await Promise.all(
+      [...all, ...sparseClusters.values(), ...scheduleClusters].map((one) => one.close()),
+    )
     await postgres.close()
   }
 }

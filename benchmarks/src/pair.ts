@@ -18,6 +18,8 @@ export interface Round extends Omit<Sent, 'startedNs' | 'endedNs'> {
   readonly receiverCpuUs?: number
   /** Bytes on the loopback interface, from all processes of the machine. Absent on a link. */
   readonly wireBytes?: number
+  /** For rounds with too few samples for a p99. The percentiles then cover all rounds together. */
+  readonly latenciesMs?: readonly number[]
 }
 
 interface PairOptions {

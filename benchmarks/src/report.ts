@@ -8,7 +8,7 @@ import { clusterPage } from './cluster-page.ts'
 import { everydayPage, everydaySummary } from './everyday/pages.ts'
 import type { Run } from './everyday/runs.ts'
 import { headlinePage, headlineSummary } from './headline.ts'
-import { jobsPage } from './jobs/jobs-page.ts'
+import { jobsPage, jobsSummary } from './jobs/jobs-page.ts'
 import { redisPage } from './redis/redis-page.ts'
 import type { CaseResult, Report } from './statistics.ts'
 import { resultsPage } from './table.ts'
@@ -58,14 +58,19 @@ export function saveHeadline(report: Report): string {
 }
 
 /**
- * Replaces the saved results of `--jobs` and their table.
+ * Replaces the saved results of `--jobs`, and the sections of both READMEs that show them.
  *
  * @returns the path of the results file
  */
 export function saveJobs(report: Report): string {
   const file = saveResults('jobs', report)
   replaceSection('README.md', '--jobs', jobsPage(report))
+  replaceSection('../README.md', '--jobs', jobsSummary(report))
   return file
+}
+
+export function savedJobs(): Report {
+  return JSON.parse(readFileSync(join(results, 'jobs.json'), 'utf8')) as Report
 }
 
 /**

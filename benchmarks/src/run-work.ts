@@ -25,6 +25,7 @@ export async function runWork(client: Client, work: Work): Promise<Sent> {
     work.kind === 'idle' ||
     work.kind === 'start' ||
     work.kind === 'jobs' ||
+    work.kind === 'sparse-jobs' ||
     work.kind === 'schedules' ||
     work.kind === 'web' ||
     work.kind === 'subscriptions'

@@ -66,6 +66,11 @@ export function resultOf(one: Case, rounds: readonly Round[]): CaseResult {
   for (const name of Object.keys(rounds[0]?.more ?? {})) {
     meta[name] = medianOf(({ more }) => more[name] ?? Number.NaN)
   }
+  const latenciesMs = rounds.flatMap((round) => round.latenciesMs ?? [])
+  if (latenciesMs.length > 0) {
+    meta.p50Ms = rounded(median(latenciesMs))
+    meta.p99Ms = rounded(quantile(latenciesMs, 0.99))
+  }
   const result = summarize(one, values, { cpuUsPerMessage: rounds.map(cpuUsPerMessage) })
   return { ...result, meta: { ...meta, ...result.meta } }
 }

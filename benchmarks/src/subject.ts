@@ -19,6 +19,7 @@ export type Work =
       readonly inFlight: number
     }
   | JobsWork
+  | SparseJobsWork
   | SchedulesWork
   | WebWork
   /** The memory of `count` topic subscriptions, each with its own key and handler. */
@@ -62,6 +63,17 @@ export interface JobsWork {
   readonly inFlight: number
   /** Whether the jobs in flight are enqueued with one call. */
   readonly isBulk: boolean
+}
+
+/** Single jobs at random times, on three nodes that each enqueue and work. */
+export interface SparseJobsWork {
+  readonly kind: 'sparse-jobs'
+  readonly ms: number
+  readonly bytes: number
+  /** The rate of all nodes together. */
+  readonly perSecond: number
+  /** Whether the caller gives each job an id of its own. */
+  readonly hasIds: boolean
 }
 
 /** `count` daily schedules on PostgreSQL. */

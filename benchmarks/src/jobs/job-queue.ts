@@ -14,7 +14,12 @@ export interface QueueSettings {
   readonly port: number
   /** The case's database, if it shares a PostgreSQL server. */
   readonly database?: string | undefined
+  /** The `idleTimeoutMillis` of `pg`. With 0, connections stay open while other cases take their turns. */
+  readonly poolIdleMs?: number
 }
+
+/** Resolves when the job is stored. The queue deduplicates by `ownId`. */
+export type Enqueue = (job: Job, ownId?: string) => Promise<unknown>
 
 export interface Producer {
   /** Resolves when the job is stored. */
@@ -30,6 +35,8 @@ export interface JobQueue {
   /** Runs before the workers start, and creates the schema. */
   startProducer(settings: QueueSettings): Promise<Producer>
   startWorker(settings: QueueSettings, handle: (job: Job) => Promise<void>): Promise<void>
+  /** Starts a process that both enqueues and works. They start in turn, and the first creates the schema. */
+  startNode?(settings: QueueSettings, handle: (job: Job) => Promise<void>): Promise<Enqueue>
 }
 
 /** The number of handlers that one worker process may run at a time. */

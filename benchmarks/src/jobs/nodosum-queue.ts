@@ -24,7 +24,7 @@ function load<Module>(specifier: string, release: string | undefined): Promise<M
 /** With SQLite, only the producer has a store. With PostgreSQL, every node has one; the producer creates the tables. */
 export async function prepareNode(
   store: StoreKind,
-  { name, directory, port, database }: QueueSettings,
+  { name, directory, port, database, poolIdleMs }: QueueSettings,
   release?: string,
 ): Promise<NodeOptions> {
   const isProducer = name === 'producer'
@@ -43,7 +43,10 @@ export async function prepareNode(
     '@nodosum/store',
     release,
   )
-  const pool = new pg.Pool({ connectionString: postgresUrl(port, database) })
+  const pool = new pg.Pool({
+    connectionString: postgresUrl(port, database),
+    idleTimeoutMillis: poolIdleMs,
+  })
   if (isProducer) await createPostgresTables(pool)
   return { ...options, store: postgresStore(pool) }
 }
@@ -73,6 +76,14 @@ export async function nodosumQueue(
         ? kept.implement({ run: (one) => handle(one).then(() => one.id) })
         : plain.implement({ run: handle })
       await createNode({ ...(await prepareNode(store, settings, release)), applications: [worker] })
+    },
+    async startNode(settings, handle) {
+      const options = await prepareNode(store, settings, release)
+      const node = await createNode({
+        ...options,
+        applications: [plain.implement({ run: handle })],
+      })
+      return (one, id) => node.enqueue(plain.run, one, id === undefined ? {} : { id })
     },
   }
 }

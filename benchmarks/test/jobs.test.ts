@@ -1,0 +1,38 @@
+import { readFileSync } from 'node:fs'
+import { expect, it } from 'vitest'
+import { statementCounter } from '../src/jobs/counting-proxy.ts'
+import { jobsPage, jobsSummary } from '../src/jobs/jobs-page.ts'
+import { savedJobs } from '../src/report.ts'
+
+const message = (type: string, body: string): string =>
+  `${type}\0\0\0${String.fromCharCode(4 + body.length)}${body}`
+
+// Each has two statements, and a payload that looks like a third.
+const traffic = {
+  postgres: [
+    message('', '\0\x03\0\0user\0Q\0\0'),
+    message('Q', 'BEGIN\0'),
+    message('P', '\0SELECT $1\0\0\0'),
+    message('B', message('Q', '')),
+    message('E', '\0\0\0\0\0'),
+    message('S', ''),
+  ].join(''),
+  redis: '*2\r\n$3\r\nGET\r\n$6\r\n\r\n*1\r\n\r\n*1\r\n$4\r\nPING\r\n',
+}
+
+it.each(['postgres', 'redis'] as const)(
+  'counts %s statements wherever a chunk ends',
+  (protocol) => {
+    const bytes = Buffer.from(traffic[protocol], 'latin1')
+    for (let at = 0; at < bytes.length; at++) {
+      const count = statementCounter(protocol)
+      expect(count(bytes.subarray(0, at)) + count(bytes.subarray(at))).toBe(2)
+    }
+  },
+)
+
+it('both READMEs show the saved job results, as `npm run bench -- --render` writes them', () => {
+  const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8')
+  expect(read('../README.md')).toContain(jobsPage(savedJobs()))
+  expect(read('../../README.md')).toContain(jobsSummary(savedJobs()))
+})
