@@ -175,6 +175,9 @@ export class QueueWorkers implements Route, CreditUser {
       return
     }
     this.cancelWakeUp()
+    // During a burst the workers take turns, because all that are woken together claim the same jobs.
+    const isInBurst =
+      this.#pause.untilMs > 0 && scheduler.nowMs() < this.#pause.untilMs + burst.pauseMs
     this.#pause = { untilMs: count < burst.jobs ? 0 : scheduler.nowMs() + burst.pauseMs, priority }
     const all = this.#all.filter((node) => node !== self && storePeers().includes(node))
     const first = this.#turn++ % all.length
@@ -188,7 +191,7 @@ export class QueueWorkers implements Route, CreditUser {
       count,
       isUncommitted,
     } as const
-    for (const node of peers.splice(0, Math.min(wokenMax, count))) {
+    for (const node of peers.splice(0, isInBurst ? 1 : Math.min(wokenMax, count))) {
       sendWake(channel(), { ...wake, next: [node, ...peers.slice(0, fallbacksMax)] })
     }
   }

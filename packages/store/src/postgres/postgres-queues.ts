@@ -383,21 +383,24 @@ export function insertValues(
   let start = 1
   const rows = messages.map((message, index) => {
     const { id, application, envelope, payload, attempts, placement, failures = [] } = message
-    const times = [message.acceptedMs, message.expiresMs, message.dueMs].map(Math.round)
     const { route = 'unrouted', priority = 0, isRunning = false, orderingKey } = placement ?? {}
-    const bytes = [start, payload.length]
     start += payload.length
-    const key = orderingKey === undefined ? null : keyColumn(orderingKey)
-    const placed = [route, priority, isRunning, runAtOf(message), key]
-    const history = [attempts, asciiJson(JSON.stringify(failures))]
     return [
       id,
       application,
       envelope,
-      ...bytes,
-      ...times,
-      ...history,
-      ...placed,
+      start - payload.length,
+      payload.length,
+      Math.round(message.acceptedMs),
+      Math.round(message.expiresMs),
+      Math.round(message.dueMs),
+      attempts,
+      failures.length === 0 ? '[]' : asciiJson(JSON.stringify(failures)),
+      route,
+      priority,
+      isRunning,
+      runAtOf(message),
+      orderingKey === undefined ? null : keyColumn(orderingKey),
       ...(terms[index] ?? []),
     ]
   })
