@@ -90,6 +90,7 @@ export {
   membersOf,
   sendWake,
   sharedStoreApplication,
+  storeMembers,
   type Want,
   withLoopback,
 } from './workers/job-channel.ts'

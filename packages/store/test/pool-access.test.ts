@@ -1,6 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
-import { type Pool, PoolAccess } from '../src/postgres/pool-access.ts'
+import type { Pool } from '../src/postgres/pg-pool.ts'
+import { PoolAccess } from '../src/postgres/pool-access.ts'
 import { runSql } from '../src/postgres/sql-client.ts'
 import { poolOn } from './postgres-set-up.ts'
 

@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { message } from '../src/conformance/messages.ts'
 import { openSqliteStore } from '../src/index.ts'
 import { creation, statements } from '../src/sqlite/message-table.ts'
-import { queueMigration, queueStatements } from '../src/sqlite/queue-table.ts'
+import { listStatements, queueMigration } from '../src/sqlite/queue-table.ts'
 import { scratch } from './scratch.ts'
 
 const states = ['waiting', 'delayed', 'running', 'retrying'] as const
@@ -51,7 +51,7 @@ it.each(states)('finds %s jobs without scanning the table or a whole index', (st
       ...Object.values(queueMigration),
     ].join(';'),
   )
-  const plan = database.prepare(`EXPLAIN QUERY PLAN ${queueStatements[`${state}Jobs`]}`).all()
+  const plan = database.prepare(`EXPLAIN QUERY PLAN ${listStatements[`${state}Jobs`]}`).all()
   const reads = plan.map(({ detail }) => String(detail)).filter((step) => / messages/.test(step))
   expect(reads.length).toBeGreaterThan(2)
   expect(reads.filter((step) => !/^SEARCH .*\((rowid|application|due_ms)=\?/.test(step))).toEqual(

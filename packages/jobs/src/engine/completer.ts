@@ -2,7 +2,7 @@ import { NodosumError, type Settlement, type StoredMessage } from '@nodosum/kern
 import { JobOffers } from '@nodosum/kernel/internal'
 import type { DeliveryFailure, Envelope, OutboxDependencies } from '../ports.ts'
 import type { EncodedStatus } from '../records/job-status.ts'
-import { type Requeue, storedState } from './job-state.ts'
+import type { Requeue } from './job-state.ts'
 import type { Lease } from './lease.ts'
 import type { OutboxState } from './outbox-state.ts'
 import type { Poller } from './poller.ts'
@@ -20,7 +20,7 @@ const offerPauseMs = 750
 const acked: Settlement = { kind: 'delivered' }
 const ackedInBacklog: Settlement = { kind: 'delivered', precedesClaim: true }
 
-interface CompleterDependencies<Call>
+export interface CompleterDependencies<Call>
   extends Pick<
     OutboxDependencies<Call>,
     | 'options'
@@ -181,10 +181,8 @@ export class Completer<Call extends Envelope> {
     const { id, application } = message
     const { priority = 0, orderingKey } = call
     const dueMs = Math.ceil(requeue.dueMs ?? 0)
-    const stored = storedState(to, () =>
-      this.routeOf({ id, application, failures }, call, attempts),
-    )
-    const placement = { ...stored, priority, orderingKey }
+    const route = to === 'queued' ? this.routeOf({ id, application, failures }, call, attempts) : to
+    const placement = { route, isRunning: to === 'lost', priority, orderingKey }
     const isSettled = await this.#settle(message, {
       ...terms,
       kind: 'postponed',
@@ -193,7 +191,7 @@ export class Completer<Call extends Envelope> {
       dueMs,
       placement,
     })
-    this.#dependencies.poller.placed({ application, route: stored.route }, dueMs, priority)
+    this.#dependencies.poller.placed({ application, route }, dueMs, priority)
     return isSettled
   }
 

@@ -1,10 +1,9 @@
-import {
-  type Audit,
-  type AuditAction,
-  type DeadLetter,
-  type DeadLetterFilter,
-  type MessageStore,
-  NodosumError,
+import type {
+  Audit,
+  AuditAction,
+  DeadLetter,
+  DeadLetterFilter,
+  MessageStore,
 } from '@nodosum/kernel'
 import { sleep } from '@nodosum/kernel/internal'
 import {
@@ -14,6 +13,7 @@ import {
   checkCallOptions,
   described,
 } from '@nodosum/kernel/options'
+import { invalid } from '../job-errors.ts'
 import type { DeadLetterFormat, DeadLetterSummary, OutboxDependencies } from '../ports.ts'
 import { withoutSuperseded } from './own-ids.ts'
 
@@ -148,8 +148,7 @@ export class DeadLetters<Letter extends DeadLetterSummary> {
   /** Returns a dead letter with its payload, or null if none has this id. @throws `ACL_DENIED` */
   async read(messageId: string): Promise<WithPayload<Letter> | null> {
     if (typeof messageId !== 'string') {
-      const message = `deadLetters.read(messageId) takes a string, not ${described(messageId)}`
-      throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
+      throw invalid(`deadLetters.read(messageId) takes a string, not ${described(messageId)}`)
     }
     const queue = await this.#open()
     const [letter] = await queue.store.deadLetters({ id: messageId }, { after: 0, limit: 1 })
@@ -215,8 +214,7 @@ export class DeadLetters<Letter extends DeadLetterSummary> {
   /** Permanently deletes the matching dead letters; `{}` matches all. Resolves with the count. */
   async purge(query: DeadLetterQuery): Promise<number> {
     if (query === undefined) {
-      const message = 'deadLetters.purge(query) deletes permanently: pass a filter, or {} for all'
-      throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
+      throw invalid('deadLetters.purge(query) deletes permanently: pass a filter, or {} for all')
     }
     checkCallOptions('deadLetters.purge(query)', query, queryOptions)
     this.#authorize?.('purge dead letters')

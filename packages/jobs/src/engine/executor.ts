@@ -1,10 +1,7 @@
 import type { StoredMessage } from '@nodosum/kernel'
 import type { DeliveryFailure, Envelope, OutboxDependencies } from '../ports.ts'
 import type { Claim } from './claimer.ts'
-import type { Completer } from './completer.ts'
-import type { Lease } from './lease.ts'
-import type { OutboxState } from './outbox-state.ts'
-import type { Poller } from './poller.ts'
+import type { Completer, CompleterDependencies } from './completer.ts'
 import type { Queues } from './queues.ts'
 import type { Recorder } from './recorder.ts'
 import { Rescuer } from './rescuer.ts'
@@ -16,18 +13,13 @@ import {
   unknownOutcome,
 } from './retry-policy.ts'
 import { RunningAttempts } from './running-attempts.ts'
-import type { Workers } from './workers.ts'
 
 interface ExecutorDependencies<Call extends Envelope>
-  extends Pick<OutboxDependencies<Call>, 'store' | 'scheduler' | 'deliver' | 'classifyError'> {
-  readonly state: OutboxState
+  extends Pick<OutboxDependencies<Call>, 'store' | 'scheduler' | 'deliver' | 'classifyError'>,
+    Pick<CompleterDependencies<Call>, 'state' | 'lease' | 'poller' | 'workers' | 'nowMs'> {
   readonly queues: Queues
-  readonly lease: Lease
-  readonly poller: Poller
   readonly completer: Completer<Call>
-  readonly workers: Workers<Call>
   readonly recorder: Recorder
-  nowMs(): number
 }
 
 const resultNotReceived: Omit<DeliveryFailure, 'atMs'> = {

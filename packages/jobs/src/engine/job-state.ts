@@ -15,7 +15,7 @@
  * Only a claim leads to `running`, and only `Lease.settle` ends a claim. A shared store makes that change only if the
  * row still matches `expectedRow`. The exception is a completion, which counts whichever attempt reports it.
  */
-import type { FailedDelivery, Placement, Settlement, StoredMessage } from '@nodosum/kernel'
+import type { FailedDelivery, Settlement, StoredMessage } from '@nodosum/kernel'
 
 /** The states in which a job can be claimed. Each queue holds jobs of one of them. */
 export type ClaimableState = 'queued' | 'unrouted' | 'lost'
@@ -57,12 +57,4 @@ export interface Requeue
 
 export function parseQueueRoute(text: string): QueueRoute {
   return { state: text === 'lost' || text === 'unrouted' ? text : 'queued', text }
-}
-
-/** Returns how a state is stored. @param chooseRoute returns the route of the job's workers */
-export function storedState(
-  state: ClaimableState,
-  chooseRoute: () => string,
-): Pick<Placement, 'route' | 'isRunning'> {
-  return { route: state === 'queued' ? chooseRoute() : state, isRunning: state === 'lost' }
 }

@@ -4,9 +4,7 @@ import type { Envelope, OutboxDependencies } from '../ports.ts'
 import { bytesOf } from '../records/job-values.ts'
 import { type JobTemplate, namesOf } from '../records/stored-schedule.ts'
 import { lastTick, ticksOf } from '../schedules/timing.ts'
-import type { Completer } from './completer.ts'
-import type { OutboxState } from './outbox-state.ts'
-import type { Poller } from './poller.ts'
+import type { Completer, CompleterDependencies } from './completer.ts'
 
 const batchSize = 250
 /** If a node dies with a claim, its ticks are this much late. */
@@ -18,12 +16,10 @@ const task = 'run the stored schedules'
 type Times = { readonly plannedMs: number; readonly nextMs: number }
 
 interface TickerDependencies<Call extends Envelope>
-  extends Pick<OutboxDependencies, 'store' | 'onlyEnqueues' | 'formatEnvelope'> {
-  readonly state: OutboxState
-  readonly poller: Poller
+  extends Pick<OutboxDependencies, 'store' | 'onlyEnqueues' | 'formatEnvelope'>,
+    Pick<CompleterDependencies<Call>, 'state' | 'poller' | 'nowMs'> {
   readonly completer: Completer<Call>
   newId(): string
-  nowMs(): number
 }
 
 /** Turns the due ticks of stored schedules into jobs. Every node does so, because the store lets only one win. */

@@ -23,14 +23,10 @@ export async function findJob(
   const { store, self } = context
   let status: EncodedStatus | null = null
   // The store would take an id that ends with `~` for a unique key.
-  if (of === undefined ? !id.endsWith('~') : isGeneratedId(id))
-    status = await statusOf(await read(id, context), context)
+  if (of === undefined ? !id.endsWith('~') : isGeneratedId(id)) status = await statusOf(id, context)
   if (status !== null && !isOf(status, of)) status = null
   if (status === null && of !== undefined && store.shared !== undefined)
-    status = await statusOf(
-      await read(uniqueKeyOf(of.application, of.method, id), context),
-      context,
-    )
+    status = await statusOf(uniqueKeyOf(of.application, of.method, id), context)
   if (status === null) return null
   authorizeJob(status, context)
   return { ...status, node: self, isShared: store.leaseMs !== null }
@@ -72,10 +68,8 @@ function outcomeOf(records: JobSnapshot['records'], nowMs: number): string | und
   return records.find(({ name, expiresMs }) => name === 'outcome' && expiresMs > nowMs)?.value
 }
 
-async function statusOf(
-  { job, records }: JobSnapshot,
-  context: QueryContext,
-): Promise<EncodedStatus | null> {
+async function statusOf(id: string, context: QueryContext): Promise<EncodedStatus | null> {
+  const { job, records } = await read(id, context)
   const progress = JSON.parse(
     records.find(({ name }) => name === 'progress')?.value ?? '{}',
   ) as Progress

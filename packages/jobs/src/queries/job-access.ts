@@ -17,12 +17,13 @@ export interface AccessContext {
   readonly caller: { readonly from: NodeId; readonly identity: string | null }
 }
 
-type Method = Pick<Job, 'application' | 'method'>
+type Method = Pick<Job, 'application'> & Partial<Pick<Job, 'method'>>
+type Asker = Pick<AccessContext, 'access' | 'caller'>
 
 /** A node may manage the jobs that it could have sent. A node that may use the admin API may manage all. */
 export function denialOf(
-  { application, method }: Method,
-  { access, caller }: Pick<AccessContext, 'access' | 'caller'>,
+  { application, method = null }: Method,
+  { access, caller }: Asker,
 ): AccessDecision | null {
   if (access === null || access.isDryRun) return null
   const { from, identity } = caller
@@ -31,24 +32,21 @@ export function denialOf(
 }
 
 /** Whether the rules limit the caller to the jobs that it could have sent. */
-export function isRestricted({
-  access,
-  caller: { from, identity },
-}: Pick<AccessContext, 'access' | 'caller'>): boolean {
+export function isRestricted({ access, caller: { from, identity } }: Asker): boolean {
   if (access === null || access.isDryRun) return false
   const admin = { application: 'nodosum.admin', method: null, verb: 'request' } as const
   return access.judge({ ...admin, from, identity }).refusal !== null
 }
 
 /** @throws `ACL_DENIED` */
-export function authorizeJob(job: Method, context: Pick<AccessContext, 'access' | 'caller'>): void {
+export function authorizeJob(job: Method, context: Asker): void {
   enforce(denialOf(job, context))
 }
 
 /** For a job that would be denied only later, by its worker, after it had displaced another. @throws `ACL_DENIED` */
 export function authorizeSend(
-  { application, method }: Method,
-  { access, caller }: Pick<AccessContext, 'access' | 'caller'>,
+  { application, method = null }: Method,
+  { access, caller }: Asker,
 ): void {
   if (access?.isDryRun === false)
     enforce(access.judge({ application, method, verb: 'send', ...caller }))

@@ -44,12 +44,7 @@ export interface JobLookupsDependencies extends StoredSchedulesDependencies {
 
 export function jobLookups(dependencies: JobLookupsDependencies): JobLookups {
   const { ask, authorize, codec, parse, waiters, binder } = dependencies
-  const readers = {
-    read,
-    readProgress,
-    find,
-    hasUnreachableStore: dependencies.hasUnreachableStore,
-  }
+  const readers = { ...dependencies, read, readProgress, find }
   const schedules = new StoredSchedules(dependencies)
 
   async function read(

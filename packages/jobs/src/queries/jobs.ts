@@ -1,6 +1,7 @@
 import type { DatabaseClient, JobCounts, NodeId } from '@nodosum/kernel'
 import { mergeCounts } from '@nodosum/kernel/internal'
 import { type CallOptions, callChoice, checkCallOptions } from '@nodosum/kernel/options'
+import { integer } from '../job-options.ts'
 import { isGeneratedId } from '../records/job-ids.ts'
 import type { Job } from '../records/job-status.ts'
 import { type AccessContext, isRestricted } from './job-access.ts'
@@ -18,14 +19,7 @@ const countOptions: CallOptions = new Map([['application', applicationOption]])
 const listOptions: CallOptions = new Map([
   ...queueOptions,
   ['state', callChoice('waiting', 'delayed', 'running', 'retrying', 'dead')],
-  [
-    'limit',
-    {
-      takes: 'an integer from 1 to 1000',
-      accepts: (value) =>
-        Number.isInteger(value) && (value as number) >= 1 && (value as number) <= 1_000,
-    },
-  ],
+  ['limit', integer(1, 1_000)],
   [
     'after',
     {
@@ -74,9 +68,10 @@ export class ClusterJobs {
     let { scansMax: scansLeft = Number.POSITIVE_INFINITY } = this.#dependencies
     const [, position, first = ''] = cursor.exec(page.after ?? '') ?? []
     const jobs: Job[] = []
-    const own = this.#dependencies.ownAccess?.()
+    const { ownAccess, probeTimeoutMs, withOwnIds, skip } = this.#dependencies
+    const own = ownAccess?.()
     let restriction: { isRestricted?: true } = {}
-    for (const store of await this.#stores.all(this.#dependencies.probeTimeoutMs)) {
+    for (const store of await this.#stores.all(probeTimeoutMs)) {
       if (store.id < first) continue
       for (let after: number | null = store.id === first ? Number(position) : 0; after !== null; ) {
         if (jobs.length === limit || scansLeft === 0)
@@ -87,13 +82,15 @@ export class ClusterJobs {
           application,
           method,
           state,
-          withOwnIds: this.#dependencies.withOwnIds,
+          withOwnIds,
           after,
           limit: limit - jobs.length,
         }
-        const part = (await this.#ask(store, query).catch((error: unknown) =>
-          this.#skip(store.nodes[0], error),
-        )) as StoredJobPage | null
+        const part = (await this.#ask(store, query).catch((error: unknown) => {
+          if (skip === undefined) throw error
+          skip(store.nodes[0], error)
+          return null
+        })) as StoredJobPage | null
         if (part === null) break
         if (part.isRestricted ?? (own && isRestricted(own))) restriction = { isRestricted: true }
         jobs.push(...part.jobs.filter((job) => method === undefined || job.method === method))
@@ -140,13 +137,6 @@ export class ClusterJobs {
     const failure = results.find((one) => one.status === 'rejected')
     if (answers.length === 0 && failure !== undefined) throw failure.reason
     return answers
-  }
-
-  #skip(node: NodeId, error: unknown): null {
-    const { skip } = this.#dependencies
-    if (skip === undefined) throw error
-    skip(node, error)
-    return null
   }
 
   #ask(store: FoundStore, query: JobQuery | JobRequest): Promise<unknown> {

@@ -1,5 +1,5 @@
 import type { AuditTally, NodeId } from '@nodosum/kernel'
-import type { JobFeatures } from '../records/job-status.ts'
+import type { ShownEnvelope } from '../records/job-status.ts'
 
 export interface AccessDecision {
   /** The reason for a denial, or null. */
@@ -19,12 +19,10 @@ export interface AccessRules {
 }
 
 /** Reads the fields of an envelope that queries show. Returns null if it is malformed or encrypted. */
-export type ParseEnvelope = (envelope: string) => {
-  readonly method: string | null
-  readonly priority?: number | undefined
-  readonly deliveriesMax: number
+export type ParseEnvelope = (envelope: string) => QueriedEnvelope | null
+
+interface QueriedEnvelope extends ShownEnvelope {
   readonly cbor: boolean
   readonly headers?: object | undefined
   readonly to: unknown
-  readonly features?: JobFeatures | undefined
-} | null
+}

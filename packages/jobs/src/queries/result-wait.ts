@@ -14,7 +14,7 @@ interface Readers {
   read(method: QueuedMethod, part: 'result' | 'progress', text?: string): Promise<unknown>
   readProgress(method: QueuedMethod, text?: string): Promise<{ value: unknown } | null>
   find(address: JobAddress, where?: { readonly node: string }): Promise<FoundJob | null>
-  readonly hasUnreachableStore: (() => boolean) | undefined
+  readonly hasUnreachableStore?: () => boolean
 }
 
 type ResultOptions = NonNullable<Parameters<JobLookups['result']>[2]>

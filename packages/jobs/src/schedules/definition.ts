@@ -6,7 +6,7 @@ import {
   callDuration,
   described,
 } from '@nodosum/kernel/options'
-import { handlerOptions } from '../job-options.ts'
+import { handlerOptions, integer } from '../job-options.ts'
 import type { JobContext, RetryOptions, ScheduleJobs } from './ports.ts'
 import { describeTiming, type Timing, ticksOf } from './timing.ts'
 
@@ -61,14 +61,7 @@ function text(meaning: string, lengthMax: number): CallOption {
 
 export const timingOptions: CallOptions = new Map([
   ['cron', text('a cron expression', 256)],
-  [
-    'everyMs',
-    {
-      takes: `an integer from 100 to ${yearMs}`,
-      accepts: (value) =>
-        Number.isInteger(value) && Number(value) >= 100 && Number(value) <= yearMs,
-    },
-  ],
+  ['everyMs', integer(100, yearMs)],
   ['timeZone', text('an IANA time zone', 64)],
 ])
 

@@ -1,6 +1,7 @@
 import { type HealthCheck, healthCheck, NodosumError, newAbortController } from '@nodosum/kernel'
 import { schedulePrefix } from '@nodosum/kernel/internal'
 import { checkFunction, described } from '@nodosum/kernel/options'
+import { invalid } from '../job-errors.ts'
 import {
   parseDefinition,
   type ScheduleContext,
@@ -80,8 +81,7 @@ export class ScheduleService implements Schedules {
     const definition = parseDefinition(name, options, jobs, scheduler.wallMs())
     checkFunction(scheduleCall, handler, 'which runs for each tick')
     if (this.#schedules.has(name)) {
-      const message = `${scheduleCall}: this node already has a schedule "${name}"`
-      throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
+      throw invalid(`${scheduleCall}: this node already has a schedule "${name}"`)
     }
     const warning = timingWarning(definition.timing, scheduler.wallMs())
     if (warning !== null)
@@ -168,8 +168,7 @@ export class ScheduleService implements Schedules {
   ): Promise<State> {
     const { quorum, audit, scheduler } = this.#dependencies
     if (!this.#declared().has(name)) {
-      const message = `unknown schedule ${described(name)}: no live node declares it`
-      throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
+      throw invalid(`unknown schedule ${described(name)}: no live node declares it`)
     }
     await quorum.authorize({ action: 'manageSchedules', what: `${verb} ${name}` })
     await audit.written({

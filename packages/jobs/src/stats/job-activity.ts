@@ -17,8 +17,6 @@ const messageLengthMax = 300
 
 type Reported = JobReport['activity'][number]
 type Attempt = Pick<StoredMessage, 'id' | 'application' | 'attempts'>
-/** The envelopes of messaging name a contract method. */
-type Call = Envelope & { readonly method?: unknown }
 
 interface ErrorGroup {
   readonly counter: MinuteCounter
@@ -43,21 +41,22 @@ export class JobActivity {
     this.#scheduler = scheduler
   }
 
-  completed({ id, application, attempts }: Attempt, call: Call, startedMs: number): void {
+  completed({ id, application, attempts }: Attempt, call: Envelope, startedMs: number): void {
     const [activity, atMs] = [this.#of(application), this.#scheduler.nowMs()]
     activity.completed.add(atMs)
-    const job = { messageId: id, method: methodOf(call), attempts, runMs: atMs - startedMs, atMs }
+    const method = call.method ?? null
+    const job = { messageId: id, method, attempts, runMs: atMs - startedMs, atMs }
     activity.recent[activity.nextRecent] = job
     activity.nextRecent = (activity.nextRecent + 1) % recentMax
   }
 
-  failed({ id, application }: Attempt, call: Call, failure: DeliveryFailure): void {
+  failed({ id, application }: Attempt, call: Envelope, failure: DeliveryFailure): void {
     // A job that a busy or draining worker has returned has not failed.
     if (failure.isExcused || (!failure.mayHaveRun && failure.retryAfterMs !== undefined)) return
     const [{ failed, errors }, nowMs] = [this.#of(application), this.#scheduler.nowMs()]
     if (failure.mayHaveRun) failed.add(nowMs)
     const { code, atMs } = failure
-    const method = methodOf(call)
+    const method = call.method ?? null
     const message = failure.message.slice(0, messageLengthMax).toWellFormed()
     // Ignore the leading node name, and the words that are likely to be ids or addresses.
     const words = message
@@ -115,8 +114,4 @@ export class JobActivity {
     }
     return activity
   }
-}
-
-function methodOf({ method }: Call): string | null {
-  return typeof method === 'string' ? method : null
 }

@@ -122,3 +122,8 @@ export function membersOf(directory: Directory, application: string): readonly N
 export function sharedStoreApplication(storeId: string): ApplicationId {
   return `nodosum.store.${storeId}` as ApplicationId
 }
+
+/** The members that announce a shared store. A store without an id has none. */
+export function storeMembers(directory: Directory, storeId: string | null): readonly NodeId[] {
+  return storeId === null ? [] : membersOf(directory, sharedStoreApplication(storeId))
+}

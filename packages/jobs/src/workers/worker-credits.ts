@@ -2,7 +2,7 @@ import type { ApplicationId, NodeId, NodosumError, TimerHandle } from '@nodosum/
 import { RollingCounts } from '@nodosum/kernel/internal'
 import type { Slot } from '../engine/workers.ts'
 import { delivererDeniedCode } from '../job-errors.ts'
-import { heartbeatMs, isUnsupported, type JobChannel } from './job-channel.ts'
+import { heartbeatMs, isUnsupported, type JobChannel, type Want } from './job-channel.ts'
 import type { Host } from './ports.ts'
 
 /** A busy sender keeps unused slots this long, which saves its next jobs a round trip and a write. */
@@ -72,11 +72,7 @@ export class WorkerCredits {
   #isClosed = false
 
   constructor(
-    target: {
-      readonly application: ApplicationId
-      readonly node: NodeId
-      readonly isolation: number
-    },
+    target: Pick<Want, 'application' | 'isolation'> & { readonly node: NodeId },
     dependencies: CreditDependencies,
     onIdle: () => void,
   ) {

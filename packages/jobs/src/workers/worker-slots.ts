@@ -64,16 +64,14 @@ export class WorkerSlots {
     const key = `${sender} ${isolation}`
     const demand = this.#demands.get(key) ?? {
       ...{ sender, isolation, started: new RollingCounts(slowStartMs, 3) },
-      ...{
-        isWanted: false,
-        isAnswered: true,
-        application: this.#handlers.application,
-        sinceMs: scheduler.nowMs(),
-        reserved: 0,
-        silentBeats: 0,
-        unusedBeats: 0,
-        cleared: 0,
-      },
+      isWanted: false,
+      isAnswered: true,
+      application: this.#handlers.application,
+      sinceMs: scheduler.nowMs(),
+      reserved: 0,
+      silentBeats: 0,
+      unusedBeats: 0,
+      cleared: 0,
     }
     this.#demands.set(key, demand)
     if (isWanted && !demand.isWanted) demand.isAnswered = false

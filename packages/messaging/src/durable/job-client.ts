@@ -35,7 +35,7 @@ import {
 import { enqueueMany, enqueueManyCall, type PreparedJob } from '../contracts/enqueue-many.ts'
 import type { MessageMethod } from '../contracts/method.ts'
 import { messagingOptions } from '../options.ts'
-import { ClientStore } from './client-store.ts'
+import { clientStore } from './client-store.ts'
 import { buildJob, jobSchemas } from './job-schemas.ts'
 import { formatStoredCall, parseStoredCall } from './stored-json.ts'
 import { headerBytesOf } from './stored-size.ts'
@@ -57,35 +57,29 @@ export function jobClient(
   logger: Logger,
   binder: TransactionBinder | null = null,
 ): JobClient {
-  const [scheduler, random, options] = [
-    systemScheduler(),
-    systemRandom(),
-    messagingOptions.defaults(),
-  ]
+  const scheduler = systemScheduler()
+  const random = systemRandom()
+  const options = messagingOptions.defaults()
   const codec = new PayloadCodec({
     depthMax: options.payloadDepthMax,
     itemsMax: options.payloadItemsMax,
     bytesMax,
   })
   const parts = { codec, options, scheduler, sender: () => sender }
-  const stores = new ClientStore((transaction) => openStore(sender.from, transaction))
+  const open = clientStore((transaction) => openStore(sender.from, transaction))
 
   async function context(transaction?: DatabaseClient): Promise<QueryContext> {
     return {
-      store: await stores.open(transaction),
-      ...{
-        self: sender.from,
-        caller: sender,
-        access: null,
-        control: undefined,
-        audit: silentAudit,
-      },
+      store: await open(transaction),
+      self: sender.from,
+      caller: sender,
+      access: null,
+      control: undefined,
+      audit: silentAudit,
       ...{ nowMs: Date.now(), expiresInMs: options.expiresInMs, parseEnvelope: parseStoredCall },
-      ...{
-        locate: async () => 'gone' as const,
-        handoffInFlight: () => null,
-        attemptOf: () => ({}),
-      },
+      locate: async () => 'gone',
+      handoffInFlight: () => null,
+      attemptOf: () => ({}),
     }
   }
 
@@ -109,7 +103,7 @@ export function jobClient(
     { application, payload, ownId, transaction, ...built }: Awaited<ReturnType<typeof buildJob>>,
     given: EnqueueOptions | undefined,
   ): Promise<Enqueued> {
-    const [store, nowMs] = [await stores.open(transaction), Date.now()]
+    const [store, nowMs] = [await open(transaction), Date.now()]
     checkTransaction(store, transaction, `${name} with a transaction`)
     // Each id is random, because a platform may restore many processes from one snapshot.
     const { id, call } = withOwnId(application, `${newBootId(random)}.1`, built.call)
@@ -118,14 +112,12 @@ export function jobClient(
     const route =
       given?.to === undefined ? formatRoute(features ? { upgraded: true } : {}) : 'unrouted'
     const job = {
-      ...{
-        id,
-        application,
-        payload,
-        envelope: formatStoredCall(call),
-        attempts: 0,
-        acceptedMs: nowMs,
-      },
+      id,
+      application,
+      payload,
+      envelope: formatStoredCall(call),
+      attempts: 0,
+      acceptedMs: nowMs,
       dueMs: notBeforeMs > nowMs ? notBeforeMs : 0,
       expiresMs: Math.max(nowMs, notBeforeMs) + built.expiresInMs,
       placement: { route, priority, orderingKey, isRunning: false },
@@ -141,7 +133,7 @@ export function jobClient(
     waiters: new JobWaiters({
       scheduler,
       self: sender.from,
-      ended: async (ids) => await (await stores.open()).shared?.ended?.(ids),
+      ended: async (ids) => await (await open()).shared?.ended?.(ids),
     }),
     // The credentials of the database are its authority.
     authorize: () => undefined,

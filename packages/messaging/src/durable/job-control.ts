@@ -50,6 +50,7 @@ type Request =
   | RateLimitedRequest
   | { readonly kind: 'census'; readonly application: ApplicationId }
 
+type Worker = { readonly slots: WorkerSlots; readonly ledger: PermitLedger }
 type Caller = Pick<MessageContext, 'from' | 'identity'>
 
 export interface JobControlDependencies extends Pick<PermitDependencies, 'registers'> {
@@ -68,10 +69,7 @@ export class JobControl {
   readonly crashes: CrashIsolation
   readonly #dependencies: JobControlDependencies & PermitDependencies
   /** By application. Only those that this node runs get here. */
-  readonly #workers = new Map<
-    string,
-    { readonly slots: WorkerSlots; readonly ledger: PermitLedger }
-  >()
+  readonly #workers = new Map<string, Worker>()
 
   constructor(dependencies: JobControlDependencies) {
     const { self, directory, scheduler, logger } = dependencies.environment
@@ -107,21 +105,12 @@ export class JobControl {
     else if (message.kind === 'permits')
       this.#workers.get(message.application)?.slots.permits?.askAgain()
     else if (message.kind === 'wake') {
-      const { application, route, priority, count, isUncommitted } = checked({
-        ...message,
-        isolation: 0,
-      })
+      const { application, route, priority } = checked({ ...message, isolation: 0 })
       const handlers = handlersOf(application)
       if (handlers?.isRunning !== true || handlers.draining || handlers.messagesAreFull)
         sendWake(channel(), message)
       if (handlers?.isRunning)
-        durable.outbox?.wake({
-          application,
-          route: String(route),
-          priority: priority | 0,
-          count,
-          isUncommitted,
-        })
+        durable.outbox?.wake({ ...message, route: String(route), priority: priority | 0 })
     } else if (message.kind === 'want') this.#want(checked(message), context)
     else if (message.kind === 'grant') durable.sender?.granted(from, checked(message))
     else if (message.kind === 'report') durable.outbox?.recorder.report(message.id, from, message)
@@ -152,10 +141,8 @@ export class JobControl {
     if (request.kind === 'handles') return this.#handles(request)
     if (request.kind === 'rate-limited') return this.#isRateLimited(request)
     // Only workers share the cluster-wide limits of an application.
-    const denial = this.#dependencies.environment.directory.servers?.denial(
-      request.application,
-      from,
-    )
+    const { servers } = this.#dependencies.environment.directory
+    const denial = servers?.denial(request.application, from)
     if (denial) keepCode(denial)
     const { slots, ledger } = this.#worker(request.application)
     if (request.kind === 'permits') return ledger.request(from, request).catch(keepCode)
@@ -258,10 +245,7 @@ export class JobControl {
   }
 
   /** @throws `NO_HANDLER` if this node does not run the application */
-  #worker(application: ApplicationId): {
-    readonly slots: WorkerSlots
-    readonly ledger: PermitLedger
-  } {
+  #worker(application: ApplicationId): Worker {
     let worker = this.#workers.get(application)
     if (worker === undefined) {
       const handlers = this.#dependencies.handlersOf(application)

@@ -7,10 +7,9 @@ import {
   JobWaiters,
   JobWatchers,
   JobWatches,
-  membersOf,
   RecentResults,
   type ResultRequest,
-  sharedStoreApplication,
+  storeMembers,
   type WatchRequest,
 } from '@nodosum/jobs/internal'
 import type { NodeId, TableSizes } from '@nodosum/kernel'
@@ -34,10 +33,7 @@ export class JobEvents {
     this.#durable = durable
     this.#watches = new JobWatches({
       ...{ directory, scheduler, channel },
-      storePeers: () =>
-        durable.sharedId === null
-          ? []
-          : membersOf(directory, sharedStoreApplication(durable.sharedId)),
+      storePeers: () => storeMembers(directory, durable.sharedId),
       ended: (id) => this.waiters.receive({ id }),
     })
     this.waiters = new JobWaiters({

@@ -6,6 +6,7 @@ import {
   type JobRoute,
   parseRoute,
   untriedNodes,
+  type Workers,
 } from '@nodosum/jobs/internal'
 import { hashText, type NodeId } from '@nodosum/kernel'
 import { type Group, isInGroup } from '@nodosum/kernel/internal'
@@ -25,13 +26,7 @@ export function orderingKeyOf(idempotencyKey: string): string {
 }
 
 export function routeOf(
-  job: {
-    readonly id: string
-    readonly application: string
-    readonly attempts: number
-    readonly route?: string
-    readonly except?: readonly number[] | undefined
-  },
+  job: Parameters<Workers<StoredCall>['routeOf']>[0],
   { to, sender, method, features, isDisposable }: StoredCall,
   terms: {
     readonly isolation: number

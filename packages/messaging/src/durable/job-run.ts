@@ -9,7 +9,7 @@ import {
   progressBytesMax,
   type RecentResults,
 } from '@nodosum/jobs/internal'
-import { isError, type MessageStore, type NodeId } from '@nodosum/kernel'
+import { isError, type NodeId } from '@nodosum/kernel'
 import { within } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node'
 import { described } from '@nodosum/kernel/options'
@@ -23,6 +23,7 @@ import type { JobMethod } from '../contracts/method.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { Envelope } from '../wire/envelope.ts'
 import type { JobTerms } from '../wire/job-terms.ts'
+import type { DurableMessages } from './durable-messages.ts'
 
 const yearMs = 31_536_000_000
 /** Gives the job's holder time to learn of the drain. */
@@ -34,8 +35,8 @@ const timeoutShare = 0.95
 const causesMax = 8
 
 /** Ends an attempt without failing it. As a `ReadyFailure`, it is neither logged nor passed to `onError`. */
-class JobPostponed extends ReadyFailure {
-  override readonly name = 'JobPostponed'
+export class JobPostponed extends ReadyFailure {
+  override readonly name: string = 'JobPostponed'
 
   constructor(reason: string, retryAfterMs: number) {
     super({
@@ -55,7 +56,7 @@ class JobMoved extends JobPostponed {
 export interface JobRunDependencies extends Pick<Environment, 'codec' | 'scheduler' | 'jobs'> {
   readonly channel: JobChannel
   readonly results: RecentResults
-  readonly durable: { readonly store: MessageStore | null }
+  readonly durable: Pick<DurableMessages, 'store' | 'outbox'>
 }
 
 /** The context of one attempt of a `job()`. Each part is created when the handler first uses it. */

@@ -16,7 +16,7 @@ import {
   processHash,
   QueueWorkers,
   type QueueWorkersDependencies,
-  sharedStoreApplication,
+  storeMembers,
   untriedNodes,
   WorkerCredits,
   type WorkerSlot,
@@ -72,7 +72,6 @@ export class JobSender implements Workers<StoredCall> {
   constructor(store: MessageStore, dependencies: JobSenderDependencies, pauses: Pauses) {
     const { directory } = dependencies
     const storeId = directory.members === undefined ? null : (store.queues?.sharedId ?? null)
-    const shared = storeId === null ? null : sharedStoreApplication(storeId)
     this.#store = store
     this.pauses = pauses
     this.#dependencies = {
@@ -81,7 +80,7 @@ export class JobSender implements Workers<StoredCall> {
       outdated: this.#outdated,
       isUpgraded: (worker) => store.records !== undefined && !this.#outdated.has(worker),
       missing: new MissingMethods(dependencies.scheduler),
-      storePeers: () => (shared === null ? [] : membersOf(directory, shared)),
+      storePeers: () => storeMembers(directory, storeId),
       credits: (...target) => this.credits(...target),
     }
     this.#locator = new JobLocator(this.#dependencies)

@@ -1,16 +1,18 @@
-import { isUnsupported, type JobChannel, membersOf, postponedCode } from '@nodosum/jobs/internal'
+import { isUnsupported, type JobChannel, membersOf } from '@nodosum/jobs/internal'
 import type { ApplicationId, NodeId, TableSizes } from '@nodosum/kernel'
 import { isInGroup, within } from '@nodosum/kernel/internal'
-import { ReadyFailure, refusal } from '../base/failure.ts'
+import { ReadyFailure } from '../base/failure.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { JobKey, KeyedJob, KeyVerdict } from '../environment/idempotent-calls.ts'
 import { rendezvousOwner } from '../routing/rendezvous.ts'
+import { JobPostponed } from './job-run.ts'
 import { RunningKeys } from './running-keys.ts'
 
 /** How long a job waits in its slot for the owner of its key, and then in its queue. */
 const waitMs = 1_000
 const timeoutMs = 60_000
 const grantedMax = 100_000
+const keyInUse = 'the idempotency key is in use, or its owner does not respond'
 
 export interface ReserveRequest extends JobKey {
   readonly kind: 'reserve'
@@ -49,7 +51,7 @@ export class KeyReservations {
   /** Runs a job unless its key has been used. Postpones it while the key is in use, or its owner does not respond. */
   async run({ isAtOwner, ...job }: KeyedJob, handle: () => Promise<void>): Promise<void> {
     if (!this.#isShared()) return await handle()
-    if (await this.running.mayRunElsewhere(job)) throw postponed()
+    if (await this.running.mayRunElsewhere(job)) throw new JobPostponed(keyInUse, waitMs)
     this.running.own.add(job)
     try {
       await (isAtOwner ? handle() : this.#runReserved(job, handle))
@@ -70,7 +72,7 @@ export class KeyReservations {
       group === null ? members : members.filter((node) => isInGroup(directory.tags(node), group)),
     )
     if (owner === undefined || owner === self) return await handle()
-    if (this.#silent.has(owner)) throw postponed()
+    if (this.#silent.has(owner)) throw new JobPostponed(keyInUse, waitMs)
     const ticket = ++this.#tickets
     const release = (isDone: boolean): void =>
       // If this fails, the end of the session releases the key.
@@ -86,7 +88,7 @@ export class KeyReservations {
         release(false)
       })
     }
-    if (verdict === null || verdict === 'busy') throw postponed()
+    if (verdict === null || verdict === 'busy') throw new JobPostponed(keyInUse, waitMs)
     if (verdict === 'done') return
     if (verdict !== 'granted') throw new ReadyFailure(verdict)
     let isDone = false
@@ -142,12 +144,4 @@ export class KeyReservations {
       return null
     }
   }
-}
-
-function postponed(): ReadyFailure {
-  const reason = 'the idempotency key is in use, or its owner does not respond'
-  return new ReadyFailure({
-    ...refusal('ERR_NODOSUM_CANCELLED', reason, { retryAfterMs: waitMs }),
-    remoteCode: postponedCode,
-  })
 }

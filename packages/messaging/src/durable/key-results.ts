@@ -1,17 +1,13 @@
-import type { ScopedKey } from '@nodosum/jobs/internal'
-import { JobReporter } from '@nodosum/jobs/internal'
+import { JobReporter, type ScopedKey } from '@nodosum/jobs/internal'
 import type { HandlerContext } from '../contracts/handler-context.ts'
-import type { DurableMessages } from './durable-messages.ts'
 import { JobRun, type JobRunDependencies } from './job-run.ts'
 
 /** Keeps a job's result where its worker keeps the idempotency key, and gives it to the jobs that repeat the key. */
 export class KeyResults {
   readonly #runs: JobRunDependencies
-  readonly #durable: DurableMessages
 
-  constructor(runs: JobRunDependencies, durable: DurableMessages) {
+  constructor(runs: JobRunDependencies) {
     this.#runs = runs
-    this.#durable = durable
   }
 
   /** Call before the key is recorded, so that a job which finds the key also finds the result. */
@@ -19,7 +15,7 @@ export class KeyResults {
     const result = context instanceof JobRun ? JobRun.resultOf(context) : undefined
     if (result === undefined) return
     const { application, method } = context
-    const { outbox, store } = this.#durable
+    const { outbox, store } = this.#runs.durable
     if (store?.records !== undefined) await outbox?.keys.keepResult(key, result)
     else this.#runs.results.add(cacheIdOf(key), { application, method, result })
   }
@@ -28,7 +24,7 @@ export class KeyResults {
   async repeat(key: ScopedKey, { messageId, application, method }: HandlerContext): Promise<void> {
     const { results, jobs } = this.#runs
     const result =
-      results.get(cacheIdOf(key))?.result ?? (await this.#durable.outbox?.keys.resultOf(key))
+      results.get(cacheIdOf(key))?.result ?? (await this.#runs.durable.outbox?.keys.resultOf(key))
     if (result === undefined) return
     results.add(messageId, { application, method, result })
     const holder = jobs.holderOf(messageId)

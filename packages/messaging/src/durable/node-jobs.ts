@@ -3,6 +3,7 @@ import {
   DeadLetters as DeadLetterQueue,
   denialOf,
   HandlerWaits,
+  type Job,
   type JobChannel,
   JobInspector,
   type JobRequest,
@@ -61,7 +62,7 @@ export class NodeJobs {
 
   constructor(dependencies: NodeJobsDependencies) {
     const { environment, durable, application, control } = dependencies
-    const { self, directory, scheduler, logger, codec, middleware } = environment
+    const { self, directory, scheduler, logger, codec } = environment
     const own = { from: self, identity: null }
     const channel = (): JobChannel => this.channel
     const authorize = (what: string): void => {
@@ -99,10 +100,8 @@ export class NodeJobs {
       environment.access === null
         ? undefined
         : {
-            allows: ({ application, method = null }) =>
-              denialOf({ application, method }, store.accessOf(own)) === null,
-            authorize: ({ application, method = null }) =>
-              authorizeJob({ application, method }, store.accessOf(own)),
+            allows: (job) => denialOf(job, store.accessOf(own)) === null,
+            authorize: (job) => authorizeJob(job, store.accessOf(own)),
           }
     this.guardedDeadLetters = DeadLetterQueue.lazy(async () => durable, authorize, access)
     this.visibleDeadLetters = DeadLetterQueue.lazy(async () => durable, undefined, access)
@@ -111,17 +110,10 @@ export class NodeJobs {
     this.running.lastResort = this.shutdown.lastResort
     durable.lastResort = this.shutdown.lastResort
     this.unusable = new UnusableJobs({
-      self,
-      directory,
-      scheduler,
-      logger,
+      ...environment,
       channel,
-      middleware,
       jobs: this.queries,
-      schemaOf: (job) => {
-        const method = dependencies.handlersOf(job.application)?.methods.get(job.method ?? '')
-        return method?.kind === 'message' ? method.payload : undefined
-      },
+      schemaOf: (job) => this.#methodOf(job)?.payload,
     })
     this.control = new JobControl({
       ...dependencies,
@@ -147,7 +139,7 @@ export class NodeJobs {
       channel: this.channel,
       results: events.results,
     }
-    environment.keyed.results = new KeyResults(this.runs, durable)
+    environment.keyed.results = new KeyResults(this.runs)
     application.onMessage(this.control.onMessage)
     application.onRequest(this.control.onRequest)
   }
@@ -175,20 +167,20 @@ export class NodeJobs {
   }
 
   #stuckJobs(): HealthProblem[] {
-    const { durable, environment, handlersOf } = this.#dependencies
+    const { durable, environment } = this.#dependencies
     const running = this.running
       .list()
       // Declared schedules have a check of their own.
       .filter(({ application }) => !application.startsWith(schedulePrefix))
-      .map((job) => {
-        const method = handlersOf(job.application)?.methods.get(job.method ?? '')
-        const expectedDurationMs =
-          method?.kind === 'message' ? method.expectedDurationMs : undefined
-        return { ...job, expectedDurationMs }
-      })
+      .map((job) => ({ ...job, expectedDurationMs: this.#methodOf(job)?.expectedDurationMs }))
     const hasWaitingJobs = (application: string): boolean =>
       durable.outbox?.hasWaitingJobs(application) === true
     return stuckJobProblems(running, hasWaitingJobs, environment.scheduler)
+  }
+
+  #methodOf(job: Pick<Job, 'application' | 'method'>) {
+    const method = this.#dependencies.handlersOf(job.application)?.methods.get(job.method ?? '')
+    return method?.kind === 'message' ? method : undefined
   }
 
   countTables(tables: TableSizes): void {

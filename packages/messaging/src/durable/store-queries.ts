@@ -8,10 +8,9 @@ import {
   type JobChannel,
   type JobQuery,
   type JobRequest,
-  membersOf,
   type QueryContext,
   type StoreCount,
-  sharedStoreApplication,
+  storeMembers,
 } from '@nodosum/jobs/internal'
 import type { DatabaseClient, NodeId } from '@nodosum/kernel'
 import type { Environment } from '../environment/environment.ts'
@@ -118,7 +117,6 @@ export class StoreQueries {
   /** Returns the sorted ids of the members that share this node's store. */
   peers(): readonly NodeId[] {
     const { environment, durable } = this.#dependencies
-    const id = durable.sharedId
-    return id ? membersOf(environment.directory, sharedStoreApplication(id)).toSorted() : []
+    return storeMembers(environment.directory, durable.sharedId).toSorted()
   }
 }

@@ -1,12 +1,8 @@
-import type { Jobs } from '@nodosum/jobs/internal'
-import { backlogTitle, type JobChannel, membersOf } from '@nodosum/jobs/internal'
+import { backlogTitle, type JobChannel, type Jobs, membersOf } from '@nodosum/jobs/internal'
 import {
   BoundedMap,
   type HealthProblem,
-  type Logger,
   listNames,
-  type NodeId,
-  type Scheduler,
   type TableSizes,
   type TimerHandle,
 } from '@nodosum/kernel'
@@ -14,8 +10,7 @@ import { declaredPaths } from '../base/declared-path.ts'
 import { errorOf } from '../base/failure.ts'
 import type { Schema } from '../base/standard-schema.ts'
 import type { HandlerContext } from '../contracts/handler-context.ts'
-import type { HandlerMiddleware } from '../middleware/handler-middleware.ts'
-import type { Directory } from '../ports.ts'
+import type { Environment } from '../environment/environment.ts'
 import type { Failure } from '../wire/message-frames.ts'
 
 const methodsMax = 256
@@ -43,12 +38,8 @@ interface Unusable {
   askedMs: number
 }
 
-interface UnusableJobsDependencies {
-  readonly self: NodeId
-  readonly directory: Directory
-  readonly scheduler: Scheduler
-  readonly logger: Logger
-  readonly middleware: HandlerMiddleware | null
+interface UnusableJobsDependencies
+  extends Pick<Environment, 'self' | 'directory' | 'scheduler' | 'logger' | 'middleware'> {
   channel(): JobChannel
   schemaOf(job: HandlerContext): Schema | undefined
   readonly jobs: Pick<Jobs, 'get'>

@@ -74,7 +74,7 @@ export function encryptedSharedJobs(shared: SharedJobs, cipher: Cipher): SharedJ
     }),
     ...(finishStep && {
       finishStep: async (step, transaction) => {
-        const value = await cipher.seal(step.value, bindingOf(step))
+        const { value } = await sealRecord(step, cipher)
         const first = await finishStep({ ...step, value }, transaction)
         return first === value ? step.value : await cipher.open(first, bindingOf(step))
       },

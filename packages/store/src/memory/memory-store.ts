@@ -88,8 +88,7 @@ function memoryDatabase(
       throw new NodosumError('ERR_NODOSUM_SHUT_DOWN', 'the store is closed')
     }
     const change = (position: number, isDead: boolean, next: (row: Row) => Row | null): boolean => {
-      check()
-      const row = messages.get(position)
+      const row = tables().messages.get(position)
       if (row === undefined || (row.death !== null) !== isDead) return false
       const changed = next(row)
       if (changed === null) messages.delete(position)
@@ -97,7 +96,7 @@ function memoryDatabase(
       return true
     }
     const dead = (filter: DeadLetterFilter): Row[] =>
-      [...messages.values()].filter((row) => matches(row, filter))
+      [...tables().messages.values()].filter((row) => matches(row, filter))
 
     const append = (
       { placement, failures = [], ...message }: MessageToStore,
@@ -140,15 +139,13 @@ function memoryDatabase(
         return { pending, dead: all.length - pending, bytes, bytesMax: Number.MAX_SAFE_INTEGER }
       },
       queues: isShared ? sharedQueues(queues, tables) : queues,
-      jobs: async ({ nowMs, id, application, state, withPayload }, { after, limit }) => {
-        check()
-        return [...messages.values()]
+      jobs: async ({ nowMs, id, application, state, withPayload }, { after, limit }) =>
+        [...tables().messages.values()]
           .filter((row) => row.death === null && row.position > after && row.id === (id ?? row.id))
           .map((row) => ({ ...jobOf(row, nowMs), ...(withPayload && { payload: row.payload }) }))
           .filter((job) => job.application === (application ?? job.application))
           .filter((job) => job.state === (state ?? job.state))
-          .slice(0, limit)
-      },
+          .slice(0, limit),
       append: async (message) => append(message),
       due: async ({
         nowMs,
@@ -212,16 +209,13 @@ function memoryDatabase(
             ...placed(row.queue, placement, dueMs),
           }
         }),
-      deadLetters: async (filter, { after, limit }) => {
-        check()
-        return dead(filter)
+      deadLetters: async (filter, { after, limit }) =>
+        dead(filter)
           .filter(({ position }) => position > after)
           .slice(0, limit)
-          .map(deadLetterOf)
-      },
+          .map(deadLetterOf),
       payloadOf: async (position) => {
-        check()
-        const row = messages.get(position)
+        const row = tables().messages.get(position)
         return row === undefined || row.death === null ? null : row.payload
       },
       revive: async (position, dueMs, expiresMs) =>
@@ -241,7 +235,6 @@ function memoryDatabase(
           queue: { ...row.queue, priority },
         })),
       purge: async (filter) => {
-        check()
         const gone = dead(filter)
         for (const { position } of gone) messages.delete(position)
         return gone.length

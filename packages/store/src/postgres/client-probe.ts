@@ -1,5 +1,5 @@
 /** Checks that a client passes values to the database and back as the store needs them. Reads no table. */
-import { NodosumError } from '@nodosum/kernel'
+import { isBytes, NodosumError } from '@nodosum/kernel'
 import type { PostgresConnection } from './postgres-connection.ts'
 
 const [json, bytes, integer] = ['{"a_b": [1]}', Buffer.from([0, 39, 92, 255]), 2 ** 50 + 1]
@@ -39,11 +39,6 @@ async function findValueFault(connection: PostgresConnection): Promise<string | 
     if (kind !== 'permanent' || code !== 'ERR_NODOSUM_STORE_FAILED') throw error
     return `fails on test values (${message})`
   }
-}
-
-/** Unlike `instanceof`, this accepts the bytes of another realm, as under Jest. */
-function isBytes(value: unknown): value is Uint8Array {
-  return Object.prototype.toString.call(value) === '[object Uint8Array]'
 }
 
 function faultError(fault: string): NodosumError {

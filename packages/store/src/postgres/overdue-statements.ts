@@ -70,11 +70,7 @@ export async function cancelAndWait(
   } while (rows === null || isAmong(rows, text))
   // The server closes the socket when the session is gone. The pool would open the next one before that.
   const closing = Promise.resolve((client as { end?(): unknown }).end?.())
-  await withDeadline(closing, checkTimeoutMs, silenceError).catch(() => undefined)
-}
-
-function silenceError(): Error {
-  return storeFailed('temporary', 'PostgreSQL: no response')
+  await unlessSilent(closing).catch(() => undefined)
 }
 
 /** Jobs, locks and discovery share a check, so that it takes one session at most. */
@@ -96,9 +92,11 @@ async function askOnNewConnection(pool: Pool): Promise<readonly SqlRow[]> {
   // A hook that changes the role would hide the statements.
   const client = await copyOf(pool, { onConnect: undefined }).connect()
   client.on('error', () => undefined)
-  return await withDeadline(
-    runSql(client, slowStatementsSql),
-    checkTimeoutMs,
-    silenceError,
-  ).finally(() => client.release(true))
+  return await unlessSilent(runSql(client, slowStatementsSql)).finally(() => client.release(true))
+}
+
+/** Rejects if a check of a connection gets no response. */
+export function unlessSilent<Result>(check: Promise<Result>): Promise<Result> {
+  const message = `PostgreSQL: no response after ${checkTimeoutMs} ms`
+  return withDeadline(check, checkTimeoutMs, () => storeFailed('temporary', message))
 }

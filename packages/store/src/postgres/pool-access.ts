@@ -1,12 +1,10 @@
 import { type DatabaseClient, NodosumError } from '@nodosum/kernel'
 import { withoutTracing } from '@nodosum/kernel/node/internal'
 import { withDeadline } from './deadline.ts'
-import { cancelAndWait, type OverdueStatement } from './overdue-statements.ts'
+import { cancelAndWait, type OverdueStatement, unlessSilent } from './overdue-statements.ts'
 import { copyOf, type Pool, type PoolClient } from './pg-pool.ts'
 import { postgresError, sqlStateOf, storeFailed } from './postgres-errors.ts'
 import { runSql } from './sql-client.ts'
-
-export type { Pool }
 
 /** How long a statement waits for a full pool, and for a new connection of the pool, before the spare is opened. */
 const fullPoolWaitMs = 25
@@ -17,8 +15,6 @@ const spareRetryMs = 500
 const spareRejectedMs = 5_000
 /** Short, because the spare counts against the connection limit of the application's role. */
 const spareIdleMs = 3_000
-
-const pingTimeoutMs = 2_000
 
 /** A connection that one statement has borrowed. */
 export interface Borrowed {
@@ -178,8 +174,7 @@ export class PoolAccess {
       client.on('error', ignore)
       if (this.#responsive?.has(client) !== false || this.#closed.signal.aborted) return client
       try {
-        const ping = withoutTracing(() => runSql(client, 'SELECT 1'))
-        await withDeadline(ping, pingTimeoutMs, silenceError)
+        await unlessSilent(withoutTracing(() => runSql(client, 'SELECT 1')))
         this.#responsive.add(client)
         return client
       } catch (error) {
@@ -204,10 +199,6 @@ export class PoolAccess {
     this.#waiters.delete(waiter)
     waiter.resolve({ client, release })
   }
-}
-
-function silenceError(): Error {
-  return storeFailed('temporary', `PostgreSQL: no response after ${pingTimeoutMs} ms`)
 }
 
 function spareOf(pool: Pool): Pool {

@@ -4,8 +4,8 @@ import { withoutTracing } from '@nodosum/kernel/node/internal'
 import { BoundTransaction } from './bound-transaction.ts'
 import { withDeadline } from './deadline.ts'
 import { isAmong, stalledStatementsSql } from './overdue-statements.ts'
-import { withQueryConfig } from './pg-pool.ts'
-import { type Pool, PoolAccess } from './pool-access.ts'
+import { type Pool, withQueryConfig } from './pg-pool.ts'
+import { PoolAccess } from './pool-access.ts'
 import {
   lockTimeoutState,
   postgresError,

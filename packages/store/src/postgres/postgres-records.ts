@@ -9,26 +9,23 @@ import { WriteBatcher } from './write-batcher.ts'
 
 const pruneBatchSize = 5_000
 
+type Write = 'keep' | 'overwrite' | 'fill'
+
 /** The table `job_records`. Calls outside a transaction are batched. */
 export class PostgresRecords implements JobRecords {
   readonly #connection: PostgresConnection
   readonly #sql: JobSql
   readonly #cluster: string
   readonly #reads = new WriteBatcher((ids: readonly string[]) => this.#read(ids))
-  readonly #keeps: LockAwareBatcher<JobRecord, string>
-  readonly #overwrites: LockAwareBatcher<JobRecord, string>
-  readonly #fills: LockAwareBatcher<JobRecord, string>
+  readonly #writes: Readonly<Record<Write, LockAwareBatcher<JobRecord, string>>>
 
   constructor(connection: PostgresConnection, sql: JobSql, cluster: string) {
     this.#connection = connection
     this.#sql = sql
     this.#cluster = cluster
-    this.#keeps = new LockAwareBatcher((all) => this.#write(all, 'keep'), connection.timeoutMs)
-    this.#overwrites = new LockAwareBatcher(
-      (all) => this.#write(all, 'overwrite'),
-      connection.timeoutMs,
-    )
-    this.#fills = new LockAwareBatcher((all) => this.#write(all, 'fill'), connection.timeoutMs)
+    const batcher = (statement: Write): LockAwareBatcher<JobRecord, string> =>
+      new LockAwareBatcher((all) => this.#write(all, statement), connection.timeoutMs)
+    this.#writes = { keep: batcher('keep'), overwrite: batcher('overwrite'), fill: batcher('fill') }
   }
 
   /** For a unique key, this reads the record that names its latest job. */
@@ -38,14 +35,14 @@ export class PostgresRecords implements JobRecords {
   }
 
   async write(record: JobRecord, overwrites: boolean, transaction?: DatabaseClient): Promise<void> {
-    if (transaction !== undefined)
-      await this.#write([record], overwrites ? 'overwrite' : 'keep', withOptionalRows(transaction))
-    else await (overwrites ? this.#overwrites : this.#keeps).add(record, record.value.length)
+    const statement = overwrites ? 'overwrite' : 'keep'
+    if (transaction === undefined) await this.#writes[statement].add(record, record.value.length)
+    else await this.#write([record], statement, withOptionalRows(transaction))
   }
 
   /** Writes a record that is missing or empty. Resolves with the value that stays. */
   async fill(record: JobRecord, transaction?: DatabaseClient): Promise<string> {
-    if (transaction === undefined) return await this.#fills.add(record, record.value.length)
+    if (transaction === undefined) return await this.#writes.fill.add(record, record.value.length)
     return (await this.#write([record], 'fill', transaction))[0] as string
   }
 
@@ -65,7 +62,7 @@ export class PostgresRecords implements JobRecords {
 
   async #write(
     records: readonly JobRecord[],
-    statement: 'keep' | 'overwrite' | 'fill',
+    statement: Write,
     client?: DatabaseClient,
   ): Promise<string[]> {
     // One statement cannot update a row twice.

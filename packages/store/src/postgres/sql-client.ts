@@ -5,8 +5,12 @@ import { statementOf } from './sql-statement.ts'
 export type SqlRow = Readonly<Record<string, unknown>>
 
 /** @throws `CONFIG_INVALID` unless `client` is a SQL client */
-export function checkClient(call: string, client: unknown): void {
-  requireLibrary(call, client)
+export function checkClient(call: string, client: unknown): SqlLibrary {
+  const library = libraryOf(client)
+  if (library !== undefined) return library
+  throw invalid(
+    `${call} expects a pg pool or client, a client or transaction of postgres.js, Drizzle, Kysely, Knex, Prisma, TypeORM or Sequelize, or a tagged-template function`,
+  )
 }
 
 /**
@@ -50,7 +54,7 @@ export function execute(
     return client.query(text, [...values])
   const statement = statementOf(text)
   const bound = statement.indexes.map((index) => values[index])
-  return requireLibrary('the store', client).run(client, statement, bound)
+  return checkClient('the store', client).run(client, statement, bound)
 }
 
 /** Returns the `pg.Pool` that a client is or publicly exposes, or null. */
@@ -62,14 +66,6 @@ export function poolOf(client: DatabaseClient): object | null {
 /** Whether a client's next statement is part of an open transaction. Undefined if only the server can tell. */
 export function isInTransaction(client: DatabaseClient): boolean | undefined {
   return libraryOf(client)?.isInTransaction(client)
-}
-
-function requireLibrary(call: string, client: unknown): SqlLibrary {
-  const library = libraryOf(client)
-  if (library !== undefined) return library
-  throw invalid(
-    `${call} expects a pg pool or client, a client or transaction of postgres.js, Drizzle, Kysely, Knex, Prisma, TypeORM or Sequelize, or a tagged-template function`,
-  )
 }
 
 /** An unknown result must not count as "no rows", which means that a job is gone or a message is a duplicate. */

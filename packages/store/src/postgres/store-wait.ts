@@ -6,7 +6,7 @@ import {
   type Scheduler,
   type StoreSource,
 } from '@nodosum/kernel'
-import { LogThrottle } from '@nodosum/kernel/internal'
+import { LogThrottle, sleep } from '@nodosum/kernel/internal'
 import { storeFailed } from './postgres-errors.ts'
 
 const retryMs = 500
@@ -57,12 +57,7 @@ export class StoreWait {
         this.#lastError = error
         this.#log()
       }
-      await this.#until(untilMs, (signal) => {
-        const { promise, resolve } = Promise.withResolvers<void>()
-        const timer = scheduler.after(retryMs, resolve)
-        signal.addEventListener('abort', () => timer.cancel())
-        return promise
-      })
+      await this.#until(untilMs, (signal) => sleep(scheduler, retryMs, signal))
     }
   }
 

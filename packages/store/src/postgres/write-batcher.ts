@@ -38,11 +38,10 @@ export class WriteBatcher<Item, Result> {
     while (this.#queue.length > 0) {
       await new Promise((resolve) => setImmediate(resolve))
       let count = 0
-      for (
-        let bytes = 0;
-        count < Math.min(batchLimits.items, this.#queue.length) && bytes < batchLimits.bytes;
-      ) {
-        bytes += this.#queue[count++]?.bytes ?? 0
+      let bytes = 0
+      for (const queued of this.#queue) {
+        bytes += queued.bytes
+        if (++count === batchLimits.items || bytes >= batchLimits.bytes) break
       }
       await this.#writeBatch(this.#queue.splice(0, count))
     }

@@ -146,9 +146,7 @@ export function openDiskReserve(database: DatabaseSync, path: string): DiskReser
         // The retried statement will report the full disk.
       }
     },
-    isDiskLow() {
-      return disk.isLow()
-    },
+    isDiskLow: disk.isLow,
     close() {
       try {
         // If no transaction has run, another process may own the files, so leave the reserve alone.

@@ -12,7 +12,7 @@ import {
   statements,
   usedBytes,
 } from './message-table.ts'
-import { queueMigration, queueStatements } from './queue-table.ts'
+import { listStatements, queueMigration, queueStatements } from './queue-table.ts'
 import { changeAllRows } from './row-batches.ts'
 import { salvage } from './salvage.ts'
 import { isCorrupt, isFull, storeError } from './sqlite-errors.ts'
@@ -67,7 +67,13 @@ export async function openSqliteStore(
 async function openThread(path: string, nowMs: number): Promise<OpenedFile> {
   const thread = await SqliteThread.open({
     path,
-    statements: { ...statements, ...queueStatements, ...queueMigration, ...recordStatements },
+    statements: {
+      ...statements,
+      ...queueStatements,
+      ...listStatements,
+      ...queueMigration,
+      ...recordStatements,
+    },
     needReserve,
     isExclusive: true,
     measure: usedBytes,

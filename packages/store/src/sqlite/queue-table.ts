@@ -60,26 +60,9 @@ export const queueMigration: Readonly<Record<string, string>> = {
   timed: `CREATE INDEX timed ON messages (application, ${phase}, ${runAt}) WHERE ${timed}`,
 }
 
-export type QueueStatement =
-  | 'schemaNames'
-  | 'releaseQueued'
-  | 'claim'
-  | 'place'
-  | 'unroute'
-  | 'rewrite'
-  | 'promote'
-  | 'expire'
-  | 'heads'
-  | 'nextDue'
-  | 'pageEnd'
-  | 'countJobs'
-  | 'listJobs'
-  | `${Exclude<JobState, 'dead'>}Jobs`
-  | 'findJob'
-  | 'cancel'
-  | 'reschedule'
+export type QueueStatement = keyof typeof queueStatements | keyof typeof listStatements
 
-export const queueStatements: Readonly<Record<QueueStatement, string>> = {
+export const queueStatements = {
   schemaNames:
     "SELECT name FROM pragma_table_info('messages') UNION SELECT name FROM sqlite_schema",
   // Like `release`, but a routed job keeps its backoff.
@@ -124,6 +107,16 @@ export const queueStatements: Readonly<Record<QueueStatement, string>> = {
   listJobs: `SELECT ${jobColumns} FROM messages NOT INDEXED
     WHERE position > ? AND position <= ? AND died_ms IS NULL
       AND application = coalesce(?, application) AND state = coalesce(?, state) ORDER BY position LIMIT ?`,
+  findJob: `SELECT ${jobColumns}, iif(?, payload, NULL) AS payload FROM messages WHERE died_ms IS NULL AND position IN (
+    SELECT position FROM messages INDEXED BY ids WHERE id = ? AND due_ms < ${claimed}
+    UNION ALL SELECT position FROM messages INDEXED BY due
+      WHERE died_ms IS NULL AND due_ms = ${claimed} AND id = ?)`,
+  cancel: `DELETE FROM messages INDEXED BY ids WHERE ${pendingId}`,
+  reschedule: `UPDATE messages INDEXED BY ids SET due_ms = ?, run_at_ms = ?,
+    expires_ms = expires_ms + max(0, ? - coalesce(run_at_ms, accepted_ms)) WHERE ${pendingId}`,
+}
+
+export const listStatements: Readonly<Record<`${Exclude<JobState, 'dead'>}Jobs`, string>> = {
   waitingJobs: listAmong(
     claimedRows,
     lostRows,
@@ -133,11 +126,4 @@ export const queueStatements: Readonly<Record<QueueStatement, string>> = {
   delayedJobs: listAmong(claimedRows, `${timedRows} = 0 AND ${runAt} > ${now}`),
   retryingJobs: listAmong(claimedRows, `${timedRows} = 1 AND ${runAt} > ${now}`),
   runningJobs: listAmong(claimedRows, lostRows, `${timedRows} = 2`),
-  findJob: `SELECT ${jobColumns}, iif(?, payload, NULL) AS payload FROM messages WHERE died_ms IS NULL AND position IN (
-    SELECT position FROM messages INDEXED BY ids WHERE id = ? AND due_ms < ${claimed}
-    UNION ALL SELECT position FROM messages INDEXED BY due
-      WHERE died_ms IS NULL AND due_ms = ${claimed} AND id = ?)`,
-  cancel: `DELETE FROM messages INDEXED BY ids WHERE ${pendingId}`,
-  reschedule: `UPDATE messages INDEXED BY ids SET due_ms = ?, run_at_ms = ?,
-    expires_ms = expires_ms + max(0, ? - coalesce(run_at_ms, accepted_ms)) WHERE ${pendingId}`,
 }
