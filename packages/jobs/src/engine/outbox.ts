@@ -422,6 +422,14 @@ export class Outbox<
     return new Set([...held.map(({ message }) => message.id), ...unclaiming])
   }
 
+  /** Returns the ids of the paused jobs that this node has passed to its own worker. @internal */
+  pausedIds(): string[] {
+    return this.#executor.running.all.flatMap(({ message, slot }) => {
+      const call = slot?.worker === this.#dependencies.self && this.#completer.callOf(message)
+      return call && this.#workers.isPaused?.(message.application, call) ? message.id : []
+    })
+  }
+
   /** Returns the worker and the start of an attempt whose outcome this node is waiting for. @internal */
   attemptOf(id: string): Pick<StoredJob, 'worker' | 'startedMs'> {
     const attempt = this.#executor.running.all.find(({ message }) => message.id === id)

@@ -104,6 +104,7 @@ export async function answerFor(
   stored: StoredJob | DeadLetter,
   query: JobQuery & { readonly id: string },
   context: QueryContext,
+  find: () => Promise<readonly StoredJob[]> = () => byMessageId(stored.id, context),
 ): Promise<Job | boolean | null> {
   const { id } = stored
   const job = shownJob(stored, context)
@@ -123,7 +124,7 @@ export async function answerFor(
   if (job.state === 'dead') return false
   const dueMs =
     query.verb === 'reschedule' ? Math.max(1, context.nowMs, Math.ceil(query.dueMs ?? 0)) : null
-  return await changeJob(stored as StoredJob, dueMs, context)
+  return await changeJob(stored as StoredJob, dueMs, context, find)
 }
 
 export function queuesOf({ store }: QueryContext): JobQueues {
@@ -201,25 +202,29 @@ function cancelledRecord(job: StoredJob, context: QueryContext): JobRecord | nul
   )
 }
 
-/** Waits for a handoff, or for a claim that may only put the job back. Returns null if the job has left the store. */
+/**
+ * Waits for a handoff, or for a claim that may only put the job back. A running job can get a replacement, so it is
+ * looked up again before any change. Returns null if it is no longer the newest job that `find` returns.
+ */
 async function changeJob(
   stored: StoredJob,
   dueMs: number | null,
   context: QueryContext,
+  find: () => Promise<readonly StoredJob[]>,
 ): Promise<boolean | null> {
-  for (
-    let round = 0;
-    (await changeJobs([stored], dueMs ?? 'cancel', context)).length === 0;
-    round++
-  ) {
+  let job: StoredJob | undefined = stored
+  for (let round = 0; job?.id === stored.id; round++) {
+    if (job.state !== 'running' && (await changeJobs([job], dueMs ?? 'cancel', context)).length > 0)
+      return true
     const handoff = context.handoffInFlight()
-    const [job] = await byMessageId(stored.id, context)
-    if (job === undefined) return null
+    job = (await find()).at(-1)
+    if (job?.id !== stored.id) break
     if (job.state !== 'running' && handoff !== null) await handoff
     else if (round >= (job.state === 'running' ? 1 : 2)) return false
     else await context.settleClaim?.(job)
+    job = (await find()).at(-1)
   }
-  return true
+  return null
 }
 
 export async function byMessageId(

@@ -66,15 +66,17 @@ export async function answerRequest(request: JobRequest, context: QueryContext):
   if (request.verb === 'stop') return await stop(request, context)
   if (request.verb !== 'cancel' && request.verb !== 'reschedule') return null
   const dueMs = 'dueMs' in request ? request.dueMs : null
+  const find = (): Promise<readonly StoredJob[]> => pendingJobs(request, context)
+  const isRunNow = request.verb === 'reschedule' && dueMs === null
   for (let round = 0; round < changeRoundsMax; round++) {
-    const pending = await pendingJobs(request, context)
+    const pending = await find()
     if (pending.length === 0) return null
     // An id's earlier job has started, so only its replacement is changed. To run that now, both must be due.
     const answers: unknown[] = []
-    for (const job of request.verb === 'reschedule' && dueMs === null ? pending : pending.slice(-1))
-      answers.push(
-        await answerFor(job, { kind: 'query', verb: request.verb, id: job.id, dueMs }, context),
-      )
+    for (const job of isRunNow ? pending : pending.slice(-1)) {
+      const query = { kind: 'query', verb: request.verb, id: job.id, dueMs } as const
+      answers.push(await answerFor(job, query, context, job === pending.at(-1) ? find : undefined))
+    }
     if (answers.at(-1) !== null) return answers.includes(true)
   }
   return false

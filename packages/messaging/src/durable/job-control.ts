@@ -24,6 +24,7 @@ import {
   WorkerSlots,
 } from '@nodosum/jobs/internal'
 import { type ApplicationId, isNodosumError, type NodeId, type TableSizes } from '@nodosum/kernel'
+import { sleep } from '@nodosum/kernel/internal'
 import { ReadyFailure, refusal } from '../base/failure.ts'
 import type { MessageContext } from '../contracts/handler-context.ts'
 import type { Environment } from '../environment/environment.ts'
@@ -35,6 +36,8 @@ import { KeyReservations, type ReserveRequest } from './key-reservations.ts'
 import type { RunningKeysRequest } from './running-keys.ts'
 import type { StoreQueries } from './store-queries.ts'
 import type { HandlesRequest } from './unusable-jobs.ts'
+
+const startCheckMs = 5
 
 type Request =
   | JobRequest
@@ -129,10 +132,11 @@ export class JobControl {
     const caller = { from, identity: context.identity }
     if (request.kind === 'watch') return this.#dependencies.events.watch(request, caller)
     switch (request.kind) {
+      case 'pauses':
+        return this.#obeyPauses(request.sharedId, context).catch(keepCode)
       case 'query':
       case 'manage':
       case 'refresh':
-      case 'pauses':
       case 'claims':
       case 'stop':
       case 'result':
@@ -213,17 +217,26 @@ export class JobControl {
 
   /** Answers the requests whose errors keep their codes. */
   async #answer(
-    request: JobQuery | JobRequest | ControlRequest | ResultRequest,
+    request: JobQuery | JobRequest | Exclude<ControlRequest, { kind: 'pauses' }> | ResultRequest,
     caller: AccessContext['caller'],
   ): Promise<unknown> {
-    const { queries, durable, events, running } = this.#dependencies
-    if (request.kind === 'pauses') return await durable.readPauses(request.sharedId)
+    const { queries, events, running } = this.#dependencies
     if (request.kind === 'claims') return await this.#settleClaims(request, caller)
     if (request.kind === 'result') return events.resultOf(request, caller)
     if (request.kind !== 'stop') return await queries.answer(request, caller)
     authorizeJob(request, queries.accessOf(caller))
     authorizeChange(`stop ${request.messageId}`, queries.accessOf(caller))
     return running.stop(request)
+  }
+
+  /** A job that has a slot may still be waiting for its turn, and must not start after the confirmation. */
+  async #obeyPauses(sharedId: string | null, { signal }: MessageContext): Promise<boolean> {
+    const { durable, running, scheduler } = this.#dependencies
+    const isObeyed = await durable.readPauses(sharedId)
+    const isWaiting = (id: string): boolean => running.holderOf(id) === undefined
+    while (!signal.aborted && durable.outbox?.pausedIds().some(isWaiting))
+      await sleep(scheduler, startCheckMs)
+    return isObeyed
   }
 
   /** This is a step of cancelling jobs, and needs the same rights. The store's nodes ask for callers that they have checked. */

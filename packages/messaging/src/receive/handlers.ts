@@ -1,5 +1,5 @@
 import { RetryAfterError } from '@nodosum/jobs/internal'
-import { type ApplicationId, errorFields, type NodeId } from '@nodosum/kernel'
+import { type ApplicationId, errorFields, isNodosumError, type NodeId } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
 import { CallingHandler } from '../base/calling-handler.ts'
 import { DeclaredFailure, invalid, ReadyFailure, refusal } from '../base/failure.ts'
@@ -294,6 +294,8 @@ export class Handlers {
     // Do not count these as handler failures: either no handler ran, or it threw a declared error.
     if (error instanceof ReadyFailure || error instanceof DeclaredFailure) return
     if (isLostHedge(context, error)) return
+    // The node's own services close before its sessions do, and peers may still call them.
+    if (this.policy.isControl && isNodosumError(error, 'ERR_NODOSUM_SHUT_DOWN')) return
     const { messages, requests } = this.traffic
     const counters = kind === 'message' ? messages : requests
     counters.handlerErrors += 1

@@ -202,3 +202,23 @@ it('a node without the right to send a job can neither read nor change it', asyn
   await run(web.jobs.runNow(reports.export, 'a'))
   expect(await run(web.jobs.result(reports.export, 'a'))).toBe('A')
 })
+
+it('a pause is confirmed only after the jobs that a busy worker has taken have started', async () => {
+  const { promise: isBusy, resolve } = Promise.withResolvers<void>()
+  const { web, runs } = await reportCluster({
+    store: postgres,
+    options: { layers: { messaging: { handlerTurnMs: 1 } } },
+    // The fast jobs earn the worker many slots. Each later one takes a turn of the event loop.
+    handle: () => {
+      if (runs.length < 100) return
+      resolve()
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2)
+    },
+  })
+  await Promise.all(numbered('mail', 400).map((name) => web.enqueue(reports.mail, name)))
+  await isBusy
+  expect(await web.jobs.pause(reports)).toEqual({ ignoredBy: [], unconfirmed: [] })
+  const started = runs.length
+  await expect.poll(async () => (await web.jobs.count())[0]?.running ?? 0).toBe(0)
+  expect(runs.length).toBe(started)
+})

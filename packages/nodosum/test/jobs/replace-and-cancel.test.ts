@@ -72,6 +72,31 @@ describe.each([
   })
 })
 
+it('a cancel that has found a running job takes the replacement that arrives meanwhile', async () => {
+  const { promise: replaced, resolve } = Promise.withResolvers<void>()
+  const { web, started, reaches } = await reportCluster({
+    store: postgres,
+    handle: ({ context }) => replaced.then(() => context.postpone(hourMs)),
+  })
+  const { messageId } = await web.enqueue(reports.export, 'first', { id })
+  await started(1)
+  await inTransaction((await postgres()).pool, async (client) => {
+    let isFirstLookup = true
+    const query = async (text: string, values: unknown[]) => {
+      const result = await client.query(text, values)
+      if (isFirstLookup && result.rows[0]?.state === 'running') {
+        isFirstLookup = false
+        await web.enqueue(reports.export, 'second', { id, replace: true })
+        resolve()
+        await reaches(messageId, 'delayed')
+      }
+      return result
+    }
+    expect(await web.jobs.cancel(reports.export, id, { transaction: { query } })).toBe(true)
+  })
+  expect((await web.jobs.list()).jobs).toMatchObject([{ messageId }])
+})
+
 it('a crashed job finishes before its replacement', async () => {
   const { cluster, web, run, names, started } = await reportCluster({
     nodes: ['web', 'worker-1', 'worker-2'],
