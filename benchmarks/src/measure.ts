@@ -152,6 +152,9 @@ async function runRounds(
       // The order alternates, so that no case always inherits the garbage collection of the same neighbour.
       await forEach(at % 2 === 0 ? running : running.toReversed(), async (run) => {
         const { one, done } = run
+        // A queue that has idled through the other cases' rounds runs at a fraction of its speed at first.
+        if (one.work.kind === 'jobs' && !isBrief)
+          await roundOf(run, scaled(one.work, 0.75), isBuilt)
         const result = await roundOf(run, scaled(one.work, schedule.length), isBuilt)
         done.push(result)
         const value = Number(valueOfRound(one, result).toPrecision(4)).toLocaleString('en')
