@@ -306,7 +306,3 @@ differences:
     what: nearest() shares calls among members whose round trips differ by less than 2 ms.
     failures:
       - packages/messaging/test/driver/targets.test.ts:41 > targets with tags > are the nearest of them
-  - reason: requested change
-    what: Up to four replies per acknowledgement delay carry an ACK, instead of one.
-    failures:
-      - packages/streams/test/driver/resuming.test.ts:86 > a session that loses its connection > keeps a frame no longer than until its reply, which brings the acknowledgement

@@ -110,7 +110,3 @@ differences:
     what: nearest() shares calls among members whose round trips differ by less than 2 ms.
     failures:
       - packages/messaging/test/routing/targets.test.ts:41 > targets with tags > select the nearest matching member
-  - reason: requested change
-    what: Up to four replies per acknowledgement delay carry an ACK, instead of one.
-    failures:
-      - packages/streams/test/driver/resuming.test.ts:94 > a session that loses its connection > frees a frame when the reply arrives with a piggybacked ACK
