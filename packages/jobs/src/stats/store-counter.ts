@@ -1,5 +1,5 @@
-import type { JobCounts, NodeId } from '@nodosum/kernel'
-import type { OutboxDependencies } from '../ports.ts'
+import type { JobCounts, MessageStore, NodeId, Scheduler } from '@nodosum/kernel'
+import type { Workers } from '../engine/workers.ts'
 
 const timeoutMinMs = 500
 /** A node that has given no count is left alone for this long, so that it delays only one count. */
@@ -21,7 +21,12 @@ export interface CountingNode {
   ask(node: NodeId, ageMaxMs: number, timeoutMs: number): Promise<StoreCount | null>
 }
 
-type Dependencies = Pick<OutboxDependencies, 'store' | 'scheduler' | 'workers' | 'countingNode'>
+interface Dependencies {
+  readonly store: MessageStore
+  readonly scheduler: Scheduler
+  readonly workers: Pick<Workers<never>, 'isDormant'>
+  readonly countingNode?: CountingNode | undefined
+}
 
 /** Gets a recent count of the store, without a scan if this node or the counting node has one. */
 export class StoreCounter {
@@ -62,7 +67,7 @@ export class StoreCounter {
   async #scan(): Promise<StoreCount> {
     const { store, scheduler, workers } = this.#dependencies
     const [startedMs, wallMs] = [scheduler.nowMs(), Math.floor(scheduler.wallMs())]
-    const counts = (await store.queues?.count(wallMs, workers?.isDormant?.bind(workers))) ?? []
+    const counts = (await store.queues?.count(wallMs, workers.isDormant?.bind(workers))) ?? []
     const [atMs, scannedBytes] = [scheduler.nowMs(), store.queues?.scannedBytes ?? 0]
     const count = { counts, bytes: store.figures.bytes, scannedBytes, tookMs: atMs - startedMs }
     this.#last = { count, atMs }

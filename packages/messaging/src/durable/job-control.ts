@@ -247,7 +247,7 @@ export class JobControl {
     const { queries, durable, handlersOf, self } = this.#dependencies
     if (caller.from !== self && !queries.peers().includes(caller.from)) {
       const access = queries.accessOf(caller)
-      // Earlier releases name no method.
+      // A request for a whole application names no method.
       const allowed = handlersOf(application)?.messageMethods.find(
         (one) => denialOf({ application, method: one }, access) === null,
       )
