@@ -1,5 +1,4 @@
 import type { JobCounts, MessageStore, NodeId, Scheduler } from '@nodosum/kernel'
-import type { Workers } from '../engine/workers.ts'
 
 const timeoutMinMs = 500
 /** A node that has given no count is left alone for this long, so that it delays only one count. */
@@ -24,7 +23,7 @@ export interface CountingNode {
 interface Dependencies {
   readonly store: MessageStore
   readonly scheduler: Scheduler
-  readonly workers: Pick<Workers<never>, 'isDormant'>
+  readonly workers: { isDormant?(route: string): boolean }
   readonly countingNode?: CountingNode | undefined
 }
 
