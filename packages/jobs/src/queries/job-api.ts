@@ -1,6 +1,6 @@
 /** The types of `node.jobs`. */
 import type { AbortSignal, DatabaseClient, JobCounts, JobState } from '@nodosum/kernel'
-import type { Job, JobStatus } from '../records/job-status.ts'
+import type { Job, JobLabels, JobStatus } from '../records/job-status.ts'
 
 /** The part of a Standard Schema that carries its types. */
 interface Typed<Input, Output> {
@@ -30,6 +30,16 @@ export type JobQueue =
   | { readonly id: string; readonly implement: unknown }
   | QueuedMethod
   | { readonly application: string; readonly method?: string | undefined }
+
+/** Selects the jobs that match all of its fields. */
+export interface JobSelection extends JobLabels {
+  /** The caller's own id. */
+  readonly id?: string | undefined
+  /** Compared with the time at which a job finished, or else was enqueued. */
+  readonly since?: Date | undefined
+  /** Like `since`, but this time itself is excluded. */
+  readonly until?: Date | undefined
+}
 
 export interface BulkOptions<State> {
   readonly state?: State | undefined

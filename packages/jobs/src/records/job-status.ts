@@ -15,6 +15,8 @@ export interface Job {
   /** For a running job: the node that runs it, and when this attempt started. Absent if they are not known. */
   readonly worker?: string | undefined
   readonly startedMs?: number | undefined
+  /** When the job's first run started, if it has had several. */
+  readonly firstStartedMs?: number | undefined
   readonly priority: number
   /** The attempts so far, including a running one. */
   readonly attempts: number
@@ -29,8 +31,30 @@ export interface Job {
   readonly payloadBytes: number
 }
 
+/** The states of a job that has finished within its method's `keepMs`. */
+export type KeptState = 'completed' | 'cancelled'
+
+/** The names that a job shares with others. They are application data. */
+export interface JobLabels {
+  /** The `group` of its `enqueue` or stored schedule. */
+  readonly group?: string | undefined
+  /** The id of the stored schedule that has enqueued it. */
+  readonly scheduleId?: string | undefined
+}
+
+/** A job of `jobs.list`. */
+export interface ListedJob<State = JobState | KeptState> extends Omit<Job, 'state'>, JobLabels {
+  /** The caller's own id, or else `messageId`. */
+  readonly id: string
+  readonly state: State
+  /** When the job completed, was cancelled or was dead-lettered. */
+  readonly finishedMs: number | null
+  /** Only with `withPayloads`, and for a kept job only with its method's `keepPayload`. It is not validated. */
+  readonly payload?: unknown
+}
+
 /** A job that is unfinished, or has finished within its method's `keepMs`. */
-export interface JobStatus<Result = unknown, Progress = unknown> extends Omit<Job, 'state'> {
+export interface JobStatus<Result = unknown, Progress = unknown> extends Omit<Job, 'state'>, JobLabels {
   /** The caller's own id, or else `messageId`. */
   readonly id: string
   readonly state: JobState | 'completed' | 'cancelled'
@@ -66,6 +90,13 @@ export interface ShownEnvelope {
   readonly priority?: number | undefined
   readonly deliveriesMax: number
   readonly features?: JobFeatures | undefined
+  readonly group?: string | undefined
+}
+
+/** Apart from `jobOf`, because the admin API of earlier releases would not redact them. */
+export function labelsOf(call: ShownEnvelope | null): JobLabels {
+  const [group, scheduleId] = [call?.group, call?.features?.schedule?.id]
+  return { ...(group !== undefined && { group }), ...(scheduleId !== undefined && { scheduleId }) }
 }
 
 /** The time after which the cleaner first checks whether a record's job still needs it. */
