@@ -22,7 +22,7 @@ export type {
   LetterQuery,
   OpenedLetter,
 } from './core/dead-letter.ts'
-export type { JobMatches, JobMethods, JobPage, JobResult, KeptJob } from './core/job.ts'
+export type { JobGroups, JobMatches, JobMethods, JobPage, JobResult, KeptJob } from './core/job.ts'
 export type { JobOverview } from './core/job-overview.ts'
 export type { LinkStats } from './core/link-history.ts'
 export type { LockReport } from './core/lock-report.ts'

@@ -3,8 +3,13 @@ import type { JobState } from '@nodosum/kernel'
 /** A stored at-least-once message, without its payload. Times are Unix milliseconds. */
 export interface Job {
   readonly messageId: string
-  /** The caller's own id. Only a partial list has it, and only with the `payloads` scope. */
+  /** The caller's own id. It needs the `payloads` scope, as do the next three fields. */
   readonly ownId?: string | undefined
+  readonly group?: string | undefined
+  /** The id of the stored schedule that has enqueued the job. */
+  readonly scheduleId?: string | undefined
+  /** The payload as one line of at most 120 characters. Only a list with `previews` has it. */
+  readonly preview?: string | undefined
   readonly application: string
   /** Null for an application without a contract. */
   readonly method: string | null
@@ -14,6 +19,8 @@ export interface Job {
   /** The node that runs the attempt, and when it started. Absent if they are not known. */
   readonly worker?: string | undefined
   readonly startedMs?: number | undefined
+  /** When the job's first run started, if it has had several. */
+  readonly firstStartedMs?: number | undefined
   readonly priority: number
   readonly attempts: number
   readonly deliveriesMax: number | null
@@ -38,7 +45,7 @@ export interface Job {
 /** A job that is unfinished, or has finished within its method's `keepMs`. */
 export interface KeptJob extends Omit<Job, 'state'> {
   readonly state: JobState | 'completed' | 'cancelled'
-  /** When the job completed or was cancelled. */
+  /** When the job completed, was cancelled or was dead-lettered. */
   readonly finishedMs?: number | null | undefined
 }
 
@@ -59,14 +66,24 @@ export interface Queue {
 }
 
 /** One page of the cluster's jobs. */
-export interface JobPage {
-  readonly jobs: readonly Job[]
+export interface JobPage<Row = Job> {
+  readonly jobs: readonly Row[]
   /** The `after` cursor for the next page; null on the last page. */
   readonly next: string | null
   /** If absent or empty, every store was read. */
   readonly missing?: readonly MissingNode[] | undefined
   /** Set if the access rules limit this node to the jobs that it may send. Others are omitted. */
   readonly isRestricted?: true | undefined
+  /** Confirms a filter by id, group, schedule or time. A node of an earlier release ignores those and omits this. */
+  readonly isFiltered?: true | undefined
+}
+
+/** The number of jobs in each group. */
+export interface JobGroups extends Pick<JobPage, 'missing' | 'isRestricted'> {
+  /** The largest 100, largest first. Null stands for the jobs without a group. */
+  readonly groups: readonly { readonly group: string | null; readonly count: number }[]
+  /** Set if some jobs or groups were not counted. */
+  readonly isPartial?: boolean | undefined
 }
 
 /** The methods that can have jobs. */
@@ -81,7 +98,7 @@ export interface JobMethods extends Pick<JobPage, 'isRestricted'> {
   readonly incomplete: readonly string[]
 }
 
-/** The jobs with an id. */
+/** The jobs with an id, and the latest jobs of the schedule or group of that name. */
 export interface JobMatches extends Pick<JobPage, 'missing' | 'isRestricted'> {
   readonly jobs: readonly KeptJob[]
   /** The applications of which some methods may not have been searched for an own id. */
