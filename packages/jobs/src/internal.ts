@@ -52,6 +52,8 @@ export {
   isRestricted,
 } from './queries/job-access.ts'
 export type {
+  JobList,
+  JobListOptions,
   JobLookups,
   Jobs,
   QueuedMethod,
@@ -67,7 +69,7 @@ export type { ControlRequest } from './queries/queue-control.ts'
 export type { CurrentOptions } from './queries/refresh-options.ts'
 export { type TransactionBinder, withBoundTransaction } from './records/bind-transaction.ts'
 export { ownIdOption } from './records/job-ids.ts'
-export type { Job, JobFeatures, JobStatus } from './records/job-status.ts'
+export type { Job, JobFeatures, JobStatus, ListedJob } from './records/job-status.ts'
 export { encodeValue, progressBytesMax } from './records/job-values.ts'
 export { checkTransaction, requireRecords, requireShared } from './records/store-support.ts'
 export type { StoredSnapshot } from './stats/snapshot.ts'

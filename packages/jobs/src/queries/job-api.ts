@@ -1,6 +1,6 @@
 /** The types of `node.jobs`. */
 import type { AbortSignal, DatabaseClient, JobCounts, JobState } from '@nodosum/kernel'
-import type { Job, JobLabels, JobStatus } from '../records/job-status.ts'
+import type { Job, JobLabels, JobStatus, KeptState, ListedJob } from '../records/job-status.ts'
 
 /** The part of a Standard Schema that carries its types. */
 interface Typed<Input, Output> {
@@ -41,7 +41,32 @@ export interface JobSelection extends JobLabels {
   readonly until?: Date | undefined
 }
 
+/** The filters and the page of `jobs.list`. */
+export interface JobListOptions<State = JobState | KeptState> extends JobSelection {
+  readonly application?: string | undefined
+  readonly method?: string | undefined
+  /** Default: `waiting`, `delayed`, `running` and `retrying`. */
+  readonly state?: State | undefined
+  /** Adds each job's `payload`. */
+  readonly withPayloads?: boolean | undefined
+  /** Default: 100; at most 1,000. */
+  readonly limit?: number | undefined
+  /** The `next` of the previous page. */
+  readonly after?: string | undefined
+}
+
+/** A page of `jobs.list`. */
+export interface JobList<State = JobState | KeptState> {
+  readonly jobs: readonly ListedJob<State>[]
+  /** Null on the last page. */
+  readonly next: string | null
+  /** Set if access rules have hidden entries from this page. */
+  readonly isRestricted?: true | undefined
+}
+
 export interface BulkOptions<State> {
+  /** Only the jobs of this group. An explicit `undefined` is rejected, because it would select all groups. */
+  readonly group?: string
   readonly state?: State | undefined
   /** Counts the matches without changing them. */
   readonly dryRun?: boolean | undefined
@@ -57,6 +82,8 @@ export interface StoredScheduleOptions extends InTransaction {
   readonly timeZone?: string | undefined
   /** An interval from a second to a year. Ticks fall on its multiples since the Unix epoch. */
   readonly everyMs?: number | undefined
+  /** The group of its jobs, as in `enqueue`. */
+  readonly group?: string | undefined
   /** Ticks with the same key run one at a time, in order. */
   readonly orderingKey?: string | undefined
   readonly headers?: Readonly<Record<string, string>> | undefined
@@ -148,25 +175,27 @@ export interface JobLookups {
  * Changes must also be allowed by the rules for `nodosum.jobs`.
  */
 export interface Jobs extends JobLookups {
-  /** Lists jobs store by store, oldest first. `next` is null on the last page. */
-  list(page?: {
-    readonly application?: string | undefined
-    /** The stores have no index for it, so they read past the jobs of other methods. */
-    readonly method?: string | undefined
-    /** Default: all but `dead`. */
-    readonly state?: JobState | undefined
-    /** Default: 100; at most 1,000. */
-    readonly limit?: number | undefined
-    /** The `next` of the previous page. */
-    readonly after?: string | undefined
-  }): Promise<{
-    readonly jobs: readonly Job[]
-    readonly next: string | null
-    /** Set if access rules have hidden entries from this page. */
-    readonly isRestricted?: true | undefined
-  }>
+  /** Lists jobs store by store: oldest first, but `completed` and `cancelled` ones newest first. */
+  list<State extends JobState | KeptState = JobState>(
+    page?: JobListOptions<State>,
+  ): Promise<JobList<JobState | NoInfer<State>>>
+  list(page?: JobListOptions<JobState>): Promise<JobList<JobState>>
   /** Counts the jobs of each application that has any. */
-  count(filter?: { readonly application?: string | undefined }): Promise<readonly JobCounts[]>
+  count(filter?: {
+    readonly application?: string | undefined
+    readonly group?: string | undefined
+  }): Promise<readonly JobCounts[]>
+  /** Counts jobs by group, and returns the 100 largest groups, largest first. `group` is null for the jobs without one. */
+  countGroups(filter?: {
+    readonly application?: string | undefined
+    readonly method?: string | undefined
+    /** Default: `retrying` and `dead`. */
+    readonly state?: JobState | undefined
+  }): Promise<{
+    readonly groups: readonly { readonly group: string | null; readonly count: number }[]
+    /** Set if there are more groups, or if some jobs were not counted. */
+    readonly isPartial?: true | undefined
+  }>
   /**
    * Like `cancel`, but also for a running job: its handler's `signal` aborts, and its slot is freed.
    *

@@ -5,7 +5,7 @@ import type { FoundJob } from '../waiters/job-waiters.ts'
 import { isUnsupported, membersOf } from '../workers/job-channel.ts'
 import type { JobAddress } from './find-job.ts'
 import { type AccessContext, denialOf, isRestricted } from './job-access.ts'
-import type { Jobs } from './job-api.ts'
+import type { JobList, JobListOptions } from './job-api.ts'
 import { checkMessageId } from './job-arguments.ts'
 import type { JobQuery } from './job-queries.ts'
 import { ClusterJobs, type ClusterJobsDependencies } from './jobs.ts'
@@ -127,9 +127,11 @@ export class JobInspector {
     return { reports: (await Promise.all(this.#stores.nodes().map(ask))).flat(), missing }
   }
 
+  /** @param payloadBytesMax with `withPayloads`: larger payloads are left out, which keeps previews cheap */
   async list(
-    page: Parameters<Jobs['list']>[0],
-  ): Promise<Awaited<ReturnType<Jobs['list']>> & { missing: Missing }> {
+    page: JobListOptions | undefined,
+    _payloadBytesMax?: number,
+  ): Promise<JobList & { missing: Missing }> {
     const missing = this.unreachable()
     const jobs = new ClusterJobs({
       ...this.#dependencies,
