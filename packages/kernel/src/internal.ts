@@ -12,6 +12,7 @@ export type {
   UniqueKey,
 } from './contracts/job-records.ts'
 export { revokedSuffix } from './contracts/lock-store.ts'
+export type { ListHint } from './contracts/message-store.ts'
 export type { ServerRules } from './contracts/server-rules.ts'
 export { asciiJson } from './core/ascii-json.ts'
 export { backoffMs } from './core/backoff.ts'

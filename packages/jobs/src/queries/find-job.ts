@@ -12,21 +12,24 @@ import { ReadQueue } from './read-queue.ts'
 export interface JobAddress {
   readonly id: string
   readonly of?: { readonly application: string; readonly method: string } | undefined
+  /** For `find`. On request only, because the admin API of earlier releases would not redact them. */
+  readonly withLabels?: boolean | undefined
 }
 
 const queues = new WeakMap<MessageStore, ReadQueue>()
 
 export async function findJob(
-  { id, of }: JobAddress,
+  { id, of, withLabels = false }: JobAddress,
   context: QueryContext,
 ): Promise<FoundJob | null> {
   const { store, self } = context
   let status: EncodedStatus | null = null
   // The store would take an id that ends with `~` for a unique key.
-  if (of === undefined ? !id.endsWith('~') : isGeneratedId(id)) status = await statusOf(id, context)
+  if (of === undefined ? !id.endsWith('~') : isGeneratedId(id))
+    status = await statusOf(id, withLabels, context)
   if (status !== null && !isOf(status, of)) status = null
   if (status === null && of !== undefined && store.shared !== undefined)
-    status = await statusOf(uniqueKeyOf(of.application, of.method, id), context)
+    status = await statusOf(uniqueKeyOf(of.application, of.method, id), withLabels, context)
   if (status === null) return null
   authorizeJob(status, context)
   return { ...status, node: self, isShared: store.leaseMs !== null }
@@ -68,7 +71,11 @@ function outcomeOf(records: JobSnapshot['records'], nowMs: number): string | und
   return records.find(({ name, expiresMs }) => name === 'outcome' && expiresMs > nowMs)?.value
 }
 
-async function statusOf(id: string, context: QueryContext): Promise<EncodedStatus | null> {
+async function statusOf(
+  id: string,
+  withLabels: boolean,
+  context: QueryContext,
+): Promise<EncodedStatus | null> {
   const { job, records } = await read(id, context)
   const progress = JSON.parse(
     records.find(({ name }) => name === 'progress')?.value ?? '{}',
@@ -79,7 +86,11 @@ async function statusOf(id: string, context: QueryContext): Promise<EncodedStatu
   if (job === undefined) return null
   return {
     id: context.parseEnvelope(job.envelope)?.features?.id ?? job.id,
-    ...((await answerFor(job, { kind: 'query', verb: 'get', id: job.id }, context)) as Job),
+    ...((await answerFor(
+      job,
+      { kind: 'query', verb: 'get', id: job.id, withLabels },
+      context,
+    )) as Job),
     ...progress,
     finishedMs: 'diedMs' in job ? job.diedMs : null,
   }

@@ -47,7 +47,7 @@ export interface JobListOptions<State = JobState | KeptState> extends JobSelecti
   readonly method?: string | undefined
   /** Default: `waiting`, `delayed`, `running` and `retrying`. */
   readonly state?: State | undefined
-  /** Adds each job's `payload`. */
+  /** Adds each job's `payload`, unless the job finishes during the call. A page ends early after 16 MiB. */
   readonly withPayloads?: boolean | undefined
   /** Default: 100; at most 1,000. */
   readonly limit?: number | undefined
@@ -111,7 +111,7 @@ export interface JobLookups {
     options?: InTransaction,
   ): Promise<JobStatus<Result, Progress> | null>
   /** Resolves with null if the job has finished, was cancelled or never existed. */
-  get(messageId: string): Promise<Job | null>
+  get(messageId: string): Promise<(Job & JobLabels) | null>
   /**
    * Resolves with the job's result, however many attempts it takes, and waits through outages of the store.
    *
@@ -193,7 +193,7 @@ export interface Jobs extends JobLookups {
     readonly state?: JobState | undefined
   }): Promise<{
     readonly groups: readonly { readonly group: string | null; readonly count: number }[]
-    /** Set if there are more groups, or if some jobs were not counted. */
+    /** Set if there are more groups, if jobs are hidden or cannot be decrypted, or beyond 100,000 jobs of a store and state. */
     readonly isPartial?: true | undefined
   }>
   /**

@@ -17,7 +17,7 @@ import { StoredSchedules, type StoredSchedulesDependencies } from './stored-sche
 const quickTimeoutMs = 800
 
 const stepsShown = 100
-/** A search by method reads up to 20,000 rows for one page. */
+/** A filtered list reads up to 20,000 rows for one page. */
 const scansMax = 40
 /** During a deploy, the workers of an application can differ in their methods. */
 const workersAsked = 3
@@ -130,13 +130,14 @@ export class JobInspector {
   /** @param payloadBytesMax with `withPayloads`: larger payloads are left out, which keeps previews cheap */
   async list(
     page: JobListOptions | undefined,
-    _payloadBytesMax?: number,
+    payloadBytesMax?: number,
   ): Promise<JobList & { missing: Missing }> {
     const missing = this.unreachable()
     const jobs = new ClusterJobs({
       ...this.#dependencies,
       probeTimeoutMs: quickTimeoutMs,
       scansMax,
+      payloadBytesMax,
       withOwnIds: true,
       skip: (node, error) => missing.push({ node, reason: reasonOf(node, error) }),
     })
@@ -151,6 +152,7 @@ export class JobInspector {
       kind: 'manage',
       verb: 'find',
       ...address,
+      withLabels: true,
     })
     if (found === undefined) return null
     const { isShared: _, progressOrder: _order, progress, result, ...status } = found as FoundJob

@@ -79,12 +79,18 @@ export function jobLookups(dependencies: JobLookupsDependencies): JobLookups {
   ): Promise<JobStatus | Job | null> {
     if (!isMethod(method)) {
       if (!checkMessageId('get', method)) return null
-      const [found] = await ask({ kind: 'query', verb: 'get', id: method, withStacks: true })
+      const [found] = await ask({
+        kind: 'query',
+        verb: 'get',
+        id: method,
+        withStacks: true,
+        withLabels: true,
+      })
       return (found ?? null) as Job | null
     }
     const call = 'jobs.get(method, id, options)'
     checkCallOptions(call, options, transactionOptions)
-    const address = addressOf(call, method, id)
+    const address = { ...addressOf(call, method, id), withLabels: true }
     const found = await withBoundTransaction(binder(), options, (bound) => find(address, bound))
     if (found === null) return null
     const { isShared: _, progressOrder: _order, progress, result, ...status } = found

@@ -6,7 +6,6 @@ import {
   isNodosumError,
   type JobQueues,
   type JobReport,
-  type JobState,
   type MessageStore,
   NodosumError,
   type StoredJob,
@@ -15,7 +14,7 @@ import type { JobRecord } from '@nodosum/kernel/internal'
 import { isInDoubt, withoutStack } from '../engine/retry-policy.ts'
 import type { Located } from '../engine/workers.ts'
 import { invalid } from '../job-errors.ts'
-import { finishedStatus, type Job, jobOf, outcomeRecord } from '../records/job-status.ts'
+import { finishedStatus, type Job, jobOf, labelsOf, outcomeRecord } from '../records/job-status.ts'
 import { requireShared } from '../records/store-support.ts'
 import {
   type AccessContext,
@@ -24,41 +23,27 @@ import {
   denialOf,
   writeAudit,
 } from './job-access.ts'
+import { type ListRequest, listJobs } from './list-jobs.ts'
 import type { ParseEnvelope } from './ports.ts'
 
 export type JobQuery = { readonly kind: 'query' } & (
   | { readonly verb: 'store' | 'count' }
   /** Asks for a `StoreCount`. Earlier releases reply with the id of their store, and log no error. */
   | { readonly verb: 'store'; readonly countOf: string | null; readonly ageMaxMs: number }
+  /** Asks whether the node takes requests of the kind `select`. Earlier releases reply as above. */
+  | { readonly verb: 'store'; readonly canSelect: true }
   | { readonly verb: 'report'; readonly application: string | undefined }
-  | { readonly verb: 'get' | 'cancel'; readonly id: string; readonly withStacks?: true }
+  | {
+      readonly verb: 'get' | 'cancel'
+      readonly id: string
+      readonly withStacks?: true
+      readonly withLabels?: boolean | undefined
+    }
   /** `dueMs` is null for now. */
   | { readonly verb: 'reschedule'; readonly id: string; readonly dueMs: number | null }
-  | {
-      readonly verb: 'list'
-      readonly application?: string | undefined
-      /** Earlier releases ignore it. */
-      readonly method?: string | undefined
-      readonly state?: JobState | undefined
-      /** On request only, because the admin API of earlier releases would not redact them. */
-      readonly withOwnIds?: boolean | undefined
-      readonly after: number
-      readonly limit: number
-    }
+  | ListRequest
 )
 
-/** The answer to `list`. `last` is the position to continue after, or null at the end. */
-export interface StoredJobPage {
-  readonly jobs: readonly Job[]
-  readonly last: number | null
-  /** Whether the access rules have hidden a job. Earlier releases do not say. */
-  readonly isRestricted?: boolean
-}
-
-/** Jobs per reply. */
-export const storePageMax = 100
-/** Rows that one reply reads to find the jobs of a method. */
-const scanPageSize = 500
 const stopMarkMs = 3_600_000
 
 export interface QueryContext extends AccessContext {
@@ -84,7 +69,8 @@ export interface QueryContext extends AccessContext {
 export async function answerQuery(query: JobQuery, context: QueryContext): Promise<unknown> {
   const { store, self, nowMs } = context
   const queues = queuesOf(context)
-  if (query.verb === 'list') return await list(query, context)
+  if (query.verb === 'list') return await listJobs(query, context)
+  if ('canSelect' in query) return { canSelect: true }
   if (query.verb === 'report')
     return context.report && permittedPart(context.report(query.application), context)
   if (!('id' in query))
@@ -108,6 +94,8 @@ export async function answerFor(
 ): Promise<Job | boolean | null> {
   const { id } = stored
   const job = shownJob(stored, context)
+  if (query.verb === 'get' && query.withLabels)
+    Object.assign(job, labelsOf(context.parseEnvelope(stored.envelope)))
   authorizeJob(job, context)
   if (query.verb !== 'get') authorizeChange(`${query.verb} ${id}`, context)
   if ((await locateInDoubt(stored, query.verb, context)) !== 'gone')
@@ -233,34 +221,6 @@ export async function byMessageId(
 ): Promise<readonly StoredJob[]> {
   if (store.shared !== undefined) return await store.shared.find(id, nowMs, transaction)
   return (await store.jobs?.({ id, nowMs }, { after: 0, limit: 1 })) ?? []
-}
-
-async function list(
-  query: JobQuery & { verb: 'list' },
-  context: QueryContext,
-): Promise<StoredJobPage> {
-  const { store, nowMs } = context
-  const { application, method, state, after } = query
-  const limit = Math.max(1, Math.min(storePageMax, query.limit))
-  const page = { after, limit: method === undefined ? limit : scanPageSize }
-  const stored =
-    state === 'dead'
-      ? await store.deadLetters({ application }, page)
-      : ((await store.jobs?.({ application, state, nowMs }, page)) ?? [])
-  const matches = stored.filter(
-    (one) => method === undefined || shownJob(one, context).method === method,
-  )
-  const jobs = matches.slice(0, limit).map((one) => {
-    const job = shownJob({ ...one, failures: one.failures.slice(-1).map(withoutStack) }, context)
-    const features = query.withOwnIds ? context.parseEnvelope(one.envelope)?.features : undefined
-    return features?.id === undefined ? job : { ...job, ownId: features.id }
-  })
-  const permitted = jobs.filter((job) => denialOf(job, context) === null)
-  return {
-    jobs: permitted,
-    isRestricted: permitted.length < jobs.length,
-    last: (matches[limit - 1] ?? stored[page.limit - 1])?.position ?? null,
-  }
 }
 
 /** Counts are open to all nodes; ids and errors only to those that may manage the jobs. */

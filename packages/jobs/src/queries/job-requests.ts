@@ -1,9 +1,11 @@
 /** Answers the requests that earlier releases lack, from this node's store. They would mistake a new `JobQuery`. */
+
 import type { DeadLetter, JobState, StoredJob } from '@nodosum/kernel'
 import { withoutSuperseded } from '../engine/own-ids.ts'
 import { isGeneratedId, uniqueKeyOf } from '../records/job-ids.ts'
 import type { Job } from '../records/job-status.ts'
 import { findJob, isOf, type JobAddress } from './find-job.ts'
+import { type CountRequest, countPage } from './group-counts.ts'
 import { authorizeChange, authorizeJob, writeAudit } from './job-access.ts'
 import {
   answerFor,
@@ -14,6 +16,8 @@ import {
   queuesOf,
   shownJob,
 } from './job-queries.ts'
+import { isMatch, readRows, type Scan, scanPageSize } from './job-scan.ts'
+import { type ListRequest, listJobs } from './list-jobs.ts'
 import {
   type CurrentOptions,
   type RefreshSchedulesRequest,
@@ -21,23 +25,24 @@ import {
   refreshSchedules,
 } from './refresh-options.ts'
 
-export interface BulkRequest {
+export interface BulkRequest extends Scan {
   readonly verb: 'retryAll' | 'cancelAll'
   readonly application: string
-  readonly method: string | undefined
   readonly state: JobState
   readonly dryRun: boolean
-  readonly after: number
   /** Jobs that were enqueued since the call began are left alone. A duration, because clocks differ. */
   readonly elapsedMs: number
-  /** Only in a request of the kind `refresh`. */
+  /** Only in a request of the kind `refresh` or `select`. */
   readonly current?: readonly CurrentOptions[] | undefined
 }
 
-export type JobRequest = ManageRequest | RefreshRequest
+export type JobRequest = ManageRequest | RefreshRequest | SelectRequest
 
 /** Earlier releases reject this kind. In `manage`, they would ignore a new field, and take a new verb for `cancelAll`. */
 type RefreshRequest = { readonly kind: 'refresh' } & (BulkRequest | RefreshSchedulesRequest)
+
+/** Earlier releases reject this kind too. In the others, they would ignore a filter. */
+type SelectRequest = { readonly kind: 'select' } & (BulkRequest | ListRequest | CountRequest)
 
 type ManageRequest = { readonly kind: 'manage' } & (
   | (JobAddress & { readonly verb: 'find' | 'stop' | 'cancel' })
@@ -52,7 +57,6 @@ export interface BulkAnswer {
   readonly last: number | null
 }
 
-const bulkPageSize = 500
 /** A job that is replaced while it is being changed has a new message id. */
 const changeRoundsMax = 10
 
@@ -60,7 +64,9 @@ const changeRoundsMax = 10
 export async function answerRequest(request: JobRequest, context: QueryContext): Promise<unknown> {
   queuesOf(context)
   if (request.verb === 'refreshSchedules') return await refreshSchedules(request, context)
-  if (!('id' in request)) return await changeAll(request, context)
+  if (request.verb === 'list') return await listJobs(request, context)
+  if (!('id' in request))
+    return await ('dryRun' in request ? changeAll(request, context) : countPage(request, context))
   if (request.of !== undefined) authorizeJob(request.of, context)
   if (request.verb === 'find') return await findJob(request, context)
   if (request.verb === 'stop') return await stop(request, context)
@@ -116,22 +122,18 @@ async function stop(address: JobAddress, context: QueryContext): Promise<Job[] |
 async function changeAll(request: BulkRequest, context: QueryContext): Promise<BulkAnswer> {
   const { store, nowMs } = context
   const { verb, application, method, state, after, dryRun } = request
-  const page = { after, limit: bulkPageSize }
   await context.handoffInFlight()
-  const all: readonly (StoredJob | DeadLetter)[] =
-    state === 'dead'
-      ? await store.deadLetters({ application }, page)
-      : ((await store.jobs?.({ application, state, nowMs }, page)) ?? [])
+  const all = await readRows(request, context)
   const older =
     after === 0 ? all : all.filter(({ acceptedMs }) => acceptedMs <= nowMs - request.elapsedMs)
-  const last = older.length === 0 ? null : (all[bulkPageSize - 1]?.position ?? null)
-  const current = state === 'dead' ? await withoutSuperseded(store, older) : older
-  const matches = current.filter(
-    (one) => method === undefined || shownJob(one, context).method === method,
-  )
+  const last = older.length === 0 ? null : (all[scanPageSize - 1]?.position ?? null)
+  const selected = older.filter((one) => isMatch(one, request, context))
+  const matches = state === 'dead' ? await withoutSuperseded(store, selected) : selected
   for (const one of matches) authorizeJob(shownJob(one, context), context)
   if (dryRun || matches.length === 0) return { count: matches.length, last }
-  const what = JSON.stringify({ application, method, state, count: matches.length })
+  // The group's name is left out, because a denial is logged.
+  const isOneGroup = request.selection && true
+  const what = JSON.stringify({ application, method, state, isOneGroup, count: matches.length })
   authorizeChange(`${verb} ${what}`, context)
   await writeAudit(verb === 'retryAll' ? 'job.retry_all' : 'job.cancel_all', what, context)
   if (request.current)

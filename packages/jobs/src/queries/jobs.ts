@@ -1,24 +1,37 @@
-import type { DatabaseClient, JobCounts, NodeId } from '@nodosum/kernel'
+import type { DatabaseClient, JobCounts, JobState, NodeId } from '@nodosum/kernel'
+import type { PayloadCodec } from '@nodosum/kernel/codec'
 import { mergeCounts } from '@nodosum/kernel/internal'
-import { type CallOptions, callChoice, checkCallOptions } from '@nodosum/kernel/options'
+import { type CallOptions, callChoice, callFlag, checkCallOptions } from '@nodosum/kernel/options'
 import { integer } from '../job-options.ts'
-import { isGeneratedId } from '../records/job-ids.ts'
-import type { Job } from '../records/job-status.ts'
+import { isGeneratedId, ownIdOption } from '../records/job-ids.ts'
+import type { ListedJob } from '../records/job-status.ts'
+import { type AskStore, countGroups, countStates } from './group-counts.ts'
 import { type AccessContext, isRestricted } from './job-access.ts'
-import type { Jobs } from './job-api.ts'
+import type { JobList, JobListOptions, Jobs } from './job-api.ts'
 import { applicationOption, queueOptions } from './job-arguments.ts'
 import type { JobLookupsDependencies } from './job-lookups.ts'
-import type { JobQuery, StoredJobPage } from './job-queries.ts'
+import type { JobQuery } from './job-queries.ts'
 import type { JobRequest } from './job-requests.ts'
+import { selectionOf, selectionOptions } from './job-selection.ts'
+import { type ListRequest, receivedJob, type StoredJobPage } from './list-jobs.ts'
 import { type FoundStore, StoreFinder, type StoreFinderDependencies } from './store-finder.ts'
 
 const firstTimeoutMs = 2_000
+const pagePayloadBytesMax = 16_777_216
 
 const cursor = /^(\d+):(.+)$/
-const countOptions: CallOptions = new Map([['application', applicationOption]])
-const listOptions: CallOptions = new Map([
+const countOptions: CallOptions = new Map([
+  ['application', applicationOption],
+  ['group', ownIdOption],
+])
+const stateOptions: CallOptions = new Map([
   ...queueOptions,
   ['state', callChoice('waiting', 'delayed', 'running', 'retrying', 'dead')],
+])
+const listOptions: CallOptions = new Map([
+  ...stateOptions,
+  ...selectionOptions,
+  ['withPayloads', callFlag],
   ['limit', integer(1, 1_000)],
   [
     'after',
@@ -30,13 +43,16 @@ const listOptions: CallOptions = new Map([
 ])
 
 export interface ClusterJobsDependencies extends StoreFinderDependencies {
+  readonly codec: PayloadCodec
   readonly timeoutMs: number
   /** Answers from this node's store. */
   answerHere(request: JobRequest, transaction: DatabaseClient | undefined): Promise<unknown>
   ownAccess?(): AccessContext
   readonly probeTimeoutMs?: number
   readonly withOwnIds?: boolean
-  /** If set, a list for one method ends its page after this many queries, however few jobs it has found. */
+  /** If set, a list leaves out the payloads that are larger, or that it cannot read. */
+  readonly payloadBytesMax?: number | undefined
+  /** If set, a filtered list ends its page after this many queries, however few jobs it has found. */
   readonly scansMax?: number
   /** If set, a list skips the stores that cannot be read, and reports a node of each here. */
   readonly skip?: (node: NodeId, error: unknown) => void
@@ -54,6 +70,10 @@ export class ClusterJobs {
 
   async count(filter: Parameters<Jobs['count']>[0] = {}): Promise<readonly JobCounts[]> {
     checkCallOptions('jobs.count(filter)', filter, countOptions)
+    if (filter.group !== undefined) {
+      const scan = { application: filter.application, selection: selectionOf(filter) }
+      return await countStates(await this.#counters(), scan)
+    }
     const stores = await this.#stores.all()
     const all = await Promise.all(
       stores.map(async (store) => (await this.#ask(store, { kind: 'query', verb: 'count' })) ?? []),
@@ -62,43 +82,61 @@ export class ClusterJobs {
     return counts.filter(({ application }) => application === (filter.application ?? application))
   }
 
-  async list(page: Parameters<Jobs['list']>[0] = {}): ReturnType<Jobs['list']> {
+  async countGroups(
+    filter: Parameters<Jobs['countGroups']>[0] = {},
+  ): ReturnType<Jobs['countGroups']> {
+    checkCallOptions('jobs.countGroups(filter)', filter, stateOptions)
+    return await countGroups(await this.#counters(), filter)
+  }
+
+  async list(page: JobListOptions = {}): Promise<JobList> {
     checkCallOptions('jobs.list(page)', page, listOptions)
-    const { application, method, state, limit = 100 } = page
+    const { method, limit = 100 } = page
+    const { ownAccess, probeTimeoutMs, payloadBytesMax } = this.#dependencies
+    const request = listRequest(page as JobListOptions<JobState>, payloadBytesMax)
+    const isFiltered = method !== undefined || request.selection !== undefined
     let { scansMax: scansLeft = Number.POSITIVE_INFINITY } = this.#dependencies
+    let bytesLeft = pagePayloadBytesMax
     const [, position, first = ''] = cursor.exec(page.after ?? '') ?? []
-    const jobs: Job[] = []
-    const { ownAccess, probeTimeoutMs, withOwnIds, skip } = this.#dependencies
+    const jobs: ListedJob[] = []
     const own = ownAccess?.()
     let restriction: { isRestricted?: true } = {}
-    for (const store of await this.#stores.all(probeTimeoutMs)) {
-      if (store.id < first) continue
+    const stores =
+      await this.#stores[request.kind === 'select' ? 'selecting' : 'all'](probeTimeoutMs)
+    for (const store of stores.filter(({ id }) => id >= first)) {
       for (let after: number | null = store.id === first ? Number(position) : 0; after !== null; ) {
-        if (jobs.length === limit || scansLeft === 0)
+        if (jobs.length === limit || scansLeft === 0 || bytesLeft <= 0)
           return { jobs, next: `${after}:${store.id}`, ...restriction }
-        const query: JobQuery = {
-          kind: 'query',
-          verb: 'list',
-          application,
-          method,
-          state,
-          withOwnIds,
-          after,
-          limit: limit - jobs.length,
-        }
-        const part = (await this.#ask(store, query).catch((error: unknown) => {
-          if (skip === undefined) throw error
-          skip(store.nodes[0], error)
-          return null
-        })) as StoredJobPage | null
+        const part = await this.#listPart(store, { ...request, after, limit: limit - jobs.length })
         if (part === null) break
         if (part.isRestricted ?? (own && isRestricted(own))) restriction = { isRestricted: true }
-        jobs.push(...part.jobs.filter((job) => method === undefined || job.method === method))
-        if (method !== undefined && part.last !== null) scansLeft -= 1
+        const found = part.jobs.filter((job) => job.method === (method ?? job.method))
+        jobs.push(...found.map((job) => receivedJob(job, this.#dependencies)))
+        bytesLeft -= found.reduce((sum, { payload }) => sum + (payload?.bytes.length ?? 0), 0)
+        if (isFiltered && part.last !== null) scansLeft -= 1
         after = part.last
       }
     }
     return { jobs, next: null, ...restriction }
+  }
+
+  async #listPart(
+    store: FoundStore,
+    request: JobQuery | JobRequest,
+  ): Promise<StoredJobPage | null> {
+    const { skip } = this.#dependencies
+    try {
+      return (await this.#ask(store, request)) as StoredJobPage | null
+    } catch (error) {
+      if (skip === undefined) throw error
+      skip(store.nodes[0], error)
+      return null
+    }
+  }
+
+  async #counters(): Promise<AskStore[]> {
+    const stores = await this.#stores.selecting()
+    return stores.map((store) => (request) => this.#ask(store, { kind: 'select', ...request }))
   }
 
   /** Returns the answers of the stores that have the job. After a handoff, there can be several. */
@@ -142,4 +180,17 @@ export class ClusterJobs {
   #ask(store: FoundStore, query: JobQuery | JobRequest): Promise<unknown> {
     return this.#stores.ask(store, query, this.#dependencies.timeoutMs)
   }
+}
+
+function listRequest(
+  page: JobListOptions<JobState>,
+  payloadBytesMax: number | undefined,
+): Omit<ListRequest, 'after' | 'limit'> & { readonly kind: 'query' | 'select' } {
+  const { application, method, state, withPayloads } = page
+  const given = selectionOf(page)
+  const selection = Object.values(given).some((value) => value !== undefined) ? given : undefined
+  // An earlier release may leave out previews, but neither a filter nor the payloads that a program relies on.
+  const kind = selection || (withPayloads && payloadBytesMax === undefined) ? 'select' : 'query'
+  const extras = { withOwnIds: true, withLabels: true, withPayloads, payloadBytesMax }
+  return { kind, verb: 'list', application, method, state, selection, ...extras }
 }

@@ -17,8 +17,9 @@ export function nodeJobs(
   const control = new QueueControl(dependencies)
   return {
     ...jobLookups(dependencies),
-    list: (page) => stores.list(page),
+    list: stores.list.bind(stores) as Jobs['list'],
     count: (filter) => stores.count(filter),
+    countGroups: (filter) => stores.countGroups(filter),
     stop: (method: QueuedMethod | string, id?: string) => control.stop(method, id),
     retryAll: (queue, options) => control.changeAll('retryAll', queue, options),
     cancelAll: (queue, options) => control.changeAll('cancelAll', queue, options),

@@ -1,4 +1,5 @@
 /** The operator's calls: pause and resume, stop, and changes to all jobs of a queue. */
+
 import {
   type ApplicationId,
   type JobState,
@@ -10,6 +11,7 @@ import {
 } from '@nodosum/kernel'
 import { callChoice, callFlag, checkCallOptions } from '@nodosum/kernel/options'
 import { invalid } from '../job-errors.ts'
+import { ownIdOption } from '../records/job-ids.ts'
 import type { Job } from '../records/job-status.ts'
 import { requireShared } from '../records/store-support.ts'
 import { isUnsupported, membersOf } from '../workers/job-channel.ts'
@@ -18,9 +20,9 @@ import type { BulkOptions, JobQueue, Jobs, QueuedMethod } from './job-api.ts'
 import { addressOf, checkMessageId, isMethod, type QueueNames, queueOf } from './job-arguments.ts'
 import type { JobLookupsDependencies } from './job-lookups.ts'
 import type { QueryContext } from './job-queries.ts'
-import type { BulkAnswer, BulkRequest } from './job-requests.ts'
+import type { BulkAnswer, BulkRequest, JobRequest } from './job-requests.ts'
 import type { CurrentOptions } from './refresh-options.ts'
-import { StoreFinder, type StoreFinderDependencies } from './store-finder.ts'
+import { type FoundStore, StoreFinder, type StoreFinderDependencies } from './store-finder.ts'
 
 /** Each poll reads all pauses. */
 const pausesMax = 1_000
@@ -105,22 +107,29 @@ export class QueueControl {
       options,
       new Map([
         ['state', states],
+        ['group', ownIdOption],
         ['dryRun', callFlag],
         ...(verb === 'retryAll' ? [['refreshOptions', callFlag] as const] : []),
       ]),
     )
     const { dryRun = false } = options
+    const group = groupOf(call, options)
+    const selection = group === undefined ? undefined : { group }
     if (!dryRun) authorize(`${verb} ${application}`)
     if (options.refreshOptions && names.isText)
       throw invalid(
         `${call}: refreshOptions requires a contract or one of its methods, not their names`,
       )
     const current = options.refreshOptions ? this.#currentOptions(queue) : undefined
-    if (current && !dryRun) await this.#refreshSchedules(application, current)
+    if (current && !dryRun) await this.#refreshSchedules(application, group, current)
     const startedMs = scheduler.nowMs()
     const wanted = options.state === undefined ? defaultStates[verb] : [options.state]
     const pass = (): Promise<number> =>
-      this.#changePages({ verb, application, method, dryRun, current }, wanted, startedMs)
+      this.#changePages(
+        { verb, application, method, selection, dryRun, current },
+        wanted,
+        startedMs,
+      )
     let total = await pass()
     // A pass misses the jobs that are claimed just then. Those of a paused queue come back instead of starting.
     let mayHaveMissed = verb === 'cancelAll' && !dryRun && (await this.#isPaused(names))
@@ -140,15 +149,17 @@ export class QueueControl {
     startedMs: number,
   ): Promise<number> {
     const { scheduler, timeoutMs } = this.#dependencies
+    const plainKind = request.current ? 'refresh' : 'manage'
+    const kind = request.selection ? 'select' : plainKind
     let total = 0
-    for (const store of await this.#stores.all()) {
+    for (const store of await this.#storesFor(request.selection?.group)) {
       for (const state of states) {
         for (let after: number | null = 0; after !== null; ) {
           const elapsedMs = Math.floor(scheduler.nowMs() - startedMs)
           const page: BulkRequest = { ...request, state, after, elapsedMs }
           const answer = (await this.#stores.ask(
             store,
-            { kind: page.current ? 'refresh' : 'manage', ...page },
+            { kind, ...page } as JobRequest,
             timeoutMs,
           )) as BulkAnswer | null
           total += answer?.count ?? 0
@@ -157,6 +168,13 @@ export class QueueControl {
       }
     }
     return total
+  }
+
+  /** With a group, a store that cannot be filtered fails the call before any other is changed. */
+  async #storesFor(group: string | undefined): Promise<FoundStore[]> {
+    if (group === undefined) return await this.#stores.all()
+    const stores = await this.#stores.selecting()
+    return stores.sort((one, other) => Number(one.error === null) - Number(other.error === null))
   }
 
   /** Whether the application or one of its methods is paused. A node without the store must assume so. */
@@ -199,15 +217,20 @@ export class QueueControl {
       .map((method) => this.#dependencies.currentOptions(method))
   }
 
-  async #refreshSchedules(application: string, methods: readonly CurrentOptions[]): Promise<void> {
+  async #refreshSchedules(
+    application: string,
+    group: string | undefined,
+    methods: readonly CurrentOptions[],
+  ): Promise<void> {
     const { random, timeoutMs } = this.#dependencies
     const request = {
       kind: 'refresh',
       verb: 'refreshSchedules',
       application,
+      group,
       revision: newBootId(random),
     } as const
-    for (const store of await this.#stores.all())
+    for (const store of await this.#storesFor(group))
       for (const current of methods)
         for (let from: unknown = ''; typeof from === 'string'; )
           from = await this.#stores.ask(store, { ...request, current, from }, timeoutMs)
@@ -271,4 +294,10 @@ export class QueueControl {
         .catch((error: unknown) => (isUnsupported(error) ? 'outdated' : 'silent'))
     return Promise.all(nodes.map(async (node) => ({ node, answer: await ask(node) })))
   }
+}
+
+/** A tenant that the caller has failed to look up must not stand for all tenants. */
+function groupOf(call: string, options: BulkOptions<JobState>): string | undefined {
+  if (!('group' in options) || options.group !== undefined) return options.group?.toWellFormed()
+  throw invalid(`${call}: group is undefined; to change the jobs of all groups, leave it out`)
 }

@@ -25,6 +25,7 @@ export interface RefreshSchedulesRequest {
   readonly verb: 'refreshSchedules'
   readonly application: string
   readonly current: CurrentOptions
+  readonly group?: string | undefined
   readonly revision: string
   /** The answer for the previous page, or empty. */
   readonly from: string
@@ -85,7 +86,7 @@ export async function refreshSchedules(
 
 async function refreshSchedule(
   first: ScheduleRow,
-  { current, revision }: RefreshSchedulesRequest,
+  { current, group, revision }: RefreshSchedulesRequest,
   shared: SharedJobs,
 ): Promise<void> {
   if (shared.rewriteSchedule === undefined) throw invalid(unsupported)
@@ -93,6 +94,7 @@ async function refreshSchedule(
   // The row is read again only if another call has just changed it.
   for (let row: ScheduleRow | undefined = first; row; [row] = await shared.schedules(key, key, 1)) {
     const template = JSON.parse(row.value) as JobTemplate
+    if (group !== undefined && parseRecord(template.envelope).group !== group) return
     // No release has let a schedule set job options of its own.
     const { expiresInMs, ...call } = refreshed(
       { ...parseRecord(template.envelope), ownOptions: [] },

@@ -1,5 +1,7 @@
 /** Finds the stores of a cluster and the nodes that can read each, for `node.jobs` and the admin API. */
+
 import { isNodosumError, type NodeId, NodosumError } from '@nodosum/kernel'
+import { isRecord } from '../json-checks.ts'
 import {
   isUnsupported,
   type JobChannel,
@@ -90,6 +92,27 @@ export class StoreFinder {
       seen.add(store.id)
       return store
     })
+  }
+
+  /** Like `all`, but each store has only a node that takes requests of the kind `select`, or else an `error`. */
+  async selecting(timeoutMs: number = probeTimeoutMs): Promise<FoundStore[]> {
+    const { channel, directory } = this.#dependencies
+    const query: JobQuery = { kind: 'query', verb: 'store', canSelect: true }
+    const probe = async (node: NodeId): Promise<NodeId> => {
+      if (isRecord(await channel().request(node, query, { timeoutMs }))) return node
+      const message = `${node} has a store, but its release cannot select jobs by group, id or time, or list payloads; upgrade it`
+      throw new NodosumError('ERR_NODOSUM_VERSION_INCOMPATIBLE', message)
+    }
+    const narrow = async (store: FoundStore): Promise<FoundStore> => {
+      if (store.error !== null) return store
+      const nodes = store.nodes[0] === directory.self ? [directory.self] : store.nodes
+      try {
+        return { ...store, nodes: [await Promise.any(nodes.map(probe))] }
+      } catch (error) {
+        return { ...store, error: (error as AggregateError).errors[0] }
+      }
+    }
+    return await Promise.all((await this.all(timeoutMs)).map(narrow))
   }
 
   /** Asks one node of the store after another, until one answers. @throws the first node's error */

@@ -40,6 +40,7 @@ const setOptions: CallOptions = new Map([
   ...timingOptions,
   ['everyMs', integer(1_000, yearMs)],
   ['orderingKey', checkedByTemplate],
+  ['group', checkedByTemplate],
   ['headers', checkedByTemplate],
   ...transactionOptions,
 ])
@@ -72,7 +73,7 @@ export interface StoredSchedulesDependencies {
     call: string,
     method: QueuedMethod,
     payload: unknown,
-    options: Pick<StoredScheduleOptions, 'headers' | 'orderingKey'>,
+    options: Pick<StoredScheduleOptions, 'group' | 'headers' | 'orderingKey'>,
   ): Promise<JobTemplate>
 }
 
@@ -88,10 +89,10 @@ export class StoredSchedules {
     const call = 'jobs.setSchedule(method, payload, options)'
     const { template, random, authorize, logger } = this.#dependencies
     checkJobOptions(call, options ?? null, setOptions)
-    const { id, headers, orderingKey, transaction, ...given } = options
+    const { id, group, headers, orderingKey, transaction, ...given } = options
     const { of } = addressOf(call, method, id)
     const value = asciiJson(
-      JSON.stringify(await template(call, method, payload, { headers, orderingKey })),
+      JSON.stringify(await template(call, method, payload, { group, headers, orderingKey })),
     )
     const { key, shared, context } = await this.#open(call, { id, of }, { transaction })
     const timing = parseTiming(given, context.nowMs, call)

@@ -44,6 +44,7 @@ function jobsWith(peers: Record<string, Peer>, { hasMembership = true } = {}) {
     channel: () => ({ request }) as unknown as JobChannel,
     sharedId: () => own,
     answerHere: async () => null,
+    codec: null as never,
     timeoutMs: 1_000,
   }
   return {

@@ -73,6 +73,17 @@ export interface DeadLetterFilter {
   readonly beforeMs?: number | undefined
 }
 
+/** Describes the rows that the caller of a list wants. A store may use it to skip the others, or ignore it. */
+export interface ListHint {
+  /** A part of the envelope's JSON. An envelope that is not JSON must not be skipped. */
+  readonly text?: string | undefined
+  /** A message id whose row is wanted even without `text`. */
+  readonly id?: string | undefined
+  /** Bounds of `acceptedMs`, or of a dead letter's `diedMs`. The upper one is excluded. */
+  readonly sinceMs?: number | undefined
+  readonly untilMs?: number | undefined
+}
+
 /** The record that an application has handled an idempotency key. */
 export interface HandledKey {
   readonly application: string
@@ -129,6 +140,9 @@ export interface MessageStore {
       readonly state?: JobState | undefined
       /** With `id`: includes the payload. */
       readonly withPayload?: boolean | undefined
+      /** Without `id`: the store may include the payloads of up to this size. */
+      readonly payloadBytesMax?: number | undefined
+      readonly hint?: ListHint | undefined
     },
     page: { readonly after: number; readonly limit: number },
   ): Promise<readonly StoredJob[]>
@@ -211,7 +225,7 @@ export interface MessageStore {
   settle(position: number, settlement: Settlement): Promise<boolean>
   /** Lists dead letters after a position, in the order in which they were enqueued. */
   deadLetters(
-    filter: DeadLetterFilter,
+    filter: DeadLetterFilter & { readonly hint?: ListHint | undefined },
     page: { readonly after: number; readonly limit: number },
     transaction?: DatabaseClient,
   ): Promise<readonly DeadLetter[]>

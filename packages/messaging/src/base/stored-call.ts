@@ -29,6 +29,7 @@ export interface StoredCall extends Omit<JobOptions, 'expiresInMs'> {
   readonly headers?: Readonly<Record<string, string>> | undefined
   readonly correlationId?: string | undefined
   readonly idempotencyKey?: string | undefined
+  readonly group?: string | undefined
   readonly orderingKey?: string | undefined
   /** In a shared store: the node that enqueued the message, for the access rules. */
   readonly sender?: { readonly from: string; readonly identity: string | null } | undefined
@@ -43,7 +44,8 @@ export interface StoredCall extends Omit<JobOptions, 'expiresInMs'> {
 
 /** What `job()` and `enqueue` add to the options of a send, once those have been checked. */
 export interface JobTicket {
-  readonly features: JobFeatures
+  readonly features?: JobFeatures | undefined
+  readonly group?: string | undefined
   readonly ownId?: OwnIdTerms | undefined
 }
 

@@ -20,6 +20,8 @@ export interface EnqueueOptions
   readonly id?: string | undefined
   /** With `id`: replaces a job that is not running, and runs after one that is. Default: the first job is kept. */
   readonly replace?: boolean | undefined
+  /** A name of up to 200 bytes, such as a tenant, by which `node.jobs` filters. It does not affect the order of jobs. */
+  readonly group?: string | undefined
   /** Maximum number of attempts, 1 to 100. */
   readonly attempts?: number | undefined
   /** Delays the first attempt. A negative delay counts as 0. */
@@ -78,6 +80,7 @@ const delayMsMax = 3_153_600_000_000
 
 const enqueueOptions: CallOptions = new Map([
   ['id', ownIdOption],
+  ['group', ownIdOption],
   ['replace', callFlag],
   ['attempts', attemptsOption],
   [
@@ -98,7 +101,7 @@ export function parseEnqueue(
   call: string = enqueueCall.call,
 ): { readonly options: TypedSendOptions; readonly ticket: JobTicket | undefined } {
   checkJobOptions(call, given, enqueueOptions)
-  const { id, replace = false, delayMs, ...rest } = withAttempts(call, copyOf(given ?? {}))
+  const { id, group, replace = false, delayMs, ...rest } = withAttempts(call, copyOf(given ?? {}))
   checkContractCall('enqueue', method, rest)
   if (replace && id === undefined) throw invalid(`${call}: replace requires id`)
   if (id !== undefined && rest.idempotencyKey !== undefined)
@@ -110,10 +113,11 @@ export function parseEnqueue(
   const notBefore =
     Number(delayMs) > 0 ? new Date(Math.ceil(wallMs + Number(delayMs))) : rest.notBefore
   const options = { ...rest, notBefore, guarantee: 'at-least-once' } as const
-  const ticket = ticketOf(method)
+  const ticket =
+    group === undefined ? ticketOf(method) : { ...ticketOf(method), group: group.toWellFormed() }
   if (id === undefined) return { options, ticket }
   const features = { keepMs: 0, ...ticket?.features, id: id.toWellFormed() }
-  return { options, ticket: { features, ownId: { replaces: replace, status: 'added' } } }
+  return { options, ticket: { ...ticket, features, ownId: { replaces: replace, status: 'added' } } }
 }
 
 export function ticketOf(method: MessageMethod): JobTicket | undefined {
@@ -123,7 +127,7 @@ export function ticketOf(method: MessageMethod): JobTicket | undefined {
 
 export function enqueuedOf(messageId: string, ticket: JobTicket | undefined): Enqueued {
   return {
-    id: ticket?.features.id ?? messageId,
+    id: ticket?.features?.id ?? messageId,
     messageId,
     status: ticket?.ownId?.status ?? 'added',
   }

@@ -137,6 +137,7 @@ export class JobControl {
       case 'query':
       case 'manage':
       case 'refresh':
+      case 'select':
       case 'claims':
       case 'stop':
       case 'result':

@@ -87,6 +87,7 @@ export function durableMessage(
     priority: options.priority,
     orderingKey: options.orderingKey,
     ownOptions: method === null ? undefined : (options.ownOptions ?? ownOptionsOf(options)),
+    group: options.ticket?.group,
     features: options.ticket?.features,
   }
   return {

@@ -70,8 +70,8 @@ export class StoreQueries {
     const answer = await (request.kind === 'query'
       ? answerQuery(request, context)
       : answerRequest(request, { ...context, transaction }))
-    if (answer === true || (request.kind !== 'query' && request.verb !== 'find' && answer))
-      outbox?.wake()
+    const isRead = request.kind === 'select' ? !('dryRun' in request) : request.verb === 'find'
+    if (answer === true || (request.kind !== 'query' && !isRead && answer)) outbox?.wake()
     return answer
   }
 

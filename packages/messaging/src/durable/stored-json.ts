@@ -29,7 +29,15 @@ export function parseStoredCall(envelope: string): StoredCall | null {
     isTarget(call.to) &&
     isText(call.lane) &&
     isNumber(call.deliveriesMax) &&
-    isAbsentOr(isText, call.class, method, correlationId, idempotencyKey, orderingKey) &&
+    isAbsentOr(
+      isText,
+      call.class,
+      method,
+      correlationId,
+      idempotencyKey,
+      orderingKey,
+      call.group,
+    ) &&
     isAbsentOr(isNumber, notBeforeMs, redeliveryMinMs, redeliveryMaxMs, handlerTimeoutMs) &&
     isAbsentOr(Number.isSafeInteger, call.priority, call.crashesMax) &&
     isAbsentOr(isTextMap, call.headers) &&

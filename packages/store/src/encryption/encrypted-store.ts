@@ -155,10 +155,16 @@ class EncryptedStore implements MessageStore {
     ...query: Parameters<NonNullable<MessageStore['jobs']>>
   ): Promise<readonly StoredJob[]> {
     const jobs = (await this.#store.jobs?.(...query)) ?? []
+    // In a list, payloads are optional, and one that cannot be decrypted must not hide the other jobs.
+    const payloadOf = (payload: Uint8Array, job: StoredJob): Promise<Uint8Array | undefined> =>
+      this.#decryptPayload(payload, job).catch((error: unknown) => {
+        if (query[0].withPayload) throw error
+        return undefined
+      })
     return await Promise.all(
       jobs.map(async (job) => ({
         ...(await this.#decryptSummary(job)),
-        ...(job.payload && { payload: await this.#decryptPayload(job.payload, job) }),
+        ...(job.payload && { payload: await payloadOf(job.payload, job) }),
       })),
     )
   }

@@ -11,6 +11,7 @@ import type {
   StoredMessage,
 } from '@nodosum/kernel'
 import { asciiJson } from '@nodosum/kernel/internal'
+import { postgresHintValues } from '../list-hint.ts'
 import { countsOf, jobOf, lowestPriority, messageOf, runAtOf } from '../message-rows.ts'
 import { claimSql } from './claim-sql.ts'
 import type { KeySql } from './key-sql.ts'
@@ -340,9 +341,17 @@ export class PostgresQueues implements JobQueues {
     ...[filter, { after, limit }]: Parameters<NonNullable<MessageStore['jobs']>>
   ): Promise<readonly StoredJob[]> {
     const { id, application = null, state = null, nowMs } = filter
+    const hints = [...postgresHintValues(filter.hint), filter.payloadBytesMax ?? null]
     const isIndexed = application !== null && state !== null && state !== 'dead'
     const rows = await (id === undefined
-      ? this.#run(isIndexed ? `${state}Jobs` : 'list', [nowMs, application, state, after, limit])
+      ? this.#run(isIndexed ? `${state}Jobs` : 'list', [
+          nowMs,
+          application,
+          state,
+          after,
+          limit,
+          ...hints,
+        ])
       : this.#run(filter.withPayload ? 'read' : 'find', [nowMs, id]))
     return rows.map(jobOf)
   }

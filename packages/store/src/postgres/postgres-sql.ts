@@ -2,6 +2,7 @@
 
 import type { JobState } from '@nodosum/kernel'
 import { jobStateSql } from '../job-state.ts'
+import { postgresHint } from '../list-hint.ts'
 import { whileOpen } from './transaction-sql.ts'
 
 const columns = 'id, application, envelope, payload, accepted_ms, expires_ms'
@@ -96,7 +97,8 @@ export function storeSql(schema: string, cluster: string | null): StoreSql {
     position: string,
   ): string => `SELECT position, id, application, envelope,
       octet_length(payload) AS payload_bytes, accepted_ms, expires_ms, attempts, failures, died_ms, reason
-    FROM ${schema}.dead_letters WHERE ${own} AND ${id} AND ${filter} AND ${position} > $5 ORDER BY ${position} LIMIT $6`
+    FROM ${schema}.dead_letters WHERE ${own} AND ${id} AND ${filter} AND ${postgresHint('died_ms')}
+      AND ${position} > $5 ORDER BY ${position} LIMIT $6`
   const purge = (id: string): string => `WITH gone AS (
     DELETE FROM ${schema}.dead_letters WHERE ${own} AND ${id} AND ${filter} RETURNING 1) SELECT count(*) AS count FROM gone`
   return {
@@ -277,6 +279,8 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
   const state = jobStateSql('$2::bigint')
   const shown = jobColumns('$2::bigint', hasWorkers)
   const jobs = `SELECT ${shown} FROM ${messages} WHERE ${own}`
+  const listed = `SELECT ${shown}, CASE WHEN octet_length(payload) <= $12::int THEN payload END AS payload
+    FROM ${messages} WHERE ${own} AND ${postgresHint('accepted_ms')}`
   const held = `due_ms > 0 AND due_ms <= $2::bigint + ${heldMaxMs}`
   const hasOwnId = "strpos(id, '~') > 0"
   const ownId = "split_part(job.id, '~', 1) || '~'"
@@ -293,7 +297,9 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
   const listAmong = (...conditions: readonly string[]): string => {
     const page = 'ORDER BY position LIMIT $6'
     const wanted = `application = $3 AND ${state} = $4 AND position > $5`
-    const parts = conditions.map((condition) => `(${jobs} AND ${condition} AND ${wanted} ${page})`)
+    const parts = conditions.map(
+      (condition) => `(${listed} AND ${condition} AND ${wanted} ${page})`,
+    )
     return `SELECT * FROM (${parts.join(' UNION ALL ')}) AS jobs ${page}`
   }
   const due = (cluster: string, fromMs: string): string => `ARRAY(SELECT position FROM ${messages}
@@ -362,7 +368,7 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
         pg_total_relation_size('${messages}') + pg_total_relation_size('${schema}.dead_letters'),
         pg_relation_size('${messages}'), ''
         WHERE true OR txid_current_if_assigned() IS NULL`,
-    list: `SELECT * FROM (${jobs}) AS jobs WHERE application = coalesce($3, application)
+    list: `SELECT * FROM (${listed}) AS jobs WHERE application = coalesce($3, application)
       AND state = coalesce($4, state) AND position > $5 ORDER BY position LIMIT $6`,
     waitingJobs: listAmong(ready, `${held} AND NOT (${isParked})`, isParked),
     delayedJobs: listAmong(`${timed} AND attempts = 0`),

@@ -12,6 +12,7 @@ import {
   type StoreStats,
 } from '@nodosum/kernel'
 import { asciiJson } from '@nodosum/kernel/internal'
+import { postgresHintValues } from '../list-hint.ts'
 import { deadLetterOf, filterValues, messageOf } from '../message-rows.ts'
 import { BoundTransaction } from './bound-transaction.ts'
 import { keySql } from './key-sql.ts'
@@ -272,11 +273,11 @@ export class PostgresStore implements MessageStore {
   }
 
   async deadLetters(
-    query: DeadLetterFilter,
+    query: Parameters<MessageStore['deadLetters']>[0],
     { after, limit }: { readonly after: number; readonly limit: number },
     transaction?: DatabaseClient,
   ): Promise<readonly DeadLetter[]> {
-    const values = [...filterValues(query), after, limit]
+    const values = [...filterValues(query), after, limit, ...postgresHintValues(query.hint)]
     const rows = await this.#run(query.id == null ? 'list' : 'listById', values, transaction)
     return rows.map(deadLetterOf)
   }

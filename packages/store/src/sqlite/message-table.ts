@@ -1,6 +1,8 @@
 // No named import of `crc32`: early releases of Node 20 lack it, and must get as far as the version check.
+
 import zlib from 'node:zlib'
 import type { MessageToStore } from '@nodosum/kernel'
+import { sqliteHint } from '../list-hint.ts'
 import { runAtOf } from '../message-rows.ts'
 import type { SqlRow } from '../postgres/sql-client.ts'
 import { type QueueStatement, queuedRow, queuedRowIf } from './queue-table.ts'
@@ -81,7 +83,7 @@ export const statements = {
   // Force the dead-letter index, to avoid scanning what may be a million pending messages.
   list: `SELECT position, id, application, envelope, length(payload) AS payload_bytes, accepted_ms, expires_ms,
       attempts, failures, died_ms, reason FROM messages
-    WHERE ${filter} AND position IN (SELECT position FROM messages INDEXED BY dead
+    WHERE ${filter} AND ${sqliteHint('died_ms')} AND position IN (SELECT position FROM messages INDEXED BY dead
       WHERE died_ms IS NOT NULL AND position > ?) ORDER BY position LIMIT ?`,
   payload: 'SELECT payload FROM messages WHERE position = ? AND died_ms IS NOT NULL',
   content: 'SELECT envelope, payload, checksum FROM messages WHERE position = ? AND id = ?',

@@ -1,6 +1,8 @@
 /** The SQLite statements of the job queues. Earlier releases ignore the columns and indexes that they add. */
+
 import type { JobState } from '@nodosum/kernel'
 import { jobStateSql } from '../job-state.ts'
+import { sqliteHint } from '../list-hint.ts'
 
 /** The due time of a claimed row. */
 const claimed = Number.MAX_SAFE_INTEGER
@@ -104,8 +106,8 @@ export const queueStatements = {
   countJobs: `SELECT application, iif(died_ms IS NULL, ${jobStateSql('?')}, 'dead') AS state,
       count(*) AS count, min(coalesce(run_at_ms, accepted_ms)) AS oldest, route
     FROM messages WHERE position > ? AND position <= ? GROUP BY 1, 2, route`,
-  listJobs: `SELECT ${jobColumns} FROM messages NOT INDEXED
-    WHERE position > ? AND position <= ? AND died_ms IS NULL
+  listJobs: `SELECT ${jobColumns}, iif(length(payload) <= ?, payload, NULL) AS payload FROM messages NOT INDEXED
+    WHERE position > ? AND position <= ? AND ${sqliteHint('accepted_ms')} AND died_ms IS NULL
       AND application = coalesce(?, application) AND state = coalesce(?, state) ORDER BY position LIMIT ?`,
   findJob: `SELECT ${jobColumns}, iif(?, payload, NULL) AS payload FROM messages WHERE died_ms IS NULL AND position IN (
     SELECT position FROM messages INDEXED BY ids WHERE id = ? AND due_ms < ${claimed}

@@ -1,4 +1,5 @@
 import type { JobCounts, JobQueues, MessageStore, StoredJob } from '@nodosum/kernel'
+import { sqliteHintValues } from '../list-hint.ts'
 import { countsOf, jobOf, queueHeadOf } from '../message-rows.ts'
 import type { SqlRow } from '../postgres/sql-client.ts'
 import type { QueueStatement } from './queue-table.ts'
@@ -59,10 +60,12 @@ export class SqliteQueues implements JobQueues {
     if (id !== undefined)
       return (await this.#rows('findJob', [nowMs, Number(withPayload), id, id])).map(jobOf)
     const rows: SqlRow[] = []
+    const { hint, payloadBytesMax = null } = filter
+    const wanted = [...sqliteHintValues(hint), application, state]
     for await (const range of this.#ranges(page.after)) {
-      const values = [nowMs, ...range, application, state, page.limit - rows.length]
+      const values = [nowMs, payloadBytesMax, ...range, ...wanted, page.limit - rows.length]
       if (rows.push(...(await this.#rows('listJobs', values))) === page.limit) break
-      if (application === null || state === null || state === 'dead') continue
+      if (hint || application === null || state === null || state === 'dead') continue
       // Matches are rare here, so the indexes find the rest sooner than a scan.
       const given = [nowMs, application, state, range[1], page.limit - rows.length]
       rows.push(...(await this.#rows(`${state}Jobs`, [...given, nowMs])))

@@ -16,6 +16,7 @@ import {
 } from '@nodosum/kernel'
 import type { JobRecords } from '@nodosum/kernel/internal'
 import { type FailedSettlement, minimalHistory, shortenHistory } from '../failure-history.ts'
+import { sqliteHintValues } from '../list-hint.ts'
 import { deadLetterOf, filterValues, lowestPriority, messageOf, runAtOf } from '../message-rows.ts'
 import type { StoreOptions } from '../options.ts'
 import { appendOperation, checksum, hasValidChecksum, type StatementName } from './message-table.ts'
@@ -276,10 +277,15 @@ export class SqliteStore implements MessageStore {
   }
 
   async deadLetters(
-    filter: DeadLetterFilter,
+    filter: Parameters<MessageStore['deadLetters']>[0],
     { after, limit }: { readonly after: number; readonly limit: number },
   ): Promise<readonly DeadLetter[]> {
-    const rows = await this.#run('list', [...filterValues(filter), after, limit])
+    const rows = await this.#run('list', [
+      ...filterValues(filter),
+      ...sqliteHintValues(filter.hint),
+      after,
+      limit,
+    ])
     return (rows as Rows).map(deadLetterOf)
   }
 

@@ -1,0 +1,98 @@
+/** Counts jobs by their group. A group may be encrypted, so the store's node counts rows, one page per request. */
+import type { JobCounts } from '@nodosum/kernel'
+import { mergeCounts, noJobs } from '@nodosum/kernel/internal'
+import { authorizeJob, denialOf } from './job-access.ts'
+import type { Jobs } from './job-api.ts'
+import type { QueryContext } from './job-queries.ts'
+import { isMatch, listedJob, readRows, type Scan, scanPageSize } from './job-scan.ts'
+
+export interface CountRequest extends Scan {
+  readonly verb: 'countStates' | 'countGroups'
+}
+
+/** Has `counts` or `groups`, as the verb asks. `last` is the position to continue after, or null at the end. */
+interface CountPage {
+  readonly counts?: readonly JobCounts[]
+  readonly groups?: readonly (readonly [group: string | null, count: number])[]
+  readonly isPartial?: boolean
+  readonly last: number | null
+}
+
+export type AskStore = (request: CountRequest) => Promise<unknown>
+
+const groupsMax = 100
+/** For each store and state. It bounds the time of `countGroups`, and its table of groups. */
+const pagesMax = 100_000 / scanPageSize
+
+export async function countPage(request: CountRequest, context: QueryContext): Promise<CountPage> {
+  const rows = await readRows(request, context)
+  const last = rows[scanPageSize - 1]?.position ?? null
+  const readable = request.verb === 'countStates' ? rows : rows.filter((row) => row.envelope !== '')
+  const jobs = readable
+    .filter((row) => isMatch(row, request, context))
+    .map((row) => listedJob(row, context))
+  if (request.verb === 'countStates') {
+    for (const job of jobs) authorizeJob(job, context)
+    const counts = jobs.map(({ application, state, runAtMs }) => ({
+      ...noJobs(application),
+      [state]: 1,
+      oldestDueMs: state === 'waiting' ? runAtMs : null,
+    }))
+    return { counts: mergeCounts(counts), last }
+  }
+  const permitted = jobs.filter((job) => denialOf(job, context) === null)
+  const groups = Map.groupBy(permitted, ({ group }) => group ?? null)
+  return {
+    groups: [...groups].map(([group, { length }]) => [group, length]),
+    isPartial: readable.length < rows.length || permitted.length < jobs.length,
+    last,
+  }
+}
+
+export async function countStates(
+  stores: readonly AskStore[],
+  scan: Pick<Scan, 'application' | 'selection'>,
+): ReturnType<Jobs['count']> {
+  let sums: readonly JobCounts[] = []
+  for (const ask of stores)
+    for (const state of [undefined, 'dead'] as const)
+      for await (const { counts = [] } of pages(ask, { verb: 'countStates', ...scan, state }))
+        sums = mergeCounts([...sums, ...counts])
+  return sums
+}
+
+export async function countGroups(
+  stores: readonly AskStore[],
+  scan: Pick<Scan, 'application' | 'method' | 'state'>,
+): ReturnType<Jobs['countGroups']> {
+  const states = scan.state === undefined ? (['retrying', 'dead'] as const) : [scan.state]
+  const sums = new Map<string | null, number>()
+  let isPartial = false
+  const add = (page: CountPage): void => {
+    for (const [group, count] of page.groups ?? []) sums.set(group, (sums.get(group) ?? 0) + count)
+    isPartial ||= page.isPartial === true
+  }
+  for (const ask of stores)
+    for (const state of states)
+      for await (const page of pages(ask, { verb: 'countGroups', ...scan, state }, pagesMax))
+        add(page)
+  const groups = [...sums]
+    .map(([group, count]) => ({ group, count }))
+    .sort((one, other) => other.count - one.count)
+    .slice(0, groupsMax)
+  return isPartial || sums.size > groupsMax ? { groups, isPartial: true } : { groups }
+}
+
+async function* pages(
+  ask: AskStore,
+  request: Omit<CountRequest, 'after'>,
+  countMax: number = Number.POSITIVE_INFINITY,
+): AsyncGenerator<CountPage> {
+  for (let count = 0, after = 0; count < countMax; count++) {
+    const page = ((await ask({ ...request, after })) ?? { last: null }) as CountPage
+    yield page
+    if (page.last === null) return
+    after = page.last
+  }
+  yield { isPartial: true, last: null }
+}

@@ -1,0 +1,75 @@
+/** Reads the unfinished or dead jobs of this node's store in pages, for lists, counts and changes of many jobs. */
+import { type DeadLetter, type JobState, NodosumError, type StoredJob } from '@nodosum/kernel'
+import type { ListHint } from '@nodosum/kernel/internal'
+import { jobOf, type ListedJob, labelsOf } from '../records/job-status.ts'
+import { authorizeJob } from './job-access.ts'
+import { checkMessageId } from './job-arguments.ts'
+import type { QueryContext } from './job-queries.ts'
+import { isSelected, type Selection } from './job-selection.ts'
+
+export type Row = StoredJob | DeadLetter
+
+export interface Scan {
+  readonly application?: string | undefined
+  readonly method?: string | undefined
+  /** Default: all but `dead`. */
+  readonly state?: JobState | undefined
+  /** Only in a request of the kind `select`, which earlier releases reject. */
+  readonly selection?: Selection | undefined
+  readonly after: number
+}
+
+export const scanPageSize = 500
+
+/** The page can have rows that `isMatch` rejects. */
+export async function readRows(
+  { application, state, selection, after }: Scan,
+  { store, nowMs }: QueryContext,
+  limit: number = scanPageSize,
+  payloadBytesMax?: number,
+): Promise<readonly Row[]> {
+  const hint = selection && hintOf(selection)
+  const page = { after, limit }
+  if (state === 'dead') return await store.deadLetters({ application, hint }, page)
+  return (await store.jobs?.({ application, state, nowMs, hint, payloadBytesMax }, page)) ?? []
+}
+
+/** @throws `PAYLOAD_KEY_MISSING` if the answer depends on a name that cannot be decrypted */
+export function isMatch(row: Row, { method, selection }: Scan, context: QueryContext): boolean {
+  if (method === undefined && selection === undefined) return true
+  const job = listedJob(row, context)
+  const { id, group, scheduleId, ...times } = selection ?? {}
+  if (row.envelope === '' && (id ?? group ?? scheduleId) !== undefined && isSelected(job, times)) {
+    authorizeJob({ application: row.application, method: method ?? null }, context)
+    throw undecryptable(row, context.self)
+  }
+  return job.method === (method ?? job.method) && isSelected(job, selection ?? {})
+}
+
+export function listedJob(row: Row, { parseEnvelope, self }: QueryContext): ListedJob<JobState> {
+  const call = parseEnvelope(row.envelope)
+  return Object.assign(jobOf(row, call, self), labelsOf(call), {
+    id: call?.features?.id ?? row.id,
+    finishedMs: 'diedMs' in row ? row.diedMs : null,
+  })
+}
+
+function hintOf({ id, group, scheduleId, sinceMs, untilMs }: Selection): ListHint {
+  // An own id and the id of a schedule are both stored under the name `id`.
+  const [name, value] = id || scheduleId ? ['id', id ?? scheduleId] : ['group', group]
+  return {
+    text: value && `"${name}":${JSON.stringify(value)}`,
+    id: id !== undefined && checkMessageId('list', id) ? id : undefined,
+    sinceMs,
+    untilMs,
+  }
+}
+
+function undecryptable(row: Row, self: string): NodosumError {
+  const remedy =
+    'missingKey' in row
+      ? `add the key ${row.missingKey} to the payloadKeys of ${self}`
+      : 'it is corrupt, so cancel or purge it'
+  const message = `cannot decrypt job ${row.id} to compare it with the filter: ${remedy}`
+  return new NodosumError('ERR_NODOSUM_PAYLOAD_KEY_MISSING', message)
+}

@@ -1,0 +1,117 @@
+/** One store's part of a list of unfinished or dead jobs: how its node answers, and how the caller reads that. */
+import type { JobState } from '@nodosum/kernel'
+import type { EncodedPayload, PayloadCodec } from '@nodosum/kernel/codec'
+import { withoutStack } from '../engine/retry-policy.ts'
+import { type Job, jobOf, type ListedJob } from '../records/job-status.ts'
+import { denialOf } from './job-access.ts'
+import type { QueryContext } from './job-queries.ts'
+import { isMatch, listedJob, type Row, readRows, type Scan, scanPageSize } from './job-scan.ts'
+
+/** Earlier releases ignore `method`, `withLabels` and `withPayloads`. */
+export interface ListRequest extends Scan {
+  readonly verb: 'list'
+  readonly limit: number
+  /** These are on request only, because the admin API of earlier releases would not redact them. */
+  readonly withOwnIds?: boolean | undefined
+  readonly withLabels?: boolean | undefined
+  readonly withPayloads?: boolean | undefined
+  /** For previews: leaves out the payloads that are larger, or that cannot be read. */
+  readonly payloadBytesMax?: number | undefined
+}
+
+interface SentJob extends Job {
+  readonly ownId?: string
+  readonly payload?: EncodedPayload
+}
+
+/** `last` is the position to continue after, or null at the end. */
+export interface StoredJobPage {
+  readonly jobs: readonly SentJob[]
+  readonly last: number | null
+  /** Whether the access rules have hidden a job. Earlier releases do not say. */
+  readonly isRestricted?: boolean
+}
+
+/** This fits in a control message of any node. A larger job is sent alone. */
+const replyMax = { jobs: 100, bytes: 196_608 }
+/** Payloads up to this size are read with their rows. Each larger one takes a statement. */
+const inlineBytesMax = 8_192
+
+export async function listJobs(
+  request: ListRequest,
+  context: QueryContext,
+): Promise<StoredJobPage> {
+  const { method, selection, withPayloads, payloadBytesMax = Number.POSITIVE_INFINITY } = request
+  const limit = Math.max(1, Math.min(replyMax.jobs, request.limit))
+  const rowsMax = method === undefined && selection === undefined ? limit : scanPageSize
+  const rows = await readRows(request, context, rowsMax, withPayloads ? inlineBytesMax : undefined)
+  const jobs: SentJob[] = []
+  let [bytes, isRestricted, last] = [0, false, request.after]
+  for (const row of rows) {
+    const job = isMatch(row, request, context) ? sentJob(row, request, context) : null
+    if (job !== null && denialOf(job, context) !== null) isRestricted = true
+    else if (job !== null) {
+      const hasPayload = withPayloads && row.payloadBytes <= payloadBytesMax
+      bytes += Buffer.byteLength(JSON.stringify(job)) + (hasPayload ? row.payloadBytes : 0)
+      if (bytes > replyMax.bytes && jobs.length > 0) return { jobs, isRestricted, last }
+      jobs.push(hasPayload ? { ...job, ...(await payloadOf(row, request, context)) } : job)
+    }
+    last = row.position
+    if (jobs.length === limit) return { jobs, isRestricted, last }
+  }
+  return { jobs, isRestricted, last: rows.length < rowsMax ? null : last }
+}
+
+function sentJob(row: Row, request: ListRequest, context: QueryContext): SentJob {
+  const call = context.parseEnvelope(row.envelope)
+  const job = request.withLabels ? listedJob(row, context) : jobOf(row, call, context.self)
+  const ownId = request.withOwnIds ? call?.features?.id : undefined
+  return {
+    ...(job as Job),
+    ...(job.state === 'running' && context.attemptOf(row.id)),
+    ...(ownId !== undefined && { ownId }),
+    failures: job.failures.slice(-1).map(withoutStack),
+  }
+}
+
+/** A job that has finished since its row was read has no payload. */
+async function payloadOf(
+  row: Row,
+  { payloadBytesMax }: ListRequest,
+  { store, nowMs, parseEnvelope }: QueryContext,
+): Promise<Pick<SentJob, 'payload'>> {
+  const filter = { id: row.id, nowMs, withPayload: true }
+  try {
+    const bytes =
+      'diedMs' in row
+        ? await store.payloadOf(row.position, row.id)
+        : (row.payload ?? (await store.jobs?.(filter, { after: 0, limit: 1 }))?.[0]?.payload)
+    return bytes ? { payload: { bytes, cbor: parseEnvelope(row.envelope)?.cbor ?? false } } : {}
+  } catch (error) {
+    if (payloadBytesMax === undefined) throw error
+    return {}
+  }
+}
+
+/** Decodes the payload, and fills in what an earlier release does not send. */
+export function receivedJob(
+  { ownId, payload, ...job }: SentJob,
+  { codec, withOwnIds }: { readonly codec: PayloadCodec; readonly withOwnIds?: boolean },
+): ListedJob<JobState> {
+  return {
+    id: ownId ?? job.messageId,
+    finishedMs: job.state === 'dead' ? (job.failures.at(-1)?.atMs ?? null) : null,
+    ...job,
+    ...(withOwnIds && ownId !== undefined && { ownId }),
+    ...(payload && { payload: decoded(payload, codec) }),
+  }
+}
+
+/** A corrupt payload is returned as bytes, as that of a dead letter is, so that it does not hide the other jobs. */
+function decoded({ bytes, cbor }: EncodedPayload, codec: PayloadCodec): unknown {
+  try {
+    return codec.decode(Buffer.from(bytes), cbor)
+  } catch {
+    return bytes
+  }
+}
