@@ -4,9 +4,11 @@ import type { DeadLetter, LetterQuery } from './core/dead-letter.ts'
 import type {
   Job,
   JobData,
+  JobGroups,
   JobMethods,
   JobPage,
   JobResult,
+  JobSelection,
   KeptJob,
   MissingNode,
   Queue,
@@ -172,7 +174,21 @@ export interface ClusterJobs {
     readonly after?: string | undefined
     readonly limit: number
   }): Promise<JobPage>
-  count(query: { readonly application?: string | undefined }): Promise<readonly JobCounts[]>
+  count(query: {
+    readonly application?: string | undefined
+    readonly group?: string | undefined
+  }): Promise<readonly JobCounts[]>
+  /** If present, `list`, `count`, `retryAll` and `cancelAll` must obey all filters of `node.jobs`. */
+  countGroups?(query: {
+    readonly application?: string | undefined
+    readonly method?: string | undefined
+    readonly state?: JobState | undefined
+  }): Promise<JobGroups>
+  /** Deletes kept jobs. */
+  purge?(
+    queue: Queue,
+    options: BulkOptions<'completed' | 'cancelled'> & JobSelection,
+  ): Promise<number>
   cancel(messageId: string): Promise<boolean>
   reschedule(messageId: string, notBefore: Date): Promise<boolean>
   runNow(messageId: string): Promise<boolean>
@@ -195,6 +211,7 @@ export interface ClusterJobs {
 }
 
 interface BulkOptions<State> {
+  readonly group?: string
   readonly state?: State | undefined
   readonly dryRun: boolean
 }

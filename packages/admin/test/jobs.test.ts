@@ -136,6 +136,57 @@ it.each([
   expect(written.mock.lastCall?.[0].what).toBe(`POST /api/v1/${path} ${subject}`)
 })
 
+const countGroups = async () => ({ groups: [{ group: 'secret-group', count: 1 }] })
+
+it('passes on only the known fields of a job, and its labels only if its node allows it', async () => {
+  const jobs = ['a', 'c'].map((node) => ({
+    ...({} as Job),
+    ...{ node, failures: [], id: `secret-id-${node}`, group: `secret-group-${node}` },
+    ...{ scheduleId: `secret-schedule-${node}`, future: 'secret-future' },
+  }))
+  const { get } = startApi({
+    list: async () => ({ jobs, next: null }),
+    get: async () => jobs[1] as Job,
+  })
+  const shown = async (token: string) =>
+    JSON.stringify([await get('jobs', token), await get('jobs/1', token)]).match(
+      /(?<=secret-)[\w-]+/g,
+    )
+  expect(await shown(tokens.operate)).toBeNull()
+  expect(await shown(tokens.payloads)).toEqual(['id-a', 'group-a', 'schedule-a'])
+})
+
+it('names groups only with the payloads scope, and if every store allows it', async () => {
+  const { get, cluster } = startApi({ countGroups })
+  Object.assign(cluster.node('a'), { jobInspector: { stores: async () => [{ nodes: ['b'] }] } })
+  expect(await get('job-groups', tokens.payloads)).toMatchObject({
+    groups: [],
+    missing: [{ node: 'b' }],
+  })
+  cluster.node('b').service.calls.showsPayloads = true
+  expect(await get('job-groups', tokens.payloads)).toMatchObject(await countGroups())
+  expect(await get('job-groups', tokens.operate)).toMatchObject({ groups: [], isPartial: true })
+})
+
+it('refuses a filter that is empty, lacks its scope or would be ignored', async () => {
+  const { get, written } = startApi({ countGroups })
+  for (const path of ['jobs?group=x', 'jobs?scheduleId=x', 'job-counts?group=x']) {
+    expect((await get(path, tokens.operate)).status).toBe(403)
+    expect((await startApi({}).get(path, tokens.payloads)).status).toBe(404)
+  }
+  expect((await get('jobs?sinceMs=')).status).toBe(400)
+  for (const verb of ['retry-all', 'cancel-all', 'purge']) {
+    const post = (body: object) =>
+      get(`queues/shop/${verb}`, tokens.operate, { method: 'POST', body: JSON.stringify(body) })
+    for (const body of [{ group: '' }, { group: null }, { sinceMs: null }])
+      expect((await post(body)).status).toBe(400)
+    expect((await post({ group: 'acme' })).status).toBe(403)
+    expect(written.mock.lastCall?.[0].what).toBe(
+      `POST /api/v1/queues/shop/${verb} group=[redacted]`,
+    )
+  }
+})
+
 it('tells pauses that cannot be read from none', async () => {
   const paused = () => Promise.reject(new NodosumError('ERR_NODOSUM_STORE_FAILED', 'no connection'))
   const { get } = startApi({ count: async () => [], paused })

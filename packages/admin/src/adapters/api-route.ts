@@ -43,6 +43,8 @@ export interface ApiRoute {
   readonly bodyBytesMax?: number
   /** The fields of the body that the audit record quotes. docs/production/privacy.md says which data it may hold. */
   readonly audited?: readonly string[]
+  /** The fields of the body with application data. The audit record says only that they were set. */
+  readonly concealed?: readonly string[]
   readonly answer: ApiResponse
   readonly run: (call: ApiCall<never, never>) => Response | Promise<Response>
 }

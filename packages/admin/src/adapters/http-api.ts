@@ -227,11 +227,14 @@ function recordOf(
 }
 
 /** Says what a request acts on, where its path does not. */
-function subjectOf({ audited = [] }: ApiRoute, body: unknown): string {
-  return audited
+function subjectOf({ audited = [], concealed = [] }: ApiRoute, body: unknown): string {
+  return [...audited, ...concealed]
     .map((name) => [name, Object(body)[name]])
     .filter(([, value]) => value !== undefined && value !== false)
-    .map(([name, value]) => ` ${name}=${JSON.stringify(value)}`)
+    .map(
+      ([name, value]) =>
+        ` ${name}=${concealed.includes(name) ? '[redacted]' : JSON.stringify(value)}`,
+    )
     .join('')
 }
 

@@ -3,6 +3,7 @@ import { toJson } from './json-values.ts'
 const valuesMax = 100
 const depthMax = 8
 const textMax = 200
+const lineMax = 120
 const more = '…'
 
 /** Returns a truncated JSON preview of a payload. Its cost is bounded regardless of the payload size. */
@@ -38,6 +39,12 @@ export function payloadPreview(payload: unknown): unknown {
     return shown
   }
   return visit(payload, 0)
+}
+
+/** Returns the start of a payload's JSON as one line. */
+export function previewLine(payload: unknown): string {
+  const line = JSON.stringify(payloadPreview(payload))
+  return line.length <= lineMax ? line : line.slice(0, lineMax - 1).toWellFormed() + more
 }
 
 function cut(text: string): string {

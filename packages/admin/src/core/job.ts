@@ -3,7 +3,7 @@ import type { JobState } from '@nodosum/kernel'
 /** A stored at-least-once message, without its payload. Times are Unix milliseconds. */
 export interface Job {
   readonly messageId: string
-  /** The caller's own id. It needs the `payloads` scope, as do the next three fields. */
+  /** The caller's own id, in a list. It needs the `payloads` scope, as do the next three fields. */
   readonly ownId?: string | undefined
   readonly group?: string | undefined
   /** The id of the stored schedule that has enqueued the job. */
@@ -65,6 +65,15 @@ export interface Queue {
   readonly method?: string | undefined
 }
 
+/** Selects the jobs that match all of its fields; see `node.jobs.list`. */
+export interface JobSelection {
+  readonly id?: string
+  readonly group?: string
+  readonly scheduleId?: string
+  readonly since?: Date
+  readonly until?: Date
+}
+
 /** One page of the cluster's jobs. */
 export interface JobPage<Row = Job> {
   readonly jobs: readonly Row[]
@@ -103,6 +112,8 @@ export interface JobMatches extends Pick<JobPage, 'missing' | 'isRestricted'> {
   readonly jobs: readonly KeptJob[]
   /** The applications of which some methods may not have been searched for an own id. */
   readonly incomplete: readonly string[]
+  /** Set if the schedule or group may have further jobs, which a filtered list finds. */
+  readonly hasMore?: true | undefined
 }
 
 /** A node whose jobs are missing from a result. */

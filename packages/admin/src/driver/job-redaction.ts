@@ -1,5 +1,6 @@
 import { within } from '@nodosum/kernel/internal'
 import type { KeptJob } from '../core/job.ts'
+import { hasApplicationData, visibleFields } from '../core/job-fields.ts'
 import type { ApplicationJobs, NodeJobReport } from '../core/job-overview.ts'
 import { payloadsRemedy, redactFailure, redactFailures } from '../core/redaction.ts'
 import type { Scope } from '../options.ts'
@@ -12,22 +13,21 @@ const lookupsMax = 25
 
 type JobError = ApplicationJobs['errors'][number]
 
-/** Hides a job's own id, error texts and stacks, unless both the caller's scopes and the node that stores it allow payloads. */
+/** Hides a job's application data, unless both the caller's scopes and the node that stores it allow payloads. */
 export async function redactJobs<Job extends KeptJob>(
   service: AdminService,
   jobs: readonly Job[],
   scopes: readonly Scope[],
   deadline: Deadline,
 ): Promise<readonly Job[]> {
-  const hide = (job: Job, placeholder?: string): Job => ({
-    ...redactFailures(job, placeholder),
-    ownId: undefined,
-  })
+  const hide = (job: Job, placeholder?: string): Job =>
+    redactFailures(visibleFields(job, 'read'), placeholder)
   if (!scopes.includes('payloads')) return jobs.map((job) => hide(job))
-  const withData = jobs.filter(({ failures, ownId }) => failures.length > 0 || ownId !== undefined)
-  const refusals = await payloadRefusals(service, withData, deadline)
+  const refusals = await payloadRefusals(service, jobs.filter(hasApplicationData), deadline)
   return jobs.map((job) =>
-    refusals.has(job.node) ? hide(job, `[${refusals.get(job.node)}]`) : job,
+    refusals.has(job.node)
+      ? hide(job, `[${refusals.get(job.node)}]`)
+      : visibleFields(job, 'payloads'),
   )
 }
 

@@ -20,7 +20,7 @@ export async function findJob(service: AdminService, id: string): Promise<KeptJo
     if (isNodosumError(error, 'ERR_NODOSUM_VERSION_INCOMPATIBLE')) return null
     throw error
   })
-  return kept ? withoutResult(kept) : null
+  return kept ?? null
 }
 
 export async function requireJobByOwnId(
@@ -28,7 +28,7 @@ export async function requireJobByOwnId(
   { id, ...of }: Readonly<Record<'application' | 'method' | 'id', string>>,
 ): Promise<KeptJob> {
   const found = await (inspectorOf(service).status?.({ id, of }) ?? unsupported())
-  return withoutResult(found ?? unknownJob(service, id))
+  return found ?? unknownJob(service, id)
 }
 
 /** Only for a caller with the `payloads` scope. */
@@ -50,11 +50,6 @@ export async function requireResult(
   // Only a shared store can have steps.
   const store = (await inspector.stores?.())?.find(({ nodes }) => nodes.includes(node))
   return { id, progress, result, steps: store?.sharedId === null ? [] : null }
-}
-
-export function withoutResult(status: KeptJob & Omit<JobResult, 'steps'>): KeptJob {
-  const { id: _id, progress: _progress, result: _result, ...job } = status
-  return job
 }
 
 function unknownJob(service: AdminService, id: string): never {

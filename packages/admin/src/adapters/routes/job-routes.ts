@@ -10,25 +10,14 @@ import type { ClusterJobs } from '../../ports.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
 import { jsonDescription, toJson } from '../json-values.ts'
 import { Problem } from '../problem.ts'
+import { maxDateMs } from './job-filters.ts'
+import { jobListRoutes } from './job-list-routes.ts'
 import { requireJob, requireJobByOwnId, requireResult } from './job-lookup.ts'
-import { failedStores, inspectorOf, jobsOf, restriction, unsupported } from './job-ports.ts'
-import {
-  counts,
-  keptJob,
-  methodName,
-  missing,
-  overview,
-  page,
-  paused,
-  result,
-  state,
-} from './job-schemas.ts'
+import { inspectorOf, jobsOf, restriction, unsupported } from './job-ports.ts'
+import { keptJob, overview, result } from './job-schemas.ts'
 import { jobSearchRoutes } from './job-search-routes.ts'
 
 const path = '/api/v1/jobs'
-const pageDefault = 100
-const pageMax = 1_000
-const maxDateMs = 8.64e15
 
 const text = z.string().min(1)
 const application = text.optional()
@@ -75,48 +64,6 @@ export function jobRoutes(service: AdminService): readonly ApiRoute[] {
           ...schedules,
           ...restriction(service),
         })
-      },
-    }),
-    apiRoute({
-      method: 'get',
-      path: '/api/v1/job-counts',
-      scope: 'read',
-      summary: 'Count the jobs of all nodes by application and state.',
-      query: z.object({ application }),
-      answer: {
-        description: 'One entry per application',
-        schema: z.object({ applications: z.array(counts), missing: missing.optional(), paused }),
-      },
-      run: async ({ deadline, query }) =>
-        Response.json({
-          applications: await jobsOf(service).count(query),
-          ...failedStores(service),
-          ...(await pausedQueues(service, deadline)),
-        }),
-    }),
-    apiRoute({
-      method: 'get',
-      path,
-      scope: 'read',
-      summary: 'List the jobs of all nodes.',
-      query: z.object({
-        application,
-        method: methodName
-          .optional()
-          .describe('With `partial`, a page can be short or empty although `next` is set'),
-        state: state.optional().describe('Default: all states except `dead`'),
-        after: z.string().min(1).optional().describe('The `next` cursor of the previous page'),
-        limit: z.coerce.number().int().min(1).max(pageMax).default(pageDefault),
-        partial: z
-          .enum(['true', 'false'])
-          .optional()
-          .describe('Skip the stores that cannot be read, and name their nodes in `missing`'),
-      }),
-      answer: { description: 'The jobs, each with its last failure', schema: page },
-      run: async ({ deadline, query: { partial, ...query }, scopes }) => {
-        const found = await (partial === 'true' ? inspectorOf : jobsOf)(service).list(query)
-        const jobs = await redactJobs(service, found.jobs, scopes, deadline)
-        return Response.json({ ...failedStores(service), ...restriction(service), ...found, jobs })
       },
     }),
     apiRoute({
@@ -235,6 +182,7 @@ export function jobRoutes(service: AdminService): readonly ApiRoute[] {
       run: ({ path: { message = '' } }) =>
         changeJob(service, message, (jobs) => jobs.runNow(message)),
     }),
+    ...jobListRoutes(service),
     ...jobSearchRoutes(service),
   ]
 }

@@ -1,7 +1,7 @@
 /** The responses of the job routes. */
 import type { JobCounts, JobState } from '@nodosum/kernel'
 import { z } from 'zod'
-import type { JobPage, JobResult, KeptJob, MissingNode } from '../../core/job.ts'
+import type { JobGroups, JobPage, JobResult, KeptJob, MissingNode } from '../../core/job.ts'
 import type { JobOverview } from '../../core/job-overview.ts'
 import { jsonDescription } from '../json-values.ts'
 
@@ -13,6 +13,7 @@ export const state: z.ZodType<JobState> = z.enum([
   'retrying',
   'dead',
 ])
+export const keptState: z.ZodType<'completed' | 'cancelled'> = z.enum(['completed', 'cancelled'])
 export const missing: z.ZodType<readonly MissingNode[]> = z
   .array(z.object({ node: z.string(), reason: z.string() }))
   .describe('Nodes missing from the result')
@@ -23,6 +24,11 @@ export const isRestricted: z.ZodType<true | undefined> = z
   .describe(
     'Set if the access rules limit this node to the jobs that it may send. Others are omitted.',
   )
+
+export const isFiltered: z.ZodType<true | undefined> = z
+  .literal(true)
+  .optional()
+  .describe('Confirms a filter by id, group, schedule or time, which earlier releases ignore')
 
 export const methodName: z.ZodString = z
   .string()
@@ -54,15 +60,15 @@ export const failure: z.ZodType<KeptJob['failures'][number]> = z.object({
     .describe('The start and end offsets of the parts of `message` that logs hide'),
 })
 
-const job = z.object({
+export const keptJob: z.ZodType<KeptJob> = z.object({
   messageId: z.string(),
-  ownId: z
-    .string()
-    .optional()
-    .describe('Only in a list with `partial`, and with the payloads scope'),
+  ownId: z.string().optional().describe('Only in a list, and with the payloads scope'),
+  group: z.string().optional().describe('Only with the payloads scope'),
+  scheduleId: z.string().optional().describe('Only with the payloads scope'),
+  preview: z.string().optional().describe('Up to 120 characters of a payload of at most 32 KiB'),
   application: z.string(),
   method: z.string().nullable().describe('Null for an application without a contract'),
-  state,
+  state: state.or(keptState),
   node: z.string().describe('The node that read the job from its store'),
   worker: z.string().optional().describe('The node that runs the attempt, if it is known'),
   startedMs: at.optional().describe('When that attempt started'),
@@ -74,11 +80,8 @@ const job = z.object({
   runAtMs: at.nullable().describe('When the next attempt is due, if one is scheduled'),
   expiresMs: at,
   payloadBytes: z.int(),
-})
-
-export const keptJob: z.ZodType<KeptJob> = job.extend({
-  state: state.or(z.enum(['completed', 'cancelled'])),
-  finishedMs: at.nullish().describe('When the job completed or was cancelled'),
+  firstStartedMs: at.optional().describe('When its first run started, if it has had several'),
+  finishedMs: at.nullish().describe('When the job completed, was cancelled or was dead-lettered'),
 })
 
 const value = z.unknown().optional().describe(jsonDescription)
@@ -95,12 +98,22 @@ export const result: z.ZodType<JobResult> = z.object({
     ),
 })
 
-export const page: z.ZodType<JobPage> = z.object({
-  jobs: z.array(job),
+export const page: z.ZodType<JobPage<KeptJob>> = z.object({
+  jobs: z.array(keptJob),
   next: z
     .string()
     .nullable()
     .describe('The `after` cursor for the next page; null on the last page'),
+  missing: missing.optional(),
+  isRestricted,
+  isFiltered,
+})
+
+export const groups: z.ZodType<JobGroups> = z.object({
+  groups: z
+    .array(z.object({ group: z.string().nullable(), count: z.int() }))
+    .describe('The largest 100, largest first. Null stands for the jobs without a group.'),
+  isPartial: z.boolean().optional().describe('Set if some jobs or groups were not counted'),
   missing: missing.optional(),
   isRestricted,
 })

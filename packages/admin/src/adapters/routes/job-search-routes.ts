@@ -1,16 +1,19 @@
 import { z } from 'zod'
-import type { JobMatches, JobMethods, KeptJob } from '../../core/job.ts'
+import type { JobMatches, JobMethods, JobPage, KeptJob } from '../../core/job.ts'
 import { isPresent } from '../../core/node-report.ts'
 import type { AdminService } from '../../driver/admin-service.ts'
 import { redactJobs } from '../../driver/job-redaction.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
-import { findJob, withoutResult } from './job-lookup.ts'
+import { canSelect, labelBytesMax } from './job-filters.ts'
+import { listJobs } from './job-list.ts'
+import { findJob } from './job-lookup.ts'
 import { failedStores, inspectorOf, jobsOf, restriction } from './job-ports.ts'
 import { isRestricted, keptJob, methodName, missing } from './job-schemas.ts'
 
 /** An own id is stored as a hash with its method, so each method costs a lookup. */
 const lookupsMax = 500
 const jobsSampled = 100
+const relatedPerState = 10
 
 const incomplete = z
   .array(z.string())
@@ -25,7 +28,13 @@ const searchQuery = z.object({
   method: methodName
     .optional()
     .describe('With `application`: a method to search even if no worker has it'),
+  related: z
+    .enum(['true', 'false'])
+    .default('true')
+    .describe('With the payloads scope: add jobs of the stored schedule or the group of that name'),
 })
+
+type SearchQuery = z.output<typeof searchQuery>
 
 /** Routes that find a job without knowing its method. */
 export function jobSearchRoutes(service: AdminService): readonly ApiRoute[] {
@@ -59,14 +68,22 @@ export function jobSearchRoutes(service: AdminService): readonly ApiRoute[] {
         schema: z.object({
           jobs: z.array(keptJob),
           incomplete,
+          hasMore: z
+            .literal(true)
+            .optional()
+            .describe('The schedule or group may have further jobs'),
           missing: missing.optional(),
           isRestricted,
         }),
       },
       run: async ({ deadline, query, scopes }) => {
-        const found = await search(service, query)
+        const found = await search(
+          service,
+          query,
+          query.related === 'true' && scopes.includes('payloads'),
+        )
         const jobs = await redactJobs(service, found.jobs, scopes, deadline)
-        return Response.json({ ...found, jobs, ...failedStores(service), ...restriction(service) })
+        return Response.json({ ...failedStores(service), ...found, jobs, ...restriction(service) })
       },
     }),
   ]
@@ -107,13 +124,45 @@ async function findMethods(service: AdminService): Promise<JobMethods> {
 
 async function search(
   service: AdminService,
-  { id: pasted, application, method }: z.output<typeof searchQuery>,
+  query: SearchQuery,
+  withRelated: boolean,
 ): Promise<JobMatches> {
-  const inspector = inspectorOf(service)
-  const bare = pasted.trim().replace(/^(["'`])(.*)\1,?$/, '$2')
+  const bare = query.id.trim().replace(/^(["'`])(.*)\1,?$/, '$2')
   if (bare === '') return { jobs: [], incomplete: [] }
   const byMessageId = await findJob(service, bare)
   if (byMessageId !== null) return { jobs: [byMessageId], incomplete: [] }
+  const exact = await findByOwnId(service, query, bare)
+  if (!withRelated || !canSelect(service) || Buffer.byteLength(bare) > labelBytesMax) return exact
+  const related = await findRelated(service, bare)
+  const jobs = new Map(exact.jobs.map((job) => [job.messageId, job]))
+  for (const job of related.jobs) if (!jobs.has(job.messageId)) jobs.set(job.messageId, job)
+  return { ...exact, ...related, jobs: [...jobs.values()] }
+}
+
+/** Reads one short page of each state for the schedule and the group of this name, and sorts them newest first. */
+async function findRelated(
+  service: AdminService,
+  name: string,
+): Promise<Omit<JobMatches, 'incomplete'>> {
+  const pages: JobPage<KeptJob>[] = []
+  for (const label of [{ scheduleId: name }, { group: name }])
+    for (const state of [undefined, 'dead', 'completed', 'cancelled'] as const)
+      pages.push(await listJobs(inspectorOf(service), { ...label, state, limit: relatedPerState }))
+  const timeOf = (job: KeptJob): number => job.finishedMs ?? job.acceptedMs
+  const skipped = new Map(pages.flatMap((page) => page.missing ?? []).map((one) => [one.node, one]))
+  return {
+    jobs: pages.flatMap(({ jobs }) => jobs).sort((one, other) => timeOf(other) - timeOf(one)),
+    ...(skipped.size > 0 && { missing: [...skipped.values()] }),
+    ...(pages.some(({ next }) => next !== null) && { hasMore: true }),
+  }
+}
+
+async function findByOwnId(
+  service: AdminService,
+  { id: pasted, application, method }: SearchQuery,
+  bare: string,
+): Promise<JobMatches> {
+  const inspector = inspectorOf(service)
   // Only a shared store has own ids.
   if (!(await inspector.stores?.())?.some(({ sharedId }) => sharedId !== null))
     return { jobs: [], incomplete: [] }
@@ -124,7 +173,7 @@ async function search(
   for (const one of methods.slice(0, lookupsMax)) {
     for (const id of new Set([pasted, bare])) {
       const found = await inspector.status?.({ id, of: one })
-      if (found) jobs.set(found.messageId, withoutResult(found))
+      if (found) jobs.set(found.messageId, found)
     }
   }
   const skipped = methods.slice(lookupsMax).map((one) => one.application)

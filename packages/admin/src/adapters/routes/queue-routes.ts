@@ -2,8 +2,9 @@ import { z } from 'zod'
 import type { AdminService } from '../../driver/admin-service.ts'
 import { pausedQueues } from '../../driver/paused-queues.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
+import { filters, selectionOf } from './job-filters.ts'
 import { failedStores, jobsOf, unsupported } from './job-ports.ts'
-import { missing, paused } from './job-schemas.ts'
+import { keptState, missing, paused } from './job-schemas.ts'
 
 const path = '/api/v1/queues/{application}'
 
@@ -11,6 +12,7 @@ const queue = z.strictObject({
   method: z.string().min(1).optional().describe('Default: the whole application'),
 })
 const filter = queue.extend({
+  group: filters.group,
   dryRun: z.boolean().default(false).describe('Count the matching jobs without changing them'),
 })
 const nodes = z.array(z.string())
@@ -73,9 +75,12 @@ export function queueRoutes(service: AdminService): readonly ApiRoute[] {
           .describe('Default: `retrying` and `dead`'),
       }),
       audited: ['dryRun', 'state', 'method'],
+      concealed: ['group'],
       answer: counted,
-      run: ({ path: { application = '' }, body: { method, ...options } }) =>
-        countOf(jobsOf(service).retryAll?.({ application, method }, options)),
+      run: ({ path: { application = '' }, body: { method, state, dryRun, ...rest }, scopes }) => {
+        const options = { ...(state && { state }), dryRun, ...selectionOf(service, rest, scopes) }
+        return countOf(jobsOf(service).retryAll?.({ application, method }, options))
+      },
     }),
     apiRoute({
       method: 'post',
@@ -86,9 +91,27 @@ export function queueRoutes(service: AdminService): readonly ApiRoute[] {
         state: z.enum(['waiting', 'retrying', 'delayed']).optional().describe('Default: all three'),
       }),
       audited: ['dryRun', 'state', 'method'],
+      concealed: ['group'],
       answer: counted,
-      run: ({ path: { application = '' }, body: { method, ...options } }) =>
-        countOf(jobsOf(service).cancelAll?.({ application, method }, options)),
+      run: ({ path: { application = '' }, body: { method, state, dryRun, ...rest }, scopes }) => {
+        const options = { ...(state && { state }), dryRun, ...selectionOf(service, rest, scopes) }
+        return countOf(jobsOf(service).cancelAll?.({ application, method }, options))
+      },
+    }),
+    apiRoute({
+      method: 'post',
+      path: `${path}/purge`,
+      scope: 'jobs',
+      summary:
+        'Permanently delete the matching finished jobs, with their results and kept payloads.',
+      body: filter.extend({ ...filters, state: keptState.optional().describe('Default: both') }),
+      audited: ['dryRun', 'state', 'method', 'sinceMs', 'untilMs'],
+      concealed: ['id', 'group', 'scheduleId'],
+      answer: counted,
+      run: ({ path: { application = '' }, body: { method, state, dryRun, ...rest }, scopes }) => {
+        const options = { ...(state && { state }), dryRun, ...selectionOf(service, rest, scopes) }
+        return countOf(jobsOf(service).purge?.({ application, method }, options))
+      },
     }),
   ]
 }

@@ -1,0 +1,72 @@
+/** The filters that lists, counts and changes of many jobs share. */
+import { z } from 'zod'
+import type { JobPage, JobSelection } from '../../core/job.ts'
+import type { AdminService } from '../../driver/admin-service.ts'
+import type { Scope } from '../../options.ts'
+import { Problem } from '../problem.ts'
+import { jobsOf, unsupported } from './job-ports.ts'
+
+export const maxDateMs = 8.64e15
+export const labelBytesMax = 200
+
+interface Filters {
+  readonly id?: string | undefined
+  readonly group?: string | undefined
+  readonly scheduleId?: string | undefined
+  readonly sinceMs?: number | undefined
+  readonly untilMs?: number | undefined
+}
+
+const label = z
+  .string()
+  .min(1)
+  .refine((text) => Buffer.byteLength(text) <= labelBytesMax, `At most ${labelBytesMax} bytes`)
+  .optional()
+// Plain coercion would turn null or an empty parameter into the year 1970, and so select every job.
+const time = z
+  .preprocess(
+    (value) => (typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value),
+    z.int().min(0).max(maxDateMs),
+  )
+  .optional()
+
+export const filters: {
+  readonly [Name in keyof Filters]-?: z.ZodOptional<z.ZodType<NonNullable<Filters[Name]>>>
+} = {
+  id: label.describe("The caller's own id"),
+  group: label.describe('Needs the payloads scope'),
+  scheduleId: label.describe('The id of a stored schedule. Needs the payloads scope.'),
+  sinceMs: time.describe('Compared with the time at which a job finished, or else was enqueued'),
+  untilMs: time.describe('Like `sinceMs`, but this time itself is excluded'),
+}
+
+/** Converts the filters that are set. @throws Problem if the caller or this node cannot use them */
+export function selectionOf(
+  service: AdminService,
+  { id, group, scheduleId, sinceMs, untilMs }: Filters,
+  scopes: readonly Scope[],
+): JobSelection {
+  // A match would tell the caller to which tenant a job belongs.
+  if ((group ?? scheduleId) !== undefined && !scopes.includes('payloads')) {
+    const detail = `A filter by group or schedule also requires the payloads scope; you have ${scopes.join(', ')}. One token can be set for several scopes.`
+    throw new Problem(403, 'Forbidden', { code: 'ERR_NODOSUM_ACCESS_DENIED', detail })
+  }
+  const selection = {
+    ...(id !== undefined && { id }),
+    ...(group !== undefined && { group }),
+    ...(scheduleId !== undefined && { scheduleId }),
+    ...(sinceMs !== undefined && { since: new Date(sinceMs) }),
+    ...(untilMs !== undefined && { until: new Date(untilMs) }),
+  }
+  if (confirmationOf(selection).isFiltered && !canSelect(service)) unsupported()
+  return selection
+}
+
+/** A port that was written before groups existed would ignore the filters. */
+export function canSelect(service: AdminService): boolean {
+  return jobsOf(service).countGroups !== undefined
+}
+
+export function confirmationOf(selection: JobSelection): Pick<JobPage, 'isFiltered'> {
+  return Object.keys(selection).length === 0 ? {} : { isFiltered: true }
+}

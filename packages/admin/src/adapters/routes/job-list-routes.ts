@@ -1,0 +1,152 @@
+import { z } from 'zod'
+import type { JobGroups, MissingNode } from '../../core/job.ts'
+import type { AdminService } from '../../driver/admin-service.ts'
+import type { Deadline } from '../../driver/deadline.ts'
+import { payloadRefusals, redactJobs } from '../../driver/job-redaction.ts'
+import { pausedQueues } from '../../driver/paused-queues.ts'
+import type { Scope } from '../../options.ts'
+import { type ApiRoute, apiRoute } from '../api-route.ts'
+import { confirmationOf, filters, selectionOf } from './job-filters.ts'
+import { listJobs } from './job-list.ts'
+import { failedStores, inspectorOf, jobsOf, restriction, unsupported } from './job-ports.ts'
+import {
+  counts,
+  groups,
+  isFiltered,
+  keptState,
+  methodName,
+  missing,
+  page,
+  paused,
+  state,
+} from './job-schemas.ts'
+
+const pageDefault = 100
+const pageMax = 1_000
+
+const application = z.string().min(1).optional()
+const flag = z.enum(['true', 'false']).optional()
+
+/** Routes that list and count the jobs in the stores. */
+export function jobListRoutes(service: AdminService): readonly ApiRoute[] {
+  return [
+    apiRoute({
+      method: 'get',
+      path: '/api/v1/job-counts',
+      scope: 'read',
+      summary: 'Count the jobs of all nodes by application and state.',
+      query: z.object({ application, group: filters.group }),
+      answer: {
+        description: 'One entry per application',
+        schema: z.object({
+          applications: z.array(counts),
+          missing: missing.optional(),
+          paused,
+          isFiltered,
+        }),
+      },
+      run: async ({ deadline, query, scopes }) =>
+        Response.json({
+          ...confirmationOf(selectionOf(service, query, scopes)),
+          applications: await jobsOf(service).count(query),
+          ...failedStores(service),
+          ...(await pausedQueues(service, deadline)),
+        }),
+    }),
+    apiRoute({
+      method: 'get',
+      path: '/api/v1/job-groups',
+      scope: 'read',
+      summary: 'Count the jobs of all nodes by group.',
+      query: z.object({
+        application,
+        method: methodName.optional(),
+        state: state.optional().describe('Default: `retrying` and `dead`'),
+      }),
+      answer: {
+        description:
+          'The groups. Without the payloads scope, or if a store hides its data, there are none and `missing` says why.',
+        schema: groups,
+      },
+      run: async ({ deadline, query, scopes }) => {
+        const refusals = await groupRefusals(service, scopes, deadline)
+        if (refusals.length > 0)
+          return Response.json({
+            groups: [],
+            isPartial: true,
+            missing: refusals,
+          } satisfies JobGroups)
+        const found = await (jobsOf(service).countGroups?.(query) ?? unsupported())
+        return Response.json({ ...found, ...failedStores(service), ...restriction(service) })
+      },
+    }),
+    apiRoute({
+      method: 'get',
+      path: '/api/v1/jobs',
+      scope: 'read',
+      summary: 'List the jobs of all nodes: oldest first, but finished ones newest first.',
+      query: z.object({
+        application,
+        method: methodName.optional(),
+        state: state
+          .or(keptState)
+          .optional()
+          .describe('Default: `waiting`, `delayed`, `running` and `retrying`'),
+        ...filters,
+        after: z.string().min(1).optional().describe('The `next` cursor of the previous page'),
+        limit: z.coerce.number().int().min(1).max(pageMax).default(pageDefault),
+        partial: flag.describe(
+          'Skip the stores that cannot be read, and name their nodes in `missing`. A filtered page can then be short or empty although `next` is set.',
+        ),
+        previews: flag.describe(
+          'With the payloads scope: add the start of each payload. Implies `partial`.',
+        ),
+      }),
+      answer: { description: 'The jobs, each with its last failure', schema: page },
+      run: async ({ deadline, query, scopes }) => {
+        const { application, method, state, after, limit, partial, previews } = query
+        const selection = selectionOf(service, query, scopes)
+        const withPayloads = previews === 'true' && scopes.includes('payloads')
+        const found = await listJobs(
+          // Only the inspector limits the size of the payloads that it reads.
+          (partial === 'true' || previews === 'true' ? inspectorOf : jobsOf)(service),
+          {
+            application,
+            method,
+            state,
+            after,
+            limit,
+            ...selection,
+            ...(withPayloads && { withPayloads }),
+          },
+        )
+        return Response.json({
+          ...failedStores(service),
+          ...restriction(service),
+          ...confirmationOf(selection),
+          ...found,
+          jobs: await redactJobs(service, found.jobs, scopes, deadline),
+        })
+      },
+    }),
+  ]
+}
+
+/** The counts of all stores arrive merged, so one store that hides its data hides every group. */
+async function groupRefusals(
+  service: AdminService,
+  scopes: readonly Scope[],
+  deadline: Deadline,
+): Promise<MissingNode[]> {
+  const self = service.source.nodeId
+  if (!scopes.includes('payloads'))
+    return [{ node: self, reason: 'groups need the payloads scope' }]
+  const stores = await (inspectorOf(service).stores?.() ?? unsupported())
+  const holders = stores.flatMap(({ nodes }) => (nodes.includes(self) ? [] : nodes.slice(0, 1)))
+  const refusals = await payloadRefusals(
+    service,
+    holders.map((node) => ({ node })),
+    deadline,
+  )
+  return [...refusals].map(([node, reason]) => ({ node, reason }))
+}
