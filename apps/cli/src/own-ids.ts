@@ -16,12 +16,14 @@ export async function findByOwnId(
 ): Promise<readonly KeptJob[]> {
   if (!(error instanceof Failure) || error.code !== code) throw error
   const found = await request<JobMatches>(flags, 'get', '/api/v1/job-search', {
-    query: { id },
+    query: { id, related: 'false' },
   }).catch(() => null)
   reportRestricted(found?.isRestricted, 'jobs')
   if (found?.jobs.length) return found.jobs
-  if (found?.incomplete.length === 0) throw error
-  const hint = `If this is the job's own id, use "nodosum jobs show" with --application and --method.`
+  const hint =
+    found?.incomplete.length === 0
+      ? 'For the jobs of a tenant, use "nodosum jobs list" with --group or --schedule.'
+      : `If this is the job's own id, use "nodosum jobs show" with --application and --method.`
   throw new Failure(error.kind, `${error.message} ${hint}`, { code })
 }
 

@@ -85,6 +85,21 @@ describe('with a node that cannot be read', () => {
     },
   )
 
+  test.each(['list', 'count', 'cancel-all --yes'])(
+    'jobs %s notices a node that ignores --group',
+    async (verb) => {
+      const old = {
+        '/api/v1/jobs?group=acme&limit=20': { jobs: [], next: null },
+        '/api/v1/job-counts?group=acme': { applications: [] },
+      }
+      expect(await runAgainst(old, `jobs ${verb} --group acme`)).toEqual({
+        code: 1,
+        stdout: '',
+        stderr: expect.stringContaining('earlier release'),
+      })
+    },
+  )
+
   test('locks fails if only another node cannot use the database', async () => {
     const failing = [{ node: 'a', reason: 'no route' }]
     const report = { ...routes['/api/v1/cluster/locks'], failing }

@@ -71,7 +71,7 @@ it('shows the data of jobs only with the payloads scope, and no stacks in lists'
     [`dead-letters?messageId=${bad}`]: ['stack'],
     [`dead-letters/${bad}/payload`]: [],
     'stored-schedules': ['payload', 'tenant'],
-    'jobs?state=dead': [],
+    'jobs?state=dead': ['bad'],
     'jobs?state=dead&partial=true': ['bad'],
     'job-search?id=+secret-bad+': ['stack'],
     'stored-schedules?search=TENANT': ['payload', 'tenant'],

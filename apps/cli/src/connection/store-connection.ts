@@ -33,10 +33,11 @@ export async function openStoreConnection(database: Database): Promise<AdminConn
   const fetch = async (request: Request): Promise<Response> => {
     const { pathname } = new URL(request.url)
     if (!isStoreRoute(pathname)) throw needsNode()
-    if (isSealed && (await filtersByMethod(request)))
+    const filter = isSealed ? await sealedFilterOf(request) : undefined
+    if (filter !== undefined)
       throw new Failure(
         'unavailable',
-        '--method cannot match encrypted jobs without a running node',
+        `${filter} cannot match encrypted jobs without a running node`,
       )
     const response = await connection.fetch(request)
     for (const [route, text] of notices) if (response.ok && route.test(pathname)) printNotice(text)
@@ -58,10 +59,17 @@ function withoutWorkers(problem: string): string {
     .replace('No live node declares the schedule', 'The database has no schedule')
 }
 
-async function filtersByMethod(request: Request): Promise<boolean> {
+/** Names a filter of the request that needs the encrypted part of a job. */
+async function sealedFilterOf(request: Request): Promise<string | undefined> {
   const { pathname, searchParams } = new URL(request.url)
-  if (/\/(pause|resume|job-by-id|stored-schedules)$/.test(pathname)) return false
-  return (
-    searchParams.has('method') || 'method' in JSON.parse((await request.clone().text()) || '{}')
-  )
+  if (/\/(pause|resume|job-by-id|stored-schedules)$/.test(pathname)) return undefined
+  if (pathname.endsWith('/job-groups')) return 'A count by group'
+  const body = JSON.parse((await request.clone().text()) || '{}')
+  const flags = {
+    method: '--method',
+    group: '--group',
+    scheduleId: '--schedule',
+    ...(!pathname.endsWith('/job-search') && { id: '--id' }),
+  }
+  return Object.entries(flags).find(([name]) => searchParams.has(name) || name in body)?.[1]
 }

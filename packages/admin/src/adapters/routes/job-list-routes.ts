@@ -13,6 +13,7 @@ import {
   counts,
   groups,
   isFiltered,
+  isRestricted,
   keptState,
   methodName,
   missing,
@@ -43,12 +44,14 @@ export function jobListRoutes(service: AdminService): readonly ApiRoute[] {
           missing: missing.optional(),
           paused,
           isFiltered,
+          isRestricted,
         }),
       },
       run: async ({ deadline, query, scopes }) =>
         Response.json({
           ...confirmationOf(selectionOf(service, query, scopes)),
           applications: await jobsOf(service).count(query),
+          ...(query.group !== undefined && restriction(service)),
           ...failedStores(service),
           ...(await pausedQueues(service, deadline)),
         }),

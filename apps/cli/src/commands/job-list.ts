@@ -1,0 +1,134 @@
+import type { JobPage, KeptJob } from '@nodosum/admin'
+import { type Command, Option } from 'commander'
+import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
+import { integerIn } from '../format.ts'
+import {
+  hasSelection,
+  jobStates,
+  keptStates,
+  requireFiltered,
+  type SelectionFlags,
+  selectionOf,
+  withSelection,
+} from '../job-filters.ts'
+import { request, skippedOf } from '../job-request.ts'
+import { jobTable } from '../job-table.ts'
+import { fetchProcesses } from '../node-names.ts'
+import { printNotice, show } from '../output.ts'
+import { emptyText, reportRestricted, reportSkipped } from '../skipped-nodes.ts'
+import { suggestApplication } from '../unknown-names.ts'
+
+const pageMax = 1_000
+
+interface ListFlags extends AdminFlags, SelectionFlags {
+  readonly application?: string
+  readonly method?: string
+  readonly state?: KeptJob['state']
+  readonly payloads?: boolean
+  readonly limit: number
+}
+
+export function listCommand(group: Command): void {
+  const command = adminCommand(group, {
+    usage: 'list',
+    description: 'List pending jobs, or find past runs by id, group, schedule or time.',
+    example: 'jobs list --schedule tenant-7 --since yesterday --until today',
+  })
+    .option('--application <name>', 'only jobs of this application')
+    .option('--method <name>', 'only jobs of this contract method')
+    .addOption(
+      new Option(
+        '--state <state>',
+        'only jobs in this state; otherwise pending ones, or all with --id, --group, --schedule, --since or --until',
+      ).choices([...jobStates, ...keptStates]),
+    )
+  withSelection(command)
+    .option('--payloads', 'show the start of each payload')
+    .option('-n, --limit <count>', 'maximum number to list', integerIn(1), 20)
+    .action(list)
+}
+
+async function list(flags: ListFlags): Promise<void> {
+  const { unread, ...page } = await fetchJobs(flags)
+  const { jobs } = page
+  const skipped = skippedOf(page)
+  const nodes = await fetchProcesses(
+    await createClient(flags),
+    jobs.flatMap(({ node, worker = node }) => [node, worker]),
+  )
+  show(flags, { ...page, ...(unread.length > 0 && { unreadStates: unread }) }, () =>
+    jobs.length === 0 ? emptyText('No jobs.', skipped) : jobTable(jobs, nodes),
+  )
+  if (jobs.length === 0) {
+    await suggestApplication(flags)
+    if (!flags.json) explainEmpty(flags)
+  }
+  if (flags.payloads && jobs.some(({ preview }) => preview === undefined))
+    printNotice(
+      "Some payloads are not shown. That needs the payloads scope, upgraded nodes, a size of at most 32 KiB, and for a finished job its method's keepPayload",
+    )
+  reportRestricted(page.isRestricted, 'jobs')
+  if (unread.length > 0)
+    printNotice(`There may be more; raise --limit, or pass --state ${unread.join(' or ')}`)
+  else if (page.next !== null) printNotice('There may be more; raise --limit to see them')
+  reportSkipped(skipped)
+}
+
+/** `unread` has the states that were not reached within the limit. */
+async function fetchJobs(
+  flags: ListFlags,
+): Promise<JobPage<KeptJob> & { readonly unread: readonly string[] }> {
+  const { application, method, limit } = flags
+  const filters = {
+    application,
+    method,
+    ...selectionOf(flags),
+    previews: flags.payloads ? 'true' : undefined,
+  }
+  // Whoever asks what became of a job does not know its state. In this order, one that finishes meanwhile is not missed.
+  const unread: string[] =
+    flags.state === undefined && hasSelection(flags) ? ['dead', ...keptStates] : []
+  const found = new Map<string, KeptJob>()
+  let state: string | undefined = flags.state
+  let last: Omit<JobPage, 'jobs'> = { next: null }
+  while (true) {
+    const query = {
+      ...filters,
+      state,
+      after: last.next ?? undefined,
+      limit: Math.min(limit - found.size, pageMax),
+    }
+    const page: JobPage<KeptJob> = await request(flags, 'get', '/api/v1/jobs', { query })
+    requireFiltered(flags, page)
+    // The earliest releases ignore `method`.
+    for (const job of page.jobs)
+      if (job.method === (method?.trim() ?? job.method)) found.set(job.messageId, job)
+    const missing = new Map(
+      [...(last.missing ?? []), ...(page.missing ?? [])].map((one) => [one.node, one]),
+    )
+    last = {
+      next: page.next,
+      missing: missing.size === 0 ? undefined : [...missing.values()],
+      isRestricted: last.isRestricted ?? page.isRestricted,
+    }
+    if (found.size >= limit || (page.next === null && unread.length === 0)) break
+    if (page.next === null) state = unread.shift()
+  }
+  return { jobs: [...found.values()], ...last, unread }
+}
+
+function explainEmpty(flags: ListFlags): void {
+  const { state, group, schedule, id } = flags
+  if (state === undefined && !hasSelection(flags))
+    printNotice(
+      'This list has only pending jobs. For the others, pass --state completed, cancelled or dead',
+    )
+  else if (state === undefined || state === 'completed' || state === 'cancelled')
+    printNotice(
+      "A finished job is listed only for its method's keepMs. A job() without keepMs or a result keeps nothing",
+    )
+  if ((group ?? schedule ?? id) !== undefined)
+    printNotice(
+      'Names must match exactly. --id and --group are options of enqueue, and "nodosum schedules stored" lists the ids for --schedule',
+    )
+}
