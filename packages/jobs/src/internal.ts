@@ -71,6 +71,7 @@ export { type TransactionBinder, withBoundTransaction } from './records/bind-tra
 export { ownIdOption } from './records/job-ids.ts'
 export type { Job, JobFeatures, JobStatus, ListedJob } from './records/job-status.ts'
 export { encodeValue, progressBytesMax } from './records/job-values.ts'
+export type { PostponedRun } from './records/run-history.ts'
 export { checkTransaction, requireRecords, requireShared } from './records/store-support.ts'
 export type { StoredSnapshot } from './stats/snapshot.ts'
 export type { CountingNode, StoreCount } from './stats/store-counter.ts'

@@ -12,6 +12,7 @@ import type { Pauses } from './engine/pauses.ts'
 import type { Slot, Workers } from './engine/workers.ts'
 import type { OutboxOptions } from './options.ts'
 import type { EncodedStatus, JobFeatures, Progress } from './records/job-status.ts'
+import type { PostponedRun, RunHistory } from './records/run-history.ts'
 import type { CountingNode } from './stats/store-counter.ts'
 
 /** The envelope fields that the outbox reads. The whole envelope is stored as JSON and passed to `deliver`. */
@@ -23,6 +24,8 @@ export interface Envelope {
   /** These two are set by messaging. */
   readonly method?: string | null | undefined
   readonly features?: JobFeatures | undefined
+  /** The outbox adds this when it requeues a job that has run. @internal */
+  readonly runHistory?: RunHistory | undefined
   /** Earliest delivery time, in milliseconds since the Unix epoch. */
   readonly notBeforeMs?: number | undefined
   /** The first and the longest backoff. Defaults: 100 ms, and `redeliveryMaxMs` from the options. */
@@ -55,6 +58,8 @@ export interface DeliveryFailure extends FailedDelivery {
   readonly needsOtherNode?: boolean | undefined
   /** The attempt did not fail: its handler has asked for a later one, or `jobs.stop` has deleted the job. */
   readonly interruption?: 'postponed' | 'stopped' | undefined
+  /** Set if the handler had started before the postponement. @internal */
+  readonly postponedRun?: PostponedRun | undefined
   /** Replaces the backoff. */
   readonly retryAfterMs?: number | undefined
 }
@@ -124,6 +129,7 @@ export interface HandoffChannel<Sender> {
 
 /** What the health check and the job report need to know of the cluster's workers. */
 export interface WorkerStatus {
+  workersOf?(application: string): readonly string[]
   hasWorker(application: string): boolean
   /** Whether `clusterRate` is holding the application's jobs back. It never rejects. */
   isRateLimited(application: string): Promise<boolean>

@@ -2,6 +2,7 @@ import { NodosumError, type Settlement, type StoredMessage } from '@nodosum/kern
 import { JobOffers } from '@nodosum/kernel/internal'
 import type { DeliveryFailure, Envelope, OutboxDependencies } from '../ports.ts'
 import type { EncodedStatus } from '../records/job-status.ts'
+import { updatedEnvelope } from '../records/run-history.ts'
 import type { Requeue } from './job-state.ts'
 import type { Lease } from './lease.ts'
 import type { OutboxState } from './outbox-state.ts'
@@ -183,8 +184,11 @@ export class Completer<Call extends Envelope> {
     const dueMs = Math.ceil(requeue.dueMs ?? 0)
     const route = to === 'queued' ? this.routeOf({ id, application, failures }, call, attempts) : to
     const placement = { route, isRunning: to === 'lost', priority, orderingKey }
+    // Only the built-in stores, which have records, can replace an envelope.
+    const envelope = this.#dependencies.store.records && updatedEnvelope(message.envelope, call)
     const isSettled = await this.#settle(message, {
       ...terms,
+      ...(envelope && { envelope }),
       kind: 'postponed',
       attempts,
       failures,

@@ -1,5 +1,8 @@
 import type { StoredMessage } from '@nodosum/kernel'
 import type { DeliveryFailure, Envelope, OutboxDependencies } from '../ports.ts'
+import { afterPostponement, withStart } from '../records/run-history.ts'
+import type { PostponedJobs } from '../stats/postponed-jobs.ts'
+import { AttemptStarts } from './attempt-starts.ts'
 import type { Claim } from './claimer.ts'
 import type { Completer, CompleterDependencies } from './completer.ts'
 import type { Queues } from './queues.ts'
@@ -20,6 +23,8 @@ interface ExecutorDependencies<Call extends Envelope>
   readonly queues: Queues
   readonly completer: Completer<Call>
   readonly recorder: Recorder
+  readonly postponed: Pick<PostponedJobs, 'add'>
+  readonly processId: string
 }
 
 const resultNotReceived: Omit<DeliveryFailure, 'atMs'> = {
@@ -32,6 +37,7 @@ const resultNotReceived: Omit<DeliveryFailure, 'atMs'> = {
 /** Runs the attempt of a claimed job, or puts the job back if it cannot start. */
 export class Executor<Call extends Envelope> {
   readonly running: RunningAttempts = new RunningAttempts()
+  readonly starts: AttemptStarts
   /** The writes that put claimed jobs back. */
   readonly returning: Set<Promise<void>> = new Set()
   readonly #dependencies: ExecutorDependencies<Call>
@@ -41,7 +47,8 @@ export class Executor<Call extends Envelope> {
 
   constructor(dependencies: ExecutorDependencies<Call>) {
     this.#dependencies = dependencies
-    this.#rescuer = new Rescuer({ ...dependencies, running: this.running })
+    this.starts = new AttemptStarts(this.running, dependencies)
+    this.#rescuer = new Rescuer({ ...dependencies, starts: this.starts, running: this.running })
   }
 
   /** Resolves when the message is settled. Never rejects. */
@@ -65,7 +72,9 @@ export class Executor<Call extends Envelope> {
       }
       work =
         claim.route.state === 'lost'
-          ? this.#rescuer.rescue(message, call, (attach) => this.#run(message, call, claim, attach))
+          ? this.#rescuer.rescue(message, call, (attach, started) =>
+              this.#run(message, started, claim, attach),
+            )
           : this.#putBack(message, call, claim)
     } catch (error) {
       // The message stays claimed until a restart or the end of its lease.
@@ -81,18 +90,23 @@ export class Executor<Call extends Envelope> {
 
   /** Gives up the claims on the running attempts. Their workers continue, and report to the next claimant. */
   async abandonRunning(): Promise<void> {
-    const { completer, nowMs } = this.#dependencies
+    const { nowMs } = this.#dependencies
     const failure = { ...resultNotReceived, atMs: nowMs() }
     await Promise.all(
       this.running.all.map((attempt) => {
         attempt.isGivenUp = true
-        return this.#rescuer.abandon(
-          attempt.message,
-          completer.callOf(attempt.message) as Call,
-          failure,
-        )
+        return this.#rescuer.abandon(attempt.message, this.startedCall(attempt), failure)
       }),
     )
+  }
+
+  /** Returns the envelope of an attempt's job, with the start of its first run. */
+  startedCall(
+    { message, startedMs }: { readonly message: StoredMessage; readonly startedMs: number },
+    call: Call = this.#dependencies.completer.callOf(message) as Call,
+  ): Call {
+    const { scheduler } = this.#dependencies
+    return withStart(call, Math.floor(scheduler.wallMs() - scheduler.nowMs() + startedMs))
   }
 
   #mayStart(message: StoredMessage, call: Call, { route, isAttempt, lacksSlot }: Claim): boolean {
@@ -122,6 +136,7 @@ export class Executor<Call extends Envelope> {
     const startedMs = scheduler.nowMs()
     let failure: DeliveryFailure | null = null
     const attempt = this.running.add(message, slot, startedMs)
+    this.starts.started()
     const kept = call.features?.keepMs ? recorder.begin(message, call, slot?.worker) : null
     try {
       await lease.renewDuring(message, start())
@@ -141,7 +156,10 @@ export class Executor<Call extends Envelope> {
       if (kept === null) return void (await completer.ack(message, call))
       const outcome = await lease.renewDuring(message, recorder.completed(kept))
       if (outcome === null)
-        return await this.#rescuer.abandon(message, call, { ...resultNotReceived, atMs: nowMs() })
+        return await this.#rescuer.abandon(message, this.startedCall(attempt, call), {
+          ...resultNotReceived,
+          atMs: nowMs(),
+        })
       // If the job was stopped meanwhile, the store has its true outcome.
       return completer.ended(
         message,
@@ -150,8 +168,8 @@ export class Executor<Call extends Envelope> {
       )
     }
     if (kept !== null) recorder.failed(kept)
-    if (failure.interruption === 'postponed')
-      return await completer.postpone(message, call, failure.retryAfterMs ?? 0)
+    const next = failure.mayHaveRun || failure.postponedRun ? this.startedCall(attempt, call) : call
+    if (failure.interruption === 'postponed') return await this.#postpone(message, next, failure)
     if (failure.interruption === 'stopped') {
       await completer.ack(message, call)
       return completer.ended(message, call)
@@ -161,8 +179,18 @@ export class Executor<Call extends Envelope> {
     // The node that has taken the claim has already recorded the crash.
     if (isLost && attempt.isClaimLost) return
     await (isLost
-      ? this.#rescuer.abandon(message, call, failure)
-      : completer.fail(message, call, failure, slot?.worker))
+      ? this.#rescuer.abandon(message, next, failure)
+      : completer.fail(message, next, failure, slot?.worker))
+  }
+
+  async #postpone(message: StoredMessage, call: Call, failure: DeliveryFailure): Promise<void> {
+    const { completer, postponed } = this.#dependencies
+    const { atMs, retryAfterMs = 0, postponedRun: run = {} } = failure
+    const runHistory = call.runHistory && afterPostponement(call.runHistory, run, atMs)
+    await completer.postpone(message, { ...call, runHistory }, retryAfterMs)
+    // A job that has made progress may sleep for as long as it likes.
+    if (run.expectedDurationMs !== undefined && runHistory === call.runHistory)
+      postponed.add(message, call, run.expectedDurationMs, atMs + retryAfterMs)
   }
 
   /** Handles a message that cannot start now. */

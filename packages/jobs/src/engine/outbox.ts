@@ -17,19 +17,10 @@ import {
 import { within } from '@nodosum/kernel/internal'
 import type { DeadLetterSummary, Envelope, OutboxDependencies } from '../ports.ts'
 import { withBoundTransaction } from '../records/bind-transaction.ts'
+import { updatedEnvelope } from '../records/run-history.ts'
 import { checkTransaction, noTransactionsError } from '../records/store-support.ts'
-import {
-  deadLettersHealth,
-  isHeldUp,
-  jobsHealth,
-  judgeQueue,
-  storeHealth,
-} from '../stats/health.ts'
-import type { QueueProgress } from '../stats/job-stats.ts'
 import type { StoredSnapshot } from '../stats/snapshot.ts'
 import { StoreCounter } from '../stats/store-counter.ts'
-import { VacuumWatch } from '../stats/vacuum-watch.ts'
-import { WaitCauses } from '../stats/wait-causes.ts'
 import type { Claim } from './claimer.ts'
 import { Cleaner } from './cleaner.ts'
 import { Completer } from './completer.ts'
@@ -39,6 +30,7 @@ import type { HandoffMessage } from './handoff.ts'
 import { type GivenKey, IdempotencyKeys } from './idempotency-keys.ts'
 import { Lease } from './lease.ts'
 import { moveMessages } from './move-messages.ts'
+import { OutboxMonitor } from './outbox-monitor.ts'
 import { OutboxState } from './outbox-state.ts'
 import { appendWithOwnId, type OwnIdTerms, withOwnId } from './own-ids.ts'
 import { Poller } from './poller.ts'
@@ -97,6 +89,8 @@ export class Outbox<
   readonly recorder: Recorder
   /** @internal */
   readonly counter: StoreCounter
+  /** @internal */
+  readonly monitor: OutboxMonitor
   /** Settles when the messages that `handOver` has claimed have moved or are back in their queues. @internal */
   handoffInFlight: Promise<unknown> | null = null
   readonly #dependencies: OutboxDependencies<Call, Letter>
@@ -109,8 +103,6 @@ export class Outbox<
   readonly #completer: Completer<Call>
   readonly #workers: Workers<Call>
   readonly #cleaner: Cleaner
-  readonly #vacuum: VacuumWatch
-  readonly #waitCauses: WaitCauses
   readonly #transactions: TransactionCheck
   /** Message id prefix. Random for each outbox, so that ids do not repeat after a store is restored. */
   readonly #idPrefix: string
@@ -128,7 +120,9 @@ export class Outbox<
     const given = dependencies.workers ?? localWorkers(pinnedPrefix)
     const { queues, workers } = openQueues<Call>(store, given, pinnedPrefix, nowMs)
     const lease = new Lease(store, scheduler, nowMs, state.reportError, queues.rows)
-    const shared = { ...dependencies, queues, workers, state, lease, nowMs }
+    this.#idPrefix = newBootId(random)
+    const processId = `${self} ${this.#idPrefix}`
+    const shared = { ...dependencies, queues, workers, state, lease, nowMs, processId }
     const dispatch = (message: StoredMessage, claim: Claim): Promise<void> =>
       this.#executor.dispatch(message, claim)
     const poller = new Poller({ ...shared, dispatch })
@@ -139,15 +133,13 @@ export class Outbox<
     this.#completer = new Completer<Call>({ ...shared, poller })
     this.recorder = new Recorder(shared)
     const parts = { ...shared, poller, completer: this.#completer, recorder: this.recorder }
-    this.#executor = new Executor<Call>(parts)
+    this.monitor = new OutboxMonitor(shared)
+    this.#executor = new Executor<Call>({ ...parts, postponed: this.monitor.postponed })
     const ticker = new Ticker<Call>({ ...parts, newId: () => this.#newId() })
-    this.#waitCauses = new WaitCauses(dependencies)
-    this.#vacuum = new VacuumWatch(dependencies)
     poller.onPolled = (nextTickMs) => {
       ticker.polled(nextTickMs)
-      void this.#vacuum.polled()
+      this.monitor.polled()
       dependencies.store.maintain?.()
-      this.#waitCauses.update(state.jobs.progress())
     }
     lease.onLost = (message) => void this.#abortLost(message)
     this.deadLetters = new DeadLetters(async () => ({ ...dependencies, wake: () => this.wake() }))
@@ -159,7 +151,6 @@ export class Outbox<
     this.#state = state
     this.#lease = lease
     this.#poller = poller
-    this.#idPrefix = newBootId(random)
     this.#pinnedPrefix = pinnedPrefix
     void poller.poll()
     this.#cleaner = new Cleaner({ ...dependencies, failures: state.taskFailures })
@@ -363,8 +354,10 @@ export class Outbox<
         if (attempt.isGivenUp) return
         const { message } = attempt
         const hasStarted = typeof (await this.#workers.locate(message)) === 'object'
-        if (hasStarted && running.find(message) !== undefined)
-          attempt.isGivenUp = await this.#give(message, give)
+        if (!hasStarted || running.find(message) === undefined) return
+        const call = this.#executor.startedCall(attempt)
+        const envelope = updatedEnvelope(message.envelope, call) ?? message.envelope
+        attempt.isGivenUp = await this.#give({ ...message, envelope }, give)
       }),
     )
   }
@@ -404,7 +397,7 @@ export class Outbox<
     await settled
     const stopped = this.#stopTasks()
     this.#lease.close()
-    await Promise.all([stopped, this.#executor.abandonRunning()])
+    await Promise.all([stopped, this.#executor.abandonRunning(), this.monitor.close()])
   }
 
   /** Whether other nodes may soon claim this node's running jobs, because their leases cannot be renewed. */
@@ -499,20 +492,7 @@ export class Outbox<
    * @param wantsRecount brings the next count forward
    */
   jobReport(detailed: string | undefined, wantsRecount: boolean): JobReport {
-    const { jobs, activity, problem } = this.#state
-    if (wantsRecount) jobs.watched()
-    return {
-      sharedId: this.#dependencies.store.queues?.sharedId ?? null,
-      ...jobs.latest(),
-      ...(problem?.code === 'ERR_NODOSUM_STORE_FAILED' && { problem: problem.message }),
-      backlogToleratedMs: this.#dependencies.options.backlogToleratedMs,
-      stuck: this.#dependencies.workerStatus?.stuckHere() ?? [],
-      verdicts: this.#queueProgress().flatMap((queue) => {
-        const verdict = judgeQueue(queue, this.#dependencies.options)
-        return verdict === null ? [] : { application: queue.application, verdict }
-      }),
-      activity: activity.report(detailed),
-    }
+    return this.monitor.jobReport(detailed, wantsRecount)
   }
 
   snapshot(): StoredSnapshot {
@@ -521,33 +501,17 @@ export class Outbox<
 
   /** Reports `degraded` after a store error, for a missing encryption key or an old snapshot, or if the store is over 90% full. */
   health(): HealthCheck {
-    return storeHealth(this.snapshot(), [
-      ...this.#state.taskFailures.problems(),
-      ...this.#vacuum.problems(),
-    ])
+    return this.monitor.health()
   }
 
   /** Reports failing jobs, an ageing backlog and dead letters. It uses the last count, and never queries the store. */
   jobHealth(others: readonly HealthProblem[] = []): HealthCheck[] {
-    const { store, options } = this.#dependencies
-    const queues = this.#queueProgress()
-    const context = {
-      options,
-      isShared: this.#lease.isShared,
-      wallMs: this.#nowMs(),
-      failedMethods: (application: string) => this.#state.activity.failedMethods(application),
-    }
-    return [
-      jobsHealth(queues, context, [...others, ...this.#cleaner.abandoned]),
-      deadLettersHealth(store.figures.dead, queues, options),
-    ]
+    return this.monitor.jobHealth([...others, ...this.#cleaner.abandoned])
   }
 
   /** Whether jobs of the application are waiting for a free worker. @internal */
   hasWaitingJobs(application: string): boolean {
-    return this.#queueProgress().some(
-      (queue) => queue.application === application && isHeldUp(queue),
-    )
+    return this.monitor.hasWaitingJobs(application)
   }
 
   /** The stop of a job may have missed its worker, whose slot a hung handler would then keep for good. */
@@ -558,10 +522,6 @@ export class Outbox<
     attempt?.slot?.abort?.()
     const records = await this.#dependencies.store.records?.read(message.id).catch(() => [])
     if (records?.some(({ name }) => name === 'stopped')) running.find(message)?.slot?.abort?.(true)
-  }
-
-  #queueProgress(): QueueProgress[] {
-    return this.#state.jobs.progress().map((queue) => this.#waitCauses.explain(queue))
   }
 
   /** Stops claiming messages, and resolves when those in flight have finished. Does not close the store. */
@@ -586,6 +546,7 @@ export class Outbox<
       isOver = (await within(scheduler, sharedCloseTimeoutMs, finished)) !== null || awaitsOnlyStore
     }
     this.#lease.close()
+    await Promise.all([this.monitor.close(), this.#executor.starts.close()])
   }
 }
 

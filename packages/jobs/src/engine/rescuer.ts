@@ -1,5 +1,7 @@
 import type { StoredMessage } from '@nodosum/kernel'
 import type { DeliveryFailure, Envelope } from '../ports.ts'
+import { withStart } from '../records/run-history.ts'
+import type { AttemptStarts } from './attempt-starts.ts'
 import type { Completer } from './completer.ts'
 import { isInDoubt, markInDoubt, unknownOutcome } from './retry-policy.ts'
 import type { RunningAttempts } from './running-attempts.ts'
@@ -10,6 +12,7 @@ const locateDelayMs = 200
 
 interface RescuerDependencies<Call extends Envelope> {
   readonly completer: Completer<Call>
+  readonly starts: Pick<AttemptStarts, 'find'>
   readonly running: RunningAttempts
   readonly workers: Pick<Workers<Call>, 'locate'>
   nowMs(): number
@@ -41,9 +44,9 @@ export class Rescuer<Call extends Envelope> {
   async rescue(
     message: StoredMessage,
     call: Call,
-    resume: (attach: () => Promise<unknown>) => Promise<void>,
+    resume: (attach: () => Promise<unknown>, call: Call) => Promise<void>,
   ): Promise<void> {
-    const { workers, completer, running, nowMs } = this.#dependencies
+    const { workers, completer, running, starts, nowMs } = this.#dependencies
     const { id, position, attempts, failures } = message
     const isOwn = running.all.some(
       ({ message: own, isClaimLost }) =>
@@ -58,16 +61,21 @@ export class Rescuer<Call extends Envelope> {
         attempts,
         dueMs: nowMs() + locateDelayMs,
       })
-    if (located !== 'gone') return await resume(() => located.attach())
+    const started = call.runHistory ? call : withStart(call, await starts.find(message))
+    if (located !== 'gone') return await resume(() => located.attach(), started)
     const noted = isInDoubt(failures) ? failures.at(-1) : undefined
-    await completer.fail({ ...message, failures: failures.filter((one) => one !== noted) }, call, {
-      atMs: nowMs(),
-      code: unknownOutcome,
-      message: noted?.message ?? 'the process exited or stopped responding during the attempt',
-      isCrash: true,
-      mayHaveRun: true,
-      isExcused: false,
-    })
+    await completer.fail(
+      { ...message, failures: failures.filter((one) => one !== noted) },
+      started,
+      {
+        atMs: nowMs(),
+        code: unknownOutcome,
+        message: noted?.message ?? 'the process exited or stopped responding during the attempt',
+        isCrash: true,
+        mayHaveRun: true,
+        isExcused: false,
+      },
+    )
   }
 
   /** Looks for an `unrouted` job that may have started before a handoff. Returns false if no worker has it. */

@@ -108,23 +108,44 @@ export class JobInspector {
     return this.#stores.unreachable()
   }
 
-  /** Collects the report of each node with a store. @param application includes its completed jobs */
+  /**
+   * Collects the report of each node with a store, and adds the saved activity of the processes that do not answer.
+   *
+   * @param application includes its completed jobs
+   */
   async reports(
     application: string | undefined,
   ): Promise<{ reports: (JobReport & { readonly node: string })[]; missing: Missing }> {
     const { channel } = this.#dependencies
     const query: JobQuery = { kind: 'query', verb: 'report', application }
     const missing: Missing = []
+    const request = async (node: NodeId, what: JobQuery) =>
+      (await channel().request(node, what, { timeoutMs: quickTimeoutMs })) as JobReport | null
+    const readStores = new Set<string>()
     const ask = async (node: NodeId) => {
       try {
-        const report = await channel().request(node, query, { timeoutMs: quickTimeoutMs })
-        return report === null ? [] : [{ ...(report as JobReport), node }]
+        const report = await request(node, query)
+        if (report === null) return []
+        // The first node of each store to answer also reads what the others have saved there.
+        const store = report.sharedId ?? `@${node}`
+        if (report.processId === undefined || readStores.has(store)) return [{ ...report, node }]
+        readStores.add(store)
+        const full = await request(node, { ...query, withSaved: true }).catch(() => null)
+        return [{ ...(full ?? report), node }]
       } catch (error) {
         missing.push({ node, reason: reasonOf(node, error) })
         return []
       }
     }
-    return { reports: (await Promise.all(this.#stores.nodes().map(ask))).flat(), missing }
+    const answers = (await Promise.all(this.#stores.nodes().map(ask))).flat()
+    const counted = new Set(answers.map(({ processId }) => processId))
+    const reports = answers.map(({ saved = [], ...report }) => {
+      const absent = saved.filter(({ processId }) => !counted.has(processId))
+      // A store may be a copy of another.
+      for (const { processId } of absent) counted.add(processId)
+      return { ...report, activity: [report, ...absent].flatMap(({ activity }) => activity) }
+    })
+    return { reports, missing }
   }
 
   /** @param payloadBytesMax with `withPayloads`: larger payloads are left out, which keeps previews cheap */

@@ -32,7 +32,7 @@ export type JobQuery = { readonly kind: 'query' } & (
   | { readonly verb: 'store'; readonly countOf: string | null; readonly ageMaxMs: number }
   /** Asks whether the node takes requests of the kind `select`. Earlier releases reply as above. */
   | { readonly verb: 'store'; readonly canSelect: true }
-  | { readonly verb: 'report'; readonly application: string | undefined }
+  | { readonly verb: 'report'; readonly application: string | undefined; readonly withSaved?: true }
   | {
       readonly verb: 'get' | 'cancel'
       readonly id: string
@@ -64,6 +64,7 @@ export interface QueryContext extends AccessContext {
   settleClaim?(job: StoredJob): Promise<unknown>
   /** Absent in a process that runs no jobs. */
   report?(application: string | undefined): JobReport
+  savedActivity?(application: string | undefined): Promise<JobReport['saved']>
 }
 
 export async function answerQuery(query: JobQuery, context: QueryContext): Promise<unknown> {
@@ -71,8 +72,7 @@ export async function answerQuery(query: JobQuery, context: QueryContext): Promi
   const queues = queuesOf(context)
   if (query.verb === 'list') return await listJobs(query, context)
   if ('canSelect' in query) return { canSelect: true }
-  if (query.verb === 'report')
-    return context.report && permittedPart(context.report(query.application), context)
+  if (query.verb === 'report') return await report(query, context)
   if (!('id' in query))
     return query.verb === 'store' ? (queues.sharedId ?? `@${self}`) : await queues.count(nowMs)
   const id = String(query.id)
@@ -223,8 +223,25 @@ export async function byMessageId(
   return (await store.jobs?.({ id, nowMs }, { after: 0, limit: 1 })) ?? []
 }
 
+async function report(
+  { application, withSaved }: JobQuery & { verb: 'report' },
+  context: QueryContext,
+): Promise<JobReport | undefined> {
+  const own = context.report?.(application)
+  const saved = withSaved && (await context.savedActivity?.(application))
+  return (
+    own && {
+      ...permittedPart(own, context),
+      ...(saved && { saved: saved.map((one) => permittedPart(one, context)) }),
+    }
+  )
+}
+
 /** Counts are open to all nodes; ids and errors only to those that may manage the jobs. */
-function permittedPart(report: JobReport, context: QueryContext): JobReport {
+function permittedPart<Report extends Pick<JobReport, 'activity'>>(
+  report: Report,
+  context: QueryContext,
+): Report {
   const activity = report.activity.map(({ errors, recent, ...rest }) => {
     const isAllowed = ({ method }: Pick<Job, 'method'>): boolean =>
       denialOf({ application: rest.application, method }, context) === null

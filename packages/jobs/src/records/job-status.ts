@@ -1,6 +1,7 @@
 /** What users see of a job, and how that is kept once the job has finished. */
 import type { DeadLetter, FailedDelivery, JobState, StoredJob } from '@nodosum/kernel'
 import { asciiJson, type JobRecord } from '@nodosum/kernel/internal'
+import type { RunHistory } from './run-history.ts'
 
 /** A job that has not finished. Times are milliseconds since the Unix epoch. */
 export interface Job {
@@ -15,7 +16,7 @@ export interface Job {
   /** For a running job: the node that runs it, and when this attempt started. Absent if they are not known. */
   readonly worker?: string | undefined
   readonly startedMs?: number | undefined
-  /** When the job's first run started, if it has had several. */
+  /** When the job's first run started. Set once it has been retried, postponed or interrupted. */
   readonly firstStartedMs?: number | undefined
   readonly priority: number
   /** The attempts so far, including a running one. */
@@ -54,7 +55,9 @@ export interface ListedJob<State = JobState | KeptState> extends Omit<Job, 'stat
 }
 
 /** A job that is unfinished, or has finished within its method's `keepMs`. */
-export interface JobStatus<Result = unknown, Progress = unknown> extends Omit<Job, 'state'>, JobLabels {
+export interface JobStatus<Result = unknown, Progress = unknown>
+  extends Omit<Job, 'state'>,
+    JobLabels {
   /** The caller's own id, or else `messageId`. */
   readonly id: string
   readonly state: JobState | 'completed' | 'cancelled'
@@ -86,6 +89,7 @@ export interface JobFeatures {
 
 /** The fields of an envelope that a status shows. */
 export interface ShownEnvelope {
+  readonly runHistory?: RunHistory | undefined
   readonly method?: string | null | undefined
   readonly priority?: number | undefined
   readonly deliveriesMax: number
@@ -119,6 +123,7 @@ export function jobOf(
     ...{ failures, acceptedMs, runAtMs, expiresMs, payloadBytes },
     ...(worker !== undefined && { worker }),
     ...(startedMs !== undefined && { startedMs }),
+    ...(call?.runHistory && { firstStartedMs: call.runHistory.firstStartedMs }),
   }
 }
 

@@ -6,7 +6,7 @@ import {
   type TableSizes,
 } from '@nodosum/kernel'
 import type { DeliveryFailure, Envelope } from '../ports.ts'
-import { MinuteCounter, windowMs } from './minute-counter.ts'
+import { type CountsByAge, MinuteCounter, perMinute, windowMs } from './minute-counter.ts'
 
 const applicationsMax = 4_096
 /** Per application. */
@@ -32,8 +32,21 @@ interface Activity {
   nextRecent: number
 }
 
+/** One process's activity, as it is saved. Times are milliseconds since the Unix epoch. */
+export interface ActivitySnapshot {
+  readonly atMs: number
+  readonly applications: readonly {
+    readonly application: string
+    readonly completed: CountsByAge
+    readonly failed: CountsByAge
+    readonly errors: readonly (ErrorGroup['latest'] & { readonly counts: CountsByAge })[]
+    readonly recent: Reported['recent']
+  }[]
+}
+
 /** Records the outcomes of recent attempts in memory, because the store deletes a job once it completes. */
 export class JobActivity {
+  onChange: (() => void) | null = null
   readonly #scheduler: Scheduler
   readonly #applications = new BoundedMap<string, Activity>(applicationsMax)
 
@@ -46,8 +59,11 @@ export class JobActivity {
     activity.completed.add(atMs)
     const method = call.method ?? null
     const job = { messageId: id, method, attempts, runMs: atMs - startedMs, atMs }
-    activity.recent[activity.nextRecent] = job
+    activity.recent[activity.nextRecent] = call.runHistory
+      ? { ...job, firstStartedMs: call.runHistory.firstStartedMs }
+      : job
     activity.nextRecent = (activity.nextRecent + 1) % recentMax
+    this.onChange?.()
   }
 
   failed({ id, application }: Attempt, call: Envelope, failure: DeliveryFailure): void {
@@ -70,27 +86,32 @@ export class JobActivity {
       counter,
       latest: { group, method, code, message, messageId: id, atMs },
     })
+    this.onChange?.()
   }
 
   /** @param detailed the application whose completed jobs to include */
   report(detailed: string | undefined): JobReport['activity'] {
-    const nowMs = this.#scheduler.nowMs()
-    const epochMs = this.#scheduler.wallMs() - nowMs
-    return [...this.#applications.entries()]
+    const snapshot = this.snapshot()
+    return reportActivity(snapshot, snapshot.atMs, detailed)
+  }
+
+  snapshot(): ActivitySnapshot {
+    const [nowMs, atMs] = [this.#scheduler.nowMs(), this.#scheduler.wallMs()]
+    const applications = [...this.#applications.entries()]
       .map(([application, { completed, failed, errors, recent }]) => ({
         application,
-        completed: completed.perMinute(nowMs),
-        failed: failed.perMinute(nowMs),
+        completed: completed.ages(nowMs),
+        failed: failed.ages(nowMs),
         errors: [...errors.values()]
-          .map(({ latest, counter }) => ({ ...latest, count: counter.total(nowMs) }))
+          .map((group) => ({ ...group, count: group.counter.total(nowMs) }))
           .filter(({ count }) => count > 0)
           .sort((one, other) => other.count - one.count)
-          .slice(0, errorsReported),
-        recent: (application === detailed ? recent : [])
-          .filter(({ atMs }) => nowMs - atMs < windowMs)
-          .map((job) => ({ ...job, atMs: Math.round(epochMs + job.atMs) })),
+          .slice(0, errorsReported)
+          .map(({ latest, counter }) => ({ ...latest, counts: counter.ages(nowMs) })),
+        recent: recent.map((job) => ({ ...job, atMs: Math.round(atMs - nowMs + job.atMs) })),
       }))
-      .filter(({ completed, errors }) => errors.length > 0 || completed.some(Boolean))
+      .filter(({ completed, errors }) => errors.length + completed.length > 0)
+    return { atMs, applications }
   }
 
   /** Lists the methods of the application's latest errors. */
@@ -114,4 +135,28 @@ export class JobActivity {
     }
     return activity
   }
+}
+
+/** @param detailed the application whose completed jobs to include */
+export function reportActivity(
+  snapshot: ActivitySnapshot,
+  wallMs: number,
+  detailed: string | undefined,
+): JobReport['activity'] {
+  // The clock of the process that has saved it may be ahead.
+  const elapsedMs = Math.max(0, wallMs - snapshot.atMs)
+  return snapshot.applications
+    .map(({ application, completed, failed, errors, recent }) => ({
+      application,
+      completed: perMinute(completed, elapsedMs),
+      failed: perMinute(failed, elapsedMs),
+      errors: errors
+        .map(({ counts, ...latest }) => ({
+          ...latest,
+          count: perMinute(counts, elapsedMs).reduce((sum, count) => sum + count),
+        }))
+        .filter(({ count }) => count > 0),
+      recent: application === detailed ? recent.filter(({ atMs }) => wallMs - atMs < windowMs) : [],
+    }))
+    .filter(({ completed, errors }) => errors.length > 0 || completed.some(Boolean))
 }

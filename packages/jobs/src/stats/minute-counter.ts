@@ -22,15 +22,32 @@ export class MinuteCounter {
 
   /** Returns the count of each minute up to now, oldest first. */
   perMinute(nowMs: number): number[] {
-    const counts = new Array<number>(minutes).fill(0)
-    for (const { startMs, lastMs, count } of this.#buckets) {
-      const index = minutes - 1 - Math.floor((nowMs - (startMs + lastMs) / 2) / minuteMs)
-      if (index >= 0) counts[index] = (counts[index] ?? 0) + count
-    }
-    return counts
+    return perMinute(this.ages(nowMs), 0)
   }
 
   total(nowMs: number): number {
     return this.perMinute(nowMs).reduce((sum, count) => sum + count)
   }
+
+  ages(nowMs: number): CountsByAge {
+    return this.#buckets
+      .map(
+        ({ startMs, lastMs, count }) =>
+          [Math.floor(nowMs - (startMs + lastMs) / 2), count] as const,
+      )
+      .filter(([ageMs]) => ageMs < windowMs)
+  }
+}
+
+/** The events of a counter, in a form that does not depend on its process's clock. */
+export type CountsByAge = readonly (readonly [ageMs: number, count: number])[]
+
+/** Returns the count of each minute, oldest first. @param elapsedMs the time since the ages were taken */
+export function perMinute(ages: CountsByAge, elapsedMs: number): number[] {
+  const counts = new Array<number>(minutes).fill(0)
+  for (const [ageMs, count] of ages) {
+    const index = minutes - 1 - Math.floor((ageMs + elapsedMs) / minuteMs)
+    if (index >= 0) counts[index] = (counts[index] ?? 0) + count
+  }
+  return counts
 }

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto'
 import {
   type AbortSignal,
   type DatabaseClient,
+  hashText,
   isNodosumError,
   type MessageStore,
   NodosumError,
@@ -41,6 +42,8 @@ interface JobStepsDependencies {
 /** The steps of one attempt. A step that an earlier attempt has finished returns its stored result. */
 export class JobSteps {
   readonly failures: StepFailures
+  /** A hash of the names of the steps that have returned, in any order. */
+  finishedHash: number | undefined
   readonly #id: string
   readonly #dependencies: JobStepsDependencies
   /** Marks this attempt's records. It may run a step again after a rollback, but not after a commit. */
@@ -78,6 +81,7 @@ export class JobSteps {
     this.#running.set(name, running)
     try {
       const value = await running
+      this.finishedHash = ((this.finishedHash ?? 0) + hashText(name)) >>> 0
       // The first attempt gets what a later one would get.
       return decodeValue(this.#dependencies.codec, value)
     } finally {

@@ -19,6 +19,7 @@ export function workerStatus(
 ): WorkerStatus {
   return {
     stuckHere,
+    workersOf: (application) => membersOf(directory, application),
     hasWorker: (application) =>
       directory.isJoining === true || membersOf(directory, application).length > 0,
     isRateLimited: async (application) => {

@@ -70,6 +70,8 @@ export async function claimedJob({
   }
   return {
     ...{ ...parts, message, call, claimer, placed },
+    processId: 'a',
+    postponed: { add: vi.fn() },
     recorder: new Recorder(parts),
     completer: new Completer(parts),
     stored: async () => {

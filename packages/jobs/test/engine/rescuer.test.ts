@@ -10,7 +10,12 @@ async function rescuing(located: Located, setup?: JobSetup) {
   const running = new RunningAttempts()
   const locate = vi.fn(async () => located)
   const resume = vi.fn(async (attach: () => Promise<unknown>) => void (await attach()))
-  const rescuer = new Rescuer({ ...parts, running, workers: { locate } })
+  const rescuer = new Rescuer({
+    ...parts,
+    running,
+    workers: { locate },
+    starts: { find: async () => 0 },
+  })
   const rescue = () => rescuer.rescue(parts.message, parts.call, resume)
   return { ...parts, running, locate, resume, rescuer, rescue }
 }

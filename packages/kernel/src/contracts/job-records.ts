@@ -15,6 +15,10 @@ export interface JobRecord {
 
 /** The records of a store's jobs. */
 export interface JobRecords {
+  /** Set if several clusters can share the records. */
+  readonly cluster?: string | undefined
+  /** Reads up to 1,000 unexpired records of an id, those that expire last. It omits those that it cannot decrypt. */
+  readonly readAll?: ((id: string, nowMs: number) => Promise<readonly JobRecord[]>) | undefined
   /** Reads a job's outcome, its progress and the mark that a stop leaves. */
   read(id: string, transaction?: DatabaseClient): Promise<readonly JobRecord[]>
   /** @param overwrites false keeps an existing record */

@@ -19,6 +19,13 @@ export interface JobReport {
   }[]
   /** The applications whose jobs hang on this node. Earlier releases do not report them. */
   readonly stuck?: readonly string[]
+  /** Differs after each restart. Earlier releases do not report it. */
+  readonly processId?: string
+  /** On request: the activity that other processes have saved in this node's store. */
+  readonly saved?: readonly {
+    readonly processId: string
+    readonly activity: JobReport['activity']
+  }[]
   /** The attempts that this process has dispatched in the last 15 minutes. */
   readonly activity: readonly {
     readonly application: string
@@ -41,7 +48,10 @@ export interface JobReport {
       readonly messageId: string
       readonly method: string | null
       readonly attempts: number
+      /** The duration of its last run. */
       readonly runMs: number
+      /** When its first run started, if it has had several. */
+      readonly firstStartedMs?: number | undefined
       readonly atMs: number
     }[]
   }[]

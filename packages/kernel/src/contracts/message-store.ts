@@ -51,6 +51,8 @@ export type Settlement = {
       readonly deferredMs?: number | undefined
       /** The job has failed, so a replacement that commits later ends it. A custom store may ignore it. */
       readonly givesWay?: boolean | undefined
+      /** Replaces the envelope. A custom store may ignore it. */
+      readonly envelope?: string | undefined
       readonly attempts: number
       readonly failures: readonly FailedDelivery[]
     }

@@ -291,11 +291,17 @@ export function laneError({ code, message }: LaneRefusal, peer: string): Nodosum
   return errorOf({ code, message, ...lane }, peer)
 }
 
-/** Extracts the validation issues or the exceeded limit, for `details`. */
-function dataOf({ code, data }: Failure): { issues?: string[]; option?: string; limit?: number } {
+/** Extracts the validation issues, the exceeded limit or the facts of a postponement, for `details`. */
+function dataOf({ code, remoteCode, data }: Failure): {
+  postponedRun?: string
+  issues?: string[]
+  option?: string
+  limit?: number
+} {
   const lines = data === undefined || data.cbor ? undefined : utf8Decode(data.bytes)?.split('\n')
   if (lines === undefined) return {}
   if (code === 'ERR_NODOSUM_PAYLOAD_INVALID') return { issues: lines.slice(0, issuesMax) }
+  if (remoteCode === postponedCode) return { postponedRun: lines.join('') }
   const [option, value] = lines
   return option === undefined || value === undefined ? {} : { option, limit: Number(value) }
 }

@@ -5,11 +5,12 @@ import {
   JobReporter,
   JobSteps,
   PermanentError,
+  type PostponedRun,
   postponedCode,
   progressBytesMax,
   type RecentResults,
 } from '@nodosum/jobs/internal'
-import { isError, type NodeId } from '@nodosum/kernel'
+import { hashText, isError, type NodeId, utf8Encode } from '@nodosum/kernel'
 import { within } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node'
 import { described } from '@nodosum/kernel/options'
@@ -38,9 +39,12 @@ const causesMax = 8
 export class JobPostponed extends ReadyFailure {
   override readonly name: string = 'JobPostponed'
 
-  constructor(reason: string, retryAfterMs: number) {
+  /** @param run absent if the handler has not started */
+  constructor(reason: string, retryAfterMs: number, run?: PostponedRun) {
+    // Earlier releases ignore data of a single line.
+    const data = run && { bytes: utf8Encode(JSON.stringify(run)), cbor: false }
     super({
-      ...refusal('ERR_NODOSUM_CANCELLED', reason, { retryAfterMs }),
+      ...refusal('ERR_NODOSUM_CANCELLED', reason, { retryAfterMs, ...(data && { data }) }),
       remoteCode: postponedCode,
     })
   }
@@ -49,7 +53,7 @@ export class JobPostponed extends ReadyFailure {
 /** The postponement by a drain, after which the same attempt continues on another worker. */
 class JobMoved extends JobPostponed {
   constructor() {
-    super('the job moves to another node, because this one is draining', drainDelayMs)
+    super('the job moves to another node, because this one is draining', drainDelayMs, {})
   }
 }
 
@@ -66,6 +70,7 @@ export class JobRun extends HandlerContext implements JobAttempt {
   readonly #dependencies: JobRunDependencies
   readonly #startedInDrain: boolean
   #result: string | undefined
+  #progress: string | undefined
   #method: JobMethod | null = null
   #draining: AbortController | null = null
   #postponed: JobPostponed | null = null
@@ -160,7 +165,16 @@ export class JobRun extends HandlerContext implements JobAttempt {
       throw invalid(
         `context.postpone(delayMs) takes a number of milliseconds up to a year, not ${described(delayMs)}`,
       )
-    this.#postponed = new JobPostponed('the handler has postponed the job', Math.max(0, delayMs))
+    const expectedDurationMs = this.#method?.expectedDurationMs
+    const progress = this.#progress === undefined ? undefined : hashText(this.#progress)
+    const run = expectedDurationMs
+      ? { expectedDurationMs, progress, steps: this.#steps?.finishedHash }
+      : {}
+    this.#postponed = new JobPostponed(
+      'the handler has postponed the job',
+      Math.max(0, delayMs),
+      run,
+    )
     throw this.#postponed
   }
 
@@ -196,6 +210,7 @@ export class JobRun extends HandlerContext implements JobAttempt {
     const { codec } = this.#dependencies
     const prepared = codec.prepare(value)
     const text = encodeValue(codec, prepared, 'progress', progressBytesMax)
+    this.#progress = text
     const validation = validate(method.progress, codec.dataOf(prepared), 'progress')
     const report = (result: Awaited<typeof validation>): void => {
       unwrap(method, 'progress', result)

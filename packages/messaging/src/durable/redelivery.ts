@@ -2,6 +2,8 @@ import {
   type DeliveryFailure,
   delivererDeniedCode,
   keyMovedCode,
+  type PostponedRun,
+  parseRecord,
   permanentCode,
   postponedCode,
   retryAfterCode,
@@ -80,10 +82,18 @@ export function classifyError(error: unknown): Omit<DeliveryFailure, 'atMs'> {
       details.remoteCode === delivererDeniedCode && { needsOtherNode: true }),
     retryAfterMs,
     ...(interruption && { interruption }),
+    ...(interruption &&
+      typeof details.postponedRun === 'string' && { postponedRun: parseRun(details.postponedRun) }),
     ...(cause instanceof RemoteError &&
       cause.data && {
         name: cause.name,
         stack: utf8Decode(cause.data.bytes)?.slice(0, stackLengthMax),
       }),
   }
+}
+
+function parseRun(text: string): PostponedRun {
+  return Object.fromEntries(
+    Object.entries(parseRecord(text)).filter(([, value]) => Number.isFinite(value)),
+  )
 }

@@ -95,6 +95,7 @@ export class StoreQueries {
       attemptOf: (id) => outbox.attemptOf(id),
       // Of the nodes that share a store, only the first recounts it for dashboards.
       report: (application) => outbox.jobReport(application, (this.peers()[0] ?? self) >= self),
+      savedActivity: (application) => outbox.monitor.saved.report(application),
       handoffInFlight: () => outbox.handoffInFlight,
       settleClaim: ({ application, worker = self }) =>
         this.#channel()

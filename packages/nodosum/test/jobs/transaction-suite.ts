@@ -74,7 +74,7 @@ export async function startDepot(
       await pool.query(`SELECT concat('job ', id, run_at_ms) AS row FROM nodosum.messages
       UNION ALL SELECT 'schedule ' || key FROM nodosum.schedules UNION ALL SELECT 'handled ' || id FROM nodosum.handled
       UNION ALL SELECT 'key ' || key FROM nodosum.keys
-      UNION ALL SELECT name || ' ' || id FROM nodosum.job_records WHERE name ~ '^(step|outcome|latest)' ORDER BY 1`)
+      UNION ALL SELECT name || ' ' || id FROM nodosum.job_records WHERE name ~ '^(step|outcome|latest )' ORDER BY 1`)
     return found.rows.map(({ row }) => row)
   }
 

@@ -14,6 +14,15 @@ export interface Cipher {
 
 export function encryptedRecords(records: JobRecords, cipher: Cipher): JobRecords {
   return {
+    cluster: records.cluster,
+    readAll:
+      records.readAll &&
+      (async (...query) => {
+        const all = (await records.readAll?.(...query)) ?? []
+        return (
+          await Promise.all(all.map((one) => openRecords([one], cipher).catch(() => [])))
+        ).flat()
+      }),
     read: async (...query) => await openRecords(await records.read(...query), cipher),
     write: async (record, ...terms) =>
       await records.write(await sealRecord(record, cipher), ...terms),

@@ -67,6 +67,8 @@ const unencrypted = [
   'trimDeadLetters',
 ] as const
 
+type Rewrite = Parameters<NonNullable<MessageStore['rewrite']>>[0]
+
 /** The header of an encrypted text and its decryption key, or the reason why the key is unavailable. */
 interface KeyLookup {
   readonly origin: SealOrigin
@@ -224,6 +226,21 @@ class EncryptedStore implements MessageStore {
   }
 
   settle(position: number, settlement: Settlement): Promise<boolean> {
+    if (this.#keys === null || settlement.kind !== 'postponed' || settlement.envelope === undefined)
+      return this.#settle(position, settlement)
+    const job = {
+      position,
+      id: settlement.claim?.id ?? '',
+      envelope: settlement.envelope,
+      isDead: false,
+    }
+    // The new envelope only adds statistics, which must not hold up the retry.
+    return this.#resealed(job)
+      .catch(() => undefined)
+      .then((envelope) => this.#settle(position, { ...settlement, envelope }))
+  }
+
+  #settle(position: number, settlement: Settlement): Promise<boolean> {
     const hasFailures = settlement.kind !== 'delivered' && settlement.failures.length > 0
     if (!hasFailures) return this.#store.settle(position, settlement)
     const packed = { ...settlement, failures: settlement.failures.map(packFailure) }
@@ -297,22 +314,32 @@ class EncryptedStore implements MessageStore {
     await this.#store.forgetKeys?.(untilMs)
   }
 
-  /** Keeps the key and the sender of the old envelope, because they also open the payload. */
-  async #rewrite(job: Parameters<NonNullable<MessageStore['rewrite']>>[0]): Promise<boolean> {
-    let { envelope } = job
-    if (this.#keys !== null) {
-      const stored = job.isDead
-        ? await this.#letterAt(job.position)
-        : (await this.#store.jobs?.({ id: job.id, nowMs: 0 }, { after: 0, limit: 1 }))?.[0]
-      if (stored?.id !== job.id) return false
-      const found = await this.#findKey(stored.envelope)
-      if (found !== null) {
-        const { key, origin } = found
-        if (typeof key === 'string') throw missingKeyError([[origin.keyId, key]])
-        envelope = sealText(envelope, key, origin.sender, bindingOf('envelope', stored))
-      }
-    }
-    return (await this.#store.rewrite?.({ ...job, envelope })) === true
+  async #rewrite(job: Rewrite): Promise<boolean> {
+    const envelope = this.#keys === null ? job.envelope : await this.#resealed(job)
+    return envelope !== undefined && (await this.#store.rewrite?.({ ...job, envelope })) === true
+  }
+
+  /** Keeps the key and the sender of the old envelope, because they also open the payload. Undefined if the job is gone. */
+  async #resealed({
+    id,
+    position,
+    envelope,
+    isDead,
+  }: Omit<Rewrite, 'priority'>): Promise<string | undefined> {
+    const store = this.#store
+    // A shared store batches its lookups.
+    const stored = isDead
+      ? await this.#letterAt(position)
+      : (
+          await (store.shared?.find(id, 0) ??
+            store.jobs?.({ id, nowMs: 0 }, { after: 0, limit: 1 }))
+        )?.[0]
+    if (stored?.id !== id) return undefined
+    const found = await this.#findKey(stored.envelope)
+    if (found === null) return envelope
+    const { key, origin } = found
+    if (typeof key === 'string') throw missingKeyError([[origin.keyId, key]])
+    return sealText(envelope, key, origin.sender, bindingOf('envelope', stored))
   }
 
   async close(): Promise<void> {

@@ -14,6 +14,11 @@ export interface MemoryTables {
 /** @param tables throws if the store is closed */
 export function memoryRecords(tables: () => MemoryTables): JobRecords {
   return {
+    readAll: async (id, nowMs) =>
+      [...tables().records.values()]
+        .filter((record) => record.id === id && record.expiresMs > nowMs)
+        .sort((one, other) => other.expiresMs - one.expiresMs)
+        .slice(0, 1_000),
     read: async (id) =>
       ['outcome', 'progress', 'stopped'].flatMap(
         (name) => tables().records.get(`${id} ${name}`) ?? [],

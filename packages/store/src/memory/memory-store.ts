@@ -202,6 +202,7 @@ function memoryDatabase(
           const expiresMs = row.expiresMs + deferredMs
           return {
             ...row,
+            envelope: settlement.envelope ?? row.envelope,
             failures,
             expiresMs,
             dueMs,

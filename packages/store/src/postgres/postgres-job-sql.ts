@@ -13,6 +13,7 @@ import { whileOpen } from './transaction-sql.ts'
 export type JobSql = Readonly<
   Record<
     | 'read'
+    | 'readAll'
     | 'snapshot'
     | 'ended'
     | 'keep'
@@ -68,6 +69,7 @@ export function jobSql(schema: string, { hasWorkers }: SchemaFeatures): JobSql {
   return {
     read: `SELECT * FROM ${records} WHERE id = ANY (ARRAY(SELECT ${texts('$1')}))
       AND name IN ('outcome', 'progress', 'stopped', $2::text)`,
+    readAll: `SELECT * FROM ${records} WHERE id = $1 AND expires_ms + 0 > $2::bigint ORDER BY expires_ms + 0 DESC LIMIT 1000`,
     // Each LIMIT keeps the planner to one index lookup per id. Dead letters may lack their index, so they come last.
     snapshot: `SELECT wanted, job_id, job.*, outcome.value AS outcome, outcome.expires_ms AS outcome_ms,
         progress.value AS progress, progress.expires_ms AS progress_ms

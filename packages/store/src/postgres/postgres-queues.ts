@@ -290,6 +290,7 @@ export class PostgresQueues implements JobQueues {
         claim?.isRunning,
         deferredMs,
         givesWay,
+        settlement.envelope,
       ]
       return [...match, Math.round(dueMs), attempts, asciiJson(JSON.stringify(failures)), ...placed]
     })

@@ -28,6 +28,14 @@ export class PostgresRecords implements JobRecords {
     this.#writes = { keep: batcher('keep'), overwrite: batcher('overwrite'), fill: batcher('fill') }
   }
 
+  get cluster(): string {
+    return this.#cluster
+  }
+
+  async readAll(id: string, nowMs: number): Promise<JobRecord[]> {
+    return (await this.#connection.run(this.#sql.readAll, [id, nowMs])).map(recordOf)
+  }
+
   /** For a unique key, this reads the record that names its latest job. */
   async read(id: string, transaction?: DatabaseClient): Promise<readonly JobRecord[]> {
     if (transaction === undefined) return await this.#reads.add(id)

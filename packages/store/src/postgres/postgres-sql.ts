@@ -243,8 +243,8 @@ export function jobColumns(nowMs: string, hasWorkers: boolean): string {
  * A release without `run_at_ms` would return a moved job to the delay in its envelope, so that changes too. The
  * pattern matches neither an encrypted envelope nor a JSON string, whose quotes are escaped.
  */
-function envelopeDueAt(dueMs: string): string {
-  return `regexp_replace(envelope, ',"notBeforeMs":[0-9]+', ',"notBeforeMs":' || ${dueMs})`
+function envelopeDueAt(dueMs: string, envelope = 'envelope'): string {
+  return `regexp_replace(${envelope}, ',"notBeforeMs":[0-9]+', ',"notBeforeMs":' || ${dueMs})`
 }
 
 /** Makes a job due at `$3`. */
@@ -339,7 +339,8 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
         route = coalesce(r->>7, route), priority = coalesce((r->>8)::int, priority), running = (r->9)::boolean,
         run_at_ms = coalesce((r->>10)::bigint, run_at_ms), ordering_key = coalesce(r->>11, ordering_key),
         cluster = coalesce(nullif(cluster, ''), $1), expires_ms = expires_ms + (r->13)::bigint,
-        envelope = CASE WHEN (r->13)::bigint > 0 THEN ${envelopeDueAt('(r->>4)')} ELSE envelope END
+        envelope = CASE WHEN (r->13)::bigint > 0 THEN ${envelopeDueAt('(r->>4)', 'coalesce(r->>15, envelope)')}
+          ELSE coalesce(r->>15, envelope) END
         ${hasWorkers ? ", claimed = CASE WHEN (r->14)::boolean THEN 'failed' ELSE claimed END" : ''}
       FROM jsonb_array_elements($2::text::jsonb) AS r
       WHERE position = ANY ($3::text::bigint[]) AND position = (r->0)::bigint AND id = coalesce(r->>1, id)

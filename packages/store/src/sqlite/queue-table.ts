@@ -81,7 +81,8 @@ export const queueStatements = {
       WHERE total = bytes OR total <= ?)
     RETURNING position, id, envelope, payload, accepted_ms, expires_ms, attempts, failures, checksum, run_at_ms`,
   place: `UPDATE messages SET due_ms = ?, attempts = ?, failures = ?, route = coalesce(?, route),
-      priority = coalesce(?, priority), running = ?, run_at_ms = coalesce(?, run_at_ms), expires_ms = expires_ms + ?
+      priority = coalesce(?, priority), running = ?, run_at_ms = coalesce(?, run_at_ms), expires_ms = expires_ms + ?,
+      envelope = coalesce(?, envelope), checksum = coalesce(?, checksum)
     WHERE position = ? AND died_ms IS NULL`,
   unroute: `UPDATE messages SET route = 'unrouted', running = 0, run_at_ms = ?
     WHERE position = ? AND died_ms IS NOT NULL`,

@@ -13,6 +13,7 @@ export type RecordStatement =
   | 'createRecords'
   | 'createRecordExpiry'
   | 'hasRecords'
+  | 'readAllRecords'
   | 'readRecords'
   | 'writeRecord'
   | 'renewRecords'
@@ -22,6 +23,8 @@ export const recordStatements: Readonly<Record<RecordStatement, string>> = {
   createRecords: `CREATE TABLE IF NOT EXISTS job_records (id TEXT NOT NULL, name TEXT NOT NULL,
     value TEXT NOT NULL, expires_ms INTEGER NOT NULL, PRIMARY KEY (id, name)) STRICT`,
   createRecordExpiry: 'CREATE INDEX IF NOT EXISTS record_expiry ON job_records (expires_ms)',
+  readAllRecords:
+    'SELECT * FROM job_records WHERE id = ? AND +expires_ms > ? ORDER BY +expires_ms DESC LIMIT 1000',
   hasRecords: "SELECT name FROM sqlite_schema WHERE name = 'record_expiry'",
   readRecords: 'SELECT * FROM job_records WHERE id = ?',
   writeRecord: `INSERT INTO job_records VALUES (?, ?, ?, ?) ON CONFLICT (id, name) DO UPDATE
@@ -48,6 +51,11 @@ export class SqliteRecords implements JobRecords {
 
   constructor(store: SqliteRecordsDependencies) {
     this.#store = store
+  }
+
+  async readAll(id: string, nowMs: number): Promise<JobRecord[]> {
+    if (!(await this.#exists())) return []
+    return ((await this.#store.run('readAllRecords', [id, nowMs])) as SqlRow[]).map(recordOf)
   }
 
   async read(id: string): Promise<JobRecord[]> {

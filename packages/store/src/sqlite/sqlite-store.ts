@@ -200,11 +200,11 @@ export class SqliteStore implements MessageStore {
     const failures = JSON.stringify(this.#historyOf(settlement))
     this.#waitingHistoryBytes += failures.length
     try {
-      return await this.#writeFailures(position, settlement, failures)
+      return await this.#writeFailures(position, settlement, failures, !this.#thread.isDiskLow)
     } catch (error) {
       if (!isNodosumError(error, 'ERR_NODOSUM_STORE_FULL')) throw error
       const minimal = JSON.stringify(minimalHistory(settlement))
-      return await this.#writeFailures(position, settlement, minimal)
+      return await this.#writeFailures(position, settlement, minimal, false)
     } finally {
       this.#waitingHistoryBytes -= failures.length
     }
@@ -222,18 +222,23 @@ export class SqliteStore implements MessageStore {
     position: number,
     settlement: FailedSettlement,
     failures: string,
+    mayGrow: boolean,
   ): Promise<boolean> {
     if (settlement.kind === 'postponed') {
       const values = [Math.round(settlement.dueMs), settlement.attempts, failures]
       if (this.#queues === undefined)
         return (await this.#run('postponed', [...values, position])) !== 0
       const { route = null, priority = null, isRunning = false } = settlement.placement ?? {}
+      const { envelope, claim } = settlement
+      const sum =
+        envelope && claim && mayGrow ? await this.#checksumWith(envelope, position, claim.id) : null
       const placed = [
         route,
         priority,
         Number(isRunning),
         runAtOf(settlement),
         settlement.deferredMs ?? 0,
+        ...(sum === null ? [null, null] : [envelope as string, sum]),
       ]
       return (await this.#run('place', [...values, ...placed, position])) !== 0
     }
@@ -305,10 +310,8 @@ export class SqliteStore implements MessageStore {
 
   async rewrite(job: Parameters<NonNullable<MessageStore['rewrite']>>[0]): Promise<boolean> {
     const { position, id, envelope } = job
-    const [row] = (await this.#run('content', [position, id])) as Rows
-    // A new checksum would hide the damage.
-    if (row === undefined || !hasValidChecksum(row)) return false
-    const sum = checksum(envelope, row.payload as Uint8Array)
+    const sum = await this.#checksumWith(envelope, position, id)
+    if (sum === null) return false
     return (
       (await this.#run('rewrite', [
         envelope,
@@ -319,6 +322,12 @@ export class SqliteStore implements MessageStore {
         id,
       ])) === 1
     )
+  }
+
+  /** Returns null if the row is gone or damaged, because a new checksum would hide the damage. */
+  async #checksumWith(envelope: string, position: number, id: string): Promise<number | null> {
+    const [row] = (await this.#run('content', [position, id])) as Rows
+    return row && hasValidChecksum(row) ? checksum(envelope, row.payload as Uint8Array) : null
   }
 
   async purge(filter: DeadLetterFilter): Promise<number> {

@@ -131,14 +131,14 @@ function Completed({ recent, method: wanted, view: { report, query } }: Complete
         </tr>
       </thead>
       <tbody>
-        {shown.map(({ messageId, method, attempts, runMs, atMs }) => (
+        {shown.map(({ messageId, method, attempts, runMs, firstStartedMs, atMs }) => (
           <tr key={messageId}>
             <td class="user-text">
               <b>{method}</b> <JobLink job={{ messageId }} query={query} />
             </td>
             <td class="number wide-only">{attempts}</td>
             <td class="number">
-              <Amount of={duration(runMs)} />
+              <Amount of={duration(Math.max(runMs, atMs - (firstStartedMs ?? atMs)))} />
             </td>
             <td class="number soft">{moment(atMs, report.atMs)}</td>
           </tr>

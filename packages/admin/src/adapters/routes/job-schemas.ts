@@ -161,7 +161,13 @@ export const overview: z.ZodType<JobOverview> = z.object({
           }),
         )
         .describe('The most frequent errors. Their texts need the payloads scope.'),
-      recent: z.array(attempt.extend({ attempts: z.int(), runMs: z.number() })),
+      recent: z.array(
+        attempt.extend({
+          attempts: z.int(),
+          runMs: z.number(),
+          firstStartedMs: z.number().optional(),
+        }),
+      ),
     }),
   ),
   stores: z.array(

@@ -1,0 +1,101 @@
+import type { HealthCheck, HealthProblem, JobReport } from '@nodosum/kernel'
+import type { OutboxDependencies } from '../ports.ts'
+import {
+  deadLettersHealth,
+  isHeldUp,
+  jobsHealth,
+  judgeQueue,
+  storeHealth,
+} from '../stats/health.ts'
+import type { QueueProgress } from '../stats/job-stats.ts'
+import { PostponedJobs } from '../stats/postponed-jobs.ts'
+import { SavedActivity } from '../stats/saved-activity.ts'
+import { VacuumWatch } from '../stats/vacuum-watch.ts'
+import { WaitCauses } from '../stats/wait-causes.ts'
+import type { OutboxState } from './outbox-state.ts'
+
+interface MonitorDependencies extends Omit<OutboxDependencies, 'workers' | 'deliver' | 'format'> {
+  readonly state: OutboxState
+  readonly processId: string
+  nowMs(): number
+}
+
+/** Builds the health checks and the job report of an outbox, without waiting for its store. */
+export class OutboxMonitor {
+  readonly saved: SavedActivity
+  readonly postponed: PostponedJobs
+  readonly #dependencies: MonitorDependencies
+  readonly #state: OutboxState
+  readonly #vacuum: VacuumWatch
+  readonly #waitCauses: WaitCauses
+
+  constructor(dependencies: MonitorDependencies) {
+    this.saved = new SavedActivity(dependencies.state.activity, dependencies)
+    this.postponed = new PostponedJobs(dependencies)
+    this.#dependencies = dependencies
+    this.#state = dependencies.state
+    this.#vacuum = new VacuumWatch(dependencies)
+    this.#waitCauses = new WaitCauses(dependencies)
+  }
+
+  polled(): void {
+    const queues = this.#state.jobs.progress()
+    void this.#vacuum.polled()
+    this.#waitCauses.update(queues)
+    this.postponed.update(queues)
+  }
+
+  jobReport(detailed: string | undefined, wantsRecount: boolean): JobReport {
+    const { jobs, activity, problem } = this.#state
+    if (wantsRecount) jobs.watched()
+    return {
+      sharedId: this.#dependencies.store.queues?.sharedId ?? null,
+      ...jobs.latest(),
+      ...(problem?.code === 'ERR_NODOSUM_STORE_FAILED' && { problem: problem.message }),
+      backlogToleratedMs: this.#dependencies.options.backlogToleratedMs,
+      stuck: this.#dependencies.workerStatus?.stuckHere() ?? [],
+      verdicts: this.#queueProgress().flatMap((queue) => {
+        const verdict = judgeQueue(queue, this.#dependencies.options)
+        return verdict === null ? [] : { application: queue.application, verdict }
+      }),
+      processId: this.#dependencies.processId,
+      activity: activity.report(detailed),
+    }
+  }
+
+  health(): HealthCheck {
+    return storeHealth(this.#state.snapshot(), [
+      ...this.#state.taskFailures.problems(),
+      ...this.#vacuum.problems(),
+    ])
+  }
+
+  jobHealth(others: readonly HealthProblem[]): HealthCheck[] {
+    const { store, options } = this.#dependencies
+    const queues = this.#queueProgress()
+    const context = {
+      options,
+      isShared: store.leaseMs !== null,
+      wallMs: this.#dependencies.nowMs(),
+      failedMethods: (application: string) => this.#state.activity.failedMethods(application),
+    }
+    return [
+      jobsHealth(queues, context, [...others, ...this.postponed.problems()]),
+      deadLettersHealth(store.figures.dead, queues, options),
+    ]
+  }
+
+  hasWaitingJobs(application: string): boolean {
+    return this.#queueProgress().some(
+      (queue) => queue.application === application && isHeldUp(queue),
+    )
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([this.saved.close(), this.postponed.close()])
+  }
+
+  #queueProgress(): QueueProgress[] {
+    return this.#state.jobs.progress().map((queue) => this.#waitCauses.explain(queue))
+  }
+}
