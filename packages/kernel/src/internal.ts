@@ -6,6 +6,7 @@ export type {
   JobRecord,
   JobRecords,
   JobSnapshot,
+  KeptLists,
   ScheduleRow,
   ScheduleTick,
   SharedJobs,

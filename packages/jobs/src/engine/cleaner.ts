@@ -1,5 +1,6 @@
 import type { HealthProblem, TimerHandle } from '@nodosum/kernel'
 import type { OutboxDependencies } from '../ports.ts'
+import { enlistOutcomes } from '../records/kept-job.ts'
 import type { TaskFailures } from '../stats/task-failures.ts'
 import { removeDeadLetters } from './dead-letters.ts'
 
@@ -30,7 +31,14 @@ export class Cleaner {
       await store.records?.prune(Math.floor(scheduler.wallMs()))
     },
     'look for the jobs of other clusters': () => this.#findAbandoned(),
+    // Once is enough, because each list adds the jobs that have finished since.
+    'index the kept jobs of an earlier release': async () => {
+      const lists = this.#dependencies.store.records?.lists
+      if (lists !== undefined)
+        this.#hasEnlisted ||= await enlistOutcomes(lists, () => !this.#isClosed)
+    },
   }
+  #hasEnlisted = false
   #timer: TimerHandle | null = null
   #running: Promise<void>
   #isClosed = false

@@ -5,10 +5,10 @@ import {
   finishedStatus,
   type JobFeatures,
   jobOf,
-  outcomeRecord,
   type Progress,
   recordGraceMs,
 } from '../records/job-status.ts'
+import { outcomeRecord } from '../records/kept-job.ts'
 import type { OutboxState } from './outbox-state.ts'
 import type { Workers } from './workers.ts'
 
@@ -103,8 +103,9 @@ export class Recorder {
       ...progress,
       result: attempt.result,
     }
+    const outcome = outcomeRecord(status, call, message.payload)
     await state.persist(async () => {
-      await store.records?.write(outcomeRecord(status, features), false).catch((error: unknown) => {
+      await store.records?.write(outcome, false).catch((error: unknown) => {
         // A full disk must not keep the job from being deleted.
         if (!isNodosumError(error, 'ERR_NODOSUM_STORE_FULL')) throw error
         state.reportError(error)

@@ -2,7 +2,7 @@
 import type { MessageStore } from '@nodosum/kernel'
 import type { JobSnapshot } from '@nodosum/kernel/internal'
 import { isGeneratedId, uniqueKeyOf } from '../records/job-ids.ts'
-import type { EncodedStatus, Job, Progress } from '../records/job-status.ts'
+import type { EncodedStatus, Job, JobLabels, Progress } from '../records/job-status.ts'
 import type { FoundJob } from '../waiters/job-waiters.ts'
 import { authorizeJob } from './job-access.ts'
 import { answerFor, type QueryContext } from './job-queries.ts'
@@ -81,8 +81,14 @@ async function statusOf(
     records.find(({ name }) => name === 'progress')?.value ?? '{}',
   ) as Progress
   const outcome = outcomeOf(records, context.nowMs)
-  if (outcome !== undefined && (job === undefined || 'diedMs' in job))
-    return { ...progress, ...(JSON.parse(outcome) as EncodedStatus) }
+  if (outcome !== undefined && (job === undefined || 'diedMs' in job)) {
+    const labels = records.find(({ name }) => withLabels && name === 'labels')?.value ?? '{}'
+    return {
+      ...progress,
+      ...(JSON.parse(outcome) as EncodedStatus),
+      ...(JSON.parse(labels) as JobLabels),
+    }
+  }
   if (job === undefined) return null
   return {
     id: context.parseEnvelope(job.envelope)?.features?.id ?? job.id,

@@ -216,6 +216,14 @@ export interface Jobs extends JobLookups {
     queue: JobQueue,
     options?: BulkOptions<'waiting' | 'retrying' | 'delayed'>,
   ): Promise<number>
+  /**
+   * Deletes kept jobs with their results before their `keepMs` ends, and resolves with their count. A filter that is
+   * explicitly `undefined` is rejected, because it would select all jobs.
+   */
+  purge(
+    queue: JobQueue,
+    options?: JobSelection & Omit<BulkOptions<KeptState>, 'group'>,
+  ): Promise<number>
   /** Starts no further jobs of the queue on any node, across restarts. Running jobs continue. */
   pause(queue: JobQueue): Promise<{
     /** The nodes that keep starting its jobs: those of an earlier release, and those with another store. */

@@ -1,6 +1,7 @@
 import { isNodosumError, type JobReport, type MessageStore, type NodeId } from '@nodosum/kernel'
 import type { JobStatus } from '../records/job-status.ts'
 import { decodeValue, unstorable } from '../records/job-values.ts'
+import { openedValue } from '../records/kept-job.ts'
 import type { FoundJob } from '../waiters/job-waiters.ts'
 import { isUnsupported, membersOf } from '../workers/job-channel.ts'
 import type { JobAddress } from './find-job.ts'
@@ -203,7 +204,11 @@ export class JobInspector {
     if (durable.store === null) return null
     const filter = { id, nowMs: 0, withPayload: true }
     const [job] = (await durable.store.jobs?.(filter, { after: 0, limit: 1 })) ?? []
-    if (job?.payload === undefined) return await durable.deadLetters.read(id)
+    if (job?.payload === undefined) {
+      const [kept] = (await durable.store.records?.lists?.read([id], ['payload'])) ?? []
+      if (kept === undefined) return await durable.deadLetters.read(id)
+      return { payload: decodeValue(codec, openedValue(kept)), headers: {}, to: null }
+    }
     const { cbor = false, headers = {}, to = null } = parseEnvelope(job.envelope) ?? {}
     return { payload: codec.decode(Buffer.from(job.payload), cbor), headers, to }
   }

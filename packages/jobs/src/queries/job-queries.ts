@@ -14,7 +14,8 @@ import type { JobRecord } from '@nodosum/kernel/internal'
 import { isInDoubt, withoutStack } from '../engine/retry-policy.ts'
 import type { Located } from '../engine/workers.ts'
 import { invalid } from '../job-errors.ts'
-import { finishedStatus, type Job, jobOf, labelsOf, outcomeRecord } from '../records/job-status.ts'
+import { finishedStatus, type Job, jobOf, labelsOf } from '../records/job-status.ts'
+import { outcomeRecord } from '../records/kept-job.ts'
 import { requireShared } from '../records/store-support.ts'
 import {
   type AccessContext,
@@ -44,6 +45,8 @@ export type JobQuery = { readonly kind: 'query' } & (
   | ListRequest
 )
 
+/** Bounds the payloads that one statement copies from cancelled jobs to their records. */
+const keptBytesMax = 4_194_304
 const stopMarkMs = 3_600_000
 
 export interface QueryContext extends AccessContext {
@@ -146,13 +149,26 @@ export async function changeJobs(
   context: QueryContext,
 ): Promise<StoredJob[]> {
   const { store, nowMs, transaction } = context
+  const keeping = jobs.filter(
+    (job) =>
+      typeof change !== 'number' && context.parseEnvelope(job.envelope)?.features?.keepsPayload,
+  )
+  if (
+    keeping.length > 1 &&
+    keeping.reduce((sum, job) => sum + job.payloadBytes, 0) > keptBytesMax
+  ) {
+    const first = await changeJobs(jobs.slice(0, jobs.length / 2), change, context)
+    return [...first, ...(await changeJobs(jobs.slice(jobs.length / 2), change, context))]
+  }
+  const payloads = new Map((await withPayloads(keeping, context)).map((job) => [job.id, job]))
+  const whole = jobs.map((job) => ({ ...job, payload: payloads.get(job.id)?.payload }))
   if (store.shared === undefined && transaction === undefined) {
-    const results = await Promise.all(jobs.map((job) => changeLocalJob(job, change, context)))
+    const results = await Promise.all(whole.map((job) => changeLocalJob(job, change, context)))
     return jobs.filter((_, index) => results[index])
   }
   const [ids, stops] = [jobs.map(({ id }) => id), change === 'stop']
   const dueMs = typeof change === 'number' ? change : null
-  const records = dueMs === null ? jobs.flatMap((job) => cancelledRecord(job, context) ?? []) : []
+  const records = dueMs === null ? whole.flatMap((job) => cancelledRecord(job, context) ?? []) : []
   // A worker that the caller cannot reach finds this when it renews its lease.
   for (const id of stops ? ids : [])
     records.push({ id, name: 'stopped', value: '', expiresMs: nowMs + stopMarkMs })
@@ -181,13 +197,23 @@ async function changeLocalJob(
   return isDeleted
 }
 
+async function withPayloads(
+  jobs: readonly StoredJob[],
+  { store, nowMs, transaction }: QueryContext,
+): Promise<readonly StoredJob[]> {
+  const ids = jobs.map(({ id }) => id)
+  if (ids.length > 0 && store.shared?.withPayloads)
+    return await store.shared.withPayloads(ids, transaction)
+  const read = async (id: string): Promise<readonly StoredJob[]> =>
+    (await store.jobs?.({ id, nowMs, withPayload: true }, { after: 0, limit: 1 })) ?? []
+  return (await Promise.all(ids.map(read))).flat()
+}
+
 function cancelledRecord(job: StoredJob, context: QueryContext): JobRecord | null {
-  const features = context.parseEnvelope(job.envelope)?.features
-  if (!features?.keepMs) return null
-  return outcomeRecord(
-    finishedStatus(shownJob(job, context), features, 'cancelled', context.nowMs),
-    features,
-  )
+  const call = context.parseEnvelope(job.envelope)
+  if (!call?.features?.keepMs) return null
+  const status = finishedStatus(shownJob(job, context), call.features, 'cancelled', context.nowMs)
+  return outcomeRecord(status, call, job.payload)
 }
 
 /**

@@ -17,6 +17,7 @@ import {
   shownJob,
 } from './job-queries.ts'
 import { isMatch, readRows, type Scan, scanPageSize } from './job-scan.ts'
+import { type KeptListRequest, listKept, type PurgeRequest, purgeKept } from './kept-requests.ts'
 import { type ListRequest, listJobs } from './list-jobs.ts'
 import {
   type CurrentOptions,
@@ -42,7 +43,13 @@ export type JobRequest = ManageRequest | RefreshRequest | SelectRequest
 type RefreshRequest = { readonly kind: 'refresh' } & (BulkRequest | RefreshSchedulesRequest)
 
 /** Earlier releases reject this kind too. In the others, they would ignore a filter. */
-type SelectRequest = { readonly kind: 'select' } & (BulkRequest | ListRequest | CountRequest)
+type SelectRequest = { readonly kind: 'select' } & (
+  | BulkRequest
+  | ListRequest
+  | CountRequest
+  | KeptListRequest
+  | PurgeRequest
+)
 
 type ManageRequest = { readonly kind: 'manage' } & (
   | (JobAddress & { readonly verb: 'find' | 'stop' | 'cancel' })
@@ -65,6 +72,8 @@ export async function answerRequest(request: JobRequest, context: QueryContext):
   queuesOf(context)
   if (request.verb === 'refreshSchedules') return await refreshSchedules(request, context)
   if (request.verb === 'list') return await listJobs(request, context)
+  if (request.verb === 'listKept') return await listKept(request, context)
+  if (request.verb === 'purge') return await purgeKept(request, context)
   if (!('id' in request))
     return await ('dryRun' in request ? changeAll(request, context) : countPage(request, context))
   if (request.of !== undefined) authorizeJob(request.of, context)

@@ -1,4 +1,5 @@
 /** The filters that lists and changes of many jobs share. */
+import { types } from 'node:util'
 import type { CallOption, CallOptions } from '@nodosum/kernel/options'
 import { ownIdOption } from '../records/job-ids.ts'
 import type { JobLabels, ListedJob } from '../records/job-status.ts'
@@ -13,7 +14,7 @@ export interface Selection extends JobLabels {
 
 const time: CallOption = {
   takes: 'a valid Date',
-  accepts: (value) => value instanceof Date && !Number.isNaN(value.getTime()),
+  accepts: (value) => types.isDate(value) && !Number.isNaN(value.getTime()),
 }
 
 export const selectionOptions: CallOptions = new Map([

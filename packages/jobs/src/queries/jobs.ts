@@ -4,7 +4,7 @@ import { mergeCounts } from '@nodosum/kernel/internal'
 import { type CallOptions, callChoice, callFlag, checkCallOptions } from '@nodosum/kernel/options'
 import { integer } from '../job-options.ts'
 import { isGeneratedId, ownIdOption } from '../records/job-ids.ts'
-import type { ListedJob } from '../records/job-status.ts'
+import type { KeptState, ListedJob } from '../records/job-status.ts'
 import { type AskStore, countGroups, countStates } from './group-counts.ts'
 import { type AccessContext, isRestricted } from './job-access.ts'
 import type { JobList, JobListOptions, Jobs } from './job-api.ts'
@@ -13,6 +13,7 @@ import type { JobLookupsDependencies } from './job-lookups.ts'
 import type { JobQuery } from './job-queries.ts'
 import type { JobRequest } from './job-requests.ts'
 import { selectionOf, selectionOptions } from './job-selection.ts'
+import { type AskKept, mergeKept } from './kept-pages.ts'
 import { type ListRequest, receivedJob, type StoredJobPage } from './list-jobs.ts'
 import { type FoundStore, StoreFinder, type StoreFinderDependencies } from './store-finder.ts'
 
@@ -24,12 +25,11 @@ const countOptions: CallOptions = new Map([
   ['application', applicationOption],
   ['group', ownIdOption],
 ])
-const stateOptions: CallOptions = new Map([
-  ...queueOptions,
-  ['state', callChoice('waiting', 'delayed', 'running', 'retrying', 'dead')],
-])
+const states = ['waiting', 'delayed', 'running', 'retrying', 'dead']
+const stateOptions: CallOptions = new Map([...queueOptions, ['state', callChoice(...states)]])
 const listOptions: CallOptions = new Map([
-  ...stateOptions,
+  ...queueOptions,
+  ['state', callChoice(...states, 'completed', 'cancelled')],
   ...selectionOptions,
   ['withPayloads', callFlag],
   ['limit', integer(1, 1_000)],
@@ -38,6 +38,17 @@ const listOptions: CallOptions = new Map([
     {
       takes: 'the `next` of a page',
       accepts: (value) => typeof value === 'string' && cursor.test(value),
+    },
+  ],
+])
+
+const keptOptions: CallOptions = new Map([
+  ...listOptions,
+  [
+    'after',
+    {
+      takes: 'the `next` of a page',
+      accepts: (value) => typeof value === 'string' && /^\d+\.[!-~]+$/.test(value),
     },
   ],
 ])
@@ -90,6 +101,8 @@ export class ClusterJobs {
   }
 
   async list(page: JobListOptions = {}): Promise<JobList> {
+    if (page?.state === 'completed' || page?.state === 'cancelled')
+      return await this.#listKept(page, page.state)
     checkCallOptions('jobs.list(page)', page, listOptions)
     const { method, limit = 100 } = page
     const { ownAccess, probeTimeoutMs, payloadBytesMax } = this.#dependencies
@@ -118,6 +131,33 @@ export class ClusterJobs {
       }
     }
     return { jobs, next: null, ...restriction }
+  }
+
+  async #listKept(page: JobListOptions, state: KeptState): Promise<JobList> {
+    checkCallOptions('jobs.list(page)', page, keptOptions)
+    const { application, method, withPayloads, limit = 100, after: before } = page
+    const {
+      probeTimeoutMs,
+      payloadBytesMax = Number.MAX_SAFE_INTEGER,
+      scansMax = Number.POSITIVE_INFINITY,
+    } = this.#dependencies
+    const stores = (await this.#stores.selecting(probeTimeoutMs)).map((store): AskKept => {
+      // A store that has been skipped is not asked again.
+      let part: unknown = {}
+      return async (request) =>
+        (part &&= await this.#listPart(store, { kind: 'select', ...request }))
+    })
+    const scan = { application, method, state, before, selection: selectionOf(page) }
+    const { jobs, last, isRestricted } = await mergeKept(
+      stores,
+      { verb: 'listKept', ...scan, limit, payloadBytesMax: withPayloads ? payloadBytesMax : -1 },
+      { scansMax, bytesMax: pagePayloadBytesMax },
+    )
+    return {
+      jobs: jobs.map((job) => receivedJob(job, this.#dependencies)),
+      next: last,
+      ...(isRestricted && { isRestricted }),
+    }
   }
 
   async #listPart(

@@ -19,7 +19,8 @@ export interface ListRequest extends Scan {
   readonly payloadBytesMax?: number | undefined
 }
 
-interface SentJob extends Job {
+export interface SentJob<State = JobState> extends Omit<Job, 'state'> {
+  readonly state: State
   readonly ownId?: string
   readonly payload?: EncodedPayload
 }
@@ -33,7 +34,7 @@ export interface StoredJobPage {
 }
 
 /** This fits in a control message of any node. A larger job is sent alone. */
-const replyMax = { jobs: 100, bytes: 196_608 }
+export const replyMax = { jobs: 100, bytes: 196_608 }
 /** Payloads up to this size are read with their rows. Each larger one takes a statement. */
 const inlineBytesMax = 8_192
 
@@ -94,10 +95,10 @@ async function payloadOf(
 }
 
 /** Decodes the payload, and fills in what an earlier release does not send. */
-export function receivedJob(
-  { ownId, payload, ...job }: SentJob,
+export function receivedJob<State>(
+  { ownId, payload, ...job }: SentJob<State>,
   { codec, withOwnIds }: { readonly codec: PayloadCodec; readonly withOwnIds?: boolean },
-): ListedJob<JobState> {
+): ListedJob<State> {
   return {
     id: ownId ?? job.messageId,
     finishedMs: job.state === 'dead' ? (job.failures.at(-1)?.atMs ?? null) : null,

@@ -23,6 +23,7 @@ export function nodeJobs(
     stop: (method: QueuedMethod | string, id?: string) => control.stop(method, id),
     retryAll: (queue, options) => control.changeAll('retryAll', queue, options),
     cancelAll: (queue, options) => control.changeAll('cancelAll', queue, options),
+    purge: (queue, options) => control.purge(queue, options),
     pause: (queue) => control.pause(queue),
     resume: (queue) => control.resume(queue),
     paused: () => control.paused(),

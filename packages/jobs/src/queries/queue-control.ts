@@ -21,6 +21,8 @@ import { addressOf, checkMessageId, isMethod, type QueueNames, queueOf } from '.
 import type { JobLookupsDependencies } from './job-lookups.ts'
 import type { QueryContext } from './job-queries.ts'
 import type { BulkAnswer, BulkRequest, JobRequest } from './job-requests.ts'
+import { selectionOf, selectionOptions } from './job-selection.ts'
+import { purgePages } from './kept-pages.ts'
 import type { CurrentOptions } from './refresh-options.ts'
 import { type FoundStore, StoreFinder, type StoreFinderDependencies } from './store-finder.ts'
 
@@ -35,6 +37,12 @@ const defaultStates = {
   retryAll: ['retrying', 'dead'],
   cancelAll: ['delayed', 'retrying', 'waiting'],
 } as const
+
+const purgeOptions = new Map([
+  ...selectionOptions,
+  ['state', callChoice('completed', 'cancelled')],
+  ['dryRun', callFlag],
+])
 
 export type ControlRequest =
   /** Makes a node read the pauses. It replies whether it obeys those of this store. */
@@ -143,6 +151,27 @@ export class QueueControl {
     return total
   }
 
+  async purge(...[queue, options = {}]: Parameters<Jobs['purge']>): Promise<number> {
+    const { authorize, timeoutMs } = this.#dependencies
+    const call = 'jobs.purge(queue, options)'
+    const names = queueOf(call, queue)
+    checkCallOptions(call, options, purgeOptions)
+    for (const [name, value] of Object.entries(options))
+      if (value === undefined && selectionOptions.has(name))
+        throw invalid(`${call}: ${name} is undefined; leave it out to purge regardless of it`)
+    const [{ application, method }, { state, dryRun = false }] = [names, options]
+    if (!dryRun) authorize(`purge ${application}`)
+    const request = { application, method, state, dryRun, selection: selectionOf(options) }
+    let total = 0
+    for (const store of await this.#storesFor(true))
+      total += await purgePages(
+        (page) => this.#stores.ask(store, { kind: 'select', ...page }, timeoutMs),
+        { verb: 'purge', ...request },
+      )
+    if (total === 0) await this.#checkName(call, names)
+    return total
+  }
+
   async #changePages(
     request: Omit<BulkRequest, 'state' | 'after' | 'elapsedMs'>,
     states: readonly JobState[],
@@ -152,7 +181,7 @@ export class QueueControl {
     const plainKind = request.current ? 'refresh' : 'manage'
     const kind = request.selection ? 'select' : plainKind
     let total = 0
-    for (const store of await this.#storesFor(request.selection?.group)) {
+    for (const store of await this.#storesFor(request.selection !== undefined)) {
       for (const state of states) {
         for (let after: number | null = 0; after !== null; ) {
           const elapsedMs = Math.floor(scheduler.nowMs() - startedMs)
@@ -170,9 +199,9 @@ export class QueueControl {
     return total
   }
 
-  /** With a group, a store that cannot be filtered fails the call before any other is changed. */
-  async #storesFor(group: string | undefined): Promise<FoundStore[]> {
-    if (group === undefined) return await this.#stores.all()
+  /** A store that cannot be filtered fails the call before any other is changed. */
+  async #storesFor(isFiltered: boolean): Promise<FoundStore[]> {
+    if (!isFiltered) return await this.#stores.all()
     const stores = await this.#stores.selecting()
     return stores.sort((one, other) => Number(one.error === null) - Number(other.error === null))
   }
@@ -230,7 +259,7 @@ export class QueueControl {
       group,
       revision: newBootId(random),
     } as const
-    for (const store of await this.#storesFor(group))
+    for (const store of await this.#storesFor(group !== undefined))
       for (const current of methods)
         for (let from: unknown = ''; typeof from === 'string'; )
           from = await this.#stores.ask(store, { ...request, current, from }, timeoutMs)

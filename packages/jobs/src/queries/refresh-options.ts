@@ -18,7 +18,7 @@ export interface CurrentOptions {
   readonly method: string
   readonly declared: JobOptions
   readonly defaults: { readonly deliveriesMax: number; readonly expiresInMs: number }
-  readonly features: Pick<JobFeatures, 'keepMs' | 'hasResult'> | undefined
+  readonly features: Pick<JobFeatures, 'keepMs' | 'hasResult' | 'keepsPayload'> | undefined
 }
 
 export interface RefreshSchedulesRequest {
@@ -120,6 +120,11 @@ function refreshed(
   for (const name of jobOptions.keys())
     if (own === null ? current[name] !== undefined : !own.includes(name)) call[name] = current[name]
   if (features && isRecord(call.features))
-    call.features = { ...call.features, keepMs: features.keepMs, hasResult: features.hasResult }
+    call.features = {
+      ...call.features,
+      keepMs: features.keepMs,
+      hasResult: features.hasResult,
+      keepsPayload: features.keepsPayload,
+    }
   return call
 }

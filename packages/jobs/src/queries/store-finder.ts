@@ -100,7 +100,7 @@ export class StoreFinder {
     const query: JobQuery = { kind: 'query', verb: 'store', canSelect: true }
     const probe = async (node: NodeId): Promise<NodeId> => {
       if (isRecord(await channel().request(node, query, { timeoutMs }))) return node
-      const message = `${node} has a store, but its release cannot select jobs by group, id or time, or list payloads; upgrade it`
+      const message = `${node} has a store, but its release cannot select jobs by group, id or time, or list payloads or kept jobs; upgrade it`
       throw new NodosumError('ERR_NODOSUM_VERSION_INCOMPATIBLE', message)
     }
     const narrow = async (store: FoundStore): Promise<FoundStore> => {

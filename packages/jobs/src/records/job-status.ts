@@ -1,6 +1,5 @@
 /** What users see of a job, and how that is kept once the job has finished. */
 import type { DeadLetter, FailedDelivery, JobState, StoredJob } from '@nodosum/kernel'
-import { asciiJson, type JobRecord } from '@nodosum/kernel/internal'
 import type { RunHistory } from './run-history.ts'
 
 /** A job that has not finished. Times are milliseconds since the Unix epoch. */
@@ -81,6 +80,7 @@ export interface JobFeatures {
   /** How long the finished job is kept. */
   readonly keepMs: number
   readonly hasResult?: true | undefined
+  readonly keepsPayload?: true | undefined
   /** The caller's own id. */
   readonly id?: string | undefined
   /** For a tick of a stored schedule. */
@@ -140,15 +140,5 @@ export function finishedStatus(
     finishedMs,
     runAtMs: null,
     failures: job.failures.slice(-keptFailuresMax),
-  }
-}
-
-export function outcomeRecord(status: EncodedStatus, { keepMs }: JobFeatures): JobRecord {
-  const expiresMs = Math.ceil(Number(status.finishedMs) + keepMs)
-  return {
-    id: status.messageId,
-    name: 'outcome',
-    value: asciiJson(JSON.stringify(status)),
-    expiresMs,
   }
 }

@@ -26,6 +26,7 @@ const actions = {
   'job.cancel': 'A node asked to cancel a job.',
   'job.stop': 'A node asked to stop a job, even if it is running.',
   'job.retry_all': 'A node asked to retry all jobs that match a filter.',
+  'job.purge': 'A node asked to delete the kept jobs that match a filter.',
   'job.cancel_all': 'A node asked to cancel all jobs that match a filter.',
   'queue.pause': 'This node asked to pause the jobs of an application or a method.',
   'queue.resume': 'This node asked to resume the jobs of an application or a method.',

@@ -11,6 +11,27 @@ export interface JobRecord {
   readonly value: string
   /** An outcome is deleted at this time. Other records also last while their job is stored or has an outcome. */
   readonly expiresMs: number
+  /** For a new outcome: its entries in `KeptLists`, and further records of its job. All are written atomically. */
+  readonly attached?: Readonly<Record<'entries' | 'details', readonly JobRecord[]>> | undefined
+}
+
+/** Sorted lists of the jobs that have an outcome. An entry's `id` names its list, and its `name` is its position. */
+export interface KeptLists {
+  /** Names the lists that start with a prefix. */
+  names(prefix: string): Promise<readonly string[]>
+  /** Merges lists, highest position first. The range includes `from`, but not `before`. */
+  entries(
+    lists: readonly string[],
+    range: { readonly from: string; readonly before: string; readonly limit: number },
+  ): Promise<readonly JobRecord[]>
+  /** Reads records of these jobs. A value that cannot be decrypted stays sealed. */
+  read(ids: readonly string[], names: readonly string[]): Promise<readonly JobRecord[]>
+  /** Reads the outcomes that an earlier release has written without entries, by id. */
+  unlisted(afterId: string, limit: number): Promise<readonly JobRecord[]>
+  /** Adds the attached entries of such outcomes. */
+  enlist(outcomes: readonly JobRecord[]): Promise<void>
+  /** Deletes entries, and the records of finished jobs. Resolves with the number of deleted outcomes. */
+  remove(entries: readonly JobRecord[], ids: readonly string[]): Promise<number>
 }
 
 /** The records of a store's jobs. */
@@ -19,7 +40,8 @@ export interface JobRecords {
   readonly cluster?: string | undefined
   /** Reads up to 1,000 unexpired records of an id, those that expire last. It omits those that it cannot decrypt. */
   readonly readAll?: ((id: string, nowMs: number) => Promise<readonly JobRecord[]>) | undefined
-  /** Reads a job's outcome, its progress and the mark that a stop leaves. */
+  readonly lists?: KeptLists | undefined
+  /** Reads a job's outcome, labels and progress, and the mark that a stop leaves. */
   read(id: string, transaction?: DatabaseClient): Promise<readonly JobRecord[]>
   /** @param overwrites false keeps an existing record */
   write(record: JobRecord, overwrites: boolean, transaction?: DatabaseClient): Promise<void>
@@ -30,7 +52,7 @@ export interface JobRecords {
 export interface JobSnapshot {
   /** A dead letter may be left out if the job has an outcome. */
   readonly job: StoredJob | DeadLetter | undefined
-  /** Its outcome and its progress. */
+  /** Its outcome, labels and progress. */
   readonly records: readonly JobRecord[]
 }
 
@@ -81,6 +103,8 @@ export interface SharedJobs {
   ended?: ((ids: readonly string[]) => Promise<readonly string[]>) | undefined
   /** Finds the pending jobs with a message id or a unique key, oldest first. */
   find(id: string, nowMs: number, transaction?: DatabaseClient): Promise<readonly StoredJob[]>
+  /** Reads pending jobs with their payloads. */
+  withPayloads?(ids: readonly string[], transaction?: DatabaseClient): Promise<readonly StoredJob[]>
   /** Reschedules the jobs that are not running, or deletes them if `dueMs` is null. Resolves with their ids. */
   change(
     ids: readonly string[],

@@ -122,7 +122,13 @@ export function parseEnqueue(
 
 export function ticketOf(method: MessageMethod): JobTicket | undefined {
   if (!isJob(method)) return undefined
-  return { features: { keepMs: method.keepMs, hasResult: method.result && true } }
+  return {
+    features: {
+      keepMs: method.keepMs,
+      hasResult: method.result && true,
+      keepsPayload: method.keepPayload,
+    },
+  }
 }
 
 export function enqueuedOf(messageId: string, ticket: JobTicket | undefined): Enqueued {

@@ -5,7 +5,7 @@ import {
   type JobOptions,
   jobOptions,
 } from '@nodosum/jobs/internal'
-import type { CallOption, CallOptions } from '@nodosum/kernel/options'
+import { type CallOption, type CallOptions, callFlag } from '@nodosum/kernel/options'
 import { invalid } from '../base/failure.ts'
 import type { Schema } from '../base/standard-schema.ts'
 import { checkProperties, type MessageDefinition } from './definitions.ts'
@@ -19,6 +19,7 @@ export interface JobDefinition<
   readonly result: Result | undefined
   readonly progress: Progress | undefined
   readonly keepMs: number
+  readonly keepPayload?: true
 }
 
 const dayMs = 86_400_000
@@ -35,6 +36,7 @@ const definitionOptions: CallOptions = new Map([
       accepts: (value) => typeof value === 'number' && value >= 0 && value <= yearMs,
     },
   ],
+  ['keepPayload', callFlag],
   ...jobOptions,
   ...handlerOptions,
 ])
@@ -58,8 +60,10 @@ export function job<
     readonly progress?: Progress
     /** Maximum number of attempts, 1 to 100. Default: the node's `deliveriesMax` (25). */
     readonly attempts?: number | undefined
-    /** How long a finished job is kept, up to a year. Default: a day with `result` or `progress`, and otherwise 0. */
+    /** How long a finished job is kept, up to a year. Default: a day with `result`, `progress` or `keepPayload`, and otherwise 0. */
     readonly keepMs?: number | undefined
+    /** Whether a finished job keeps its payload, for `jobs.list` and the dashboard. Default: false. */
+    readonly keepPayload?: boolean | undefined
     /** How long a job may run without progress before it is reported as stuck, 1 ms to a year. It aborts nothing. */
     readonly expectedDurationMs?: number | undefined
   } & JobOptions,
@@ -69,8 +73,10 @@ export function job<
   checkProperties(call, definition, ['payload', ...kept], Object.keys(Object(definition)))
   const { payload, result, progress, ...given } = definition
   checkJobOptions(call, given, definitionOptions)
+  if (given.keepPayload) kept.push('keepPayload')
   const {
     keepMs = kept.length > 0 ? dayMs : 0,
+    keepPayload,
     expectedDurationMs,
     ...options
   } = withAttempts(call, given)
@@ -81,6 +87,7 @@ export function job<
     kind: 'message',
     guarantee: 'at-least-once',
     job: Object.freeze(options),
+    ...(keepPayload && { keepPayload }),
     ...(expectedDurationMs && { expectedDurationMs }),
   } as const
   return Object.freeze({ ...message, payload, result, progress, keepMs })

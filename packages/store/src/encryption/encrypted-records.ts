@@ -1,6 +1,12 @@
 /** Encrypts results, progress, steps and the payloads of stored schedules. */
 import type { DeadLetter, MessageToStore, StoredJob } from '@nodosum/kernel'
-import type { JobRecord, JobRecords, ScheduleRow, SharedJobs } from '@nodosum/kernel/internal'
+import type {
+  JobRecord,
+  JobRecords,
+  KeptLists,
+  ScheduleRow,
+  SharedJobs,
+} from '@nodosum/kernel/internal'
 import type { Binding } from './sealed-text.ts'
 
 /** Without keys, each function returns plaintext unchanged. */
@@ -23,10 +29,27 @@ export function encryptedRecords(records: JobRecords, cipher: Cipher): JobRecord
           await Promise.all(all.map((one) => openRecords([one], cipher).catch(() => [])))
         ).flat()
       }),
+    lists: records.lists && encryptedLists(records.lists, cipher),
     read: async (...query) => await openRecords(await records.read(...query), cipher),
     write: async (record, ...terms) =>
       await records.write(await sealRecord(record, cipher), ...terms),
     prune: (nowMs) => records.prune(nowMs),
+  }
+}
+
+/** Entries stay readable, because they hold only hashes of application data. */
+function encryptedLists(lists: KeptLists, cipher: Cipher): KeptLists {
+  const opened = async (one: JobRecord): Promise<JobRecord> => ({
+    ...one,
+    value: await cipher.open(one.value, bindingOf(one)).catch(() => one.value),
+  })
+  return {
+    names: (prefix) => lists.names(prefix),
+    entries: (...range) => lists.entries(...range),
+    read: async (...query) => await Promise.all((await lists.read(...query)).map(opened)),
+    unlisted: async (...page) => await Promise.all((await lists.unlisted(...page)).map(opened)),
+    enlist: (outcomes) => lists.enlist(outcomes),
+    remove: (...gone) => lists.remove(...gone),
   }
 }
 
@@ -40,6 +63,7 @@ export function encryptedSharedJobs(shared: SharedJobs, cipher: Cipher): SharedJ
     value: await cipher.open(row.value, ['schedule', row.key]),
   })
   const snapshot = shared.snapshot?.bind(shared)
+  const withPayloads = shared.withPayloads?.bind(shared)
   const resumeStep = shared.resumeStep?.bind(shared)
   const finishStep = shared.finishStep?.bind(shared)
   return {
@@ -60,6 +84,10 @@ export function encryptedSharedJobs(shared: SharedJobs, cipher: Cipher): SharedJ
       }),
     ended: shared.ended?.bind(shared),
     find: async (...query) => await Promise.all((await shared.find(...query)).map(cipher.openJob)),
+    ...(withPayloads && {
+      withPayloads: async (...query) =>
+        await Promise.all((await withPayloads(...query)).map(cipher.openJob)),
+    }),
     change: async (ids, dueMs, transaction, { records = [], stops } = {}) => {
       const all = await Promise.all(records.map((one) => sealRecord(one, cipher)))
       return await shared.change(ids, dueMs, transaction, { records: all, stops })
@@ -116,7 +144,11 @@ export function encryptedSharedJobs(shared: SharedJobs, cipher: Cipher): SharedJ
 }
 
 async function sealRecord(record: JobRecord, cipher: Cipher): Promise<JobRecord> {
-  return { ...record, value: await cipher.seal(record.value, bindingOf(record)) }
+  const attached = record.attached && {
+    entries: record.attached.entries,
+    details: await Promise.all(record.attached.details.map((one) => sealRecord(one, cipher))),
+  }
+  return { ...record, attached, value: await cipher.seal(record.value, bindingOf(record)) }
 }
 
 function openRecords(records: readonly JobRecord[], cipher: Cipher): Promise<JobRecord[]> {

@@ -135,7 +135,15 @@ class EncryptedStore implements MessageStore {
           ? key.then((one) => this.#encrypt(job, one))
           : this.#encrypt(job, key)
       },
-      openJob: (job) => this.#decryptSummary(job),
+      openJob: async (job) => {
+        const summary = await this.#decryptSummary(job)
+        if (!('payload' in job && job.payload)) return summary
+        // A corrupt payload must not keep its job from being cancelled.
+        return {
+          ...summary,
+          payload: await this.#decryptPayload(job.payload, job).catch(() => undefined),
+        }
+      },
     }
     this.records = store.records && encryptedRecords(store.records, cipher)
     this.shared = store.shared && encryptedSharedJobs(store.shared, cipher)

@@ -1,6 +1,9 @@
 /** The job records of `memoryStore`, and what a shared one adds. */
+
 import type { JobQueues, MessageToStore } from '@nodosum/kernel'
 import type { JobRecord, JobRecords, ScheduleRow, SharedJobs } from '@nodosum/kernel/internal'
+import { withAttached } from '../record-rows.ts'
+import { memoryKeptLists } from './memory-kept-lists.ts'
 import { deadLetterOf, jobOf, type Row, rescheduled } from './memory-queues.ts'
 
 export interface MemoryTables {
@@ -11,6 +14,10 @@ export interface MemoryTables {
   readonly schedules: Map<string, ScheduleRow & { readonly dueMs: number }>
 }
 
+function put(records: MemoryTables['records'], record: JobRecord): void {
+  for (const one of withAttached(record)) records.set(`${one.id} ${one.name}`, one)
+}
+
 /** @param tables throws if the store is closed */
 export function memoryRecords(tables: () => MemoryTables): JobRecords {
   return {
@@ -19,13 +26,14 @@ export function memoryRecords(tables: () => MemoryTables): JobRecords {
         .filter((record) => record.id === id && record.expiresMs > nowMs)
         .sort((one, other) => other.expiresMs - one.expiresMs)
         .slice(0, 1_000),
+    lists: memoryKeptLists(() => tables().records),
     read: async (id) =>
-      ['outcome', 'progress', 'stopped'].flatMap(
+      ['outcome', 'labels', 'progress', 'stopped'].flatMap(
         (name) => tables().records.get(`${id} ${name}`) ?? [],
       ),
     write: async (record, overwrites) => {
       const [{ records }, key] = [tables(), `${record.id} ${record.name}`]
-      if (overwrites || !records.has(key)) records.set(key, record)
+      if (overwrites || !records.has(key)) put(records, record)
     },
     prune: async (nowMs) => {
       const { records, messages } = tables()
@@ -83,7 +91,7 @@ export function memorySharedJobs(
       const row = rows.find(isLatest) ?? rows.at(-1) ?? [...messages.values()].find(isLatest)
       return {
         job: row && (row.death === null ? jobOf(row, nowMs) : deadLetterOf(row)),
-        records: ['outcome', 'progress'].flatMap(
+        records: ['outcome', 'labels', 'progress'].flatMap(
           (name) => records.get(`${row?.id ?? latest} ${name}`) ?? [],
         ),
       }
@@ -96,8 +104,7 @@ export function memorySharedJobs(
     find: async (id, nowMs) => pending(id).map((row) => jobOf(row, nowMs)),
     change: async (ids, dueMs, _transaction, { records = [], stops } = {}) =>
       ids.flatMap(stops ? pending : idle).map((row) => {
-        for (const one of records)
-          if (one.id === row.id) tables().records.set(`${one.id} ${one.name}`, one)
+        for (const one of records) if (one.id === row.id) put(tables().records, one)
         if (dueMs === null) tables().messages.delete(row.position)
         else tables().messages.set(row.position, rescheduled(row, dueMs))
         return row.id

@@ -1,14 +1,15 @@
 /** Finishes the migrations that have had to wait for a long transaction, or for a concurrent index build. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { DatabaseClient } from '@nodosum/kernel'
-import { PostgresConnection } from './postgres-connection.ts'
-import { migrate, migrationTimeoutMs, readSchema } from './postgres-migrations.ts'
 import {
   deadLetterIndex,
   dropInvalidIndexSql,
-  hasDeadLetterIndexSql,
-  withoutBlocking,
-} from './postgres-schema.ts'
+  type OnlineIndex,
+  unlistedIndex,
+} from './online-indexes.ts'
+import { PostgresConnection } from './postgres-connection.ts'
+import { migrate, migrationTimeoutMs, readSchema } from './postgres-migrations.ts'
+import { withoutBlocking } from './postgres-schema.ts'
 
 const pollMs = 250
 const pollsMax = 40
@@ -16,7 +17,8 @@ const pollsMax = 40
 /** The transactions that a migration or a concurrent build would wait for. */
 const transactionsSql = `SELECT DISTINCT virtualtransaction AS id FROM pg_locks JOIN pg_stat_activity USING (pid)
   WHERE datname = current_database() AND pid <> pg_backend_pid() AND pid NOT IN (SELECT pid FROM pg_stat_progress_vacuum)
-    AND (backend_xmin IS NOT NULL OR relation IN (to_regclass('nodosum.messages'), to_regclass('nodosum.dead_letters')))`
+    AND (backend_xmin IS NOT NULL OR relation IN (to_regclass('nodosum.messages'), to_regclass('nodosum.dead_letters'),
+      to_regclass('nodosum.job_records')))`
 
 /** Two builds that start together deadlock. The lease can be short, because a running build is a long transaction. */
 const electSql = `INSERT INTO nodosum.locks AS held VALUES ('', 'migration', '', '', clock_timestamp() + interval '5 s')
@@ -48,11 +50,11 @@ export async function finishMigrations(
     await sleep(pollMs)
   }
   try {
-    if (await lacksIndex(connection, schema)) {
+    for (const index of await missingIndexes(connection, schema)) {
       await PostgresConnection.during(client, migrationTimeoutMs, async (patient) => {
-        await run(withoutBlocking(dropInvalidIndexSql), patient)
+        await run(withoutBlocking(dropInvalidIndexSql(index)), patient)
         await run(
-          `CREATE INDEX CONCURRENTLY ${deadLetterIndex} ON nodosum.dead_letters (id)`,
+          `CREATE INDEX CONCURRENTLY ${index.name} ON nodosum.${index.table} ${index.definition}`,
           patient,
         )
       })
@@ -71,6 +73,17 @@ export async function finishMigrations(
 }
 
 export async function lacksIndex(connection: PostgresConnection, schema: string): Promise<boolean> {
-  const sql = `SELECT 1 AS lacks WHERE NOT ${hasDeadLetterIndexSql}`
-  return (await connection.run(sql.replaceAll('nodosum', schema))).length > 0
+  return (await missingIndexes(connection, schema)).length > 0
+}
+
+async function missingIndexes(
+  connection: PostgresConnection,
+  schema: string,
+): Promise<OnlineIndex[]> {
+  const all = [deadLetterIndex, unlistedIndex]
+  const checks = all.map(
+    ({ name, isMissingSql }) => `SELECT '${name}' AS name WHERE ${isMissingSql}`,
+  )
+  const rows = await connection.run(checks.join(' UNION ALL ').replaceAll('nodosum', schema))
+  return all.filter(({ name }) => rows.some((row) => row.name === name))
 }

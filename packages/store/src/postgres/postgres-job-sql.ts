@@ -1,5 +1,7 @@
 /** The statements for job records, the callers' own ids, pauses and stored schedules. */
 
+import { listScope } from '../record-rows.ts'
+import { listedMark } from './online-indexes.ts'
 import {
   briefLockWait,
   insertRows,
@@ -22,6 +24,7 @@ export type JobSql = Readonly<
     | 'prune'
     | 'appendUnique'
     | 'find'
+    | 'withPayloads'
     | 'cancel'
     | 'reschedule'
     | 'beginStep'
@@ -50,8 +53,12 @@ export function jobSql(schema: string, { hasWorkers }: SchemaFeatures): JobSql {
     `jsonb_array_elements_text(${parameter}::text::jsonb)`
   const named = `cluster IN ($1, '') AND id = ANY (ARRAY(SELECT ${texts('$2')}))`
   const insertRecord = `INSERT INTO ${records} AS old (id, name, value, expires_ms)`
-  const write = `${insertRecord} SELECT r->>0, r->>1, r->>2, (r->3)::bigint
-    FROM jsonb_array_elements($1::text::jsonb) AS r WHERE CASE WHEN $2::int > 0 THEN true ELSE ${briefLockWait} END
+  const insertRecordRows = (
+    parameter: string,
+  ): string => `INSERT INTO ${records} AS old (id, name, value, expires_ms, written)
+    SELECT r->>0, r->>1, r->>2, (r->3)::bigint, CASE WHEN (r->5)::boolean THEN ${listedMark} ELSE clock_timestamp() END
+    FROM jsonb_array_elements(${parameter}::text::jsonb) AS r`
+  const write = `${insertRecordRows('$1')} WHERE CASE WHEN $2::int > 0 THEN true ELSE ${briefLockWait} END
     ON CONFLICT (id, name)`
   const nextTick = `CASE WHEN old.timing = excluded.timing OR old.tick_ms <= $7::bigint
     THEN old.tick_ms ELSE excluded.tick_ms END`
@@ -68,11 +75,11 @@ export function jobSql(schema: string, { hasWorkers }: SchemaFeatures): JobSql {
     `LATERAL (SELECT value, expires_ms FROM ${records} WHERE id = ${id} AND name = ${name} LIMIT 1)`
   return {
     read: `SELECT * FROM ${records} WHERE id = ANY (ARRAY(SELECT ${texts('$1')}))
-      AND name IN ('outcome', 'progress', 'stopped', $2::text)`,
+      AND name IN ('outcome', 'labels', 'progress', 'stopped', $2::text)`,
     readAll: `SELECT * FROM ${records} WHERE id = $1 AND expires_ms + 0 > $2::bigint ORDER BY expires_ms + 0 DESC LIMIT 1000`,
     // Each LIMIT keeps the planner to one index lookup per id. Dead letters may lack their index, so they come last.
     snapshot: `SELECT wanted, job_id, job.*, outcome.value AS outcome, outcome.expires_ms AS outcome_ms,
-        progress.value AS progress, progress.expires_ms AS progress_ms
+        progress.value AS progress, progress.expires_ms AS progress_ms, labels.value AS labels, labels.expires_ms AS labels_ms
       FROM ${wanted('$3')}
       LEFT JOIN ${record('wanted', "'latest ' || $1::text AND wanted LIKE '%~'")} AS latest ON true
       CROSS JOIN LATERAL (SELECT CASE WHEN wanted NOT LIKE '%~' THEN wanted ELSE coalesce((
@@ -80,6 +87,7 @@ export function jobSql(schema: string, { hasWorkers }: SchemaFeatures): JobSql {
           ORDER BY id = latest.value DESC, position DESC LIMIT 1), latest.value) END COLLATE "C" AS job_id LIMIT 1) AS chosen
       LEFT JOIN ${record('job_id', "'outcome' AND expires_ms + 0 > $2::bigint")} AS outcome ON true
       LEFT JOIN ${record('job_id', "'progress'")} AS progress ON true
+      LEFT JOIN ${record('job_id', "'labels'")} AS labels ON true
       LEFT JOIN LATERAL (
         SELECT ${jobColumns('$2::bigint', hasWorkers)}, NULL::bigint AS died_ms, NULL::text AS reason
           FROM ${messages} AS job WHERE cluster IN ($1, '') AND id = job_id
@@ -125,10 +133,10 @@ export function jobSql(schema: string, { hasWorkers }: SchemaFeatures): JobSql {
         SELECT ${jobColumns('$2::bigint', hasWorkers)} FROM ${messages} AS job WHERE cluster IN ($1, '')
           AND id BETWEEN wanted AND wanted || CASE WHEN wanted LIKE '%~' THEN '~' ELSE '' END OFFSET 0) AS job
       ORDER BY position`,
+    withPayloads: `SELECT ${jobColumns('0', hasWorkers)}, payload FROM ${messages} AS job WHERE ${named}`,
     cancel: `WITH gone AS (DELETE FROM ${messages} WHERE ${named} AND ($4::int > 0 OR NOT running)
         RETURNING id, application, ordering_key),
-      kept AS (${insertRecord} SELECT r->>0, r->>1, r->>2, (r->3)::bigint FROM jsonb_array_elements($3::text::jsonb) AS r
-        WHERE r->>0 IN (SELECT id FROM gone)
+      kept AS (${insertRecordRows('$3')} WHERE r->>4 IN (SELECT id FROM gone)
         ON CONFLICT (id, name) DO UPDATE SET value = excluded.value, expires_ms = excluded.expires_ms)
       SELECT * FROM gone`,
     reschedule: `UPDATE ${messages} SET ${rescheduling} WHERE ${named} AND NOT running RETURNING id, ${placeColumns}`,
@@ -167,11 +175,13 @@ export function jobSql(schema: string, { hasWorkers }: SchemaFeatures): JobSql {
   }
 }
 
-/** Gives the cluster `$2` the schedules, pauses and own ids of `$1`. Where it has one already, that stays. */
+/** Gives the cluster `$2` the schedules, pauses, own ids and kept jobs of `$1`. Where it has one already, that stays. */
 export function moveRecordsSql(schema: string): string {
   return `WITH gone AS (DELETE FROM ${schema}.schedules WHERE cluster = $1 RETURNING *),
     moved AS (INSERT INTO ${schema}.schedules (cluster, key, timing, value, revision, tick_ms, due_ms)
       SELECT $2::text, key, timing, value, revision, tick_ms, tick_ms FROM gone ON CONFLICT DO NOTHING),
+    listed AS (UPDATE ${schema}.job_records SET id = '${listScope}' || $2::text || substr(id, length('${listScope}' || $1::text) + 1)
+      WHERE starts_with(id, '${listScope}' || $1::text || ' ')),
     copied AS (INSERT INTO ${schema}.job_records (id, name, value, expires_ms)
       SELECT id, 'latest ' || $2::text, value, expires_ms FROM ${schema}.job_records WHERE name = 'latest ' || $1::text
       UNION ALL

@@ -1,9 +1,11 @@
 import type { DatabaseClient } from '@nodosum/kernel'
 import type { JobRecord, JobRecords } from '@nodosum/kernel/internal'
 import { recordOf } from '../message-rows.ts'
+import { recordRows, withAttached } from '../record-rows.ts'
 import { LockAwareBatcher } from './lock-aware-batcher.ts'
 import { type PostgresConnection, patientWaitFactor } from './postgres-connection.ts'
 import type { JobSql } from './postgres-job-sql.ts'
+import type { PostgresKeptLists } from './postgres-kept-lists.ts'
 import { withOptionalRows } from './sql-client.ts'
 import { WriteBatcher } from './write-batcher.ts'
 
@@ -13,13 +15,20 @@ type Write = 'keep' | 'overwrite' | 'fill'
 
 /** The table `job_records`. Calls outside a transaction are batched. */
 export class PostgresRecords implements JobRecords {
+  readonly lists: PostgresKeptLists
   readonly #connection: PostgresConnection
   readonly #sql: JobSql
   readonly #cluster: string
   readonly #reads = new WriteBatcher((ids: readonly string[]) => this.#read(ids))
   readonly #writes: Readonly<Record<Write, LockAwareBatcher<JobRecord, string>>>
 
-  constructor(connection: PostgresConnection, sql: JobSql, cluster: string) {
+  constructor(
+    connection: PostgresConnection,
+    sql: JobSql,
+    cluster: string,
+    lists: PostgresKeptLists,
+  ) {
+    this.lists = lists
     this.#connection = connection
     this.#sql = sql
     this.#cluster = cluster
@@ -44,7 +53,8 @@ export class PostgresRecords implements JobRecords {
 
   async write(record: JobRecord, overwrites: boolean, transaction?: DatabaseClient): Promise<void> {
     const statement = overwrites ? 'overwrite' : 'keep'
-    if (transaction === undefined) await this.#writes[statement].add(record, record.value.length)
+    const bytes = withAttached(record).reduce((sum, { value }) => sum + value.length, 0)
+    if (transaction === undefined) await this.#writes[statement].add(record, bytes)
     else await this.#write([record], statement, withOptionalRows(transaction))
   }
 
@@ -75,11 +85,11 @@ export class PostgresRecords implements JobRecords {
   ): Promise<string[]> {
     // One statement cannot update a row twice.
     const last = new Map(records.map((record) => [`${record.id} ${record.name}`, record]))
-    const rows = [...last.values()].map((one) => [one.id, one.name, one.value, one.expiresMs])
+    const rows = recordRows([...last.values()], this.lists.scope)
     const waitMs = patientWaitFactor * this.#connection.timeoutMs
     const text = this.#sql[statement]
     const mayWait = Number(client !== undefined)
-    const stored = await this.#connection.run(text, [JSON.stringify(rows), mayWait], {
+    const stored = await this.#connection.run(text, [rows, mayWait], {
       client,
       waitMs,
       isPrepared: true,

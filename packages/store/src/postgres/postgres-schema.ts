@@ -5,6 +5,7 @@
  * default. It must not scan or rewrite an existing table, because it holds that table's lock until it commits. An
  * index is the exception: see `onlineSql`. Every migration must also succeed if its objects exist without its record.
  */
+
 import {
   describeObject,
   isForeignSql,
@@ -14,6 +15,7 @@ import {
   type ObjectName,
   schemaComment,
 } from './name-conflicts.ts'
+import { createIndexSql, deadLetterIndex, unlistedIndex } from './online-indexes.ts'
 import { ownIdFunction } from './own-id-function.ts'
 
 /** The value in the table `version`. Released code refuses a higher one. */
@@ -269,23 +271,8 @@ const claimedColumn = `  -- The number, start time and worker of the last attemp
 
 const noTrigger = `  -- This record keeps an earlier release from adding its optional trigger rekeyed. Where that trigger exists, it stays.`
 
-export const deadLetterIndex = 'dead_letters_id_idx'
-
-/** Also accepts an index that the operator has built under another name. */
-export const hasDeadLetterIndexSql = `EXISTS (SELECT FROM pg_index WHERE indrelid = to_regclass('nodosum.dead_letters')
-      AND indisvalid AND pg_get_indexdef(indexrelid) LIKE '% USING btree (id)')`
-
-export const dropInvalidIndexSql: string = `  -- An interrupted concurrent build leaves an invalid index.
-  IF EXISTS (SELECT FROM pg_index WHERE indexrelid = to_regclass('nodosum.${deadLetterIndex}')
-      AND indrelid = to_regclass('nodosum.dead_letters') AND NOT indisvalid) THEN
-    DROP INDEX nodosum.${deadLetterIndex};
-  END IF;`
-
-function lookups(beforeIndex = ''): Migration {
-  const statements = `  IF NOT ${hasDeadLetterIndexSql} THEN${beforeIndex}
-${dropInvalidIndexSql.replaceAll(/^/gm, '  ')}
-    CREATE INDEX ON nodosum.dead_letters (id);
-  END IF;
+function lookups(isOnline: boolean): Migration {
+  const statements = `${createIndexSql(deadLetterIndex, isOnline)}
   -- Another role than the owner may only restore the record of this migration.
   IF NOT has_sequence_privilege('public', pg_get_serial_sequence('nodosum.messages', 'position'), 'SELECT')
       OR pg_has_role((SELECT relowner FROM pg_class WHERE oid = 'nodosum.version'::regclass), 'USAGE') THEN
@@ -299,9 +286,11 @@ ${dropInvalidIndexSql.replaceAll(/^/gm, '  ')}
   return { ...recordedMigration(6, 'lookups', statements), isRequired: false }
 }
 
-/** A table of this size is indexed within a few milliseconds. */
-const exitIfLarge = `
-    EXIT migration WHEN pg_relation_size('nodosum.dead_letters') > 262144;`
+function history(isOnline: boolean): Migration {
+  const statements = `  -- Finds the jobs that an earlier release has finished, which are not yet in the lists of kept jobs.
+${createIndexSql(unlistedIndex, isOnline)}`
+  return { ...recordedMigration(8, 'history', statements, jobObjects), isRequired: false }
+}
 
 const isApplied = {
   migrations: isOwnSql('migrations', namespace),
@@ -325,11 +314,12 @@ export const migrations: readonly Migration[] = [
     isRequired: false,
   },
   { ...recordedMigration(5, 'bookmarks', noTrigger, jobObjects), isRequired: false },
-  { ...lookups(), onlineSql: lookups(exitIfLarge).sql },
+  { ...lookups(false), onlineSql: lookups(true).sql },
   {
     ...recordedMigration(7, 'ids', unless(isApplied.ids, ownIdFunction), jobObjects),
     isRequired: false,
   },
+  { ...history(false), onlineSql: history(true).sql },
 ]
 
 /** The tables of the first migration. */

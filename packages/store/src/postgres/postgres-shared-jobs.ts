@@ -9,6 +9,7 @@ import type {
   UniqueKey,
 } from '@nodosum/kernel/internal'
 import { deadLetterOf, jobOf, recordOf } from '../message-rows.ts'
+import { recordRows } from '../record-rows.ts'
 import { BoundTransaction } from './bound-transaction.ts'
 import { LockAwareBatcher } from './lock-aware-batcher.ts'
 import type { PostgresConnection } from './postgres-connection.ts'
@@ -109,6 +110,11 @@ export class PostgresSharedJobs implements SharedJobs {
     return (await this.#find([{ id, nowMs }], transaction)).flat()
   }
 
+  async withPayloads(ids: readonly string[], transaction?: DatabaseClient): Promise<StoredJob[]> {
+    const values = [this.#store.cluster, JSON.stringify(ids)]
+    return (await this.#run('withPayloads', values, transaction)).map(jobOf)
+  }
+
   async change(
     ...[ids, dueMs, transaction, { records = [], stops = false } = {}]: Parameters<
       SharedJobs['change']
@@ -116,13 +122,9 @@ export class PostgresSharedJobs implements SharedJobs {
   ): Promise<string[]> {
     if (transaction !== undefined) checkClient('the option transaction', transaction)
     const { queues, sql } = this.#store
-    const kept = records.map(({ id, name, value, expiresMs }) => [id, name, value, expiresMs])
+    const kept = recordRows(records, this.#store.records.lists.scope)
     const rows = await (dueMs === null
-      ? queues.remove(
-          sql.cancel,
-          [JSON.stringify(ids), JSON.stringify(kept), Number(stops)],
-          transaction,
-        )
+      ? queues.remove(sql.cancel, [JSON.stringify(ids), kept, Number(stops)], transaction)
       : queues.move(sql.reschedule, [JSON.stringify(ids), dueMs], transaction))
     return rows.map(({ id }) => id as string)
   }
@@ -278,7 +280,7 @@ function scheduleOf({ key, timing, value, revision, tick_ms }: SqlRow): Schedule
 }
 
 function snapshotOf(row: SqlRow): JobSnapshot {
-  const records = ['outcome', 'progress']
+  const records = ['outcome', 'labels', 'progress']
     .filter((name) => row[name] != null)
     .map((name) =>
       recordOf({ id: row.job_id, name, value: row[name], expires_ms: row[`${name}_ms`] }),

@@ -20,6 +20,7 @@ import { LockAwareBatcher, retryWhileLocked } from './lock-aware-batcher.ts'
 import { PostgresAcks } from './postgres-acks.ts'
 import { isBadData, type PostgresConnection, patientWaitFactor } from './postgres-connection.ts'
 import { jobSql } from './postgres-job-sql.ts'
+import { PostgresKeptLists } from './postgres-kept-lists.ts'
 import { PostgresQueues, type Retry } from './postgres-queues.ts'
 import { PostgresRecords } from './postgres-records.ts'
 import { PostgresSharedJobs } from './postgres-shared-jobs.ts'
@@ -143,7 +144,8 @@ export class PostgresStore implements MessageStore {
     this.#retries = new LockAwareBatcher((retries) => queues.retry(retries), connection.timeoutMs)
     if (!features.hasRecords) return
     const sql = jobSql(schema, features)
-    this.records = new PostgresRecords(connection, sql, cluster)
+    const lists = new PostgresKeptLists(connection, schema, cluster)
+    this.records = new PostgresRecords(connection, sql, cluster, lists)
     this.shared = new PostgresSharedJobs({
       ...{ connection, sql, cluster, queues, records: this.records },
       storable: (message) => this.#storable(message),

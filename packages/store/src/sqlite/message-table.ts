@@ -117,6 +117,7 @@ export const needReserve: readonly StatementName[] = [
   'appendIfFits',
   'recordKey',
   'writeRecord',
+  'addEntries',
 ]
 
 /**

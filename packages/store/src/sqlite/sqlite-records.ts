@@ -1,8 +1,16 @@
 /** The outcomes and progress of jobs in a SQLite store. Earlier releases ignore the table. */
-import type { JobRecord, JobRecords } from '@nodosum/kernel/internal'
+
+import type { JobRecord, JobRecords, KeptLists } from '@nodosum/kernel/internal'
 import { recordOf } from '../message-rows.ts'
 import type { SqlRow } from '../postgres/sql-client.ts'
+import { recordRows } from '../record-rows.ts'
 import { changeAllRows } from './row-batches.ts'
+import {
+  type ListStatement,
+  listedMark,
+  listStatements,
+  sqliteKeptLists,
+} from './sqlite-kept-lists.ts'
 import type { SqlValue } from './sqlite-worker.ts'
 
 const claimed = Number.MAX_SAFE_INTEGER
@@ -10,6 +18,7 @@ const renewalMs = 3_600_000
 const evictionRows = 64
 
 export type RecordStatement =
+  | ListStatement
   | 'createRecords'
   | 'createRecordExpiry'
   | 'hasRecords'
@@ -20,14 +29,17 @@ export type RecordStatement =
   | 'pruneRecords'
 
 export const recordStatements: Readonly<Record<RecordStatement, string>> = {
+  ...listStatements,
   createRecords: `CREATE TABLE IF NOT EXISTS job_records (id TEXT NOT NULL, name TEXT NOT NULL,
     value TEXT NOT NULL, expires_ms INTEGER NOT NULL, PRIMARY KEY (id, name)) STRICT`,
   createRecordExpiry: 'CREATE INDEX IF NOT EXISTS record_expiry ON job_records (expires_ms)',
   readAllRecords:
     'SELECT * FROM job_records WHERE id = ? AND +expires_ms > ? ORDER BY +expires_ms DESC LIMIT 1000',
   hasRecords: "SELECT name FROM sqlite_schema WHERE name = 'record_expiry'",
-  readRecords: 'SELECT * FROM job_records WHERE id = ?',
-  writeRecord: `INSERT INTO job_records VALUES (?, ?, ?, ?) ON CONFLICT (id, name) DO UPDATE
+  readRecords: "SELECT * FROM job_records WHERE id = ? AND name <> 'payload'",
+  writeRecord: `INSERT INTO job_records SELECT r.value->>0, r.value->>1,
+      (r.value->>2) || iif(r.value->>5 AND r.value->>1 = 'outcome', ${listedMark}, ''), r.value->>3
+    FROM json_each(?) AS r WHERE true ON CONFLICT (id, name) DO UPDATE
     SET value = excluded.value, expires_ms = excluded.expires_ms WHERE ?`,
   renewRecords: `UPDATE job_records AS old SET expires_ms = ? WHERE expires_ms <= ? AND name <> 'outcome' AND (
     EXISTS (SELECT 1 FROM messages INDEXED BY ids WHERE id = old.id AND due_ms < ${claimed})
@@ -44,6 +56,11 @@ interface SqliteRecordsDependencies {
 }
 
 export class SqliteRecords implements JobRecords {
+  readonly lists: KeptLists = sqliteKeptLists(async (statement, ...values) => {
+    if (!(await this.#exists())) return []
+    if (statement === 'unlisted') await this.#store.run('createUnlisted', [])
+    return (await this.#store.run(statement, values)) as SqlRow[]
+  })
   readonly #store: SqliteRecordsDependencies
   /** The first write creates the table, so that a file without kept jobs stays as it is. */
   #hasTable = false
@@ -63,13 +80,17 @@ export class SqliteRecords implements JobRecords {
     return ((await this.#store.run('readRecords', [id])) as SqlRow[]).map(recordOf)
   }
 
-  async write({ id, name, value, expiresMs }: JobRecord, overwrites: boolean): Promise<void> {
+  async write(record: JobRecord, overwrites: boolean): Promise<void> {
     const { run, isNearlyFull } = this.#store
     if (!this.#hasTable)
-      await Promise.all([run('createRecords', []), run('createRecordExpiry', [])])
+      await Promise.all([
+        run('createRecords', []),
+        run('createRecordExpiry', []),
+        run('createUnlisted', []),
+      ])
     this.#hasTable = true
     if (isNearlyFull()) await this.#evict()
-    await run('writeRecord', [id, name, value, expiresMs, Number(overwrites)])
+    await run('writeRecord', [recordRows([record]), Number(overwrites)])
   }
 
   async prune(nowMs: number): Promise<void> {

@@ -1,0 +1,190 @@
+/** Lists and purges the kept jobs of this node's store, one page per request. */
+import { NodosumError } from '@nodosum/kernel'
+import type { JobRecord, KeptLists } from '@nodosum/kernel/internal'
+import { withoutStack } from '../engine/retry-policy.ts'
+import { isGeneratedId } from '../records/job-ids.ts'
+import type { EncodedStatus, JobLabels, KeptState, ListedJob } from '../records/job-status.ts'
+import { bytesOf } from '../records/job-values.ts'
+import {
+  enlistOutcomes,
+  messageIdIn,
+  openedValue,
+  positionOf,
+  siblingsOf,
+  tagsOf,
+} from '../records/kept-job.ts'
+import { authorizeChange, authorizeJob, denialOf, writeAudit } from './job-access.ts'
+import type { QueryContext } from './job-queries.ts'
+import type { Selection } from './job-selection.ts'
+import { replyMax, type SentJob } from './list-jobs.ts'
+
+const purgePageSize = 250
+/** A request must not time out, so it leaves a larger backlog to the cleaner. */
+const enlistedMax = 10_000
+
+export interface KeptScan {
+  readonly application: string | undefined
+  readonly method: string | undefined
+  readonly state: KeptState | undefined
+  readonly selection: Selection
+  /** The `last` of the previous page. */
+  readonly before: string | undefined
+}
+
+export interface KeptListRequest extends KeptScan {
+  readonly verb: 'listKept'
+  readonly limit: number
+  /** The payloads up to this size are included. */
+  readonly payloadBytesMax: number
+}
+
+export interface PurgeRequest extends KeptScan {
+  readonly verb: 'purge'
+  readonly dryRun: boolean
+}
+
+export type SentKeptJob = SentJob<KeptState> & Pick<ListedJob, 'finishedMs'>
+
+/** `last` is the position of the last entry that was read, or null at the end. */
+export interface KeptPage {
+  readonly jobs: readonly SentKeptJob[]
+  readonly last: string | null
+  readonly isRestricted: boolean
+}
+
+export interface PurgeAnswer extends Pick<KeptPage, 'last'> {
+  readonly count: number
+}
+
+interface Found extends Pick<KeptPage, 'last'> {
+  readonly entries: readonly JobRecord[]
+  /** The entries that still have their outcome. */
+  readonly kept: readonly { entry: JobRecord; outcome: JobRecord; labels: JobRecord | undefined }[]
+  readonly denied: readonly { readonly application: string; readonly method: string }[]
+}
+
+export async function listKept(
+  request: KeptListRequest,
+  context: QueryContext,
+): Promise<KeptPage | null> {
+  const lists = context.store.records?.lists
+  if (lists === undefined) return null
+  const found = await readPage(
+    lists,
+    request,
+    Math.max(1, Math.min(replyMax.jobs, request.limit)),
+    context,
+  )
+  const hasPayload = (job: SentKeptJob): boolean => job.payloadBytes <= request.payloadBytesMax
+  const jobs: SentKeptJob[] = []
+  let [bytes, last] = [0, found.last]
+  for (const one of found.kept) {
+    const job = sentJob(one, context.self)
+    bytes += Buffer.byteLength(JSON.stringify(job)) + (hasPayload(job) ? job.payloadBytes : 0)
+    const previous = found.kept[jobs.length - 1]
+    if (bytes > replyMax.bytes && previous !== undefined) {
+      last = previous.entry.name
+      break
+    }
+    jobs.push(job)
+  }
+  const payloads = await readByKey(
+    lists,
+    jobs.filter(hasPayload).map(({ messageId }) => messageId),
+    ['payload'],
+  )
+  const withPayload = (job: SentKeptJob): SentKeptJob => {
+    const record = payloads.get(`${job.messageId} payload`)
+    const text = record && openedValue(record)
+    return text ? { ...job, payload: { bytes: bytesOf(text), cbor: text[0] === 'c' } } : job
+  }
+  return { jobs: jobs.map(withPayload), last, isRestricted: found.denied.length > 0 }
+}
+
+/** It decrypts nothing, so it also deletes the jobs whose key is lost. */
+export async function purgeKept(
+  request: PurgeRequest,
+  context: QueryContext,
+): Promise<PurgeAnswer | null> {
+  const lists = context.store.records?.lists
+  if (lists === undefined) return null
+  const { entries, kept, denied, last } = await readPage(lists, request, purgePageSize, context)
+  for (const queue of denied) authorizeJob(queue, context)
+  if (request.dryRun || kept.length === 0) return { count: kept.length, last }
+  const { application, method, state } = request
+  const what = JSON.stringify({ application, method, state, count: kept.length })
+  authorizeChange(`purge ${what}`, context)
+  await writeAudit('job.purge', what, context)
+  const ids = kept.map(({ outcome }) => outcome.id)
+  return { count: await lists.remove(entries.flatMap(siblingsOf), ids), last }
+}
+
+async function readPage(
+  lists: KeptLists,
+  scan: KeptScan,
+  limit: number,
+  context: QueryContext,
+): Promise<Found> {
+  if (scan.before === undefined && !(await enlistOutcomes(lists, (count) => count < enlistedMax))) {
+    const message =
+      'the jobs that an earlier release has kept are still being indexed; try again in a minute'
+    throw new NodosumError('ERR_NODOSUM_LIMIT_PENDING', message)
+  }
+  const { tags, ...range } = await rangeOf(lists, scan)
+  const queues = (await lists.names(`${tags[0]} `)).flatMap((list) => {
+    const [, state, application = '', method = ''] = list.split(' ')
+    const queue = { list, state, application, method }
+    const names = ['state', 'application', 'method'] as const
+    return names.every((name) => (scan[name] ?? queue[name]) === queue[name]) ? queue : []
+  })
+  const denied = queues.filter((queue) => denialOf(queue, context) !== null)
+  const allowed = queues.flatMap((queue) => (denied.includes(queue) ? [] : queue.list))
+  const read = await lists.entries(allowed, { ...range, limit })
+  const entries = read.filter(({ value }) => tags.every((tag) => value.split(' ').includes(tag)))
+  const records = await readByKey(lists, entries.map(messageIdIn), ['outcome', 'labels'])
+  const kept = entries.flatMap((entry) => {
+    const outcome = records.get(`${messageIdIn(entry)} outcome`)
+    // A job that has finished twice has entries for both times, but only one outcome.
+    if (outcome?.expiresMs !== entry.expiresMs || entry.expiresMs <= context.nowMs) return []
+    return { entry, outcome, labels: records.get(`${outcome.id} labels`) }
+  })
+  return { entries, kept, denied, last: read[limit - 1]?.name ?? null }
+}
+
+async function rangeOf(
+  lists: KeptLists,
+  { selection, before = '~' }: KeptScan,
+): Promise<{ tags: string[]; from: string; before: string }> {
+  const { id = '', sinceMs = 0, untilMs = Number.POSITIVE_INFINITY } = selection
+  const [starts, ends] = [[positionOf(sinceMs)], [positionOf(untilMs), before]]
+  // A job without an own id goes by its message id, which has no list.
+  const [outcome] = isGeneratedId(id) ? await lists.read([id], ['outcome']) : []
+  if (outcome !== undefined) {
+    const position = positionOf((JSON.parse(openedValue(outcome)) as EncodedStatus).finishedMs, id)
+    starts.push(position)
+    ends.push(`${position} `)
+  }
+  const tags = tagsOf(outcome === undefined ? selection : { ...selection, id: undefined })
+  return { tags, from: String(starts.sort().at(-1)), before: String(ends.sort()[0]) }
+}
+
+async function readByKey(
+  lists: KeptLists,
+  ids: readonly string[],
+  names: readonly string[],
+): Promise<Map<string, JobRecord>> {
+  const records = ids.length === 0 ? [] : await lists.read(ids, names)
+  return new Map(records.map((one) => [`${one.id} ${one.name}`, one]))
+}
+
+function sentJob({ outcome, labels }: Found['kept'][number], node: string): SentKeptJob {
+  const status = JSON.parse(openedValue(outcome)) as EncodedStatus & { state: KeptState }
+  const { id, result: _result, progress: _progress, progressOrder: _order, ...job } = status
+  return {
+    ...job,
+    ...(labels && (JSON.parse(openedValue(labels)) as JobLabels)),
+    ...(id !== job.messageId && { ownId: id }),
+    node,
+    failures: job.failures.slice(-1).map(withoutStack),
+  }
+}

@@ -1,0 +1,104 @@
+/** The records of a kept job: its outcome, its labels and payload, and its entries in the lists that find it. */
+
+import { createHash } from 'node:crypto'
+import { NodosumError } from '@nodosum/kernel'
+import { asciiJson, type JobRecord, type KeptLists } from '@nodosum/kernel/internal'
+import { type EncodedStatus, type JobLabels, labelsOf, type ShownEnvelope } from './job-status.ts'
+
+const timeDigits = 14
+const tagLength = 22
+const enlistBatchSize = 500
+
+/** Names the lists for some labels, the shortest list first. The last one has all jobs. */
+export function tagsOf(labels: JobLabels & { readonly id?: string | undefined }): string[] {
+  const tags = (['id', 'scheduleId', 'group'] as const)
+    .filter((name) => labels[name] !== undefined)
+    .map((name) => createHash('sha256').update(`${name} ${labels[name]}`).digest('base64url'))
+  return [...tags.map((tag) => tag.slice(0, tagLength)), 'all']
+}
+
+/** Sorts by time. Without a message id, it comes before all jobs of that millisecond. */
+export function positionOf(finishedMs: number | null, messageId = ''): string {
+  const atMs = Math.max(0, Math.min(10 ** timeDigits - 1, Math.floor(Number(finishedMs))))
+  return `${String(atMs).padStart(timeDigits, '0')}.${messageId}`
+}
+
+export function messageIdIn(entry: JobRecord): string {
+  return entry.name.slice(timeDigits + 1)
+}
+
+/** Returns all entries of a job, given one. */
+export function siblingsOf(entry: JobRecord): JobRecord[] {
+  const queue = entry.id.slice(entry.id.indexOf(' '))
+  return entry.value.split(' ').map((tag) => ({ ...entry, id: tag + queue }))
+}
+
+function entriesOf(status: EncodedStatus, labels: JobLabels, expiresMs: number): JobRecord[] {
+  const { id, messageId, state, application, method, finishedMs } = status
+  return siblingsOf({
+    id: `all ${state} ${application} ${method}`,
+    name: positionOf(finishedMs, messageId),
+    value: tagsOf({ ...labels, id: id === messageId ? undefined : id }).join(' '),
+    expiresMs,
+  })
+}
+
+export function outcomeRecord(
+  status: EncodedStatus,
+  call: ShownEnvelope & { readonly cbor?: boolean },
+  payload: Uint8Array | undefined,
+): JobRecord {
+  const { keepMs = 0, keepsPayload } = call.features ?? {}
+  const expiresMs = Math.ceil(Number(status.finishedMs) + keepMs)
+  const record = (name: string, value: string): JobRecord => ({
+    id: status.messageId,
+    name,
+    value,
+    expiresMs,
+  })
+  const labels = labelsOf(call)
+  const details: JobRecord[] = []
+  if (Object.keys(labels).length > 0)
+    details.push(record('labels', asciiJson(JSON.stringify(labels))))
+  if (keepsPayload && payload !== undefined)
+    details.push(
+      record('payload', (call.cbor ? 'c' : 'b') + Buffer.from(payload).toString('base64')),
+    )
+  return {
+    ...record('outcome', asciiJson(JSON.stringify(status))),
+    attached: { details, entries: entriesOf(status, labels, expiresMs) },
+  }
+}
+
+/** @throws `PAYLOAD_KEY_MISSING` */
+export function openedValue(record: JobRecord): string {
+  if (!isSealed(record)) return record.value
+  const message = `cannot decrypt the kept job ${record.id}: add the key ${record.value.split(' ')[1]} to payloadKeys, or purge the jobs of its time`
+  throw new NodosumError('ERR_NODOSUM_PAYLOAD_KEY_MISSING', message)
+}
+
+function isSealed({ value }: JobRecord): boolean {
+  return value.startsWith('nodosum-sealed-')
+}
+
+/** Adds the jobs that an earlier release has finished to the lists. Returns false if it has stopped early. */
+export async function enlistOutcomes(
+  lists: KeptLists,
+  mayGoOn: (count: number) => boolean,
+): Promise<boolean> {
+  for (let after = '', count = 0; mayGoOn(count); ) {
+    const found = await lists.unlisted(after, enlistBatchSize)
+    const outcomes = found
+      .filter((one) => !isSealed(one))
+      .map((one) => {
+        const entries = entriesOf(JSON.parse(one.value) as EncodedStatus, {}, one.expiresMs)
+        return { ...one, attached: { details: [], entries } }
+      })
+    if (outcomes.length > 0) await lists.enlist(outcomes)
+    const last = found[enlistBatchSize - 1]
+    if (last === undefined) return true
+    after = last.id
+    count += outcomes.length
+  }
+  return false
+}

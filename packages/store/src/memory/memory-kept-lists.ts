@@ -1,0 +1,29 @@
+import type { JobRecord, KeptLists } from '@nodosum/kernel/internal'
+import { inScope, listScope } from '../record-rows.ts'
+
+/** @param records by id and name */
+export function memoryKeptLists(records: () => Map<string, JobRecord>): KeptLists {
+  const entries = (prefix = ''): JobRecord[] =>
+    [...records().values()]
+      .filter(({ id }) => id.startsWith(listScope + prefix))
+      .map((one) => ({ ...one, id: one.id.slice(listScope.length) }))
+  return {
+    names: async (prefix) => [...new Set(entries(prefix).map(({ id }) => id))],
+    entries: async (lists, { from, before, limit }) =>
+      entries()
+        .filter(({ id, name }) => lists.includes(id) && name >= from && name < before)
+        .sort((one, other) => (one.name < other.name ? 1 : -1))
+        .slice(0, limit),
+    read: async (ids, names) =>
+      ids.flatMap((id) => names.flatMap((name) => records().get(`${id} ${name}`) ?? [])),
+    // No earlier release writes to the memory of this process.
+    unlisted: async () => [],
+    enlist: async () => undefined,
+    remove: async (listed, ids) => {
+      for (const { id, name } of inScope(listed)) records().delete(`${id} ${name}`)
+      for (const id of ids)
+        for (const name of ['labels', 'payload', 'progress']) records().delete(`${id} ${name}`)
+      return ids.filter((id) => records().delete(`${id} outcome`)).length
+    },
+  }
+}

@@ -1,0 +1,53 @@
+/** The indexes that migrations add to existing tables. On a large table, a node builds them concurrently. */
+import { isOwnSql } from './name-conflicts.ts'
+
+/** The `written` of an outcome that has entries in the lists of kept jobs. Unlike a column, it needs no migration. */
+export const listedMark = "'infinity'"
+
+/** An id with a space is not that of a job. */
+export const isUnlistedSql: string = `name = 'outcome' AND written <> ${listedMark} AND strpos(id, ' ') = 0`
+
+export interface OnlineIndex {
+  readonly name: string
+  readonly table: string
+  readonly definition: string
+  /** An index that the operator has built under another name counts too. */
+  readonly isMissingSql: string
+}
+
+function lacksSql(table: string, pattern: string): string {
+  return `NOT EXISTS (SELECT FROM pg_index WHERE indrelid = to_regclass('nodosum.${table}')
+      AND indisvalid AND pg_get_indexdef(indexrelid) LIKE '% USING btree ${pattern}')`
+}
+
+export const deadLetterIndex: OnlineIndex = {
+  name: 'dead_letters_id_idx',
+  table: 'dead_letters',
+  definition: '(id)',
+  isMissingSql: lacksSql('dead_letters', '(id)'),
+}
+
+export const unlistedIndex: OnlineIndex = {
+  name: 'job_records_id_idx',
+  table: 'job_records',
+  definition: `(id) WHERE ${isUnlistedSql}`,
+  isMissingSql: `${isOwnSql('job_records', "to_regnamespace('nodosum')")}
+    AND ${lacksSql('job_records', '(id) WHERE %infinity%')}`,
+}
+
+export function dropInvalidIndexSql({ name, table }: OnlineIndex): string {
+  return `  -- An interrupted concurrent build leaves an invalid index.
+  IF EXISTS (SELECT FROM pg_index WHERE indexrelid = to_regclass('nodosum.${name}')
+      AND indrelid = to_regclass('nodosum.${table}') AND NOT indisvalid) THEN
+    DROP INDEX nodosum.${name};
+  END IF;`
+}
+
+/** @param isOnline leaves the migration pending, unless the table can be indexed within a few milliseconds */
+export function createIndexSql(index: OnlineIndex, isOnline: boolean): string {
+  const exitIfLarge = `\n    EXIT migration WHEN pg_relation_size('nodosum.${index.table}') > 262144;`
+  return `  IF ${index.isMissingSql} THEN${isOnline ? exitIfLarge : ''}
+${dropInvalidIndexSql(index).replaceAll(/^/gm, '  ')}
+    CREATE INDEX ON nodosum.${index.table} ${index.definition};
+  END IF;`
+}
