@@ -1,4 +1,7 @@
+import { contract, job } from 'nodosum'
 import { expect, test } from 'vitest'
+import { z } from 'zod'
+import { sharedMemoryStore } from '../../../packages/store/src/memory/memory-store.ts'
 import { startCluster } from './cluster.ts'
 import { nodosum } from './in-process.ts'
 
@@ -25,6 +28,36 @@ test("lists, pauses, triggers and resumes another node's schedule, in developmen
   // The store of the ticks is in memory, so it must not accept other jobs.
   const sent = node.application('mail').send('shop-1', 'hello', { guarantee: 'at-least-once' })
   await expect(sent).rejects.toThrow('requires a store')
+})
+
+test('runs a stored schedule and lists its outcome, but tells a reader only that it exists', async () => {
+  const tokens = { read: 'r'.repeat(40), jobs: 'j'.repeat(40), payloads: 'p'.repeat(40) }
+  const mail = contract('mail', { digest: job({ payload: z.string() }) })
+  await using cluster = await startCluster(1, {
+    admin: { port: 0, tokens },
+    store: sharedMemoryStore(60_000)(() => false),
+    applications: [mail.implement({ digest: () => undefined })],
+  })
+  const run = (token: string, ...argv: string[]) =>
+    nodosum(['schedules', ...argv, '--url', cluster.url], { NODOSUM_TOKEN: token })
+  expect(await run(tokens.read)).toMatchObject({ stdout: 'No schedules.\n', stderr: '' })
+  await cluster.nodes[0]?.jobs.setSchedule(mail.digest, 'a', { id: 'acme', cron: '0 9 29 2 *' })
+  expect(await run(tokens.read)).toMatchObject({
+    code: 0,
+    stdout: 'No schedules in code.\n',
+    stderr: expect.stringContaining('There are stored schedules'),
+  })
+  const command = ['run', '--application', 'mail', '--method', 'digest', '--json']
+  expect((await run(tokens.read, ...command, 'acme')).code).toBe(77)
+  expect((await run(tokens.jobs, ...command, 'other')).code).toBe(1)
+  const { messageId } = JSON.parse((await run(tokens.jobs, ...command, 'acme')).stdout)
+  await expect
+    .poll(async () => (await run(tokens.payloads)).stdout)
+    .toMatch(/\nacme .* completed .* ms/)
+  expect(JSON.parse((await run(tokens.payloads, '--json')).stdout)).toMatchObject({
+    schedules: [],
+    stored: { schedules: [{ lastRun: { messageId } }] },
+  })
 })
 
 test('shows a read-only token that a tick is retrying, but not its error, and denies it a trigger', async () => {

@@ -7,9 +7,11 @@ export type {
   JobRecords,
   JobSnapshot,
   KeptLists,
+  RunEnd,
   ScheduleRow,
   ScheduleTick,
   SharedJobs,
+  StoredRun,
   UniqueKey,
 } from './contracts/job-records.ts'
 export { revokedSuffix } from './contracts/lock-store.ts'

@@ -2,18 +2,21 @@ import type { ScheduleReport, StoredSchedulePage } from '@nodosum/admin'
 import type { Command } from 'commander'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
 import { Failure } from '../failure.ts'
-import { integerIn, methodName, shortError } from '../format.ts'
+import { duration, integerIn, methodName, milliseconds, shortError } from '../format.ts'
 import { request } from '../job-request.ts'
-import { printNotice, show, table } from '../output.ts'
+import { joinLines, printNotice, show, table } from '../output.ts'
 import { reportRestricted } from '../skipped-nodes.ts'
 import { suggestApplication } from '../unknown-names.ts'
 
 const path = '/api/v1/schedules'
+const storedPath = '/api/v1/stored-schedules'
 const storedPageMax = 100
+const storedLimit = 20
 
 interface StoredFlags extends AdminFlags {
   readonly application?: string
   readonly method?: string
+  readonly search?: string
   readonly limit: number
 }
 
@@ -43,20 +46,29 @@ export function schedules(program: Command): void {
     .description('List, trigger, pause and resume schedules (cron).')
   adminCommand(group, {
     usage: 'list',
-    description: 'List the schedules that live nodes declare (default).',
+    description: 'List the schedules that live nodes declare, and the first stored ones (default).',
     example: 'schedules list',
     isDefault: true,
   }).action(list)
   adminCommand(group, {
     usage: 'stored',
     description:
-      'List the schedules that jobs.setSchedule has stored. Requires the payloads scope.',
+      'List the schedules that jobs.setSchedule has stored, with their last runs. Requires the payloads scope.',
     example: 'schedules stored --application shop',
   })
     .option('--application <name>', 'only schedules of this application')
     .option('--method <name>', 'with --application: only schedules of this contract method')
-    .option('-n, --limit <count>', 'maximum number to list', integerIn(1), 20)
+    .option('--search <text>', 'only schedules whose id or method contains this text')
+    .option('-n, --limit <count>', 'maximum number to list', integerIn(1), storedLimit)
     .action(listStored)
+  adminCommand(group, {
+    usage: 'run <id>',
+    description: "Enqueue a stored schedule's job now. Its next tick stays.",
+    example: 'schedules run acme --application mail --method digest',
+  })
+    .requiredOption('--application <name>', "the schedule's application")
+    .requiredOption('--method <name>', 'its contract method')
+    .action(runStored)
   for (const { verb, done, description } of changes) {
     adminCommand(group, {
       usage: `${verb} <name>`,
@@ -82,13 +94,65 @@ async function list(flags: AdminFlags): Promise<void> {
   }
   const head = ['NAME', 'WHEN', 'NEXT', 'UNFINISHED', 'NODES', 'LAST', 'ERROR']
   const rows = response.schedules.map(rowOf)
-  show(flags, response, () => (rows.length === 0 ? 'No schedules.' : table(head, rows)))
+  const { stored, obstacle } = await firstStored(flags, response)
+  const tables = [
+    ...(rows.length > 0 ? [table(head, rows)] : []),
+    ...(stored?.schedules.length ? ['Stored schedules:', storedTable(stored)] : []),
+  ]
+  const none = obstacle === undefined ? 'No schedules.' : 'No schedules in code.'
+  show(flags, { ...response, stored }, () => (tables.length === 0 ? none : joinLines(tables)))
+  if (obstacle !== undefined) printNotice(obstacle)
+  reportRestricted(stored?.isRestricted, 'schedules')
+  if (stored?.next)
+    printNotice('There may be more; use "nodosum schedules stored" with --search or --limit')
   if (response.unchecked?.length)
     printNotice(`The state of the current run is unknown for ${response.unchecked.join(', ')}`)
 }
 
+/** A failure is only reported, because the schedules in code require neither the payloads scope nor a store. */
+async function firstStored(
+  flags: AdminFlags,
+  { hasStoredSchedules }: ScheduleReport,
+): Promise<{ stored?: StoredSchedulePage; obstacle?: string }> {
+  if (hasStoredSchedules === false) return {}
+  try {
+    return { stored: await readStored(flags) }
+  } catch (error) {
+    if (!(error instanceof Failure)) throw error
+    // A node of an earlier release lacks the route, or a store for them.
+    if (error.kind === 'usage' && !hasStoredSchedules) return {}
+    const reason =
+      error.kind === 'permission'
+        ? 'listing them requires the payloads scope'
+        : `they cannot be read: ${error.message}`
+    return {
+      obstacle: `There ${hasStoredSchedules ? 'are' : 'may be'} stored schedules, but ${reason}`,
+    }
+  }
+}
+
+async function runStored(id: string, flags: Omit<StoredFlags, 'limit'>): Promise<void> {
+  const body = { application: flags.application, method: flags.method, id }
+  const response = await request<{ readonly messageId: string }>(
+    flags,
+    'post',
+    `${storedPath}/run`,
+    { body },
+  )
+  show(flags, response, () => `Enqueued job ${response.messageId}`)
+}
+
 async function listStored(flags: StoredFlags): Promise<void> {
-  const { application, method, limit } = flags
+  const page = await readStored(flags)
+  const none = flags.search ? 'No stored schedule matches.' : 'No stored schedules.'
+  show(flags, page, () => (page.schedules.length === 0 ? none : storedTable(page)))
+  if (page.schedules.length === 0) await suggestApplication(flags)
+  reportRestricted(page.isRestricted, 'schedules')
+  if (page.next !== null) printNotice('There may be more; raise --limit to see them')
+}
+
+async function readStored(flags: AdminFlags & Partial<StoredFlags>): Promise<StoredSchedulePage> {
+  const { application, method, search, limit = storedLimit } = flags
   const found: StoredSchedulePage['schedules'][number][] = []
   let isRestricted: true | undefined
   let after: string | undefined
@@ -96,23 +160,32 @@ async function listStored(flags: StoredFlags): Promise<void> {
     const query = {
       application,
       method,
+      search,
       after,
       limit: Math.min(limit - found.length, storedPageMax),
     }
-    const page: StoredSchedulePage = await request(flags, 'get', '/api/v1/stored-schedules', {
-      query,
-    })
+    const page: StoredSchedulePage = await request(flags, 'get', storedPath, { query })
     found.push(...page.schedules)
     isRestricted ??= page.isRestricted
     after = page.next ?? undefined
   } while (after !== undefined && found.length < limit)
-  const rows = found.map((one) => [one.id, methodName(one), timingOf(one), timeOf(one.nextMs)])
-  show(flags, { schedules: found, next: after ?? null, isRestricted }, () =>
-    rows.length === 0 ? 'No stored schedules.' : table(['ID', 'TARGET', 'WHEN', 'NEXT'], rows),
-  )
-  if (found.length === 0) await suggestApplication(flags)
-  reportRestricted(isRestricted, 'schedules')
-  if (after !== undefined) printNotice('There may be more; raise --limit to see them')
+  return { schedules: found, next: after ?? null, isRestricted }
+}
+
+function storedTable({ schedules }: StoredSchedulePage): string {
+  const rows = schedules.map(({ lastRun, ...one }) => {
+    const tookMs = lastRun?.durationMs ?? null
+    return [
+      one.id,
+      methodName(one),
+      timingOf(one),
+      timeOf(one.nextMs),
+      lastRun ? `${timeOf(lastRun.plannedMs)} ${lastRun.state}` : '',
+      tookMs === null || tookMs < 10_000 ? milliseconds(tookMs) : duration(tookMs),
+      lastRun?.messageId ?? '',
+    ]
+  })
+  return table(['ID', 'TARGET', 'WHEN', 'NEXT', 'LAST', 'TOOK', 'JOB'], rows)
 }
 
 function rowOf(status: Schedule): string[] {

@@ -62,7 +62,8 @@ function withoutWorkers(problem: string): string {
 /** Names a filter of the request that needs the encrypted part of a job. */
 async function sealedFilterOf(request: Request): Promise<string | undefined> {
   const { pathname, searchParams } = new URL(request.url)
-  if (/\/(pause|resume|job-by-id|stored-schedules)$/.test(pathname)) return undefined
+  if (/\/(pause|resume|job-by-id|stored-schedules|stored-schedules\/run)$/.test(pathname))
+    return undefined
   if (pathname.endsWith('/job-groups')) return 'A count by group'
   const body = JSON.parse((await request.clone().text()) || '{}')
   const flags = {

@@ -29,6 +29,8 @@ export interface ScheduleReport {
   readonly unknown: readonly string[]
   /** The schedules whose `current` is null because the lookup failed or was over its limit. */
   readonly unchecked?: readonly string[] | undefined
+  /** Whether `jobs.setSchedule` has stored any. Absent if that is unknown. */
+  readonly hasStoredSchedules?: boolean | undefined
 }
 
 /** One page of the schedules that `jobs.setSchedule` has stored. */
@@ -39,6 +41,18 @@ export interface StoredSchedulePage {
     readonly method: string
     readonly nextMs: number
     readonly payload: unknown
+    readonly group?: string | undefined
+    /** Its newest job, if that was recorded. */
+    readonly lastRun?:
+      | {
+          readonly messageId: string
+          readonly state: Job['state'] | 'completed' | 'cancelled' | 'unknown'
+          readonly plannedMs: number
+          readonly finishedMs?: number | undefined
+          readonly durationMs?: number | undefined
+          readonly errorCode?: string | undefined
+        }
+      | undefined
   })[]
   /** The `after` cursor for the next page; null on the last page. */
   readonly next: string | null
@@ -69,5 +83,7 @@ export interface StoredScheduleEditor {
       readonly dryRun: boolean
     },
   ): Promise<{ readonly ticks: readonly number[]; readonly warning: string | null } | null>
+  /** Resolves with the message id of the new job, or with null if the schedule is unknown. */
+  runByName?(schedule: ScheduleNames): Promise<string | null>
   removeByName(schedule: ScheduleNames): Promise<boolean>
 }

@@ -1,3 +1,4 @@
+import { isNodosumError } from '@nodosum/kernel'
 import { within } from '@nodosum/kernel/internal'
 import type { JobOverview } from '../core/job-overview.ts'
 import { isPresent } from '../core/node-report.ts'
@@ -49,13 +50,26 @@ export async function readSchedules(
 }
 
 /** Reads one row, because counting all of them would be too costly for a page that polls. */
-export async function probeStoredSchedules(
+export async function hasStoredSchedules(
   { node, scheduler }: AdminService,
   deadline: Deadline,
-): Promise<Pick<JobOverview, 'hasStoredSchedules'>> {
+): Promise<boolean | undefined> {
   const reading = node.jobs?.listSchedules?.({ limit: 1 })
-  const page = reading && (await within(scheduler, deadline(), reading).catch(() => null))
-  return page?.schedules.length ? { hasStoredSchedules: true } : {}
+  try {
+    const page = reading && (await within(scheduler, deadline(), reading))
+    if (page?.schedules.length) return true
+    return page && !page.isRestricted ? false : undefined
+  } catch (error) {
+    // This code means that the store cannot hold schedules.
+    return isNodosumError(error, 'ERR_NODOSUM_CONFIG_INVALID') ? false : undefined
+  }
+}
+
+export async function probeStoredSchedules(
+  service: AdminService,
+  deadline: Deadline,
+): Promise<Pick<JobOverview, 'hasStoredSchedules'>> {
+  return (await hasStoredSchedules(service, deadline)) ? { hasStoredSchedules: true } : {}
 }
 
 export function declaredNames(node: AdminNode): string[] {

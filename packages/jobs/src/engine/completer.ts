@@ -1,8 +1,9 @@
-import { NodosumError, type Settlement, type StoredMessage } from '@nodosum/kernel'
-import { JobOffers } from '@nodosum/kernel/internal'
+import { isNodosumError, NodosumError, type Settlement, type StoredMessage } from '@nodosum/kernel'
+import { JobOffers, type RunEnd } from '@nodosum/kernel/internal'
 import type { DeliveryFailure, Envelope, OutboxDependencies } from '../ports.ts'
 import type { EncodedStatus } from '../records/job-status.ts'
 import { updatedEnvelope } from '../records/run-history.ts'
+import { runOf } from '../records/stored-schedule.ts'
 import type { Requeue } from './job-state.ts'
 import type { Lease } from './lease.ts'
 import type { OutboxState } from './outbox-state.ts'
@@ -154,6 +155,23 @@ export class Completer<Call extends Envelope> {
       await state.persist(() => queues.reschedule(message.id, next.dueMs))
   }
 
+  /** Records the outcome of a stored schedule's job. Call it before the job leaves its queue. */
+  async endRun(
+    message: StoredMessage,
+    call: Call | null,
+    end: Omit<RunEnd, 'key' | 'messageId'>,
+  ): Promise<void> {
+    const { store, state } = this.#dependencies
+    const run = runOf(message, call)
+    if (run === null) return
+    await state.persist(async () => {
+      await store.shared?.endRun?.({ ...run, ...end }).catch((error: unknown) => {
+        // A full disk must not keep the job in its queue.
+        if (!isNodosumError(error, 'ERR_NODOSUM_STORE_FULL')) throw error
+      })
+    })
+  }
+
   /** Tells the job's waiters that it has left its queue. */
   ended({ id, application }: StoredMessage, call: Call | null, outcome?: EncodedStatus): void {
     if (call?.features?.keepMs)
@@ -203,10 +221,13 @@ export class Completer<Call extends Envelope> {
     message: StoredMessage,
     settlement: Settlement & { readonly kind: 'dead' },
   ): Promise<void> {
+    const { reason, diedMs, failures } = settlement
+    const call = this.callOf(message)
+    if (call?.features?.schedule)
+      await this.endRun(message, call, { state: 'dead', finishedMs: diedMs, errorCode: reason })
     if (!(await this.#settle(message, settlement))) return
     const { state, logger, onDeadLetter } = this.#dependencies
     const { application, id, attempts, position, envelope, acceptedMs, payload } = message
-    const { reason, diedMs, failures } = settlement
     state.counters.deadLettered += 1
     state.jobs.of(application).deadLettered += 1
     logger.warn(
@@ -215,7 +236,7 @@ export class Completer<Call extends Envelope> {
     )
     const job = { messageId: id, application, position, acceptedMs, payloadBytes: payload.length }
     onDeadLetter?.({ ...job, attempts, reason, diedMs, failures }, envelope)
-    this.ended(message, this.callOf(message))
+    this.ended(message, call)
   }
 
   /** Deletes an expired job of a dormant route. */

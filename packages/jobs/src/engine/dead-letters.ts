@@ -15,6 +15,7 @@ import {
 } from '@nodosum/kernel/options'
 import { invalid } from '../job-errors.ts'
 import type { DeadLetterFormat, DeadLetterSummary, OutboxDependencies } from '../ports.ts'
+import { reopenRuns } from '../records/stored-schedule.ts'
 import { withoutSuperseded } from './own-ids.ts'
 
 /** Selects the dead letters that match all given fields. */
@@ -196,6 +197,7 @@ export class DeadLetters<Letter extends DeadLetterSummary> {
         continue
       }
       if (pauseMs > 0) await sleep(scheduler, pauseMs)
+      await reopenRuns(letters, queue)
       const nowMs = Math.floor(scheduler.wallMs())
       const expiresMs = nowMs + queue.options.expiresInMs
       const results = await Promise.all(

@@ -153,6 +153,12 @@ export class Executor<Call extends Envelope> {
       totals.completed += 1
       totals.failedInARow = 0
       state.activity.completed(message, call, startedMs)
+      if (call.features?.schedule) {
+        const firstMs = Number(this.startedCall(attempt, call).runHistory?.firstStartedMs)
+        const durationMs = Math.max(0, nowMs() - firstMs)
+        const end = { state: 'completed', finishedMs: nowMs(), durationMs } as const
+        await lease.renewDuring(message, completer.endRun(message, call, end))
+      }
       if (kept === null) return void (await completer.ack(message, call))
       const outcome = await lease.renewDuring(message, recorder.completed(kept))
       if (outcome === null)

@@ -1,8 +1,12 @@
 import { NodosumError } from '@nodosum/kernel'
 import type { ScheduleRow, ScheduleTick, SharedJobs } from '@nodosum/kernel/internal'
 import type { Envelope, OutboxDependencies } from '../ports.ts'
-import { bytesOf } from '../records/job-values.ts'
-import { type JobTemplate, namesOf } from '../records/stored-schedule.ts'
+import {
+  type JobTemplate,
+  jobFromTemplate,
+  namesOf,
+  withSchedule,
+} from '../records/stored-schedule.ts'
 import { lastTick, ticksOf } from '../schedules/timing.ts'
 import type { Completer, CompleterDependencies } from './completer.ts'
 
@@ -79,24 +83,11 @@ export class Ticker<Call extends Envelope> {
       const timing = `${schedule.tickMs} ${schedule.timing}`
       const { plannedMs, nextMs } = known.get(timing) ?? timesOf(schedule, nowMs)
       known.set(timing, { plannedMs, nextMs })
-      const given = completer.callOf(template) as Call
-      const call = {
-        ...given,
-        features: { keepMs: 0, ...given.features, schedule: { id, plannedMs } },
-      }
-      const { priority = 0, orderingKey } = call
+      const call = withSchedule(completer.callOf(template) as Call, { id, plannedMs })
       const names = { id: newId(), application, failures: [] }
-      const job = {
-        ...{ ...names, envelope: formatEnvelope(call), payload: bytesOf(template.payload) },
-        ...{ acceptedMs: nowMs, expiresMs: nowMs + template.expiresInMs, dueMs: 0, attempts: 0 },
-        placement: {
-          route: completer.routeOf(names, call, 0),
-          priority,
-          orderingKey,
-          isRunning: false,
-        },
-      }
-      return { schedule, nextMs, job }
+      const [envelope, route] = [formatEnvelope(call), completer.routeOf(names, call, 0)]
+      const job = jobFromTemplate(template, call, { ...names, envelope, route }, nowMs)
+      return { schedule, nextMs, plannedMs, job }
     } catch (error) {
       this.#failedMs = nowMs
       state.taskFailures.failed(task, error)

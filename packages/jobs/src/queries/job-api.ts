@@ -100,6 +100,22 @@ export interface StoredSchedule<Payload = unknown> {
   /** The next tick, in milliseconds since the Unix epoch. */
   readonly nextMs: number
   readonly payload: Payload
+  readonly group?: string | undefined
+  /** Its newest job. Absent before the first one, and if a node of an earlier release has enqueued it. */
+  readonly lastRun?:
+    | {
+        readonly messageId: string
+        /** `unknown` if the job is gone and no outcome was recorded, as by a node of an earlier release. */
+        readonly state: JobState | 'completed' | 'cancelled' | 'unknown'
+        /** The time of its tick, or of the call of `runSchedule`. */
+        readonly plannedMs: number
+        readonly finishedMs?: number | undefined
+        /** For a completed job: the time since its first run started. */
+        readonly durationMs?: number | undefined
+        /** For a dead job: the `reason` of its dead letter. */
+        readonly errorCode?: string | undefined
+      }
+    | undefined
 }
 
 /** The calls for single jobs and stored schedules. An `id` is the one that `enqueue` resolved with. */
@@ -148,6 +164,8 @@ export interface JobLookups {
   ): Promise<void>
   /** Resolves with false if the schedule is unknown. The jobs of its past ticks stay. */
   removeSchedule(method: QueuedMethod, id: string, options?: InTransaction): Promise<boolean>
+  /** Enqueues a schedule's job now, and leaves its next tick. Resolves with the message id, or null if the schedule is unknown. */
+  runSchedule(method: QueuedMethod, id: string): Promise<string | null>
   getSchedule<Payload>(
     method: QueuedMethod<Payload>,
     id: string,

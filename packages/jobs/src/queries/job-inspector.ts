@@ -56,7 +56,7 @@ interface JobInspectorDependencies extends ClusterJobsDependencies, StoredSchedu
 
 /** Reads jobs for the admin API. Unlike `node.jobs`, it returns partial results when nodes do not respond. */
 export class JobInspector {
-  readonly schedules: Pick<StoredSchedules, 'list' | 'retime' | 'removeByName'>
+  readonly schedules: Pick<StoredSchedules, 'list' | 'retime' | 'removeByName' | 'runByName'>
   readonly #dependencies: JobInspectorDependencies
   readonly #stores: StoreFinder
 

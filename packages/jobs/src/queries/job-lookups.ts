@@ -158,6 +158,7 @@ export function jobLookups(dependencies: JobLookupsDependencies): JobLookups {
       withBoundTransaction(binder(), options, (bound) => schedules.set(method, payload, bound)),
     removeSchedule: (method, id, options) =>
       withBoundTransaction(binder(), options, (bound) => schedules.remove(method, id, bound)),
+    runSchedule: (method, id) => schedules.run(method, id),
     getSchedule: (...given) => schedules.get(...given),
     listSchedules: (page) => schedules.list(page),
   } as JobLookups

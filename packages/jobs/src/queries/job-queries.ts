@@ -17,6 +17,7 @@ import { invalid } from '../job-errors.ts'
 import { finishedStatus, type Job, jobOf, labelsOf } from '../records/job-status.ts'
 import { outcomeRecord } from '../records/kept-job.ts'
 import { requireShared } from '../records/store-support.ts'
+import { runOf } from '../records/stored-schedule.ts'
 import {
   type AccessContext,
   authorizeChange,
@@ -172,8 +173,11 @@ export async function changeJobs(
   // A worker that the caller cannot reach finds this when it renews its lease.
   for (const id of stops ? ids : [])
     records.push({ id, name: 'stopped', value: '', expiresMs: nowMs + stopMarkMs })
+  const runs = (dueMs === null ? jobs : [])
+    .flatMap((job) => runOf(job, context.parseEnvelope(job.envelope)) ?? [])
+    .map((run) => ({ ...run, state: 'cancelled' as const, finishedMs: nowMs }))
   const shared = requireShared(store, 'the option transaction')
-  const changed = new Set(await shared.change(ids, dueMs, transaction, { records, stops }))
+  const changed = new Set(await shared.change(ids, dueMs, transaction, { records, runs, stops }))
   return jobs.filter(({ id }) => changed.has(id))
 }
 

@@ -4,6 +4,7 @@ import type { DeadLetter, JobState, StoredJob } from '@nodosum/kernel'
 import { withoutSuperseded } from '../engine/own-ids.ts'
 import { isGeneratedId, uniqueKeyOf } from '../records/job-ids.ts'
 import type { Job } from '../records/job-status.ts'
+import { reopenRuns } from '../records/stored-schedule.ts'
 import { findJob, isOf, type JobAddress } from './find-job.ts'
 import { type CountRequest, countPage } from './group-counts.ts'
 import { authorizeChange, authorizeJob, writeAudit } from './job-access.ts'
@@ -176,6 +177,7 @@ async function replay(
   context: QueryContext,
 ): Promise<number> {
   const { store, nowMs, expiresInMs } = context
+  await reopenRuns(letters, context)
   let count = 0
   for (const { position, id } of letters)
     if (await store.revive(position, nowMs, nowMs + expiresInMs, id)) count += 1

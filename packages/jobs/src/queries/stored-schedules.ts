@@ -6,17 +6,21 @@ import { checkJobOptions } from '../bullmq-options.ts'
 import { invalid } from '../job-errors.ts'
 import { integer, transactionOptions } from '../job-options.ts'
 import { ownIdOption } from '../records/job-ids.ts'
+import type { ShownEnvelope } from '../records/job-status.ts'
 import { decodeValue } from '../records/job-values.ts'
 import { checkTransaction, requireShared } from '../records/store-support.ts'
 import {
   type JobTemplate,
+  jobFromTemplate,
   keyPatternsOf,
   namesOf,
   scheduleKeyOf,
+  withSchedule,
 } from '../records/stored-schedule.ts'
 import { parseTiming, timingOptions } from '../schedules/definition.ts'
 import { ticksFrom, ticksOf } from '../schedules/timing.ts'
 import { timingWarning } from '../schedules/timing-warning.ts'
+import { formatRoute } from '../workers/worker-route.ts'
 import { authorizeJob, authorizeSend, denialOf, writeAudit } from './job-access.ts'
 import type {
   InTransaction,
@@ -27,6 +31,7 @@ import type {
 } from './job-api.ts'
 import { addressOf, queueOptions } from './job-arguments.ts'
 import type { QueryContext } from './job-queries.ts'
+import { lastRunsOf } from './last-runs.ts'
 
 const yearMs = 31_536_000_000
 /** Sorts after every character of a key. */
@@ -56,6 +61,7 @@ const pageOptions: CallOptions = new Map([
   ],
 ])
 
+const runCall = 'jobs.runSchedule(method, id)'
 const removeCall = 'jobs.removeSchedule(method, id, options)'
 
 type ScheduleNames = Pick<StoredSchedule, 'application' | 'method' | 'id'>
@@ -68,6 +74,7 @@ export interface StoredSchedulesDependencies {
   context(transaction?: InTransaction['transaction']): Promise<QueryContext | null>
   /** @throws `ACL_DENIED` unless this process may change jobs */
   authorize(what: string): void
+  formatEnvelope(call: ShownEnvelope): string
   /** Validates the payload and the options. */
   template(
     call: string,
@@ -162,11 +169,37 @@ export class StoredSchedules {
     return await shared.removeSchedule(key, options?.transaction)
   }
 
+  async run(method: QueuedMethod, id: string): Promise<string | null> {
+    return await this.runByName({ ...addressOf(runCall, method, id).of, id })
+  }
+
+  async runByName({ id, ...of }: ScheduleNames): Promise<string | null> {
+    const { random, authorize, formatEnvelope } = this.#dependencies
+    const { key, shared, context } = await this.#open(runCall, { id, of })
+    if (shared.startRun === undefined) throw invalid(`${runCall} is not supported by this store`)
+    authorize(`run a schedule of ${of.application}.${of.method}`)
+    await writeAudit('schedule.trigger', key, context)
+    const [row] = await shared.schedules(key, key, 1)
+    if (row === undefined) return null
+    const template = JSON.parse(row.value) as JobTemplate
+    const call = withSchedule(context.parseEnvelope(template.envelope) as ShownEnvelope, {
+      id,
+      plannedMs: context.nowMs,
+    })
+    const fields = {
+      id: `${newBootId(random)}.1`,
+      application: of.application,
+      envelope: formatEnvelope(call),
+      route: formatRoute({ upgraded: true }),
+    }
+    const job = jobFromTemplate(template, call, fields, context.nowMs)
+    return (await shared.startRun(key, job)) ? job.id : null
+  }
+
   async get(method: QueuedMethod, id: string): Promise<StoredSchedule | null> {
     const call = 'jobs.getSchedule(method, id)'
-    const { key, shared } = await this.#open(call, addressOf(call, method, id))
-    const [row] = await shared.schedules(key, key, 1)
-    return row === undefined ? null : this.#describe(row)
+    const { key, shared, context } = await this.#open(call, addressOf(call, method, id))
+    return (await this.#describe(await shared.schedules(key, key, 1), context))[0] ?? null
   }
 
   /** @param search a part of the id or the names. The first page also has the schedules with this very id, at its top. */
@@ -201,7 +234,7 @@ export class StoredSchedules {
     // The cursor skips a hidden method, so the next page would not notice it.
     const isRestricted = shown.length < found.length || !rows.every(isReadable)
     return {
-      schedules: shown.map((row) => this.#describe(row)),
+      schedules: await this.#describe(shown, context as QueryContext),
       next: next ?? null,
       ...(isRestricted && { isRestricted }),
     }
@@ -221,12 +254,19 @@ export class StoredSchedules {
     return { key: scheduleKeyOf(of.application, of.method, id), shared, context }
   }
 
-  #describe(row: ScheduleRow): StoredSchedule {
-    const payload = decodeValue(
-      this.#dependencies.codec,
-      (JSON.parse(row.value) as JobTemplate).payload,
-    )
-    const timing = { cron: null, timeZone: null, everyMs: null, ...JSON.parse(row.timing) }
-    return { ...namesOf(row), ...timing, nextMs: row.tickMs, payload }
+  async #describe(rows: readonly ScheduleRow[], context: QueryContext): Promise<StoredSchedule[]> {
+    const lastRuns = await lastRunsOf(rows, context)
+    return rows.map((row, index) => {
+      const template = JSON.parse(row.value) as JobTemplate
+      const [group, lastRun] = [context.parseEnvelope(template.envelope)?.group, lastRuns[index]]
+      return {
+        ...namesOf(row),
+        ...{ cron: null, timeZone: null, everyMs: null, ...JSON.parse(row.timing) },
+        nextMs: row.tickMs,
+        payload: decodeValue(this.#dependencies.codec, template.payload),
+        ...(group !== undefined && { group }),
+        ...(lastRun && { lastRun }),
+      }
+    })
   }
 }

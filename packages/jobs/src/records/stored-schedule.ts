@@ -1,5 +1,8 @@
-/** The content of a stored schedule's row. */
-import type { ScheduleRow } from '@nodosum/kernel/internal'
+/** The content of a stored schedule's row, and the jobs that it enqueues. */
+import type { MessageStore, MessageToStore } from '@nodosum/kernel'
+import type { RunEnd, ScheduleRow } from '@nodosum/kernel/internal'
+import type { JobFeatures, ShownEnvelope } from './job-status.ts'
+import { bytesOf } from './job-values.ts'
 
 /** The JSON in a row's `value`: the job that each tick enqueues. */
 export interface JobTemplate {
@@ -7,6 +10,59 @@ export interface JobTemplate {
   /** From `encodeValue`. */
   readonly payload: string
   readonly expiresInMs: number
+}
+
+type JobNames = Pick<MessageToStore, 'id' | 'application'>
+
+export function withSchedule<Call extends ShownEnvelope>(
+  call: Call,
+  schedule: JobFeatures['schedule'],
+): Call {
+  return { ...call, features: { keepMs: 0, ...call.features, schedule } }
+}
+
+export function jobFromTemplate(
+  template: JobTemplate,
+  { priority = 0, orderingKey }: ShownEnvelope & { readonly orderingKey?: string | undefined },
+  { route, ...job }: JobNames & { readonly envelope: string; readonly route: string },
+  nowMs: number,
+): MessageToStore {
+  return {
+    ...job,
+    payload: bytesOf(template.payload),
+    acceptedMs: nowMs,
+    expiresMs: nowMs + template.expiresInMs,
+    dueMs: 0,
+    attempts: 0,
+    placement: { route, priority, orderingKey, isRunning: false },
+  }
+}
+
+/** Returns null unless a stored schedule has enqueued the job. */
+export function runOf(
+  { id, application }: JobNames,
+  call: ShownEnvelope | null,
+): Pick<RunEnd, 'key' | 'messageId'> | null {
+  const schedule = call?.features?.schedule
+  if (schedule === undefined) return null
+  return { key: scheduleKeyOf(application, String(call?.method), schedule.id), messageId: id }
+}
+
+/** Call before dead letters are retried, because a node of an earlier release would not record their new outcome. */
+export async function reopenRuns(
+  letters: readonly (JobNames & { readonly envelope: string })[],
+  {
+    store,
+    parseEnvelope,
+  }: {
+    readonly store: MessageStore
+    readonly parseEnvelope?: ((envelope: string) => ShownEnvelope | null) | undefined
+  },
+): Promise<void> {
+  const runs = letters.flatMap((one) => runOf(one, parseEnvelope?.(one.envelope) ?? null) ?? [])
+  await Promise.all(
+    runs.map(async (run) => await store.shared?.endRun?.({ ...run, state: 'unknown' })),
+  )
 }
 
 /** The id is escaped, so that a database of any encoding can store it. */

@@ -83,6 +83,30 @@ export interface ScheduleTick {
   readonly schedule: ScheduleRow
   readonly nextMs: number
   readonly job: MessageToStore
+  /** Later than the schedule's `tickMs` if ticks were missed. */
+  readonly plannedMs?: number | undefined
+}
+
+/** How a job of a stored schedule has ended. It holds no application data but the key, and is not encrypted. */
+export interface RunEnd {
+  /** The key of the schedule. */
+  readonly key: string
+  readonly messageId: string
+  /** `unknown` withdraws `dead`, before the job is retried. */
+  readonly state: 'completed' | 'cancelled' | 'dead' | 'unknown'
+  readonly finishedMs?: number | undefined
+  readonly durationMs?: number | undefined
+  readonly errorCode?: string | undefined
+}
+
+/** The last recorded job of a stored schedule. */
+export interface StoredRun extends Omit<RunEnd, 'key' | 'state'> {
+  /** Absent if the job is gone, and its end was not recorded. */
+  readonly state?: StoredJob['state'] | RunEnd['state'] | undefined
+  readonly plannedMs: number
+  /** The schedule's timing and next tick when the job was enqueued. */
+  readonly timing: string
+  readonly nextMs: number
 }
 
 /** The operations that need one store for the whole cluster. */
@@ -113,6 +137,8 @@ export interface SharedJobs {
     deletion?: {
       /** Each is written together with the deletion of its job. */
       readonly records?: readonly JobRecord[]
+      /** Like `records`, for the jobs of stored schedules. */
+      readonly runs?: readonly RunEnd[] | undefined
       /** Deletes running jobs too. */
       readonly stops?: boolean | undefined
     },
@@ -158,4 +184,12 @@ export interface SharedJobs {
   claimSchedules(nowMs: number, untilMs: number, limit: number): Promise<readonly ScheduleRow[]>
   /** Advances each schedule and inserts its job atomically, unless the row has changed since it was claimed. */
   fire(ticks: readonly ScheduleTick[]): Promise<void>
+  /** Inserts a job as a schedule's last run, and leaves its next tick. Resolves with false if there is no such row. */
+  startRun?: ((key: string, job: MessageToStore) => Promise<boolean>) | undefined
+  /** Does nothing if the run has completed, or is no longer its schedule's last. Call it before the job leaves its queue. */
+  endRun?: ((end: RunEnd) => Promise<void>) | undefined
+  /** Atomically reads the last runs of schedules, by key. */
+  lastRuns?:
+    | ((keys: readonly string[], nowMs: number) => Promise<ReadonlyMap<string, StoredRun>>)
+    | undefined
 }

@@ -56,7 +56,7 @@ export async function buildJob(
 
 export function jobSchemas(dependencies: JobSchemasDependencies): Pick<
   JobLookupsDependencies,
-  'parse' | 'template'
+  'parse' | 'template' | 'formatEnvelope'
 > & {
   currentOptions(method: object): CurrentOptions
 } {
@@ -74,6 +74,7 @@ export function jobSchemas(dependencies: JobSchemasDependencies): Pick<
       const schema = method[part] as Schema | undefined
       return schema && unwrap(method, part, await validate(schema, value, part))
     },
+    formatEnvelope: formatStoredCall,
     template: async (name, method, payload, options) => {
       const job = await buildJob(dependencies, name, method as MessageMethod, payload, options)
       const { codec } = dependencies

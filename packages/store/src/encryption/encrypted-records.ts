@@ -65,6 +65,7 @@ export function encryptedSharedJobs(shared: SharedJobs, cipher: Cipher): SharedJ
   const snapshot = shared.snapshot?.bind(shared)
   const withPayloads = shared.withPayloads?.bind(shared)
   const resumeStep = shared.resumeStep?.bind(shared)
+  const startRun = shared.startRun?.bind(shared)
   const finishStep = shared.finishStep?.bind(shared)
   return {
     appendUnique: async (job, ...terms) => {
@@ -88,9 +89,9 @@ export function encryptedSharedJobs(shared: SharedJobs, cipher: Cipher): SharedJ
       withPayloads: async (...query) =>
         await Promise.all((await withPayloads(...query)).map(cipher.openJob)),
     }),
-    change: async (ids, dueMs, transaction, { records = [], stops } = {}) => {
+    change: async (ids, dueMs, transaction, { records = [], ...terms } = {}) => {
       const all = await Promise.all(records.map((one) => sealRecord(one, cipher)))
-      return await shared.change(ids, dueMs, transaction, { records: all, stops })
+      return await shared.change(ids, dueMs, transaction, { ...terms, records: all })
     },
     giveWay: async (...job) => (await shared.giveWay?.(...job)) === true,
     beginStep: async (step, transaction) => {
@@ -133,10 +134,13 @@ export function encryptedSharedJobs(shared: SharedJobs, cipher: Cipher): SharedJ
       const rows = await shared.claimSchedules(...claim)
       return await Promise.all(rows.map((row) => opened(row).catch(() => row)))
     },
+    startRun: startRun && (async (key, job) => await startRun(key, await cipher.sealJob(job))),
+    endRun: shared.endRun?.bind(shared),
+    lastRuns: shared.lastRuns?.bind(shared),
     // Each tick seals its schedule again, so that an old key can be retired.
     fire: async (ticks) => {
-      const all = ticks.map(async ({ schedule, job, nextMs }) => {
-        return { schedule: await sealed(schedule), job: await cipher.sealJob(job), nextMs }
+      const all = ticks.map(async ({ schedule, job, ...times }) => {
+        return { schedule: await sealed(schedule), job: await cipher.sealJob(job), ...times }
       })
       await shared.fire(await Promise.all(all))
     },

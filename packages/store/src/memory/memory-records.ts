@@ -1,7 +1,14 @@
 /** The job records of `memoryStore`, and what a shared one adds. */
 
 import type { JobQueues, MessageToStore } from '@nodosum/kernel'
-import type { JobRecord, JobRecords, ScheduleRow, SharedJobs } from '@nodosum/kernel/internal'
+import type {
+  JobRecord,
+  JobRecords,
+  RunEnd,
+  ScheduleRow,
+  SharedJobs,
+  StoredRun,
+} from '@nodosum/kernel/internal'
 import { withAttached } from '../record-rows.ts'
 import { memoryKeptLists } from './memory-kept-lists.ts'
 import { deadLetterOf, jobOf, type Row, rescheduled } from './memory-queues.ts'
@@ -12,6 +19,8 @@ export interface MemoryTables {
   readonly records: Map<string, JobRecord>
   readonly pauses: Set<string>
   readonly schedules: Map<string, ScheduleRow & { readonly dueMs: number }>
+  /** The last run of each schedule, by its key. */
+  readonly runs: Map<string, { readonly start: StoredRun; end?: Omit<RunEnd, 'key'> }>
 }
 
 function put(records: MemoryTables['records'], record: JobRecord): void {
@@ -65,6 +74,20 @@ export function memorySharedJobs(
     tables().schedules.set(row.key, { ...row, tickMs, dueMs: tickMs })
     return tickMs
   }
+  const startRun = (key: string, job: MessageToStore, plannedMs = job.acceptedMs): boolean => {
+    const row = tables().schedules.get(key)
+    if (row === undefined) return false
+    append(job)
+    const start = { messageId: job.id, plannedMs, timing: row.timing, nextMs: row.tickMs }
+    tables().runs.set(key, { start })
+    return true
+  }
+  const endRun = ({ key, ...end }: RunEnd): void => {
+    const run = tables().runs.get(key)
+    if (run?.start.messageId !== end.messageId) return
+    const isFinal = run.end?.state === 'completed' || run.end?.state === 'cancelled'
+    if (!isFinal || end.state === 'cancelled') run.end = end
+  }
   return {
     appendUnique: async (message, { key, replaces, expiresMs }) => {
       const { messages, records } = tables()
@@ -102,9 +125,10 @@ export function memorySharedJobs(
       return [...ended]
     },
     find: async (id, nowMs) => pending(id).map((row) => jobOf(row, nowMs)),
-    change: async (ids, dueMs, _transaction, { records = [], stops } = {}) =>
+    change: async (ids, dueMs, _transaction, { records = [], runs = [], stops } = {}) =>
       ids.flatMap(stops ? pending : idle).map((row) => {
         for (const one of records) if (one.id === row.id) put(tables().records, one)
+        for (const run of runs) if (run.messageId === row.id) endRun(run)
         if (dueMs === null) tables().messages.delete(row.position)
         else tables().messages.set(row.position, rescheduled(row, dueMs))
         return row.id
@@ -135,7 +159,10 @@ export function memorySharedJobs(
       tables().schedules.set(key, { ...old, value, revision: newRevision, dueMs: old.tickMs })
       return true
     },
-    removeSchedule: async (key) => tables().schedules.delete(key),
+    removeSchedule: async (key) => {
+      tables().runs.delete(key)
+      return tables().schedules.delete(key)
+    },
     schedules: async (from, to, limit, pattern = '') =>
       [...tables().schedules.values()]
         // oxlint-disable-next-line security/detect-non-literal-regexp -- The caller escapes the user's text.
@@ -150,12 +177,24 @@ export function memorySharedJobs(
     },
     fire: async (ticks) => {
       const { schedules } = tables()
-      for (const { schedule, nextMs, job } of ticks) {
+      for (const { schedule, nextMs, job, plannedMs } of ticks) {
         const row = schedules.get(schedule.key)
         if (row?.revision !== schedule.revision || row.tickMs !== schedule.tickMs) continue
         schedules.set(row.key, { ...schedule, tickMs: nextMs, dueMs: nextMs })
-        append(job)
+        startRun(row.key, job, plannedMs ?? row.tickMs)
       }
+    },
+    startRun: async (key, job) => startRun(key, job),
+    endRun: async (end) => endRun(end),
+    lastRuns: async (keys, nowMs) => {
+      const found = new Map<string, StoredRun>()
+      for (const key of keys) {
+        const run = tables().runs.get(key)
+        if (run === undefined) continue
+        const [row] = pending(run.start.messageId)
+        found.set(key, { ...run.start, ...(row ? { state: jobOf(row, nowMs).state } : run.end) })
+      }
+      return found
     },
   }
 }

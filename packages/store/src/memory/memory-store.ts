@@ -65,6 +65,7 @@ function memoryDatabase(
     records: new Map(),
     pauses: new Set(),
     schedules: new Map(),
+    runs: new Map(),
   }
   const keys = new Map<string, { readonly fingerprint: string; readonly handledMs: number }>()
   const handled = new Set<string>()

@@ -10,6 +10,7 @@ import {
   rescheduling,
   type SchemaFeatures,
 } from './postgres-sql.ts'
+import { recordCancelledRuns, recordRuns, runRecordId, scheduleRunSql } from './schedule-run-sql.ts'
 import { whileOpen } from './transaction-sql.ts'
 
 export type JobSql = Readonly<
@@ -37,6 +38,7 @@ export type JobSql = Readonly<
     | 'removeSchedule'
     | 'schedules'
     | 'claimSchedules'
+    | keyof ReturnType<typeof scheduleRunSql>
     | 'fire',
     string
   >
@@ -136,6 +138,7 @@ export function jobSql(schema: string, { hasWorkers }: SchemaFeatures): JobSql {
     withPayloads: `SELECT ${jobColumns('0', hasWorkers)}, payload FROM ${messages} AS job WHERE ${named}`,
     cancel: `WITH gone AS (DELETE FROM ${messages} WHERE ${named} AND ($4::int > 0 OR NOT running)
         RETURNING id, application, ordering_key),
+      runs AS (${recordCancelledRuns(schema, '$5')}),
       kept AS (${insertRecordRows('$3')} WHERE r->>4 IN (SELECT id FROM gone)
         ON CONFLICT (id, name) DO UPDATE SET value = excluded.value, expires_ms = excluded.expires_ms)
       SELECT * FROM gone`,
@@ -158,20 +161,24 @@ export function jobSql(schema: string, { hasWorkers }: SchemaFeatures): JobSql {
       tick_ms = ${retimedTick}, due_ms = ${retimedTick} WHERE cluster = $1 AND key = $2 RETURNING tick_ms`,
     rewriteSchedule: `UPDATE ${schedules} SET value = $4, revision = $5, due_ms = tick_ms
       WHERE cluster = $1 AND key = $2 AND revision = $3 RETURNING key`,
-    removeSchedule: `DELETE FROM ${schedules} WHERE cluster = $1 AND key = $2 AND ${whileOpen} RETURNING key`,
+    removeSchedule: `WITH gone AS (DELETE FROM ${schedules} WHERE cluster = $1 AND key = $2 AND ${whileOpen} RETURNING key),
+      runs AS (DELETE FROM ${records} WHERE id = (SELECT ${runRecordId('key')} FROM gone))
+      SELECT key FROM gone`,
     schedules: `SELECT ${scheduleColumns} FROM ${schedules} WHERE cluster = $1 AND key BETWEEN $2 AND $3
       AND ($5::text = '' OR key ~* $5::text) ORDER BY key LIMIT $4`,
     claimSchedules: `UPDATE ${schedules} SET due_ms = $3 WHERE cluster = $1 AND key = ANY (ARRAY(
         SELECT key FROM ${schedules} WHERE cluster = $1 AND due_ms > 0 AND due_ms <= $2
         ORDER BY due_ms LIMIT $4 FOR UPDATE SKIP LOCKED)) RETURNING ${scheduleColumns}`,
     // A row that a user's transaction has locked is skipped, and is due again when its claim ends.
-    fire: `WITH due AS MATERIALIZED (SELECT r, key FROM jsonb_array_elements($3::text::jsonb) AS r, LATERAL (
-          SELECT key FROM ${schedules} WHERE cluster = $1 AND key = r->>15 AND revision = r->>16
+    fire: `WITH due AS MATERIALIZED (SELECT r, key, timing FROM jsonb_array_elements($3::text::jsonb) AS r, LATERAL (
+          SELECT key, timing FROM ${schedules} WHERE cluster = $1 AND key = r->>15 AND revision = r->>16
             AND tick_ms = (r->17)::bigint FOR UPDATE SKIP LOCKED) AS locked),
       advanced AS (UPDATE ${schedules} AS s SET tick_ms = (r->18)::bigint, due_ms = (r->18)::bigint, value = r->>19
         FROM due WHERE cluster = $1 AND s.key = due.key),
+      runs AS (${recordRuns(schema, 'r->20', '(r->18)::bigint')}),
       added AS (${insertRows(schema)} FROM due)
       SELECT count(*) AS count FROM due`,
+    ...scheduleRunSql(schema),
   }
 }
 
@@ -179,11 +186,15 @@ export function jobSql(schema: string, { hasWorkers }: SchemaFeatures): JobSql {
 export function moveRecordsSql(schema: string): string {
   return `WITH gone AS (DELETE FROM ${schema}.schedules WHERE cluster = $1 RETURNING *),
     moved AS (INSERT INTO ${schema}.schedules (cluster, key, timing, value, revision, tick_ms, due_ms)
-      SELECT $2::text, key, timing, value, revision, tick_ms, tick_ms FROM gone ON CONFLICT DO NOTHING),
+      SELECT $2::text, key, timing, value, revision, tick_ms, tick_ms FROM gone ON CONFLICT DO NOTHING RETURNING key),
+    runs AS (DELETE FROM ${schema}.job_records USING gone WHERE id = ${runRecordId('key')}
+      RETURNING key, name, job_records.value, expires_ms),
     listed AS (UPDATE ${schema}.job_records SET id = '${listScope}' || $2::text || substr(id, length('${listScope}' || $1::text) + 1)
       WHERE starts_with(id, '${listScope}' || $1::text || ' ')),
     copied AS (INSERT INTO ${schema}.job_records (id, name, value, expires_ms)
       SELECT id, 'latest ' || $2::text, value, expires_ms FROM ${schema}.job_records WHERE name = 'latest ' || $1::text
+      UNION ALL
+      SELECT ${runRecordId('key', '$2')}, name, value, expires_ms FROM runs JOIN moved USING (key)
       UNION ALL
       SELECT 'paused ' || $2::text, name, value, expires_ms FROM ${schema}.job_records WHERE id = 'paused ' || $1::text
       ON CONFLICT DO NOTHING)

@@ -3,9 +3,11 @@ import type { DatabaseClient, MessageToStore, StoredJob } from '@nodosum/kernel'
 import type {
   JobRecord,
   JobSnapshot,
+  RunEnd,
   ScheduleRow,
   ScheduleTick,
   SharedJobs,
+  StoredRun,
   UniqueKey,
 } from '@nodosum/kernel/internal'
 import { deadLetterOf, jobOf, recordOf } from '../message-rows.ts'
@@ -52,6 +54,7 @@ export class PostgresSharedJobs implements SharedJobs {
   readonly #store: SharedJobsDependencies
   readonly #lookups = new WriteBatcher((all: readonly Lookup[]) => this.#find(all))
   readonly #snapshots = new WriteBatcher((all: readonly Lookup[]) => this.#snapshot(all))
+  readonly #ends = new WriteBatcher((all: readonly RunEnd[]) => this.#endRuns(all))
   readonly #inserts: LockAwareBatcher<Insert, Appended>
   #isWaiting = false
   readonly #insertIn = (all: readonly Insert[], client: DatabaseClient): Promise<Appended[]> =>
@@ -116,7 +119,7 @@ export class PostgresSharedJobs implements SharedJobs {
   }
 
   async change(
-    ...[ids, dueMs, transaction, { records = [], stops = false } = {}]: Parameters<
+    ...[ids, dueMs, transaction, { records = [], runs = [], stops = false } = {}]: Parameters<
       SharedJobs['change']
     >
   ): Promise<string[]> {
@@ -124,7 +127,11 @@ export class PostgresSharedJobs implements SharedJobs {
     const { queues, sql } = this.#store
     const kept = recordRows(records, this.#store.records.lists.scope)
     const rows = await (dueMs === null
-      ? queues.remove(sql.cancel, [JSON.stringify(ids), kept, Number(stops)], transaction)
+      ? queues.remove(
+          sql.cancel,
+          [JSON.stringify(ids), kept, Number(stops), JSON.stringify(runs)],
+          transaction,
+        )
       : queues.move(sql.reschedule, [JSON.stringify(ids), dueMs], transaction))
     return rows.map(({ id }) => id as string)
   }
@@ -199,8 +206,8 @@ export class PostgresSharedJobs implements SharedJobs {
   async fire(ticks: readonly ScheduleTick[]): Promise<void> {
     const { cluster, storable } = this.#store
     const jobs = ticks.map(({ job }) => storable(job))
-    const terms = ticks.map(({ schedule: { key, revision, tickMs, value }, nextMs }) => {
-      return [key, revision, tickMs, nextMs, value]
+    const terms = ticks.map(({ schedule: { key, revision, tickMs, value }, nextMs, plannedMs }) => {
+      return [key, revision, tickMs, nextMs, value, plannedMs ?? tickMs]
     })
     const values = [cluster, ...insertValues(jobs, terms)]
     const fire = async (): Promise<number> => Number((await this.#run('fire', values))[0]?.count)
@@ -210,6 +217,29 @@ export class PostgresSharedJobs implements SharedJobs {
       await sleep(pauseMs)
       fired += await fire()
     }
+  }
+
+  async startRun(key: string, job: MessageToStore): Promise<boolean> {
+    const { cluster, storable } = this.#store
+    return (
+      (await this.#run('startRun', [cluster, ...insertValues([storable(job)]), key])).length > 0
+    )
+  }
+
+  endRun(end: RunEnd): Promise<void> {
+    return this.#ends.add(end)
+  }
+
+  async lastRuns(keys: readonly string[], nowMs: number): Promise<Map<string, StoredRun>> {
+    const rows = await this.#run('lastRuns', [this.#store.cluster, nowMs, JSON.stringify(keys)])
+    return new Map(rows.map(({ key, run }) => [key as string, JSON.parse(run as string)]))
+  }
+
+  async #endRuns(ends: readonly RunEnd[]): Promise<undefined[]> {
+    // One statement cannot update a row twice.
+    const last = new Map(ends.map((end) => [end.messageId, end]))
+    await this.#run('endRuns', [this.#store.cluster, JSON.stringify([...last.values()])])
+    return []
   }
 
   /** Retries alone might never find a busy id free. Only one insert waits at a time, because it holds a connection. */

@@ -1,5 +1,6 @@
 import type { StoredSchedulePage } from '@nodosum/admin'
 import { useState } from 'preact/hooks'
+import { duration, text } from '../../format/quantities.ts'
 import { clock, moment } from '../../format/times.ts'
 import { call } from '../../live/admin-api.ts'
 import { once, usePolled } from '../../live/polled.ts'
@@ -7,6 +8,7 @@ import { useAction } from '../../parts/action.tsx'
 import { usePages } from '../../parts/pages.tsx'
 import { SearchForm } from '../../parts/search-form.tsx'
 import { Section } from '../../parts/section.tsx'
+import { Cross, StateMark } from '../../parts/state-mark.tsx'
 import { withQuery } from '../../parts/url-query.ts'
 import { Banner } from '../../sections/banner.tsx'
 import { queueName, restrictedNotice } from '../../summaries/jobs.ts'
@@ -84,6 +86,7 @@ function List({ view }: { view: ViewProps }) {
             <tr>
               <th>Schedule</th>
               <th>Timing</th>
+              <th>Last run, UTC</th>
               <th>Next run, UTC</th>
               <th class="schedule-buttons wide-only">
                 <span class="for-readers">Actions</span>
@@ -106,6 +109,22 @@ function List({ view }: { view: ViewProps }) {
   )
 }
 
+function LastRun({ run, atMs }: { run: StoredSchedule['lastRun']; atMs: number }) {
+  if (run === undefined) return <span class="soft">none recorded</span>
+  const { messageId, state, plannedMs, durationMs, errorCode } = run
+  return (
+    <>
+      <span class={state === 'dead' ? 'failed-block' : undefined} title={errorCode}>
+        {state === 'dead' && <Cross />}
+        {state === 'retrying' && <StateMark state="suspect" />}
+        <a href={jobsHash({ job: messageId })}>{state === 'unknown' ? 'outcome unknown' : state}</a>
+      </span>
+      {durationMs !== undefined && ` in ${text(duration(durationMs))}`}
+      <small>{moment(plannedMs, atMs)}</small>
+    </>
+  )
+}
+
 interface RowProps {
   readonly schedule: StoredSchedule
   readonly view: ViewProps
@@ -113,7 +132,7 @@ interface RowProps {
 }
 
 function Row({ schedule, view: { mayManageJobs, report }, reload }: RowProps) {
-  const { application, method, id, nextMs, payload } = schedule
+  const { application, method, id, group, nextMs, payload } = schedule
   const [isOpen, setIsOpen] = useState(false)
   // A removed row stays until the list is read again, so that the next row does not move under the pointer.
   const [removed, setRemoved] = useState<StoredSchedule | null>(null)
@@ -132,6 +151,19 @@ function Row({ schedule, view: { mayManageJobs, report }, reload }: RowProps) {
       },
     })
   }
+  const runNow = (): void => {
+    setIsOpen(false)
+    void action.propose({
+      title: `Run ${id} of ${queueName(schedule)} now?`,
+      text: 'Enqueues one extra job with its payload. The next run stays as planned.',
+      verb: 'Run now',
+      act: async () => {
+        await call('POST', 'stored-schedules/run', { application, method, id })
+        reload()
+        return { done: 'The job is enqueued. Open it under Last run to follow it.' }
+      },
+    })
+  }
   const onSaved = (): void => {
     setIsOpen(false)
     reload()
@@ -146,10 +178,18 @@ function Row({ schedule, view: { mayManageJobs, report }, reload }: RowProps) {
               {queueName(schedule)}
             </a>
           </small>
+          {group !== undefined && group !== id && <small>group {group}</small>}
         </td>
         <td>{timingOf(schedule)}</td>
+        <td>
+          <LastRun run={schedule.lastRun} atMs={report.atMs} />
+          <small>
+            <a href={jobsHash({ find: id })}>Find its runs</a>
+          </small>
+        </td>
         <td>{moment(nextMs, report.atMs)}</td>
         <td class="schedule-buttons">
+          {action.button('Run now…', runNow, isRemoved)}
           <button
             type="button"
             class="button"
@@ -163,7 +203,7 @@ function Row({ schedule, view: { mayManageJobs, report }, reload }: RowProps) {
         </td>
       </tr>
       <tr>
-        <td colSpan={4}>
+        <td colSpan={5}>
           {isOpen && !isRemoved && (
             <div class="confirmation">
               {mayManageJobs && (

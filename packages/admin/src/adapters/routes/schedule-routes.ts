@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import type { ScheduleReport } from '../../core/schedule.ts'
 import type { AdminService } from '../../driver/admin-service.ts'
-import { declaredNames, readSchedules } from '../../driver/schedule-report.ts'
+import { declaredNames, hasStoredSchedules, readSchedules } from '../../driver/schedule-report.ts'
 import type { ClusterSchedules } from '../../ports.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
 import { notFound, unavailable } from '../problem.ts'
@@ -73,11 +73,17 @@ export function scheduleRoutes(service: AdminService): readonly ApiRoute[] {
             .array(z.string())
             .optional()
             .describe('The schedules whose current job could not be looked up'),
+          hasStoredSchedules: z.boolean().optional().describe('Absent if that is unknown'),
         }),
       },
       timeoutMs: 2_000,
-      run: async ({ deadline, scopes }) =>
-        Response.json(await readSchedules(service, scopes, deadline)),
+      run: async ({ deadline, scopes }) => {
+        const [report, hasStored] = await Promise.all([
+          readSchedules(service, scopes, deadline),
+          hasStoredSchedules(service, deadline),
+        ])
+        return Response.json({ ...report, hasStoredSchedules: hasStored })
+      },
     }),
     ...storedScheduleRoutes(service),
     apiRoute({

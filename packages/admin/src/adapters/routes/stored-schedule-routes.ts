@@ -24,6 +24,27 @@ const storedPage: z.ZodType<StoredSchedulePage> = z.object({
       everyMs: z.int().nullable(),
       nextMs: at,
       payload: z.unknown().describe(jsonDescription),
+      group: z.string().optional(),
+      lastRun: z
+        .object({
+          messageId: z.string(),
+          state: z.enum([
+            'waiting',
+            'delayed',
+            'running',
+            'retrying',
+            'dead',
+            'completed',
+            'cancelled',
+            'unknown',
+          ]),
+          plannedMs: at,
+          finishedMs: at.optional(),
+          durationMs: z.number().optional(),
+          errorCode: z.string().optional(),
+        })
+        .optional()
+        .describe('Its newest job, if that was recorded'),
     }),
   ),
   next: z
@@ -99,6 +120,24 @@ export function storedScheduleRoutes(service: AdminService): readonly ApiRoute[]
           .retime({ application, method, id }, timing)
           .catch(invalidSchedule)
         return Response.json(changed ?? unknownSchedule(application, method))
+      },
+    }),
+    apiRoute({
+      method: 'post',
+      path: `${path}/run`,
+      scope: 'jobs',
+      summary: "Enqueue a stored schedule's job now. Its next tick stays.",
+      body: names,
+      audited: ['application', 'method', 'id'],
+      answer: {
+        description: 'The id of the job. The status is 404 for an unknown schedule.',
+        schema: z.object({ messageId: z.string() }),
+      },
+      run: async ({ body }) => {
+        const messageId = await (editor().runByName?.(body) ?? unsupported())
+        return messageId === null
+          ? unknownSchedule(body.application, body.method)
+          : Response.json({ messageId })
       },
     }),
     apiRoute({
