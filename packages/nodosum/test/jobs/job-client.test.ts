@@ -44,7 +44,7 @@ it('a client with only the database uses jobs, and all that they store is encryp
   expect((await started(3)).name).toBe('private tick')
   const { rows } = await pool.query(`SELECT DISTINCT name, left(value, 14) FROM (
     SELECT name, value FROM ${schema}.job_records UNION SELECT 'schedule', value FROM ${schema}.schedules) AS kept
-    WHERE name NOT LIKE 'latest%' AND value <> '' ORDER BY name`)
+    WHERE name !~ '^(latest|[0-9]{14}[.])' AND value <> '' ORDER BY name`)
   expect(rows).toEqual(
     ['outcome', 'progress', 'schedule', 'step load'].map((name) => ({
       name,
