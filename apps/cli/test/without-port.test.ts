@@ -90,6 +90,58 @@ test('the database alone serves jobs, dead letters and schedules, and is never m
   expect(await alone('jobs')).toMatchObject(says(64, /several clusters.*blog, shop/))
 })
 
+test.each(['alone', 'client'] as const)(
+  "answers what happened to a tenant's jobs (%s)",
+  async (way) => {
+    const { start, [way]: run } = await deployment(`history_${way}`)
+    const photos = contract('photos', {
+      sync: job({ payload: z.string(), keepMs: 3_600_000, keepPayload: true }),
+    })
+    const node = await start('a', {
+      applications: [...failing, photos.implement({ sync: () => undefined })],
+      logLevel: 'silent',
+    })
+    const [group, printed] = ['acme\x1b[2J\x9b', String.raw`acme\u001b[2J\u009b`]
+    expect(await run('jobs list')).toMatchObject(says(0, /--state completed/))
+    await node.jobs.setSchedule(photos.sync, group, { id: 'nightly', group, cron: '0 0 29 2 *' })
+    const id = String(await node.jobs.runSchedule(photos.sync, 'nightly'))
+    await node.jobs.result(photos.sync, id)
+    await node.enqueue(mail.send, 'ada', { group, id: 'welcome' })
+    for (const one of [group, 'other']) {
+      await node.enqueue(mail.send, 'later', { group: one, delayMs: 3_600_000 })
+      await node.enqueue(photos.sync, 'later', { group: one, delayMs: 3_600_000 })
+    }
+    await expect.poll(() => node.deadLetters.list(), patiently).toHaveLength(1)
+
+    const { stdout } = await run('jobs list --schedule nightly --since yesterday --payloads')
+    expect(stdout).toMatch(/FINISHED +DURATION .*\n.* completed .*Z +[\d.]+ m?s .*\n$/)
+    expect(stdout).toContain(`${printed}  nightly   "${printed}"`)
+    expect((await run(`jobs show ${id} --payload`)).stdout).toContain(`payload   "${printed}"`)
+    expect(await run('jobs list --schedule nightly --until 2d')).toMatchObject(says(0, /keepMs/))
+    expect((await run('jobs groups')).stdout).toContain(`\n${printed}  1\n`)
+    expect(await run('jobs list --id welcome')).toMatchObject(
+      prints(/dead .*mailbox full.* welcome /),
+    )
+
+    for (const line of [
+      'cancel-all mail --yes --group ',
+      'cancel-all --yes',
+      'cancel-all --group other',
+      'purge photos',
+    ])
+      expect(await run(`jobs ${line}`), line).toMatchObject({ code: 64 })
+    expect(await run(`jobs cancel-all --group ${group} --yes`)).toMatchObject(
+      prints(/^2 jobs cancelled/),
+    )
+    expect((await node.jobs.list()).jobs.map((one) => one.group)).toEqual(['other', 'other'])
+    expect(await run(`jobs retry-all --group ${group}`)).toMatchObject(prints(/^1 job retried/))
+    expect(await run('jobs purge photos --schedule nightly --yes')).toMatchObject(
+      prints(/^1 job purged/),
+    )
+    expect(await node.jobs.get(photos.sync, id)).toBeNull()
+  },
+)
+
 test('encrypted jobs are called encrypted, and a member reads them', async () => {
   const { start, alone, client } = await deployment('sealed')
   const key = new Uint8Array(32).fill(7)
@@ -103,6 +155,8 @@ test('encrypted jobs are called encrypted, and a member reads them', async () =>
     ...says(0, /payloadKeys/),
   })
   expect(await alone('dead-letters purge --method send')).toMatchObject(says(69, /cannot match/))
+  for (const line of ['jobs groups', 'jobs list --id v2', 'jobs cancel-all --group acme --yes'])
+    expect(await alone(line)).toMatchObject(says(69, /cannot match/))
   expect(await client(`dead-letters show ${id}`)).toMatchObject(prints(/mailbox full.*"ada"/s))
 })
 

@@ -125,7 +125,7 @@ function explainEmpty(flags: ListFlags): void {
     )
   else if (state === undefined || state === 'completed' || state === 'cancelled')
     printNotice(
-      "A finished job is listed only for its method's keepMs. A job() without keepMs or a result keeps nothing",
+      "A finished job is listed only for its method's keepMs, which is 0 unless job() has keepMs, result, progress or keepPayload",
     )
   if ((group ?? schedule ?? id) !== undefined)
     printNotice(

@@ -13,6 +13,7 @@ import { createJobClient, type JobClient, type Node, type NodeOptions } from '..
 import { cluster, scratch } from '../start-nodes.ts'
 import { failDatabase } from './database-faults.ts'
 import { leaksOf } from './exceptions.ts'
+import { useJobHistory } from './job-history.ts'
 import { Outputs } from './outputs.ts'
 import {
   failCalls,
@@ -50,6 +51,8 @@ async function failEveryFeature(
     expect(unread.map(([route]) => route)).toEqual(client ? [] : ['/api/v1/job-by-id'])
     expect(statuses.get('/api/v1/stored-schedules')).toEqual([403])
   }
+  await useJobHistory(a, outputs, client !== null)
+  await outputs.readNode(a)
   return { a, b, ids }
 }
 

@@ -101,9 +101,20 @@ export class Outputs {
 
 const queries: Readonly<Record<string, readonly string[]>> = {
   '/api/v1/canary': ['?id=1&tag=version&value=2'],
-  '/api/v1/jobs': ['', '?state=dead', '?partial=true'],
+  '/api/v1/jobs': [
+    ...['', '?state=dead', '?state=completed', '?partial=true', '?previews=true'],
+    ...['dead', 'completed', 'cancelled'].map((state) => `?state=${state}&previews=true`),
+    `?state=completed&id=${canary('jobId')}good`,
+    ...['group', 'scheduleId'].map((name) => `?${name}=${canary(name)}`),
+  ],
+  '/api/v1/job-counts': ['', `?group=${canary('group')}`],
   '/api/v1/job-overview': ['', '?recentOf=shop'],
-  '/api/v1/job-search': ['good', 'bad'].map((name) => `?id=${canary('jobId')}${name}`),
+  '/api/v1/job-search': [
+    `${canary('jobId')}good`,
+    `${canary('jobId')}bad`,
+    canary('group'),
+    canary('scheduleId'),
+  ].map((id) => `?id=${id}`),
   '/api/v1/job-by-id': ['good', 'bad'].map(
     (name) => `?application=shop&method=work&id=${canary('jobId')}${name}`,
   ),

@@ -35,10 +35,11 @@ const shop = contract('shop', {
   said: topic({ key: ['room'], payload: text }),
   deliver: message({ payload: text, guarantee: 'at-least-once', deliveriesMax: 1 }),
   misuse: job({ payload: text, result: text, attempts: 1 }),
-  work: job({ payload: text, result: text, progress: text, attempts: 1 }),
+  work: job({ payload: text, result: text, progress: text, attempts: 1, keepPayload: true }),
 })
 
 const payload = canary('payload')
+const group = canary('group')
 const headers = { authorization: canary('header') }
 const patience = { timeout: patienceMs, interval: 50 }
 const inAnHour = new Date(Date.now() + 3_600_000)
@@ -132,7 +133,7 @@ export async function failCoordination(node: Node, outputs: Outputs): Promise<vo
   await until(() => outputs.textOf('log singleton.failing') !== '', patience.timeout)
 }
 
-/** Leaves a completed job, two dead ones and a delayed one. Resolves with their message ids. */
+/** Leaves a completed job, and dead and delayed ones. Resolves with their message ids. */
 export async function failJobs(node: Node, client: JobClient | null): Promise<string[]> {
   const ids: string[] = []
   for (const name of ['good', 'bad']) {
@@ -140,6 +141,7 @@ export async function failJobs(node: Node, client: JobClient | null): Promise<st
     // Own ids need a shared store.
     const added = await caller.enqueue(shop.work, payload + name, {
       headers,
+      group,
       ...(client && { id }),
     })
     const outcome = await caller.jobs.result(shop.work, added.id).catch(String)
@@ -148,7 +150,7 @@ export async function failJobs(node: Node, client: JobClient | null): Promise<st
   }
   for (const fault of client ? ['unstorable', 'cause', 'wrapped'] : []) {
     const id = `invoice ${canary('jobId')} ${fault}`
-    await node.enqueue(shop.misuse, fault, { id })
+    await node.enqueue(shop.misuse, fault, { id, group })
     await expect(node.request(shop.follow, id, { timeoutMs: 60_000 })).rejects.toThrow(id)
     // The nodes of this test share their marks, so only the stored failure shows what another process gets.
     const failure = (await node.jobs.get(shop.misuse, id))?.failures[0]
@@ -163,8 +165,13 @@ export async function failJobs(node: Node, client: JobClient | null): Promise<st
     notBefore: inAnHour,
     ...(client && { orderingKey: canary('orderingKey') }),
   }
-  await client?.jobs.setSchedule(shop.work, payload, { id: canary('scheduleId'), everyMs: 1_000 })
-  return [...ids, dead, String(await node.send(shop.deliver, payload, later))]
+  await client?.jobs.setSchedule(shop.work, payload, {
+    id: canary('scheduleId'),
+    group,
+    everyMs: 1_000,
+  })
+  const delayed = await node.enqueue(shop.work, payload, { group, notBefore: inAnHour })
+  return [...ids, delayed.messageId, dead, String(await node.send(shop.deliver, payload, later))]
 }
 
 /** Writes in one batch to a store that fails. No caller's error may have a canary, not even its own. */
@@ -172,9 +179,13 @@ export async function failWrites(node: Node, client: JobClient, outputs: Outputs
   const calls: Promise<unknown>[] = [
     node.send(shop.deliver, payload, { headers }),
     node.send(shop.deliver, payload, { headers, orderingKey: canary('orderingKey') }),
-    node.enqueue(shop.work, payload, { headers }),
-    client.enqueue(shop.work, payload, { headers, id: canary('jobId') }),
-    client.jobs.setSchedule(shop.work, payload, { id: canary('scheduleId'), everyMs: 9_000 }),
+    node.enqueue(shop.work, payload, { headers, group }),
+    client.enqueue(shop.work, payload, { headers, group, id: canary('jobId') }),
+    client.jobs.setSchedule(shop.work, payload, {
+      id: canary('scheduleId'),
+      group,
+      everyMs: 9_000,
+    }),
     node.register('stock').compareAndSet(0, canary('registerValue')),
   ]
   for (const outcome of await Promise.allSettled(calls)) {
