@@ -1,5 +1,6 @@
 /** For Nodosum's own packages. Nothing here is covered by the compatibility promises. */
 
+export { withBacklogLimit } from './backlog-limit.ts'
 export { checkJobOptions } from './bullmq-options.ts'
 export {
   type DeadLetterPage,

@@ -7,6 +7,7 @@ import {
 } from '@nodosum/kernel'
 import { systemRandom, systemScheduler } from '@nodosum/kernel/node'
 import { checkFunction, defineOptions, lazyZod as z } from '@nodosum/kernel/options'
+import { withBacklogLimit } from './backlog-limit.ts'
 import { Outbox } from './engine/outbox.ts'
 import { type OutboxOptions, outboxFields } from './options.ts'
 
@@ -32,7 +33,7 @@ export function openOutbox(given: OpenOutboxOptions): Outbox {
   return new Outbox({
     store,
     self: crypto.randomUUID(),
-    options: table.parse(options),
+    options: withBacklogLimit(table.parse(options), options),
     scheduler: systemScheduler(),
     random: systemRandom(),
     logger,

@@ -1,5 +1,6 @@
 import { duration, integer } from '@nodosum/kernel/options'
 import type { ZodDefault, ZodNumber } from 'zod'
+import { backlogToleratedMsDefault } from './backlog-limit.ts'
 
 /** Options of an outbox. See `outboxFields` for defaults, ranges and descriptions. */
 export interface OutboxOptions {
@@ -73,11 +74,11 @@ export const outboxFields: Readonly<Record<keyof OutboxOptions, ZodDefault<ZodNu
     reload: 'hot',
   }),
   backlogToleratedMs: duration({
-    default: 300_000,
+    default: backlogToleratedMsDefault,
     min: 1_000,
     max: 31_536_000_000,
     description:
-      'How long a due job may wait for a worker before the `jobs` health check is degraded. Raise it if you enqueue large batches.',
+      'How long a due job may wait for a worker before the `jobs` health check is degraded. Unless you set this option, a backlog that is shrinking steadily is not reported.',
     reload: 'hot',
   }),
   idempotencyWindowMs: duration({

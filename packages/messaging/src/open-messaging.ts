@@ -1,3 +1,4 @@
+import { withBacklogLimit } from '@nodosum/jobs/internal'
 import { type BootId, type NodeId, silentLogger } from '@nodosum/kernel'
 import { systemRandom, systemScheduler } from '@nodosum/kernel/node'
 import { type MessagingOptions, messagingOptions } from './options.ts'
@@ -36,7 +37,7 @@ export function openMessaging(given: OpenMessagingOptions): MessagingService {
     scheduler: given.scheduler ?? systemScheduler(),
     random: given.random ?? systemRandom(),
     logger: given.logger ?? silentLogger,
-    options: messagingOptions.parse(given.options ?? {}),
+    options: withBacklogLimit(messagingOptions.parse(given.options ?? {}), given.options),
     messageBytesMax: sessions.options.messageBytesMax,
   })
   sessions.onSession = (session: Session) => messaging.attach(session)

@@ -33,6 +33,7 @@ import { moveMessages } from './move-messages.ts'
 import { OutboxMonitor } from './outbox-monitor.ts'
 import { OutboxState } from './outbox-state.ts'
 import { appendWithOwnId, type OwnIdTerms, withOwnId } from './own-ids.ts'
+import { PoisonJobs } from './poison-jobs.ts'
 import { Poller } from './poller.ts'
 import { openQueues, type Queues } from './queues.ts'
 import { Recorder } from './recorder.ts'
@@ -103,6 +104,7 @@ export class Outbox<
   readonly #completer: Completer<Call>
   readonly #workers: Workers<Call>
   readonly #cleaner: Cleaner
+  readonly #poison: PoisonJobs
   readonly #transactions: TransactionCheck
   /** Message id prefix. Random for each outbox, so that ids do not repeat after a store is restored. */
   readonly #idPrefix: string
@@ -123,8 +125,17 @@ export class Outbox<
     this.#idPrefix = newBootId(random)
     const processId = `${self} ${this.#idPrefix}`
     const shared = { ...dependencies, queues, workers, state, lease, nowMs, processId }
-    const dispatch = (message: StoredMessage, claim: Claim): Promise<void> =>
-      this.#executor.dispatch(message, claim)
+    this.#poison = new PoisonJobs({
+      store,
+      scheduler,
+      callOf: (job) => this.#completer.callOf(job),
+    })
+    const dispatch = (message: StoredMessage, claim: Claim): Promise<void> => {
+      const settled = this.#executor.dispatch(message, claim)
+      if (message.failures.length > 0)
+        this.#poison.claimed(message, claim.route.state === 'lost' ? settled : null)
+      return settled
+    }
     const poller = new Poller({ ...shared, dispatch })
     this.#rows = queues.rows
     this.#workers = workers
@@ -479,6 +490,11 @@ export class Outbox<
     this.#poller.reconsider()
   }
 
+  /** Call this when a member has ended. If it has crashed, it could not report the jobs that it had claimed. @internal */
+  memberGone(): void {
+    if (this.#lease.isShared) this.#poison.search()
+  }
+
   countTables(tables: TableSizes): void {
     this.#state.jobs.countTables(tables)
     this.#state.activity.countTables(tables)
@@ -506,7 +522,8 @@ export class Outbox<
 
   /** Reports failing jobs, an ageing backlog and dead letters. It uses the last count, and never queries the store. */
   jobHealth(others: readonly HealthProblem[] = []): HealthCheck[] {
-    return this.monitor.jobHealth([...others, ...this.#cleaner.abandoned])
+    const problems = [...this.#poison.problems(), ...others, ...this.#cleaner.abandoned]
+    return this.monitor.jobHealth(problems)
   }
 
   /** Whether jobs of the application are waiting for a free worker. @internal */
@@ -534,6 +551,7 @@ export class Outbox<
     this.#state.isClosed = true
     this.#state.jobs.close()
     this.#poller.close()
+    this.#poison.close()
     return this.#cleaner.close()
   }
 

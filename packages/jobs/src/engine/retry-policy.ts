@@ -98,7 +98,7 @@ export function withoutStack({ stack: _, ...failure }: FailedDelivery): FailedDe
 }
 
 /** Counts the crashes since the handler last returned an error. A replay resets `attempts`, and so the count. */
-function crashesOf(failures: readonly FailedDelivery[], attempts: number): number {
+export function crashesOf(failures: readonly FailedDelivery[], attempts: number): number {
   const recent = failures.slice(
     failures.findLastIndex(({ code }) => code === 'ERR_NODOSUM_REMOTE_ERROR') + 1,
   )

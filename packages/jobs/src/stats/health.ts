@@ -6,6 +6,7 @@ import {
   type NodosumError,
 } from '@nodosum/kernel'
 import { formatAge } from '@nodosum/kernel/internal'
+import { hasBacklogLimit } from '../backlog-limit.ts'
 import type { OutboxOptions } from '../options.ts'
 import { backlogTitle, failingHandlerTitle, failingJobsTitle } from '../problem-titles.ts'
 import type { QueueProgress } from './job-stats.ts'
@@ -77,10 +78,11 @@ function describeError({ code, message, details }: NodosumError): HealthProblem 
 /** Judges an application's jobs, for the health check and the dashboard alike. Returns null if they are well. */
 export function judgeQueue(
   queue: QueueProgress,
-  { backlogToleratedMs }: OutboxOptions,
+  options: OutboxOptions,
 ): 'failing' | 'backlog' | null {
   if (queue.failedInARow >= lasting.failures && queue.failingMs >= lasting.ms) return 'failing'
-  return isHeldUp(queue, backlogToleratedMs) ? 'backlog' : null
+  if (queue.isShrinking && !hasBacklogLimit(options)) return null
+  return isHeldUp(queue, options.backlogToleratedMs) ? 'backlog' : null
 }
 
 /** Whether a job has waited for longer than is tolerated, and not by the user's choice. */
@@ -123,8 +125,8 @@ function queueProblem(queue: QueueProgress, context: QueueContext): HealthProble
   if (noWorkerMs >= noWorkerToleratedMs) {
     return {
       title: `Jobs of ${application} have no worker`,
-      detail: backlog,
-      remedy: `Start a node that handles ${application}, or delete all its pending jobs with "nodosum jobs cancel-all ${application} --yes".`,
+      detail: `${backlog}, because no node runs the application`,
+      remedy: `Start a node that handles ${application}. To see the jobs, run "nodosum jobs list --application ${application}".`,
       sinceMs: Math.round(wallMs - noWorkerMs),
       explains: [backlogTitle(application)],
     }

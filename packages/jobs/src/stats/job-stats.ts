@@ -9,6 +9,7 @@ import {
 } from '@nodosum/kernel'
 import { noJobs } from '@nodosum/kernel/internal'
 import type { OutboxDependencies } from '../ports.ts'
+import { BacklogTrend } from './backlog-trend.ts'
 import type { StoreCounter } from './store-counter.ts'
 import type { TaskFailures } from './task-failures.ts'
 
@@ -46,6 +47,7 @@ export interface QueueProgress extends JobCounts {
   /** Whether the application, or one of its methods, is paused. */
   readonly isPaused?: boolean | undefined
   readonly isRateLimited?: boolean | undefined
+  readonly isShrinking?: boolean | undefined
   /** How long jobs have waited while no member has run the application. */
   readonly noWorkerMs?: number | undefined
 }
@@ -75,6 +77,8 @@ export class JobStats {
   readonly #dependencies: JobStatsDependencies
   readonly #totals = new BoundedMap<string, Totals>(applicationsMax)
   #counts: ReadonlyMap<string, JobCounts> = new Map()
+  /** Holds only the applications that had waiting jobs at the last count. */
+  #trends: ReadonlyMap<string, BacklogTrend> = new Map()
   #countedMs = Number.NEGATIVE_INFINITY
   #countedWallMs = 0
   #countedRows = 0
@@ -132,7 +136,8 @@ export class JobStats {
     return [...this.#counts.values()].map((counts) => {
       const { failedInARow, failingSinceMs } = this.of(counts.application)
       const waitedMs = this.#countedWallMs - (counts.oldestDueMs ?? this.#countedWallMs)
-      return { ...counts, waitedMs, failedInARow, failingMs: nowMs - failingSinceMs }
+      const isShrinking = this.#trends.get(counts.application)?.isShrinking
+      return { ...counts, waitedMs, isShrinking, failedInARow, failingMs: nowMs - failingSinceMs }
     })
   }
 
@@ -202,6 +207,7 @@ export class JobStats {
         // A count that began for another node may lack this node's latest writes.
         this.#isStale ||= this.#changedMs > this.#countedMs - tookMs
         this.#counts = new Map(counts.map((one) => [one.application, one]))
+        this.#updateTrends(counts)
         for (const { application } of counts) this.of(application)
         // The failing jobs may have been cancelled, dead-lettered or completed by another node.
         for (const [application, totals] of this.#totals.entries()) {
@@ -221,6 +227,16 @@ export class JobStats {
       this.#isCounting = false
     }
     if (this.#isStale) this.#schedule()
+  }
+
+  #updateTrends(counts: readonly JobCounts[]): void {
+    const trends = new Map<string, BacklogTrend>()
+    for (const queue of counts.filter(({ waiting }) => waiting > 0)) {
+      const trend = this.#trends.get(queue.application) ?? new BacklogTrend()
+      trend.counted(this.#countedMs, queue)
+      trends.set(queue.application, trend)
+    }
+    this.#trends = trends
   }
 
   /** An idle node must not wake another, and a peer's count must not hide that this node cannot read the store. */

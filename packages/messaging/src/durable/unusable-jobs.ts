@@ -110,7 +110,7 @@ export class UnusableJobs {
         ? {
             title: `No worker has the method ${name}`,
             detail: `stored jobs of ${name} are waiting, because no worker has this method`,
-            remedy: `Deploy a handler for ${name}, or ${cancelAdvice(context)}.`,
+            remedy: `Deploy a handler for ${name}. To see the jobs, run "nodosum jobs list --application ${context.application}".`,
           }
         : {
             title: `Stored jobs of ${name} are invalid`,
@@ -164,13 +164,6 @@ export class UnusableJobs {
       return scheduler.nowMs() - seenMs < unconfirmedMaxMs
     }
   }
-}
-
-function cancelAdvice({ application, method }: HandlerContext): string {
-  // Without a method, `cancel-all` would also delete the jobs that can run.
-  return method === null
-    ? 'find its jobs with "nodosum jobs list" and run "nodosum jobs cancel ID"'
-    : `delete its jobs with "nodosum jobs cancel-all ${application} --method ${method} --yes"`
 }
 
 function nameOf({ application, method }: HandlerContext): string {

@@ -13,6 +13,7 @@ import type { AccessRules, Sessions } from '../ports.ts'
 import type { KeyGate } from '../routing/key-gate.ts'
 import { CanaryCounters } from '../stats/canary-counters.ts'
 import { DropLog } from '../stats/drop-log.ts'
+import { MissingApplications } from '../stats/missing-applications.ts'
 import type { PeerTraffic } from '../stats/peer-traffic.ts'
 import { DrainState } from './drain-state.ts'
 import { FreshView } from './fresh-view.ts'
@@ -34,6 +35,7 @@ export interface Environment extends NodeContext {
   readonly drain: DrainState
   readonly view: FreshView
   readonly drops: DropLog
+  readonly missing: MissingApplications
   readonly canary: CanaryCounters
   readonly handled: HandledMessages
   readonly jobs: RunningJobs
@@ -82,6 +84,7 @@ export function createEnvironment(
     drain: new DrainState(directory),
     view: new FreshView(given, waits),
     drops: new DropLog(logger, scheduler),
+    missing: new MissingApplications(directory, scheduler),
     handled,
     identityOf: (peer) => sessions.get(peer)?.uri || null,
     jobs: new RunningJobs({ directory, scheduler, sessions, handled, isLosingLeases }),

@@ -32,7 +32,7 @@ type LoadOf = (node: NodeId, application: ApplicationId) => NodeLoad
 
 /** Without `drain`, a call never goes to a draining member. */
 export type RoutingDependencies = Pick<Environment, 'directory' | 'random'> &
-  Partial<Pick<Environment, 'drain'>>
+  Partial<Pick<Environment, 'drain' | 'missing'>>
 
 /** Draws a random number from 0 to 1, once per call. It decides whether the call goes to the canary. */
 export function canaryDraw(to: Target, { random }: RoutingDependencies): number {
@@ -99,8 +99,9 @@ export function chooseByRule(
       choice = chooseAmong([self], rule, application, deps, avoided, draw, loadOf)
     choice ??= chooseAmong(working, rule, application, deps, avoided, draw, loadOf)
   }
-  if (choice === null) throw noTarget(rule, application, directory)
-  return choice
+  if (choice !== null) return choice
+  deps.missing?.called(application)
+  throw noTarget(rule, application, directory)
 }
 
 /** Returns null if the rule matches none of the nodes. @throws `NO_TARGET` if all its matches are overloaded */

@@ -294,6 +294,7 @@ export class MessagingService {
       application.memberAppeared(peer)
       handlers.policy.forgetRoutes(peer)
     }
+    this.#environment.missing.prune()
     this.#durable.outbox?.workersChanged()
   }
 
@@ -304,6 +305,7 @@ export class MessagingService {
 
   /** Call this when a member has ended for good, so that its circuit breakers and error budgets end too. */
   memberGone(peer: NodeId): void {
+    this.#durable.outbox?.memberGone()
     const isListed = this.#environment.directory.bootId?.(peer) !== undefined
     if (!isListed) this.#environment.drain.forget(peer)
     for (const { application, handlers } of this.#applications.all) {
@@ -406,9 +408,12 @@ export class MessagingService {
     return this.#applications.health(this.states.problems())
   }
 
-  /** The methods whose messages keep being dropped. @internal */
-  dropProblems(): readonly HealthProblem[] {
-    return this.#environment.drops.problems()
+  /** The methods whose messages keep being dropped, and the applications that no node runs. @internal */
+  callProblems(): readonly HealthProblem[] {
+    const { drops, missing } = this.#environment
+    const isOverBudget = (id: string): boolean =>
+      (this.#applications.get(id)?.handlers.policy.snapshot().errorBudget.burn ?? 0) >= 1
+    return [...missing.problems(isOverBudget), ...drops.problems()]
   }
 
   /** Resolves when a client knows the current members. @throws why it knows none @internal */

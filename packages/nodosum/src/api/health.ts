@@ -25,7 +25,7 @@ export function healthOf(
       applicationsOf(layers.messaging),
       layers.messaging.memory,
       layers.sessions.budgets.buffered,
-      layers.messaging.dropProblems(),
+      layers.messaging.callProblems(),
     ),
     layers.messaging.handlerHealth(),
     layers.messaging.storeHealth(),

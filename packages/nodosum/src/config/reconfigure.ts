@@ -1,3 +1,4 @@
+import { withBacklogLimit } from '@nodosum/jobs/internal'
 import { isPlainObject, NodosumError } from '@nodosum/kernel'
 import type { MessagingOptions } from '@nodosum/messaging'
 import type { NodeConfig, NodeOptions } from './node-options.ts'
@@ -40,7 +41,10 @@ export function hotChanges(config: NodeConfig, given: unknown): { next: NodeConf
     identity: has('identity') ? next.identity : null,
     logLevel: has('logLevel') ? next.logLevel : null,
     access: has('access'),
-    messaging: Object.fromEntries(messaging),
+    messaging: withBacklogLimit(
+      Object.fromEntries(messaging),
+      (given as Partial<NodeOptions> | undefined)?.layers?.messaging,
+    ),
     paths,
   }
 }

@@ -4,7 +4,7 @@ import type { MembershipService } from '@nodosum/membership'
 import { MessagingService } from '@nodosum/messaging'
 import type { NodeSecurity } from '@nodosum/security'
 import { shownMember } from '../api/member.ts'
-import { usesStoreDiscovery } from '../config/node-config.ts'
+import { messagingOptionsOf, usesStoreDiscovery } from '../config/node-config.ts'
 import type { Base } from './base.ts'
 import { ClusterDirectory } from './cluster-directory.ts'
 import {
@@ -78,7 +78,7 @@ export function createMessaging(
     scheduler,
     random,
     logger,
-    options: config.layers.messaging,
+    options: messagingOptionsOf(config),
     messageBytesMax: config.layers.streams.messageBytesMax,
     isControl: isInternal,
     hasManualClock: ports.hasManualClock,
