@@ -63,6 +63,7 @@ describe('the job overview', () => {
     if (store === 'sqlite') return
     const { rows } = await (await store()).pool.query(`TABLE ${schema}.job_records`)
     expect(JSON.stringify(rows)).not.toContain('secret')
+    expect(rows).toContainEqual(expect.objectContaining({ id: `activity ${web.cluster}` }))
   })
 
   it('counts a process once while it runs and after it is killed, for 15 minutes', async () => {
@@ -133,6 +134,20 @@ describe.each(['shared', 'separate'] as const)('firstStartedMs with %s stores', 
       firstStartedMs,
     })
   })
+})
+
+it('takes the start of a crashed run from its claim in PostgreSQL', async () => {
+  const { cluster, web, started, schema } = await reportCluster({ store: server })
+  await cluster.node('worker-1').close()
+  const { id } = await web.enqueue(reports.export, 'held')
+  // A killed test node still writes to a real database, so this makes the row that a crash leaves.
+  await (await server()).pool.query(
+    `UPDATE ${schema}.messages SET due_ms = ${Date.now()}, running = true, attempts = 1, claimed = '1 12345 worker-1'`,
+  )
+  await cluster.restart('worker-1')
+  const { end } = await started(1)
+  expect(await web.jobs.get(reports.export, id)).toMatchObject({ firstStartedMs: 12_345 })
+  end.resolve()
 })
 
 describe('a job that postpones itself', () => {
