@@ -1,4 +1,5 @@
 /** Runs the documented commands listed in docs/commands.yaml, and validates the arguments of the slow ones. */
+
 import { execFile } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -10,6 +11,7 @@ import { nodosum } from '../../apps/cli/src/program.ts'
 import { startCluster } from '../../apps/cli/test/cluster.ts'
 import { cases } from '../../benchmarks/src/cases.ts'
 import { flagsOf } from '../../benchmarks/src/command-line.ts'
+import { everydayCases } from '../../benchmarks/src/everyday/cases.ts'
 import { commandLine as faultProxy } from '../../chaos/src/fault-proxy/adapters/command-line.ts'
 import { chaos } from '../../chaos/src/program.ts'
 import { parseCommandLine } from '../../chaos/src/simulate/command-line.ts'
@@ -91,7 +93,9 @@ function prepared(program: typeof chaos): typeof chaos {
 
 const programs: Readonly<Record<string, (words: string[]) => unknown>> = {
   bench: (words) => {
-    const names = cases.map(({ name }) => name)
+    const names = words.includes('--everyday')
+      ? [...everydayCases.keys()]
+      : cases.map(({ name }) => name)
     for (const name of flagsOf(words).case) expect(names).toContain(name)
   },
   chaos: (words) => prepared(chaos).parseAsync(words, { from: 'user' }),

@@ -10,7 +10,7 @@ const newDatabase = emptyDatabases()
 const eventually = { timeout: patienceMs }
 const mail = contract('mail', { send: job({ payload: z.string(), redeliveryMinMs: 20 }) })
 
-it('beside an old snapshot, late commits, retries, lost jobs and priorities start without a sweep', async () => {
+it('beside an old snapshot, late commits, retries, lost jobs and priorities all start', async () => {
   const pool = new pg.Pool(await newDatabase()).on('error', () => undefined)
   onTestFinished(() => pool.end())
   const begin = async () => {
@@ -27,11 +27,11 @@ it('beside an old snapshot, late commits, retries, lost jobs and priorities star
   const secret = generateSecret()
   const start = async (isWorker: boolean) => {
     const cursor = { position: 0 }
-    // The server seems to need ten seconds for the dead rows, so the next sweep comes long after this test.
+    // The server seems to need 60 ms for the dead rows, so claims use the hints, and sweeps are seconds apart.
     const query = async (text: string, values: unknown[]) => {
       const { rows } = await pool.query(text, values)
-      cursor.position = Number(rows[0]?.sequence ?? cursor.position)
-      return rows.map((row) => ('walk_ms' in row ? { ...row, walk_ms: 10_000 } : row))
+      cursor.position = Number(rows[0]?.newest ?? cursor.position)
+      return rows.map((row) => ('walk_ms' in row ? { ...row, walk_ms: 60 } : row))
     }
     const node = await createNode({
       ...{ cluster: 'shop', secret, store: postgresStore({ query }), logLevel: 'silent' },

@@ -1,4 +1,5 @@
 /** What every call that takes a transaction must do, with any client library. */
+import { silentLogger } from '@nodosum/kernel'
 import { expect, it, onTestFinished } from 'vitest'
 import { z } from 'zod'
 import type { PostgresServer } from '../../../../tools/test-support/src/postgres-server.ts'
@@ -42,7 +43,7 @@ export async function startDepot(
   const gate = { wait: Promise.resolve() }
   const payload = z.string().refine(async (text) => await gate.wait.then(() => text !== 'bad'))
   const depot = contract('depot', {
-    plain: job({ payload: z.string(), keepMs: 60_000 }),
+    plain: job({ payload: z.string(), keepMs: 60_000, keepPayload: true }),
     checked: job({ payload }),
     note: message({ payload }),
     hold: job({ payload: z.null() }),
@@ -66,7 +67,9 @@ export async function startDepot(
     held.resolve()
     await node.close()
   })
-  const newClient = (): JobClient => createJobClient({ cluster: node.cluster, store })
+  // Only with a logger to warn does a job client accept a SQL client that changes values.
+  const newClient = (): JobClient =>
+    createJobClient({ cluster: node.cluster, store, logger: silentLogger })
 
   /** Lists the rows that the calls can change. */
   async function rows(): Promise<string[]> {
@@ -86,7 +89,8 @@ export async function startDepot(
     return [
       (transaction) => caller().enqueue(depot.plain, 'plain', { transaction }),
       (transaction) => caller().enqueue(depot.checked, 'checked', { transaction }),
-      (transaction) => caller().enqueue(depot.checked, 'own', { transaction, id: name }),
+      (transaction) =>
+        caller().enqueue(depot.checked, 'own', { transaction, id: name, group: name }),
       (transaction) => caller().enqueueMany(depot.checked, ['many', 'more'], { transaction }),
       (transaction) => caller().jobs.get(depot.plain, `${'0'.repeat(32)}.1`, { transaction }),
       (transaction) => caller().jobs.cancel(depot.plain, `${name}cancel`, { transaction }),
@@ -135,6 +139,16 @@ export function itKeepsToTransactions(
     const { schedules } = await node.jobs.listSchedules()
     expect(schedules.map(({ id }) => id)).toEqual(['clientnew', 'nodenew'])
     expect(await node.jobs.get(depot.plain, 'clientcancel')).toMatchObject({ state: 'cancelled' })
+    const { jobs } = await node.jobs.list({ state: 'cancelled', withPayloads: true })
+    expect(jobs.map(({ id, payload }) => [id, payload])).toEqual([
+      ['clientcancel', 'now'],
+      ['nodecancel', 'now'],
+    ])
+    expect(await node.jobs.purge(depot, { state: 'cancelled' })).toBe(2)
+    const messageId = await node.jobs.runSchedule(depot.checked, 'nodenew')
+    await expect
+      .poll(() => node.jobs.getSchedule(depot.checked, 'nodenew'))
+      .toMatchObject({ lastRun: { messageId, state: 'completed' } })
     expect((await rows()).filter((row) => /^(handled|key|step) /.test(row))).toHaveLength(3)
   })
 
