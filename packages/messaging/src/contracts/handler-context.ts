@@ -124,7 +124,8 @@ export function originOf(
 export class HandlerContext implements MessageContext {
   /** The time that the call had left when it arrived. @internal */
   readonly allowedMs: number | null
-  readonly #arrivedMs: number
+  /** Only declared, because a message has no deadline. @internal */
+  declare readonly arrivedMs: number
   /** The handler's trace. Null if tracing is off. */
   trace: HandlerTrace | null = null
   /** Called when `jobs.stop` ends the attempt. Only declared, because few contexts need the field. @internal */
@@ -148,7 +149,7 @@ export class HandlerContext implements MessageContext {
     arrivedMs = 0,
   ) {
     this.allowedMs = allowedMs
-    this.#arrivedMs = arrivedMs
+    if (allowedMs !== null) this.arrivedMs = arrivedMs
     this.#origin = origin
     this.#envelope = envelope
     this.#sequence = sequence
@@ -156,10 +157,7 @@ export class HandlerContext implements MessageContext {
 
   get deadlineMs(): number | null {
     if (this.allowedMs === null) return null
-    return Math.max(
-      1,
-      this.allowedMs - Math.floor(this.#origin.scheduler.nowMs() - this.#arrivedMs),
-    )
+    return Math.max(1, this.allowedMs - Math.floor(this.#origin.scheduler.nowMs() - this.arrivedMs))
   }
 
   get from(): string {
