@@ -20,6 +20,9 @@ const mail = contract('mail', {
   welcome: job({ payload: z.string(), attempts: 1 }),
   digest: job({ payload: z.string(), result: z.string(), progress: z.string() }),
 })
+const photos = contract('photos', {
+  import: job({ payload: z.string(), keepMs: 604_800_000, keepPayload: true }),
+})
 let browser: Browser
 let clusters = 0
 
@@ -58,7 +61,7 @@ async function start() {
   const worker = await startNode({
     ...options,
     nodeId: 'worker-1',
-    applications: [handlers],
+    applications: [handlers, photos.implement({ import: () => undefined })],
     admin: { port: 0, tokens },
   })
   await settled([web, worker])
@@ -79,7 +82,9 @@ async function start() {
     await page.getByLabel(/id or method/).fill(text)
     await press('Find')
   }
-  return { web, page, seen, open, press, see, find }
+  const follow = (name: string) => page.getByRole('link', { name, exact: true }).first().click()
+  const rows = () => page.locator('#job-list .job > a').allTextContents()
+  return { follow, rows, web, page, seen, open, press, see, find }
 }
 
 it('pauses a method, cancels only its jobs, retries its dead ones, and reschedules another', async () => {
@@ -138,6 +143,7 @@ it('finds jobs by a pasted own id, shows their work, and stops a running one', a
   await find('  week 1/ü?&# ')
   await page.locator('#job-search tbody a').click()
   await see('sent to ada', 'seven articles')
+  await see('only if its method sets keepPayload')
   await page.getByRole('dialog').getByText('worker-1').first().waitFor()
   await page.keyboard.press('Escape')
   await find('"week 2"')
@@ -150,6 +156,106 @@ it('finds jobs by a pasted own id, shows their work, and stops a running one', a
   await see('Stopped 1 job.')
   await expect.poll(() => seen.ran, patience).toEqual(['ada', 'hung'])
   expect(await web.jobs.get(mail.digest, 'week 2')).toMatchObject({ state: 'cancelled' })
+})
+
+it("shows that a tenant's scheduled job ran yesterday and how long it took, and purges only that run", async () => {
+  const { web, page, open, press, see, find, follow, rows } = await start()
+  const kept = async () => (await web.jobs.list({ state: 'completed' })).jobs
+  for (const group of ['acme', 'globex']) {
+    const id = `nightly ${group}`
+    await web.jobs.setSchedule(photos.import, `albums of ${group}`, {
+      id,
+      group,
+      cron: '0 9 29 2 *',
+    })
+    await web.jobs.runSchedule(photos.import, id)
+  }
+  for (let album = 0; album < 21; album++)
+    await web.enqueue(photos.import, 'one album', { group: 'globex' })
+  await web.enqueue(photos.import, 'one album', { group: 'acme' })
+  await expect.poll(kept, patience).toHaveLength(24)
+  const run = (await kept()).find(({ scheduleId }) => scheduleId === 'nightly acme')
+  await page.clock.setFixedTime(Number(run?.finishedMs) + 86_400_000)
+  await open('#jobs')
+  await find('acme')
+  await follow('nightly acme')
+  await page.getByLabel('Finished').selectOption('Today')
+  await see('No completed jobs match these filters.')
+  await page.getByLabel('Finished').selectOption('Yesterday')
+  await page.reload()
+  expect(await page.locator('#job-list tbody tr').textContent()).toMatch(
+    /albums of acme.*Completed.*\d\sm?s$/,
+  )
+  await page.locator('#job-list .job > a').click()
+  await expect
+    .poll(() => page.getByRole('dialog').textContent(), patience)
+    .toMatch(/GroupacmeSchedulenightly acme.*Duration.*albums of acme/)
+  await page.keyboard.press('Escape')
+
+  await page.getByRole('combobox', { name: 'Queue' }).selectOption('photos')
+  await press('Purge all…')
+  await see('Purge 1 completed job of photos from schedule nightly acme since')
+  await page.getByLabel('Type photos to confirm').fill('photos')
+  await press('Purge all')
+  await see('Purged 1 completed job')
+  await follow('Clear filters')
+  await press('Next page')
+  await expect.poll(rows, patience).toHaveLength(3)
+})
+
+it('names the groups whose jobs are failing, and retries only one of them', async () => {
+  const { web, page, seen, open, press, see, follow } = await start()
+  for (const group of ['globex', 'acme', 'acme']) await web.enqueue(mail.welcome, group, { group })
+  await expect.poll(() => web.jobs.count(), patience).toMatchObject([{ dead: 3 }])
+  await open('#jobs')
+  await see(/Groups with dead jobs:acme \(2\)globex \(1\)/)
+  await follow('acme')
+  await page.getByRole('combobox', { name: 'Queue' }).selectOption('mail')
+  await see('acme in mail', 'Dead 2')
+  seen.isBroken = false
+  await press('Retry all…')
+  await see('Retry 2 dead jobs of mail in group acme?')
+  expect(await page.getByRole('button', { name: 'Delete all…' }).count()).toBe(0)
+  await press('Retry all')
+  await expect.poll(() => seen.ran, patience).toEqual(['acme', 'acme'])
+  await see(/Groups with dead jobs:globex \(1\)$/)
+
+  await open('#jobs?application=mail&state=completed')
+  await see('Recently completed.', 'keepMs: 86_400_000')
+  await open('#now')
+  await page.getByRole('img', { name: '2 completed, 3 failed' }).waitFor()
+})
+
+it("cancels one tenant's jobs in every state and application, and no others", async () => {
+  const { web, page, open, press, see, find, follow, rows } = await start()
+  await web.jobs.pause(mail)
+  for (const group of ['a&b ü', 'globex']) {
+    await web.enqueue(mail.welcome, 'ada', { group })
+    await web.enqueue(photos.import, 'later', { group, id: `of ${group}`, delayMs: 3_600_000 })
+  }
+  await open('#jobs')
+  await find('a&b ü')
+  await follow('Jobs of group a&b ü')
+  await press('Cancel all…')
+  await see('Cancel 2 unfinished jobs of all applications in group a&b ü?')
+  await page.getByLabel('Own id').fill('of a&b ü')
+  await page.keyboard.press('Enter')
+  await expect.poll(rows, patience).toEqual(['photos/import of a&b ü'])
+  expect(await page.getByRole('button', { name: 'Cancel all' }).count()).toBe(0)
+  await page.goBack()
+  await press('Cancel all…')
+  await page.getByLabel('Type a&b ü to confirm').fill('a&b ü')
+  await press('Cancel all')
+  await see('Cancelled 2 unfinished jobs')
+  expect((await web.jobs.list()).jobs.map(({ group }) => group)).toEqual(['globex', 'globex'])
+  await follow('Cancelled')
+  await expect.poll(rows, patience).toEqual(['photos/import of a&b ü'])
+
+  await page.setExtraHTTPHeaders({ authorization: `Bearer ${'r'.repeat(32)}` })
+  await open('#jobs?state=cancelled')
+  await page.reload()
+  await see('previews need the payloads scope')
+  expect(await page.locator('#job-list tbody tr').textContent()).not.toMatch(/a&b|later/)
 })
 
 it('finds, edits and removes a stored schedule, which keeps its payload and headers', async () => {

@@ -1,28 +1,56 @@
-import type { JobOverview, KeptJob, LetterCount } from '@nodosum/admin'
+import type { JobOverview, JobPage, KeptJob, LetterCount } from '@nodosum/admin'
+import { useEffect, useRef } from 'preact/hooks'
 import { call } from './admin-api.ts'
 import { purgeDeadLetters, replayDeadLetters } from './dead-letters.ts'
+import { type Polled, usePolled } from './polled.ts'
 
 export type Job = KeptJob
 export type Queue = NonNullable<JobOverview['paused']>[number]
 export type ApplicationJobs = JobOverview['applications'][number]
+export type Counts = NonNullable<ApplicationJobs['counts']>
+export type Counted = Pick<JobPage, 'missing'> & { readonly count: number }
+
+export interface GroupCounts extends Pick<JobPage, 'missing' | 'isFiltered'> {
+  readonly applications: readonly (Counts & { readonly application: string })[]
+}
 
 export const jobStates = ['waiting', 'delayed', 'running', 'retrying', 'dead'] as const
 
 /** For routes that query a store: keeps it busy for about 1 % of the time. */
 export const storePauseFactor = 100
+const storeIntervalMs = 5_000
+
+/** Polls a route that queries a store. @param changes counts the user's actions, each of which reloads it */
+export function useStoreQuery<T>(path: string, changes: number): Polled<T> {
+  const polled = usePolled<T>(path, storeIntervalMs, storePauseFactor)
+  const initialChanges = useRef(changes)
+  useEffect(() => {
+    if (changes !== initialChanges.current) polled.reload()
+  }, [changes])
+  return polled
+}
 
 /** A change to all jobs of a queue responds when it is complete. */
 const queueTimeoutMs = 600_000
 
 export function changeQueue<T>(
   { application, method }: Queue,
-  verb: 'pause' | 'resume' | 'retry-all' | 'cancel-all',
+  verb: 'pause' | 'resume' | 'retry-all' | 'cancel-all' | 'purge',
   terms?: object,
 ): Promise<T> {
   return call(
     'POST',
     `queues/${encodeURIComponent(application)}/${verb}`,
     { method, ...terms },
+    queueTimeoutMs,
+  )
+}
+
+export function countGroup(group: string | undefined): Promise<GroupCounts> {
+  return call(
+    'GET',
+    `job-counts?group=${encodeURIComponent(group ?? '')}`,
+    undefined,
     queueTimeoutMs,
   )
 }

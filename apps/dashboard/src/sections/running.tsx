@@ -2,6 +2,7 @@ import type { ClusterReport, JobOverview } from '@nodosum/admin'
 import { Fragment } from 'preact'
 import { usePolled } from '../live/polled.ts'
 import { runningFacts } from '../summaries/cluster.ts'
+import { JobThroughput } from './job-throughput.tsx'
 
 const pollIntervalMs = 3_000
 
@@ -13,7 +14,10 @@ export function Running({ report }: { report: ClusterReport }) {
       <dt>
         <a href={href}>{term}</a>
       </dt>
-      <dd>{text}</dd>
+      <dd>
+        {text}
+        {term === 'Jobs' && data !== null && <JobThroughput applications={data.applications} />}
+      </dd>
     </Fragment>
   ))
 }

@@ -45,6 +45,14 @@ export function queueName({
   return method ? `${application}/${method}` : application
 }
 
+/** The time from a job's first start to its end, or until now while it runs. */
+export function durationOf(job: Job, nowMs: number): number | null {
+  const startMs = job.firstStartedMs ?? job.startedMs
+  const diedMs = job.state === 'dead' ? job.failures.at(-1)?.atMs : undefined
+  const endMs = job.state === 'running' ? nowMs : (job.finishedMs ?? diedMs)
+  return startMs === undefined || endMs == null ? null : Math.max(0, endMs - startMs)
+}
+
 export function sum(values: readonly number[]): number {
   return values.reduce((total, value) => total + value, 0)
 }

@@ -1,6 +1,7 @@
 import type { JobMethods, JobOverview } from '@nodosum/admin'
 import { useRef, useState } from 'preact/hooks'
 import { plural } from '../format/names.ts'
+import { filterOf, hasOnly } from '../live/job-filter.ts'
 import { usePolled } from '../live/polled.ts'
 import { useRowLimit } from '../parts/row-limit.tsx'
 import { SearchForm } from '../parts/search-form.tsx'
@@ -17,7 +18,8 @@ import {
   stuckRuns,
   sum,
 } from '../summaries/jobs.ts'
-import { ApplicationSection } from './jobs/application-section.tsx'
+import { FailingGroups } from './jobs/failing-groups.tsx'
+import { JobBrowser } from './jobs/job-browser.tsx'
 import { JobDrawer } from './jobs/job-drawer.tsx'
 import { JobErrors } from './jobs/job-errors.tsx'
 import { jobsHash } from './jobs/jobs-hash.ts'
@@ -70,15 +72,14 @@ export function JobsView(view: ViewProps) {
         <div class={isOld ? 'is-old' : undefined}>
           <Queues
             isStale={isOld}
-            search={<SearchForm label="Job id or method" value={text} onSearch={onSearch} />}
+            search={<SearchForm label="Group, id or method" value={text} onSearch={onSearch} />}
             {...{ overview, problems, countedMs, methods }}
-          />
+          >
+            {view.canViewPayloads && <FailingGroups {...{ overview, changes }} />}
+          </Queues>
           {text !== '' && <SearchResults key={changes} {...{ text, methods, view }} />}
-          {application && (
-            <ApplicationSection
-              isLoading={polled.data === null}
-              {...{ application, overview, methods, changes, onChange, view }}
-            />
+          {(query.has('state') || !hasOnly(filterOf(query))) && (
+            <JobBrowser {...{ overview, methods, changes, onChange, view }} />
           )}
           <JobErrors overview={overview} view={view} />
         </div>

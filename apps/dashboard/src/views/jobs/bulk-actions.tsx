@@ -1,10 +1,10 @@
-import type { JobPage } from '@nodosum/admin'
+import type { JobPage, LetterCount } from '@nodosum/admin'
 import { plural } from '../../format/names.ts'
 import { countDeadLetters, purgeDeadLetters } from '../../live/dead-letters.ts'
-import { changeQueue, type Job, type Queue } from '../../live/jobs.ts'
-import type { Action, Outcome, Proposal } from '../../parts/action.tsx'
+import { describeFilter, hasOnly, type JobFilter, type Tab } from '../../live/job-filter.ts'
+import { type Counted, changeQueue, countGroup } from '../../live/jobs.ts'
+import { type Action, failureText, type Outcome, type Proposal } from '../../parts/action.tsx'
 import { unreadStores } from '../../summaries/dead-letters.ts'
-import { queueName } from '../../summaries/jobs.ts'
 
 const changes = {
   Run: { text: 'Their delays end now.', done: 'Queued' },
@@ -12,69 +12,133 @@ const changes = {
     text: 'They start as soon as workers have free slots, unless the queue is paused.',
     done: 'Queued',
   },
-  Cancel: { text: 'They are deleted permanently. Running jobs continue.', done: 'Cancelled' },
+  Cancel: {
+    text: 'They are deleted permanently. Running jobs and schedules continue.',
+    done: 'Cancelled',
+  },
   Delete: {
     text: 'They are deleted permanently, and so are dead jobs that a newer job with the same id has superseded.',
     done: 'Deleted',
   },
+  Purge: { text: 'They are deleted permanently, with their results.', done: 'Purged' },
 }
 type Verb = keyof typeof changes
 
-const verbsOf: Partial<Record<Job['state'], readonly Verb[]>> = {
+const verbsOf: Record<Tab, readonly Verb[]> = {
+  unfinished: ['Cancel'],
   waiting: ['Cancel'],
   delayed: ['Run', 'Cancel'],
+  running: [],
   retrying: ['Retry', 'Cancel'],
   dead: ['Retry', 'Delete'],
+  completed: ['Purge'],
+  cancelled: ['Purge'],
 }
 
-interface Filter {
-  readonly queue: Queue
-  readonly state: Job['state']
+interface Target {
+  readonly filter: JobFilter
+  readonly state: Tab
 }
 
 /** The buttons that change all jobs that match the filter, on every page. */
-export function BulkActions({ action, ...filter }: Filter & { readonly action: Action }) {
+export function BulkActions({ action, ...target }: Target & { readonly action: Action }) {
+  const { filter, state } = target
+  const verbs = verbsOf[state].filter((verb) => honours(verb, filter))
+  const [first] = verbsOf[state]
   return (
     <span class="buttons at-end">
-      {verbsOf[filter.state]?.map((verb) =>
-        action.button(`${verb} all…`, () => action.propose(proposalFor(verb, filter))),
+      {verbs.map((verb) =>
+        action.button(`${verb} all…`, () => action.propose(proposalFor(verb, target))),
+      )}
+      {first !== undefined && verbs.length === 0 && (
+        <small>
+          {first === 'Purge'
+            ? 'To purge these jobs, choose a queue.'
+            : 'To change all jobs at once, filter by queue or group only.'}
+        </small>
       )}
     </span>
   )
 }
 
-async function proposalFor(verb: Verb, filter: Filter): Promise<Proposal | Outcome> {
-  const { queue, state } = filter
-  const jobs = (count: number): string => `${plural(count, `${state} job`)} of ${queueName(queue)}`
-  const counted = await apply(verb, filter, true)
+/** Whether the verb's route takes every filter that is set. Otherwise it would change jobs that are not listed. */
+function honours(verb: Verb, filter: JobFilter): boolean {
+  const hasQueue = filter.application !== undefined
+  if (verb === 'Purge') return hasQueue
+  if (verb === 'Delete') return hasQueue && hasOnly(filter, 'application', 'method')
+  return (
+    (hasQueue || filter.group !== undefined) && hasOnly(filter, 'application', 'method', 'group')
+  )
+}
+
+async function proposalFor(verb: Verb, target: Target): Promise<Proposal | Outcome> {
+  const { filter, state } = target
+  const jobs = (count: number): string =>
+    `${plural(count, `${state} job`)} ${describeFilter(filter)}`
+  const counted = await applyToAll(verb, target, true)
+  if (counted.error !== undefined) throw counted.error
   const skipped =
     verb === 'Retry' && state === 'dead' ? ' A job is skipped if a newer one has its id.' : ''
-  if (counted.count === 0 && verb !== 'Delete')
-    return { done: `No job matches now.${skipped}`, failed: counted.unread }
+  if (counted.count === 0 && verb !== 'Delete') {
+    const running = state === 'unfinished' ? ' Running jobs are stopped in their own tab.' : ''
+    return { done: `No job matches now.${skipped}${running}`, failed: counted.unread }
+  }
   return {
     title: `${verb} ${jobs(counted.count)}?`,
     text: `${changes[verb].text}${skipped} This applies to all that match when you confirm.${counted.unread}`,
     verb: `${verb} all`,
-    name: verb === 'Cancel' || verb === 'Delete' ? queue.application : undefined,
+    name:
+      verb === 'Run' || verb === 'Retry' ? undefined : filter.group?.trim() || filter.application,
     act: async () => {
-      const { count, unread } = await apply(verb, filter, false)
-      return { done: `${changes[verb].done} ${jobs(count)}.`, failed: unread }
+      const { count, unread, error } = await applyToAll(verb, target, false)
+      if (error !== undefined && count === 0) throw error
+      const rest = error === undefined ? '' : `Others remain. ${failureText(error)}`
+      return { done: `${changes[verb].done} ${jobs(count)}.`, failed: rest + unread }
     },
+  }
+}
+
+/** A route changes one application, but a group can have jobs in several. An error ends the series. */
+async function applyToAll(
+  verb: Verb,
+  target: Target,
+  dryRun: boolean,
+): Promise<{ count: number; unread: string; error?: Error }> {
+  const { application, group } = target.filter
+  const { applications, missing } =
+    application === undefined
+      ? await countGroup(group)
+      : { applications: [{ application }], missing: [] }
+  const silent = reasonsOf(missing)
+  let count = 0
+  try {
+    for (const one of applications) {
+      const result = await apply(verb, one.application, target, dryRun)
+      count += result.count
+      Object.assign(silent, result.silent)
+    }
+    return { count, unread: unreadStores(silent) }
+  } catch (error) {
+    return { count, unread: unreadStores(silent), error: error as Error }
   }
 }
 
 async function apply(
   verb: Verb,
-  { queue, state }: Filter,
+  application: string,
+  { filter, state }: Target,
   dryRun: boolean,
-): Promise<{ count: number; unread: string }> {
-  if (verb === 'Delete') {
-    const { count, silent } = await (dryRun ? countDeadLetters : purgeDeadLetters)(queue)
-    return { count, unread: unreadStores(silent) }
-  }
-  type Counted = Pick<JobPage, 'missing'> & { count: number }
-  const route = verb === 'Cancel' ? 'cancel-all' : 'retry-all'
-  const { count, missing = [] } = await changeQueue<Counted>(queue, route, { state, dryRun })
-  const reasons = Object.fromEntries(missing.map(({ node, reason }) => [node, reason]))
-  return { count, unread: unreadStores(reasons) }
+): Promise<Pick<LetterCount, 'count' | 'silent'>> {
+  const { method, group, scheduleId, id, sinceMs, untilMs } = filter
+  const queue = { application, method }
+  if (verb === 'Delete') return await (dryRun ? countDeadLetters : purgeDeadLetters)(queue)
+  const terms = { state: state === 'unfinished' ? undefined : state, group, scheduleId, id, dryRun }
+  const times = { sinceMs: sinceMs && Number(sinceMs), untilMs: untilMs && Number(untilMs) }
+  const route = verb === 'Purge' ? 'purge' : verb === 'Cancel' ? 'cancel-all' : 'retry-all'
+  const { count, missing } = await changeQueue<Counted>(queue, route, { ...terms, ...times })
+  return { count, silent: reasonsOf(missing) }
+}
+
+function reasonsOf(missing: JobPage['missing'] = []): Record<string, string> {
+  return Object.fromEntries(missing.map(({ node, reason }) => [node, reason]))
 }

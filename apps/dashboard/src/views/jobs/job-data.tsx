@@ -1,6 +1,8 @@
 /** The parts of a job that need the payloads scope. Each read of them is audited. */
 import type { JobResult } from '@nodosum/admin'
+import type { ComponentChildren } from 'preact'
 import { plural } from '../../format/names.ts'
+import { isKept } from '../../live/job-filter.ts'
 import { type Job, jobPath } from '../../live/jobs.ts'
 import { once, usePolled } from '../../live/polled.ts'
 import { Bar } from '../../parts/bar.tsx'
@@ -62,11 +64,16 @@ function shareOf(progress: unknown): number | null {
 export function JobPayload({ job }: { job: Job }) {
   type Data = { payload: unknown; headers: Record<string, string>; to: unknown }
   const { data, error } = usePolled<Data>(`${jobPath(job.messageId)}/payload`, once)
+  const isDropped = isKept(job.state) && error?.includes('has left the store')
   return (
     <>
       <h3>Payload, {plural(job.payloadBytes, 'byte')}</h3>
       {data === null ? (
-        <p class="soft">{error ?? 'Loading…'}</p>
+        <p class="soft">
+          {isDropped
+            ? 'A finished job keeps its payload only if its method sets keepPayload.'
+            : (error ?? 'Loading…')}
+        </p>
       ) : (
         <>
           <Json value={data.payload} />
@@ -81,7 +88,7 @@ function Json({ value }: { value: unknown }) {
   return <pre class="code-block">{JSON.stringify(value, null, 2)}</pre>
 }
 
-export function Terms({ rows }: { rows: readonly (readonly [string, string | number])[] }) {
+export function Terms({ rows }: { rows: readonly (readonly [string, ComponentChildren])[] }) {
   return (
     <dl class="facts">
       {rows.map(([term, value], index) => (

@@ -6,6 +6,7 @@ import { type Job, jobPath } from '../../live/jobs.ts'
 import { usePolled } from '../../live/polled.ts'
 import { useAction } from '../../parts/action.tsx'
 import { useRowLimit } from '../../parts/row-limit.tsx'
+import { durationOf } from '../../summaries/jobs.ts'
 import { PollProblem, type ViewProps } from '../view.tsx'
 import { JobActions } from './job-actions.tsx'
 import { JobOutput, JobPayload, Terms } from './job-data.tsx'
@@ -33,7 +34,6 @@ export function JobDrawer({ messageId, view, onChange }: JobDrawerProps) {
     onChange()
   })
   const [isRescheduling, setIsRescheduling] = useState(false)
-  const isFinished = job?.state === 'completed' || job?.state === 'cancelled'
   return (
     <dialog open class="drawer" aria-labelledby="job-title">
       <div class="top">
@@ -74,12 +74,14 @@ export function JobDrawer({ messageId, view, onChange }: JobDrawerProps) {
           <Facts job={job} nowMs={view.report.atMs} />
           {view.canViewPayloads && <JobOutput key={`${job.state} ${job.attempts}`} job={job} />}
           <Failures job={job} nowMs={view.report.atMs} />
-          {view.canViewPayloads && !isFinished && <JobPayload job={job} />}
-          <p class="buttons soft">
-            {view.canViewPayloads
-              ? isFinished && 'The payload of a finished job is not kept.'
-              : 'Its payload, error texts, stacks, progress, steps and result require the payloads scope.'}
-          </p>
+          {view.canViewPayloads ? (
+            <JobPayload job={job} />
+          ) : (
+            <p class="buttons soft">
+              Its group, payload, error texts, stacks, progress, steps and result require the
+              payloads scope.
+            </p>
+          )}
         </div>
       )}
     </dialog>
@@ -105,18 +107,23 @@ function useCloseLink() {
 }
 
 function Facts({ job, nowMs }: { job: Job; nowMs: number }) {
-  const { state, attempts, deliveriesMax, runAtMs, worker, startedMs, finishedMs } = job
-  const endMs = state === 'running' ? nowMs : finishedMs
+  const { state, attempts, deliveriesMax, runAtMs, worker, finishedMs, group, scheduleId } = job
+  const startedMs = job.firstStartedMs ?? job.startedMs
+  const durationMs = durationOf(job, nowMs)
   const facts = {
     State: capital(state),
+    ...(group && { Group: <a href={jobsHash({ group, state })}>{group}</a> }),
+    ...(scheduleId && { Schedule: <a href={jobsHash({ scheduleId, state })}>{scheduleId}</a> }),
     ...(worker !== undefined && { Worker: worker }),
     Attempts: deliveriesMax === null ? attempts : `${attempts} of ${deliveriesMax}`,
     Priority: job.priority,
     Enqueued: moment(job.acceptedMs, nowMs),
     ...(runAtMs !== null && { Due: moment(runAtMs, nowMs) }),
     ...(startedMs && { Started: moment(startedMs, nowMs) }),
+    ...(job.startedMs &&
+      job.startedMs !== startedMs && { 'Last run started': moment(job.startedMs, nowMs) }),
     ...(finishedMs && { Finished: moment(finishedMs, nowMs) }),
-    ...(startedMs && endMs && { 'Run time': text(duration(Math.max(0, endMs - startedMs))) }),
+    ...(durationMs !== null && { Duration: text(duration(durationMs)) }),
     ...(state !== 'dead' && !finishedMs && { Expires: moment(job.expiresMs, nowMs) }),
     'Read from': job.node,
   }

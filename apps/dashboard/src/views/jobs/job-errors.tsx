@@ -16,8 +16,8 @@ export function JobErrors({ overview, view }: { overview: JobOverview; view: Vie
   const { shown, more } = useRowLimit(errors)
   const summary =
     errors.length === 0
-      ? 'The nodes that responded have no error on record. Each covers only the time since it started, at most 15\u00a0min.'
-      : 'The most frequent since each node started, at most 15\u00a0min back. Errors that differ only in numbers or ids are one row.'
+      ? 'The nodes that responded have no error on record for the last 15\u00a0min.'
+      : 'The most frequent of the last 15\u00a0min. Errors that differ only in numbers or ids are one row.'
   return (
     <Section id="job-errors" title="Errors" summary={summary}>
       {overview.isRestricted && <Banner notice={restrictedNotice} />}

@@ -2,15 +2,21 @@ import type { Job } from '../../live/jobs.ts'
 import { jobsHash } from './jobs-hash.ts'
 
 interface JobLinkProps {
-  readonly job: Pick<Job, 'messageId' | 'ownId'>
+  readonly name: string
+  readonly job: Pick<Job, 'messageId' | 'ownId' | 'group' | 'scheduleId' | 'preview'>
   readonly query: URLSearchParams
 }
 
-/** Opens a job. A generated id is shortened, like a commit's hash; the drawer shows all of it. */
-export function JobLink({ job: { messageId, ownId }, query }: JobLinkProps) {
+/** Opens a job. Its generated id is shown, in short, only if nothing else tells it from its neighbours. */
+export function JobLink({ name, job, query }: JobLinkProps) {
+  const { messageId, ownId } = job
+  const isDescribed = (job.preview ?? job.scheduleId ?? job.group) !== undefined
+  const id =
+    ownId ?? (isDescribed ? '' : messageId.replace(/^([0-9a-f]{8})[0-9a-f~]{24,}\./, '$1…'))
   return (
     <a href={jobsHash({ job: messageId }, query)} title={messageId}>
-      {ownId ?? messageId.replace(/^([0-9a-f]{8})[0-9a-f~]{24,}\./, '$1…')}
+      <b>{name}</b>
+      {id && ` ${id}`}
     </a>
   )
 }

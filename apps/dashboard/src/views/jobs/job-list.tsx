@@ -1,9 +1,9 @@
 import type { JobPage } from '@nodosum/admin'
-import { useEffect, useRef, useState } from 'preact/hooks'
-import { age, count, text } from '../../format/quantities.ts'
-import { clock, moment } from '../../format/times.ts'
-import { type Job, type Queue, storePauseFactor } from '../../live/jobs.ts'
-import { usePolled } from '../../live/polled.ts'
+import { useState } from 'preact/hooks'
+import { count } from '../../format/quantities.ts'
+import { clock } from '../../format/times.ts'
+import { hasOnly, isKept, type JobFilter, type Tab } from '../../live/job-filter.ts'
+import { type ApplicationJobs, type Job, useStoreQuery } from '../../live/jobs.ts'
 import { useAction } from '../../parts/action.tsx'
 import { usePages } from '../../parts/pages.tsx'
 import { withQuery } from '../../parts/url-query.ts'
@@ -12,42 +12,56 @@ import { missingNotice, restrictedNotice } from '../../summaries/jobs.ts'
 import { PollProblem, type ViewProps } from '../view.tsx'
 import { BulkActions } from './bulk-actions.tsx'
 import { JobActions } from './job-actions.tsx'
-import { JobLink } from './job-link.tsx'
+import { JobTable } from './job-table.tsx'
+import { KeepHint, RecentJobs } from './recent-jobs.tsx'
 
 /** The large page is for changing many jobs at once. */
 const pageSizes = [20, 100, 1_000]
-const intervalMs = 5_000
+
+const unfilteredNotice = {
+  title: 'This node cannot apply these filters.',
+  text: 'It runs an earlier release. Clear them, or open the dashboard of an upgraded node.',
+}
 
 interface JobListProps {
-  readonly queue: Queue
-  readonly state: Job['state']
+  readonly filter: JobFilter
+  readonly state: Tab
+  /** The completed jobs that the nodes remember. */
+  readonly recent: ApplicationJobs['recent']
   /** Counts the actions taken on this page. Each reloads the list. */
   readonly changes: number
   readonly onChange: () => void
   readonly view: ViewProps
 }
 
-/** One page of a queue's jobs in one state, with actions for the selected ones and for all. */
-export function JobList({ queue, state, changes, onChange, view }: JobListProps) {
+/** One page of the jobs of a tab, with actions for the selected ones and for all. */
+export function JobList({ filter, state, recent, changes, onChange, view }: JobListProps) {
   const { after, buttons } = usePages()
   const [pageSize, setPageSize] = useState(pageSizes[0])
   const action = useAction(view.mayManageJobs, onChange)
-  const polled = usePolled<JobPage>(
-    withQuery('jobs', { ...queue, state, after, limit: String(pageSize), partial: 'true' }),
-    intervalMs,
-    storePauseFactor,
-  )
+  const path = withQuery('jobs', {
+    ...filter,
+    state: state === 'unfinished' ? null : state,
+    previews: view.canViewPayloads ? 'true' : null,
+    after,
+    limit: String(pageSize),
+    partial: 'true',
+  })
+  const polled = useStoreQuery<JobPage<Job>>(path, changes)
   const { data, atMs, error, reload } = polled
-  const initialChanges = useRef(changes)
-  useEffect(() => {
-    if (changes !== initialChanges.current) reload()
-  }, [changes])
   const [ids, select] = useState<readonly string[]>([])
+  const isNarrowed = !hasOnly(filter, 'application', 'method')
+  if (isNarrowed && data !== null && !data.isFiltered) return <Banner notice={unfilteredNotice} />
   const { jobs = [], next = null, missing = [] } = data ?? {}
   const selected = jobs.filter(({ messageId }) => ids.includes(messageId))
+  const canSelect = view.mayManageJobs && state !== 'unfinished' && !isKept(state)
+  const remembered = (after === undefined && (data ?? error) !== null ? recent : []).filter(
+    ({ method }) =>
+      method === (filter.method ?? method) && !jobs.some((job) => job.method === method),
+  )
   const none =
     next === null
-      ? `No ${after ? 'more ' : ''}${state} jobs.`
+      ? `No ${after ? 'more ' : ''}${state} jobs${isNarrowed ? ' match these filters' : isKept(state) ? ' are kept' : ''}.`
       : 'No match so far. The search continues on the next page.'
   const notice = missingNotice(missing)
   return (
@@ -57,17 +71,30 @@ export function JobList({ queue, state, changes, onChange, view }: JobListProps)
       {data?.isRestricted && <Banner notice={restrictedNotice} />}
       {view.mayManageJobs && (jobs.length > 0 || next !== null) && (
         <div class="buttons">
-          <JobActions jobs={selected} {...{ state, action }} />
-          <span class="soft">{count(selected.length)} selected</span>
-          <BulkActions {...{ queue, state, action }} />
+          {canSelect && (
+            <>
+              <JobActions jobs={selected} {...{ state, action }} />
+              <span class="soft">{count(selected.length)} selected</span>
+            </>
+          )}
+          <BulkActions {...{ filter, state, action }} />
         </div>
       )}
       {action.panel}
       {jobs.length === 0 && error === null && notice === null && (
-        <p>{data === null ? 'Loading…' : none}</p>
+        <p>
+          {data === null ? 'Loading…' : none}{' '}
+          {data !== null && next === null && isKept(state) && remembered.length === 0 && (
+            <KeepHint />
+          )}
+        </p>
       )}
       {jobs.length > 0 && (
-        <JobTable {...{ jobs, selected, view }} select={view.mayManageJobs ? select : null} />
+        <JobTable
+          {...{ jobs, selected, view }}
+          within={{ ...filter, state }}
+          select={canSelect ? select : null}
+        />
       )}
       <p class="buttons">
         {buttons(next)}
@@ -86,76 +113,15 @@ export function JobList({ queue, state, changes, onChange, view }: JobListProps)
           </select>
         )}
         {atMs !== null && (
-          <span class="soft">Oldest first in each store, as of {clock(atMs)}.</span>
+          <span class="soft">
+            {isKept(state) ? 'Newest first' : 'Oldest first in each store'}, as of {clock(atMs)}.
+          </span>
         )}
         <button type="button" class="link" onClick={reload}>
           Refresh
         </button>
       </p>
+      {remembered.length > 0 && <RecentJobs recent={remembered} view={view} />}
     </>
-  )
-}
-
-interface JobTableProps {
-  readonly jobs: readonly Job[]
-  readonly selected: readonly Job[]
-  readonly select: ((ids: readonly string[]) => void) | null
-  readonly view: ViewProps
-}
-
-function JobTable({ jobs, selected, select, view: { report, query } }: JobTableProps) {
-  const checkbox = (label: string, own: readonly Job[]) => {
-    const isChecked = own.every((job) => selected.includes(job))
-    const toggled = () =>
-      jobs.filter((job) => (own.includes(job) ? !isChecked : selected.includes(job)))
-    return (
-      <input
-        type="checkbox"
-        aria-label={label}
-        checked={isChecked}
-        onChange={() => select?.(toggled().map(({ messageId }) => messageId))}
-      />
-    )
-  }
-  const hasDueTimes = jobs.some(({ runAtMs }) => runAtMs !== null)
-  return (
-    <table>
-      <thead>
-        <tr>
-          {select && <td class="select">{checkbox('Select all on this page', jobs)}</td>}
-          <th>Job and last error</th>
-          <th class="number">Attempts</th>
-          <th class="number wide-only">Enqueued</th>
-          {hasDueTimes && <th class="number wide-only">Due</th>}
-        </tr>
-      </thead>
-      <tbody>
-        {jobs.map((job) => (
-          <tr key={`${job.node} ${job.messageId}`}>
-            {select && (
-              <td class="select">{checkbox(`Select ${job.ownId ?? job.messageId}`, [job])}</td>
-            )}
-            <td class="user-text">
-              <b>{job.method}</b> <JobLink {...{ job, query }} />
-              {job.state === 'running' && job.worker !== undefined && (
-                <small>
-                  On {job.worker}
-                  {job.startedMs !== undefined && ` for ${text(age(report.atMs - job.startedMs))}`}
-                </small>
-              )}
-              <small>{job.failures.at(-1)?.message}</small>
-            </td>
-            <td class="number">
-              {job.attempts}
-              {job.deliveriesMax !== null && <span class="unit"> of {job.deliveriesMax}</span>}
-            </td>
-            <td class="number soft wide-only">{moment(job.acceptedMs, report.atMs)}</td>
-            {job.runAtMs !== null && (
-              <td class="number wide-only">{moment(job.runAtMs, report.atMs)}</td>
-            )}
-          </tr>
-        ))}
-      </tbody>
-    </table>
   )
 }

@@ -1,17 +1,15 @@
 import type { JobMethods, JobOverview } from '@nodosum/admin'
 import type { ComponentChildren } from 'preact'
+import { AttemptBars } from '../../charts/attempt-bars.tsx'
 import { capital, list, plural } from '../../format/names.ts'
 import { age, count } from '../../format/quantities.ts'
 import { type ApplicationJobs, jobStates, type Queue } from '../../live/jobs.ts'
 import { Amount, Count } from '../../parts/amount.tsx'
 import { useRowLimit } from '../../parts/row-limit.tsx'
 import { Section } from '../../parts/section.tsx'
-import { countsSummary, type JobProblem, sum } from '../../summaries/jobs.ts'
+import { countsSummary, type JobProblem } from '../../summaries/jobs.ts'
 import { jobsHash } from './jobs-hash.ts'
 import { PauseMark, pausesOf } from './queue-pause.tsx'
-
-const chartHeight = 28
-const barStep = 7
 
 interface QueuesProps {
   readonly overview: JobOverview
@@ -21,10 +19,19 @@ interface QueuesProps {
   readonly isStale: boolean
   readonly methods: JobMethods['methods']
   readonly search: ComponentChildren
+  readonly children: ComponentChildren
 }
 
 /** One row per application, those with a problem first. Each count links to its jobs. */
-export function Queues({ overview, problems, countedMs, isStale, methods, search }: QueuesProps) {
+export function Queues({
+  overview,
+  problems,
+  countedMs,
+  isStale,
+  methods,
+  search,
+  children,
+}: QueuesProps) {
   const byApplication = Map.groupBy(problems, ({ application }) => application)
   const rank = ({ application }: ApplicationJobs): number => Number(!byApplication.has(application))
   const { shown, more } = useRowLimit(overview.applications.toSorted((a, b) => rank(a) - rank(b)))
@@ -38,7 +45,12 @@ export function Queues({ overview, problems, countedMs, isStale, methods, search
       id="queues"
       title="Queues"
       summary={isStale ? 'The last known counts.' : countsSummary(overview)}
-      note={search}
+      note={
+        <>
+          {search}
+          <a href={jobsHash({ state: 'unfinished' })}>Browse all jobs</a>
+        </>
+      }
     >
       {shown.length > 0 && (
         <div class={isOld ? 'scrolls is-old' : 'scrolls'}>
@@ -71,6 +83,7 @@ export function Queues({ overview, problems, countedMs, isStale, methods, search
           {more}
         </div>
       )}
+      {children}
       {others.length > 0 && (
         <p class="buttons user-text">
           <span class="soft">Other queues:</span>
@@ -136,41 +149,19 @@ function Row({ jobs, pauses, problems, countedMs }: RowProps) {
       ))}
       <td class="number wide-only">{oldest}</td>
       <td class="number wide-only">
-        <Count of={completed.at(-1) ?? 0} />
+        <a
+          href={jobsHash({ application, state: 'completed' })}
+          title={`Completed jobs of ${application}`}
+        >
+          <Count of={completed.at(-1) ?? 0} />
+        </a>
       </td>
       <td class={`number wide-only ${has('failing') ? 'failed' : ''}`}>
         <Count of={failed.at(-1) ?? 0} />
       </td>
       <td class="number wide-only">
-        <Attempts jobs={jobs} isFailing={has('failing')} />
+        <AttemptBars {...{ completed, failed }} isFailing={has('failing')} />
       </td>
     </tr>
-  )
-}
-
-/** One bar per minute, with the failed attempts on top of the completed ones. */
-function Attempts({
-  jobs: { completed, failed },
-  isFailing,
-}: {
-  jobs: ApplicationJobs
-  isFailing: boolean
-}) {
-  if (completed.length === 0) return <span class="soft">none</span>
-  const totals = completed.map((value, minute) => value + (failed[minute] ?? 0))
-  const scale = chartHeight / Math.max(1, ...totals)
-  const bars = (values: readonly number[]): string =>
-    values
-      .map(
-        (value, minute) =>
-          `M${(minute + 0.5) * barStep} ${chartHeight}v${-Math.ceil(value * scale)}`,
-      )
-      .join('')
-  return (
-    <svg class="attempts" role="img" width={totals.length * barStep} height={chartHeight + 1}>
-      <title>{`${count(sum(completed))} completed, ${count(sum(failed))} failed`}</title>
-      <path d={bars(totals)} stroke={isFailing ? 'var(--failed)' : 'var(--rule)'} />
-      <path d={bars(completed)} stroke="var(--accent)" />
-    </svg>
   )
 }

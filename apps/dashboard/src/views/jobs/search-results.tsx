@@ -1,7 +1,6 @@
 import type { JobMatches, JobMethods } from '@nodosum/admin'
 import { useEffect } from 'preact/hooks'
-import { capital, list, plural } from '../../format/names.ts'
-import { moment } from '../../format/times.ts'
+import { list, plural } from '../../format/names.ts'
 import { once, usePolled } from '../../live/polled.ts'
 import { useRowLimit } from '../../parts/row-limit.tsx'
 import { Section } from '../../parts/section.tsx'
@@ -9,7 +8,7 @@ import { withQuery } from '../../parts/url-query.ts'
 import { Banner } from '../../sections/banner.tsx'
 import { missingNotice, queueName, restrictedNotice } from '../../summaries/jobs.ts'
 import { PollProblem, type ViewProps } from '../view.tsx'
-import { JobLink } from './job-link.tsx'
+import { JobTable } from './job-table.tsx'
 import { jobsHash } from './jobs-hash.ts'
 
 const sectionId = 'job-search'
@@ -20,13 +19,28 @@ interface SearchResultsProps {
   readonly view: ViewProps
 }
 
-/** The jobs whose id is the text, and the methods whose name contains it. */
-export function SearchResults({ text, methods, view: { query, report } }: SearchResultsProps) {
+/** The jobs whose id, group or schedule is the text, and the methods whose name contains it. */
+export function SearchResults({ text, methods, view }: SearchResultsProps) {
+  const { query } = view
   const terms = { id: text, application: query.get('application'), method: query.get('method') }
   const polled = usePolled<JobMatches>(withQuery('job-search', terms), once)
-  const { jobs = [], incomplete = [], missing = [], isRestricted } = polled.data ?? {}
+  const { jobs = [], incomplete = [], missing = [], isRestricted, hasMore } = polled.data ?? {}
   const queues = methods.filter((one) => comparable(queueName(one)).includes(comparable(text)))
-  const { shown, more } = useRowLimit(queues)
+  const name = text.trim()
+  const lists = [
+    // In a long backlog, the search can end before it reaches the group's first job.
+    ...((hasMore && jobs.length === 0) || jobs.some(({ group }) => group === name)
+      ? [{ title: `group ${name}`, href: jobsHash({ group: name }) }]
+      : []),
+    ...(jobs.some(({ scheduleId }) => scheduleId === name)
+      ? [{ title: `schedule ${name}`, href: jobsHash({ scheduleId: name }) }]
+      : []),
+    ...queues.map(({ application, method }) => ({
+      title: queueName({ application, method }),
+      href: jobsHash({ application, method }),
+    })),
+  ]
+  const { shown, more } = useRowLimit(lists)
   useEffect(() => {
     document.getElementById(sectionId)?.scrollIntoView({ block: 'nearest' })
   }, [polled.data])
@@ -41,9 +55,7 @@ export function SearchResults({ text, methods, view: { query, report } }: Search
       id={sectionId}
       title="Search"
       summary={
-        polled.data === null
-          ? pending
-          : `Found ${found.join(' and ') || 'nothing'} for "${text.trim()}".`
+        polled.data === null ? pending : `Found ${found.join(' and ') || 'nothing'} for "${name}".`
       }
       note={
         <p>
@@ -53,40 +65,24 @@ export function SearchResults({ text, methods, view: { query, report } }: Search
     >
       <PollProblem what="the jobs" polled={polled} />
       {notices.map((notice) => notice && <Banner key={notice.title} notice={notice} />)}
-      {found.length > 0 && (
-        <table>
-          <thead>
-            <tr>
-              <th>Match</th>
-              <th class="number">State</th>
-              <th class="number wide-only">Enqueued</th>
-            </tr>
-          </thead>
-          <tbody>
-            {jobs.map((job) => (
-              <tr key={job.messageId}>
-                <td class="user-text">
-                  <b>{queueName(job)}</b> <JobLink {...{ job, query }} />
-                </td>
-                <td class="number">{capital(job.state)}</td>
-                <td class="number soft wide-only">{moment(job.acceptedMs, report.atMs)}</td>
-              </tr>
-            ))}
-            {shown.map(({ application, method }) => (
-              <tr key={`${application} ${method}`}>
-                <td class="user-text" colSpan={3}>
-                  <a href={jobsHash({ application, method })}>
-                    Jobs of <b>{queueName({ application, method })}</b>
-                  </a>
-                </td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
+      {shown.length > 0 && (
+        <p class="buttons">
+          {shown.map(({ title, href }) => (
+            <a key={href} class="button" href={href}>
+              Jobs of <b>{title}</b>
+            </a>
+          ))}
+          {more}
+          {hasMore && <span class="soft">There may be more than this search shows.</span>}
+        </p>
       )}
-      {more}
+      {jobs.length > 0 && <JobTable {...{ jobs, view }} />}
       {polled.data !== null && found.length === 0 && (
-        <p>An id must match in full. A finished job is kept only for its method's keepMs.</p>
+        <p>
+          An id, a group or a schedule must match in full. A finished job is kept only for its
+          method's keepMs.
+          {!view.canViewPayloads && ' Finding a group or a schedule needs the payloads scope.'}
+        </p>
       )}
       {incomplete.length > 0 && (
         <p class="soft user-text">

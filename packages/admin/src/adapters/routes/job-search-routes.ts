@@ -147,7 +147,14 @@ async function findRelated(
   const pages: JobPage<KeptJob>[] = []
   for (const label of [{ scheduleId: name }, { group: name }])
     for (const state of [undefined, 'dead', 'completed', 'cancelled'] as const)
-      pages.push(await listJobs(inspectorOf(service), { ...label, state, limit: relatedPerState }))
+      pages.push(
+        await listJobs(inspectorOf(service), {
+          ...label,
+          state,
+          limit: relatedPerState,
+          withPayloads: true,
+        }),
+      )
   const timeOf = (job: KeptJob): number => job.finishedMs ?? job.acceptedMs
   const skipped = new Map(pages.flatMap((page) => page.missing ?? []).map((one) => [one.node, one]))
   return {

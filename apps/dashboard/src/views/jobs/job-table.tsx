@@ -1,0 +1,128 @@
+import { capital } from '../../format/names.ts'
+import { duration } from '../../format/quantities.ts'
+import { moment } from '../../format/times.ts'
+import type { JobFilter, Tab } from '../../live/job-filter.ts'
+import type { Job } from '../../live/jobs.ts'
+import { Amount } from '../../parts/amount.tsx'
+import { durationOf, queueName } from '../../summaries/jobs.ts'
+import type { ViewProps } from '../view.tsx'
+import { JobLink } from './job-link.tsx'
+import { jobsHash } from './jobs-hash.ts'
+
+const colours: Partial<Record<Job['state'], string>> = {
+  retrying: 'doubt',
+  dead: 'failed',
+  cancelled: 'soft',
+}
+
+interface JobTableProps {
+  readonly jobs: readonly Job[]
+  /** The list that the link of a group or a schedule narrows. */
+  readonly within?: JobFilter & { readonly state: Tab }
+  readonly selected?: readonly Job[]
+  readonly select?: ((ids: readonly string[]) => void) | null
+  readonly view: ViewProps
+}
+
+/** The rows of a list or a search. A column that no job fills is left out. */
+export function JobTable({ jobs, within, selected = [], select, view }: JobTableProps) {
+  const nowMs = view.report.atMs
+  const checkbox = (label: string, own: readonly Job[]) => {
+    const isChecked = own.every((job) => selected.includes(job))
+    const toggled = () =>
+      jobs.filter((job) => (own.includes(job) ? !isChecked : selected.includes(job)))
+    return (
+      <td class="select">
+        <input
+          type="checkbox"
+          aria-label={label}
+          checked={isChecked}
+          onChange={() => select?.(toggled().map(({ messageId }) => messageId))}
+        />
+      </td>
+    )
+  }
+  const hasGroups = jobs.some(({ group }) => group !== undefined)
+  const hasDurations = jobs.some((job) => durationOf(job, nowMs) !== null)
+  return (
+    <table class="job-table">
+      <thead>
+        <tr>
+          {select && checkbox('Select all on this page', jobs)}
+          <th>Job</th>
+          {hasGroups && <th>Group</th>}
+          <th>State</th>
+          <th class="number">Time, UTC</th>
+          {hasDurations && <th class="number">Duration</th>}
+        </tr>
+      </thead>
+      <tbody>
+        {jobs.map((job) => {
+          const { group, state } = job
+          const durationMs = durationOf(job, nowMs)
+          const linkTo = (label: JobFilter): string => jobsHash({ state, ...within, ...label })
+          return (
+            <tr key={`${job.node} ${job.messageId}`}>
+              {select && checkbox(`Select ${job.ownId ?? job.messageId}`, [job])}
+              <td class="user-text job">
+                <JobLink
+                  name={(within?.application && job.method) || queueName(job)}
+                  job={job}
+                  query={view.query}
+                />
+                {job.scheduleId && (
+                  <span class="soft">
+                    {' '}
+                    from schedule{' '}
+                    <a href={linkTo({ scheduleId: job.scheduleId })}>{job.scheduleId}</a>
+                  </span>
+                )}
+                {job.preview && <small class="preview">{job.preview}</small>}
+                {state !== 'completed' && (
+                  <small class={colours[state]}>{job.failures.at(-1)?.message}</small>
+                )}
+              </td>
+              {hasGroups && (
+                <td class="user-text group">{group && <a href={linkTo({ group })}>{group}</a>}</td>
+              )}
+              <State job={job} />
+              <Time {...{ job, nowMs }} />
+              {hasDurations && (
+                <td class="number">
+                  {durationMs !== null && <Amount of={duration(durationMs)} />}
+                </td>
+              )}
+            </tr>
+          )
+        })}
+      </tbody>
+    </table>
+  )
+}
+
+function State({ job: { state, attempts, deliveriesMax, failures, worker } }: { job: Job }) {
+  return (
+    <td>
+      <span class={colours[state]}>{capital(state)}</span>{' '}
+      {state === 'running' && worker !== undefined && <small>on {worker} </small>}
+      {(attempts > 1 || failures.length > 0) && (
+        <small class="nowrap">
+          attempt {attempts}
+          {deliveriesMax !== null && ` of ${deliveriesMax}`}
+        </small>
+      )}
+    </td>
+  )
+}
+
+function Time({ job: { finishedMs, runAtMs, acceptedMs }, nowMs }: { job: Job; nowMs: number }) {
+  return (
+    <td class="number">
+      <span class="unit">{finishedMs ? 'finished' : 'enqueued'}</span>{' '}
+      {moment(finishedMs ?? acceptedMs, nowMs)}{' '}
+      {!finishedMs && runAtMs !== null && (
+        <small class="nowrap">due {moment(runAtMs, nowMs)}</small>
+      )}
+    </td>
+  )
+}
