@@ -184,6 +184,10 @@
     - chaos/test/stored/job-upgrade.test.ts
     - chaos/test/stored/job-feature-upgrade.test.ts
     - packages/nodosum/test/jobs/results.test.ts
+    - packages/nodosum/test/jobs/kept-jobs.test.ts
+    - packages/nodosum/test/jobs/groups.test.ts
+    - packages/nodosum/test/jobs/across-runs.test.ts
+    - packages/nodosum/test/jobs/schedule-runs.test.ts
     - packages/nodosum/test/jobs/own-ids-and-steps.test.ts
     - packages/nodosum/test/jobs/step-outcomes.test.ts
     - packages/nodosum/test/jobs/queue-control.test.ts

@@ -8,7 +8,6 @@ import type {
   JobMethods,
   JobPage,
   JobResult,
-  JobSelection,
   KeptJob,
   MissingNode,
   Queue,
@@ -162,6 +161,15 @@ export interface ClusterSchedules {
   trigger(name: string): Promise<string>
   pause(name: string): Promise<void>
   resume(name: string): Promise<void>
+}
+
+/** Selects the jobs that match all of its fields; see `node.jobs.list`. */
+export interface JobSelection {
+  readonly id?: string
+  readonly group?: string
+  readonly scheduleId?: string
+  readonly since?: Date
+  readonly until?: Date
 }
 
 /** The jobs of the whole cluster; see `node.jobs`. A change resolves with false if the job is running, dead or unknown. */

@@ -65,15 +65,6 @@ export interface Queue {
   readonly method?: string | undefined
 }
 
-/** Selects the jobs that match all of its fields; see `node.jobs.list`. */
-export interface JobSelection {
-  readonly id?: string
-  readonly group?: string
-  readonly scheduleId?: string
-  readonly since?: Date
-  readonly until?: Date
-}
-
 /** One page of the cluster's jobs. */
 export interface JobPage<Row = Job> {
   readonly jobs: readonly Row[]

@@ -1,20 +1,15 @@
 /** Looks up a job's status in this node's store. */
+
 import type { MessageStore } from '@nodosum/kernel'
 import type { JobSnapshot } from '@nodosum/kernel/internal'
 import { isGeneratedId, uniqueKeyOf } from '../records/job-ids.ts'
 import type { EncodedStatus, Job, JobLabels, Progress } from '../records/job-status.ts'
 import type { FoundJob } from '../waiters/job-waiters.ts'
 import { authorizeJob } from './job-access.ts'
-import { answerFor, type QueryContext } from './job-queries.ts'
+import type { JobAddress } from './job-arguments.ts'
+import { answerFor } from './job-queries.ts'
+import type { QueryContext } from './query-context.ts'
 import { ReadQueue } from './read-queue.ts'
-
-/** With a method, `id` may be the caller's own id, and jobs of other methods do not match. */
-export interface JobAddress {
-  readonly id: string
-  readonly of?: { readonly application: string; readonly method: string } | undefined
-  /** For `find`. On request only, because the admin API of earlier releases would not redact them. */
-  readonly withLabels?: boolean | undefined
-}
 
 const queues = new WeakMap<MessageStore, ReadQueue>()
 

@@ -3,8 +3,8 @@ import type { JobCounts } from '@nodosum/kernel'
 import { mergeCounts, noJobs } from '@nodosum/kernel/internal'
 import { authorizeJob, denialOf } from './job-access.ts'
 import type { Jobs } from './job-api.ts'
-import type { QueryContext } from './job-queries.ts'
 import { isMatch, listedJob, readRows, type Scan, scanPageSize } from './job-scan.ts'
+import type { QueryContext } from './query-context.ts'
 
 export interface CountRequest extends Scan {
   readonly verb: 'countStates' | 'countGroups'

@@ -10,8 +10,15 @@ import {
 } from '@nodosum/kernel/options'
 import { invalid } from '../job-errors.ts'
 import { ownIdOption } from '../records/job-ids.ts'
-import type { JobAddress } from './find-job.ts'
 import type { JobQueue, QueuedMethod } from './job-api.ts'
+
+/** With a method, `id` may be the caller's own id, and jobs of other methods do not match. */
+export interface JobAddress {
+  readonly id: string
+  readonly of?: { readonly application: string; readonly method: string } | undefined
+  /** For `find`. On request only, because the admin API of earlier releases would not redact them. */
+  readonly withLabels?: boolean | undefined
+}
 
 export const applicationOption: CallOption = {
   takes: 'an application id',

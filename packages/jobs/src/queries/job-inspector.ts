@@ -1,12 +1,18 @@
-import { isNodosumError, type JobReport, type MessageStore, type NodeId } from '@nodosum/kernel'
-import type { JobStatus } from '../records/job-status.ts'
+import {
+  isNodosumError,
+  type JobReport,
+  type JobState,
+  type MessageStore,
+  type NodeId,
+} from '@nodosum/kernel'
+import type { JobStatus, KeptState } from '../records/job-status.ts'
 import { decodeValue, unstorable } from '../records/job-values.ts'
 import { openedValue } from '../records/kept-job.ts'
 import type { FoundJob } from '../waiters/job-waiters.ts'
 import { isUnsupported, membersOf } from '../workers/job-channel.ts'
-import type { JobAddress } from './find-job.ts'
 import { type AccessContext, denialOf, isRestricted } from './job-access.ts'
 import type { JobList, JobListOptions } from './job-api.ts'
+import type { JobAddress } from './job-arguments.ts'
 import { checkMessageId } from './job-arguments.ts'
 import type { JobQuery } from './job-queries.ts'
 import { ClusterJobs, type ClusterJobsDependencies } from './jobs.ts'
@@ -150,10 +156,10 @@ export class JobInspector {
   }
 
   /** @param payloadBytesMax with `withPayloads`: larger payloads are left out, which keeps previews cheap */
-  async list(
-    page: JobListOptions | undefined,
+  async list<State extends JobState | KeptState = JobState>(
+    page: JobListOptions<State> | undefined,
     payloadBytesMax?: number,
-  ): Promise<JobList & { missing: Missing }> {
+  ): Promise<JobList<JobState | State> & { missing: Missing }> {
     const missing = this.unreachable()
     const jobs = new ClusterJobs({
       ...this.#dependencies,
@@ -163,7 +169,7 @@ export class JobInspector {
       withOwnIds: true,
       skip: (node, error) => missing.push({ node, reason: reasonOf(node, error) }),
     })
-    return { ...(await jobs.list(page)), missing }
+    return { ...((await jobs.list(page)) as JobList<JobState | State>), missing }
   }
 
   /** Finds a job in any store, also one that has finished. Its values are decoded, but not validated. */

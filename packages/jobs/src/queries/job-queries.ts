@@ -1,12 +1,10 @@
 /** Answers the calls of `node.jobs` from this node's store. */
 
 import {
-  type DatabaseClient,
   type DeadLetter,
   isNodosumError,
   type JobQueues,
   type JobReport,
-  type MessageStore,
   NodosumError,
   type StoredJob,
 } from '@nodosum/kernel'
@@ -18,15 +16,9 @@ import { finishedStatus, type Job, jobOf, labelsOf } from '../records/job-status
 import { outcomeRecord } from '../records/kept-job.ts'
 import { requireShared } from '../records/store-support.ts'
 import { runOf } from '../records/stored-schedule.ts'
-import {
-  type AccessContext,
-  authorizeChange,
-  authorizeJob,
-  denialOf,
-  writeAudit,
-} from './job-access.ts'
+import { authorizeChange, authorizeJob, denialOf, writeAudit } from './job-access.ts'
 import { type ListRequest, listJobs } from './list-jobs.ts'
-import type { ParseEnvelope } from './ports.ts'
+import type { QueryContext } from './query-context.ts'
 
 export type JobQuery = { readonly kind: 'query' } & (
   | { readonly verb: 'store' | 'count' }
@@ -49,27 +41,6 @@ export type JobQuery = { readonly kind: 'query' } & (
 /** Bounds the payloads that one statement copies from cancelled jobs to their records. */
 const keptBytesMax = 4_194_304
 const stopMarkMs = 3_600_000
-
-export interface QueryContext extends AccessContext {
-  readonly store: MessageStore
-  readonly parseEnvelope: ParseEnvelope
-  readonly nowMs: number
-  /** The lifetime of a dead letter that is retried. */
-  readonly expiresInMs: number
-  /** Only for a call of this node. */
-  readonly transaction?: DatabaseClient | undefined
-  /** Describes an attempt that this node has started. */
-  attemptOf(id: string): Pick<Job, 'worker' | 'startedMs'>
-  /** Asks the workers for the job's next attempt. */
-  locate(job: StoredJob | DeadLetter): Promise<Located>
-  /** Returns the batch that a drain is handing off, if any. */
-  handoffInFlight(): Promise<unknown> | null
-  /** Waits briefly until the job's holder has started it or put it back. Absent where no holder can be asked. */
-  settleClaim?(job: StoredJob): Promise<unknown>
-  /** Absent in a process that runs no jobs. */
-  report?(application: string | undefined): JobReport
-  savedActivity?(application: string | undefined): Promise<JobReport['saved']>
-}
 
 export async function answerQuery(query: JobQuery, context: QueryContext): Promise<unknown> {
   const { store, self, nowMs } = context

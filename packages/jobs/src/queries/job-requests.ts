@@ -5,21 +5,22 @@ import { withoutSuperseded } from '../engine/own-ids.ts'
 import { isGeneratedId, uniqueKeyOf } from '../records/job-ids.ts'
 import type { Job } from '../records/job-status.ts'
 import { reopenRuns } from '../records/stored-schedule.ts'
-import { findJob, isOf, type JobAddress } from './find-job.ts'
+import { findJob, isOf } from './find-job.ts'
 import { type CountRequest, countPage } from './group-counts.ts'
 import { authorizeChange, authorizeJob, writeAudit } from './job-access.ts'
+import type { JobAddress } from './job-arguments.ts'
 import {
   answerFor,
   byMessageId,
   changeJobs,
   locateInDoubt,
-  type QueryContext,
   queuesOf,
   shownJob,
 } from './job-queries.ts'
 import { isMatch, readRows, type Scan, scanPageSize } from './job-scan.ts'
 import { type KeptListRequest, listKept, type PurgeRequest, purgeKept } from './kept-requests.ts'
 import { type ListRequest, listJobs } from './list-jobs.ts'
+import type { QueryContext } from './query-context.ts'
 import {
   type CurrentOptions,
   type RefreshSchedulesRequest,

@@ -4,8 +4,8 @@ import type { ListHint } from '@nodosum/kernel/internal'
 import { jobOf, type ListedJob, labelsOf } from '../records/job-status.ts'
 import { authorizeJob } from './job-access.ts'
 import { checkMessageId } from './job-arguments.ts'
-import type { QueryContext } from './job-queries.ts'
 import { isSelected, type Selection } from './job-selection.ts'
+import type { QueryContext } from './query-context.ts'
 
 export type Row = StoredJob | DeadLetter
 

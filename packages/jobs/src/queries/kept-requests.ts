@@ -14,9 +14,9 @@ import {
   tagsOf,
 } from '../records/kept-job.ts'
 import { authorizeChange, authorizeJob, denialOf, writeAudit } from './job-access.ts'
-import type { QueryContext } from './job-queries.ts'
 import type { Selection } from './job-selection.ts'
 import { replyMax, type SentJob } from './list-jobs.ts'
+import type { QueryContext } from './query-context.ts'
 
 const purgePageSize = 250
 /** A request must not time out, so it leaves a larger backlog to the cleaner. */

@@ -2,7 +2,7 @@
 import type { ScheduleRow, StoredRun } from '@nodosum/kernel/internal'
 import type { EncodedStatus } from '../records/job-status.ts'
 import type { StoredSchedule } from './job-api.ts'
-import type { QueryContext } from './job-queries.ts'
+import type { QueryContext } from './query-context.ts'
 
 type LastRun = StoredSchedule['lastRun']
 

@@ -4,8 +4,8 @@ import type { EncodedPayload, PayloadCodec } from '@nodosum/kernel/codec'
 import { withoutStack } from '../engine/retry-policy.ts'
 import { type Job, jobOf, type ListedJob } from '../records/job-status.ts'
 import { denialOf } from './job-access.ts'
-import type { QueryContext } from './job-queries.ts'
 import { isMatch, listedJob, type Row, readRows, type Scan, scanPageSize } from './job-scan.ts'
+import type { QueryContext } from './query-context.ts'
 
 /** Earlier releases ignore `method`, `withLabels` and `withPayloads`. */
 export interface ListRequest extends Scan {

@@ -8,7 +8,7 @@ import { isRecord, parseRecord } from '../json-checks.ts'
 import type { JobFeatures } from '../records/job-status.ts'
 import { type JobTemplate, scheduleKeyOf } from '../records/stored-schedule.ts'
 import { authorizeChange, authorizeJob, writeAudit } from './job-access.ts'
-import type { QueryContext } from './job-queries.ts'
+import type { QueryContext } from './query-context.ts'
 
 const schedulePageSize = 100
 const unsupported = 'jobs.retryAll: this custom store does not support refreshOptions'

@@ -4,8 +4,8 @@ import { keepMarks, markReceived, quoting, type TextRanges } from '@nodosum/kern
 import { isGeneratedId } from '../records/job-ids.ts'
 import type { EncodedStatus } from '../records/job-status.ts'
 import type { AwaitedJob, FoundJob, JobWaiters, Wait } from '../waiters/job-waiters.ts'
-import type { JobAddress } from './find-job.ts'
 import type { JobLookups, QueuedMethod } from './job-api.ts'
+import type { JobAddress } from './job-arguments.ts'
 
 /** Reports that wait for an asynchronous schema or listener. Beyond this, the oldest are dropped. */
 const queuedReportsMax = 100

@@ -30,8 +30,8 @@ import type {
   StoredScheduleOptions,
 } from './job-api.ts'
 import { addressOf, queueOptions } from './job-arguments.ts'
-import type { QueryContext } from './job-queries.ts'
 import { lastRunsOf } from './last-runs.ts'
+import type { QueryContext } from './query-context.ts'
 
 const yearMs = 31_536_000_000
 /** Sorts after every character of a key. */

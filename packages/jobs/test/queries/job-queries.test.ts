@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
-import { answerQuery, type QueryContext } from '../../src/queries/job-queries.ts'
+import { answerQuery } from '../../src/queries/job-queries.ts'
+import type { QueryContext } from '../../src/queries/query-context.ts'
 
 it('omits stacks from the answer to the query of an earlier release', async () => {
   const failures = [{ atMs: 1, code: 'E', message: 'no', stack: 'secret' }]

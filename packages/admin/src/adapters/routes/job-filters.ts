@@ -1,8 +1,9 @@
 /** The filters that lists, counts and changes of many jobs share. */
 import { z } from 'zod'
-import type { JobPage, JobSelection } from '../../core/job.ts'
+import type { JobPage } from '../../core/job.ts'
 import type { AdminService } from '../../driver/admin-service.ts'
 import type { Scope } from '../../options.ts'
+import type { JobSelection } from '../../ports.ts'
 import { Problem } from '../problem.ts'
 import { jobsOf, unsupported } from './job-ports.ts'
 

@@ -1,5 +1,5 @@
-import type { JobPage, JobSelection, KeptJob } from '../../core/job.ts'
-import type { ClusterJobs } from '../../ports.ts'
+import type { JobPage, KeptJob } from '../../core/job.ts'
+import type { ClusterJobs, JobSelection } from '../../ports.ts'
 import { previewLine } from '../payload-preview.ts'
 
 /** A preview needs the whole payload decoded, so this bounds the cost of a page. */

@@ -1,0 +1,33 @@
+import type {
+  DatabaseClient,
+  DeadLetter,
+  JobReport,
+  MessageStore,
+  StoredJob,
+} from '@nodosum/kernel'
+import type { Located } from '../engine/workers.ts'
+import type { Job } from '../records/job-status.ts'
+import type { AccessContext } from './job-access.ts'
+import type { ParseEnvelope } from './ports.ts'
+
+/** What a node needs to answer one request from its store. */
+export interface QueryContext extends AccessContext {
+  readonly store: MessageStore
+  readonly parseEnvelope: ParseEnvelope
+  readonly nowMs: number
+  /** The lifetime of a dead letter that is retried. */
+  readonly expiresInMs: number
+  /** Only for a call of this node. */
+  readonly transaction?: DatabaseClient | undefined
+  /** Describes an attempt that this node has started. */
+  attemptOf(id: string): Pick<Job, 'worker' | 'startedMs'>
+  /** Asks the workers for the job's next attempt. */
+  locate(job: StoredJob | DeadLetter): Promise<Located>
+  /** Returns the batch that a drain is handing off, if any. */
+  handoffInFlight(): Promise<unknown> | null
+  /** Waits briefly until the job's holder has started it or put it back. Absent where no holder can be asked. */
+  settleClaim?(job: StoredJob): Promise<unknown>
+  /** Absent in a process that runs no jobs. */
+  report?(application: string | undefined): JobReport
+  savedActivity?(application: string | undefined): Promise<JobReport['saved']>
+}
