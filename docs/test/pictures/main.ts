@@ -22,6 +22,8 @@ const results = await Promise.allSettled([takeOverview(), takeJobs()])
 await browser.close()
 rmSync(directory, { recursive: true, force: true })
 for (const result of results) if (result.status === 'rejected') throw result.reason
+// An abandoned demo leaves its customers' node running in this process.
+process.exit(0)
 
 async function takeOverview(): Promise<void> {
   const story = new Story({
