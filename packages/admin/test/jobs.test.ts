@@ -82,6 +82,14 @@ it.each(changes)(
   },
 )
 
+it.each(['jobs', 'job-search'])('%s shows no previews without an audit record', async (path) => {
+  const { get, written } = startApi({})
+  written.mockRejectedValue(new NodosumError('ERR_NODOSUM_AUDIT_FAILED', 'disk full'))
+  await get(path, tokens.payloads)
+  expect((await get(`${path}?previews=true`, tokens.payloads)).status).toBe(503)
+  expect(written.mock.calls).toMatchObject([[{ what: `GET /api/v1/${path} previews=true` }]])
+})
+
 it.each(changes)('%s reports why a job was not changed', async (verb, method) => {
   const { post } = startApi({
     [method]: async () => false,

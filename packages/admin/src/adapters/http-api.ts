@@ -183,7 +183,10 @@ async function answer(
   if (route.scope !== null && !sufficientScopes(route.scope).some((one) => scopes.includes(one))) {
     throw accessDenied(route.scope, caller, credentials, dependencies)
   }
-  const isSensitive = route.scope !== null && (route.scope !== 'read' || route.method !== 'get')
+  // A list with previews shows payloads, although its route needs only the read scope.
+  const hasPreviews = scopes.includes('payloads') && context.req.query().previews === 'true'
+  const isSensitive =
+    route.scope !== null && (route.scope !== 'read' || route.method !== 'get' || hasPreviews)
   if (isSensitive && user !== undefined) checkInitiator(request)
   if (route.scope !== null && route.path !== '/metrics') await dependencies.startPeers?.()
   const query = parseInput(route.query, 'query', context.req.query())
@@ -193,7 +196,10 @@ async function answer(
       : parseInput(route.body, 'body', await readBody(request, route.bodyBytesMax))
   if (isSensitive) {
     const record = recordOf(context, 'allow', `scopes ${scopes.join(' ')}`)
-    await audit.written({ ...record, what: record.what + subjectOf(route, body) })
+    await audit.written({
+      ...record,
+      what: record.what + subjectOf(route, body) + (hasPreviews ? ' previews=true' : ''),
+    })
   }
   const deadline = startDeadline(service.scheduler, route.timeoutMs)
   const call = { query, body, path: context.req.param(), ...caller, request, deadline }

@@ -23,7 +23,10 @@ interface SearchResultsProps {
 export function SearchResults({ text, methods, view }: SearchResultsProps) {
   const { query } = view
   const terms = { id: text, application: query.get('application'), method: query.get('method') }
-  const polled = usePolled<JobMatches>(withQuery('job-search', terms), once)
+  const polled = usePolled<JobMatches>(
+    withQuery('job-search', { ...terms, previews: 'true' }),
+    once,
+  )
   const { jobs = [], incomplete = [], missing = [], isRestricted, hasMore } = polled.data ?? {}
   const queues = methods.filter((one) => comparable(queueName(one)).includes(comparable(text)))
   const name = text.trim()

@@ -32,6 +32,10 @@ const searchQuery = z.object({
     .enum(['true', 'false'])
     .default('true')
     .describe('With the payloads scope: add jobs of the stored schedule or the group of that name'),
+  previews: z
+    .enum(['true', 'false'])
+    .optional()
+    .describe('Add the start of the payloads of those jobs'),
 })
 
 type SearchQuery = z.output<typeof searchQuery>
@@ -133,7 +137,7 @@ async function search(
   if (byMessageId !== null) return { jobs: [byMessageId], incomplete: [] }
   const exact = await findByOwnId(service, query, bare)
   if (!withRelated || !canSelect(service) || Buffer.byteLength(bare) > labelBytesMax) return exact
-  const related = await findRelated(service, bare)
+  const related = await findRelated(service, bare, query.previews === 'true')
   const jobs = new Map(exact.jobs.map((job) => [job.messageId, job]))
   for (const job of related.jobs) if (!jobs.has(job.messageId)) jobs.set(job.messageId, job)
   return { ...exact, ...related, jobs: [...jobs.values()] }
@@ -143,6 +147,7 @@ async function search(
 async function findRelated(
   service: AdminService,
   name: string,
+  withPayloads: boolean,
 ): Promise<Omit<JobMatches, 'incomplete'>> {
   const pages: JobPage<KeptJob>[] = []
   for (const label of [{ scheduleId: name }, { group: name }])
@@ -152,7 +157,7 @@ async function findRelated(
           ...label,
           state,
           limit: relatedPerState,
-          withPayloads: true,
+          withPayloads,
         }),
       )
   const timeOf = (job: KeptJob): number => job.finishedMs ?? job.acceptedMs
