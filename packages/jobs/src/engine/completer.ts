@@ -118,7 +118,8 @@ export class Completer<Call extends Envelope> {
       random,
     )
     if (!needsOtherNode) state.activity.failed(message, call, failure)
-    if (next.kind === 'dead') return await this.deadLetter(message, next)
+    if (next.kind === 'dead')
+      return await this.deadLetter(message, { ...next, ...this.#newEnvelope(message, call) })
     const retry = { to: 'queued', attempts: next.attempts, failures: next.failures } as const
     if (needsOtherNode && this.offers.offer(message.id, next.attempts, failure.atMs)) {
       poller.claimer(message.application).pause(offerPauseMs)
@@ -202,11 +203,9 @@ export class Completer<Call extends Envelope> {
     const dueMs = Math.ceil(requeue.dueMs ?? 0)
     const route = to === 'queued' ? this.routeOf({ id, application, failures }, call, attempts) : to
     const placement = { route, isRunning: to === 'lost', priority, orderingKey }
-    // Only the built-in stores, which have records, can replace an envelope.
-    const envelope = this.#dependencies.store.records && updatedEnvelope(message.envelope, call)
     const isSettled = await this.#settle(message, {
       ...terms,
-      ...(envelope && { envelope }),
+      ...this.#newEnvelope(message, call),
       kind: 'postponed',
       attempts,
       failures,
@@ -215,6 +214,12 @@ export class Completer<Call extends Envelope> {
     })
     this.#dependencies.poller.placed({ application, route }, dueMs, priority)
     return isSettled
+  }
+
+  /** Only the built-in stores, which have records, can replace an envelope. */
+  #newEnvelope(message: StoredMessage, call: Call): { readonly envelope?: string } {
+    const envelope = this.#dependencies.store.records && updatedEnvelope(message.envelope, call)
+    return envelope ? { envelope } : {}
   }
 
   async deadLetter(

@@ -15,7 +15,7 @@ export interface Job {
   /** For a running job: the node that runs it, and when this attempt started. Absent if they are not known. */
   readonly worker?: string | undefined
   readonly startedMs?: number | undefined
-  /** When the job's first run started. Set once it has been retried, postponed or interrupted. */
+  /** When the job's first run started. Set once a run has failed, or has been postponed or interrupted. */
   readonly firstStartedMs?: number | undefined
   readonly priority: number
   /** The attempts so far, including a running one. */

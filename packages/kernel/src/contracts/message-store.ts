@@ -59,6 +59,8 @@ export type Settlement = {
   /** Moves the message to the dead-letter queue. */
   | {
       readonly kind: 'dead'
+      /** Replaces the envelope. A custom store may ignore it. */
+      readonly envelope?: string | undefined
       readonly diedMs: number
       readonly reason: string
       readonly failures: readonly FailedDelivery[]

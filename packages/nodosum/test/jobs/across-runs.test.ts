@@ -49,7 +49,10 @@ describe('the job overview', () => {
     })
     const { id } = await web.enqueue(reports.export, 'good')
     await reaches(id, 'completed')
-    await reaches((await web.enqueue(reports.export, 'bad')).id, 'dead')
+    const bad = await web.enqueue(reports.export, 'bad')
+    await expect
+      .poll(() => web.jobs.get(reports.export, bad.id))
+      .toMatchObject({ state: 'dead', firstStartedMs: expect.any(Number) })
     await Promise.all(cluster.nodes.map((node) => node.close()))
     const { firstStartedMs, acceptedMs = 0 } =
       (await (await cluster.restart('web')).jobs.get(reports.export, id)) ?? {}

@@ -234,7 +234,7 @@ class EncryptedStore implements MessageStore {
   }
 
   settle(position: number, settlement: Settlement): Promise<boolean> {
-    if (this.#keys === null || settlement.kind !== 'postponed' || settlement.envelope === undefined)
+    if (this.#keys === null || settlement.kind === 'delivered' || settlement.envelope === undefined)
       return this.#settle(position, settlement)
     const job = {
       position,

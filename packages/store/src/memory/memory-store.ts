@@ -191,10 +191,11 @@ function memoryDatabase(
         !(isShared && isStale(messages.get(position), settlement)) &&
         change(position, false, (row) => {
           if (settlement.kind === 'delivered') return null
-          const { failures } = settlement
+          const { failures, envelope = row.envelope } = settlement
           if (settlement.kind === 'dead') {
             return {
               ...row,
+              envelope,
               failures,
               death: { diedMs: settlement.diedMs, reason: settlement.reason },
             }
@@ -203,7 +204,7 @@ function memoryDatabase(
           const expiresMs = row.expiresMs + deferredMs
           return {
             ...row,
-            envelope: settlement.envelope ?? row.envelope,
+            envelope,
             failures,
             expiresMs,
             dueMs,

@@ -125,7 +125,7 @@ export function storeSql(schema: string, cluster: string | null): StoreSql {
     letter AS (INSERT INTO ${schema}.dead_letters (position, ${columns}${scope}, attempts, died_ms, reason, failures)
     SELECT CASE WHEN EXISTS (SELECT FROM ${schema}.dead_letters WHERE position = gone.position)
         THEN (SELECT max(position) + 1 FROM ${schema}.dead_letters) ELSE position END,
-      ${columns}${scope}, attempts, $5::bigint, $6::text, $7::text FROM gone)
+      ${columns.replace('envelope', 'coalesce($9::text, envelope)')}${scope}, attempts, $5::bigint, $6::text, $7::text FROM gone)
     SELECT position${key} FROM gone`,
     list: list('$1::text IS NULL', 'position'),
     // With a plain position, the planner may walk the primary key instead of the index of ids.

@@ -262,7 +262,14 @@ export class PostgresStore implements MessageStore {
       return (await this.#run('postponed', values)).length > 0
     }
     const running = claim?.isRunning === undefined ? null : Number(claim.isRunning)
-    const values = [...row, Math.round(settlement.diedMs), settlement.reason, failures, running]
+    const values = [
+      ...row,
+      Math.round(settlement.diedMs),
+      settlement.reason,
+      failures,
+      running,
+      settlement.envelope ?? null,
+    ]
     const gone = await retryWhileLocked(this.#connection.timeoutMs, () => this.#run('dead', values))
     this.#stats.dead += gone.length
     this.#stats.pending -= gone.length

@@ -79,7 +79,8 @@ export const statements = {
   delivered: 'DELETE FROM messages WHERE position = ? AND died_ms IS NULL',
   postponed:
     'UPDATE messages SET due_ms = ?, attempts = ?, failures = ? WHERE position = ? AND died_ms IS NULL',
-  dead: 'UPDATE messages SET died_ms = ?, reason = ?, failures = ? WHERE position = ? AND died_ms IS NULL',
+  dead: `UPDATE messages SET died_ms = ?, reason = ?, failures = ?, envelope = coalesce(?, envelope),
+    checksum = coalesce(?, checksum) WHERE position = ? AND died_ms IS NULL`,
   // Force the dead-letter index, to avoid scanning what may be a million pending messages.
   list: `SELECT position, id, application, envelope, length(payload) AS payload_bytes, accepted_ms, expires_ms,
       attempts, failures, died_ms, reason FROM messages

@@ -224,26 +224,27 @@ export class SqliteStore implements MessageStore {
     failures: string,
     mayGrow: boolean,
   ): Promise<boolean> {
+    const { envelope, claim } = settlement
+    const sum =
+      envelope && claim && mayGrow ? await this.#checksumWith(envelope, position, claim.id) : null
+    const replaced = sum === null ? [null, null] : [envelope as string, sum]
     if (settlement.kind === 'postponed') {
       const values = [Math.round(settlement.dueMs), settlement.attempts, failures]
       if (this.#queues === undefined)
         return (await this.#run('postponed', [...values, position])) !== 0
       const { route = null, priority = null, isRunning = false } = settlement.placement ?? {}
-      const { envelope, claim } = settlement
-      const sum =
-        envelope && claim && mayGrow ? await this.#checksumWith(envelope, position, claim.id) : null
       const placed = [
         route,
         priority,
         Number(isRunning),
         runAtOf(settlement),
         settlement.deferredMs ?? 0,
-        ...(sum === null ? [null, null] : [envelope as string, sum]),
+        ...replaced,
       ]
       return (await this.#run('place', [...values, ...placed, position])) !== 0
     }
     const { diedMs, reason } = settlement
-    const values = [Math.round(diedMs), reason, failures, position]
+    const values = [Math.round(diedMs), reason, failures, ...replaced, position]
     const changed = (await this.#run('dead', values)) as number
     this.#pending -= changed
     this.#dead += changed
