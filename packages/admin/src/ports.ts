@@ -192,10 +192,10 @@ export interface ClusterJobs {
     readonly method?: string | undefined
     readonly state?: JobState | undefined
   }): Promise<JobGroups>
-  /** Deletes kept jobs. */
+  /** Deletes kept jobs, or dead letters. */
   purge?(
     queue: Queue,
-    options: BulkOptions<'completed' | 'cancelled'> & JobSelection,
+    options: BulkOptions<'completed' | 'cancelled' | 'dead'> & JobSelection,
   ): Promise<number>
   cancel(messageId: string): Promise<boolean>
   reschedule(messageId: string, notBefore: Date): Promise<boolean>

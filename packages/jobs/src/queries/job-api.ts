@@ -236,11 +236,11 @@ export interface Jobs extends JobLookups {
   ): Promise<number>
   /**
    * Deletes kept jobs with their results before their `keepMs` ends, and resolves with their count. A filter that is
-   * explicitly `undefined` is rejected, because it would select all jobs.
+   * explicitly `undefined` is rejected, because it would select all jobs. Only `state: 'dead'` deletes dead letters.
    */
   purge(
     queue: JobQueue,
-    options?: JobSelection & Omit<BulkOptions<KeptState>, 'group'>,
+    options?: JobSelection & Omit<BulkOptions<KeptState | 'dead'>, 'group'>,
   ): Promise<number>
   /** Starts no further jobs of the queue on any node, across restarts. Running jobs continue. */
   pause(queue: JobQueue): Promise<{

@@ -1,6 +1,7 @@
 /** Answers the requests that earlier releases lack, from this node's store. They would mistake a new `JobQuery`. */
 
 import type { DeadLetter, JobState, StoredJob } from '@nodosum/kernel'
+import { removeDeadLetters } from '../engine/dead-letters.ts'
 import { withoutSuperseded } from '../engine/own-ids.ts'
 import { isGeneratedId, uniqueKeyOf } from '../records/job-ids.ts'
 import type { Job } from '../records/job-status.ts'
@@ -28,8 +29,15 @@ import {
   refreshSchedules,
 } from './refresh-options.ts'
 
+const auditActions = {
+  retryAll: 'job.retry_all',
+  cancelAll: 'job.cancel_all',
+  purgeDead: 'dead_letters.purge',
+} as const
+
 export interface BulkRequest extends Scan {
-  readonly verb: 'retryAll' | 'cancelAll'
+  /** `purgeDead` is only sent in a request of the kind `select`. */
+  readonly verb: keyof typeof auditActions
   readonly application: string
   readonly state: JobState
   readonly dryRun: boolean
@@ -139,20 +147,28 @@ async function changeAll(request: BulkRequest, context: QueryContext): Promise<B
     after === 0 ? all : all.filter(({ acceptedMs }) => acceptedMs <= nowMs - request.elapsedMs)
   const last = older.length === 0 ? null : (all[scanPageSize - 1]?.position ?? null)
   const selected = older.filter((one) => isMatch(one, request, context))
-  const matches = state === 'dead' ? await withoutSuperseded(store, selected) : selected
+  const isReplay = state === 'dead' && verb !== 'purgeDead'
+  const matches = isReplay ? await withoutSuperseded(store, selected) : selected
   for (const one of matches) authorizeJob(shownJob(one, context), context)
   if (dryRun || matches.length === 0) return { count: matches.length, last }
   // The group's name is left out, because a denial is logged.
-  const isOneGroup = request.selection && true
+  const isOneGroup = request.selection?.group === undefined ? undefined : true
   const what = JSON.stringify({ application, method, state, isOneGroup, count: matches.length })
   authorizeChange(`${verb} ${what}`, context)
-  await writeAudit(verb === 'retryAll' ? 'job.retry_all' : 'job.cancel_all', what, context)
+  await writeAudit(auditActions[verb], what, context)
+  if (verb === 'purgeDead')
+    return { count: await removeDeadLetters(store, matches as DeadLetter[]), last }
   if (request.current)
     return { count: await retryRefreshed(matches, request.current, context), last }
   const count = await (state === 'dead'
-    ? replay(matches, context)
+    ? replay(isOneGroup ? byDeath(matches as DeadLetter[]) : matches, context)
     : changePending(matches as StoredJob[], verb === 'retryAll' ? nowMs : null, context))
   return { count, last }
+}
+
+/** A job that has died of another's death would die again if it were retried first. */
+function byDeath(letters: readonly DeadLetter[]): DeadLetter[] {
+  return letters.toSorted((one, other) => one.diedMs - other.diedMs)
 }
 
 async function retryRefreshed(

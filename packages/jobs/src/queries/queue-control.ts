@@ -40,7 +40,7 @@ const defaultStates = {
 
 const purgeOptions = new Map([
   ...selectionOptions,
-  ['state', callChoice('completed', 'cancelled')],
+  ['state', callChoice('completed', 'cancelled', 'dead')],
   ['dryRun', callFlag],
 ])
 
@@ -101,7 +101,7 @@ export class QueueControl {
   }
 
   async changeAll(
-    verb: BulkRequest['verb'],
+    verb: keyof typeof defaultStates,
     queue: JobQueue,
     options: BulkOptions<JobState> & { readonly refreshOptions?: boolean | undefined } = {},
   ): Promise<number> {
@@ -152,7 +152,7 @@ export class QueueControl {
   }
 
   async purge(...[queue, options = {}]: Parameters<Jobs['purge']>): Promise<number> {
-    const { authorize, timeoutMs } = this.#dependencies
+    const { authorize, scheduler, timeoutMs } = this.#dependencies
     const call = 'jobs.purge(queue, options)'
     const names = queueOf(call, queue)
     checkCallOptions(call, options, purgeOptions)
@@ -161,13 +161,16 @@ export class QueueControl {
         throw invalid(`${call}: ${name} is undefined; leave it out to purge regardless of it`)
     const [{ application, method }, { state, dryRun = false }] = [names, options]
     if (!dryRun) authorize(`purge ${application}`)
-    const request = { application, method, state, dryRun, selection: selectionOf(options) }
+    const request = { application, method, dryRun, selection: selectionOf(options) }
     let total = 0
-    for (const store of await this.#storesFor(true))
-      total += await purgePages(
-        (page) => this.#stores.ask(store, { kind: 'select', ...page }, timeoutMs),
-        { verb: 'purge', ...request },
-      )
+    if (state === 'dead')
+      total = await this.#changePages({ verb: 'purgeDead', ...request }, [state], scheduler.nowMs())
+    else
+      for (const store of await this.#storesFor(true))
+        total += await purgePages(
+          (page) => this.#stores.ask(store, { kind: 'select', ...page }, timeoutMs),
+          { verb: 'purge', state, ...request },
+        )
     if (total === 0) await this.#checkName(call, names)
     return total
   }

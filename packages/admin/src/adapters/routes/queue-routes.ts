@@ -4,7 +4,7 @@ import { pausedQueues } from '../../driver/paused-queues.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
 import { filters, selectionOf } from './job-filters.ts'
 import { failedStores, jobsOf, unsupported } from './job-ports.ts'
-import { keptState, missing, paused } from './job-schemas.ts'
+import { missing, paused } from './job-schemas.ts'
 
 const path = '/api/v1/queues/{application}'
 
@@ -86,7 +86,7 @@ export function queueRoutes(service: AdminService): readonly ApiRoute[] {
       method: 'post',
       path: `${path}/cancel-all`,
       scope: 'jobs',
-      summary: 'Permanently delete all matching jobs.',
+      summary: 'Cancel all matching jobs. Those that their method keeps stay listed until purged.',
       body: filter.extend({
         state: z.enum(['waiting', 'retrying', 'delayed']).optional().describe('Default: all three'),
       }),
@@ -104,7 +104,13 @@ export function queueRoutes(service: AdminService): readonly ApiRoute[] {
       scope: 'jobs',
       summary:
         'Permanently delete the matching finished jobs, with their results and kept payloads.',
-      body: filter.extend({ ...filters, state: keptState.optional().describe('Default: both') }),
+      body: filter.extend({
+        ...filters,
+        state: z
+          .enum(['completed', 'cancelled', 'dead'])
+          .optional()
+          .describe('Default: `completed` and `cancelled`'),
+      }),
       audited: ['dryRun', 'state', 'method', 'sinceMs', 'untilMs'],
       concealed: ['id', 'group', 'scheduleId'],
       answer: counted,
