@@ -10,7 +10,7 @@ const fixedColumns = ['ID', 'TARGET', 'STATE', 'DUE', 'ATTEMPTS', 'NODE', 'ERROR
 export function jobTable(jobs: readonly KeptJob[], nodes: ClusterReport['nodes']): string {
   const hasKept = jobs.some(({ state }) => state === 'completed' || state === 'cancelled')
   const rows = jobs.map((job): Record<string, string | undefined> => {
-    const { worker = '', startedMs, finishedMs } = job
+    const { worker = '', startedMs, firstStartedMs, finishedMs } = job
     const [isRunning, failure] = [job.state === 'running', job.failures.at(-1)]
     return {
       ID: job.messageId,
@@ -22,6 +22,7 @@ export function jobTable(jobs: readonly KeptJob[], nodes: ClusterReport['nodes']
       ERROR: failure && shortError(failure.message),
       WORKER: isRunning ? describeNode(worker, nodes) : undefined,
       'RUNNING FOR': isRunning ? (startedMs === undefined ? '' : ago(startedMs)) : undefined,
+      'FIRST STARTED': !finishedMs && firstStartedMs ? `${ago(firstStartedMs)} ago` : undefined,
       FINISHED: finishedMs ? timeOf(finishedMs) : undefined,
       DURATION: durationOf(job),
       'OWN ID': job.ownId,

@@ -100,6 +100,28 @@ describe('with a node that cannot be read', () => {
     },
   )
 
+  test('jobs groups leads with a missing scope', async () => {
+    const refusal = {
+      groups: [],
+      missing: [{ node: 'a', reason: 'groups need the payloads scope' }],
+    }
+    const ran = await runAgainst({ '/api/v1/job-groups': refusal }, 'jobs groups')
+    expect(ran).toEqual({ code: 77, stdout: '', stderr: expect.stringContaining('payloads scope') })
+  })
+
+  test('jobs retry-all --group starts with the earliest death, and reports it if a later one fails', async () => {
+    const applications = ['albums', 'photos'].map((application) => ({ application, dead: 1 }))
+    const died = (finishedMs: number) => ({ jobs: [{ finishedMs }], isFiltered: true })
+    const group = {
+      '/api/v1/job-counts?group=acme': { applications, isFiltered: true },
+      '/api/v1/jobs?group=acme&limit=1000&application=albums&state=dead': died(2),
+      '/api/v1/jobs?group=acme&limit=1000&application=photos&state=dead': died(1),
+      '/api/v1/queues/photos/retry-all': { count: 1 },
+    }
+    const { stderr } = await runAgainst(group, 'jobs retry-all --group acme')
+    expect(stderr).toMatch(/^photos: 1 job retried\n.*no reply/)
+  })
+
   test('locks fails if only another node cannot use the database', async () => {
     const failing = [{ node: 'a', reason: 'no route' }]
     const report = { ...routes['/api/v1/cluster/locks'], failing }

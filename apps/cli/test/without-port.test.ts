@@ -139,6 +139,26 @@ test.each(['alone', 'client'] as const)(
       prints(/^1 job purged/),
     )
     expect(await node.jobs.get(photos.sync, id)).toBeNull()
+
+    await node.enqueue(mail.send, 'bob', { group: 'other' })
+    await expect.poll(() => node.deadLetters.list(), patiently).toHaveLength(2)
+    expect(await run('jobs cancel-all photos --group other --yes')).toMatchObject(
+      says(0, /still has jobs: 1 delayed, 1 dead/),
+    )
+    expect(await run('jobs list --group other -n 1')).toMatchObject(prints(/ cancelled /))
+    expect(await run(`jobs purge --group ${group} --yes`)).toMatchObject({
+      ...prints(/^1 job purged/),
+      ...says(0, /still has jobs: 1 dead/),
+    })
+    for (const flag of ['--dry-run', '--yes'])
+      expect(await run(`jobs purge --group ${group} --state dead ${flag}`)).toMatchObject(
+        prints(/^1 job /),
+      )
+    expect((await node.jobs.list({ state: 'dead' })).jobs).toMatchObject([{ group: 'other' }])
+    expect(await run('jobs retry-all --group ohter')).toMatchObject(says(0, /spelling/))
+    expect(await run('schedules run nightly')).toMatchObject(prints(/^Enqueued job/))
+    await node.jobs.setSchedule(mail.send, 'ada', { id: 'nightly', cron: '0 0 29 2 *' })
+    expect(await run('schedules run nightly')).toMatchObject(says(64, /Several schedules/))
   },
 )
 

@@ -3,6 +3,7 @@ import type { JobState } from '@nodosum/kernel'
 import { type Command, Option } from 'commander'
 import { type AdminFlags, adminCommand } from '../admin-command.ts'
 import { Failure } from '../failure.ts'
+import { byFirstDeath, keptApplications, reportRemaining } from '../group-jobs.ts'
 import {
   groupOption,
   keptStates,
@@ -53,7 +54,7 @@ export function bulkCommands(group: Command): void {
         changeAll(verb, application, flags),
       )
   const application = ['[application]', 'with --group, the default is all applications'] as const
-  const yes = ['--yes', 'confirm that the jobs are deleted permanently'] as const
+  const yes = ['--yes', 'confirm the change, which cannot be undone'] as const
   command(
     'retry-all',
     'Make all retrying and dead jobs of an application or a group due now.',
@@ -64,7 +65,7 @@ export function bulkCommands(group: Command): void {
     .addOption(groupOption())
   command(
     'cancel-all',
-    'Permanently delete all waiting, delayed and retrying jobs of an application or a group.',
+    'Cancel all waiting, delayed and retrying jobs of an application or a group. Kept jobs stay listed until they expire or are purged.',
     '--group tenant-7 --dry-run',
     ['waiting', 'delayed', 'retrying'],
   )
@@ -74,12 +75,12 @@ export function bulkCommands(group: Command): void {
   withSelection(
     command(
       'purge',
-      'Permanently delete completed and cancelled jobs, with their results and kept payloads.',
+      'Permanently delete completed and cancelled jobs with their results and payloads, or dead letters with --state dead.',
       'shop --until 7d --dry-run',
-      keptStates,
+      [...keptStates, 'dead'],
     ),
   )
-    .argument('<application>')
+    .argument(...application)
     .option(...yes)
 }
 
@@ -96,7 +97,11 @@ async function changeAll(
   if (verb !== 'retry-all' && flags.yes !== true && dryRun !== true) {
     const where = application === undefined ? 'all applications' : nameOf(application, method)
     const whose = group === undefined ? where : `the group ${group} in ${where}`
-    const message = `This permanently deletes ${verb === 'purge' ? 'finished ' : ''}jobs of ${whose}. Pass --dry-run to count them, or --yes to confirm`
+    const effect =
+      verb === 'purge'
+        ? `permanently deletes ${flags.state ?? 'completed and cancelled'} jobs of ${whose}`
+        : `cancels jobs of ${whose}, and cannot be undone. Kept jobs and their kept payloads stay listed until they expire or are purged`
+    const message = `This ${effect}. Pass --dry-run to count them, or --yes to confirm`
     throw new Failure('usage', message)
   }
   const changed = await (application === undefined
@@ -105,10 +110,11 @@ async function changeAll(
   const note = changed.missing?.length ? ', but some stores were skipped' : ''
   show(flags, changed, ({ count }) => describe(verb, count, flags) + note)
   if (changed.count === 0 && application !== undefined) await suggestMethod(flags, application)
-  if (verb === 'cancel-all' && group !== undefined)
-    printNotice(
-      "This leaves the group's running and dead jobs, and its stored schedules keep enqueuing",
-    )
+  if (group !== undefined)
+    await reportRemaining(flags, {
+      hasMatched: changed.count > 0,
+      hasRemoved: verb !== 'retry-all' && !dryRun,
+    })
   reportSkipped(skippedOf(changed))
 }
 
@@ -123,10 +129,16 @@ async function changeGroup(verb: Verb, flags: BulkFlags): Promise<Changed> {
   const counts = await fetchCounts(flags)
   const states = flags.state === undefined ? defaultStates[verb] : [flags.state as JobState]
   let total: Changed = { count: 0, missing: counts.missing }
-  for (const one of counts.applications) {
-    if (!states?.some((state) => one[state] > 0)) continue
-    const { count, missing = total.missing } = await changeQueue(verb, one.application, flags)
-    printNotice(`${one.application}: ${describe(verb, count, flags)}`)
+  let applications =
+    verb === 'purge' && flags.state !== 'dead'
+      ? await keptApplications(flags, states ?? keptStates)
+      : counts.applications.flatMap((one) =>
+          states?.some((state) => one[state] > 0) ? one.application : [],
+        )
+  if (verb === 'retry-all') applications = await byFirstDeath(flags, applications)
+  for (const application of applications) {
+    const { count, missing = total.missing } = await changeQueue(verb, application, flags)
+    printNotice(`${application}: ${describe(verb, count, flags)}`)
     total = { count: total.count + count, missing }
   }
   reportRestricted(counts.isRestricted, 'jobs')

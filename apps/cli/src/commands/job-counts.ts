@@ -2,6 +2,7 @@ import type { JobGroups } from '@nodosum/admin'
 import type { JobState } from '@nodosum/kernel'
 import { type Command, Option } from 'commander'
 import { type AdminFlags, adminCommand } from '../admin-command.ts'
+import { Failure } from '../failure.ts'
 import { ago } from '../format.ts'
 import { groupOption, jobStates } from '../job-filters.ts'
 import { type CountFlags, fetchCounts, request, skippedOf } from '../job-request.ts'
@@ -67,6 +68,10 @@ async function countGroups(flags: GroupFlags): Promise<void> {
   const found = await request<JobGroups>(flags, 'get', '/api/v1/job-groups', {
     query: { application, method, state },
   })
+  if (found.missing?.some(({ reason }) => reason === 'groups need the payloads scope'))
+    throw new Failure('permission', 'Listing groups requires a token with the payloads scope', {
+      code: 'ERR_NODOSUM_ACCESS_DENIED',
+    })
   const what = state ?? 'retrying or dead'
   const rows = found.groups.map(({ group, count }) => [
     group ?? paint('dim', '(no group)'),

@@ -74,47 +74,70 @@ async function list(flags: ListFlags): Promise<void> {
   reportSkipped(skipped)
 }
 
-/** `unread` has the states that were not reached within the limit. */
+/** `unread` has the states of which a merged list omits jobs. */
 async function fetchJobs(
   flags: ListFlags,
 ): Promise<JobPage<KeptJob> & { readonly unread: readonly string[] }> {
-  const { application, method, limit } = flags
+  const { state, limit } = flags
+  const first = await fetchState(flags, state, limit)
+  if (state !== undefined || !hasSelection(flags)) return { ...first, unread: [] }
+  // Whoever asks what became of a job does not know its state. In this order, one that finishes meanwhile is not missed.
+  const unread = new Set<string>()
+  let all = first
+  for (const one of ['dead', ...keptStates]) {
+    // Dead letters arrive oldest first, so more are read to reach the newest.
+    all = joinPages(
+      all,
+      await fetchState(flags, one, one === 'dead' ? Math.max(limit, pageMax) : limit),
+    )
+    if (all.next !== null) unread.add(one)
+  }
+  const atMs = (job: KeptJob): number => job.finishedMs ?? job.acceptedMs
+  const jobs = all.jobs.toSorted((one, other) => atMs(other) - atMs(one))
+  for (const job of jobs.splice(limit)) unread.add(job.state)
+  return { ...all, jobs, next: first.next, unread: [...unread] }
+}
+
+async function fetchState(
+  flags: ListFlags,
+  state: string | undefined,
+  limit: number,
+): Promise<JobPage<KeptJob>> {
+  const { application, method } = flags
   const filters = {
     application,
     method,
     ...selectionOf(flags),
     previews: flags.payloads ? 'true' : undefined,
   }
-  // Whoever asks what became of a job does not know its state. In this order, one that finishes meanwhile is not missed.
-  const unread: string[] =
-    flags.state === undefined && hasSelection(flags) ? ['dead', ...keptStates] : []
-  const found = new Map<string, KeptJob>()
-  let state: string | undefined = flags.state
-  let last: Omit<JobPage, 'jobs'> = { next: null }
-  while (true) {
+  let all: JobPage<KeptJob> = { jobs: [], next: null }
+  do {
     const query = {
       ...filters,
       state,
-      after: last.next ?? undefined,
-      limit: Math.min(limit - found.size, pageMax),
+      after: all.next ?? undefined,
+      limit: Math.min(limit - all.jobs.length, pageMax),
     }
     const page: JobPage<KeptJob> = await request(flags, 'get', '/api/v1/jobs', { query })
     requireFiltered(flags, page)
     // The earliest releases ignore `method`.
-    for (const job of page.jobs)
-      if (job.method === (method?.trim() ?? job.method)) found.set(job.messageId, job)
-    const missing = new Map(
-      [...(last.missing ?? []), ...(page.missing ?? [])].map((one) => [one.node, one]),
-    )
-    last = {
-      next: page.next,
-      missing: missing.size === 0 ? undefined : [...missing.values()],
-      isRestricted: last.isRestricted ?? page.isRestricted,
-    }
-    if (found.size >= limit || (page.next === null && unread.length === 0)) break
-    if (page.next === null) state = unread.shift()
+    const jobs = page.jobs.filter((job) => job.method === (method?.trim() ?? job.method))
+    all = joinPages(all, { ...page, jobs })
+  } while (all.next !== null && all.jobs.length < limit)
+  return all
+}
+
+function joinPages(earlier: JobPage<KeptJob>, later: JobPage<KeptJob>): JobPage<KeptJob> {
+  const jobs = new Map([...earlier.jobs, ...later.jobs].map((job) => [job.messageId, job]))
+  const missing = new Map(
+    [...(earlier.missing ?? []), ...(later.missing ?? [])].map((one) => [one.node, one]),
+  )
+  return {
+    jobs: [...jobs.values()],
+    next: later.next,
+    missing: missing.size === 0 ? undefined : [...missing.values()],
+    isRestricted: earlier.isRestricted ?? later.isRestricted,
   }
-  return { jobs: [...found.values()], ...last, unread }
 }
 
 function explainEmpty(flags: ListFlags): void {

@@ -64,10 +64,10 @@ export function schedules(program: Command): void {
   adminCommand(group, {
     usage: 'run <id>',
     description: "Enqueue a stored schedule's job now. Its next tick stays.",
-    example: 'schedules run acme --application mail --method digest',
+    example: 'schedules run acme',
   })
-    .requiredOption('--application <name>', "the schedule's application")
-    .requiredOption('--method <name>', 'its contract method')
+    .option('--application <name>', "the schedule's application, if several have this id")
+    .option('--method <name>', 'its contract method')
     .action(runStored)
   for (const { verb, done, description } of changes) {
     adminCommand(group, {
@@ -132,7 +132,7 @@ async function firstStored(
 }
 
 async function runStored(id: string, flags: Omit<StoredFlags, 'limit'>): Promise<void> {
-  const body = { application: flags.application, method: flags.method, id }
+  const body = { ...(await targetOf(id, flags)), id }
   const response = await request<{ readonly messageId: string }>(
     flags,
     'post',
@@ -140,6 +140,41 @@ async function runStored(id: string, flags: Omit<StoredFlags, 'limit'>): Promise
     { body },
   )
   show(flags, response, () => `Enqueued job ${response.messageId}`)
+}
+
+async function targetOf(
+  id: string,
+  flags: Omit<StoredFlags, 'limit'>,
+): Promise<Record<'application' | 'method', string>> {
+  const { application, method } = flags
+  if (application !== undefined && method !== undefined) return { application, method }
+  // The schedules with this very id come first, so one page is enough.
+  const query = { application, search: id, limit: storedPageMax }
+  const page = await request<StoredSchedulePage>(flags, 'get', storedPath, { query }).catch(
+    (error: unknown) => {
+      if (!(error instanceof Failure) || error.kind !== 'permission') throw error
+      throw new Failure(
+        'permission',
+        `${error.message} To skip the search for the id, pass --application and --method.`,
+        { code: error.code },
+      )
+    },
+  )
+  const found = page.schedules.filter(
+    (one) => one.id === id && one.method === (method ?? one.method),
+  )
+  const [first] = found
+  if (first === undefined)
+    throw new Failure(
+      'failed',
+      `Found no stored schedule ${id}. "nodosum schedules stored" lists them`,
+    )
+  if (found.length > 1)
+    throw new Failure(
+      'usage',
+      `Several schedules have this id: ${found.map(methodName).join(', ')}. Pass --application and --method`,
+    )
+  return { application: first.application, method: first.method }
 }
 
 async function listStored(flags: StoredFlags): Promise<void> {
