@@ -215,7 +215,6 @@ it('names the groups whose jobs are failing, and retries only one of them', asyn
   seen.isBroken = false
   await press('Retry all…')
   await see('Retry 2 dead jobs of mail in group acme?')
-  expect(await page.getByRole('button', { name: 'Delete all…' }).count()).toBe(0)
   await press('Retry all')
   await expect.poll(() => seen.ran, patience).toEqual(['acme', 'acme'])
   await see(/Groups with dead jobs:globex \(1\)$/)
@@ -224,6 +223,37 @@ it('names the groups whose jobs are failing, and retries only one of them', asyn
   await see('Recently completed.', 'keepMs: 86_400_000')
   await open('#now')
   await page.getByRole('img', { name: '2 completed, 3 failed' }).waitFor()
+})
+
+it("shows what remains of a tenant's jobs, and deletes only its dead ones", async () => {
+  const { web, page, open, press, see, follow } = await start()
+  const group = 'acme'
+  const confirm = async (verb: string) => {
+    await press(`${verb}…`)
+    await see('To confirm, type acme.')
+    await page.getByLabel('Type acme to confirm').fill(group)
+    await press(verb)
+  }
+  await web.jobs.setSchedule(mail.welcome, 'ada', { id: 'leap', group, cron: '0 9 29 2 *' })
+  await web.jobs.runSchedule(mail.welcome, 'leap')
+  await web.enqueue(mail.welcome, 'bob', { group: 'globex' })
+  await web.enqueue(mail.digest, 'hung', { group })
+  await web.enqueue(mail.digest, 'later', { group, delayMs: 3_600_000 })
+  await expect.poll(() => web.jobs.count(), patience).toMatchObject([{ dead: 2, running: 1 }])
+  await open('#schedules')
+  await see('1 stored schedule needs attention')
+  await open('#jobs?group=acme&state=unfinished')
+  await confirm('Cancel all')
+  await see('Still running: 1 job. Back in the queue or new: 0 jobs.')
+
+  await follow('Dead 1')
+  await confirm('Delete all')
+  await see('Deleted 1 dead job', 'No dead jobs match')
+  expect((await web.jobs.list({ state: 'dead' })).jobs).toMatchObject([{ group: 'globex' }])
+
+  await page.route(/v1\/jobs\?/, (route) => route.abort())
+  await page.clock.setFixedTime(Date.now() + 60_000)
+  await see(/This list is \d+.s old. Refresh/)
 })
 
 it("cancels one tenant's jobs in every state and application, and no others", async () => {

@@ -16,9 +16,16 @@ export interface GroupCounts extends Pick<JobPage, 'missing' | 'isFiltered'> {
 
 export const jobStates = ['waiting', 'delayed', 'running', 'retrying', 'dead'] as const
 
-/** For routes that query a store: keeps it busy for about 1 % of the time. */
-export const storePauseFactor = 100
+/** For routes that query a store: keeps it busy for at most about a tenth of the time. */
+const storePauseFactor = 10
 const storeIntervalMs = 5_000
+const staleAfterMs = 12_000
+
+/** The age of a response, or null while it is as recent as a user would assume. */
+export function staleAgeMs(atMs: number | null): number | null {
+  const ageMs = atMs === null ? 0 : Date.now() - atMs
+  return ageMs > staleAfterMs ? ageMs : null
+}
 
 /** Polls a route that queries a store. @param changes counts the user's actions, each of which reloads it */
 export function useStoreQuery<T>(path: string, changes: number): Polled<T> {

@@ -107,11 +107,15 @@ function Confirmation({
     >
       <b>{title}</b>
       <p id={id}>{text}</p>
+      {name !== '' && (
+        <p>
+          To confirm, type <b>{name}</b>.
+        </p>
+      )}
       <div class="buttons">
         {name !== '' && (
           <input
             aria-label={`Type ${name} to confirm`}
-            placeholder={`Type ${name}`}
             autocomplete="off"
             autocapitalize="off"
             spellcheck={false}

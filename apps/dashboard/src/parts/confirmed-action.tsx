@@ -42,6 +42,9 @@ export function ConfirmedAction({
     <div class="confirmed-action">
       <h3 id={`${id}-title`}>{title}</h3>
       <p id={`${id}-text`}>{text}</p>
+      <p class="user-text">
+        To confirm, type <b>{name}</b>.
+      </p>
       <form onSubmit={(event) => void submit(event)} aria-labelledby={`${id}-title`}>
         <input
           aria-label={`Type ${name} to confirm: ${title}`}

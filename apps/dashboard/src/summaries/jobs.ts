@@ -1,5 +1,5 @@
 import type { JobOverview, VerdictProblem } from '@nodosum/admin'
-import { byName, list, plural } from '../format/names.ts'
+import { byName, capital, list, plural } from '../format/names.ts'
 import { age, count, text } from '../format/quantities.ts'
 import { type ApplicationJobs, type Job, jobStates, type Queue } from '../live/jobs.ts'
 import type { Notice } from './notices.ts'
@@ -45,11 +45,19 @@ export function queueName({
   return method ? `${application}/${method}` : application
 }
 
-/** The time from a job's first start to its end, or until now while it runs. */
+function isPostponed({ state, firstStartedMs }: Job): boolean {
+  return state === 'delayed' && firstStartedMs !== undefined
+}
+
+export function stateName(job: Job): string {
+  return isPostponed(job) ? 'Postponed' : capital(job.state)
+}
+
+/** The time from a job's first start to its end, or until now while it runs or is postponed. */
 export function durationOf(job: Job, nowMs: number): number | null {
   const startMs = job.firstStartedMs ?? job.startedMs
   const diedMs = job.state === 'dead' ? job.failures.at(-1)?.atMs : undefined
-  const endMs = job.state === 'running' ? nowMs : (job.finishedMs ?? diedMs)
+  const endMs = job.state === 'running' || isPostponed(job) ? nowMs : (job.finishedMs ?? diedMs)
   return startMs === undefined || endMs == null ? null : Math.max(0, endMs - startMs)
 }
 
@@ -57,7 +65,7 @@ export function sum(values: readonly number[]): number {
   return values.reduce((total, value) => total + value, 0)
 }
 
-/** Returns the problems of all applications, the most urgent first. @param countedMs when the jobs were counted */
+/** Returns the problems of all applications, the most urgent kind and then the largest first. @param countedMs when the jobs were counted */
 export function jobProblems(
   { applications, paused }: JobOverview,
   countedMs: number,
@@ -68,8 +76,11 @@ export function jobProblems(
       ({ application, kind }) =>
         kind !== 'no worker' || !paused?.some((one) => queueName(one) === application),
     )
+  const counts = new Map(applications.map((one) => [one.application, one.counts]))
+  const size = ({ application, kind }: JobProblem): number =>
+    counts.get(application)?.[stateOfProblem[kind]] ?? 0
   return ['stuck', 'failing', 'no worker', 'backlog', 'dead'].flatMap((kind) =>
-    all.filter((one) => one.kind === kind),
+    all.filter((one) => one.kind === kind).sort((one, other) => size(other) - size(one)),
   )
 }
 

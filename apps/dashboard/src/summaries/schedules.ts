@@ -1,4 +1,4 @@
-import type { ScheduleReport, VerdictProblem } from '@nodosum/admin'
+import type { ScheduleReport, StoredSchedulePage, VerdictProblem } from '@nodosum/admin'
 import { list, plural } from '../format/names.ts'
 import { age, count, text } from '../format/quantities.ts'
 
@@ -51,18 +51,16 @@ export function problemOf(schedule: Schedule, atMs: number): string | null {
   return isOverdue(schedule, atMs) ? `is ${text(age(atMs - nextMs))} overdue` : null
 }
 
-export function schedulesLead(report: ScheduleReport): { title: string; text: string } {
+/** @param stored the page of stored schedules that is shown, which may not be all of them */
+export function schedulesLead(
+  report: ScheduleReport,
+  stored: StoredSchedulePage | null = null,
+): { title: string; text: string } {
   const { schedules, unknown, unchecked = [], atMs } = report
   if (unknown.length > 0) {
     return {
       title: 'The state of the schedules is unknown',
       text: `This node has neither voters nor a database. Open the dashboard of a node that declares ${list(unknown)}.`,
-    }
-  }
-  if (schedules.length === 0) {
-    return {
-      title: 'No schedules in code',
-      text: 'No live node declares one with node.schedule().',
     }
   }
   const problems = schedules.flatMap((schedule) => {
@@ -73,6 +71,23 @@ export function schedulesLead(report: ScheduleReport): { title: string; text: st
   if (problems.length > 0) {
     const verb = problems.length === 1 ? 'needs' : 'need'
     return { title: `${problems.length} of ${all} ${verb} attention`, text: `${list(problems)}.` }
+  }
+  const listed = stored?.schedules ?? []
+  const dead = listed.filter(({ lastRun }) => lastRun?.state === 'dead').map(({ id }) => id)
+  if (dead.length > 0) {
+    return {
+      title: `${plural(dead.length, 'stored schedule')} ${dead.length === 1 ? 'needs' : 'need'} attention`,
+      text: `Of those listed below, the last run of ${list(dead)} has failed.`,
+    }
+  }
+  if (schedules.length === 0) {
+    return {
+      title:
+        listed.length === 0
+          ? 'No schedules in code'
+          : `Showing ${plural(listed.length, 'stored schedule')}`,
+      text: 'No live node declares a schedule with node.schedule().',
+    }
   }
   if (unchecked.length > 0) {
     return {

@@ -1,4 +1,5 @@
-import type { ScheduleReport } from '@nodosum/admin'
+import type { ScheduleReport, StoredSchedulePage } from '@nodosum/admin'
+import { useState } from 'preact/hooks'
 import { usePolled } from '../live/polled.ts'
 import { useRowLimit } from '../parts/row-limit.tsx'
 import { Section } from '../parts/section.tsx'
@@ -12,7 +13,8 @@ export function SchedulesView(view: ViewProps) {
   const polled = usePolled<ScheduleReport>('schedules')
   const { error, reload } = polled
   const data = polled.data && withStuckRuns(polled.data, view.report.verdict.problems)
-  const lead = data === null || error !== null ? null : schedulesLead(data)
+  const [stored, setStored] = useState<StoredSchedulePage | null>(null)
+  const lead = data === null || error !== null ? null : schedulesLead(data, stored)
   const fallback = error === null ? 'Loading schedules…' : 'The state of the schedules is unknown'
   const mayOperate = view.mayOperate && error === null
   const { schedules = [], atMs = 0 } = data ?? {}
@@ -59,7 +61,7 @@ export function SchedulesView(view: ViewProps) {
           {more}
         </Section>
       )}
-      <StoredSchedules view={view} />
+      <StoredSchedules view={view} onPage={setStored} />
     </>
   )
 }

@@ -1,7 +1,13 @@
 import type { JobOverview } from '@nodosum/admin'
 import { expect, it } from 'vitest'
-import { firstState, jobProblems, jobsTitle } from '../../src/summaries/jobs.ts'
-import { overviewOf } from '../recorded-jobs.ts'
+import {
+  durationOf,
+  firstState,
+  jobProblems,
+  jobsTitle,
+  stateName,
+} from '../../src/summaries/jobs.ts'
+import { overviewOf, retryingJob } from '../recorded-jobs.ts'
 
 const idle = overviewOf({})
 const uncounted = { node: 'shop-1', isShared: true, countedAgoMs: null, problem: null }
@@ -10,6 +16,13 @@ it('opens the running jobs of a stuck queue, not those that wait behind them', (
   const counts = { waiting: 200, running: 4 }
   expect(firstState(overviewOf(counts, { stuckOn: ['shop-1'] }), 'mail')).toBe('running')
   expect(firstState(overviewOf(counts), 'mail')).toBe('waiting')
+})
+
+it('shows a delayed job that has run as postponed, with the time since its first start', () => {
+  const delayed = { ...retryingJob('job-1'), state: 'delayed' } as const
+  const postponed = { ...delayed, firstStartedMs: 100 }
+  expect([stateName(delayed), durationOf(delayed, 900)]).toEqual(['Delayed', null])
+  expect([stateName(postponed), durationOf(postponed, 900)]).toEqual(['Postponed', 800])
 })
 
 it.each<[string, JobOverview]>([
@@ -35,6 +48,16 @@ it.each<[string, JobOverview]>([
     { ...overviewOf({ waiting: 1 }, { workers: 0 }), paused: [{ application: 'mail' }] },
   ],
   ['mail has 7 dead jobs', overviewOf({ dead: 7 })],
+  [
+    'mail has 125 dead jobs',
+    {
+      ...idle,
+      applications: [
+        overviewOf({ dead: 1 }, { application: 'imports' }),
+        overviewOf({ dead: 125 }),
+      ].flatMap((one) => one.applications),
+    },
+  ],
   ['No job data from 1 node', { ...idle, missing: [{ node: 'shop-2', reason: 'failed' }] }],
   ['Counting the jobs', { ...idle, stores: [uncounted] }],
   ['Cannot read the database', { ...idle, stores: [{ ...uncounted, problem: 'timeout' }] }],

@@ -1,10 +1,13 @@
 import type { JobPage, LetterCount } from '@nodosum/admin'
 import { plural } from '../../format/names.ts'
+import { call } from '../../live/admin-api.ts'
 import { countDeadLetters, purgeDeadLetters } from '../../live/dead-letters.ts'
 import { describeFilter, hasOnly, type JobFilter, type Tab } from '../../live/job-filter.ts'
 import { type Counted, changeQueue, countGroup } from '../../live/jobs.ts'
 import { type Action, failureText, type Outcome, type Proposal } from '../../parts/action.tsx'
+import { withQuery } from '../../parts/url-query.ts'
 import { unreadStores } from '../../summaries/dead-letters.ts'
+import { keptNote } from './job-actions.tsx'
 
 const changes = {
   Run: { text: 'Their delays end now.', done: 'Queued' },
@@ -13,11 +16,11 @@ const changes = {
     done: 'Queued',
   },
   Cancel: {
-    text: 'They are deleted permanently. Running jobs and schedules continue.',
+    text: `This cannot be undone. Running jobs and schedules continue. ${keptNote}`,
     done: 'Cancelled',
   },
   Delete: {
-    text: 'They are deleted permanently, and so are dead jobs that a newer job with the same id has superseded.',
+    text: 'They are deleted permanently, including those that a newer job with the same id has superseded.',
     done: 'Deleted',
   },
   Purge: { text: 'They are deleted permanently, with their results.', done: 'Purged' },
@@ -65,7 +68,7 @@ export function BulkActions({ action, ...target }: Target & { readonly action: A
 function honours(verb: Verb, filter: JobFilter): boolean {
   const hasQueue = filter.application !== undefined
   if (verb === 'Purge') return hasQueue
-  if (verb === 'Delete') return hasQueue && hasOnly(filter, 'application', 'method')
+  if (verb === 'Delete') return hasQueue || filter.group !== undefined
   return (
     (hasQueue || filter.group !== undefined) && hasOnly(filter, 'application', 'method', 'group')
   )
@@ -93,9 +96,22 @@ async function proposalFor(verb: Verb, target: Target): Promise<Proposal | Outco
       const { count, unread, error } = await applyToAll(verb, target, false)
       if (error !== undefined && count === 0) throw error
       const rest = error === undefined ? '' : `Others remain. ${failureText(error)}`
-      return { done: `${changes[verb].done} ${jobs(count)}.`, failed: rest + unread }
+      const left = verb === 'Cancel' && error === undefined ? await describeRemaining(target) : ''
+      return { done: `${changes[verb].done} ${jobs(count)}.${left}`, failed: rest + unread }
     },
   }
+}
+
+/** Running jobs are not cancelled, and return to the queue if they fail or postpone themselves. */
+async function describeRemaining(target: Target): Promise<string> {
+  const path = withQuery('jobs', { ...target.filter, state: 'running', limit: '1000' })
+  // The running jobs are read first, so that one that returns in between is not missed.
+  const running = await call<JobPage>('GET', path).catch(() => null)
+  const queued = await applyToAll('Cancel', target, true).catch(() => null)
+  if (running === null || queued === null || queued.error || queued.unread)
+    return ' The remaining jobs could not be counted.'
+  const atLeast = running.next === null ? '' : 'at least '
+  return ` Still running: ${atLeast}${plural(running.jobs.length, 'job')}. Back in the queue or new: ${plural(queued.count, 'job')}.`
 }
 
 /** A route changes one application, but a group can have jobs in several. An error ends the series. */
@@ -131,10 +147,12 @@ async function apply(
 ): Promise<Pick<LetterCount, 'count' | 'silent'>> {
   const { method, group, scheduleId, id, sinceMs, untilMs } = filter
   const queue = { application, method }
-  if (verb === 'Delete') return await (dryRun ? countDeadLetters : purgeDeadLetters)(queue)
+  if (verb === 'Delete' && hasOnly(filter, 'application', 'method'))
+    return await (dryRun ? countDeadLetters : purgeDeadLetters)(queue)
   const terms = { state: state === 'unfinished' ? undefined : state, group, scheduleId, id, dryRun }
   const times = { sinceMs: sinceMs && Number(sinceMs), untilMs: untilMs && Number(untilMs) }
-  const route = verb === 'Purge' ? 'purge' : verb === 'Cancel' ? 'cancel-all' : 'retry-all'
+  const route =
+    verb === 'Purge' || verb === 'Delete' ? 'purge' : verb === 'Cancel' ? 'cancel-all' : 'retry-all'
   const { count, missing } = await changeQueue<Counted>(queue, route, { ...terms, ...times })
   return { count, silent: reasonsOf(missing) }
 }

@@ -8,6 +8,9 @@ const retryVerbs: Partial<Record<Job['state'], string>> = {
   dead: 'Retry',
 }
 
+export const keptNote =
+  'If its method has a keepMs, a job stays listed as cancelled, with any kept payload, until it expires or is purged.'
+
 interface JobActionsProps {
   readonly jobs: readonly Job[]
   readonly state: Job['state']
@@ -25,8 +28,10 @@ export function JobActions({ jobs, state, action }: JobActionsProps) {
       title: `${verb} ${plural(jobs.length, `${state} job`)}?`,
       text:
         state === 'running'
-          ? "A stopped job is deleted and not retried. Its handler's signal aborts and its slot is freed, but code that ignores the signal runs on."
-          : 'This cannot be undone.',
+          ? `A stopped job is not retried. Its handler's signal aborts and its slot is freed, but code that ignores the signal runs on. ${keptNote}`
+          : state === 'dead'
+            ? 'This cannot be undone.'
+            : `This deletes jobs from the queue, and cannot be undone. ${keptNote}`,
       verb: state === 'running' ? `Stop ${what}` : `Delete ${what} permanently`,
       act: () => applyToEach(jobs, deleteJob, state === 'running' ? 'Stopped' : 'Deleted'),
     })

@@ -14,7 +14,8 @@ const id = 'job-list'
 const meanings = {
   unfinished: 'These jobs are waiting, delayed, running or retrying.',
   waiting: 'These jobs are due, and start when a worker has a free slot.',
-  delayed: 'The first attempt of these jobs is not due yet.',
+  delayed:
+    'These jobs are not due yet. They were enqueued for later, or have postponed themselves.',
   running: 'Workers are running these jobs.',
   retrying: 'These jobs have failed, and are waiting for their next attempt.',
   dead: 'These jobs are dead letters. They run again only if you retry them.',

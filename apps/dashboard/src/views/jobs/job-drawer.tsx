@@ -1,12 +1,11 @@
-import { useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { capital } from '../../format/names.ts'
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import { duration, text } from '../../format/quantities.ts'
 import { moment } from '../../format/times.ts'
 import { type Job, jobPath } from '../../live/jobs.ts'
 import { usePolled } from '../../live/polled.ts'
 import { useAction } from '../../parts/action.tsx'
 import { useRowLimit } from '../../parts/row-limit.tsx'
-import { durationOf } from '../../summaries/jobs.ts'
+import { durationOf, stateName } from '../../summaries/jobs.ts'
 import { PollProblem, type ViewProps } from '../view.tsx'
 import { JobActions } from './job-actions.tsx'
 import { JobOutput, JobPayload, Terms } from './job-data.tsx'
@@ -109,9 +108,10 @@ function useCloseLink() {
 function Facts({ job, nowMs }: { job: Job; nowMs: number }) {
   const { state, attempts, deliveriesMax, runAtMs, worker, finishedMs, group, scheduleId } = job
   const startedMs = job.firstStartedMs ?? job.startedMs
-  const durationMs = durationOf(job, nowMs)
+  // A job may have finished since it was read, so its duration must not keep growing.
+  const durationMs = useMemo(() => durationOf(job, nowMs), [job])
   const facts = {
-    State: capital(state),
+    State: stateName(job),
     ...(group && { Group: <a href={jobsHash({ group, state })}>{group}</a> }),
     ...(scheduleId && { Schedule: <a href={jobsHash({ scheduleId, state })}>{scheduleId}</a> }),
     ...(worker !== undefined && { Worker: worker }),

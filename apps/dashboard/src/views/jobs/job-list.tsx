@@ -1,9 +1,9 @@
 import type { JobPage } from '@nodosum/admin'
 import { useState } from 'preact/hooks'
-import { count } from '../../format/quantities.ts'
+import { age, count, text } from '../../format/quantities.ts'
 import { clock } from '../../format/times.ts'
 import { hasOnly, isKept, type JobFilter, type Tab } from '../../live/job-filter.ts'
-import { type ApplicationJobs, type Job, useStoreQuery } from '../../live/jobs.ts'
+import { type ApplicationJobs, type Job, staleAgeMs, useStoreQuery } from '../../live/jobs.ts'
 import { useAction } from '../../parts/action.tsx'
 import { usePages } from '../../parts/pages.tsx'
 import { withQuery } from '../../parts/url-query.ts'
@@ -48,7 +48,7 @@ export function JobList({ filter, state, recent, changes, onChange, view }: JobL
     partial: 'true',
   })
   const polled = useStoreQuery<JobPage<Job>>(path, changes)
-  const { data, atMs, error, reload } = polled
+  const { data, atMs, error } = polled
   const [ids, select] = useState<readonly string[]>([])
   const isNarrowed = !hasOnly(filter, 'application', 'method')
   if (isNarrowed && data !== null && !data.isFiltered) return <Banner notice={unfilteredNotice} />
@@ -64,9 +64,20 @@ export function JobList({ filter, state, recent, changes, onChange, view }: JobL
       ? `No ${after ? 'more ' : ''}${state} jobs${isNarrowed ? ' match these filters' : isKept(state) ? ' are kept' : ''}.`
       : 'No match so far. The search continues on the next page.'
   const notice = missingNotice(missing)
+  const ageMs = staleAgeMs(atMs)
+  const refresh = (
+    <button type="button" class="link" onClick={onChange}>
+      Refresh
+    </button>
+  )
   return (
     <>
       <PollProblem what="the list" polled={polled} />
+      {ageMs !== null && (
+        <p class="outcome">
+          This list is {text(age(ageMs))} old. {refresh}
+        </p>
+      )}
       {notice !== null && <Banner notice={{ ...notice, text: 'This list may be incomplete.' }} />}
       {data?.isRestricted && <Banner notice={restrictedNotice} />}
       {view.mayManageJobs && (jobs.length > 0 || next !== null) && (
@@ -117,9 +128,7 @@ export function JobList({ filter, state, recent, changes, onChange, view }: JobL
             {isKept(state) ? 'Newest first' : 'Oldest first in each store'}, as of {clock(atMs)}.
           </span>
         )}
-        <button type="button" class="link" onClick={reload}>
-          Refresh
-        </button>
+        {refresh}
       </p>
       {remembered.length > 0 && <RecentJobs recent={remembered} view={view} />}
     </>

@@ -1,10 +1,10 @@
-import { capital } from '../../format/names.ts'
+import { useMemo } from 'preact/hooks'
 import { duration } from '../../format/quantities.ts'
 import { moment } from '../../format/times.ts'
 import type { JobFilter, Tab } from '../../live/job-filter.ts'
 import type { Job } from '../../live/jobs.ts'
 import { Amount } from '../../parts/amount.tsx'
-import { durationOf, queueName } from '../../summaries/jobs.ts'
+import { durationOf, queueName, stateName } from '../../summaries/jobs.ts'
 import type { ViewProps } from '../view.tsx'
 import { JobLink } from './job-link.tsx'
 import { jobsHash } from './jobs-hash.ts'
@@ -26,7 +26,8 @@ interface JobTableProps {
 
 /** The rows of a list or a search. A column that no job fills is left out. */
 export function JobTable({ jobs, within, selected = [], select, view }: JobTableProps) {
-  const nowMs = view.report.atMs
+  // A job may have finished since it was read, so its duration must not keep growing.
+  const nowMs = useMemo(() => view.report.atMs, [jobs])
   const checkbox = (label: string, own: readonly Job[]) => {
     const isChecked = own.every((job) => selected.includes(job))
     const toggled = () =>
@@ -100,10 +101,11 @@ export function JobTable({ jobs, within, selected = [], select, view }: JobTable
   )
 }
 
-function State({ job: { state, attempts, deliveriesMax, failures, worker } }: { job: Job }) {
+function State({ job }: { job: Job }) {
+  const { state, attempts, deliveriesMax, failures, worker } = job
   return (
     <td>
-      <span class={colours[state]}>{capital(state)}</span>{' '}
+      <span class={colours[state]}>{stateName(job)}</span>{' '}
       {state === 'running' && worker !== undefined && <small>on {worker} </small>}
       {(attempts > 1 || failures.length > 0) && (
         <small class="nowrap">

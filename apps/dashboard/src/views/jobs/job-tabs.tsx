@@ -1,8 +1,8 @@
 import type { JobOverview } from '@nodosum/admin'
 import { capital } from '../../format/names.ts'
-import { count } from '../../format/quantities.ts'
+import { age, count, text } from '../../format/quantities.ts'
 import { hasOnly, isKept, type JobFilter, type Tab, tabs } from '../../live/job-filter.ts'
-import { type Counts, type GroupCounts, useStoreQuery } from '../../live/jobs.ts'
+import { type Counts, type GroupCounts, staleAgeMs, useStoreQuery } from '../../live/jobs.ts'
 import { withQuery } from '../../parts/url-query.ts'
 import { sum } from '../../summaries/jobs.ts'
 import { jobsHash } from './jobs-hash.ts'
@@ -26,11 +26,18 @@ export function JobTabs(props: JobTabsProps) {
 }
 
 function GroupTabs(props: JobTabsProps) {
-  const { data, error } = useStoreQuery<GroupCounts>(
+  const { data, atMs, error } = useStoreQuery<GroupCounts>(
     withQuery('job-counts', props.filter),
     props.changes,
   )
-  return <Tabs {...props} counts={data?.isFiltered && error === null ? data.applications : null} />
+  const counts = data?.isFiltered && error === null ? data.applications : null
+  const ageMs = counts && staleAgeMs(atMs)
+  return (
+    <>
+      <Tabs {...props} counts={counts} />
+      {ageMs !== null && <p class="small soft">These counts are {text(age(ageMs))} old.</p>}
+    </>
+  )
 }
 
 function Tabs({ filter, state, counts }: JobTabsProps & { counts: readonly Counts[] | null }) {

@@ -1,5 +1,5 @@
 import type { StoredSchedulePage } from '@nodosum/admin'
-import { useState } from 'preact/hooks'
+import { useEffect, useState } from 'preact/hooks'
 import { duration, text } from '../../format/quantities.ts'
 import { clock, moment } from '../../format/times.ts'
 import { call } from '../../live/admin-api.ts'
@@ -19,8 +19,14 @@ import { type StoredSchedule, TimingForm } from './timing-form.tsx'
 
 const pageSize = '20'
 
+interface StoredSchedulesProps {
+  readonly view: ViewProps
+  /** Shares the page with the headline, because each read is audited. */
+  readonly onPage: (page: StoredSchedulePage | null) => void
+}
+
 /** The schedules of `jobs.setSchedule`. There can be very many, so the database searches and pages them. */
-export function StoredSchedules({ view }: { view: ViewProps }) {
+export function StoredSchedules({ view, onPage }: StoredSchedulesProps) {
   const { query, canViewPayloads } = view
   const application = query.get('application')
   const onSearch = (find: string): void => {
@@ -52,7 +58,7 @@ export function StoredSchedules({ view }: { view: ViewProps }) {
       }
     >
       {canViewPayloads ? (
-        <List key={String(query)} view={view} />
+        <List key={String(query)} view={view} onPage={onPage} />
       ) : (
         <p class="soft">Their ids are application data, so the list requires the payloads scope.</p>
       )}
@@ -60,7 +66,7 @@ export function StoredSchedules({ view }: { view: ViewProps }) {
   )
 }
 
-function List({ view }: { view: ViewProps }) {
+function List({ view, onPage }: StoredSchedulesProps) {
   const { application, method, find: search } = Object.fromEntries(view.query)
   const { after, buttons } = usePages()
   const polled = usePolled<StoredSchedulePage>(
@@ -68,6 +74,7 @@ function List({ view }: { view: ViewProps }) {
     once,
   )
   const { data, atMs, error, reload } = polled
+  useEffect(() => onPage(data), [data])
   const { schedules = [], next = null } = data ?? {}
   if (error?.includes('requires a store that all nodes share'))
     return <p class="soft">Stored schedules require PostgreSQL, which this node does not use.</p>
