@@ -113,9 +113,26 @@ export class Judge {
     if (type === 'gap' && atMs < replica.terminatingMs)
       this.#reportUnlessKilled('a subscriber got a gap', [record])
     if (type === 'drained') replica.hasDrained = true
-    if (type === 'drained' && !record.complete) this.#report('a drain was not complete', [record])
+    if (type === 'drained' && !record.complete && !this.#droppedCopyForKilled(record, replica))
+      this.#report('a drain was not complete', [record])
     if (type === 'exited' && !replica.hasDrained)
       this.#report('a replica exited without a drain', [record])
+  }
+
+  /** A drain that has finished its work still reports the copy of a broadcast that waited for a killed process. */
+  #droppedCopyForKilled(
+    { by, text }: Extract<DayRecord, { type: 'drained' }>,
+    { terminatingMs }: Lifetime,
+  ): boolean {
+    if (!/"inFlightAtEnd":0,.*"stateLost":0}/.test(text)) return false
+    const namesKilled = (one: DayRecord): boolean =>
+      one.type === 'resolved' &&
+      one.atMs >= terminatingMs &&
+      [...this.#killed.keys()].some((name) => JSON.stringify(one.reply).includes(name))
+    return [...this.#calls.values()].some(
+      (history) =>
+        history[0].kind === 'broadcast' && history[0].by === by && history.some(namesKilled),
+    )
   }
 
   #forgetBefore(limitMs: number): void {
