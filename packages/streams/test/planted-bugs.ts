@@ -294,13 +294,16 @@ const ofLimits: readonly PlantedBug[] = [
   {
     name: 'acknowledges-full-buffers-only',
     says: 'The end of a burst is not acknowledged.',
-    plant: () =>
-      replaced(Acknowledgements.prototype, 'turn', (right) => {
-        return function turn(this: Acknowledgements, nowMs) {
-          right.call(this, nowMs)
-          this.atMs = null
-        }
-      }),
+    plant: all(
+      () => replaced(SessionCore.prototype, 'acknowledgeDeferred', () => () => {}),
+      () =>
+        replaced(Acknowledgements.prototype, 'turn', (right) => {
+          return function turn(this: Acknowledgements, nowMs) {
+            right.call(this, nowMs)
+            this.atMs = null
+          }
+        }),
+    ),
   },
 ]
 
