@@ -43,3 +43,11 @@ differences:
     what: nearest() shares calls among members whose round trips differ by less than 2 ms.
     failures:
       - packages/messaging/test/routing/targets.test.ts:41 > targets with tags > select the nearest matching member
+  - reason: requested change
+    what: With the payloads scope, every list of jobs has their own ids.
+    failures:
+      - packages/nodosum/test/admin-jobs.test.ts:86 > shows the data of jobs only with the payloads scope, and no stacks in lists
+  - reason: added field
+    what: The table job_records also has the list entries of kept jobs, which hold hashes and are not encrypted.
+    failures:
+      - packages/nodosum/test/jobs/job-client.test.ts:47 > a client with only the database uses jobs, and all that they store is encrypted
