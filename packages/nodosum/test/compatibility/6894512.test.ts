@@ -5,7 +5,6 @@
 import { setTimeout as work } from 'node:timers/promises'
 import { expect, it } from 'vitest'
 import { z } from 'zod'
-import { settled } from '../../../../tools/test-support/src/settled.ts'
 import { contract, ownerOf, request } from '../../src/index.ts'
 import { createTestCluster } from '../../src/testing/index.ts'
 import { scratch, startNode } from '../start-nodes.ts'
@@ -25,7 +24,7 @@ it("one caller's requests start in the order of the calls, across methods", asyn
     applications: [basket.implement({ add: handle, pay: handle })],
   })
   const caller = await startNode({ ...common, nodeId: 'caller' })
-  await settled([server, caller])
+  await expect.poll(() => caller.members().length, { timeout: 60_000 }).toBe(2)
   const positions = Array.from({ length: 101 }, (_, position) => position)
   const options = { to: 'server', timeoutMs: 60_000 }
   await caller.request(basket.pay, -1, options)
