@@ -18,7 +18,7 @@ it("one caller's requests start in the order of the calls, across methods", asyn
     return await work(5, null)
   }
   const common = { profile: 'development', developmentDirectory: scratch() } as const
-  const server = await startNode({
+  await startNode({
     ...common,
     nodeId: 'server',
     applications: [basket.implement({ add: handle, pay: handle })],
