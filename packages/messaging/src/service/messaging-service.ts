@@ -53,7 +53,7 @@ import { LazyTopics, loadTopics } from '../topics/lazy-topics.ts'
 import { topicsApplication } from '../wire/topics-application.ts'
 import { ApplicationTable } from './application-table.ts'
 import type { MessagingDependencies } from './dependencies.ts'
-import { flushClient, flushed } from './flush.ts'
+import { Shutdown } from './shutdown.ts'
 import { WorkDrain } from './work-drain.ts'
 
 /** The applications of one node and their in-flight calls. */
@@ -85,11 +85,10 @@ export class MessagingService {
   readonly #links: PeerLinks
   readonly #applications: ApplicationTable
   readonly #durable: DurableMessages
+  readonly #shutdown: Shutdown
   #announced: string | null = ''
-  #drainedMs: number | null = null
   #tracer: Tracing | null = null
   #tap: Tracing | null = null
-  #closing: Promise<void> | null = null
 
   constructor(options: MessagingDependencies) {
     const { self, directory, scheduler, random, logger, messageBytesMax } = options
@@ -149,7 +148,7 @@ export class MessagingService {
         if (application !== jobsApplication) this.onUndelivered?.(message)
       },
       peerDraining: (peer, isDraining) => {
-        if (this.#closing !== null) return
+        if (this.#shutdown.isClosing) return
         if (isDraining) this.memberDraining(peer)
         else this.memberAppeared(peer)
       },
@@ -207,6 +206,11 @@ export class MessagingService {
       channel: (id) => this.application(id),
       methodsOf: (id) => this.methodsOf(id),
     })
+    this.#shutdown = new Shutdown({
+      ...{ environment: this.#environment, links: this.#links, applications: this.#applications },
+      ...{ durable: outbox, jobs: this.#jobs, topics: this.topics, states: this.states },
+      work: this.work,
+    })
   }
 
   /** Loads the code that otherwise loads on first use, during which virtual time would advance. @internal */
@@ -253,7 +257,7 @@ export class MessagingService {
 
   /** Call this when `directory.servers` may decide differently. The applications are announced again. @internal */
   serversChanged(): void {
-    if (this.#closing !== null) return
+    if (this.#shutdown.isClosing) return
     this.#announced = null
     this.#announce()
   }
@@ -452,42 +456,17 @@ export class MessagingService {
    * internal applications.
    */
   drain(): void {
-    this.#drainedMs ??= this.#environment.scheduler.nowMs()
-    this.#jobs.running.drain()
-    this.work.cutOff()
+    this.#shutdown.drain()
   }
 
   /** Accepts work again. Call it only after `handOverStored` has resolved. @throws `SHUT_DOWN` */
   undrain(): void {
-    if (this.#closing !== null)
-      throw new NodosumError('ERR_NODOSUM_SHUT_DOWN', 'this node is closed')
-    this.work.undo()
-    this.#durable.undrain()
-    this.#jobs.running.isDraining = false
-    const { gaps, scheduler } = this.#environment
-    const sinceMs = this.#drainedMs
-    this.#drainedMs = null
-    // Broadcasts skip a draining node, so its caches may be stale.
-    if (sinceMs !== null) gaps.notify(scheduler.nowMs() - sinceMs)
+    this.#shutdown.undrain()
   }
 
   /** Hands over state per key and signs off from topics. Call it while this node is still a member. */
-  async leave(): Promise<void> {
-    try {
-      const { rerouting, directory, view } = this.#environment
-      this.work.finish()
-      if (directory.client !== undefined) {
-        view.closing = closedError()
-        await flushClient(this.#environment, this.#links)
-      }
-      if (rerouting.messages > 0) await flushed(this.#environment, () => rerouting.messages)
-      await this.states.leave()
-      // The handover has returned the messages that this node had sent to itself.
-      if (rerouting.messages > 0) await flushed(this.#environment, () => rerouting.messages)
-    } finally {
-      // Last, because the callbacks of a state may publish.
-      await this.topics.leave()
-    }
+  leave(): Promise<void> {
+    return this.#shutdown.leave()
   }
 
   /**
@@ -496,40 +475,7 @@ export class MessagingService {
    * and incoming calls are rejected with `PEER_DRAINING`.
    */
   close(): Promise<void> {
-    if (this.#closing === null) {
-      const error = closedError()
-      const hasFlushed = this.#environment.view.closing !== null
-      this.states.close()
-      // Reject incoming calls after the flush, so that senders get a definite outcome, not an unknown one.
-      this.#closing = flushed(this.#environment, () =>
-        hasFlushed ? 0 : this.#links.notStarted,
-      ).then(() => this.#refuseAll(error))
-      this.#durable.stop(error)
-      this.#jobs.stop(error)
-      this.#links.close(error)
-      this.topics.close()
-      this.#environment.waits.close(error)
-      this.#environment.peers?.close()
-      for (const { application, handlers } of this.#applications.all) {
-        application.flushAll(error)
-        handlers.policy.breakers.close()
-      }
-    }
-    return this.#closing
-  }
-
-  #refuseAll(error: NodosumError): void {
-    const { drain } = this.#environment
-    drain.untilMs = Number.NEGATIVE_INFINITY
-    drain.enter('done')
-    this.#jobs.running.drain()
-    this.#applications.setDraining(true)
-    this.#applications.logUnfinished()
-    this.#links.refuseAll()
-    for (const { application, handlers } of this.#applications.all) {
-      handlers.draining = true
-      application.closeAll(error)
-    }
+    return this.#shutdown.close()
   }
 
   /**
@@ -567,8 +513,7 @@ export class MessagingService {
     includesRunning = false,
     leftMs?: () => number,
   ): Promise<void> {
-    this.#drainedMs ??= this.#environment.scheduler.nowMs()
-    this.#jobs.running.drain()
+    this.#shutdown.drainJobs()
     return this.#durable.handOff(isOver, includesRunning, leftMs)
   }
 
@@ -602,17 +547,10 @@ export class MessagingService {
   /** Makes queued sends try another session. `PeerLink` settles the calls that were already sent. */
   #sessionLost(peer: NodeId): void {
     this.#environment.scheduler.immediate(() => {
-      if (this.#closing !== null) return
+      if (this.#shutdown.isClosing) return
       for (const { application } of this.#applications.all) application.sessionLost(peer)
       this.#jobs.control.sessionLost(peer)
       this.topics.service?.feeds.sessionLost(peer)
     })
   }
-}
-
-function closedError(): NodosumError {
-  return new NodosumError(
-    'ERR_NODOSUM_SHUT_DOWN',
-    'this node is closed; call createNode() to start a new one',
-  )
 }

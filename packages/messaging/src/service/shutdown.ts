@@ -1,0 +1,127 @@
+import { NodosumError } from '@nodosum/kernel'
+import type { DurableMessages } from '../durable/durable-messages.ts'
+import type { NodeJobs } from '../durable/node-jobs.ts'
+import type { Environment } from '../environment/environment.ts'
+import type { PeerLinks } from '../links/peer-links.ts'
+import type { StateRegistry } from '../state/state-registry.ts'
+import type { LazyTopics } from '../topics/lazy-topics.ts'
+import type { ApplicationTable } from './application-table.ts'
+import { flushClient, flushed } from './flush.ts'
+import type { WorkDrain } from './work-drain.ts'
+
+interface Parts {
+  readonly environment: Environment
+  readonly links: PeerLinks
+  readonly applications: ApplicationTable
+  readonly durable: DurableMessages
+  readonly jobs: NodeJobs
+  readonly topics: LazyTopics
+  readonly states: StateRegistry
+  readonly work: WorkDrain
+}
+
+/** The order in which the parts of messaging drain, leave and close. `MessagingService` documents each step. */
+export class Shutdown {
+  readonly #parts: Parts
+  #drainedMs: number | null = null
+  #closing: Promise<void> | null = null
+
+  constructor(parts: Parts) {
+    this.#parts = parts
+  }
+
+  get isClosing(): boolean {
+    return this.#closing !== null
+  }
+
+  drainJobs(): void {
+    const { environment, jobs } = this.#parts
+    this.#drainedMs ??= environment.scheduler.nowMs()
+    jobs.running.drain()
+  }
+
+  drain(): void {
+    const { work } = this.#parts
+    this.drainJobs()
+    work.cutOff()
+  }
+
+  undrain(): void {
+    const { environment, durable, jobs, work } = this.#parts
+    if (this.#closing !== null)
+      throw new NodosumError('ERR_NODOSUM_SHUT_DOWN', 'this node is closed')
+    work.undo()
+    durable.undrain()
+    jobs.running.isDraining = false
+    const { gaps, scheduler } = environment
+    const sinceMs = this.#drainedMs
+    this.#drainedMs = null
+    // Broadcasts skip a draining node, so its caches may be stale.
+    if (sinceMs !== null) gaps.notify(scheduler.nowMs() - sinceMs)
+  }
+
+  async leave(): Promise<void> {
+    const { environment, links, topics, states, work } = this.#parts
+    try {
+      const { rerouting, directory, view } = environment
+      work.finish()
+      if (directory.client !== undefined) {
+        view.closing = closedError()
+        await flushClient(environment, links)
+      }
+      if (rerouting.messages > 0) await flushed(environment, () => rerouting.messages)
+      await states.leave()
+      // The handover has returned the messages that this node had sent to itself.
+      if (rerouting.messages > 0) await flushed(environment, () => rerouting.messages)
+    } finally {
+      // Last, because the callbacks of a state may publish.
+      await topics.leave()
+    }
+  }
+
+  close(): Promise<void> {
+    const { environment, links, applications, durable, jobs, topics, states } = this.#parts
+    if (this.#closing === null) {
+      const error = closedError()
+      const hasFlushed = environment.view.closing !== null
+      states.close()
+      // Reject incoming calls after the flush, so that senders get a definite outcome, not an unknown one.
+      this.#closing = flushed(environment, () => (hasFlushed ? 0 : links.notStarted)).then(() =>
+        this.#refuseAll(error),
+      )
+      durable.stop(error)
+      jobs.stop(error)
+      links.close(error)
+      topics.close()
+      environment.waits.close(error)
+      environment.peers?.close()
+      for (const { application, handlers } of applications.all) {
+        application.flushAll(error)
+        handlers.policy.breakers.close()
+      }
+    }
+    return this.#closing
+  }
+
+  #refuseAll(error: NodosumError): void {
+    const { environment, links, applications, jobs } = this.#parts
+    const { drain } = environment
+    drain.untilMs = Number.NEGATIVE_INFINITY
+    drain.enter('done')
+    jobs.running.drain()
+    applications.setDraining(true)
+    applications.logUnfinished()
+    links.refuseAll()
+    for (const { application, handlers } of applications.all) {
+      handlers.draining = true
+      application.closeAll(error)
+    }
+  }
+}
+
+function closedError(): NodosumError {
+  return new NodosumError(
+    'ERR_NODOSUM_SHUT_DOWN',
+    'this node is closed; call createNode() to start a new one',
+  )
+}
