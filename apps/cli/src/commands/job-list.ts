@@ -81,7 +81,7 @@ async function fetchJobs(
   const { state, limit } = flags
   const first = await fetchState(flags, state, limit)
   if (state !== undefined || !hasSelection(flags)) return { ...first, unread: [] }
-  // Whoever asks what became of a job does not know its state. In this order, one that finishes meanwhile is not missed.
+  // A search without --state covers all states. In this order, a job that finishes meanwhile is not missed.
   const unread = new Set<string>()
   let all = first
   for (const one of ['dead', ...keptStates]) {

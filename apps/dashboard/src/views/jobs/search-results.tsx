@@ -24,7 +24,7 @@ export function SearchResults({ text, methods, view }: SearchResultsProps) {
   const { query } = view
   const terms = { id: text, application: query.get('application'), method: query.get('method') }
   const polled = usePolled<JobMatches>(
-    withQuery('job-search', { ...terms, previews: 'true' }),
+    withQuery('job-search', { ...terms, related: 'true', previews: 'true' }),
     once,
   )
   const { jobs = [], incomplete = [], missing = [], isRestricted, hasMore } = polled.data ?? {}

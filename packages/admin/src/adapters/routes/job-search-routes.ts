@@ -30,8 +30,10 @@ const searchQuery = z.object({
     .describe('With `application`: a method to search even if no worker has it'),
   related: z
     .enum(['true', 'false'])
-    .default('true')
-    .describe('With the payloads scope: add jobs of the stored schedule or the group of that name'),
+    .optional()
+    .describe(
+      'With the payloads scope: add jobs of the stored schedule or the group of that name. Default: only if no job has the id',
+    ),
   previews: z
     .enum(['true', 'false'])
     .optional()
@@ -81,11 +83,7 @@ export function jobSearchRoutes(service: AdminService): readonly ApiRoute[] {
         }),
       },
       run: async ({ deadline, query, scopes }) => {
-        const found = await search(
-          service,
-          query,
-          query.related === 'true' && scopes.includes('payloads'),
-        )
+        const found = await search(service, query, scopes.includes('payloads'))
         const jobs = await redactJobs(service, found.jobs, scopes, deadline)
         return Response.json({ ...failedStores(service), ...found, jobs, ...restriction(service) })
       },
@@ -129,14 +127,22 @@ async function findMethods(service: AdminService): Promise<JobMethods> {
 async function search(
   service: AdminService,
   query: SearchQuery,
-  withRelated: boolean,
+  mayReadLabels: boolean,
 ): Promise<JobMatches> {
   const bare = query.id.trim().replace(/^(["'`])(.*)\1,?$/, '$2')
   if (bare === '') return { jobs: [], incomplete: [] }
   const byMessageId = await findJob(service, bare)
   if (byMessageId !== null) return { jobs: [byMessageId], incomplete: [] }
   const exact = await findByOwnId(service, query, bare)
-  if (!withRelated || !canSelect(service) || Buffer.byteLength(bare) > labelBytesMax) return exact
+  const withRelated =
+    query.related === undefined ? exact.jobs.length === 0 : query.related === 'true'
+  if (
+    !withRelated ||
+    !mayReadLabels ||
+    !canSelect(service) ||
+    Buffer.byteLength(bare) > labelBytesMax
+  )
+    return exact
   const related = await findRelated(service, bare, query.previews === 'true')
   const jobs = new Map(exact.jobs.map((job) => [job.messageId, job]))
   for (const job of related.jobs) if (!jobs.has(job.messageId)) jobs.set(job.messageId, job)
