@@ -12,12 +12,14 @@ import {
   positionOf,
   siblingsOf,
   tagsOf,
+  unlistedOutcomes,
 } from '../records/kept-job.ts'
 import { authorizeChange, authorizeJob, denialOf, writeAudit } from './job-access.ts'
-import type { Selection } from './job-selection.ts'
+import { isSelected, type Selection } from './job-selection.ts'
 import { replyMax, type SentJob } from './list-jobs.ts'
 import type { QueryContext } from './query-context.ts'
 
+const queueNames = ['state', 'application', 'method'] as const
 const purgePageSize = 250
 /** A request must not time out, so it leaves a larger backlog to the cleaner. */
 const enlistedMax = 10_000
@@ -110,13 +112,44 @@ export async function purgeKept(
   if (lists === undefined) return null
   const { entries, kept, denied, last } = await readPage(lists, request, purgePageSize, context)
   for (const queue of denied) authorizeJob(queue, context)
-  if (request.dryRun || kept.length === 0) return { count: kept.length, last }
-  const { application, method, state } = request
-  const what = JSON.stringify({ application, method, state, count: kept.length })
-  authorizeChange(`purge ${what}`, context)
-  await writeAudit('job.purge', what, context)
-  const ids = kept.map(({ outcome }) => outcome.id)
-  return { count: await lists.remove(entries.flatMap(siblingsOf), ids), last }
+  let count = kept.length
+  if (request.dryRun) return { count, last }
+  if (count > 0) {
+    const { application, method, state } = request
+    const what = JSON.stringify({ application, method, state, count })
+    authorizeChange(`purge ${what}`, context)
+    await writeAudit('job.purge', what, context)
+    const ids = kept.map(({ outcome }) => outcome.id)
+    count = await lists.remove(entries.flatMap(siblingsOf), ids)
+  }
+  if (last === null && (await maySkipOutcomes(lists, request, context.nowMs))) {
+    const message =
+      'the listed jobs are purged, but not those that an earlier release has kept, which may belong to another cluster in these tables; purge again when their keepMs has passed, or an hour after that cluster has stopped'
+    throw new NodosumError('ERR_NODOSUM_VERSION_INCOMPATIBLE', message)
+  }
+  return { count, last }
+}
+
+/** Whether the scan may match a job that is in no list, because its cluster is unknown. */
+async function maySkipOutcomes(lists: KeptLists, scan: KeptScan, nowMs: number): Promise<boolean> {
+  const { selection } = scan
+  // Those jobs have no labels.
+  if ((selection.group ?? selection.scheduleId) !== undefined) return false
+  if (!(await lists.hasOtherClusters?.())) return false
+  const matches = ({ value, expiresMs }: JobRecord): boolean => {
+    const job = JSON.parse(value) as ListedJob
+    return expiresMs > nowMs && isInQueue(job, scan) && isSelected(job, selection)
+  }
+  let count = 0
+  for await (const outcomes of unlistedOutcomes(lists)) {
+    count += outcomes.length
+    if (count > enlistedMax || outcomes.some(matches)) return true
+  }
+  return false
+}
+
+function isInQueue(job: Record<(typeof queueNames)[number], unknown>, scan: KeptScan): boolean {
+  return queueNames.every((name) => (scan[name] ?? job[name]) === job[name])
 }
 
 async function readPage(
@@ -134,8 +167,7 @@ async function readPage(
   const queues = (await lists.names(`${tags[0]} `)).flatMap((list) => {
     const [, state, application = '', method = ''] = list.split(' ')
     const queue = { list, state, application, method }
-    const names = ['state', 'application', 'method'] as const
-    return names.every((name) => (scan[name] ?? queue[name]) === queue[name]) ? queue : []
+    return isInQueue(queue, scan) ? queue : []
   })
   const denied = queues.filter((queue) => denialOf(queue, context) !== null)
   const allowed = queues.flatMap((queue) => (denied.includes(queue) ? [] : queue.list))

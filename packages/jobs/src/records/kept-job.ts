@@ -81,24 +81,30 @@ function isSealed({ value }: JobRecord): boolean {
   return value.startsWith('nodosum-sealed-')
 }
 
-/** Adds the jobs that an earlier release has finished to the lists. Returns false if it has stopped early. */
+/** Reads the jobs that an earlier release has finished and that are in no list, in batches. */
+export async function* unlistedOutcomes(lists: KeptLists): AsyncGenerator<JobRecord[]> {
+  for (let after: string | undefined = ''; after !== undefined; ) {
+    const found: readonly JobRecord[] = await lists.unlisted(after, enlistBatchSize)
+    if (found.length > 0) yield found.filter((one) => !isSealed(one))
+    after = found[enlistBatchSize - 1]?.id
+  }
+}
+
+/** Adds those jobs to the lists, unless they may be another cluster's. Returns false if it has stopped early. */
 export async function enlistOutcomes(
   lists: KeptLists,
   mayGoOn: (count: number) => boolean,
 ): Promise<boolean> {
-  for (let after = '', count = 0; mayGoOn(count); ) {
-    const found = await lists.unlisted(after, enlistBatchSize)
-    const outcomes = found
-      .filter((one) => !isSealed(one))
-      .map((one) => {
-        const entries = entriesOf(JSON.parse(one.value) as EncodedStatus, {}, one.expiresMs)
-        return { ...one, attached: { details: [], entries } }
-      })
+  let count = 0
+  for await (const found of unlistedOutcomes(lists)) {
+    if (!mayGoOn(count)) return false
+    if (await lists.hasOtherClusters?.()) break
+    const outcomes = found.map((one) => {
+      const entries = entriesOf(JSON.parse(one.value) as EncodedStatus, {}, one.expiresMs)
+      return { ...one, attached: { details: [], entries } }
+    })
     if (outcomes.length > 0) await lists.enlist(outcomes)
-    const last = found[enlistBatchSize - 1]
-    if (last === undefined) return true
-    after = last.id
     count += outcomes.length
   }
-  return false
+  return true
 }

@@ -28,6 +28,8 @@ export interface KeptLists {
   read(ids: readonly string[], names: readonly string[]): Promise<readonly JobRecord[]>
   /** Reads the outcomes that an earlier release has written without entries, by id. */
   unlisted(afterId: string, limit: number): Promise<readonly JobRecord[]>
+  /** Whether such outcomes may belong to another cluster, because they do not name theirs. */
+  hasOtherClusters?(): Promise<boolean>
   /** Adds the attached entries of such outcomes. */
   enlist(outcomes: readonly JobRecord[]): Promise<void>
   /** Deletes entries, and the records of finished jobs. Resolves with the number of deleted outcomes. */

@@ -1,4 +1,5 @@
 // @module-tag ci
+
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
@@ -11,7 +12,7 @@ import {
   openSqliteStore,
   postgresStore,
 } from '../../../store/src/index.ts'
-import { contract, job, type StoreSource } from '../../src/index.ts'
+import { adminHandler, contract, job, type StoreSource } from '../../src/index.ts'
 import { createTestCluster } from '../../src/testing/index.ts'
 import { scratch } from '../start-nodes.ts'
 import { numbered, postgresStores, sqliteStores } from './job-cluster.ts'
@@ -179,6 +180,54 @@ it.each(['SQLite', 'PostgreSQL'])(
     expect(await node.jobs.purge(photos)).toBe(621)
   },
 )
+
+it('fails a purge that leaves an outcome behind because it may belong to another cluster', async () => {
+  const { pool, source } = await postgres('neighbours')
+  const { node, ids, finish } = await start(() => source, encrypted, ['a'])
+  await pool.query(`INSERT INTO neighbours.nodes VALUES ('blue', 'b', 'b', '', 1, NULL, '', true)`)
+  await finish(photos.resize, '', { id: 'old' })
+  await pool.query(`DELETE FROM neighbours.job_records WHERE id LIKE 'kept %';
+    UPDATE neighbours.job_records SET written = DEFAULT`)
+  await finish(photos.fetch, '')
+  for (const id of ['one', 'two']) await finish(photos.resize, '', { id })
+
+  expect(await node.jobs.purge(photos.fetch)).toBe(1)
+  expect(await node.jobs.purge(photos, { id: 'one' })).toBe(1)
+  await expect(node.jobs.purge(photos)).rejects.toMatchObject(coded('VERSION_INCOMPATIBLE'))
+  expect(await ids()).toEqual([])
+  expect(await node.jobs.get(photos.resize, 'old')).toMatchObject({ state: 'completed' })
+  await pool.query(`DELETE FROM neighbours.nodes WHERE cluster = 'blue'`)
+  expect(await node.jobs.purge(photos)).toBe(1)
+})
+
+it.each([
+  ['its own store', postgresStores(server)],
+  ['the store of another node', sqliteStores],
+])('a node neither lists nor purges the jobs that it may not send, in %s', async (_, stores) => {
+  const rules = ['photos', 'nodosum.admin'].map((application) => ({ application, from: ['b'] }))
+  const { cluster, node, list, finish } = await start(await stores(), { access: { rules } })
+  await finish(photos.fetch, 'private', {}, 'b')
+  expect(await list({ withPayloads: true })).toEqual({ jobs: [], next: null, isRestricted: true })
+  for (const dryRun of [true, false])
+    await expect(node.jobs.purge(photos, { dryRun })).rejects.toMatchObject(coded('ACL_DENIED'))
+  expect(await cluster.node('b').jobs.purge(photos)).toBe(1)
+})
+
+it('a search for an own id adds the group of that name only on request, or without a match', async () => {
+  const { source } = await postgres('search')
+  const { node, finish } = await start(() => source, {}, ['a'])
+  const admin = adminHandler(node, { authorize: () => ({ user: 'ada', scopes: ['payloads'] }) })
+  const search = async (query: string) => {
+    const response = await admin(new Request(`http://localhost/api/v1/job-search?${query}`))
+    return ((await response.json()) as { jobs: { method: string }[] }).jobs.map((one) => one.method)
+  }
+  await finish(photos.fetch, '', { group: '7' })
+  expect(await search('id=7')).toEqual(['fetch'])
+  expect(await search('id=7&related=false')).toEqual([])
+  await finish(photos.resize, '', { id: '7' })
+  expect(await search('id=7')).toEqual(['resize'])
+  expect(await search('id=7&related=true')).toEqual(['resize', 'fetch'])
+})
 
 it('stores no readable label or payload, and a purge leaves no record behind', async () => {
   const { pool, source } = await postgres('sealed')

@@ -48,6 +48,7 @@ function encryptedLists(lists: KeptLists, cipher: Cipher): KeptLists {
     entries: (...range) => lists.entries(...range),
     read: async (...query) => await Promise.all((await lists.read(...query)).map(opened)),
     unlisted: async (...page) => await Promise.all((await lists.unlisted(...page)).map(opened)),
+    hasOtherClusters: async () => (await lists.hasOtherClusters?.()) ?? false,
     enlist: (outcomes) => lists.enlist(outcomes),
     remove: (...gone) => lists.remove(...gone),
   }

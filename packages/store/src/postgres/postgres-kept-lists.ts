@@ -63,15 +63,21 @@ export class PostgresKeptLists implements KeptLists {
     return rows.map(recordOf)
   }
 
-  /** Such an outcome does not name its cluster, so it is left alone while another cluster uses these tables. */
   async unlisted(afterId: string, limit: number): Promise<JobRecord[]> {
     const rows = await this.#connection.run(
       `SELECT id, name, value, expires_ms FROM ${this.#table} WHERE ${isUnlistedSql} AND id > $1::text
-        AND NOT EXISTS (SELECT FROM ${this.#schema}.nodes WHERE cluster <> $3::text AND renewed > now() - interval '1 hour')
       ORDER BY id LIMIT (SELECT $2::int)`,
-      [afterId, limit, this.#cluster],
+      [afterId, limit],
     )
     return rows.map(recordOf)
+  }
+
+  async hasOtherClusters(): Promise<boolean> {
+    const rows = await this.#connection.run(
+      `SELECT cluster FROM ${this.#schema}.nodes WHERE cluster <> $1::text AND renewed > now() - interval '1 hour' LIMIT 1`,
+      [this.#cluster],
+    )
+    return rows.length > 0
   }
 
   async enlist(outcomes: readonly JobRecord[]): Promise<void> {
