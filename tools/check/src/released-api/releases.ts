@@ -44,13 +44,7 @@ export const releases: readonly Release[] = [
       '@nodosum/kernel: SecretSource.read(signal).addEventListener(listener)(evt)': standardSignal,
     },
   },
-  {
-    commit: thirdRelease,
-    exceptions: {
-      '@nodosum/messaging: MessagingService.topics.service.topics.byId<1>.handlers.failed(context).node.enqueue':
-        "Part of a handler's context, which Nodosum creates. Handlers rely on it since 3039cf92.",
-    },
-  },
+  { commit: thirdRelease, exceptions: {} },
   { commit: '3039cf92', exceptions: {} },
 ]
 
