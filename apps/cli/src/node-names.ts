@@ -38,7 +38,8 @@ export function nodeTable(
   }
   return table(
     [...head, 'HOST', 'PID'],
-    rows.map((row) => [...row, ...processCells(nodes[nameOf(row)])]),
+    // A row may leave out its last cells.
+    rows.map((row) => [...head.map((_, at) => row[at] ?? ''), ...processCells(nodes[nameOf(row)])]),
   )
 }
 

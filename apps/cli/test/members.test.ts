@@ -40,3 +40,13 @@ test("puts each process of a job's row beside its own name", () => {
     /a \(w, pid 1\) +node-b+ \(k, pid 2\): no$/,
   )
 })
+
+test('keeps the host and process id in their columns after a short row', () => {
+  const name = 'node-0123456789ab'
+  const nodes = { [name]: { process: { host: 'pod-1', pid: 4321 } } } as never
+  const [head = '', row = ''] = nodeTable(['NODE', 'PROBLEM'], [[name]], nodes).split('\n')
+  expect([row.indexOf('pod-1'), row.indexOf('4321')]).toEqual([
+    head.indexOf('HOST'),
+    head.indexOf('PID'),
+  ])
+})
