@@ -50,6 +50,10 @@ export async function reportRemaining(
   { hasMatched, hasRemoved }: Readonly<Record<'hasMatched' | 'hasRemoved', boolean>>,
 ): Promise<void> {
   if (hasMatched && !hasRemoved) return
+  if (hasMatched)
+    printNotice(
+      'Stored schedules of the group keep adding jobs until your program calls jobs.removeSchedule',
+    )
   try {
     const { applications, missing, isRestricted } = await fetchCounts(flags)
     const left = jobStates.flatMap((state) => {

@@ -143,7 +143,7 @@ test.each(['alone', 'client'] as const)(
     await node.enqueue(mail.send, 'bob', { group: 'other' })
     await expect.poll(() => node.deadLetters.list(), patiently).toHaveLength(2)
     expect(await run('jobs cancel-all photos --group other --yes')).toMatchObject(
-      says(0, /still has jobs: 1 delayed, 1 dead/),
+      says(0, /jobs.removeSchedule.*still has jobs: 1 delayed, 1 dead/s),
     )
     expect(await run('jobs list --group other -n 1')).toMatchObject(prints(/ cancelled /))
     expect(await run(`jobs purge --group ${group} --yes`)).toMatchObject({
