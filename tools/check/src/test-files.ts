@@ -25,6 +25,9 @@ const scenarioFolders = /^(apps\/bazaar|apps\/storefront|benchmarks|chaos|docs)\
 const usesProcess =
   /\bvi\.(?!fn|wait|setConfig)|\bprocess\.(?!execPath|pid|platform|arch|getuid|ts\b)\w|\bglobalThis\b|'node:(v8|vm|perf_hooks|async_hooks)'|major-collections|@opentelemetry|@sentry/
 
+/** The end of a CPU profile also stops V8's coverage, for all later files of that process. */
+const takesProfile = /\bcpuProfile\b|\/debug\/profile|\['profile',/
+
 /** Vitest can replace or reload only the modules that it has transformed. */
 const mocksModules = /\bvi\.(mock|doMock|resetModules)\(/
 
@@ -60,7 +63,8 @@ function classify(root: string, path: string): TestFile {
   const [text = '', ...helpers] = readWithHelpers(join(root, path))
   const tags = tagsOf(path, text)
   const isScenario = scenarioFolders.test(path)
-  const canShare = !isScenario && !usesProcess.test(text) && !registersHooks.test(helpers.join(''))
+  const needsProcess = usesProcess.test(text) || takesProfile.test(text)
+  const canShare = !isScenario && !needsProcess && !registersHooks.test(helpers.join(''))
   return {
     path,
     tier: tiers.find((tier) => tags.includes(tier)) ?? (isScenario ? 'release' : 'fast'),

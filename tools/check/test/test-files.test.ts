@@ -15,6 +15,7 @@ it.each([
   ['packages/new/test/a.test.ts', tag('release'), 'release', 'shared'],
   ['packages/new/test/a.test.ts', 'vi.useFakeTimers()', 'fast', 'isolated'],
   ['packages/new/test/a.test.ts', "import './helper.ts'", 'fast', 'isolated'],
+  ['packages/new/test/a.test.ts', "get('/debug/profile')", 'fast', 'isolated'],
   ['chaos/test/a.test.ts', '', 'release', 'isolated'],
   ['chaos/test/a.test.ts', tag('ci') + tag('alone'), 'ci', 'alone'],
 ])('%s with %j is in the %s tier, and runs %s', (path, text, tier, worker) => {
