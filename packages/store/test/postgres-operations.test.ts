@@ -51,8 +51,8 @@ it('also starts the jobs of lost wake-ups at the next one', async () => {
   const source = postgresStore(await newPool(), await schemaNamed('lost_wake'))
   const sender = await outboxOn(source)
   await sender.outbox.close()
-  const ids = [await sender.outbox.enqueue(job), await sender.outbox.enqueue(job)]
   const { outbox, handled } = await outboxOn(withoutPolls(source))
+  const ids = [await sender.outbox.enqueue(job), await sender.outbox.enqueue(job)]
   outbox.wake({ application: 'mail', route: '', count: 1, priority: 0, isUncommitted: false })
   await expect.poll(() => handled).toEqual(ids)
 })

@@ -83,9 +83,19 @@ function inStartOrder(claimed: [Queue, StoredMessage, Claim][]): typeof claimed 
     .map(({ entry }) => entry)
 }
 
-/** Such a job may have had no wake-up, and so has used up the count of a later one. */
-function isOverlooked({ acceptedMs, runAtMs }: StoredMessage, nowMs: number): boolean {
-  return runAtMs === undefined && nowMs - acceptedMs > promptMs
+/**
+ * Whether a full claim may have left jobs behind whose wake-ups were lost. An old job suggests it, because it has used up the
+ * count of a later one. Without slots, the wake-ups may come from the user's code, so their counts are never trusted.
+ */
+function mayHaveMore(
+  { workers }: Queue,
+  claimed: readonly StoredMessage[],
+  nowMs: number,
+): boolean {
+  if (workers.mode() === 'open') return true
+  return claimed.some(
+    ({ acceptedMs, runAtMs }) => runAtMs === undefined && nowMs - acceptedMs > promptMs,
+  )
 }
 
 /** Claims one application's jobs: as many as its workers have free slots for. */
@@ -435,8 +445,7 @@ export class Claimer {
         if (bytes > largeClaimBytes) queue.waiting += limit - messages.length
         else if (queue.wakeUps === wakeUps)
           queue.waiting = Math.min(queue.waiting, queue.added - added)
-      } else if (lease.isShared && messages.some((one) => isOverlooked(one, nowMs)))
-        this.wake(route.text)
+      } else if (lease.isShared && mayHaveMore(queue, messages, nowMs)) this.wake(route.text)
       this.#count(queue, messages.length, bytes)
     } catch (error) {
       state.reportError(error)
