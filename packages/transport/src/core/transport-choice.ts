@@ -9,6 +9,8 @@ export interface TransportChoice {
   /** Whether a sample is a reason to start or continue sampling. */
   isRelevant(sample: PathSample): boolean
   observe(end: 'self' | 'peer', sample: PathSample, nowMs: number): void
+  /** Takes each sample of this end, and leaves out the bytes that are no reason for sampling. */
+  withoutBursts?(sample: PathSample, nowMs: number): PathSample
 }
 
 /** An event loop that is delayed this long counts as overloaded. */
@@ -108,6 +110,12 @@ const hurting = { stalls: 2, withinMs: 60_000 }
 const sampledBytesPerSecond = 32_768
 
 /**
+ * After a pause, that rate must last this long, unless the connection is busy. Otherwise an occasional large
+ * message would keep both ends sampling for ever (benchmark `large-10`).
+ */
+const sustained = { ms: 8_000, pauseMs: 1_500 }
+
+/**
  * Recommends QUIC for an HTTP/2 connection that stalls repeatedly while both processes are responsive.
  * Node.js does not expose TCP's retransmission counters, so such stalls stand in for packet loss.
  */
@@ -121,6 +129,15 @@ export class H2Choice implements TransportChoice {
   readonly #sampledMs = { self: Number.NEGATIVE_INFINITY, peer: Number.NEGATIVE_INFINITY }
   /** The times of the latest unexplained stalls. */
   #stallsMs: readonly number[] = []
+  #pausedMs = Number.NEGATIVE_INFINITY
+
+  withoutBursts(sample: PathSample, nowMs: number): PathSample {
+    const { sentBytes, elapsedMs } = sample
+    const rate = (sentBytes * 1_000) / Math.min(elapsedMs, sustained.pauseMs)
+    if (rate < sampledBytesPerSecond || elapsedMs > sustained.pauseMs) this.#pausedMs = nowMs
+    const isBurst = rate < busy.bytesPerSecond && nowMs - this.#pausedMs < sustained.ms
+    return isBurst ? { ...sample, sentBytes: 0 } : sample
+  }
 
   isRelevant({ silenceMs, sentBytes, elapsedMs }: PathSample): boolean {
     return silenceMs >= stallMs || sentBytes > (sampledBytesPerSecond * elapsedMs) / 1_000

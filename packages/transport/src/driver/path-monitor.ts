@@ -106,7 +106,7 @@ class SampledPath {
     this.#stats = stats
     this.#sampledMs = nowMs
     this.wasPaused = false
-    return sample
+    return this.choice.withoutBursts?.(sample, nowMs) ?? sample
   }
 }
 

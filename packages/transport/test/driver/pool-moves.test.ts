@@ -235,6 +235,26 @@ describe('a lightly used link', () => {
   })
 
   it.each([
+    { bytes: 50_000, everyMs: 3_000, isSampled: false },
+    { bytes: 50_000, everyMs: 500, isSampled: true },
+    { bytes: 2_000_000, everyMs: 3_000, isSampled: true },
+  ])(
+    'is sampled on HTTP/2 only for sustained or heavy traffic: %j',
+    async ({ bytes, everyMs, isSampled }) => {
+      const link = await startLightLink()
+      await run([link], 20_000)
+      const end = link.ends[0] as FakeConnection
+      const stats = { ...end.stats() }
+      end.stats = () => ({ ...stats })
+      for (let passedMs = 0; passedMs < 15_000; passedMs += everyMs) {
+        stats.sentBytes += bytes
+        await run([link], everyMs)
+      }
+      expect([link.kinds, link.reports > 1]).toEqual([['quic', 'h2'], isSampled])
+    },
+  )
+
+  it.each([
     { packets: 1, forMs: 120_000 },
     { packets: 50, forMs: 4_000 },
   ])('stays if the use is rare or brief: %j', async ({ packets, forMs }) => {
