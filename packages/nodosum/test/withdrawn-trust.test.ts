@@ -3,6 +3,7 @@
 import { writeFileSync } from 'node:fs'
 import { request } from 'node:https'
 import { join } from 'node:path'
+import { type Logger, silentLogger } from '@nodosum/kernel'
 import { describe, expect, it, type TestContext, vi } from 'vitest'
 import { settled } from '../../../tools/test-support/src/settled.ts'
 import { issueRevocationList } from '../../security/test/certificates.ts'
@@ -78,6 +79,12 @@ function readsAdminPort({ a, ca, stolen }: Shop): Promise<boolean> {
 
 async function closesEveryPath(context: TestContext, way: Way): Promise<void> {
   const { expect } = context
+  const excluding = new Set<string>()
+  const loggerOf = (nodeId: string): Logger => ({
+    ...silentLogger,
+    child: () => loggerOf(nodeId),
+    warn: ({ event }) => void (event === 'peer.excluded' && excluding.add(nodeId)),
+  })
   // c has a direct connection to b, and reaches a through b.
   const shop = await startShop(context, (nodeId, directory) => ({
     cohort: nodeId === 'c' ? 'us' : 'eu',
@@ -85,6 +92,7 @@ async function closesEveryPath(context: TestContext, way: Way): Promise<void> {
     connectAheadMax: 0,
     // A busy gateway refuses new connections, and here it shares its event loop with all nodes.
     layers: { topology: { relayLoadMax: 1 } },
+    logger: loggerOf(nodeId),
     voters: ['b'],
     dataDirectory: join(directory, nodeId),
     ...(nodeId === 'a' && { admin: { port: 0, clients: { operate: [uriOf('c')] } } }),
@@ -119,7 +127,10 @@ async function closesEveryPath(context: TestContext, way: Way): Promise<void> {
   expect(a.metrics().relays.relayed.map(({ peer }) => peer)).toEqual(['c'])
 
   await Promise.all([a, b].map((node) => way.withdraw(node, shop)))
-  await until(() => [a, b].every((node) => stateOf(node, 'c') === way.state))
+  // The state is not enough: a sees c fail once b cuts it off, and nodes try to reach failed members.
+  await until(() =>
+    [a, b].every((node) => excluding.has(node.id) && stateOf(node, 'c') === way.state),
+  )
   for (const node of [b, c]) await node.reconfigure({ tags: { changed: 'yes' } })
   expect(await paths(500, 'after')).toEqual(way.keepsAdminPort ? ['adminPort'] : [])
   c.removeMember('a')

@@ -207,8 +207,10 @@ export class Exclusions {
   #checkSuspects(): void {
     const { membership, standing } = this.#dependencies
     for (const [peer, identity] of this.#hints.suspects()) {
+      const rejected = this.#rejected.get(peer)
       if (membership.get(peer) === undefined) this.#hints.remember(peer, null)
-      else if (!this.#rejected.has(peer)) {
+      else if (rejected !== undefined) rejected.isHinted = true
+      else {
         const refusal = standing.refusalOf(identity)
         if (refusal === null) continue
         this.#reject(peer, refusal).isHinted = true
