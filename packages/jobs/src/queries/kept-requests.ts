@@ -8,6 +8,7 @@ import { bytesOf } from '../records/job-values.ts'
 import {
   enlistOutcomes,
   messageIdIn,
+  missingKeyOf,
   openedValue,
   positionOf,
   siblingsOf,
@@ -103,7 +104,7 @@ export async function listKept(
   return { jobs: jobs.map(withPayload), last, isRestricted: found.denied.length > 0 }
 }
 
-/** It decrypts nothing, so it also deletes the jobs whose key is lost. */
+/** It decrypts nothing, so it also deletes the listed jobs whose key is lost. */
 export async function purgeKept(
   request: PurgeRequest,
   context: QueryContext,
@@ -122,30 +123,34 @@ export async function purgeKept(
     const ids = kept.map(({ outcome }) => outcome.id)
     count = await lists.remove(entries.flatMap(siblingsOf), ids)
   }
-  if (last === null && (await maySkipOutcomes(lists, request, context.nowMs))) {
-    const message =
-      'the listed jobs are purged, but not those that an earlier release has kept, which may belong to another cluster in these tables; purge again when their keepMs has passed, or an hour after that cluster has stopped'
-    throw new NodosumError('ERR_NODOSUM_VERSION_INCOMPATIBLE', message)
-  }
+  if (last === null) await assertNoneSkipped(lists, request, context.nowMs)
   return { count, last }
 }
 
-/** Whether the scan may match a job that is in no list, because its cluster is unknown. */
-async function maySkipOutcomes(lists: KeptLists, scan: KeptScan, nowMs: number): Promise<boolean> {
+/** Fails if the scan may match a job that is in no list, because its key is missing or its cluster is unknown. */
+async function assertNoneSkipped(lists: KeptLists, scan: KeptScan, nowMs: number): Promise<void> {
   const { selection } = scan
   // Those jobs have no labels.
-  if ((selection.group ?? selection.scheduleId) !== undefined) return false
-  if (!(await lists.hasOtherClusters?.())) return false
-  const matches = ({ value, expiresMs }: JobRecord): boolean => {
+  if ((selection.group ?? selection.scheduleId) !== undefined) return
+  const matches = ({ value }: JobRecord): boolean => {
     const job = JSON.parse(value) as ListedJob
-    return expiresMs > nowMs && isInQueue(job, scan) && isSelected(job, selection)
+    return isInQueue(job, scan) && isSelected(job, selection)
   }
+  const skipped = 'the listed jobs are purged, but not those that an earlier release has kept'
   let count = 0
-  for await (const outcomes of unlistedOutcomes(lists)) {
-    count += outcomes.length
-    if (count > enlistedMax || outcomes.some(matches)) return true
+  for await (const found of unlistedOutcomes(lists)) {
+    count += found.length
+    const outcomes = found.filter(({ expiresMs }) => expiresMs > nowMs)
+    const keyId = outcomes.map(missingKeyOf).find((id) => id !== undefined)
+    if (keyId !== undefined) {
+      const message = `${skipped} with the key ${keyId}; add it to payloadKeys, or wait until their keepMs has passed`
+      throw new NodosumError('ERR_NODOSUM_PAYLOAD_KEY_MISSING', message)
+    }
+    if ((count > enlistedMax || outcomes.some(matches)) && (await lists.hasOtherClusters?.())) {
+      const message = `${skipped}, which may belong to another cluster in these tables; purge again when their keepMs has passed, or an hour after that cluster has stopped`
+      throw new NodosumError('ERR_NODOSUM_VERSION_INCOMPATIBLE', message)
+    }
   }
-  return false
 }
 
 function isInQueue(job: Record<(typeof queueNames)[number], unknown>, scan: KeptScan): boolean {

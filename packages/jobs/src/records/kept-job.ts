@@ -72,20 +72,22 @@ export function outcomeRecord(
 
 /** @throws `PAYLOAD_KEY_MISSING` */
 export function openedValue(record: JobRecord): string {
-  if (!isSealed(record)) return record.value
-  const message = `cannot decrypt the kept job ${record.id}: add the key ${record.value.split(' ')[1]} to payloadKeys, or purge the jobs of its time`
+  const keyId = missingKeyOf(record)
+  if (keyId === undefined) return record.value
+  const message = `cannot decrypt the kept job ${record.id}: add the key ${keyId} to payloadKeys, or purge the jobs of its time`
   throw new NodosumError('ERR_NODOSUM_PAYLOAD_KEY_MISSING', message)
 }
 
-function isSealed({ value }: JobRecord): boolean {
-  return value.startsWith('nodosum-sealed-')
+/** Returns the id of the key, if the store could not decrypt the record. */
+export function missingKeyOf({ value }: JobRecord): string | undefined {
+  return value.startsWith('nodosum-sealed-') ? value.split(' ')[1] : undefined
 }
 
 /** Reads the jobs that an earlier release has finished and that are in no list, in batches. */
-export async function* unlistedOutcomes(lists: KeptLists): AsyncGenerator<JobRecord[]> {
+export async function* unlistedOutcomes(lists: KeptLists): AsyncGenerator<readonly JobRecord[]> {
   for (let after: string | undefined = ''; after !== undefined; ) {
     const found: readonly JobRecord[] = await lists.unlisted(after, enlistBatchSize)
-    if (found.length > 0) yield found.filter((one) => !isSealed(one))
+    if (found.length > 0) yield found
     after = found[enlistBatchSize - 1]?.id
   }
 }
@@ -99,7 +101,8 @@ export async function enlistOutcomes(
   for await (const found of unlistedOutcomes(lists)) {
     if (!mayGoOn(count)) return false
     if (await lists.hasOtherClusters?.()) break
-    const outcomes = found.map((one) => {
+    const outcomes = found.flatMap((one) => {
+      if (missingKeyOf(one) !== undefined) return []
       const entries = entriesOf(JSON.parse(one.value) as EncodedStatus, {}, one.expiresMs)
       return { ...one, attached: { details: [], entries } }
     })

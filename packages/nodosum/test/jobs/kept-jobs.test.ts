@@ -200,6 +200,28 @@ it('fails a purge that leaves an outcome behind because it may belong to another
   expect(await node.jobs.purge(photos)).toBe(1)
 })
 
+it('fails a purge that leaves an outcome behind because its key is missing', async () => {
+  const { pool, source } = await postgres('lost')
+  const before = await start(() => source, encrypted, ['a'])
+  await before.finish(photos.resize, '', { id: 'old' })
+  await before.cluster.close()
+  await pool.query(`DELETE FROM lost.job_records WHERE id LIKE 'kept %';
+    UPDATE lost.job_records SET written = DEFAULT`)
+  const payloadKeys = {
+    current: () => ({ id: 'new', secret }),
+    byId: (id: string) => (id === 'new' ? secret : undefined),
+  }
+  const { node, ids, finish } = await start(() => source, { payloadKeys }, ['a'])
+  for (const group of ['one', 'two']) await finish(photos.resize, '', { group })
+
+  expect(await node.jobs.purge(photos, { group: 'one' })).toBe(1)
+  await expect(node.jobs.purge(photos)).rejects.toMatchObject({
+    ...coded('PAYLOAD_KEY_MISSING'),
+    message: expect.stringContaining('with the key k;'),
+  })
+  expect(await ids()).toEqual([])
+})
+
 it.each([
   ['its own store', postgresStores(server)],
   ['the store of another node', sqliteStores],
