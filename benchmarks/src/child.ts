@@ -21,6 +21,8 @@ interface ChildOptions {
   readonly isBuilt: boolean
   /** A command that runs Node.js in its place, such as `ip netns exec NAME`. */
   readonly prefix?: readonly string[] | undefined
+  /** Further options of Node.js or V8. */
+  readonly flags?: readonly string[]
   /** Variables in addition to the inherited ones. */
   readonly env?: Readonly<Record<string, string>>
 }
@@ -38,11 +40,11 @@ export class Child<
     name: string,
     script: string,
     args: readonly string[],
-    { isBuilt, prefix = [], env }: ChildOptions,
+    { isBuilt, prefix = [], flags = [], env }: ChildOptions,
   ) {
     this.#name = name
-    const flags = isBuilt ? [] : ['-C', 'nodosum-source']
-    const [execPath, ...execArgv] = [...prefix, process.execPath, ...flags]
+    const conditions = isBuilt ? [] : ['-C', 'nodosum-source']
+    const [execPath, ...execArgv] = [...prefix, process.execPath, ...conditions, ...flags]
     this.#process = fork(join(import.meta.dirname, script), args, {
       execPath,
       execArgv,

@@ -36,6 +36,8 @@ export class JobCluster {
     const start = (name: ProcessName): Child<Command, Reply> =>
       new Child(`${subject} ${name}`, 'jobs/job-process.ts', [subject], {
         isBuilt,
+        // A case idles while the others run. V8 would then discard its optimised code before some rounds only.
+        flags: ['--no-memory-reducer'],
         env: compileCache,
       })
     this.#processes = {
