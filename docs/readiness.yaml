@@ -1026,7 +1026,7 @@
   requirement: clusters of 3, 5 and 10 real processes
   status: done
   where: chaos/src/cluster
-  tests: [chaos/test/cluster/real-clusters.test.ts, chaos/test/delivery/real-faults.test.ts]
+  tests: [chaos/test/cluster/real-clusters.test.ts, chaos/test/delivery/no-fault.test.ts]
 - id: 7.2.2
   requirement: delivery between real processes
   status: done
@@ -1050,7 +1050,7 @@
   requirement: registration of applications between real processes
   status: done
   where: chaos/src/delivery
-  tests: [chaos/test/delivery/real-faults.test.ts]
+  tests: [chaos/test/delivery/no-fault.test.ts]
 - id: 7.3.1
   requirement: "chaos: partition"
   status: done

@@ -46,22 +46,3 @@ describe('three processes that send to each other', () => {
     expect(problems).toEqual([])
   })
 })
-
-describe('processes without a fault', { tags: ['release'] }, () => {
-  it.each([5, 10])(
-    '%i processes form a cluster and make every kind of call, and every copy has an outcome',
-    async (nodes) => {
-      const { problems, counts } = await runDelivery({
-        fault: deliveryFaults.none,
-        nodes,
-        messages: 10_000,
-        strikes: 0,
-        secondsMax: 60,
-        keep: false,
-      })
-      expect(problems).toEqual([])
-      expect(counts).toMatchObject({ journals: nodes, wholeViews: nodes })
-      expect(counts.started).toBeGreaterThan(10_000)
-    },
-  )
-})
