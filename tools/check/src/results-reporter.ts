@@ -1,6 +1,6 @@
 /** A Vitest reporter. Vitest's own JSON report omits unhandled errors and those of nested hooks. */
 import { writeFileSync } from 'node:fs'
-import type { Reporter, SerializedError, TestModule } from 'vitest/node'
+import type { Reporter, SerializedError, TestCase, TestModule } from 'vitest/node'
 
 export interface FileResult {
   readonly path: string
@@ -19,6 +19,16 @@ export interface Results {
 }
 
 export default class ResultsReporter implements Reporter {
+  /** Vitest prints errors only at the end, which a run that hits its time limit never reaches. */
+  onTestCaseResult(test: TestCase): void {
+    const result = test.result()
+    if (result.state !== 'failed') return
+    for (const error of result.errors)
+      process.stdout.write(
+        `${test.module.relativeModuleId} > ${test.fullName}: ${firstLine(error).slice(0, 2_000)}\n`,
+      )
+  }
+
   onTestRunEnd(modules: readonly TestModule[], errors: readonly SerializedError[]): void {
     const results: Results = { files: modules.map(resultOf), unhandled: errors.map(firstLine) }
     writeFileSync(process.env.TEST_RESULTS as string, JSON.stringify(results))

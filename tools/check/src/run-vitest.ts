@@ -19,6 +19,7 @@ export interface VitestRun {
   readonly env?: Readonly<Record<string, string>>
   readonly node?: string
   readonly cwd?: string
+  readonly timeoutMs?: number
   /** Whether a file that timed out runs once more, alone. */
   readonly reruns?: boolean
   /** The summary names the files that take longer. */
@@ -67,7 +68,7 @@ async function runOnce(options: VitestRun): Promise<Results> {
     cwd,
     env: { ...options.env, TEST_RESULTS: file },
     quiet: !isVerbose,
-    timeoutMs: stageTimeoutMs,
+    timeoutMs: options.timeoutMs ?? stageTimeoutMs,
   })
   if (code !== 0 && !isVerbose) process.stdout.write(output)
   const results: Results = existsSync(file)

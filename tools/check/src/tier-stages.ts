@@ -6,7 +6,7 @@ import { installNewestPostgres, postgresTestFiles } from './newest-postgres.ts'
 import { oldestNodeFilters } from './oldest-node.ts'
 import { releasedCommits } from './released-api/releases.ts'
 import { runVitest, skipsForbidden, type VitestRun } from './run-vitest.ts'
-import { type Outcome, program, type Stage } from './stage.ts'
+import { type Outcome, program, type Stage, stageTimeoutMs } from './stage.ts'
 import type { Suite, Tier } from './test-files.ts'
 
 const isWindows = process.platform === 'win32'
@@ -91,7 +91,8 @@ export const tierStages: Readonly<Record<Tier, readonly Stage[]>> = {
     script('sizes and licences', 'tools/check/src/check-contents.ts'),
     suite('coverage', { flags: hasFullCoverage ? ['--coverage'] : [] }),
     unlessWindows(script('earlier releases for the long tests', buildReleases)),
-    suite('long'),
+    // It takes most of an hour on two idle cores.
+    suite('long', { timeoutMs: 2 * stageTimeoutMs }),
     { name: 'oldest Node', work: runOnOldestNode },
     unlessWindows({ name: 'newest PostgreSQL', work: runOnNewestPostgres }),
     // The tests of the second release include the programs of the first.
