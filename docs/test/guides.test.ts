@@ -238,6 +238,7 @@ describe('the Redis recipe', () => {
       await cache.set('lasting', { expires: 1 })
       await cache.set('read', 1, -1)
       console.log('expired:', await cache.has('read'), await cache.get('read'))
+      pool.once('error', () => console.log('pool error'))
       pool.once('error', () => setInterval(() => cache.get('lasting').then(console.log, () => {}), 100))
       await node.schedules.trigger('prune-cache')`
     const { printed } = start(values + use, { DATABASE_URL: url(), PGAPPNAME: 'cache' }, docs)
@@ -246,9 +247,14 @@ describe('the Redis recipe', () => {
     await expect
       .poll(async () => (await pool.query('SELECT key FROM keyv ORDER BY key')).rows, startUp)
       .toEqual([{ key: 'keyv:lasting' }, { key: 'keyv:price:tea' }])
-    await pool.query(
-      "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'cache'",
-    )
+    // The pool emits an error only for an idle connection, and all may be busy.
+    const disconnect = async (): Promise<string> => {
+      await pool.query(
+        "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'cache'",
+      )
+      return printed()
+    }
+    await expect.poll(disconnect, { ...startUp, interval: 500 }).toContain('pool error')
     await expect.poll(printed, startUp).toContain('{ expires: 1 }')
   })
 })
