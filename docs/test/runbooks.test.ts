@@ -103,6 +103,10 @@ it('nodes have different options', async () => {
 it('a certificate is rejected', async () => {
   const { serialNumber } = new X509Certificate(readFileSync('certs/shop-3.crt'))
   await cluster.node('shop-1').reconfigure({ revoked: { serialNumbers: [serialNumber] } })
+  // The alert fires long after the exclusion.
+  await expect
+    .poll(() => cluster.node('shop-1').members())
+    .toContainEqual(expect.objectContaining({ nodeId: 'shop-3', state: 'left' }))
   await diagnose('NodosumConnectionFailuresHigh')
   await cluster.node('shop-1').reconfigure({ revoked: {} })
   await verify('NodosumConnectionFailuresHigh')
