@@ -44,8 +44,15 @@ function connect(node: Node, chain: readonly Issued[], options: AgentOptions = {
   onTestFinished(() => agent.destroy())
   const open = async (route: string): Promise<IncomingMessage> =>
     (await once(get(`${node.adminUrl}/api/v1/${route}`, { agent }), 'response'))[0]
+  let askedMs = Number.POSITIVE_INFINITY
   const ask = async (): Promise<string> => {
-    const response = await open('session')
+    const previousMs = askedMs
+    askedMs = performance.now()
+    const response = await open('session').catch((error) => {
+      // The server closes a connection that has idled for 5 s, as it can on a slow machine.
+      if (error.code !== 'ECONNRESET' || performance.now() - previousMs < 5_000) throw error
+      return open('session')
+    })
     return `${response.statusCode} ${await text(response)}`
   }
   return { open, ask }
