@@ -774,13 +774,13 @@
 - id: 5.2.1
   requirement: p99 under 10 ms within one node
   status: done
-  note: "1.5 ms at 10,000 requests a second, open loop."
+  note: "Measured at 10,000 requests a second, open loop."
   where: benchmarks/src/latency-subjects.ts
   benchmarks: [local-latency]
 - id: 5.2.2
   requirement: p99 under 100 ms between nodes
   status: done
-  note: "55 ms at 10,000 requests a second, open loop, through a proxy that adds a round trip of 50 ms and loses no packets."
+  note: "Measured at 10,000 requests a second, open loop, through a proxy that adds a round trip of 50 ms and loses no packets."
   where: benchmarks/src/latency-subjects.ts
   benchmarks: [rtt50-latency]
 - id: 5.2.3
