@@ -146,7 +146,7 @@ CPU times are for both ends together, in microseconds.
 ${constantsTable()}
 
 Sparse calls cost more, because they find caches and code cold. At r calls per second and process, w counts at least
-${short(sparseCosts.requestUs)} µs per request and ${short(sparseCosts.messageUs)} µs per message, divided by r to the power of ${sparseCosts.exponent}. These coefficients are fitted to
+${sparseCostsText()}, divided by r to the power of ${sparseCosts.exponent}. These coefficients are fitted to
 [everyday traffic](../benchmarks/README.md#everyday-traffic) with objects of 1 KB, and a test keeps the CPU estimate within 30 % of those results.
 
 \`node -C nodosum-source benchmarks/src/capacity-trial.ts 10 50 100\` checks the formulas against real clusters of those
@@ -165,4 +165,12 @@ sizes; a test does so with 10. Memory and traffic may differ by a factor of 2, a
 Add processes one at a time; each gets its share of the load as soon as it has joined. The same load costs more CPU time
 in total on more processes, because each has its idle cost and batches less.
 `
+}
+
+/** A coefficient is zero if the cost of an isolated call already explains the results. */
+function sparseCostsText(): string {
+  return Object.entries({ request: sparseCosts.requestUs, message: sparseCosts.messageUs })
+    .filter(([, us]) => us > 0)
+    .map(([call, us]) => `${short(us)} µs per ${call}`)
+    .join(' and ')
 }
