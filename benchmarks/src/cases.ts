@@ -333,7 +333,8 @@ export const tableCases: ReadonlySet<string> = new Set([
   ),
   ...['h2', 'quic', 'store', 'jetstream'].map((subject) => `${subject}-stored-64`),
   ...['h2', 'etcd'].map((subject) => `${subject}-lock-64`),
-  ...clusterCases.map(({ name }) => name),
+  // A hundred nodes have their own table, beside their control.
+  ...Object.keys(clusterSizes).filter((name) => name !== 'cluster-100'),
 ])
 
 /** The server that a subject needs, and its Debian package. */
