@@ -21,6 +21,7 @@ import {
   type ErrorBudgetSnapshot,
   type PeerErrorBudgetSnapshot,
 } from './error-budget.ts'
+import { HedgeBudget } from './hedge-budget.ts'
 import { Quotas } from './quotas.ts'
 import type { RequestBreaker, RequestBreakerSnapshot } from './request-breaker.ts'
 import { RetryBudget } from './retry-budget.ts'
@@ -67,6 +68,7 @@ export class ApplicationPolicy {
   /** True for an internal application, which is exempt from all limits. */
   readonly isControl: boolean
   readonly retries: RetryBudget = new RetryBudget()
+  readonly hedges: HedgeBudget = new HedgeBudget()
   readonly breakers: ApplicationBreakers
   readonly quotas: Quotas
   /** The nodes that a call avoids on its first attempt. */

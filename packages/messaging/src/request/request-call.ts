@@ -53,7 +53,7 @@ export interface RequestCall {
   readonly contract: RequestContract | null
 }
 
-/** An idempotent request is also sent to another node after this share of its timeout. */
+/** An idempotent request is sent a second time after this share of its timeout. */
 const hedgeShare = 1 / 3
 
 /** Estimated memory overhead of a pending request, excluding its payload. */
@@ -160,6 +160,7 @@ class Request implements AttemptOwner, Waiting {
       return this.#end(error)
     }
     policy.retries.requested(this.beganMs)
+    policy.hedges.requested(this.method)
     this.#heldBytes = this.#payload.bytes.length + pendingBytes
     memory.take(this.#heldBytes)
     this.signal?.addEventListener('abort', this, { once: true })
@@ -244,14 +245,23 @@ class Request implements AttemptOwner, Waiting {
     )
   }
 
-  /** Sends the request to another node too, if one may take it. */
+  /** Sends the request to another node too, or again to the only one that may take it. */
   overdue(attempt: RequestAttempt): void {
     const [node, lane] = [attempt.node as NodeId, attempt.lane as OutboundRequests]
     const hasKey = this.#options?.idempotencyKey !== undefined
     const attempts = this.#retries()
     if (attempt === this.#hedge) attempts.checkFirst()
-    if (this.#hedge !== null || !attempts.tryHedge(lane.session, hasKey)) return
     const nowMs = this.#deps.scheduler.nowMs()
+    // Two attempts at one node must not keep the request from leaving it.
+    if (
+      this.#hedge?.node === this.#current.node &&
+      !this.#deps.directory.isPresent(node) &&
+      attempts.hasAlternative(node)
+    )
+      this.#cancelRival(attempt, false, nowMs)
+    if (this.#hedge !== null) return
+    // A repeat with an idempotency key would only wait for the first attempt.
+    if (!attempts.tryHedge(lane.session, hasKey) && (hasKey || !attempts.tryRepeat(node))) return
     const message = `${node} did not reply within ${Math.round(nowMs - attempt.sentMs)} ms`
     const error = new NodosumError('ERR_NODOSUM_REQUEST_TIMEOUT', message, { details: { node } })
     // One key must not run on two nodes, so its attempt at the failed node ends first.
@@ -338,8 +348,9 @@ class Request implements AttemptOwner, Waiting {
       return attempt.failed(error)
     }
     attempt.timeoutMs = Math.max(1, this.#endMs - nowMs)
-    const mayHedge = typeof this.#to !== 'string' && this.#isIdempotent()
-    const overdueMs = mayHedge ? (this.#endMs - this.beganMs) * hedgeShare : attempt.timeoutMs
+    const overdueMs = this.#isIdempotent()
+      ? (this.#endMs - this.beganMs) * hedgeShare
+      : attempt.timeoutMs
     const refusal = lane.request(attempt, this.#sendable(), headers, nowMs, overdueMs)
     if (refusal !== null) return attempt.failed(refusal)
     attempt.lane = lane
@@ -364,6 +375,7 @@ class Request implements AttemptOwner, Waiting {
     this.#retries().asked.push(node)
     rival.lane.cancel(rival, error)
     if (!isOvertaken) return
+    if (node === winner.node) return this.#handlers.policy.hedges.won(this.method)
     rival.breaker?.errors.ended(nowMs, true)
     rival.lane.cost.record(nowMs - rival.sentMs, true, nowMs)
     if (this.#deps.directory.isPresent(node))

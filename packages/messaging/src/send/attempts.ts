@@ -62,6 +62,7 @@ export class Attempts implements Avoided {
   /** The latest error of `open`. */
   #unopened: unknown = null
   #isChecked = false
+  #isRepeated = false
   #failures = 0
   #redirects = 0
   readonly #call: AttemptedCall
@@ -162,6 +163,29 @@ export class Attempts implements Avoided {
     this.#noteUnanswered(session)
     this.busy.add(node)
     return true
+  }
+
+  /**
+   * Decides whether an overdue request is sent to its node once more, because no other may take it. The handler may
+   * be waiting for something that has hung only once, such as a dead connection to its backend.
+   */
+  tryRepeat(node: NodeId): boolean {
+    const { method, policy, attemptsMax } = this.#call
+    const { directory, scheduler } = this.#deps
+    if (this.#isRepeated || policy.isControl || !directory.isPresent(node)) return false
+    if (this.#thrown !== null || this.counted + 1 >= attemptsMax) return false
+    if (this.hasAlternative(node) || this.isOpen(node) || !policy.hedges.allows(method))
+      return false
+    const nowMs = scheduler.nowMs()
+    if (this.#isOverBudget && !policy.retries.allows(nowMs, policy.settings)) return false
+    if (!this.#spendRetry(false, nowMs)) return false
+    policy.hedges.sent(method)
+    this.#isRepeated = true
+    return true
+  }
+
+  hasAlternative(node: NodeId): boolean {
+    return this.#otherThan(node) !== null
   }
 
   /** Pings the first process when a hedge is overdue too, so that a timeout can name a crash that is not yet detected. */

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { ownerOf } from '../../src/index.ts'
 import { noBudget, servers, shop } from './servers.ts'
 
@@ -82,8 +82,7 @@ it('an abort cancels both attempts', async () => {
 })
 
 it.each([
-  ['a named node', { to: 'a' }, {}],
-  ['an owner', { to: ownerOf('tea') }, {}],
+  ['an owner and no budget', { to: ownerOf('tea') }, noBudget],
   ['an idempotency key', { idempotencyKey: 'tea' }, {}],
   ['one attempt', { attemptsMax: 1 }, {}],
   ['no budget', {}, noBudget],
@@ -91,6 +90,40 @@ it.each([
   const { web, runs, failures } = await servers(ids, ({ sleep }) => sleep(4_000), options)
   expect(await failures(1, () => web.request(shop.read, null, call))).toEqual([])
   expect(runs).toHaveLength(1)
+})
+
+describe.each([
+  ['a named node', ids, { to: 'a' }],
+  ['an owner', ids, { to: ownerOf('tea') }],
+  ['the only node', ['a'], {}],
+])('a request to %s', (_, nodes, call) => {
+  it('is repeated there if it hangs, however many do', async () => {
+    const { web, runs, failures } = await servers(
+      nodes,
+      ({ context, sleep }) => context.attempt === 1 && sleep(60_000),
+    )
+    expect(await failures(30, () => web.request(shop.read, null, call))).toEqual([])
+    expect(runs).toHaveLength(60)
+    expect(new Set(runs.map(({ node }) => node)).size).toBe(1)
+    expect(web.metrics().applications.shop?.breakers).toEqual([])
+  })
+
+  it('keeps its first attempt if it is only slow, and adds about a tenth to the load', async () => {
+    const { web, runs, failures } = await servers(nodes, ({ sleep }) => sleep(4_000))
+    expect(await failures(200, () => web.request(shop.read, null, call), 200)).toEqual([])
+    expect(runs.length).toBeGreaterThan(200)
+    expect(runs.length).toBeLessThanOrEqual(225)
+  })
+})
+
+it('a request that was repeated leaves an owner that is declared failed', async () => {
+  const { web, cluster } = await servers(ids)
+  const options = { to: ownerOf('tea'), timeoutMs: 15_000 }
+  const owner = await cluster.run(web.request(shop.read, null, options))
+  cluster.pause(owner)
+  expect(await cluster.run(web.request(shop.read, null, options))).not.toBe(owner)
+  expect(web.metrics().applications.shop?.retries).toBe(2)
+  cluster.resume(owner)
 })
 
 it('a request with an idempotency key leaves an owner that is declared failed', async () => {
