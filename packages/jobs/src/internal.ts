@@ -14,7 +14,12 @@ export { type NewMessage, Outbox } from './engine/outbox.ts'
 export { appendWithOwnId, type OwnIdTerms, withOwnId } from './engine/own-ids.ts'
 export { Pauses } from './engine/pauses.ts'
 export { afterRejection } from './engine/rejections.ts'
-export { affordsCrash, attemptsLeft, fragileRejection } from './engine/retry-policy.ts'
+export {
+  affordsCrash,
+  attemptsLeft,
+  crashLevelOf,
+  fragileRejection,
+} from './engine/retry-policy.ts'
 export type { Located, Route, Slot, Workers } from './engine/workers.ts'
 export {
   delivererDeniedCode,

@@ -11,8 +11,6 @@ const stacksLengthMax = 32_768
 const waitMinMsDefault = 100
 /** Maximum backoff after a delivery that reached no handler. A receiver may appear at any time. */
 const shortWaitMaxMs = 5_000
-/** After a crash, the jobs with attempts to spare are due this much earlier than those that would hold them up. */
-const headStartMs = 300
 /** A job that ends this many workers in a row is dead-lettered, unless it has `crashesMax` or `deliveriesLimit` attempts. */
 const crashesInARowMax = 10
 const deliveriesLimit = 100
@@ -74,10 +72,7 @@ export function afterFailure(
   let waitMs = backoffMs(waitMinMs, waitMaxMs, message.attempts - 1)
   if (!countsAsAttempt)
     waitMs = Math.min(shortWaitMaxMs, Math.max(waitMinMsDefault, atMs - sinceMs))
-  else if (failure.isCrash) {
-    waitMs = waitMinMsDefault * crashesOf(failures, message.attempts)
-    if (!affordsCrash(failures, message.attempts, limits)) waitMs += headStartMs
-  }
+  else if (failure.isCrash) waitMs = waitMinMsDefault * crashesOf(failures, message.attempts)
   const dueMs = Math.min(atMs + (retryAfterMs ?? waitMs * (1 + random.float())), message.expiresMs)
   const attempts = countsAsAttempt ? message.attempts : message.attempts - 1
   return { kind: 'postponed', dueMs, attempts, failures }
@@ -103,6 +98,11 @@ export function crashesOf(failures: readonly FailedDelivery[], attempts: number)
     failures.findLastIndex(({ code }) => code === 'ERR_NODOSUM_REMOTE_ERROR') + 1,
   )
   return Math.min(attempts, recent.filter(({ isCrash }) => isCrash).length)
+}
+
+/** Like `crashesOf`, but up to four. Further crashes do not lengthen a job's isolation. */
+export function crashLevelOf(failures: readonly FailedDelivery[], attempts: number): number {
+  return attempts === 0 ? 0 : Math.min(fragileLevel - 1, crashesOf(failures, attempts))
 }
 
 /** Returns how many of a job's finished attempts have counted towards `crashesMax`. A replay resets the count. */
@@ -138,8 +138,8 @@ export function affordsCrash(
 }
 
 /**
- * Returns the isolation level of a job's next attempt: up to four crashes in a row, `fragileLevel`, or `Infinity`
- * for a job that has crashed more often or cannot afford to crash again.
+ * Returns the isolation level of a job's next attempt: its `crashLevelOf`, `fragileLevel`, or `Infinity` for a
+ * crashed job that cannot afford to crash again.
  */
 export function isolationOf(
   failures: readonly FailedDelivery[],
@@ -147,16 +147,16 @@ export function isolationOf(
   deliveriesMax: number,
   crashesMax?: number,
 ): number {
-  const crashes = attempts === 0 ? 0 : crashesOf(failures, attempts)
-  if (crashes === 0) {
-    const last = failures.at(-1)
-    return last?.code === 'ERR_NODOSUM_OVERLOAD' && last.message.includes(fragileRejection)
-      ? fragileLevel
-      : 0
-  }
-  return crashes < fragileLevel && affordsCrash(failures, attempts, { deliveriesMax, crashesMax })
+  const crashes = crashLevelOf(failures, attempts)
+  if (crashes === 0) return isHeldBack(failures.at(-1)) ? fragileLevel : 0
+  return affordsCrash(failures, attempts, { deliveriesMax, crashesMax })
     ? crashes
     : Number.POSITIVE_INFINITY
+}
+
+/** Whether a worker has sent a fragile job to the queue of that level. */
+export function isHeldBack(failure: FailedDelivery | undefined): boolean {
+  return failure?.code === 'ERR_NODOSUM_OVERLOAD' && failure.message.includes(fragileRejection)
 }
 
 /** Whether a worker may still be running the job. */

@@ -2,18 +2,25 @@ import type { Clock, HealthProblem } from '@nodosum/kernel'
 import { fragileLevel } from '../engine/retry-policy.ts'
 import { isolationMax } from './job-channel.ts'
 
-/** How long a crashed job is kept apart: a second after one crash, and five times as long at each further level. */
-const probationMs = (level: number): number =>
-  level === fragileLevel ? 0 : 1_000 * 5 ** (level - 1)
+/** How long a job runs apart from other crashed jobs: a second after one crash, and up to 125 s after four in a row. */
+const probationMs = (crashes: number): number => 1_000 * 5 ** (crashes - 1)
 
 /** Crashed jobs take turns for at least this long, which singles out a poison job among a few short ones. */
 const turnsMinMs = 3_000
 /** A turn has one more job for each `clearedPerStep` that have finished. */
 const clearedPerStep = 64
 
+/**
+ * A crashed job lets the fragile ones finish for up to `beforeMs`, and then has its first `afterMs` without them.
+ * Together with their trip through the queue, that delays them by less than three seconds.
+ */
+const fragilePause = { beforeMs: 1_500, afterMs: 1_000 }
+
 /** Up to this level, the jobs have probably done nothing wrong. Their turns are over in seconds, so they go first. */
 const briefLevelMax = 2
 const rankOf = (level: number): number => Math.min(level, briefLevelMax + 1)
+/** Health reports the isolation that lasts longer. */
+const reportedMs = 10_000
 
 /** One sender's request for slots, for jobs of one isolation level. */
 export interface IsolatedDemand {
@@ -27,23 +34,32 @@ export interface IsolatedDemand {
 
 interface Run {
   readonly application: string
+  readonly level: number
   readonly startedMs: number
+  readonly probationMs: number
 }
 
+const isFragile = ({ isolation }: IsolatedDemand): boolean => isolation === fragileLevel
+
 /**
- * Keeps the jobs of different isolation levels apart, among all applications of a node, because they share its
- * process. Jobs of level 0 can afford a crash and have not been in one, so they run beside any other.
+ * Keeps crashed jobs apart from each other, and briefly from fragile jobs, which have not crashed and cannot afford to.
+ * It spans all applications of a node, because they share its process. Other jobs run beside any of these.
  */
 export class CrashIsolation {
   readonly #clock: Clock
   readonly #onChange: () => void
-  /** By level. Bounded by the handler concurrency limits. */
-  readonly #running = new Map<number, Set<Run>>()
+  /** Both are bounded by the handler concurrency limits. */
+  readonly #crashedRuns = new Set<Run>()
+  readonly #fragileRuns = new Set<Run>()
   readonly #demands = new Set<IsolatedDemand>()
   /** The demands that are being held back, the oldest first. */
   readonly #waiting = new Set<IsolatedDemand>()
+  /** Crashed and fragile jobs alternate while both are waiting. */
+  #next: 'crashed' | 'fragile' = 'crashed'
+  /** When a crashed job last finished that could not afford another crash. */
+  #savedMs = Number.NEGATIVE_INFINITY
 
-  /** @param onChange called when a demand that was held back may get slots */
+  /** @param onChange called when a demand that was held back may get slots, unless only time has passed */
   constructor(clock: Clock, onChange: () => void) {
     this.#clock = clock
     this.#onChange = onChange
@@ -51,17 +67,16 @@ export class CrashIsolation {
 
   /** Returns how many slots a demand may hold now. @param usual its share without isolation */
   request(demand: IsolatedDemand, usual: number): number {
-    const { isolation, cleared } = demand
     this.#demands.add(demand)
-    if (!this.#mayStart(demand)) {
+    if (!(isFragile(demand) ? this.admitsFragile() : this.#admitsCrashed(demand))) {
       this.#waiting.add(demand)
       return 0
     }
     this.withdraw(demand)
-    // Their next turn may be a whole job away.
-    if (isolation === fragileLevel) return Number.POSITIVE_INFINITY
+    // Their next turn may be seconds away.
+    if (isFragile(demand)) return Number.POSITIVE_INFINITY
     if (!this.#takesTurns(demand)) return usual
-    return isolation === 1 ? 1 + Math.floor(cleared / clearedPerStep) : 1
+    return demand.isolation === 1 ? 1 + Math.floor(demand.cleared / clearedPerStep) : 1
   }
 
   /** Gives up a demand's place in line. The slots that it holds still count. */
@@ -74,46 +89,62 @@ export class CrashIsolation {
     this.withdraw(demand)
   }
 
-  /** Whether a job that cannot afford a crash may start in an ordinary slot. */
-  admitsFragile(application: string): boolean {
-    const demand = { application, isolation: fragileLevel, sinceMs: 0, reserved: 0, cleared: 0 }
-    return this.#mayStart(demand)
+  admitsFragile(): boolean {
+    if (this.#demands.size + this.#crashedRuns.size === 0) return true
+    if (this.#startedWithin(this.#crashedRuns, fragilePause.afterMs)) return false
+    if (this.#reserving().some((other) => !isFragile(other))) return false
+    return this.#next === 'fragile' || !this.#waitingCrashed().some((one) => this.#hasTurn(one))
   }
 
-  /** @returns the function to call when the job has finished */
-  started(application: string, level: number): () => void {
-    const run = { application, startedMs: this.#clock.nowMs() }
-    const runs = this.#running.get(level) ?? new Set()
-    this.#running.set(level, runs.add(run))
+  /**
+   * @param crashes how often in a row the job has crashed
+   * @returns the function to call when the job has finished
+   */
+  started(application: string, level: number, crashes: number): () => void {
+    const startedMs = this.#clock.nowMs()
+    const run = { application, level, startedMs, probationMs: probationMs(crashes) }
+    const runs = level === fragileLevel ? this.#fragileRuns : this.#crashedRuns
+    runs.add(run)
+    this.#next = level === fragileLevel ? 'crashed' : 'fragile'
     return () => {
       runs.delete(run)
+      if (level === isolationMax) this.#savedMs = this.#clock.nowMs()
       if (this.#waiting.size > 0) this.#onChange()
     }
   }
 
   /** Names the applications whose crashed jobs are isolated for more than a few seconds. */
   problems(): HealthProblem[] {
-    const isLasting = (level: number): boolean => level > briefLevelMax && level !== fragileLevel
     const isolated = [
-      ...[...this.#waiting].filter(({ isolation }) => isLasting(isolation)),
-      ...[...this.#running].flatMap(([level, runs]) =>
-        [...runs].filter((run) => isLasting(level) && this.#isWithin(run.startedMs, level)),
+      ...this.#waitingCrashed().filter(({ sinceMs }) => !this.#isWithin(sinceMs, reportedMs)),
+      ...[...this.#crashedRuns].filter(
+        (run) => run.probationMs > reportedMs && this.#isWithin(run.startedMs, run.probationMs),
       ),
     ]
     return [...new Set(isolated.map(({ application }) => application))].map((name) => ({
       title: `Jobs of ${name} are isolated after a crash`,
-      detail: `jobs of ${name} that have crashed repeatedly or cannot afford another crash run one at a time on this node, and other jobs on their last attempt wait for them`,
+      detail: `jobs of ${name} that were running in a crash restart one at a time on this node`,
       remedy:
-        'Find out why the worker exited. Isolation ends when these jobs have run. Jobs with a higher attempts or crashesMax restart together.',
+        'Find out why the worker exited. Isolation ends when these jobs have restarted. Jobs with a higher attempts or crashesMax restart together.',
       subject: { kind: 'queue', name },
     }))
   }
 
-  #mayStart(demand: IsolatedDemand): boolean {
+  #admitsCrashed(demand: IsolatedDemand): boolean {
+    return (
+      this.#hasTurn(demand) &&
+      !this.#startedWithin(this.#fragileRuns, fragilePause.beforeMs) &&
+      !this.#reserving().some(isFragile) &&
+      (this.#next === 'crashed' || ![...this.#waiting].some(isFragile))
+    )
+  }
+
+  /** Whether no other crashed job keeps this demand's jobs from starting. */
+  #hasTurn(demand: IsolatedDemand): boolean {
     if (this.#obstacles(demand).length > 0) return false
     const { isolation } = demand
     let isOlder = true
-    for (const other of this.#waiting) {
+    for (const other of this.#waitingCrashed()) {
       if (other === demand) isOlder = false
       const lead = rankOf(isolation) - rankOf(other.isolation)
       if (lead < 0 || (lead === 0 && !isOlder)) continue
@@ -123,30 +154,50 @@ export class CrashIsolation {
     return true
   }
 
-  /** Returns the levels whose running jobs or reserved slots keep a demand's jobs from starting. */
+  /** Returns the levels of the crashed jobs that are running or about to, and that a demand has to wait for. */
   #obstacles(demand: IsolatedDemand): number[] {
-    const { isolation, sinceMs } = demand
-    const conflicts = (level: number): boolean => level !== isolation || this.#takesTurns(demand)
-    const levels: number[] = []
-    for (const other of this.#demands)
-      if (other.reserved > 0 && conflicts(other.isolation)) levels.push(other.isolation)
-    for (const [level, runs] of this.#running) {
-      if (runs.size === 0 || !conflicts(level)) continue
-      // A crashed job clears itself by running for a while, but a fragile one needs time to finish.
-      let fromMs = level === fragileLevel ? sinceMs : Number.NEGATIVE_INFINITY
-      for (const { startedMs } of runs) fromMs = Math.max(fromMs, startedMs)
-      if (this.#isWithin(fromMs, level) || this.#isWithin(fromMs, isolation)) levels.push(level)
-    }
-    return levels
+    const { isolation } = demand
+    // The last level does not tell how often its jobs have crashed.
+    const ownMs = probationMs(isolation === isolationMax ? 1 : isolation)
+    const running = [...this.#crashedRuns].filter((run) =>
+      this.#isWithin(run.startedMs, Math.max(run.probationMs, ownMs)),
+    )
+    const levels = [
+      ...this.#reserving().map((other) => other.isolation),
+      ...running.map((run) => run.level),
+    ]
+    const takesTurns = this.#takesTurns(demand)
+    return levels.filter((level) => level !== fragileLevel && (level !== isolation || takesTurns))
   }
 
   /** Whether a demand's jobs are also kept apart from those of their own level. */
   #takesTurns({ isolation, sinceMs }: IsolatedDemand): boolean {
-    if (isolation >= fragileLevel) return isolation === isolationMax
-    return this.#clock.nowMs() - sinceMs < Math.max(turnsMinMs, probationMs(isolation))
+    if (isolation !== isolationMax)
+      return this.#isWithin(sinceMs, Math.max(turnsMinMs, probationMs(isolation)))
+    // Turns save only the jobs that finish before the poison job starts, so they end when none does.
+    return [...this.#crashedRuns].every(
+      (run) =>
+        run.level !== isolationMax ||
+        this.#isWithin(
+          Math.max(run.startedMs, this.#savedMs),
+          Math.max(turnsMinMs, run.probationMs),
+        ),
+    )
   }
 
-  #isWithin(fromMs: number, level: number): boolean {
-    return this.#clock.nowMs() - fromMs < probationMs(level)
+  #reserving(): IsolatedDemand[] {
+    return [...this.#demands].filter(({ reserved }) => reserved > 0)
+  }
+
+  #waitingCrashed(): IsolatedDemand[] {
+    return [...this.#waiting].filter((demand) => !isFragile(demand))
+  }
+
+  #startedWithin(runs: ReadonlySet<Run>, ms: number): boolean {
+    return [...runs].some(({ startedMs }) => this.#isWithin(startedMs, ms))
+  }
+
+  #isWithin(fromMs: number, ms: number): boolean {
+    return this.#clock.nowMs() - fromMs < ms
   }
 }

@@ -9,7 +9,7 @@ export const jobsApplication = 'nodosum.jobs'
 /** A sender repeats an open request for slots this often. A worker drops it after a few silent intervals. */
 export const heartbeatMs = 1_000
 
-/** The isolation level of crashed jobs that run one at a time. See `isolationOf` for the others. */
+/** The isolation level of crashed jobs that cannot afford another crash. See `isolationOf` for the others. */
 export const isolationMax = 6
 
 export interface Want {

@@ -1,7 +1,7 @@
 import type { ApplicationId, NodeId, QueueName, TimerHandle } from '@nodosum/kernel'
 import type { Pauses } from '../engine/pauses.ts'
 import type { Route, Slot } from '../engine/workers.ts'
-import { isolationMax, type JobChannel, sendWake, type Wake } from './job-channel.ts'
+import { type JobChannel, sendWake, type Wake } from './job-channel.ts'
 import type { MissingMethods } from './missing-methods.ts'
 import type { Host } from './ports.ts'
 import type { CreditUser, WorkerCredits } from './worker-credits.ts'
@@ -122,9 +122,7 @@ export class QueueWorkers implements Route, CreditUser {
     const { scheduler, credits } = this.#dependencies
     const { isolation = 0 } = this.#route
     const served = jobs === 0 ? [] : this.#served
-    // Only one worker is asked for jobs that run one at a time, which leaves the others to fragile jobs.
-    const widthMax = Math.min(served.length, isolation === isolationMax ? 1 : served.length)
-    this.#width = Math.min(widthMax, Math.max(this.#width, Number.isFinite(jobs) ? jobs : 1))
+    this.#width = Math.min(served.length, Math.max(this.#width, Number.isFinite(jobs) ? jobs : 1))
     for (const [node, one] of this.#known) {
       if (!served.includes(node) && this.#asked.delete(node)) one.leave(this)
       if (!this.#served.includes(node)) this.#known.delete(node)
@@ -137,7 +135,8 @@ export class QueueWorkers implements Route, CreditUser {
       this.#known.set(node, one)
       one.join(this)
     }
-    if (this.#width < widthMax) this.#widening ??= scheduler.after(widenMs, () => this.#widen())
+    if (this.#width < served.length)
+      this.#widening ??= scheduler.after(widenMs, () => this.#widen())
     else this.#stopWidening()
   }
 

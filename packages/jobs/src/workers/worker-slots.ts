@@ -16,6 +16,9 @@ const unusedBeatsMax = 30
  */
 const slowStartMs = 60
 
+/** Isolation also ends with time, so a demand that it holds back is looked at this often. */
+const recheckMs = 100
+
 /** One sender's request for slots. */
 interface Demand extends IsolatedDemand {
   readonly sender: NodeId
@@ -51,6 +54,7 @@ export class WorkerSlots {
   #isCrowded = false
   #isScheduled = false
   #timer: TimerHandle | null = null
+  #recheck: TimerHandle | null = null
 
   constructor(handlers: Handlers, dependencies: WorkerSlotsDependencies) {
     this.#handlers = handlers
@@ -93,15 +97,29 @@ export class WorkerSlots {
 
   /** Whether a job that cannot afford a crash may start in an ordinary slot. */
   admitsFragile(): boolean {
-    return this.#crashes.admitsFragile(this.#handlers.application)
+    return this.#crashes.admitsFragile()
   }
 
-  /** Call when a job's handler starts. @returns the function to call when it has finished */
-  started(isolation: number, hasSlot: boolean, isFragile = false): () => void {
+  /**
+   * Call when a job's handler starts.
+   *
+   * @param crashes default: as its level implies
+   * @returns the function to call when it has finished
+   */
+  started(
+    isolation: number,
+    hasSlot: boolean,
+    isFragile = false,
+    crashes: number = isolation < fragileLevel ? isolation : 1,
+  ): () => void {
     this.#running += 1
     this.permits?.started()
     if (isolation === 0 && !isFragile) return hasSlot ? this.#finishedInSlot : this.#finished
-    const ended = this.#crashes.started(this.#handlers.application, isolation || fragileLevel)
+    const ended = this.#crashes.started(
+      this.#handlers.application,
+      isolation || fragileLevel,
+      crashes,
+    )
     return () => {
       ended()
       if (isolation === 0) return hasSlot ? this.#finishedInSlot() : this.#finished()
@@ -124,6 +142,7 @@ export class WorkerSlots {
   close(): void {
     this.#demands.clear()
     this.#timer?.cancel()
+    this.#recheck?.cancel()
     this.permits?.close()
   }
 
@@ -146,6 +165,8 @@ export class WorkerSlots {
 
   readonly #distribute = (): void => {
     this.#isScheduled = false
+    this.#recheck?.cancel()
+    this.#recheck = null
     const { freeMessageSlots, draining } = this.#handlers
     const nowMs = this.#dependencies.scheduler.nowMs()
     const wanting = [...this.#demands.values()].filter(({ isWanted }) => isWanted)
@@ -162,6 +183,8 @@ export class WorkerSlots {
     for (const [index, demand] of served.entries()) {
       const usual = 1 + 2 * demand.started.first(nowMs)
       const window = demand.isolation === 0 ? usual : this.#crashes.request(demand, usual)
+      if (window === 0)
+        this.#recheck ??= this.#dependencies.scheduler.after(recheckMs, this.schedule)
       const count = Math.min(Math.ceil(free / (served.length - index)), window - demand.reserved)
       if (count <= 0) continue
       const permitted = this.permits?.take(count) ?? count
@@ -212,8 +235,6 @@ export class WorkerSlots {
 
   readonly #expire = (): void => {
     for (const [key, demand] of this.#demands) {
-      // Isolation also ends with time.
-      if (demand.isolation > 0) this.schedule()
       demand.unusedBeats = demand.reserved > 0 ? demand.unusedBeats + 1 : 0
       if (++demand.silentBeats > silentBeatsMax || demand.unusedBeats > unusedBeatsMax)
         this.#drop(key, demand)

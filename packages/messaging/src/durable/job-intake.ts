@@ -109,12 +109,12 @@ export class JobIntake implements IncomingJobs {
 
   /** Registers a handler's runs, so that they can outlive the session. */
   track(
-    { isolation, hasSlot, isLast, isFragile = isLast }: JobTerms,
+    { isolation, hasSlot, isLast, isFragile = isLast, crashes }: JobTerms,
     handler: MessageHandler,
   ): MessageHandler {
     return (payload, context) => {
       const onEnd =
-        this.#handlers.slots?.started(isolation, hasSlot, isFragile) ?? (() => undefined)
+        this.#handlers.slots?.started(isolation, hasSlot, isFragile, crashes) ?? (() => undefined)
       const handle = (): unknown => handler(payload, context)
       const run = this.#canBeAwaited
         ? () => HandlerWaits.track(context, this.#dependencies.scheduler, handle)

@@ -4,6 +4,7 @@ import {
   affordsCrash,
   afterRejection,
   attemptsLeft,
+  crashLevelOf,
   delivererDeniedCode,
   isolationMax,
   type JobChannel,
@@ -194,6 +195,7 @@ export class JobSender implements Workers<StoredCall> {
         call.crashesMax === undefined
           ? undefined
           : !affordsCrash(message.failures, message.attempts - 1, call),
+      crashes: crashLevelOf(message.failures, message.attempts - 1) || undefined,
       features: call.features && {
         isKept: call.features.keepMs > 0,
         id: call.features.schedule?.id ?? call.features.id ?? '',

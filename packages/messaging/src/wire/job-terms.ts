@@ -16,6 +16,8 @@ export interface JobTerms {
   readonly isLast?: boolean | undefined
   /** Whether a crash dead-letters the job. Default: `isLast`. */
   readonly isFragile?: boolean | undefined
+  /** How often in a row the job has crashed, up to 7. Earlier releases neither send nor read it. */
+  readonly crashes?: number | undefined
   /** The handler sees the idempotency key as `context.key`, whether or not this worker owns it. */
   readonly isKeyImplied?: boolean | undefined
   /** `id` is the caller's own id or empty. If `plannedMs` is above 0, it is the id of the job's stored schedule. */
@@ -38,6 +40,8 @@ const isolationMask = 0x0f
 const keyImpliedBit = 0x01
 const crashesApartBit = 0x02
 const fragileBit = 0x04
+const crashesShift = 3
+const crashesMask = 0x07
 
 export function writeJobTerms(entry: ByteWriter, terms: JobTerms): void {
   const { hasSlot, isolation, sender, isLast, features } = terms
@@ -58,7 +62,8 @@ export function writeJobTerms(entry: ByteWriter, terms: JobTerms): void {
   const flags =
     (terms.isKeyImplied ? keyImpliedBit : 0) |
     (terms.isFragile === undefined ? 0 : crashesApartBit) |
-    (terms.isFragile ? fragileBit : 0)
+    (terms.isFragile ? fragileBit : 0) |
+    ((terms.crashes ?? 0) << crashesShift)
   if (flags !== 0) entry.u8(flags)
 }
 
@@ -83,5 +88,6 @@ export function readJobTerms(entry: ByteReader): JobTerms {
   const flags = entry.remaining > 0 ? entry.u8() : 0
   terms.isKeyImplied = (flags & keyImpliedBit) !== 0 || undefined
   if ((flags & crashesApartBit) !== 0) terms.isFragile = (flags & fragileBit) !== 0
+  terms.crashes = (flags >> crashesShift) & crashesMask || undefined
   return terms
 }

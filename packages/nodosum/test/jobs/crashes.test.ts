@@ -1,6 +1,6 @@
 // @module-tag ci
 import { describe, expect, it } from 'vitest'
-import { jobCluster, mail, numbered } from './job-cluster.ts'
+import { jobCluster, mail, numbered, work } from './job-cluster.ts'
 
 const nodes = ['web', 'worker']
 
@@ -17,33 +17,96 @@ describe('after a crash', () => {
     expect(runs.length).toBe(300)
   })
 
-  it('last attempts run one at a time, beside only jobs that can afford a crash', async () => {
-    const { cluster, send, started, running, names, settled } = await jobCluster({ nodes })
-    const health = () => JSON.stringify(cluster.node('worker').health())
-    await send(numbered('held', 2), { deliveriesMax: 2 })
-    await started(2)
-    await cluster.restart('worker')
-    await started(3)
-    await send(numbered('fragile', 20), { deliveriesMax: 1 })
-    await send(['fragile'], { crashesMax: 0 })
-    await cluster.run(cluster.node('web').send(mail.once, 'fragile mail'))
-    await send(['ordinary'])
-    await send(['counts apart'], { deliveriesMax: 1, crashesMax: 1 })
-    await started(5, 1_000)
-    await cluster.advance(30_000)
-    expect(names().slice(3)).toEqual(['ordinary', 'counts apart'])
-    expect(cluster.node('web').metrics().stored?.failed).toBeLessThan(30)
-    expect(health()).toContain('Jobs of work are isolated after a crash')
-    running()[0]?.finish()
-    await cluster.until(
-      'the next one runs',
-      () => running()[0]?.name.startsWith('held') === true && names().length > 5,
-    )
-    running()[0]?.finish()
-    await started(28, 1_000)
-    expect(await settled()).toEqual([])
-    expect(health()).not.toContain('isolated')
+  it.each([{ deliveriesMax: 2 }, { crashesMax: 1 }])(
+    'long jobs with %o restart within seconds too',
+    async (options) => {
+      const { cluster, send, started } = await jobCluster({ nodes })
+      await send(numbered('held', 100), options)
+      await started(100)
+      await cluster.restart('worker')
+      await started(101)
+      await started(200, 5_000)
+    },
+  )
+
+  it.each([
+    [1, 0, 1_000],
+    [1, 5, 1_000],
+    [2, 0, 5_000],
+    [2, 5, 5_000],
+    [3, 0, 25_000],
+    [6, 0, 125_000],
+  ])('a job with %i crashes and %i to spare runs alone for %i ms', async (crashes, spare, ms) => {
+    const { cluster, send, started, runs, running } = await jobCluster({ nodes })
+    await send(numbered('held', 2), { crashesMax: crashes + spare })
+    for (let crash = 1; crash <= crashes; crash++) {
+      await started(2 * crash, 200_000)
+      await cluster.restart('worker')
+    }
+    await started(2 * crashes + 1)
+    await cluster.advance(ms / 2)
+    const health = JSON.stringify(cluster.node('worker').health())
+    expect(health.includes('Jobs of work are isolated after a crash')).toBe(crashes > 2)
+    await started(2 * crashes + 2, 200_000)
+    expect(running()).toHaveLength(2)
+    expect(Math.abs(Number(runs.at(-1)?.atMs) - Number(runs.at(-2)?.atMs) - ms)).toBeLessThan(200)
   })
+
+  it.each([
+    { crashes: 1, crashedMs: 900, otherMs: 20 },
+    { crashes: 1, crashedMs: 600_000, otherMs: 600_000 },
+    { crashes: 3, crashedMs: 600_000, otherMs: 20 },
+    { crashes: 3, crashedMs: 4_000, otherMs: 5_000 },
+  ])('jobs that have not crashed wait under three seconds: %o', async (setup) => {
+    let isRecovering = false
+    const jobs = await jobCluster({
+      nodes,
+      handle: ({ name }): unknown =>
+        jobs.sleep(isRecovering ? (name.startsWith('old') ? setup.crashedMs : setup.otherMs) : 1e6),
+    })
+    const { cluster, send, started, runs } = jobs
+    const web = cluster.node('web')
+    for (const crashesMax of [setup.crashes, 9]) {
+      await send(numbered('old', 10), { crashesMax })
+      await cluster.run(web.send(mail.run, 'old mail', { crashesMax }))
+    }
+    for (let crash = 1; crash <= setup.crashes; crash++) {
+      await started(22 * crash, 200_000)
+      isRecovering = crash === setup.crashes
+      await cluster.restart('worker')
+    }
+    await started(22 * setup.crashes + 1)
+    for (let n = 0; n < 100; n++) {
+      await cluster.run(web.send(n % 2 ? mail.once : work.once, String(cluster.nowMs())))
+      await cluster.advance(310)
+    }
+    await cluster.advance(3_000)
+    const waits = runs.flatMap(({ name, atMs }) => (name.startsWith('old') ? [] : atMs - +name))
+    expect(waits).toHaveLength(100)
+    expect(Math.max(...waits)).toBeLessThan(3_000)
+    expect(runs.length - 100).toBeGreaterThan(22 * setup.crashes + 1)
+  })
+
+  it.each([2, 3])(
+    'a poison job behind many short ones with %i attempts takes none with it',
+    async (deliveriesMax) => {
+      const jobs = await jobCluster({
+        nodes,
+        handle: ({ context }): unknown => jobs.sleep(context.attempt === 1 ? 60_000 : 300),
+      })
+      const { cluster, running, send } = jobs
+      const names = [...numbered('before', 60), 'held poison', ...numbered('after', 20)]
+      const ids = await send(names, { deliveriesMax })
+      await jobs.started(names.length)
+      for (let crash = 0; crash < deliveriesMax; crash++) {
+        const isRunning = () => running().some(({ name }) => name === 'held poison')
+        await cluster.until('the poison runs', isRunning, { withinMs: 120_000 })
+        await cluster.advance(50)
+        await cluster.restart('worker')
+      }
+      expect(await jobs.settled()).toMatchObject([{ messageId: ids[60] }])
+    },
+  )
 
   it.each([{ deliveriesMax: 2 }, { deliveriesMax: 3 }, {}, { deliveriesMax: 1, crashesMax: 2 }])(
     'a poison job with %o takes none of a mixed backlog with it',
