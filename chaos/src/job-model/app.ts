@@ -50,9 +50,10 @@ export function applicationsOf(host: Host): Implementation[] {
         { handlerConcurrencyMax: 1 },
       ),
     ]
+  const polled = new Set<number>()
   return [
     work.implement(
-      { run: (task, context) => new Run(host, task, context).result() },
+      { run: (task, context) => new Run(host, task, context, polled).result() },
       { handlerConcurrencyMax: host.slots },
     ),
     keyed.implement({
@@ -70,9 +71,13 @@ class Run {
   readonly #host: Host
   readonly #task: Task
   readonly #context: JobContext<never>
-  #isPostponing = false
+  /** The jobs that this process has seen poll, which each does once. */
+  readonly #polled: Set<number>
+  /** Set when the script ends the run in a way that uses no attempt. */
+  #ending: 'postponed' | 'polled' | null = null
 
-  constructor(host: Host, task: Task, context: JobContext<never>) {
+  constructor(host: Host, task: Task, context: JobContext<never>, polled: Set<number>) {
+    this.#polled = polled
     this.#host = host
     this.#task = task
     this.#context = context
@@ -96,23 +101,41 @@ class Run {
     const { script, workMs } = this.#task
     const isFirst = this.#context.attempt === 1
     if (script === 'returns') return workMs > 0 ? await this.#host.sleep(workMs) : undefined
+    if (script === 'polls') return await this.#poll()
+    if (script === 'reads isLastAttempt first') void this.#context.isLastAttempt
     if (script === 'fails beside a step')
       await Promise.all([this.#step('slow', 2 * workMs), this.#step('quick', 5, isFirst)])
-    if (script === 'catches a failed step')
+    if (script === 'catches a failed step' || script === 'tests a failure with instanceof')
       await this.#step('risky', workMs, isFirst).catch((error) => {
         if (this.#endingOf(error) === 'interrupted') throw error
-        this.#record({ type: 'caught', step: 'risky', value: describe(error) })
+        const isCaught = script === 'catches a failed step' || error instanceof PlannedError
+        const type = isCaught ? 'caught' : 'rethrown'
+        this.#record({ type, step: 'risky', value: describe(error) })
+        if (isCaught) return
+        this.#ending = 'postponed'
+        throw error
       })
     if (script === 'rolls back a step') {
       if (this.#host.database.canRollBack) await this.#write('rollback')
       await this.#write('commit')
     }
-    this.#isPostponing = (await this.#step('first', workMs)) && script === 'postpones'
-    if (this.#isPostponing) this.#context.postpone(60)
+    if ((await this.#step('first', workMs)) && script === 'postpones') {
+      this.#ending = 'postponed'
+      this.#context.postpone(60)
+    }
     await this.#step('second', workMs)
     if (script === 'dies') throw new PermanentError('planned')
     if (!isFirst || script === 'has steps' || script === 'postpones') return
     throw script === 'backs off for an hour' ? new RetryAfterError(hourMs) : new PlannedError()
+  }
+
+  async #poll(): Promise<void> {
+    const { job, workMs } = this.#task
+    await this.#host.sleep(workMs)
+    if (this.#polled.has(job)) return
+    this.#polled.add(job)
+    this.#ending = 'polled'
+    this.#context.postpone(60)
   }
 
   /** Resolves with whether the step has run, rather than being replayed. */
@@ -155,7 +178,7 @@ class Run {
   }
 
   #endingOf(error: unknown): Ending {
-    if (this.#isPostponing) return 'postponed'
+    if (this.#ending !== null) return this.#ending
     if (error instanceof PermanentError && error.message === 'planned') return 'died'
     if (error instanceof RetryAfterError) return 'backed off'
     // An unplanned error also counts as an interruption, so the rule for attempts exposes it.

@@ -34,6 +34,8 @@ export const cases: Readonly<Record<string, Test>> = {
   'a job with a replacement fails': endedWithReplacement('failed'),
   'a job with a replacement backs off': endedWithReplacement('backed off'),
   'a job with a replacement postpones': endedWithReplacement('postponed'),
+  'a job with a replacement polls': endedWithReplacement('polled'),
+  'the copy of a failure is rethrown': (event) => event.type === 'rethrown',
   'a deploy moves a job with a replacement': endedWithReplacement('interrupted'),
   'a deploy moves a job that has caught a failure': (event, past) =>
     event.type === 'end' && event.how === 'interrupted' && !!lastOf(past, event.job, /caught/),

@@ -31,14 +31,29 @@ export type Call = Request & {
   answer?: Answer
 }
 
-export type Ending = 'done' | 'failed' | 'backed off' | 'died' | 'postponed' | 'interrupted'
+/** A job that has `polled` has postponed itself without any step. */
+export type Ending =
+  | 'done'
+  | 'failed'
+  | 'backed off'
+  | 'died'
+  | 'postponed'
+  | 'polled'
+  | 'interrupted'
 
 export type RunFact =
   | { type: 'start' }
   | { type: 'end'; how: Ending; isLastAttempt: boolean }
   /** The first three are seen inside a step's function, and the others by its caller. */
   | {
-      type: 'step began' | 'step returned' | 'step threw' | 'got' | 'caught' | 'rolled back'
+      type:
+        | 'step began'
+        | 'step returned'
+        | 'step threw'
+        | 'got'
+        | 'caught'
+        | 'rethrown'
+        | 'rolled back'
       step: string
       value?: string
     }

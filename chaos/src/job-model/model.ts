@@ -21,6 +21,8 @@ interface Job {
   readonly hasSeenKill?: boolean
   /** It has had a replacement. That holds after the replacement is cancelled, until an enqueue keeps this job. */
   readonly isSuperseded?: boolean
+  /** The replacement that was due when this job last polled, or soon after. */
+  readonly yieldsTo?: number | undefined
 }
 
 /** In the order of their enqueues. */
@@ -38,6 +40,7 @@ export const isOpen = ({ state }: Job) =>
   state === 'waiting' || state === 'running' || state === 'ending'
 const isDelayed = ({ dueMs }: Job) => dueMs >= hourMs
 const hasFailed = ({ ended }: Job) => ended?.how === 'failed' || ended?.how === 'backed off'
+const hasPolled = ({ ended }: Job) => ended?.how === 'polled'
 const change = (line: Line, job: Job, fields: Partial<Job>): Line =>
   line.map((one) => (one.job === job.job ? { ...one, ...fields } : one))
 const laterOf = (line: Line, job: Job) =>
@@ -127,7 +130,10 @@ export function afterEvent(line: Line, event: Event, queue: Queue): Next {
       return afterStart(line, event, queue)
     case 'end': {
       const job = line.find((one) => one.job === event.job) as Job
-      return [change(line, job, { state: 'ending', ended: { how: event.how, at: event.at } })]
+      const next = replacementOf(line, job)
+      const yieldsTo = event.how === 'polled' && next?.dueMs === 0 ? next.job : undefined
+      const ended = { how: event.how, at: event.at }
+      return [change(line, job, { state: 'ending', ended, yieldsTo })]
     }
     case 'kill':
       return [line.map((job) => (isOpen(job) ? afterKill(job, event.node) : job))]
@@ -152,14 +158,24 @@ function afterStart(line: Line, start: Event & { type: 'start' }, queue: Queue):
   if (line.some(({ state }) => state === 'running')) return 'a line runs one job at a time'
   if (
     line.some(
-      (one) => one.state === 'waiting' && !hasFailed(one) && replacementOf(line, one) === job,
+      (one) =>
+        one.state === 'waiting' &&
+        !hasFailed(one) &&
+        !hasPolled(one) &&
+        replacementOf(line, one) === job,
     )
   )
-    return 'only a failed job gives way to its replacement'
+    return 'only a job that has failed, or postponed itself without a step, gives way'
   if (isBehind(line, job)) return 'jobs start in order, and a replacement keeps the place'
   const replacedAt = replacementOf(line, job)?.storedAt ?? Number.POSITIVE_INFINITY
   if (hasFailed(job) && replacedAt < Number(job.ended?.at) && !job.hasSeenKill)
     return 'a failed job gives way to its replacement'
+  if (
+    job.yieldsTo !== undefined &&
+    job.yieldsTo === replacementOf(line, job)?.job &&
+    !job.hasSeenKill
+  )
+    return 'a job that postpones itself without a step gives way to a replacement that is due'
   return [change(line, job, { state: 'running', node: start.node })]
 }
 
@@ -202,6 +218,10 @@ export function unseenChanges(line: Line, queue: Queue): Line[] {
       const mayHaveCrashed = queue.hasSeenKill && mayBeClaimed(line, job)
       if (mayHaveCrashed && job.attemptsLeft === 1) changes.push({ state: 'dead' })
       if (hasFailed(job) && job.isSuperseded) changes.push({ state: 'replaced' })
+      // The node looks for a due replacement after it has requeued the job, and then deletes the job.
+      const next = replacementOf(line, job)
+      if (hasPolled(job) && next && !isDelayed(next)) changes.push({ yieldsTo: next.job })
+      if (job.yieldsTo !== undefined) changes.push({ state: 'replaced' })
       if (queue.isCancellingAll) changes.push({ state: 'cancelled' })
     }
     return changes.map((fields) => change(line, job, fields))
@@ -211,7 +231,7 @@ export function unseenChanges(line: Line, queue: Queue): Line[] {
 function outcomeOf(job: Job): Partial<Job> {
   const how = job.ended?.how
   if (how === 'done') return { state: 'completed' }
-  if (how === 'postponed' || how === 'interrupted') return { state: 'waiting' }
+  if (how === 'postponed' || how === 'polled' || how === 'interrupted') return { state: 'waiting' }
   if (how === 'died' || job.attemptsLeft === 1) return { state: 'dead' }
   const dueMs = how === 'backed off' ? hourMs : 0
   return { state: 'waiting', attemptsLeft: job.attemptsLeft - 1, dueMs }

@@ -20,7 +20,19 @@ export const scripts = [
   'catches a failed step',
   'rolls back a step',
   'postpones',
+  'polls',
+  'tests a failure with instanceof',
+  'reads isLastAttempt first',
   'dies',
+] as const
+
+/** These meet their rule only together with a replacement or a deploy, so they are drawn twice as often. */
+const rarelyDecisive = [
+  'catches a failed step',
+  'tests a failure with instanceof',
+  'postpones',
+  'polls',
+  'backs off for an hour',
 ] as const
 
 const oneOf = fc.constantFrom
@@ -33,7 +45,7 @@ const target = {
 const enqueue = fc.record({
   verb: oneOf('enqueue', 'replace', 'replace'),
   ...target,
-  script: oneOf(...scripts, 'catches a failed step'),
+  script: oneOf(...scripts, ...rarelyDecisive),
   workMs: oneOf(0, 20, 120, 120),
   delayMs: oneOf(0, 0, 0, 0, 0, 150, hourMs),
   priority: oneOf(0, 0, 5),

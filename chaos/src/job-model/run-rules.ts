@@ -63,7 +63,7 @@ function stepRule(event: OfStep, own: readonly OfRun[], kills: readonly Event[])
     return has('step returned').length > 0 && (got ?? event).value === event.value
       ? null
       : 'a step has one result'
-  if (event.type === 'caught') {
+  if (event.type === 'caught' || event.type === 'rethrown') {
     if (has('step threw').length === 0) return 'a replayed failure has its name, message and code'
     return has('step threw').some(({ attempt }) => attempt === event.attempt)
       ? null

@@ -8,6 +8,7 @@ const id = 'a'
 const run = (job: number) => ({ id, job, node: 'worker-1', attempt: 1 })
 const start: Fact = { type: 'start', ...run(1) }
 const backsOff: Fact = { type: 'end', how: 'backed off', isLastAttempt: false, ...run(1) }
+const polls: Fact = { ...backsOff, how: 'polled' }
 
 function made(request: Request, is: string, ...meanwhile: Fact[]): Fact[] {
   const call: Call = { ...request, from: 0, to: 0, atMs: 0, tookMs: 0, answer: { is } }
@@ -41,6 +42,12 @@ it.each<[string, Fact[], RegExp]>([
   [
     'a replacement that waits for the old backoff',
     [start, ...added(2), backsOff, { type: 'rest' }],
+    /is due runs/,
+  ],
+  ['a poller that ignores its replacement', [start, ...added(2), polls, start], /replaced/],
+  [
+    'a poller that gives way to a cancelled replacement',
+    [start, ...added(2), ...made({ verb: 'cancel', id }, 'true'), polls, { type: 'rest' }],
     /is due runs/,
   ],
 ])('the model rejects %s', (_, facts, rule) => {

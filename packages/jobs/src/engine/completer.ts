@@ -1,6 +1,7 @@
 import { isNodosumError, NodosumError, type Settlement, type StoredMessage } from '@nodosum/kernel'
 import { JobOffers, type RunEnd } from '@nodosum/kernel/internal'
 import type { DeliveryFailure, Envelope, OutboxDependencies } from '../ports.ts'
+import { uniqueKeyIn } from '../records/job-ids.ts'
 import type { EncodedStatus } from '../records/job-status.ts'
 import { updatedEnvelope } from '../records/run-history.ts'
 import { runOf } from '../records/stored-schedule.ts'
@@ -9,7 +10,7 @@ import type { Lease } from './lease.ts'
 import type { OutboxState } from './outbox-state.ts'
 import type { Poller } from './poller.ts'
 import { rejectersOf } from './rejections.ts'
-import { afterFailure, isolationOf } from './retry-policy.ts'
+import { afterFailure, isHeldBack, isolationOf } from './retry-policy.ts'
 import type { Workers } from './workers.ts'
 
 /** This much of each postponement counts towards the job's expiry. */
@@ -131,7 +132,9 @@ export class Completer<Call extends Envelope> {
       !needsOtherNode &&
       workers.isSetAside?.(message.application, call) === true
     if (failure.mayHaveRun) state.jobs.retried(message.application, next.attempts)
-    else if (!isSetAside) poller.claimer(message.application).pause(pausePerFailureMs)
+    // A job that has moved to another queue does not spin in this one.
+    else if (!isSetAside && !isHeldBack(failure))
+      poller.claimer(message.application).pause(pausePerFailureMs)
     const dueMs = isSetAside ? 0 : next.dueMs
     // A job that a crash or a deploy has interrupted may be half done, so it finishes before its replacement.
     const givesWay =
@@ -140,7 +143,7 @@ export class Completer<Call extends Envelope> {
       (await this.#requeue(message, call, { ...retry, dueMs, ...(givesWay && { givesWay }) })) &&
       givesWay
     )
-      await this.#giveWay(message, call)
+      await this.#giveWay(message, call, next.attempts)
   }
 
   /** Runs a job again later, without counting the attempt or recording a failure. */
@@ -154,6 +157,22 @@ export class Completer<Call extends Envelope> {
     // A custom store defers the expiry only in a reschedule.
     if (await this.#requeue(message, call, { ...next, dueMs: next.dueMs - deferredMs }))
       await state.persist(() => queues.reschedule(message.id, next.dueMs))
+  }
+
+  /**
+   * Deletes a job that has postponed itself, if its replacement is due. A job with a finished step may be half done,
+   * so it stays.
+   */
+  async giveWayIfDue(message: StoredMessage, call: Call): Promise<boolean> {
+    const { store, state, nowMs } = this.#dependencies
+    const [{ shared }, key] = [store, uniqueKeyIn(message.id)]
+    if (shared === undefined || key === null) return false
+    const isReplaced = await state.persist(async () => {
+      const newest = (await shared.find(key, nowMs())).at(-1)
+      const isDue = newest && newest.position > message.position && newest.state !== 'delayed'
+      return isDue === true && (await shared.steps(message.id, 1)).length === 0
+    })
+    return isReplaced && (await this.#giveWay(message, call, message.attempts - 1))
   }
 
   /** Records the outcome of a stored schedule's job. Call it before the job leaves its queue. */
@@ -179,17 +198,16 @@ export class Completer<Call extends Envelope> {
       this.#dependencies.onJobEvent?.({ id, application, method: call.method ?? null, outcome })
   }
 
-  /** Deletes a failed job that was replaced while it ran. Its retries would hold up the newer payload. */
-  async #giveWay(message: StoredMessage, call: Call): Promise<void> {
+  /** Deletes a requeued job if it was replaced while it ran. Its next runs would hold up the newer payload. */
+  async #giveWay(message: StoredMessage, call: Call, attempts: number): Promise<boolean> {
     const { store, state, poller } = this.#dependencies
-    if (
-      !(await state.persist(
-        async () => await store.shared?.giveWay?.(message.id, message.attempts),
-      ))
+    const isGone = await state.persist(
+      async () => await store.shared?.giveWay?.(message.id, attempts),
     )
-      return
+    if (!isGone) return false
     poller.pollWithin(0)
     this.ended(message, call)
+    return true
   }
 
   async requeue(message: StoredMessage, call: Call, requeue: Requeue): Promise<void> {

@@ -194,6 +194,7 @@ export class Executor<Call extends Envelope> {
     const { atMs, retryAfterMs = 0, postponedRun: run = {} } = failure
     const runHistory = call.runHistory && afterPostponement(call.runHistory, run, atMs)
     await completer.postpone(message, { ...call, runHistory }, retryAfterMs)
+    if (run.isRequested && (await completer.giveWayIfDue(message, call))) return
     // A job that has made progress may sleep for as long as it likes.
     if (run.expectedDurationMs !== undefined && runHistory === call.runHistory)
       postponed.add(message, call, run.expectedDurationMs, atMs + retryAfterMs)

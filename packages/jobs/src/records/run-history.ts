@@ -9,8 +9,10 @@ interface ProgressMarks {
   readonly progress?: number | undefined
 }
 
-/** What a worker says of a run that has ended in a postponement. It is empty unless the job can be overdue. */
+/** What a worker says of a run that has ended in a postponement. It has marks only if the job can be overdue. */
 export interface PostponedRun extends ProgressMarks {
+  /** The handler has called `postpone`. Earlier releases do not say so. */
+  readonly isRequested?: boolean | undefined
   readonly expectedDurationMs?: number | undefined
 }
 

@@ -23,6 +23,8 @@ import { StepFailures } from './step-failures.ts'
 
 const call = 'context.step(name, run, options)'
 const resultOf = 'the result of step '
+/** How the record of a step's failures is named. */
+const failedStep = 'failed step '
 const retryDelayMs = 500
 const stepsMax = 10_000
 
@@ -32,8 +34,8 @@ interface JobStepsDependencies {
   readonly scheduler: Scheduler
   /** Aborts when the attempt no longer belongs to this worker. */
   readonly signal: AbortSignal
-  /** Throws if the attempt should not start another step. @param isAlone no other step or transaction awaits this one */
-  checkpoint(isAlone: boolean): void
+  /** Throws if the attempt should not start another step. */
+  checkpoint(): void
   readonly attempt?: number
   /** Whether a step has thrown because its attempt was interrupted. That is not an outcome of the step. */
   isInterruption?(error: unknown): boolean
@@ -75,6 +77,7 @@ export class JobSteps {
       throw new PermanentError(
         `a job may have ${stepsMax} steps: do more work in each, or split the job`,
       )
+    this.failures.stepCalled()
     const running = withBoundTransaction(this.#dependencies.store, options, (bound) =>
       this.#runOnce(name, run, bound?.transaction),
     )
@@ -97,6 +100,23 @@ export class JobSteps {
   /** Resolves when the running steps have ended. */
   async idle(): Promise<void> {
     await Promise.allSettled(this.#running.values())
+  }
+
+  /**
+   * Lets the next run repeat the failed steps that this run has not got past. Those that it has not reached are
+   * included, or a handler that tests each with `instanceof` would start over once for each.
+   */
+  async forgetUnhandledFailures(): Promise<void> {
+    const { store, scheduler } = this.#dependencies
+    await this.idle()
+    const records = await this.#persist(
+      async () => await store?.records?.readAll?.(this.#id, Math.floor(scheduler.wallMs())),
+      undefined,
+    )
+    const stored = (records ?? []).filter(({ name, value }) => name.startsWith(failedStep) && value)
+    this.failures.forget(
+      stored.map(({ name }) => decodeURIComponent(name.slice(failedStep.length))),
+    )
   }
 
   async #runOnce(
@@ -129,7 +149,7 @@ export class JobSteps {
         `${call} was given a pool or a client outside a transaction: pass the client of your open transaction`,
       )
     if (isLate) throw refused(name, 'its attempt has failed')
-    checkpoint(transaction === undefined && this.#running.size === 1)
+    checkpoint()
     if (known.failed) this.failures.inherit(name, known.failed)
     this.failures.replay(name)
     let result: unknown

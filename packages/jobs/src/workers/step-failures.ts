@@ -1,3 +1,4 @@
+import { isError } from '@nodosum/kernel'
 import {
   decodeErrors,
   describeError,
@@ -24,6 +25,8 @@ export class StepFailures {
   readonly #write: (name: string, value: string) => Promise<void>
   /** Bounded by the limit on steps. */
   readonly #steps = new Map<string, FailedStep>()
+  /** The copies that the handler has received since it last called a step, with the names of their steps. */
+  readonly #unhandled = new Map<unknown, string>()
   #isMoving = false
   #written: Promise<unknown> = Promise.resolve()
 
@@ -45,8 +48,30 @@ export class StepFailures {
   /** Throws if this call of the step has already failed on an earlier worker. */
   replay(name: string): void {
     const step = this.#steps.get(name)
-    if (step !== undefined && step.thrown < step.errors.length)
-      throw restoreError(step.errors[step.thrown++] as StepError)
+    if (step === undefined || step.thrown >= step.errors.length) return
+    const copy = restoreError(step.errors[step.thrown++] as StepError)
+    this.#unhandled.set(copy, name)
+    throw copy
+  }
+
+  stepCalled(): void {
+    this.#unhandled.clear()
+  }
+
+  /** Whether a handler has ended with such a copy, probably because it is no instance of the original's class. */
+  hasEscaped(error: unknown): boolean {
+    return this.#unhandled.has(error) || (isError(error) && this.#unhandled.has(error.cause))
+  }
+
+  /**
+   * Drops the failures of those copies, and of the steps that this run has not reached.
+   *
+   * @param stored the steps whose failures are in the store
+   */
+  forget(stored: readonly string[]): void {
+    const unreached = stored.filter((name) => !this.#steps.has(name))
+    for (const name of [...this.#unhandled.values(), ...unreached])
+      this.#steps.set(name, { errors: [], thrown: 0, stored: -1 })
   }
 
   add(name: string, error: unknown): void {

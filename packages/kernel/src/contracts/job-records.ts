@@ -145,7 +145,7 @@ export interface SharedJobs {
       readonly stops?: boolean | undefined
     },
   ): Promise<readonly string[]>
-  /** Deletes a job whose attempt has failed, if a later one has been stored with its key. */
+  /** Deletes a job that has failed or postponed itself, if a later one has been stored with its key. */
   giveWay?(id: string, attempts: number): Promise<boolean>
   /**
    * Locks a step's record until the transaction ends. Resolves with its value, which is empty if the step has not

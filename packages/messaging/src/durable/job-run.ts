@@ -50,14 +50,15 @@ export class JobPostponed extends ReadyFailure {
   }
 }
 
-/** The postponement by a drain, after which the same attempt continues on another worker. */
+/** The postponement that a drain causes, after which the same attempt continues in another run. */
 class JobMoved extends JobPostponed {
-  constructor() {
-    super('the job moves to another node, because this one is draining', drainDelayMs, {})
+  constructor(reason = 'the job moves to another node, because this one is draining') {
+    super(reason, drainDelayMs, {})
   }
 }
 
-export interface JobRunDependencies extends Pick<Environment, 'codec' | 'scheduler' | 'jobs'> {
+export interface JobRunDependencies
+  extends Pick<Environment, 'codec' | 'scheduler' | 'jobs' | 'drain'> {
   readonly channel: JobChannel
   readonly results: RecentResults
   readonly durable: Pick<DurableMessages, 'store' | 'outbox'>
@@ -79,10 +80,11 @@ export class JobRun extends HandlerContext implements JobAttempt {
   #isInterrupted = false
   /** Whether `isLastAttempt` has therefore promised another run. */
   #owesRun = false
-  /** Whether the handler has read `isLastAttempt` as true before its first step. Its copy cannot be corrected. */
+  /**
+   * Whether the handler has read `isLastAttempt` as true before its first step. It would take an interruption for its
+   * final failure, so its steps go on until the drain's deadline.
+   */
   #expectsEnd = false
-  /** Ends the run without waiting for the handler. */
-  #leave: ((reason: unknown) => void) | null = null
   #hasEnded = false
   #waitUntilMs = Number.POSITIVE_INFINITY
   #reporter: JobReporter | null = null
@@ -170,34 +172,28 @@ export class JobRun extends HandlerContext implements JobAttempt {
     const run = expectedDurationMs
       ? { expectedDurationMs, progress, steps: this.#steps?.finishedHash }
       : {}
-    this.#postponed = new JobPostponed(
-      'the handler has postponed the job',
-      Math.max(0, delayMs),
-      run,
-    )
+    this.#postponed = new JobPostponed('the handler has postponed the job', Math.max(0, delayMs), {
+      ...run,
+      isRequested: true,
+    })
     throw this.#postponed
   }
 
   readonly step = ((...step: Parameters<JobSteps['run']>) => {
-    const { durable, codec, scheduler, jobs } = this.#dependencies
+    const { durable, codec, scheduler, jobs, drain } = this.#dependencies
     this.#steps ??= new JobSteps(this.messageId, {
       ...{ store: durable.store, codec, scheduler, signal: this.signal },
       attempt: this.attempt,
       isInterruption: (error) => this.#noteInterruption(error),
-      checkpoint: (isAlone) => {
+      checkpoint: () => {
         jobs.progressed(this)
-        if (this.#shouldMove && (isAlone || !this.#expectsEnd)) this.#postponed ??= new JobMoved()
+        const runsOn = this.#expectsEnd && drain.stage !== 'done'
+        if (this.#shouldMove && !runsOn) this.#postponed ??= new JobMoved()
         if (this.#postponed !== null) throw this.#postponed
         this.signal.throwIfAborted()
       },
     })
-    const result = this.#steps.run(...step)
-    if (!this.#expectsEnd || step[2]?.transaction !== undefined) return result
-    // Such a handler would take an interruption for its final failure, so it stays suspended in this step.
-    return result.catch((error: unknown) => {
-      if (!(this.#postponed instanceof JobMoved) && !this.#isReturned) throw error
-      return new Promise(() => this.#leave?.(error))
-    })
+    return this.#steps.run(...step)
   }) as JobContext['step']
 
   readonly progress = (value: unknown): void => {
@@ -243,7 +239,7 @@ export class JobRun extends HandlerContext implements JobAttempt {
   async #finish(method: JobMethod, running: unknown): Promise<void> {
     let result: string | undefined
     try {
-      const value = await (this.#terms?.isLast ? this.#unlessLeft(running) : running)
+      const value = await running
       // A handler that has caught the postponement has not done its work.
       if (this.#postponed !== null) throw this.#postponed
       if (method.keepMs > 0) result = await this.#encodeResult(method, value)
@@ -252,18 +248,17 @@ export class JobRun extends HandlerContext implements JobAttempt {
       const isMoved =
         this.#owesRun ||
         (this.#draining?.signal.aborted && (error as Error | null)?.cause instanceof JobMoved)
-      const ending = this.#postponed ?? (isMoved ? new JobMoved() : error)
+      let ending = this.#postponed ?? (isMoved ? new JobMoved() : error)
+      if (ending === error && !this.aborted && this.#steps?.failures.hasEscaped(error)) {
+        this.#postponed = new JobMoved("the handler did not recognise the copy of a step's error")
+        ending = this.#postponed
+        await this.#steps.forgetUnhandledFailures()
+      }
       if (this.#steps !== null) await this.#endSteps(this.#steps, ending)
       throw ending
     } finally {
       if (method.keepMs > 0) await this.#report()?.finish(result)
     }
-  }
-
-  #unlessLeft(running: unknown): Promise<unknown> {
-    const { promise, reject } = Promise.withResolvers()
-    this.#leave = reject
-    return Promise.race([running, promise])
   }
 
   /** Lets the running steps finish, so that the next run of the handler does not repeat them. */

@@ -136,6 +136,7 @@ export class NodeJobs {
       scheduler,
       durable,
       jobs: this.running,
+      drain: environment.drain,
       channel: this.channel,
       results: events.results,
     }

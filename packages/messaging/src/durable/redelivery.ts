@@ -94,6 +94,8 @@ export function classifyError(error: unknown): Omit<DeliveryFailure, 'atMs'> {
 
 function parseRun(text: string): PostponedRun {
   return Object.fromEntries(
-    Object.entries(parseRecord(text)).filter(([, value]) => Number.isFinite(value)),
+    Object.entries(parseRecord(text)).filter(([name, value]) =>
+      name === 'isRequested' ? value === true : Number.isFinite(value),
+    ),
   )
 }

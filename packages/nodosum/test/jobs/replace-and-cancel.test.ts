@@ -30,12 +30,14 @@ describe.each([
     },
   )
 
-  it('a postponed job finishes, while its replacement is replaced', async () => {
+  it('a postponed job with a finished step finishes, while its replacement is replaced', async () => {
     const { web, run, names, runs, reaches } = await reportCluster({
       store,
       handle: async ({ context }) => {
         if (runs.length > 1) return
-        await web.enqueue(reports.export, 'second', { id, replace: true })
+        await context.step('plan', () =>
+          web.enqueue(reports.export, 'second', { id, replace: true }),
+        )
         context.postpone(hourMs)
       },
     })
@@ -44,6 +46,49 @@ describe.each([
     await run(web.jobs.runNow(reports.export, id))
     await reaches(id, 'completed')
     expect(names()).toEqual(['first', 'first', 'third'])
+  })
+
+  it('a job that postpones itself gives way to a replacement that is due', async () => {
+    const { web, run, names, started } = await reportCluster({ store })
+    await run(web.enqueue(reports.export, 'held', { id }))
+    const { context, end } = await started(1)
+    const result = web.jobs.result(reports.export, id)
+    await run(web.enqueue(reports.export, 'second', { id, replace: true }))
+    expect(() => context.postpone(hourMs)).toThrow()
+    end.resolve()
+    expect([await run(result), ...names()]).toEqual(['SECOND', 'held', 'second'])
+  })
+
+  it.each(['is not due', 'was cancelled', 'would cut off the steps of an earlier run'])(
+    'a job that postpones itself goes on if its replacement %s',
+    async (reason) => {
+      const { web, run, started } = await reportCluster({ store })
+      const postpone = async (count: number) => {
+        const { context, end } = await started(count)
+        expect(() => context.postpone(10)).toThrow()
+        end.resolve()
+        return (await started(count + 1)).name
+      }
+      await run(web.enqueue(reports.export, 'held', { id }))
+      const { context } = await started(1)
+      if (reason.includes('steps')) await run(context.step('charge', () => 1))
+      await postpone(1)
+      const delayMs = reason === 'is not due' ? hourMs : 0
+      await run(web.enqueue(reports.export, 'second', { id, replace: true, delayMs }))
+      if (reason === 'was cancelled') await run(web.jobs.cancel(reports.export, id))
+      expect(await postpone(2)).toBe('held')
+    },
+  )
+
+  it('a job without steps that a deploy moves finishes before its replacement', async () => {
+    const nodes = ['web', 'worker-1', 'worker-2']
+    const { cluster, web, run, started } = await reportCluster({ store, nodes })
+    await run(web.enqueue(reports.export, 'held', { id }))
+    const { node, context, end } = await started(1)
+    await run(web.enqueue(reports.export, 'second', { id, replace: true }))
+    context.draining.addEventListener('abort', () => end.reject(context.draining.reason))
+    await run(cluster.node(node).drain())
+    expect((await started(2)).name).toBe('held')
   })
 
   it('each job behind a busy ordering key can be cancelled, and is found meanwhile', async () => {
@@ -76,7 +121,8 @@ it('a cancel that has found a running job takes the replacement that arrives mea
   const { promise: replaced, resolve } = Promise.withResolvers<void>()
   const { web, started, reaches } = await reportCluster({
     store: postgres,
-    handle: ({ context }) => replaced.then(() => context.postpone(hourMs)),
+    handle: ({ context }) =>
+      context.step('wait', () => replaced).then(() => context.postpone(hourMs)),
   })
   const { messageId } = await web.enqueue(reports.export, 'first', { id })
   await started(1)

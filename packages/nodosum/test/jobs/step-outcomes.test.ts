@@ -183,20 +183,103 @@ it.each<[string, boolean, (context: JobContext<number>) => unknown]>([
   expect(seen).toEqual([isFinal])
 })
 
-it('a deploy does not throw into a handler that has a copy of isLastAttempt', async () => {
-  const done: string[] = []
-  const handle: Setup['handle'] = async ({ context }) => {
-    const { step, isLastAttempt } = context
-    try {
-      await step('pack', async () => (await drained(context)) && done.push('packed'))
-      await step('ship', () => done.push('shipped'))
-    } catch (error) {
-      if (isLastAttempt) done.push('refunded')
-      throw error
+describe('a handler that has a copy of isLastAttempt', () => {
+  /** Drains the worker of a job whose first step lasts until `packed` resolves. */
+  async function fulfil() {
+    const [done, packed] = [[] as string[], Promise.withResolvers<void>()]
+    const handle: Setup['handle'] = async ({ context, node }) => {
+      const { step, isLastAttempt } = context
+      try {
+        await step('pack', () => packed.promise)
+        await step('ship', () => done.push(`shipped on ${node}`))
+      } catch (error) {
+        if (isLastAttempt) done.push('caught')
+        throw error
+      } finally {
+        done.push('released')
+      }
     }
+    const jobs = await start({ handle }, { attempts: 1 }, 'order')
+    const node = jobs.cluster.node(jobs.first.node)
+    const drain = node.drain()
+    await jobs.cluster.advance(10_000)
+    return { ...jobs, done, node, drain, pack: packed.resolve }
   }
-  const { first, cluster, run, reaches } = await start({ handle }, { attempts: 1 }, 'order')
-  expect(await run(cluster.node(first.node).drain())).toMatchObject({ complete: true })
-  await reaches(id, 'completed')
-  expect(done).toEqual(['packed', 'shipped'])
+
+  it('runs on during a deploy', async () => {
+    const { run, reaches, done, first, drain, pack } = await fulfil()
+    pack()
+    expect(await run(drain)).toMatchObject({ complete: true })
+    await reaches(id, 'completed')
+    expect(done).toEqual([`shipped on ${first.node}`, 'released'])
+  })
+
+  it.each(['is still open', 'has closed'])(
+    "gets an error after the drain's deadline if its node %s, and continues elsewhere",
+    async (state) => {
+      const { run, reaches, started, done, node, drain, pack } = await fulfil()
+      expect(await run(drain)).toMatchObject({ complete: false })
+      if (state === 'has closed') await run(node.close())
+      pack()
+      await reaches(id, 'completed')
+      const next = (await started(2)).node
+      expect(done).toEqual(['caught', 'released', `shipped on ${next}`, 'released'])
+    },
+  )
+})
+
+describe.each<[string, Setup]>([
+  ['one store in memory', {}],
+  ['encrypted PostgreSQL', { store: postgres, options: { payloadKeys } }],
+])('on %s, after a deploy', (_, setup) => {
+  class Declined extends Error {}
+
+  /** Runs a job with one attempt, which a deploy moves after `pay`. */
+  async function moveAfter(pay: (context: JobContext<number>) => Promise<unknown>, state: string) {
+    let isPacking = false
+    const handle: Setup['handle'] = async ({ context }) => {
+      await pay(context)
+      await context.step('pack', () => {
+        isPacking = true
+        return drained(context)
+      })
+      await context.step('ship', () => 1)
+    }
+    const jobs = await start({ ...setup, handle }, { attempts: 1 }, 'order')
+    await jobs.cluster.until('the order is being packed', () => isPacking)
+    await jobs.run(jobs.cluster.node(jobs.first.node).drain())
+    await jobs.reaches(id, state)
+    return jobs.runs.map(({ context }) => context.attempt)
+  }
+
+  it.each([
+    ['rethrows', (error: unknown) => error],
+    ['wraps', (cause: unknown) => new PermanentError('unexpected', { cause })],
+  ])('a handler that %s what fails its instanceof test runs those steps again', async (_, wrap) => {
+    const done: string[] = []
+    const attempts = await moveAfter(async ({ step }) => {
+      await step('bank', () => done.push('bank') && decline()).catch(String)
+      for (const card of ['a', 'b', 'ç d']) {
+        try {
+          await step(card, () => done.push(card) && Promise.reject(new Declined()))
+        } catch (error) {
+          if (!(error instanceof Declined)) throw wrap(error)
+          await step(`invoice ${card}`, () => done.push('invoice'))
+        }
+      }
+    }, 'completed')
+    expect(done.join()).toBe('bank,a,invoice,b,invoice,ç d,invoice,a,b,ç d')
+    expect(attempts).toEqual([1, 1, 1])
+  })
+
+  it('a copy that is rethrown after another step fails the job', async () => {
+    const charge = vi.fn(() => Promise.reject(new Declined()))
+    const attempts = await moveAfter(async ({ step }) => {
+      await step('charge', charge).catch(async (error) => {
+        await step('refund', () => 1)
+        if (!(error instanceof Declined)) throw error
+      })
+    }, 'dead')
+    expect([attempts, charge.mock.calls.length]).toEqual([[1, 1], 1])
+  })
 })
