@@ -130,6 +130,20 @@ describe('the comparison with a released API', () => {
     expect(findBreaks(apiWith('./scale', source), apiWith('./scale', source)).removals).toEqual([])
   })
 
+  it('tells apart the functions of a union by their parameters', () => {
+    const source = `
+      interface Cup { ml: number }
+      interface Mug extends Cup { handle: string }
+      export type Pour = ((into: Cup) => void) | ((into: Mug) => void)`
+    const removals = (current: string) =>
+      findBreaks(apiWith('./pour', source), apiWith('./pour', current)).removals
+    expect(removals(source)).toEqual([])
+    expect(removals(source.replaceAll('Mug', 'Beaker'))).toEqual([])
+    expect(removals(source.replace('handle', 'lid'))).toEqual([
+      '@nodosum/tea/pour: Pour(into).handle',
+    ])
+  })
+
   it('follows code that moves to another package and keeps its old name as an alias', () => {
     const moved = (source: string) => ({
       'packages/pots/package.json': manifest('@nodosum/pots', { '.': './src/index.ts' }),

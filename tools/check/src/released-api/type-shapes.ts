@@ -39,7 +39,7 @@ export function primitiveOf(type: ts.Type): ts.TypeFlags | undefined {
   return primitives.find((kind) => parts.some(({ flags }) => flags & kind))
 }
 
-/** The features by which the variants of a union differ: members, and the values that they may have. */
+/** The features by which the variants of a union differ: members, the values that they may have, and signatures. */
 export function traitsOf(checker: ts.TypeChecker, type: ts.Type): Set<string> {
   const traits = [...membersOf(checker, type)].flatMap(([name, member]) => {
     const value = checker.getTypeOfSymbol(member)
@@ -48,7 +48,18 @@ export function traitsOf(checker: ts.TypeChecker, type: ts.Type): Set<string> {
     )
     return [name, ...tags.map((tag) => `${name}=${checker.typeToString(tag)}`)]
   })
-  return new Set([...traits, ...(type.getCallSignatures().length > 0 ? ['()'] : [])])
+  const calls = type.getCallSignatures().flatMap((signature) => callTraitsOf(checker, signature))
+  return new Set([...traits, ...calls])
+}
+
+/** The names of members still match if the type of a parameter or result has been renamed. */
+function callTraitsOf(checker: ts.TypeChecker, signature: ts.Signature): string[] {
+  const parameters = signature.parameters.map((parameter) => checker.getTypeOfSymbol(parameter))
+  const traits = [signature.getReturnType(), ...parameters].flatMap((type, index) => [
+    `(${index})=${checker.typeToString(type)}`,
+    ...[...membersOf(checker, type).keys()].map((name) => `(${index}).${name}`),
+  ])
+  return ['()', ...traits]
 }
 
 export function isClassInstance(type: ts.Type): boolean {
