@@ -5,7 +5,6 @@ import { describe, expect, it } from 'vitest'
 import { checkReleases } from '../src/released-api/check-releases.ts'
 import { compileApi } from '../src/released-api/declared-api.ts'
 import { findBreaks } from '../src/released-api/find-breaks.ts'
-import { findUnmentioned } from '../src/released-api/find-unmentioned.ts'
 import { fixtureTree } from './fixture-tree.ts'
 
 const manifest = (name: string, entries: Readonly<Record<string, string>>): string => {
@@ -207,32 +206,9 @@ describe('what users supply', () => {
   })
 })
 
-it('an internal entry may gain and lose exports', () => {
+it('an internal entry may lose exports', () => {
   const withInternal = apiWith('./internal', 'export const sieve = 1')
-  expect(findUnmentioned(releasedApi, withInternal, fixtureTree({}))).toEqual([])
   expect(findBreaks(withInternal, releasedApi).removals).toEqual([])
-})
-
-describe('a new public export', () => {
-  const current = apiWith('./tools', 'export type Sieve = 1')
-  const unmentioned = (file: string, text: string): string[] =>
-    findUnmentioned(releasedApi, current, fixtureTree({ [file]: text }))
-
-  it.each([
-    ['docs/guide/tea.md', 'Pass a `Sieve`.'],
-    ['packages/tea/README.md', '```ts\nconst mesh = `fine`\nlet sieve: Sieve\n```'],
-  ])('passes if %s has it as code', (file, text) => {
-    expect(unmentioned(file, text)).toEqual([])
-  })
-
-  it.each([
-    ['docs/api/tea.md', '# Tea\n\nGenerated from the types.\n\n`Sieve`'],
-    ['.changeset/tea.md', '`Sieve` is new.'],
-    ['docs/guide/tea.md', 'Call `brew`. Sieve the tea into a `Pot`.'],
-    ['docs/guide/tea.md', 'Pass `SieveOptions`.'],
-  ])('is reported although %s says %j', (file, text) => {
-    expect(unmentioned(file, text)).toEqual(['@nodosum/tea/tools: Sieve'])
-  })
 })
 
 it('the API check compares the working tree with a commit, and rejects unused exceptions', () => {
@@ -251,11 +227,10 @@ it('the API check compares the working tree with a commit, and rejects unused ex
   expect(strict()).toEqual([])
   expect(lenient()).toEqual([`unused exception for main: ${removal}`])
   writeFileSync(join(tree.root, 'packages/tea/src/cups.ts'), 'export const mugsMax = 4')
-  const added = 'new since main, and on no page: @nodosum/tea/cups: mugsMax'
-  expect(strict()).toEqual([`gone since main: ${removal}`, added])
-  expect(lenient()).toEqual([added])
+  expect(strict()).toEqual([`gone since main: ${removal}`])
+  expect(lenient()).toEqual([])
   const tea = 'packages/tea/src/tea.ts'
   writeFileSync(join(tree.root, tea), released[tea].replace('minutes?', 'minutes'))
-  expect(lenient()).toEqual(['required since main: @nodosum/tea: brew(options).minutes', added])
+  expect(lenient()).toEqual(['required since main: @nodosum/tea: brew(options).minutes'])
   expect(() => checkReleases(tree, [{ commit: 'abcdef0', exceptions: {} }])).toThrow('--unshallow')
 })

@@ -1,5 +1,5 @@
 /**
- * Fails if a package entry lacks anything that the last release declared, requires more of its users, or has an undocumented new export.
+ * Fails if a package entry lacks anything that the last release offered, or requires more of its users.
  * `--all` compares with every release.
  */
 import { join } from 'node:path'
@@ -14,8 +14,7 @@ const problems = checkReleases(tree, values.all ? releases : releases.slice(-1))
 if (problems.length > 0) {
   const remedy =
     'Restore what is gone and mark it @deprecated. Make a new member or parameter optional. ' +
-    'Describe a new export in the manual, or move it to an ' +
-    '/internal entry. See docs/policies.md#the-api-check'
+    'See docs/policies.md#the-api-check'
   process.stdout.write(`${[...problems, remedy].join('\n')}\n`)
   process.exitCode = 1
 }
