@@ -170,6 +170,51 @@ function apiWith(entry: string, source: string) {
   return compileApi(root, new Map(Object.entries(files)))
 }
 
+describe('what a release offered', () => {
+  const source = `
+    class Heater { warm(): void {} }
+    class Valve { open(): void {} }
+    class Filter { clean(): void {} }
+    class Cup { sip(): void {} protected crack(): void {} }
+    export class Urn {
+      protected heater = new Heater()
+      /** Only the kitchen uses it. @internal */
+      valve = new Valve()
+      filter = new Filter()
+      /** @internal */
+      descale(): void {}
+      pour(): Cup { return new Cup() }
+    }`
+  const removalsIn = (current: string) =>
+    findBreaks(apiWith('./urn', source), apiWith('./urn', current)).removals.map((line) =>
+      line.replace('@nodosum/tea/urn: ', ''),
+    )
+
+  it.each([
+    ['an internal method', 'descale'],
+    ['a method behind an internal member', 'open'],
+    ['a method behind a protected member', 'warm'],
+    ['a protected method of a class that no entry exports', 'crack'],
+  ])('excludes %s, which may be renamed', (_, name) => {
+    expect(removalsIn(source.replace(`${name}(`, 'renamed('))).toEqual([])
+  })
+
+  it.each([
+    ['pour(): Cup { return new Cup() }', 'Urn.pour'],
+    ['protected heater = new Heater()', 'Urn.heater'],
+    ['sip(): void {}', 'Urn.pour().sip'],
+    ['clean(): void {}', 'Urn.filter.clean'],
+  ])('includes %j, which may not be removed', (text, path) => {
+    expect(removalsIn(source.replace(text, ''))).toEqual([path])
+  })
+
+  it('includes only the name of a member that is tagged as internal later', () => {
+    const tagged = source.replace('filter =', '/** @internal */ filter =')
+    expect(removalsIn(tagged.replace('clean(', 'rinse('))).toEqual([])
+    expect(removalsIn(tagged.replace('filter =', 'sieve ='))).toEqual(['Urn.filter'])
+  })
+})
+
 describe('what users supply', () => {
   const source = `
     export interface Store { open(request: { name: string }): Promise<{ rows: { id: string }[] }> }

@@ -95,6 +95,7 @@ export class Lane {
     }
   }
 
+  /** @internal */
   get policy(): ApplicationPolicy {
     return this.handlers.policy
   }

@@ -69,13 +69,15 @@ export class MessagingService {
   readonly visibleDeadLetters: DeadLetters
   /** The jobs of the whole cluster. */
   readonly jobs: Jobs
-  /** Reads jobs for the admin API. */
+  /** Reads jobs for the admin API. @internal */
   readonly jobInspector: JobInspector
   /** Enqueues jobs with given ids, for schedules. */
   readonly namedJobs: NamedJobs
   /** @internal */
   readonly jobShutdown: JobShutdown
+  /** @internal */
   readonly topics: LazyTopics
+  /** @internal */
   readonly states: StateRegistry
   /** The steps of a drain that membership announces. @internal */
   readonly work: WorkDrain

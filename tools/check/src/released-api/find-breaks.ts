@@ -1,7 +1,8 @@
 /**
  * Walks a released API and the current one side by side, from each export through members, parameters,
  * results and type arguments. Only exports and members are matched by name, so a type may move to
- * another file or package, and an unexported one may be renamed.
+ * another file or package, and an unexported one may be renamed. The walk ends at protected and internal
+ * members, so the classes behind them may change freely.
  */
 import ts from 'typescript'
 import type { DeclaredApi } from './declared-api.ts'
@@ -12,6 +13,7 @@ import {
   hasModifier,
   isClassInstance,
   isFromLibrary,
+  isInternal,
   isOptional,
   membersOf,
   primitiveOf,
@@ -70,6 +72,8 @@ class Comparison {
   readonly #released: ts.TypeChecker
   readonly #current: ts.TypeChecker
   readonly #removals = new Set<string>()
+  /** The declarations that an entry of the release exports. */
+  readonly #exported = new Set<ts.Symbol | undefined>()
   readonly #queue: Pair[] = []
   /** By declaration, because many types can inherit one member. */
   readonly #requirements = new Map<ts.Node | ts.Symbol, string>()
@@ -93,6 +97,7 @@ class Comparison {
       const isGone = now.value === undefined && now.type === undefined
       for (const meaning of ['value', 'type'] as const) {
         if (before[meaning] === undefined) continue
+        this.#exported.add(before[meaning].getSymbol())
         if (now[meaning] === undefined)
           this.#removals.add(isGone ? path : `${path}, as a ${meaning}`)
         else this.#add(before[meaning], now[meaning], { path, isInput: false, isRepeat: false })
@@ -218,14 +223,19 @@ class Comparison {
 
   #compareMembers(pair: Pair, isDeep: boolean): void {
     const members = membersOf(this.#current, pair.current)
+    const isExported = this.#exported.has(pair.released.getSymbol())
     for (const [name, member] of membersOf(this.#released, pair.released)) {
+      const isPublic = !hasModifier(member, ModifierFlags.Protected)
+      // Users can extend only a class that they can import.
+      if (isInternal(member) || !(isPublic || isExported)) continue
       const position = below(pair, `.${name}`)
       const match = members.get(name)
-      const isPublic = !hasModifier(member, ModifierFlags.Protected)
       if (match === undefined) this.#reportRemoval(pair, position.path)
       else if (isPublic && hasModifier(match, ModifierFlags.Protected)) {
         this.#reportRemoval(pair, `${position.path}, as a public member`)
       } else if (isPublic && isDeep) {
+        // A member that was tagged after the release must keep only its name.
+        if (isInternal(match)) continue
         const type = this.#released.getTypeOfSymbol(member)
         if (this.#isCoveredBySiblings(type, name, pair)) continue
         this.#add(type, this.#current.getTypeOfSymbol(match), position)

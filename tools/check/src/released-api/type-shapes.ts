@@ -83,6 +83,14 @@ export function hasModifier({ valueDeclaration }: ts.Symbol, modifier: ts.Modifi
   )
 }
 
+/** Whether a member has the doc tag that reserves it for our own packages. Each of its overloads must have it. */
+export function isInternal({ declarations = [] }: ts.Symbol): boolean {
+  return (
+    declarations.length > 0 &&
+    declarations.every((node) => ts.isInternalDeclaration(node, node.getSourceFile()))
+  )
+}
+
 export function isOptional({ flags }: ts.Symbol): boolean {
   return (flags & SymbolFlags.Optional) !== 0
 }
