@@ -6,6 +6,7 @@ import type { ChildOptions } from './child.ts'
 
 export {
   firstRelease,
+  fourthRelease,
   lastRelease,
   releasedCommits,
   secondRelease,

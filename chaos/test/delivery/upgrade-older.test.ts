@@ -19,7 +19,7 @@ testUpgrade(
   firstRelease,
   sized<readonly TransportKind[]>({ short: ['quic'], long: transportKinds }),
 )
-for (const commit of releasedCommits.slice(2, -1)) testUpgrade(commit, transportKinds)
+for (const commit of releasedCommits.slice(1, -1)) testUpgrade(commit, transportKinds)
 
 describe('an incompatible release is detected', () => {
   /** Copies the built packages and applies one change. */

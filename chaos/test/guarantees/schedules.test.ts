@@ -1,6 +1,6 @@
 /** Schedules last as long as their nodes, so their guarantees need clusters of their own. */
 import { expect, it } from 'vitest'
-import { lastRelease, secondRelease, thirdRelease } from '../../src/releases.ts'
+import { fourthRelease, lastRelease, secondRelease, thirdRelease } from '../../src/releases.ts'
 import { fastForward, until, useVirtualClock } from './clock.ts'
 import { Cluster, newNameOf, type Process } from './cluster.ts'
 import { emptyDatabases } from './databases.ts'
@@ -135,7 +135,7 @@ it.for(['SQLite', 'PostgreSQL'] as const)(
     }),
 )
 
-it.for([secondRelease, thirdRelease, lastRelease])(
+it.for([secondRelease, thirdRelease, fourthRelease, lastRelease])(
   'each tick runs once beside a node of %s',
   { timeout },
   (release) =>

@@ -4,7 +4,13 @@ import { join } from 'node:path'
 import pg from 'pg'
 import { expect, it, onTestFinished } from 'vitest'
 import { loopbackEndpoints, ProcessHarness } from '../../src/process-harness.ts'
-import { buildRelease, lastRelease, releaseOptions, thirdRelease } from '../../src/releases.ts'
+import {
+  buildRelease,
+  fourthRelease,
+  lastRelease,
+  releaseOptions,
+  thirdRelease,
+} from '../../src/releases.ts'
 import type {
   UpgradeEntry,
   UpgradeOrder,
@@ -122,20 +128,26 @@ async function setUp(commit: string) {
   return { database, harness, journal, ask, start, stop, deploy, finishAndRollBack }
 }
 
-it('shares jobs, own ids, pauses and stored schedules with the last release', {
-  timeout,
-}, async () => {
-  const { journal, ask, deploy, finishAndRollBack } = await setUp(lastRelease)
-  await Promise.all([ask('a', 'load'), ask('b', 'load'), ask('b', 'setSchedule')])
-  await journal.nextTick('stored tick')
-  await deploy('a', upgraded)
-  await expect.poll(() => ask('a', 'pause'), patiently).toEqual({ ignoredBy: [], unconfirmed: [] })
-  await ask('b', 'resume')
-  await finishAndRollBack()
-  expect(journal.kindsOnReleasedNodes()).toEqual(
-    new Set(['message', 'job', 'own id', 'tick', 'stored tick']),
-  )
-})
+it.for([fourthRelease, lastRelease])(
+  'shares jobs, own ids, pauses and stored schedules with %s',
+  {
+    timeout,
+  },
+  async (release) => {
+    const { journal, ask, deploy, finishAndRollBack } = await setUp(release)
+    await Promise.all([ask('a', 'load'), ask('b', 'load'), ask('b', 'setSchedule')])
+    await journal.nextTick('stored tick')
+    await deploy('a', upgraded)
+    await expect
+      .poll(() => ask('a', 'pause'), patiently)
+      .toEqual({ ignoredBy: [], unconfirmed: [] })
+    await ask('b', 'resume')
+    await finishAndRollBack()
+    expect(journal.kindsOnReleasedNodes()).toEqual(
+      new Set(['message', 'job', 'own id', 'tick', 'stored tick']),
+    )
+  },
+)
 
 it('loses and doubles no job or tick of the third release, and keeps the new kinds of job for upgraded workers', {
   timeout,

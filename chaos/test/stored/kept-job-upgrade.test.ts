@@ -1,25 +1,33 @@
-/** The last release and this one take turns on the same store. */
+/** A release that keeps jobs and the workspace take turns on the same store. */
 import { randomBytes } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import pg from 'pg'
 import { expect, it, onTestFinished } from 'vitest'
 import { z } from 'zod'
-import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
-import { lastRelease } from '../../src/releases.ts'
+import { fourthRelease, lastRelease } from '../../src/releases.ts'
+import { emptyDatabases } from '../guarantees/databases.ts'
 import { type Library, releasedLibrary, workspaceLibrary } from '../guarantees/libraries.ts'
 
-const postgres = onePostgres()
+const createDatabase = emptyDatabases()
 const key = randomBytes(32)
 const payloadKeys = { current: () => ({ id: 'k', secret: key }), byId: () => key }
 
-it.each(['SQLite', 'PostgreSQL'])(
-  'lists the kept jobs of both releases in %s, and rolls back',
+const cases = [fourthRelease, lastRelease].flatMap((release) =>
+  ['SQLite', 'PostgreSQL'].map((kind) => [release, kind] as const),
+)
+
+it.each(cases)(
+  'lists its own kept jobs and those of %s in %s, and rolls back',
   { timeout: 300_000 },
-  async (kind) => {
+  async (release, kind) => {
     const dataDirectory = mkdtempSync(join(tmpdir(), 'nodosum-kept-'))
     onTestFinished(() => rmSync(dataDirectory, { recursive: true, force: true }))
-    const { pool } = await postgres()
+    const pool = new pg.Pool(await createDatabase())
+    // `end` resolves before the connections have closed, and the server may stop first.
+    pool.on('error', () => undefined)
+    onTestFinished(() => pool.end())
     const secret = randomBytes(32).toString('base64')
     const start = async ({ nodosum, store }: Library) => {
       const photos = nodosum.contract('photos', {
@@ -42,8 +50,8 @@ it.each(['SQLite', 'PostgreSQL'])(
       return { node, photos, finish }
     }
 
-    let app = await start(releasedLibrary(lastRelease))
-    // The table grows so large that its index has to be built concurrently.
+    let app = await start(releasedLibrary(release))
+    // The table grows so large that an index that the release lacks has to be built concurrently.
     const first = await Promise.all(Array.from({ length: 600 }, () => app.finish('first')))
     await app.node.close()
 
@@ -55,12 +63,12 @@ it.each(['SQLite', 'PostgreSQL'])(
     if (kind === 'PostgreSQL') await expect.poll(migration).toBe(1)
     await app.node.close()
 
-    app = await start(releasedLibrary(lastRelease))
+    app = await start(releasedLibrary(release))
     expect(await app.node.jobs.result(app.photos.fetch, String(first[0]))).toBe('first')
     const status = await app.node.jobs.get(app.photos.fetch, second)
     expect(status?.result).toBe('second')
-    // Its admin API would show the group to every caller.
-    expect(JSON.stringify(status)).not.toContain('tenant-7')
+    // That release's admin API would show the group to every caller.
+    if (release === fourthRelease) expect(JSON.stringify(status)).not.toContain('tenant-7')
     const third = await app.finish('third')
     await app.node.close()
 

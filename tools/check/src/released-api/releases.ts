@@ -11,6 +11,8 @@ export const firstRelease = 'a5193f6'
 export const secondRelease = '6894512'
 /** The last release without `job()`, job records, stored schedules and client nodes. */
 export const thirdRelease = 'b3def7df'
+/** The last release without job groups and lists of kept jobs. */
+export const fourthRelease = '3039cf92'
 
 const changedType = 'The release 6894512 declares an object here, and the member cannot be both.'
 const ownCall = 'Required since 6894512. Only Nodosum makes this call.'
@@ -24,16 +26,11 @@ export const releases: readonly Release[] = [
     exceptions: {
       '@nodosum/streams: SessionTable.constructor(rules)':
         'A hook with which tests planted faults in the protocol. No entry exported its type or its default.',
-      '@nodosum/messaging: Application.policy.quotas.admit().limit, as string': changedType,
       '@nodosum/streams: Carriage.attachment, as number': changedType,
       '@nodosum/streams: Carriage.start(#1).attachment, as number': changedType,
       '@nodosum/streams: Carriage.start(#1).dialer':
         'Part of the object in `attachment` since 6894512. Only the handshake creates this argument.',
       '@nodosum/streams: Carriage.start(#1).peer.features': ownCall,
-      '@nodosum/messaging: Implementation.methods<1>.check(codec)': ownCall,
-      '@nodosum/messaging: Implementation.methods<1>.failure(codec)': ownCall,
-      '@nodosum/messaging: Application.policy.breakers.use(settings).errorBudgetShare': ownCall,
-      '@nodosum/messaging: Application.policy.breakers.use(settings).errorBudgetWindowMs': ownCall,
     },
   },
   {
@@ -45,7 +42,8 @@ export const releases: readonly Release[] = [
     },
   },
   { commit: thirdRelease, exceptions: {} },
-  { commit: '3039cf92', exceptions: {} },
+  { commit: fourthRelease, exceptions: {} },
+  { commit: 'f2c4a8b8', exceptions: {} },
 ]
 
 export const releasedCommits: readonly string[] = releases.map(({ commit }) => commit)
