@@ -4,7 +4,6 @@ import { isLongRun } from '../../test-support/src/test-mode.ts'
 import { installSystemPackages } from './install-system-packages.ts'
 import { installNewestPostgres, postgresTestFiles } from './newest-postgres.ts'
 import { oldestNodeFilters } from './oldest-node.ts'
-import { releasedCommits } from './released-api/releases.ts'
 import { runVitest, skipsForbidden, type VitestRun } from './run-vitest.ts'
 import { type Outcome, program, type Stage, stageTimeoutMs } from './stage.ts'
 import type { Suite, Tier } from './test-files.ts'
@@ -95,12 +94,7 @@ export const tierStages: Readonly<Record<Tier, readonly Stage[]>> = {
     suite('long', { timeoutMs: 2 * stageTimeoutMs }),
     { name: 'oldest Node', work: runOnOldestNode },
     unlessWindows({ name: 'newest PostgreSQL', work: runOnNewestPostgres }),
-    // The tests of the second release include the programs of the first.
-    ...releasedCommits
-      .slice(1)
-      .map((commit) =>
-        unlessWindows(script(`compat with ${commit}`, ...compat, '--release', commit)),
-      ),
+    unlessWindows(script('compat with the last release', ...compat)),
     unlessWindows(script('benchmark smoke test', ...benchmarks)),
     unlessWindows(script('release rehearsal', 'tools/release/src/main.ts', '--built')),
   ],

@@ -1,7 +1,4 @@
-/**
- * Behaviour of 6894512 that its own tests do not assert. `npm run compat` adds this file to them, so it may use
- * only the API and the helpers of that commit.
- */
+/** Behaviour of 6894512 that its own tests did not assert. */
 import { setTimeout as work } from 'node:timers/promises'
 import { expect, it } from 'vitest'
 import { z } from 'zod'

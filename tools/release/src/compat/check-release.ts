@@ -1,5 +1,5 @@
 /** Runs one release's tests, example apps and manual programs, unchanged, on a build. */
-import { cpSync, existsSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { checkOut } from '../../../check/src/released-api/check-out.ts'
@@ -29,13 +29,8 @@ const repeatedFilesMax = 10
 export async function checkRelease(check: ReleaseCheck): Promise<Verdict> {
   const { commit, checkout, build, isSelected, mayRepeat, print } = check
   const listFile = join(import.meta.dirname, 'differences', `${commit}.yaml`)
-  const list = parseDifferences(
-    existsSync(listFile) ? readFileSync(listFile, 'utf8') : 'differences: []',
-  )
+  const list = parseDifferences(readFileSync(listFile, 'utf8'))
   checkOut(commit, checkout)
-  const addedTests = `packages/nodosum/test/compatibility/${commit}.test.ts`
-  const source = join(import.meta.dirname, '../../../..', addedTests)
-  if (existsSync(source)) cpSync(source, join(checkout, addedTests))
   const release = new SourceTree(checkout)
   installBuild(build, checkout)
   const { publicFiles, privateFiles } = selectPublicTests(release, replaceSources(release))

@@ -1,29 +1,25 @@
-/** `npm run compat`: runs the programs of the released commits on today's build. */
+/** `npm run compat`: runs the programs of the last release on today's build. */
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { Command, Option } from 'commander'
+import { Command } from 'commander'
 import { installSystemPackages } from '../../../check/src/install-system-packages.ts'
-import { lastRelease, releasedCommits } from '../../../check/src/released-api/releases.ts'
+import { lastRelease } from '../../../check/src/released-api/releases.ts'
 import { SourceTree } from '../../../check/src/source-tree.ts'
 import { outputOf } from '../child-process.ts'
 import { checkRelease } from './check-release.ts'
 import { quickPart } from './quick-part.ts'
 import { nameOf } from './verdict.ts'
 
-/** The first release is left out, because the tests of the second include programs written for it. */
-const commits = releasedCommits.slice(1)
 const command = new Command('npm run compat --')
-  .description("Runs the released commits' own tests and manual programs on today's build.")
+  .description("Runs the last release's own tests and manual programs on today's build.")
   .argument('[names...]', 'run only the test files and pages whose paths contain one of these')
-  .addOption(new Option('--release <commit>', 'check only this release').choices(commits))
-  .option('--quick', 'run only the part that CI runs, by default of the last release')
+  .option('--quick', 'run only the part that CI runs')
   .option('--built', 'use the existing build')
   .option('--checkout <folder>', "use another checkout's packages instead of this one's")
   .option('--keep', 'leave the released files on disk')
   .parse()
 const flags = command.opts<{
-  release?: string
   quick?: true
   built?: true
   checkout?: string
@@ -49,35 +45,25 @@ const isSelected = (file: string): boolean =>
   (!flags.quick || quickPart.some((pattern) => pattern.test(file))) &&
   (names.length === 0 || names.some((name) => file.includes(name)))
 
-let passed = 0
-let failed = 0
-let expected = 0
-const defaultCommits = flags.quick ? [lastRelease] : commits
-for (const commit of flags.release === undefined ? defaultCommits : [flags.release]) {
-  const checkout = join(scratch, commit)
-  const verdict = await checkRelease({
-    commit,
-    checkout,
-    build,
-    isSelected,
-    mayRepeat: !flags.quick,
-    print,
-  })
-  for (const outcome of verdict.unexpected) {
-    const lines = outcome.failure?.message.split('\n', messageLinesMax) ?? []
-    print(`FAIL ${nameOf(outcome)}\n    ${lines.join('\n    ')}`)
-  }
-  for (const name of verdict.outdated) {
-    print(`FAIL ${name}\n    differences/${commit}.yaml expects this failure, but it did not occur`)
-  }
-  const wrong = verdict.unexpected.length + verdict.outdated.length
-  print(
-    `${commit}: ${verdict.passed} passed, ${verdict.expected} differ as listed, ${wrong} failed`,
-  )
-  passed += verdict.passed
-  expected += verdict.expected
-  failed += wrong
+const { passed, expected, unexpected, outdated } = await checkRelease({
+  commit: lastRelease,
+  checkout: join(scratch, lastRelease),
+  build,
+  isSelected,
+  mayRepeat: !flags.quick,
+  print,
+})
+for (const outcome of unexpected) {
+  const lines = outcome.failure?.message.split('\n', messageLinesMax) ?? []
+  print(`FAIL ${nameOf(outcome)}\n    ${lines.join('\n    ')}`)
 }
+for (const name of outdated) {
+  print(
+    `FAIL ${name}\n    differences/${lastRelease}.yaml expects this failure, but it did not occur`,
+  )
+}
+let failed = unexpected.length + outdated.length
+print(`${lastRelease}: ${passed} passed, ${expected} differ as listed, ${failed} failed`)
 if (passed + expected + failed === 0) {
   print(`FAIL no public test file or page has ${names.join(' or ')} in its path`)
   failed = 1

@@ -8,7 +8,6 @@ const reasons = [
   'added field',
   'corrected result',
   'closed security hole',
-  'b3def7df already differs',
   'requested change',
 ] as const
 
