@@ -1,8 +1,8 @@
 // @module-tag ci
 /** The statements on a job's path: their cached plans, and the acks that a claim carries. */
 import type { StoredMessage } from '@nodosum/kernel'
-import type pg from 'pg'
-import { expect, it, onTestFinished } from 'vitest'
+import pg from 'pg'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { message } from '../src/conformance/messages.ts'
 import { createPostgresTables, postgresStore } from '../src/index.ts'
@@ -76,6 +76,68 @@ it('fails no call behind a pooler that mixes up the statements of its clients', 
   const { work, ids } = await shop({ port: await (await server()).startBouncer(), maxUses: 2 })
   await work(10)
   expect(await ids()).toEqual([])
+})
+
+describe('a wrapper around client.query', () => {
+  type Query = (text: string, values?: unknown[]) => unknown
+  const { query } = pg.Client.prototype as { query: Query }
+  const clientWith = (wrapper: Query): pg.PoolConfig => {
+    class Client extends pg.Client {}
+    Object.assign(Client.prototype, { query: wrapper })
+    return { max: 1, Client }
+  }
+  const commenting: Query = function (this: pg.Client, text, ...rest) {
+    return query.call(this, `/* shop */ ${text}`, ...rest)
+  }
+  const trimming: Query = function (this: pg.Client, text, ...rest) {
+    return query.call(this, text.trim(), ...rest)
+  }
+  const prepared = async (pool: pg.Pool) =>
+    (await pool.query('TABLE pg_prepared_statements')).rowCount
+
+  it.each([
+    ['adds a comment', clientWith(commenting)],
+    ['calls a method of the text', clientWith(trimming)],
+    ['is on a pool with query_timeout', { ...clientWith(commenting), query_timeout: 60_000 }],
+  ])('works without prepared statements if it takes only text, and %s', async (_, config) => {
+    const { pool, work, ids } = await shop(config)
+    await work(3, 'cart')
+    expect([await ids(), await prepared(pool)]).toEqual([[], 0])
+  })
+
+  it('may be installed after the store has opened, and reaches the spare connection', async () => {
+    const { pool, work, ids } = await shop()
+    await work(1)
+    pool.on('connect', (client) => Object.assign(client, { query: commenting.bind(client) }))
+    const held = await pool.connect()
+    await work(2)
+    held.release(true)
+    await work(2)
+    expect(await ids()).toEqual([])
+  })
+
+  it('keeps the prepared statements if it passes a config on', async () => {
+    const { pool, work } = await shop(
+      clientWith(function (this: pg.Client, ...given) {
+        return query.apply(this, given)
+      }),
+    )
+    await work(1)
+    expect(await prepared(pool)).toBeGreaterThan(0)
+  })
+
+  it('may give each statement of a config another comment', async () => {
+    let calls = 0
+    const { work, ids } = await shop(
+      clientWith(function (this: pg.Client, given: string | pg.QueryConfig, ...rest) {
+        const config = typeof given === 'string' ? { text: given } : given
+        const text = `/* ${calls++} */ ${config.text}`
+        return query.call(this, { ...config, text } as never, ...rest)
+      }),
+    )
+    await work(3)
+    expect(await ids()).toEqual([])
+  })
 })
 
 it.each(['NULL', "'key ' || n"])(

@@ -42,7 +42,7 @@ interface Client {
     cancel(processID: number, secretKey: number): void
     on(event: string, listener: () => void): unknown
   }
-  query(config: object): Promise<unknown>
+  readonly query: (statement: object | string, values?: unknown[]) => Promise<unknown>
 }
 
 /** Returns a pool of one connection with the settings that `pool` has now. */
@@ -62,22 +62,45 @@ export function copyOf(pool: Pool, settings: object): Pool {
   return copy
 }
 
-/** Names a client's statements, and lifts the pool's `query_timeout`, after which pg leaves them running. */
+/** Whether a `query` method takes a config object. An application can wrap the method of any connection at any time. */
+const takesConfig = new WeakMap<object, boolean>()
+
+/**
+ * Names a client's statements, and lifts the pool's `query_timeout`, after which pg leaves them running. Through a
+ * wrapper that takes only text, it can do neither.
+ */
 export function withQueryConfig(
-  client: DatabaseClient,
+  given: DatabaseClient,
   name: string | undefined,
   hasTimeout: boolean,
 ): DatabaseClient {
-  if (name === undefined && !hasTimeout) return client
+  if (name === undefined && !hasTimeout) return given
+  const client = given as unknown as Client
   // Zero would not turn the timeout off.
-  const config = { name, ...(hasTimeout && { query_timeout: 2 ** 31 - 1 }) }
-  // `connect` marks a client of pg, which takes repeated parameters.
-  const named = {
-    connect: null,
-    query: (text: string, values?: unknown[]) =>
-      (client as unknown as Client).query({ text, values, ...config }),
+  const timeout = hasTimeout ? { query_timeout: 2 ** 31 - 1 } : {}
+  const query = async (text: string, values?: unknown[]): Promise<unknown> => {
+    const method = client.query
+    const isTaken = takesConfig.get(method) ?? (await tryConfig(client, timeout))
+    const result = await (isTaken
+      ? client.query({ text, values, name, ...timeout })
+      : client.query(text, values))
+    // Only this success shows that a failed probe was not the fault of the connection.
+    takesConfig.set(method, isTaken)
+    return result
   }
+  // `connect` marks a client of pg, which takes repeated parameters.
+  const named = { connect: null, query }
   return named
+}
+
+/** A failure of a real statement would not tell whether it has run, because a wrapper can also throw afterwards. */
+async function tryConfig(client: Client, settings: object): Promise<boolean> {
+  try {
+    await client.query({ text: 'SELECT $1::text AS probe', values: [''], ...settings })
+    return true
+  } catch {
+    return false
+  }
 }
 
 /**

@@ -13,13 +13,15 @@ export function statementName(text: string): string {
   return name
 }
 
-/** Whether a pooler, a DISCARD or a migration has made a prepared statement fail before it ran. */
+/** Whether a pooler, a DISCARD, a migration or a wrapper has made a prepared statement fail before it ran. */
 export function isPreparationLost(error: unknown): boolean {
   const state = sqlStateOf(error) ?? ''
   // PgBouncer gives all its own errors one code, including those after which the outcome is unknown.
   return (
     /^(26000|42P05|0A000)$/.test(state) ||
-    (state === '08P01' && /prepared statement/.test(String(error)))
+    (state === '08P01' && /prepared statement/.test(String(error))) ||
+    // pg rejects a known name with another text, as when a wrapper adds the id of a request.
+    /Prepared statements must be unique/.test(String(error))
   )
 }
 
