@@ -1,5 +1,5 @@
 import { type DatabaseClient, NodosumError } from '@nodosum/kernel'
-import { PerConnection, TaskQueue } from './client-queue.ts'
+import { isPgClient, PerConnection, TaskQueue } from './client-queue.ts'
 import { sqlStateOf, storeFailed } from './postgres-errors.ts'
 import { execute, isInTransaction, type SqlRow, withOptionalRows } from './sql-client.ts'
 import { libraryOf } from './sql-libraries.ts'
@@ -8,6 +8,9 @@ import { batchLimits } from './write-batcher.ts'
 
 /** The most jobs that may wait for one connection. */
 const queuedMax = 100_000
+
+/** The most statements that one client holds. Each costs a round trip, so further jobs wait here and are batched. */
+const inFlightMax = 100
 
 /** How the libraries refuse a statement after the end of its transaction. */
 const refusedByLibrary =
@@ -18,7 +21,7 @@ interface Runner {
   run(
     text: string,
     values: readonly unknown[],
-    options: { readonly client: DatabaseClient },
+    options: { readonly client: DatabaseClient; readonly after: Promise<Error | null> | undefined },
   ): Promise<readonly SqlRow[]>
 }
 
@@ -26,10 +29,12 @@ interface Runner {
 class Session {
   readonly statements: TaskQueue = new TaskQueue()
   readonly batches: TaskQueue = new TaskQueue()
-  /** The mark of the statement in flight. */
-  current: Mark | null = null
-  /** Stays set after a statement's deadline, until the client responds. */
-  isBusy = false
+  /** The marks of the statements that the client holds, oldest first. A statement leaves at its deadline. */
+  readonly inFlight: Mark[] = []
+  /** Also counts a statement after its deadline, until the client responds. */
+  unanswered = 0
+  /** True during the synchronous part of a call, which precedes any COMMIT that its caller sends. */
+  isCalling = false
   queued = 0
 }
 
@@ -40,7 +45,8 @@ class Mark {
   transactionId = ''
   /** Set if the statement failed, or its transaction is known to have ended. */
   error: Error | null = null
-  settled: Promise<unknown> | null = null
+  /** Resolves with `error` when the statement has left `Session.inFlight`. */
+  settled: Promise<Error | null> | undefined
   /** The batch of each writer that can still take jobs. */
   readonly batches = new Map<unknown, Batch<never, unknown>>()
   /** The transaction of the calls that began here. */
@@ -57,7 +63,8 @@ interface Batch<Item, Result> {
 const sessions = new PerConnection<Session>()
 
 /**
- * A caller's client, bound to the transaction that was open when the call began. Its statements run one at a time,
+ * A caller's client, bound to the transaction that was open when the call began. A statement that is ready at that
+ * moment goes to the client at once, ahead of the caller's COMMIT. Later ones wait until the client holds no other,
  * and are refused once that transaction has ended.
  */
 export class BoundTransaction {
@@ -92,17 +99,23 @@ export class BoundTransaction {
     const isOpen = isInTransaction(client)
     if (isOpen === false) return call(client)
     const session = sessions.of(client, () => new Session())
-    // A connection responds in order, so a statement in flight runs in the transaction that the caller sees.
-    const mark = session.current ?? new Mark()
+    // A connection responds in order, so the oldest statement in flight runs in the transaction that the caller sees.
+    const mark = session.inFlight[0] ?? new Mark()
     mark.bound ??= new BoundTransaction(client, session, mark, isOpen === true)
-    const result = call(mark.bound)
-    // A call that has sent its statement at once needs no other. A failure reaches the call through the mark.
-    if (mark.text === '')
-      mark.bound
-        .withOptionalRows()
-        .#send(runner, 'SELECT 1 AS marked', [])
-        .catch(() => undefined)
-    return result
+    const wasCalling = session.isCalling
+    session.isCalling = true
+    try {
+      const result = call(mark.bound)
+      // A call that has sent its statement at once needs no other. A failure reaches the call through the mark.
+      if (mark.text === '')
+        mark.bound
+          .withOptionalRows()
+          .#send(runner, 'SELECT 1 AS marked', [])
+          .catch(() => undefined)
+      return result
+    } finally {
+      session.isCalling = wasCalling
+    }
   }
 
   /** For a custom store that wraps this one, and runs statements of its own. */
@@ -119,13 +132,25 @@ export class BoundTransaction {
     return new BoundTransaction(this.callersClient, this.#session, this.#mark, this.#wasOpen, false)
   }
 
-  /** The deadline starts when the statement is sent. @throws `STORE_FAILED` if the transaction has ended */
+  /** The deadline starts when the statement before it has ended. @throws `STORE_FAILED` if the transaction has ended */
   run(runner: Runner, text: string, values: readonly unknown[]): Promise<readonly SqlRow[]> {
-    return this.#session.statements.run(() => this.#send(runner, text, values))
+    if (this.#sendsAtOnce) return this.#send(runner, text, values)
+    const { statements, inFlight } = this.#session
+    return statements.run(async () => {
+      while (inFlight.length > 0) await inFlight.at(-1)?.settled
+      return await this.#send(runner, text, values)
+    })
+  }
+
+  get #sendsAtOnce(): boolean {
+    const { isCalling, inFlight } = this.#session
+    // A wrapper may be a pool or reorder its statements, and only the response to the first one lets the guard tell.
+    const mayOverlap = this.#wasOpen || isPgClient(this.callersClient)
+    return isCalling && inFlight.length < (mayOverlap ? inFlightMax : 1)
   }
 
   /**
-   * Writes a job together with the others that wait for the connection.
+   * Writes a job at once, or else together with the others that wait for the connection.
    *
    * @param write resolves with one result per item. Only the items of the same function share a batch
    * @param key items with the same key go into successive batches
@@ -136,17 +161,17 @@ export class BoundTransaction {
     bytes: number,
     key?: string,
   ): Promise<Result> {
-    const [session, { batches, text }] = [this.#session, this.#mark]
+    const [session, { batches }] = [this.#session, this.#mark]
     if (session.queued >= queuedMax) {
       const message = `too many pending inserts in one transaction (limit: ${queuedMax}): use enqueueMany`
       throw new NodosumError('ERR_NODOSUM_LIMIT_PENDING', message)
     }
-    if (text === '' && session.queued === 0) return (await write([item], this))[0] as Result
+    if (this.#sendsAtOnce && session.queued === 0) return (await write([item], this))[0] as Result
     let batch = batches.get(write) as Batch<Item, Result> | undefined
     if (batch === undefined || isFull(batch) || (key !== undefined && batch.keys.has(key))) {
       const items: Item[] = []
       const results = session.batches.run(async () => {
-        await session.current?.settled
+        await session.inFlight.at(-1)?.settled
         if (batches.get(write)?.items === items) batches.delete(write)
         return await write(items, this).finally(() => {
           session.queued -= items.length
@@ -167,17 +192,17 @@ export class BoundTransaction {
     text: string,
     values: readonly unknown[],
   ): Promise<readonly SqlRow[]> {
-    const [session, start] = [this.#session, this.#mark]
-    // The mark of a new call goes ahead of the queue.
-    while (session.current !== null) await session.current.settled
+    const [{ inFlight }, start] = [this.#session, this.#mark]
     if (start.error !== null) throw start.error
     const own = start.text === '' ? start : new Mark()
-    const { promise, resolve } = Promise.withResolvers<void>()
+    const { promise, resolve } = Promise.withResolvers<Error | null>()
     own.text = newMark()
     own.settled = promise
-    session.current = own
+    const after = inFlight.at(-1)?.settled
+    inFlight.push(own)
     try {
-      const { hasEnded, id, rows } = readGuarded(await this.#runGuarded(runner, text, values, own))
+      const all = await this.#runGuarded(runner, text, values, own, after)
+      const { hasEnded, id, rows } = readGuarded(all)
       own.transactionId = id
       if (!hasEnded) return rows
     } catch (error) {
@@ -186,8 +211,8 @@ export class BoundTransaction {
       if (!isRefused) throw error
       own.error = endedError()
     } finally {
-      session.current = null
-      resolve()
+      inFlight.splice(inFlight.indexOf(own), 1)
+      resolve(own.error)
     }
     start.error = endedError()
     throw start.error
@@ -198,9 +223,11 @@ export class BoundTransaction {
     text: string,
     values: readonly unknown[],
     own: Mark,
+    after: Promise<Error | null> | undefined,
   ): Promise<readonly SqlRow[]> {
     const [session, start] = [this.#session, this.#mark]
-    if (session.isBusy)
+    // `inFlight` already has this statement.
+    if (session.unanswered >= session.inFlight.length)
       throw storeFailed(
         'temporary',
         'PostgreSQL: an earlier statement of the transaction has timed out, and is still running',
@@ -212,11 +239,11 @@ export class BoundTransaction {
     }
     const client = {
       query: async (sql: string, bound: unknown[]): Promise<unknown> => {
-        session.isBusy = true
+        session.unanswered += 1
         try {
           return await this.query(sql, bound)
         } finally {
-          session.isBusy = false
+          session.unanswered -= 1
         }
       },
     }
@@ -228,7 +255,10 @@ export class BoundTransaction {
       orCommitted: this.#wasOpen ? '' : start.transactionId,
       wantsId: !this.#wasOpen,
     })
-    return runner.run(...guarded, { client: this.#needsRows ? client : withOptionalRows(client) })
+    return runner.run(...guarded, {
+      client: this.#needsRows ? client : withOptionalRows(client),
+      after,
+    })
   }
 }
 

@@ -44,6 +44,10 @@ export class PerConnection<State> {
 
 function isOneConnection(client: DatabaseClient): boolean {
   if (isProxy(client) || poolOf(client) !== null) return false
-  // Earlier versions of pg do not report their transaction status.
-  return isInTransaction(client) === true || 'escapeLiteral' in client
+  return isInTransaction(client) === true || isPgClient(client)
+}
+
+/** Also recognises the earlier versions of pg, which do not report their transaction status. */
+export function isPgClient(client: DatabaseClient): boolean {
+  return 'escapeLiteral' in client
 }

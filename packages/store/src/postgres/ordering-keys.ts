@@ -1,4 +1,4 @@
-import type { DatabaseClient } from '@nodosum/kernel'
+import { type DatabaseClient, isNodosumError } from '@nodosum/kernel'
 import { queueHeadOf } from '../message-rows.ts'
 import type { KeySql } from './key-sql.ts'
 import { isLocked, LockAwareBatcher } from './lock-aware-batcher.ts'
@@ -91,9 +91,11 @@ export class OrderingKeys {
     const keys = rows.filter((row) => row.ordering_key).map(keyOf)
     if (keys.length === 0) return
     await this.#advance(keys, client).catch((error: unknown) => {
+      // A call that was not awaited has made its change, which may have committed since.
+      const hasEnded = isNodosumError(error) && error.details.transactionEnded === true
       // `recoverKeys` wakes the jobs anyway, but a caller must learn that its transaction has failed.
-      if (client !== undefined) throw error
-      if (isLocked(error)) for (const key of keys) void this.#advanceLater(key)
+      if (client !== undefined && !hasEnded) throw error
+      if (hasEnded || isLocked(error)) for (const key of keys) void this.#advanceLater(key)
     })
   }
 

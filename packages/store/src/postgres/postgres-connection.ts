@@ -34,6 +34,8 @@ const readOnlyState = '25006'
 export interface RunOptions {
   /** The caller's transaction. */
   readonly client?: DatabaseClient | undefined
+  /** The end of the statement ahead in `client`, with its error. This one is sent at once, but its deadline starts then. */
+  readonly after?: Promise<Error | null> | undefined
   /** Receives the rows of a statement that succeeded after its deadline. A standby may still lack its commit. */
   readonly onLate?: (rows: readonly SqlRow[]) => void
   /** Limits the wait for a connection of a `pg.Pool`. Default: the statement's timeout. */
@@ -106,7 +108,7 @@ export class PostgresConnection {
     given: readonly unknown[] = [],
     options: RunOptions = {},
   ): Promise<readonly SqlRow[]> {
-    const { client } = options
+    const { client, after } = options
     const target = client ?? this.#client
     if (target instanceof BoundTransaction) return await target.run(this, statement, given)
     const [plain, values] = this.isInTextMode
@@ -124,6 +126,8 @@ export class PostgresConnection {
         client === undefined && this.#pool !== null
           ? this.#runPooled(this.#pool, text, values, options, name)
           : this.#runOn(client ?? this.#client, text, values, options)
+      // A statement that waits for its turn is not overdue.
+      if (after !== undefined) await after
       this.#inFlight.set(work, performance.now())
       try {
         return await work
@@ -233,7 +237,7 @@ export class PostgresConnection {
     client: DatabaseClient,
     text: string,
     values: readonly unknown[],
-    { client: transaction, onLate, isAfterTimeout, waitMs = this.timeoutMs }: RunOptions,
+    { client: transaction, after, onLate, isAfterTimeout, waitMs = this.timeoutMs }: RunOptions,
   ): Promise<readonly SqlRow[]> {
     const timeoutError = (): Error => {
       const silence = this.#timeoutText('no response', this.timeoutMs)
@@ -246,7 +250,13 @@ export class PostgresConnection {
     const run = (): Promise<readonly SqlRow[]> => this.#query(client, text, values)
     // Only a statement in the caller's transaction belongs to a trace. The others are polls, or batches of many callers.
     const running = transaction === undefined ? withoutTracing(run) : run()
-    return withDeadline(running, timeoutMs, timeoutError, onLate)
+    if (after === undefined) return withDeadline(running, timeoutMs, timeoutError, onLate)
+    running.catch(() => undefined)
+    return after.then((error) => {
+      // That statement has aborted the transaction, or still blocks it. Prisma then resolves this one without running it.
+      if (error !== null) throw error
+      return withDeadline(running, timeoutMs, timeoutError, onLate)
+    })
   }
 
   #query(

@@ -151,9 +151,9 @@ export function postgresStore(
     bindTransaction: (transaction, call) =>
       BoundTransaction.during(
         {
-          run: (text, values, { client: own }) =>
-            PostgresConnection.during(own, queryTimeoutMs, (one) =>
-              one.run(text, values, { client: own }),
+          run: (text, values, own) =>
+            PostgresConnection.during(own.client, queryTimeoutMs, (one) =>
+              one.run(text, values, own),
             ),
         },
         transaction,
