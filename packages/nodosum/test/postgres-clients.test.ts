@@ -20,7 +20,7 @@ import {
   type NodeOptions,
   PermanentError,
 } from '../src/index.ts'
-import { itKeepsToTransactions } from './jobs/transaction-suite.ts'
+import { itKeepsToTransactions, itTakesUnawaitedCalls } from './jobs/transaction-suite.ts'
 import { failDatabase } from './privacy/database-faults.ts'
 import { leaksOf } from './privacy/exceptions.ts'
 import { Outputs } from './privacy/outputs.ts'
@@ -284,6 +284,12 @@ describe.each([
 ])('calls in a transaction of %s', (name) => {
   itKeepsToTransactions(server, (max) => open(name, { max }))
 })
+
+// Knex, Prisma and Sequelize refuse the application's own unawaited statements too.
+describe.each(['postgres.js', 'Drizzle', 'Drizzle on postgres.js', 'Kysely', 'TypeORM'])(
+  'calls in a transaction of %s',
+  (name) => itTakesUnawaitedCalls(server, (max) => open(name, { max })),
+)
 
 describe.each(names)('%s through PgBouncer in transaction mode', (name) => {
   itWorks(oneLibrary(name, true))

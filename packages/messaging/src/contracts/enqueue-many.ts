@@ -25,7 +25,11 @@ export interface PreparedJob {
 interface EnqueueManyDependencies {
   readonly scheduler: Scheduler
   readonly binder: TransactionBinder | null
-  prepare(method: MessageMethod, payload: unknown, options: EnqueueOptions): Promise<PreparedJob>
+  prepare(
+    method: MessageMethod,
+    payload: unknown,
+    options: EnqueueOptions,
+  ): PreparedJob | Promise<PreparedJob>
 }
 
 type Job = PreparedJob & Pick<EnqueueOptions, 'id' | 'orderingKey'>

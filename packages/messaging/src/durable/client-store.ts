@@ -1,17 +1,16 @@
 import { requireShared } from '@nodosum/jobs/internal'
 import { type DatabaseClient, isNodosumError, type MessageStore } from '@nodosum/kernel'
 
-type Open = (transaction?: DatabaseClient) => Promise<MessageStore>
-
-/** Opens a job client's store on first use. A call in a transaction waits for no other connection. */
-export function clientStore(openStore: Open): Open {
-  /** By transaction, because one caller's rollback must not fail the others. The pool's key is the returned function. */
+/** Opens a job client's store on first use. A call in a transaction waits for no other connection, and gets an open store at once. */
+export function clientStore(
+  openStore: (transaction?: DatabaseClient) => Promise<MessageStore>,
+): (transaction?: DatabaseClient) => MessageStore | Promise<MessageStore> {
+  /** By transaction, because one caller's rollback must not fail the others. The pool's key is the function `open`. */
   const openings = new WeakMap<object, Promise<MessageStore>>()
   /** Serves only calls in transactions, because its opening may not have tested the pool's client. */
   let opened: MessageStore | null = null
 
-  return async function open(transaction?: DatabaseClient): Promise<MessageStore> {
-    if (transaction !== undefined && opened !== null) return opened
+  async function open(transaction?: DatabaseClient): Promise<MessageStore> {
     const key = transaction ?? open
     const opening = openings.get(key) ?? openStore(transaction)
     openings.set(key, opening)
@@ -27,4 +26,7 @@ export function clientStore(openStore: Open): Open {
       return await open()
     }
   }
+
+  return (transaction) =>
+    transaction !== undefined && opened !== null ? opened : open(transaction)
 }

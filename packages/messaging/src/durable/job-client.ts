@@ -36,7 +36,7 @@ import { enqueueMany, enqueueManyCall, type PreparedJob } from '../contracts/enq
 import type { MessageMethod } from '../contracts/method.ts'
 import { messagingOptions } from '../options.ts'
 import { clientStore } from './client-store.ts'
-import { buildJob, jobSchemas } from './job-schemas.ts'
+import { type BuiltJob, buildJob, jobSchemas } from './job-schemas.ts'
 import { formatStoredCall, parseStoredCall } from './stored-json.ts'
 import { headerBytesOf } from './stored-size.ts'
 
@@ -83,27 +83,32 @@ export function jobClient(
     }
   }
 
-  async function prepare(
+  /** Like `append`, it awaits nothing that is ready, so that a job reaches a transaction before the caller's COMMIT. */
+  function prepare(
     method: MessageMethod,
     value: unknown,
     given: EnqueueOptions | undefined,
     name = enqueueManyCall,
-  ): Promise<PreparedJob> {
+  ): PreparedJob | Promise<PreparedJob> {
     if (given?.idempotencyKey !== undefined)
       throw invalid(`${name} does not take idempotencyKey; use id`)
-    const job = await buildJob(parts, name, method, value, given)
-    const [bytes, headerBytes] = [job.payload.length, headerBytesOf(job.call)]
-    if (isTooLarge(bytes, headerBytes, bytesMax))
-      throw tooLarge('the job', bytes, headerBytes, bytesMax)
-    return { bytes, store: () => append(name, job, given) }
+    const checked = (job: BuiltJob): PreparedJob => {
+      const [bytes, headerBytes] = [job.payload.length, headerBytesOf(job.call)]
+      if (isTooLarge(bytes, headerBytes, bytesMax))
+        throw tooLarge('the job', bytes, headerBytes, bytesMax)
+      return { bytes, store: () => append(name, job, given) }
+    }
+    const built = buildJob(parts, name, method, value, given)
+    return built instanceof Promise ? built.then(checked) : checked(built)
   }
 
   async function append(
     name: string,
-    { application, payload, ownId, transaction, ...built }: Awaited<ReturnType<typeof buildJob>>,
+    { application, payload, ownId, transaction, ...built }: BuiltJob,
     given: EnqueueOptions | undefined,
   ): Promise<Enqueued> {
-    const [store, nowMs] = [await open(transaction), Date.now()]
+    const opening = open(transaction)
+    const [store, nowMs] = [opening instanceof Promise ? await opening : opening, Date.now()]
     checkTransaction(store, transaction, `${name} with a transaction`)
     // Each id is random, because a platform may restore many processes from one snapshot.
     const { id, call } = withOwnId(application, `${newBootId(random)}.1`, built.call)
@@ -148,8 +153,8 @@ export function jobClient(
   return {
     enqueue: (method, value, given) =>
       withBoundTransaction(binder, given, async (bound) => {
-        const job = await prepare(method, value, bound, 'client.enqueue(method, payload, options)')
-        return await job.store()
+        const job = prepare(method, value, bound, 'client.enqueue(method, payload, options)')
+        return await (job instanceof Promise ? await job : job).store()
       }),
     enqueueMany: (...call) => enqueueMany({ scheduler, binder, prepare }, ...call),
     jobs,

@@ -4,7 +4,7 @@ import {
   encodeValue,
   type JobLookupsDependencies,
 } from '@nodosum/jobs/internal'
-import type { PayloadCodec } from '@nodosum/kernel/codec'
+import type { EncodedPayload, PayloadCodec } from '@nodosum/kernel/codec'
 import { type Schema, validate } from '../base/standard-schema.ts'
 import type { DurableMessage, StoredCall } from '../base/stored-call.ts'
 import { ownOptionsOf, withGuarantee } from '../contracts/declared-guarantee.ts'
@@ -20,38 +20,40 @@ interface JobSchemasDependencies extends Pick<Environment, 'options' | 'schedule
   sender(): StoredCall['sender']
 }
 
-/** Builds a job that does not pass through a lane before it is stored. */
-export async function buildJob(
+export type BuiltJob = DurableMessage & { readonly expiresInMs: number }
+
+/** Builds a job that does not pass through a lane before it is stored. Returns a promise only if the schema does. */
+export function buildJob(
   { codec, options: defaults, scheduler, sender }: JobSchemasDependencies,
   call: string,
   method: MessageMethod,
   payload: unknown,
   given: EnqueueOptions | undefined,
-): Promise<DurableMessage & { readonly expiresInMs: number }> {
+): BuiltJob | Promise<BuiltJob> {
   const parsed = parseEnqueue(method, given, scheduler.wallMs(), call)
   const options = {
     ...withGuarantee(method, parsed.options),
     ticket: parsed.ticket,
     ownOptions: ownOptionsOf(parsed.options),
   }
-  const prepared = codec.prepare(payload)
-  const validated = (async () =>
-    unwrap(method, 'payload', await validate(method.payload, codec.dataOf(prepared), 'payload')))()
-  const encoded = await codec.capture(prepared, 'payload', validated)
   const lane = {
     application: method.application,
     name: options.lane ?? 'default',
     class: 'interactive',
   } as const
-  const job = durableMessage(
-    lane,
-    defaults,
-    encoded,
-    options,
-    method.name,
-    options.to ?? { kind: 'any', key: null },
-  )
-  return { ...job, call: { ...job.call, sender: sender() } }
+  const build = (encoded: EncodedPayload): BuiltJob => {
+    const to = options.to ?? { kind: 'any', key: null }
+    const job = durableMessage(lane, defaults, encoded, options, method.name, to)
+    return { ...job, call: { ...job.call, sender: sender() } }
+  }
+  const prepared = codec.prepare(payload)
+  const validation = validate(method.payload, codec.dataOf(prepared), 'payload')
+  if (validation instanceof Promise) {
+    const validated = validation.then((result) => unwrap(method, 'payload', result))
+    return codec.capture(prepared, 'payload', validated).then(build)
+  }
+  unwrap(method, 'payload', validation)
+  return build(codec.take(prepared, 'payload'))
 }
 
 export function jobSchemas(dependencies: JobSchemasDependencies): Pick<

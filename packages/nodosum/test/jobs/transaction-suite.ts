@@ -126,6 +126,52 @@ export async function startDepot(
 const ranByEach = ['plain', 'checked', 'own', 'many', 'more', 'now']
 const ranByAll = [...ranByEach, ...ranByEach, 'sent', 'broadcast'].sort()
 
+/** For the libraries that run the statements which they hold when a transaction's callback returns. */
+export function itTakesUnawaitedCalls(
+  server: () => Promise<PostgresServer>,
+  open: (max: number) => Promise<Library>,
+): void {
+  const names = Array.from({ length: 100 }, (_, index) => String(index))
+
+  it.each(['node', 'job client'])('of a %s commit in order, although not awaited', async (name) => {
+    const library = await open(1)
+    const { pool } = await server()
+    const { node, newClient, depot, ran } = await startDepot(await server(), library)
+    const caller = name === 'node' ? node : newClient()
+    await caller.jobs.listSchedules()
+    await node.jobs.pause(depot)
+    const outcomes = await library.inTransaction(async (transaction) =>
+      names.map((text, index) => {
+        const options = { transaction, orderingKey: 'one', ...(index % 3 === 1 && { id: text }) }
+        return outcomeOf(caller.enqueue(depot.plain, text, options))
+      }),
+    )
+    expect(await Promise.all(outcomes)).toEqual(names.map(() => 'done'))
+    const writers = await pool.query('SELECT DISTINCT xmin::text FROM nodosum.messages')
+    expect(writers.rows).toHaveLength(1)
+    await node.jobs.resume(depot)
+    await until(() => ran.length >= names.length)
+    expect(ran).toEqual(names)
+  })
+
+  it('that are not awaited leave nothing after a rollback, not even in the next transaction', async () => {
+    const library = await open(1)
+    const { node, depot, rows, ran } = await startDepot(await server(), library)
+    const outcomes: Promise<string>[] = []
+    const undone = library.inTransaction(async (transaction) => {
+      for (const text of [...names, ...names])
+        outcomes.push(outcomeOf(node.enqueue(depot.plain, text, { transaction })))
+      throw new Error('undone')
+    })
+    await expect(undone).rejects.toThrow('undone')
+    await library.inTransaction(async (transaction) => {
+      await node.enqueue(depot.plain, 'next', { transaction, ...later })
+      for (const outcome of await Promise.all(outcomes)) expect(outcome).toBeOneOf([ended, 'done'])
+    })
+    expect([await rows(), ran]).toEqual([[expect.stringMatching(/^job/)], []])
+  })
+}
+
 export function itKeepsToTransactions(
   server: () => Promise<PostgresServer>,
   open: (max: number) => Promise<Library>,
@@ -169,6 +215,30 @@ export function itKeepsToTransactions(
     expect(ran.sort()).toEqual(ranByAll)
   })
 
+  it('keep their order when they are concurrent', async () => {
+    const library = await open(1)
+    const { node, depot } = await startDepot(await server(), library)
+    const all = await library.inTransaction((transaction) =>
+      Promise.all(
+        Array.from({ length: 150 }, () => node.enqueue(depot.plain, '', { transaction, ...later })),
+      ),
+    )
+    const stored = await runSql(library.client, 'SELECT id FROM nodosum.messages ORDER BY position')
+    expect(stored.map(({ id }) => id)).toEqual(all.map(({ messageId }) => messageId))
+  })
+
+  it('that are not awaited resolve only if their job is stored', async () => {
+    const library = await open(1)
+    const { node, depot, rows } = await startDepot(await server(), library)
+    const outcomes = await library.inTransaction(async (transaction) =>
+      [...'abc'].map((text) =>
+        outcomeOf(node.enqueue(depot.plain, text, { transaction, ...later })),
+      ),
+    )
+    const stored = (await Promise.all(outcomes)).filter((outcome) => outcome !== ended)
+    expect(stored).toEqual((await rows()).map(() => 'done'))
+  })
+
   it('write nothing after a rollback in mid-call, not even in the next transaction', async () => {
     const library = await open(1)
     const { node, newClient, everyCall, gate, ran, rows } = await startDepot(
@@ -187,7 +257,7 @@ export function itKeepsToTransactions(
       let outcome = Promise.resolve('')
       gate.wait = promise
       const undone = library.inTransaction(async (transaction) => {
-        // The lookup occupies the connection, so that even a call without an await comes after the rollback.
+        // The call then shares the mark of the lookup, which occupies the connection.
         if (state !== 'alone') void outcomeOf((calls[4] as Call)(transaction))
         outcome = outcomeOf(call(transaction))
         throw new Error('undone')

@@ -9,7 +9,14 @@ import type { Library } from '../../../store/test/postgres-library.ts'
 import { contract, createJobClient, job, type NodeOptions } from '../../src/index.ts'
 import { createTestCluster } from '../../src/testing/index.ts'
 import { until } from '../start-nodes.ts'
-import { ended, itKeepsToTransactions, later, outcomeOf, startDepot } from './transaction-suite.ts'
+import {
+  ended,
+  itKeepsToTransactions,
+  itTakesUnawaitedCalls,
+  later,
+  outcomeOf,
+  startDepot,
+} from './transaction-suite.ts'
 
 const server = onePostgres()
 const texts = (length: number): string[] => Array.from({ length }, (_, index) => String(index))
@@ -48,6 +55,95 @@ async function setUp(options?: Partial<NodeOptions>) {
 
 describe('calls in a transaction', () => {
   itKeepsToTransactions(server, openPg)
+  itTakesUnawaitedCalls(server, openPg)
+
+  describe('on a pg client that does not report its transaction status', () => {
+    itTakesUnawaitedCalls(server, async (max) => {
+      const library = await openPg(max)
+      const older = { getTransactionStatus: () => null }
+      return {
+        ...library,
+        inTransaction: (work) =>
+          library.inTransaction((client) => work(Object.assign(client, older))),
+      }
+    })
+  })
+
+  it('commit without being awaited if they send, delay or replace a job', async () => {
+    const key = { id: 'one', secret: crypto.getRandomValues(new Uint8Array(32)) }
+    const { node, depot, ran, inTransaction } = await setUp({
+      outgoingMiddleware: [(_, next) => next()],
+      payloadKeys: { current: () => key, byId: () => key.secret },
+    })
+    await node.enqueue(depot.plain, 'old', { id: 'a', orderingKey: 'one', ...later })
+    await node.enqueue(depot.plain, 'behind', { orderingKey: 'one' })
+    const outcomes = await inTransaction(async (transaction) =>
+      [
+        node.enqueue(depot.plain, 'delayed', { transaction, delayMs: 1 }),
+        node.send(depot.plain, 'sent', { transaction }),
+        node.enqueue(depot.plain, 'new', { transaction, id: 'a', replace: true }),
+      ].map(outcomeOf),
+    )
+    expect(await Promise.all(outcomes)).toEqual(['done', 'done', 'done'])
+    await until(() => ran.length >= 4)
+    expect(ran.sort()).toEqual(['behind', 'delayed', 'new', 'sent'])
+  })
+
+  it('are refused if they are not awaited, and asynchronous or beyond the first hundred', async () => {
+    const { node, depot, rows, inTransaction } = await setUp()
+    const outcomes = await inTransaction(async (transaction) =>
+      [depot.plain, depot.checked, ...texts(101).map(() => depot.plain)].map((method) =>
+        outcomeOf(node.enqueue(method as typeof depot.plain, '', { transaction, ...later })),
+      ),
+    )
+    const all = await Promise.all(outcomes)
+    expect(all).toEqual(['done', ended, ...Array(99).fill('done'), ended, ended])
+    expect(await rows()).toHaveLength(100)
+  })
+
+  it('have a deadline that starts when the statement before them has ended', async () => {
+    const store = postgresStore((await server()).pool, { queryTimeoutMs: 1_500 })
+    const { node, depot, rows, inTransaction } = await setUp({ store })
+    await inTransaction(async (transaction) => {
+      const all = texts(10).map(async (text) => {
+        const slow = runSql(transaction, 'SELECT pg_sleep(0.3)')
+        await Promise.all([slow, node.enqueue(depot.plain, text, { transaction, ...later })])
+        expect(node.metrics().stored?.problem).toBeNull()
+      })
+      await Promise.all(all)
+    })
+    expect(await rows()).toHaveLength(10)
+  })
+
+  it('fail together with a statement that has timed out ahead of them', async () => {
+    const { pool } = await server()
+    const store = postgresStore(pool, { queryTimeoutMs: 1_000 })
+    const { node, depot, inTransaction } = await setUp({ store })
+    await inTransaction(async (holder) => {
+      await runSql(holder, 'SELECT pg_advisory_xact_lock(1)')
+      await inTransaction(async (transaction) => {
+        const blocked = runSql(transaction, 'SELECT pg_advisory_xact_lock(1)')
+        const enqueue = () => node.enqueue(depot.plain, '', { transaction }).catch((error) => error)
+        const errors = await Promise.all(texts(100).map(enqueue))
+        expect(new Set(errors.map((error) => error.class))).toEqual(new Set(['ambiguous']))
+        expect(await enqueue()).toMatchObject({ class: 'temporary' })
+        await runSql(holder, 'ROLLBACK')
+        await blocked
+        await runSql(transaction, 'ROLLBACK')
+      })
+    })
+  })
+
+  it('are batched beyond the first hundred', async () => {
+    const { node, depot, inTransaction } = await setUp()
+    await inTransaction(async (transaction) => {
+      using query = vi.spyOn(transaction as ReturnType<typeof wrap>, 'query')
+      await Promise.all(
+        texts(3_000).map((text) => node.enqueue(depot.plain, text, { transaction, ...later })),
+      )
+      expect(query).toHaveBeenCalledTimes(103)
+    })
+  })
 
   it.each([
     ['ROLLBACK TO SAVEPOINT part', false],
