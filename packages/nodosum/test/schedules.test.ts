@@ -220,7 +220,7 @@ describe('node.schedule', () => {
         context.signal.addEventListener('abort', () => reject(new Error('stopped')))
         void gate.promise.then(resolve)
       })
-    const options = { cron: '0 0 29 2 *', deliveriesMax: 1 }
+    const options = { cron: '0 0 29 2 *', attempts: 1 }
     await declare('a', options, handler)
     await cluster.run(schedules.trigger('tick'))
     await cluster.until('the tick runs', () => contexts.length === 1)

@@ -6,7 +6,7 @@ import {
   callDuration,
   described,
 } from '@nodosum/kernel/options'
-import { handlerOptions, integer } from '../job-options.ts'
+import { handlerOptions, integer, jobOptions } from '../job-options.ts'
 import type { JobContext, RetryOptions, ScheduleJobs } from './ports.ts'
 import { describeTiming, type Timing, ticksOf } from './timing.ts'
 
@@ -18,6 +18,8 @@ export interface ScheduleOptions extends RetryOptions {
   readonly everyMs?: number | undefined
   /** The IANA time zone of `cron`, such as `Europe/Berlin`. Default: `UTC`. */
   readonly timeZone?: string | undefined
+  /** Attempts before a tick is dead-lettered, 1 to 100. `deliveriesMax` is its older name. Default: 10. */
+  readonly attempts?: number | undefined
   /** The missed ticks to run: the `latest` unless a newer one is due (default), `all`, or none (`skip`). */
   readonly missed?: 'latest' | 'all' | 'skip' | undefined
   /** How late a tick must be to count as missed, from a second to a day. Default: 60,000. */
@@ -68,6 +70,7 @@ export const timingOptions: CallOptions = new Map([
 const scheduleOptions: CallOptions = new Map([
   ...timingOptions,
   ...handlerOptions,
+  ['attempts', jobOptions.get('deliveriesMax') as CallOption],
   ['missed', callChoice('latest', 'all', 'skip')],
   ['missedAfterMs', callDuration(1_000)],
   ['overlap', callChoice('wait', 'skip', 'allow')],
@@ -85,16 +88,18 @@ export function parseDefinition(
     throw invalid(`takes a name of 1 to 40 characters of A-Z a-z 0-9 . _ -, not ${described(name)}`)
   }
   jobs.checkOptions(scheduleCall, options ?? null, scheduleOptions)
-  const { cron, everyMs, timeZone, expectedDurationMs, ...policy } = options
+  const { cron, everyMs, timeZone, expectedDurationMs, attempts, ...policy } = options
   const { missed = 'latest', missedAfterMs = 60_000, overlap = 'wait', ...retry } = policy
   if (missed === 'all' && overlap === 'skip')
     throw invalid(
       "cannot combine missed: 'all' with overlap: 'skip', which would skip the missed ticks",
     )
+  if (attempts !== undefined && retry.deliveriesMax !== undefined)
+    throw invalid('takes attempts or its older name deliveriesMax, not both')
   return {
     ...{ name, missed, missedAfterMs, overlap, expectedDurationMs },
     timing: parseTiming({ cron, everyMs, timeZone }, nowMs),
-    retry: { ...retry, deliveriesMax: retry.deliveriesMax ?? deliveriesMaxDefault },
+    retry: { ...retry, deliveriesMax: attempts ?? retry.deliveriesMax ?? deliveriesMaxDefault },
   }
 }
 
