@@ -5,13 +5,20 @@ import {
   type ValidationPipeOptions,
 } from '@nestjs/common'
 import type { Schema } from 'nodosum'
+import { changedField } from './changed-field.ts'
 import { invalid } from './decorators.ts'
 
 type Fields<T> = { [K in keyof T as T[K] extends (...args: never) => unknown ? never : K]: T[K] }
 
+const remedy = 'give dto() a class without them, or send the untransformed plain object'
+const transformedTwice = `@Transform or @Expose would change this instance again; ${remedy}`
+const mayBeTransformedTwice = `if @Transform or @Expose has changed this instance again, ${remedy}`
+
 /**
  * Turns a DTO class into a schema. Nest's `ValidationPipe` checks the value, and the handler receives an
  * instance of the class. It needs class-validator and class-transformer.
+ *
+ * An instance has usually been through a pipe already. The sender rejects one that the class would transform again.
  */
 export function dto<T extends object>(
   type: Type<T>,
@@ -24,14 +31,21 @@ export function dto<T extends object>(
     '~standard': {
       version: 1,
       vendor: 'nodosum',
-      async validate(value) {
+      async validate(value, context) {
         if (typeof value !== 'object' || value === null || Array.isArray(value))
           return { issues: [{ message: `must be an object with the fields of ${type.name}` }] }
+        const original = context?.libraryOptions?.nodosumOriginal
         try {
-          return { value: (await pipe.transform(value, { type: 'body', metatype: type })) as T }
+          const result = (await pipe.transform(value, { type: 'body', metatype: type })) as T
+          const path = changedField(original, value, result)
+          return path === null
+            ? { value: result }
+            : { issues: [{ message: transformedTwice, path }] }
         } catch (thrown) {
-          if (!Array.isArray(thrown)) throw thrown
-          return { issues: issuesOf(thrown, []) }
+          const hint = original instanceof type ? [{ message: mayBeTransformedTwice }] : []
+          if (Array.isArray(thrown)) return { issues: [...issuesOf(thrown, []), ...hint] }
+          if (hint.length === 0) throw thrown
+          return { issues: [{ message: String(thrown) }, ...hint] }
         }
       },
     },

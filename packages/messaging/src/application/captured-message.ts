@@ -29,7 +29,9 @@ export async function captureMessage(
   checkContractCall('broadcastAtomic', method, options)
   const { deadlineMs } = options
   const prepared = codec.prepare(payload)
-  const validation = Promise.resolve(validate(method.payload, codec.dataOf(prepared), 'payload'))
+  const validation = Promise.resolve(
+    validate(method.payload, codec.dataOf(prepared), 'payload', codec.originalOf(prepared)),
+  )
   const captured = codec.take(prepared, 'payload')
   checkAtomicSize(captured, messageBytesMax)
   const { issues } = await waits

@@ -67,7 +67,7 @@ export function contractCalls(
     root: string,
     waiting: Waiting,
   ): unknown {
-    const validation = validate(schema, value, root)
+    const validation = validate(schema, codec.dataOf(value), root, codec.originalOf(value))
     if (!(validation instanceof Promise)) return unwrap(method, root, validation)
     return awaitValidation(method, root, validation, waiting)
   }
@@ -132,7 +132,7 @@ export function contractCalls(
     const { name } = method
     const leftMs = options?.timeoutMs ?? endpoint.policy.settings.requestTimeoutMs
     const prepared = codec.prepare(input)
-    const checked = check(method, method.input, codec.dataOf(prepared), 'input', {
+    const checked = check(method, method.input, prepared, 'input', {
       leftMs,
       signal: options?.signal,
     })
@@ -187,7 +187,12 @@ export function contractCalls(
         const lane = options?.lane === undefined ? endpoint : endpoint.lane(options.lane)
         if (validated !== undefined) return deliver(lane, validated, options, method.name)
         const prepared = codec.prepare(payload)
-        const validation = validate(method.payload, codec.dataOf(prepared), 'payload')
+        const validation = validate(
+          method.payload,
+          codec.dataOf(prepared),
+          'payload',
+          codec.originalOf(prepared),
+        )
         if (!(validation instanceof Promise)) {
           if (validation.issues !== null) throw payloadInvalid(method, 'payload', validation.issues)
           return deliver(lane, prepared, options, method.name)
@@ -221,7 +226,7 @@ export function contractCalls(
     const parsed = parseEnqueue(method, given, scheduler.wallMs(), enqueueManyCall)
     const leftMs = application(method.application).policy.settings.sendTimeoutMs
     const prepared = codec.prepare(payload)
-    const checked = check(method, method.payload, codec.dataOf(prepared), 'payload', {
+    const checked = check(method, method.payload, prepared, 'payload', {
       leftMs,
       signal: undefined,
     })
@@ -260,8 +265,7 @@ export function contractCalls(
     const leftMs = copied.timeoutMs ?? endpoint.policy.settings.requestTimeoutMs
     const waiting = { leftMs, signal: copied.signal }
     const prepared = codec.prepare(input)
-    const checked = (async () =>
-      check(method, method.input, codec.dataOf(prepared), 'input', waiting))()
+    const checked = (async () => check(method, method.input, prepared, 'input', waiting))()
     const payload = codec.capture(prepared, 'input', checked)
     // Avoid an unhandled rejection. The first `next()` reports the error to the caller.
     payload.catch(() => undefined)

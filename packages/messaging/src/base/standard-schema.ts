@@ -36,15 +36,20 @@ export function isSchema(value: unknown): value is Schema {
  * becomes an issue.
  *
  * @param root the name of the value in paths, such as `input`
+ * @param original what the sender passed, if it has class instances. The schema gets it as a library option
  */
 export function validate(
   schema: Schema,
   value: unknown,
   root: string,
+  original?: unknown,
 ): ValidationResult | Promise<ValidationResult> {
   let result: StandardSchemaV1.Result<unknown> | Promise<StandardSchemaV1.Result<unknown>>
   try {
-    result = schema['~standard'].validate(value)
+    result =
+      original === undefined
+        ? schema['~standard'].validate(value)
+        : schema['~standard'].validate(value, { libraryOptions: { nodosumOriginal: original } })
     // Duck-type the promise, which may come from another realm.
     if (!('then' in result)) return toValidationResult(result, root)
   } catch (error) {

@@ -248,7 +248,7 @@ function validateOutput(
   codec: PayloadCodec,
 ): unknown {
   const prepared = codec.prepare(value)
-  const validation = validate(schema, codec.dataOf(prepared), root)
+  const validation = validate(schema, codec.dataOf(prepared), root, codec.originalOf(prepared))
   if (!(validation instanceof Promise)) {
     unwrap(method, root, validation)
     return prepared

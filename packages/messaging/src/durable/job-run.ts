@@ -207,7 +207,12 @@ export class JobRun extends HandlerContext implements JobAttempt {
     const prepared = codec.prepare(value)
     const text = encodeValue(codec, prepared, 'progress', progressBytesMax)
     this.#progress = text
-    const validation = validate(method.progress, codec.dataOf(prepared), 'progress')
+    const validation = validate(
+      method.progress,
+      codec.dataOf(prepared),
+      'progress',
+      codec.originalOf(prepared),
+    )
     const report = (result: Awaited<typeof validation>): void => {
       unwrap(method, 'progress', result)
       if (!this.aborted) this.#report()?.progress(text)
@@ -294,8 +299,13 @@ export class JobRun extends HandlerContext implements JobAttempt {
     try {
       await this.#validating
       if (method.result === undefined) return undefined
-      const data = codec.dataOf(codec.prepare(value))
-      unwrap(method, 'result', await validate(method.result, data, 'result'))
+      const prepared = codec.prepare(value)
+      const data = codec.dataOf(prepared)
+      unwrap(
+        method,
+        'result',
+        await validate(method.result, data, 'result', codec.originalOf(prepared)),
+      )
       const result = encodeValue(codec, data, 'result')
       this.#result = result
       results.add(this.messageId, { application: method.application, method: method.name, result })

@@ -47,7 +47,12 @@ export function buildJob(
     return { ...job, call: { ...job.call, sender: sender() } }
   }
   const prepared = codec.prepare(payload)
-  const validation = validate(method.payload, codec.dataOf(prepared), 'payload')
+  const validation = validate(
+    method.payload,
+    codec.dataOf(prepared),
+    'payload',
+    codec.originalOf(prepared),
+  )
   if (validation instanceof Promise) {
     const validated = validation.then((result) => unwrap(method, 'payload', result))
     return codec.capture(prepared, 'payload', validated).then(build)

@@ -146,7 +146,13 @@ export class Publisher {
     const { codec, messageBytesMax, waits } = this.#environment
     const { topic, method } = call
     const prepared = codec.prepare(call.payload)
-    const validation = validatePayload(method, codec.dataOf(prepared), topic, waits)
+    const validation = validatePayload(
+      method,
+      codec.dataOf(prepared),
+      topic,
+      waits,
+      codec.originalOf(prepared),
+    )
     const isValidated = 'issues' in validation
     if (isValidated) unwrap(method, 'payload', validation)
     const payload = codec.encode(prepared)

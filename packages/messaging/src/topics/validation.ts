@@ -9,8 +9,9 @@ export function validatePayload(
   payload: unknown,
   topic: Topic,
   waits: Waits,
+  original?: unknown,
 ): ValidationResult | Promise<ValidationResult> {
-  const validation = validate(method.payload, payload, 'payload')
+  const validation = validate(method.payload, payload, 'payload', original)
   if ('issues' in validation) return validation
   const { sendTimeoutMs } = topic.handlers.policy.settings
   const issues = [`payload: validation timed out after ${sendTimeoutMs} ms`]

@@ -101,6 +101,11 @@ export class PayloadCodec {
     return prepared instanceof PlainData && prepared.isConverted
   }
 
+  /** @internal Returns the payload that `prepare` was given, if it has converted any part of it. */
+  originalOf(prepared: unknown): unknown {
+    return prepared instanceof PlainData ? prepared.original : undefined
+  }
+
   /** Encodes an immutable snapshot of a payload. `encode` passes the result through unchanged. */
   take(payload: unknown, root: string): EncodedPayload {
     return new OwnedPayload(this.encode(payload, root))

@@ -13,6 +13,8 @@ export class PlainData {
   needsExactEncoding = false
   /** Whether any part has lost its class or was replaced by the result of its `toJSON`. */
   isConverted = false
+  /** The value before that conversion. Undefined if there was none. */
+  original: unknown
 }
 
 /**
@@ -26,6 +28,7 @@ export function checkPlain(value: unknown, root: string, limits: PayloadLimits):
   const walk = new PlainWalk(root, limits)
   try {
     walk.result.value = walk.visit(value)
+    if (walk.result.isConverted) walk.result.original = value
     return walk.result
   } catch (cause) {
     if (isNodosumError(cause)) throw cause
