@@ -1,161 +1,25 @@
 // @module-tag ci
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { Inject, Injectable, Logger, Scope } from '@nestjs/common'
 import {
-  Controller,
-  Get,
-  Inject,
-  Logger,
-  Module,
-  type ModuleMetadata,
-  Scope,
-  type Type,
-} from '@nestjs/common'
-import { NestFactory, REQUEST } from '@nestjs/core'
-import { Test, type TestingModuleBuilder } from '@nestjs/testing'
-import { IsEmail } from 'class-validator'
-import { contract, type JobContext, job, streaming, topic } from 'nodosum'
-import { expect, it, onTestFinished, vi } from 'vitest'
+  type ContextId,
+  ContextIdFactory,
+  type ContextIdStrategy,
+  createContextId,
+  REQUEST,
+} from '@nestjs/core'
+import { Test } from '@nestjs/testing'
+import { contract, type JobContext, streaming, topic } from 'nodosum'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { z } from 'zod'
 import {
-  dto,
   NodosumModule,
-  type NodosumModuleOptions,
   NodosumNode,
   Process,
   Processor,
   Schedule,
   Subscribe,
 } from '../src/nestjs.ts'
-
-const mail = contract('mail', {
-  send: job({ payload: z.string(), result: z.string(), attempts: 1 }),
-  sent: topic({ key: ['tenant'], payload: z.string() }),
-})
-
-/** Node.js has no decorator syntax. These are the arguments that TypeScript passes, with their types. */
-function method<T extends object, K extends keyof T & string>(
-  type: Type<T>,
-  name: K,
-): [T, K, TypedPropertyDescriptor<T[K]>] {
-  return [type.prototype, name, Object.getOwnPropertyDescriptor(type.prototype, name) ?? {}]
-}
-
-function mailer(run: (to: string) => string | Promise<string> = (to) => `sent to ${to}`) {
-  class Mailer {
-    send(to: string) {
-      return run(to)
-    }
-  }
-  Process(mail.send)(...method(Mailer, 'send'))
-  Processor(mail)(Mailer)
-  return Mailer
-}
-
-function testing({ imports = [], ...metadata }: ModuleMetadata): TestingModuleBuilder {
-  return Test.createTestingModule({
-    ...metadata,
-    imports: [...imports, NodosumModule.forTesting()],
-  })
-}
-
-async function start(builder: TestingModuleBuilder): Promise<NodosumNode> {
-  const app = await builder.compile()
-  onTestFinished(() => app.close())
-  return (await app.init()).get(NodosumNode)
-}
-
-async function send(node: NodosumNode, to: string): Promise<string> {
-  return node.jobs.result(mail.send, (await node.enqueue(mail.send, to)).id)
-}
-
-function realNode(): NodosumModuleOptions {
-  const folder = mkdtempSync(join(tmpdir(), 'nodosum-nest-'))
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
-  return {
-    cluster: 'nest',
-    profile: 'development',
-    developmentDirectory: folder,
-    dataDirectory: join(folder, 'data'),
-    env: {},
-  }
-}
-
-it.each(['app.close', 'node.drain'])(
-  "a worker's handlers run between the root module's hooks, until %s",
-  async (how) => {
-    const events: string[] = []
-    class Root {
-      node!: NodosumNode
-      onApplicationBootstrap() {
-        events.push(`bootstrap with ${this.node.application('mail').nodes().length} workers`)
-      }
-      async onModuleDestroy() {
-        events.push('destroy')
-        await this.node.enqueue(mail.send, 'bob')
-        events.push('enqueued')
-      }
-    }
-    Inject(NodosumNode)(Root.prototype, 'node')
-    const Mailer = mailer(async (to) => {
-      events.push('job started')
-      await expect.poll(() => node.readiness().status).toBe('draining')
-      events.push('job ended')
-      return to
-    })
-    const config = {
-      module: class {},
-      providers: [{ provide: 'config', useValue: realNode() }],
-      exports: ['config'],
-    }
-    const root = NodosumModule.forRootAsync({
-      imports: [config],
-      inject: ['config'],
-      useFactory: async (options) => options,
-    })
-    Module({ imports: [root], providers: [Mailer] })(Root)
-    const app = await NestFactory.createApplicationContext(Root, {
-      logger: false,
-      abortOnError: false,
-    })
-    const node = app.get(NodosumNode)
-    await node.enqueue(mail.send, 'ada')
-    await expect.poll(() => events).toContain('job started')
-    await (how === 'app.close' ? app.close() : node.drain({ server: app }))
-    expect(events).toEqual([
-      'bootstrap with 0 workers',
-      'job started',
-      'job ended',
-      'destroy',
-      'enqueued',
-    ])
-    expect(await Promise.race([node.closed, Promise.resolve('open')])).toMatchObject({
-      kind: 'closed',
-    })
-  },
-)
-
-it('an HTTP request in flight can use the handlers while the application closes', async () => {
-  const arrived = Promise.withResolvers<void>()
-  class Web {
-    async get(): Promise<string> {
-      arrived.resolve()
-      await expect.poll(() => app.getHttpServer().listening).toBe(false)
-      return send(app.get(NodosumNode), 'ada')
-    }
-  }
-  Get()(...method(Web, 'get'))
-  Controller()(Web)
-  const app = (
-    await testing({ controllers: [Web], providers: [mailer()] }).compile()
-  ).createNestApplication()
-  await app.listen(0, '127.0.0.1')
-  const response = fetch(await app.getUrl()).then((each) => each.text())
-  await arrived.promise
-  await app.close()
-  expect(await response).toBe('sent to ada')
-})
+import { mail, mailer, method, realNode, send, start, testing } from './nest-apps.ts'
 
 it("forTesting replaces forRoot's node, and keeps its applications", async () => {
   const applications = [mail.implement({ send: (to) => to })]
@@ -227,25 +91,6 @@ it('runs subscriptions, their gap handlers and schedules', async () => {
   expect(seen).toMatchObject(['acme', { attempt: 1 }, { reason: 'invalid' }])
 })
 
-it('validates a DTO, and gives the handler an instance', async () => {
-  class Invite {
-    email = ''
-    domain() {
-      return this.email.split('@')[1]
-    }
-  }
-  IsEmail()(Invite.prototype, 'email')
-  const users = contract('users', { invite: job({ payload: dto(Invite), result: z.unknown() }) })
-  const node = await start(testing({}))
-  node.implement(users.implement({ invite: (invite) => invite.domain() }))
-  const { id } = await node.enqueue(users.invite, { email: 'ada@example.com' })
-  expect(await node.jobs.result(users.invite, id)).toBe('example.com')
-  await expect(node.enqueue(users.invite, { email: 'ada' })).rejects.toThrow(
-    'payload.email: email must be an email',
-  )
-  await expect(node.enqueue(users.invite, [] as never)).rejects.toThrow('must be an object')
-})
-
 it('fails the bootstrap and closes the node if the decorators do not fit the contract', async () => {
   class Empty {}
   Processor(mail)(Empty)
@@ -295,4 +140,106 @@ it("writes to Nest's logger, at the level of the environment", async () => {
   node.schedule('odd', { cron: '*/45 * * * *' }, () => undefined)
   expect(logger.warn).toHaveBeenCalledWith(expect.stringContaining('schedule.ambiguous'), 'Nodosum')
   expect(logger.debug).not.toHaveBeenCalled()
+})
+
+describe('one module for all kinds of process', () => {
+  const seen: string[] = []
+  class Listener {
+    note(value: unknown) {
+      seen.push(String(value))
+    }
+  }
+  Subscribe(mail.sent)(...method(Listener, 'note'))
+  Schedule('report', { cron: '0 0 29 2 *', attempts: 1 })(...method(Listener, 'note'))
+  const boot = (options: object) =>
+    start(
+      Test.createTestingModule({
+        imports: [NodosumModule.forRoot(options)],
+        providers: [Listener, mailer()],
+      }),
+    )
+
+  it('boots as a client', async () => {
+    const { dataDirectory: _, ...options } = realNode()
+    const worker = await boot(options)
+    const client = await boot({ ...options, env: { NODOSUM_CLIENT: 'true' } })
+    await client.publish(mail.sent, { tenant: 'acme' }, 'from a script')
+    await expect.poll(() => seen.splice(0)).toEqual(['from a script'])
+    expect(client.application('mail').nodes()).toEqual([worker.id])
+  })
+
+  it.each([
+    [{ processors: false }, 0, ['report']],
+    [{ schedules: false }, 1, []],
+  ])(
+    'with %o runs %i workers and the schedules %o, and still subscribes',
+    async (switches, workers, schedules) => {
+      const node = await boot({ ...realNode(), ...switches })
+      expect(node.application('mail').nodes()).toHaveLength(workers)
+      expect((await node.schedules.list()).map(({ name }) => name)).toEqual(schedules)
+      await node.publish(mail.sent, { tenant: 'acme' }, 'hello')
+      await expect.poll(() => seen.splice(0)).toEqual(['hello'])
+    },
+  )
+
+  it('rejects the text of a variable as a switch', async () => {
+    await expect(boot({ ...realNode(), processors: 'false' })).rejects.toThrow(
+      'processors takes true or false',
+    )
+  })
+})
+
+describe('with a ContextIdStrategy', () => {
+  async function tenants(strategy: ContextIdStrategy, scope?: Scope) {
+    ContextIdFactory.apply(strategy)
+    onTestFinished(() => ContextIdFactory.apply(undefined as never))
+    let opened = 0
+    class Connection {
+      readonly number = ++opened
+      request!: { tenant?: string }
+    }
+    Inject(REQUEST)(Connection.prototype, 'request')
+    Injectable({ scope: Scope.REQUEST, durable: true })(Connection)
+    class Mailer {
+      connection!: Connection
+      send() {
+        return `${this.connection.request.tenant} ${this.connection.number}`
+      }
+    }
+    Inject(Connection)(Mailer.prototype, 'connection')
+    if (scope !== undefined) Injectable({ scope, durable: false })(Mailer)
+    Process(mail.send)(...method(Mailer, 'send'))
+    Processor(mail)(Mailer)
+    const node = await start(testing({ providers: [Connection, Mailer] }))
+    const results: string[] = []
+    for (const tenant of ['a', 'b', 'a']) {
+      const { id } = await node.enqueue(mail.send, 'ada', { headers: { tenant } })
+      results.push(await node.jobs.result(mail.send, id))
+    }
+    return results
+  }
+
+  it.each([undefined, Scope.REQUEST])(
+    'the jobs of a tenant share its durable provider (scope %s)',
+    async (scope) => {
+      const trees: Record<string, ContextId> = { a: createContextId(), b: createContextId() }
+      const strategy: ContextIdStrategy<JobContext> = {
+        attach: (contextId, { headers: { tenant = '' } }) => ({
+          resolve: ({ isTreeDurable }) => (isTreeDurable && trees[tenant]) || contextId,
+          payload: { tenant },
+        }),
+      }
+      expect(await tenants(strategy, scope)).toEqual(['a 1', 'b 2', 'a 1'])
+    },
+  )
+
+  it('one that reads only HTTP requests fails no job, and is reported once', async () => {
+    const warn = vi.spyOn(Logger, 'warn').mockImplementation(() => undefined)
+    onTestFinished(() => warn.mockRestore())
+    const results = await tenants({ attach: (_, request) => request.get('tenant') })
+    expect(results).toEqual(['undefined 1', 'undefined 2', 'undefined 3'])
+    expect(warn.mock.calls).toEqual([
+      [expect.stringContaining('ContextIdStrategy threw'), 'Nodosum'],
+    ])
+  })
 })

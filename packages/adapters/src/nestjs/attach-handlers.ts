@@ -1,4 +1,5 @@
-import { ContextIdFactory, ModuleRef, type ModulesContainer } from '@nestjs/core'
+import { Logger } from '@nestjs/common'
+import { type ContextId, ContextIdFactory, ModuleRef, type ModulesContainer } from '@nestjs/core'
 import type { Implementation, Node } from 'nodosum'
 import { type Declarations, declarationsOf, invalid, type Property } from './decorators.ts'
 
@@ -10,14 +11,24 @@ interface Provider extends Declarations {
 }
 
 /** Registers the decorated methods of all providers and controllers. */
-export async function attachHandlers(node: Node, modules: ModulesContainer): Promise<void> {
+export async function attachHandlers(
+  node: Node,
+  modules: ModulesContainer,
+  {
+    processors = true,
+    schedules = true,
+  }: Partial<Record<'processors' | 'schedules', boolean | undefined>>,
+): Promise<void> {
   const providers = [...decoratedProviders(modules)]
   const implementations = providers.flatMap(implementationsOf)
+  // A client is not among the members. It ignores the other handlers by itself.
+  const isMember = (): boolean => node.members().some(({ nodeId }) => nodeId === node.id)
   // Subscriptions come first, so that they receive what the first jobs publish.
   await Promise.all(
     providers.flatMap(({ methods, handler }) =>
       methods
         .filter((each) => each.kind === 'subscribe')
+        .filter(isMember)
         .map(({ topic, key, property, onGap }) =>
           node.subscribe(topic, { ...key }, handler(property), {
             onGap: onGap === undefined ? undefined : handler(onGap),
@@ -25,11 +36,11 @@ export async function attachHandlers(node: Node, modules: ModulesContainer): Pro
         ),
     ),
   )
-  for (const { methods, handler } of providers) {
+  for (const { methods, handler } of schedules ? providers : []) {
     for (const each of methods)
       if (each.kind === 'schedule') node.schedule(each.name, each.options, handler(each.property))
   }
-  if (implementations.length > 0) node.implement(...implementations)
+  if (processors && implementations.length > 0) node.implement(...implementations)
 }
 
 function implementationsOf({ name, processor, methods, handler }: Provider): Implementation[] {
@@ -52,6 +63,15 @@ function streamingHandler(call: Handler): Handler {
   }
 }
 
+/** Returns what `REQUEST` injects. As in Nest's router, a provider that outlives the call gets only the strategy's payload. */
+function requestOf(context: object, { payload }: ContextId, isDurable: boolean): unknown {
+  if (payload === undefined) return context
+  if (isDurable) return payload
+  for (const [name, value] of Object.entries(payload ?? {}))
+    if (!(name in context)) Reflect.set(context, name, value)
+  return context
+}
+
 function* decoratedProviders(modules: ModulesContainer): Generator<Provider> {
   const seen = new Set<unknown>()
   for (const module of modules.values()) {
@@ -71,10 +91,29 @@ function* decoratedProviders(modules: ModulesContainer): Generator<Provider> {
         if (method === undefined) throw invalid(`${name} has no method ${String(property)}`)
         return method.apply(target, args)
       }
+      let hasWarned = false
+      const contextIdOf = (context: object): ContextId => {
+        try {
+          return ContextIdFactory.getByRequest(context)
+        } catch (error) {
+          // A strategy that was written for HTTP requests alone must not fail the handlers.
+          if (!hasWarned)
+            Logger.warn(
+              `the ContextIdStrategy threw for a handler of ${name}, so its calls share no durable providers: ${String(error)}`,
+              'Nodosum',
+            )
+          hasWarned = true
+          return ContextIdFactory.create()
+        }
+      }
       const callScoped = async (property: Property, args: unknown[]): Promise<unknown> => {
         const moduleRef = module.getProviderByKey<ModuleRef>(ModuleRef).instance
-        const contextId = ContextIdFactory.create()
-        moduleRef.registerRequestByContextId(args.at(-1), contextId)
+        const context = args.at(-1) as object
+        const contextId = contextIdOf(context)
+        moduleRef.registerRequestByContextId(
+          requestOf(context, contextId, wrapper.isDependencyTreeDurable()),
+          contextId,
+        )
         return call(await moduleRef.resolve(token, contextId), property, args)
       }
       const isSingleton = wrapper.isDependencyTreeStatic() && !wrapper.isTransient

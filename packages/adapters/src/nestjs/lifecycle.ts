@@ -1,61 +1,95 @@
+import { Logger, type Type } from '@nestjs/common'
 import type { HttpAdapterHost, ModulesContainer } from '@nestjs/core'
 import type { DrainOptions, Node } from 'nodosum'
 import { attachHandlers } from './attach-handlers.ts'
+import { watchBootstrap } from './hook-order.ts'
+import { Shutdown } from './shutdown.ts'
 
-/** Runs a node's handlers from the application's last bootstrap hook to its first shutdown hook. */
+interface LifecycleOptions {
+  readonly drain: Omit<DrainOptions, 'server'>
+  readonly processors?: boolean | undefined
+  readonly schedules?: boolean | undefined
+  /** The modules whose hooks call this class. */
+  readonly ownModules: readonly Type[]
+}
+
+type NestModule = NonNullable<ReturnType<ModulesContainer['get']>>
+
+/**
+ * Runs a node's handlers from the application's last bootstrap hook to its first shutdown hook. Its methods are not
+ * named after the hooks, because Nest would then call them in the place of the module that provides it.
+ */
 export class Lifecycle {
   readonly #node: Node
   readonly #modules: ModulesContainer
   readonly #http: HttpAdapterHost
-  readonly #options: DrainOptions
-  readonly #handlersEnded = Promise.withResolvers<void>()
-  readonly #hooksEnded = Promise.withResolvers<void>()
+  readonly #options: LifecycleOptions
+  /** The application's modules. Those that it loads lazily get no hooks. */
+  readonly #others: readonly NestModule[]
+  #notBootstrapped: (() => string[]) | undefined
   #attached: Promise<void> | undefined
-  #closed: Promise<void> | undefined
+  #shutdown: Shutdown | undefined
+  /** The own modules whose `beforeApplicationShutdown` is still to come. */
+  #hooksLeft: number
 
-  constructor(node: Node, modules: ModulesContainer, http: HttpAdapterHost, options: DrainOptions) {
+  constructor(
+    node: Node,
+    modules: ModulesContainer,
+    http: HttpAdapterHost,
+    options: LifecycleOptions,
+  ) {
     this.#node = node
     this.#modules = modules
     this.#http = http
     this.#options = options
+    this.#others = [...modules.values()].filter(
+      ({ metatype }) => !options.ownModules.includes(metatype),
+    )
+    this.#hooksLeft = modules.size - this.#others.length
   }
 
-  onApplicationBootstrap(): Promise<void> {
+  init(): void {
     // A testing module and the application made from it may both be initialised.
-    this.#attached ??= attachHandlers(this.#node, this.#modules).catch(async (error: unknown) => {
-      await this.#node.close()
-      throw error
-    })
+    this.#notBootstrapped ??= watchBootstrap(this.#others)
+  }
+
+  start(): Promise<void> {
+    const late = this.#notBootstrapped?.() ?? []
+    if (late.length > 0)
+      Logger.warn(
+        `this version of Nest bootstraps ${late.join(', ')} after NodosumModule, so handlers may start too early and outlive onModuleDestroy. ` +
+          'To be safe, prepare providers in onModuleInit, and replace enableShutdownHooks() with closeOnSignals(node, { server: app })',
+        'Nodosum',
+      )
+    this.#attached ??= attachHandlers(this.#node, this.#modules, this.#options).catch(
+      async (error: unknown) => {
+        await this.#node.close()
+        throw error
+      },
+    )
     return this.#attached
   }
 
-  onModuleDestroy(): Promise<void> {
-    this.#closed ??= this.#shutDown()
-    return Promise.race([this.#handlersEnded.promise, this.#closed])
+  drain(): Promise<void> {
+    this.#shutdown ??= new Shutdown(this.#node, {
+      ...this.#options.drain,
+      http: this.#http.httpAdapter?.getHttpServer(),
+      hasHook: (name) =>
+        this.#others
+          .flatMap(({ providers, controllers }) => [...providers.values(), ...controllers.values()])
+          .some(
+            ({ instance }) => typeof (instance as Record<string, unknown>)?.[name] === 'function',
+          ),
+    })
+    return this.#shutdown.handlersEnded
   }
 
-  async onApplicationShutdown(): Promise<void> {
-    this.#hooksEnded.resolve()
-    await this.#closed
+  /** Only the last call waits, so that the application's own hooks use the same time. */
+  async beforePortCloses(): Promise<void> {
+    if (--this.#hooksLeft === 0) await this.#shutdown?.releasePort()
   }
 
-  async #shutDown(): Promise<void> {
-    const http = this.#http.httpAdapter?.getHttpServer()
-    const server = {
-      // A drain cannot close an HTTP/2 server, so that is left to Nest.
-      ...(http?.listening && 'closeAllConnections' in http && { server: http }),
-      // Nest's remaining hooks run as the drain's close hooks, so they can still use the node.
-      close: (): Promise<void> => {
-        this.#handlersEnded.resolve()
-        return this.#hooksEnded.promise
-      },
-    }
-    try {
-      await Promise.race([this.#node.closed, this.#node.drain({ ...this.#options, server })])
-      // Under `closeOnSignals`, the drain has called this hook, and so does not call `close`.
-      await server.close()
-    } finally {
-      await this.#node.close()
-    }
+  async close(): Promise<void> {
+    await this.#shutdown?.finish()
   }
 }

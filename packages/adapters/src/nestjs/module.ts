@@ -9,6 +9,7 @@ import {
 } from 'nodosum'
 import type { TestNodeOptions } from 'nodosum/testing'
 import { invalid } from './decorators.ts'
+import { placeModules } from './hook-order.ts'
 import { Lifecycle } from './lifecycle.ts'
 import { nestLogger } from './logger.ts'
 
@@ -18,6 +19,10 @@ export interface NodosumModuleOptions extends Partial<NodeOptions> {
   readonly env?: Environment | undefined
   /** The options of the drain that runs when the application closes. */
   readonly drain?: Omit<DrainOptions, 'server'> | undefined
+  /** Whether this process runs the classes with `@Processor`. Default: true. */
+  readonly processors?: boolean | undefined
+  /** Whether this process runs the methods with `@Schedule`. Default: true. */
+  readonly schedules?: boolean | undefined
 }
 
 /** A factory for the module's options, with the providers that it needs and their modules. */
@@ -73,22 +78,38 @@ Module({
   exports: [NodosumNode, Lifecycle],
 })(NodosumCoreModule)
 
+/** Comes last in Nest's order of modules, and `NodosumModule` first. */
+class NodosumLastModule {}
+Module({
+  providers: [
+    hooksProvider((lifecycle) => ({
+      onModuleInit: () => lifecycle.init(),
+      onApplicationBootstrap: () => lifecycle.start(),
+      onApplicationShutdown: () => lifecycle.close(),
+    })),
+  ],
+})(NodosumLastModule)
+
+/** Both ends of the order can start the drain, or be the last before Nest closes the port. */
+function hooksProvider(others?: (lifecycle: Lifecycle) => object): FactoryProvider {
+  return {
+    provide: 'NodosumHooks',
+    inject: [Lifecycle],
+    useFactory: (lifecycle: Lifecycle) => ({
+      onModuleDestroy: () => lifecycle.drain(),
+      beforeApplicationShutdown: () => lifecycle.beforePortCloses(),
+      ...others?.(lifecycle),
+    }),
+  }
+}
+
 function optionsModule(token: symbol, options: NodosumModuleAsyncOptions): DynamicModule {
   const { imports = [], inject = [], useFactory } = options
   return {
     module: NodosumModule,
     global: true,
-    imports: [NodosumCoreModule, ...imports],
-    providers: [
-      { provide: token, inject, useFactory },
-      {
-        provide: 'NodosumShutdown',
-        inject: [Lifecycle],
-        useFactory: (lifecycle: Lifecycle) => ({
-          onModuleDestroy: () => lifecycle.onModuleDestroy(),
-        }),
-      },
-    ],
+    imports: [NodosumCoreModule, NodosumLastModule, ...imports],
+    providers: [{ provide: token, inject, useFactory }, hooksProvider()],
     exports: [token],
   }
 }
@@ -100,19 +121,26 @@ function createLifecycle(
   root?: NodosumModuleOptions,
   test?: TestNodeOptions,
 ): Lifecycle {
-  // Nest bootstraps modules by descending distance from the root, so the core module comes last. Nest 11 destroys
-  // them in reverse and Nest 10 in the same order, so the modules at both ends start the drain.
-  for (const module of modules.values()) {
-    if (module.metatype === NodosumCoreModule) module.distance = -1
-    if (module.metatype === NodosumModule) module.distance = Infinity
-  }
-  return new Lifecycle(node, modules, http, { ...root?.drain, ...(test && { noticeMs: 0 }) })
+  placeModules(modules, NodosumModule, NodosumLastModule)
+  const ownModules = [NodosumModule, NodosumLastModule]
+  const { drain, processors, schedules } = root ?? {}
+  if (test !== undefined)
+    return new Lifecycle(node, modules, http, { ownModules, drain: { ...drain, noticeMs: 0 } })
+  return new Lifecycle(node, modules, http, {
+    ownModules,
+    drain: { ...drain },
+    processors,
+    schedules,
+  })
 }
 
 async function startNode(root?: NodosumModuleOptions, test?: TestNodeOptions): Promise<Node> {
   if (test !== undefined) return startTestNode(root ?? {}, test)
   if (root === undefined) throw invalid('the useFactory of NodosumModule returned no options')
-  const { env = process.env, drain: _, ...options } = root
+  const { env = process.env, drain: _, processors, schedules, ...options } = root
+  for (const [name, value] of Object.entries({ processors, schedules }))
+    if (value !== undefined && typeof value !== 'boolean')
+      throw invalid(`NodosumModule: ${name} takes true or false, not a ${typeof value}`)
   if (options.logger !== undefined) return createNode(options, { env })
   // A node rejects a level beside a logger.
   const { NODOSUM_LOG_LEVEL, ...variables } = env

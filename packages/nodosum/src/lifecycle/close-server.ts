@@ -34,6 +34,14 @@ export type WebServer = HttpServer | WebFramework | NestApplication
 
 /** An application without an HTTP server, such as a Nest application context. Its `close` runs its hooks. */
 export interface ClosableApplication {
+  /**
+   * For an application that serves clients until its `close` closes the port. The drain first awaits this, instead of
+   * closing the port, and subscriptions go on until the node closes.
+   *
+   * @param noticeMs how long the port should stay open at least
+   * @param timeoutMs how long requests may take after that
+   */
+  keepPortOpen?(noticeMs: number, timeoutMs: number): unknown
   close(): unknown
 }
 
@@ -89,6 +97,10 @@ export async function closeServer(
   },
 ): Promise<void> {
   const { noticeMs, timeoutMs, scheduler, ended } = options
+  if (given.keepPortOpen) {
+    const announced = Promise.race([given.keepPortOpen(noticeMs, timeoutMs), ended])
+    return void (await within(scheduler, noticeMs + timeoutMs, announced))
+  }
   const server = serverOf(given)
   if (!isHttpServer(server)) return
   server.prependListener('request', (request, response) => {

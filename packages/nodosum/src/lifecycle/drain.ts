@@ -95,9 +95,10 @@ export async function drain(
   }
   const isBusy = (): boolean =>
     messaging.busy > 0 || messaging.states.isBusy || quorum?.isBusy === true
+  const endsSubscriptions = (): boolean =>
+    server === undefined ? signalledNodes.has(node) : !('keepPortOpen' in server)
   const awaitsPeers = (): boolean =>
-    !undone.aborted &&
-    messaging.work.review(quorum?.isBusy === true, server !== undefined || signalledNodes.has(node))
+    !undone.aborted && messaging.work.review(quorum?.isBusy === true, endsSubscriptions())
   const finishWork = async (spareMs: number): Promise<void> => {
     while ((awaitsPeers() || isBusy()) && leftMs() > spareMs && !isOver()) {
       warnOfLocks()

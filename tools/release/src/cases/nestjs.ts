@@ -12,11 +12,27 @@ import type { Project } from '../project.ts'
 import type { NewToolProject } from '../tool-project.ts'
 
 /** Nest 12 has only ES modules, which Jest cannot require. The adapter's own tests use that version. */
-const nest = ['common', 'core', 'testing', 'platform-express', 'platform-socket.io', 'websockets']
+const nest = [
+  'common',
+  'core',
+  'testing',
+  'platform-express',
+  'platform-socket.io',
+  'websockets',
+  'terminus',
+]
 const tools = [
   ...nest.map((name) => `@nestjs/${name}@11`),
   ...['@nodosum/adapters', '@nestjs/throttler@6', 'class-validator', 'class-transformer', 'pg'],
-  ...['reflect-metadata', 'rxjs', 'socket.io@4', 'socket.io-client@4', 'jest@30', 'typescript@5.9'],
+  ...[
+    'reflect-metadata',
+    'rxjs',
+    'socket.io@4',
+    'socket.io-adapter',
+    'socket.io-client@4',
+    'jest@30',
+    'typescript@5.9',
+  ],
   ...['@types/jest@30', '@types/node@24', '@types/pg'],
 ]
 
