@@ -18,7 +18,6 @@ export {
   affordsCrash,
   attemptsLeft,
   crashLevelOf,
-  fragileRejection,
 } from './engine/retry-policy.ts'
 export type { Located, Route, Slot, Workers } from './engine/workers.ts'
 export {

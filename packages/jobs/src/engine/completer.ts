@@ -10,7 +10,7 @@ import type { Lease } from './lease.ts'
 import type { OutboxState } from './outbox-state.ts'
 import type { Poller } from './poller.ts'
 import { rejectersOf } from './rejections.ts'
-import { afterFailure, isHeldBack, isolationOf } from './retry-policy.ts'
+import { afterFailure, isolationOf } from './retry-policy.ts'
 import type { Workers } from './workers.ts'
 
 /** This much of each postponement counts towards the job's expiry. */
@@ -132,9 +132,7 @@ export class Completer<Call extends Envelope> {
       !needsOtherNode &&
       workers.isSetAside?.(message.application, call) === true
     if (failure.mayHaveRun) state.jobs.retried(message.application, next.attempts)
-    // A job that has moved to another queue does not spin in this one.
-    else if (!isSetAside && !isHeldBack(failure))
-      poller.claimer(message.application).pause(pausePerFailureMs)
+    else if (!isSetAside) poller.claimer(message.application).pause(pausePerFailureMs)
     const dueMs = isSetAside ? 0 : next.dueMs
     // A job that a crash or a deploy has interrupted may be half done, so it finishes before its replacement.
     const givesWay =

@@ -16,13 +16,11 @@ const crashesInARowMax = 10
 const deliveriesLimit = 100
 
 /**
- * The isolation level of fragile jobs, which have not crashed and cannot afford to. It lies among the levels of
- * crashed jobs, because earlier releases grant no slots above those.
+ * Workers of f2c4a8b8 reject a fragile job, which has not crashed and cannot afford to, beside a crashed one. It then
+ * waits in the queue of this isolation level.
  */
 export const fragileLevel = 5
-/** With this message, a worker sends a fragile job to the queue of that level. */
-export const fragileRejection =
-  'the job cannot afford a crash, so it waits for jobs that were in one'
+const fragileRejection = 'the job cannot afford a crash, so it waits for jobs that were in one'
 
 /** Failures that a retry would not fix. */
 const permanentCodes: ReadonlySet<string> = new Set([
@@ -155,7 +153,7 @@ export function isolationOf(
 }
 
 /** Whether a worker has sent a fragile job to the queue of that level. */
-export function isHeldBack(failure: FailedDelivery | undefined): boolean {
+function isHeldBack(failure: FailedDelivery | undefined): boolean {
   return failure?.code === 'ERR_NODOSUM_OVERLOAD' && failure.message.includes(fragileRejection)
 }
 

@@ -1,5 +1,6 @@
 import type { Clock, HealthProblem } from '@nodosum/kernel'
 import { fragileLevel } from '../engine/retry-policy.ts'
+import { CrashPause } from './crash-pause.ts'
 import { isolationMax } from './job-channel.ts'
 
 /** How long a job runs apart from other crashed jobs: a second after one crash, and up to 125 s after four in a row. */
@@ -9,12 +10,6 @@ const probationMs = (crashes: number): number => 1_000 * 5 ** (crashes - 1)
 const turnsMinMs = 3_000
 /** A turn has one more job for each `clearedPerStep` that have finished. */
 const clearedPerStep = 64
-
-/**
- * A crashed job lets the fragile ones finish for up to `beforeMs`, and then has its first `afterMs` without them.
- * Together with their trip through the queue, that delays them by less than three seconds.
- */
-const fragilePause = { beforeMs: 1_500, afterMs: 1_000 }
 
 /** Up to this level, the jobs have probably done nothing wrong. Their turns are over in seconds, so they go first. */
 const briefLevelMax = 2
@@ -27,6 +22,7 @@ export interface IsolatedDemand {
   readonly application: string
   readonly isolation: number
   readonly sinceMs: number
+  readonly isWanted: boolean
   readonly reserved: number
   /** Its jobs that have finished without a crash. */
   readonly cleared: number
@@ -39,11 +35,13 @@ interface Run {
   readonly probationMs: number
 }
 
-const isFragile = ({ isolation }: IsolatedDemand): boolean => isolation === fragileLevel
+const holdsSlot = ({ reserved }: IsolatedDemand): boolean => reserved > 0
+
+export const isCrashed = (level: number): boolean => level !== 0 && level !== fragileLevel
 
 /**
- * Keeps crashed jobs apart from each other, and briefly from fragile jobs, which have not crashed and cannot afford to.
- * It spans all applications of a node, because they share its process. Other jobs run beside any of these.
+ * Keeps crashed jobs apart from each other, and briefly from the applications that may have fragile jobs, which have
+ * not crashed and cannot afford to. It spans all applications of a node, because they share its process.
  */
 export class CrashIsolation {
   readonly #clock: Clock
@@ -52,29 +50,30 @@ export class CrashIsolation {
   readonly #crashedRuns = new Set<Run>()
   readonly #fragileRuns = new Set<Run>()
   readonly #demands = new Set<IsolatedDemand>()
-  /** The demands that are being held back, the oldest first. */
+  /** The demands for jobs that have not crashed, if some may be fragile. */
+  readonly #guarded = new Set<IsolatedDemand>()
+  /** The demands for crashed jobs that are being held back, the oldest first. */
   readonly #waiting = new Set<IsolatedDemand>()
-  /** Crashed and fragile jobs alternate while both are waiting. */
-  #next: 'crashed' | 'fragile' = 'crashed'
-  /** When a crashed job last finished that could not afford another crash. */
+  readonly #pause: CrashPause
+  /** When the turns of the last level began, or last let a job finish. */
   #savedMs = Number.NEGATIVE_INFINITY
 
   /** @param onChange called when a demand that was held back may get slots, unless only time has passed */
   constructor(clock: Clock, onChange: () => void) {
     this.#clock = clock
     this.#onChange = onChange
+    this.#pause = new CrashPause(clock)
   }
 
   /** Returns how many slots a demand may hold now. @param usual its share without isolation */
   request(demand: IsolatedDemand, usual: number): number {
+    if (!isCrashed(demand.isolation)) return this.#admitsGuarded(demand) ? usual : 0
     this.#demands.add(demand)
-    if (!(isFragile(demand) ? this.admitsFragile() : this.#admitsCrashed(demand))) {
+    if (!this.#admitsCrashed(demand)) {
       this.#waiting.add(demand)
       return 0
     }
     this.withdraw(demand)
-    // Their next turn may be seconds away.
-    if (isFragile(demand)) return Number.POSITIVE_INFINITY
     if (!this.#takesTurns(demand)) return usual
     return demand.isolation === 1 ? 1 + Math.floor(demand.cleared / clearedPerStep) : 1
   }
@@ -86,37 +85,34 @@ export class CrashIsolation {
 
   forget(demand: IsolatedDemand): void {
     this.#demands.delete(demand)
+    this.#guarded.delete(demand)
     this.withdraw(demand)
   }
 
-  admitsFragile(): boolean {
-    if (this.#demands.size + this.#crashedRuns.size === 0) return true
-    if (this.#startedWithin(this.#crashedRuns, fragilePause.afterMs)) return false
-    if (this.#reserving().some((other) => !isFragile(other))) return false
-    return this.#next === 'fragile' || !this.#waitingCrashed().some((one) => this.#hasTurn(one))
-  }
-
   /**
-   * @param crashes how often in a row the job has crashed
-   * @returns the function to call when the job has finished
+   * Call for a job that has crashed or is fragile.
+   *
+   * @param crashes how often in a row it has crashed
+   * @returns the function to call when it has finished
    */
   started(application: string, level: number, crashes: number): () => void {
     const startedMs = this.#clock.nowMs()
     const run = { application, level, startedMs, probationMs: probationMs(crashes) }
-    const runs = level === fragileLevel ? this.#fragileRuns : this.#crashedRuns
+    const runs = isCrashed(level) ? this.#crashedRuns : this.#fragileRuns
+    if (level === isolationMax && this.#lastLevelRuns().length === 0) this.#savedMs = startedMs
     runs.add(run)
-    this.#next = level === fragileLevel ? 'crashed' : 'fragile'
     return () => {
       runs.delete(run)
-      if (level === isolationMax) this.#savedMs = this.#clock.nowMs()
-      if (this.#waiting.size > 0) this.#onChange()
+      if (level === isolationMax && this.#isWithin(startedMs, run.probationMs))
+        this.#savedMs = this.#clock.nowMs()
+      if (this.#waiting.size > 0 || isCrashed(level)) this.#onChange()
     }
   }
 
   /** Names the applications whose crashed jobs are isolated for more than a few seconds. */
   problems(): HealthProblem[] {
     const isolated = [
-      ...this.#waitingCrashed().filter(({ sinceMs }) => !this.#isWithin(sinceMs, reportedMs)),
+      ...[...this.#waiting].filter(({ sinceMs }) => !this.#isWithin(sinceMs, reportedMs)),
       ...[...this.#crashedRuns].filter(
         (run) => run.probationMs > reportedMs && this.#isWithin(run.startedMs, run.probationMs),
       ),
@@ -130,12 +126,25 @@ export class CrashIsolation {
     }))
   }
 
+  #admitsGuarded(demand: IsolatedDemand): boolean {
+    this.#guarded.add(demand)
+    const isCalm = this.#demands.size === 0
+    return this.#pause.admitsOthers({
+      runs: this.#crashedRuns,
+      hasSlot: !isCalm && [...this.#demands].some(holdsSlot),
+      isNext: !isCalm && [...this.#waiting].some((one) => this.#hasTurn(one)),
+    })
+  }
+
   #admitsCrashed(demand: IsolatedDemand): boolean {
+    const guarded = [...this.#guarded]
     return (
       this.#hasTurn(demand) &&
-      !this.#startedWithin(this.#fragileRuns, fragilePause.beforeMs) &&
-      !this.#reserving().some(isFragile) &&
-      (this.#next === 'crashed' || ![...this.#waiting].some(isFragile))
+      this.#pause.admitsCrashed({
+        runs: this.#fragileRuns,
+        hasSlot: guarded.some(holdsSlot),
+        isWanted: guarded.some(({ isWanted }) => isWanted),
+      })
     )
   }
 
@@ -144,7 +153,7 @@ export class CrashIsolation {
     if (this.#obstacles(demand).length > 0) return false
     const { isolation } = demand
     let isOlder = true
-    for (const other of this.#waitingCrashed()) {
+    for (const other of this.#waiting) {
       if (other === demand) isOlder = false
       const lead = rankOf(isolation) - rankOf(other.isolation)
       if (lead < 0 || (lead === 0 && !isOlder)) continue
@@ -163,11 +172,11 @@ export class CrashIsolation {
       this.#isWithin(run.startedMs, Math.max(run.probationMs, ownMs)),
     )
     const levels = [
-      ...this.#reserving().map((other) => other.isolation),
+      ...[...this.#demands].filter(holdsSlot).map((other) => other.isolation),
       ...running.map((run) => run.level),
     ]
     const takesTurns = this.#takesTurns(demand)
-    return levels.filter((level) => level !== fragileLevel && (level !== isolation || takesTurns))
+    return levels.filter((level) => level !== isolation || takesTurns)
   }
 
   /** Whether a demand's jobs are also kept apart from those of their own level. */
@@ -175,26 +184,13 @@ export class CrashIsolation {
     if (isolation !== isolationMax)
       return this.#isWithin(sinceMs, Math.max(turnsMinMs, probationMs(isolation)))
     // Turns save only the jobs that finish before the poison job starts, so they end when none does.
-    return [...this.#crashedRuns].every(
-      (run) =>
-        run.level !== isolationMax ||
-        this.#isWithin(
-          Math.max(run.startedMs, this.#savedMs),
-          Math.max(turnsMinMs, run.probationMs),
-        ),
+    return this.#lastLevelRuns().every((run) =>
+      this.#isWithin(this.#savedMs, Math.max(turnsMinMs, run.probationMs)),
     )
   }
 
-  #reserving(): IsolatedDemand[] {
-    return [...this.#demands].filter(({ reserved }) => reserved > 0)
-  }
-
-  #waitingCrashed(): IsolatedDemand[] {
-    return [...this.#waiting].filter((demand) => !isFragile(demand))
-  }
-
-  #startedWithin(runs: ReadonlySet<Run>, ms: number): boolean {
-    return [...runs].some(({ startedMs }) => this.#isWithin(startedMs, ms))
+  #lastLevelRuns(): Run[] {
+    return [...this.#crashedRuns].filter(({ level }) => level === isolationMax)
   }
 
   #isWithin(fromMs: number, ms: number): boolean {

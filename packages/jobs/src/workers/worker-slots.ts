@@ -2,7 +2,7 @@ import type { NodeId, Scheduler, TimerHandle } from '@nodosum/kernel'
 import { RollingCounts } from '@nodosum/kernel/internal'
 import { fragileLevel } from '../engine/retry-policy.ts'
 import type { ClusterPermits } from './cluster-permits.ts'
-import { CrashIsolation, type IsolatedDemand } from './crash-isolation.ts'
+import { CrashIsolation, type IsolatedDemand, isCrashed } from './crash-isolation.ts'
 import { heartbeatMs, type JobChannel, type Want } from './job-channel.ts'
 import type { Handlers } from './ports.ts'
 
@@ -18,6 +18,9 @@ const slowStartMs = 60
 
 /** Isolation also ends with time, so a demand that it holds back is looked at this often. */
 const recheckMs = 100
+
+/** For this long after its first job, an application may still turn out to have fragile ones. A crash loop never gets further. */
+const unknownMs = 60_000
 
 /** One sender's request for slots. */
 interface Demand extends IsolatedDemand {
@@ -49,6 +52,8 @@ export class WorkerSlots {
   readonly #crashes: CrashIsolation
   /** By sender and isolation, in the order in which they are served. */
   readonly #demands = new Map<string, Demand>()
+  /** Until then, the application's jobs pause while a crashed job starts. */
+  #guardedUntilMs: number
   #reserved = 0
   #running = 0
   #isCrowded = false
@@ -59,6 +64,7 @@ export class WorkerSlots {
   constructor(handlers: Handlers, dependencies: WorkerSlotsDependencies) {
     this.#handlers = handlers
     this.#dependencies = dependencies
+    this.#guardedUntilMs = dependencies.scheduler.nowMs() + unknownMs
     this.#crashes =
       dependencies.crashes ?? new CrashIsolation(dependencies.scheduler, this.schedule)
   }
@@ -95,11 +101,6 @@ export class WorkerSlots {
     return true
   }
 
-  /** Whether a job that cannot afford a crash may start in an ordinary slot. */
-  admitsFragile(): boolean {
-    return this.#crashes.admitsFragile()
-  }
-
   /**
    * Call when a job's handler starts.
    *
@@ -115,11 +116,8 @@ export class WorkerSlots {
     this.#running += 1
     this.permits?.started()
     if (isolation === 0 && !isFragile) return hasSlot ? this.#finishedInSlot : this.#finished
-    const ended = this.#crashes.started(
-      this.#handlers.application,
-      isolation || fragileLevel,
-      crashes,
-    )
+    if (!isCrashed(isolation)) this.#guardedUntilMs = Number.POSITIVE_INFINITY
+    const ended = this.#crashes.started(this.#handlers.application, isolation, crashes)
     return () => {
       ended()
       if (isolation === 0) return hasSlot ? this.#finishedInSlot() : this.#finished()
@@ -182,7 +180,7 @@ export class WorkerSlots {
     let unpermitted = 0
     for (const [index, demand] of served.entries()) {
       const usual = 1 + 2 * demand.started.first(nowMs)
-      const window = demand.isolation === 0 ? usual : this.#crashes.request(demand, usual)
+      const window = this.#windowOf(demand, usual, free > 0, nowMs)
       if (window === 0)
         this.#recheck ??= this.#dependencies.scheduler.after(recheckMs, this.schedule)
       const count = Math.min(Math.ceil(free / (served.length - index)), window - demand.reserved)
@@ -197,6 +195,15 @@ export class WorkerSlots {
       { reserved: this.#reserved, running: this.#running, wanted: unpermitted },
       served.length > 0,
     )
+  }
+
+  /** Returns how many slots a demand may hold. @param usual its share without isolation */
+  #windowOf(demand: Demand, usual: number, hasFreeSlot: boolean, nowMs: number): number {
+    if (demand.isolation === 0 && nowMs >= this.#guardedUntilMs) this.#crashes.forget(demand)
+    // A crashed job without a slot to start in must not make other applications pause.
+    else if (demand.isolation > 0 && !hasFreeSlot) this.#crashes.withdraw(demand)
+    else return this.#crashes.request(demand, usual)
+    return usual
   }
 
   #grant(demand: Demand, count: number): void {

@@ -131,6 +131,8 @@ describe('WorkerSlots', () => {
 
   it('starts the first jobs of one crash a second apart, beside ordinary jobs', () => {
     const { want, grants, start } = worker(5)
+    // A new worker would pause them.
+    grants(60_000)
     want(a, { isolation: 1 })
     want(b)
     expect(grants()).toBe('a:1 b:1')

@@ -1,4 +1,4 @@
-import { delivererDeniedCode, fragileRejection, HandlerWaits } from '@nodosum/jobs/internal'
+import { delivererDeniedCode, HandlerWaits } from '@nodosum/jobs/internal'
 import type { NodeId } from '@nodosum/kernel'
 import { refusal } from '../base/failure.ts'
 import { isThenable } from '../base/thenable.ts'
@@ -60,8 +60,6 @@ export class JobIntake implements IncomingJobs {
     if (this.timeLeftMs(job, nowMs) < 0) {
       return refusal('ERR_NODOSUM_OVERLOAD', `the job did not start within ${job.startWithinMs} ms`)
     }
-    if (job.isolation === 0 && (job.isFragile ?? job.isLast) && slots?.admitsFragile() === false)
-      return refusal('ERR_NODOSUM_OVERLOAD', fragileRejection)
     return job.sender === null ? null : this.#authorize(job.sender, method, verb)
   }
 

@@ -50,7 +50,6 @@ type HandlersDependencies = Pick<
 export interface JobSlots {
   readonly permits: { readonly isAtConcurrencyLimit: boolean } | null
   arrived(sender: NodeId, isolation: number, nowMs: number): boolean
-  admitsFragile(): boolean
   started(isolation: number, hasSlot: boolean, isFragile?: boolean, crashes?: number): () => void
   crowded(): void
   schedule(): void

@@ -17,17 +17,18 @@ describe('after a crash', () => {
     expect(runs.length).toBe(300)
   })
 
-  it.each([{ deliveriesMax: 2 }, { crashesMax: 1 }])(
-    'long jobs with %o restart within seconds too',
-    async (options) => {
-      const { cluster, send, started } = await jobCluster({ nodes })
-      await send(numbered('held', 100), options)
-      await started(100)
-      await cluster.restart('worker')
-      await started(101)
-      await started(200, 5_000)
-    },
-  )
+  it.each([
+    [2_000, { deliveriesMax: 2 }],
+    [600_000, { crashesMax: 1 }],
+  ])('jobs of %i ms with %o restart within seconds too', async (ms, options) => {
+    const jobs = await jobCluster({ nodes, handle: (): unknown => jobs.sleep(ms) })
+    const { cluster, send, started } = jobs
+    await send(numbered('long', 100), options)
+    await started(100)
+    await cluster.restart('worker')
+    await started(101)
+    await started(200, 5_000)
+  })
 
   it.each([
     [1, 0, 1_000],
@@ -86,6 +87,64 @@ describe('after a crash', () => {
     expect(Math.max(...waits)).toBeLessThan(3_000)
     expect(runs.length - 100).toBeGreaterThan(22 * setup.crashes + 1)
   })
+
+  it('a poison job takes no claimed job with it that has yet to start', async () => {
+    const jobs = await jobCluster({ nodes, handle: (): unknown => jobs.sleep(5) })
+    const { cluster, running, send } = jobs
+    const [poison] = await send(['held poison'], { deliveriesMax: 4 })
+    const claimed = async () =>
+      (await cluster.run(cluster.node('web').jobs.list({ state: 'running' }))).jobs
+    await jobs.started(1)
+    await cluster.kill('worker')
+    for (let crash = 1; crash < 4; crash++) {
+      await send(numbered('code', 300), { deliveriesMax: 1 })
+      await cluster.advance(40_000)
+      await cluster.restart('worker')
+      await cluster.until('the poison runs', () =>
+        running().some(({ name }) => name === 'held poison'),
+      )
+      for (let look = 0; look < 20; look++) {
+        await send(['code'], { deliveriesMax: 1 })
+        expect(await claimed()).toMatchObject([{ messageId: poison }])
+      }
+      await cluster.kill('worker')
+    }
+    await cluster.restart('worker')
+    expect(await jobs.settled()).toMatchObject([{ messageId: poison }])
+  })
+
+  it.each([
+    ['can afford a crash, in an application that has run for a while', {}, 70_000, 100],
+    ['cannot afford a crash', { deliveriesMax: 1 }, 0, 3_000],
+  ])(
+    'a busy queue of jobs that %s keeps up beside long turns',
+    async (_, options, ageMs, waitMs) => {
+      const jobs = await jobCluster({
+        nodes: ['web', 'worker-1', 'worker-2'],
+        limits: { handlerConcurrencyMax: 2 },
+        handle: ({ name, node }): unknown =>
+          jobs.sleep(name !== 'old' ? 100 : node === 'worker-1' ? 1e6 : 800),
+      })
+      const { cluster, runs } = jobs
+      await jobs.send(numbered('warm-up', 8))
+      await cluster.advance(ageMs)
+      const old = () => cluster.node('web').send(mail.run, 'old', { crashesMax: 1 })
+      await cluster.run(Promise.all(Array.from({ length: 120 }, old)))
+      await jobs.started(128)
+      await cluster.advance(1_000)
+      await cluster.kill('worker-1')
+      await jobs.started(129, 120_000)
+      for (let n = 0; n < 300; n++) {
+        await jobs.send([String(cluster.nowMs())], options)
+        await cluster.advance(100)
+      }
+      await cluster.advance(3_000)
+      const waits = runs.flatMap(({ name, atMs }) => (/^\d/.test(name) ? atMs - +name : []))
+      expect(waits).toHaveLength(300)
+      expect(Math.max(...waits)).toBeLessThan(waitMs)
+      expect(runs.length - 300).toBeGreaterThan(138)
+    },
+  )
 
   it.each([2, 3])(
     'a poison job behind many short ones with %i attempts takes none with it',
