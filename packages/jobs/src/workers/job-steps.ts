@@ -28,6 +28,10 @@ const failedStep = 'failed step '
 const retryDelayMs = 500
 const stepsMax = 10_000
 
+interface StepOptions {
+  readonly transaction?: DatabaseClient | undefined
+}
+
 interface JobStepsDependencies {
   readonly store: MessageStore | null
   readonly codec: PayloadCodec
@@ -52,6 +56,7 @@ export class JobSteps {
   readonly #mark = randomBytes(6).toString('hex')
   readonly #running = new Map<string, Promise<string>>()
   readonly #replayed = new Set<string>()
+  readonly #interrupts = new Set<(reason: unknown) => void>()
   #calls = 0
   #isClosed = false
 
@@ -63,11 +68,26 @@ export class JobSteps {
     )
   }
 
-  async run(
-    name: string,
-    run: () => unknown,
-    options?: { readonly transaction?: DatabaseClient | undefined },
-  ): Promise<unknown> {
+  run(name: string, run: () => unknown, options?: StepOptions): Promise<unknown> {
+    const result = this.#run(name, run, options)
+    // If its caller rolled back early, the rest of a step's writes would run outside the transaction.
+    if (options?.transaction !== undefined) return result
+    const { promise, resolve, reject } = Promise.withResolvers()
+    const interrupt = (reason: unknown): void => {
+      promise.catch(() => undefined)
+      reject(reason)
+    }
+    this.#interrupts.add(interrupt)
+    void result.then(resolve, reject).then(() => this.#interrupts.delete(interrupt))
+    return promise
+  }
+
+  /** Rejects the calls of the running steps. Their work goes on, and its result is still stored. */
+  interrupt(reason: unknown): void {
+    for (const interrupt of this.#interrupts) interrupt(reason)
+  }
+
+  async #run(name: string, run: () => unknown, options: StepOptions | undefined): Promise<unknown> {
     if (!ownIdOption.accepts(name))
       throw invalid(quoting(`${call}: name takes ${ownIdOption.takes}, not `, described(name)))
     checkFunction(call, run, 'which does the work of the step')

@@ -16,6 +16,12 @@ interface FailedStep {
   stored: number
 }
 
+interface Thrown {
+  readonly name: string
+  readonly record: StepError
+  readonly isCopy: boolean
+}
+
 /**
  * The failures of one attempt's steps. They are in the store only while the attempt moves to another worker.
  * The attempt's number alone would not do, because it recurs after a postponement or the retry of a dead letter.
@@ -25,8 +31,10 @@ export class StepFailures {
   readonly #write: (name: string, value: string) => Promise<void>
   /** Bounded by the limit on steps. */
   readonly #steps = new Map<string, FailedStep>()
-  /** The copies that the handler has received since it last called a step, with the names of their steps. */
-  readonly #unhandled = new Map<unknown, string>()
+  /** What steps have thrown since the handler last called one. */
+  readonly #latest = new Map<unknown, Thrown>()
+  /** The handler has taken a copy for its final failure, which it did not do with the original. */
+  #hasDiverged = false
   #isMoving = false
   #written: Promise<unknown> = Promise.resolve()
 
@@ -49,34 +57,52 @@ export class StepFailures {
   replay(name: string): void {
     const step = this.#steps.get(name)
     if (step === undefined || step.thrown >= step.errors.length) return
-    const copy = restoreError(step.errors[step.thrown++] as StepError)
-    this.#unhandled.set(copy, name)
+    const record = step.errors[step.thrown++] as StepError
+    const copy = restoreError(record)
+    this.#latest.set(copy, { name, record, isCopy: true })
     throw copy
   }
 
   stepCalled(): void {
-    this.#unhandled.clear()
+    if (!this.#hasDiverged) this.#latest.clear()
   }
 
-  /** Whether a handler has ended with such a copy, probably because it is no instance of the original's class. */
+  /** Call when the handler asks whether a failure is final. It is not, if the handler got past the same one before. */
+  admitsLastAttempt(): boolean {
+    for (const { name, record, isCopy } of this.#latest.values()) {
+      if (record.wasNotFinal !== true) continue
+      if (isCopy) this.#hasDiverged = true
+      if (this.#hasDiverged) break
+      record.wasNotFinal = false
+      ;(this.#steps.get(name) as FailedStep).stored = -1
+      this.#sync([name])
+    }
+    return !this.#hasDiverged
+  }
+
+  /** Whether a handler has ended with a copy that it has just received, probably because it is no instance of the original's class. */
   hasEscaped(error: unknown): boolean {
-    return this.#unhandled.has(error) || (isError(error) && this.#unhandled.has(error.cause))
+    const thrown = this.#latest.get(error) ?? this.#latest.get(isError(error) && error.cause)
+    return this.#hasDiverged || thrown?.isCopy === true
   }
 
   /**
-   * Drops the failures of those copies, and of the steps that this run has not reached.
+   * Drops the failures behind the latest copies, and of the steps that this run has not reached.
    *
    * @param stored the steps whose failures are in the store
    */
   forget(stored: readonly string[]): void {
     const unreached = stored.filter((name) => !this.#steps.has(name))
-    for (const name of [...this.#unhandled.values(), ...unreached])
+    const copies = [...this.#latest.values()].filter(({ isCopy }) => isCopy)
+    for (const name of [...copies.map((copy) => copy.name), ...unreached])
       this.#steps.set(name, { errors: [], thrown: 0, stored: -1 })
   }
 
   add(name: string, error: unknown): void {
     const step = this.#steps.get(name) ?? { errors: [], thrown: 0, stored: 0 }
-    step.thrown = step.errors.push(describeError(error))
+    const record = { ...describeError(error), wasNotFinal: true }
+    step.thrown = step.errors.push(record)
+    this.#latest.set(error, { name, record, isCopy: false })
     this.#steps.set(name, step)
     this.#sync([name])
   }

@@ -133,6 +133,7 @@ export class JobRun extends HandlerContext implements JobAttempt {
 
   get isLastAttempt(): boolean {
     if (this.#terms?.isLast !== true || this.#postponed !== null || this.#isReturned) return false
+    if (this.#steps?.failures.admitsLastAttempt() === false) return false
     this.#owesRun = this.#isInterrupted
     this.#expectsEnd ||= this.#steps === null && !this.#isInterrupted
     return !this.#isInterrupted
@@ -153,8 +154,11 @@ export class JobRun extends HandlerContext implements JobAttempt {
   }
 
   override abort(): void {
-    if (this.#isReturned && !this.#hasEnded) void this.#steps?.failures.setMoving(true)
+    const steps = this.#isReturned && !this.#hasEnded ? this.#steps : null
+    void steps?.failures.setMoving(true)
     super.abort()
+    // The process is about to exit, so the handler's `catch` and `finally` cannot wait for the steps.
+    steps?.interrupt(this.signal.reason)
   }
 
   #signalDrain(): void {

@@ -219,7 +219,11 @@ describe('a handler that has a copy of isLastAttempt', () => {
     async (state) => {
       const { run, reaches, started, done, node, drain, pack } = await fulfil()
       expect(await run(drain)).toMatchObject({ complete: false })
-      if (state === 'has closed') await run(node.close())
+      if (state === 'has closed') {
+        await run(node.close())
+        // The step is still running, and the process would exit now.
+        expect(done).toEqual(['caught', 'released'])
+      }
       pack()
       await reaches(id, 'completed')
       const next = (await started(2)).node
@@ -270,6 +274,36 @@ describe.each<[string, Setup]>([
     }, 'completed')
     expect(done.join()).toBe('bank,a,invoice,b,invoice,ç d,invoice,a,b,ç d')
     expect(attempts).toEqual([1, 1, 1])
+  })
+
+  it.each(['in a step', 'directly'])(
+    'a copy that fails its instanceof test causes no refund %s',
+    async (how) => {
+      const refund = vi.fn()
+      await moveAfter(async (context) => {
+        try {
+          await context
+            .step('charge', () => Promise.reject(new Declined()))
+            .catch((error) => {
+              if (!(error instanceof Declined)) throw error
+            })
+        } catch (error) {
+          if (context.isLastAttempt)
+            await (how === 'directly' ? refund() : context.step('refund', refund))
+          await context.step('log', () => 1)
+          throw error
+        }
+      }, 'completed')
+      expect(refund).not.toHaveBeenCalled()
+    },
+  )
+
+  it('a failure that was final before the deploy is still final', async () => {
+    const seen: boolean[] = []
+    await moveAfter(async (context) => {
+      await context.step('ship early', decline).catch(() => seen.push(context.isLastAttempt))
+    }, 'completed')
+    expect(seen).toEqual([true, true])
   })
 
   it('a copy that is rethrown after another step fails the job', async () => {
