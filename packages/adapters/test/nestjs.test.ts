@@ -115,7 +115,8 @@ it('fails the bootstrap and closes the node if the decorators do not fit the con
     const app = await testing({ providers: [provider] }).compile()
     await expect(app.init()).rejects.toThrow(message)
     await app.get(NodosumNode).closed
-    await app.close()
+    // Nest 10 rejects with the error of the bootstrap once more.
+    await app.close().catch((error: Error) => expect(error.message).toContain(message))
   }
 })
 
