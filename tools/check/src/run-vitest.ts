@@ -19,6 +19,8 @@ export interface VitestRun {
   readonly env?: Readonly<Record<string, string>>
   readonly node?: string
   readonly cwd?: string
+  /** The workspace whose Vitest the tests import. Default: this one. */
+  readonly workspace?: string
   readonly timeoutMs?: number
   /** Whether a file that timed out runs once more, alone. */
   readonly reruns?: boolean
@@ -56,10 +58,11 @@ export async function runVitest(options: VitestRun): Promise<Outcome> {
 
 async function runOnce(options: VitestRun): Promise<Results> {
   const { node = 'node', flags = [], names = [], cwd = '.' } = options
+  const { workspace = join(import.meta.dirname, '../../..') } = options
   const scratch = mkdtempSync(join(tmpdir(), 'nodosum-results-'))
   const file = join(scratch, 'results.json')
   const vitest = [
-    join(import.meta.dirname, '../../../node_modules/vitest/vitest.mjs'),
+    join(workspace, 'node_modules/vitest/vitest.mjs'),
     'run',
     `--reporter=${isVerbose ? 'default' : 'minimal'}`,
     `--reporter=${join(import.meta.dirname, 'results-reporter.ts')}`,

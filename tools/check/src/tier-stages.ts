@@ -2,6 +2,12 @@
 import { isInstalled } from '../../test-support/src/system-programs.ts'
 import { isLongRun } from '../../test-support/src/test-mode.ts'
 import { installSystemPackages } from './install-system-packages.ts'
+import {
+  type LibraryRun,
+  nestRelease,
+  newestLibraries,
+  runWithLibraries,
+} from './library-versions.ts'
 import { installNewestPostgres, postgresTestFiles } from './newest-postgres.ts'
 import { oldestNodeFilters } from './oldest-node.ts'
 import { runVitest, skipsForbidden, type VitestRun } from './run-vitest.ts'
@@ -64,6 +70,10 @@ async function runOnNewestPostgres(): Promise<Outcome> {
   return await runVitest({ names: postgresTestFiles('.'), env })
 }
 
+function libraries(name: string, options: LibraryRun): Stage {
+  return unlessWindows({ name, work: () => runWithLibraries('.', options) })
+}
+
 const withoutReleaseTests = { flags: ['--tags-filter=!release'] }
 const fast = { ...withoutReleaseTests, fileSecondsMax: 30 }
 const buildReleases = 'chaos/src/build-releases.ts'
@@ -94,6 +104,9 @@ export const tierStages: Readonly<Record<Tier, readonly Stage[]>> = {
     suite('long', { timeoutMs: 2 * stageTimeoutMs }),
     { name: 'oldest Node', work: runOnOldestNode },
     unlessWindows({ name: 'newest PostgreSQL', work: runOnNewestPostgres }),
+    libraries('NestJS 10', nestRelease(10)),
+    libraries('NestJS 11', nestRelease(11)),
+    libraries('newest libraries', newestLibraries),
     unlessWindows(script('compat with the last release', ...compat)),
     unlessWindows(script('benchmark smoke test', ...benchmarks)),
     unlessWindows(script('release rehearsal', 'tools/release/src/main.ts', '--built')),
