@@ -14,6 +14,8 @@ export class CircuitBreaker {
   readonly #isIgnored: (error: unknown) => boolean
   /** Created by the first `fire` or `open`, so a breaker that never trips stays small. */
   #circuit: Opossum<[Action]> | null = null
+  /** Replaces the interval timer that rotates the statistics of `#circuit`. */
+  #rotation: EventEmitter | null = null
   #retryAtMs = 0
 
   /** @param isIgnored selects the errors that `fire` does not count as failures */
@@ -65,7 +67,7 @@ export class CircuitBreaker {
    */
   async fire<T>(action: () => Promise<T>, onFailure: (error: unknown) => number): Promise<T> {
     this.#circuit ??= this.#createCircuit(false)
-    const { halfOpen, options } = this.#circuit as Opossum<[Action]> & { options: Opossum.Options }
+    const { halfOpen } = this.#circuit
     try {
       return (await this.#circuit.fire(action)) as T
     } catch (error) {
@@ -75,12 +77,13 @@ export class CircuitBreaker {
       throw error
     } finally {
       // Rotate the statistics window, or opossum would keep a latency sample for every call.
-      options.rotateBucketController?.emit('rotate')
+      this.#rotation?.emit('rotate')
     }
   }
 
   /** opossum has no method that half-opens a circuit, but it can construct one in that state. */
   #createCircuit(halfOpen: boolean): Opossum<[Action]> {
+    this.#rotation = new EventEmitter()
     const options = {
       name: 'nodosum',
       timeout: false as const,
@@ -89,8 +92,7 @@ export class CircuitBreaker {
       rollingCountBuckets: 1,
       rollingPercentilesEnabled: false,
       enableSnapshots: false,
-      // Replaces the interval timer that rotates the statistics.
-      rotateBucketController: new EventEmitter(),
+      rotateBucketController: this.#rotation,
       state: { closed: !halfOpen, halfOpen },
     }
     const circuit = new Opossum<[Action]>((action) => action(), options as Opossum.Options)

@@ -1,4 +1,5 @@
-import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import Opossum from 'opossum'
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import { CircuitBreaker, PeerBreakers } from '../../src/breaker.ts'
 
 beforeEach(() => void vi.useFakeTimers())
@@ -26,6 +27,14 @@ it('opens when a fired action fails, and runs no action while open', async () =>
   expect([breaker.state, breaker.retryInMs, vi.getTimerCount()]).toEqual(['open', 50, 0])
   await expect(breaker.fire(action, () => 50)).rejects.toMatchObject({ code: 'EOPENBREAKER' })
   expect(action).toHaveBeenCalledTimes(1)
+})
+
+it('keeps no statistics of past calls', async () => {
+  const fire = vi.spyOn(Opossum.prototype, 'fire')
+  onTestFinished(() => fire.mockRestore())
+  const breaker = new CircuitBreaker({ nowMs: () => 0 })
+  for (let call = 0; call < 3; call += 1) await breaker.fire(async () => call, Number)
+  expect((fire.mock.contexts[0] as Opossum).stats.fires).toBe(0)
 })
 
 it('evicts a pristine breaker first, and otherwise the oldest', () => {
