@@ -65,7 +65,7 @@ it('PM2 starts, reloads and scales one program under load, with no failed reques
 
   const accepted: string[] = []
   const failures: string[] = []
-  const seen = new Map<number, { name: string; members: number }>()
+  const seen = new Map<number, { name: string; members: number; settings: unknown }>()
   const client = async (keepsAlive: boolean, index: number): Promise<void> => {
     for (let count = 0; !isOver; count++) {
       const path = `/${index}-${count}`
@@ -97,6 +97,9 @@ it('PM2 starts, reloads and scales one program under load, with no failed reques
 
   const started = await serving(3)
   expect(new Set(started.names.flatMap((name) => name.split(' '))).size).toBe(9)
+  // PM2 does not document that it passes these on as variables.
+  for (const { settings } of seen.values())
+    expect(settings).toEqual(['cluster_mode', 'true', '600000', '40000'])
   await pm2('reload', 'shop')
   const reloaded = await serving(3)
   expect(reloaded.names).toEqual(started.names)

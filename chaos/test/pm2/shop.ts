@@ -31,6 +31,9 @@ const server = createServer(({ url = '' }, response) => {
     pid: process.pid,
     name: `${node.id} ${node.address.port} ${node.adminUrl}`,
     members,
+    settings: ['exec_mode', 'wait_ready', 'listen_timeout', 'kill_timeout'].map(
+      (name) => process.env[name],
+    ),
   }
   place(url).then(
     () => response.end(JSON.stringify(worker)),

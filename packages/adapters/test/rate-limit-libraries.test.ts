@@ -172,6 +172,15 @@ describe('@fastify/rate-limit', () => {
     }
   })
 
+  it('is told the route of a limiter, so that a new route does not shift the counters', async () => {
+    const store = createFastifyStore(node, named())
+    const child = vi.spyOn(store.prototype, 'child')
+    const { app } = await createApp({ max: 1, global: false, store })
+    const route = { url: '/a', method: 'POST', constraints: { host: 'other.test' } }
+    app.route({ ...route, config: { rateLimit: { max: 1 } }, handler: () => 'ok' })
+    expect(child.mock.lastCall).toMatchObject([{ routeInfo: route }])
+  })
+
   it('counts separately per route, method, constraint and manual limiter', async () => {
     const store = createFastifyStore(node, named())
     const { app } = await createApp({ max: 1, global: false, store })

@@ -7,6 +7,7 @@ import { inspect } from 'node:util'
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { z } from 'zod'
 import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
+import { afterTransaction } from '../../jobs/src/engine/transaction-end.ts'
 import { storeConformanceTests } from '../../store/src/conformance/index.ts'
 import { createPostgresTables, type DatabaseClient, postgresStore } from '../../store/src/index.ts'
 import { postgresError, sqlStateOf } from '../../store/src/postgres/postgres-errors.ts'
@@ -336,6 +337,18 @@ it('does not take a pg client whose BEGIN is queued for an idle one', async () =
   expect(isInTransaction(client)).toBeUndefined()
   await begun
   expect(isInTransaction(client)).toBe(true)
+})
+
+it('learns from a pg client when its transaction has ended', async () => {
+  const library = await open('pg')
+  onTestFinished(() => library.close())
+  const ended = vi.fn()
+  await library.inTransaction(async (client) => {
+    expect(afterTransaction(client, ended)).toBe(true)
+    await runSql(client, 'SELECT 1')
+    expect(ended).not.toHaveBeenCalled()
+  })
+  await expect.poll(() => ended.mock.calls).toHaveLength(1)
 })
 
 it.each([[undefined], [1], [{ first: 1 }], [{ rows: null }], [[1]], [[[], null]]])(

@@ -11,6 +11,10 @@ describe('payloadView', () => {
     Buffer.from(counting(300_000)).subarray(1_001),
   ]
 
+  it('finds the fast constructor of Node.js, and so does not call the deprecated one', () => {
+    expect(Reflect.get(Buffer, Symbol.species)).not.toBe(Buffer)
+  })
+
   it.each([
     [3, 9],
     [0, 40],

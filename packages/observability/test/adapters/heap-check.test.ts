@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process'
+import { getHeapSpaceStatistics } from 'node:v8'
 import { expect, it } from 'vitest'
 import { packageFlags } from '../../../../tools/test-support/src/test-mode.ts'
 
@@ -26,4 +27,8 @@ it('warns before a leak kills a process with a small heap', () => {
 it('ignores a limit that V8 has not applied', () => {
   const program = `process.env.NODE_OPTIONS = '--max-old-space-size=64';${leak}`
   expect(run([], program)).toBe('no warning\n')
+})
+
+it("finds V8's young generation by its name", () => {
+  expect(getHeapSpaceStatistics().map(({ space_name }) => space_name)).toContain('new_space')
 })
