@@ -621,6 +621,28 @@ describe('failures', () => {
       .toContain('may have missed events')
   })
 
+  it.each(['nothing', 'acks', 'opts'])('include a Socket.IO that lacks %s', async (field) => {
+    const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
+    onTestFinished(() => warn.mockRestore())
+    const { io, url } = await listen((await startCluster()).node('a'))
+    io.use((socket, next) => {
+      Reflect.deleteProperty(socket, field)
+      // Socket.IO needs its own options until the socket is registered.
+      socket.join = new Proxy(socket.join, {
+        apply(join, self, rooms) {
+          const value = Reflect.get(io, field)
+          Reflect.set(io, field, undefined)
+          Reflect.apply(join, self, rooms)
+          Reflect.set(io, field, value)
+        },
+      })
+      next()
+    })
+    io.on('connection', (socket) => Reflect.set(socket, 'acks', new Map()))
+    await connect(url, 'ann')
+    expect(String(warn.mock.calls).includes('lacks socket.acks')).toBe(field !== 'nothing')
+  })
+
   it('of configuration throw', async () => {
     const { node } = await listen((await startCluster()).node('a'))
     expect(() => createAdapter(Promise.resolve(node) as never)).toThrow('await createNode')

@@ -8,7 +8,7 @@ import { systemScheduler } from '@nodosum/kernel/node'
 import fastify from 'fastify'
 import { Server as SocketIo } from 'socket.io'
 import { io } from 'socket.io-client'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { WebSocket, WebSocketServer } from 'ws'
 import { z } from 'zod'
 import { settled } from '../../../tools/test-support/src/settled.ts'
@@ -29,10 +29,12 @@ function skipping(lateness: number) {
       nowMs += ms * lateness
       run()
     })
-  return { ...options, timeoutMs: 15_000, scheduler: { ...scheduler, after, nowMs: () => nowMs } }
+  const clock = { ...scheduler, after, nowMs: () => nowMs }
+  return { ...options, timeoutMs: 15_000, scheduler: clock, logger: { warn: vi.fn() } }
 }
 
-const options = { noticeMs: 0, timeoutMs, scheduler, ended: new Promise(() => {}) }
+const logger = { warn: () => expect.unreachable('nothing is cut off') }
+const options = { noticeMs: 0, timeoutMs, scheduler, logger, ended: new Promise(() => {}) }
 const close = (server: WebServer) => closeServer(server, options)
 
 async function listen(server: Server): Promise<number> {
@@ -101,6 +103,20 @@ it('an upgraded client that never closes its side does not hold the shutdown', a
   await closeServer(server, fast)
   expect(socket.destroyed).toBe(true)
   expect(fast.scheduler.nowMs()).toBeLessThan(3_000)
+  expect(fast.logger.warn).not.toHaveBeenCalled()
+})
+
+it('warns if Node.js does not reveal the sockets of a server', async () => {
+  const server = createServer()
+  new WebSocketServer({ server })
+  await open(`ws://127.0.0.1:${await listen(server)}`)
+  const handles = vi.spyOn(process as never, '_getActiveHandles').mockReturnValue([] as never)
+  onTestFinished(() => handles.mockRestore())
+  const fast = skipping(1)
+  await closeServer(server, fast)
+  expect(fast.logger.warn.mock.calls).toEqual([
+    [{ event: 'server.cut_off' }, expect.stringContaining('open connections 15000 ms after')],
+  ])
 })
 
 it('a request that never ends is cut off on time, even if timers fire late', async () => {

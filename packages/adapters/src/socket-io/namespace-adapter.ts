@@ -16,7 +16,7 @@ export interface Namespace {
     /** Set when the server is attached, which may be after its adapter is created. */
     readonly engine?: unknown
   }
-  readonly sockets: ReadonlyMap<string, { readonly acks: Map<number | undefined, unknown> }>
+  readonly sockets: ReadonlyMap<string, { readonly acks?: Map<number | undefined, unknown> }>
   _onServerSideEmit(args: unknown[]): void
 }
 
@@ -37,6 +37,7 @@ export class NamespaceAdapter extends Adapter implements CommandHandler {
   declare readonly nsp: Namespace
   readonly #server: ClusterServer
   readonly #requestTimeoutMs: number
+  #hasCheckedFields = false
 
   constructor(namespace: Namespace, server: ClusterServer, requestTimeoutMs: number) {
     super(namespace)
@@ -53,6 +54,7 @@ export class NamespaceAdapter extends Adapter implements CommandHandler {
   override addAll(id: string, rooms: Set<Room>): Promise<void> | void {
     const { engine } = this.nsp.server
     if (engine instanceof EventEmitter) coalesceClientWrites(engine)
+    if (!this.#hasCheckedFields) this.#checkPrivateFields(id)
     return super.addAll(id, rooms)
   }
 
@@ -207,6 +209,18 @@ export class NamespaceAdapter extends Adapter implements CommandHandler {
     }
   }
 
+  /** Checks the fields whose absence would cause no error. They all exist only once a client has connected. */
+  #checkPrivateFields(id: string): void {
+    const socket = this.nsp.sockets.get(id)
+    if (socket === undefined) return
+    this.#hasCheckedFields = true
+    if (socket.acks instanceof Map && this.nsp.server.opts !== undefined) return
+    this.#server.reporter.warn(
+      'fields',
+      'this version of Socket.IO lacks socket.acks or server.opts, so unanswered broadcasts may leak memory, and a custom parser may receive JSON values; upgrade @nodosum/adapters',
+    )
+  }
+
   #send({ flags }: Partial<BroadcastOptions>, command: Command): void {
     if (!flags?.local) this.#server.channel.send(command)
   }
@@ -247,7 +261,7 @@ export class NamespaceAdapter extends Adapter implements CommandHandler {
     let owed = 0
     // Socket.IO removes the callbacks of silent clients only on the emitting server.
     const cleanup = setTimeout(() => {
-      for (const socket of this.nsp.sockets.values()) socket.acks.delete(packet.id)
+      for (const socket of this.nsp.sockets.values()) socket.acks?.delete(packet.id)
     }, options.flags?.timeout ?? this.#requestTimeoutMs).unref()
     const forward = (change: number, message: Reply): void => {
       owed += change

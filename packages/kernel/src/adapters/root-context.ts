@@ -17,7 +17,11 @@ export const inRootContext: <First, Second, Result>(
  * request. Node.js has no public way to exit all stores, so this removes them from the resource.
  */
 function createEmptyResource(): AsyncResource {
-  const resource = new AsyncResource('Nodosum', { requireManualDestroy: true })
+  const probe = new AsyncLocalStorage<boolean>()
+  const resource = probe.run(
+    true,
+    () => new AsyncResource('Nodosum', { requireManualDestroy: true }),
+  )
   for (const key of Object.getOwnPropertySymbols(resource)) {
     // The symbols that hold AsyncLocalStorage stores vary by Node.js version, so clear all but the async ids.
     // Testing for a number is not enough to find those, because on Node 22 a store can be a number too.
@@ -25,6 +29,13 @@ function createEmptyResource(): AsyncResource {
       typeof Reflect.get(resource, key) === 'number' && key.description !== 'kResourceStore'
     if (!isAsyncId) Reflect.set(resource, key, undefined)
   }
+  if (resource.runInAsyncScope(() => probe.getStore()) === true) {
+    process.emitWarning(
+      'on this version of Node.js, handlers may see the AsyncLocalStorage stores of the code that loaded Nodosum; load it at startup, not during a request',
+      'NodosumWarning',
+    )
+  }
+  probe.disable()
   return resource
 }
 

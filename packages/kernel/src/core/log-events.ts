@@ -292,6 +292,11 @@ const events = {
     levels: ['info', 'debug'],
     meaning: 'A node is reached through a relay; `debug` in large clusters, where this is normal.',
   },
+  'server.cut_off': {
+    levels: ['warn'],
+    meaning:
+      "A drain cut off connections of the application's HTTP server that did not end in time.",
+  },
   'session.closed': { levels: ['info'], meaning: 'The session with a member ended.' },
   'session.failed': { levels: ['debug'], meaning: 'A session with a member could not be opened.' },
   'session.move_failed': {

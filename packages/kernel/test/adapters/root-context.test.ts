@@ -40,7 +40,8 @@ const otherImplementation = process.versions.node.startsWith('22.')
 describe.each([[[]], [[otherImplementation]]])('inRootContext with the flags %j', (flags) => {
   it.each(Object.entries(loaders))('hides every store when loaded by %s', async (_, loader) => {
     const args = [...flags, '--input-type=module', '--eval', programWith(loader)]
-    const { stdout } = await promisify(execFile)(process.execPath, args)
+    const { stdout, stderr } = await promisify(execFile)(process.execPath, args)
+    expect(stderr).not.toContain('NodosumWarning')
     expect(JSON.parse(stdout)).toEqual({
       first: [],
       entered: ['handler'],
@@ -48,5 +49,12 @@ describe.each([[[]], [[otherImplementation]]])('inRootContext with the flags %j'
       later: [],
       caller: 'caller',
     })
+  })
+
+  it('warns if Node.js hides the stores of a resource', async () => {
+    const program = `Object.getOwnPropertySymbols = () => []; await import(${module})`
+    const args = [...flags, '--input-type=module', '--eval', program]
+    const { stderr } = await promisify(execFile)(process.execPath, args)
+    expect(stderr).toContain('NodosumWarning: on this version of Node.js, handlers may see')
   })
 })

@@ -5,7 +5,7 @@ import { described } from '@nodosum/kernel/options'
 import type { DrainOptions, Node } from '../api/node.ts'
 import { isServer, serverForms } from './close-server.ts'
 import { signalledNodes } from './drain.ts'
-import { isNextServer, NextServer } from './next-server.ts'
+import { isNextServer, NextServer, warnOfUnknownNextServer } from './next-server.ts'
 import { onRestartSignal } from './restart-signal.ts'
 
 const signals = ['SIGTERM', 'SIGINT'] as const
@@ -38,6 +38,7 @@ export function closeOnSignals(node: Node, options: DrainOptions = {}): () => vo
     throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
   }
   const next = isNextServer() ? new NextServer(signals) : null
+  if (next === null && server === undefined) warnOfUnknownNextServer()
   let started = false
   const handler = (signal: NodeJS.Signals): void => {
     if (started) return finish(signal)

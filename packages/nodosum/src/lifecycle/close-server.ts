@@ -1,5 +1,5 @@
 import { Server } from 'node:net'
-import type { Scheduler } from '@nodosum/kernel'
+import type { Logger, Scheduler } from '@nodosum/kernel'
 import { within } from '@nodosum/kernel/internal'
 import { LongLivedConnections } from './long-lived-connections.ts'
 
@@ -92,11 +92,12 @@ export async function closeServer(
     readonly noticeMs: number
     readonly timeoutMs: number
     readonly scheduler: Pick<Scheduler, 'after' | 'immediate' | 'nowMs'>
+    readonly logger: Pick<Logger, 'warn'>
     /** Ends all waiting. */
     readonly ended: Promise<unknown>
   },
 ): Promise<void> {
-  const { noticeMs, timeoutMs, scheduler, ended } = options
+  const { noticeMs, timeoutMs, scheduler, logger, ended } = options
   if (given.keepPortOpen) {
     const announced = Promise.race([given.keepPortOpen(noticeMs, timeoutMs), ended])
     return void (await within(scheduler, noticeMs + timeoutMs, announced))
@@ -118,10 +119,16 @@ export async function closeServer(
   const longLived = new LongLivedConnections(server)
   // Even without a notice period, broadcasts that are in flight should still reach the clients.
   await wait(timeoutMs / 2)
+  let isDone: boolean | null
   do {
     longLived.end(scheduler.nowMs() - closedMs)
-    if (await wait(untilMs - scheduler.nowMs())) break
-  } while (scheduler.nowMs() < untilMs)
+    isDone = await wait(untilMs - scheduler.nowMs())
+  } while (!isDone && scheduler.nowMs() < untilMs)
+  // This also shows if a version of Node.js lacks the fields by which long-lived connections are found.
+  if (!isDone) {
+    const message = `the HTTP server still had open connections ${Math.round(timeoutMs)} ms after it stopped listening, so they are cut off; raise deadlineMs, or end them before the drain`
+    logger.warn({ event: 'server.cut_off' }, message)
+  }
   server.closeAllConnections()
   longLived.destroy()
 }

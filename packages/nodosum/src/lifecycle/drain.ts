@@ -58,7 +58,8 @@ export async function drain(
     const serverMs = leftMs() / 2
     const notice = Math.min(noticeMs ?? Math.min(usualMs, noticeMaxMs), serverMs)
     const timeoutMs = serverMs - notice
-    await logFailure(closeServer(server, { noticeMs: notice, timeoutMs, scheduler, ended }), logger)
+    const closing = closeServer(server, { noticeMs: notice, timeoutMs, scheduler, logger, ended })
+    await logFailure(closing, logger)
   }
   const startsEndMs = scheduler.nowMs() + Math.min(lastStartsMs, deadlineMs / 4)
   while (messaging.hasDueJobs && scheduler.nowMs() < startsEndMs && !isOver())

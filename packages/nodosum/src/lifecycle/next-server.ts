@@ -11,6 +11,15 @@ export function isNextServer(): boolean {
   return process.title.startsWith('next-server')
 }
 
+/** The title is undocumented, unlike `NEXT_RUNTIME`. Call this if the title differs and no server was given. */
+export function warnOfUnknownNextServer(): void {
+  if (process.env.NEXT_RUNTIME !== 'nodejs' || process.listenerCount('SIGTERM') === 0) return
+  process.emitWarning(
+    'closeOnSignals cannot find the HTTP server of Next.js, so the process may exit before the node has drained; in a custom server, pass { server }',
+    'NodosumWarning',
+  )
+}
+
 /** Finds the HTTP server of Next.js, and defers the existing signal listeners until the node has closed. */
 export class NextServer {
   readonly #deferred: ReadonlyMap<NodeJS.Signals, readonly NodeJS.SignalsListener[]>
