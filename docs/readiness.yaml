@@ -1376,8 +1376,8 @@
   requirement: dependency scanning and SBOM
   status: partial
   where: .github/workflows/security.yml
-  note: Each release gets SBOMs. A workflow and Dependabot are configured to scan dependencies; neither is verified on GitHub.
-  tests: [tools/check/test/make-sboms.test.ts]
+  note: Each release gets SBOMs. A workflow and Dependabot are configured to scan dependencies, and a weekly workflow to test the newest libraries; none is verified on GitHub.
+  tests: [tools/check/test/make-sboms.test.ts, tools/check/test/library-versions.test.ts]
   docs: [.github/dependabot.yml]
 - id: 9.2.3
   requirement: static analysis
