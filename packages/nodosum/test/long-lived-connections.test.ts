@@ -110,7 +110,8 @@ it('warns if Node.js does not reveal the sockets of a server', async () => {
   const server = createServer()
   new WebSocketServer({ server })
   await open(`ws://127.0.0.1:${await listen(server)}`)
-  const handles = vi.spyOn(process as never, '_getActiveHandles').mockReturnValue([] as never)
+  const internals = process as unknown as { _getActiveHandles(): unknown[] }
+  const handles = vi.spyOn(internals, '_getActiveHandles').mockReturnValue([])
   onTestFinished(() => handles.mockRestore())
   const fast = skipping(1)
   await closeServer(server, fast)
