@@ -143,6 +143,18 @@ describe('the comparison with a released API', () => {
     ])
   })
 
+  it('accepts a new optional member in the smallest variant of a union', () => {
+    const source = `
+      interface Mug { ml: number; handle: string }
+      interface Cup { ml: number; }
+      export declare function pour(into: Mug | Cup): void`
+    const current = source.replace('number; }', 'number; saucer?: string }')
+    expect(findBreaks(apiWith('./pour', source), apiWith('./pour', current))).toEqual({
+      removals: [],
+      requirements: [],
+    })
+  })
+
   it('follows code that moves to another package and keeps its old name as an alias', () => {
     const moved = (source: string) => ({
       'packages/pots/package.json': manifest('@nodosum/pots', { '.': './src/index.ts' }),

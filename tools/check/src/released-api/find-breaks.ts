@@ -191,7 +191,11 @@ class Comparison {
     const traits = [...traitsOf(this.#released, variant)]
     return best(ofKind, (candidate) => {
       const others = traitsOf(this.#current, candidate)
-      return traits.filter((trait) => others.has(trait)).length - others.size / 1_000
+      const members = [...membersOf(this.#current, candidate).values()]
+      const required = members.filter((member) => !isOptional(member)).length
+      // Among equal matches, the one with the fewest required members has changed least.
+      const size = required / 1_000 + others.size / 1_000_000
+      return traits.filter((trait) => others.has(trait)).length - size
     })
   }
 
