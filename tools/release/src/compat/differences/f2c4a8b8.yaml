@@ -9,4 +9,19 @@ private:
   packages/adapters/test/graphql-older-majors.test.ts: It mocks imports of the sources, and Vitest cannot mock those of a build.
   docs/test/remedies.test.ts: It searches the sources for remedies.
 
-differences: []
+differences:
+  - reason: requested change
+    what: A job that postpones itself before it has finished a step gives way to a replacement that is due.
+    failures:
+      - packages/nodosum/test/jobs/replace-and-cancel.test.ts:42 > on one store in memory > a postponed job finishes, while its replacement is replaced
+      - packages/nodosum/test/jobs/replace-and-cancel.test.ts:46 > on PostgreSQL > a postponed job finishes, while its replacement is replaced
+      - packages/nodosum/test/jobs/replace-and-cancel.test.ts > a cancel that has found a running job takes the replacement that arrives meanwhile
+  - reason: requested change
+    what: A crashed job on its last attempt runs alone for as long as any other, and jobs that have not crashed wait three seconds at most.
+    failures:
+      - packages/nodosum/test/jobs/crashes.test.ts:34 > after a crash > last attempts run one at a time, beside only jobs that can afford a crash
+  - reason: requested change
+    what: A hung idempotent request is repeated on the only node that can take it.
+    failures:
+      - packages/nodosum/test/calls/hedging.test.ts:93 > a request with a named node is not hedged
+      - packages/nodosum/test/calls/hedging.test.ts:93 > a request with an owner is not hedged
