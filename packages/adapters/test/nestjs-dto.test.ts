@@ -99,6 +99,18 @@ describe("an instance from a controller's pipe", () => {
     expect(await received(type, instance, { whitelist: true })).toEqual(expected)
   })
 
+  it('is rejected by a subclass, and by another class with the same decorators', async () => {
+    const Twin = classWith(Transform(({ value }) => value * 100))
+    for (const type of [class extends Cents {}, Twin])
+      await expect(received(type, await piped(Cents, { value: '5' }))).rejects.toThrow(
+        'payload.value: @Transform',
+      )
+  })
+
+  it('is accepted by a class without those decorators', async () => {
+    expect(await received(classWith(IsInt()), await piped(Cents, { value: '5' }))).toBe(500)
+  })
+
   it('is rejected inside a plain object too', async () => {
     const payload = { value: await piped(Cents, { value: '1' }) }
     await expect(received(classWith(Type(() => Cents)), payload)).rejects.toThrow(
@@ -135,7 +147,8 @@ it('transforms a plain object, or an instance of another class, once', async () 
   class Row {
     value = '2'
   }
-  expect([await received(Cents, { value: '19.99' }), await received(Cents, new Row())]).toEqual([
-    1_999, 200,
-  ])
+  expect([
+    await received(Cents, { value: '19.99' }),
+    await received(Cents, new Row(), { whitelist: true, forbidNonWhitelisted: true }),
+  ]).toEqual([1_999, 200])
 })

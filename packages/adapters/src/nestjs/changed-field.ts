@@ -22,15 +22,20 @@ export function changedField(
     return isKept ? null : []
   }
   if (Array.isArray(result) && isInDto && result.length !== data.length) return []
-  const type: object | null = Object.getPrototypeOf(result)
-  const isPlain = Array.isArray(result) || type === null || Object.getPrototypeOf(type) === null
-  const isDto = !isPlain && Object.prototype.isPrototypeOf.call(type, original)
+  const isDto = isInstance(result) && original instanceof result.constructor
   // A field that `whitelist` has removed is not among the keys.
   for (const key of Object.keys(result)) {
     const path = changedField(original[key], data[key], result[key], isInDto || isDto)
     if (path !== null) return [key, ...path]
   }
   return null
+}
+
+/** Compares no constructors, because Jest runs the application in another realm. */
+export function isInstance(value: unknown): value is object {
+  if (!hasFields(value) || Array.isArray(value)) return false
+  const prototype: object | null = Object.getPrototypeOf(value)
+  return prototype !== null && Object.getPrototypeOf(prototype) !== null
 }
 
 function hasFields(value: unknown): value is Fields {

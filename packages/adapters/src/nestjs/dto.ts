@@ -5,7 +5,7 @@ import {
   type ValidationPipeOptions,
 } from '@nestjs/common'
 import type { Schema } from 'nodosum'
-import { changedField } from './changed-field.ts'
+import { changedField, isInstance } from './changed-field.ts'
 import { invalid } from './decorators.ts'
 
 type Fields<T> = { [K in keyof T as T[K] extends (...args: never) => unknown ? never : K]: T[K] }
@@ -26,7 +26,39 @@ export function dto<T extends object>(
 ): Schema<Fields<T>, T> {
   // The pipe would accept every value without a class, which a circular import can cause.
   if (typeof type !== 'function') throw invalid(`dto() takes a class, not ${typeof type}`)
-  const pipe = new ValidationPipe({ ...options, transform: true, exceptionFactory: (all) => all })
+  const pipeOf = (overrides?: ValidationPipeOptions) => {
+    const pipe = new ValidationPipe({
+      ...options,
+      ...overrides,
+      transform: true,
+      exceptionFactory: (all) => all,
+    })
+    return (value: object, metatype: Type): Promise<unknown> =>
+      pipe.transform(value, { type: 'body', metatype })
+  }
+  const [transform, transformAny] = [
+    pipeOf(),
+    pipeOf({ whitelist: false, forbidUnknownValues: false }),
+  ]
+
+  /** Returns the path of a field that was transformed before it was sent, and has now changed again. */
+  async function changedAgain(
+    original: unknown,
+    value: object,
+    result: T,
+  ): Promise<string[] | null> {
+    if (original instanceof type || !isInstance(original))
+      return changedField(original, value, result)
+    // A relative, as from `PickType`, has the same decorators. A row of an ORM has none, and is untransformed input.
+    const path = changedField(original, value, result, true)
+    if (path === null) return null
+    const isRelative = await transformAny(value, original.constructor as Type).then(
+      (own) => changedField(original, value, own) !== null,
+      Array.isArray,
+    )
+    return isRelative ? path : changedField(original, value, result)
+  }
+
   return {
     '~standard': {
       version: 1,
@@ -36,8 +68,8 @@ export function dto<T extends object>(
           return { issues: [{ message: `must be an object with the fields of ${type.name}` }] }
         const original = context?.libraryOptions?.nodosumOriginal
         try {
-          const result = (await pipe.transform(value, { type: 'body', metatype: type })) as T
-          const path = changedField(original, value, result)
+          const result = (await transform(value, type)) as T
+          const path = original === undefined ? null : await changedAgain(original, value, result)
           return path === null
             ? { value: result }
             : { issues: [{ message: transformedTwice, path }] }

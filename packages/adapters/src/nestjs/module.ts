@@ -19,7 +19,7 @@ export interface NodosumModuleOptions extends Partial<NodeOptions> {
   readonly env?: Environment | undefined
   /** The options of the drain that runs when the application closes. */
   readonly drain?: Omit<DrainOptions, 'server'> | undefined
-  /** Whether this process runs the classes with `@Processor`. Default: true. */
+  /** Whether this process runs the methods with `@Process`. Default: true. */
   readonly processors?: boolean | undefined
   /** Whether this process runs the methods with `@Schedule`. Default: true. */
   readonly schedules?: boolean | undefined
