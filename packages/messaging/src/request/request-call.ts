@@ -253,11 +253,7 @@ class Request implements AttemptOwner, Waiting {
     if (attempt === this.#hedge) attempts.checkFirst()
     const nowMs = this.#deps.scheduler.nowMs()
     // Two attempts at one node must not keep the request from leaving it.
-    if (
-      this.#hedge?.node === this.#current.node &&
-      !this.#deps.directory.isPresent(node) &&
-      attempts.hasAlternative(node)
-    )
+    if (this.#hedge?.node === this.#current.node && attempts.mayLeave(node))
       this.#cancelRival(attempt, false, nowMs)
     if (this.#hedge !== null) return
     // A repeat with an idempotency key would only wait for the first attempt.

@@ -174,7 +174,7 @@ export class Attempts implements Avoided {
     const { directory, scheduler } = this.#deps
     if (this.#isRepeated || policy.isControl || !directory.isPresent(node)) return false
     if (this.#thrown !== null || this.counted + 1 >= attemptsMax) return false
-    if (this.hasAlternative(node) || this.isOpen(node) || !policy.hedges.allows(method))
+    if (this.#otherThan(node) !== null || this.isOpen(node) || !policy.hedges.allows(method))
       return false
     const nowMs = scheduler.nowMs()
     if (this.#isOverBudget && !policy.retries.allows(nowMs, policy.settings)) return false
@@ -184,8 +184,10 @@ export class Attempts implements Avoided {
     return true
   }
 
-  hasAlternative(node: NodeId): boolean {
-    return this.#otherThan(node) !== null
+  /** Whether another node may take the request from this one. A key stays with its node until that has failed. */
+  mayLeave(node: NodeId): boolean {
+    const isBound = !hasChoice(this.#call.to) && this.#deps.directory.isPresent(node)
+    return !isBound && this.#otherThan(node) !== null
   }
 
   /** Pings the first process when a hedge is overdue too, so that a timeout can name a crash that is not yet detected. */

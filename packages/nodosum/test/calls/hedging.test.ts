@@ -116,6 +116,18 @@ describe.each([
   })
 })
 
+it('a request that was repeated on the only ready node still goes to one that gets ready', async () => {
+  const { web, cluster, runs } = await servers(
+    ['a', 'b'],
+    ({ node, sleep }) => node === 'a' && sleep(60_000),
+  )
+  await cluster.run(cluster.node('b').drain())
+  const reply = web.request(shop.read, null, { timeoutMs: 15_000 })
+  await cluster.until('it is repeated', () => runs.length === 2)
+  await cluster.run(cluster.node('b').undrain())
+  expect(await cluster.run(reply)).toBe('b')
+})
+
 it('a request that was repeated leaves an owner that is declared failed', async () => {
   const { web, cluster } = await servers(ids)
   const options = { to: ownerOf('tea'), timeoutMs: 15_000 }
