@@ -12,7 +12,7 @@ interface FailedStep {
   readonly errors: StepError[]
   /** How many of them this run of the handler has seen. */
   thrown: number
-  /** How many of them the store has. */
+  /** How many of them the store has, or -1 if its record is out of date. */
   stored: number
 }
 
@@ -120,8 +120,12 @@ export class StepFailures {
       const step = this.#steps.get(name) as FailedStep
       const count = this.#isMoving ? step.errors.length : 0
       if (count === step.stored) return
-      await this.#write(name, count === 0 ? '' : `${this.#attempt} ${encodeErrors(step.errors)}`)
+      // A change during the write resets this, and so is written too.
       step.stored = count
+      const value = count === 0 ? '' : `${this.#attempt} ${encodeErrors(step.errors)}`
+      await this.#write(name, value).catch(() => {
+        step.stored = -1
+      })
     }
     this.#written = this.#written.then(() => Promise.allSettled(names.map(write)))
   }

@@ -306,6 +306,19 @@ describe.each<[string, Setup]>([
     expect(seen).toEqual([true, true])
   })
 
+  it('a failure that was final during the deploy is still final', async () => {
+    const { first, cluster, run, started } = await start(setup, { attempts: 1 })
+    const ship = vi.fn(async () => (await drained(first.context)) && decline())
+    const wasFinal = first.context.step('ship', ship).catch(() => first.context.isLastAttempt)
+    await cluster.until('the step runs', () => ship.mock.calls.length > 0)
+    const drain = cluster.node(first.node).drain()
+    expect(await run(wasFinal)).toBe(true)
+    first.context.step('refund', () => 1).catch(first.end.reject)
+    await run(drain)
+    const { context } = await started(2)
+    expect(await context.step('ship', () => 1).catch(() => context.isLastAttempt)).toBe(true)
+  })
+
   it('a copy that is rethrown after another step fails the job', async () => {
     const charge = vi.fn(() => Promise.reject(new Declined()))
     const attempts = await moveAfter(async ({ step }) => {
