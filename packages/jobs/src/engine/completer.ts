@@ -158,19 +158,36 @@ export class Completer<Call extends Envelope> {
   }
 
   /**
-   * Deletes a job that has postponed itself, if its replacement is due. A job with a finished step may be half done,
-   * so it stays.
+   * Like `postpone`, for a job whose handler has asked for it. The job is deleted instead if it has to give way.
+   *
+   * @returns whether it is still there
    */
-  async giveWayIfDue(message: StoredMessage, call: Call): Promise<boolean> {
+  async postponeUnlessReplaced(
+    message: StoredMessage,
+    call: Call,
+    delayMs: number,
+  ): Promise<boolean> {
+    if (await this.#mustGiveWay(message)) {
+      await this.ack(message, call)
+      this.ended(message, call)
+      return false
+    }
+    await this.postpone(message, call, delayMs)
+    // A replacement that has arrived meanwhile would otherwise wait for the whole delay.
+    if (!(await this.#mustGiveWay(message))) return true
+    return !(await this.#giveWay(message, call, message.attempts - 1))
+  }
+
+  /** Whether a job's replacement is due. A job with a finished step may be half done, so it stays. */
+  async #mustGiveWay({ id, position }: StoredMessage): Promise<boolean> {
     const { store, state, nowMs } = this.#dependencies
-    const [{ shared }, key] = [store, uniqueKeyIn(message.id)]
+    const [{ shared }, key] = [store, uniqueKeyIn(id)]
     if (shared === undefined || key === null) return false
-    const isReplaced = await state.persist(async () => {
+    return await state.persist(async () => {
       const newest = (await shared.find(key, nowMs())).at(-1)
-      const isDue = newest && newest.position > message.position && newest.state !== 'delayed'
-      return isDue === true && (await shared.steps(message.id, 1)).length === 0
+      const isDue = newest !== undefined && newest.position > position && newest.state !== 'delayed'
+      return isDue && (await shared.steps(id, 1)).length === 0
     })
-    return isReplaced && (await this.#giveWay(message, call, message.attempts - 1))
   }
 
   /** Records the outcome of a stored schedule's job. Call it before the job leaves its queue. */

@@ -193,8 +193,9 @@ export class Executor<Call extends Envelope> {
     const { completer, postponed } = this.#dependencies
     const { atMs, retryAfterMs = 0, postponedRun: run = {} } = failure
     const runHistory = call.runHistory && afterPostponement(call.runHistory, run, atMs)
-    await completer.postpone(message, { ...call, runHistory }, retryAfterMs)
-    if (run.isRequested && (await completer.giveWayIfDue(message, call))) return
+    const next = { ...call, runHistory }
+    if (!run.isRequested) await completer.postpone(message, next, retryAfterMs)
+    else if (!(await completer.postponeUnlessReplaced(message, next, retryAfterMs))) return
     // A job that has made progress may sleep for as long as it likes.
     if (run.expectedDurationMs !== undefined && runHistory === call.runHistory)
       postponed.add(message, call, run.expectedDurationMs, atMs + retryAfterMs)

@@ -14,12 +14,12 @@ differences:
     what: A job that postpones itself before it has finished a step gives way to a replacement that is due.
     failures:
       - packages/nodosum/test/jobs/replace-and-cancel.test.ts:42 > on one store in memory > a postponed job finishes, while its replacement is replaced
-      - packages/nodosum/test/jobs/replace-and-cancel.test.ts:46 > on PostgreSQL > a postponed job finishes, while its replacement is replaced
+      - packages/nodosum/test/jobs/replace-and-cancel.test.ts:42 > on PostgreSQL > a postponed job finishes, while its replacement is replaced
       - packages/nodosum/test/jobs/replace-and-cancel.test.ts > a cancel that has found a running job takes the replacement that arrives meanwhile
   - reason: requested change
     what: A crashed job on its last attempt runs alone for as long as any other, and jobs that have not crashed wait three seconds at most.
     failures:
-      - packages/nodosum/test/jobs/crashes.test.ts:34 > after a crash > last attempts run one at a time, beside only jobs that can afford a crash
+      - packages/nodosum/test/jobs/crashes.test.ts:32 > after a crash > last attempts run one at a time, beside only jobs that can afford a crash
   - reason: requested change
     what: A hung idempotent request is repeated on the only node that can take it.
     failures:
