@@ -57,6 +57,28 @@ describe('calls in a transaction', () => {
   itKeepsToTransactions(server, openPg)
   itTakesUnawaitedCalls(server, openPg)
 
+  it("do not time out in pg's own queue, if the pool has a query_timeout", async () => {
+    const { pool: shared, config } = await server()
+    const options = { ...config, query_timeout: 1_000 }
+    const pool: typeof shared = Reflect.construct(shared.constructor, [options])
+    const library = { ...(await openPg(1)), client: pool, close: () => pool.end() }
+    const { node, depot } = await startDepot(await server(), library)
+    await shared.query(`
+      CREATE FUNCTION nodosum.far_away() RETURNS trigger LANGUAGE plpgsql
+        AS 'BEGIN PERFORM pg_sleep(0.03); RETURN NULL; END';
+      CREATE TRIGGER far_away AFTER INSERT ON nodosum.messages EXECUTE FUNCTION nodosum.far_away()`)
+    const transaction = await pool.connect()
+    try {
+      await transaction.query('BEGIN')
+      const calls = texts(50).map((text) =>
+        node.enqueue(depot.plain, text, { ...later, transaction }),
+      )
+      expect(new Set(await Promise.all(calls.map(outcomeOf)))).toEqual(new Set(['done']))
+    } finally {
+      transaction.release(true)
+    }
+  })
+
   describe('on a pg client that does not report its transaction status', () => {
     itTakesUnawaitedCalls(server, async (max) => {
       const library = await openPg(max)

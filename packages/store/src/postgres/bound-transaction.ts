@@ -1,5 +1,6 @@
 import { type DatabaseClient, NodosumError } from '@nodosum/kernel'
 import { isPgClient, PerConnection, TaskQueue } from './client-queue.ts'
+import { queryBehindOthers } from './pg-pool.ts'
 import { sqlStateOf, storeFailed } from './postgres-errors.ts'
 import { execute, isInTransaction, type SqlRow, withOptionalRows } from './sql-client.ts'
 import { libraryOf } from './sql-libraries.ts'
@@ -241,7 +242,8 @@ export class BoundTransaction {
       query: async (sql: string, bound: unknown[]): Promise<unknown> => {
         session.unanswered += 1
         try {
-          return await this.query(sql, bound)
+          const queued = after && queryBehindOthers(this.callersClient, sql, bound)
+          return await (queued ?? this.query(sql, bound))
         } finally {
           session.unanswered -= 1
         }

@@ -65,6 +65,22 @@ export function copyOf(pool: Pool, settings: object): Pool {
 /** Whether a `query` method takes a config object. An application can wrap the method of any connection at any time. */
 const takesConfig = new WeakMap<object, boolean>()
 
+/** Zero would not turn the timeout off. */
+const noTimeout = { query_timeout: 2 ** 31 - 1 }
+
+/**
+ * Sends a statement that waits behind others, without the `query_timeout` that would count that wait. Returns
+ * null unless the client's method is known to take a config object.
+ */
+export function queryBehindOthers(
+  given: DatabaseClient,
+  text: string,
+  values: unknown[],
+): Promise<unknown> | null {
+  const client = given as unknown as Client
+  return takesConfig.get(client.query) ? client.query({ text, values, ...noTimeout }) : null
+}
+
 /**
  * Names a client's statements, and lifts the pool's `query_timeout`, after which pg leaves them running. Through a
  * wrapper that takes only text, it can do neither.
@@ -76,8 +92,7 @@ export function withQueryConfig(
 ): DatabaseClient {
   if (name === undefined && !hasTimeout) return given
   const client = given as unknown as Client
-  // Zero would not turn the timeout off.
-  const timeout = hasTimeout ? { query_timeout: 2 ** 31 - 1 } : {}
+  const timeout = hasTimeout ? noTimeout : {}
   const query = async (text: string, values?: unknown[]): Promise<unknown> => {
     const method = client.query
     const isTaken = takesConfig.get(method) ?? (await tryConfig(client, timeout))
