@@ -1,3 +1,4 @@
 /** For Nodosum's own packages. Nothing here is covered by the compatibility promises. */
+export { parsedCertificates } from './adapters/parsed-certificates.ts'
 export { newPolledController, withLinkedSignal } from './adapters/polled-signal.ts'
 export { withoutTracing } from './adapters/without-tracing.ts'

@@ -45,6 +45,8 @@ export interface OutgoingLane {
   /** Stops new frames from scheduling a flush until `uncork`. Returns false if the lane is already corked. */
   cork?(): boolean
   uncork?(): void
+  /** Whether the peer responds to the next frames, so that their acknowledgement can travel with the response. */
+  expectsResponse?: boolean
   onRoom: (() => void) | null
   hasRoom(bodyLength: number): boolean
   frame(type: number, flags: number, bodyLength: number): number
@@ -77,6 +79,8 @@ export interface IncomingLane {
   refusal: LaneRefusal | null
   /** The bytes of the frames delivered so far. */
   readonly handedOnBytes?: number
+  /** False if the sender is in no hurry for the acknowledgement of the delivered frames. */
+  readonly isAwaited?: boolean
   pause(): void
   resume(): void
 }
@@ -105,6 +109,10 @@ export interface Session {
   readonly needsConnection?: boolean
   /** Whether the peer is disconnected and its port refuses connections. The session may still resume. */
   readonly isUnreachable?: boolean
+  /** Whether a new process has taken the peer's id, so that new work needs another session. */
+  readonly isSuperseded?: boolean
+  /** Calls `write` once, when the session next sends anything. */
+  withNextFlush?(write: () => void): void
   /** Pings the peer process. Resolves to false if the connection closes before the response. */
   isPeerAlive?(): Promise<boolean>
   readonly control: OutgoingLane
@@ -123,7 +131,13 @@ export interface Session {
     /** @param unknown frames that may or may not have arrived, by lane and sequence */
     closed(reason: NodosumError, unknown: readonly UnknownOutcome[]): void
   } | null
-  openLane(kind: LaneKind, application: string, name: string, laneClass: LaneClass): OutgoingLane
+  openLane(
+    kind: LaneKind,
+    application: string,
+    name: string,
+    laneClass: LaneClass,
+    expectsResponse?: boolean,
+  ): OutgoingLane
   controlFrame(type: number, bodyLength: number): number
   end(error: NodosumError): void
 }

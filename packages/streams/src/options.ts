@@ -1,3 +1,4 @@
+import { slowHandshakeFactor } from '@nodosum/kernel/internal'
 import {
   bytes,
   defineOptions,
@@ -37,6 +38,9 @@ export interface StreamsOptions {
   readonly pooledBuffersMax: number
   readonly localWindowBytes: number
 }
+
+const laneIdleMsDefault = 60_000
+const helloTimeoutMsDefault = 5_000
 
 /** Schema, defaults and descriptions of the session and lane options. */
 export const streamsOptions: OptionTable<StreamsOptions> = defineOptions({
@@ -131,11 +135,11 @@ export const streamsOptions: OptionTable<StreamsOptions> = defineOptions({
         'Maximum lanes of one application per session and direction, including request lanes. Further lanes are rejected with LIMIT_STREAMS; other traffic of the peer is not affected.',
     }),
     laneIdleMs: duration({
-      default: 60_000,
+      default: laneIdleMsDefault,
       min: 10,
       max: 86_400_000,
       description:
-        'An idle lane closes after this time, and the next message opens another one. Lanes are checked four times in that period.',
+        'An idle lane closes after this time, and the next message opens another one. Lanes are checked four times in that period. With the default, a session with at most 16 outgoing lanes keeps them, unless their windows have grown.',
     }),
     leakAfterMs: duration({
       default: 30_000,
@@ -152,10 +156,11 @@ export const streamsOptions: OptionTable<StreamsOptions> = defineOptions({
         'Maximum sessions of one node. Further sessions are rejected with LIMIT_CONNECTIONS.',
     }),
     helloTimeoutMs: duration({
-      default: 5_000,
+      default: helloTimeoutMsDefault,
       min: 100,
       max: 60_000,
-      description: 'How long the handshake of a session may take on a new connection.',
+      description:
+        'How long the handshake of a session may take on a new connection. With the default, a slow peer gets six times as long, because it has already authenticated.',
     }),
     acknowledgeWithinMs: duration({
       default: 20,
@@ -165,7 +170,7 @@ export const streamsOptions: OptionTable<StreamsOptions> = defineOptions({
     }),
     deferAcknowledgements: flag({
       description:
-        'Whether the acknowledgement of a prompt reply, which nobody waits for, travels with later data instead. Default: true in `createNode`, unless you set `acknowledgeWithinMs`.',
+        'Whether the acknowledgement of a request travels with its reply, and that of the reply with later data. Default: true in `createNode`, unless you set `acknowledgeWithinMs`.',
     }).optional(),
     retentionMs: duration({
       default: 60_000,
@@ -230,10 +235,22 @@ export function messageLimitOf({ messageBytesMax }: StreamsOptions): MessageLimi
   return { bytesMax: messageBytesMax, reserveBytes }
 }
 
+/** A peer that has authenticated is slow rather than unreachable, and a new handshake would not be faster. */
+export function handshakeTimeoutMs({ helloTimeoutMs }: StreamsOptions): number {
+  return helloTimeoutMs === helloTimeoutMsDefault
+    ? slowHandshakeFactor * helloTimeoutMs
+    : helloTimeoutMs
+}
+
+/** Idle lanes may keep this share of a lane limit. */
+const keptLanesShare = 1 / 8
+
 /** Derives the limits of one session. */
 export function sessionLimits(options: StreamsOptions): SessionLimits {
+  const lanesMax = Math.min(options.lanesPerSessionMax, options.lanesPerApplicationMax)
   return {
     ...options,
+    keptLanesMax: options.laneIdleMs === laneIdleMsDefault ? keptLanesShare * lanesMax : 0,
     messageBytesMax: options.messageBytesMax + reserveBytes,
     laneWindowBytesMin: firstWindowBytes(options),
     acknowledgeBytes: Math.min(acknowledgeBytes, options.laneWindowBytes / 2),

@@ -223,10 +223,11 @@ export interface Connection {
   /** The subset of `stats` that needs no native call. */
   sent?(): Pick<ConnectionStats, 'sentBytes' | 'sentPackets'>
   /**
-   * Lets a pool whose node has a failure detector time the keep-alives, so that all connections share one
-   * wake-up. It is called at both ends, at least every 20 s. If the calls stop, the transport pings by itself.
+   * Offers to leave the keep-alives to a pool, whose pings share one wake-up. A transport that returns true
+   * gets a ping from the dialer at least every 22 s while nothing else arrives.
    */
-  keepAlive?(): void
+  // biome-ignore lint/suspicious/noConfusingVoidType: implementations that return nothing must still compile
+  keepAlive?(): boolean | void
   /**
    * Closes gracefully: stops new streams and writes, waits up to `closeTimeoutMs` for the peer to receive
    * written data, then notifies the peer. Data that arrived is delivered before the peer sees the close.
@@ -260,8 +261,13 @@ export interface ConnectOptions {
   readonly expect?: NodeId
   /** The node to dial. Not checked against the certificate; some transports use it for routing. */
   readonly peer?: NodeId
-  /** Called when data from the peer arrives during the handshake. Not all transports support it. */
+  /** Called when the peer or its host responds during the handshake. Not all transports support it. */
   readonly onPeerHeard?: () => void
+  /**
+   * Asked whenever the default `connectTimeoutMs` has passed. If it returns true, the handshake gets that time
+   * again, up to six times in all.
+   */
+  readonly isPeerBusy?: () => boolean
 }
 
 /** The state of one connection. */

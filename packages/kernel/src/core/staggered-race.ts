@@ -17,6 +17,8 @@ export function staggeredRace<Result>(
   attempts: readonly ((signal: AbortSignal, onProgress: () => void) => Promise<Result>)[],
   options: {
     readonly staggerMs: number
+    /** Asked when the stagger delay has passed. While it returns true, only a failure starts the next attempt. */
+    readonly holds?: (() => boolean) | undefined
     readonly signal?: AbortSignal | undefined
     readonly scheduler: Scheduler
     /** Releases a result that arrives after the race is decided or cancelled. */
@@ -45,7 +47,8 @@ export function staggeredRace<Result>(
     if (leftMs > 0) timer = afterListening(scheduler, leftMs, () => waitForStall(hasPolledSockets))
     // Timers run before I/O, so a reply may still be waiting in a socket.
     else if (!hasPolledSockets) timer = scheduler.immediate(() => waitForStall(true))
-    else startNext()
+    else if (options.holds?.() !== true) startNext()
+    else timer = afterListening(scheduler, staggerMs / 4, () => waitForStall(false))
   }
   const fail = (index: number, error: unknown): void => {
     errors[index] = isError(error) ? error : new Error(String(error))

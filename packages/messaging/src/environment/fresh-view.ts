@@ -21,9 +21,13 @@ export class FreshView {
 
   /** Whether a call must go through `whenFresh`. This includes waiting behind earlier calls, to keep their order. */
   get isStale(): boolean {
-    return (
-      this.#waiting > 0 || this.closing !== null || this.#node.directory.client?.isStale === true
-    )
+    const { client } = this.#node.directory
+    return this.#waiting > 0 || this.closing !== null || client?.isStale === true || this.#isLate
+  }
+
+  /** Whether the client has no list because a member is slow to respond, rather than absent. */
+  get #isLate(): boolean {
+    return this.#node.directory.client?.problem?.details.isPeerSlow === true
   }
 
   /**
@@ -44,6 +48,7 @@ export class FreshView {
 
   /**
    * Waits for a current list, and then calls `run` with the time that is left. Calls continue in order.
+   * With `run`, it also waits for a member that is slow to send its list.
    *
    * @throws `NOT_CONNECTED` after `timeoutMs`, `CANCELLED`, `LIMIT_PENDING`, `SHUT_DOWN`
    */
@@ -63,8 +68,11 @@ export class FreshView {
     }
     this.#waiting += 1
     try {
-      const refreshed = client?.isStale === true ? client.refresh?.() : undefined
-      await this.#waits.during(refreshed ?? Promise.resolve(), timeoutMs, signal)
+      const awaitsMember = (): boolean => run !== undefined && this.#isLate && this.closing === null
+      do {
+        const refreshed = client?.isStale || awaitsMember() ? client?.refresh?.() : undefined
+        await this.#waits.during(refreshed ?? Promise.resolve(), endMs - scheduler.nowMs(), signal)
+      } while (awaitsMember() && client?.refresh !== undefined)
     } catch (error) {
       if (!isNodosumError(error, 'ERR_NODOSUM_NOT_CONNECTED')) throw error
       const message = `this client reaches no member: none has responded within ${Math.round(timeoutMs)} ms`

@@ -13,7 +13,7 @@ import { fitsFrame, type SizeLimit, tooLarge } from '../base/size-limit.ts'
 import { isWithdrawable, withdraw } from '../base/withdrawal.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { Undelivered } from '../policy/application-snapshot.ts'
-import type { LaneRefusal, OutgoingLane } from '../ports.ts'
+import type { LaneRefusal, OutgoingLane, Session } from '../ports.ts'
 import type { Handlers } from '../receive/handlers.ts'
 import type { MethodRoutes } from '../routing/method-routes.ts'
 import { CallCost } from '../routing/node-load.ts'
@@ -26,7 +26,7 @@ import { decodeFailure, messageFrame, unawaitedName } from '../wire/message-fram
 import { topicsApplication } from '../wire/topics-application.ts'
 import { SentMethods } from './sent-methods.ts'
 
-type OutboundMessagesDependencies = Pick<Environment, 'bootId' | 'options' | 'scheduler'>
+type OutboundMessagesDependencies = Pick<Environment, 'bootId' | 'options' | 'scheduler' | 'drain'>
 
 /** @param lostBy the application under which to log the loss, or null if nothing is missing */
 export type ReportUndelivered = (message: Undelivered, lostBy: string | null) => void
@@ -49,6 +49,7 @@ export class OutboundMessages {
   readonly #methods = new SentMethods()
   readonly #channel: PeerChannel
   readonly #clock: Clock
+  readonly #drain: Environment['drain']
   readonly #ledger: LaneLedger
   readonly #inFlightMax: number
   readonly #limit: SizeLimit
@@ -68,10 +69,11 @@ export class OutboundMessages {
     channel: PeerChannel,
     lane: OutgoingLane,
     { application, traffic, policy }: Handlers,
-    { options, bootId, scheduler }: OutboundMessagesDependencies,
+    { options, bootId, scheduler, drain }: OutboundMessagesDependencies,
     undelivered: ReportUndelivered,
   ) {
     this.#clock = scheduler
+    this.#drain = drain
     this.lane = lane
     this.isControl = policy.isControl
     this.#channel = channel
@@ -84,6 +86,10 @@ export class OutboundMessages {
     this.#idPrefix = messageIdPrefix(bootId, lane)
     // The OPEN frame used the lane's first sequence number.
     this.#ledger = new LaneLedger(traffic.messages, lane.sequence + 1)
+  }
+
+  get session(): Session {
+    return this.#channel.session
   }
 
   get inFlight(): number {
@@ -128,6 +134,8 @@ export class OutboundMessages {
     if (this.#ledger.held >= this.#inFlightMax || !lane.hasRoom(length)) {
       return 'ERR_NODOSUM_BACKPRESSURE'
     }
+    const isUnhurried = this.topicContract !== null && confirmation === null && this.#hasTime
+    lane.expectsResponse = isUnhurried
     let at = lane.frame(messageFrame.message, 0, length)
     const { buffer } = lane
     buffer[at++] =
@@ -150,11 +158,16 @@ export class OutboundMessages {
     if ((marks & envelopeBit.gap) === 0)
       this.#traffic.peers?.count(this.#channel.session.peer, 'messagesSent')
     // Sample one message at a time, so the clock is read once per batch of confirmations.
-    if (this.#timed === 0) {
+    if (this.#timed === 0 && !isUnhurried) {
       this.#timed = lane.sequence
       this.#timedMs = this.#clock.nowMs()
     }
     return 'accepted'
+  }
+
+  /** Whether neither a drain nor the limit of messages in flight waits for a confirmation. */
+  get #hasTime(): boolean {
+    return this.#drain.stage === 'serving' && 2 * this.#ledger.held < this.#inFlightMax - 2
   }
 
   /** A job's size was checked when it was stored. The header of an attempt may use the peer's reserve. */

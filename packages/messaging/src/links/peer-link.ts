@@ -224,7 +224,7 @@ export class PeerLink {
   requests(application: ApplicationId): OutboundRequests {
     let requests = this.#requests.get(application)
     if (requests === undefined) {
-      const lane = this.session.openLane('requests', application, 'requests', 'interactive')
+      const lane = this.session.openLane('requests', application, 'requests', 'interactive', true)
       const handlers = this.#handlers(application)
       requests = new OutboundRequests(this.#channel, lane, handlers, this.#environment)
       this.#requests.set(application, requests)

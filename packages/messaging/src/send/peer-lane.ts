@@ -467,8 +467,9 @@ export class PeerLane {
     return this.#links.denial?.(this.peer, this.#lane.application) ?? null
   }
 
+  /** Whether the open lane may lead to a process that has ended or has forgotten this one. */
   get #isInDoubt(): boolean {
-    return this.#links.isInDoubt?.(this.peer) === true
+    return this.#out?.session.isSuperseded === true || this.#links.isInDoubt?.(this.peer) === true
   }
 
   #openLane(): OutboundMessages | null {

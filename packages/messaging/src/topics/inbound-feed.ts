@@ -1,4 +1,4 @@
-import { ByteReader } from '@nodosum/kernel'
+import { ByteReader, type TimerHandle } from '@nodosum/kernel'
 import { payloadView } from '../base/payload-view.ts'
 import { type Origin, originOf } from '../contracts/handler-context.ts'
 import type { Environment } from '../environment/environment.ts'
@@ -20,6 +20,12 @@ const burstBytesMax = 524_288
  */
 const confirmDelayMs = 5
 
+/**
+ * If the publisher is in no hurry, a confirmation waits this long for other data to it, which saves half of
+ * the packets (benchmark `publish-10`).
+ */
+const unhurriedMs = 250
+
 /** Receives one publisher's messages of one contract. The lane is named after the contract. */
 export class InboundFeed {
   readonly #channel: PeerChannel
@@ -37,6 +43,8 @@ export class InboundFeed {
   #confirmedMs = Number.NEGATIVE_INFINITY
   /** The lane's bytes that had arrived at the latest cut-off of a drain. */
   #cutOffBytes = 0
+  /** Set while a confirmation waits for other data. */
+  #unhurried: TimerHandle | null = null
   #isWaiting = false
   #isClosed = false
 
@@ -109,6 +117,7 @@ export class InboundFeed {
   /** Unconfirmed messages are the publisher's to report, or its disappearance is. */
   closed(): void {
     this.#isClosed = true
+    this.#unhurried?.cancel()
   }
 
   /** Whether the lane's latest frame had arrived at the cut-off. */
@@ -140,7 +149,7 @@ export class InboundFeed {
     this.#pause()
     await pending
     this.#isWaiting = false
-    this.#delivered(sequence)
+    this.#delivered(sequence, true)
     const { turn } = this.#environment
     if (turn.returned()) turn.whenNext(this.#resume)
     else this.#resume()
@@ -152,19 +161,34 @@ export class InboundFeed {
     if (!this.#isClosed) this.#lane.resume()
   }
 
-  #delivered(sequence: number): void {
-    if (this.#deliveredSequence === this.#confirmedSequence) {
-      const { scheduler } = this.#environment
+  #delivered(sequence: number, wasPaused = false): void {
+    const isFirst = this.#deliveredSequence === this.#confirmedSequence
+    const { scheduler } = this.#environment
+    const { session } = this.#channel
+    this.#deliveredSequence = sequence
+    // After a pause, the frame's ACK may have left already, and with it the knowledge of whether it was awaited.
+    if (this.#lane.isAwaited === false && !wasPaused) {
+      if (!isFirst) return
+      this.#unhurried = scheduler.after(unhurriedMs, this.#confirm)
+      session.withNextFlush?.(this.#confirm)
+    } else if (isFirst || this.#unhurried !== null) {
+      this.#hurry()
       const nowMs = scheduler.nowMs()
       const isQuiet = nowMs - this.#confirmedMs >= confirmDelayMs
       this.#confirmedMs = isQuiet ? nowMs : nowMs + confirmDelayMs
       if (isQuiet) this.#channel.afterwards(this.#confirm)
       else scheduler.after(confirmDelayMs, this.#confirm)
     }
-    this.#deliveredSequence = sequence
+  }
+
+  #hurry(): void {
+    this.#unhurried?.cancel()
+    this.#unhurried = null
   }
 
   readonly #confirm = (): void => {
+    this.#hurry()
+    if (this.#confirmedSequence === this.#deliveredSequence) return
     this.#confirmedSequence = this.#deliveredSequence
     if (!this.#isClosed)
       this.#channel.mark(messageFrame.started, this.#lane.stream, this.#confirmedSequence)

@@ -208,8 +208,9 @@ export class Publisher {
     validation: ValidationResult | Promise<ValidationResult>,
   ): Promise<void> {
     const { topic } = call
-    const { client } = this.#environment.directory
-    if (client?.problem && !client.isStale) throw client.problem
+    const { directory, view } = this.#environment
+    const { client } = directory
+    if (client?.problem && !view.isStale) throw client.problem
     const lookup = this.#lookUp(topic)
     let silent: readonly Peer[] | NodosumError = []
     let sent: Promise<readonly ConfirmedCopy[]> = Promise.resolve([])
@@ -235,13 +236,13 @@ export class Publisher {
 
   /** Resolves with the members that did not list their topics, or with the reason why the members are unknown. */
   #lookUp({ handlers }: Topic): Promise<readonly Peer[] | NodosumError> {
-    const { view, directory } = this.#environment
+    const { view } = this.#environment
     const { sendTimeoutMs } = handlers.policy.settings
     this.#lookup ??= resolved
       .then(async () => {
         this.#lookup = null
-        if (directory.client?.isStale === true && view.closing === null)
-          await view.whenFresh(sendTimeoutMs, undefined)
+        if (view.isStale && view.closing === null)
+          await view.whenFresh(sendTimeoutMs, undefined, () => undefined)
         return await this.#exchange.fetchAll(sendTimeoutMs)
       })
       .catch((error: unknown) => error as NodosumError)

@@ -1,5 +1,10 @@
 import { connectionFrame, frameType } from '../wire/frame.ts'
-import { encodeAcknowledgement, encodeProgress, type Progress } from '../wire/progress.ts'
+import {
+  encodeAcknowledgement,
+  encodeHeld,
+  encodeProgress,
+  type Progress,
+} from '../wire/progress.ts'
 import type { ReceiveStream } from './receive-stream.ts'
 import type { SessionLimits } from './session-types.ts'
 
@@ -14,6 +19,9 @@ const relaxedFactor = 3
 
 /** A window is not tight if it holds this many relaxed ACK intervals. */
 const relaxedIntervalsMin = 4
+
+/** A shorter hold cannot add up to a stall, which takes 150 ms. */
+const reportedHoldMs = 50
 
 /** More would cost a busy session a write for each reply. */
 const piggybacksPerDelay = 4
@@ -36,6 +44,8 @@ export class Acknowledgements {
   #acknowledgedBytes = 0
   #nowMs = Number.NEGATIVE_INFINITY
   #sentMs = Number.NEGATIVE_INFINITY
+  /** When the oldest unacknowledged frame of a lane arrived. */
+  #heldSinceMs: number | null = null
   /** The received bytes that trigger an ACK. The strictest stream since the last ACK decides. */
   #dueBytes: number | null = null
   readonly #atOnceBytes: number
@@ -89,6 +99,7 @@ export class Acknowledgements {
   /** Starts the ACK delay for frames delivered since the last call. */
   turn(nowMs: number): void {
     this.#nowMs = nowMs
+    if (this.coversLane) this.#heldSinceMs ??= nowMs
     if (!this.isAwaited || this.isDue) return
     this.atMs ??= nowMs + this.#withinMs
   }
@@ -100,9 +111,14 @@ export class Acknowledgements {
       this.#piggybacksSinceMs = this.#nowMs
       this.#piggybacks = 0
     }
-    if (++this.#piggybacks > (this.#mayDefer ? piggybacksPerDelay : 1)) return false
-    this.isDue = true
-    return true
+    if (++this.#piggybacks <= (this.#mayDefer ? piggybacksPerDelay : 1)) {
+      this.isDue = true
+      return true
+    }
+    // This response may be the last one, so the frames that counted on it get a deadline.
+    this.isAwaited ||= this.coversLane
+    this.turn(this.#nowMs)
+    return false
   }
 
   /**
@@ -121,6 +137,14 @@ export class Acknowledgements {
     if (this.atMs === null || nowMs < this.atMs) return
     this.atMs = null
     this.isDue = true
+  }
+
+  /** Returns a HELD frame, once, if the sender could mistake the delay of the next ACK for packet loss. */
+  heldFrame(): Uint8Array | null {
+    const heldMs = this.#nowMs - (this.#heldSinceMs ?? this.#nowMs)
+    this.#heldSinceMs = null
+    const isLong = !this.isAwaited && heldMs >= reportedHoldMs
+    return isLong ? connectionFrame(frameType.held, encodeHeld(heldMs)) : null
   }
 
   /** Returns the ACK frame for all delivered frames. */
@@ -144,6 +168,7 @@ export class Acknowledgements {
     this.#dueBytes = null
     this.isAwaited = false
     this.coversLane = false
+    this.#heldSinceMs = null
     this.isDue = false
     this.atMs = null
     return streams.map((stream) => {

@@ -283,6 +283,10 @@ export class LaneLifecycle {
     if (nowMs - times.lastUsedMs < idleMs || owner?.isIdle === false) return false
     // Keep the lane open while it has unacknowledged frames, because they may have to be resent.
     if (lane.bufferedBytes > 0) return false
+    if (owner !== null && this.#isWorthKeeping(lane)) {
+      lane.rest()
+      return false
+    }
     const { stream, frames } = lane
     lane.retire()
     this.#write(frameType.close, encodeClose({ stream, next: frames + 1 }))
@@ -293,6 +297,12 @@ export class LaneLifecycle {
     this.totals.closedIdle += 1
     owner.closed(null, false)
     return true
+  }
+
+  /** Closing and reopening costs packets. It pays only if lanes are many, or to free a window that has grown. */
+  #isWorthKeeping(lane: SendStream): boolean {
+    const { keptLanesMax = 0, laneWindowBytesMin } = this.#limits
+    return this.outgoing.size <= keptLanesMax && lane.creditBytes <= laneWindowBytesMin
   }
 
   /** Whether a lane of the same name is closing. The peer accepts at most two lanes per name. */

@@ -175,7 +175,7 @@ export class ReceiveStream {
     this.handedOnBytes += frameBytes
     this.unacknowledgedBytes += frameBytes
     if ((flags & frameFlag.acknowledgeNow) !== 0) this.isAsked = true
-    if ((flags & frameFlag.acknowledgeLater) === 0 || this.stream !== 0) this.isAwaited = true
+    if ((flags & frameFlag.acknowledgeLater) === 0) this.isAwaited = true
     if ((flags & frameFlag.more) !== 0 || this.#assembled !== null) {
       return this.#assemble(type, flags, bytes, start, end)
     }

@@ -83,6 +83,11 @@ export class SendStream {
   isListed = false
   /** Whether the connection is applying backpressure to this stream. */
   isBlocked = false
+  /**
+   * Whether the peer's application responds to the messages that are written from now on. Their acknowledgement
+   * then travels with that response.
+   */
+  expectsResponse = false
   #number = 0
   #lastSent = 0
   #sequence = 0
@@ -105,6 +110,7 @@ export class SendStream {
   readonly #segments: RetransmitQueue
   readonly #pool: SlabPool
   readonly #bufferBytesMax: number
+  readonly #mayDefer: boolean
   readonly #budget: ByteBudget
   /** Bytes reserved from the budgets: the buffered bytes plus up to `aheadBytes`. */
   #reservedBytes = 0
@@ -119,6 +125,8 @@ export class SendStream {
     budget: ByteBudget
     creditLimit: number
     pool: SlabPool
+    /** Whether `expectsResponse` has an effect. Default: false. */
+    mayDefer?: boolean | undefined
     /** Called when there is something to send. */
     wake: (stream: SendStream) => void
   }) {
@@ -127,6 +135,7 @@ export class SendStream {
     this.label = options.label
     this.laneClass = options.laneClass
     this.#bufferBytesMax = options.bufferBytesMax
+    this.#mayDefer = options.mayDefer === true
     this.#budget = options.budget
     this.#limit = options.creditLimit
     this.#pool = options.pool
@@ -239,17 +248,23 @@ export class SendStream {
     if (this.#at + frameBytesMax > this.#buffer.length) this.#roll(frameBytesMax)
     const offset = this.#at
     const sequence = ++this.#sequence
+    const isDeferred =
+      this.expectsResponse &&
+      this.#mayDefer &&
+      this.bufferedBytes + frameBytesMax <= deferredBytesMax
+    if (isDeferred && this.#deferredTo < this.sentBytes) this.#deferredFrom = this.sentBytes
     const at = writeFrameHeader(
       this.#buffer,
       offset,
       type,
-      flags,
+      isDeferred ? flags | frameFlag.acknowledgeLater : flags,
       this.stream,
       sequence,
       bodyLength,
     )
     this.#lastFrameAt = offset
     this.#at = at + bodyLength
+    if (isDeferred) this.#deferredTo = this.sentBytes
     if (afterLarge) this.#reserveBuffered()
     return at
   }
@@ -328,6 +343,11 @@ export class SendStream {
     return from <= this.#sequence ? { from, to: this.#sequence } : null
   }
 
+  /** Returns the buffer of a fully acknowledged stream to the pool. The next message takes a small one. */
+  rest(): void {
+    this.#leaveSlab()
+  }
+
   /** Closes a fully acknowledged stream and returns its buffer to the pool. */
   retire(): void {
     this.#leaveSlab()
@@ -341,8 +361,8 @@ export class SendStream {
   /** Tries to raise the reservation to `totalBytes`, plus `aheadBytes` if the budgets allow. */
   #tryReserve(totalBytes: number): boolean {
     const isBulk = this.laneClass === 'bulk' || this.laneClass === 'scheduled'
-    // An empty buffer accepts any message.
-    if (this.bufferedBytes > 0) {
+    // An empty buffer accepts any message. So does a lane whose few bytes wait only for a slow handler.
+    if (this.laneClass === null ? this.bufferedBytes > 0 : this.awaitsAcknowledgement) {
       if (totalBytes > this.#bufferBytesMax) return false
       // The budgets never throttle the control stream. If it reaches its own limit, the session ends.
       const isFree = this.laneClass === null || totalBytes <= streamBytesMin
@@ -392,10 +412,10 @@ export class SendStream {
   }
 
   #roll(need: number): void {
+    const isFirst = this.#slab === null && need <= firstSlabBytes
     this.#cut()
     this.#leaveSlab()
     const isLarge = need > slabBytes - slabRestBytesMin
-    const isFirst = this.#sequence === 0 && need <= firstSlabBytes
     this.#slab = this.#pool.take(isLarge ? need : isFirst ? firstSlabBytes : slabBytes)
     this.#buffer = this.#slab.bytes
   }

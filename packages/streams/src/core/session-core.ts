@@ -2,7 +2,7 @@ import type { BoundedMap, UnknownOutcome } from '@nodosum/kernel'
 import { connectionFrame, frameType, mustUnderstand } from '../wire/frame.ts'
 import { decodeGoodbye } from '../wire/hello.ts'
 import { controlOpen, encodeOpen, type LaneClass, type LaneKind, type Open } from '../wire/open.ts'
-import { readAcknowledgement, readProgress } from '../wire/progress.ts'
+import { decodeHeld, readAcknowledgement, readProgress } from '../wire/progress.ts'
 import { Acknowledgements } from './acknowledgements.ts'
 import { LaneLifecycle } from './lane-lifecycle.ts'
 import { ReceiveStream } from './receive-stream.ts'
@@ -29,6 +29,8 @@ export class SessionCore implements ReaderHost {
   onRenewal: (() => void) | null = null
   /** Called with the body of each PATH frame. */
   onPathReport: ((body: Uint8Array) => void) | null = null
+  /** Called for each ACK, with the time for which the peer has held it back. */
+  onAcknowledged: ((heldMs: number) => void) | null = null
   /** Why the session must end; null while it is open. */
   ending: SessionEnding | null = null
   readonly control: SendStream
@@ -44,6 +46,10 @@ export class SessionCore implements ReaderHost {
   readonly #incoming: BoundedMap<number, ReceiveStream>
   #isDirty = false
   #isAcknowledgementLast = false
+  /** The connection that may carry data before the peer's RESUME, which says nothing in a new session. */
+  #first: ConnectionState | null = null
+  /** The value of the latest HELD frame, until its ACK arrives. */
+  #heldMs = 0
   /** Connection-level frames, which are sent first. */
   #urgent: Uint8Array[] = []
   #detachedMs: number | null
@@ -130,15 +136,26 @@ export class SessionCore implements ReaderHost {
     return this.#controlIn.expected > 1 || this.#incoming.size > 0
   }
 
-  /** Whether this end waits for an ACK, so that the peer's silence means trouble. */
+  /** Whether any frame has left this end. */
+  get hasSent(): boolean {
+    return [this.control, ...this.#outgoing.values()].some(({ lastSent }) => lastSent > 0)
+  }
+
+  /** Whether this end waits for a prompt ACK, so that the peer's silence means trouble. */
   get awaitsAcknowledgement(): boolean {
+    for (const stream of this.#outgoing.values()) if (stream.awaitsAcknowledgement) return true
+    return this.control.awaitsAcknowledgement
+  }
+
+  /** Whether this end waits for an ACK, which may take as long as the peer's handler. */
+  get awaitsResponse(): boolean {
     for (const stream of this.#outgoing.values()) if (stream.bufferedBytes > 0) return true
     return this.control.awaitsAcknowledgement
   }
 
   /** Whether neither end waits for an ACK. */
   get isQuiet(): boolean {
-    return !this.awaitsAcknowledgement && !this.#acknowledgements.isAwaited
+    return !this.awaitsResponse && !this.#acknowledgements.isAwaited
   }
 
   openLane(
@@ -146,6 +163,7 @@ export class SessionCore implements ReaderHost {
     application: string,
     name: string,
     laneClass: LaneClass = 'interactive',
+    expectsResponse = false,
   ): SendStream {
     const stream = this.lifecycle.nextNumber()
     const serial = this.#options.nextSerial()
@@ -158,8 +176,10 @@ export class SessionCore implements ReaderHost {
       budget: this.#options.budgets.buffered,
       creditLimit: this.#options.peerWindowBytes,
       pool: this.#options.pool,
+      mayDefer: this.#limits.deferAcknowledgements,
       wake: this.#enqueue,
     })
+    lane.expectsResponse = expectsResponse
     this.#outgoing.set(stream, lane)
     const open = { stream, serial, kind, application, name, laneClass }
     this.lifecycle.track(lane, open)
@@ -180,6 +200,12 @@ export class SessionCore implements ReaderHost {
     this.#detachedMs = null
     const lanes = [...this.#incoming.values(), ...this.lifecycle.refusedLanes()]
     this.#urgent = [this.#acknowledgements.resumption([this.#controlIn, ...lanes])]
+    this.#heldMs = 0
+    if (this.#first === null) {
+      this.#first = connection
+      this.control.resumed(1, Number.MAX_SAFE_INTEGER)
+      for (const lane of this.#outgoing.values()) lane.resumed(1, this.#options.peerWindowBytes)
+    }
     this.wake()
     return connection
   }
@@ -271,9 +297,10 @@ export class SessionCore implements ReaderHost {
     const replies = this.#isAcknowledgementLast ? control.next() : null
     if (replies !== null) return replies
     if (this.#acknowledgements.isDue && !control.isBlocked) {
-      return { stream: 0, bytes: this.#acknowledgements.frame(), tail: null }
+      const bytes = this.#acknowledgements.heldFrame() ?? this.#acknowledgements.frame()
+      return { stream: 0, bytes, tail: null }
     }
-    return connection.peerHasResumed ? this.#schedule.next() : null
+    return connection.peerHasResumed || connection === this.#first ? this.#schedule.next() : null
   }
 
   /** Records incoming data. Its acknowledgement may be delayed until `nextDeadlineMs`. */
@@ -361,9 +388,13 @@ export class SessionCore implements ReaderHost {
   connectionFrame(type: number, bytes: Uint8Array, start: number, end: number): void {
     if (type === frameType.ack) {
       if (!readAcknowledgement(bytes, start, end, this.#bytesArrived, this.#acknowledged)) {
-        this.broken('ACK is invalid')
-      } else if (this.#schedule.isHolding) this.wake()
-    } else if (type === frameType.resume) this.#resumed(bytes, start, end)
+        return this.broken('ACK is invalid')
+      }
+      if (this.#schedule.isHolding) this.wake()
+      this.onAcknowledged?.(this.#heldMs)
+      this.#heldMs = 0
+    } else if (type === frameType.held) this.#heldMs = decodeHeld(bytes, start, end)
+    else if (type === frameType.resume) this.#resumed(bytes, start, end)
     else if (type === frameType.renew) this.onRenewal?.()
     else if (type === frameType.path) this.onPathReport?.(bytes.subarray(start, end))
     else if (type === frameType.goodbye) {
@@ -401,6 +432,12 @@ export class SessionCore implements ReaderHost {
     const { connection } = this
     if (connection === null || connection.peerHasResumed)
       return this.broken('duplicate RESUME frame')
+    if (connection === this.#first) {
+      const isNew = readProgress(bytes, start, end, (stream, next) => stream === 0 && next === 1)
+      if (!isNew || end === start) return this.broken('RESUME is invalid')
+      connection.peerHasResumed = true
+      return this.wake()
+    }
     const listed = new Set<number>()
     const fits = readProgress(bytes, start, end, (stream, next, creditLimit) => {
       listed.add(stream)

@@ -39,10 +39,12 @@ export interface SessionLimits {
   readonly lanesPerSessionMax: number
   readonly lanesPerApplicationMax: number
   readonly laneIdleMs: number
+  /** Idle lanes stay open while the session has at most this many. Default: 0. */
+  readonly keptLanesMax?: number
   readonly leakAfterMs: number
   readonly acknowledgeBytes: number
   readonly acknowledgeWithinMs: number
-  /** Whether the ACK of a prompt reply may wait for other data or until the session is idle. */
+  /** Whether the ACK of a request may wait for its reply, and that of the reply for other data. */
   readonly deferAcknowledgements?: boolean | undefined
   readonly retentionMs: number
   readonly detachedMaxMs: number

@@ -13,6 +13,10 @@ export class PeerSilence {
   #longestMs = 0
   /** When this end began waiting for an acknowledgement; null if everything is acknowledged. */
   #waitsSinceMs: number | null = null
+  /** When this end first sent data since the latest ACK. */
+  #sentMs: number | null = null
+  /** How long nothing had arrived when the peer was last reported as heard. */
+  #gapMs = 0
   readonly #core: SessionCore
 
   constructor(core: SessionCore) {
@@ -27,6 +31,16 @@ export class PeerSilence {
 
   flushed(nowMs: number): void {
     if (this.#waitsSinceMs === null && this.#core.awaitsAcknowledgement) this.#waitsSinceMs = nowMs
+    if (this.#sentMs === null && this.#core.awaitsResponse) this.#sentMs = nowMs
+  }
+
+  /** Records an ACK that may have waited for a handler. Only the rest of its delay is the path's. */
+  responded(nowMs: number, heldMs: number): void {
+    const lateMs = nowMs - Math.max(this.#sentMs ?? nowMs, this.attachedMs) - heldMs
+    const isBehindReply = nowMs - this.#heardMs < heardIntervalMs
+    const gapMs = isBehindReply ? this.#gapMs : nowMs - this.#lastChunkMs
+    this.#longestMs = Math.max(this.#longestMs, Math.min(lateMs, gapMs))
+    this.#sentMs = null
   }
 
   /** Records that the peer has acknowledged everything. */
@@ -39,6 +53,7 @@ export class PeerSilence {
     const isDue = nowMs - this.#heardMs >= heardIntervalMs
     if (isDue) {
       this.#heardMs = nowMs
+      this.#gapMs = nowMs - this.#lastChunkMs
       const sinceMs = Math.max(this.#waitsSinceMs ?? nowMs, this.#lastChunkMs, this.attachedMs)
       this.#longestMs = Math.max(this.#longestMs, nowMs - sinceMs)
     }

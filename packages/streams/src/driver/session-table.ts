@@ -15,7 +15,12 @@ import { Attachment } from '../core/attachment.ts'
 import { type BudgetsSnapshot, NodeBudgets } from '../core/byte-budget.ts'
 import { LaneCounts, type LaneCountsSnapshot } from '../core/lane-counts.ts'
 import { SlabPool } from '../core/slab-pool.ts'
-import { firstWindowBytes, messageLimitOf, type StreamsOptions } from '../options.ts'
+import {
+  firstWindowBytes,
+  handshakeTimeoutMs,
+  messageLimitOf,
+  type StreamsOptions,
+} from '../options.ts'
 import type { Connection, Dial, PortAnswer, Refuses } from '../ports.ts'
 import { type Hello, sessionIdBytes, sessionIdFromBytes } from '../wire/hello.ts'
 import type { AttachedConnection, Tunnel } from './attached-connection.ts'
@@ -65,6 +70,8 @@ export class SessionTable {
   keysDigest: (() => Uint8Array | undefined) | null = null
   /** Called for each tunnel that a peer opens. If null, incoming tunnels are reset. */
   onTunnel: ((session: Session, tunnel: Tunnel) => void) | null = null
+  /** Whether a session runs through the tunnels of other sessions, which then close after it. */
+  isTunnelled: ((session: Session) => boolean) | null = null
   /** Probes a peer's TCP port, so that a session can redial as soon as the port reopens. Must not reject. */
   probePort: ((peer: NodeId) => Promise<PortAnswer>) | null = null
   /** Called before a dial that must bypass the backoff from earlier failures. */
@@ -182,7 +189,9 @@ export class SessionTable {
    */
   peerRestarted(peer: NodeId, bootId: BootId): void {
     const entry = this.#peers.get(peer)
-    if (entry !== undefined && entry.bootId !== bootId) entry.reportedBootId = bootId
+    if (entry === undefined || entry.bootId === bootId) return
+    entry.reportedBootId = bootId
+    if (entry.session !== null) entry.session.isSuperseded = true
   }
 
   /** @deprecated Use `peerRestarted`. */
@@ -313,7 +322,10 @@ export class SessionTable {
       entry.redial?.cancel()
       if (entry.session !== null) all.push(entry.session)
     }
-    await Promise.all(all.map((session) => session.close('node closed')))
+    const close = (session: Session): Promise<void> => session.close('node closed')
+    const tunnelled = all.filter((session) => this.isTunnelled?.(session) === true)
+    if (tunnelled.length > 0) await Promise.all(tunnelled.map(close))
+    await Promise.all(all.map(close))
     this.#peers.clear()
   }
 
@@ -496,7 +508,7 @@ export class SessionTable {
       connection,
       self: this.#self,
       scheduler,
-      timeoutMs: options.helloTimeoutMs,
+      timeoutMs: handshakeTimeoutMs(options),
       windowBytes: firstWindowBytes(options),
       messageLimit: messageLimitOf(options),
       keysDigest: this.keysDigest,

@@ -30,6 +30,9 @@ import { SessionTimer } from './session-timer.ts'
 /** Close reason of an idle connection. The peer compares this text, so it is part of the protocol. */
 const notInUse = 'not in use'
 
+/** An idle session sends its deferred ACK after this many sweeps: a minute by default. */
+const deferredSweeps = 8
+
 /** Dependencies shared by all sessions of a node. */
 export interface SessionDependencies {
   readonly scheduler: Scheduler
@@ -67,6 +70,10 @@ export class Session implements ConnectionHost {
   readonly control: SendStream
   /** Called once, at the next traffic in either direction. */
   onNextActivity: (() => void) | null = null
+  /** Whether membership has reported a new process under the peer's id. New work must not go here. */
+  isSuperseded = false
+  readonly #openedMs: number
+  #beforeFlush: (() => void)[] = []
   #sweptActivity = 0
   #quietSweeps = 0
   #id: string
@@ -93,6 +100,7 @@ export class Session implements ConnectionHost {
     this.takesDrains = (established.peer.features & helloFeatures.drains) !== 0
     this.#connections = new SessionConnections(self)
     this.#shared = shared
+    this.#openedMs = shared.scheduler.nowMs()
     this.#budgets = shared.budgets.ofSession()
     this.#core = new SessionCore({
       nowMs: shared.scheduler.nowMs(),
@@ -106,6 +114,8 @@ export class Session implements ConnectionHost {
     })
     this.control = this.#core.control
     this.#silence = new PeerSilence(this.#core)
+    this.#core.onAcknowledged = (heldMs) =>
+      this.#silence.responded(shared.scheduler.nowMs(), heldMs)
     this.#outage = new PeerOutage(this, this.#silence, {
       scheduler: shared.scheduler,
       options: shared.options,
@@ -130,7 +140,7 @@ export class Session implements ConnectionHost {
   /** Adopts the session id that the peer chose. Returns false if the peer already uses the current id. */
   takeId(id: string): boolean {
     if (id === this.#id) return true
-    if (this.#connections.isConfirmed || this.#core.hasReceived) return false
+    if (this.isConfirmed || this.#core.hasReceived) return false
     this.#id = id
     return true
   }
@@ -186,7 +196,12 @@ export class Session implements ConnectionHost {
     return this.#connections.active
   }
 
-  /** Whether an ACK is pending and the peer has been silent for `forMs`, so new data may be delayed. */
+  /** Whether data that this end has sent is unacknowledged, such as a request whose handler is running. */
+  get awaitsResponse(): boolean {
+    return this.#core.awaitsResponse
+  }
+
+  /** Whether a prompt ACK is pending and the peer has been silent for `forMs`, so new data may be delayed. */
   isUnanswered(forMs: number): boolean {
     const sinceMs = this.#silence.unansweredSinceMs
     return sinceMs !== null && this.#shared.scheduler.nowMs() - sinceMs > forMs
@@ -212,15 +227,21 @@ export class Session implements ConnectionHost {
     return this.#connections.uri
   }
 
-  /** Whether the peer has confirmed this session. If so, the peer must recognize it on resume. */
+  /**
+   * Whether the peer must recognize this session on resume, because it has confirmed it. The same holds once the
+   * peer could have handled data that was sent ahead and forgotten the session: a resend would be a duplicate.
+   */
   get isConfirmed(): boolean {
-    return this.#connections.isConfirmed
+    if (this.#connections.isConfirmed) return true
+    const { scheduler, options } = this.#shared
+    const keptMs = Math.min(options.retentionMs, options.detachedMaxMs)
+    return scheduler.nowMs() - this.#openedMs >= keptMs / 2 && this.#core.hasSent
   }
 
   /** Whether the session is disconnected and should reconnect. */
   get needsConnection(): boolean {
     if (this.#closed !== null || this.#connections.active !== null) return false
-    return !this.#connections.wasClosedIdle || this.#core.awaitsAcknowledgement
+    return !this.#connections.wasClosedIdle || this.#core.awaitsResponse
   }
 
   /** Whether the peer dialed the last connection. If so, the peer redials first. */
@@ -262,6 +283,7 @@ export class Session implements ConnectionHost {
    * Opens a lane. Set its `owner` synchronously. A lane closes when it is idle or refused by the peer; open a
    * new one for the next message.
    *
+   * @param expectsResponse the first value of the lane's `expectsResponse`
    * @throws `LIMIT_STREAMS` above `lanesPerSessionMax` or `lanesPerApplicationMax`; the error that ended the
    * session; the error of the connection
    */
@@ -270,6 +292,7 @@ export class Session implements ConnectionHost {
     application: string,
     name: string,
     laneClass: LaneClass = 'interactive',
+    expectsResponse = false,
   ): SendStream {
     if (this.#closed !== null) throw this.#closed
     const problem = this.#core.lifecycle.problem(application)
@@ -277,7 +300,7 @@ export class Session implements ConnectionHost {
       throw new NodosumError('ERR_NODOSUM_LIMIT_STREAMS', `lanes to ${this.peer}: ${problem}`)
     }
     const bytes = this.#connections.openByteStream()
-    const lane = this.#core.openLane(kind, application, name, laneClass)
+    const lane = this.#core.openLane(kind, application, name, laneClass, expectsResponse)
     if (bytes !== undefined) this.#connections.active?.carry(lane.stream, bytes)
     return lane
   }
@@ -307,7 +330,8 @@ export class Session implements ConnectionHost {
     this.#quietSweeps = this.activity === this.#sweptActivity ? this.#quietSweeps + 1 : 0
     this.#sweptActivity = this.activity
     // On a session that is still in use, a later reply carries the ACK without a packet of its own.
-    if (this.#quietSweeps >= 2) this.#core.acknowledgeDeferred()
+    if (this.#quietSweeps >= deferredSweeps && this.handler?.idle() !== false)
+      this.#core.acknowledgeDeferred()
     const byteStreams = this.#connections.active?.sweep(nowMs, leakAfterMs) ?? []
     const mayWrite = this.#connections.active?.state.peerHasResumed === true
     return [...byteStreams, ...this.#core.lifecycle.sweep(nowMs, mayWrite)]
@@ -356,6 +380,7 @@ export class Session implements ConnectionHost {
 
   /** Makes this the active connection. */
   attach(established: Established): void {
+    this.isSuperseded = false
     this.#outage.reconnected()
     this.#silence.attachedMs = this.#shared.scheduler.nowMs()
     this.#connections.attach(established, this.#core, this)
@@ -440,9 +465,15 @@ export class Session implements ConnectionHost {
     this.end(connectionLost(why, this.#hasPeerLeft))
   }
 
+  /** Calls `write` once, when the session next sends anything, so that its frames need no packet of their own. */
+  withNextFlush(write: () => void): void {
+    this.#beforeFlush.push(write)
+  }
+
   /** Sends buffered frames. */
   flush(): void {
     if (this.#closed !== null) return
+    if (this.#beforeFlush.length > 0) for (const write of this.#beforeFlush.splice(0)) write()
     const core = this.#core
     const nowMs = this.#shared.scheduler.nowMs()
     this.#reportActivity()

@@ -24,6 +24,17 @@ export function encodeAcknowledgement(
   return writeEntries(writer, entries)
 }
 
+/** The body of HELD: a duration in milliseconds. */
+export function encodeHeld(heldMs: number): Uint8Array {
+  const writer = new ByteWriter({ initialBytes: 8 })
+  writer.varint(Math.round(heldMs))
+  return writer.finish()
+}
+
+export function decodeHeld(bytes: Uint8Array, start: number, end: number): number {
+  return new ByteReader(bytes, start, end).varint()
+}
+
 function writeEntries(writer: ByteWriter, entries: readonly Progress[]): Uint8Array {
   for (const { stream, next, creditLimit } of entries) {
     writer.varint(stream)

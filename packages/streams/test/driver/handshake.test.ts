@@ -178,8 +178,10 @@ describe('a session is refused, on both sides, with a code', () => {
     for (const chunks of [[], [frame(frameType.hello, encodeHello(hello))]]) {
       const world = new TestWorld()
       const { connection } = await say(world, ...chunks)
+      world.scheduler.runFor(29_000)
+      await settle()
       expect(connection.closedWith).toBeNull()
-      world.scheduler.runFor(5_000)
+      world.scheduler.runFor(1_000)
       await settle()
       expect(connection.closedWith).not.toBeNull()
       expect(world.nodes.get('b')?.sessions).toEqual([])
@@ -194,7 +196,7 @@ describe('a session is refused, on both sides, with a code', () => {
     const attempt = a.ensure('b')
     const outcome = attempt.catch((error: unknown) => error)
     await settle()
-    world.scheduler.runFor(5_000)
+    world.scheduler.runFor(30_000)
     expect(await outcome).toMatchObject({ code: 'ERR_NODOSUM_CONNECT_TIMEOUT' })
   })
 

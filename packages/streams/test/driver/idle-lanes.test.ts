@@ -222,3 +222,21 @@ describe('a snapshot', () => {
     expect(a.table.snapshots(4).flatMap(({ lanes }) => lanes)).toHaveLength(4)
   })
 })
+
+describe('with the default laneIdleMs', () => {
+  it.each([
+    [16, 0],
+    [20, 20],
+  ])('of %i idle lanes, %i close', async (count, closed) => {
+    const { world, a, b } = await connected()
+    const lanes = Array.from({ length: count }, (_, at) => openOwned(a.session, `lane-${at}`))
+    for (const { lane } of lanes) write(a.session, lane, 'one')
+    await pass(world, 100)
+    world.scheduler.runFor(600_000)
+    await pass(world, 100)
+    const open = lanes.filter(({ lane }) => !lane.closed)
+    expect(count - open.length).toBe(closed)
+    for (const { lane } of open) write(a.session, lane, 'two')
+    await untilLater(world, () => heard(b).length === count + open.length)
+  })
+})

@@ -314,7 +314,7 @@ describe('replacing a working connection', () => {
     world.holds = true
     const moved = replace(world, a, b)
     await settle()
-    world.scheduler.runFor(5_000)
+    world.scheduler.runFor(30_000)
     expect(await moved).toBe(false)
     world.holds = false
     const lane = a.session.openLane('messages', 'x', 'y')
