@@ -1,7 +1,8 @@
 /** One process of the shop: every module, on one node. Started by `main.ts`. */
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { closeOnSignals, createNode } from 'nodosum'
+import { closeOnSignals } from 'nodosum'
+import { createDemoNode } from './create-demo-node.ts'
 import { FileLogger } from './file-logger.ts'
 import { Journal } from './journal.ts'
 import { catalogModule, readCatalogue } from './modules/catalog.ts'
@@ -28,7 +29,7 @@ const journal = new Journal(join(directory, 'journals', `${name}.jsonl`))
 // Makes an empty journal detectable.
 journal.write({ event: 'started', pid: process.pid })
 
-const node = await createNode(
+const node = await createDemoNode(
   {
     cluster: 'bazaar',
     nodeId: name,
@@ -56,7 +57,7 @@ const node = await createNode(
       storefrontModule(journal),
     ],
   },
-  { env: process.env },
+  process.env,
 )
 closeOnSignals(node, { deadlineMs: 5_000 })
 resumeOrders(node, journal)

@@ -2,7 +2,8 @@ import { spawn } from 'node:child_process'
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { createNode, type Node } from 'nodosum'
+import type { Node } from 'nodosum'
+import { createDemoNode } from './create-demo-node.ts'
 import { Customers } from './customers.ts'
 import { FileLogger } from './file-logger.ts'
 import { Journal } from './journal.ts'
@@ -45,7 +46,7 @@ export class Story {
     mkdirSync(join(directory, 'logs'), { recursive: true })
     this.#report(`starting ${names.length} processes`)
     await Promise.all(names.map((name) => this.#processes.start(name)))
-    const node = await createNode(
+    const node = await createDemoNode(
       {
         cluster: 'bazaar',
         nodeId: 'customers',
@@ -53,12 +54,14 @@ export class Story {
         logger: new FileLogger(join(directory, 'logs', 'customers.log')),
         admin: { port: 0 },
       },
-      { env: demoEnvironment },
+      demoEnvironment,
     )
     this.#node = node
     this.#report(`dashboard: ${node.adminUrl}`)
     await this.#until('all members to join', () => this.#present() === names.length)
-    this.#report(`${names.length} processes formed a cluster over QUIC with mutual TLS`)
+    const { transports } = node.metrics().connections
+    const protocol = transports.some(({ kind }) => kind === 'quic') ? 'QUIC' : 'HTTP/2'
+    this.#report(`${names.length} processes formed a cluster over ${protocol} with mutual TLS`)
     this.#journal = new Journal(join(directory, 'customers.jsonl'))
     this.#customers = new Customers({ node, journal: this.#journal, ordersPerSecond })
     this.#report('customers are placing orders')

@@ -37,15 +37,25 @@ export interface MembershipOptions {
   readonly membersMax: number
 }
 
+const defaultPeriods = { probePeriodMs: 1_000, watchPeriodMs: 2_000 }
+
+/** Periods that an operator has chosen apply as they are, also while the view is stable. */
+export function hasDefaultPeriods({ probePeriodMs, watchPeriodMs }: MembershipOptions): boolean {
+  return (
+    probePeriodMs === defaultPeriods.probePeriodMs && watchPeriodMs === defaultPeriods.watchPeriodMs
+  )
+}
+
 /** Schema, defaults and descriptions of the membership options. */
 export const membershipOptions: OptionTable<MembershipOptions> = defineOptions({
   name: 'membership',
   schema: z.strictObject({
     probePeriodMs: duration({
-      default: 1_000,
+      default: defaultPeriods.probePeriodMs,
       min: 100,
       max: 60_000,
-      description: 'Interval between probes. Members are probed round-robin, in random order.',
+      description:
+        'Interval between probes. Members are probed round-robin, in random order. With the defaults of this option and `watchPeriodMs`, nine in ten are skipped once the view has been stable for 20 s.',
       source: 'memberlist DefaultLANConfig',
     }),
     probeTimeoutMs: duration({
@@ -64,7 +74,7 @@ export const membershipOptions: OptionTable<MembershipOptions> = defineOptions({
       source: 'memberlist DefaultLANConfig',
     }),
     watchPeriodMs: duration({
-      default: 2_000,
+      default: defaultPeriods.watchPeriodMs,
       min: 100,
       max: 120_000,
       description:

@@ -364,12 +364,36 @@ describe('ticks', () => {
     const count = (delayMs: number): number => {
       const peers = new ScriptedPeers()
       peers.join(...others)
-      for (let second = 0; second < 60; second += 1) {
+      for (let second = 0; second < 20; second += 1) {
         for (let times = 0; times < 4; times += 1) peers.core.loopDelayed(delayMs)
         peers.run(1_000, { answering: others })
       }
       return peers.core.counters.probes
     }
     expect(count(300)).toBeLessThan(count(10) / 2)
+  })
+})
+
+describe('a stable view', () => {
+  function probesIn(peers: ScriptedPeers, seconds: number): number {
+    const before = peers.core.counters.probes
+    peers.run(seconds * 1_000, { answering: [...others, 'newcomer'] })
+    return peers.core.counters.probes - before
+  }
+
+  it('needs 0.6 probes a second, until it changes', () => {
+    const peers = new ScriptedPeers()
+    peers.join(...others)
+    probesIn(peers, 30)
+    expect(Math.abs(probesIn(peers, 100) - 60)).toBeLessThanOrEqual(2)
+    peers.join('newcomer')
+    expect(probesIn(peers, 10)).toBeGreaterThanOrEqual(13)
+  })
+
+  it('keeps a probe period that the operator chose', () => {
+    const peers = new ScriptedPeers({ probePeriodMs: 2_000 })
+    peers.join(...others)
+    probesIn(peers, 60)
+    expect(probesIn(peers, 100)).toBeGreaterThanOrEqual(85)
   })
 })

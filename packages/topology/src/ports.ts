@@ -96,6 +96,7 @@ export interface RelaySession extends Pick<Link, 'peer' | 'openTunnel'> {
 export interface RelaySessions {
   onTunnel: ((session: never, tunnel: never) => void) | null
   onAttached: ((session: never, attached: never) => void) | null
+  isTunnelled?: ((session: never) => boolean) | null
   get(peer: NodeId): RelaySession | null
   ensure(peer: NodeId): Promise<RelaySession>
   sessions(): Iterable<RelaySession>
@@ -106,6 +107,7 @@ export interface RelaySessions {
 export interface RelayPool {
   dial(peer: NodeId, options: { readonly signal: AbortSignal }): Promise<Connection>
   isDialWaiting?(peer: NodeId): boolean
+  isDialAnswered?(peer: NodeId): boolean
   probe?(peer: NodeId): void
   replacementAsked?(connection: object): void
   forget?(peer: NodeId): void

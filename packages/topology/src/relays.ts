@@ -31,9 +31,6 @@ const relayedBackoffMaxMs = 1_000
 /** Minimum timeout for a relayed ping, which passes through several processes that may each be busy. */
 const relayedProbeMs = 2_000
 
-/** If a peer leaves data unacknowledged for this long, its reduced ping rate returns to normal. */
-const unansweredMs = 500
-
 /** The arguments for the pool of relayed connections. */
 interface RelayedPoolSettings {
   readonly transports: readonly Transport[]
@@ -89,17 +86,16 @@ export class Relays<Pool extends RelayPool = RelayPool> {
       rttMs: (peer) => members.rttMs(peer),
       direct: (peer, dialed) => direct.dial(peer, dialed),
       isQueued: (peer) => direct.isDialWaiting?.(peer) === true,
+      isAnswered: (peer) => direct.isDialAnswered?.(peer) === true,
+      isSuspected: (peer) => members.get(peer)?.state === 'suspect',
       relayed: (peer, dialed) => this.pool.dial(peer, dialed),
       knock: async (peer, signal) => {
         const [address] = members.get(peer)?.addresses ?? []
         if (address === undefined || address.tcpPort === 0) return 'silent'
         return deps.checkPort({ host: address.host, port: address.tcpPort }, signal)
       },
-      carriers: function* (forMs) {
+      carriers: function* () {
         for (const session of sessions.sessions()) {
-          if (forMs !== undefined && !session.isUnanswered(forMs)) continue
-          // A client has no port to probe, so a busy one would pass for a broken path.
-          if (forMs !== undefined && members.get(session.peer) === undefined) continue
           if (session.attached === null) continue
           const { connection } = session.attached
           const isUnanswered = (ms: number): boolean => session.isUnanswered(ms)
@@ -141,6 +137,8 @@ export class Relays<Pool extends RelayPool = RelayPool> {
         probeTimeoutMs: Math.max(own.probeTimeoutMs, relayedProbeMs),
       }),
     })
+    sessions.isTunnelled = ({ attached }: RelaySession) =>
+      attached !== null && this.topology.routeOf(attached.connection) !== null
     sessions.onTunnel = (session: RelaySession, tunnel: Tunnel) => {
       this.#applyChanges()
       const link = this.#linkOf(session)
@@ -195,15 +193,13 @@ export class Relays<Pool extends RelayPool = RelayPool> {
   ): Use {
     const { topology } = this
     return {
+      awaitsResponse: () => session.isUnanswered(0),
       ...use,
       isIdle: () => !topology.isUsed(connection) && !topology.isKept(session.peer) && use.isIdle(),
       carriesRelayed: () => topology.isUsed(connection),
       isSpare: () => topology.isSpare(session.peer) && !hasUserTraffic(),
       // Relayed connections need few pings: the underlying links are pinged, and losing one closes them.
-      needsFewPings: () =>
-        (topology.routeOf(connection) !== null ||
-          (topology.isSpare(session.peer) && !topology.isUsed(connection))) &&
-        !session.isUnanswered(unansweredMs),
+      needsFewPings: () => topology.routeOf(connection) !== null,
       mayBackOffPings: () => !topology.isUsed(connection) && use.isIdle(),
       retire: async () => !topology.isUsed(connection) && (await use.retire()),
     }

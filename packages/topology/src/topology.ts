@@ -14,7 +14,6 @@ import { ConnectLatency } from './core/connect-latency.ts'
 import { LoadMonitor } from './core/load-monitor.ts'
 import { Overlay } from './core/overlay.ts'
 import { RelayChoice } from './core/relay-choice.ts'
-import { DeadPathDetector } from './driver/dead-path-detector.ts'
 import { DirectUpgrades } from './driver/direct-upgrades.ts'
 import type { ProbeHost } from './driver/host-probe.ts'
 import { LinkOpener } from './driver/link-opener.ts'
@@ -23,6 +22,7 @@ import { NeighbourLinks } from './driver/neighbour-links.ts'
 import { PathDialer } from './driver/path-dialer.ts'
 import { Relay, type RelayCounters } from './driver/relay.ts'
 import { RelayTransport } from './driver/relay-transport.ts'
+import { SilentLinks } from './driver/silent-links.ts'
 import type { TopologyOptions } from './options.ts'
 import type { Dial, Link, Links, OverStreams, RelayMember, Tunnel } from './ports.ts'
 
@@ -49,12 +49,16 @@ export interface TopologyDependencies {
   readonly direct: Dial
   /** Whether the direct dial of a member is still queued. */
   readonly isQueued?: (peer: NodeId) => boolean
+  /** Whether a member has answered its direct dial, and seems only busy. */
+  readonly isAnswered?: (peer: NodeId) => boolean
+  /** Whether no member gets a response from this one. */
+  readonly isSuspected?: (peer: NodeId) => boolean
   /** Dials a member over {@link Topology.transport}, usually through a connection pool. */
   readonly relayed: Dial
   readonly knock: ProbeHost
   /** Pings the direct and relayed connections to a member and replaces those that do not respond. */
   readonly probe: (peer: NodeId) => void
-  /** Returns the connections that carry sessions. It may omit those that are not unanswered for `unansweredMs`. */
+  /** Returns the connections that carry sessions. The argument is never passed. */
   readonly carriers: (unansweredMs?: number) => Iterable<ActiveConnection>
   /** Moves a member's session to this connection. Resolves to false if the session was not moved. */
   readonly move: (peer: NodeId, connection: Connection) => Promise<boolean>
@@ -119,7 +123,7 @@ export class Topology {
   readonly #relay: Relay
   readonly #neighbours: NeighbourLinks
   readonly #upgrades: DirectUpgrades
-  readonly #deadPaths: DeadPathDetector
+  readonly #silentLinks: SilentLinks
 
   constructor(deps: TopologyDependencies) {
     this.#deps = deps
@@ -136,7 +140,7 @@ export class Topology {
     const choice = new RelayChoice({ self, overlay, isLinked, rttMs, random })
     this.#choice = choice
     const linkOpener = new LinkOpener({ ...probing, links })
-    const reportUnresponsive = (member: NodeId): void => this.#deadPaths.reportUnresponsive(member)
+    const reportUnresponsive = (member: NodeId): void => void this.#silentLinks.report(member)
     const routing = {
       ...base,
       choice,
@@ -156,6 +160,8 @@ export class Topology {
       direct,
       relayed: deps.relayed,
       isQueued: (peer) => deps.isQueued?.(peer) === true,
+      isAnswered: deps.isAnswered,
+      isSuspected: deps.isSuspected,
       isFar,
       mayConnect: (peer) => this.mayConnect(peer),
       // Links must be direct. Otherwise each relay asked to reach a dead member would search for more relays.
@@ -182,14 +188,7 @@ export class Topology {
       isRelayed: (peer) => this.relayed().some((one) => one.peer === peer),
       activity: (peer) => this.#connectionOf(peer)?.activity() ?? 0,
     })
-    this.#deadPaths = new DeadPathDetector({
-      ...probing,
-      probe: deps.probe,
-      unanswered: (forMs) =>
-        [...deps.carriers(forMs)]
-          .filter((active) => active.isUnanswered(forMs))
-          .map(({ peer, connection }) => ({ peer, isRelayed: this.routeOf(connection) !== null })),
-    })
+    this.#silentLinks = new SilentLinks({ ...probing, probe: deps.probe })
   }
 
   /** Call this when a member has joined, left or changed. */
@@ -347,7 +346,7 @@ export class Topology {
     this.#relay.close()
     this.#neighbours.close()
     this.#upgrades.close()
-    this.#deadPaths.close()
+    this.#silentLinks.close()
   }
 
   #isByDesign(peer: NodeId): boolean {

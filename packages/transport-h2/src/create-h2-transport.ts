@@ -48,7 +48,10 @@ export function createH2Transport(
 ): Transport {
   const settings = parseH2Options(options.options)
   const { host, port, credentials, verifyPeer, accepts } = options
-  const network = createTlsNetwork({ credentials, settings })
+  const network = createTlsNetwork({
+    credentials,
+    settings: { ...settings, validatesPath: verifyPeer.validatesPath },
+  })
   const { ignoresDates = false, scheduler = systemScheduler(), logger = silentLogger } = options
   const dependencies = { host, port, network, verifyPeer, scheduler, logger, settings }
   const endpoint = new H2Endpoint({ ...dependencies, accepts, ignoresDates })
@@ -94,7 +97,11 @@ export function createH2OverStreams(
   const settings = parseH2Options(options.options)
   const { credentials, verifyPeer, resetError } = options
   const { scheduler = systemScheduler(), logger = silentLogger } = options
-  const network = createStreamNetwork({ credentials, settings, resetError })
+  const network = createStreamNetwork({
+    credentials,
+    settings: { ...settings, validatesPath: verifyPeer.validatesPath },
+    resetError,
+  })
   const dependencies = { host: '', port: 0, network, verifyPeer, scheduler, logger, settings }
   const endpoint = new H2Endpoint({ ...dependencies, accepts: undefined, ignoresDates: false })
   return {

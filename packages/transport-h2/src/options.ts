@@ -25,6 +25,9 @@ export interface H2Settings extends TransportLimits {
 /** The options that a caller may set. */
 export type H2Options = Partial<H2Settings>
 
+/** With these values, a pool may time the keep-alives, and a slow peer gets more time to connect. */
+export const defaultTimes = { idleTimeoutMs: 30_000, keepAliveMs: 10_000, connectTimeoutMs: 5_000 }
+
 /** All limits and timeouts of the HTTP/2 transport. */
 export const h2Options: OptionTable<H2Settings> = defineOptions({
   name: 'transport-h2',
@@ -59,25 +62,25 @@ export const h2Options: OptionTable<H2Settings> = defineOptions({
         'High-water mark, in each direction, between TLS and the byte stream of a relayed connection.',
     }),
     idleTimeoutMs: duration({
-      default: 30_000,
+      default: defaultTimes.idleTimeoutMs,
       min: 1_000,
       max: 600_000,
       description:
         'A connection is lost if nothing arrives for this long, not even the reply to a ping.',
     }),
     keepAliveMs: duration({
-      default: 10_000,
+      default: defaultTimes.keepAliveMs,
       min: 250,
       max: 200_000,
       description:
-        'Interval between pings on a silent connection. At most half of idleTimeoutMs, so that one late reply does not end the connection.',
+        'Interval between pings on a silent connection. At most half of idleTimeoutMs, so that one late reply does not end the connection. If neither option is set, a node instead pings its silent connections together, every 20 s, and its watchdog replaces those that do not respond.',
     }),
     connectTimeoutMs: duration({
-      default: 5_000,
+      default: defaultTimes.connectTimeoutMs,
       min: 100,
       max: 120_000,
       description:
-        'Total timeout for the TCP and TLS handshakes and the first HTTP/2 exchange, for both outgoing and incoming connections.',
+        'Total timeout for the TCP and TLS handshakes and the first HTTP/2 exchange, for both outgoing and incoming connections. With the default, a peer that has answered gets up to six times as long.',
     }),
     lingerMaxMs: duration({
       default: 1_000,

@@ -91,6 +91,8 @@ export interface Link {
 export interface LinkEvents {
   /** The first event, called synchronously with the new link. */
   linked(link: Link): void
+  /** The peer's host has accepted this dial. Its process may not have noticed yet. */
+  accepted?(): void
   secured(proof: PeerProof): void
   /** The last event, called once. The error is null when the peer closed cleanly. */
   gone(error: Error | null): void

@@ -34,6 +34,8 @@ export interface QuicSettings extends TransportLimits {
 /** The options that a caller may set. */
 export type QuicOptions = Partial<QuicSettings>
 
+export const connectTimeoutMsDefault = 5_000
+
 /** All limits and timeouts of the QUIC transport. */
 export const quicOptions: OptionTable<QuicSettings> = defineOptions({
   name: 'transport-quic',
@@ -108,13 +110,14 @@ export const quicOptions: OptionTable<QuicSettings> = defineOptions({
       min: 250,
       max: 200_000,
       description:
-        'Interval between pings on a silent connection. At most half of idleTimeoutMs, so that one lost ping does not end the connection. If neither option is set, a node instead pings all its connections together, every 20 s.',
+        'Interval between pings on a silent connection. At most half of idleTimeoutMs, so that one lost ping does not end the connection. If neither option is set, a node instead pings its silent connections together, every 20 s.',
     }),
     connectTimeoutMs: duration({
-      default: 5_000,
+      default: connectTimeoutMsDefault,
       min: 100,
       max: 120_000,
-      description: 'Timeout for an outgoing or incoming handshake.',
+      description:
+        'Timeout for an outgoing or incoming handshake. With the default, a peer that has answered gets up to six times as long.',
     }),
     lingerMaxMs: duration({
       default: 1_000,

@@ -136,7 +136,7 @@ export const poolOptions: OptionTable<PoolSettings> = defineOptions({
       min: 1,
       max: 60_000,
       description:
-        'How long to wait for the preferred transport before the next one is dialed in parallel. For 5 s after a connection has stalled, the wait is a quarter of this.',
+        'How long to wait for the preferred transport before the next one is dialed in parallel. A peer that has answered gets three times as long, and a peer that is known to be slow gets no second dial. For 5 s after a connection has stalled, the wait is a quarter of this.',
       source: 'Happy Eyeballs (RFC 8305) allows up to 2 s between attempts',
     }),
     fallbackMemoryMs: duration({
@@ -186,7 +186,7 @@ export const poolOptions: OptionTable<PoolSettings> = defineOptions({
       default: 1_000,
       min: 10,
       max: 60_000,
-      description: 'Interval between checks of every connection for idleness, health and age.',
+      description: 'Interval between checks of the connections that have traffic or work.',
     }),
     idleTimeoutMs: duration({
       default: 1_800_000,
@@ -201,21 +201,21 @@ export const poolOptions: OptionTable<PoolSettings> = defineOptions({
       min: 100,
       max: 600_000,
       description:
-        'Interval between pings. With the default, a connection on which no work is pending is pinged once a minute, and at once when work is pending again; any other value also applies to idle connections. The accepting end pings only while it receives nothing. Relayed connections, and connections to non-neighbours in a large cluster, are pinged only once a minute unless a reply is pending.',
+        'Interval between pings on a silent connection with work in progress, such as a running job. Any other value than the default applies to idle and busy connections too. It does not apply to relayed ones. A connection with unacknowledged data is pinged after a second of silence in any case.',
     }),
     stallTimeoutMs: duration({
       default: stallTimeoutMsDefault,
       min: 500,
       max: 600_000,
       description:
-        'If a ping stays unanswered or pending data makes no progress for this long, the connection is considered stalled. It is then closed and dialed again. A peer whose process is only busy or paused gets up to six times as long, unless this option is below its default.',
+        'If a ping stays unanswered or pending data makes no progress for this long, the connection is considered stalled. It is then closed and dialed again. With the default, probeTimeoutMs is enough if the peer is otherwise punctual. A peer whose process is only busy or paused gets up to six times as long, unless this option is below its default.',
     }),
     probeTimeoutMs: duration({
       default: 1_000,
       min: 100,
       max: 60_000,
       description:
-        'Timeout for probing the connections to a peer that is reported as failed or whose host does not respond. Each connection is pinged, and closed if it receives nothing within this time. Time in which the process of the peer is busy or paused does not count.',
+        'Timeout for probing a connection that is silent although it owes a response, or whose peer is reported as failed. Each connection is pinged, and closed if it receives nothing within this time. Time in which the process of the peer is busy or paused does not count.',
     }),
     connectionAgeMaxMs: duration({
       default: 86_400_000,

@@ -32,7 +32,9 @@ export interface ConnectionUse {
    * calls this only after the connection has been idle for a minute.
    */
   isSpare?(): boolean
-  /** True if one ping a minute is enough: no reply is pending and the node has many such connections. */
+  /** Whether sent data is unacknowledged. After a second of silence, the pool then tests the connection. */
+  awaitsResponse?(): boolean
+  /** True if `pingMs` need not apply, because the connection runs over others that are pinged. */
   needsFewPings?(): boolean
   /** True if no work waits on the connection, so that its pings may back off. */
   mayBackOffPings?(): boolean

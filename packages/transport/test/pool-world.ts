@@ -80,8 +80,9 @@ export class FakeConnection implements Connection {
     })
   }
 
-  keepAlive(): void {
+  keepAlive(): boolean {
     this.keepAlives += 1
+    return true
   }
 
   stats(): ConnectionStats {
@@ -230,6 +231,7 @@ export class FakeUse implements ConnectionUse {
   readonly connection: FakeConnection
   activityCount = 0
   isBusy = false
+  isUnacknowledged = false
   isNeeded = true
   isQuiet = false
   allowsBackoff = false
@@ -257,6 +259,10 @@ export class FakeUse implements ConnectionUse {
 
   isIdle(): boolean {
     return !this.isBusy
+  }
+
+  awaitsResponse(): boolean {
+    return this.isUnacknowledged
   }
 
   isSpare(): boolean {

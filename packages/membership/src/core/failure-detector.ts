@@ -1,4 +1,5 @@
 import { BoundedMap, type NodeId, type TableSizes } from '@nodosum/kernel'
+import { hasDefaultPeriods } from '../options.ts'
 import type { Coordinate } from '../wire/packet.ts'
 import { Coordinates } from './coordinates.ts'
 import type { PacketAddress } from './effects.ts'
@@ -49,12 +50,18 @@ const nackShare = 0.8
 const sharedWakeUpMembersMin = 6
 /** A shared watch probe waits this fraction of a probe period for the round-robin timer, which drifts. */
 const driftShare = 0.02
+/**
+ * Once the view has been the same for this many probes, only one round-robin probe in `restingProbes` is sent.
+ * The watch probes still bound the detection time, and the others have spread the view and the coordinates.
+ */
+const stableProbes = 20
+const restingProbes = 10
 /** This many watchers keep probing a slow suspect, so that they notice if it is killed. */
 const slowWatchers = 2
 
 /**
- * Detects unresponsive members. Each period, this node probes one member in round-robin order. Every
- * `watchPeriodMs` it also probes its successor on the ring, which bounds the time until a dead member is
+ * Detects unresponsive members. Each period, this node probes one member in round-robin order, or less often
+ * while nothing changes. Every `watchPeriodMs` it also probes its successor on the ring, which bounds the time until a dead member is
  * first probed. It also probes the suspects that it watches. A member becomes suspect only after several
  * direct and indirect pings have gone unanswered.
  *
@@ -69,6 +76,8 @@ export class FailureDetector {
   /** When an ack last took longer than the probe timeout. */
   #lateAckMs = Number.NEGATIVE_INFINITY
   #startedMs = Number.POSITIVE_INFINITY
+  /** The table's revision, and the number of round-robin probes that were due since it or this node's health changed. */
+  #stable = { revision: 0, probes: 0 }
   readonly #pings = new SentPings()
   readonly #state: NodeState
   readonly #updates: MemberUpdates
@@ -229,13 +238,23 @@ export class FailureDetector {
   #probeRoundRobin(nowMs: number): void {
     const { options, health, table } = this.#state
     this.#cycleTimer.set(nowMs + options.probePeriodMs * health.multiplier)
-    const target = this.cycle.next(table.present)
+    const target = this.#isResting() ? undefined : this.cycle.next(table.present)
     if (target !== undefined) this.probe(nowMs, target)
     const { probePeriodMs, watchPeriodMs } = options
     const isShared = table.size >= sharedWakeUpMembersMin && watchPeriodMs % probePeriodMs === 0
     if (isShared && this.#watchTimer.dueMs < nowMs + probePeriodMs) {
       this.#probeNext(nowMs, driftShare * probePeriodMs)
     }
+  }
+
+  /** Counts a round-robin probe that is due, and returns whether to skip it. */
+  #isResting(): boolean {
+    const { options, health, table } = this.#state
+    const { revision } = table
+    if (revision !== this.#stable.revision || health.score > 0)
+      this.#stable = { revision, probes: 0 }
+    const probes = ++this.#stable.probes
+    return hasDefaultPeriods(options) && probes > stableProbes && probes % restingProbes !== 0
   }
 
   #probeNext(nowMs: number, slackMs = 0): void {

@@ -466,6 +466,14 @@ export class MembershipCore {
     return entry === undefined ? 0 : this.#state.delays.expected(nowMs, entry)
   }
 
+  /** Sends a member one ping, whose loss has no consequence. Returns whether a packet has come from it since. */
+  askForPacket(nowMs: number, peer: string): () => boolean {
+    const entry = this.#state.table.get(peer as NodeId)
+    if (entry === undefined || this.#closed) return () => false
+    this.#detector.ping(nowMs, entry)
+    return () => entry.packetMs >= Math.floor(nowMs)
+  }
+
   /** Records a lost connection and probes the member immediately, since its process may have exited. */
   linkLost(nowMs: number, peer: string): void {
     const entry = this.#state.table.get(peer as NodeId)

@@ -302,7 +302,8 @@ export class ClientMembership extends MembershipService {
       }
     }
     const refusal = errors.find(({ code }) => code !== 'ERR_NODOSUM_NOT_CONNECTED')
-    throw refusal ?? errors[0] ?? unreachable('no address is known')
+    const slow = errors.find(({ details }) => details.isPeerSlow === true)
+    throw refusal ?? slow ?? errors[0] ?? unreachable('no address is known')
   }
 
   async #greet(address: PacketAddress): Promise<Member> {
@@ -316,7 +317,8 @@ export class ClientMembership extends MembershipService {
       return { nodeId, bootId, incarnation, addresses, state: 'alive', tags: {}, applications: [] }
     } catch (error) {
       if (isNodosumError(error) && ['permanent', 'security'].includes(error.class)) throw error
-      throw unreachable(`${formatHostPort(address)}: ${(error as Error).message}`)
+      const isSlow = isNodosumError(error, 'ERR_NODOSUM_CONNECT_TIMEOUT')
+      throw unreachable(`${formatHostPort(address)}: ${(error as Error).message}`, isSlow)
     }
   }
 
@@ -348,6 +350,12 @@ function isConflict(error: unknown): boolean {
   return isNodosumError(error, 'ERR_NODOSUM_NODE_ID_CONFLICT')
 }
 
-function unreachable(cause: string): NodosumError {
-  return new NodosumError('ERR_NODOSUM_NOT_CONNECTED', `this client reaches no member: ${cause}`)
+/** @param isPeerSlow whether a member has neither answered nor refused, so that calls should wait for it */
+function unreachable(cause: string, isPeerSlow = false): NodosumError {
+  const message = `this client reaches no member: ${cause}`
+  return new NodosumError(
+    'ERR_NODOSUM_NOT_CONNECTED',
+    message,
+    isPeerSlow ? { details: { isPeerSlow } } : {},
+  )
 }

@@ -348,6 +348,13 @@ export class MembershipService {
     return this.#core.expectedDelayMs(this.#nowMs, nodeId)
   }
 
+  /** Pings a member once. The returned function tells whether a packet has come from it since. @internal */
+  askForPacket(nodeId: NodeId): () => boolean {
+    const hasArrived = this.#core.askForPacket(this.#nowMs, nodeId)
+    this.#perform()
+    return hasArrived
+  }
+
   /** Records a lost connection and probes the member immediately. */
   linkLost(nodeId: NodeId): void {
     this.#core.linkLost(this.#nowMs, nodeId)

@@ -1,8 +1,8 @@
-import type { BootId, NodeId, PeerIdentity } from '@nodosum/kernel'
+import type { BootId, PeerIdentity } from '@nodosum/kernel'
 import type { MembershipService } from '@nodosum/membership'
 import type { NodeSecurity, PeerSecurity } from '@nodosum/security'
+import { ConnectAhead } from '@nodosum/topology/internal'
 import type { ConnectionPool } from '@nodosum/transport'
-import type { Member } from '../api/member.ts'
 import type { Base } from './base.ts'
 import { hasUserTraffic, useOf } from './connection-use.ts'
 import type { Messaging } from './messaging.ts'
@@ -10,7 +10,7 @@ import type { Sessions } from './sessions.ts'
 
 /** Subscribes each layer to the session and membership events that concern it. */
 export function connectEvents(
-  { config, nodeId, scheduler }: Base,
+  { config, nodeId, scheduler, random, cleanup }: Base,
   { trust }: NodeSecurity,
   pool: ConnectionPool,
   membership: MembershipService,
@@ -18,6 +18,29 @@ export function connectEvents(
   { messaging, directory }: Messaging,
   peerSecurity: PeerSecurity,
 ): void {
+  const { fullMeshMax, directConnectionsMax = 0 } = config.layers.topology
+  const directMax = Math.max(fullMeshMax, directConnectionsMax)
+  const aheadMax = Math.min(
+    config.connectAheadMax,
+    directMax,
+    config.layers.pool.connectionsMax + 1,
+  )
+  const connectsAhead = (): boolean => membership.size <= aheadMax
+  const dialOrder = random.stream('ahead')
+  const ahead = new ConnectAhead({
+    // In each pair, the node with the lower id dials.
+    isWanted: (peer) =>
+      nodeId < peer &&
+      connectsAhead() &&
+      membership.get(peer)?.state === 'alive' &&
+      sessions.get(peer)?.attached == null &&
+      !trust.refuses(peer) &&
+      relays?.topology.mayConnect(peer) !== false,
+    open,
+    scheduler,
+  })
+  cleanup.add(() => ahead.close())
+
   sessions.onHeard = (peer) => membership.linkActivity(peer)
   sessions.keysDigest = () => peerSecurity.keysDigest()
   sessions.onSession = (session) => {
@@ -30,7 +53,8 @@ export function connectEvents(
     session.onRenewal = () => from.replacementAsked(connection)
     session.onPathReport = (report) => from.pathReported(connection, report)
     const use = useOf(session, attached, { sessions, open, watch })
-    const shared = relays?.shareConnection(use, session, connection, () => hasUserTraffic(session))
+    const isNeeded = (): boolean => connectsAhead() || hasUserTraffic(session)
+    const shared = relays?.shareConnection(use, session, connection, isNeeded)
     from.takeIntoUse(connection, shared ?? use)
     // Sessions pass on the transport's identity, but declare only the fields that they read.
     peerSecurity.attached(session.peer, connection.peer as PeerIdentity)
@@ -38,15 +62,6 @@ export function connectEvents(
     // Only one side needs to compare gossip keys.
     if (attached.attachment.dialer === nodeId && !config.client)
       scheduler.immediate(() => peerSecurity.compareKeysSoon(session.peer, attached.peerKeysDigest))
-  }
-
-  const aheadMax = Math.min(config.connectAheadMax, config.layers.topology.fullMeshMax)
-  /** In each pair, the node with the lower id opens the session eagerly. */
-  const openAhead = (member: Member): void => {
-    const peer = member.nodeId as NodeId
-    if (nodeId >= peer || member.state !== 'alive' || trust.refuses(peer)) return
-    if (relays?.topology.mayConnect(peer) === false) return
-    if (membership.size <= aheadMax) open(peer)
   }
 
   membership.onEnded = (peer, boot) => {
@@ -69,8 +84,9 @@ export function connectEvents(
   membership.onAway(() => messaging.topics.returned())
   pool.isSuspected = (peer) => ['suspect', 'failed'].includes(membership.get(peer)?.state ?? '')
   pool.expectedDelayMs = (peer) => membership.expectedDelayMs(peer)
-  const { isGone, isSuspected, expectedDelayMs } = pool
-  if (relays !== null) Object.assign(relays.pool, { isGone, isSuspected, expectedDelayMs })
+  pool.askForGossip = (peer) => membership.askForPacket(peer)
+  const { isGone, isSuspected, expectedDelayMs, askForGossip } = pool
+  if (relays) Object.assign(relays.pool, { isGone, isSuspected, expectedDelayMs, askForGossip })
   sessions.probePort = (peer) => membership.probePort(peer)
   sessions.onRedial = (peer) => {
     pool.resetBackoff(peer)
@@ -94,7 +110,7 @@ export function connectEvents(
     // Must follow `peerRestarted`, or the new process would count as evidence that the old one is alive.
     sessions.peerFailed(member.nodeId, member.state === 'failed' || member.state === 'left')
     if (kind === 'left') sessions.peerLeft(member.nodeId, member.bootId as BootId)
-    if (kind === 'restarted' || kind === 'alive') openAhead(member)
+    if (kind === 'restarted' || kind === 'alive') ahead.add(member.nodeId)
     if (member.state === 'alive') messaging.memberAppeared(member.nodeId)
     if (member.state === 'draining') messaging.memberDraining(member.nodeId)
     messaging.topics.membersChanged()
@@ -103,6 +119,7 @@ export function connectEvents(
   // Wait for a settled view: during a mass start, the first few members look like a small cluster.
   membership.onView(({ members }) => {
     relays?.topology.membersChanged()
-    for (const member of members) openAhead(member)
+    // Shuffled, so that the members do not all dial the same one at once.
+    for (const member of dialOrder.shuffle([...members])) ahead.add(member.nodeId)
   })
 }

@@ -14,6 +14,7 @@ export function useOf(
     peer: session.peer,
     activity: () => (isInUse() ? session.activity : 0),
     isIdle: () => !isInUse() || session.isIdle,
+    awaitsResponse: () => isInUse() && session.awaitsResponse,
     mayBackOffPings: () => session.isIdle,
     onNextActivity: (wake) => {
       if (isInUse()) session.onNextActivity = wake
@@ -28,7 +29,7 @@ export function useOf(
     askToReplace: () => session.askForRenewal(),
     abandon: (error) => {
       session.abandon(attached, error)
-      open(session.peer)
+      void open(session.peer)
     },
     moveTo: (connection) => sessions.moveTo(session, watch(connection, session.peer)),
     path: session,

@@ -15,8 +15,8 @@ export interface Sessions {
   readonly sessions: SessionTable
   /** Null in a simulated network, and for a client. */
   readonly relays: Relays<ConnectionPool> | null
-  /** Opens a session in the background. */
-  readonly open: (peer: NodeId) => void
+  /** Opens a session, and logs a failure instead of rejecting. */
+  readonly open: (peer: NodeId) => Promise<void>
   /** Has membership probe the peer if the connection breaks. Returns the connection. */
   readonly watch: (connection: Connection, peer: NodeId) => Connection
   readonly accept: (connection: Connection) => void
@@ -67,8 +67,8 @@ export async function openSessions(
     if (ban !== null) void connection.close({ code: refusalCodes.banned, reason: ban.message })
     else sessions.accept(watch(connection, peer))
   }
-  const open = (peer: NodeId): void => {
-    sessions.ensure(peer).catch((error: unknown) => {
+  const open = async (peer: NodeId): Promise<void> => {
+    await sessions.ensure(peer).catch((error: unknown) => {
       const fields = { event: 'session.failed', peer_id: peer, ...errorFields(error) }
       logger.debug(fields, `could not open a session with ${peer}`)
     })

@@ -73,6 +73,9 @@ export interface NetworkParts {
 /** Slow keep-alive for relayed connections: pings load every relay, so the pool decides when to ping. */
 const relayedTimes = { keepAliveMs: 150_000, idleTimeoutMs: 600_000 }
 
+/** HTTP/2 needs less CPU time on every link without packet loss. See decision 0051. */
+const autoOrder = ['h2', 'quic'] as const
+
 /** Attempts to find a port that is free for both UDP and TCP, when the option is 0. */
 const portTriesMax = 16
 
@@ -142,10 +145,12 @@ async function open(parts: NetworkParts, cleanup: Cleanup): Promise<Network> {
   })
   const expectIdentity = credentials.match === 'node'
 
+  const available = 'connect' in quic ? autoOrder : (['h2'] as const)
+  const dialsOver = config.transport === 'auto' ? available : ([config.transport] as const)
   const pool = new ConnectionPool({
     self: parts.self,
     transports: 'connect' in quic ? [quic, h2] : [h2],
-    dialsOver: config.transport === 'auto' ? undefined : [config.transport],
+    dialsOver,
     addressesOf: parts.addressesOf,
     socketDrops: () => udp.stats().droppedBySystem ?? 0,
     watchPort: watchTcpPort,
@@ -161,7 +166,7 @@ async function open(parts: NetworkParts, cleanup: Cleanup): Promise<Network> {
     udp,
     pool,
     tcpPort,
-    dialsFirst: 'connect' in quic ? 'quic' : 'h2',
+    dialsFirst: dialsOver[0],
     quicProblem: 'connect' in quic ? null : quic,
     identify: async (address, signal) => {
       const connection = await h2.connect(address, { signal })

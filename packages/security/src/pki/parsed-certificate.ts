@@ -1,4 +1,5 @@
 import { type KeyObject, X509Certificate } from 'node:crypto'
+import { parsedCertificates } from '@nodosum/kernel/node/internal'
 import { type CertificateFields, readCertificateFields } from '../core/certificate-fields.ts'
 import { quote } from '../core/leaf-policy.ts'
 
@@ -32,7 +33,7 @@ export function parseCertificate(der: Uint8Array): ParsedCertificate | undefined
   const fields = readCertificateFields(der)
   if (fields === undefined) return undefined
   try {
-    const x509 = new X509Certificate(der)
+    const x509 = parsedCertificates.get(der) ?? new X509Certificate(der)
     const notBeforeMs = x509.validFromDate.getTime()
     const notAfterMs = x509.validToDate.getTime()
     if (Number.isNaN(notBeforeMs) || Number.isNaN(notAfterMs)) return undefined

@@ -20,6 +20,8 @@ export function discard(late: Connection): void {
   void late.close({ reason: 'another route was faster' })
 }
 
+const pollsPerRelayDelay = 4
+
 /** Maximum number of members remembered as not directly reachable. */
 const unreachableMax = 4_096
 
@@ -37,6 +39,10 @@ export interface PathDialerDependencies extends HostProbeDependencies {
   readonly direct: Dial
   /** Whether the direct dial of a member is still queued. */
   readonly isQueued?: (peer: NodeId) => boolean
+  /** Whether a member has answered its direct dial, and seems only busy. */
+  readonly isAnswered?: ((peer: NodeId) => boolean) | undefined
+  /** Whether no member gets a response from this one. */
+  readonly isSuspected?: ((peer: NodeId) => boolean) | undefined
   readonly relayed: Dial
   /** Whether this node is allowed to connect to a member directly. */
   readonly mayConnect: (peer: NodeId) => boolean
@@ -138,19 +144,25 @@ export class PathDialer {
     ) {
       await this.#poll()
     }
-    if (signal.aborted) throw notNeeded
-    const { hasRelays } = this.#deps
+    const { hasRelays, isAnswered, isSuspected } = this.#deps
     const hadRelays = hasRelays(peer)
     const hasFailed = failure.then(() => false)
+    // An answer shows that the route works, so the peer gets neither a probe nor a second handshake.
+    const wasAnswered = isAnswered?.(peer) === true
+    while (isAnswered?.(peer) === true && !signal.aborted) await this.#poll()
+    // The handshake has stalled although the peer is not busy. The pool's other transport gets a head start.
+    for (let polls = 0; wasAnswered && polls < pollsPerRelayDelay && !signal.aborted; polls++)
+      await this.#poll()
+    if (signal.aborted) throw notNeeded
     // If there is no relay yet, poll for one until the direct dial fails, which may take seconds.
     while (!hasRelays(peer)) {
       if (!(await Promise.race([hasFailed, this.#poll().then(() => true)]))) throw await failure
       if (signal.aborted) throw notNeeded
     }
     // If the host responds, the peer is only busy, so keep waiting: a relay would not be faster.
-    if (!(await Promise.race([hasFailed, isHostSilent(peer, signal, this.#deps)]))) {
+    if (!(await Promise.race([hasFailed, wasAnswered || isHostSilent(peer, signal, this.#deps)]))) {
       const error = await failure
-      if (!hadRelays || !isRouteError(error)) throw error
+      if (!hadRelays || !isRouteError(error) || isSuspected?.(peer) === true) throw error
     }
     return retryRelays(signal)
   }
@@ -158,7 +170,7 @@ export class PathDialer {
   #poll(): Promise<void> {
     const { scheduler, options } = this.#deps
     this.#nextPoll ??= new Promise((resolve) => {
-      scheduler.after(options.relayAfterMs / 4, () => {
+      scheduler.after(options.relayAfterMs / pollsPerRelayDelay, () => {
         this.#nextPoll = null
         resolve()
       })

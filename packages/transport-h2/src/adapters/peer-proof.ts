@@ -1,6 +1,7 @@
 /** Reads the peer's chain and OpenSSL's verdict from a TLS socket. */
 
-import type { DetailedPeerCertificate, TLSSocket } from 'node:tls'
+import type { TLSSocket } from 'node:tls'
+import { parsedCertificates } from '@nodosum/kernel/node/internal'
 import { leadsToAuthority } from '@nodosum/transport'
 import { dateVerdicts } from '../core/date-verdicts.ts'
 import type { PeerProof } from '../ports.ts'
@@ -16,12 +17,12 @@ export function captureChain(socket: TLSSocket): void {
   socket.prependOnceListener('secure', () => capturedChains.set(socket, readChain(socket)))
 }
 
-export function proofOf(socket: TLSSocket, caPem: string): PeerProof {
+export function proofOf(socket: TLSSocket, caPem: string | null): PeerProof {
   const chain = capturedChains.get(socket) ?? readChain(socket)
   capturedChains.delete(socket)
   return {
     chain,
-    verifyError: verifyErrorOf(socket, chain, caPem),
+    verifyError: caPem === null ? 'CERT_UNTRUSTED' : verifyErrorOf(socket, chain, caPem),
     protocol: socket.alpnProtocol || '',
     isResumed: socket.isSessionReused(),
   }
@@ -42,14 +43,15 @@ function verifyErrorOf(
   return dateVerdicts.has(verdict) && !leadsToAuthority(chain, caPem) ? 'CERT_UNTRUSTED' : verdict
 }
 
+/** Returns the certificates that the peer has sent. Node.js hands them over only once. */
 function readChain(socket: TLSSocket): Uint8Array[] {
   const chain: Uint8Array[] = []
-  let certificate: DetailedPeerCertificate | undefined = socket.getPeerCertificate(true)
-  // Node returns an empty object if there is no certificate, and lists a root as its own issuer.
-  while (certificate?.raw !== undefined && chain.length < chainLengthMax) {
-    chain.push(certificate.raw)
-    const issuer: DetailedPeerCertificate | undefined = certificate.issuerCertificate
-    certificate = issuer === certificate ? undefined : issuer
+  let certificate = socket.getPeerX509Certificate()
+  while (certificate !== undefined && chain.length < chainLengthMax) {
+    const der = certificate.raw
+    parsedCertificates.set(der, certificate)
+    chain.push(der)
+    certificate = certificate.issuerCertificate
   }
   return chain
 }

@@ -44,7 +44,7 @@ export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwor
       // Use a TLS server, because a bare TLSSocket never authorizes its peer and HTTP/2 would not start. Each
       // concurrent handshake needs its own server: byte streams have no address to tell events apart.
       const used = current
-      const server = spare ?? createServer(serverOptionsOf(used.credentials, settings))
+      const server = spare ?? createServer(serverOptionsOf(used))
       spare = null
       server.once('secureConnection', (socket) => {
         server.off('tlsClientError', link.failed)

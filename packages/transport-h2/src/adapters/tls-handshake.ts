@@ -1,12 +1,17 @@
 /** TLS handshake code shared by TCP and byte streams. */
 import { connect, type SecureContext, type TLSSocket, type TlsOptions } from 'node:tls'
+import { slowHandshakeFactor } from '@nodosum/kernel/internal'
 import type { TransportCredentials } from '@nodosum/transport'
-import { secureContextOf, tlsOptionsOf } from './credentials.ts'
+import { type TlsCredentials, tlsCredentialsOf } from './credentials.ts'
 import type { SessionSettings } from './http2-session.ts'
 import { captureChain } from './peer-proof.ts'
 import type { LinkSetup, RawSocket, TlsLink } from './tls-link.ts'
 
-export type TlsSettings = SessionSettings & { readonly connectTimeoutMs: number }
+export type TlsSettings = SessionSettings & {
+  readonly connectTimeoutMs: number
+  /** See `VerifyPeer.validatesPath`. */
+  readonly validatesPath?: boolean | undefined
+}
 
 /** The standard ALPN value, which proxies recognise. The Nodosum version is in the request path. */
 const protocols = ['h2']
@@ -19,10 +24,8 @@ const protocols = ['h2']
 const deferredVerification = { requestCert: true, rejectUnauthorized: false } as const
 
 /** Credentials and the TLS state derived from them. */
-export interface TlsContext {
-  readonly credentials: TransportCredentials
-  readonly secureContext: SecureContext
-  readonly setup: LinkSetup
+export interface TlsContext extends TlsCredentials {
+  readonly setup: LinkSetup & { readonly settings: TlsSettings }
 }
 
 /** @throws ERR_NODOSUM_CONFIG_INVALID when the credentials cannot be used */
@@ -30,8 +33,8 @@ export function createTlsContext(
   credentials: TransportCredentials,
   settings: TlsSettings,
 ): TlsContext {
-  const setup = { settings, caPem: credentials.caPem }
-  return { credentials, secureContext: secureContextOf(credentials), setup }
+  const made = tlsCredentialsOf(credentials, settings.validatesPath === true)
+  return { ...made, setup: { settings, caPem: made.caPem } }
 }
 
 /** Starts TLS on a connected socket. */
@@ -48,19 +51,16 @@ export function secureAsDialer(raw: RawSocket, link: TlsLink, secureContext: Sec
   socket.once('secureConnect', () => link.secured(socket))
 }
 
-export function serverOptionsOf(
-  credentials: TransportCredentials,
-  settings: TlsSettings,
-): TlsOptions {
+export function serverOptionsOf({ options, setup }: TlsContext): TlsOptions {
   return {
     ...deferredVerification,
-    ...tlsOptionsOf(credentials),
+    ...options,
     // A callback instead of a list, because it is the only access to the socket during the handshake.
     ALPNCallback(this: TLSSocket, offer) {
       captureChain(this)
       return protocols.find((protocol) => offer.protocols.includes(protocol))
     },
     // Only a backstop for orphaned sockets: the driver's connect timeout fires first.
-    handshakeTimeout: settings.connectTimeoutMs * 2,
+    handshakeTimeout: setup.settings.connectTimeoutMs * (slowHandshakeFactor + 1),
   }
 }

@@ -11,7 +11,8 @@ const mappedPrefix = '::ffff:'
 /** The configuration shared by all links of a node. */
 export interface LinkSetup {
   readonly settings: SessionSettings
-  readonly caPem: string
+  /** Null if OpenSSL has no CAs, and so no verdict. */
+  readonly caPem: string | null
 }
 
 /** The socket under TLS: a TCP socket or an adapted byte stream. */

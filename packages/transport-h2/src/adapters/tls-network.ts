@@ -5,8 +5,6 @@ import { createServer as createTlsServer } from 'node:tls'
 import { NodosumError } from '@nodosum/kernel'
 import { type HostPort, listenFailed, type TransportCredentials } from '@nodosum/transport'
 import type { LinkEvents, Network } from '../ports.ts'
-import { AcceptScreen } from './accept-screen.ts'
-import { tlsOptionsOf } from './credentials.ts'
 import {
   createTlsContext,
   secureAsDialer,
@@ -37,10 +35,13 @@ export function createTlsNetwork({ credentials, settings }: TlsNetworkOptions): 
       const { setup, secureContext } = current
       const raw = connect({ host: remote.host, port: remote.port, noDelay: true })
       const link = new TlsLink('dialer', raw, remote, setup, events)
-      raw.once('connect', () => secureAsDialer(raw, link, secureContext))
+      raw.once('connect', () => {
+        events.accepted?.()
+        secureAsDialer(raw, link, secureContext)
+      })
     },
     open: async (host, port, onIncoming) => {
-      const listener = new TlsListener(current, settings, onIncoming)
+      const listener = new TlsListener(current, onIncoming)
       const address = await listener.listen(host, port)
       listeners.add(listener)
       const close = (): Promise<void> => {
@@ -70,20 +71,19 @@ class TlsListener {
   /** Links whose handshake is in progress, by remote address. */
   readonly #handshaking = new Map<string, TlsLink>()
 
-  constructor({ credentials, setup }: TlsContext, settings: TlsSettings, onIncoming: OnIncoming) {
-    this.#setup = setup
+  constructor(context: TlsContext, onIncoming: OnIncoming) {
+    this.#setup = context.setup
     this.#onIncoming = onIncoming
-    this.#tls = createTlsServer(serverOptionsOf(credentials, settings))
+    this.#tls = createTlsServer(serverOptionsOf(context))
     this.#tls.on('secureConnection', (socket) => {
       this.#handshaking.get(keyOf(socket))?.secured(socket)
     })
     this.#tls.on('tlsClientError', (error, socket) => {
       this.#handshaking.get(keyOf(socket))?.failed(error)
     })
-    const backlogScreen = new AcceptScreen()
     this.#server = createServer({ noDelay: true, pauseOnConnect: true }, (raw) => {
       raw.on('error', () => {})
-      backlogScreen.screen(raw, () => this.#accept(raw))
+      this.#accept(raw)
     })
     // Ignore accept errors such as EMFILE, because the next connection may succeed.
     this.#server.on('error', () => {})
@@ -105,9 +105,9 @@ class TlsListener {
   }
 
   /** Uses these credentials for new handshakes. */
-  useContext({ credentials, setup }: TlsContext): void {
+  useContext({ options, setup }: TlsContext): void {
     this.#setup = setup
-    this.#tls.setSecureContext(tlsOptionsOf(credentials))
+    this.#tls.setSecureContext(options)
   }
 
   close(): Promise<void> {
@@ -117,6 +117,7 @@ class TlsListener {
   }
 
   #accept(raw: Socket): void {
+    // A connection that was reset, as a TCP probe is, has no address.
     const { remoteAddress, remotePort } = raw
     if (remoteAddress === undefined || remotePort === undefined || !this.#server.listening) {
       raw.destroy()

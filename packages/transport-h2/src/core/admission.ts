@@ -63,6 +63,12 @@ export class Admission {
     return { source, isHalfOpen: true }
   }
 
+  /** Whether so few half-open slots are taken that a slow handshake may keep its own. */
+  get hasSpareSlots(): boolean {
+    const { halfOpenMax, halfOpenPerSourceMax } = this.#limits
+    return this.#halfOpen <= Math.min(halfOpenMax, halfOpenPerSourceMax) / 2
+  }
+
   countTables(tables: TableSizes): void {
     tables.add('connection_sources', this.#sources)
   }

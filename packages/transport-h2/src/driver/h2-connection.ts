@@ -1,4 +1,5 @@
 import {
+  type ConnectionTraffic,
   checkCloseCode,
   errorFields,
   formatHostPort,
@@ -10,6 +11,7 @@ import {
   type TableSizes,
   type TimerHandle,
 } from '@nodosum/kernel'
+import { slowHandshakeFactor } from '@nodosum/kernel/internal'
 import {
   type ByteStream,
   type CloseReason,
@@ -23,7 +25,7 @@ import {
 } from '@nodosum/transport'
 import type { Admitted } from '../core/admission.ts'
 import { errorOfCloseMessage } from '../core/close-codes.ts'
-import type { H2Settings } from '../options.ts'
+import { defaultTimes, type H2Settings } from '../options.ts'
 import type {
   EngineSession,
   EngineStream,
@@ -79,6 +81,9 @@ export interface ConnectionOptions {
   readonly expect: NodeId | undefined
   /** Null when this end dialed. */
   readonly admitted: Admitted | null
+  readonly onPeerHeard?: (() => void) | undefined
+  /** Whether the handshake may take longer than the default timeout. */
+  readonly isPeerBusy?: (() => boolean) | undefined
 }
 
 const okStatus = 200
@@ -103,6 +108,7 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
   readonly admitted: Admitted | null
   readonly #shared: ConnectionShared
   readonly #expect: NodeId | undefined
+  readonly #onPeerHeard: (() => void) | undefined
   readonly #peerLabel: string
   readonly #startedMs: number
   readonly #streams: StreamTable
@@ -129,6 +135,7 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
     this.remote = options.remote
     this.admitted = options.admitted
     this.#expect = options.expect
+    this.#onPeerHeard = options.onPeerHeard
     this.#peerLabel = formatHostPort(options.remote)
     this.#startedMs = scheduler.nowMs()
     this.#pings = new Pinger(this.#peerLabel)
@@ -143,10 +150,7 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
       onExhausted: () => this.abort(sessionEnded(this.#peerLabel)),
       onRefused: () => void counters.refusedStreams++,
     })
-    this.#setTimer(settings.connectTimeoutMs, () => {
-      counters.handshakeTimeouts += 1
-      this.abort(handshakeTimedOut(this.#peerLabel, settings.connectTimeoutMs))
-    })
+    this.#limitHandshake(options.isPeerBusy, 1)
   }
 
   get local(): HostPort {
@@ -196,6 +200,18 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
 
   ping(options: { readonly signal?: AbortSignal } = {}): Promise<number> {
     return this.#pings.ping(options.signal)
+  }
+
+  keepAlive(): boolean {
+    const { keepAliveMs, idleTimeoutMs } = this.#shared.settings
+    if (keepAliveMs !== defaultTimes.keepAliveMs || idleTimeoutMs !== defaultTimes.idleTimeoutMs)
+      return false
+    this.#keepAlive?.stop()
+    return true
+  }
+
+  traffic(): ConnectionTraffic {
+    return { sentPackets: 0, receivedBytes: this.#link?.receivedBytes ?? 0 }
   }
 
   stats(): ConnectionStats {
@@ -260,9 +276,14 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
     this.#link = link
   }
 
+  accepted(): void {
+    this.#onPeerHeard?.()
+  }
+
   secured(proof: PeerProof): void {
     const link = this.#link
     if (this.#state !== 'handshaking' || link === null) return
+    this.#onPeerHeard?.()
     try {
       const { verifyPeer, ignoresDates } = this.#shared
       const demands = { verifyPeer, ignoresDates, expect: this.#expect, peer: this.#peerLabel }
@@ -336,6 +357,18 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
       this.abort(lost(this.#peerLabel, this.#state === 'handshaking', error))
     }
     this.#shared.gone(this)
+  }
+
+  #limitHandshake(isPeerBusy: (() => boolean) | undefined, timeouts: number): void {
+    const { settings, counters } = this.#shared
+    const { connectTimeoutMs } = settings
+    this.#setTimer(connectTimeoutMs, () => {
+      const mayWait =
+        connectTimeoutMs === defaultTimes.connectTimeoutMs && timeouts < slowHandshakeFactor
+      if (mayWait && isPeerBusy?.() === true) return this.#limitHandshake(isPeerBusy, timeouts + 1)
+      counters.handshakeTimeouts += 1
+      this.abort(handshakeTimedOut(this.#peerLabel, timeouts * connectTimeoutMs))
+    })
   }
 
   #open(session: EngineSession): void {

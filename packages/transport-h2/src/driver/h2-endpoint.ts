@@ -4,7 +4,6 @@ import {
   type CloseReason,
   type Connection,
   type ConnectOptions,
-  HandshakeLoad,
   type HostPort,
   type Listener,
   type Transport,
@@ -45,7 +44,6 @@ export class H2Endpoint extends BaseEndpoint<H2Connection> implements Omit<Trans
   readonly #options: EndpointOptions
   readonly #shared: ConnectionShared
   readonly #admission: Admission
-  readonly #load: HandshakeLoad
   /** Connections whose socket is still open, including closed connections that linger. */
   readonly #sockets = new Set<H2Connection>()
   protected readonly counters = {
@@ -58,6 +56,7 @@ export class H2Endpoint extends BaseEndpoint<H2Connection> implements Omit<Trans
     refusedHalfOpenLimit: 0,
     refusedSourceLimit: 0,
     refusedAcceptRate: 0,
+    /** Always 0: a busy node finishes its handshakes late instead of rejecting them. */
     refusedBusy: 0,
     refusedVersion: 0,
     refusedStreams: 0,
@@ -77,7 +76,6 @@ export class H2Endpoint extends BaseEndpoint<H2Connection> implements Omit<Trans
     this.#options = options
     this.#port = port
     this.#admission = new Admission(settings, scheduler.nowMs())
-    this.#load = new HandshakeLoad(scheduler)
     this.#shared = {
       ...options,
       counters: this.counters,
@@ -118,6 +116,8 @@ export class H2Endpoint extends BaseEndpoint<H2Connection> implements Omit<Trans
       remote,
       expect: options.expect,
       admitted: null,
+      onPeerHeard: options.onPeerHeard,
+      isPeerBusy: options.isPeerBusy,
     })
     this.#add(connection)
     const dialed = this.recordDial(connection, options)
@@ -174,23 +174,19 @@ export class H2Endpoint extends BaseEndpoint<H2Connection> implements Omit<Trans
   #onIncoming(remote: HostPort): LinkEvents | null {
     const { scheduler, accepts } = this.#options
     if (accepts?.() === false) return null
-    if (this.#load.isOverloaded) {
-      this.counters.refusedBusy += 1
-      return null
-    }
     const admitted = this.#admission.admit(remote.host, this.live.size, scheduler.nowMs())
     if (typeof admitted === 'string') {
       this.counters[refusalCounters[admitted]] += 1
       return null
     }
-    const connection = new H2Connection(this.#shared, {
+    const connection: H2Connection = new H2Connection(this.#shared, {
       role: 'acceptor',
       remote,
       expect: undefined,
       admitted,
+      isPeerBusy: () => connection.traffic().receivedBytes > 0 && this.#admission.hasSpareSlots,
     })
     this.counters.accepted += 1
-    this.#load.started()
     this.#add(connection)
     return connection
   }
@@ -203,14 +199,12 @@ export class H2Endpoint extends BaseEndpoint<H2Connection> implements Omit<Trans
   #opened(connection: H2Connection): void {
     this.recordOpen(connection)
     if (connection.admitted === null) return
-    this.#load.ended()
     this.#admission.opened(connection.admitted)
     if (this.#onConnection === null) connection.abort(notListening())
     else this.#onConnection(connection)
   }
 
   #closed(connection: H2Connection, reason: CloseReason): void {
-    if (connection.admitted?.isHalfOpen === true) this.#load.ended()
     if (connection.admitted !== null) this.#admission.left(connection.admitted)
     this.recordClose(connection, reason, () => this.shutDownError())
     const { error } = reason

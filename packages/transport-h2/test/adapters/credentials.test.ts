@@ -1,7 +1,7 @@
 import { isNodosumError } from '@nodosum/kernel'
 import { afterAll, describe, expect, it } from 'vitest'
 import { makeCertificates } from '../../../transport/test/certificates.ts'
-import { secureContextOf } from '../../src/adapters/credentials.ts'
+import { tlsCredentialsOf } from '../../src/adapters/credentials.ts'
 
 const certificates = makeCertificates()
 afterAll(() => certificates.remove())
@@ -10,7 +10,17 @@ const other = certificates.issue('spiffe://test/nodosum/shop/second')
 
 describe('credentials', () => {
   it('that are valid are accepted', () => {
-    expect(secureContextOf(good).context).toBeDefined()
+    expect(tlsCredentialsOf(good, false).secureContext.context).toBeDefined()
+  })
+
+  it('give OpenSSL their roots only if its verdict is used', () => {
+    expect(tlsCredentialsOf(good, false).options.ca).toBe(good.caPem)
+    expect(tlsCredentialsOf(good, true).options.ca).toEqual([])
+  })
+
+  it('give OpenSSL CAs that are not roots, from which it completes the chain that it sends', () => {
+    const caPem = good.caPem + other.certificatePem
+    expect(tlsCredentialsOf({ ...good, caPem }, true).options.ca).toBe(caPem)
   })
 
   it.each([
@@ -23,7 +33,7 @@ describe('credentials', () => {
   ])('with an invalid %s are rejected at startup, without being quoted', (words, credentials) => {
     let error: unknown
     try {
-      secureContextOf(credentials)
+      tlsCredentialsOf(credentials, true)
     } catch (thrown) {
       error = thrown
     }

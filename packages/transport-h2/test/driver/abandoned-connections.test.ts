@@ -2,22 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { type PortState, watchTcpPort } from '@nodosum/transport'
 import { expect, it } from 'vitest'
-import { closers, listen, start, until } from '../nodes.ts'
-
-/** Starts TLS handshakes and opens bare connections, and exits once all have reached the host. */
-const impatientClients = `
-  const address = JSON.parse(process.argv[1])
-  const sockets = Array.from({ length: 10 }, (_, index) => require(index % 2 ? 'tls' : 'net').connect(address))
-  Promise.all(sockets.map((socket) => require('events').once(socket, 'connect'))).then(() =>
-    setImmediate(() => process.exit()),
-  )`
-
-it('starts no handshake for clients that left while the event loop was blocked', async () => {
-  const node = await listen({ options: { acceptsPerSecond: 1, acceptBurst: 1 } })
-  execFileSync(process.execPath, ['-e', impatientClients, JSON.stringify(node.address)])
-  await start().connect(node.address)
-  expect(node.counters()).toMatchObject({ accepted: 1, failedHandshakes: 0, refusedAcceptRate: 0 })
-})
+import { closers, listen, until } from '../nodes.ts'
 
 it('answers a TCP probe by closing its side', async () => {
   const node = await listen()

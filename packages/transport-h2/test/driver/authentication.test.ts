@@ -52,7 +52,7 @@ describe('an untrusted client', () => {
     expect(node.counters().established).toBe(0)
   })
 
-  it('that resumes a TLS session is rejected, because it presents no certificate', async () => {
+  it('cannot resume a TLS session, and so skip its certificate', async () => {
     const node = await listen()
     const socket = await dialTls(node.address, { credentials: first })
     const session = await new Promise<Buffer>((resolve) => {
@@ -62,11 +62,8 @@ describe('an untrusted client', () => {
     socket.destroy()
     await until('the first is gone', () => node.transport.snapshot().connections.length === 0)
     const again = await dialTls(node.address, { credentials: first, session })
-    expect(again.isSessionReused()).toBe(true)
-    again.resume()
-    await goneOf(again)
-    await until('it is counted', () => node.counters().refusedIdentity === 1)
-    expect(node.accepted).toEqual([])
+    expect(again.isSessionReused()).toBe(false)
+    again.destroy()
   })
 
   it('that uses plain HTTP/1 is disconnected', async () => {

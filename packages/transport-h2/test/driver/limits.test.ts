@@ -47,7 +47,7 @@ describe('the accept limits', () => {
     expect(node.counters().refusedAcceptRate).toBe(1)
   })
 
-  it('admit no ninth handshake while the event loop lags', async () => {
+  it('admit a ninth handshake while the event loop lags', async () => {
     const node = await listen({ options: { connectTimeoutMs: 60_000 } })
     const dialer = start()
     for (let index = 0; index < 8; index += 1) {
@@ -56,8 +56,7 @@ describe('the accept limits', () => {
     }
     await until('all are in progress', () => node.counters().accepted === 8)
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1_100)
-    expect(await codeOf(dialer.connect(node.address))).toBe('ERR_NODOSUM_CONNECTION_LOST')
-    expect(node.counters().refusedBusy).toBe(1)
+    await expect(dialer.connect(node.address)).resolves.toMatchObject({ kind: 'h2' })
   })
 
   it('reject a client before any TLS handshake', async () => {

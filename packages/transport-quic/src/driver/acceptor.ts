@@ -163,6 +163,7 @@ export class Acceptor {
       outlet: new Outlet({ udp, handshakes, remote: from, recipient: sender }),
       routes: [routeOf(id, 0, id.length), ...routes],
       expect: undefined,
+      isPeerBusy: () => this.#halfOpen <= shared.settings.halfOpenMax / 4,
     })
   }
 }

@@ -13,6 +13,7 @@ import {
   type TableSizes,
   type TimerHandle,
 } from '@nodosum/kernel'
+import { slowHandshakeFactor } from '@nodosum/kernel/internal'
 import type {
   ByteStream,
   CloseReason,
@@ -26,7 +27,7 @@ import type {
 import { alertFor } from '../core/close-codes.ts'
 import { KeepAlive } from '../core/keep-alive.ts'
 import { SendHold } from '../core/send-hold.ts'
-import type { QuicSettings } from '../options.ts'
+import { connectTimeoutMsDefault, type QuicSettings } from '../options.ts'
 import type { EngineConnection } from '../ports.ts'
 import {
   callbackFailed,
@@ -89,10 +90,9 @@ export interface ConnectionOptions {
   readonly expect: NodeId | undefined
   /** Called when a datagram from the peer arrives during the handshake. */
   readonly onPeerHeard?: (() => void) | undefined
+  /** Whether the handshake may take longer than the default timeout. */
+  readonly isPeerBusy?: (() => boolean) | undefined
 }
-
-/** After data this recent, more will probably replace the pool's keep-alive. If not, the connection pings by itself. */
-const inUseMs = 15_000
 
 export class QuicConnection implements Connection, Timed {
   readonly kind = 'quic'
@@ -117,7 +117,9 @@ export class QuicConnection implements Connection, Timed {
   readonly #flow: PacketFlow
   readonly #peerLabel: string
   readonly #startedMs: number
-  readonly #handshakeDeadlineMs: number
+  readonly #isPeerBusy: (() => boolean) | undefined
+  /** How many times `connectTimeoutMs` the handshake has been given. */
+  #handshakeTimeouts = 1
   #state: 'handshaking' | 'open' | 'closing' | 'closed' = 'handshaking'
   #peer: PeerIdentity | null = null
   /** Null during the handshake. */
@@ -147,7 +149,7 @@ export class QuicConnection implements Connection, Timed {
     this.#peerLabel = formatHostPort(remote)
     this.#startedMs = scheduler.nowMs()
     this.#negotiatedIdleMs = settings.idleTimeoutMs
-    this.#handshakeDeadlineMs = this.#startedMs + settings.connectTimeoutMs
+    this.#isPeerBusy = options.isPeerBusy
     this.#meter = new ConnectionMeter(engine)
     this.#unread = new UnreadBytes(settings.streamWindowBytes, () => this.#meter.receivedBytes)
     const { sender, pathSizes } = shared
@@ -235,14 +237,11 @@ export class QuicConnection implements Connection, Timed {
     return Promise.reject(notOpen(this.#peerLabel, this.#state))
   }
 
-  keepAlive(): void {
+  keepAlive(): boolean {
     const { mayShareKeepAlive, settings } = this.#shared
-    if (this.#state !== 'open' || this.#keepAlive === null || mayShareKeepAlive !== true) return
-    if (this.#negotiatedIdleMs < settings.idleTimeoutMs) return
-    const isInUse = this.#shared.scheduler.nowMs() - this.#readMs < inUseMs
-    // The first call comes right after the handshake.
-    if (this.#keepAlive.isShared && this.role === 'dialer' && !isInUse) this.#sendKeepAlive()
-    this.#keepAlive.isShared = true
+    if (this.#keepAlive === null || mayShareKeepAlive !== true) return false
+    this.#keepAlive.isShared = this.#negotiatedIdleMs >= settings.idleTimeoutMs
+    return this.#keepAlive.isShared
   }
 
   stats(): ConnectionStats {
@@ -325,9 +324,17 @@ export class QuicConnection implements Connection, Timed {
     this.#meter.changed()
     if (this.#state === 'handshaking' && nowMs >= this.#handshakeDeadlineMs) {
       const { connectTimeoutMs } = this.#shared.settings
-      return this.#terminate(handshakeTimedOut(this.#peerLabel, connectTimeoutMs))
+      const timeouts = this.#handshakeTimeouts
+      const mayWait = connectTimeoutMs === connectTimeoutMsDefault && timeouts < slowHandshakeFactor
+      if (!mayWait || this.#isPeerBusy?.() !== true)
+        return this.#terminate(handshakeTimedOut(this.#peerLabel, timeouts * connectTimeoutMs))
+      this.#handshakeTimeouts += 1
     }
     this.#schedule()
+  }
+
+  get #handshakeDeadlineMs(): number {
+    return this.#startedMs + this.#handshakeTimeouts * this.#shared.settings.connectTimeoutMs
   }
 
   #turn(nowMs: number, connections: number): void {

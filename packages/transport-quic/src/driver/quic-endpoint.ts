@@ -139,6 +139,7 @@ export class QuicEndpoint extends BaseEndpoint<QuicConnection> implements Transp
       routes: [routeOf(id, 0, id.length)],
       expect: options.expect,
       onPeerHeard: options.onPeerHeard,
+      isPeerBusy: options.isPeerBusy,
     })
     this.#add(connection)
     const dialed = this.recordDial(connection, options)

@@ -33,6 +33,8 @@ export async function raceDial(options: {
   readonly signal: AbortSignal
   /** Time without a response on one transport after which the next transport is dialed. */
   readonly fallbackAfterMs: number
+  /** Whether the peer has answered and seems only busy. */
+  readonly isAnswered: () => boolean
   readonly scheduler: Scheduler
 }): Promise<Connection> {
   const { routes, connect, signal, fallbackAfterMs, scheduler } = options
@@ -43,6 +45,7 @@ export async function raceDial(options: {
   try {
     return await staggeredRace(dials, {
       staggerMs: fallbackAfterMs,
+      holds: options.isAnswered,
       signal,
       scheduler,
       discard: (late) => void late.close({ reason: 'another transport was faster' }),

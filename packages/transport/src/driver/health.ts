@@ -1,7 +1,7 @@
 import { type HealthCheck, type HealthProblem, healthCheck, listNames } from '@nodosum/kernel'
 import type { PoolSnapshot } from './pool-snapshot.ts'
 
-/** HTTP/2 also wins a dial to a peer that is restarting or paused, so an older fallback is no sign of blocked UDP. */
+/** The second transport also wins a dial to a peer that is restarting, so an older fallback is no sign of a firewall. */
 const fallbackReportedMs = 30_000
 
 /** The input of {@link transportHealth}. */
@@ -71,15 +71,19 @@ export function transportHealth(state: TransportState): HealthCheck {
     ({ kind, role, isChosen }) => role === 'dialer' && kind !== state.dialsFirst && !isChosen,
   )
   if (transport === 'auto' && quicProblem === null && fellBack.length > 0) {
-    const fact = `QUIC did not answer, so HTTP/2 is used: ${fellBack.map(({ peer }) => peer ?? 'a peer').join(', ')}`
+    const [first, second, protocol, option] =
+      state.dialsFirst === 'h2'
+        ? ['HTTP/2', 'QUIC', 'TCP', 'quic']
+        : ['QUIC', 'HTTP/2', 'UDP', 'h2']
+    const fact = `${first} did not answer, so ${second} is used: ${fellBack.map(({ peer }) => peer ?? 'a peer').join(', ')}`
     const mayBeBlocked = fellBack.some(
       ({ peer, ageMs }) => ageMs < fallbackReportedMs || state.withoutUdp?.includes(peer ?? ''),
     )
     if (mayBeBlocked) {
       problems.push({
-        title: 'Connections fell back to HTTP/2',
-        detail: `${fact}; is UDP blocked?`,
-        remedy: "If this persists, allow UDP between the nodes, or set transport: 'h2'.",
+        title: `Connections fell back to ${second}`,
+        detail: `${fact}; is ${protocol} blocked?`,
+        remedy: `If this persists, allow ${protocol} between the nodes, or set transport: '${option}'.`,
         severity: 'minor',
       })
     } else facts.push(fact)

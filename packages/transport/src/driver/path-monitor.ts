@@ -38,6 +38,12 @@ const judgedWithinMs = 2_000
 /** Steady links are in no hurry, so a node offers one move per default sweep, which may run a little early. */
 const offerIntervalMs = 900
 
+/**
+ * Only the stalls of a link in regular use are sampled. On an overloaded machine every link stalls, and the
+ * reports of the rarely used ones would outnumber their calls.
+ */
+const regularChecks = 4
+
 /** An empty report asks the peer to start sampling. */
 const startReport = new Uint8Array(0)
 
@@ -53,6 +59,9 @@ class SampledPath {
   relevantMs = 0
   askedMs = 0
   wasPaused = false
+  #checkedMs = Number.NEGATIVE_INFINITY
+  /** The number of checks in a row that had at most one sweep without traffic between them. */
+  #closeChecks = 0
   #stats: Counters = { sentBytes: 0, sentPackets: 0, lostPackets: 0 }
   #sampledMs: number
 
@@ -62,6 +71,13 @@ class SampledPath {
     this.choice = pooled.connection.kind === 'quic' ? new QuicChoice() : new H2Choice()
     this.#stats = this.#readWithoutLoss()
     this.#sampledMs = nowMs
+  }
+
+  /** Records a sweep that has seen traffic, and returns whether the link carries about a call a second. */
+  isInRegularUse(nowMs: number, sweepMs: number): boolean {
+    this.#closeChecks = nowMs - this.#checkedMs <= 2.5 * sweepMs ? this.#closeChecks + 1 : 0
+    this.#checkedMs = nowMs
+    return this.#closeChecks >= regularChecks
   }
 
   /** Returns the measurements since the previous call. */
@@ -149,7 +165,9 @@ export class PathMonitor {
     const path = this.#paths.get(pooled)
     if (path === undefined || this.#watched.has(path)) return
     // Earlier sweeps saw no traffic, so all of it belongs to the last interval.
-    const sample = { ...path.sampleRate(nowMs), elapsedMs: this.#dependencies.sweepMs }
+    const { sweepMs } = this.#dependencies
+    const ignored = path.isInRegularUse(nowMs, sweepMs) ? {} : { silenceMs: 0 }
+    const sample = { ...path.sampleRate(nowMs), elapsedMs: sweepMs, ...ignored }
     if (!path.choice.isRelevant(sample)) return this.#offerIfSteady(path, sample, nowMs)
     this.#watch(path, nowMs)
     path.use.reportPath(startReport)

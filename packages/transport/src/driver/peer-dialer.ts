@@ -28,7 +28,24 @@ export interface PeerDialerDependencies {
   readonly logger: Logger
   readonly counters: PoolCounters
   readonly errors: ErrorCounts
+  readonly isSuspected: (peer: NodeId) => boolean
+  /** Whether the peer or the cluster has been late recently. */
+  readonly isLate: (peer: NodeId) => boolean
 }
+
+/** A dial in flight. */
+interface Dialing {
+  /** When the peer or its host last responded; null if it has not. */
+  heardMs: number | null
+  readonly patienceMs: number
+  wasHeld: boolean
+}
+
+/**
+ * A peer that has answered gets this many fallback delays for its next step. By then, membership has noticed if
+ * it is paused. Otherwise the answer came from a proxy, or the path drops large packets.
+ */
+const answeredDelays = 3
 
 /** The fallback delay is at least this multiple of the average dial time, to allow for busy peers. */
 const fallbackDelayFactor = 4
@@ -43,6 +60,7 @@ const afterStall = { forMs: 5_000, share: 1 / 4 }
 export class PeerDialer {
   readonly #dependencies: PeerDialerDependencies
   readonly #memory: FallbackMemory
+  readonly #dialing = new Map<NodeId, Dialing>()
   /** Moving average of the dial time over the preferred transport. */
   #averageDialMs = 0
   #shortDelayUntilMs: number = Number.NEGATIVE_INFINITY
@@ -67,6 +85,15 @@ export class PeerDialer {
   /** Forgets the peer's fallback transport, since a restarted peer may not need it. */
   forget(peer: NodeId): void {
     this.#memory.forget(peer)
+    this.#dialing.delete(peer)
+  }
+
+  /** Whether the peer has answered the dial in flight and seems only busy, so that no other route would be faster. */
+  isAnswered(peer: NodeId): boolean {
+    const { scheduler, isSuspected, isLate } = this.#dependencies
+    const { heardMs = null, patienceMs = 0 } = this.#dialing.get(peer) ?? {}
+    if (heardMs === null) return false
+    return scheduler.nowMs() - heardMs < patienceMs || isSuspected(peer) || isLate(peer)
   }
 
   /** Shortens the fallback delay, because a connection has stalled. */
@@ -85,23 +112,30 @@ export class PeerDialer {
     if (isCounted) counters.dialed += 1
     const startedMs = scheduler.nowMs()
     const share = startedMs < this.#shortDelayUntilMs ? afterStall.share : 1
-    let hasResponded = false
+    const fallbackAfterMs = Math.max(
+      share * settings.fallbackAfterMs,
+      fallbackDelayFactor * this.#averageDialMs,
+    )
+    const patienceMs = answeredDelays * fallbackAfterMs
+    const dialing: Dialing = { heardMs: null, patienceMs, wasHeld: false }
+    this.#dialing.set(peer, dialing)
     try {
       const connection = await raceDial({
         routes: this.#memory.order(peer, routes, scheduler.nowMs()),
         signal,
         scheduler,
-        fallbackAfterMs: Math.max(
-          share * settings.fallbackAfterMs,
-          fallbackDelayFactor * this.#averageDialMs,
-        ),
+        fallbackAfterMs,
+        isAnswered: () => this.isAnswered(peer),
         connect: (kind, address, until, onProgress) => {
+          let isHeard = false
           const onPeerHeard = (): void => {
-            hasResponded = true
+            isHeard = true
+            dialing.heardMs = scheduler.nowMs()
             onProgress()
           }
+          const isPeerBusy = (): boolean => this.#waitsLonger(peer, dialing, isHeard)
           const transport = transports.find((one) => one.kind === kind) as Transport
-          const options: ConnectOptions = { signal: until, onPeerHeard, peer }
+          const options: ConnectOptions = { signal: until, onPeerHeard, isPeerBusy, peer }
           return transport.connect(address, expectIdentity ? { ...options, expect: peer } : options)
         },
       })
@@ -116,8 +150,19 @@ export class PeerDialer {
       counters.dialFailed += 1
       if (signal.aborted) counters.dialCancelled += 1
       else errors.add(error)
-      throw hasResponded ? markPeerSlow(error) : error
+      throw dialing.heardMs === null ? error : markPeerSlow(error)
+    } finally {
+      if (this.#dialing.get(peer) === dialing) this.#dialing.delete(peer)
     }
+  }
+
+  /** A new handshake would not be faster than one that is under way, unless the peer has restarted since. */
+  #waitsLonger(peer: NodeId, dialing: Dialing, isHeard: boolean): boolean {
+    const { isLate, counters } = this.#dependencies
+    if (this.#dialing.get(peer) !== dialing || !(isHeard || isLate(peer))) return false
+    if (!dialing.wasHeld) counters.dialsHeld += 1
+    dialing.wasHeld = true
+    return true
   }
 
   #recordSuccess(peer: NodeId, over: Transport['kind'], preferred: Transport['kind']): void {
@@ -128,7 +173,7 @@ export class PeerDialer {
     logger.warn(
       { event: 'transport.fallback', peer_id: peer, transport: over, preferred },
       `connected to ${peer} over ${over}, because ${preferred} failed or took longer than ` +
-        `${fallbackAfterMs} ms (is UDP blocked?); ${over} is tried first for ${fallbackMemoryMs} ms`,
+        `${fallbackAfterMs} ms (is ${preferred === 'h2' ? 'TCP' : 'UDP'} blocked?); ${over} is tried first for ${fallbackMemoryMs} ms`,
     )
   }
 }

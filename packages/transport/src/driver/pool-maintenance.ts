@@ -1,12 +1,5 @@
-import {
-  afterCoarse,
-  type Logger,
-  NodosumError,
-  type Random,
-  type Scheduler,
-  type TimerHandle,
-} from '@nodosum/kernel'
-import type { HealthStatus } from '../core/connection-health.ts'
+import { afterCoarse, type Random, type Scheduler, type TimerHandle } from '@nodosum/kernel'
+import { defaultPingMs } from '../core/default-ping.ts'
 import {
   newReplacement,
   type Replacement,
@@ -15,32 +8,38 @@ import {
   replacementStep,
 } from '../core/replacement.ts'
 import type { PoolSettings } from '../options.ts'
-import type { Stall } from './failure-probes.ts'
 import type { PoolCounters } from './pool-snapshot.ts'
 import type { PooledConnection } from './pooled-connection.ts'
+import type { Doubt } from './watchdog.ts'
 
 /** Idle timeout for spare connections (those that were never needed). */
 const spareIdleMs = 60_000
 
 /**
- * Interval between rounds, in which all idle connections get their keep-alives and pings at once. Waking up
- * costs far more than a packet (benchmark `idle-50`). NATs commonly forget a UDP flow after 30 s.
+ * Interval between rounds, in which idle connections get their pings at once. Waking up costs far more than a
+ * packet (benchmark `idle-50`).
  */
-const roundMs = 20_000
+const roundMs = 10_000
+
+/**
+ * The silence after which a round sends a keep-alive. The dialer does so in every second round, because NATs
+ * commonly forget a flow after 30 s. The acceptor sends one only if those of the dialer fail to arrive.
+ */
+const keepAliveMs = { dialer: 12_000, acceptor: 25_000 }
+
+/** The dialer measures the round trip in every sixth round, however busy the connection is. */
+const measureMs = 55_000
 
 export interface PoolMaintenanceDependencies {
   readonly settings: PoolSettings
   readonly scheduler: Scheduler
   readonly random: Random
-  readonly logger: Logger
   readonly connections: () => Iterable<PooledConnection>
   readonly counters: PoolCounters
   /** Number of credential reloads so far. */
   readonly credentials: () => number
-  /** Offers the connection's transport the chance to send its keep-alive. */
-  readonly keepAlive: (pooled: PooledConnection) => void
-  /** Closes the connection and opens another, unless its peer is only busy. */
-  readonly stalled: (pooled: PooledConnection, stall: Stall) => void
+  /** Hands a connection to the watchdog. */
+  readonly doubt: (pooled: PooledConnection, doubt: Doubt) => void
   /** Closes the connection if neither end has work in flight. */
   readonly retire: (pooled: PooledConnection) => void
   readonly replace: (pooled: PooledConnection) => void
@@ -48,11 +47,10 @@ export interface PoolMaintenanceDependencies {
   readonly used: (pooled: PooledConnection, nowMs: number) => void
 }
 
-/** Periodically checks connections for stalls, idleness and age. An idle one is checked only once per round. */
+/** Checks connections for silence, idleness and age. One that has no traffic and no work waits for the next round. */
 export class PoolMaintenance {
   readonly #dependencies: PoolMaintenanceDependencies
   #timer: TimerHandle | null = null
-  #sweptMs = Number.NEGATIVE_INFINITY
   #nextRoundMs: number
 
   constructor(dependencies: PoolMaintenanceDependencies) {
@@ -85,66 +83,56 @@ export class PoolMaintenance {
     // Keep the phase, which a pause of the whole machine would otherwise make the same on all its nodes.
     while (nowMs >= this.#nextRoundMs - slackMs) this.#nextRoundMs += roundMs
     for (const pooled of all) {
-      if (isRound) {
-        this.#dependencies.keepAlive(pooled)
-        pooled.health.advanceIdlePing(nowMs, roundMs - slackMs)
-      } else if (nowMs < pooled.restsUntilMs) continue
-      pooled.health.skipped(this.#sweptMs)
-      this.#check(pooled, nowMs)
-      this.#rest(pooled, nowMs)
+      if (isRound || nowMs >= pooled.restsUntilMs) this.#check(pooled, nowMs, isRound)
     }
-    this.#sweptMs = nowMs
+  }
+
+  #check(pooled: PooledConnection, nowMs: number, isRound: boolean): void {
+    if (pooled.state === 'waiting' || pooled.state === 'closing') return
+    const { health, use } = pooled
+    const wasUsed = pooled.noticeUse(nowMs)
+    pooled.wake()
+    pooled.traffic = pooled.readTraffic()
+    const status = health.observe(nowMs, {
+      receivedBytes: pooled.traffic.receivedBytes,
+      awaitsResponse: use?.awaitsResponse?.() === true,
+      ...(use?.owed() ?? { waitingBytes: 0, movedBytes: 0 }),
+    })
+    if (status !== 'ok') return this.#dependencies.doubt(pooled, status)
+    const hasWork = use?.mayBackOffPings?.() !== true
+    const isPingDue =
+      nowMs >= this.#nextPingMs(pooled, hasWork) || (isRound && isKeepAliveDue(pooled, nowMs))
+    if (isPingDue && !health.isPingOut) void pooled.ping()
+    if (pooled.state === 'active') this.#checkLifetime(pooled, nowMs)
+    if (wasUsed && pooled.state === 'active') this.#dependencies.used(pooled, nowMs)
+    if (!hasWork && !health.isWatched) this.#rest(pooled, nowMs)
+  }
+
+  /** When the next ping is due, apart from keep-alives. The first one measures the round trip. */
+  #nextPingMs({ health, use, connection }: PooledConnection, hasWork: boolean): number {
+    const { pingMs, sweepMs } = this.#dependencies.settings
+    const { pingedMs, heardMs } = health
+    if (pingedMs === Number.NEGATIVE_INFINITY && use !== null) return pingedMs
+    // An interval that the operator chose also applies to connections that are idle or busy.
+    const isChosen = pingMs !== defaultPingMs
+    if (!(isChosen || hasWork) || use?.needsFewPings?.() === true) return Number.POSITIVE_INFINITY
+    if (connection.role === 'acceptor') return Math.max(pingedMs, heardMs) + pingMs + sweepMs
+    return Math.max(pingedMs, isChosen && use !== null ? pingedMs : heardMs) + pingMs - sweepMs / 2
   }
 
   /** Lets sweeps skip an idle connection until it has traffic or its next deadline. */
   #rest(pooled: PooledConnection, nowMs: number): void {
-    const { use, health, lastUsedMs } = pooled
-    const pingMs = health.restsUntilMs
-    pooled.restsUntilMs = nowMs
-    if (pingMs === null || use?.onNextActivity === undefined) return
+    const { use, lastUsedMs } = pooled
+    if (use?.onNextActivity === undefined) return
     if (pooled.state !== 'active' || pooled.replacement !== null) return
     const spareMs = lastUsedMs + spareIdleMs
     pooled.restsUntilMs = Math.min(
-      pingMs,
+      this.#nextPingMs(pooled, false),
       pooled.openedMs + pooled.ageLimitMs,
       lastUsedMs + this.#dependencies.settings.idleTimeoutMs,
-      spareMs > nowMs ? spareMs : pingMs,
+      spareMs > nowMs ? spareMs : Number.POSITIVE_INFINITY,
     )
     use.onNextActivity(pooled.wake)
-  }
-
-  #check(pooled: PooledConnection, nowMs: number): void {
-    if (pooled.state === 'waiting' || pooled.state === 'closing') return
-    const { health, use } = pooled
-    const wasUsed = pooled.noticeUse(nowMs)
-    if (!wasUsed && pooled.state === 'active' && health.skipCheck(nowMs)) {
-      return this.#checkLifetime(pooled, nowMs)
-    }
-    if (use?.mayBackOffPings?.() !== true) health.recordWork()
-    if (health.isPingDue(nowMs) && use?.needsFewPings?.() === true) health.postpone(nowMs)
-    const isBusy = wasUsed && !pooled.isIdle
-    if (isBusy || health.isListening(nowMs)) pooled.traffic = pooled.readTraffic()
-    const verdict = this.#checkHealth(pooled, nowMs)
-    if (verdict !== 'ok') {
-      const report = (): NodosumError => this.#reportStall(pooled, verdict)
-      this.#dependencies.stalled(pooled, { verdict, report })
-    } else if (pooled.state === 'active') this.#checkLifetime(pooled, nowMs)
-    if (wasUsed && pooled.state === 'active') this.#dependencies.used(pooled, nowMs)
-  }
-
-  #checkHealth(pooled: PooledConnection, nowMs: number): HealthStatus {
-    const { connection, health, use } = pooled
-    const { receivedBytes } = pooled.traffic
-    const owed = use?.owed() ?? { waitingBytes: 0, movedBytes: 0 }
-    const verdict = health.observe(nowMs, { receivedBytes, ...owed })
-    if (verdict === 'ok' && health.isPingDue(nowMs)) {
-      health.pinged(nowMs)
-      connection.ping().then(
-        (rttMs) => health.answered(rttMs),
-        () => health.failed(),
-      )
-    }
-    return verdict
   }
 
   #checkLifetime(pooled: PooledConnection, nowMs: number): void {
@@ -179,19 +167,12 @@ export class PoolMaintenance {
     }
     return replacementReason(facts, this.#dependencies.settings)
   }
+}
 
-  #reportStall(pooled: PooledConnection, verdict: Exclude<HealthStatus, 'ok'>): NodosumError {
-    const { connection, peer } = pooled
-    const { host, port } = connection.remote
-    const { stallTimeoutMs } = this.#dependencies.settings
-    const what = verdict === 'silent' ? 'no reply to a ping' : 'no progress on pending data'
-    const message = `the connection to ${peer ?? 'a peer'} at ${host}:${port} stalled: ${what} for ${stallTimeoutMs} ms`
-    this.#dependencies.logger.warn(
-      { event: 'connection.stalled', peer_id: peer, transport: connection.kind, verdict },
-      message,
-    )
-    return new NodosumError('ERR_NODOSUM_CONNECTION_LOST', message, {
-      details: { peer, verdict, stallTimeoutMs },
-    })
-  }
+function isKeepAliveDue(pooled: PooledConnection, nowMs: number): boolean {
+  const { role } = pooled.connection
+  const { heardMs, pingedMs } = pooled.health
+  if (role === 'dialer' && nowMs - pingedMs >= measureMs) return true
+  const silentMs = nowMs - Math.max(heardMs, pingedMs)
+  return silentMs >= (pooled.needsKeepAlive ? keepAliveMs[role] : measureMs + roundMs)
 }

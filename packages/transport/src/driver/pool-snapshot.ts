@@ -26,7 +26,7 @@ export interface PoolCounters {
   stalled: number
   /** Times a silent connection was kept open because its peer's process was busy or paused. */
   keptForBusyPeer: number
-  /** Times a dial was held back because its peer's process was busy or paused. */
+  /** Dials that were given more than their timeout, because the peer's process was busy or paused. */
   dialsHeld: number
   replaced: number
   replacementsPostponed: number

@@ -23,8 +23,6 @@ import { type PoolOptions, type PoolSettings, parsePoolOptions } from '../option
 import type { ConnectionUse } from '../ports.ts'
 import { AcceptGate } from './accept-gate.ts'
 import { DialBreaker } from './dial-breaker.ts'
-import { DialHolds } from './dial-holds.ts'
-import { FailureProbes } from './failure-probes.ts'
 import { PathMonitor } from './path-monitor.ts'
 import { PeerDialer } from './peer-dialer.ts'
 import { cancelled, poolFull, shutDown } from './pool-errors.ts'
@@ -35,6 +33,7 @@ import { ProcessWatch } from './process-watch.ts'
 import { Replacer } from './replacer.ts'
 import { type DialPurpose, SharedDials } from './shared-dials.ts'
 import { TransportMover } from './transport-mover.ts'
+import { Watchdog } from './watchdog.ts'
 
 /** Dependencies and options of a {@link ConnectionPool}. */
 export interface PoolDependencies {
@@ -42,7 +41,7 @@ export interface PoolDependencies {
   readonly self?: NodeId
   /** At least one transport, in order of preference. The caller must close them after the pool. */
   readonly transports: readonly Transport[]
-  /** The transports used for dialing; default: all. The pool always listens on every transport. */
+  /** The transports used for dialing, in order of preference; default: all. The pool always listens on every transport. */
   readonly dialsOver?: readonly Transport['kind'][] | undefined
   /** Returns a peer's current addresses; empty when none is known. */
   readonly addressesOf: (peer: NodeId) => readonly PeerAddress[]
@@ -52,7 +51,7 @@ export interface PoolDependencies {
   readonly socketDrops?: () => number
   /**
    * Probes a peer's TCP port; pass `watchTcpPort`. With it, the pool keeps its connections to a busy or paused
-   * process and holds back new dials. Without it, every silent connection counts as broken.
+   * process. Without it, every silent connection counts as broken.
    */
   readonly watchPort?: WatchPort | undefined
   /** Set for a pool of relayed connections. `mayProbe` returns whether a peer's host may be contacted. */
@@ -84,6 +83,8 @@ export class ConnectionPool {
   isSuspected: ((peer: NodeId) => boolean) | null = null
   /** How late a peer's responses are expected to be. A failure detector is slow to suspect a peer that is late. */
   expectedDelayMs: (peer: NodeId) => number = () => 0
+  /** Asks a peer for a gossip packet. The function that it returns tells whether one has arrived since. */
+  askForGossip: (peer: NodeId) => () => boolean = () => () => false
   /** Whether a peer has most likely ended for good. Dials to it are not counted, and its breaker is not reported. */
   isGone: (peer: NodeId) => boolean = () => false
   /** Checks each connection as it enters the pool, because `expel` misses those that are still in their handshake. */
@@ -94,10 +95,9 @@ export class ConnectionPool {
   readonly #breakers: PeerBreakers<DialBreaker>
   readonly #dialer: PeerDialer
   readonly #dials: SharedDials
-  readonly #holds: DialHolds
   readonly #gate: AcceptGate
   readonly #maintenance: PoolMaintenance
-  readonly #probes: FailureProbes
+  readonly #watchdog: Watchdog
   readonly #replacer: Replacer
   readonly #mover: TransportMover
   readonly #paths: PathMonitor
@@ -124,6 +124,7 @@ export class ConnectionPool {
       (peer) => new DialBreaker(peer, settings, scheduler, random),
     )
     const { transports, dialsOver, addressesOf, expectIdentity } = dependencies
+    const isLate = (peer: NodeId): boolean => this.expectedDelayMs(peer) > 0
     this.#dialer = new PeerDialer({
       settings,
       transports,
@@ -134,6 +135,8 @@ export class ConnectionPool {
       logger,
       counters: this.#counters,
       errors: this.#errors,
+      isSuspected: (peer) => this.isSuspected?.(peer) === true,
+      isLate,
     })
     this.#dials = new SharedDials({
       self: dependencies.self ?? ('' as NodeId),
@@ -178,26 +181,23 @@ export class ConnectionPool {
       evict: (pooled) => void this.#retire(pooled, 'closedForRoom'),
       take: (pooled) => this.#admit(pooled),
     })
-    const abandon = (pooled: PooledConnection, error: NodosumError): void =>
-      this.#abandon(pooled, error)
-    const watching = {
-      settings,
-      scheduler,
-      counters: this.#counters,
-      watch: (peer: NodeId, isKnownSlow = false) => this.#watch(peer, isKnownSlow),
-    }
-    this.#probes = new FailureProbes({ ...watching, logger, abandon })
-    this.#holds = new DialHolds({ ...watching, random })
-    this.#maintenance = new PoolMaintenance({
+    this.#watchdog = new Watchdog({
       settings,
       scheduler,
       logger,
       counters: this.#counters,
+      isLate,
+      watch: (peer, isKnownSlow) => this.#watch(peer, isKnownSlow),
+      abandon: (pooled, error) => this.#abandon(pooled, error),
+    })
+    this.#maintenance = new PoolMaintenance({
+      settings,
+      scheduler,
+      counters: this.#counters,
       random,
       connections: () => this.#connections.values(),
-      keepAlive: (pooled) => this.#keepAlive(pooled),
       credentials: () => this.#credentials,
-      stalled: (pooled, stall) => this.#probes.confirm(pooled, stall),
+      doubt: (pooled, doubt) => this.#watchdog.probe(pooled, doubt),
       retire: (pooled) => void this.#retire(pooled, 'closedIdle'),
       replace: (pooled) => void this.#replacer.replace(pooled),
       used: (pooled, nowMs) => this.#paths.check(pooled, nowMs),
@@ -217,6 +217,11 @@ export class ConnectionPool {
   /** Whether a dial to this peer is queued. */
   isDialWaiting(peer: NodeId): boolean {
     return this.#dials.isWaiting(peer)
+  }
+
+  /** Whether the peer has answered the dial in flight, and seems only busy. */
+  isDialAnswered(peer: NodeId): boolean {
+    return this.#dialer.isAnswered(peer)
   }
 
   /**
@@ -261,7 +266,8 @@ export class ConnectionPool {
     pooled.noticeUse(this.#dependencies.scheduler.nowMs())
     this.#breakers.get(use.peer)?.succeeded()
     this.#paths.add(pooled)
-    this.#keepAlive(pooled)
+    // Without a failure detector, a transport's own frequent keep-alives are what finds a dead peer.
+    pooled.needsKeepAlive = this.isSuspected !== null && pooled.connection.keepAlive?.() === true
   }
 
   /** Handles a report that the peer's pool has sent through `ConnectionUse.path`. */
@@ -290,7 +296,7 @@ export class ConnectionPool {
     for (const pooled of this.#connections.values()) {
       const { state } = pooled
       if (pooled.peer === peer && state !== 'waiting' && state !== 'closing') {
-        this.#probes.start(pooled)
+        this.#watchdog.probe(pooled, 'failed')
       }
     }
   }
@@ -317,7 +323,6 @@ export class ConnectionPool {
     this.#breakers.delete(peer)
     this.#dialer.forget(peer)
     this.#mover.forget(peer)
-    this.#holds.release(peer)
   }
 
   /** Clears the peer's dial backoff, and briefly shortens the delay before a fallback transport is tried. */
@@ -371,7 +376,8 @@ export class ConnectionPool {
     const { connectionsMax, dialsMax, dialQueueMax } = this.#settings
     tables.add('connections', { size: this.size, max: connectionsMax })
     tables.add('dials', { size: this.#dials.pending, max: dialsMax + dialQueueMax })
-    this.#holds.countTables(tables)
+    // Dials to a busy peer wait in their handshakes, so this table stays empty. Its metrics keep their series.
+    tables.add('held_dials', { size: 0, max: dialQueueMax })
     this.#gate.countTables(tables)
     tables.add('connection_breakers', this.#breakers)
     this.#dialer.countTables(tables)
@@ -388,12 +394,11 @@ export class ConnectionPool {
   async #close(): Promise<void> {
     this.#maintenance.stop()
     this.#gate.close()
-    this.#holds.close()
     await Promise.all([this.#stopListening(), this.#dials.close()])
     const all = [...this.#connections.values()]
     await Promise.all(all.map(({ connection }) => connection.close({ reason: 'shutting down' })))
     this.#maintenance.stop()
-    this.#probes.stop()
+    this.#watchdog.stop()
     this.#paths.stop()
     this.#breakers.clear()
   }
@@ -402,21 +407,6 @@ export class ConnectionPool {
     const listeners = this.#listeners
     this.#listeners = []
     await Promise.all(listeners.map((listener) => listener.close()))
-  }
-
-  #dial(peer: NodeId, signal: AbortSignal | undefined, purpose: DialPurpose): Promise<Connection> {
-    if (!this.#mayBeBusy(peer)) return this.#dialNow(peer, signal, purpose)
-    return this.#holds.wait(peer, signal).then(() => this.#dialNow(peer, signal, purpose))
-  }
-
-  /** Whether a new dial should first check that the peer's process is responsive. */
-  #mayBeBusy(peer: NodeId): boolean {
-    if (this.#dependencies.watchPort === undefined || this.#closing !== null) return false
-    if (this.#holds.has(peer)) return true
-    // A dial that joins another one, or fails because of the backoff, costs the peer nothing.
-    if (this.#dials.has(peer) || (this.#breakers.get(peer)?.snapshot().retryInMs ?? 0) > 0)
-      return false
-    return this.isSuspected?.(peer) === true
   }
 
   #watch(peer: NodeId, isKnownSlow: boolean): ProcessWatch | null {
@@ -431,15 +421,12 @@ export class ConnectionPool {
       address,
       isSuspected: () => this.isSuspected?.(peer) ?? true,
       isKnownSlow: () => isKnownSlow || this.expectedDelayMs(peer) >= this.#settings.probeTimeoutMs,
+      hasGossiped: this.askForGossip(peer),
       isRelayed: relayed !== undefined,
     })
   }
 
-  #dialNow(
-    peer: NodeId,
-    signal: AbortSignal | undefined,
-    purpose: DialPurpose,
-  ): Promise<Connection> {
+  #dial(peer: NodeId, signal: AbortSignal | undefined, purpose: DialPurpose): Promise<Connection> {
     if (this.#closing !== null) return Promise.reject(shutDown())
     const routes = this.#dialer.routes(peer)
     if ('code' in routes) return Promise.reject(routes)
@@ -487,11 +474,6 @@ export class ConnectionPool {
     }
   }
 
-  /** Without a failure detector, a transport's own frequent keep-alives are what finds a dead peer. */
-  #keepAlive({ connection }: PooledConnection): void {
-    if (this.isSuspected !== null) connection.keepAlive?.()
-  }
-
   #admit(pooled: PooledConnection): void {
     pooled.state = 'open'
     this.#onConnection?.(pooled.connection)
@@ -503,7 +485,7 @@ export class ConnectionPool {
       state,
       dialed,
       settings: this.#settings,
-      nowMs: this.#dependencies.scheduler.nowMs(),
+      clock: this.#dependencies.scheduler,
       ageDraw: this.#dependencies.random.float(),
       credentials: this.#dialedWith.get(connection) ?? this.#credentials,
     })

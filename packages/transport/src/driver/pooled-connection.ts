@@ -4,6 +4,7 @@ import type {
   ConnectionTraffic,
   HostPort,
   NodeId,
+  Scheduler,
 } from '@nodosum/kernel'
 import { ConnectionHealth, type PingStats } from '../core/connection-health.ts'
 import { ageLimit, type Replacement, type ReplacementReason } from '../core/replacement.ts'
@@ -54,13 +55,16 @@ export class PooledConnection {
   /** True when the accepting peer has asked for a replacement. */
   isAsked = false
   isChosen = false
+  /** Whether the transport has left its keep-alives to the pool. */
+  needsKeepAlive = false
   lastUsedMs: number
   /** Sweeps skip the connection until this time. */
   restsUntilMs: number = Number.NEGATIVE_INFINITY
-  /** Cached traffic counters. A sweep refreshes them while the connection is busy or being pinged. */
+  /** Cached traffic counters. Each check refreshes them. */
   traffic: ConnectionTraffic
   /** The peer that this node dialed; null for an accepted connection. */
   readonly dialed: NodeId | null
+  readonly #clock: Pick<Scheduler, 'nowMs'>
   #activity = -1
 
   constructor(options: {
@@ -68,12 +72,14 @@ export class PooledConnection {
     state: PooledState
     dialed: NodeId | null
     settings: PoolSettings
-    nowMs: number
+    clock: Pick<Scheduler, 'nowMs'>
     /** A random number from 0 to 1 that adds jitter to the connection's age limit. */
     ageDraw: number
     credentials: number
   }) {
-    const { connection, settings, nowMs } = options
+    const { connection, settings, clock } = options
+    const nowMs = clock.nowMs()
+    this.#clock = clock
     this.connection = connection
     this.state = options.state
     this.dialed = options.dialed
@@ -82,7 +88,7 @@ export class PooledConnection {
     this.traffic = this.readTraffic()
     this.credentials = options.credentials
     this.ageLimitMs = ageLimit(connection.role, settings.connectionAgeMaxMs, options.ageDraw)
-    this.health = new ConnectionHealth(settings, nowMs, connection.role)
+    this.health = new ConnectionHealth(settings, nowMs)
   }
 
   get peer(): NodeId | null {
@@ -107,7 +113,21 @@ export class PooledConnection {
   /** Makes the next sweep check the connection. */
   readonly wake = (): void => {
     this.restsUntilMs = Number.NEGATIVE_INFINITY
-    this.health.recordActivity()
+  }
+
+  /** Pings the peer and records the round trip. Resolves with whether the peer has answered. */
+  ping(): Promise<boolean> {
+    this.health.pinged(this.#clock.nowMs())
+    return this.connection.ping().then(
+      (rttMs) => {
+        this.health.answered(this.#clock.nowMs(), rttMs, this.readTraffic().receivedBytes)
+        return true
+      },
+      () => {
+        this.health.failed()
+        return false
+      },
+    )
   }
 
   readTraffic(): ConnectionTraffic {

@@ -14,6 +14,8 @@ export interface ProcessWatchDependencies {
   readonly isSuspected: () => boolean
   /** Whether the peer or the cluster was busy a moment ago. A failure detector is then slow to suspect the peer. */
   readonly isKnownSlow: () => boolean
+  /** Returns whether a gossip packet has arrived from the peer since it was asked for one. */
+  readonly hasGossiped: () => boolean
   /** Whether the peer is reached through relays, so that a silent host is to be expected. */
   readonly isRelayed: boolean
 }
@@ -27,8 +29,8 @@ interface TcpProbe {
  * Distinguishes a busy or paused process from a broken path, without a handshake: the host of a busy process
  * accepts a TCP probe that the process leaves unanswered.
  *
- * A proxy that cannot reach the peer looks the same, so the verdict has three limits. It ends if the cluster
- * does not suspect the peer, if a later probe overtakes the first, and after a fixed time.
+ * A proxy that cannot reach the peer looks the same, so the verdict has limits. It ends if the peer answers
+ * gossip at once or is not suspected, if a later probe overtakes the first, and after a fixed time.
  */
 export class ProcessWatch {
   /** Called when a TCP probe makes progress. */
@@ -52,6 +54,12 @@ export class ProcessWatch {
     return this.#first?.state === 'answered'
   }
 
+  /** Whether the host has refused or ignored the probe, which a busy process does not explain. */
+  get isHostSilent(): boolean {
+    const state = this.#first?.state
+    return !this.#dependencies.isRelayed && (state === 'connecting' || state === 'failed')
+  }
+
   /** Whether the host accepts probes that the process leaves unanswered. */
   get isBusy(): boolean {
     if (this.#isOver || this.#first?.state !== 'accepted') return false
@@ -72,7 +80,7 @@ export class ProcessWatch {
 
   /** Advances the limits by the time for which this node has listened. */
   advance(elapsedMs: number): void {
-    const { settings, isSuspected, isKnownSlow } = this.#dependencies
+    const { settings, isSuspected, isKnownSlow, hasGossiped } = this.#dependencies
     const { stallTimeoutMs, probeTimeoutMs } = settings
     this.#ageMs += elapsedMs
     this.#latestAgeMs += elapsedMs
@@ -80,6 +88,7 @@ export class ProcessWatch {
     const unsuspectedMaxMs = Math.max(probeTimeoutMs, stallTimeoutMs - probeTimeoutMs)
     this.#isOver ||=
       this.#ageMs >= busyLimitFactor * stallTimeoutMs || this.#unsuspectedMs >= unsuspectedMaxMs
+    this.#isOver ||= this.#ageMs <= probeTimeoutMs / 2 && !isKnownSlow() && hasGossiped()
     if (this.#latestAgeMs < stallTimeoutMs || !this.isBusy) return
     if (this.#latest !== this.#first) this.#latest?.cancel()
     this.#latest = this.#open()

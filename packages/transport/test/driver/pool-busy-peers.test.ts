@@ -153,59 +153,87 @@ describe('a silent connection', () => {
   )
 })
 
-describe('a dial to a suspected peer', () => {
-  it('waits while the peer is paused, and then starts after a random delay', async () => {
-    const delaysMs = new Set<number>()
-    for (const seed of ['a', 'b', 'c', 'd', 'e']) {
-      const { world, resume } = worldWith('paused', {}, { seed })
-      world.pool.isSuspected = () => true
-      const dials = [world.pool.dial(a), world.pool.dial(a)]
-      await settle()
-      await pass(world, 12_000)
-      expect(world.transport.dials).toEqual([])
-      resume()
-      let delayMs = 0
-      for (; world.transport.dials.length === 0 && delayMs <= 2_000; delayMs += 100) {
-        await pass(world, 100)
-      }
-      delaysMs.add(delayMs)
-      const connection = world.transport.dials[0]?.succeed()
-      expect(await Promise.all(dials)).toEqual([connection, connection])
-      expect(world.pool.snapshot().counters).toMatchObject({ dialed: 1, dialsHeld: 1 })
-    }
-    expect(delaysMs.size).toBeGreaterThan(2)
+describe('a connection on which a call waits', () => {
+  async function calling(behaviour: Behaviour, options: PoolOptions = {}) {
+    const { world, peer, connectSilently } = worldWith(behaviour, options)
+    const { connection, use } = await connectSilently()
+    peer.isSuspected = false
+    connection.answersPings = true
+    use.allowsBackoff = true
+    await pass(world, 3_000)
+    connection.answersPings = false
+    use.isUnacknowledged = true
+    return { world, peer, connection, use }
+  }
+
+  it.each(['running', 'silent', 'refusing'] as const)(
+    'is replaced within 3 s if it is silent and its peer is %s',
+    async (behaviour) => {
+      const { world, use } = await calling(behaviour)
+      await pass(world, 3_000)
+      expect(use.abandonedWith).toMatchObject([{ details: { verdict: 'silent' } }])
+    },
+  )
+
+  it('is replaced within 3.5 s if a proxy swallows all TCP while the peer answers gossip', async () => {
+    const { world, use } = await calling('paused')
+    world.pool.askForGossip = () => () => true
+    await pass(world, 3_500)
+    expect(use.abandonedWith).toHaveLength(1)
   })
 
   it.each([
-    ['running', 0],
-    ['refusing', 0],
-    ['silent', 250],
-    ['paused', 30_000],
-  ] as const)('starts if the peer is %s, after %i ms', async (behaviour, afterMs) => {
-    const { world, peer } = worldWith(behaviour)
-    world.pool.isSuspected = () => true
-    void world.pool.dial(a)
-    await settle()
-    await pass(world, afterMs)
-    expect([world.transport.dials.length, peer.open.size]).toEqual([1, 0])
+    ['the peer has been late', {}, 600, 6_000],
+    ['the operator has raised it', { stallTimeoutMs: 20_000 }, 0, 21_000],
+  ])('gets all of stallTimeoutMs if %s', async (_, options, delayMs, keptMs) => {
+    const { world, use } = await calling('running', options)
+    world.pool.expectedDelayMs = () => delayMs
+    await pass(world, keptMs)
+    expect(use.abandonedWith).toEqual([])
+    await pass(world, 1_000)
+    expect(use.abandonedWith).toHaveLength(1)
   })
 
-  it('stops waiting when it is cancelled, the peer restarts or the pool closes', async () => {
-    const { world, peer } = worldWith('paused')
+  it('needs no TCP probe while a slow handler runs', async () => {
+    const { world, peer, connection, use } = await calling('running')
+    connection.answersPings = true
+    await pass(world, 60_000)
+    expect([use.abandonedWith, peer.probes]).toEqual([[], 0])
+  })
+})
+
+describe('a dial', () => {
+  async function dialing(isAnswered: boolean) {
+    const addresses = [{ host: '10.0.0.1', udpPort: 1, tcpPort: 1 }]
+    const world = poolWorld({}, { kinds: ['h2', 'quic'], addresses })
+    void world.pool.dial(a).catch(() => undefined)
+    await settle()
+    const options = world.transport.dials[0]?.options
+    if (isAnswered) options?.onPeerHeard?.()
+    return { world, options, quic: world.transports[1] }
+  }
+
+  it('that a paused peer has answered is neither raced nor given up', async () => {
+    const { world, options, quic } = await dialing(true)
+    await pass(world, 2_500)
     world.pool.isSuspected = () => true
-    const abort = new AbortController()
-    const cancelled = codeOf(world.pool.dial(a, abort))
-    const closed = codeOf(world.pool.dial(parseNodeId('b')))
-    const restarted = codeOf(world.pool.dial(parseNodeId('c')))
-    await settle()
-    await pass(world, 1_000)
-    abort.abort()
-    world.pool.forget(parseNodeId('c'))
-    await settle()
-    world.transport.dials[0]?.succeed()
-    expect([await cancelled, await restarted]).toEqual(['ERR_NODOSUM_CANCELLED', 'resolved'])
-    await world.pool.close()
-    expect([await closed, peer.open.size]).toEqual(['ERR_NODOSUM_SHUT_DOWN', 0])
+    await pass(world, 20_000)
+    expect([quic?.dials, world.pool.isDialAnswered(a)]).toEqual([[], true])
+    expect(options?.isPeerBusy?.()).toBe(true)
+    expect(world.pool.snapshot().counters).toMatchObject({ dialed: 1, dialsHeld: 1 })
+  })
+
+  it('is given up at its timeout if the peer has restarted meanwhile', async () => {
+    const { world, options } = await dialing(true)
+    world.pool.forget(a)
+    expect(options?.isPeerBusy?.()).toBe(false)
+  })
+
+  it('that nothing has answered is raced after a second, even if the peer is suspected', async () => {
+    const { world, options, quic } = await dialing(false)
+    world.pool.isSuspected = () => true
+    await pass(world, 1_100)
+    expect([quic?.dials.length, options?.isPeerBusy?.()]).toEqual([1, false])
   })
 })
 

@@ -97,12 +97,12 @@ describe('an idle connection', () => {
     expect(connection.pings).toBe(before)
   })
 
-  it('is abandoned within stallTimeoutMs and one sweep of its first call on a dead path', async () => {
+  it('is abandoned within stallTimeoutMs and two sweeps of its first call on a dead path', async () => {
     const { world, connection, use } = await idleFor(30_000)
     connection.answersPings = false
     use.activityCount += 1
-    use.isBusy = true
-    await pass(world, 6_100)
+    use.isUnacknowledged = true
+    await pass(world, 7_100)
     expect(use.abandonedWith).toMatchObject([{ details: { verdict: 'silent' } }])
   })
 
@@ -122,8 +122,8 @@ describe('a connection to a peer that is reported as failed', () => {
     const world = poolWorld({ probeTimeoutMs: 1_000, pingMs: 600_000 })
     const failed = await world.connected('a')
     const other = await world.connected('b')
-    for (const { connection } of [failed, other]) connection.answersPings = false
     await pass(world, 2_000)
+    for (const { connection } of [failed, other]) connection.answersPings = false
     const before = failed.connection.pings
     world.pool.probe(a)
     world.pool.probe(a)

@@ -297,13 +297,13 @@ describe('reloaded credentials', () => {
   })
 })
 
-it('pings a connection once a minute while that is enough, and otherwise at the next sweep', async () => {
+it('pings a connection once a minute while that is enough, and otherwise within pingMs', async () => {
   const world = poolWorld()
   const { connection, use } = await world.connected('b')
   use.isQuiet = true
   await pass(world, 150_000)
-  expect(connection.pings).toBe(2)
-  use.isQuiet = false
-  await pass(world, 1_000)
   expect(connection.pings).toBe(3)
+  use.isQuiet = false
+  await pass(world, 5_000)
+  expect(connection.pings).toBe(4)
 })

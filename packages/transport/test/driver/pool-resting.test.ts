@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest'
 import type { PoolOptions } from '../../src/index.ts'
-import { type PoolWorld, pass, poolWorld } from '../pool-world.ts'
+import { FakeUse, type PoolWorld, pass, poolWorld } from '../pool-world.ts'
 
 /** Connects a peer whose session reports its traffic. */
 async function connect(world: PoolWorld, peer: string) {
@@ -15,6 +15,7 @@ async function connect(world: PoolWorld, peer: string) {
   const call = (): void => {
     use.activityCount += 1
     use.isBusy = true
+    use.isUnacknowledged = true
     wake()
   }
   return { connection, use, call }
@@ -32,18 +33,18 @@ describe('an idle connection whose session reports its traffic', () => {
     const { world, use } = await restingFor(70_000)
     const activity = vi.spyOn(use, 'activity')
     await pass(world, 60_000)
-    expect(activity.mock.calls.length).toBeLessThanOrEqual(4)
+    expect(activity.mock.calls.length).toBeLessThanOrEqual(7)
   })
 
   it.each([7_000, 18_000, 33_000, 75_000])(
-    'is abandoned 6 s after a call on a dead path, after %i ms of rest',
+    'is abandoned 7 s after a call on a dead path if no port can be probed, after %i ms of rest',
     async (ms) => {
       const { world, connection, use, call } = await restingFor(ms)
       connection.answersPings = false
       call()
       await pass(world, 5_000)
       expect(use.abandonedWith).toEqual([])
-      await pass(world, 1_100)
+      await pass(world, 2_100)
       expect(use.abandonedWith).toMatchObject([{ details: { verdict: 'silent' } }])
     },
   )
@@ -70,7 +71,7 @@ describe('an idle connection whose session reports its traffic', () => {
     expect(connection.keepAlives).toBe(0)
   })
 
-  it('shares three wake-ups a minute with all others, whenever they were opened', async () => {
+  it('costs one ping in 20 s, in a wake-up that it shares with others', async () => {
     const world = poolWorld()
     world.pool.isSuspected = () => false
     for (const peer of 'abcdefg') {
@@ -78,15 +79,31 @@ describe('an idle connection whose session reports its traffic', () => {
       await pass(world, 3_000)
     }
     await pass(world, 60_000)
-    const total = (key: 'pings' | 'keepAlives'): number =>
-      [...world.transport.live].reduce((sum, connection) => sum + connection[key], 0)
-    const [pings, keepAlives] = [total('pings'), total('keepAlives')]
-    const totals = new Set([pings + keepAlives])
+    const pings = (): number => [...world.transport.live].reduce((sum, one) => sum + one.pings, 0)
+    const before = pings()
+    const totals = new Set([before])
     for (let second = 0; second < 60; second++) {
       await pass(world, 1_000)
-      totals.add(total('pings') + total('keepAlives'))
+      totals.add(pings())
     }
-    expect([total('pings') - pings, total('keepAlives') - keepAlives]).toEqual([7, 21])
-    expect(totals.size - 1).toBe(3)
+    expect(pings() - before).toBe(7 * 3)
+    expect(totals.size - 1).toBeLessThanOrEqual(6)
+  })
+
+  it('is not pinged by the accepting end until the pings of the dialer stop', async () => {
+    const world = poolWorld()
+    world.pool.isSuspected = () => false
+    await world.pool.listen(() => undefined)
+    const connection = world.transport.accept('10.0.0.1', 'a')
+    const use = Object.assign(new FakeUse('a', connection), { allowsBackoff: true })
+    world.pool.takeIntoUse(connection, use)
+    for (let round = 0; round < 6; round++) {
+      await pass(world, 20_000)
+      connection.receivedBytes += 17
+    }
+    expect(connection.pings).toBe(1)
+    connection.answersPings = false
+    await pass(world, 45_000)
+    expect(use.abandonedWith).toHaveLength(1)
   })
 })

@@ -131,10 +131,10 @@ describe('a pool with two transports', () => {
       scheduler.runFor(900)
       quic.dialing[0]?.options.onPeerHeard?.()
     }
-    scheduler.runFor(900)
+    scheduler.runFor(2_900)
     await settle()
     expect(h2.dialing).toHaveLength(0)
-    scheduler.runFor(200)
+    scheduler.runFor(400)
     await settle()
     expect(h2.dialing).toHaveLength(1)
   })

@@ -11,35 +11,32 @@ import type { PoolCounters } from './pool-snapshot.ts'
 import type { PooledConnection } from './pooled-connection.ts'
 import type { ProcessWatch } from './process-watch.ts'
 
-export interface FailureProbesDependencies {
+export interface WatchdogDependencies {
   readonly settings: Pick<PoolSettings, 'probeTimeoutMs' | 'stallTimeoutMs'>
   readonly scheduler: Scheduler
   readonly logger: Logger
   readonly counters: PoolCounters
+  /** Whether the peer or the cluster has been late recently. */
+  readonly isLate: (peer: NodeId) => boolean
   /** Returns null if the pool cannot detect a busy peer. */
   readonly watch: (peer: NodeId, isKnownSlow: boolean) => ProcessWatch | null
   /** Closes the connection immediately. */
   readonly abandon: (pooled: PooledConnection, error: NodosumError) => void
 }
 
-/** A health check's finding that a connection has stalled. */
-export interface Stall {
-  readonly verdict: 'silent' | 'stuck'
-  /** Logs the stall and returns the error with which the connection is closed. */
-  readonly report: () => NodosumError
-}
+/** `failed`: its peer is reported as failed or unreachable. The others are findings of a health check. */
+export type Doubt = 'silent' | 'stuck' | 'failed'
 
 interface Probe {
   readonly pooled: PooledConnection
-  /** Null if the probe was started by a report about the peer. */
-  readonly stall: Stall | null
+  doubt: Doubt
   /** The result of `progressOf` when the probe started. */
   readonly progress: number
   /** Undefined until it is needed. */
   watch: ProcessWatch | null | undefined
   timer: TimerHandle | null
-  /** Polls without a reply since the peer was last busy. */
-  silentPolls: number
+  /** Time without a reply since the peer was last busy. */
+  silentMs: number
   /** Time that a peer gets to read its backlog after it was busy. */
   graceMs: number
   wasBusy: boolean
@@ -52,63 +49,46 @@ const pollsPerProbe = 4
 const recoveryFactor = 6
 
 /**
- * Decides whether a silent connection is broken. A report that its peer has failed does not close it, because
- * it may still work. Neither does silence while the peer's process is busy: a new connection would not be
- * answered sooner, and its handshake would add to the peer's work.
+ * Decides whether a connection in doubt is broken. It pings the peer, and if no reply comes, asks whether its
+ * process runs. The silence of a busy process closes nothing: a new connection would not be answered sooner,
+ * and its handshake would add to the peer's work.
  */
-export class FailureProbes {
-  readonly #dependencies: FailureProbesDependencies
+export class Watchdog {
+  readonly #dependencies: WatchdogDependencies
   readonly #probes = new Map<PooledConnection, Probe>()
   /** When a connection last resumed after its peer was busy. */
   readonly #resumedMs = new WeakMap<PooledConnection, number>()
 
-  constructor(dependencies: FailureProbesDependencies) {
+  constructor(dependencies: WatchdogDependencies) {
     this.#dependencies = dependencies
   }
 
-  /**
-   * Closes the connection if nothing arrives within `probeTimeoutMs`, not counting time in which the peer is
-   * busy. No-op if it is already being probed.
-   */
-  start(pooled: PooledConnection): void {
-    if (!this.#probes.has(pooled)) this.#ping(this.#add(pooled, null, undefined))
-  }
-
-  /** Closes a stalled connection, unless its peer is busy. */
-  confirm(pooled: PooledConnection, stall: Stall): void {
-    const { settings, abandon } = this.#dependencies
-    // An operator who has lowered the timeout wants it to apply whatever the cause.
-    if (settings.stallTimeoutMs < stallTimeoutMsDefault) return abandon(pooled, stall.report())
+  /** Closes the connection unless it makes progress in time. Time in which the peer is busy does not count. */
+  probe(pooled: PooledConnection, doubt: Doubt): void {
     const running = this.#probes.get(pooled)
-    if (running !== undefined && running.watch !== null) return
-    const watch = this.#watch(pooled)
-    if (watch === null) return abandon(pooled, stall.report())
-    if (running !== undefined) this.#end(running)
-    // The connection has been silent for long, so an unsuspected peer has used up most of its time.
-    watch.advance(Math.max(0, settings.stallTimeoutMs - 2 * settings.probeTimeoutMs))
-    this.#add(pooled, stall, watch).silentPolls = pollsPerProbe / 2
-  }
-
-  /** Cancels all probes. */
-  stop(): void {
-    for (const probe of [...this.#probes.values()]) this.#end(probe)
-  }
-
-  #add(pooled: PooledConnection, stall: Stall | null, watch: ProcessWatch | undefined): Probe {
+    if (running !== undefined) {
+      if (doubt === 'failed' && running.doubt === 'silent') running.doubt = doubt
+      return
+    }
     const { stallTimeoutMs, probeTimeoutMs } = this.#dependencies.settings
     const probe: Probe = {
       pooled,
-      stall,
-      progress: progressOf(pooled, stall),
-      watch,
+      doubt,
+      progress: progressOf(pooled, doubt),
+      watch: undefined,
       timer: null,
-      silentPolls: 0,
+      silentMs: 0,
       graceMs: this.#isRecovering(pooled) ? stallTimeoutMs - probeTimeoutMs : 0,
       wasBusy: false,
     }
     this.#probes.set(pooled, probe)
     this.#schedule(probe)
-    return probe
+    this.#ping(probe)
+  }
+
+  /** Cancels all probes. */
+  stop(): void {
+    for (const probe of [...this.#probes.values()]) this.#end(probe)
   }
 
   #isRecovering(pooled: PooledConnection): boolean {
@@ -117,22 +97,15 @@ export class FailureProbes {
     return scheduler.nowMs() - resumedMs < recoveryFactor * settings.stallTimeoutMs
   }
 
-  #watch(pooled: PooledConnection): ProcessWatch | null {
-    const { peer } = pooled
-    return peer === null ? null : this.#dependencies.watch(peer, this.#isRecovering(pooled))
-  }
-
   #ping(probe: Probe): void {
-    const answered = (): void => {
-      if (probe.stall?.verdict !== 'stuck') this.#answered(probe)
-    }
+    if (probe.doubt === 'stuck') return
     // A failed ping proves nothing: the connection is closing, or earlier pings are still unanswered.
-    probe.pooled.connection.ping().then(answered, () => undefined)
+    void probe.pooled.ping().then((isAnswered) => isAnswered && this.#answered(probe))
   }
 
   #schedule(probe: Probe): void {
     const { scheduler, settings } = this.#dependencies
-    const intervalMs = settings.probeTimeoutMs / pollsPerProbe
+    const intervalMs = Math.min(settings.probeTimeoutMs, settings.stallTimeoutMs) / pollsPerProbe
     const sinceMs = scheduler.nowMs()
     probe.timer = scheduler.after(intervalMs, () =>
       this.#poll(probe, intervalMs, scheduler.nowMs() - sinceMs),
@@ -140,25 +113,41 @@ export class FailureProbes {
   }
 
   #poll(probe: Probe, intervalMs: number, tookMs: number): void {
-    const { pooled, stall } = probe
+    const { pooled, doubt } = probe
+    const { settings, watch, abandon } = this.#dependencies
     if (pooled.state === 'closing') return this.#end(probe)
-    if (progressOf(pooled, stall) !== probe.progress) return this.#answered(probe)
+    if (progressOf(pooled, doubt) !== probe.progress) return this.#answered(probe)
     // Most pings are answered before the first poll, and then need no TCP probe.
-    if (probe.watch === undefined) probe.watch = this.#watch(pooled)
-    else probe.watch?.advance(listenedMs(intervalMs, tookMs))
-    // Do not count an interval in which the event loop was blocked: a reply may still be unread.
-    const hasListened = tookMs <= 2 * intervalMs
-    if (probe.watch?.explainsSilence === true) this.#recordBusy(probe, intervalMs)
+    if (probe.watch !== undefined) probe.watch?.advance(listenedMs(intervalMs, tookMs))
+    else probe.watch = pooled.peer === null ? null : watch(pooled.peer, this.#isRecovering(pooled))
+    // An operator who has lowered the timeout wants it to apply whatever the cause.
+    const isStrict = doubt !== 'failed' && settings.stallTimeoutMs < stallTimeoutMsDefault
+    if (isStrict) probe.silentMs += listenedMs(intervalMs, tookMs)
+    else if (probe.watch?.explainsSilence === true) this.#recordBusy(probe, intervalMs)
     else if (probe.graceMs > 0 && probe.watch?.isAnswered === true) probe.graceMs -= intervalMs
-    else if (hasListened) probe.silentPolls += 1
-    if (probe.silentPolls < pollsPerProbe) return this.#schedule(probe)
+    // Do not count an interval in which the event loop was blocked: a reply may still be unread.
+    else if (tookMs <= 2 * intervalMs) probe.silentMs += intervalMs
+    const limitMs = this.#limitMs(probe)
+    if (probe.silentMs < limitMs) return this.#schedule(probe)
     this.#end(probe)
-    this.#dependencies.abandon(pooled, stall?.report() ?? this.#reportStall(pooled))
+    abandon(pooled, this.#report(probe, limitMs))
+  }
+
+  /** A silent connection gets `stallTimeoutMs`, unless something else shows that the peer could have answered. */
+  #limitMs({ doubt, watch, pooled }: Probe): number {
+    const { settings, isLate } = this.#dependencies
+    const { probeTimeoutMs, stallTimeoutMs } = settings
+    if (doubt === 'failed') return probeTimeoutMs
+    const shortMs = Math.min(probeTimeoutMs, stallTimeoutMs)
+    if (doubt === 'stuck') return watch === null ? 0 : shortMs
+    if (watch === null || watch === undefined) return stallTimeoutMs
+    const isPunctual = stallTimeoutMs === stallTimeoutMsDefault && !isLate(pooled.peer as NodeId)
+    return isPunctual || watch.isHostSilent ? shortMs : stallTimeoutMs
   }
 
   #recordBusy(probe: Probe, intervalMs: number): void {
     const { settings, counters, logger } = this.#dependencies
-    probe.silentPolls = 0
+    probe.silentMs = 0
     probe.graceMs = Math.min(probe.graceMs + intervalMs, settings.stallTimeoutMs)
     if (probe.wasBusy) return
     probe.wasBusy = true
@@ -190,21 +179,27 @@ export class FailureProbes {
     probe.watch?.stop()
   }
 
-  #reportStall({ connection, peer }: PooledConnection): NodosumError {
+  #report({ pooled, doubt: verdict }: Probe, limitMs: number): NodosumError {
+    const { connection, peer } = pooled
     const { host, port } = connection.remote
-    const { probeTimeoutMs } = this.#dependencies.settings
-    const message = `closed the connection to ${peer as NodeId} at ${host}:${port}: no reply to a ping within ${probeTimeoutMs} ms (pinged because the member is reported as failed or its host is unresponsive)`
+    const { probeTimeoutMs, stallTimeoutMs } = this.#dependencies.settings
+    const what = `the connection to ${peer ?? 'a peer'} at ${host}:${port}`
+    const message = {
+      failed: `closed ${what}: no reply to a ping within ${probeTimeoutMs} ms (pinged because the member is reported as failed or its host is unresponsive)`,
+      silent: `${what} stalled: no reply to a ping for ${limitMs} ms`,
+      stuck: `${what} stalled: no progress on pending data for ${stallTimeoutMs} ms`,
+    }[verdict]
     this.#dependencies.logger.warn(
-      { event: 'connection.stalled', peer_id: peer, transport: connection.kind, verdict: 'failed' },
+      { event: 'connection.stalled', peer_id: peer, transport: connection.kind, verdict },
       message,
     )
-    const details = { peer, verdict: 'failed', probeTimeoutMs }
+    const details = { peer, verdict, probeTimeoutMs, stallTimeoutMs }
     return new NodosumError('ERR_NODOSUM_CONNECTION_LOST', message, { details })
   }
 }
 
 /** Returns a counter that changes when the connection works again. */
-function progressOf(pooled: PooledConnection, stall: Stall | null): number {
-  if (stall?.verdict === 'stuck') return pooled.use?.owed().movedBytes ?? 0
+function progressOf(pooled: PooledConnection, doubt: Doubt): number {
+  if (doubt === 'stuck') return pooled.use?.owed().movedBytes ?? 0
   return pooled.readTraffic().receivedBytes
 }
