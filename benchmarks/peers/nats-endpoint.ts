@@ -1,6 +1,12 @@
 /** NATS under everyday traffic. */
 import { connect, type Msg } from '@nats-io/transport-node'
-import { type Endpoint, type Open, type Setup, timeoutMs } from '../src/everyday/endpoint.ts'
+import {
+  type Endpoint,
+  type Open,
+  review,
+  type Setup,
+  timeoutMs,
+} from '../src/everyday/endpoint.ts'
 import { fromJson, toJson } from '../src/everyday/invoice.ts'
 import { startBroker } from './broker.ts'
 
@@ -19,8 +25,8 @@ export const open: Open = async (setup, onArrival) => {
   const client = await connect({ servers: `${host}:${broker?.port}`, tls, noAsyncTraces: true })
   const callback = (_error: unknown, message: Msg): void => {
     const invoice = fromJson(message.string())
-    if (traffic.call === 'request') message.respond(toJson(invoice))
-    else onArrival(invoice)
+    if (traffic.call !== 'request') onArrival(invoice)
+    else void review(invoice, traffic).then((same) => message.respond(toJson(same)))
   }
   client.subscribe(`node.${index}`, { callback })
   client.subscribe('any', { callback, queue: 'billing' })

@@ -213,7 +213,8 @@ function restCases(prefix: string, entry?: string): Case[] {
     idle('idle-admin', true),
     start,
     memory(`${prefix}memory`, entry),
-    ...(entry === undefined ? [idle('idle-50', false, 50), memory('pg-memory', 'pg')] : []),
+    idle('idle-50', false, 50),
+    ...(entry === undefined ? [memory('pg-memory', 'pg')] : []),
   ]
 }
 

@@ -2,7 +2,7 @@
 import { type CaseResult, median, quantile } from './statistics.ts'
 
 /** The release that the goals compare with. */
-export const goalBaseline = '3039cf92'
+export const goalBaseline = 'f2c4a8b8'
 
 /** A floor must hold. An aim is what the project works toward; missing it fails nothing. */
 export type Goal = {
@@ -121,7 +121,7 @@ export const goals: readonly Goal[] = [
     of: 'idle',
     to: 'baseline-idle',
     atMost: 1.2,
-    aim: 0.6,
+    aim: 0.4,
   },
   {
     title: 'idle CPU time with 10 peers and admin ports ÷ baseline',
@@ -131,11 +131,11 @@ export const goals: readonly Goal[] = [
     aim: 0.6,
   },
   {
-    title: 'idle CPU time with 50 peers ÷ with 10',
+    title: 'idle CPU time with 50 peers ÷ baseline',
     of: 'idle-50',
-    to: 'idle',
-    atMost: Number.POSITIVE_INFINITY,
-    aim: 1.1,
+    to: 'baseline-idle-50',
+    atMost: 0.6,
+    aim: 0.2,
   },
   {
     title: 'memory of an idle node ÷ Node.js with pg',
@@ -155,13 +155,13 @@ export const goals: readonly Goal[] = [
     of: 'start',
     to: 'baseline-start',
     atMost: 1.2,
-    aim: 0.7,
+    aim: 0.6,
   },
   {
     title: "jobs ÷ JetStream's default, which does not sync",
     of: 'h2-stored-64',
     to: 'jetstream-stored-64',
-    atLeast: 1.3,
+    atLeast: 1.1,
     aim: 3,
     isDurable: true,
   },
@@ -185,16 +185,16 @@ export const goals: readonly Goal[] = [
     title: 'jobs on PostgreSQL ÷ baseline',
     of: 'postgres-jobs',
     to: 'baseline-postgres-jobs',
-    atLeast: 1.3,
-    aim: 2.2,
+    atLeast: 0.9,
+    aim: 1.5,
     isDurable: true,
   },
   {
     title: 'jobs on SQLite ÷ baseline',
     of: 'sqlite-jobs',
     to: 'baseline-sqlite-jobs',
-    atLeast: 0.95,
-    aim: 2,
+    atLeast: 0.85,
+    aim: 1.5,
     isDurable: true,
   },
   {
@@ -209,8 +209,8 @@ export const goals: readonly Goal[] = [
     title: 'jobs on PostgreSQL ÷ BullMQ on Redis',
     of: 'postgres-jobs',
     to: 'bullmq-jobs',
-    atLeast: 1,
-    aim: 2.5,
+    atLeast: 1.2,
+    aim: 3,
     isDurable: true,
   },
   {

@@ -1,3 +1,5 @@
+import type { NodeOptions } from 'nodosum'
+
 /** Everyday traffic: every process calls random peers at random times, so that little can be batched. */
 export interface EverydayCase {
   readonly title: string
@@ -7,6 +9,12 @@ export interface EverydayCase {
   readonly perSecond: number
   readonly kilobytes: number
   readonly warmUpS: number
+  /** How long the handler of a request waits, as for a query. */
+  readonly handlerMs?: number
+  /** Options of Nodosum. Other subjects do not run such a case. */
+  readonly options?: Pick<NodeOptions, 'transport' | 'connectAheadMax' | 'layers'>
+  /** Leaves the timeout to the product. */
+  readonly hasDefaultTimeout?: boolean
   /** Leaves the target and the timeout to the product. */
   readonly hasDefaults?: boolean
   /** Ends with a phase in which one more process joins. */
@@ -17,7 +25,24 @@ const titles = { request: 'requests', message: 'one-way messages', publish: 'pub
 
 function traffic(call: EverydayCase['call'], processes: number, perSecond: number): EverydayCase {
   const warmUpS = processes < 50 ? 25 : 40
-  return { title: titles[call], call, processes, perSecond, kilobytes: 1, warmUpS }
+  return {
+    title: titles[call],
+    call,
+    processes,
+    perSecond,
+    kilobytes: 1,
+    warmUpS,
+    ...(call === 'request' && { handlerMs: 30 }),
+  }
+}
+
+function coldStart(transport: 'auto' | 'quic' | 'h2'): EverydayCase {
+  const title = `requests with the default timeout on \`${transport}\``
+  return { ...traffic('request', 50, 250), title, hasDefaultTimeout: true, options: { transport } }
+}
+
+function amongHundred(title: string, options: NonNullable<EverydayCase['options']>): EverydayCase {
+  return { ...traffic('request', 100, 150), title, options }
 }
 
 const tenCallers = traffic('request', 10, 400)
@@ -38,6 +63,16 @@ export const everydayCases: ReadonlyMap<string, EverydayCase> = new Map([
   ['defaults-10', { ...tenCallers, title: 'requests to any node', hasDefaults: true }],
   ['large-10', { ...tenCallers, title: 'requests of 50 KB', kilobytes: 50, perSecond: 25 }],
   ['settled-10', { ...tenCallers, title: 'requests after a long warm-up', warmUpS: 180 }],
+  ['cold-50', coldStart('auto')],
+  ['cold-50-quic', coldStart('quic')],
+  ['cold-50-h2', coldStart('h2')],
+  ['ahead-100', amongHundred('requests with `connectAheadMax: 128`', { connectAheadMax: 128 })],
+  [
+    'relayed-100',
+    amongHundred('requests with `directConnectionsMax: 14`', {
+      layers: { topology: { directConnectionsMax: 14 } },
+    }),
+  ],
 ])
 
 export const everydaySubjects: readonly string[] = ['nodosum', 'baseline', 'nats', 'tls']

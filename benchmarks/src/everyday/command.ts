@@ -20,18 +20,19 @@ import { type Run, savedRuns, saveRun } from './runs.ts'
 export async function measureEveryday(flags: Flags): Promise<boolean> {
   const allNames = flags.judge ? everydayGoals.map(({ of }) => of) : everydayCases.keys()
   const names = new Set(flags.case.length > 0 ? flags.case : allNames)
-  const subjects = everydaySubjects.filter((subject) =>
+  const chosen = everydaySubjects.filter((subject) =>
     flags.subject.length > 0
       ? flags.subject.includes(subject)
       : subject !== 'nats' || flags.peers === 'all',
   )
   const print = (text: string): void =>
     void (flags.json ? process.stderr : process.stdout).write(`${text}\n`)
-  const measure = prepare(flags, subjects)
+  const measure = prepare(flags, chosen)
   const runs = flags.save ? savedRuns() : []
   const earlier = runs.length
   for (const name of names) {
     const traffic = trafficOf(name, flags)
+    const subjects = chosen.filter((one) => traffic.options === undefined || isNodosum(one))
     for (
       let left = flags.rounds ?? (flags.brief ? 1 : roundsNeeded(traffic.processes));
       left > 0;
@@ -56,11 +57,15 @@ export async function measureEveryday(flags: Flags): Promise<boolean> {
     ? checkEverydayGoals(runs).filter(({ goal }) => names.has(goal.of))
     : []
   print(goalLines(results))
-  const selected = new Set([...names, ...subjects])
+  const selected = new Set([...names, ...chosen])
   return (
     runs.slice(earlier).every(({ failure }) => failure === undefined) &&
     !results.some((result) => isFailure(result, selected))
   )
+}
+
+function isNodosum(subject: string): boolean {
+  return subject === 'nodosum' || subject === 'baseline'
 }
 
 function trafficOf(name: string, flags: Flags): EverydayCase {

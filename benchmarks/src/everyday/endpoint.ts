@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { EverydayCase } from './cases.ts'
 import type { Invoice } from './invoice.ts'
 
@@ -21,12 +22,19 @@ export interface Endpoint {
   readonly broker?: { readonly port: number; readonly pid: number | undefined } | undefined
   /** Whether this process knows all others. */
   isReady?(): boolean
+  /** The number of direct connections, if the subject reports it. */
+  connections?(): number
   request(invoice: Invoice, peer: number): Promise<unknown>
   message(invoice: Invoice, peer: number): Promise<unknown>
   publish(invoice: Invoice): Promise<unknown>
 }
 
 export type Open = (setup: Setup, onArrival: (invoice: Invoice) => void) => Promise<Endpoint>
+
+/** The handler of a request, which is the same for every subject. */
+export function review(invoice: Invoice, { handlerMs }: EverydayCase): Promise<Invoice> {
+  return sleep(handlerMs, invoice)
+}
 
 /** Each cluster has a network namespace to itself, so the ports from this one on are free. */
 export const firstPort = 7_000

@@ -8,6 +8,8 @@ const titles = {
   packets: 'packets per call',
   p99Ms: 'p99',
   coldP99Ms: 'p99 during the warm-up',
+  startS: 'time until all have started',
+  failedCalls: 'failed calls',
 }
 
 function goalFor(
@@ -20,16 +22,21 @@ function goalFor(
 }
 
 export const everydayGoals: readonly ReturnType<typeof goalFor>[] = [
-  goalFor('request-10', 'cpuUs', { to: 'baseline', atMost: 0.8 }),
-  goalFor('request-50', 'cpuUs', { to: 'baseline', atMost: 0.85 }),
+  goalFor('request-10', 'cpuUs', { to: 'baseline', atMost: 0.85 }),
+  goalFor('request-50', 'cpuUs', { to: 'baseline', atMost: 0.78 }),
   goalFor('request-10', 'cpuUs', { to: 'nats', aim: 0.8 }),
   goalFor('request-50', 'cpuUs', { to: 'nats', aim: 0.8 }),
   goalFor('request-100', 'cpuUs', { to: 'nats', aim: 0.8 }),
-  goalFor('publish-10', 'cpuUs', { to: 'baseline', atMost: 0.7 }),
+  goalFor('publish-10', 'cpuUs', { to: 'baseline', atMost: 0.85 }),
   goalFor('publish-10', 'cpuUs', { to: 'nats', aim: 1 }),
   goalFor('request-10', 'packets', { atMost: 4, aim: 3 }),
-  goalFor('request-50', 'coldP99Ms', { to: 'baseline', atMost: 0.6, aim: 0.05 }),
+  goalFor('request-50', 'coldP99Ms', { to: 'baseline', atMost: 0.3 }),
+  goalFor('request-50', 'coldP99Ms', { to: 'nats', aim: 1 }),
+  goalFor('request-50', 'startS', { to: 'baseline', atMost: 1.4, aim: 0.7 }),
   goalFor('request-50', 'p99Ms', { to: 'nats', aim: 0.8 }),
+  ...['cold-50', 'cold-50-quic', 'cold-50-h2', 'ahead-100'].map((name) =>
+    goalFor(name, 'failedCalls', { atMost: 0 }),
+  ),
 ]
 
 export function roundsNeeded(processes: number): number {

@@ -1,4 +1,4 @@
-import { firstPort, type Open, timeoutMs } from './endpoint.ts'
+import { firstPort, type Open, review, timeoutMs } from './endpoint.ts'
 import { Invoice } from './invoice.ts'
 
 export const open: Open = async ({ entry, index, host, secret, traffic }, onArrival) => {
@@ -19,17 +19,23 @@ export const open: Open = async ({ entry, index, host, secret, traffic }, onArri
     discovery: { seeds: [`${host}:${firstPort}`] },
     join: { alone: index === 0, timeoutMs: 2 * timeoutMs },
     logLevel: 'error',
-    applications: [billing.implement({ review: (invoice) => invoice, file: onArrival })],
+    applications: [
+      billing.implement({ review: (invoice) => review(invoice, traffic), file: onArrival }),
+    ],
+    ...traffic.options,
   })
   if (traffic.call === 'publish') await node.subscribe(issued, key, onArrival)
   return {
     isReady: () =>
       node.members().filter(({ state }) => state === 'alive').length >= traffic.processes,
+    connections: () => node.metrics().connections.connections.length,
     request: (invoice, peer) =>
       node.request(
         billing.review,
         invoice,
-        traffic.hasDefaults ? undefined : { to: `node-${peer}`, timeoutMs },
+        traffic.hasDefaults
+          ? undefined
+          : { to: `node-${peer}`, ...(!traffic.hasDefaultTimeout && { timeoutMs }) },
       ),
     message: (invoice, peer) => node.send(billing.file, invoice, { to: `node-${peer}` }),
     publish: (invoice) => node.publish(issued, key, invoice),

@@ -54,6 +54,9 @@ export function everydayPage(runs: readonly Run[]): string {
       coldAndWarm('coldCpuUs', 'cpuUs'),
       coldAndWarm('coldPackets', 'packets'),
       coldAndWarm('coldP99Ms', 'p99Ms'),
+      figuresOf(own, 'failedCalls').join(', '),
+      cellOf(own, 'connections'),
+      cellOf(own, 'startS'),
       subject === 'nodosum' ? '' : medianText(ratiosOf(runs, name, 'cpuUs', subject)),
     ]
   })
@@ -83,6 +86,9 @@ export function everydayPage(runs: readonly Run[]): string {
         'CPU per call, µs',
         'packets per call',
         'p99, ms',
+        'failed calls by round',
+        'connections',
+        'start, s',
         "Nodosum's warm CPU ÷ this",
       ],
       rows,

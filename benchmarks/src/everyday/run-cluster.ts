@@ -63,12 +63,14 @@ export async function runCluster({
     broker = (await member.request({ command: 'start', setup }, 'started')).broker
     return member
   }
+  const beganMs = performance.now()
   await start(0)
   await connectInTurns(
     Array.from({ length: traffic.processes - 1 }, (_, at) => at + 1),
     start,
   )
   await Promise.all(members.map((member) => member.request({ command: 'see' }, 'seen')))
+  const startS = (performance.now() - beganMs) / 1_000
   // The goals are defined for traffic that begins after this pause, in which gossip also spreads the subscriptions.
   await sleep(2_000 + 50 * traffic.processes)
 
@@ -78,14 +80,20 @@ export async function runCluster({
     errors.push(...failed)
     return figures
   }
-  const outcomeOf = (figures: Figures) =>
-    errors.length === 0
-      ? { figures }
-      : { figures, failure: `${errors.length} calls failed: ${errors[0]}` }
+  const outcomeOf = (figures: Figures) => ({
+    figures: { ...figures, failedCalls: errors.length },
+    ...(errors.length > 0 && { failure: `${errors.length} calls failed: ${errors[0]}` }),
+  })
   const cold = await phase(members, traffic.warmUpS)
   const warm = await phase(members, seconds)
+  const counts = await Promise.all(
+    members.map((member) => member.request({ command: 'count' }, 'counted')),
+  )
+  const ends = counts.reduce((sum, { connections = 0 }) => sum + connections, 0)
   const figures = {
     ...warm,
+    startS,
+    ...(ends > 0 && { connections: ends / 2 }),
     coldCpuUs: cold.cpuUs,
     coldPackets: cold.packets,
     coldP99Ms: cold.p99Ms,

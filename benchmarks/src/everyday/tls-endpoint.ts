@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { connect, createSecureContext, createServer, type TLSSocket } from 'node:tls'
-import { firstPort, type Open } from './endpoint.ts'
+import { firstPort, type Open, review } from './endpoint.ts'
 import { fromJson, type Invoice, toJson } from './invoice.ts'
 
 interface Connection {
@@ -20,7 +20,8 @@ function readInvoices(socket: TLSSocket, listener: (invoice: Invoice) => void): 
 
 export const open: Open = async ({ index, host, tls, traffic }, onArrival) => {
   const server = createServer({ ...tls, requestCert: true }, (socket) => {
-    const reply = (invoice: Invoice): void => void socket.write(`${toJson(invoice)}\n`)
+    const reply = (invoice: Invoice): void =>
+      void review(invoice, traffic).then((same) => socket.write(`${toJson(same)}\n`))
     readInvoices(socket, traffic.call === 'request' ? reply : onArrival)
   })
   await once(server.listen(firstPort + index, host), 'listening')

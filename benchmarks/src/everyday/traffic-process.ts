@@ -7,11 +7,12 @@ import { type Invoice, invoiceOf } from './invoice.ts'
 export type Command =
   | { readonly command: 'start'; readonly setup: Setup }
   | { readonly command: 'load'; readonly ms: number }
-  | { readonly command: 'see' | 'collect' | 'close' }
+  | { readonly command: 'see' | 'count' | 'collect' | 'close' }
 
 export type Reply =
   | { readonly reply: 'started'; readonly broker: Endpoint['broker'] }
   | { readonly reply: 'seen' }
+  | { readonly reply: 'counted'; readonly connections: number | undefined }
   | { readonly reply: 'loaded'; readonly calls: number; readonly errors: readonly string[] }
   /** One latency for each reply or message that has arrived since the last collection. */
   | { readonly reply: 'collected'; readonly latenciesMs: readonly number[] }
@@ -74,6 +75,8 @@ handleCommands<Command, Reply>(async (command) => {
     case 'see':
       while (endpoint.isReady?.() === false) await sleep(100)
       return { reply: 'seen' }
+    case 'count':
+      return { reply: 'counted', connections: endpoint.connections?.() }
     case 'load':
       return load(command.ms)
     case 'collect':
