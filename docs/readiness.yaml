@@ -129,7 +129,7 @@
     - packages/nodosum/test/layer-options.test.ts
     - packages/membership/test/event-gap.test.ts
     - packages/membership/test/driver/membership-service.test.ts
-    - packages/topology/test/driver/dead-path-detector.test.ts
+    - packages/topology/test/driver/silent-links.test.ts
     - packages/transport/test/driver/pool-moves.test.ts
     - packages/transport-quic/test/driver/retry.test.ts
   docs: [docs/options.md]

@@ -36,10 +36,6 @@ const warmUpRounds = { oneway: 1.5, other: 4.5 }
  * shrinks the young generation of an idle process, which slows it down for many seconds.
  */
 const warmUpSlices = 9
-/** `auto` starts on QUIC. A link that has not moved to HTTP/2 after this many rounds is measured as it is. */
-const movingRoundsMax = 12
-/** Gossip uses UDP whichever transport carries the messages. */
-const gossipPercentMax = 2
 
 interface Running {
   readonly one: Case
@@ -75,7 +71,6 @@ async function runRounds(
   const webClusters = new Map<string, WebCluster>()
   const scheduleClusters: ScheduleCluster[] = []
   const postgres = new SharedPostgres()
-  let movingRounds = 0
   const forEach = async (
     runs: readonly Running[],
     step: (run: Running) => Promise<void>,
@@ -121,14 +116,7 @@ async function runRounds(
       run.processes = pairs.get(key) ?? (await Pair.start(subject, { link, isBuilt }))
       pairs.set(key, run.processes)
       // Warm up the JIT and the flow-control windows.
-      const load = warmUpWork(work)
-      await run.processes.round(brief(load))
-      if (isBrief) return
-      if (subject === 'auto') movingRounds = await loadUntilMoved(run.processes, load)
-      // `auto` is judged against HTTP/2, which therefore gets as long a warm-up.
-      if (subject === 'h2' && link === 'offload' && movingRounds > 0) {
-        await run.processes.round(scaled(load, movingRounds))
-      }
+      await run.processes.round(brief(warmUpWork(work)))
     })
     // All clusters idle at the same time, and one that has crashed fails only its own cases.
     await Promise.all(
@@ -177,19 +165,6 @@ async function runRounds(
     )
     await postgres.close()
   }
-}
-
-/**
- * Loads a link of `auto` until it has moved to HTTP/2.
- *
- * @returns the number of rounds that this took
- */
-async function loadUntilMoved(pair: Pair, work: Work): Promise<number> {
-  for (let rounds = 1; rounds < movingRoundsMax; rounds++) {
-    const { udpPercent = 0 } = (await pair.round(work)).more
-    if (udpPercent < gossipPercentMax) return rounds
-  }
-  return movingRoundsMax
 }
 
 /** Sending one at a time makes too few calls for the JIT to optimise them, and open-loop rounds are long. */

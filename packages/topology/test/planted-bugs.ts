@@ -1,8 +1,8 @@
 import { type PlantedBug, replaced } from '@nodosum/testkit'
 import { RelayChoice } from '../src/core/relay-choice.ts'
-import { DeadPathDetector } from '../src/driver/dead-path-detector.ts'
 import { Forwarder } from '../src/driver/forwarder.ts'
 import { LinkReferences } from '../src/driver/link-references.ts'
+import { SilentLinks } from '../src/driver/silent-links.ts'
 
 /** Bugs that the routing simulation must detect. */
 export const plantedBugs: readonly PlantedBug[] = [
@@ -34,7 +34,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   {
     name: 'trusts-dead-links',
     says: 'an unresponsive link is used until its transport times out',
-    plant: () => replaced(DeadPathDetector.prototype, 'reportUnresponsive', () => () => undefined),
+    plant: () => replaced(SilentLinks.prototype, 'report', () => async () => undefined),
   },
   {
     name: 'keeps-links-in-use',

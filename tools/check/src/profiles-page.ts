@@ -21,7 +21,7 @@ environment variable overrides both. Nodes with different profiles work together
 | \`medium\` | up to about 100 processes | [these differ](#medium) |
 | \`large\` | up to about 1,000 processes | [these differ](#large) |
 
-Up to \`connectAheadMax\` nodes (20), each node connects with all others. In larger clusters a connection opens with
+Up to \`connectAheadMax\` nodes (64), each node connects with all others. In larger clusters a connection opens with
 the first message ([why](decisions/0038-connections-open-when-needed.md)). So the cost of an idle node does not grow with
 the cluster, and the cost under load grows with the number of nodes it talks to. Membership has the same parameters at
 every size ([why](decisions/0008-membership-parameters.md)).

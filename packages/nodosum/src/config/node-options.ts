@@ -121,15 +121,15 @@ export interface NodeOptions {
    */
   readonly gossipKeys?: readonly string[] | SecretSource | undefined
   /**
-   * Protocol for outgoing connections. auto tries QUIC, adds HTTP/2 after one second without a response, and
-   * uses only HTTP/2 where QUIC is unavailable. If both ends use auto, a busy or steadily used link without
-   * packet loss moves to HTTP/2, which needs less CPU time, and back to QUIC when loss stalls it. Nodes
-   * listen on both where possible. Default: auto.
+   * Protocol for outgoing connections. auto tries HTTP/2, which needs less CPU time, and adds QUIC after one
+   * second without a response. If both ends use auto, a link in regular use moves to QUIC when packet loss
+   * stalls it, and back when the loss has ended. Nodes listen on both where possible. Default: auto.
    */
   readonly transport?: 'auto' | 'quic' | 'h2' | undefined
   /**
-   * Clusters up to this size connect all nodes eagerly. Larger ones connect on first use, because each
-   * connection costs memory and pings, and 100 nodes would need 4,950. Default: 20.
+   * Clusters up to this size connect all nodes in the background, before the first call. Larger ones connect
+   * on first use, because 100 nodes would need 4,950 connections. Raise it if every node calls every other.
+   * Lower limits on connections take precedence. Default: 64.
    */
   readonly connectAheadMax?: number | undefined
   /**

@@ -55,8 +55,7 @@ export const profileDefaults: Readonly<Record<ProfileName, readonly ProfileDefau
     {
       path: 'layers.pool.pingMs',
       value: 10_000,
-      reason:
-        'halves the ping rate of busy connections; a broken one is detected after 15 s instead of 10 s',
+      reason: 'halves the ping rate of connections with work in progress',
     },
     {
       path: 'layers.pool.idleTimeoutMs',
@@ -77,7 +76,7 @@ export const profileDefaults: Readonly<Record<ProfileName, readonly ProfileDefau
       path: 'layers.pool.fallbackAfterMs',
       value: 4_000,
       reason:
-        'a process dialed by all peers at once responds slowly; with the base 1 s, 383 of 999 connections fell back to HTTP/2',
+        'a process dialed by all peers at once responds slowly; with the base 1 s, 383 of 999 connections fell back to the other transport',
     },
     {
       path: 'layers.quic.noticesPerSecond',
