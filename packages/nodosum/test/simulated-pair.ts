@@ -80,7 +80,7 @@ export class SimulatedNode {
       options: messagingOptions.parse({ sendTimeoutMs: 600_000 }),
       messageBytesMax: streamsOptions.defaults().messageBytesMax,
     })
-    const open = (peer: NodeId): void => void sessions.ensure(peer).catch(() => undefined)
+    const open = async (peer: NodeId) => void (await sessions.ensure(peer).catch(() => undefined))
     sessions.onSession = (session) => {
       this.messaging.attach(session)
     }

@@ -50,7 +50,7 @@ export function connectSecurity(
     pools: relays === null ? [pool] : [pool, relays.pool],
     sessions,
     membership,
-    open,
+    open: (peer) => void open(peer),
     treatAsPresent: (peer) => directory.treatAsPresent(peer),
     isConnecting: () => pool.waitingDials > 0,
     methodsOf: (application) => messaging.methodsOf(application),
