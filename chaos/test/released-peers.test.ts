@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Node, NodeOptions } from 'nodosum'
 import { beforeAll, expect, it, onTestFinished } from 'vitest'
+import { failTcpDials } from '../../tools/test-support/src/failing-tcp.ts'
 import { requireAbilities } from '../../tools/test-support/src/system-programs.ts'
 import { secondRelease } from '../src/releases.ts'
 import { type Library, releasedLibrary, workspaceLibrary } from './guarantees/libraries.ts'
@@ -55,6 +56,7 @@ it('released nodes answer the encrypted Retry that a burst of dials gets', async
 })
 
 it('a busy link to a released node keeps its QUIC connection, while one between new nodes moves', async () => {
+  const allowTcp = failTcpDials()
   const start = newCluster()
   // The lower id dials, so the new node is dialer on one link to a released node and acceptor on the other.
   const peers = [await start(released, 'a'), await start(released, 'z')]
@@ -64,6 +66,7 @@ it('a busy link to a released node keeps its QUIC connection, while one between 
   const call = (to: string) => node.application('echo').request(to, payload, { timeoutMs: 30_000 })
   const batch = () => Promise.all(['a', 'z', 'n'].flatMap((to) => [call(to), call(to)]))
   await batch()
+  allowTcp()
   const before = peers.map(({ id }) => linkTo(node, id))
 
   for (let batchesAfterMove = 0; batchesAfterMove < 200; ) {

@@ -44,11 +44,11 @@ function transportHealth(node: Node): { status: string; detail: string } | undef
 }
 
 describe('the transport of a node', () => {
-  it('is QUIC by default, with HTTP/2 on the same TCP port number, and members know both', async () => {
+  it('is HTTP/2 by default, with QUIC on the same UDP port number, and members know both', async () => {
     requireAbilities('binding of QUIC')
     const [a, b] = await startPair()
     expect(await a.application('work').request('b', 'tea')).toBe('tea')
-    expect([kinds(a), kinds(b)]).toEqual([['quic'], ['quic']])
+    expect([kinds(a), kinds(b)]).toEqual([['h2'], ['h2']])
     const { transports } = a.metrics().connections
     expect(transports.map(({ kind, listening }) => [kind, listening?.port])).toEqual([
       ['quic', a.address.port],
@@ -59,11 +59,12 @@ describe('the transport of a node', () => {
     expect(transportHealth(a)).toMatchObject({ status: 'ok' })
   })
 
-  it('is HTTP/2 when configured', async () => {
-    const [a, b] = await startPair({ transport: 'h2' })
+  it.each(['h2', 'quic'] as const)('is %s when configured', async (transport) => {
+    if (transport === 'quic') requireAbilities('binding of QUIC')
+    const [a, b] = await startPair({ transport })
     expect(await a.application('work').request('b', 'tea')).toBe('tea')
     expect(await b.application('work').request('a', 'tea')).toBe('tea')
-    expect([kinds(a), kinds(b)]).toEqual([['h2'], ['h2']])
+    expect([kinds(a), kinds(b)]).toEqual([[transport], [transport]])
     expect(transportHealth(a)).toMatchObject({ status: 'ok' })
   })
 
@@ -102,7 +103,7 @@ describe('the transport of a node', () => {
 })
 
 describe('a machine without the QUIC binding', () => {
-  it('runs a node over HTTP/2, and both that node and its QUIC peer report the fallback', async () => {
+  it('runs a node over HTTP/2, which that node reports and its peer does not mind', async () => {
     requireAbilities('binding of QUIC')
     const developmentDirectory = scratch()
     const shared = { cluster, profile: 'development', developmentDirectory } as const
@@ -123,11 +124,8 @@ describe('a machine without the QUIC binding', () => {
       },
     })
     expect(kinds(a)).toEqual(['h2'])
-    expect(a.metrics().connections.counters.fellBack).toBeGreaterThan(0)
-    expect(transportHealth(a)).toMatchObject({
-      status: 'degraded',
-      detail: expect.stringContaining('QUIC did not answer, so HTTP/2 is used: b'),
-    })
+    expect(a.metrics().connections.counters.fellBack).toBe(0)
+    expect(transportHealth(a)).toMatchObject({ status: 'ok' })
   })
 
   it('fails to start a node that requires QUIC', async () => {

@@ -3,6 +3,7 @@ import { readdirSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { statusIgnoringLoad } from '../../../tools/test-support/src/machine-load.ts'
 import { settled } from '../../../tools/test-support/src/settled.ts'
+import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
 import { generateGossipKey, type Node, ownerOf } from '../src/index.ts'
 import { createTestCluster } from '../src/testing/index.ts'
 import { type MemberProcess, ready, startMember } from './member-process.ts'
@@ -244,8 +245,10 @@ describe('a process with a node', () => {
 
 describe('a process that is killed', () => {
   it('serves requests immediately after a quick restart on the same port', async () => {
+    requireAbilities('binding of QUIC')
     const developmentDirectory = scratch()
-    const shared = { profile: 'development', developmentDirectory } as const
+    // A kill closes a TCP connection, but leaves a QUIC connection open at the other end.
+    const shared = { profile: 'development', developmentDirectory, transport: 'quic' } as const
     const a = await startNode({ nodeId: 'a', ...shared })
     const work = a.application('work')
     const start = (port: number): MemberProcess =>

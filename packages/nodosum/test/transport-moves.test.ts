@@ -1,5 +1,7 @@
+// @module-tag isolated
 import { silentLogger } from '@nodosum/kernel'
 import { expect, it } from 'vitest'
+import { failTcpDials } from '../../../tools/test-support/src/failing-tcp.ts'
 import { settled } from '../../../tools/test-support/src/settled.ts'
 import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
 import { metricsText, type Node } from '../src/index.ts'
@@ -10,6 +12,7 @@ const kinds = (node: Node): string[] =>
 
 it('a busy link moves to HTTP/2 with every message delivered once and in order', async () => {
   requireAbilities('binding of QUIC')
+  const allowTcp = failTcpDials()
   const events: unknown[] = []
   const record = ({ event }: Readonly<Record<string, unknown>>): void => void events.push(event)
   const logger = { ...silentLogger, info: record, warn: record, child: () => logger }
@@ -26,6 +29,8 @@ it('a busy link moves to HTTP/2 with every message delivered once and in order',
   await settled(nodes)
   await until(() => nodes.every((node) => node.application('work').nodes().length === 2))
   await until(() => nodes.every((node) => kinds(node).join() === 'quic'))
+  allowTcp()
+  events.length = 0
 
   const padding = new Uint8Array(8_192)
   const sending = nodes.map(async (node) => {

@@ -57,7 +57,7 @@ export function membershipHealth(state: MembershipState, clock: Clock): HealthCh
   }
   const [longest] = [...state.quarantinedBy.values()].sort((a, b) => b.untilMs - a.untilMs)
   if (longest !== undefined) {
-    const names = listNames([...state.quarantinedBy.keys()])
+    const names = listNames([...state.quarantinedBy.keys()].sort())
     problems.push({
       title: 'A flapping member is quarantined',
       detail: `this node is quarantined by ${names} ${until(longest)}`,
