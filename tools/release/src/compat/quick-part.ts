@@ -7,7 +7,9 @@ export const quickPart: readonly RegExp[] = [
   /^packages\/nodosum\/test\/(admin-jobs|calls|transactions)\./,
   /^packages\/nodosum\/test\/(middleware\/middleware|state\/jobs|topics\/calls)\./,
   /^packages\/messaging\/test\/(broadcast|contracts|request|send|service|streaming)\//,
-  /^packages\/(jobs\/test\/engine|kernel\/test\/(contracts|options)|streams\/test\/driver)\//,
+  /^packages\/(jobs\/test\/engine|kernel\/test\/(contracts|options))\//,
+  // A test in that file waits for its timeout.
+  /^packages\/streams\/test\/driver\/(?!resuming)/,
   /^packages\/(admin|security)\/test\/core\//,
   /^packages\/adapters\/test\/rate-limit-libraries\./,
   /^packages\/discovery\/test\/registry-discovery\./,

@@ -25,3 +25,12 @@ differences:
     failures:
       - packages/nodosum/test/calls/hedging.test.ts:93 > a request with a named node is not hedged
       - packages/nodosum/test/calls/hedging.test.ts:93 > a request with an owner is not hedged
+  - reason: requested change
+    what: An idle link is quieter. It pings on another schedule, and a reply's acknowledgement waits for up to a minute.
+    failures:
+      - packages/transport/test/driver/pool-lifetime.test.ts:305 > pings a connection once a minute while that is enough, and otherwise at the next sweep
+      - packages/streams/test/driver/deferred-acknowledgements.test.ts:32 > nobody waits for the ACK of a prompt reply, which is sent once the session is idle
+  - reason: requested change
+    what: A handshake with a peer that has answered gets 30 s instead of 5.
+    failures:
+      - packages/streams/test/driver/resuming.test.ts:311 > replacing a working connection > keeps the old connection if the new one fails
