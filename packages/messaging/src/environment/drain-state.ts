@@ -8,6 +8,8 @@ export class DrainState {
   stage: DrainStage = 'serving'
   /** The deadline of this node's drain. */
   untilMs: number = Number.NEGATIVE_INFINITY
+  /** When half of the drain's time will have passed. */
+  halfwayMs: number = Number.NEGATIVE_INFINITY
   /** False for a drain without membership, in which senders keep choosing this node. */
   isAnnounced = false
   /**

@@ -263,14 +263,14 @@ export class PeerLink {
   }
 
   /** See `StreamLane.stopOverlong`. */
-  stopStreams(sparesFinite: boolean): void {
-    for (const streams of this.#streams.values()) streams.stopOverlong(sparesFinite)
+  stopStreams(sparesFinite: boolean, beganByMs: number): void {
+    for (const streams of this.#streams.values()) streams.stopOverlong(sparesFinite, beganByMs)
   }
 
   /** Call this when this node is closing, and starts no more calls. */
   refuseAll(): void {
     this.#isRefusing = true
-    this.stopStreams(false)
+    this.stopStreams(false, Infinity)
     this.agreement.closing()
   }
 

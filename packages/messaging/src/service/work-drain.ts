@@ -10,6 +10,7 @@ export class WorkDrain {
   readonly #topics: TopicDrain
   readonly #links: PeerLinks
   readonly #applications: ApplicationTable
+  #cutOffMs = Number.NEGATIVE_INFINITY
 
   constructor(
     environment: Environment,
@@ -32,6 +33,7 @@ export class WorkDrain {
   announce(deadlineMs: number): void {
     const { drain, scheduler } = this.#environment
     drain.untilMs = scheduler.nowMs() + deadlineMs
+    drain.halfwayMs = drain.untilMs - deadlineMs / 2
     drain.isAnnounced = true
     drain.isNestedOnly = false
     this.#enter('finishing')
@@ -42,10 +44,16 @@ export class WorkDrain {
     if (this.#environment.drain.stage === 'serving') this.#enter('finishing')
     this.#applications.setDraining(true)
     this.#topics.cutOff()
-    for (const link of this.#links.all) {
-      link.agreement.cutOff()
-      link.stopStreams(link.agreement.isPeerDraining && this.#environment.drain.isAnnounced)
-    }
+    this.#cutOffMs = this.#environment.scheduler.nowMs()
+    for (const link of this.#links.all) link.agreement.cutOff()
+    this.#stopEarlierStreams()
+  }
+
+  /** Repeated during the drain, because a young stream first gets time to end. */
+  #stopEarlierStreams(): void {
+    const { isAnnounced } = this.#environment.drain
+    for (const link of this.#links.all)
+      link.stopStreams(link.agreement.isPeerDraining && isAnnounced, this.#cutOffMs)
   }
 
   /**
@@ -61,10 +69,11 @@ export class WorkDrain {
     const isTracked = !hasOtherWork && this.#applications.untracked === 0
     this.#environment.drain.isNestedOnly = isTracked
     if (isShutdown && isTracked && this.#links.backlogs === 0) void this.#topics.finish()
+    this.#stopEarlierStreams()
     // Streams without a fitting timeout were spared for the handlers that might be reading them.
     const overlong = links.reduce((sum, link) => sum + link.overlongStreams, 0)
     if (overlong > 0 && !hasOtherWork && this.#applications.busy === overlong)
-      for (const link of links) link.stopStreams(false)
+      for (const link of links) link.stopStreams(false, Infinity)
     return awaitsPeers
   }
 
@@ -87,6 +96,8 @@ export class WorkDrain {
     const { drain } = this.#environment
     drain.isAnnounced = false
     drain.untilMs = Number.NEGATIVE_INFINITY
+    drain.halfwayMs = Number.NEGATIVE_INFINITY
+    this.#cutOffMs = Number.NEGATIVE_INFINITY
     this.#enter('serving')
     this.#applications.setDraining(false)
     this.#topics.undo()

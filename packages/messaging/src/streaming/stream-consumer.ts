@@ -22,6 +22,8 @@ export interface ConsumerHost {
 export class StreamConsumer {
   /** When the stream times out, or Infinity if a drain must not wait for it. */
   untilMs: number = Infinity
+  /** When it was requested, or -Infinity if a drain must not wait for it. */
+  beganMs: number = -Infinity
   readonly #host: ConsumerHost
   readonly #codec: PayloadCodec
   readonly #window: StreamWindow

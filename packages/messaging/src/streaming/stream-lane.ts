@@ -37,6 +37,9 @@ import { StreamConsumer } from './stream-consumer.ts'
 import type { ProducerHost } from './stream-producer.ts'
 import { StreamProducer, type StreamProducerDependencies } from './stream-producer.ts'
 
+/** A drain lets a stream reach this age, whatever its timeout. Replies end by then, and feeds do not. */
+const shortStreamMs = 10_000
+
 type StreamOutcome = 'delivered' | 'rejected' | 'unknown'
 
 type StreamLaneDependencies = AdmissionDependencies &
@@ -91,7 +94,10 @@ export class StreamLane {
     const { stage, untilMs } = this.#deps.drain
     if (stage === 'serving') return this.#unanswered
     return [...this.#consumers.values()].filter(
-      (one) => one.untilMs <= untilMs || (!one.hasStarted && one.untilMs < Infinity),
+      (one) =>
+        one.untilMs <= untilMs ||
+        (!one.hasStarted && one.untilMs < Infinity) ||
+        this.#isYoung(one.beganMs),
     ).length
   }
 
@@ -176,7 +182,10 @@ export class StreamLane {
     }
     const consumer = new StreamConsumer(host, codec, window)
     // A drain waits for a later stream only through the handler that reads it.
-    if (!this.#handlers.draining) consumer.untilMs = scheduler.nowMs() + (deadlineMs ?? Infinity)
+    if (!this.#handlers.draining) {
+      consumer.beganMs = scheduler.nowMs()
+      consumer.untilMs = consumer.beganMs + (deadlineMs ?? Infinity)
+    }
     this.#consumers.set(sequence, consumer)
     return consumer
   }
@@ -216,15 +225,24 @@ export class StreamLane {
     return null
   }
 
-  /** The producers that may outlast the deadline of this node's drain. */
+  /** The producers that may outlast the deadline of this node's drain, and have had their time to end. */
   get overlong(): readonly StreamProducer[] {
-    return [...this.#producers.values()].filter(({ untilMs }) => untilMs > this.#deps.drain.untilMs)
+    return [...this.#producers.values()].filter(
+      ({ beganMs, untilMs }) => untilMs > this.#deps.drain.untilMs && !this.#isYoung(beganMs),
+    )
+  }
+
+  #isYoung(beganMs: number): boolean {
+    const { drain, scheduler } = this.#deps
+    return scheduler.nowMs() < Math.min(beganMs + shortStreamMs, drain.halfwayMs)
   }
 
   /** Stops those producers with `PEER_DRAINING`. @param sparesFinite keeps the ones with a timeout */
-  stopOverlong(sparesFinite: boolean): void {
-    for (const producer of this.overlong)
-      if (!sparesFinite || producer.untilMs === Infinity) producer.stop(drainingFailure())
+  stopOverlong(sparesFinite: boolean, beganByMs: number): void {
+    for (const producer of this.overlong) {
+      const isSpared = producer.beganMs > beganByMs || (sparesFinite && producer.untilMs < Infinity)
+      if (!isSpared) producer.stop(drainingFailure())
+    }
   }
 
   refuseAfter(last: number, error: NodosumError): void {

@@ -37,6 +37,7 @@ export type StreamProducerDependencies = Pick<
 export class StreamProducer {
   /** When the stream times out; Infinity without a timeout. */
   readonly untilMs: number
+  readonly beganMs: number
   readonly #host: ProducerHost
   readonly #handler: StreamHandler
   readonly #context: HandlerContext
@@ -65,7 +66,8 @@ export class StreamProducer {
     this.#context = context
     this.#pacing = host.handlers.streamPacing(context.method)
     this.#limits = window
-    this.untilMs = deps.scheduler.nowMs() + (context.allowedMs ?? Infinity)
+    this.beganMs = deps.scheduler.nowMs()
+    this.untilMs = this.beganMs + (context.allowedMs ?? Infinity)
   }
 
   get method(): string | null {

@@ -253,9 +253,37 @@ describe('a stream', () => {
     const ended = readAll(
       cluster.node(from).stream(work.rows, { n: 9, ms: 50_000 }, { timeoutMs }),
     ).catch(({ code }) => code)
-    await cluster.advance(200)
+    await cluster.advance(10_000)
     expect((await cluster.run(stop(id))).durationMs).toBeLessThan(700)
     expect(await cluster.run(ended)).toMatch(/^ERR_NODOSUM_/)
+  })
+
+  it.each([
+    ['worker-1', undefined],
+    ['worker-1', 600_000],
+    ['web', undefined],
+  ])('that is short outlasts a stop of %s with a timeout of %s', async (id, timeoutMs) => {
+    const { cluster, stop } = await shop({ nodes: single })
+    const rows = readAll(cluster.node('web').stream(work.rows, { n: 80, ms: 100 }, { timeoutMs }))
+    await cluster.advance(200)
+    expect(await cluster.run(Promise.all([rows, stop(id)]))).toMatchObject([
+      range(80),
+      { complete: true },
+    ])
+  })
+
+  it.each([
+    [30_000, 7_000],
+    [6_000, 3_000],
+  ])('that is 3 s old and endless holds a drain of %i ms up for %i ms', async (deadlineMs, ms) => {
+    const { cluster, stop } = await shop({ nodes: single })
+    const rows = readAll(cluster.node('web').stream(work.rows, { n: 9_000, ms: 100 }))
+    const ended = rows.catch(({ code }) => code)
+    await cluster.advance(3_000)
+    expect(await cluster.run(Promise.all([ended, stop('worker-1', deadlineMs)]))).toMatchObject([
+      'ERR_NODOSUM_PEER_DRAINING',
+      { complete: true, durationMs: expect.closeTo(ms, -3) },
+    ])
   })
 })
 
