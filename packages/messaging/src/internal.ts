@@ -2,3 +2,4 @@
 
 export { checkImplementations } from './contracts/implement.ts'
 export { type JobClient, jobClient } from './durable/job-client.ts'
+export { withGivenLimits } from './given-limits.ts'

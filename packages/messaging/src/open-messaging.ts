@@ -1,6 +1,6 @@
-import { withBacklogLimit } from '@nodosum/jobs/internal'
 import { type BootId, type NodeId, silentLogger } from '@nodosum/kernel'
 import { systemRandom, systemScheduler } from '@nodosum/kernel/node'
+import { withGivenLimits } from './given-limits.ts'
 import { type MessagingOptions, messagingOptions } from './options.ts'
 import type { Directory, Session, Sessions } from './ports.ts'
 import { MessagingService } from './service/messaging-service.ts'
@@ -37,7 +37,7 @@ export function openMessaging(given: OpenMessagingOptions): MessagingService {
     scheduler: given.scheduler ?? systemScheduler(),
     random: given.random ?? systemRandom(),
     logger: given.logger ?? silentLogger,
-    options: withBacklogLimit(messagingOptions.parse(given.options ?? {}), given.options),
+    options: withGivenLimits(messagingOptions.parse(given.options ?? {}), given.options),
     messageBytesMax: sessions.options.messageBytesMax,
   })
   sessions.onSession = (session: Session) => messaging.attach(session)

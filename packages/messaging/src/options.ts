@@ -60,14 +60,14 @@ const handlerFields = {
     min: 1,
     max: 65_536,
     description:
-      'Maximum concurrent async handlers per application, counted separately for messages and requests. Fewer run while they block the event loop or queue for a connection pool. At the limit, message lanes apply backpressure and requests are queued. A request handler that is awaiting another call lends its slot to nested requests, up to 16 times the limit.',
+      'Maximum concurrent async handlers per application, counted separately for messages and requests. Unless it is set, each request method has this many to itself. Fewer run while they block the event loop or queue for a connection pool. At the limit, message lanes apply backpressure and requests are queued. A request handler that is awaiting another call lends its slot to nested requests, up to 16 times the limit.',
   }),
   requestQueueMax: integer({
-    default: 1_024,
+    default: 4_096,
     min: 0,
     max: 65_536,
     description:
-      'Maximum requests per application that are queued for a free handler. Nested requests have a separate queue of this size. Further requests are rejected with OVERLOAD, as are those that would be answered too late.',
+      'Maximum requests per application that are queued for a free handler. Unless it is set, each method has a queue of this size. Nested requests have a separate queue of this size. Further requests are rejected with OVERLOAD, as are those that would be answered too late.',
   }),
   sendTimeoutMs: duration({
     default: 5_000,
@@ -132,7 +132,7 @@ const retryFields = {
     min: 0.01,
     max: 1,
     description:
-      "Fraction of an application's requests to one node that may go unanswered. Above it, the circuit breaker for that node opens and requests to it fail with CIRCUIT_OPEN.",
+      "Fraction of a method's requests to one node that may go unanswered. Above it, the circuit breaker for that method and node opens, and such requests fail with CIRCUIT_OPEN.",
     source: 'errorThresholdPercentage of Hystrix and opossum',
   }),
   breakerRequestsMin: integer({
@@ -140,16 +140,16 @@ const retryFields = {
     min: 1,
     max: 100,
     description:
-      'Minimum number of requests to a node within 10 s before its circuit breaker can open.',
+      "Minimum number of a method's requests to a node within 10 s before its circuit breaker can open.",
     source: 'requestVolumeThreshold of Hystrix',
   }),
   breakerPauseMs: duration({
-    default: 5_000,
+    default: 1_000,
     min: 1,
     max: 600_000,
     description:
-      'How long a circuit breaker stays open: a random time from 50 % to 100 % of this value. Then one trial request is allowed.',
-    source: 'sleepWindowInMilliseconds of Hystrix',
+      'How long a circuit breaker stays open: a random time from 50 % to 100 % of this value. Then one trial request is allowed, and another whenever that has had no response for this long.',
+    source: 'a longer pause fails calls that a recovered node would answer',
   }),
 }
 
@@ -315,7 +315,7 @@ export const messagingOptions: OptionTable<MessagingOptions> = defineOptions({
       min: 1,
       max: 1_000_000,
       description:
-        'Maximum values in a payload, including arrays and objects. The default is safe to decode in a heap of 256 MB. A larger payload is rejected with PAYLOAD_INVALID before it is encoded or decoded.',
+        'Maximum values in a payload, including arrays and objects. One payload of the default size can be decoded in a heap of 256 MB. A larger payload is rejected with PAYLOAD_INVALID before it is encoded or decoded.',
     }),
     streamsMax: integer({
       default: 1_024,
@@ -325,11 +325,11 @@ export const messagingOptions: OptionTable<MessagingOptions> = defineOptions({
         'Maximum concurrent streaming replies that one application on this node produces. Further streams are rejected with LIMIT_STREAMS.',
     }),
     streamsPerPeerMax: integer({
-      default: 128,
+      default: 1_024,
       min: 1,
       max: 65_536,
       description:
-        'Maximum concurrent streaming replies between this node and one peer, per application and direction. Further streams are rejected with LIMIT_STREAMS.',
+        'Maximum concurrent streaming replies between this node and one peer, per application and direction. Unless it is set, it equals `streamsMax`. Further streams are rejected with LIMIT_STREAMS.',
     }),
     streamWindowItems: integer({
       default: 64,

@@ -14,6 +14,7 @@ export interface ApplicationStats {
     readonly durationMs: HistogramSnapshot
   }
   readonly retries: number
+  readonly hedges?: number | undefined
   readonly handlerErrors: number
   readonly messagesRunning: number
   readonly requestsRunning: number

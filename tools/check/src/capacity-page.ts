@@ -157,7 +157,7 @@ sizes; a test does so with 10. Memory and traffic may differ by a factor of 2, a
 | signal in the [metrics](metrics.md) | what it means | what to do |
 | --- | --- | --- |
 | \`rate(nodosum_event_loop_seconds_total{state="active"}[5m])\` above ${busyMax} | the event loop is busy; latency grows with each peak | add processes, or move computation into worker threads |
-| \`nodosum_waiting_requests\` above 0 for minutes | handlers finish later than requests arrive | add processes, if handlers compute; raise \`layers.messaging.handlerConcurrencyMax\`, if they wait |
+| \`nodosum_waiting_requests\` above 0 for minutes | handlers finish later than requests arrive | add processes, if handlers compute; enlarge their pool, if they wait |
 | \`nodosum_map_fullest_ratio\` above 0.8 | a table, such as the connection table, is nearly full | change the profile, or raise that table's limit |
 | \`nodosum_buffer_bytes\` above 0.75 × \`nodosum_buffer_limit_bytes\` | peers are slow, or messages are large | find the slow process; raise the limit if there is memory |
 | \`nodosum_cluster_size\` near the profile's size | limits and timeouts are tuned for smaller clusters | set the next [profile](profiles.md), with a rolling restart |

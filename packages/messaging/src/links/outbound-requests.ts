@@ -58,6 +58,8 @@ export class OutboundRequests {
   readonly lane: OutgoingLane
   readonly notStarted = 0
   readonly cost: CallCost = new CallCost()
+  #pingedMs = Number.NEGATIVE_INFINITY
+  #isPinging = false
   readonly #channel: PeerChannel
   readonly #clock: Clock
   readonly #idPrefix: string
@@ -180,6 +182,20 @@ export class OutboundRequests {
     attempt.sentMs = nowMs
     this.#watch(attempt, overdueMs, nowMs)
     return null
+  }
+
+  /** Pings the peer, and returns whether it has left an earlier ping unanswered. For overdue attempts only. */
+  isSilent(nowMs: number): boolean {
+    // Attempts are looked at once per interval, so the next look at this one must find the ping late.
+    if (nowMs - this.#pingedMs < overdueIntervalMs - 1) return false
+    if (this.#isPinging) return true
+    this.#pingedMs = nowMs
+    const pong = this.session.isPeerAlive?.()
+    this.#isPinging = pong !== undefined
+    void pong?.then(() => {
+      this.#isPinging = false
+    })
+    return false
   }
 
   #watch(attempt: Attempt, inMs: number, nowMs: number): void {

@@ -9,6 +9,7 @@ import type { EventLoopMonitor } from './event-loop-monitor.ts'
 import { HandlerPacer } from './handler-pacer.ts'
 import type { HandlerTimeSlice } from './handler-time-slice.ts'
 import { MethodQueue, type QueuedRequest, queueBound } from './method-queue.ts'
+import type { HandlerBatch } from './overdue-handlers.ts'
 import type { Shedding } from './shedding.ts'
 
 /** Minimum interval between sweeps of the queues. Long queues are swept less often. */
@@ -18,12 +19,11 @@ const sweepMsPerRequest = 0.05
 /** Interval between checks of whether the handlers of a method at its latency limit have stalled. */
 const limitCheckMs = 100
 
-/** Maximum number of running handlers per slot. They share it by lending it to nested calls. */
+/** Maximum number of running handlers per slot. They share it by lending it to nested calls, or by hanging. */
 const handlersPerSlot = 16
 
-/** The part of the slots and of the queue that a method leaves to others that were crowded out within `neighbourMs`. */
-const reservedShare = 1 / 16
-const neighbourMs = 5_000
+/** Held requests lose their order when only this part of the queue is free. */
+const fillingShare = 1 / 16
 
 /**
  * Once this fraction of the slots is in use, handlers' outgoing calls are marked as nested. Below it, their
@@ -31,7 +31,7 @@ const neighbourMs = 5_000
  */
 export const trackingThreshold: number = 1 / 16
 
-type LimiterPolicy = Pick<ApplicationPolicy, 'application' | 'isControl' | 'settings'>
+type LimiterPolicy = Pick<ApplicationPolicy, 'application' | 'isControl' | 'settings' | 'shares'>
 interface LimiterDependencies {
   readonly loop: EventLoopMonitor
   readonly scheduler: Scheduler
@@ -40,8 +40,8 @@ interface LimiterDependencies {
 
 /**
  * Decides when each request handler of an application starts, and rejects the requests that would be answered
- * too late. At most `handlerConcurrencyMax` run at once. Each method has its own queue, so that a slow method
- * does not starve a fast one. `CallOrder` keeps each caller's requests in order across these queues.
+ * too late. Each method has its own queue and its own `handlerConcurrencyMax` slots, so that a slow method does not
+ * stop a fast one. A limit that the user has set is shared by all methods. `CallOrder` keeps each caller's requests in order across these queues.
  *
  * A handler may await a call that also needs a slot in this application, directly or through another one.
  * Queuing such nested calls behind their callers would deadlock, so a handler lends its slot while it awaits
@@ -93,7 +93,10 @@ export class ConcurrencyLimiter implements Slots {
 
   countTables(tables: TableSizes): void {
     const { requestQueueMax, handlerConcurrencyMax } = this.#policy.settings
-    const max = requestQueueMax + (this.#deps.loop.isAvailable ? handlerConcurrencyMax : 0)
+    const { slots, queue: isShared } = this.#policy.shares
+    const methods = Math.max(1, this.#queues.size, this.#nestedQueues.size)
+    const free = this.#deps.loop.isAvailable ? handlerConcurrencyMax : 0
+    const max = slots && isShared ? requestQueueMax + free : methods * (requestQueueMax + free)
     tables.add('waiting_requests', { size: this.#queued, max })
     tables.add('waiting_requests', { size: this.#nested, max })
     tables.add('starting_requests', this.#starting)
@@ -108,7 +111,6 @@ export class ConcurrencyLimiter implements Slots {
   admit(request: QueuedRequest): Failure | null {
     const nowMs = request.sinceMs
     const queue = this.#queueOf(request)
-    if (this.#backlog.size > 0) this.#noteCrowding(queue, nowMs)
     const isNext =
       this.waiting === 0 &&
       !this.#deps.turn.isOver &&
@@ -123,7 +125,7 @@ export class ConcurrencyLimiter implements Slots {
       this.#start(queue, request, nowMs)
       return null
     }
-    if (request.isNested && this.#isNestingExhausted()) return this.#nestingFailure()
+    if (request.isNested && this.#isExhausted(queue)) return this.#nestingFailure()
     if (queue.held > 0) this.#releaseIfFilling(queue, request, nowMs)
     if (this.#isFull(queue, request, nowMs)) this.#sweep(nowMs)
     if (this.#isFull(queue, request, nowMs)) {
@@ -149,7 +151,14 @@ export class ConcurrencyLimiter implements Slots {
       // A synchronous handler on a node without a backlog needs no clock read.
       const isTimed = isAsync || loop.isSampling || queue.estimate.hadBacklog(request.sinceMs)
       const nowMs = isTimed ? scheduler.nowMs() : request.sinceMs
-      if (isTimed) queue.measure(request, nowMs, isAsync)
+      const batch = request.batch as HandlerBatch
+      // A handler that was overtaken says nothing about the time that the next one will take.
+      const hasHung = batch.isOverdue && queue.overdue.overtaken > 0
+      if (isTimed && !hasHung) queue.measure(request, nowMs, isAsync)
+      const isInTime = nowMs - request.sinceMs < request.timeoutMs
+      const hasSucceeded = isInTime && !request.hasThrown
+      queue.overdue.finished(batch, hasSucceeded)
+      if (hasSucceeded) queue.proven = queue.isLimited ? 0 : request.rank
       queue.pacer.finished(request.sinceMs, nowMs)
     }
     if (this.#backlog.size > 0) this.#startWaiting()
@@ -165,13 +174,15 @@ export class ConcurrencyLimiter implements Slots {
     this.#lent -= 1
   }
 
-  /** Reserves slots for a method once it has found them all taken. Until then, one method may use them all. */
-  #noteCrowding(queue: MethodQueue, nowMs: number): void {
-    const isCrowded =
-      nowMs - queue.crowdedMs < neighbourMs ||
-      this.running >= this.#policy.settings.handlerConcurrencyMax ||
-      this.#queued >= this.#policy.settings.requestQueueMax
-    if (isCrowded) queue.crowdedMs = nowMs
+  /** The methods that have handlers which have outlived their timeouts, and the number of those. */
+  overdue(): Map<string | null, number> {
+    const nowMs = this.#deps.scheduler.nowMs()
+    const counts = new Map<string | null, number>()
+    for (const [key, { overdue }] of [...this.#queues, ...this.#nestedQueues]) {
+      const [method, count] = [key === '' ? null : key, overdue.count(nowMs)]
+      if (count > 0) counts.set(method, (counts.get(method) ?? 0) + count)
+    }
+    return counts
   }
 
   #queueOf({ method, isNested }: QueuedRequest): MethodQueue {
@@ -201,8 +212,6 @@ export class ConcurrencyLimiter implements Slots {
   }
 
   readonly #release = (queue: MethodQueue, request: QueuedRequest, nowMs: number): void => {
-    // Otherwise the method that it has waited for could take the slot that was kept.
-    if (this.running + 1 >= this.#policy.settings.handlerConcurrencyMax) queue.crowdedMs = nowMs
     if (!isAbandoned(request, nowMs)) return this.#enqueue(queue, request, nowMs, true)
     this.#counted(queue, -1)
     request.drop()
@@ -211,8 +220,8 @@ export class ConcurrencyLimiter implements Slots {
   /** Held requests must not fill the queue, or a method that could keep up would be rejected. */
   #releaseIfFilling(queue: MethodQueue, request: QueuedRequest, nowMs: number): void {
     const max = this.#queueMax(queue, request, nowMs)
-    const used = queue.isNested ? this.#nested : this.#queued
-    if (used < max - Math.floor(max * reservedShare) || queue.isShedding(nowMs)) return
+    const isFilling = this.#waitingIn(queue) >= max - Math.floor(max * fillingShare)
+    if (!isFilling || queue.isShedding(nowMs)) return
     this.#orderOf(queue).releaseMethod(queue, nowMs)
     this.#startWaiting()
   }
@@ -234,7 +243,8 @@ export class ConcurrencyLimiter implements Slots {
     queue.pacer.started()
     request.queue = queue
     request.sinceMs = nowMs
-    request.rank = queue.pacer.running
+    request.batch = queue.overdue.started(request.timeoutMs, nowMs)
+    request.rank = queue.active
     if (this.#isDeferring) this.#starting.offer(request)
     else this.#run(request)
   }
@@ -298,7 +308,7 @@ export class ConcurrencyLimiter implements Slots {
       this.#orderOf(queue).left(request, queue, nowMs)
       if (!isWanted) this.#discard(queue, request, nowMs)
       // Reject nested requests at the nesting limit, or their callers could deadlock.
-      else if (queue.isNested && this.#isNestingExhausted()) request.refuse(this.#nestingFailure())
+      else if (queue.isNested && this.#isExhausted(queue)) request.refuse(this.#nestingFailure())
       else nowMs = this.#startQueued(queue, request, nowMs)
     }
     this.#isStarting = false
@@ -307,7 +317,7 @@ export class ConcurrencyLimiter implements Slots {
   /** Starts a request, and charges its method for what is scarce: slots or CPU time. Returns the new time. */
   #startQueued(queue: MethodQueue, request: QueuedRequest, nowMs: number): number {
     const { turn, scheduler } = this.#deps
-    const isLastSlot = this.running + 1 >= this.#policy.settings.handlerConcurrencyMax
+    const isLastSlot = this.#policy.shares.slots && this.#freeSlots(queue) <= 1
     this.#virtualMs = queue.virtualMs
     queue.estimate.started()
     this.#start(queue, request, nowMs)
@@ -322,7 +332,7 @@ export class ConcurrencyLimiter implements Slots {
     let next: MethodQueue | undefined
     for (const queue of this.#backlog) {
       const head = queue.head as QueuedRequest
-      const isRefused = queue.isNested && this.#isNestingExhausted()
+      const isRefused = queue.isNested && this.#isExhausted(queue)
       if (!isRefused && !this.#hasSlot(queue, nowMs)) continue
       if (!isRefused && !this.#canStart(queue, head)) {
         if (queue.hasCpuTime) this.#watchLimits()
@@ -347,46 +357,38 @@ export class ConcurrencyLimiter implements Slots {
   }
 
   #hasSlot(queue: MethodQueue, nowMs: number): boolean {
-    const { handlerConcurrencyMax: max } = this.#policy.settings
-    if (queue.isNested) return this.running - this.#lent < max && !this.#isNestingExhausted()
-    if (this.running + 1 === max && this.#keepsLastSlot(queue, max)) return false
-    return this.running < max && this.#isWithinShare(queue, queue.pacer.running, max, nowMs)
+    if (this.#isExhausted(queue)) return false
+    const isShared = this.#policy.shares.slots
+    const lent = queue.isNested ? (isShared ? this.#lent : queue.lent) : 0
+    return this.#freeSlots(queue) + lent > 0 || (!isShared && queue.overdue.isTrialDue(nowMs))
   }
 
-  /** The running handlers may be waiting for a held request, which then needs a slot to go ahead. */
-  #keepsLastSlot(queue: MethodQueue, max: number): boolean {
-    // Small limits reserve nothing, and a last request must not lose a whole round to the reserve.
-    if (max * reservedShare < 1 || queue.size < 2) return false
-    for (const other of this.#queues.values()) if (other !== queue && other.held > 0) return true
-    return false
+  #freeSlots(queue: MethodQueue): number {
+    const { settings, shares } = this.#policy
+    if (shares.slots) return settings.handlerConcurrencyMax - this.running
+    // Handlers that only wait, as for another service, are as fast in any number.
+    return Math.max(settings.handlerConcurrencyMax, 2 * queue.proven) - queue.active
+  }
+
+  /** The waiting requests that count against the limit of this queue. */
+  #waitingIn(queue: MethodQueue): number {
+    if (!this.#policy.shares.queue) return queue.size + queue.held
+    return queue.isNested ? this.#nested : this.#queued
   }
 
   #queueMax(queue: MethodQueue, request: QueuedRequest, nowMs: number): number {
-    const { requestQueueMax, handlerConcurrencyMax } = this.#policy.settings
     // A request that is held back although a slot is free waits in that slot.
     const isHeld =
       this.#isReplying ||
       queue.pacer.running > 0 ||
       !queue.hasCpuTime ||
       this.#orderOf(queue).mustHold(request, queue, nowMs)
-    const freeSlots =
-      isHeld && this.#deps.loop.isAvailable ? handlerConcurrencyMax - this.running : 0
-    return Math.min(queueBound, requestQueueMax + Math.max(0, freeSlots))
+    const freeSlots = isHeld && this.#deps.loop.isAvailable ? this.#freeSlots(queue) : 0
+    return Math.min(queueBound, this.#policy.settings.requestQueueMax + Math.max(0, freeSlots))
   }
 
   #isFull(queue: MethodQueue, request: QueuedRequest, nowMs: number): boolean {
-    const max = this.#queueMax(queue, request, nowMs)
-    if (queue.isNested) return this.#nested >= max
-    return this.#queued >= max || !this.#isWithinShare(queue, queue.size + queue.held, max, nowMs)
-  }
-
-  /** Whether a method that has `used` of `max` may take one more, and still leave some to other methods. */
-  #isWithinShare(queue: MethodQueue, used: number, max: number, nowMs: number): boolean {
-    if (used < max - Math.floor(max * reservedShare)) return true
-    for (const other of this.#queues.values()) {
-      if (other !== queue && nowMs - other.crowdedMs < neighbourMs) return false
-    }
-    return true
+    return this.#waitingIn(queue) >= this.#queueMax(queue, request, nowMs)
   }
 
   #isWanted(queue: MethodQueue, request: QueuedRequest, position: number, nowMs: number): boolean {
@@ -416,8 +418,10 @@ export class ConcurrencyLimiter implements Slots {
     }
   }
 
-  #isNestingExhausted(): boolean {
-    return this.running >= this.#policy.settings.handlerConcurrencyMax * handlersPerSlot
+  #isExhausted(queue: MethodQueue): boolean {
+    const { settings, shares } = this.#policy
+    const running = shares.slots ? this.running : queue.pacer.running
+    return running >= settings.handlerConcurrencyMax * handlersPerSlot
   }
 
   #tooLateFailure(queue: MethodQueue, request: QueuedRequest, nowMs: number): Failure {

@@ -3,6 +3,7 @@ import type { CallingHandler, Slots } from '../base/calling-handler.ts'
 import type { Failure } from '../wire/message-frames.ts'
 import type { HandlerPacer } from './handler-pacer.ts'
 import { LatencyGradient } from './latency-gradient.ts'
+import { type HandlerBatch, OverdueHandlers } from './overdue-handlers.ts'
 import { WaitEstimate } from './wait-estimate.ts'
 
 /** A request that can be queued until its handler may start. */
@@ -25,6 +26,7 @@ export interface QueuedRequest {
   rank: number
   /** Set when its handler starts. */
   queue: MethodQueue | null
+  batch?: HandlerBatch | null
   /** Whether its handler has thrown. */
   readonly hasThrown: boolean
   /** Whether the calls of its handler are marked as nested. */
@@ -65,20 +67,22 @@ export class MethodQueue implements Slots {
   readonly isNested: boolean
   readonly pacer: HandlerPacer
   readonly estimate: WaitEstimate = new WaitEstimate()
+  readonly overdue: OverdueHandlers = new OverdueHandlers()
   /** The handler time that this method has received, for fair queuing. */
   virtualMs = 0
-  /** When a request last had to compete with another method's backlog for the last slots. */
-  crowdedMs: number = Number.NEGATIVE_INFINITY
+  /** Running handlers that are awaiting a call. */
+  lent = 0
   /** Running handlers whose calls are not marked as nested, so that they may be awaiting this queue. */
   untracked = 0
   /** Requests that `CallOrder` keeps out of this queue until their turn. */
   held = 0
+  /** How many handlers were running beside the one that last replied in time. 0 if they queue for a resource. */
+  proven = 0
   readonly #requests = new BoundedQueue<QueuedRequest>(queueBound)
   /** Requests that were held, sorted by rank. They keep their place, or other callers would starve theirs. */
   readonly #released: QueuedRequest[] = []
   readonly #gradient = new LatencyGradient()
   readonly #slots: Slots
-  #lent = 0
   #shedMs = Number.NEGATIVE_INFINITY
   #sheddingUntilMs = Number.NEGATIVE_INFINITY
 
@@ -90,6 +94,11 @@ export class MethodQueue implements Slots {
 
   get size(): number {
     return this.#requests.size + this.#released.length
+  }
+
+  /** The running handlers, except for those that hang while later ones finish. */
+  get active(): number {
+    return this.pacer.running - this.overdue.overtaken
   }
 
   get head(): QueuedRequest | undefined {
@@ -104,12 +113,12 @@ export class MethodQueue implements Slots {
   }
 
   lend(): void {
-    this.#lent += 1
+    this.lent += 1
     this.#slots.lend()
   }
 
   reclaim(): void {
-    this.#lent -= 1
+    this.lent -= 1
     this.#slots.reclaim()
   }
 
@@ -120,12 +129,12 @@ export class MethodQueue implements Slots {
 
   /** Whether the event loop has time for another handler. */
   get hasCpuTime(): boolean {
-    return this.pacer.isOpen(this.#recursive())
+    return this.pacer.isOpen(this.#recursive() + this.overdue.overtaken)
   }
 
   /** Whether a handler could start without delaying the event loop or queueing inside the handler. */
   canStart({ timeoutMs }: QueuedRequest): boolean {
-    const running = this.pacer.running - this.#recursive() - this.untracked
+    const running = this.active - this.#recursive() - this.untracked
     return this.hasCpuTime && this.#gradient.allows(running, timeoutMs)
   }
 
@@ -179,9 +188,9 @@ export class MethodQueue implements Slots {
       this.#gradient.record(rank, durationMs, timeoutMs, nowMs)
   }
 
-  /** Whether this backlog has recently been too long for a request, by time or by count. */
+  /** Whether this backlog has recently been too long for a request, by time or by count, or its handlers hang. */
   isShedding(nowMs: number): boolean {
-    return nowMs < this.#sheddingUntilMs
+    return nowMs < this.#sheddingUntilMs || this.overdue.count(nowMs) > 0
   }
 
   /** Call when a request is rejected for overload. */
@@ -218,13 +227,13 @@ export class MethodQueue implements Slots {
 
   #intervalMs(): number {
     const { intervalMs, serviceMs } = this.estimate
-    const { running, isCpuBound } = this.pacer
+    const [running, { isCpuBound }] = [this.active, this.pacer]
     // Handlers that started together reply together, so the measured interval is too long between batches.
     return running < 2 || isCpuBound ? intervalMs : Math.min(intervalMs, serviceMs / running)
   }
 
   /** Handlers that may be awaiting the queued requests. Counting them against a limit could deadlock. */
   #recursive(): number {
-    return this.isNested ? this.#lent : 0
+    return this.isNested ? this.lent : 0
   }
 }

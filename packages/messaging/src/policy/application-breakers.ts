@@ -1,17 +1,16 @@
 import type { Clock, Random, TableSizes } from '@nodosum/kernel'
 import { PeerBreakers } from '@nodosum/kernel/breaker'
 import type { PeerErrorBudgetSnapshot } from './error-budget.ts'
-import {
-  RequestBreaker,
-  type RequestBreakerSettings,
-  type RequestBreakerSnapshot,
-} from './request-breaker.ts'
+import type { RequestBreakerSettings } from './method-breaker.ts'
+import { RequestBreaker, type RequestBreakerSnapshot } from './request-breaker.ts'
 
 /** Maximum number of circuit breakers per application. Each peer has one. */
 const peersMax = 4_096
 
 /** The circuit breakers for one application's requests, one per peer. */
 export class ApplicationBreakers extends PeerBreakers<RequestBreaker> {
+  /** Until a breaker has opened, a request need not look for one. */
+  haveOpened = false
   readonly #scheduler: Clock
   #settings: RequestBreakerSettings
 
@@ -22,10 +21,11 @@ export class ApplicationBreakers extends PeerBreakers<RequestBreaker> {
     random: Random
   }) {
     const { application, scheduler: clock, random } = options
-    super(
-      peersMax,
-      (peer) => new RequestBreaker({ peer, application, settings: this.#settings, random, clock }),
-    )
+    const onOpened = (): void => {
+      this.haveOpened = true
+    }
+    const shared = { application, random, clock, onOpened }
+    super(peersMax, (peer) => new RequestBreaker({ ...shared, peer, settings: this.#settings }))
     this.#settings = options.settings
     this.#scheduler = clock
   }
@@ -36,7 +36,7 @@ export class ApplicationBreakers extends PeerBreakers<RequestBreaker> {
     this.clear()
   }
 
-  /** Milliseconds until a request to the peer is allowed; 0 when it is allowed now. */
+  /** Milliseconds for which the peer as a whole is avoided. */
   pauseMs(peer: string): number {
     return this.get(peer)?.pauseMs ?? 0
   }

@@ -12,7 +12,9 @@ import {
 } from '@nodosum/kernel'
 import { invalid } from '../base/failure.ts'
 import type { Avoided } from '../base/target.ts'
+import { isGiven } from '../given-limits.ts'
 import { type ApplicationOptions, applicationDefaults, applicationOptions } from '../options.ts'
+import { MethodLoads } from '../routing/method-loads.ts'
 import { MethodRoutes } from '../routing/method-routes.ts'
 import { type SlowCall, SlowestCalls } from '../stats/slowest-calls.ts'
 import { ApplicationBreakers } from './application-breakers.ts'
@@ -32,6 +34,8 @@ export interface PolicySnapshot {
   readonly retries: number
   /** Retries skipped because the retry budget was exhausted. */
   readonly retriesRefused: number
+  /** Second attempts of idempotent requests that were late. They also count as retries. */
+  readonly hedges?: number
   /** Requests made by this node. */
   readonly requests: {
     /** Requests in flight. */
@@ -77,7 +81,11 @@ export class ApplicationPolicy {
   readonly requestRoutes: MethodRoutes
   /** @internal */
   readonly messageRoutes: MethodRoutes
+  /** @internal */
+  readonly requestLoads: MethodLoads
   readonly slowest: SlowestCalls = new SlowestCalls()
+  /** Whether all methods share `handlerConcurrencyMax` and `requestQueueMax`, because the user has set it. @internal */
+  readonly shares: { slots: boolean; queue: boolean }
   readonly #errors: ErrorBudget
   #pending = 0
   #answered = 0
@@ -103,6 +111,10 @@ export class ApplicationPolicy {
     this.#scheduler = scheduler
     this.#defaults = applicationDefaults(options.settings)
     this.#settings = this.#defaults
+    this.shares = {
+      slots: isGiven(options.settings, 'handlerConcurrencyMax'),
+      queue: isGiven(options.settings, 'requestQueueMax'),
+    }
     this.#errors = new ErrorBudget(this.#settings.errorBudgetWindowMs)
     this.quotas = new Quotas(this.#settings, scheduler.nowMs())
     const nobody = new Set<NodeId>()
@@ -114,6 +126,7 @@ export class ApplicationPolicy {
       )
     this.requestRoutes = new MethodRoutes(scheduler, onEjected)
     this.messageRoutes = new MethodRoutes(scheduler, onEjected)
+    this.requestLoads = new MethodLoads(scheduler)
     const settings = this.#settings
     this.breakers = new ApplicationBreakers({ application, settings, scheduler, random })
   }
@@ -130,6 +143,8 @@ export class ApplicationPolicy {
     const own = { ...this.#own, ...given }
     const settings = applicationOptions.parse({ ...this.#defaults, ...own })
     this.#own = own
+    this.shares.slots ||= given.handlerConcurrencyMax !== undefined
+    this.shares.queue ||= given.requestQueueMax !== undefined
     this.#use(settings)
   }
 
@@ -156,9 +171,21 @@ export class ApplicationPolicy {
     return this.isControl ? request() : this.breakers.run(peer, request)
   }
 
-  /** Whether the peer's circuit breaker is currently rejecting requests. */
+  /** Whether a circuit breaker of the peer is open, and the peer has not replied since. */
   avoids(peer: string): boolean {
     return !this.isControl && this.breakers.pauseMs(peer) > 0
+  }
+
+  /** Whether the peer's circuit breaker for a method is rejecting requests. @internal */
+  rejects(peer: string, method: string | null): boolean {
+    return this.breakers.get(peer)?.rejects(method) === true
+  }
+
+  /** @internal */
+  avoidedByRequest(method: string | null): Avoided {
+    const avoided = this.avoidedBy(this.requestRoutes, method)
+    if (!this.breakers.haveOpened) return avoided
+    return { ...avoided, isOpen: (node) => this.rejects(node, method) }
   }
 
   /** Adds what is known about a method to `avoided`. @internal */
@@ -175,6 +202,7 @@ export class ApplicationPolicy {
   forgetRoutes(node: NodeId): void {
     this.requestRoutes.forget(node)
     this.messageRoutes.forget(node)
+    this.requestLoads.forget(node)
   }
 
   requestBegan(): void {
@@ -204,6 +232,7 @@ export class ApplicationPolicy {
     return {
       retries: this.retries.retries,
       retriesRefused: this.retries.refused,
+      hedges: this.hedges.total,
       requests: {
         pending: this.#pending,
         answered: this.#answered,

@@ -7,6 +7,8 @@ const requestsPerHedge = 10
  * send a hedge that loses.
  */
 export class HedgeBudget {
+  /** All hedges that were sent. */
+  total = 0
   /** By method, the requests that it takes to restore the reserve. A method without any has no entry. */
   readonly #debts = new Map<string | null, number>()
 
@@ -18,11 +20,11 @@ export class HedgeBudget {
     return (this.#debts.get(method) ?? 0) <= (reserve - 1) * requestsPerHedge
   }
 
-  sent(method: string | null): void {
+  charge(method: string | null): void {
     this.#change(method, requestsPerHedge)
   }
 
-  won(method: string | null): void {
+  refund(method: string | null): void {
     this.#change(method, -requestsPerHedge)
   }
 

@@ -17,6 +17,7 @@ import type { RequestHandler } from '../contracts/handler.ts'
 import { HandlerContext, type Origin, originOf } from '../contracts/handler-context.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { MethodQueue, QueuedRequest } from '../overload/method-queue.ts'
+import type { HandlerBatch } from '../overload/overdue-handlers.ts'
 import type { IncomingLane } from '../ports.ts'
 import type { PeerChannel } from '../session/peer-channel.ts'
 import { envelopeBit, HeaderDecoder, plainEnvelope } from '../wire/envelope.ts'
@@ -56,6 +57,7 @@ class InboundRequest implements QueuedRequest, CallEntry {
   sinceMs: number
   rank = 0
   queue: MethodQueue | null = null
+  batch: HandlerBatch | null = null
   readonly #lane: InboundRequests
   readonly #handler: RequestHandler
   readonly #body: Uint8Array

@@ -1,7 +1,9 @@
 import { isNodosumError, type NodeId } from '@nodosum/kernel'
 import { declaredCause } from '../base/failure.ts'
 import type { Attempt, OutboundRequests } from '../links/outbound-requests.ts'
-import type { BreakerWindow, RequestBreaker } from '../policy/request-breaker.ts'
+import type { BreakerWindow } from '../policy/method-breaker.ts'
+import type { RequestBreaker } from '../policy/request-breaker.ts'
+import type { MethodLoad } from '../routing/method-loads.ts'
 import type { CountOutcome } from '../stats/canary-counters.ts'
 
 /** A timeout that fires later than this shows that the caller's own event loop was blocked. */
@@ -25,6 +27,8 @@ export class RequestAttempt implements Attempt {
   node: NodeId | null = null
   /** Null until the attempt is sent. */
   lane: OutboundRequests | null = null
+  /** Null for an untyped call. */
+  load: MethodLoad | null = null
   breaker: RequestBreaker | null = null
   window: BreakerWindow | null = null
   /** Null unless a canary is being analysed. */
@@ -71,6 +75,7 @@ export class RequestAttempt implements Attempt {
    */
   end(error: unknown, isNamed: boolean, nowMs: number): void {
     const { lane, sentMs, timeoutMs } = this
+    if (!this.isOver) this.load?.add(-1)
     this.isOver = true
     // If this node's event loop was blocked, the reply may have arrived in time and still be unread.
     const wasBlocked = lane !== null && error !== null && nowMs > sentMs + timeoutMs + timerLagMaxMs
@@ -81,10 +86,15 @@ export class RequestAttempt implements Attempt {
     // A node that lacks one method is as good as any for the others.
     if (code === 'ERR_NODOSUM_CANCELLED' || code === 'ERR_NODOSUM_NO_HANDLER') return
     // An overloaded node rejects quickly, but would not have replied within the timeout.
-    lane.cost.record(
+    this.recordCost(
       code === 'ERR_NODOSUM_OVERLOAD' ? timeoutMs : nowMs - sentMs,
       error !== null && declaredCause(error) === null,
       nowMs,
     )
+  }
+
+  recordCost(latencyMs: number, hasFailed: boolean, nowMs: number): void {
+    this.lane?.cost.record(latencyMs, hasFailed, nowMs)
+    this.load?.cost.record(latencyMs, hasFailed, nowMs)
   }
 }

@@ -257,13 +257,14 @@ class Request implements AttemptOwner, Waiting {
       this.#cancelRival(attempt, false, nowMs)
     if (this.#hedge !== null) return
     // A repeat with an idempotency key would only wait for the first attempt.
-    if (!attempts.tryHedge(lane.session, hasKey) && (hasKey || !attempts.tryRepeat(node))) return
+    if (!attempts.tryHedge(lane, hasKey) && (hasKey || !attempts.tryRepeat(node))) return
     const message = `${node} did not reply within ${Math.round(nowMs - attempt.sentMs)} ms`
     const error = new NodosumError('ERR_NODOSUM_REQUEST_TIMEOUT', message, { details: { node } })
     // One key must not run on two nodes, so its attempt at the failed node ends first.
     if (hasKey) return lane.cancel(attempt, error)
     this.#firstId ??= lane.idOf(attempt.sequence)
     this.#trace?.retried(attempts.asked.length + 1, node, tracedFailure(error))
+    this.#handlers.policy.hedges.total += 1
     this.#hedge = new RequestAttempt(this)
     this.#start(this.#hedge, nowMs)
   }
@@ -282,7 +283,7 @@ class Request implements AttemptOwner, Waiting {
     let lane: OutboundRequests | null
     try {
       if (signal?.aborted) throw cancelled('request')
-      const avoided = this.#attempts ?? policy.avoidedBy(policy.requestRoutes, method)
+      const avoided = this.#attempts ?? policy.avoidedByRequest(method)
       const last = this.#attempts?.last
       choice = chooseNode(
         this.#to,
@@ -291,13 +292,14 @@ class Request implements AttemptOwner, Waiting {
         this.#deps,
         avoided,
         this.#draw,
-        links.requestLoad,
+        policy.requestLoads.ownLoad(method) ?? links.requestLoad,
         last,
       )
       attempt.node = choice.node
+      if (method !== null) attempt.load = policy.requestLoads.began(method, choice.node)
       attempt.count = this.#deps.canary.begin(application, method, this.#deps.self, choice.node)
       attempt.breaker = policy.breaker(choice.node)
-      attempt.window = attempt.breaker?.begin(nowMs) ?? null
+      attempt.window = attempt.breaker?.begin(nowMs, method) ?? null
       if (hasChoice(this.#to)) policy.requestRoutes.sent(method, choice.node)
       lane = links.get(choice.node)?.requests(application) ?? null
     } catch (error) {
@@ -371,9 +373,10 @@ class Request implements AttemptOwner, Waiting {
     this.#retries().asked.push(node)
     rival.lane.cancel(rival, error)
     if (!isOvertaken) return
-    if (node === winner.node) return this.#handlers.policy.hedges.won(this.method)
+    this.#retries().hedgeWon()
+    if (node === winner.node) return
     rival.breaker?.errors.ended(nowMs, true)
-    rival.lane.cost.record(nowMs - rival.sentMs, true, nowMs)
+    rival.recordCost(nowMs - rival.sentMs, true, nowMs)
     if (this.#deps.directory.isPresent(node))
       this.#handlers.policy.requestRoutes.failed(this.method, node)
   }

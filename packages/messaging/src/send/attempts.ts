@@ -4,6 +4,7 @@ import { messagingLimit } from '../base/limit.ts'
 import { classifyFailure, type RetryPolicy } from '../base/retry-rule.ts'
 import { type Avoided, hasChoice, type Target } from '../base/target.ts'
 import type { Environment } from '../environment/environment.ts'
+import type { OutboundRequests } from '../links/outbound-requests.ts'
 import type { PeerLink } from '../links/peer-link.ts'
 import { openingPatienceMs, type PeerLinks } from '../links/peer-links.ts'
 import type { ApplicationPolicy } from '../policy/application-policy.ts'
@@ -63,6 +64,8 @@ export class Attempts implements Avoided {
   #unopened: unknown = null
   #isChecked = false
   #isRepeated = false
+  /** Whether the latest hedge was charged to the hedge budget. */
+  #isCharged = false
   #failures = 0
   #redirects = 0
   readonly #call: AttemptedCall
@@ -86,7 +89,7 @@ export class Attempts implements Avoided {
   }
 
   isOpen(node: NodeId): boolean {
-    return this.#call.policy.avoids(node)
+    return this.#call.policy.rejects(node, this.#call.method)
   }
 
   lacks(node: NodeId): boolean {
@@ -140,9 +143,10 @@ export class Attempts implements Avoided {
    *
    * @param isReplacement whether the overdue attempt will be cancelled first
    */
-  tryHedge(session: Session, isReplacement: boolean): boolean {
+  tryHedge(lane: OutboundRequests, isReplacement: boolean): boolean {
+    const { session } = lane
     const node = session.peer
-    const { to, policy, attemptsMax } = this.#call
+    const { to, method, policy, attemptsMax } = this.#call
     const hasFailed = !this.#deps.directory.isPresent(node)
     if (!hasFailed && (isReplacement || !hasChoice(to))) return false
     // A request that one process has left unanswered may have crashed it, so no third one gets it.
@@ -155,10 +159,15 @@ export class Attempts implements Avoided {
     const nowMs = this.#deps.scheduler.nowMs()
     if (!hasFailed && this.#isOverBudget && !policy.retries.allows(nowMs, policy.settings))
       return false
+    // A node that is silent, or whose requests keep being overtaken, is not merely running a slow method.
+    const isFree = hasFailed || lane.isSilent(nowMs) || policy.requestRoutes.isOutlier(method, node)
+    if (!isFree && !policy.hedges.allows(method)) return false
     const other = this.#otherThan(node)
     if (other === null || this.isOpen(other) || this.asked.includes(other)) return false
     if (isReplacement) return true
     if (!this.#spendRetry(hasFailed, nowMs)) return false
+    this.#isCharged = !isFree
+    if (!isFree) policy.hedges.charge(method)
     this.#running = node
     this.#noteUnanswered(session)
     this.busy.add(node)
@@ -179,9 +188,15 @@ export class Attempts implements Avoided {
     const nowMs = scheduler.nowMs()
     if (this.#isOverBudget && !policy.retries.allows(nowMs, policy.settings)) return false
     if (!this.#spendRetry(false, nowMs)) return false
-    policy.hedges.sent(method)
+    policy.hedges.charge(method)
+    this.#isCharged = true
     this.#isRepeated = true
     return true
+  }
+
+  hedgeWon(): void {
+    const { method, policy } = this.#call
+    if (this.#isCharged) policy.hedges.refund(method)
   }
 
   /** Whether another node may take the request from this one. A key stays with its node until that has failed. */

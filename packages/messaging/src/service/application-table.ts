@@ -20,6 +20,7 @@ import type { ApplicationSnapshot } from '../policy/application-snapshot.ts'
 import { Handlers } from '../receive/handlers.ts'
 import { stateChannelPrefix } from '../routing/state-channel.ts'
 import { inFlight } from '../stats/delivery-ledger.ts'
+import { hangingMethods } from '../stats/hanging-methods.ts'
 import { topicsApplication } from '../wire/topics-application.ts'
 
 interface Registered {
@@ -146,7 +147,7 @@ export class ApplicationTable {
     const problems = [...this.#applications.values()].flatMap(({ handlers }) =>
       handlers.failures.problems(handlers.application),
     )
-    problems.push(...others)
+    problems.push(...this.#ofUsers.flatMap(hangingMethods), ...others)
     return healthCheck('handlers', `${problems.length} failing`, problems)
   }
 

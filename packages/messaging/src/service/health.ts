@@ -38,6 +38,7 @@ export function messagingHealth(
     const titles = requestProblemTitles(id)
     const subject = { kind: 'application', name: id } as const
     const open = breakers.filter(({ state }) => state !== 'closed').map(({ peer }) => peer)
+    const methods = [...new Set(breakers.flatMap((one) => one.methods ?? []))]
     if (errorBudget.burn >= 1) {
       problems.push({
         title: titles.failing,
@@ -61,7 +62,7 @@ export function messagingHealth(
       problems.push({
         title: titles.unanswered,
         subject,
-        detail: `${id} gets no replies from ${open.join(', ')}`,
+        detail: `${id} gets no replies from ${open.join(', ')}${methods.length > 0 ? ` to ${listNames(methods)}` : ''}`,
         remedy: 'Find the stuck handlers with "nodosum pending".',
         peers: open,
       })

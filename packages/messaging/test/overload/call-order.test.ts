@@ -242,6 +242,8 @@ describe('a request that waits for its turn', () => {
     ['fills every slot', (model) => model.async(1_000, 0), 800],
   ])('is answered beside an overloaded method that %s', async (_, shape, perSecond) => {
     const model = new OverloadModel()
+    // The default has more slots for handlers that only wait.
+    model.shares.slots = perSecond > 256
     const slow: Load = { method: 'slow', handler: shape(model), phases: [[0, 8_000, perSecond]] }
     const fast: Load = { method: 'fast', handler: model.async(1, 0.3), phases: [[0, 8_000, 100]] }
     const calls = await model.run(slow, fast)

@@ -34,6 +34,8 @@ export interface Call {
 export class OverloadModel {
   readonly loop: VirtualEventLoop = new VirtualEventLoop()
   readonly #settings = messagingOptions.parse({})
+  /** Which limits the user has set. */
+  readonly shares: { slots: boolean; queue: boolean } = { slots: false, queue: false }
   #started = 0
   readonly #limiters = new Map<string, ConcurrencyLimiter>()
   readonly #deps = {
@@ -138,7 +140,8 @@ export class OverloadModel {
 
   #limiter(name: string): ConcurrencyLimiter {
     const application = name as ApplicationId
-    const policy = { application, settings: this.#settings, isControl: name.startsWith('nodosum.') }
+    const isControl = name.startsWith('nodosum.')
+    const policy = { application, settings: this.#settings, isControl, shares: this.shares }
     const limiter =
       this.#limiters.get(name) ??
       new ConcurrencyLimiter(policy, new Shedding(name, silentLogger), this.#deps)

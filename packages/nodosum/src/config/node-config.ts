@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs'
 import { defaultListenHost } from '@nodosum/discovery'
-import { withBacklogLimit } from '@nodosum/jobs/internal'
 import { isNodosumError, NodosumError } from '@nodosum/kernel'
 import { type Environment, withEnvironment } from '@nodosum/kernel/node'
+import { withGivenLimits } from '@nodosum/messaging/internal'
 import { parseGossipKey } from '@nodosum/security'
 import { layerProblems } from './layer-problems.ts'
 import type { NodeConfig, NodeOptions } from './node-options.ts'
@@ -105,7 +105,7 @@ export function parseConfig(options: unknown): NodeConfig {
 
 /** Returns the options for the messaging layer. */
 export function messagingOptionsOf({ layers }: NodeConfig): NodeConfig['layers']['messaging'] {
-  return withBacklogLimit(layers.messaging, givenLayers.get(layers.messaging)?.messaging)
+  return withGivenLimits(layers.messaging, givenLayers.get(layers.messaging)?.messaging)
 }
 
 /** Returns the listen address from the option or the profile's default. */

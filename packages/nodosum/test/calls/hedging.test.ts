@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { ownerOf } from '../../src/index.ts'
+import { metricsText, ownerOf } from '../../src/index.ts'
 import { noBudget, servers, shop } from './servers.ts'
 
 const ids = ['a', 'b', 'c']
@@ -20,9 +20,38 @@ it('slow requests get their whole timeout, run on two nodes at most and open no 
         context.redelivered,
         context.signal.aborted,
       ]),
-    ).toEqual([[false, 2, true, true]])
+    ).toEqual(hedges.length === 0 ? [] : [[false, 2, true, true]])
   }
-  expect(web.metrics().applications.shop).toMatchObject({ breakers: [], retries: 100, inFlight: 0 })
+  expect(web.metrics().applications.shop).toMatchObject({ breakers: [], inFlight: 0 })
+})
+
+it.each([1_000, 100, 5, 0])(
+  'hedges add about a tenth to calls that are %i ms apart',
+  async (ms) => {
+    const { web, runs, failures } = await servers(ids, ({ sleep }) => sleep(2_500))
+    expect(await failures(300, () => web.request(shop.read, null), ms)).toEqual([])
+    const hedges = runs.length - 300
+    expect(hedges).toBeGreaterThanOrEqual(5)
+    expect(hedges).toBeLessThanOrEqual(35)
+    expect(await metricsText(web)).toMatch(
+      new RegExp(`^nodosum_request_hedges_total\\{.*application="shop".*\\} ${hedges}$`, 'm'),
+    )
+  },
+)
+
+it('a burst leaves a silent node without waiting for the first hedges', async () => {
+  const { web, cluster, failures } = await servers(ids, ({ sleep }) => sleep(2_000))
+  await failures(3, () => web.request(shop.write, null))
+  cluster.pause('a')
+  expect(await failures(90, () => web.request(shop.read, null))).toEqual([])
+  cluster.resume('a')
+})
+
+it('a burst leaves a node whose handlers hang', async () => {
+  const { web, failures } = await servers(ids, ({ node, sleep }) =>
+    sleep(node === 'a' ? 60_000 : 900),
+  )
+  expect(await failures(90, () => web.request(shop.read, null))).toEqual([])
 })
 
 it.each([2_500, 3_500, 4_500])(

@@ -118,6 +118,13 @@ export const applicationMetrics: readonly Metric[] = [
     samples: each(({ retries }) => single(retries)),
   },
   {
+    name: 'nodosum_request_hedges_total',
+    type: 'counter',
+    help: 'Second attempts of idempotent requests that were late. They also count as retries.',
+    labels: ['application'],
+    samples: each(({ hedges }) => single(hedges ?? 0)),
+  },
+  {
     name: 'nodosum_pending_requests',
     type: 'gauge',
     aggregator: 'sum',
