@@ -357,6 +357,9 @@ importers:
       nodosum:
         specifier: workspace:^
         version: link:../packages/nodosum
+      p-queue:
+        specifier: ^10.0.0
+        version: 10.0.0
       pg:
         specifier: 8.23.1
         version: 8.23.1

@@ -15,6 +15,7 @@ import { load } from './commands/load.ts'
 import { lockNames } from './commands/lock-names.ts'
 import { locks } from './commands/locks.ts'
 import { ordinaryDay } from './commands/ordinary-day.ts'
+import { plainHttp } from './commands/plain-http.ts'
 import { replacements } from './commands/replacements.ts'
 import { soak } from './commands/soak.ts'
 import { standstill } from './commands/standstill.ts'
@@ -45,6 +46,7 @@ const commands = [
   transactions,
   atomic,
   load,
+  plainHttp,
   soak,
   locks,
   lockNames,
