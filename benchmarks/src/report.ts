@@ -6,16 +6,17 @@ import { comparedWith } from './cases.ts'
 import { chartOf } from './chart.ts'
 import { clusterPage } from './cluster-page.ts'
 import { everydayPage, everydaySummary } from './everyday/pages.ts'
-import type { Run } from './everyday/runs.ts'
+import { type Run, savedRuns } from './everyday/runs.ts'
 import { headlinePage, headlineSummary } from './headline.ts'
 import { jobsPage, jobsSummary } from './jobs/jobs-page.ts'
 import { redisPage } from './redis/redis-page.ts'
 import type { CaseResult, Report } from './statistics.ts'
-import { resultsPage } from './table.ts'
+import { markdownTable, resultsPage } from './table.ts'
 
 const folder = join(import.meta.dirname, '..')
 const results = join(folder, 'results')
 const measurements = join(folder, '../apps/cli/src/capacity/measurements.json')
+const comparison = '../docs/start/comparison.md'
 
 /** One line per case, then the ratios between compared cases. */
 export function summaryOf(cases: readonly CaseResult[]): string {
@@ -46,31 +47,34 @@ export function saveTable(report: Report): string {
 }
 
 /**
- * Replaces the saved results of `--headline`, and the sections of both READMEs that show them.
+ * Replaces the saved results of `--headline`, and the tables that show them.
  *
  * @returns the path of the results file
  */
 export function saveHeadline(report: Report): string {
   const file = saveResults('headline', report)
   replaceSection('README.md', '--headline', headlinePage(report))
-  replaceSection('../README.md', '--headline', headlineSummary(report))
+  // The summary's links are relative to the root of the repository.
+  replaceSection(comparison, '--headline', headlineSummary(report).replaceAll('](', '](../../'))
+  saveSpeedTable(savedRuns())
   return file
 }
 
 /**
- * Replaces the saved results of `--jobs`, and the sections of both READMEs that show them.
+ * Replaces the saved results of `--jobs`, and the tables that show them.
  *
  * @returns the path of the results file
  */
 export function saveJobs(report: Report): string {
   const file = saveResults('jobs', report)
   replaceSection('README.md', '--jobs', jobsPage(report))
-  replaceSection('../README.md', '--jobs', jobsSummary(report))
+  replaceSection(comparison, '--jobs', jobsSummary(report))
+  saveSpeedTable(savedRuns())
   return file
 }
 
 export function savedJobs(): Report {
-  return JSON.parse(readFileSync(join(results, 'jobs.json'), 'utf8')) as Report
+  return savedResults('jobs')
 }
 
 /**
@@ -118,8 +122,62 @@ export function saveMeasurements({ machine, cases }: Report): string {
 /** Replaces the tables of everyday traffic, and the coefficients of `nodosum capacity` that were fitted to it. */
 export function saveEveryday(runs: readonly Run[], costs: SparseCosts): void {
   replaceSection('README.md', '--everyday --render', everydayPage(runs))
-  replaceSection('../README.md', '--everyday --render', everydaySummary(runs))
+  saveSpeedTable(runs)
   writeFileSync(join(measurements, '../sparse-costs.json'), `${JSON.stringify(costs, null, 2)}\n`)
+}
+
+/** The table of the project's README, with the better figure of each row in bold. */
+export function speedTable(runs: readonly Run[], cases: readonly CaseResult[]): string {
+  const pair = (ours: string, theirs: string, figure: (of: CaseResult) => number | undefined) =>
+    [ours, theirs].map((name) => {
+      const result = cases.find((one) => one.case === name)
+      return (result && figure(result))?.toLocaleString('en', { maximumFractionDigits: 0 }) ?? ''
+    })
+  const rate = ({ median }: CaseResult) => median
+  const cpuUs = ({ meta }: CaseResult) => meta.cpuUsPerMessage
+  const requests = pair('auto-mtu1500-request-64', 'nats-tls-mtu1500-request-64', rate)
+  const jobs = pair('postgres-jobs', 'bullmq-jobs', rate)
+  const singleJobs = pair('postgres-sparse-jobs', 'bullmq-sparse-jobs', cpuUs)
+  const rows = [
+    comparedRow('peak requests/s, 2 processes', requests, 'NATS', Math.max),
+    comparedRow('peak jobs/s, on PostgreSQL', jobs, 'BullMQ/Redis', Math.max),
+    comparedRow('jobs, 20/s: CPU µs each', singleJobs, 'BullMQ/Redis', Math.min),
+    ...everydaySummary(runs).map(({ title, ours, theirs, failedCalls }) =>
+      comparedRow(title, [ours, theirs], 'NATS', Math.min, failedCalls),
+    ),
+  ]
+  return markdownTable(
+    ['workload', 'Nodosum', 'alternative', "Nodosum's failed calls"],
+    rows.filter(([, ours, , failedCalls]) => ours !== '' || failedCalls !== ''),
+  )
+}
+
+function comparedRow(
+  title: string,
+  figures: readonly string[],
+  alternative: string,
+  best: (...values: number[]) => number,
+  failedCalls = '',
+): string[] {
+  // A missing figure is NaN, so that neither side wins.
+  const values = figures.map((text) => Number.parseFloat(text.replaceAll(',', '')))
+  const [ours = '', theirs = ''] = figures.map((text, at) =>
+    values[at] === best(...values) ? `**${text}**` : text,
+  )
+  return [title, ours, theirs === '' ? '' : `${alternative} ${theirs}`, failedCalls]
+}
+
+/** The saved results that the README's table shows beside everyday traffic. */
+export function savedSpeedCases(): CaseResult[] {
+  return ['headline', 'jobs'].flatMap((name) => savedResults(name).cases)
+}
+
+function saveSpeedTable(runs: readonly Run[]): void {
+  replaceSection('../README.md', '--everyday --render', speedTable(runs, savedSpeedCases()))
+}
+
+function savedResults(name: string): Report {
+  return JSON.parse(readFileSync(join(results, `${name}.json`), 'utf8')) as Report
 }
 
 function saveResults(name: string, report: Report): string {

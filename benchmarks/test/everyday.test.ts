@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { capacityOf } from '../../apps/cli/src/capacity/capacity.ts'
 import { errorOf, fitSparseCosts, samplesOf } from '../src/everyday/capacity-fit.ts'
@@ -5,6 +6,7 @@ import { type EverydayCase, everydayCases } from '../src/everyday/cases.ts'
 import { checkEverydayGoals } from '../src/everyday/goals.ts'
 import { everydayPage, everydaySummary } from '../src/everyday/pages.ts'
 import { type Run, savedRuns } from '../src/everyday/runs.ts'
+import { savedSpeedCases, speedTable } from '../src/report.ts'
 
 const machine = {
   date: '2027-01-01',
@@ -37,8 +39,11 @@ const failed = run('nodosum', 0, { figures: {}, failure: 'a message was lost' })
 
 it('the tables show losses, failures and the real rounds, and nothing that was not measured', () => {
   const runs = [run('nodosum', 300), run('nats', 200), run('nodosum', 100, { round: '1' }), failed]
-  expect(everydaySummary(runs)).toContain('| 200 / 200 | 1.5 | – / – | – / – | 3 (1 failed) / 1 |')
-  expect(everydayPage(runs)).toContain('| NATS | 1 | 25 / 10 | 200 |  |  | 1.5 |')
+  expect(everydaySummary(runs)).toMatchObject([
+    { ours: '200', theirs: '200', failedCalls: '0, and 1 of 3 runs broke off' },
+  ])
+  expect(everydayPage(runs)).toContain('| **Nodosum** | 3 (1 failed) |')
+  expect(everydayPage(runs)).toContain('| NATS | 1 | 25 / 10 | 200 |  |  |  |  |  | 1.5 |')
   expect(everydayPage(runs)).not.toMatch(/TLS|publish|joins|NaN/)
 })
 
@@ -48,7 +53,27 @@ it('runs of older code do not count, and runs of different rounds give no ratio'
     run('nats', 200),
     run('nodosum', 300, { round: '1', version: 'b' }),
   ]
-  expect(everydaySummary(runs)).toContain('| 300 / 200 |  |')
+  expect(everydaySummary(runs)).toMatchObject([{ ours: '300', theirs: '200' }])
+  expect(everydayPage(runs)).toMatch(/\| NATS \| 1 \| 25 \/ 10 \| 200 \|( {2}\|)+$/m)
+})
+
+it('the README counts the failed calls of every case, also of one that it otherwise omits', () => {
+  const messages = { case: 'message-50' }
+  const runs = [run('nodosum', 900, messages), run('nats', 1_100, messages)]
+  expect(everydaySummary(runs)).toEqual([])
+  const failure = '363 calls failed: no session'
+  runs.push(
+    run('nodosum', 900, { ...messages, failure }),
+    run('nodosum', 900, { ...messages, failure, figures: { failedCalls: 1_000 } }),
+  )
+  expect(speedTable(runs, []).split('\n').slice(2)).toEqual([
+    '| one-way messages, 50 processes, 250/s: CPU µs each | **900** | NATS 1,100 | 1,363 |',
+  ])
+})
+
+it('the README shows the saved results, as `npm run bench -- --render` writes them', () => {
+  const readme = readFileSync(new URL('../../README.md', import.meta.url), 'utf8')
+  expect(readme).toContain(speedTable(savedRuns(), savedSpeedCases()))
 })
 
 it('a floor needs five complete rounds with the full warm-up', () => {

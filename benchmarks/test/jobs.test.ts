@@ -31,8 +31,8 @@ it.each(['postgres', 'redis'] as const)(
   },
 )
 
-it('both READMEs show the saved job results, as `npm run bench -- --render` writes them', () => {
+it('the pages show the saved job results, as `npm run bench -- --render` writes them', () => {
   const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8')
   expect(read('../README.md')).toContain(jobsPage(savedJobs()))
-  expect(read('../../README.md')).toContain(jobsSummary(savedJobs()))
+  expect(read('../../docs/start/comparison.md')).toContain(jobsSummary(savedJobs()))
 })

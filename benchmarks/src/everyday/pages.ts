@@ -11,29 +11,32 @@ const names: Readonly<Record<string, string>> = {
   tls: 'bare TLS',
 }
 
-/** The table of the project's README. */
-export function everydaySummary(runs: readonly Run[]): string {
-  const rows = [...everydayCases.keys()].flatMap((name) => {
+/** Rows for the project's README: a few typical cases, and every other one in which Nodosum has failed. */
+export function everydaySummary(
+  runs: readonly Run[],
+): { title: string; ours: string; theirs: string; failedCalls: string }[] {
+  const typical = ['request-10', 'request-50', 'request-100', 'publish-10']
+  return [...everydayCases.keys()].flatMap((name) => {
     const ours = runsOf(runs, name, 'nodosum')
-    const nats = runsOf(runs, name, 'nats')
-    if (ours[0] === undefined) return []
-    const both = (figure: Figure): string =>
-      [ours, nats].map((own) => cellOf(own, figure) || '–').join(' / ')
-    const ratio = medianText(ratiosOf(runs, name, 'cpuUs', 'nats'), 2)
-    const rounds = `${roundsText(ours)} / ${roundsText(nats)}`
-    return [
-      [titleOf(ours[0].traffic), both('cpuUs'), ratio, both('p99Ms'), both('coldP99Ms'), rounds],
-    ]
+    const failed = ours.filter(({ failure }) => failure !== undefined)
+    if (ours[0] === undefined || (!typical.includes(name) && failed.length === 0)) return []
+    // Older runs have the count only in the text of their failure.
+    const counts = failed.map(
+      ({ figures, failure = '' }) =>
+        figures.failedCalls ?? Number(/^(\d+) calls failed/.exec(failure)?.[1] ?? 0),
+    )
+    const total = counts.reduce((sum, count) => sum + count, 0).toLocaleString('en')
+    const uncounted = counts.filter((count) => count === 0).length
+    const isCold = name === 'request-50'
+    const figure = isCold ? 'coldP99Ms' : 'cpuUs'
+    return {
+      title: `${titleOf(ours[0].traffic)}: ${isCold ? 'p99 ms after a cold start' : 'CPU µs each'}`,
+      ours: cellOf(ours, figure),
+      theirs: cellOf(runsOf(runs, name, 'nats'), figure),
+      failedCalls:
+        uncounted === 0 ? total : `${total}, and ${uncounted} of ${ours.length} runs broke off`,
+    }
   })
-  const heads = [
-    'Nodosum / NATS',
-    'CPU per call, µs',
-    'CPU ÷ NATS',
-    'p99, ms',
-    'p99 after a cold start, ms',
-    'rounds',
-  ]
-  return rows.length === 0 ? notMeasured : markdownTable(heads, rows)
 }
 
 /** The tables of the benchmarks' README. */

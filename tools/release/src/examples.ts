@@ -49,7 +49,11 @@ export function installsOf(page: string): string[][] {
 
 export function variablesOf(page: string): Record<string, string> {
   const lines = page.matchAll(/^export ([A-Z_]+)=(\w+)$/gm)
-  return Object.fromEntries([...lines].map(([, name = '', value = '']) => [name, value]))
+  return {
+    // This command sets the profile for its programs.
+    ...(/^npx nodosum dev /m.test(page) && { NODOSUM_PROFILE: 'development' }),
+    ...Object.fromEntries([...lines].map(([, name = '', value = '']) => [name, value])),
+  }
 }
 
 function serversOf(page: string): ServerName[] {
