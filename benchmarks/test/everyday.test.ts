@@ -104,6 +104,17 @@ it('the fit follows a cost per call that rises as traffic gets sparser', () => {
   expect(samples.filter((sample) => errorOf(sample, costs) < 0.3)).toHaveLength(4)
 })
 
+it('the fit counts a run with failed calls, and keeps a case that broke off as unchecked', () => {
+  const slow = run('nodosum', 15_000, { case: 'request-100', failure: '855 calls failed' })
+  const samples = samplesOf([failed, slow])
+  expect(samples).toMatchObject([
+    { name: 'request-10', busy: Number.NaN },
+    { name: 'request-100', busy: 0.0225 },
+  ])
+  const costs = fitSparseCosts(samples)
+  expect(samples.map((sample) => errorOf(sample, costs) < 0.3)).toEqual([false, true])
+})
+
 it.each(samplesOf(savedRuns()))(
   'nodosum capacity is within 30 percent of the saved $name',
   ({ load, nodes, busy }) => {

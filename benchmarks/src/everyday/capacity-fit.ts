@@ -10,13 +10,17 @@ interface Sample {
   readonly name: string
   readonly nodes: number
   readonly load: Load
+  /** NaN if every run broke off. */
   readonly busy: number
 }
 
-/** The variants are left out, because the calculator has no input for a target, a schema or a warm-up. */
+/**
+ * Runs with failed calls count too, or the fit would flatter large clusters. The variants are left out, because
+ * the calculator has no input for a target, a schema or a warm-up.
+ */
 export function samplesOf(runs: readonly Run[]): Sample[] {
   return [...everydayCases.keys()].flatMap((name) => {
-    const ours = runsOf(runs, name, 'nodosum').filter(({ failure }) => failure === undefined)
+    const ours = runsOf(runs, name, 'nodosum')
     if (ours[0] === undefined || !name.startsWith(ours[0].traffic.call)) return []
     const { call, processes: nodes, perSecond, kilobytes } = ours[0].traffic
     const load: Load = {
@@ -26,9 +30,9 @@ export function samplesOf(runs: readonly Run[]): Sample[] {
       handlerMs: 0,
       transport: 'quic',
     }
-    return [
-      { name, nodes, load, busy: (median(figuresOf(ours, 'cpuUs')) * perSecond) / 1e6 / nodes },
-    ]
+    const cpuUs = figuresOf(ours, 'cpuUs')
+    const busy = cpuUs.length === 0 ? Number.NaN : (median(cpuUs) * perSecond) / 1e6 / nodes
+    return [{ name, nodes, load, busy }]
   })
 }
 
@@ -37,8 +41,12 @@ export function errorOf({ nodes, load, busy }: Sample, costs: SparseCosts): numb
   return Math.abs(busyOf(nodes, load, costs) / busy - 1)
 }
 
-/** Searches a grid for the smallest worst error. A kind of call without a sample gets no extra cost. */
-export function fitSparseCosts(samples: readonly Sample[]): SparseCosts {
+/**
+ * Searches a grid for the smallest worst error. A kind of call without a sample gets no extra cost.
+ * A sample without a figure cannot shape the fit, and fails the test of its accuracy instead.
+ */
+export function fitSparseCosts(all: readonly Sample[]): SparseCosts {
+  const samples = all.filter(({ busy }) => !Number.isNaN(busy))
   const best = (candidates: readonly SparseCosts[], among: readonly Sample[]): SparseCosts => {
     // The small penalty keeps the curve flat when the samples do not determine the exponent.
     const errors = candidates.map(

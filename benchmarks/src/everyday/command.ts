@@ -113,9 +113,10 @@ export function renderEveryday(): void {
   saveEveryday(runs, costs)
   console.log(goalLines(checkEverydayGoals(runs)))
   for (const sample of samples) {
-    console.log(
-      `${sample.name}: nodosum capacity is off by ${Math.round(100 * errorOf(sample, costs))} %`,
-    )
+    const verdict = Number.isNaN(sample.busy)
+      ? 'every run broke off, so nodosum capacity is unchecked; measure it again'
+      : `nodosum capacity is off by ${Math.round(100 * errorOf(sample, costs))} %`
+    console.log(`${sample.name}: ${verdict}`)
   }
   console.log(
     'Wrote both READMEs and sparse-costs.json. Run `npm run reference` for docs/capacity.md.',
