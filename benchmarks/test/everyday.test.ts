@@ -83,10 +83,10 @@ it('a floor needs five complete rounds with the full warm-up', () => {
       run('baseline', 100, { round }),
     ])
   const statusOf = (runs: readonly Run[]) => checkEverydayGoals(runs)[0]?.status
-  expect(statusOf(rounds(80))).toBe('met')
-  expect(statusOf(rounds(81))).toBe('missed')
-  const hurried = rounds(80).map((one) => ({ ...one, traffic: { ...one.traffic, warmUpS: 5 } }))
-  for (const runs of [rounds(80).slice(1), [...rounds(80), failed], hurried])
+  expect(statusOf(rounds(85))).toBe('met')
+  expect(statusOf(rounds(86))).toBe('missed')
+  const hurried = rounds(85).map((one) => ({ ...one, traffic: { ...one.traffic, warmUpS: 5 } }))
+  for (const runs of [rounds(85).slice(1), [...rounds(85), failed], hurried])
     expect(statusOf(runs)).toBe('not measured')
 })
 
