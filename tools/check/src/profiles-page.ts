@@ -22,12 +22,12 @@ environment variable overrides both. Nodes with different profiles work together
 | \`large\` | up to about 1,000 processes | [these differ](#large) |
 
 Up to \`connectAheadMax\` nodes (64), each node connects with all others. In larger clusters a connection opens with
-the first message ([why](decisions/0038-connections-open-when-needed.md)). So the cost of an idle node does not grow with
-the cluster, and the cost under load grows with the number of nodes it talks to. Membership has the same parameters at
+the first message ([why](decisions/0038-connections-open-when-needed.md)). Every connection costs [memory](capacity.md#formulas) and keep-alives,
+so even [an idle node](../benchmarks/README.md#at-rest-and-at-start) costs more in a larger cluster. Membership has the same parameters at
 every size ([why](decisions/0008-membership-parameters.md)).
 
-A process with profile \`large\` accepts 999 connections at once. On two cores its event loop lag then stayed within
-60 ms.
+With \`large\`, a process accepts 999 connections at once. That is no promise that a cluster of that size
+performs well. See [the sizes to plan for](start/when-not-to-use.md#large-clusters).
 `
 
 /** @throws if a profile names an unknown option */

@@ -20,7 +20,7 @@ const dialedByAll =
   'up to 999 peers dial a restarted process at once; the base defaults admit 200, and then 60 a second'
 
 const dialsAll =
-  'the process with the lowest id dials all others; the base defaults reject 727 dials, and pace the rest at 30 a second'
+  'the process with the lowest id dials all others; the base defaults reject most of those dials, and pace the rest at 30 a second'
 
 function forEachPath(
   paths: readonly string[],
@@ -60,8 +60,7 @@ export const profileDefaults: Readonly<Record<ProfileName, readonly ProfileDefau
     {
       path: 'layers.pool.idleTimeoutMs',
       value: 600_000,
-      reason:
-        'most of 1,000 nodes talk to few peers, and each connection costs pings and 70 KiB (HTTP/2: 130 KiB)',
+      reason: 'most of 1,000 nodes talk to few peers, and each connection costs pings and memory',
     },
     ...forEachPath(['layers.pool.dialQueueMax', 'layers.pool.dialBurst'], 1_024, dialsAll),
     ...forEachPath(
@@ -76,7 +75,7 @@ export const profileDefaults: Readonly<Record<ProfileName, readonly ProfileDefau
       path: 'layers.pool.fallbackAfterMs',
       value: 4_000,
       reason:
-        'a process dialed by all peers at once responds slowly; with the base 1 s, 383 of 999 connections fell back to the other transport',
+        'a process dialed by all peers at once responds slowly, and after 1 s many of them would fall back to the other transport',
     },
     {
       path: 'layers.quic.noticesPerSecond',
