@@ -5,7 +5,8 @@
 # 1 Scalability and resources
 - id: 1.1.1
   requirement: connections per node are limited; at the limit an idle one is evicted, or the new one is rejected with an error code
-  status: done
+  status: partial
+  note: "The limit works, but its default of 1,024 connections does not prevent a full mesh."
   where: packages/transport/src/driver/pool.ts
   tests:
     - packages/transport/test/driver/pool-accepting.test.ts
@@ -21,7 +22,7 @@
 - id: 1.1.3
   requirement: "cohort topology: connections grow as O(N log N) or better; counts for 100, 1,000 and 10,000 nodes"
   status: partial
-  note: "The load scenario few-links misses its latency limit with 100 nodes on two cores."
+  note: "Only the connections to neighbours grow as O(N log N). By default, a node also connects to up to 256 peers that it calls, and to every busy one. The load scenario few-links misses its latency limit with 100 nodes on two cores."
   where: packages/topology/src/core/overlay.ts
   tests:
     - packages/topology/test/core/overlay.test.ts
@@ -135,9 +136,9 @@
   docs: [docs/options.md]
 - id: 1.4.2
   requirement: every buffer, queue and window size is a documented option
-  status: done
+  status: partial
+  note: "Many sizes are fixed: format limits, the safety bounds of internal queues and allocator block sizes. The options page has them under Fixed limits."
   where: packages/nodosum/src/config/node-schema.ts
-  note: "Exception: format limits, the safety bounds of internal queues and allocator block sizes stay fixed. The options page has them under Fixed limits."
   tests:
     - packages/nodosum/test/layer-options.test.ts
     - packages/transport-h2/test/driver/buffer-options.test.ts
@@ -445,9 +446,9 @@
   where: packages/observability/src/core/connection-metrics.ts
   tests: [packages/nodosum/test/metrics-text.test.ts]
 - id: 3.1.3
-  requirement: message counters by peer
-  status: done
-  note: "With the option peerMetrics, for up to 128 peers. Sizes, latencies and topic messages have no peer label."
+  requirement: message counters by peer and application
+  status: partial
+  note: "The option peerMetrics counts for up to 128 peers, but without an application label. Sizes, latencies and topic messages have no peer label."
   where: packages/messaging/src/stats/peer-traffic.ts
   tests:
     - packages/nodosum/test/peer-metrics.test.ts
@@ -750,12 +751,13 @@
 - id: 5.1.3
   requirement: "benchmark: time to connect N nodes"
   status: done
+  note: "The saved results cover 2 to 100 nodes, all on one machine."
   where: benchmarks/src/cluster.ts
-  note: "The saved results cover 2 to 50 nodes."
-  benchmarks: [cluster-2, cluster-3, cluster-10, cluster-50]
+  benchmarks: [cluster-2, cluster-3, cluster-10, cluster-50, cluster-100]
 - id: 5.1.4
   requirement: "benchmark: streams created per second"
-  status: done
+  status: partial
+  note: "The cases exist, but no result is saved."
   where: benchmarks/src/transport-subjects.ts
   benchmarks: [transport-h2-streams, transport-quic-streams]
 - id: 5.1.5
@@ -779,8 +781,8 @@
   benchmarks: [local-latency]
 - id: 5.2.2
   requirement: p99 under 100 ms between nodes
-  status: done
-  note: "Measured at 10,000 requests a second, open loop, through a proxy that adds a round trip of 50 ms and loses no packets."
+  status: partial
+  note: "It holds between two nodes at 10,000 requests a second, open loop, through a proxy that adds a round trip of 50 ms and loses no packets. In everyday traffic on two cores, it fails with 100 processes, for publishes with 50, and from a cold start with 10."
   where: benchmarks/src/latency-subjects.ts
   benchmarks: [rtt50-latency]
 - id: 5.2.3
@@ -921,6 +923,7 @@
 - id: 6.4.1
   requirement: capacity calculator with constants from measurements
   status: done
+  note: "Its CPU estimate is within 30 % of every saved case that it models, including the runs in which calls failed. All were measured on one machine."
   where: apps/cli/src/capacity/capacity.ts
   tests:
     [
