@@ -2,6 +2,53 @@
 # status: done (the evidence fails without the feature), partial (`note` says what is missing) or open.
 # Evidence: `tests` (test files), `checks` (names in tools/check/src), `benchmarks` (case names), `docs` (pages).
 
+# The conditions for calling Nodosum production ready. status: met or not met.
+# A condition can be met only if all its `rows` are done.
+signOff:
+- condition: Every blocker (P0) is complete.
+  status: not met
+  note: The ledger does not rank its rows, so any row that is not done counts against this.
+- condition: Every critical item (P1) is complete.
+  status: not met
+  note: As for the blockers.
+- condition: Three quarters of the items for scale (P2) are complete.
+  status: not met
+  note: "Three of six are: the admin API, at-least-once delivery and certificate rotation. Hierarchical topology, load tests at the target size and optimisation with benchmarks are partial."
+  rows: [3.4.1, 2.1.2, 4.1.2, 1.1.3, 5.2.4, 7.4.3, 5.3.4]
+- condition: A load test has run at twice the expected load.
+  status: met
+  note: Two or three servers get up to five times their measured capacity. Repeat it with your own load and cluster size.
+  rows: [7.4.2]
+- condition: The chaos tests pass for all common failures.
+  status: met
+  note: They run in the simulator, and with real processes on one machine.
+  rows: [7.3.1, 7.3.2, 7.3.3, 7.3.4, 7.3.5, 7.3.6, 7.3.7, 7.3.8]
+- condition: A security audit is complete.
+  status: not met
+  note: None has taken place.
+  rows: [9.2.4]
+- condition: The architecture, API and operations are documented.
+  status: met
+  note: See ARCHITECTURE.md, the API reference, the production guides and the runbooks.
+  rows: [8.1.1, 8.2.1, 8.3.2, 8.3.3, 6.5.1]
+- condition: A soak test under load has run for 24 hours.
+  status: not met
+  note: The longest real run took one hour.
+  rows: [7.4.1]
+- condition: An on-call team has validated the runbooks.
+  status: not met
+  note: Tests run their commands, but no team has used them.
+  rows: [6.5.4]
+- condition: Monitoring and alerts have been verified in staging.
+  status: not met
+  note: The alert rules are tested with promtool, but have run in no staging environment.
+  rows: [3.5.1, 3.5.2]
+- condition: The rollback procedure has been tested.
+  status: met
+  note: Tests roll real processes back under load, on one machine.
+  rows: [6.1.4, 7.6.4]
+
+requirements:
 # 1 Scalability and resources
 - id: 1.1.1
   requirement: connections per node are limited; at the limit an idle one is evicted, or the new one is rejected with an error code

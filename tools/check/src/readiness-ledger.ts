@@ -19,6 +19,20 @@ interface Row {
   readonly docs: readonly string[]
 }
 
+/** A condition for calling the system production ready. */
+interface Condition {
+  readonly condition: string
+  readonly status: 'met' | 'not met'
+  readonly note: string
+  /** The ids of the requirements on which it rests. */
+  readonly rows: readonly string[]
+}
+
+interface Ledger {
+  readonly signOff: readonly Condition[]
+  readonly requirements: readonly Row[]
+}
+
 const names = z.array(z.string()).default([])
 const rowSchema: z.ZodType<Row> = z.strictObject({
   id: z.string().regex(/^\d+\.\d+\.\d+$/),
@@ -32,21 +46,33 @@ const rowSchema: z.ZodType<Row> = z.strictObject({
   docs: names,
 })
 
-export function readLedger(tree: SourceTree): Row[] {
-  return z.array(rowSchema).parse(parse(tree.read(ledgerFile)))
+const conditionSchema: z.ZodType<Condition> = z.strictObject({
+  condition: z.string().min(1),
+  status: z.enum(['met', 'not met']),
+  note: z.string().min(1),
+  rows: names,
+})
+
+const ledgerSchema: z.ZodType<Ledger> = z.strictObject({
+  signOff: z.array(conditionSchema),
+  requirements: z.array(rowSchema),
+})
+
+export function readLedger(tree: SourceTree): Ledger {
+  return ledgerSchema.parse(parse(tree.read(ledgerFile)))
 }
 
 /** Static checks of the ledger. readiness.ts checks that the cited tests pass. */
 export function readinessProblems(tree: SourceTree): Problem[] {
   if (!tree.files.includes(ledgerFile)) return [{ file: ledgerFile, message: 'is missing' }]
-  const parsed = z.array(rowSchema).safeParse(parse(tree.read(ledgerFile)))
+  const parsed = ledgerSchema.safeParse(parse(tree.read(ledgerFile)))
   if (!parsed.success) {
     return parsed.error.issues.map(({ path, message }) => ({
       file: ledgerFile,
-      message: `row ${path.join('.')}: ${message}`,
+      message: `${path.join('.')}: ${message}`,
     }))
   }
-  const rows = parsed.data
+  const rows = parsed.data.requirements
   const problems: Problem[] = []
   const report = (message: string): void => void problems.push({ file: ledgerFile, message })
   const seen = new Set<string>()
@@ -64,11 +90,23 @@ export function readinessProblems(tree: SourceTree): Problem[] {
     }
     for (const missing of missingEvidence(tree, row)) report(`${row.id}: ${missing}`)
   }
+  for (const message of signOffProblems(parsed.data)) report(message)
   const page = tree.files.includes(ledgerPage) ? tree.read(ledgerPage) : ''
-  if (page !== renderLedger(rows)) {
+  if (page !== renderLedger(parsed.data)) {
     problems.push({ file: ledgerPage, message: 'is out of date; run `npm run readiness`' })
   }
   return problems
+}
+
+function signOffProblems({ signOff, requirements }: Ledger): string[] {
+  return signOff.flatMap(({ condition, status, rows }) =>
+    rows.flatMap((id) => {
+      const row = requirements.find((one) => one.id === id)
+      if (row === undefined) return `"${condition}" cites ${id}, which does not exist`
+      const isTooEarly = status === 'met' && row.status !== 'done'
+      return isTooEarly ? `"${condition}" is met, but ${id} is ${row.status}` : []
+    }),
+  )
 }
 
 function exists(tree: SourceTree, path: string): boolean {
@@ -100,13 +138,29 @@ function isQuotedIn(tree: SourceTree, folder: string, name: string): boolean {
 }
 
 /** Renders docs/readiness.md. */
-export function renderLedger(rows: readonly Row[]): string {
+export function renderLedger({ signOff, requirements: rows }: Ledger): string {
   const count = (status: Row['status']): number =>
     rows.filter((row) => row.status === status).length
+  const met = signOff.filter(({ status }) => status === 'met').length
   const lines = [
     '# Readiness',
     '',
-    `Generated from [readiness.yaml](readiness.yaml). Of ${rows.length} requirements, ${count('done')} are done, ` +
+    'Generated from [readiness.yaml](readiness.yaml).',
+    '',
+    '## Sign-off',
+    '',
+    `Of the ${signOff.length} conditions for calling Nodosum production ready, ${met} are met.`,
+    '',
+    '| condition | status | notes | requirements |',
+    '| --- | --- | --- | --- |',
+    ...signOff.map(
+      (one) =>
+        `| ${cell(one.condition)} | ${one.status} | ${cell(one.note)} | ${one.rows.join(', ')} |`,
+    ),
+    '',
+    '## Requirements',
+    '',
+    `Of ${rows.length} requirements, ${count('done')} are done, ` +
       `${count('partial')} partial and ${count('open')} open.`,
     '',
     '| id | requirement | status | notes and evidence |',

@@ -17,8 +17,9 @@ import { passedFiles } from './vitest-report.ts'
 const root = join(import.meta.dirname, '../../..')
 const { values } = parseArgs({ options: { run: { type: 'boolean', default: false } } })
 
-const rows = readLedger(new SourceTree(root))
-writeFileSync(join(root, ledgerPage), renderLedger(rows))
+const ledger = readLedger(new SourceTree(root))
+const rows = ledger.requirements
+writeFileSync(join(root, ledgerPage), renderLedger(ledger))
 const problems = readinessProblems(new SourceTree(root)).map(formatProblem)
 
 const threats = readThreats(new SourceTree(root)).flatMap((attacker) => attacker.threats)

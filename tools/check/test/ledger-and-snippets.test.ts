@@ -19,7 +19,10 @@ import { fixtureTree } from './fixture-tree.ts'
 const root = join(import.meta.dirname, '../../..')
 
 describe('the readiness ledger', () => {
-  const problems = (yaml: string): string[] => {
+  const ledger = (rows: string, signOff = '[]'): string =>
+    `signOff: ${signOff}\nrequirements:\n${rows}`
+  const problems = (rows: string, signOff?: string): string[] => {
+    const yaml = ledger(rows, signOff)
     const files = {
       'packages/a/test/a.test.ts': "it('keeps its word', () => {})\n",
       'packages/a/test/empty.test.ts': '// it("was removed")\n',
@@ -52,10 +55,21 @@ describe('the readiness ledger', () => {
     expect(problems(row(`  status: done\n  ${evidence}\n`))).toHaveLength(1)
   })
 
+  it('rejects a sign-off that rests on an unfinished or unknown row', () => {
+    const signOff = (status: string, id: string): string[] =>
+      problems(
+        row('  status: open\n'),
+        `[{ condition: audited, status: ${status}, note: why, rows: [${id}] }]`,
+      )
+    expect(signOff('not met', '1.1.1')).toEqual([])
+    expect(signOff('met', '1.1.1')).toEqual(['"audited" is met, but 1.1.1 is open'])
+    expect(signOff('not met', '1.1.2')).toEqual(['"audited" cites 1.1.2, which does not exist'])
+  })
+
   it('rejects a duplicate id and an outdated page', () => {
     expect(problems(row('  status: open\n') + row('  status: open\n'))).toHaveLength(1)
     const stale = fixtureTree({
-      'docs/readiness.yaml': row('  status: open\n'),
+      'docs/readiness.yaml': ledger(row('  status: open\n')),
       'docs/readiness.md': '# Readiness\n',
     })
     expect(readinessProblems(stale)).toHaveLength(1)
