@@ -14,25 +14,24 @@
 - test: docs/test/commands.test.ts
   group: cluster
   commands:
-    - npx @nodosum/cli capacity …
-    - npx @nodosum/cli keys generate > gossip.key
-    - npx @nodosum/cli drain shop-3
+    - npx nodosum capacity …
+    - npx nodosum keys generate > gossip.key
+    - npx nodosum drain shop-3
     - npx nodosum members
-    - nodosum audit show …
-    - nodosum audit verify …
+    - npx nodosum audit show …
+    - npx nodosum audit verify …
 
 - test: docs/test/recovery.test.ts
   commands:
-    - npx @nodosum/cli backup …
+    - npx nodosum backup …
     - mkdir -p data/shop-1
     - cp shop-1.messages.db data/shop-1/messages.db
-    - npx @nodosum/cli check
-    - npx @nodosum/cli dead-letters list
+    - npx nodosum check
+    - npx nodosum dead-letters list
     - echo '{ …
-    - npx @nodosum/cli members
-    - npx @nodosum/cli keys rotate --force …
+    - npx nodosum keys rotate --force …
 - test: apps/dashboard/test/build-page.test.ts
-  commands: [node_modules/.bin/node apps/dashboard/src/build-page.ts]
+  commands: [node bootstrap.mjs node apps/dashboard/src/build-page.ts]
 - test: docs/test/tutorial.test.ts
   commands:
     - npx nodosum dev --postgres -n … app.mts
@@ -47,13 +46,13 @@
 - test: docs/test/canary.test.ts
   commands: [node canary.mjs …]
 - test: apps/cli/test/canary.test.ts
-  commands: [npx @nodosum/cli canary …, npx @nodosum/cli undrain …]
+  commands: [npx nodosum canary …, npx nodosum undrain …]
 - test: apps/cli/test/jobs.test.ts
   commands: [npx nodosum jobs, npx nodosum jobs list …, npx nodosum jobs reschedule …]
 - test: apps/cli/test/doctor.test.ts
-  commands: [npx @nodosum/cli doctor app.ts]
+  commands: [npx nodosum doctor app.ts]
 - test: apps/cli/test/config.test.ts
-  commands: [npx @nodosum/cli doctor -- npm start]
+  commands: [npx nodosum doctor -- npm start]
 - test: apps/storefront/test/dev.test.ts
   commands: [npm run storefront]
 - test: apps/bazaar/test/story.test.ts
@@ -61,13 +60,12 @@
 
 # `npm run test:release` runs these against the published packages.
 - test: tools/release/src/cases/command.ts
-  commands: [npx @nodosum/cli dev -n 3 app.mts, npm install --save-dev @nodosum/cli]
+  commands: [npx nodosum dev -n 3 app.mts]
 - test: tools/release/src/cases/first-steps.ts
   commands:
     - npm install nodosum@git+file:///path/to/clone express pg zod
     - npm install --save-dev @electric-sql/pglite typescript @types/express @types/node @types/pg
     - npx tsc --strict …
-    - npx nodosum dev -n 3 app.mts
 - test: tools/release/src/cases/pages.ts
   commands: [export NODOSUM_PROFILE=development]
 - test: tools/release/src/cases/nestjs.ts
@@ -76,8 +74,8 @@
   commands: [npm install nodosum zod]
 - test: tools/release/src/cases/facade.ts
   commands:
-    - npx @nodosum/cli cert …
-    - npx @nodosum/cli keys generate > certs/gossip.key
+    - npx nodosum cert …
+    - npx nodosum keys generate > certs/gossip.key
     - chmod 600 certs/gossip.key
     - node shop.mts …
     - mkdir certs

@@ -14,7 +14,7 @@ import {
 } from './shop-processes.ts'
 
 /** The documented command that checks whether the new cluster is complete. */
-const [, check] = /`npx @nodosum\/cli (check members [^`]*)`/.exec(page) ?? []
+const [, check] = /`npx nodosum (check members [^`]*)`/.exec(page) ?? []
 
 async function membersSeenBy({ admin }: Shop): Promise<string[]> {
   const headers = { Authorization: `Bearer ${token}` }

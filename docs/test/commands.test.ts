@@ -63,14 +63,13 @@ it('runs next to a running cluster', async () => {
     expect({ command, isDone }, text).toEqual({ command, isDone: true })
     printed.set(command, text)
   }
-  expect(printed.get('npx @nodosum/cli drain shop-3')).toContain('shop-3')
+  expect(printed.get('npx nodosum drain shop-3')).toContain('shop-3')
   expect(cluster.nodes[2]?.readiness().status).toBe('draining')
 })
 
 /** Returns the arguments of a command, up to any output redirection. */
 function argumentsOf(command: string): string[] {
-  const [, words = ''] =
-    /^(?:npx @nodosum\/cli|npx nodosum|nodosum|npm run \S+(?: --)?)(.*)/.exec(command) ?? []
+  const [, words = ''] = /^(?:npx nodosum|nodosum|npm run \S+(?: --)?)(.*)/.exec(command) ?? []
   const [call = ''] = words.split(/ [>|&]/)
   return [...call.matchAll(/'([^']*)'|"([^"]*)"|[^\s'"]+/g)].map(
     ([word, one, two]) => one ?? two ?? word,
@@ -129,7 +128,7 @@ it('every documented command has valid arguments', async () => {
     })
   const problems: string[] = []
   for (const { file, text } of [...commandsOf(tree), ...spans]) {
-    if (!/^(npx @nodosum\/cli|npx nodosum|nodosum|npm run) [a-z]/.test(text)) continue
+    if (!/^(npx nodosum|nodosum|npm run) [a-z]/.test(text)) continue
     // Skip commands with placeholders, the first line of a file, and bare program names.
     if (/…|\b[A-Z]{3,}\b|^nodosum stored messages$|^npm run \S+$/.test(text)) continue
     const complaint = await argumentErrorOf(text)

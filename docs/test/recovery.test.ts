@@ -36,7 +36,7 @@ function blocksOf(section: string): readonly string[] {
 async function follow(block = 'false'): Promise<string> {
   let printed = ''
   for (const line of block.split('\n')) {
-    const [, words] = /^npx @nodosum\/cli (.*)/.exec(line) ?? []
+    const [, words] = /^npx nodosum (.*)/.exec(line) ?? []
     if (words === undefined) {
       execSync(line)
       continue

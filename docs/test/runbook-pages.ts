@@ -2,13 +2,13 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 export interface PageCommand {
-  /** The arguments after `npx @nodosum/cli`. */
+  /** The arguments after `npx nodosum`. */
   readonly words: string
   /** The documented output: every other inline code span on the line. */
   readonly says: readonly string[]
 }
 
-const start = 'npx @nodosum/cli '
+const start = 'npx nodosum '
 
 /** Extracts the commands from a text, at most one per line. */
 export function commandsOf(text: string): readonly PageCommand[] {

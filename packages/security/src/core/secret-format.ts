@@ -16,7 +16,7 @@ const patternLength = 8
 const repetition = new RegExp(`(.{${patternLength}}).*\\1`)
 const placeholder = /secret|password|change.?me|example/i
 
-const remedy = 'create one with `npx @nodosum/cli secret generate` or `openssl rand -base64 32`'
+const remedy = 'create one with `npx nodosum secret generate` or `openssl rand -base64 32`'
 
 /** The columns at which `xxd -p`, `openssl` and `base64` wrap their output. */
 const wrapWidths: readonly number[] = [60, 64, 76]

@@ -101,7 +101,7 @@ export function secretHealth(weakSecrets: readonly string[] = []): HealthCheck[]
   const problems = weakSecrets.map((detail) => ({
     title: 'The cluster secret can be guessed',
     detail,
-    remedy: 'Create a secret with `npx @nodosum/cli secret generate`, and rotate to it.',
+    remedy: 'Create a secret with `npx nodosum secret generate`, and rotate to it.',
   }))
   return problems.length === 0 ? [] : [healthCheck('secret', '', problems)]
 }
