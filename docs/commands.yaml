@@ -69,7 +69,7 @@
 - test: tools/release/src/cases/pages.ts
   commands: [export NODOSUM_PROFILE=development]
 - test: tools/release/src/cases/nestjs.ts
-  commands: [npm install nodosum @nodosum/adapters pg @types/pg class-validator …]
+  commands: [npm install nodosum pg @types/pg class-validator …]
 - test: tools/release/src/cases/nextjs.ts
   commands: [npm install nodosum zod]
 - test: tools/release/src/cases/facade.ts

@@ -8,6 +8,7 @@ import { io } from 'socket.io-client'
 import { afterAll, expect, it, onTestFinished } from 'vitest'
 import { compiled } from '../../../tools/test-support/src/compiled.ts'
 import { freePorts } from '../../../tools/test-support/src/free-ports.ts'
+import { withSeparateAdapters } from '../../../tools/test-support/src/separate-adapters.ts'
 import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
 import { eventually } from './instance.ts'
 
@@ -38,7 +39,7 @@ function start(program: string, port = 0) {
     await exited
   }
   onTestFinished(kill)
-  child.stdin.end(compiled(program))
+  child.stdin.end(compiled(withSeparateAdapters(program)))
   let output = ''
   for (const stream of [child.stdout, child.stderr]) {
     stream.on('data', (chunk) => {

@@ -1,6 +1,6 @@
 /**
  * Code blocks in Markdown pages. `ts snippet` and `js snippet` blocks must compile. The release rehearsal also
- * runs them unchanged, unless they start with `// Part of`. A block that starts with `// Part of the program above`
+ * runs them, unless they start with `// Part of`. A block that starts with `// Part of the program above`
  * is compiled as the continuation of the page's previous block, so it can use that block's names.
  * A block that starts with `// Part of a program: NAME.mts` can be imported under that name by the page's other blocks.
  */
@@ -171,8 +171,8 @@ export function compileErrors(root: string, snippets: readonly Snippet[]): Probl
         'nodosum/state': [join(root, 'packages/nodosum/src/state/index.ts')],
         'nodosum/postgres': [join(root, 'packages/nodosum/src/postgres.ts')],
         'nodosum/testing': [join(root, 'packages/nodosum/src/testing/index.ts')],
-        '@nodosum/adapters/socket.io': [join(root, 'packages/adapters/src/socket-io.ts')],
-        '@nodosum/adapters/*': [join(root, 'packages/adapters/src/*.ts')],
+        'nodosum/adapters/socket.io': [join(root, 'packages/adapters/src/socket-io.ts')],
+        'nodosum/adapters/*': [join(root, 'packages/adapters/src/*.ts')],
         '@nodosum/admin/mount': [join(root, 'packages/admin/src/mount/index.ts')],
         '@nodosum/admin/options': [join(root, 'packages/admin/src/options.ts')],
         '@nodosum/kernel/node': [join(root, 'packages/kernel/src/node.ts')],

@@ -1,7 +1,8 @@
-/** Runs every program in a page unchanged, with only the packages that the page installs. */
+/** Runs every program in a page, with only the packages that the page installs. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { compiled } from '../../../test-support/src/compiled.ts'
+import { withSeparateAdapters } from '../../../test-support/src/separate-adapters.ts'
 import type { Case } from '../case.ts'
 import type { Example, Page } from '../examples.ts'
 import type { Manager, Project } from '../project.ts'
@@ -31,6 +32,8 @@ export function pageCases(
       if (isStandalone) await runStandalone(page, project)
       const done = isStandalone ? 1 : 0
       for (const words of page.installs.slice(done)) await project.install(...words)
+      if (programs.some(({ code }) => withSeparateAdapters(code) !== code))
+        await project.install('@nodosum/adapters')
       const servers = await Promise.all(
         page.servers.map((name) => startServer(name, project.folder)),
       )
@@ -78,7 +81,8 @@ export async function runExample(
 ): Promise<void> {
   const hasDecorators = /^@\w+\(/m.test(code)
   const file = `line-${line}.m${hasDecorators ? 'js' : language}`
-  project.write(file, hasDecorators ? compiled(code) : code)
+  const source = withSeparateAdapters(code)
+  project.write(file, hasDecorators ? compiled(source) : source)
   if (kind === 'ends') {
     await project.run('node', file)
     return
