@@ -37,7 +37,7 @@
     - npx nodosum dev --postgres -n … app.mts
     - curl localhost:3000/acme/…
 - test: docs/test/guides.test.ts
-  commands: [npm install express express-session …, npm install nodosum keyv@5 …]
+  commands: [npm install express express-session …, npm install keyv@5 …]
 - test: docs/test/job-recipes.test.ts
   commands:
     - npx nodosum dev --postgres -n 1 main.mts
@@ -63,15 +63,19 @@
   commands: [npx nodosum dev -n 3 app.mts]
 - test: tools/release/src/cases/first-steps.ts
   commands:
-    - npm install nodosum@git+file:///path/to/clone express pg zod
+    - npm install express pg
     - npm install --save-dev @electric-sql/pglite typescript @types/express @types/node @types/pg
     - npx tsc --strict …
 - test: tools/release/src/cases/pages.ts
   commands: [export NODOSUM_PROFILE=development]
 - test: tools/release/src/cases/nestjs.ts
-  commands: [npm install nodosum pg @types/pg class-validator …]
-- test: tools/release/src/cases/nextjs.ts
-  commands: [npm install nodosum zod]
+  commands: [npm install pg @types/pg class-validator …]
+- test: tools/release/src/cases/all-in-one.ts
+  commands:
+    - npm install nodosum@git+file:///path/to/clone zod
+    - npm run pack:all-in-one
+    - cp /path/to/clone/nodosum-*.tgz .
+    - npm install ./nodosum-*.tgz zod
 - test: tools/release/src/cases/facade.ts
   commands:
     - npx nodosum cert …
@@ -88,6 +92,11 @@
 - reason: docs/test/guides.test.ts starts the same program and sends the same requests, without these tools.
   commands:
     - curl -X POST http://127.0.0.1:3000/orders/tea
+- reason: tools/release/src/packed-install.ts packs and installs the same packages after the build of the CI tier.
+  commands:
+    - npm run build
+    - node bootstrap.mjs pnpm --filter './packages/*' pack …
+    - npm install ./vendor/*.tgz zod
 - reason: They run the tests.
   commands: [npm test, npm test -- chaos/test]
 - reason: They take minutes. Tests run short versions, and docs/test/commands.test.ts checks their arguments.

@@ -1,14 +1,15 @@
 /** Follows the tutorial with the program and the commands that its page shows. */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { generateSecret } from 'nodosum'
 import { chromium } from 'playwright-core'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { cliMain } from '../../apps/cli/test/executable.ts'
-import { installsOf } from '../../tools/release/src/examples.ts'
+import { SourceTree } from '../../tools/check/src/source-tree.ts'
+import { installsOf, withInstallation } from '../../tools/release/src/examples.ts'
 import { freePortRange, freePorts } from '../../tools/test-support/src/free-ports.ts'
 import { onePostgres } from '../../tools/test-support/src/postgres-server.ts'
 import {
@@ -22,7 +23,7 @@ requireAbilities('signals')
 requirePrograms('chromium')
 
 const root = join(import.meta.dirname, '../..')
-const tutorial = readFileSync(join(root, 'docs/start/tutorial.md'), 'utf8')
+const tutorial = withInstallation(new SourceTree(root), 'docs/start/tutorial.md')
 const folder = mkdtempSync(join(tmpdir(), 'nodosum-tutorial-'))
 const postgres = onePostgres()
 const timeout = 150_000

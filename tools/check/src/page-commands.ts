@@ -8,6 +8,9 @@ import type { SourceTree } from './source-tree.ts'
 
 const ledgerFile = 'docs/commands.yaml'
 
+/** Remove this when the packages are published. */
+const fetchesOwnPackage = /^(npm install( \S+)* (nodosum(\s|$)|@nodosum\/)|npx @nodosum\/)/
+
 export interface PageCommand {
   readonly file: string
   readonly line: number
@@ -44,6 +47,10 @@ function check(tree: SourceTree): Problem[] {
   const problems = commandsOf(tree).flatMap(({ file, line, text }): Problem[] => {
     const matching = entries.flatMap(({ commands }) => commands).filter((one) => matches(one, text))
     for (const one of matching) unused.delete(one)
+    if (fetchesOwnPackage.test(text)) {
+      const message = `"${text}" needs a package that is not on npm; link to docs/start/installation.md, and use \`npx nodosum\``
+      return [{ file, line, message }]
+    }
     if (matching.length > 0 || (rehearsed.has(file) && text.startsWith('npm install '))) return []
     const message = `"${text.split('\n')[0]}" is untested; add it to ${ledgerFile}, with a test or a reason`
     return [{ file, line, message }]

@@ -55,6 +55,19 @@ describe('commands in pages', () => {
     ])
   })
 
+  it.each(['npm install nodosum', 'npm install pg @nodosum/store', 'npx @nodosum/cli top'])(
+    'must not fetch an unpublished package: %s',
+    (command) => {
+      const problems = (text: string): string[] =>
+        problemsOf(pageCommands, {
+          'docs/commands.yaml': '[{ reason: Any., commands: [np…] }]',
+          'a.md': `\`\`\`sh\n${text}\n\`\`\`\n`,
+        })
+      expect(problems(command)).toEqual([expect.stringContaining('is not on npm')])
+      expect(problems('npm install nodosum@git+file:///clone zod')).toEqual([])
+    },
+  )
+
   it('need no entry for npm install if the page has a program', () => {
     const install = '```sh\nnpm install tea\n```\n'
     const files = {

@@ -28,13 +28,31 @@ export function pagesOf(tree: SourceTree): Page[] {
   const files = [...new Set(programs.map(({ file }) => file))]
   return files.map((file) => ({
     file,
-    installs: installsOf(tree.read(file)),
-    variables: variablesOf(tree.read(file)),
+    installs: installsOf(withInstallation(tree, file)),
+    variables: variablesOf(withInstallation(tree, file)),
     servers: serversOf(tree.read(file)),
     examples: programs
       .filter((program) => program.file === file)
       .map((program) => ({ ...program, kind: kindOf(program.code) })),
   }))
+}
+
+/**
+ * Installation is shown once, and other pages link to it. Returns a page with the commands that its link
+ * stands for. A page about single layers gets only those that it names, which proves that they suffice.
+ */
+export function withInstallation(tree: SourceTree, file: string): string {
+  const page = tree.read(file)
+  const layers = /^The examples need (.+)\. \[.*installation\.md#single-layers\)/m.exec(page)?.[1]
+  if (layers !== undefined) {
+    const names = [...layers.matchAll(/`(.+?)`/g)].map(([, name]) => name)
+    return `npm install ${names.join(' ')}\n${page}`
+  }
+  if (!page.includes('installation.md#install)')) return page
+  const installation = tree.read('docs/start/installation.md')
+  const commands = /^## Install\n.*?^```sh\n(.*?)^```$/ms.exec(installation)?.[1]
+  if (commands === undefined) throw new Error('the section "Install" has no commands')
+  return commands + page
 }
 
 /** A git URL becomes the package's name, because the caller decides where the package comes from. */

@@ -56,6 +56,22 @@ describe('the programs of a page', () => {
     expect(bare?.installs).toEqual([])
   })
 
+  it('come with the commands of the installation that the page links to', () => {
+    const program = '\n\n```sh\nnpm install pg\n```\n\n```ts snippet\none()\n```\n'
+    const pages = pagesOf(
+      fixtureTree({
+        'docs/start/installation.md':
+          '## Install\n\n```sh\nnpm install a@git+file:///clone zod\nexport A_PROFILE=dev\n```\n',
+        'a.md': `[Install it](docs/start/installation.md#install).${program}`,
+        'b.md': `The examples need \`@a/b\` and \`c\`. [Install](docs/start/installation.md#single-layers) them.${program}`,
+      }),
+    )
+    expect(pages.map(({ installs, variables }) => [installs, variables])).toEqual([
+      [[['a', 'zod'], ['pg']], { A_PROFILE: 'dev' }],
+      [[['@a/b', 'c'], ['pg']], {}],
+    ])
+  })
+
   it('come with the servers that the page starts', () => {
     const shell = 'Not nats-server.\n\n```sh\nredis-server\n```\n\n'
     const [found] = pagesOf(fixtureTree({ 'a.md': `${shell}\`\`\`js snippet\none()\n\`\`\`\n` }))

@@ -2,7 +2,7 @@
 import { SourceTree } from '../../../check/src/source-tree.ts'
 import { requirePrograms } from '../../../test-support/src/system-programs.ts'
 import type { Case } from '../case.ts'
-import { variablesOf } from '../examples.ts'
+import { variablesOf, withInstallation } from '../examples.ts'
 import type { Manager, Project } from '../project.ts'
 
 /** The event that a node logs when it runs without QUIC. */
@@ -62,7 +62,7 @@ export async function runQuickStart(
   project: Project,
   hasQuic: boolean,
 ): Promise<void> {
-  const page = tree.read('packages/nodosum/README.md')
+  const page = withInstallation(tree, 'packages/nodosum/README.md')
   project.setVariables(variablesOf(page))
   project.write('app.mts', blockOf(sectionOf(page, 'Quick start'), 'ts snippet'))
   const first = project.start('app.mts')

@@ -21,7 +21,7 @@ export function pageCases(
 ): Case[] {
   // The package managers run sequentially, because both use the page's ports.
   const run = async (page: Page, at: number): Promise<void> => {
-    if (page.installs.length === 0) throw new Error('the page has no `npm install` command')
+    if (page.installs.length === 0) throw new Error('the page does not link to its installation')
     const programs = page.examples.filter(({ kind }) => kind !== 'asks')
     for (const manager of managersFor(page)) {
       const project = newProject(`page-${at}`, manager)
