@@ -1,6 +1,6 @@
 FROM node:24-slim AS packages
 WORKDIR /app
-COPY package.json package-lock.json ./
+COPY package.json package-lock.json *.tgz ./
 RUN npm ci --omit=dev
 
 FROM node:24-slim

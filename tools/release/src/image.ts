@@ -1,5 +1,13 @@
 /** Builds and runs a Dockerfile without a container engine: each stage is a separate root directory. */
-import { copyFileSync, cpSync, mkdirSync, readFileSync, realpathSync, symlinkSync } from 'node:fs'
+import {
+  copyFileSync,
+  cpSync,
+  globSync,
+  mkdirSync,
+  readFileSync,
+  realpathSync,
+  symlinkSync,
+} from 'node:fs'
 import { basename, join } from 'node:path'
 import {
   MissingFromSystem,
@@ -113,7 +121,11 @@ async function follow(
 function copy(words: readonly string[], from: string, into: string): void {
   const paths = words.filter((word) => !word.startsWith('--'))
   const target = paths.pop() ?? ''
-  for (const path of paths) {
+  // As in Docker, a pattern may match nothing.
+  const sources = paths.flatMap((path) =>
+    path.includes('*') ? globSync(path, { cwd: from }) : path,
+  )
+  for (const path of sources) {
     const to = join(into, target, target.endsWith('/') ? basename(path) : '')
     cpSync(join(from, path), to, { recursive: true, verbatimSymlinks: true })
   }
