@@ -5,1460 +5,1462 @@
 # The conditions for calling Nodosum production ready. status: met or not met.
 # A condition can be met only if all its `rows` are done.
 signOff:
-- condition: Every blocker (P0) is complete.
-  status: not met
-  note: The ledger does not rank its rows, so any row that is not done counts against this.
-- condition: Every critical item (P1) is complete.
-  status: not met
-  note: As for the blockers.
-- condition: Three quarters of the items for scale (P2) are complete.
-  status: not met
-  note: "Three of six are: the admin API, at-least-once delivery and certificate rotation. Hierarchical topology, load tests at the target size and optimisation with benchmarks are partial."
-  rows: [3.4.1, 2.1.2, 4.1.2, 1.1.3, 5.2.4, 7.4.3, 5.3.4]
-- condition: A load test has run at twice the expected load.
-  status: met
-  note: Two or three servers get up to five times their measured capacity. Repeat it with your own load and cluster size.
-  rows: [7.4.2]
-- condition: The chaos tests pass for all common failures.
-  status: met
-  note: They run in the simulator, and with real processes on one machine.
-  rows: [7.3.1, 7.3.2, 7.3.3, 7.3.4, 7.3.5, 7.3.6, 7.3.7, 7.3.8]
-- condition: A security audit is complete.
-  status: not met
-  note: None has taken place.
-  rows: [9.2.4]
-- condition: The architecture, API and operations are documented.
-  status: met
-  note: See ARCHITECTURE.md, the API reference, the production guides and the runbooks.
-  rows: [8.1.1, 8.2.1, 8.3.2, 8.3.3, 6.5.1]
-- condition: A soak test under load has run for 24 hours.
-  status: not met
-  note: The longest real run took one hour.
-  rows: [7.4.1]
-- condition: An on-call team has validated the runbooks.
-  status: not met
-  note: Tests run their commands, but no team has used them.
-  rows: [6.5.4]
-- condition: Monitoring and alerts have been verified in staging.
-  status: not met
-  note: The alert rules are tested with promtool, but have run in no staging environment.
-  rows: [3.5.1, 3.5.2]
-- condition: The rollback procedure has been tested.
-  status: met
-  note: Tests roll real processes back under load, on one machine.
-  rows: [6.1.4, 7.6.4]
+  - condition: Every blocker (P0) is complete.
+    status: not met
+    note: The ledger does not rank its rows, so any row that is not done counts against this.
+  - condition: Every critical item (P1) is complete.
+    status: not met
+    note: As for the blockers.
+  - condition: Three quarters of the items for scale (P2) are complete.
+    status: not met
+    note: "Three of six are: the admin API, at-least-once delivery and certificate rotation. Hierarchical topology, load tests at the target size and optimisation with benchmarks are partial."
+    rows: [3.4.1, 2.1.2, 4.1.2, 1.1.3, 5.2.4, 7.4.3, 5.3.4]
+  - condition: A load test has run at twice the expected load.
+    status: met
+    note: Two or three servers get up to five times their measured capacity. Repeat it with your own load and cluster size.
+    rows: [7.4.2]
+  - condition: The chaos tests pass for all common failures.
+    status: met
+    note: They run in the simulator, and with real processes on one machine.
+    rows: [7.3.1, 7.3.2, 7.3.3, 7.3.4, 7.3.5, 7.3.6, 7.3.7, 7.3.8]
+  - condition: A security audit is complete.
+    status: not met
+    note: None has taken place.
+    rows: [9.2.4]
+  - condition: The architecture, API and operations are documented.
+    status: met
+    note: See ARCHITECTURE.md, the API reference, the production guides and the runbooks.
+    rows: [8.1.1, 8.2.1, 8.3.2, 8.3.3, 6.5.1]
+  - condition: A soak test under load has run for 24 hours.
+    status: not met
+    note: The longest real run took one hour.
+    rows: [7.4.1]
+  - condition: An on-call team has validated the runbooks.
+    status: not met
+    note: Tests run their commands, but no team has used them.
+    rows: [6.5.4]
+  - condition: Monitoring and alerts have been verified in staging.
+    status: not met
+    note: The alert rules are tested with promtool, but have run in no staging environment.
+    rows: [3.5.1, 3.5.2]
+  - condition: The rollback procedure has been tested.
+    status: met
+    note: Tests roll real processes back under load, on one machine.
+    rows: [6.1.4, 7.6.4]
 
 requirements:
-# 1 Scalability and resources
-- id: 1.1.1
-  requirement: connections per node are limited; at the limit an idle one is evicted, or the new one is rejected with an error code
-  status: partial
-  note: "The limit works, but its default of 1,024 connections does not prevent a full mesh."
-  where: packages/transport/src/driver/pool.ts
-  tests:
-    - packages/transport/test/driver/pool-accepting.test.ts
-    - packages/transport/test/driver/pool-random.test.ts
-- id: 1.1.2
-  requirement: one pooled connection per peer, reused by every application; concurrent dials share one attempt
-  status: done
-  where: packages/transport/src/driver/shared-dials.ts
-  tests:
-    - packages/transport/test/driver/pool-dialing.test.ts
-    - packages/nodosum/test/connections.test.ts
-    - packages/transport/test/driver/pool-random.test.ts
-- id: 1.1.3
-  requirement: "cohort topology: connections grow as O(N log N) or better; counts for 100, 1,000 and 10,000 nodes"
-  status: partial
-  note: "Only the connections to neighbours grow as O(N log N). By default, a node also connects to up to 256 peers that it calls, and to every busy one. The load scenario few-links misses its latency limit with 100 nodes on two cores."
-  where: packages/topology/src/core/overlay.ts
-  tests:
-    - packages/topology/test/core/overlay.test.ts
-    - packages/topology/test/topology.test.ts
-    - chaos/test/cohorts.test.ts
-  docs: [docs/production/topology.md, docs/contributing/network.md]
-- id: 1.1.4
-  requirement: idle connections close after a timeout and reopen on demand without losing a message
-  status: done
-  where: packages/streams/src/driver/session.ts
-  tests:
-    - packages/nodosum/test/connections.test.ts
-    - packages/streams/test/driver/resuming.test.ts
-    - packages/transport/test/driver/pool-lifetime.test.ts
-    - packages/messaging/test/session/idle.test.ts
-- id: 1.1.5
-  requirement: dials and accepts are rate limited, with a bounded queue; the excess is rejected with an error code
-  status: done
-  where: packages/transport/src/driver/accept-gate.ts
-  tests:
-    - packages/transport/test/driver/pool-accepting.test.ts
-    - packages/transport/test/driver/pool-dialing.test.ts
-- id: 1.2.1
-  requirement: "stream state tracked: opening, active, idle, closing, closed, with times and counters"
-  status: done
-  where: packages/streams/src/core/stream-state.ts
-  tests:
-    - packages/streams/test/core/stream-state.test.ts
-    - packages/streams/test/driver/idle-lanes.test.ts
-- id: 1.2.2
-  requirement: idle streams close after a timeout, and reopen transparently
-  status: done
-  where: packages/streams/src/core/lane-lifecycle.ts
-  tests:
-    - packages/nodosum/test/idle-lanes.test.ts
-    - packages/nodosum/test/broken-connections.test.ts
-    - packages/streams/test/driver/idle-lanes.test.ts
-    - packages/messaging/test/session/closed-lanes.test.ts
-    - chaos/test/simulate/sessions.test.ts
-- id: 1.2.3
-  requirement: stream limits per connection and per application, with an error code at the limit
-  status: done
-  where: packages/streams/src/core/lane-lifecycle.ts
-  tests:
-    - packages/streams/test/driver/lane-limits.test.ts
-    - packages/streams/test/driver/session.test.ts
-    - packages/messaging/test/session/closed-lanes.test.ts
-    - packages/transport-quic/test/conformance.test.ts
-    - packages/transport-h2/test/conformance.test.ts
-    - packages/messaging/test/streaming/streams.test.ts
-- id: 1.2.4
-  requirement: a reaper finds leaked streams (no owner, no progress), closes them and counts them
-  status: done
-  where: packages/streams/src/driver/lane-reaper.ts
-  tests: [packages/streams/test/driver/lane-reaper.test.ts]
-- id: 1.2.5
-  requirement: stream keys are structured; names with any separator cannot collide (property test)
-  status: done
-  where: packages/streams/src/wire/open.ts
-  tests: [packages/streams/test/core/lane-names.test.ts, packages/streams/test/wire/hello.test.ts]
-- id: 1.3.1
-  requirement: every map, queue and table is bounded; docs/options.md lists each limit, its default and the behaviour at the limit
-  status: done
-  where: packages/messaging/src/options.ts
-  tests:
-    - packages/store/test/sqlite-store.test.ts
-    - packages/messaging/test/send/sending.test.ts
-    - packages/messaging/test/request/requests.test.ts
-    - packages/messaging/test/receive/isolation.test.ts
-    - packages/messaging/test/overload/overload.test.ts
-    - packages/messaging/test/overload/handler-pacing.test.ts
-    - packages/nodosum/test/state/entries.test.ts
-    - packages/adapters/test/rate-limit.test.ts
-- id: 1.3.2
-  requirement: memory budget per node; near it the node sheds bulk traffic first, rejects with MEMORY_PRESSURE, reports degraded, and recovers
-  status: done
-  where: packages/messaging/src/overload/memory-budget.ts
-  note: "There are two budgets: one for in-flight work and one for connection buffers. The second signals BACKPRESSURE."
-  tests:
-    - packages/messaging/test/receive/isolation.test.ts
-    - packages/nodosum/test/send-buffers.test.ts
-- id: 1.3.3
-  requirement: frame and packet buffers come from pools
-  status: done
-  where: packages/streams/src/core/slab-pool.ts
-  tests:
-    - packages/transport-quic/test/driver/packet-sender.test.ts
-    - packages/streams/test/core/send-stream.test.ts
-- id: 1.3.4
-  requirement: bytes buffered per stream, connection and node are capped in both directions
-  status: done
-  where: packages/streams/src/core/byte-budget.ts
-  tests:
-    - packages/streams/test/driver/budgets.test.ts
-    - packages/streams/test/core/byte-budget.test.ts
-    - packages/streams/test/driver/resuming.test.ts
-    - chaos/test/stopped-reader.test.ts
-    - chaos/test/simulate/sessions.test.ts
-- id: 1.4.1
-  requirement: every timeout can be configured
-  status: partial
-  where: packages/nodosum/src/config/node-schema.ts
-  note: "The main timeouts of calls, connections, failure detection, queries and the job lease are options. Over 100 others are fixed; the options page gives their values and reasons under Fixed timeouts."
-  tests:
-    - packages/nodosum/test/layer-options.test.ts
-    - packages/membership/test/event-gap.test.ts
-    - packages/membership/test/driver/membership-service.test.ts
-    - packages/topology/test/driver/silent-links.test.ts
-    - packages/transport/test/driver/pool-moves.test.ts
-    - packages/transport-quic/test/driver/retry.test.ts
-  docs: [docs/options.md]
-- id: 1.4.2
-  requirement: every buffer, queue and window size is a documented option
-  status: partial
-  note: "Many sizes are fixed: format limits, the safety bounds of internal queues and allocator block sizes. The options page has them under Fixed limits."
-  where: packages/nodosum/src/config/node-schema.ts
-  tests:
-    - packages/nodosum/test/layer-options.test.ts
-    - packages/transport-h2/test/driver/buffer-options.test.ts
-    - packages/transport-quic/test/driver/fairness.test.ts
-  docs: [docs/options.md]
-- id: 1.4.3
-  requirement: profiles development, small, medium and large; the reference gives each value and its reason
-  status: done
-  where: packages/nodosum/src/config/profile-defaults.ts
-  tests: [packages/nodosum/test/profiles.test.ts]
-  docs: [docs/profiles.md]
+  # 1 Scalability and resources
+  - id: 1.1.1
+    requirement: connections per node are limited; at the limit an idle one is evicted, or the new one is rejected with an error code
+    status: partial
+    note: "The limit works, but its default of 1,024 connections does not prevent a full mesh."
+    where: packages/transport/src/driver/pool.ts
+    tests:
+      - packages/transport/test/driver/pool-accepting.test.ts
+      - packages/transport/test/driver/pool-random.test.ts
+  - id: 1.1.2
+    requirement: one pooled connection per peer, reused by every application; concurrent dials share one attempt
+    status: done
+    where: packages/transport/src/driver/shared-dials.ts
+    tests:
+      - packages/transport/test/driver/pool-dialing.test.ts
+      - packages/nodosum/test/connections.test.ts
+      - packages/transport/test/driver/pool-random.test.ts
+  - id: 1.1.3
+    requirement: "cohort topology: connections grow as O(N log N) or better; counts for 100, 1,000 and 10,000 nodes"
+    status: partial
+    note: "Only the connections to neighbours grow as O(N log N). By default, a node also connects to up to 256 peers that it calls, and to every busy one. The load scenario few-links misses its latency limit with 100 nodes on two cores."
+    where: packages/topology/src/core/overlay.ts
+    tests:
+      - packages/topology/test/core/overlay.test.ts
+      - packages/topology/test/topology.test.ts
+      - chaos/test/cohorts.test.ts
+    docs: [docs/production/topology.md, docs/contributing/network.md]
+  - id: 1.1.4
+    requirement: idle connections close after a timeout and reopen on demand without losing a message
+    status: done
+    where: packages/streams/src/driver/session.ts
+    tests:
+      - packages/nodosum/test/connections.test.ts
+      - packages/streams/test/driver/resuming.test.ts
+      - packages/transport/test/driver/pool-lifetime.test.ts
+      - packages/messaging/test/session/idle.test.ts
+  - id: 1.1.5
+    requirement: dials and accepts are rate limited, with a bounded queue; the excess is rejected with an error code
+    status: done
+    where: packages/transport/src/driver/accept-gate.ts
+    tests:
+      - packages/transport/test/driver/pool-accepting.test.ts
+      - packages/transport/test/driver/pool-dialing.test.ts
+  - id: 1.2.1
+    requirement: "stream state tracked: opening, active, idle, closing, closed, with times and counters"
+    status: done
+    where: packages/streams/src/core/stream-state.ts
+    tests:
+      - packages/streams/test/core/stream-state.test.ts
+      - packages/streams/test/driver/idle-lanes.test.ts
+  - id: 1.2.2
+    requirement: idle streams close after a timeout, and reopen transparently
+    status: done
+    where: packages/streams/src/core/lane-lifecycle.ts
+    tests:
+      - packages/nodosum/test/idle-lanes.test.ts
+      - packages/nodosum/test/broken-connections.test.ts
+      - packages/streams/test/driver/idle-lanes.test.ts
+      - packages/messaging/test/session/closed-lanes.test.ts
+      - chaos/test/simulate/sessions.test.ts
+  - id: 1.2.3
+    requirement: stream limits per connection and per application, with an error code at the limit
+    status: done
+    where: packages/streams/src/core/lane-lifecycle.ts
+    tests:
+      - packages/streams/test/driver/lane-limits.test.ts
+      - packages/streams/test/driver/session.test.ts
+      - packages/messaging/test/session/closed-lanes.test.ts
+      - packages/transport-quic/test/conformance.test.ts
+      - packages/transport-h2/test/conformance.test.ts
+      - packages/messaging/test/streaming/streams.test.ts
+  - id: 1.2.4
+    requirement: a reaper finds leaked streams (no owner, no progress), closes them and counts them
+    status: done
+    where: packages/streams/src/driver/lane-reaper.ts
+    tests: [packages/streams/test/driver/lane-reaper.test.ts]
+  - id: 1.2.5
+    requirement: stream keys are structured; names with any separator cannot collide (property test)
+    status: done
+    where: packages/streams/src/wire/open.ts
+    tests: [packages/streams/test/core/lane-names.test.ts, packages/streams/test/wire/hello.test.ts]
+  - id: 1.3.1
+    requirement: every map, queue and table is bounded; docs/options.md lists each limit, its default and the behaviour at the limit
+    status: done
+    where: packages/messaging/src/options.ts
+    tests:
+      - packages/store/test/sqlite-store.test.ts
+      - packages/messaging/test/send/sending.test.ts
+      - packages/messaging/test/request/requests.test.ts
+      - packages/messaging/test/receive/isolation.test.ts
+      - packages/messaging/test/overload/overload.test.ts
+      - packages/messaging/test/overload/handler-pacing.test.ts
+      - packages/nodosum/test/state/entries.test.ts
+      - packages/adapters/test/rate-limit.test.ts
+  - id: 1.3.2
+    requirement: memory budget per node; near it the node sheds bulk traffic first, rejects with MEMORY_PRESSURE, reports degraded, and recovers
+    status: done
+    where: packages/messaging/src/overload/memory-budget.ts
+    note: "There are two budgets: one for in-flight work and one for connection buffers. The second signals BACKPRESSURE."
+    tests:
+      - packages/messaging/test/receive/isolation.test.ts
+      - packages/nodosum/test/send-buffers.test.ts
+  - id: 1.3.3
+    requirement: frame and packet buffers come from pools
+    status: done
+    where: packages/streams/src/core/slab-pool.ts
+    tests:
+      - packages/transport-quic/test/driver/packet-sender.test.ts
+      - packages/streams/test/core/send-stream.test.ts
+  - id: 1.3.4
+    requirement: bytes buffered per stream, connection and node are capped in both directions
+    status: done
+    where: packages/streams/src/core/byte-budget.ts
+    tests:
+      - packages/streams/test/driver/budgets.test.ts
+      - packages/streams/test/core/byte-budget.test.ts
+      - packages/streams/test/driver/resuming.test.ts
+      - chaos/test/stopped-reader.test.ts
+      - chaos/test/simulate/sessions.test.ts
+  - id: 1.4.1
+    requirement: every timeout can be configured
+    status: partial
+    where: packages/nodosum/src/config/node-schema.ts
+    note: "The main timeouts of calls, connections, failure detection, queries and the job lease are options. Over 100 others are fixed; the options page gives their values and reasons under Fixed timeouts."
+    tests:
+      - packages/nodosum/test/layer-options.test.ts
+      - packages/membership/test/event-gap.test.ts
+      - packages/membership/test/driver/membership-service.test.ts
+      - packages/topology/test/driver/silent-links.test.ts
+      - packages/transport/test/driver/pool-moves.test.ts
+      - packages/transport-quic/test/driver/retry.test.ts
+    docs: [docs/options.md]
+  - id: 1.4.2
+    requirement: every buffer, queue and window size is a documented option
+    status: partial
+    note: "Many sizes are fixed: format limits, the safety bounds of internal queues and allocator block sizes. The options page has them under Fixed limits."
+    where: packages/nodosum/src/config/node-schema.ts
+    tests:
+      - packages/nodosum/test/layer-options.test.ts
+      - packages/transport-h2/test/driver/buffer-options.test.ts
+      - packages/transport-quic/test/driver/fairness.test.ts
+    docs: [docs/options.md]
+  - id: 1.4.3
+    requirement: profiles development, small, medium and large; the reference gives each value and its reason
+    status: done
+    where: packages/nodosum/src/config/profile-defaults.ts
+    tests: [packages/nodosum/test/profiles.test.ts]
+    docs: [docs/profiles.md]
 
-# 2 Reliability and fault tolerance
-- id: 2.1.1
-  requirement: "no silent drops: bounded queues with backpressure to the sender; every message has exactly one counted outcome"
-  status: done
-  where: packages/messaging/src/links/outbound-messages.ts
-  note: "Each drop is logged. A topic also reports lost messages to its subscribers as a gap."
-  tests:
-    - chaos/test/ordinary-day/virtual-day.test.ts
-    - packages/nodosum/test/deploys/senders.test.ts
-    - packages/messaging/test/send/outcomes.test.ts
-    - chaos/test/delivery/real-faults.test.ts
-    - chaos/test/delivery/delivery-audit.test.ts
-    - chaos/test/guarantees/setups.test.ts
-    - packages/messaging/test/policy/quotas.test.ts
-    - packages/nodosum/test/process-crashes.test.ts
-    - packages/nodosum/test/topics/failures.test.ts
-    - packages/nodosum/test/topics/backpressure.test.ts
-    - packages/adapters/test/socket-io.test.ts
-    - packages/adapters/test/graphql.test.ts
-- id: 2.1.2
-  requirement: "at-least-once: durable until handled, expired or dead-lettered, across crashes of either side"
-  status: done
-  where: packages/jobs/src/engine/outbox.ts
-  tests:
-    - chaos/test/stored/stored.test.ts
-    - packages/messaging/test/durable/stored-messages.test.ts
-    - packages/store/test/sqlite-store.test.ts
-    - packages/nodosum/test/synced-messages.test.ts
-    - packages/nodosum/test/full-store.test.ts
-    - packages/nodosum/test/jobs/every-store.test.ts
-    - packages/nodosum/test/jobs/simulated-faults.test.ts
-    - chaos/test/stored/job-upgrade.test.ts
-    - chaos/test/stored/job-feature-upgrade.test.ts
-    - packages/nodosum/test/jobs/results.test.ts
-    - packages/nodosum/test/jobs/kept-jobs.test.ts
-    - packages/nodosum/test/jobs/groups.test.ts
-    - packages/nodosum/test/jobs/across-runs.test.ts
-    - packages/nodosum/test/jobs/schedule-runs.test.ts
-    - packages/nodosum/test/jobs/own-ids-and-steps.test.ts
-    - packages/nodosum/test/jobs/step-outcomes.test.ts
-    - packages/nodosum/test/jobs/queue-control.test.ts
-    - packages/nodosum/test/jobs/job-client.test.ts
-    - packages/nodosum/test/schedules.test.ts
-    - chaos/test/guarantees/schedules.test.ts
-    - packages/nodosum/test/state/jobs.test.ts
-- id: 2.1.3
-  requirement: FIFO per (sender incarnation, stream, receiver incarnation), preserved across reconnects
-  status: done
-  where: packages/streams/src/core/session-core.ts
-  tests:
-    - packages/streams/test/driver/resuming.test.ts
-    - chaos/test/replaced-connections.test.ts
-    - chaos/test/simulate/sessions.test.ts
-    - packages/nodosum/test/broken-connections.test.ts
-    - packages/nodosum/test/topics/fast-paths.test.ts
-- id: 2.1.4
-  requirement: "confirmations: accepted, received, handled"
-  status: done
-  where: packages/messaging/src/send/peer-lane.ts
-  tests: [packages/messaging/test/send/sending.test.ts, packages/nodosum/test/cluster.test.ts]
-- id: 2.1.5
-  requirement: idempotency keys and deduplication with a documented window
-  status: done
-  where: packages/messaging/src/environment/idempotent-calls.ts
-  note: The owner of a key caches it for 10 minutes. For requests the cache is in memory, so after a crash the next owner can run the handler again. With PostgreSQL, effects are deduplicated for 30 days.
-  tests:
-    - packages/nodosum/test/idempotency-keys.test.ts
-    - packages/messaging/test/receive/idempotency-keys.test.ts
-    - packages/nodosum/test/jobs/shared-keys.test.ts
-    - packages/nodosum/test/transactions.test.ts
-    - packages/nodosum/test/jobs/transactions.test.ts
-    - packages/messaging/test/durable/stored-messages.test.ts
-- id: 2.1.6
-  requirement: "dead-letter queue: durable; list, inspect, replay (dry run, rate limit), purge, export"
-  status: done
-  where: packages/messaging/src/durable/dead-letters.ts
-  note: Available in the API, and cluster-wide in the admin API, the dashboard and `nodosum dead-letters`.
-  tests:
-    - packages/messaging/test/durable/stored-messages.test.ts
-    - packages/messaging/test/durable/dead-letters.test.ts
-    - apps/cli/test/dead-letters.test.ts
-    - apps/dashboard/test/page.test.ts
-- id: 2.2.1
-  requirement: "atomic broadcast: all members of the frozen view or none; an in-doubt outcome is reported"
-  status: done
-  where: packages/quorum/src/atomic/atomic-coordinator.ts
-  tests:
-    - packages/quorum/test/atomic.test.ts
-    - packages/nodosum/test/atomic-broadcasts.test.ts
-    - packages/nodosum/test/atomic-postgres.test.ts
-    - packages/quorum/test/decisions.test.ts
-    - chaos/test/atomic.test.ts
-- id: 2.2.2
-  requirement: "retry policy: exponential backoff, full jitter, budget, per call or application"
-  status: done
-  where: packages/messaging/src/request/request-call.ts
-  tests:
-    - packages/messaging/test/send/retry-policy.test.ts
-    - packages/nodosum/test/process-crashes.test.ts
-    - packages/messaging/test/send/budgets.test.ts
-    - packages/nodosum/test/calls/hedging.test.ts
-    - packages/nodosum/test/calls/moving-on.test.ts
-- id: 2.2.3
-  requirement: circuit breaker per peer, visible in metrics and admin
-  status: done
-  where: packages/kernel/src/adapters/circuit-breaker.ts
-  tests:
-    - packages/transport/test/driver/dial-breaker.test.ts
-    - packages/transport/test/driver/pool-dialing.test.ts
-    - packages/messaging/test/request/breakers.test.ts
-    - packages/nodosum/test/targets.test.ts
-- id: 2.2.4
-  requirement: backpressure reaches the sending application as a promise or an error code
-  status: done
-  where: packages/messaging/src/send/peer-lane.ts
-  tests:
-    - packages/messaging/test/send/sending.test.ts
-    - packages/nodosum/test/cluster.test.ts
-    - packages/messaging/test/session/closed-lanes.test.ts
-- id: 2.2.5
-  requirement: "degraded modes: a node keeps running without a store, without admin or with part of the cluster unreachable, and reports it in its health"
-  status: done
-  where: packages/nodosum/src/api/health.ts
-  note: Health reports unresponsive members, missing QUIC, a missing, full or failing store, low memory and exhausted error budgets. An admin port that is in use fails the start, like any other port.
-  tests:
-    - packages/store/test/damaged-files.test.ts
-    - packages/nodosum/test/targets.test.ts
-    - packages/nodosum/test/degraded.test.ts
-    - packages/nodosum/test/data-directory.test.ts
-    - chaos/test/relays.test.ts
-    - packages/adapters/test/rate-limit.test.ts
-- id: 2.3.1
-  requirement: createNode rejects when a listener, store or certificate fails, and leaves nothing half-started
-  status: done
-  where: packages/nodosum/src/api/create-node.ts
-  tests:
-    - packages/nodosum/test/create-node.test.ts
-    - packages/nodosum/test/stored-messages.test.ts
-    - packages/nodosum/test/shutdown.test.ts
-- id: 2.3.2
-  requirement: "malformed input: after a bounded number of errors the stream closes with a code; no endless loop"
-  status: done
-  where: packages/messaging/src/receive/inbound-messages.ts
-  tests: [packages/messaging/test/send/outcomes.test.ts, packages/streams/test/wire/frames.test.ts]
-- id: 2.3.3
-  requirement: "every callback, timer and task is supervised: a throw is logged, counted, isolated; no unhandled rejection"
-  status: done
-  where: packages/kernel/src/core/supervisor.ts
-  tests:
-    - packages/kernel/test/core/supervisor.test.ts
-    - packages/nodosum/test/supervised-scheduler.test.ts
-    - packages/transport-quic/test/conformance.test.ts
-    - packages/nodosum/test/shutdown.test.ts
-    - packages/nodosum/test/topics/calls.test.ts
-- id: 2.3.4
-  requirement: errors carry stable code, class (temporary, permanent, overload, ambiguous, security), cause, and whether to retry
-  status: done
-  where: packages/kernel/src/core/error-catalog.ts
-  tests:
-    - packages/kernel/test/core/nodosum-error.test.ts
-    - packages/nodosum/test/member-churn.test.ts
-    - packages/nodosum/test/startup.test.ts
-  checks: ["error codes, both ways"]
-  docs: [docs/errors.md]
-- id: 2.3.5
-  requirement: error budget per peer and application; the burn rate drives circuit breakers and alerts
-  status: done
-  where: packages/messaging/src/policy/error-budget.ts
-  note: "A breaker opens on the burn rate of the last ten seconds: breakerErrorShare is 50 times the default errorBudgetShare. It ignores the long window, because a node that serves most requests is better than none."
-  tests:
-    - packages/messaging/test/request/breakers.test.ts
-    - packages/nodosum/test/targets.test.ts
-    - packages/messaging/test/send/budgets.test.ts
-    - packages/observability/test/prometheus/alerts.test.ts
-- id: 2.4.1
-  requirement: health endpoint for load balancers
-  status: done
-  where: packages/admin/src/adapters/routes/health-routes.ts
-  tests: [packages/admin/test/http-api.test.ts, packages/nodosum/test/admin.test.ts]
-- id: 2.4.2
-  requirement: separate liveness and readiness; liveness never depends on peers
-  status: done
-  where: packages/observability/src/driver/probes.ts
-  tests: [packages/nodosum/test/probes.test.ts]
-- id: 2.4.3
-  requirement: "health lists each dependency: membership, transport, store, certificates, event loop"
-  status: done
-  where: packages/nodosum/src/api/health.ts
-  tests:
-    - packages/nodosum/test/stored-messages.test.ts
-    - packages/nodosum/test/cluster.test.ts
-    - packages/nodosum/test/probes.test.ts
-- id: 2.4.4
-  requirement: "self-healing: rejoin, reconnect, replace stalled connections, restart failed workers, all counted"
-  status: done
-  where: packages/nodosum/src/wiring/wire-layers.ts
-  note: Nodes rejoin, sessions reconnect, stalled connections are replaced unless their peer is only busy, the membership file is rewritten, and the store's writer thread is restarted.
-  tests:
-    - packages/nodosum/test/shutdown.test.ts
-    - packages/nodosum/test/startup.test.ts
-    - packages/nodosum/test/member-churn.test.ts
-    - packages/nodosum/test/broken-connections.test.ts
-    - packages/streams/test/driver/resuming.test.ts
-    - packages/nodosum/test/stalls.test.ts
-    - packages/transport/test/driver/pool-busy-peers.test.ts
-    - packages/membership/test/driver/snapshot-writer.test.ts
-    - packages/nodosum/test/stored-messages.test.ts
-- id: 2.5.1
-  requirement: the cluster survives partitions and heals; the views of both sides converge
-  status: done
-  where: packages/membership
-  tests:
-    - chaos/test/guarantees/disposable.test.ts
-    - packages/nodosum/test/disposable/departures.test.ts
-    - chaos/test/delivery/real-faults.test.ts
-    - chaos/test/simulate/stack.test.ts
-    - packages/membership/test/cluster.test.ts
-    - packages/membership/test/failure-detector.test.ts
-    - packages/membership/test/repair.test.ts
-    - chaos/test/simulate/run-scenario.test.ts
-    - chaos/test/cluster/real-clusters.test.ts
-    - chaos/test/relays.test.ts
-    - packages/nodosum/test/topics/failures.test.ts
-    - chaos/test/simulate/churn.test.ts
-- id: 2.5.2
-  requirement: failure detection with stated time bounds and false-positive rate
-  status: done
-  where: packages/membership/src/core/failure-detector.ts
-  tests:
-    - packages/nodosum/test/shutdown.test.ts
-    - packages/membership/test/port-checks.test.ts
-    - packages/membership/test/failure-detector.test.ts
-    - packages/nodosum/test/member-churn.test.ts
-    - chaos/test/simulate/run-scenario.test.ts
-    - packages/membership/test/cluster.test.ts
-    - chaos/test/cluster/real-clusters.test.ts
-    - packages/nodosum/test/stalls.test.ts
-    - packages/nodosum/test/without-udp.test.ts
-  docs: [docs/production/failure-modes.md, docs/contributing/layers.md]
-- id: 2.5.3
-  requirement: quorum-gated operations over configured voters; a minority rejects within 2 s
-  status: done
-  where: packages/quorum
-  tests:
-    - packages/quorum/test/registers.test.ts
-    - packages/quorum/test/simulation.test.ts
-    - packages/quorum/test/voters.test.ts
-    - packages/nodosum/test/locks.test.ts
-    - packages/quorum/test/empty-disks.test.ts
-    - packages/quorum/test/same-version.test.ts
-    - packages/nodosum/test/lock-conformance.test.ts
-    - packages/quorum/test/dead-holder.test.ts
-    - packages/nodosum/test/synced-votes.test.ts
-    - packages/quorum/test/locks.test.ts
-    - chaos/test/locks.test.ts
-    - chaos/test/diskless.test.ts
-    - chaos/test/postgres-lock-upgrade.test.ts
-    - chaos/test/failover.test.ts
-- id: 2.5.4
-  requirement: "reconnection with resume: no loss, no reordering"
-  status: done
-  where: packages/streams/src/driver/session.ts
-  tests:
-    - packages/streams/test/driver/resuming.test.ts
-    - packages/nodosum/test/broken-connections.test.ts
-    - packages/nodosum/test/proxy-restarts.test.ts
-    - chaos/test/replaced-connections.test.ts
-    - chaos/test/simulate/sessions.test.ts
-    - packages/nodosum/test/forgotten-connection.test.ts
-    - packages/transport-quic/test/driver/lifecycle.test.ts
-    - packages/nodosum/test/topics/failures.test.ts
-- id: 2.5.5
-  requirement: active probes measure RTT, loss and stalls per connection
-  status: done
-  where: packages/transport/src/driver/pool-maintenance.ts
-  tests:
-    - packages/transport/test/driver/pool-health.test.ts
-    - packages/transport/test/core/connection-health.test.ts
-    - packages/transport/test/driver/pool-moves.test.ts
-    - packages/nodosum/test/transport-moves.test.ts
-    - packages/transport-quic/test/conformance.test.ts
-    - packages/transport-quic/test/driver/forged-packets.test.ts
+  # 2 Reliability and fault tolerance
+  - id: 2.1.1
+    requirement: "no silent drops: bounded queues with backpressure to the sender; every message has exactly one counted outcome"
+    status: done
+    where: packages/messaging/src/links/outbound-messages.ts
+    note: "Each drop is logged. A topic also reports lost messages to its subscribers as a gap."
+    tests:
+      - chaos/test/ordinary-day/virtual-day.test.ts
+      - packages/nodosum/test/deploys/senders.test.ts
+      - packages/messaging/test/send/outcomes.test.ts
+      - chaos/test/delivery/real-faults.test.ts
+      - chaos/test/delivery/delivery-audit.test.ts
+      - chaos/test/guarantees/setups.test.ts
+      - packages/messaging/test/policy/quotas.test.ts
+      - packages/nodosum/test/process-crashes.test.ts
+      - packages/nodosum/test/topics/failures.test.ts
+      - packages/nodosum/test/topics/backpressure.test.ts
+      - packages/adapters/test/socket-io.test.ts
+      - packages/adapters/test/graphql.test.ts
+  - id: 2.1.2
+    requirement: "at-least-once: durable until handled, expired or dead-lettered, across crashes of either side"
+    status: done
+    where: packages/jobs/src/engine/outbox.ts
+    tests:
+      - chaos/test/stored/stored.test.ts
+      - packages/messaging/test/durable/stored-messages.test.ts
+      - packages/store/test/sqlite-store.test.ts
+      - packages/nodosum/test/synced-messages.test.ts
+      - packages/nodosum/test/full-store.test.ts
+      - packages/nodosum/test/jobs/every-store.test.ts
+      - packages/nodosum/test/jobs/simulated-faults.test.ts
+      - chaos/test/stored/job-upgrade.test.ts
+      - chaos/test/stored/job-feature-upgrade.test.ts
+      - packages/nodosum/test/jobs/results.test.ts
+      - packages/nodosum/test/jobs/kept-jobs.test.ts
+      - packages/nodosum/test/jobs/groups.test.ts
+      - packages/nodosum/test/jobs/across-runs.test.ts
+      - packages/nodosum/test/jobs/schedule-runs.test.ts
+      - packages/nodosum/test/jobs/own-ids-and-steps.test.ts
+      - packages/nodosum/test/jobs/step-outcomes.test.ts
+      - packages/nodosum/test/jobs/queue-control.test.ts
+      - packages/nodosum/test/jobs/job-client.test.ts
+      - packages/nodosum/test/schedules.test.ts
+      - chaos/test/guarantees/schedules.test.ts
+      - packages/nodosum/test/state/jobs.test.ts
+  - id: 2.1.3
+    requirement: FIFO per (sender incarnation, stream, receiver incarnation), preserved across reconnects
+    status: done
+    where: packages/streams/src/core/session-core.ts
+    tests:
+      - packages/streams/test/driver/resuming.test.ts
+      - chaos/test/replaced-connections.test.ts
+      - chaos/test/simulate/sessions.test.ts
+      - packages/nodosum/test/broken-connections.test.ts
+      - packages/nodosum/test/topics/fast-paths.test.ts
+  - id: 2.1.4
+    requirement: "confirmations: accepted, received, handled"
+    status: done
+    where: packages/messaging/src/send/peer-lane.ts
+    tests: [packages/messaging/test/send/sending.test.ts, packages/nodosum/test/cluster.test.ts]
+  - id: 2.1.5
+    requirement: idempotency keys and deduplication with a documented window
+    status: done
+    where: packages/messaging/src/environment/idempotent-calls.ts
+    note: The owner of a key caches it for 10 minutes. For requests the cache is in memory, so after a crash the next owner can run the handler again. With PostgreSQL, effects are deduplicated for 30 days.
+    tests:
+      - packages/nodosum/test/idempotency-keys.test.ts
+      - packages/messaging/test/receive/idempotency-keys.test.ts
+      - packages/nodosum/test/jobs/shared-keys.test.ts
+      - packages/nodosum/test/transactions.test.ts
+      - packages/nodosum/test/jobs/transactions.test.ts
+      - packages/messaging/test/durable/stored-messages.test.ts
+  - id: 2.1.6
+    requirement: "dead-letter queue: durable; list, inspect, replay (dry run, rate limit), purge, export"
+    status: done
+    where: packages/messaging/src/durable/dead-letters.ts
+    note: Available in the API, and cluster-wide in the admin API, the dashboard and `nodosum dead-letters`.
+    tests:
+      - packages/messaging/test/durable/stored-messages.test.ts
+      - packages/messaging/test/durable/dead-letters.test.ts
+      - apps/cli/test/dead-letters.test.ts
+      - apps/dashboard/test/page.test.ts
+  - id: 2.2.1
+    requirement: "atomic broadcast: all members of the frozen view or none; an in-doubt outcome is reported"
+    status: done
+    where: packages/quorum/src/atomic/atomic-coordinator.ts
+    tests:
+      - packages/quorum/test/atomic.test.ts
+      - packages/nodosum/test/atomic-broadcasts.test.ts
+      - packages/nodosum/test/atomic-postgres.test.ts
+      - packages/quorum/test/decisions.test.ts
+      - chaos/test/atomic.test.ts
+  - id: 2.2.2
+    requirement: "retry policy: exponential backoff, full jitter, budget, per call or application"
+    status: done
+    where: packages/messaging/src/request/request-call.ts
+    tests:
+      - packages/messaging/test/send/retry-policy.test.ts
+      - packages/nodosum/test/process-crashes.test.ts
+      - packages/messaging/test/send/budgets.test.ts
+      - packages/nodosum/test/calls/hedging.test.ts
+      - packages/nodosum/test/calls/moving-on.test.ts
+  - id: 2.2.3
+    requirement: circuit breaker per peer, visible in metrics and admin
+    status: done
+    where: packages/kernel/src/adapters/circuit-breaker.ts
+    tests:
+      - packages/transport/test/driver/dial-breaker.test.ts
+      - packages/transport/test/driver/pool-dialing.test.ts
+      - packages/messaging/test/request/breakers.test.ts
+      - packages/nodosum/test/targets.test.ts
+  - id: 2.2.4
+    requirement: backpressure reaches the sending application as a promise or an error code
+    status: done
+    where: packages/messaging/src/send/peer-lane.ts
+    tests:
+      - packages/messaging/test/send/sending.test.ts
+      - packages/nodosum/test/cluster.test.ts
+      - packages/messaging/test/session/closed-lanes.test.ts
+  - id: 2.2.5
+    requirement: "degraded modes: a node keeps running without a store, without admin or with part of the cluster unreachable, and reports it in its health"
+    status: done
+    where: packages/nodosum/src/api/health.ts
+    note: Health reports unresponsive members, missing QUIC, a missing, full or failing store, low memory and exhausted error budgets. An admin port that is in use fails the start, like any other port.
+    tests:
+      - packages/store/test/damaged-files.test.ts
+      - packages/nodosum/test/targets.test.ts
+      - packages/nodosum/test/degraded.test.ts
+      - packages/nodosum/test/data-directory.test.ts
+      - chaos/test/relays.test.ts
+      - packages/adapters/test/rate-limit.test.ts
+  - id: 2.3.1
+    requirement: createNode rejects when a listener, store or certificate fails, and leaves nothing half-started
+    status: done
+    where: packages/nodosum/src/api/create-node.ts
+    tests:
+      - packages/nodosum/test/create-node.test.ts
+      - packages/nodosum/test/stored-messages.test.ts
+      - packages/nodosum/test/shutdown.test.ts
+  - id: 2.3.2
+    requirement: "malformed input: after a bounded number of errors the stream closes with a code; no endless loop"
+    status: done
+    where: packages/messaging/src/receive/inbound-messages.ts
+    tests:
+      [packages/messaging/test/send/outcomes.test.ts, packages/streams/test/wire/frames.test.ts]
+  - id: 2.3.3
+    requirement: "every callback, timer and task is supervised: a throw is logged, counted, isolated; no unhandled rejection"
+    status: done
+    where: packages/kernel/src/core/supervisor.ts
+    tests:
+      - packages/kernel/test/core/supervisor.test.ts
+      - packages/nodosum/test/supervised-scheduler.test.ts
+      - packages/transport-quic/test/conformance.test.ts
+      - packages/nodosum/test/shutdown.test.ts
+      - packages/nodosum/test/topics/calls.test.ts
+  - id: 2.3.4
+    requirement: errors carry stable code, class (temporary, permanent, overload, ambiguous, security), cause, and whether to retry
+    status: done
+    where: packages/kernel/src/core/error-catalog.ts
+    tests:
+      - packages/kernel/test/core/nodosum-error.test.ts
+      - packages/nodosum/test/member-churn.test.ts
+      - packages/nodosum/test/startup.test.ts
+    checks: ["error codes, both ways"]
+    docs: [docs/errors.md]
+  - id: 2.3.5
+    requirement: error budget per peer and application; the burn rate drives circuit breakers and alerts
+    status: done
+    where: packages/messaging/src/policy/error-budget.ts
+    note: "A breaker opens on the burn rate of the last ten seconds: breakerErrorShare is 50 times the default errorBudgetShare. It ignores the long window, because a node that serves most requests is better than none."
+    tests:
+      - packages/messaging/test/request/breakers.test.ts
+      - packages/nodosum/test/targets.test.ts
+      - packages/messaging/test/send/budgets.test.ts
+      - packages/observability/test/prometheus/alerts.test.ts
+  - id: 2.4.1
+    requirement: health endpoint for load balancers
+    status: done
+    where: packages/admin/src/adapters/routes/health-routes.ts
+    tests: [packages/admin/test/http-api.test.ts, packages/nodosum/test/admin.test.ts]
+  - id: 2.4.2
+    requirement: separate liveness and readiness; liveness never depends on peers
+    status: done
+    where: packages/observability/src/driver/probes.ts
+    tests: [packages/nodosum/test/probes.test.ts]
+  - id: 2.4.3
+    requirement: "health lists each dependency: membership, transport, store, certificates, event loop"
+    status: done
+    where: packages/nodosum/src/api/health.ts
+    tests:
+      - packages/nodosum/test/stored-messages.test.ts
+      - packages/nodosum/test/cluster.test.ts
+      - packages/nodosum/test/probes.test.ts
+  - id: 2.4.4
+    requirement: "self-healing: rejoin, reconnect, replace stalled connections, restart failed workers, all counted"
+    status: done
+    where: packages/nodosum/src/wiring/wire-layers.ts
+    note: Nodes rejoin, sessions reconnect, stalled connections are replaced unless their peer is only busy, the membership file is rewritten, and the store's writer thread is restarted.
+    tests:
+      - packages/nodosum/test/shutdown.test.ts
+      - packages/nodosum/test/startup.test.ts
+      - packages/nodosum/test/member-churn.test.ts
+      - packages/nodosum/test/broken-connections.test.ts
+      - packages/streams/test/driver/resuming.test.ts
+      - packages/nodosum/test/stalls.test.ts
+      - packages/transport/test/driver/pool-busy-peers.test.ts
+      - packages/membership/test/driver/snapshot-writer.test.ts
+      - packages/nodosum/test/stored-messages.test.ts
+  - id: 2.5.1
+    requirement: the cluster survives partitions and heals; the views of both sides converge
+    status: done
+    where: packages/membership
+    tests:
+      - chaos/test/guarantees/disposable.test.ts
+      - packages/nodosum/test/disposable/departures.test.ts
+      - chaos/test/delivery/real-faults.test.ts
+      - chaos/test/simulate/stack.test.ts
+      - packages/membership/test/cluster.test.ts
+      - packages/membership/test/failure-detector.test.ts
+      - packages/membership/test/repair.test.ts
+      - chaos/test/simulate/run-scenario.test.ts
+      - chaos/test/cluster/real-clusters.test.ts
+      - chaos/test/relays.test.ts
+      - packages/nodosum/test/topics/failures.test.ts
+      - chaos/test/simulate/churn.test.ts
+  - id: 2.5.2
+    requirement: failure detection with stated time bounds and false-positive rate
+    status: done
+    where: packages/membership/src/core/failure-detector.ts
+    tests:
+      - packages/nodosum/test/shutdown.test.ts
+      - packages/membership/test/port-checks.test.ts
+      - packages/membership/test/failure-detector.test.ts
+      - packages/nodosum/test/member-churn.test.ts
+      - chaos/test/simulate/run-scenario.test.ts
+      - packages/membership/test/cluster.test.ts
+      - chaos/test/cluster/real-clusters.test.ts
+      - packages/nodosum/test/stalls.test.ts
+      - packages/nodosum/test/without-udp.test.ts
+    docs: [docs/production/failure-modes.md, docs/contributing/layers.md]
+  - id: 2.5.3
+    requirement: quorum-gated operations over configured voters; a minority rejects within 2 s
+    status: done
+    where: packages/quorum
+    tests:
+      - packages/quorum/test/registers.test.ts
+      - packages/quorum/test/simulation.test.ts
+      - packages/quorum/test/voters.test.ts
+      - packages/nodosum/test/locks.test.ts
+      - packages/quorum/test/empty-disks.test.ts
+      - packages/quorum/test/same-version.test.ts
+      - packages/nodosum/test/lock-conformance.test.ts
+      - packages/quorum/test/dead-holder.test.ts
+      - packages/nodosum/test/synced-votes.test.ts
+      - packages/quorum/test/locks.test.ts
+      - chaos/test/locks.test.ts
+      - chaos/test/diskless.test.ts
+      - chaos/test/postgres-lock-upgrade.test.ts
+      - chaos/test/failover.test.ts
+  - id: 2.5.4
+    requirement: "reconnection with resume: no loss, no reordering"
+    status: done
+    where: packages/streams/src/driver/session.ts
+    tests:
+      - packages/streams/test/driver/resuming.test.ts
+      - packages/nodosum/test/broken-connections.test.ts
+      - packages/nodosum/test/proxy-restarts.test.ts
+      - chaos/test/replaced-connections.test.ts
+      - chaos/test/simulate/sessions.test.ts
+      - packages/nodosum/test/forgotten-connection.test.ts
+      - packages/transport-quic/test/driver/lifecycle.test.ts
+      - packages/nodosum/test/topics/failures.test.ts
+  - id: 2.5.5
+    requirement: active probes measure RTT, loss and stalls per connection
+    status: done
+    where: packages/transport/src/driver/pool-maintenance.ts
+    tests:
+      - packages/transport/test/driver/pool-health.test.ts
+      - packages/transport/test/core/connection-health.test.ts
+      - packages/transport/test/driver/pool-moves.test.ts
+      - packages/nodosum/test/transport-moves.test.ts
+      - packages/transport-quic/test/conformance.test.ts
+      - packages/transport-quic/test/driver/forged-packets.test.ts
 
-# 3 Observability
-- id: 3.1.1
-  requirement: "connections: transitions by state, active gauge, duration, errors by type"
-  status: done
-  where: packages/observability/src/core/connection-metrics.ts
-  tests: [packages/nodosum/test/metrics-text.test.ts]
-- id: 3.1.2
-  requirement: "streams: transitions, active, lifetime, leaked"
-  status: done
-  where: packages/observability/src/core/connection-metrics.ts
-  tests: [packages/nodosum/test/metrics-text.test.ts]
-- id: 3.1.3
-  requirement: message counters by peer and application
-  status: partial
-  note: "The option peerMetrics counts for up to 128 peers, but without an application label. Sizes, latencies and topic messages have no peer label."
-  where: packages/messaging/src/stats/peer-traffic.ts
-  tests:
-    - packages/nodosum/test/peer-metrics.test.ts
-    - packages/messaging/test/stats/peer-traffic.test.ts
-    - packages/nodosum/test/metrics-text.test.ts
-  docs: [docs/production/monitoring.md]
-- id: 3.1.4
-  requirement: "requests: count by status, duration, pending"
-  status: done
-  where: packages/observability/src/core/application-metrics.ts
-  tests: [packages/nodosum/test/metrics-text.test.ts]
-- id: 3.1.5
-  requirement: "resources: event loop lag and utilisation, handles, memory by kind, size of every bounded map"
-  status: done
-  where: packages/observability/src/core/process-metrics.ts
-  tests:
-    - packages/observability/test/adapters/prometheus.test.ts
-    - packages/nodosum/test/tables.test.ts
-- id: 3.1.6
-  requirement: "membership: cluster size, health, gossip messages, suspicion and refutation counts"
-  status: done
-  where: packages/membership/src/core/counters.ts
-  tests:
-    - packages/membership/test/driver/membership-service.test.ts
-    - packages/membership/test/probes.test.ts
-    - packages/membership/test/counters.test.ts
-    - packages/nodosum/test/metrics-text.test.ts
-- id: 3.2.1
-  requirement: OpenTelemetry spans for send, receive, request, handle
-  status: done
-  where: packages/observability/src/adapters/open-telemetry.ts
-  tests:
-    - packages/nodosum/test/tracing.test.ts
-    - packages/nodosum/test/postgres-traces.test.ts
-    - packages/nodosum/test/middleware/sentry-traces.test.ts
-- id: 3.2.2
-  requirement: W3C trace context crosses nodes and relays
-  status: done
-  where: packages/messaging/src/receive/tracing.ts
-  tests: [chaos/test/relays.test.ts, packages/nodosum/test/tracing.test.ts]
-- id: 3.2.3
-  requirement: "span attributes: node, application, size, stream"
-  status: done
-  where: packages/observability/src/core/trace-names.ts
-  tests: [packages/nodosum/test/tracing.test.ts]
-- id: 3.2.4
-  requirement: sampling configurable; near-zero cost with no tracer registered
-  status: done
-  where: packages/observability/src/driver/tracer-watch.ts
-  tests: [packages/nodosum/test/tracing.test.ts]
-  benchmarks: [h2-request-64]
-- id: 3.3.1
-  requirement: structured logs everywhere, one vocabulary of event names
-  status: done
-  where: packages/kernel/src/core/log-events.ts
-  tests: [packages/nodosum/test/logs.test.ts]
-  checks: ["log events, both ways"]
-- id: 3.3.2
-  requirement: consistent log levels; the level can be changed at run time
-  status: done
-  where: packages/kernel/src/core/log-events.ts
-  tests: [packages/nodosum/test/reconfigure.test.ts]
-  checks: ["log events, both ways"]
-- id: 3.3.3
-  requirement: correlation ids across nodes
-  status: done
-  where: packages/messaging/src/contracts/handler-calls.ts
-  tests: [packages/nodosum/test/correlation.test.ts]
-- id: 3.3.4
-  requirement: high-volume debug logs are sampled
-  status: done
-  note: With the option debugLogSampling. It is off by default, because released programs get every debug line.
-  where: packages/kernel/src/core/repeated-lines.ts
-  tests:
-    - packages/kernel/test/core/repeated-lines.test.ts
-    - packages/nodosum/test/debug-sampling.test.ts
-  docs: [docs/production/monitoring.md]
-- id: 3.3.5
-  requirement: JSON lines with standard field names
-  status: done
-  where: packages/kernel/src/adapters/json-logger.ts
-  tests: [packages/nodosum/test/logs.test.ts]
-- id: 3.3.6
-  requirement: payloads and secrets never logged by default
-  status: done
-  where: packages/kernel/src/core/error-fields.ts
-  tests: [packages/nodosum/test/secrets.test.ts, packages/nodosum/test/privacy/canary.test.ts]
-- id: 3.4.1
-  requirement: GET /debug/connections, /debug/streams, /debug/applications, /debug/pending-requests, POST /debug/drain
-  status: done
-  where: packages/admin/src/adapters/routes
-  tests: [packages/nodosum/test/admin.test.ts, packages/admin/test/http-api.test.ts]
-- id: 3.4.2
-  requirement: CPU profile, heap snapshot, event loop report on demand, also in pprof form
-  status: done
-  where: packages/admin/src/adapters/diagnostics
-  tests: [packages/admin/test/adapters/pprof.test.ts]
-- id: 3.4.3
-  requirement: connection dump
-  status: done
-  where: packages/admin/src/adapters/routes/debug-routes.ts
-  tests: [packages/nodosum/test/admin.test.ts]
-- id: 3.4.4
-  requirement: stream dump with keys and last activity
-  status: done
-  where: packages/admin/src/adapters/routes/debug-routes.ts
-  tests: [packages/nodosum/test/admin.test.ts]
-- id: 3.5.1
-  requirement: "critical alerts: connection failures > 5 %, drops > 0.1 %, request timeouts > 1 %, memory growth, cluster size divergence"
-  status: done
-  where: packages/observability/prometheus/nodosum.rules.yml
-  tests:
-    - packages/observability/test/prometheus/alerts.test.ts
-    - packages/nodosum/test/prometheus.test.ts
-- id: 3.5.2
-  requirement: "warning alerts: churn, stream growth, pending requests, slow processing; all tested with promtool"
-  status: done
-  where: packages/observability/prometheus/nodosum.rules.yml
-  tests: [packages/observability/test/prometheus/alerts.test.ts]
+  # 3 Observability
+  - id: 3.1.1
+    requirement: "connections: transitions by state, active gauge, duration, errors by type"
+    status: done
+    where: packages/observability/src/core/connection-metrics.ts
+    tests: [packages/nodosum/test/metrics-text.test.ts]
+  - id: 3.1.2
+    requirement: "streams: transitions, active, lifetime, leaked"
+    status: done
+    where: packages/observability/src/core/connection-metrics.ts
+    tests: [packages/nodosum/test/metrics-text.test.ts]
+  - id: 3.1.3
+    requirement: message counters by peer and application
+    status: partial
+    note: "The option peerMetrics counts for up to 128 peers, but without an application label. Sizes, latencies and topic messages have no peer label."
+    where: packages/messaging/src/stats/peer-traffic.ts
+    tests:
+      - packages/nodosum/test/peer-metrics.test.ts
+      - packages/messaging/test/stats/peer-traffic.test.ts
+      - packages/nodosum/test/metrics-text.test.ts
+    docs: [docs/production/monitoring.md]
+  - id: 3.1.4
+    requirement: "requests: count by status, duration, pending"
+    status: done
+    where: packages/observability/src/core/application-metrics.ts
+    tests: [packages/nodosum/test/metrics-text.test.ts]
+  - id: 3.1.5
+    requirement: "resources: event loop lag and utilisation, handles, memory by kind, size of every bounded map"
+    status: done
+    where: packages/observability/src/core/process-metrics.ts
+    tests:
+      - packages/observability/test/adapters/prometheus.test.ts
+      - packages/nodosum/test/tables.test.ts
+  - id: 3.1.6
+    requirement: "membership: cluster size, health, gossip messages, suspicion and refutation counts"
+    status: done
+    where: packages/membership/src/core/counters.ts
+    tests:
+      - packages/membership/test/driver/membership-service.test.ts
+      - packages/membership/test/probes.test.ts
+      - packages/membership/test/counters.test.ts
+      - packages/nodosum/test/metrics-text.test.ts
+  - id: 3.2.1
+    requirement: OpenTelemetry spans for send, receive, request, handle
+    status: done
+    where: packages/observability/src/adapters/open-telemetry.ts
+    tests:
+      - packages/nodosum/test/tracing.test.ts
+      - packages/nodosum/test/postgres-traces.test.ts
+      - packages/nodosum/test/middleware/sentry-traces.test.ts
+  - id: 3.2.2
+    requirement: W3C trace context crosses nodes and relays
+    status: done
+    where: packages/messaging/src/receive/tracing.ts
+    tests: [chaos/test/relays.test.ts, packages/nodosum/test/tracing.test.ts]
+  - id: 3.2.3
+    requirement: "span attributes: node, application, size, stream"
+    status: done
+    where: packages/observability/src/core/trace-names.ts
+    tests: [packages/nodosum/test/tracing.test.ts]
+  - id: 3.2.4
+    requirement: sampling configurable; near-zero cost with no tracer registered
+    status: done
+    where: packages/observability/src/driver/tracer-watch.ts
+    tests: [packages/nodosum/test/tracing.test.ts]
+    benchmarks: [h2-request-64]
+  - id: 3.3.1
+    requirement: structured logs everywhere, one vocabulary of event names
+    status: done
+    where: packages/kernel/src/core/log-events.ts
+    tests: [packages/nodosum/test/logs.test.ts]
+    checks: ["log events, both ways"]
+  - id: 3.3.2
+    requirement: consistent log levels; the level can be changed at run time
+    status: done
+    where: packages/kernel/src/core/log-events.ts
+    tests: [packages/nodosum/test/reconfigure.test.ts]
+    checks: ["log events, both ways"]
+  - id: 3.3.3
+    requirement: correlation ids across nodes
+    status: done
+    where: packages/messaging/src/contracts/handler-calls.ts
+    tests: [packages/nodosum/test/correlation.test.ts]
+  - id: 3.3.4
+    requirement: high-volume debug logs are sampled
+    status: done
+    note: With the option debugLogSampling. It is off by default, because released programs get every debug line.
+    where: packages/kernel/src/core/repeated-lines.ts
+    tests:
+      - packages/kernel/test/core/repeated-lines.test.ts
+      - packages/nodosum/test/debug-sampling.test.ts
+    docs: [docs/production/monitoring.md]
+  - id: 3.3.5
+    requirement: JSON lines with standard field names
+    status: done
+    where: packages/kernel/src/adapters/json-logger.ts
+    tests: [packages/nodosum/test/logs.test.ts]
+  - id: 3.3.6
+    requirement: payloads and secrets never logged by default
+    status: done
+    where: packages/kernel/src/core/error-fields.ts
+    tests: [packages/nodosum/test/secrets.test.ts, packages/nodosum/test/privacy/canary.test.ts]
+  - id: 3.4.1
+    requirement: GET /debug/connections, /debug/streams, /debug/applications, /debug/pending-requests, POST /debug/drain
+    status: done
+    where: packages/admin/src/adapters/routes
+    tests: [packages/nodosum/test/admin.test.ts, packages/admin/test/http-api.test.ts]
+  - id: 3.4.2
+    requirement: CPU profile, heap snapshot, event loop report on demand, also in pprof form
+    status: done
+    where: packages/admin/src/adapters/diagnostics
+    tests: [packages/admin/test/adapters/pprof.test.ts]
+  - id: 3.4.3
+    requirement: connection dump
+    status: done
+    where: packages/admin/src/adapters/routes/debug-routes.ts
+    tests: [packages/nodosum/test/admin.test.ts]
+  - id: 3.4.4
+    requirement: stream dump with keys and last activity
+    status: done
+    where: packages/admin/src/adapters/routes/debug-routes.ts
+    tests: [packages/nodosum/test/admin.test.ts]
+  - id: 3.5.1
+    requirement: "critical alerts: connection failures > 5 %, drops > 0.1 %, request timeouts > 1 %, memory growth, cluster size divergence"
+    status: done
+    where: packages/observability/prometheus/nodosum.rules.yml
+    tests:
+      - packages/observability/test/prometheus/alerts.test.ts
+      - packages/nodosum/test/prometheus.test.ts
+  - id: 3.5.2
+    requirement: "warning alerts: churn, stream growth, pending requests, slow processing; all tested with promtool"
+    status: done
+    where: packages/observability/prometheus/nodosum.rules.yml
+    tests: [packages/observability/test/prometheus/alerts.test.ts]
 
-# 4 Security
-- id: 4.1.1
-  requirement: mutual TLS on every transport, checked on both sides
-  status: done
-  where: packages/transport-h2/src/driver/peer-check.ts
-  tests:
-    - packages/transport-quic/test/conformance.test.ts
-    - packages/transport-quic/test/driver/authentication.test.ts
-    - packages/transport-h2/test/conformance.test.ts
-    - packages/transport-h2/test/driver/authentication.test.ts
-- id: 4.1.2
-  requirement: certificates and CA reload without a restart or message loss
-  status: done
-  where: packages/security/src/service/certificate-reloader.ts
-  tests:
-    - packages/nodosum/test/certificate-files.test.ts
-    - packages/security/test/files/file-watch.test.ts
-    - packages/nodosum/test/connections.test.ts
-    - packages/nodosum/test/simultaneous-reload.test.ts
-    - packages/transport/test/driver/pool-lifetime.test.ts
-- id: 4.1.3
-  requirement: strict certificate validation that no option disables
-  status: done
-  where: packages/security/src/pki/peer-verifier.ts
-  tests:
-    - packages/transport-h2/test/driver/authentication.test.ts
-    - packages/transport-h2/test/conformance.test.ts
-    - packages/transport-quic/test/conformance.test.ts
-    - packages/transport-quic/test/driver/resumption.test.ts
-    - packages/transport-quic/test/adapters/quiche-binding.test.ts
-    - packages/transport/test/core/identify-peer.test.ts
-  checks: [no switch loosens validation]
-- id: 4.1.4
-  requirement: expiry gauge, health check and alert
-  status: done
-  where: packages/nodosum/src/api/health.ts
-  tests:
-    - packages/nodosum/test/probes.test.ts
-    - packages/nodosum/test/metrics-text.test.ts
-    - packages/observability/test/prometheus/alerts.test.ts
-- id: 4.1.5
-  requirement: "revocation: signed CRL or deny list; live connections of a revoked node close within 5 s"
-  status: done
-  where: packages/security/src/revocation/revocations.ts
-  tests:
-    - packages/nodosum/test/revocation.test.ts
-    - packages/security/test/pki/revocation-list.test.ts
-    - packages/nodosum/test/revocation-bundles.test.ts
-    - packages/nodosum/test/withdrawn-trust.test.ts
-    - packages/security/test/revocation/revocations.test.ts
-    - packages/nodosum/test/admin-clients.test.ts
-- id: 4.2.1
-  requirement: cluster key authenticates gossip, with replay protection
-  status: done
-  where: packages/security/src/gossip-keys/packet-seal.ts
-  tests:
-    - packages/security/test/gossip-keys/packet-seal.test.ts
-    - packages/nodosum/test/create-node.test.ts
-    - packages/transport-quic/test/driver/silent-port.test.ts
-    - packages/nodosum/test/refused-packets.test.ts
-- id: 4.2.2
-  requirement: "ACL per application: who may send or request what, enforced by the receiver"
-  status: done
-  where: packages/messaging/src/receive/admission.ts
-  tests:
-    - packages/nodosum/test/access.test.ts
-    - packages/security/test/core/access-rules.test.ts
-    - packages/nodosum/test/control-access.test.ts
-    - packages/messaging/test/receive/access.test.ts
-    - packages/nodosum/test/topics/calls.test.ts
-    - packages/nodosum/test/state/access.test.ts
-- id: 4.2.3
-  requirement: ACL for joining nodes
-  status: done
-  where: packages/security/src/access/access-control.ts
-  tests:
-    - packages/nodosum/test/access.test.ts
-    - packages/membership/test/admission.test.ts
-    - packages/membership/test/driver/membership-service.test.ts
-    - chaos/test/simulate/run-scenario.test.ts
-    - packages/nodosum/test/admission.test.ts
-- id: 4.2.4
-  requirement: audit log of every allow, deny, rotation, drain and ban; tamper-evident
-  status: done
-  where: packages/security/src/audit/audit-log.ts
-  tests:
-    - packages/nodosum/test/audit.test.ts
-    - packages/security/test/audit/verify-audit.test.ts
-    - apps/cli/test/audit.test.ts
-- id: 4.2.5
-  requirement: key rotation without downtime, driven from the CLI
-  status: done
-  where: apps/cli/src/commands/keys.ts
-  tests:
-    - apps/cli/test/keys.test.ts
-    - packages/nodosum/test/gossip-keys.test.ts
-    - packages/nodosum/test/shared-secret.test.ts
-    - packages/nodosum/test/without-udp.test.ts
-- id: 4.3.1
-  requirement: all traffic is encrypted, including gossip
-  status: done
-  where: packages/security/src/gossip-keys/packet-seal.ts
-  note: "Nodes have no unencrypted mode: all traffic uses TLS 1.3 or encrypted packets."
-  tests:
-    - chaos/test/captured-traffic.test.ts
-    - packages/security/test/gossip-keys/packet-seal.test.ts
-    - packages/transport-h2/test/driver/authentication.test.ts
-    - packages/transport-quic/test/conformance.test.ts
-- id: 4.3.2
-  requirement: optional end-to-end payload encryption that relays cannot read
-  status: done
-  where: packages/store/src/encryption/encrypted-store.ts
-  note: Relays forward TLS between the two endpoints. Payloads stored along the route are encrypted with payloadKeys.
-  tests:
-    - packages/store/test/encrypted-store.test.ts
-    - packages/nodosum/test/encrypted-messages.test.ts
-- id: 4.3.3
-  requirement: "secret providers: file, environment, exec, Vault; interface for KMS"
-  status: done
-  where: packages/security/src/secrets/secret-sources.ts
-  note: The Vault tests use a mock of its documented API, not a real server. The interface for a KMS is payloadKeys.
-  tests: [packages/nodosum/test/secret-sources.test.ts]
-- id: 4.3.4
-  requirement: no secret in plain text in logs, errors, dumps, config output
-  status: done
-  where: packages/nodosum/src/config/redacted-config.ts
-  tests: [packages/nodosum/test/admin.test.ts, packages/nodosum/test/secrets.test.ts]
-- id: 4.4.1
-  requirement: rate limits per peer and application
-  status: done
-  where: packages/messaging/src/policy/quotas.ts
-  tests:
-    - packages/messaging/test/policy/quotas.test.ts
-    - packages/messaging/test/contracts/load.test.ts
-- id: 4.4.2
-  requirement: message size limit, checked before allocation, locally and remotely
-  status: done
-  where: packages/streams/src/wire/frame-decoder.ts
-  tests:
-    - packages/streams/test/wire/frames.test.ts
-    - packages/nodosum/test/payloads.test.ts
-    - packages/messaging/test/send/sending.test.ts
-    - packages/kernel/test/adapters/codec/hostile-payloads.test.ts
-- id: 4.4.3
-  requirement: connection limits per source
-  status: done
-  where: packages/transport/src/core/admission.ts
-  tests:
-    - packages/transport/test/driver/pool-accepting.test.ts
-    - packages/transport/test/core/source-address.test.ts
-    - packages/transport-h2/test/driver/limits.test.ts
-    - packages/transport-quic/test/driver/retry.test.ts
-- id: 4.4.4
-  requirement: broadcast fan-out limited; replies to unverified addresses never larger than the request
-  status: done
-  where: packages/transport-quic/src/driver/packet-router.ts
-  tests:
-    - packages/transport-quic/test/driver/silent-port.test.ts
-    - packages/transport-quic/test/driver/retry.test.ts
-    - packages/transport-quic/test/driver/forgotten-connections.test.ts
-    - chaos/test/flood.test.ts
-    - packages/messaging/test/receive/contexts.test.ts
-- id: 4.4.5
-  requirement: misbehaving nodes are scored and temporarily banned
-  status: done
-  where: packages/security/src/access/bans.ts
-  tests: [packages/nodosum/test/bans.test.ts, chaos/test/simulate/stack.test.ts]
+  # 4 Security
+  - id: 4.1.1
+    requirement: mutual TLS on every transport, checked on both sides
+    status: done
+    where: packages/transport-h2/src/driver/peer-check.ts
+    tests:
+      - packages/transport-quic/test/conformance.test.ts
+      - packages/transport-quic/test/driver/authentication.test.ts
+      - packages/transport-h2/test/conformance.test.ts
+      - packages/transport-h2/test/driver/authentication.test.ts
+  - id: 4.1.2
+    requirement: certificates and CA reload without a restart or message loss
+    status: done
+    where: packages/security/src/service/certificate-reloader.ts
+    tests:
+      - packages/nodosum/test/certificate-files.test.ts
+      - packages/security/test/files/file-watch.test.ts
+      - packages/nodosum/test/connections.test.ts
+      - packages/nodosum/test/simultaneous-reload.test.ts
+      - packages/transport/test/driver/pool-lifetime.test.ts
+  - id: 4.1.3
+    requirement: strict certificate validation that no option disables
+    status: done
+    where: packages/security/src/pki/peer-verifier.ts
+    tests:
+      - packages/transport-h2/test/driver/authentication.test.ts
+      - packages/transport-h2/test/conformance.test.ts
+      - packages/transport-quic/test/conformance.test.ts
+      - packages/transport-quic/test/driver/resumption.test.ts
+      - packages/transport-quic/test/adapters/quiche-binding.test.ts
+      - packages/transport/test/core/identify-peer.test.ts
+    checks: [no switch loosens validation]
+  - id: 4.1.4
+    requirement: expiry gauge, health check and alert
+    status: done
+    where: packages/nodosum/src/api/health.ts
+    tests:
+      - packages/nodosum/test/probes.test.ts
+      - packages/nodosum/test/metrics-text.test.ts
+      - packages/observability/test/prometheus/alerts.test.ts
+  - id: 4.1.5
+    requirement: "revocation: signed CRL or deny list; live connections of a revoked node close within 5 s"
+    status: done
+    where: packages/security/src/revocation/revocations.ts
+    tests:
+      - packages/nodosum/test/revocation.test.ts
+      - packages/security/test/pki/revocation-list.test.ts
+      - packages/nodosum/test/revocation-bundles.test.ts
+      - packages/nodosum/test/withdrawn-trust.test.ts
+      - packages/security/test/revocation/revocations.test.ts
+      - packages/nodosum/test/admin-clients.test.ts
+  - id: 4.2.1
+    requirement: cluster key authenticates gossip, with replay protection
+    status: done
+    where: packages/security/src/gossip-keys/packet-seal.ts
+    tests:
+      - packages/security/test/gossip-keys/packet-seal.test.ts
+      - packages/nodosum/test/create-node.test.ts
+      - packages/transport-quic/test/driver/silent-port.test.ts
+      - packages/nodosum/test/refused-packets.test.ts
+  - id: 4.2.2
+    requirement: "ACL per application: who may send or request what, enforced by the receiver"
+    status: done
+    where: packages/messaging/src/receive/admission.ts
+    tests:
+      - packages/nodosum/test/access.test.ts
+      - packages/security/test/core/access-rules.test.ts
+      - packages/nodosum/test/control-access.test.ts
+      - packages/messaging/test/receive/access.test.ts
+      - packages/nodosum/test/topics/calls.test.ts
+      - packages/nodosum/test/state/access.test.ts
+  - id: 4.2.3
+    requirement: ACL for joining nodes
+    status: done
+    where: packages/security/src/access/access-control.ts
+    tests:
+      - packages/nodosum/test/access.test.ts
+      - packages/membership/test/admission.test.ts
+      - packages/membership/test/driver/membership-service.test.ts
+      - chaos/test/simulate/run-scenario.test.ts
+      - packages/nodosum/test/admission.test.ts
+  - id: 4.2.4
+    requirement: audit log of every allow, deny, rotation, drain and ban; tamper-evident
+    status: done
+    where: packages/security/src/audit/audit-log.ts
+    tests:
+      - packages/nodosum/test/audit.test.ts
+      - packages/security/test/audit/verify-audit.test.ts
+      - apps/cli/test/audit.test.ts
+  - id: 4.2.5
+    requirement: key rotation without downtime, driven from the CLI
+    status: done
+    where: apps/cli/src/commands/keys.ts
+    tests:
+      - apps/cli/test/keys.test.ts
+      - packages/nodosum/test/gossip-keys.test.ts
+      - packages/nodosum/test/shared-secret.test.ts
+      - packages/nodosum/test/without-udp.test.ts
+  - id: 4.3.1
+    requirement: all traffic is encrypted, including gossip
+    status: done
+    where: packages/security/src/gossip-keys/packet-seal.ts
+    note: "Nodes have no unencrypted mode: all traffic uses TLS 1.3 or encrypted packets."
+    tests:
+      - chaos/test/captured-traffic.test.ts
+      - packages/security/test/gossip-keys/packet-seal.test.ts
+      - packages/transport-h2/test/driver/authentication.test.ts
+      - packages/transport-quic/test/conformance.test.ts
+  - id: 4.3.2
+    requirement: optional end-to-end payload encryption that relays cannot read
+    status: done
+    where: packages/store/src/encryption/encrypted-store.ts
+    note: Relays forward TLS between the two endpoints. Payloads stored along the route are encrypted with payloadKeys.
+    tests:
+      - packages/store/test/encrypted-store.test.ts
+      - packages/nodosum/test/encrypted-messages.test.ts
+  - id: 4.3.3
+    requirement: "secret providers: file, environment, exec, Vault; interface for KMS"
+    status: done
+    where: packages/security/src/secrets/secret-sources.ts
+    note: The Vault tests use a mock of its documented API, not a real server. The interface for a KMS is payloadKeys.
+    tests: [packages/nodosum/test/secret-sources.test.ts]
+  - id: 4.3.4
+    requirement: no secret in plain text in logs, errors, dumps, config output
+    status: done
+    where: packages/nodosum/src/config/redacted-config.ts
+    tests: [packages/nodosum/test/admin.test.ts, packages/nodosum/test/secrets.test.ts]
+  - id: 4.4.1
+    requirement: rate limits per peer and application
+    status: done
+    where: packages/messaging/src/policy/quotas.ts
+    tests:
+      - packages/messaging/test/policy/quotas.test.ts
+      - packages/messaging/test/contracts/load.test.ts
+  - id: 4.4.2
+    requirement: message size limit, checked before allocation, locally and remotely
+    status: done
+    where: packages/streams/src/wire/frame-decoder.ts
+    tests:
+      - packages/streams/test/wire/frames.test.ts
+      - packages/nodosum/test/payloads.test.ts
+      - packages/messaging/test/send/sending.test.ts
+      - packages/kernel/test/adapters/codec/hostile-payloads.test.ts
+  - id: 4.4.3
+    requirement: connection limits per source
+    status: done
+    where: packages/transport/src/core/admission.ts
+    tests:
+      - packages/transport/test/driver/pool-accepting.test.ts
+      - packages/transport/test/core/source-address.test.ts
+      - packages/transport-h2/test/driver/limits.test.ts
+      - packages/transport-quic/test/driver/retry.test.ts
+  - id: 4.4.4
+    requirement: broadcast fan-out limited; replies to unverified addresses never larger than the request
+    status: done
+    where: packages/transport-quic/src/driver/packet-router.ts
+    tests:
+      - packages/transport-quic/test/driver/silent-port.test.ts
+      - packages/transport-quic/test/driver/retry.test.ts
+      - packages/transport-quic/test/driver/forgotten-connections.test.ts
+      - chaos/test/flood.test.ts
+      - packages/messaging/test/receive/contexts.test.ts
+  - id: 4.4.5
+    requirement: misbehaving nodes are scored and temporarily banned
+    status: done
+    where: packages/security/src/access/bans.ts
+    tests: [packages/nodosum/test/bans.test.ts, chaos/test/simulate/stack.test.ts]
 
-# 5 Performance
-- id: 5.1.1
-  requirement: "benchmark: throughput with 2, 3, 10, 50 and 100 nodes"
-  status: done
-  where: benchmarks/src/cluster.ts
-  benchmarks: [cluster-2, cluster-3, cluster-10, cluster-50, cluster-100]
-- id: 5.1.2
-  requirement: "benchmark: latency at p50, p95 and p99"
-  status: done
-  where: benchmarks/src/run-work.ts
-  benchmarks: [h2-latency, quic-latency]
-- id: 5.1.3
-  requirement: "benchmark: time to connect N nodes"
-  status: done
-  note: "The saved results cover 2 to 100 nodes, all on one machine."
-  where: benchmarks/src/cluster.ts
-  benchmarks: [cluster-2, cluster-3, cluster-10, cluster-50, cluster-100]
-- id: 5.1.4
-  requirement: "benchmark: streams created per second"
-  status: partial
-  note: "The cases exist, but no result is saved."
-  where: benchmarks/src/transport-subjects.ts
-  benchmarks: [transport-h2-streams, transport-quic-streams]
-- id: 5.1.5
-  requirement: "benchmark: requests and responses"
-  status: done
-  where: benchmarks/src/run-work.ts
-  benchmarks:
-    [
-      request-10,
-      request-50,
-      h2-request-64,
-      quic-request-64,
-      h2-contract-64,
-      auto-mtu1500-request-64,
-    ]
-- id: 5.2.1
-  requirement: p99 under 10 ms within one node
-  status: done
-  note: "Measured at 10,000 requests a second, open loop."
-  where: benchmarks/src/latency-subjects.ts
-  benchmarks: [local-latency]
-- id: 5.2.2
-  requirement: p99 under 100 ms between nodes
-  status: partial
-  note: "It holds between two nodes at 10,000 requests a second, open loop, through a proxy that adds a round trip of 50 ms and loses no packets. In everyday traffic on two cores, it fails with 100 processes, for publishes with 50, and from a cold start with 10."
-  where: benchmarks/src/latency-subjects.ts
-  benchmarks: [rtt50-latency]
-- id: 5.2.3
-  requirement: more than 10,000 messages per second per node
-  status: done
-  where: benchmarks/src/run-work.ts
-  benchmarks: [h2-oneway, quic-oneway]
-- id: 5.2.4
-  requirement: 100 or more nodes without degradation
-  status: partial
-  where: benchmarks/src/cluster.ts
-  note: "With all nodes on two cores, the case cluster-100 has no false death and loses no message, but is far slower than its control. Everyday traffic saturates the machine while 50 or 100 nodes first meet, so that some calls fail with a timeout. The load scenario few-links misses its latency limit. Not measured on more cores or machines."
-  benchmarks: [cluster-100]
-- id: 5.2.5
-  requirement: less than 1 GB for an idle node in a cluster of 100
-  status: done
-  where: benchmarks/src/cluster.ts
-  benchmarks: [cluster-50, cluster-100]
-- id: 5.3.1
-  requirement: no string building on the hot path
-  status: done
-  where: benchmarks/src/heap-allocations.ts
-  tests:
-    - benchmarks/test/heap-allocations.test.ts
-    - packages/transport-quic/test/driver/packet-router.test.ts
-- id: 5.3.2
-  requirement: pooled buffers
-  status: done
-  where: packages/streams/src/core/slab-pool.ts
-  tests:
-    - packages/transport-quic/test/driver/packet-sender.test.ts
-    - packages/streams/test/core/send-stream.test.ts
-- id: 5.3.3
-  requirement: allocations per message measured and budgeted
-  status: done
-  where: benchmarks/src/heap-allocations.ts
-  tests: [benchmarks/test/heap-allocations.test.ts]
-- id: 5.3.4
-  requirement: no copy that can be avoided
-  status: partial
-  where: packages/streams/src/core/send-stream.ts
-  note: "A one-way message of bytes is copied once into the session's buffer, and not at the receiver if it arrives in one chunk. Besides the copy into the QUIC engine, these could be avoided: a binary request is also copied for retries, the fragments of a large message are copied twice if they span chunks, QUIC merges small chunks, and a node's calls to itself and the buffered items of a stream are copied once more."
-  tests: [packages/streams/test/core/send-stream.test.ts]
-- id: 5.3.5
-  requirement: window and packet sizes tuned by measurement
-  status: done
-  where: benchmarks/src/sweep.ts
-  docs: [docs/contributing/layers.md]
+  # 5 Performance
+  - id: 5.1.1
+    requirement: "benchmark: throughput with 2, 3, 10, 50 and 100 nodes"
+    status: done
+    where: benchmarks/src/cluster.ts
+    benchmarks: [cluster-2, cluster-3, cluster-10, cluster-50, cluster-100]
+  - id: 5.1.2
+    requirement: "benchmark: latency at p50, p95 and p99"
+    status: done
+    where: benchmarks/src/run-work.ts
+    benchmarks: [h2-latency, quic-latency]
+  - id: 5.1.3
+    requirement: "benchmark: time to connect N nodes"
+    status: done
+    note: "The saved results cover 2 to 100 nodes, all on one machine."
+    where: benchmarks/src/cluster.ts
+    benchmarks: [cluster-2, cluster-3, cluster-10, cluster-50, cluster-100]
+  - id: 5.1.4
+    requirement: "benchmark: streams created per second"
+    status: partial
+    note: "The cases exist, but no result is saved."
+    where: benchmarks/src/transport-subjects.ts
+    benchmarks: [transport-h2-streams, transport-quic-streams]
+  - id: 5.1.5
+    requirement: "benchmark: requests and responses"
+    status: done
+    where: benchmarks/src/run-work.ts
+    benchmarks:
+      [
+        request-10,
+        request-50,
+        h2-request-64,
+        quic-request-64,
+        h2-contract-64,
+        auto-mtu1500-request-64,
+      ]
+  - id: 5.2.1
+    requirement: p99 under 10 ms within one node
+    status: done
+    note: "Measured at 10,000 requests a second, open loop."
+    where: benchmarks/src/latency-subjects.ts
+    benchmarks: [local-latency]
+  - id: 5.2.2
+    requirement: p99 under 100 ms between nodes
+    status: partial
+    note: "It holds between two nodes at 10,000 requests a second, open loop, through a proxy that adds a round trip of 50 ms and loses no packets. In everyday traffic on two cores, it fails with 100 processes, for publishes with 50, and from a cold start with 10."
+    where: benchmarks/src/latency-subjects.ts
+    benchmarks: [rtt50-latency]
+  - id: 5.2.3
+    requirement: more than 10,000 messages per second per node
+    status: done
+    where: benchmarks/src/run-work.ts
+    benchmarks: [h2-oneway, quic-oneway]
+  - id: 5.2.4
+    requirement: 100 or more nodes without degradation
+    status: partial
+    where: benchmarks/src/cluster.ts
+    note: "With all nodes on two cores, the case cluster-100 has no false death and loses no message, but is far slower than its control. Everyday traffic saturates the machine while 50 or 100 nodes first meet, so that some calls fail with a timeout. The load scenario few-links misses its latency limit. Not measured on more cores or machines."
+    benchmarks: [cluster-100]
+  - id: 5.2.5
+    requirement: less than 1 GB for an idle node in a cluster of 100
+    status: done
+    where: benchmarks/src/cluster.ts
+    benchmarks: [cluster-50, cluster-100]
+  - id: 5.3.1
+    requirement: no string building on the hot path
+    status: done
+    where: benchmarks/src/heap-allocations.ts
+    tests:
+      - benchmarks/test/heap-allocations.test.ts
+      - packages/transport-quic/test/driver/packet-router.test.ts
+  - id: 5.3.2
+    requirement: pooled buffers
+    status: done
+    where: packages/streams/src/core/slab-pool.ts
+    tests:
+      - packages/transport-quic/test/driver/packet-sender.test.ts
+      - packages/streams/test/core/send-stream.test.ts
+  - id: 5.3.3
+    requirement: allocations per message measured and budgeted
+    status: done
+    where: benchmarks/src/heap-allocations.ts
+    tests: [benchmarks/test/heap-allocations.test.ts]
+  - id: 5.3.4
+    requirement: no copy that can be avoided
+    status: partial
+    where: packages/streams/src/core/send-stream.ts
+    note: "A one-way message of bytes is copied once into the session's buffer, and not at the receiver if it arrives in one chunk. Besides the copy into the QUIC engine, these could be avoided: a binary request is also copied for retries, the fragments of a large message are copied twice if they span chunks, QUIC merges small chunks, and a node's calls to itself and the buffered items of a stream are copied once more."
+    tests: [packages/streams/test/core/send-stream.test.ts]
+  - id: 5.3.5
+    requirement: window and packet sizes tuned by measurement
+    status: done
+    where: benchmarks/src/sweep.ts
+    docs: [docs/contributing/layers.md]
 
-# 6 Operations
-- id: 6.1.1
-  requirement: rolling deployment under load without loss
-  status: done
-  where: chaos/src/delivery/upgrade.ts
-  tests:
-    - chaos/test/delivery/upgrade.test.ts
-    - packages/nodosum/test/state/ownership.test.ts
-    - packages/nodosum/test/state/messages.test.ts
-    - packages/nodosum/test/state/large-handover.test.ts
-    - packages/nodosum/test/state/drain-report.test.ts
-    - packages/adapters/test/rate-limit.test.ts
-    - packages/adapters/test/rate-limit-processes.test.ts
-    - apps/storefront/test/production.test.ts
-- id: 6.1.2
-  requirement: "blue/green: two clusters side by side, traffic switched by tag or cluster name"
-  status: done
-  where: docs/production/rollouts.md
-  tests: [docs/test/blue-green.test.ts]
-- id: 6.1.3
-  requirement: "canary: route a share of requests to nodes of a version"
-  status: done
-  where: docs/production/rollouts.md
-  tests: [docs/test/canary.test.ts]
-- id: 6.1.4
-  requirement: rollback procedure, tested
-  status: done
-  where: docs/production/rollouts.md
-  tests: [docs/test/canary.test.ts, chaos/test/delivery/upgrade.test.ts]
-- id: 6.1.5
-  requirement: drain and restart without a failed request
-  status: done
-  where: packages/nodosum/src/lifecycle/drain.ts
-  tests:
-    - packages/nodosum/test/deploys/drain.test.ts
-    - packages/nodosum/test/jobs/shutdown.test.ts
-    - chaos/test/ordinary-day/virtual-day.test.ts
-    - chaos/test/ordinary-day/real-day.test.ts
-    - packages/nodosum/test/testing/test-cluster.test.ts
-    - apps/storefront/test/production.test.ts
-- id: 6.2.1
-  requirement: configuration validated at start, all errors at once, with the path and a suggestion
-  status: done
-  where: packages/nodosum/src/config/node-schema.ts
-  tests:
-    - packages/nodosum/test/create-node.test.ts
-    - packages/kernel/test/options/define-options.test.ts
-    - packages/nodosum/test/environment.test.ts
-    - packages/nodosum/test/mistakes.test.ts
-- id: 6.2.2
-  requirement: configuration has a version and a hash; drift between nodes is visible
-  status: done
-  where: packages/nodosum/src/config/shared-configuration.ts
-  tests: [packages/nodosum/test/configuration.test.ts]
-- id: 6.2.3
-  requirement: hot reload of the options that allow it; the result lists the others
-  status: done
-  where: packages/nodosum/src/config/reconfigure.ts
-  tests: [packages/nodosum/test/reconfigure.test.ts]
-- id: 6.2.4
-  requirement: profiles and overlays per environment
-  status: done
-  where: packages/kernel/src/adapters/environment.ts
-  note: A base and its overlays are plain objects, as docs/production/configuration.md shows. The library reads no configuration files.
-  tests: [packages/nodosum/test/profiles.test.ts, packages/nodosum/test/environment.test.ts]
-- id: 6.2.5
-  requirement: configuration reference and JSON Schema generated from the schema
-  status: done
-  where: tools/check/src/reference.ts
-  docs: [docs/options.md, docs/options.schema.json]
-- id: 6.3.1
-  requirement: store backup and restore, online
-  status: done
-  where: packages/store/src/sqlite/sqlite-store.ts
-  tests: [packages/store/test/sqlite-store.test.ts, apps/cli/test/dead-letters.test.ts]
-- id: 6.3.2
-  requirement: "disaster recovery: rebuild a cluster from nothing, tested"
-  status: done
-  where: docs/production/recovery.md
-  tests: [docs/test/recovery.test.ts]
-- id: 6.3.3
-  requirement: retention options for dead letters, audit and logs
-  status: done
-  where: packages/jobs/src/engine/cleaner.ts
-  note: Dead letters and the audit log have age and count limits. Log lines go to the user's logger, which handles their retention.
-  tests:
-    - packages/security/test/audit/audit-log.test.ts
-    - packages/messaging/test/durable/dead-letters.test.ts
-- id: 6.4.1
-  requirement: capacity calculator with constants from measurements
-  status: done
-  note: "Its CPU estimate is within 30 % of every saved case that it models, including the runs in which calls failed. All were measured on one machine."
-  where: apps/cli/src/capacity/capacity.ts
-  tests:
-    [
-      apps/cli/test/capacity.test.ts,
-      benchmarks/test/capacity.test.ts,
-      benchmarks/test/everyday.test.ts,
-    ]
-- id: 6.4.2
-  requirement: scaling guide
-  status: done
-  where: docs/capacity.md
-  docs: [docs/capacity.md]
-- id: 6.4.3
-  requirement: quotas per application
-  status: done
-  where: packages/messaging/src/policy/application-policy.ts
-  tests: [packages/messaging/test/policy/quotas.test.ts]
-- id: 6.4.4
-  requirement: sizing tables
-  status: done
-  where: docs/capacity.md
-  tests: [benchmarks/test/capacity.test.ts]
-  docs: [docs/capacity.md]
-- id: 6.5.1
-  requirement: a runbook for each alert and incident, with exact commands
-  status: done
-  where: docs/runbooks
-  tests: [tools/check/test/rules/files-and-pages.test.ts, docs/test/runbooks.test.ts]
-- id: 6.5.2
-  requirement: runbooks for recovery
-  status: done
-  where: docs/production/recovery.md
-  tests: [docs/test/recovery.test.ts]
-  docs: [docs/production/recovery.md]
-- id: 6.5.3
-  requirement: runbooks for debugging
-  status: done
-  where: docs/troubleshooting.md
-  tests: [docs/test/runbooks.test.ts]
-- id: 6.5.4
-  requirement: escalation; chaos tests run the commands of all runbooks
-  status: done
-  where: docs/test/runbooks.test.ts
-  note: The commands of each runbook run while its fault is injected, except those of NodosumConnectionChurn.
-  tests: [docs/test/runbooks.test.ts]
+  # 6 Operations
+  - id: 6.1.1
+    requirement: rolling deployment under load without loss
+    status: done
+    where: chaos/src/delivery/upgrade.ts
+    tests:
+      - chaos/test/delivery/upgrade.test.ts
+      - packages/nodosum/test/state/ownership.test.ts
+      - packages/nodosum/test/state/messages.test.ts
+      - packages/nodosum/test/state/large-handover.test.ts
+      - packages/nodosum/test/state/drain-report.test.ts
+      - packages/adapters/test/rate-limit.test.ts
+      - packages/adapters/test/rate-limit-processes.test.ts
+      - apps/storefront/test/production.test.ts
+  - id: 6.1.2
+    requirement: "blue/green: two clusters side by side, traffic switched by tag or cluster name"
+    status: done
+    where: docs/production/rollouts.md
+    tests: [docs/test/blue-green.test.ts]
+  - id: 6.1.3
+    requirement: "canary: route a share of requests to nodes of a version"
+    status: done
+    where: docs/production/rollouts.md
+    tests: [docs/test/canary.test.ts]
+  - id: 6.1.4
+    requirement: rollback procedure, tested
+    status: done
+    where: docs/production/rollouts.md
+    tests: [docs/test/canary.test.ts, chaos/test/delivery/upgrade.test.ts]
+  - id: 6.1.5
+    requirement: drain and restart without a failed request
+    status: done
+    where: packages/nodosum/src/lifecycle/drain.ts
+    tests:
+      - packages/nodosum/test/deploys/drain.test.ts
+      - packages/nodosum/test/jobs/shutdown.test.ts
+      - chaos/test/ordinary-day/virtual-day.test.ts
+      - chaos/test/ordinary-day/real-day.test.ts
+      - packages/nodosum/test/testing/test-cluster.test.ts
+      - apps/storefront/test/production.test.ts
+  - id: 6.2.1
+    requirement: configuration validated at start, all errors at once, with the path and a suggestion
+    status: done
+    where: packages/nodosum/src/config/node-schema.ts
+    tests:
+      - packages/nodosum/test/create-node.test.ts
+      - packages/kernel/test/options/define-options.test.ts
+      - packages/nodosum/test/environment.test.ts
+      - packages/nodosum/test/mistakes.test.ts
+  - id: 6.2.2
+    requirement: configuration has a version and a hash; drift between nodes is visible
+    status: done
+    where: packages/nodosum/src/config/shared-configuration.ts
+    tests: [packages/nodosum/test/configuration.test.ts]
+  - id: 6.2.3
+    requirement: hot reload of the options that allow it; the result lists the others
+    status: done
+    where: packages/nodosum/src/config/reconfigure.ts
+    tests: [packages/nodosum/test/reconfigure.test.ts]
+  - id: 6.2.4
+    requirement: profiles and overlays per environment
+    status: done
+    where: packages/kernel/src/adapters/environment.ts
+    note: A base and its overlays are plain objects, as docs/production/configuration.md shows. The library reads no configuration files.
+    tests: [packages/nodosum/test/profiles.test.ts, packages/nodosum/test/environment.test.ts]
+  - id: 6.2.5
+    requirement: configuration reference and JSON Schema generated from the schema
+    status: done
+    where: tools/check/src/reference.ts
+    docs: [docs/options.md, docs/options.schema.json]
+  - id: 6.3.1
+    requirement: store backup and restore, online
+    status: done
+    where: packages/store/src/sqlite/sqlite-store.ts
+    tests: [packages/store/test/sqlite-store.test.ts, apps/cli/test/dead-letters.test.ts]
+  - id: 6.3.2
+    requirement: "disaster recovery: rebuild a cluster from nothing, tested"
+    status: done
+    where: docs/production/recovery.md
+    tests: [docs/test/recovery.test.ts]
+  - id: 6.3.3
+    requirement: retention options for dead letters, audit and logs
+    status: done
+    where: packages/jobs/src/engine/cleaner.ts
+    note: Dead letters and the audit log have age and count limits. Log lines go to the user's logger, which handles their retention.
+    tests:
+      - packages/security/test/audit/audit-log.test.ts
+      - packages/messaging/test/durable/dead-letters.test.ts
+  - id: 6.4.1
+    requirement: capacity calculator with constants from measurements
+    status: done
+    note: "Its CPU estimate is within 30 % of every saved case that it models, including the runs in which calls failed. All were measured on one machine."
+    where: apps/cli/src/capacity/capacity.ts
+    tests:
+      [
+        apps/cli/test/capacity.test.ts,
+        benchmarks/test/capacity.test.ts,
+        benchmarks/test/everyday.test.ts,
+      ]
+  - id: 6.4.2
+    requirement: scaling guide
+    status: done
+    where: docs/capacity.md
+    docs: [docs/capacity.md]
+  - id: 6.4.3
+    requirement: quotas per application
+    status: done
+    where: packages/messaging/src/policy/application-policy.ts
+    tests: [packages/messaging/test/policy/quotas.test.ts]
+  - id: 6.4.4
+    requirement: sizing tables
+    status: done
+    where: docs/capacity.md
+    tests: [benchmarks/test/capacity.test.ts]
+    docs: [docs/capacity.md]
+  - id: 6.5.1
+    requirement: a runbook for each alert and incident, with exact commands
+    status: done
+    where: docs/runbooks
+    tests: [tools/check/test/rules/files-and-pages.test.ts, docs/test/runbooks.test.ts]
+  - id: 6.5.2
+    requirement: runbooks for recovery
+    status: done
+    where: docs/production/recovery.md
+    tests: [docs/test/recovery.test.ts]
+    docs: [docs/production/recovery.md]
+  - id: 6.5.3
+    requirement: runbooks for debugging
+    status: done
+    where: docs/troubleshooting.md
+    tests: [docs/test/runbooks.test.ts]
+  - id: 6.5.4
+    requirement: escalation; chaos tests run the commands of all runbooks
+    status: done
+    where: docs/test/runbooks.test.ts
+    note: The commands of each runbook run while its fault is injected, except those of NodosumConnectionChurn.
+    tests: [docs/test/runbooks.test.ts]
 
-# 7 Testing
-- id: 7.1.1
-  requirement: coverage over 80 % on critical paths, enforced
-  status: done
-  where: vitest.config.ts
-  checks: [coverage]
-  docs: [vitest.config.ts]
-- id: 7.1.2
-  requirement: tests of the connection lifecycle
-  status: done
-  where: packages/transport/src/conformance
-  note: "QUIC and HTTP/2 are tested on real sockets, also over faulty links. The simulator replaces them with a transport that passes the same conformance suite."
-  tests:
-    - packages/nodosum/test/broken-connections.test.ts
-    - packages/nodosum/test/simultaneous-reload.test.ts
-    - packages/transport/test/conformance/simulated-transport.test.ts
-    - packages/transport/test/conformance/planted-faults.test.ts
-    - packages/transport-quic/test/conformance.test.ts
-    - packages/transport-h2/test/conformance.test.ts
-    - packages/transport-h2/test/driver/lifecycle.test.ts
-    - packages/transport-quic/test/driver/lifecycle.test.ts
-    - chaos/test/transports-over-faulty-links.test.ts
-- id: 7.1.3
-  requirement: tests of the stream lifecycle
-  status: done
-  where: chaos/src/simulate/sessions
-  tests:
-    - chaos/test/simulate/sessions.test.ts
-    - packages/nodosum/test/broken-connections.test.ts
-    - packages/streams/test/core/stream-state.test.ts
-- id: 7.1.4
-  requirement: tests of the message lifecycle
-  status: done
-  where: packages/messaging/test
-  tests: [packages/messaging/test/send/outcomes.test.ts]
-- id: 7.1.5
-  requirement: tests of errors
-  status: done
-  where: packages/messaging/test
-  tests:
-    - packages/messaging/test/send/retry-policy.test.ts
-    - packages/messaging/test/receive/isolation.test.ts
-    - packages/messaging/test/send/outcomes.test.ts
-    - packages/nodosum/test/mistakes.test.ts
-- id: 7.1.6
-  requirement: simulation explores interleavings with random schedules (the Node.js counterpart of a race detector)
-  status: done
-  where: chaos/src/simulate
-  tests:
-    - chaos/test/simulate/stack.test.ts
-    - chaos/test/simulate/run-scenario.test.ts
-    - chaos/test/simulate/planted-bugs.test.ts
-    - chaos/test/simulate/sessions.test.ts
-    - packages/testkit/test/simulation.test.ts
-    - chaos/test/simulate/churn.test.ts
-- id: 7.2.1
-  requirement: clusters of 3, 5 and 10 real processes
-  status: done
-  where: chaos/src/cluster
-  tests: [chaos/test/cluster/real-clusters.test.ts, chaos/test/delivery/no-fault.test.ts]
-- id: 7.2.2
-  requirement: delivery between real processes
-  status: done
-  where: chaos/src/delivery
-  tests: [chaos/test/delivery/real-faults.test.ts, chaos/test/delivery/delivery-audit.test.ts]
-- id: 7.2.3
-  requirement: requests between real processes
-  status: done
-  where: chaos/src/delivery
-  tests: [chaos/test/delivery/real-faults.test.ts, chaos/test/delivery/delivery-audit.test.ts]
-- id: 7.2.4
-  requirement: broadcasts between real processes
-  status: done
-  where: chaos/src/delivery
-  tests:
-    - chaos/test/delivery/real-faults.test.ts
-    - chaos/test/delivery/delivery-audit.test.ts
-    - packages/adapters/test/socket-io-processes.test.ts
-    - packages/adapters/test/graphql-processes.test.ts
-- id: 7.2.5
-  requirement: registration of applications between real processes
-  status: done
-  where: chaos/src/delivery
-  tests: [chaos/test/delivery/no-fault.test.ts]
-- id: 7.3.1
-  requirement: "chaos: partition"
-  status: done
-  where: chaos
-  tests:
-    - chaos/test/simulate/run-scenario.test.ts
-    - chaos/test/cluster/real-clusters.test.ts
-    - chaos/test/simulate/stack.test.ts
-- id: 7.3.2
-  requirement: "chaos: slow node"
-  status: done
-  where: chaos
-  tests:
-    - chaos/test/simulate/run-scenario.test.ts
-    - chaos/test/standstill.test.ts
-    - chaos/test/cluster/real-clusters.test.ts
-    - packages/nodosum/test/stalls.test.ts
-    - chaos/test/simulate/stack.test.ts
-- id: 7.3.3
-  requirement: "chaos: crash"
-  status: done
-  where: chaos
-  tests:
-    - chaos/test/simulate/run-scenario.test.ts
-    - chaos/test/simulate/sessions.test.ts
-    - chaos/test/delivery/real-faults.test.ts
-    - chaos/test/cluster/real-clusters.test.ts
-- id: 7.3.4
-  requirement: "chaos: packet loss"
-  status: done
-  where: chaos
-  tests:
-    - chaos/test/simulate/run-scenario.test.ts
-    - chaos/test/transports-over-faulty-links.test.ts
-    - chaos/test/delivery/real-faults.test.ts
-    - chaos/test/delivery/delivery-audit.test.ts
-- id: 7.3.5
-  requirement: "chaos: latency"
-  status: done
-  where: chaos
-  tests:
-    - chaos/test/simulate/run-scenario.test.ts
-    - chaos/test/transports-over-faulty-links.test.ts
-    - chaos/test/delivery/real-faults.test.ts
-    - chaos/test/delivery/delivery-audit.test.ts
-- id: 7.3.6
-  requirement: "chaos: churn"
-  status: done
-  where: chaos
-  tests:
-    - chaos/test/simulate/run-scenario.test.ts
-    - chaos/test/cluster/real-clusters.test.ts
-    - chaos/test/simulate/stack.test.ts
-    - chaos/test/ordinary-day/real-day.test.ts
-    - chaos/test/simulate/churn.test.ts
-- id: 7.3.7
-  requirement: "chaos: resource exhaustion"
-  status: done
-  where: chaos/src/exhaustion
-  tests: [chaos/test/exhaustion.test.ts]
-- id: 7.3.8
-  requirement: "chaos: storms"
-  status: done
-  where: chaos
-  tests:
-    - chaos/test/cluster/real-clusters.test.ts
-    - chaos/test/simulate/run-scenario.test.ts
-    - chaos/test/simulate/stack.test.ts
-- id: 7.4.1
-  requirement: a day at 70 % of capacity
-  status: partial
-  where: chaos/src/soak
-  note: "The longest real run took one hour, which detects leaks of 15 MiB an hour. A day runs only on virtual time, with two to three nodes and 55 calls a minute, and without sockets or a database."
-  tests:
-    - chaos/test/soak/virtual-soak.test.ts
-    - chaos/test/load/real-load.test.ts
-    - chaos/test/soak/real-soak.test.ts
-    - chaos/test/soak/judge-soak.test.ts
-- id: 7.4.2
-  requirement: "load: twice the peak"
-  status: done
-  where: chaos/src/load
-  tests:
-    - chaos/test/load/real-load.test.ts
-    - chaos/test/load/judgement.test.ts
-    - chaos/test/load/goodput.test.ts
-    - chaos/test/load/cpu-quota.test.ts
-- id: 7.4.3
-  requirement: "load: growth from 0 to 100 nodes"
-  status: partial
-  note: "The recorded run, chaos/results/growth.json, grows from 2 to 100 nodes, which share 12 processes."
-  where: chaos/src/load
-  tests: [chaos/test/load/real-load.test.ts, chaos/test/load/judgement.test.ts]
-- id: 7.4.4
-  requirement: "load: largest messages"
-  status: done
-  where: chaos/src/load
-  tests:
-    - chaos/test/load/real-load.test.ts
-    - chaos/test/load/judgement.test.ts
-    - chaos/test/load/measuring.test.ts
-- id: 7.4.5
-  requirement: "load: broadcast storm"
-  status: done
-  where: chaos/src/load
-  tests:
-    - chaos/test/load/real-load.test.ts
-    - chaos/test/load/judgement.test.ts
-    - chaos/test/load/chapters.test.ts
-- id: 7.5.1
-  requirement: "failure injection: expired certificate"
-  status: done
-  where: packages/nodosum/test/expired-certificate.test.ts
-  tests: [packages/nodosum/test/expired-certificate.test.ts]
-- id: 7.5.2
-  requirement: "failure injection: gossip fails"
-  status: done
-  where: packages/membership/src/driver
-  tests:
-    - packages/nodosum/test/refused-packets.test.ts
-    - packages/nodosum/test/without-udp.test.ts
-    - packages/nodosum/test/data-directory.test.ts
-    - chaos/test/lost-gossip.test.ts
-- id: 7.5.3
-  requirement: "failure injection: transport fails"
-  status: done
-  where: chaos/src/flood/run-flood.ts
-  tests:
-    - chaos/test/flood.test.ts
-    - packages/transport-quic/test/driver/forgotten-connections.test.ts
-    - packages/transport-quic/test/driver/forged-packets.test.ts
-    - chaos/test/narrow-path.test.ts
-    - packages/nodosum/test/without-udp.test.ts
-    - packages/nodosum/test/forgotten-connection.test.ts
-- id: 7.5.4
-  requirement: "failure injection: full disk"
-  status: done
-  where: packages/store/test/full-disk.ts
-  tests:
-    - packages/store/test/sqlite-store.test.ts
-    - packages/nodosum/test/data-directory.test.ts
-    - chaos/test/simulate/stored.test.ts
-- id: 7.5.5
-  requirement: "failure injection: out of memory"
-  status: done
-  where: chaos/src/exhaustion
-  tests: [chaos/test/exhaustion.test.ts]
-- id: 7.6.1
-  requirement: upgrade from version N to N+1
-  status: done
-  where: chaos/src/delivery/upgrade.ts
-  tests: [chaos/test/delivery/upgrade.test.ts]
-- id: 7.6.2
-  requirement: mixed versions in one cluster
-  status: done
-  where: chaos/src/delivery/upgrade.ts
-  tests:
-    - chaos/test/delivery/upgrade.test.ts
-    - chaos/test/guarantees/mixed-releases.test.ts
-    - packages/admin/test/topics.test.ts
-- id: 7.6.3
-  requirement: upgrade without loss
-  status: done
-  where: chaos/src/delivery/upgrade.ts
-  tests: [chaos/test/delivery/upgrade.test.ts]
-- id: 7.6.4
-  requirement: automatic rollback
-  status: done
-  where: docs/production/rollouts.md
-  tests: [apps/cli/test/canary.test.ts, docs/test/canary.test.ts]
+  # 7 Testing
+  - id: 7.1.1
+    requirement: coverage over 80 % on critical paths, enforced
+    status: done
+    where: vitest.config.ts
+    checks: [coverage]
+    docs: [vitest.config.ts]
+  - id: 7.1.2
+    requirement: tests of the connection lifecycle
+    status: done
+    where: packages/transport/src/conformance
+    note: "QUIC and HTTP/2 are tested on real sockets, also over faulty links. The simulator replaces them with a transport that passes the same conformance suite."
+    tests:
+      - packages/nodosum/test/broken-connections.test.ts
+      - packages/nodosum/test/simultaneous-reload.test.ts
+      - packages/transport/test/conformance/simulated-transport.test.ts
+      - packages/transport/test/conformance/planted-faults.test.ts
+      - packages/transport-quic/test/conformance.test.ts
+      - packages/transport-h2/test/conformance.test.ts
+      - packages/transport-h2/test/driver/lifecycle.test.ts
+      - packages/transport-quic/test/driver/lifecycle.test.ts
+      - chaos/test/transports-over-faulty-links.test.ts
+  - id: 7.1.3
+    requirement: tests of the stream lifecycle
+    status: done
+    where: chaos/src/simulate/sessions
+    tests:
+      - chaos/test/simulate/sessions.test.ts
+      - packages/nodosum/test/broken-connections.test.ts
+      - packages/streams/test/core/stream-state.test.ts
+  - id: 7.1.4
+    requirement: tests of the message lifecycle
+    status: done
+    where: packages/messaging/test
+    tests: [packages/messaging/test/send/outcomes.test.ts]
+  - id: 7.1.5
+    requirement: tests of errors
+    status: done
+    where: packages/messaging/test
+    tests:
+      - packages/messaging/test/send/retry-policy.test.ts
+      - packages/messaging/test/receive/isolation.test.ts
+      - packages/messaging/test/send/outcomes.test.ts
+      - packages/nodosum/test/mistakes.test.ts
+  - id: 7.1.6
+    requirement: simulation explores interleavings with random schedules (the Node.js counterpart of a race detector)
+    status: done
+    where: chaos/src/simulate
+    tests:
+      - chaos/test/simulate/stack.test.ts
+      - chaos/test/simulate/run-scenario.test.ts
+      - chaos/test/simulate/planted-bugs.test.ts
+      - chaos/test/simulate/sessions.test.ts
+      - packages/testkit/test/simulation.test.ts
+      - chaos/test/simulate/churn.test.ts
+  - id: 7.2.1
+    requirement: clusters of 3, 5 and 10 real processes
+    status: done
+    where: chaos/src/cluster
+    tests: [chaos/test/cluster/real-clusters.test.ts, chaos/test/delivery/no-fault.test.ts]
+  - id: 7.2.2
+    requirement: delivery between real processes
+    status: done
+    where: chaos/src/delivery
+    tests: [chaos/test/delivery/real-faults.test.ts, chaos/test/delivery/delivery-audit.test.ts]
+  - id: 7.2.3
+    requirement: requests between real processes
+    status: done
+    where: chaos/src/delivery
+    tests: [chaos/test/delivery/real-faults.test.ts, chaos/test/delivery/delivery-audit.test.ts]
+  - id: 7.2.4
+    requirement: broadcasts between real processes
+    status: done
+    where: chaos/src/delivery
+    tests:
+      - chaos/test/delivery/real-faults.test.ts
+      - chaos/test/delivery/delivery-audit.test.ts
+      - packages/adapters/test/socket-io-processes.test.ts
+      - packages/adapters/test/graphql-processes.test.ts
+  - id: 7.2.5
+    requirement: registration of applications between real processes
+    status: done
+    where: chaos/src/delivery
+    tests: [chaos/test/delivery/no-fault.test.ts]
+  - id: 7.3.1
+    requirement: "chaos: partition"
+    status: done
+    where: chaos
+    tests:
+      - chaos/test/simulate/run-scenario.test.ts
+      - chaos/test/cluster/real-clusters.test.ts
+      - chaos/test/simulate/stack.test.ts
+  - id: 7.3.2
+    requirement: "chaos: slow node"
+    status: done
+    where: chaos
+    tests:
+      - chaos/test/simulate/run-scenario.test.ts
+      - chaos/test/standstill.test.ts
+      - chaos/test/cluster/real-clusters.test.ts
+      - packages/nodosum/test/stalls.test.ts
+      - chaos/test/simulate/stack.test.ts
+  - id: 7.3.3
+    requirement: "chaos: crash"
+    status: done
+    where: chaos
+    tests:
+      - chaos/test/simulate/run-scenario.test.ts
+      - chaos/test/simulate/sessions.test.ts
+      - chaos/test/delivery/real-faults.test.ts
+      - chaos/test/cluster/real-clusters.test.ts
+  - id: 7.3.4
+    requirement: "chaos: packet loss"
+    status: done
+    where: chaos
+    tests:
+      - chaos/test/simulate/run-scenario.test.ts
+      - chaos/test/transports-over-faulty-links.test.ts
+      - chaos/test/delivery/real-faults.test.ts
+      - chaos/test/delivery/delivery-audit.test.ts
+  - id: 7.3.5
+    requirement: "chaos: latency"
+    status: done
+    where: chaos
+    tests:
+      - chaos/test/simulate/run-scenario.test.ts
+      - chaos/test/transports-over-faulty-links.test.ts
+      - chaos/test/delivery/real-faults.test.ts
+      - chaos/test/delivery/delivery-audit.test.ts
+  - id: 7.3.6
+    requirement: "chaos: churn"
+    status: done
+    where: chaos
+    tests:
+      - chaos/test/simulate/run-scenario.test.ts
+      - chaos/test/cluster/real-clusters.test.ts
+      - chaos/test/simulate/stack.test.ts
+      - chaos/test/ordinary-day/real-day.test.ts
+      - chaos/test/simulate/churn.test.ts
+  - id: 7.3.7
+    requirement: "chaos: resource exhaustion"
+    status: done
+    where: chaos/src/exhaustion
+    tests: [chaos/test/exhaustion.test.ts]
+  - id: 7.3.8
+    requirement: "chaos: storms"
+    status: done
+    where: chaos
+    tests:
+      - chaos/test/cluster/real-clusters.test.ts
+      - chaos/test/simulate/run-scenario.test.ts
+      - chaos/test/simulate/stack.test.ts
+  - id: 7.4.1
+    requirement: a day at 70 % of capacity
+    status: partial
+    where: chaos/src/soak
+    note: "The longest real run took one hour, which detects leaks of 15 MiB an hour. A day runs only on virtual time, with two to three nodes and 55 calls a minute, and without sockets or a database."
+    tests:
+      - chaos/test/soak/virtual-soak.test.ts
+      - chaos/test/load/real-load.test.ts
+      - chaos/test/soak/real-soak.test.ts
+      - chaos/test/soak/judge-soak.test.ts
+  - id: 7.4.2
+    requirement: "load: twice the peak"
+    status: done
+    where: chaos/src/load
+    tests:
+      - chaos/test/load/real-load.test.ts
+      - chaos/test/load/judgement.test.ts
+      - chaos/test/load/goodput.test.ts
+      - chaos/test/load/cpu-quota.test.ts
+  - id: 7.4.3
+    requirement: "load: growth from 0 to 100 nodes"
+    status: partial
+    note: "The recorded run, chaos/results/growth.json, grows from 2 to 100 nodes, which share 12 processes."
+    where: chaos/src/load
+    tests: [chaos/test/load/real-load.test.ts, chaos/test/load/judgement.test.ts]
+  - id: 7.4.4
+    requirement: "load: largest messages"
+    status: done
+    where: chaos/src/load
+    tests:
+      - chaos/test/load/real-load.test.ts
+      - chaos/test/load/judgement.test.ts
+      - chaos/test/load/measuring.test.ts
+  - id: 7.4.5
+    requirement: "load: broadcast storm"
+    status: done
+    where: chaos/src/load
+    tests:
+      - chaos/test/load/real-load.test.ts
+      - chaos/test/load/judgement.test.ts
+      - chaos/test/load/chapters.test.ts
+  - id: 7.5.1
+    requirement: "failure injection: expired certificate"
+    status: done
+    where: packages/nodosum/test/expired-certificate.test.ts
+    tests: [packages/nodosum/test/expired-certificate.test.ts]
+  - id: 7.5.2
+    requirement: "failure injection: gossip fails"
+    status: done
+    where: packages/membership/src/driver
+    tests:
+      - packages/nodosum/test/refused-packets.test.ts
+      - packages/nodosum/test/without-udp.test.ts
+      - packages/nodosum/test/data-directory.test.ts
+      - chaos/test/lost-gossip.test.ts
+  - id: 7.5.3
+    requirement: "failure injection: transport fails"
+    status: done
+    where: chaos/src/flood/run-flood.ts
+    tests:
+      - chaos/test/flood.test.ts
+      - packages/transport-quic/test/driver/forgotten-connections.test.ts
+      - packages/transport-quic/test/driver/forged-packets.test.ts
+      - chaos/test/narrow-path.test.ts
+      - packages/nodosum/test/without-udp.test.ts
+      - packages/nodosum/test/forgotten-connection.test.ts
+  - id: 7.5.4
+    requirement: "failure injection: full disk"
+    status: done
+    where: packages/store/test/full-disk.ts
+    tests:
+      - packages/store/test/sqlite-store.test.ts
+      - packages/nodosum/test/data-directory.test.ts
+      - chaos/test/simulate/stored.test.ts
+  - id: 7.5.5
+    requirement: "failure injection: out of memory"
+    status: done
+    where: chaos/src/exhaustion
+    tests: [chaos/test/exhaustion.test.ts]
+  - id: 7.6.1
+    requirement: upgrade from version N to N+1
+    status: done
+    where: chaos/src/delivery/upgrade.ts
+    tests: [chaos/test/delivery/upgrade.test.ts]
+  - id: 7.6.2
+    requirement: mixed versions in one cluster
+    status: done
+    where: chaos/src/delivery/upgrade.ts
+    tests:
+      - chaos/test/delivery/upgrade.test.ts
+      - chaos/test/guarantees/mixed-releases.test.ts
+      - packages/admin/test/topics.test.ts
+  - id: 7.6.3
+    requirement: upgrade without loss
+    status: done
+    where: chaos/src/delivery/upgrade.ts
+    tests: [chaos/test/delivery/upgrade.test.ts]
+  - id: 7.6.4
+    requirement: automatic rollback
+    status: done
+    where: docs/production/rollouts.md
+    tests: [apps/cli/test/canary.test.ts, docs/test/canary.test.ts]
 
-# 8 Documentation
-- id: 8.1.1
-  requirement: "architecture: overview"
-  status: done
-  where: ARCHITECTURE.md
-  checks: [links between pages]
-  docs: [ARCHITECTURE.md, README.md]
-- id: 8.1.2
-  requirement: "architecture: component diagram"
-  status: done
-  where: ARCHITECTURE.md
-  docs: [ARCHITECTURE.md]
-- id: 8.1.3
-  requirement: "architecture: sequence diagrams"
-  status: done
-  where: ARCHITECTURE.md
-  tests: [docs/test/diagrams.test.ts]
-  docs: [docs/start/concepts.md]
-- id: 8.1.4
-  requirement: "architecture: failure mode analysis"
-  status: done
-  where: docs/production/failure-modes.md
-  docs: [docs/production/failure-modes.md, docs/contributing/network.md]
-- id: 8.1.5
-  requirement: "architecture: scaling formulas"
-  status: done
-  where: docs/capacity.md
-  tests: [benchmarks/test/capacity.test.ts]
-  docs: [docs/capacity.md]
-- id: 8.2.1
-  requirement: API guide
-  status: done
-  where: docs/api/nodosum.md
-  note: The guide is in docs/guide. The reference is generated from the types and their comments.
-  tests: [tools/check/test/api-pages.test.ts]
-  checks: [tools/check/src/reference.ts]
-  docs: [docs/guide/contracts.md, docs/api/nodosum.md]
-- id: 8.2.2
-  requirement: configuration reference, generated
-  status: done
-  where: docs/options.md
-  checks: [tools/check/src/reference.ts]
-  docs: [docs/options.md]
-- id: 8.2.3
-  requirement: error reference, generated
-  status: done
-  where: docs/errors.md
-  checks: [tools/check/src/reference.ts, "error codes, both ways"]
-  docs: [docs/errors.md]
-- id: 8.2.4
-  requirement: metric reference, generated
-  status: done
-  where: docs/metrics.md
-  checks: [tools/check/src/reference.ts]
-  docs: [docs/metrics.md]
-- id: 8.2.5
-  requirement: examples that run in CI
-  status: done
-  where: packages
-  note: "`npm run test:release` runs every whole program in a README or page against the packed packages, and tests the example apps Storefront and Bazaar. The workflow runs it for every commit on main."
-  tests:
-    - tools/release/test/pages.test.ts
-    - docs/test/guides.test.ts
-    - apps/storefront/test/dev.test.ts
-    - apps/storefront/test/production.test.ts
-    - apps/storefront/test/recipes.test.ts
-  checks: [snippets in pages]
-- id: 8.3.1
-  requirement: installation guide
-  status: done
-  where: docs/start/installation.md
-  note: Measured on Linux x64. Support for other platforms follows the native binding's packages.
-  tests: [packages/nodosum/test/connections.test.ts]
-  docs: [docs/start/installation.md]
-- id: 8.3.2
-  requirement: upgrade guide
-  status: done
-  where: docs/production/upgrading.md
-  tests: [chaos/test/delivery/upgrade.test.ts]
-  docs: [docs/production/upgrading.md]
-- id: 8.3.3
-  requirement: troubleshooting guide
-  status: done
-  where: packages/nodosum/src/diagnosis/diagnose.ts
-  tests: [packages/nodosum/test/diagnosis/ten-mistakes.test.ts, apps/cli/test/doctor.test.ts]
-  docs: [docs/troubleshooting.md]
-- id: 8.3.4
-  requirement: tuning guide
-  status: done
-  where: docs/production/tuning.md
-  docs: [docs/production/tuning.md]
-- id: 8.3.5
-  requirement: hardening guide
-  status: done
-  where: docs/production/checklist.md
-  docs: [docs/production/checklist.md]
-- id: 8.4.1
-  requirement: how to contribute
-  status: done
-  where: CONTRIBUTING.md
-  docs: [CONTRIBUTING.md]
-- id: 8.4.2
-  requirement: how to set up
-  status: done
-  where: CONTRIBUTING.md
-  tests: [tools/check/test/bootstrap.test.ts]
-  docs: [CONTRIBUTING.md]
-- id: 8.4.3
-  requirement: style guide
-  status: done
-  where: CONTRIBUTING.md
-  checks: [package boundaries, shape of files]
-  docs: [CONTRIBUTING.md]
-- id: 8.4.4
-  requirement: how to test
-  status: done
-  where: CONTRIBUTING.md
-  checks: [test hygiene]
-  docs: [CONTRIBUTING.md]
-- id: 8.4.5
-  requirement: how to release
-  status: done
-  where: CONTRIBUTING.md
-  tests: [tools/release/test/packages.test.ts]
-  checks: [changesets]
-  docs: [CONTRIBUTING.md]
+  # 8 Documentation
+  - id: 8.1.1
+    requirement: "architecture: overview"
+    status: done
+    where: ARCHITECTURE.md
+    checks: [links between pages]
+    docs: [ARCHITECTURE.md, README.md]
+  - id: 8.1.2
+    requirement: "architecture: component diagram"
+    status: done
+    where: ARCHITECTURE.md
+    docs: [ARCHITECTURE.md]
+  - id: 8.1.3
+    requirement: "architecture: sequence diagrams"
+    status: done
+    where: ARCHITECTURE.md
+    tests: [docs/test/diagrams.test.ts]
+    docs: [docs/start/concepts.md]
+  - id: 8.1.4
+    requirement: "architecture: failure mode analysis"
+    status: done
+    where: docs/production/failure-modes.md
+    docs: [docs/production/failure-modes.md, docs/contributing/network.md]
+  - id: 8.1.5
+    requirement: "architecture: scaling formulas"
+    status: done
+    where: docs/capacity.md
+    tests: [benchmarks/test/capacity.test.ts]
+    docs: [docs/capacity.md]
+  - id: 8.2.1
+    requirement: API guide
+    status: done
+    where: docs/api/nodosum.md
+    note: The guide is in docs/guide. The reference is generated from the types and their comments.
+    tests: [tools/check/test/api-pages.test.ts]
+    checks: [tools/check/src/reference.ts]
+    docs: [docs/guide/contracts.md, docs/api/nodosum.md]
+  - id: 8.2.2
+    requirement: configuration reference, generated
+    status: done
+    where: docs/options.md
+    checks: [tools/check/src/reference.ts]
+    docs: [docs/options.md]
+  - id: 8.2.3
+    requirement: error reference, generated
+    status: done
+    where: docs/errors.md
+    checks: [tools/check/src/reference.ts, "error codes, both ways"]
+    docs: [docs/errors.md]
+  - id: 8.2.4
+    requirement: metric reference, generated
+    status: done
+    where: docs/metrics.md
+    checks: [tools/check/src/reference.ts]
+    docs: [docs/metrics.md]
+  - id: 8.2.5
+    requirement: examples that run in CI
+    status: done
+    where: packages
+    note: "`npm run test:release` runs every whole program in a README or page against the packed packages, and tests the example apps Storefront and Bazaar. The workflow runs it for every commit on main."
+    tests:
+      - tools/release/test/pages.test.ts
+      - docs/test/guides.test.ts
+      - apps/storefront/test/dev.test.ts
+      - apps/storefront/test/production.test.ts
+      - apps/storefront/test/recipes.test.ts
+    checks: [snippets in pages]
+  - id: 8.3.1
+    requirement: installation guide
+    status: done
+    where: docs/start/installation.md
+    note: Measured on Linux x64. Support for other platforms follows the native binding's packages.
+    tests: [packages/nodosum/test/connections.test.ts]
+    docs: [docs/start/installation.md]
+  - id: 8.3.2
+    requirement: upgrade guide
+    status: done
+    where: docs/production/upgrading.md
+    tests: [chaos/test/delivery/upgrade.test.ts]
+    docs: [docs/production/upgrading.md]
+  - id: 8.3.3
+    requirement: troubleshooting guide
+    status: done
+    where: packages/nodosum/src/diagnosis/diagnose.ts
+    tests: [packages/nodosum/test/diagnosis/ten-mistakes.test.ts, apps/cli/test/doctor.test.ts]
+    docs: [docs/troubleshooting.md]
+  - id: 8.3.4
+    requirement: tuning guide
+    status: done
+    where: docs/production/tuning.md
+    docs: [docs/production/tuning.md]
+  - id: 8.3.5
+    requirement: hardening guide
+    status: done
+    where: docs/production/checklist.md
+    docs: [docs/production/checklist.md]
+  - id: 8.4.1
+    requirement: how to contribute
+    status: done
+    where: CONTRIBUTING.md
+    docs: [CONTRIBUTING.md]
+  - id: 8.4.2
+    requirement: how to set up
+    status: done
+    where: CONTRIBUTING.md
+    tests: [tools/check/test/bootstrap.test.ts]
+    docs: [CONTRIBUTING.md]
+  - id: 8.4.3
+    requirement: style guide
+    status: done
+    where: CONTRIBUTING.md
+    checks: [package boundaries, shape of files]
+    docs: [CONTRIBUTING.md]
+  - id: 8.4.4
+    requirement: how to test
+    status: done
+    where: CONTRIBUTING.md
+    checks: [test hygiene]
+    docs: [CONTRIBUTING.md]
+  - id: 8.4.5
+    requirement: how to release
+    status: done
+    where: CONTRIBUTING.md
+    tests: [tools/release/test/packages.test.ts]
+    checks: [changesets]
+    docs: [CONTRIBUTING.md]
 
-# 9 Governance
-- id: 9.1.1
-  requirement: Apache-2.0 licence
-  status: done
-  where: LICENSE
-  checks: [licences of dependencies]
-  docs: [LICENSE]
-- id: 9.1.2
-  requirement: licence audit of dependencies
-  status: done
-  where: tools/check/src/rules/licences.ts
-  tests: [tools/check/test/rules/files-and-pages.test.ts, tools/check/test/package-contents.test.ts]
-  checks: [licences of dependencies]
-- id: 9.1.3
-  requirement: licences checked in CI
-  status: done
-  where: tools/check/src/check.ts
-  checks: [licences of dependencies]
-- id: 9.2.1
-  requirement: security policy
-  status: done
-  where: SECURITY.md
-  docs: [SECURITY.md]
-- id: 9.2.2
-  requirement: dependency scanning and SBOM
-  status: partial
-  where: .github/workflows/security.yml
-  note: Each release gets SBOMs. A workflow and Dependabot are configured to scan dependencies, and a weekly workflow to test the newest libraries; none is verified on GitHub.
-  tests: [tools/check/test/make-sboms.test.ts, tools/check/test/library-versions.test.ts]
-  docs: [.github/dependabot.yml]
-- id: 9.2.3
-  requirement: static analysis
-  status: done
-  where: tools/check/security-rules.jsonc
-  note: Every check runs security rules from three ESLint plugins, which do not follow data across files. CodeQL is configured but not verified on GitHub.
-  tests: [tools/check/test/security-analysis.test.ts]
-  checks: [oxlint, purity of core/ and wire/]
-- id: 9.2.4
-  requirement: a security audit by outsiders
-  status: open
-  note: None has taken place. The threat model and its attack suite are the project's own.
-- id: 9.3.1
-  requirement: semantic versioning
-  status: done
-  where: docs/policies.md
-  tests: [tools/check/test/released-api.test.ts, tools/release/test/compat/verdict.test.ts]
-  checks: [changesets]
-  docs: [docs/policies.md]
-- id: 9.3.2
-  requirement: changelog
-  status: done
-  where: .changeset
-  checks: [changesets]
-- id: 9.3.3
-  requirement: policy for breaking changes
-  status: done
-  where: docs/policies.md
-  docs: [docs/policies.md]
-- id: 9.3.4
-  requirement: policy for deprecations
-  status: done
-  where: docs/policies.md
-  docs: [docs/policies.md]
+  # 9 Governance
+  - id: 9.1.1
+    requirement: Apache-2.0 licence
+    status: done
+    where: LICENSE
+    checks: [licences of dependencies]
+    docs: [LICENSE]
+  - id: 9.1.2
+    requirement: licence audit of dependencies
+    status: done
+    where: tools/check/src/rules/licences.ts
+    tests:
+      [tools/check/test/rules/files-and-pages.test.ts, tools/check/test/package-contents.test.ts]
+    checks: [licences of dependencies]
+  - id: 9.1.3
+    requirement: licences checked in CI
+    status: done
+    where: tools/check/src/check.ts
+    checks: [licences of dependencies]
+  - id: 9.2.1
+    requirement: security policy
+    status: done
+    where: SECURITY.md
+    docs: [SECURITY.md]
+  - id: 9.2.2
+    requirement: dependency scanning and SBOM
+    status: partial
+    where: .github/workflows/security.yml
+    note: Each release gets SBOMs. A workflow and Dependabot are configured to scan dependencies, and a weekly workflow to test the newest libraries; none is verified on GitHub.
+    tests: [tools/check/test/make-sboms.test.ts, tools/check/test/library-versions.test.ts]
+    docs: [.github/dependabot.yml]
+  - id: 9.2.3
+    requirement: static analysis
+    status: done
+    where: tools/check/security-rules.jsonc
+    note: Every check runs security rules from three ESLint plugins, which do not follow data across files. CodeQL is configured but not verified on GitHub.
+    tests: [tools/check/test/security-analysis.test.ts]
+    checks: [oxlint, purity of core/ and wire/]
+  - id: 9.2.4
+    requirement: a security audit by outsiders
+    status: open
+    note: None has taken place. The threat model and its attack suite are the project's own.
+  - id: 9.3.1
+    requirement: semantic versioning
+    status: done
+    where: docs/policies.md
+    tests: [tools/check/test/released-api.test.ts, tools/release/test/compat/verdict.test.ts]
+    checks: [changesets]
+    docs: [docs/policies.md]
+  - id: 9.3.2
+    requirement: changelog
+    status: done
+    where: .changeset
+    checks: [changesets]
+  - id: 9.3.3
+    requirement: policy for breaking changes
+    status: done
+    where: docs/policies.md
+    docs: [docs/policies.md]
+  - id: 9.3.4
+    requirement: policy for deprecations
+    status: done
+    where: docs/policies.md
+    docs: [docs/policies.md]
