@@ -73,7 +73,16 @@ const snapshotFile = 'membership.json'
 /** Encryption overhead per packet: version, key id, sender, boot, counter, tag. */
 const sealBytes = 45
 
-/** Runs the production core in one simulated process, as the driver does on a real one. */
+/**
+ * Runs the production core in one simulated process, as the driver does on a real one. The driver itself
+ * waits for promises, discovery and files, whose order the runtime decides, so a seed would not repeat its run.
+ *
+ * This class must therefore imitate it: packets before late timers, the same times for discovery, snapshots,
+ * and the delay of the event loop. The driver's tests and clusters of real processes cover that part.
+ *
+ * Each node decodes and keeps its own records, as processes do. A thousand nodes hold a million of them,
+ * which is most of the cost of a large run.
+ */
 export class MemberNode {
   readonly core: MembershipCore
   readonly process: SimulatedProcess

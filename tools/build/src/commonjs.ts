@@ -1,6 +1,15 @@
 /**
  * Run in a package folder after tsup. Adds a `.cjs` for each `.js` and a `.d.cts` for each `.d.ts`, for tools
- * that load only CommonJS. Node.js itself always loads the ES modules; see docs/decisions/0039.
+ * that load only CommonJS: Jest, and TypeScript with `node10`, or with `node16` in CommonJS files. Without them,
+ * `nodosum/testing` fails wherever Babel or ts-jest translates tests to CommonJS, which is their default. Jest's
+ * `--experimental-vm-modules` loads ES modules for `require` only from Node 24.9 on.
+ *
+ * Node.js (condition `module-sync`) and bundlers (`module`) take the ES modules for both `import` and `require`,
+ * so a program has one copy of Nodosum. If two copies meet all the same, as in a bundle of several programs,
+ * errors, contracts and implementations work with both, because their brands are global symbols.
+ * `instanceof NodosumError` does not, but `isNodosumError` does.
+ *
+ * The cost: the packages are about 60 % larger, and no published file may use top-level `await`.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,3 +1,10 @@
+/**
+ * DNS is enough, because membership needs only a few addresses, and some may be wrong: members tell each other
+ * the rest. The price is that a change appears only when the records expire, after 5 to 30 s with CoreDNS.
+ *
+ * The API server would need a service account with a role, its CA and a token that changes. Every pod would keep
+ * a watch there, and a restart of all pods would hit it when it is busiest.
+ */
 import { NodosumError } from '@nodosum/kernel'
 import type { Discovery, Found } from '../discovery.ts'
 import type { KubernetesSource } from '../options/sources.ts'

@@ -400,6 +400,8 @@ const table = defineOptions({
         .meta({ 'x-nodosum-type': 'AbortSignal' })
         .optional()
         .describe('Aborts joining.'),
+      // Grouped by layer, under the layer's own names, so nothing is translated. Tables of `limits` and
+      // `timeouts` would separate the length of a queue from the time that something may wait in it.
       layers: z
         .strictObject({
           membership: membershipOptions.schema.prefault({}),

@@ -1,3 +1,14 @@
+/**
+ * A test cluster consists of real nodes, because a fake would agree with its tests and not with production. Only
+ * their `NodePorts` are replaced: clock, random numbers, credentials, network and the load of the process.
+ *
+ * - Real time is the default, because in virtual time every wait must go through the cluster, and handlers cannot
+ *   wait for anything real. Membership is faster than in production, where one kill would take a test ten seconds.
+ * - Calls are recorded where modules call Nodosum and where Nodosum calls them. Nodosum's own counters would be
+ *   wrong together with what they count.
+ * - A killed node loses its network without notice, but its own callers are told that it is gone. They share the
+ *   test's process, and a promise that never settles would hang the test and explain nothing.
+ */
 import { AssertionError } from 'node:assert'
 import { inspect, isDeepStrictEqual } from 'node:util'
 import { NodosumError, parseNodeId, type Scheduler, seededRandom } from '@nodosum/kernel'

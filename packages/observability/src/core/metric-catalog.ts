@@ -1,3 +1,13 @@
+/**
+ * Metrics are read, not reported: the layers count in plain numbers, which are formatted at a scrape. Unlike with
+ * prom-client's counters, a message costs only an addition, and `node.metrics()` and Prometheus never disagree.
+ *
+ * Reading the clock costs more than counting, so a lane measures the latency of one message at a time. That latency
+ * ends when the sender learns that the handler has started, because the clocks of two machines differ.
+ *
+ * Unless `peerMetrics` is set, a series has the label `peer` only while that peer has a problem, such as an open
+ * breaker. With it on each counter, 100 nodes with 10 applications would have 99,000 series for each metric.
+ */
 import { applicationMetrics } from './application-metrics.ts'
 import { auditMetrics } from './audit-metrics.ts'
 import { connectionMetrics } from './connection-metrics.ts'
