@@ -1,3 +1,20 @@
+/**
+ * Our own path validation, tested against `openssl verify`; `node:crypto` checks every signature. It must be
+ * synchronous and work without a handshake: at start-up, and for open connections when trust changes.
+ * No alternative does that:
+ *
+ * - `node:crypto` has no path validation and no CRLs, and does not expose path lengths or name constraints.
+ * - `node:tls` validates only in a handshake with the key's holder, so not for QUIC, and reports only the last error.
+ * - BoringSSL in the QUIC binding rejects valid chains: IP name constraints, RSA-PSS keys, RSA-PSS with the longest
+ *   salt, and an intermediate as trust anchor.
+ * - `pkijs` 4.0.1 validates asynchronously and ignores path lengths. `@peculiar/x509` 3.1.0 verifies signatures
+ *   asynchronously, so it could replace only the parser. Both are slow to load.
+ *
+ * What cannot be evaluated is rejected: unknown critical extensions, and constrained names of other forms. A CRL
+ * does not contain its signer's certificate, so that of an unknown intermediate waits for a peer that presents it.
+ *
+ * Replace this validator if Node.js exposes OpenSSL's.
+ */
 import { usageAny, usageClientAuth, usageServerAuth } from '../core/certificate-fields.ts'
 import { quote, type Refusal, untrusted } from '../core/leaf-policy.ts'
 import { checkNameConstraints } from './name-constraints.ts'

@@ -1,3 +1,14 @@
+/**
+ * Workers compare their configurations, because an instance number cannot show whether a port is a base or already
+ * the worker's own, and `node:cluster` has no stable numbers anyway. They publish them in files, which need no code
+ * in the primary: under PM2, that is not the user's program.
+ *
+ * A successor waits for its predecessor's number. With a spare one it would start sooner, but each reload would
+ * change node ids and seed ports, and leave votes and dead letters behind. Waiting costs one worker during each
+ * replacement, so workers stop one at a time.
+ *
+ * Worker 0 keeps the configured values, so a single process and earlier releases find their data.
+ */
 import { isNodeId, NodosumError } from '@nodosum/kernel'
 import type { WorkerConfig } from '../worker-config.ts'
 import type { Sibling } from './worker-registry.ts'
