@@ -7,12 +7,17 @@ const sampleIntervalMs = 10
 /** An interval with less busy time than this had only short turns, which harm no other work. */
 const blockedMinMs = 25
 
+/** Other work gets `margin` times its longest turn, up to `maxMs`, until nothing has been sampled for `keptMs`. */
+const otherWork = { margin: 1.5, maxMs: 750, keptMs: 5_000 }
+
 /** The state of the event loop since the previous sample. */
 export interface LoopSample {
   readonly nowMs: number
   readonly elapsedMs: number
   /** Time spent in long turns that no handler claimed. */
   readonly unclaimedMs: number
+  /** Whether the long turns have just turned out to be other work. */
+  readonly wasOtherWork: boolean
   /** The CPU time that each user may spend on new handlers. */
   readonly shareMs: number
   /** The most CPU time that a user may save up. */
@@ -23,6 +28,8 @@ export interface LoopSample {
 export interface LoopUser {
   /** The relative likelihood that its handlers caused blocked time that no handler claimed. */
   readonly weight: number
+  /** The handlers that have run since the previous sample. */
+  readonly involved: number
   /** Whether it has spent its share of CPU time. */
   readonly isExhausted: boolean
   /**
@@ -51,6 +58,11 @@ export class EventLoopMonitor {
   #sampledBusyMs = 0
   #claimedMs = 0
   #disputedMs = 0
+  /**
+   * The part of each turn that no handler is charged for. A turn in which only one or two have run cannot be shortened by
+   * pacing. If handlers paid for such turns, a process that is busy with other work would start one per turn.
+   */
+  #otherMs = 0
 
   constructor(scheduler: Scheduler, handlerTurnMs: number) {
     this.#scheduler = scheduler
@@ -63,7 +75,9 @@ export class EventLoopMonitor {
     this.#users.add(user)
     if (this.isSampling) return
     this.isSampling = true
-    this.#beginInterval(this.#scheduler.nowMs())
+    const nowMs = this.#scheduler.nowMs()
+    if (nowMs - this.#sampledMs > otherWork.keptMs) this.#otherMs = 0
+    this.#beginInterval(nowMs)
   }
 
   /**
@@ -96,7 +110,7 @@ export class EventLoopMonitor {
   #beginInterval(nowMs: number): void {
     this.#sampledMs = nowMs
     this.#sampledBusyMs = busyMsOf(this.#scheduler, nowMs)
-    this.#claimedMs = 0
+    this.#claimedMs = this.#otherMs
     this.#disputedMs = 0
     this.#scheduler.after(sampleIntervalMs, this.#sample)
   }
@@ -108,10 +122,14 @@ export class EventLoopMonitor {
     const blockedMs = busyMs < blockedMinMs ? 0 : busyMs
     const unclaimedMs = Math.max(0, blockedMs - this.#claimedMs) + this.#disputedMs
     const users = [...this.#users]
+    const handlers = users.reduce((sum, { involved }) => sum + involved, 0)
+    const { margin, maxMs } = otherWork
+    const wasOtherWork = handlers <= 2 && Math.min(blockedMs, maxMs) > this.#otherMs
+    if (wasOtherWork) this.#otherMs = Math.min(maxMs, margin * blockedMs)
     const weights = users.reduce((sum, { weight }) => sum + weight, 0)
     const rivals = Math.max(1, users.filter(({ isExhausted }) => isExhausted).length)
     const shares = { shareMs: elapsedMs / rivals, shareMaxMs: this.budgetMs / rivals }
-    const sample = { nowMs, elapsedMs, unclaimedMs, ...shares }
+    const sample = { nowMs, elapsedMs, unclaimedMs, wasOtherWork, ...shares }
     for (const user of users) {
       const partMs = weights === 0 ? 0 : (unclaimedMs * user.weight) / weights
       if (!user.sampled(sample, partMs)) this.#users.delete(user)

@@ -58,6 +58,12 @@ export class HandlerCost {
     this.#update()
   }
 
+  /** Forgets the blocked time that was only presumed to be these handlers'. */
+  forgetPresumed(): void {
+    this.#presumedMs = 0
+    this.#update()
+  }
+
   #scale(factor: number): void {
     this.#claimedMs *= factor
     this.#presumedMs *= factor

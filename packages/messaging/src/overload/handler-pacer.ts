@@ -51,6 +51,7 @@ export const untimed = -1
  */
 export class HandlerPacer implements LoopUser {
   running = 0
+  involved = 0
   readonly #monitor: EventLoopMonitor
   readonly #clock: Clock
   readonly #isEnabled: boolean
@@ -151,6 +152,7 @@ export class HandlerPacer implements LoopUser {
 
   started(): void {
     this.running += 1
+    this.involved += 1
     if (this.running >= crowd) this.#crowded()
     if (!this.#isSampled) return
     this.#recentStarts += 1
@@ -173,7 +175,7 @@ export class HandlerPacer implements LoopUser {
   }
 
   sampled(
-    { nowMs, elapsedMs, unclaimedMs, shareMs, shareMaxMs }: LoopSample,
+    { nowMs, elapsedMs, unclaimedMs, wasOtherWork, shareMs, shareMaxMs }: LoopSample,
     presumedMs: number,
   ): boolean {
     const { budgetMs } = this.#monitor
@@ -181,6 +183,7 @@ export class HandlerPacer implements LoopUser {
     const blockedMs = this.#claimedMs + unclaimedMs
     this.#claimedMs = 0
     this.#shareMaxMs = shareMaxMs
+    this.involved = this.running
     const isLongTurn = blockedMs > longTurnBudgets * budgetMs
     this.#sinceFinishedMs += elapsedMs
     this.#sinceCrowdedMs += elapsedMs
@@ -188,6 +191,7 @@ export class HandlerPacer implements LoopUser {
     this.#blocked(blockedMs, nowMs)
     this.#recentStarts = Math.min(this.running, this.#recentStarts * startsKept)
     this.#cost.sampled(presumedMs, this.running, elapsedMs)
+    if (wasOtherWork) this.#cost.forgetPresumed()
     // The cap makes a long turn earn less time than it took, so that work in flight cannot accumulate.
     // Handlers that wait long cannot be replaced at short notice, so they may save up more.
     const capMs = Math.max(shareMaxMs, Math.min(this.#latencyMs / 4, longTurnBudgets * shareMaxMs))
@@ -230,6 +234,7 @@ export class HandlerPacer implements LoopUser {
     this.#sinceCrowdedMs = 0
     if (this.#isSampled || !this.#isEnabled) return
     this.#isSampled = true
+    this.involved = this.running
     // Handlers that started earlier were not observed, so they prove nothing.
     this.#blockedAtMs = this.#clock.nowMs()
     this.#longTurnAtMs = this.#blockedAtMs

@@ -1,3 +1,4 @@
+import { seededRandom } from '@nodosum/kernel'
 import { describe, expect, it } from 'vitest'
 import { type Call, type Handler, type Load, OverloadModel } from './overload-model.ts'
 
@@ -134,6 +135,29 @@ describe('admission by time', () => {
     const calls = await model.run({ handler: shape(model), phases })
     expect(count(calls, 'answered')).toBe(calls.length)
   })
+
+  it.each([
+    [5, 450, 1],
+    [30, 450, 1],
+    [200, 100, 1],
+    [100, 300, 150],
+    [200, 60, 30],
+  ])(
+    'answers %i light requests a second while other work takes turns of %i ms, %i ms apart',
+    async (rate, ms, gapMs) => {
+      const model = new OverloadModel()
+      const random = seededRandom(1)
+      const otherWork = (): void => {
+        model.loop.compute(ms * (0.5 + random.float()))
+        if (model.loop.nowMs() < 20_000) model.loop.after(gapMs, otherWork)
+      }
+      model.loop.after(1, otherWork)
+      const all = await model.run({ handler: model.async(30, 0.5), phases: [[0, 20_000, rate]] })
+      // On an event loop that is never idle, it takes a few turns to learn whose work that is.
+      const calls = all.filter(({ sentMs }) => rate < 10 || gapMs > 1 || sentMs > 6_000)
+      expect(count(calls, 'answered')).toBe(calls.length)
+    },
+  )
 
   it('gives all slots to one method while its neighbour gets by without waiting', async () => {
     const model = new OverloadModel()
