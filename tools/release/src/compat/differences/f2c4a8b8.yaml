@@ -34,3 +34,37 @@ differences:
     what: A handshake with a peer that has answered gets 30 s instead of 5.
     failures:
       - packages/streams/test/driver/resuming.test.ts:311 > replacing a working connection > keeps the old connection if the new one fails
+  - reason: requested change
+    what: One watchdog replaces the pool's sweeps and the transports' keep-alives. It watches what is unacknowledged, and pings an idle link every 20 s.
+    failures:
+      - packages/transport/test/driver/pool-resting.test.ts:35 > an idle connection whose session reports its traffic > is looked at only a few times a minute
+      - packages/transport/test/driver/pool-resting.test.ts:47 > an idle connection whose session reports its traffic > is abandoned 6 s after a call on a dead path, after 7000 ms of rest
+      - packages/transport/test/driver/pool-resting.test.ts:47 > an idle connection whose session reports its traffic > is abandoned 6 s after a call on a dead path, after 18000 ms of rest
+      - packages/transport/test/driver/pool-resting.test.ts:47 > an idle connection whose session reports its traffic > is abandoned 6 s after a call on a dead path, after 33000 ms of rest
+      - packages/transport/test/driver/pool-resting.test.ts:47 > an idle connection whose session reports its traffic > is abandoned 6 s after a call on a dead path, after 75000 ms of rest
+      - packages/transport/test/driver/pool-resting.test.ts:89 > an idle connection whose session reports its traffic > shares three wake-ups a minute with all others, whenever they were opened
+      - packages/transport/test/driver/pool-health.test.ts:106 > an idle connection > is abandoned within stallTimeoutMs and one sweep of its first call on a dead path
+      - packages/transport/test/driver/pool-health.test.ts:130 > a connection to a peer that is reported as failed > is abandoned when a ping gets no reply in time, and other connections are not
+  - reason: requested change
+    what: A dial does not wait for, race or refuse a peer because one end is busy. HTTP/2 starts every handshake at once.
+    failures:
+      - packages/transport-h2/test/driver/limits.test.ts:59 > the accept limits > admit no ninth handshake while the event loop lags
+      - packages/transport-h2/test/driver/abandoned-connections.test.ts > starts no handshake for clients that left while the event loop was blocked
+      - packages/transport/test/driver/pool-two-transports.test.ts:139 > a pool with two transports > delays the fallback while a slow peer keeps responding
+      - packages/transport/test/driver/pool-busy-peers.test.ts:165 > a dial to a suspected peer > waits while the peer is paused, and then starts after a random delay
+      - packages/transport/test/driver/pool-busy-peers.test.ts:193 > a dial to a suspected peer > stops waiting when it is cancelled, the peer restarts or the pool closes
+  - reason: requested change
+    what: HTTP/2 issues no TLS session tickets, so that a handshake costs less. There is no resumed session to reject.
+    failures:
+      - packages/transport-h2/test/driver/authentication.test.ts:65 > an untrusted client > that resumes a TLS session is rejected, because it presents no certificate
+  - reason: requested change
+    what: A link of `auto` starts on HTTP/2. A kill closes such a connection, so a later request is never sent to the dead process.
+    failures:
+      - packages/nodosum/test/connections.test.ts:51 > the transport of a node > is QUIC by default, with HTTP/2 on the same TCP port number, and members know both
+      - packages/nodosum/test/connections.test.ts:126 > a machine without the QUIC binding > runs a node over HTTP/2, and both that node and its QUIC peer report the fallback
+      - packages/nodosum/test/shutdown.test.ts:269 > a process that is killed > serves requests immediately after a quick restart on the same port
+      - packages/nodosum/test/transport-moves.test.ts:28 > a busy link moves to HTTP/2 with every message delivered once and in order
+  - reason: requested change
+    what: Hedges add about a tenth to the load, so not every slow request gets one.
+    failures:
+      - packages/nodosum/test/calls/hedging.test.ts:23 > slow requests get their whole timeout, run on two nodes at most and open no breaker
