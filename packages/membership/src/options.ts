@@ -55,7 +55,7 @@ export const membershipOptions: OptionTable<MembershipOptions> = defineOptions({
       min: 100,
       max: 60_000,
       description:
-        'Interval between probes. Members are probed round-robin, in random order. With the defaults of this option and `watchPeriodMs`, nine in ten are skipped once the view has been stable for 20 s.',
+        'Interval between probes. Members are probed round-robin, in random order. With the defaults of this option and `watchPeriodMs`, nine in ten replace the watch probes once the view has been stable for 20 s.',
       source: 'memberlist DefaultLANConfig',
     }),
     probeTimeoutMs: duration({

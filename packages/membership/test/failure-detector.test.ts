@@ -381,11 +381,11 @@ describe('a stable view', () => {
     return peers.core.counters.probes - before
   }
 
-  it('needs 0.6 probes a second, until it changes', () => {
+  it('needs one probe a second instead of 1.5, until it changes', () => {
     const peers = new ScriptedPeers()
     peers.join(...others)
     probesIn(peers, 30)
-    expect(Math.abs(probesIn(peers, 100) - 60)).toBeLessThanOrEqual(2)
+    expect(Math.abs(probesIn(peers, 100) - 100)).toBeLessThanOrEqual(2)
     peers.join('newcomer')
     expect(probesIn(peers, 10)).toBeGreaterThanOrEqual(13)
   })

@@ -52,7 +52,7 @@ const sharedWakeUpMembersMin = 6
 const driftShare = 0.02
 /**
  * Once the view has been the same for this many probes, only one round-robin probe in `restingProbes` is sent.
- * The watch probes still bound the detection time, and the others have spread the view and the coordinates.
+ * The others go to the successor on the ring, which then needs no watch probes and is found dead as soon.
  */
 const stableProbes = 20
 const restingProbes = 10
@@ -60,8 +60,8 @@ const restingProbes = 10
 const slowWatchers = 2
 
 /**
- * Detects unresponsive members. Each period, this node probes one member in round-robin order, or less often
- * while nothing changes. Every `watchPeriodMs` it also probes its successor on the ring, which bounds the time until a dead member is
+ * Detects unresponsive members. Each period, this node probes one member in round-robin order, or mostly its
+ * successor while nothing changes. Every `watchPeriodMs` it also probes its successor on the ring, which bounds the time until a dead member is
  * first probed. It also probes the suspects that it watches. A member becomes suspect only after several
  * direct and indirect pings have gone unanswered.
  *
@@ -238,7 +238,8 @@ export class FailureDetector {
   #probeRoundRobin(nowMs: number): void {
     const { options, health, table } = this.#state
     this.#cycleTimer.set(nowMs + options.probePeriodMs * health.multiplier)
-    const target = this.#isResting() ? undefined : this.cycle.next(table.present)
+    if (this.#isResting()) return this.#probeNext(nowMs, driftShare * options.probePeriodMs)
+    const target = this.cycle.next(table.present)
     if (target !== undefined) this.probe(nowMs, target)
     const { probePeriodMs, watchPeriodMs } = options
     const isShared = table.size >= sharedWakeUpMembersMin && watchPeriodMs % probePeriodMs === 0
@@ -247,7 +248,7 @@ export class FailureDetector {
     }
   }
 
-  /** Counts a round-robin probe that is due, and returns whether to skip it. */
+  /** Counts a round-robin probe that is due, and returns whether the successor gets it instead. */
   #isResting(): boolean {
     const { options, health, table } = this.#state
     const { revision } = table
