@@ -160,7 +160,7 @@ export class PacketPaths {
     return this.#deps
       .members()
       .filter(({ state }) => state !== 'failed' && state !== 'left')
-      .filter(({ bootId }) => this.#evidence.isBlocked(bootId, nowMs))
+      .filter(({ bootId }) => this.#evidence.staysBlocked(bootId, nowMs))
       .map(({ nodeId }) => nodeId)
   }
 

@@ -18,6 +18,9 @@ const twinWithinMs = 2_000
 /** How long a peer's report that it receives no UDP stays valid. */
 const reportValidMs = 30_000
 
+/** After a pause, a node reads at once the reports of peers that it has left unanswered. Those prove nothing. */
+const reportsLastMs = 1_000
+
 /** Maximum number of peers that are tracked. The least recently active one is evicted. */
 const peersMax = 4_096
 
@@ -28,6 +31,8 @@ interface Evidence {
   missed: number
   /** When the peer last reported that it receives no UDP from this node. */
   unheardMs: number
+  /** When these reports began. */
+  unheardSinceMs: number
   /** Whether this node last reported to the peer that the peer's UDP packets do not arrive. */
   toldUnheard: boolean
   /** Whether the peer has become suspect since its last UDP packet. */
@@ -68,6 +73,7 @@ export class PathEvidence {
   cameByConnection(bootId: string, nowMs: number, isUnheard: boolean): void {
     const peer = this.#of(bootId)
     if (peer.udpMs === null || nowMs - peer.udpMs > twinWithinMs) peer.missed += 1
+    if (nowMs - peer.unheardMs >= reportValidMs) peer.unheardSinceMs = nowMs
     peer.unheardMs = isUnheard ? nowMs : Number.NEGATIVE_INFINITY
   }
 
@@ -102,6 +108,13 @@ export class PathEvidence {
     return peer.missed >= missedNeeded || nowMs - peer.unheardMs < reportValidMs
   }
 
+  /** Whether the evidence is strong enough to tell the operator. */
+  staysBlocked(bootId: string, nowMs: number): boolean {
+    if (!this.isBlocked(bootId, nowMs)) return false
+    const { missed, unheardMs, unheardSinceMs } = this.#of(bootId)
+    return missed >= missedNeeded || unheardMs - unheardSinceMs >= reportsLastMs
+  }
+
   /** Whether to report to the peer that its UDP packets do not arrive. */
   isUnheard(bootId: string): boolean {
     const peer = this.#peers.get(bootId)
@@ -124,6 +137,7 @@ export class PathEvidence {
         udpMs: null,
         missed: 0,
         unheardMs: Number.NEGATIVE_INFINITY,
+        unheardSinceMs: 0,
         toldUnheard: false,
         wasSuspect: false,
         unanswered: 0,

@@ -69,5 +69,5 @@ it.each([
   )
   for (let packets = 0; packets < 3; packets++) a.send(Uint8Array.of(1), address)
   inbox.onPacket(sent.at(-1), { nodeId: 'a', address })
-  expect(b.blocked).toEqual(blocked)
+  expect(b.isBlocked('a1') ? ['a'] : []).toEqual(blocked)
 })

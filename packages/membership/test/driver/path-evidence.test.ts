@@ -81,3 +81,12 @@ describe('PathEvidence', () => {
     expect(evidence.isWorthDialing('b', 0)).toBe(true)
   })
 })
+
+it('tells the operator of reports that last, and not of those that piled up during a pause', () => {
+  const evidence = new PathEvidence()
+  evidence.cameByUdp('a', 0)
+  for (const _ of [1, 2, 3]) evidence.cameByConnection('a', 1, true)
+  expect([evidence.isBlocked('a', 2), evidence.staysBlocked('a', 2)]).toEqual([true, false])
+  evidence.cameByConnection('a', 1_500, true)
+  expect(evidence.staysBlocked('a', 1_500)).toBe(true)
+})
