@@ -100,7 +100,7 @@ export interface DrainReport {
   readonly durationMs: number
   readonly inFlightAtStart: number
   readonly inFlightAtEnd: number
-  /** Jobs that could not be handed off. They stay on disk and are delivered after the next start. */
+  /** Jobs that are left in the store. Other nodes run those in PostgreSQL, and those on disk wait for the next start. */
   readonly stored: number
   /**
    * Entries of a `keyedState` with `handover` that no other node has confirmed. This includes those still on this
