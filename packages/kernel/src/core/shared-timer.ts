@@ -27,6 +27,7 @@ export function withSharedTimer(scheduler: Scheduler): Scheduler {
     nowMs: scheduler.nowMs.bind(scheduler),
     wallMs: scheduler.wallMs.bind(scheduler),
     idleMs: scheduler.idleMs?.bind(scheduler),
+    threadTimes: scheduler.threadTimes?.bind(scheduler),
     after: scheduler.after.bind(scheduler),
     immediate: scheduler.immediate.bind(scheduler),
     soon: scheduler.soon?.bind(scheduler),

@@ -7,6 +7,9 @@ const sampleIntervalMs = 10
 /** An interval with less busy time than this had only short turns, which harm no other work. */
 const blockedMinMs = 25
 
+/** An interval that was long mostly for lack of a CPU, and had less work than this, says nothing about the handlers. */
+const starvedWorkMaxMs = 50
+
 /** Other work gets `margin` times its longest turn, up to `maxMs`, until nothing has been sampled for `keptMs`. */
 const otherWork = { margin: 1.5, maxMs: 750, keptMs: 5_000 }
 
@@ -56,6 +59,7 @@ export class EventLoopMonitor {
   readonly #users = new Set<LoopUser>()
   #sampledMs = 0
   #sampledBusyMs = 0
+  #sampledTimes: ReturnType<NonNullable<Scheduler['threadTimes']>> = null
   #claimedMs = 0
   #disputedMs = 0
   /**
@@ -88,7 +92,16 @@ export class EventLoopMonitor {
     const busyMs = busyMsOf(this.#scheduler, nowMs) - this.#sampledBusyMs
     const ownMs = Math.max(0, Math.min(busyMs - this.#claimedMs, nowMs - startedMs))
     this.#claimedMs += ownMs
-    return busyMs < blockedMinMs ? 0 : ownMs
+    return this.#isBlocked(busyMs) ? ownMs : 0
+  }
+
+  #isBlocked(busyMs: number): boolean {
+    if (busyMs < blockedMinMs) return false
+    const [before, now] = [this.#sampledTimes, this.#scheduler.threadTimes?.()]
+    if (!before || !now) return true
+    // The CPU time alone would miss a handler that blocks in a system call.
+    const isStarved = now.starvedMs - before.starvedMs > busyMs / 2
+    return !isStarved || now.ranMs - before.ranMs >= starvedWorkMaxMs
   }
 
   /**
@@ -110,6 +123,7 @@ export class EventLoopMonitor {
   #beginInterval(nowMs: number): void {
     this.#sampledMs = nowMs
     this.#sampledBusyMs = busyMsOf(this.#scheduler, nowMs)
+    this.#sampledTimes = this.#scheduler.threadTimes?.() ?? null
     this.#claimedMs = this.#otherMs
     this.#disputedMs = 0
     this.#scheduler.after(sampleIntervalMs, this.#sample)
@@ -119,7 +133,7 @@ export class EventLoopMonitor {
     const nowMs = this.#scheduler.nowMs()
     const elapsedMs = nowMs - this.#sampledMs
     const busyMs = busyMsOf(this.#scheduler, nowMs) - this.#sampledBusyMs
-    const blockedMs = busyMs < blockedMinMs ? 0 : busyMs
+    const blockedMs = this.#isBlocked(busyMs) ? busyMs : 0
     const unclaimedMs = Math.max(0, blockedMs - this.#claimedMs) + this.#disputedMs
     const users = [...this.#users]
     const handlers = users.reduce((sum, { involved }) => sum + involved, 0)

@@ -159,6 +159,33 @@ describe('admission by time', () => {
     },
   )
 
+  it.each([1, 2, 3, 4, 5, 6])(
+    'answers a burst while the process is starved, seed %i',
+    async (seed) => {
+      const model = new OverloadModel()
+      const random = seededRandom(seed)
+      const starve = (): void => {
+        model.loop.starve(50 + 700 * random.float() ** 2)
+        if (model.loop.nowMs() < 10_000) model.loop.after(1, starve)
+      }
+      model.loop.after(1, starve)
+      const handler = async (): Promise<void> => {
+        await model.loop.sleep(30)
+        // The process may lose the CPU inside a handler too.
+        model.loop.compute(2)
+        if (random.float() < 0.2) model.loop.starve(300)
+      }
+      const calls = await model.run({
+        handler,
+        phases: [
+          [1_000, 1_000, 15],
+          [0, 10_000, 5],
+        ],
+      })
+      expect(count(calls, 'answered')).toBe(calls.length)
+    },
+  )
+
   it('gives all slots to one method while its neighbour gets by without waiting', async () => {
     const model = new OverloadModel()
     const calls = await model.run(

@@ -12,6 +12,7 @@ export class VirtualEventLoop implements Scheduler {
   #immediates: (() => void)[] = []
   #nowMs = 0
   #idleMs = 0
+  #starvedMs = 0
 
   nowMs(): number {
     return this.#nowMs
@@ -23,6 +24,16 @@ export class VirtualEventLoop implements Scheduler {
 
   idleMs(): number {
     return this.#idleMs
+  }
+
+  threadTimes(): { ranMs: number; starvedMs: number } {
+    return { ranMs: this.#nowMs - this.#idleMs - this.#starvedMs, starvedMs: this.#starvedMs }
+  }
+
+  /** Other processes have the CPU. */
+  starve(ms: number): void {
+    this.#nowMs += ms
+    this.#starvedMs += ms
   }
 
   after(delayMs: number, run: () => void): TimerHandle {
@@ -46,8 +57,10 @@ export class VirtualEventLoop implements Scheduler {
   compute(ms: number): void {
     const periods = Math.floor(this.#nowMs / quotaPeriodMs)
     const awakeMs = Math.min(this.awakeMs, this.#nowMs - periods * quotaPeriodMs) + ms
+    const dueMs = this.#nowMs + ms
     this.#nowMs = (periods + Math.floor(awakeMs / this.awakeMs)) * quotaPeriodMs
     this.#nowMs += awakeMs % this.awakeMs
+    this.#starvedMs += this.#nowMs - dueMs
   }
 
   /**

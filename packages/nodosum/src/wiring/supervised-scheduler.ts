@@ -6,6 +6,7 @@ export function supervisedScheduler(scheduler: Scheduler, supervisor: Supervisor
     nowMs: () => scheduler.nowMs(),
     wallMs: () => scheduler.wallMs(),
     idleMs: scheduler.idleMs?.bind(scheduler),
+    threadTimes: scheduler.threadTimes?.bind(scheduler),
     after: (delayMs, run) => scheduler.after(delayMs, supervisor.guard('timer', run)),
     coarse: (delayMs, run) => afterCoarse(scheduler, delayMs, supervisor.guard('timer', run)),
     alignCoarse: scheduler.alignCoarse?.bind(scheduler),
