@@ -3,6 +3,9 @@ import type { Scheduler } from '@nodosum/kernel'
 /** Number of handlers per turn that each trigger a clock read. After that, only every eighth does. */
 const readAlways = 8
 
+/** A thread counts as starved if it has waited for a CPU this many times as long as it has had one. */
+const starvedRatio = 5
+
 /** Maximum number of deferred callbacks that run in one turn. */
 const resumesMax = 64
 
@@ -20,6 +23,9 @@ export class HandlerTimeSlice {
   isOver = false
   #handlers = 0
   #startedMs = 0
+  /** The thread's times when a slice last ran out, and whether it was starved then. Null if this slice has not. */
+  #times = { ranMs: 0, starvedMs: 0 }
+  #isStarved: boolean | null = null
 
   constructor(scheduler: Scheduler, maxMs: number) {
     this.#scheduler = scheduler
@@ -31,6 +37,7 @@ export class HandlerTimeSlice {
     if (this.#isOpen) return
     this.#isOpen = true
     this.#handlers = 0
+    this.#isStarved = null
     this.#startedMs = this.#scheduler.nowMs()
     this.#scheduler.immediate(this.#end)
   }
@@ -39,14 +46,29 @@ export class HandlerTimeSlice {
   returned(): boolean {
     const count = this.#handlers++
     if (count < readAlways || count % readAlways === 0) {
-      this.isOver = this.#scheduler.nowMs() - this.#startedMs >= this.#maxMs
+      this.returnedAt(this.#scheduler.nowMs())
     }
     return this.isOver
   }
 
   /** Like `returned`, for a caller that has read the clock anyway. */
   returnedAt(nowMs: number): void {
-    if (this.#isOpen) this.isOver = nowMs - this.#startedMs >= this.#maxMs
+    if (this.#isOpen) this.isOver = nowMs - this.#startedMs >= this.#maxMs && !this.#isExtended()
+  }
+
+  /**
+   * A starved thread loses its slice by waiting for a CPU, and would start one handler in each of its long turns.
+   * So it gets one more slice of CPU time, for a few handlers.
+   */
+  #isExtended(): boolean {
+    if (this.isOver || this.#isStarved === false || this.#handlers >= readAlways) return false
+    const now = this.#scheduler.threadTimes?.()
+    if (!now) return false
+    const ranMs = now.ranMs - this.#times.ranMs
+    if (this.#isStarved === true) return ranMs < this.#maxMs
+    this.#isStarved = now.starvedMs - this.#times.starvedMs > starvedRatio * ranMs
+    this.#times = now
+    return this.#isStarved
   }
 
   /** Calls `resume` once, in the next turn or a later one. */
