@@ -170,8 +170,9 @@ describe('admission by time', () => {
       }
       model.loop.after(1, starve)
       const handler = async (): Promise<void> => {
+        // The process loses the CPU inside handlers too.
+        model.loop.starve(20)
         await model.loop.sleep(30)
-        // The process may lose the CPU inside a handler too.
         model.loop.compute(2)
         if (random.float() < 0.2) model.loop.starve(300)
       }
