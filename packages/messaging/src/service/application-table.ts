@@ -20,8 +20,8 @@ import type { ApplicationSnapshot } from '../policy/application-snapshot.ts'
 import { Handlers } from '../receive/handlers.ts'
 import { stateChannelPrefix } from '../routing/state-channel.ts'
 import { inFlight } from '../stats/delivery-ledger.ts'
-import { hangingMethods } from '../stats/hanging-methods.ts'
 import { topicsApplication } from '../wire/topics-application.ts'
+import { hangingMethods } from './hanging-methods.ts'
 
 interface Registered {
   readonly application: Application
