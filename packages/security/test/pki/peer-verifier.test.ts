@@ -56,7 +56,9 @@ describe('a valid certificate', () => {
       uri: shopUri,
       notAfterMs: nowMs + dayMs,
       fingerprint: expect.stringMatching(/^[0-9a-f]{64}$/),
-      certificates: [{ issuer: 'CN=Test CA', serialNumber: expect.stringMatching(/^[1-9A-F]+$/) }],
+      certificates: [
+        { issuer: 'CN=Test CA', serialNumber: expect.stringMatching(/^[1-9A-F][0-9A-F]*$/) },
+      ],
     })
   })
 
