@@ -16,9 +16,6 @@ const flatRatio = 1.25
 const onsetShare = 0.8
 const timeoutShare = 1 / 3
 
-/** Handlers that merely become slower also raise the concurrency, so quick replies never start a limit below this. */
-const onsetHandlersMin = 64
-
 /** The levels, with fewer than eight handlers, whose latency stands for a handler that does not queue. */
 const unloadedLevels = 3
 
@@ -52,8 +49,6 @@ export class LatencyGradient {
   /** Handlers finished per millisecond while they queue, by Little's law. Infinity if they do not. */
   #throughput = Number.POSITIVE_INFINITY
   #unloadedMs = 0
-  /** The latency at the level of the latest reply. */
-  #latencyMs = 0
   #isPastOnset = false
   /** When a handler last finished, or the limit was last relaxed. */
   #progressMs = 0
@@ -65,8 +60,6 @@ export class LatencyGradient {
   /** Whether a request may start beside `running` others. */
   allows(running: number, timeoutMs: number): boolean {
     if (!this.isLimiting || running < 2) return true
-    const isQuick = this.#latencyMs < timeoutShare * timeoutMs
-    if (!this.#isPastOnset && isQuick && running < onsetHandlersMin) return true
     // After a stall, even the lowest latency on record may be a late one.
     const floorMs = this.#unloadedMs < timeoutMs ? flatRatio * this.#unloadedMs : 0
     const share = this.#isPastOnset ? timeoutShare : onsetShare
@@ -122,7 +115,6 @@ export class LatencyGradient {
       if (other === undefined || each.updatedMs >= other.updatedMs) other = each
     }
     this.#unloadedMs = unloadedMs
-    this.#latencyMs = level.latencyMs
     const wasQueueing = this.isLimiting
     const throughput = level.concurrency / level.latencyMs
     if (level.latencyMs > level.timeoutMs) {
