@@ -32,6 +32,8 @@ interface Level {
   samples: number
   concurrency: number
   latencyMs: number
+  /** The latest sample. */
+  lastMs: number
   timeoutMs: number
   updatedMs: number
 }
@@ -89,7 +91,14 @@ export class LatencyGradient {
     this.#progressMs = nowMs
     if (latencyMs < negligibleMs && !this.isLimiting) return
     const index = 31 - Math.clz32(concurrency)
-    this.#levels[index] ??= { samples: 0, concurrency, latencyMs, timeoutMs, updatedMs: nowMs }
+    this.#levels[index] ??= {
+      samples: 0,
+      concurrency,
+      latencyMs,
+      lastMs: 0,
+      timeoutMs,
+      updatedMs: nowMs,
+    }
     const level = this.#levels[index]
     const outdatedMs = nowMs - freshMs - freshLatencies * latencyMs
     level.samples = level.updatedMs < outdatedMs ? 1 : level.samples + 1
@@ -97,6 +106,7 @@ export class LatencyGradient {
     level.concurrency += (concurrency - level.concurrency) * weight
     level.latencyMs += (latencyMs - level.latencyMs) * weight
     level.timeoutMs += (timeoutMs - level.timeoutMs) * weight
+    level.lastMs = latencyMs
     level.updatedMs = nowMs
     if (level.samples > 1) this.#compare(index, level, outdatedMs)
     if (!this.isLimiting) this.#isPastOnset = false
@@ -128,7 +138,9 @@ export class LatencyGradient {
       this.#throughput = isOver ? Number.POSITIVE_INFINITY : throughput
     } else if (other.concurrency < level.concurrency) {
       const ratio = wasQueueing ? flatRatio : queueingRatio * (1 + 1 / other.samples)
-      const isQueueing = level.latencyMs > ratio * other.latencyMs
+      // If handlers have become slower at the lower concurrency too, its mean is outdated.
+      const isSlowAnyway = !wasQueueing && other.lastMs >= level.latencyMs
+      const isQueueing = !isSlowAnyway && level.latencyMs > ratio * other.latencyMs
       this.#throughput = isQueueing ? throughput : Number.POSITIVE_INFINITY
     } else if (wasQueueing) {
       // Fewer handlers may not fill the pool, so their throughput says little about its capacity.
