@@ -9,6 +9,7 @@ import type { EventLoopMonitor } from './event-loop-monitor.ts'
 import { HandlerPacer } from './handler-pacer.ts'
 import type { HandlerTimeSlice } from './handler-time-slice.ts'
 import { MethodQueue, type QueuedRequest, queueBound } from './method-queue.ts'
+import { MethodReserve } from './method-reserve.ts'
 import type { HandlerBatch } from './overdue-handlers.ts'
 import type { Shedding } from './shedding.ts'
 
@@ -56,6 +57,7 @@ export class ConcurrencyLimiter implements Slots {
   /** By method. Only methods with a handler get here, so the contract bounds both. */
   readonly #queues = new Map<string, MethodQueue>()
   readonly #nestedQueues = new Map<string, MethodQueue>()
+  readonly #reserve = new MethodReserve(this.#queues)
   readonly #order: CallOrder
   /** Separate, because an earlier request may be waiting for the handler that made a nested one. */
   readonly #nestedOrder: CallOrder
@@ -111,6 +113,7 @@ export class ConcurrencyLimiter implements Slots {
   admit(request: QueuedRequest): Failure | null {
     const nowMs = request.sinceMs
     const queue = this.#queueOf(request)
+    if (this.#backlog.size > 0) this.#reserve.note(queue, this.#isSharedLimitReached(), nowMs)
     const isNext =
       this.waiting === 0 &&
       !this.#deps.turn.isOver &&
@@ -212,6 +215,8 @@ export class ConcurrencyLimiter implements Slots {
   }
 
   readonly #release = (queue: MethodQueue, request: QueuedRequest, nowMs: number): void => {
+    // Otherwise the method that it has waited for could take the slot that was kept.
+    if (this.#policy.shares.slots && this.#freeSlots(queue) <= 1) queue.crowdedMs = nowMs
     if (!isAbandoned(request, nowMs)) return this.#enqueue(queue, request, nowMs, true)
     this.#counted(queue, -1)
     request.drop()
@@ -358,9 +363,22 @@ export class ConcurrencyLimiter implements Slots {
 
   #hasSlot(queue: MethodQueue, nowMs: number): boolean {
     if (this.#isExhausted(queue)) return false
-    const isShared = this.#policy.shares.slots
-    const lent = queue.isNested ? (isShared ? this.#lent : queue.lent) : 0
-    return this.#freeSlots(queue) + lent > 0 || (!isShared && queue.overdue.isTrialDue(nowMs))
+    const free = this.#freeSlots(queue)
+    if (!this.#policy.shares.slots) {
+      return free + (queue.isNested ? queue.lent : 0) > 0 || queue.overdue.isTrialDue(nowMs)
+    }
+    if (queue.isNested) return free + this.#lent > 0
+    const max = this.#policy.settings.handlerConcurrencyMax
+    if (free <= 0 || (free === 1 && this.#reserve.keepsLastSlot(queue, max))) return false
+    return this.#reserve.allows(queue, queue.pacer.running, max, nowMs)
+  }
+
+  #isSharedLimitReached(): boolean {
+    const { settings, shares } = this.#policy
+    return (
+      (shares.slots && this.running >= settings.handlerConcurrencyMax) ||
+      (shares.queue && this.#queued >= settings.requestQueueMax)
+    )
   }
 
   #freeSlots(queue: MethodQueue): number {
@@ -388,7 +406,10 @@ export class ConcurrencyLimiter implements Slots {
   }
 
   #isFull(queue: MethodQueue, request: QueuedRequest, nowMs: number): boolean {
-    return this.#waitingIn(queue) >= this.#queueMax(queue, request, nowMs)
+    const max = this.#queueMax(queue, request, nowMs)
+    if (this.#waitingIn(queue) >= max) return true
+    if (queue.isNested || !this.#policy.shares.queue) return false
+    return !this.#reserve.allows(queue, queue.size + queue.held, max, nowMs)
   }
 
   #isWanted(queue: MethodQueue, request: QueuedRequest, position: number, nowMs: number): boolean {

@@ -70,6 +70,8 @@ export class MethodQueue implements Slots {
   readonly overdue: OverdueHandlers = new OverdueHandlers()
   /** The handler time that this method has received, for fair queuing. */
   virtualMs = 0
+  /** When a request last competed with another method's backlog for the end of a shared limit. */
+  crowdedMs: number = Number.NEGATIVE_INFINITY
   /** Running handlers that are awaiting a call. */
   lent = 0
   /** Running handlers whose calls are not marked as nested, so that they may be awaiting this queue. */

@@ -206,25 +206,56 @@ describe('a request that waits for its turn', () => {
     expect([overtaken(calls).length > 0, failed(calls)]).toEqual([isAhead, 0])
   })
 
-  it('gets a slot even if the earlier requests would fill them all and wait for it', async () => {
+  it.each([
+    ['the default limit', false],
+    ['a limit that the user has set', true],
+  ])(
+    'gets a slot of %s even if the earlier requests would fill all and wait for it',
+    async (_, isSet) => {
+      const model = new OverloadModel()
+      model.shares.slots = isSet
+      const { promise, resolve } = Promise.withResolvers<void>()
+      model.loop.after(20_000, resolve)
+      const calls = await model.run(
+        { method: 'poll', handler: () => promise, phases: at(0, 300), timeoutMs: 10_000 },
+        { method: 'notify', handler: () => resolve(), phases: at(10, 1) },
+      )
+      expect(failed(calls)).toBe(0)
+    },
+  )
+
+  it('starts at once beside a slow method that wants every slot of a limit that the user has set', async () => {
     const model = new OverloadModel()
-    const { promise, resolve } = Promise.withResolvers<void>()
-    model.loop.after(20_000, resolve)
-    const calls = await model.run(
-      { method: 'poll', handler: () => promise, phases: at(0, 300), timeoutMs: 10_000 },
-      { method: 'notify', handler: () => resolve(), phases: at(10, 1) },
-    )
-    expect(failed(calls)).toBe(0)
+    Object.assign(model.shares, { slots: true, queue: true })
+    const slow: Load = {
+      method: 'slow',
+      handler: model.async(3_000, 0),
+      phases: at(0, 1_000),
+      timeoutMs: 20_000,
+    }
+    const fast: Load = {
+      method: 'fast',
+      handler: model.async(1, 0),
+      phases: [[2_000, 12_000, 20]],
+      from: 'other',
+    }
+    const calls = await model.run(slow, fast)
+    const later = calls.filter(({ load, sentMs }) => load === fast && sentMs > 5_000)
+    expect(Math.max(...later.map(({ sentMs, endedMs }) => endedMs - sentMs))).toBeLessThan(20)
   })
 
-  it('leaves the last slot to earlier requests that need exactly all of them', async () => {
-    const model = new OverloadModel()
-    const calls = await model.run(
-      { method: 'poll', handler: model.async(3_000, 0), phases: at(0, 256) },
-      { method: 'get', handler: model.sync(0), phases: at(0, 1) },
-    )
-    expect([overtaken(calls).length, failed(calls)]).toEqual([0, 0])
-  })
+  it.each([false, true])(
+    'leaves the last slot to earlier requests that need exactly all of them (limit set: %s)',
+    async (isSet) => {
+      const model = new OverloadModel()
+      model.shares.slots = isSet
+      const calls = await model.run(
+        { method: 'poll', handler: model.async(3_000, 0), phases: at(0, 256) },
+        { method: 'get', handler: model.sync(0), phases: at(0, 1) },
+      )
+      expect([overtaken(calls).length, failed(calls)]).toEqual([0, 0])
+    },
+  )
 
   it('goes ahead if its method would otherwise fill the queue', async () => {
     const model = new OverloadModel()
