@@ -10,6 +10,9 @@ const blockedMinMs = 25
 /** An interval that was long mostly for lack of a CPU, and had less work than this, says nothing about the handlers. */
 const starvedWorkMaxMs = 50
 
+/** Reading the thread's times takes four system calls, so a reading serves until this much more work is done. */
+const timesFreshMs = 5
+
 /** Other work gets `margin` times its longest turn, up to `maxMs`, until nothing has been sampled for `keptMs`. */
 const otherWork = { margin: 1.5, maxMs: 750, keptMs: 5_000 }
 
@@ -60,6 +63,7 @@ export class EventLoopMonitor {
   #sampledMs = 0
   #sampledBusyMs = 0
   #sampledTimes: ReturnType<NonNullable<Scheduler['threadTimes']>> = null
+  #timesBusyMs = Number.NEGATIVE_INFINITY
   #claimedMs = 0
   #disputedMs = 0
   /**
@@ -123,7 +127,10 @@ export class EventLoopMonitor {
   #beginInterval(nowMs: number): void {
     this.#sampledMs = nowMs
     this.#sampledBusyMs = busyMsOf(this.#scheduler, nowMs)
-    this.#sampledTimes = this.#scheduler.threadTimes?.() ?? null
+    if (this.#sampledBusyMs - this.#timesBusyMs >= timesFreshMs) {
+      this.#sampledTimes = this.#scheduler.threadTimes?.() ?? null
+      this.#timesBusyMs = this.#sampledBusyMs
+    }
     this.#claimedMs = this.#otherMs
     this.#disputedMs = 0
     this.#scheduler.after(sampleIntervalMs, this.#sample)

@@ -5,7 +5,7 @@ import { HandlerCost } from './handler-cost.ts'
 /** The event loop is sampled from this many running handlers on. */
 const crowd = 4
 
-/** Sampling continues this long after the last sign of a crowd. */
+/** Sampling continues this long after the last sign of a crowd, unless the crowd was harmless. */
 const lingerMs = 250
 
 /** The window of a slow start. The very first begins at `crowd`, and doubles with each sample up to this. */
@@ -71,6 +71,8 @@ export class HandlerPacer implements LoopUser {
   #untimedFinishes = 0
   #latencyMs = 0
   #isSampled = false
+  /** Whether the current crowd is small, and has neither blocked the event loop nor been held back. */
+  #isHarmless = true
   #wasWindowFull = false
   #sinceFinishedMs = 0
   #sinceCrowdedMs = 0
@@ -183,6 +185,14 @@ export class HandlerPacer implements LoopUser {
     const blockedMs = this.#claimedMs + unclaimedMs
     this.#claimedMs = 0
     this.#shareMaxMs = shareMaxMs
+    if (
+      blockedMs > 0 ||
+      this.#waiting.size > 0 ||
+      this.isExhausted ||
+      this.involved >= initialWindow
+    ) {
+      this.#isHarmless = false
+    }
     this.involved = this.running
     const isLongTurn = blockedMs > longTurnBudgets * budgetMs
     this.#sinceFinishedMs += elapsedMs
@@ -206,7 +216,9 @@ export class HandlerPacer implements LoopUser {
       this.#window *= isFirst ? 2 : 2 ** (growthMs / this.#doublingMs)
     }
     if (this.#waiting.size > 0 || this.isExhausted) this.#sinceCrowdedMs = 0
-    if (this.#sinceCrowdedMs >= lingerMs) this.#rest()
+    // Everyday traffic forms a crowd by chance, and each sample wakes the process.
+    const hasDispersed = this.#isHarmless && this.running < crowd
+    if (hasDispersed || this.#sinceCrowdedMs >= lingerMs) this.#rest()
     return this.#isSampled
   }
 
@@ -264,6 +276,7 @@ export class HandlerPacer implements LoopUser {
 
   #rest(): void {
     this.#isSampled = false
+    this.#isHarmless = true
     this.#creditMs = this.#monitor.budgetMs
     this.#doublingMs = doublingMaxMs
     this.#sinceExhaustedMs = Number.POSITIVE_INFINITY

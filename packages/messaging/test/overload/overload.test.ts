@@ -1,5 +1,5 @@
 import { seededRandom } from '@nodosum/kernel'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { type Call, type Handler, type Load, OverloadModel } from './overload-model.ts'
 
 type Shape = (model: OverloadModel) => Handler
@@ -232,4 +232,14 @@ describe('admission by time', () => {
     const later = (await model.run(load)).filter(({ sentMs }) => sentMs > 4_500)
     expect(count(later, 'answered')).toBe(later.length)
   })
+})
+
+it('samples the event loop only while a small, harmless crowd of handlers lasts', async () => {
+  const model = new OverloadModel()
+  const [timers, readings] = [vi.spyOn(model.loop, 'after'), vi.spyOn(model.loop, 'threadTimes')]
+  const phases = Array.from({ length: 100 }, (_, at) => [at * 300, at * 300, 4] as const)
+  const calls = await model.run({ handler: model.async(30, 0.1), phases })
+  // Each handler has one timer of its own, and four samples cover the 30 ms of a crowd.
+  expect(timers.mock.calls.length - calls.length).toBeLessThanOrEqual(4 * phases.length)
+  expect(readings.mock.calls.length).toBeLessThan(phases.length / 5)
 })
