@@ -121,7 +121,7 @@ export function saveMeasurements({ machine, cases }: Report): string {
 
 /** Replaces the tables of everyday traffic, and the coefficients of `nodosum capacity` that were fitted to it. */
 export function saveEveryday(runs: readonly Run[], costs: SparseCosts): void {
-  replaceSection('README.md', '--everyday --render', everydayPage(runs))
+  replaceSection('README.md', '--render', everydayPage(runs))
   saveSpeedTable(runs)
   writeFileSync(join(measurements, '../sparse-costs.json'), `${JSON.stringify(costs, null, 2)}\n`)
 }
@@ -173,7 +173,7 @@ export function savedSpeedCases(): CaseResult[] {
 }
 
 function saveSpeedTable(runs: readonly Run[]): void {
-  replaceSection('../README.md', '--everyday --render', speedTable(runs, savedSpeedCases()))
+  replaceSection('../README.md', '--render', speedTable(runs, savedSpeedCases()))
 }
 
 function savedResults(name: string): Report {
@@ -195,7 +195,7 @@ function replaceSection(
 ): void {
   const file = join(folder, page)
   const text = readFileSync(file, 'utf8')
-  const mark = `<!-- results: ${command} ${flag} --save -->`
+  const mark = `<!-- results: ${command} ${flag}${flag === '--render' ? '' : ' --save'} -->`
   const start = text.indexOf(mark)
   const end = text.indexOf('<!-- end of results -->', start)
   if (start === -1 || end === -1) throw new Error(`${file} has no section marked ${mark}`)
