@@ -14,6 +14,11 @@ interface Candidate {
 /**
  * Decides whether this node forms the cluster. Of two nodes that claim at once, at least one sees the other's
  * claim and withdraws, so no lock is needed.
+ *
+ * An advisory lock would not work behind PgBouncer in transaction mode, and would outlive a vanished machine. A
+ * stale record does not prove a death, because all are stale after a database outage. A fresh one does not prove
+ * a life, because a restored copy has production's records. So a starting node watches for renewals, and probes
+ * the members' ports.
  */
 export async function electFounder(
   records: readonly RegisteredNode[],

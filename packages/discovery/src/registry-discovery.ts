@@ -68,7 +68,14 @@ export interface Registrant {
   readonly random: Random
 }
 
-/** Registers a node from its first lookup until `withdraw`, and finds its peers in the same registry. */
+/**
+ * Registers a node from its first lookup until `withdraw`, and finds its peers in the same registry.
+ *
+ * The registry is a witness: it tells a dead member from a split, but never fails a member, so a database outage
+ * stops no request. A split stops neither side, because the chosen side could die too. A record is deleted only
+ * by its own process or by age, or the two sides of a partition would erase each other. Its key ids tell another
+ * secret from a firewall.
+ */
 export class RegistryDiscovery implements Discovery {
   readonly #registry: NodeRegistry
   readonly #self: Registrant

@@ -8,6 +8,9 @@ type Action = () => Promise<unknown>
  * A circuit breaker built on opossum. It times its pause with an injected clock and sets no timer. Run calls
  * through {@link fire}. If a promise per call costs too much, count failures yourself instead, and call
  * {@link open} and {@link close}.
+ *
+ * opossum's reset timer is disabled, because it cannot be simulated, and has no jitter to keep many nodes from
+ * dialing a returning peer at once.
  */
 export class CircuitBreaker {
   readonly #clock: Pick<Clock, 'nowMs'>

@@ -15,6 +15,10 @@ const kept: { garbage: unknown } = { garbage: null }
  * off-heap growth alone triggers a full collection of 10 ms or more every few megabytes. So this allocates a
  * matching amount of young garbage.
  *
+ * It makes the benchmarks `transport-quic-oneway-64k` and `streams-h2-oneway-64k` over a third faster. Half as
+ * much garbage leaves many full collections, and more gains nothing. V8's flags would affect the whole process,
+ * which belongs to the application.
+ *
  * @param bytes size of the off-heap buffer that was just allocated
  */
 export function paceCollections(bytes: number): void {

@@ -1,4 +1,9 @@
-/** Carries the private parts of an error text to another process, over the wire or through a store. */
+/**
+ * Carries the private parts of an error text to another process, over the wire or through a store.
+ *
+ * They travel as offsets, so callers get the whole message, and nothing more needs encryption. A declared error
+ * has none, because earlier releases accept nothing after its data.
+ */
 import { markPrivate, privateRanges, type TextRanges } from './private-text.ts'
 
 const rangesMax = 16

@@ -1,4 +1,11 @@
-/** Decides what a text may show. docs/production/privacy.md lists the outputs, and what each may contain. */
+/**
+ * Decides what a text may show. docs/production/privacy.md lists the outputs, and what each may contain.
+ *
+ * The logger, the probes, the admin report, the CLI and errors about options all apply these rules, because a
+ * fix at one call site would miss the next log line. A misplaced secret has only its form, so a digest is hidden
+ * too. A URL parser would not help: passwords contain "/" or stand in the query. The store replaces a SQL
+ * client's error where it enters, because libraries put data into fields that nobody can list.
+ */
 import { isPlainObject } from './any-realm.ts'
 import { privateRanges } from './private-text.ts'
 

@@ -59,7 +59,11 @@ interface ExclusionsDependencies
   readonly logger: Logger
 }
 
-/** Takes connections, sessions and gossip from processes that lose their standing, until they regain it. */
+/**
+ * Takes connections, sessions and gossip from processes that lose their standing, until they regain it.
+ *
+ * One accepted connection ends an exclusion, because most expired certificates are renewed a little later.
+ */
 export class Exclusions {
   /** Whether any process has lost its standing, here or on another node. It still knows the gossip key. */
   hasRejected = false

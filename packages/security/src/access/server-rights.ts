@@ -25,7 +25,17 @@ interface ServerRightsDependencies {
 
 type Peers = Pick<PeerPorts, 'membership' | 'sessions' | 'open'>
 
-/** Decides which members may run an application, and reports those that offer one without the right. */
+/**
+ * Decides which members may run an application, and reports those that offer one without the right.
+ *
+ * Calls, queues and key ownership all choose from this one filtered list, because separate checks drift apart. A
+ * call checks again just before it is written, since a rule may have changed. A denied worker is reported, or it
+ * would look subscribed and get nothing. It stays connected, so a corrected rule needs no restart.
+ *
+ * A server may also call its application, which covers handoffs, state and ticks with one name. A member whose
+ * shared certificate is still unknown counts as allowed, or a starting node would consider itself the owner of
+ * every key.
+ */
 export class ServerRights implements ServerRules {
   /** Called when a decision may have changed. */
   onChange: (() => void) | null = null

@@ -28,6 +28,10 @@ interface LastSeen {
 /**
  * Gets a member's certificate checked by nodes that have no connection to it. A hint is not believed: each
  * node dials the member and judges by its own CAs and lists.
+ *
+ * Gossip proves only that its sender has the gossip key, which a revoked node still has, so a gossiped verdict
+ * would let that node exclude others. Signing each update would put certificate chains into UDP packets. After a
+ * change, each node dials only its successor in id order, which costs about 2N handshakes instead of N².
  */
 export class StandingHints {
   /** Called when a node has reported a problem with another member's certificate. */

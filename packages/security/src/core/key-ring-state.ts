@@ -1,6 +1,14 @@
 /**
  * The gossip keys as a replicated state (a CRDT): nodes that merge the same changes in any order
  * end up with the same state.
+ *
+ * Commands can therefore be repeated and arrive in any order, whereas in Serf a lost one leaves members with
+ * different keys. The later change wins; in a tie, a present key beats a removed one, and then the higher id
+ * wins. A key that one node removed while another chose it stays.
+ *
+ * The state travels only over sessions. Serf gossips a new key under the old one, so one leaked key reveals all
+ * later ones. Keys of the options are not passed on, so no old key returns from a node that has not been
+ * restarted.
  */
 export interface KeyRingState<Key> {
   /** Installed and removed keys, sorted by id. */

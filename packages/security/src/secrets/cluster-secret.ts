@@ -1,4 +1,10 @@
-/** Derives keys from a cluster secret. The labels and names here are protocol: all nodes must agree on them. */
+/**
+ * Derives keys from a cluster secret. The labels and names here are protocol: all nodes must agree on them.
+ *
+ * A derived CA keeps one handshake and one verifier, whereas pre-shared TLS keys would need a second path in
+ * each transport. Nothing derived depends on the date, so nodes agree however long they have run. A password
+ * hash would slow every start and still not protect a guessable secret, so secrets must be random instead.
+ */
 import { createECDH, createPrivateKey, createPublicKey, hkdfSync, randomBytes } from 'node:crypto'
 import { secretPrefix, secretsProblem, splitSecrets } from '../core/secret-format.ts'
 import { type GossipKey, gossipKeyOf } from '../gossip-keys/gossip-key.ts'

@@ -11,7 +11,11 @@ const trustDomain = 'secret'
 
 const hourMs = 3_600_000
 
-/** A certificate is valid for this long before and after it is issued. */
+/**
+ * A certificate is valid for this long before and after it is issued.
+ *
+ * The process also holds the CA key, so a shorter lifetime would gain little, and tolerate less clock skew.
+ */
 const validityMs = 24 * hourMs
 
 /** Leaves 18 hours for clock skew, which covers a clock that is set to any local time instead of UTC. */

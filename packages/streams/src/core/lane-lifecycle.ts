@@ -60,6 +60,10 @@ export class LaneNumbers {
  * Manages the lanes of one session: accepts or refuses incoming lanes, closes idle ones, and remembers
  * recently closed ones. CLOSE and REFUSE use the control stream, so they stay ordered across connections and
  * a paused lane cannot delay them.
+ *
+ * Idle lanes close because a node with many modules and peers has thousands. A session with few lanes frees only
+ * their buffers, because reopening costs more packets than a rare call. Numbers are never reused, so message ids
+ * stay unique, and a late reply to a closed lane differs from one to a lane that never existed.
  */
 export class LaneLifecycle {
   readonly totals: StreamTotals = new StreamTotals()

@@ -7,6 +7,11 @@ const slowdownShare = 1 / 8
 /**
  * Estimates the bandwidth-delay product of the path to the peer from acknowledged lane bytes. Sending more
  * than that only fills buffers and delays later data.
+ *
+ * Bulk lanes stay within this estimate, because nothing can overtake bytes that have left the process: HTTP/2's
+ * `priority()` has no effect, and both TCP and the QUIC engine take megabytes. Acknowledgements alone would
+ * mistake a stopped reader for a full path. A window for each bulk lane would add up, a lower high-water mark
+ * would limit only the first queue, and weights by time would need a clock in the core.
  */
 export class PathEstimate {
   #sentBytes = 0

@@ -16,7 +16,13 @@ export interface Segment extends Write {
 /** Acknowledged segments are removed from the array in batches of at least this many. */
 const compactionMin = 16
 
-/** The unacknowledged segments of one stream, sent or not. */
+/**
+ * The unacknowledged segments of one stream, sent or not.
+ *
+ * This is a lane's only queue, and its limit is the backpressure. An acknowledgement means "handed on", not
+ * "received", so a connection can break while a lane is paused: the sender still has the bytes. Credit belongs
+ * to the session, and the transport is always read, so a connection on which nothing moves is broken.
+ */
 export class RetransmitQueue {
   /** The highest sequence that was sent over any connection. */
   sentSequence = 0

@@ -4,6 +4,9 @@ import type { RelayMember } from '../ports.ts'
 /**
  * Groups of members that share a location or a firewall. Only gateways connect across cohorts. A member
  * without a cohort may connect to any member.
+ *
+ * Every node computes the gateways from the member list, so there is no election that a firewall could disturb.
+ * While two views differ, a connection may be refused, and the next attempt succeeds.
  */
 export class Cohorts {
   readonly #gatewaysMax: number

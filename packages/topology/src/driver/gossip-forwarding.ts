@@ -18,6 +18,9 @@ const unansweredMs = 1_000
 /**
  * Forwards membership packets between cohorts over the sessions with their gateways, so that members of
  * different cohorts can probe each other and gossip without a connection.
+ *
+ * Sessions carry them because a firewall may pass only TCP. A separate protocol in each cohort would send fewer
+ * packets, but the others could not tell a lost cohort from the loss of its gateways.
  */
 export class GossipForwarding {
   onPacket: ((bytes: Uint8Array, from: NodeId) => void) | null = null

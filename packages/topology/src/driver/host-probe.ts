@@ -4,6 +4,9 @@ import type { TopologyOptions } from '../options.ts'
 /**
  * Sends a TCP probe to a member's host. Resolves to `silent` if the signal aborts before a response arrives.
  * The operating system responds even when the process is busy.
+ *
+ * A busy node must not be reached through relays, which would add to its load. A ping would need 5 to 10 s to
+ * tell it from a broken path.
  */
 export type ProbeHost = (
   peer: NodeId,

@@ -45,7 +45,12 @@ export interface RelayTransportDependencies {
   readonly scheduler: Scheduler
 }
 
-/** Transport for relayed connections. They use end-to-end mutual TLS like any other connection. */
+/**
+ * Transport for relayed connections. They use end-to-end mutual TLS like any other connection.
+ *
+ * A relay that forwarded messages would save the second layer of encryption, but would have to be trusted with
+ * their content, and acknowledgements would need a second protocol.
+ */
 export class RelayTransport implements Transport {
   readonly kind: Transport['kind']
   readonly #deps: RelayTransportDependencies

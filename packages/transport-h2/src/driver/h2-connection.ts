@@ -91,6 +91,9 @@ const okStatus = 200
 /**
  * A graceful close in progress. It waits until all data has been written to the socket, and then for a ping
  * reply, which proves that the peer has received that data.
+ *
+ * The closing end keeps its socket open until the peer has closed it, or the close could overtake its last
+ * frame.
  */
 interface GracefulClose {
   readonly done: Promise<void>

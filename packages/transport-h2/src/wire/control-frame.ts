@@ -1,7 +1,14 @@
 /** Control stream frames, 13 bytes each: type, stream id (64 bits) and code (32 bits), big-endian. */
 import { readUint32, writeUint32 } from './close-message.ts'
 
-/** A control frame. `open` asks the dialer to open a stream; `reset` closes one in both directions. */
+/**
+ * A control frame. `open` asks the dialer to open a stream; `reset` closes one in both directions.
+ *
+ * Only the dialer can open HTTP/2 streams, and both ends need an id before HTTP/2 has assigned one, so the ids
+ * are our own. Resets do not use RST_STREAM, because Node gives some of its codes a meaning, and a server ends
+ * the session after a burst of a thousand. Only the acceptor cancels an HTTP/2 stream; a dialer that does so is
+ * disconnected.
+ */
 export interface ControlFrame {
   readonly kind: 'open' | 'reset'
   /** 0 to 2^53-1. */

@@ -1,4 +1,10 @@
-/** The only module that uses @matrixai/quic, and only its quiche binding. */
+/**
+ * The only module that uses @matrixai/quic, and only its quiche binding.
+ *
+ * The library's `QUICServer` and `QUICClient` write each message separately. On one loopback stream our driver,
+ * which batches them, carries over 20 times as much (benchmark `transport-quic-oneway`). The price is that we
+ * work around the engine's bugs ourselves; DUTIES.md lists them.
+ */
 import { isError, NodosumError } from '@nodosum/kernel'
 import { checkCredentials, leadsToAuthority, type TransportCredentials } from '@nodosum/transport'
 import type {

@@ -14,6 +14,8 @@ const betweenReadingsMs = 1_000
  * Statistics of a connection. Sent traffic is counted here. Received traffic comes from the engine, because
  * any host that has seen the connection id can send datagrams to it, and the engine silently drops those it
  * cannot decrypt.
+ *
+ * If forged datagrams counted, they could delay keep-alives or hide a stall from the pool.
  */
 export class ConnectionMeter {
   sentBytes = 0

@@ -23,6 +23,9 @@ const quietMs = 1_000
  * Handles packets for unknown connections, which most likely belonged to the previous process on this port.
  * If the sender is a member, it gets a sealed notice, so that it reconnects without waiting for a timeout.
  * Other senders get no reply.
+ *
+ * QUIC's stateless reset would answer strangers. An attacker who holds the gossip key and sees the traffic can
+ * forge a notice, but could also drop the packets, and gains no identity.
  */
 export class ForgottenConnections {
   readonly #dependencies: ForgottenDependencies

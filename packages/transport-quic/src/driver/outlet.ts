@@ -15,6 +15,10 @@ export interface OutletOptions {
 /**
  * Sends datagrams to one peer. Long-header packets are sealed again on every send, because the receiver
  * rejects replays. All other packets are sent unchanged.
+ *
+ * Handshakes are sealed because QUIC answers everybody before a handshake is complete, and this engine stores
+ * what strangers send without a limit. The seal names one boot id, or a recorded handshake would open at another
+ * node or after a restart. So a restarted node can be dialed only once membership has heard of it.
  */
 export class Outlet {
   readonly remote: HostPort
@@ -37,6 +41,9 @@ export class Outlet {
   /**
    * Returns how many bytes the engine may put in a datagram of `packetBytes`. During the handshake this is at
    * most the safe size minus the seal, because no probe has validated the path yet.
+   *
+   * With the seal on top of QUIC's 1,200 bytes, the smallest IPv6 path would need two fragments, which many
+   * firewalls drop.
    */
   payloadBytesFor(packetBytes: number): number {
     if (this.isPastHandshake) return packetBytes

@@ -34,6 +34,8 @@ const unansweredBytesMax = outstandingPingsMax * frameBytes
  * Application-level pings, needed because the engine does not report which packet was acknowledged. The first
  * stream of each end is reserved for pings and hidden from applications. That end writes frames of 8 random
  * bytes, and the other end echoes them. A ping stream is never ended or reset.
+ *
+ * QUIC's own PING frame would also show only that the peer's engine responds, and not that its code does.
  */
 export class PingStreams {
   readonly #options: PingStreamsOptions

@@ -28,6 +28,9 @@ const nothing = new Uint8Array(0)
 /**
  * A dummy last byte that carries the FIN of every stream. A bare FIN can be lost: the engine drops a stream
  * once its bytes are acknowledged, even if the FIN that follows them is not.
+ *
+ * The binding's quiche 0.18 lacks the upstream fix. A RESET_STREAM after the peer's FIN can be lost in the same
+ * way, and has no such remedy. Sessions never reset such a stream.
  */
 const endMark = new Uint8Array(1)
 /** Chunks below this size are merged, because copying them is cheaper than an extra engine call. */

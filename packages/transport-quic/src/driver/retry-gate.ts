@@ -13,6 +13,10 @@ export type RetryDecision =
 /**
  * Stateless address validation: admits only dialers that return the token sent to their address. Each token
  * opens one connection.
+ *
+ * Sealed handshakes get a Retry only in a burst, which may be the backlog of a pause: only a dialer that is
+ * still waiting answers it, so the others cost no handshake. A reusable token could be replayed until it
+ * expires.
  */
 export class RetryGate {
   readonly #tokens: RetryTokens

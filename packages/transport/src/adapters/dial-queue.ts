@@ -1,4 +1,9 @@
-/** The only module that uses `p-queue`. */
+/**
+ * The only module that uses `p-queue`.
+ *
+ * Its promise per task does not matter beside a handshake, but would on the path of a message. A cancelled dial
+ * keeps its slot until the transport has stopped, whereas p-queue would free it at once.
+ */
 import { notNeeded } from '@nodosum/kernel'
 import PQueue from 'p-queue'
 

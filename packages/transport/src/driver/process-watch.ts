@@ -31,6 +31,11 @@ interface TcpProbe {
  *
  * A proxy that cannot reach the peer looks the same, so the verdict has limits. It ends if the peer answers
  * gossip at once or is not suspected, if a later probe overtakes the first, and after a fixed time.
+ *
+ * Redialing a busy peer makes it worse: at 8 ms of CPU time each, the handshakes of 45 members take 7 s on 5 %
+ * of a core, time out, and are repeated. Membership cannot decide this alone, because it also suspects a member
+ * whose UDP is blocked, which needs a new connection at once. Where the TCP port is blocked, a busy peer looks
+ * like a broken path. Behind a proxy that holds connections, a broken path looks busy for up to 30 s.
  */
 export class ProcessWatch {
   /** Called when a TCP probe makes progress. */
