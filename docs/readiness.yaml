@@ -897,17 +897,17 @@ requirements:
   - id: 6.1.2
     requirement: "blue/green: two clusters side by side, traffic switched by tag or cluster name"
     status: done
-    where: docs/production/rollouts.md
+    where: docs/production/upgrading.md
     tests: [docs/test/blue-green.test.ts]
   - id: 6.1.3
     requirement: "canary: route a share of requests to nodes of a version"
     status: done
-    where: docs/production/rollouts.md
+    where: docs/production/upgrading.md
     tests: [docs/test/canary.test.ts]
   - id: 6.1.4
     requirement: rollback procedure, tested
     status: done
-    where: docs/production/rollouts.md
+    where: docs/production/upgrading.md
     tests: [docs/test/canary.test.ts, chaos/test/delivery/upgrade.test.ts]
   - id: 6.1.5
     requirement: drain and restart without a failed request
@@ -1270,7 +1270,7 @@ requirements:
   - id: 7.6.4
     requirement: automatic rollback
     status: done
-    where: docs/production/rollouts.md
+    where: docs/production/upgrading.md
     tests: [apps/cli/test/canary.test.ts, docs/test/canary.test.ts]
 
   # 8 Documentation
@@ -1362,8 +1362,8 @@ requirements:
   - id: 8.3.4
     requirement: tuning guide
     status: done
-    where: docs/production/tuning.md
-    docs: [docs/production/tuning.md]
+    where: docs/production/overload.md
+    docs: [docs/production/overload.md]
   - id: 8.3.5
     requirement: hardening guide
     status: done

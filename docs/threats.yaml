@@ -135,12 +135,12 @@
         - packages/transport-h2/test/driver/authentication.test.ts
     - attack: remove other members, change voters or gossip keys, or use locks without permission
       mitigation: The affected node checks the [access rules](production/access.md) against the certificate of the node that asks.
-      residualRisk: A member has the gossip key, with the risks above. What is kept in PostgreSQL is open to every holder of the database password. Voters are trusted, and [further limits](reference/cluster-control.md#limits) apply.
+      residualRisk: A member has the gossip key, with the risks above. What is kept in PostgreSQL is open to every holder of the database password. Voters are trusted, and [further limits](reference/security.md#limits) apply.
       tests:
         - packages/nodosum/test/member-removal.test.ts
         - packages/nodosum/test/control-access.test.ts
     - attack: keep acting after it is revoked by id, URI, serial number or CRL, has expired, or its CA or its entry in `access.join` is dropped
-      mitigation: It [loses](reference/pki.md#when-a-node-loses-its-standing) open and new connections, relays, gossip, key updates, votes and the admin port.
+      mitigation: It [loses](reference/security.md#when-a-node-loses-its-standing) open and new connections, relays, gossip, key updates, votes and the admin port.
       residualRisk: It keeps the gossip key, admin tokens and the database password [until you change them](production/recovery.md#stolen-keys). With that password it can use jobs and locks in PostgreSQL; on voters, its locks end with their leases. `access.join` does not govern the admin port. Without `crlRequired`, a node that starts with no saved CRL while its server is down accepts the certificates on it.
       tests:
         - packages/nodosum/test/revocation-gaps.test.ts
@@ -157,7 +157,7 @@
         - packages/streams/test/driver/lane-limits.test.ts
         - packages/transport-h2/test/driver/hostile.test.ts
     - attack: repeat any of these attacks
-      mitigation: The member is temporarily [banned](production/access.md#automatic-bans).
+      mitigation: The member is temporarily [banned](reference/security.md#automatic-bans).
       residualRisk: Replicas that share a certificate are never banned.
       tests:
         - packages/nodosum/test/bans.test.ts
@@ -210,7 +210,7 @@
         - packages/nodosum/test/admin.test.ts
         - packages/security/test/secrets/development-authority.test.ts
     - attack: tamper with the audit log
-      mitigation: Each line of the [audit log](production/audit.md) is hash-chained to the lines before it.
+      mitigation: Each line of the [audit log](production/access.md#audit-log) is hash-chained to the lines before it.
       residualRisk: Without a key, write access to the file is enough to forge a new log. Store the hash of a line elsewhere.
       tests:
         - packages/security/test/audit/verify-audit.test.ts

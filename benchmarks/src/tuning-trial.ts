@@ -1,5 +1,5 @@
 /**
- * `tuning-trial.ts [word]`: measures the advice of docs/production/tuning.md on this machine, between two processes. A
+ * `tuning-trial.ts [word]`: measures the advice of docs/production/overload.md on this machine, between two processes. A
  * word selects the trials whose names contain it.
  */
 import { fork } from 'node:child_process'

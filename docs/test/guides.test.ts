@@ -190,7 +190,7 @@ describe('on PostgreSQL', () => {
     ['guide/job-ids.md', ['kept', 'true', 'indexed the final text']],
     ['guide/long-jobs.md', ['intro.mp4, encoded on attempt 1, uploaded on attempt 2']],
     ['guide/schedules.md', ['Asia/Tokyo', 'true']],
-    ['recipes/scripts.md', ['added']],
+    ['guide/clients.md', ['added']],
   ])('the program in %s prints what its comments say, and exits', async (guide, lines) => {
     const { pool } = await postgres()
     await pool.query(readFileSync(join(docs, '../packages/store/postgres/schema.sql'), 'utf8'))

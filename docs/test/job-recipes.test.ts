@@ -129,7 +129,7 @@ describe('the fan-out recipe', () => {
 
 describe('the fairness recipe', () => {
   it('starts a small import beside two pages of a large one that never finish', async () => {
-    const page = edited(readPage('recipes/tenant-fairness.md'), {
+    const page = edited(readPage('recipes/fan-out.md'), {
       'setTimeout(1_000)': 'new Promise(() => {})',
     })
     const { printed } = await startOnPostgres(page, 'imports.mts')
@@ -147,7 +147,7 @@ describe('the fairness recipe', () => {
 
 describe('the recipe for CPU-heavy jobs', () => {
   it('ends the thread of a job that times out, and computes the next result', async () => {
-    const page = edited(readPage('recipes/cpu-heavy-jobs.md'), {
+    const page = edited(readPage('recipes/worker.md'), {
       'const { id }': `
         const endless = await node.enqueue(compute.fibonacci, 100, { attempts: 1, handlerTimeoutMs: 500 })
         await node.jobs.result(compute.fibonacci, endless.id).catch(({ code }) => console.log(code))

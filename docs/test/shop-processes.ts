@@ -1,4 +1,4 @@
-/** Runs the program of docs/production/rollouts.md: shops in child processes, under continuous customer load. */
+/** Runs the program of docs/production/upgrading.md: shops in child processes, under continuous customer load. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
@@ -10,7 +10,7 @@ import { packageFlags } from '../../tools/test-support/src/test-mode.ts'
 
 const docs = join(import.meta.dirname, '..')
 
-export const page = readFileSync(join(docs, 'production/rollouts.md'), 'utf8')
+export const page = readFileSync(join(docs, 'production/upgrading.md'), 'utf8')
 /** The program as documented. */
 export const oldVersion = /^```ts snippet\n([\s\S]*?)^```$/m.exec(page)?.[1] ?? ''
 export const newVersion = oldVersion.replace("version = '1'", "version = '2'")

@@ -15,9 +15,9 @@ import { eventually } from './instance.ts'
 const home = mkdtempSync(join(tmpdir(), 'nodosum-recipes-'))
 afterAll(() => rmSync(home, { recursive: true, force: true }))
 
-function programOf(recipe: string): string {
+function programOf(recipe: string, heading = '# '): string {
   const page = readFileSync(join(import.meta.dirname, '../../../docs/recipes', recipe), 'utf8')
-  return /^```ts snippet\n([\s\S]*?)^```$/m.exec(page)?.[1] ?? ''
+  return /^```ts snippet\n([\s\S]*?)^```$/m.exec(page.slice(page.indexOf(heading)))?.[1] ?? ''
 }
 
 function start(program: string, port = 0) {
@@ -78,8 +78,9 @@ it('the cache recipe discards a load that an invalidation or a gap overtakes', a
 
 it('the presence recipe counts several tabs once, and drops the users of a killed node', async () => {
   const [here = 0, there = 0] = await freePorts(2)
-  await start(programOf('presence.md'), here).prints(`port: ${here}`)
-  const victim = start(programOf('presence.md'), there)
+  const program = programOf('socket-io.md', '## Presence')
+  await start(program, here).prints(`port: ${here}`)
+  const victim = start(program, there)
   await victim.prints(`port: ${there}`)
   const openTab = (port: number, user: string) => {
     const socket = io(`http://127.0.0.1:${port}`, {

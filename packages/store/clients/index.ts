@@ -1,4 +1,4 @@
-/** The client libraries in the forms that docs/guide/database-clients.md shows. No library's own object needs a cast. */
+/** The client libraries in the forms that docs/guide/outbox.md shows. No library's own object needs a cast. */
 import { sql as drizzleSql } from 'drizzle-orm'
 import { drizzle } from 'drizzle-orm/node-postgres'
 import { drizzle as drizzleOnPostgresJs } from 'drizzle-orm/postgres-js'

@@ -216,7 +216,7 @@ function logsPage(): string {
   )
   const audit = `## Actions of the audit log
 
-The values of the field \`action\` in [the audit log](production/audit.md), which is a separate file.
+The values of the field \`action\` in [the audit log](production/access.md#audit-log), which is a separate file.
 
 | action | meaning |
 | --- | --- |`

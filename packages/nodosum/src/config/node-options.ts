@@ -112,7 +112,7 @@ export interface NodeOptions {
   readonly revoked?: RevokedOptions | undefined
   /**
    * How long to ban a member that repeatedly violates the protocol or floods this node with unauthorized
-   * calls; 0 disables bans (access.md). Default: 300000.
+   * calls; 0 disables bans (security.md). Default: 300000.
    */
   readonly banMs?: number | undefined
   /**
@@ -244,7 +244,7 @@ export interface NodeOptions {
   readonly peerMetrics?: boolean | undefined
   /** Opens the admin port, with the dashboard, probes, metrics and an HTTP API. Off by default. */
   readonly admin?: Partial<AdminOptions> | undefined
-  /** Writes every security decision to a hash-chained, tamper-evident log file (audit.md). Off by default. */
+  /** Writes every security decision to a hash-chained, tamper-evident log file (access.md). Off by default. */
   readonly audit?: AuditOptions | undefined
   /** Aborts joining. */
   readonly signal?: AbortSignal | undefined

@@ -180,7 +180,7 @@ const table = defineOptions({
         min: 0,
         max: 86_400_000,
         description:
-          'How long to ban a member that repeatedly violates the protocol or floods this node with unauthorized calls; 0 disables bans (access.md).',
+          'How long to ban a member that repeatedly violates the protocol or floods this node with unauthorized calls; 0 disables bans (security.md).',
       }),
       gossipKeys: z
         .union([z.array(z.string()).min(1).max(8), secretSource])
@@ -393,7 +393,7 @@ const table = defineOptions({
       audit: security.audit
         .optional()
         .describe(
-          'Writes every security decision to a hash-chained, tamper-evident log file (audit.md). Off by default.',
+          'Writes every security decision to a hash-chained, tamper-evident log file (access.md). Off by default.',
         ),
       signal: z
         .custom<AbortSignal>(callSignal.accepts, `takes ${callSignal.takes}`)
