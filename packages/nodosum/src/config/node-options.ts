@@ -244,7 +244,9 @@ export interface NodeOptions {
   readonly peerMetrics?: boolean | undefined
   /** Opens the admin port, with the dashboard, probes, metrics and an HTTP API. Off by default. */
   readonly admin?: Partial<AdminOptions> | undefined
-  /** Writes every security decision to a hash-chained, tamper-evident log file (access.md). Off by default. */
+  /**
+   * Writes every security decision to a hash-chained, tamper-evident log file (access.md). Off by default.
+   */
   readonly audit?: AuditOptions | undefined
   /** Aborts joining. */
   readonly signal?: AbortSignal | undefined
