@@ -89,7 +89,8 @@ export function nextAdmin<Native = Request>(
 
 /**
  * Lets the dashboards of other nodes show the payloads and error texts of a node that has none itself, to users
- * with the `payloads` scope. Everything else is shown without this call.
+ * with the `payloads` scope. Everything else is shown without this call, unless the node has `identity`: such a
+ * node reports nothing without it.
  *
  * @param node a node, or the promise of `createNode`
  * @throws `CONFIG_INVALID`
