@@ -15,6 +15,10 @@ export const enqueueManyCall = 'enqueueMany(method, payloads, options)'
 
 /** How much is validated or handed to the store at once. */
 const batchMax = { jobs: 1_000, bytes: 4_194_304 }
+const sampleJobs = 8
+
+/** This many batches are kept from their validation. Later ones are validated again when their turn comes. */
+const keptBatchesMax = 8
 
 /** A job that is validated and encoded. */
 export interface PreparedJob {
@@ -43,8 +47,9 @@ export async function enqueueMany(
 ): Promise<Enqueued[]> {
   if (!Array.isArray(payloads)) throw invalid(`${enqueueManyCall}: payloads must be an array`)
   if (!isObject(options)) throw invalid(`${enqueueManyCall}: options must be an object`)
-  const { each = () => ({}), ...given } = copiedOptions(options)
-  if (typeof each !== 'function') throw invalid(`${enqueueManyCall}: each must be a function`)
+  const { each, ...given } = copiedOptions(options)
+  if (each !== undefined && typeof each !== 'function')
+    throw invalid(`${enqueueManyCall}: each must be a function`)
   for (const name of ['id', 'idempotencyKey'] as const) {
     if ((given as EnqueueOptions)[name] !== undefined)
       throw invalid(`${enqueueManyCall}: jobs cannot share one ${name}; return it from each`)
@@ -53,11 +58,15 @@ export async function enqueueMany(
   const all = Array.from(payloads)
 
   return await withBoundTransaction(binder, given, async (shared) => {
+    /** `each` is called only once for a job, because it may count its calls. */
+    const owns: (EnqueueOptions | undefined)[] = []
     const prepareAt = async (index: number): Promise<Job> => {
       try {
-        const own: EnqueueOptions = each(all[index] as never, index)
+        const own: EnqueueOptions =
+          each === undefined ? {} : (owns[index] ?? each(all[index] as never, index))
         if (!isObject(own) || 'transaction' in own || 'then' in own)
           throw invalid(`${enqueueManyCall}: each must return options, without transaction`)
+        if (each !== undefined) owns[index] = copiedOptions(own)
         const merged = copiedOptions({ ...shared, ...own })
         const { id, orderingKey } = merged
         return { ...(await prepare(method, all[index], merged)), id, orderingKey }
@@ -66,18 +75,42 @@ export async function enqueueMany(
         throw error
       }
     }
-    const jobs: Job[] = []
-    while (jobs.length < all.length) {
-      // A long array must not block the event loop.
-      if (jobs.length > 0) await sleep(scheduler, 0)
-      const length = Math.min(batchMax.jobs, all.length - jobs.length)
-      jobs.push(...(await allOf(Array.from({ length }, (_, at) => prepareAt(jobs.length + at)))))
-    }
+    const batchesFrom = (index: number): AsyncGenerator<Job[]> =>
+      preparedBatches(index, all.length, prepareAt, scheduler)
+    const kept: Job[][] = []
+    for await (const jobs of batchesFrom(0)) if (kept.length < keptBatchesMax) kept.push(jobs)
+
     const enqueued: Enqueued[] = []
-    for (const batch of batchesOf(jobs))
-      enqueued.push(...(await allOf(batch.map((job) => job.store()))))
+    const store = async (jobs: readonly Job[]): Promise<void> => {
+      for (const batch of batchesOf(jobs))
+        enqueued.push(...(await allOf(batch.map((job) => job.store()))))
+    }
+    for (const jobs of kept) await store(jobs)
+    for await (const jobs of batchesFrom(enqueued.length)) await store(jobs)
     return enqueued
   })
+}
+
+async function* preparedBatches(
+  from: number,
+  to: number,
+  prepareAt: (index: number) => Promise<Job>,
+  scheduler: Scheduler,
+): AsyncGenerator<Job[]> {
+  for (let next = from; next < to; ) {
+    // A long array must not block the event loop.
+    if (next > from) await sleep(scheduler, 0)
+    const jobs: Job[] = []
+    for (let bytes = 0; next < to && jobs.length < batchMax.jobs && bytes < batchMax.bytes; ) {
+      // The first jobs show how many more fit.
+      const fitting =
+        Math.ceil((batchMax.bytes - bytes) * (jobs.length / (bytes + 1))) || sampleJobs
+      const length = Math.min(fitting, batchMax.jobs - jobs.length, to - next)
+      jobs.push(...(await allOf(Array.from({ length }, () => prepareAt(next++)))))
+      bytes = jobs.reduce((sum, job) => sum + job.bytes, 0)
+    }
+    yield jobs
+  }
 }
 
 /** Stores write the jobs with an own id apart from the others, so a batch has only one kind for each ordering key. */
@@ -86,7 +119,7 @@ function* batchesOf(jobs: readonly Job[]): Generator<readonly Job[]> {
   const hasIds = new Map<string | undefined, boolean>()
   for (const [index, { id, orderingKey, bytes }] of jobs.entries()) {
     const isMixed = hasIds.get(orderingKey) === (id === undefined)
-    if (isMixed || index - start === batchMax.jobs || total >= batchMax.bytes) {
+    if (isMixed || total >= batchMax.bytes) {
       yield jobs.slice(start, index)
       start = index
       total = 0
