@@ -90,6 +90,7 @@ export { JobWatches, type WatchRequest } from './waiters/job-watches.ts'
 export { ClusterPermits } from './workers/cluster-permits.ts'
 export { CrashIsolation } from './workers/crash-isolation.ts'
 export { errorStack, stackLengthMax } from './workers/error-stack.ts'
+export { HeapBudget } from './workers/heap-budget.ts'
 export {
   isolationMax,
   isUnsupported,

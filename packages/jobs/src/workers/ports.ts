@@ -37,4 +37,6 @@ export interface Handlers {
   readonly application: ApplicationId
   readonly draining: boolean
   readonly freeMessageSlots: number
+  /** Whether the user has chosen the number of slots. */
+  readonly hasOwnLimit?: boolean
 }

@@ -3,7 +3,9 @@ import { RollingCounts } from '@nodosum/kernel/internal'
 import { fragileLevel } from '../engine/retry-policy.ts'
 import type { ClusterPermits } from './cluster-permits.ts'
 import { CrashIsolation, type IsolatedDemand, isCrashed } from './crash-isolation.ts'
+import type { HeapBudget } from './heap-budget.ts'
 import { heartbeatMs, type JobChannel, type Want } from './job-channel.ts'
+import { PoolLimit } from './pool-limit.ts'
 import type { Handlers } from './ports.ts'
 
 /** Heartbeat intervals after which reservations end: if their sender is silent, and if it sends no job. */
@@ -16,7 +18,7 @@ const unusedBeatsMax = 30
  */
 const slowStartMs = 60
 
-/** Isolation also ends with time, so a demand that it holds back is looked at this often. */
+/** Isolation and the other limits also end with time, so a demand that they hold back is looked at this often. */
 const recheckMs = 100
 
 /** For this long after its first job, an application may still turn out to have fragile ones. A crash loop never gets further. */
@@ -40,6 +42,9 @@ interface WorkerSlotsDependencies {
   readonly crashes?: CrashIsolation
   /** Whether this node runs the application's jobs although it is draining. */
   readonly lastResort?: (application: string) => boolean
+  readonly heap?: HeapBudget
+  /** See `JobQueues.poolWaitMs`. */
+  poolWaitMs?(): number
   channel(): JobChannel
 }
 
@@ -50,6 +55,7 @@ export class WorkerSlots {
   readonly #handlers: Handlers
   readonly #dependencies: WorkerSlotsDependencies
   readonly #crashes: CrashIsolation
+  readonly #pool = new PoolLimit()
   /** By sender and isolation, in the order in which they are served. */
   readonly #demands = new Map<string, Demand>()
   /** Until then, the application's jobs pause while a crashed job starts. */
@@ -177,6 +183,9 @@ export class WorkerSlots {
       : wanting.toSorted((one, other) => Math.sign(other.isolation) - Math.sign(one.isolation))
     let free = freeMessageSlots - this.#reserved
     if (this.#isCrowded && this.#reserved === 0) free = Math.max(free, 1)
+    const room = served.length === 0 ? free : this.#room(nowMs)
+    if (room < free) this.#recheck = this.#dependencies.scheduler.after(recheckMs, this.schedule)
+    free = Math.min(free, room)
     let unpermitted = 0
     for (const [index, demand] of served.entries()) {
       const usual = 1 + 2 * demand.started.first(nowMs)
@@ -188,12 +197,25 @@ export class WorkerSlots {
       const permitted = this.permits?.take(count) ?? count
       free -= count
       unpermitted += count - permitted
-      if (permitted > 0) this.#grant(demand, permitted)
+      if (permitted === 0) continue
+      this.#pool.granted(nowMs)
+      this.#grant(demand, permitted)
     }
     for (const demand of wanting) if (!demand.isAnswered) this.#grant(demand, 0)
     this.permits?.update(
       { reserved: this.#reserved, running: this.#running, wanted: unpermitted },
       served.length > 0,
+    )
+  }
+
+  /** Returns how many more slots the heap and the connection pool allow. */
+  #room(nowMs: number): number {
+    const { heap, poolWaitMs } = this.#dependencies
+    const { application, hasOwnLimit } = this.#handlers
+    const waitMs = hasOwnLimit ? 0 : (poolWaitMs?.() ?? 0)
+    return Math.min(
+      (heap?.room(application) ?? Number.POSITIVE_INFINITY) - this.#reserved,
+      this.#pool.room(this.#running + this.#reserved, waitMs, nowMs),
     )
   }
 

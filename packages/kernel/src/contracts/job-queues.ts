@@ -42,6 +42,8 @@ export interface JobQueues {
   adoptCount?(counts: readonly JobCounts[], bytes: number, scannedBytes: number): void
   /** The jobs whose claim committed after its deadline, and is being undone. @internal */
   readonly unclaimingIds?: readonly string[]
+  /** How long a query would wait now for the connection pool that the store shares with the app. @internal */
+  readonly poolWaitMs?: number
   /**
    * Makes due jobs ready, moves lapsed claims to `lost` and expired jobs to `unrouted`.
    *

@@ -39,8 +39,8 @@ export interface SendOptions extends JobOptions {
    */
   readonly correlationId?: string | undefined
   /**
-   * `at-least-once`: the call resolves once the message is on this node's disk, which requires
-   * `dataDirectory`. Delivery is retried until a handler finishes, across crashes and restarts of either
+   * `at-least-once`: the call resolves once the message is stored, which requires `dataDirectory`
+   * or `store`. Delivery is retried until a handler finishes, across crashes and restarts of either
    * node, and on another node if `to` allows it. The handler may run twice, in which case
    * `context.redelivered` is true. An undeliverable message becomes a dead letter. Cannot be combined with
    * `confirm`.

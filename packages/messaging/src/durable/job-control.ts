@@ -269,6 +269,8 @@ export class JobControl {
         ...this.#dependencies,
         crashes: this.crashes,
         lastResort,
+        heap: this.#dependencies.running.heap,
+        poolWaitMs: () => this.#dependencies.durable.store?.queues?.poolWaitMs ?? 0,
       })
       handlers.slots = slots
       worker = { slots, ledger: new PermitLedger(application, this.#dependencies) }

@@ -57,6 +57,12 @@ export class JobIntake implements IncomingJobs {
     ) {
       return refusal('ERR_NODOSUM_OVERLOAD', "the job's slot has expired")
     }
+    // Its slot was granted when the jobs were smaller.
+    if (job.hasSlot && this.running.heap.room(this.#handlers.application) === 0)
+      return refusal(
+        'ERR_NODOSUM_OVERLOAD',
+        "the payloads of the running jobs fill the worker's share of its heap",
+      )
     if (this.timeLeftMs(job, nowMs) < 0) {
       return refusal('ERR_NODOSUM_OVERLOAD', `the job did not start within ${job.startWithinMs} ms`)
     }
@@ -111,8 +117,12 @@ export class JobIntake implements IncomingJobs {
     handler: MessageHandler,
   ): MessageHandler {
     return (payload, context) => {
-      const onEnd =
-        this.#handlers.slots?.started(isolation, hasSlot, isFragile, crashes) ?? (() => undefined)
+      const freeSlot = this.#handlers.slots?.started(isolation, hasSlot, isFragile, crashes)
+      const freeHeap = this.running.heap.hold(this.#handlers.application, payload)
+      const onEnd = (): void => {
+        freeHeap?.()
+        freeSlot?.()
+      }
       const handle = (): unknown => handler(payload, context)
       const run = this.#canBeAwaited
         ? () => HandlerWaits.track(context, this.#dependencies.scheduler, handle)

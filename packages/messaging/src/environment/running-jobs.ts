@@ -1,4 +1,4 @@
-import { type JobInProgress, keyMovedCode, stoppedCode } from '@nodosum/jobs/internal'
+import { HeapBudget, type JobInProgress, keyMovedCode, stoppedCode } from '@nodosum/jobs/internal'
 import {
   BoundedMap,
   type ErrorCode,
@@ -81,6 +81,7 @@ export class RunningJobs {
   isReturning = false
   /** See `JobShutdown.lastResort`. */
   lastResort: (application: string) => boolean = () => false
+  readonly heap: HeapBudget = new HeapBudget()
   readonly #dependencies: RunningJobsDependencies
   /** By id. Bounded by the handler concurrency limits. */
   readonly #running = new Map<string, RunningJob>()

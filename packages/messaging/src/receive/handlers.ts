@@ -229,6 +229,10 @@ export class Handlers {
     return this.policy.settings.handlerConcurrencyMax - this.#messages
   }
 
+  get hasOwnLimit(): boolean {
+    return this.policy.shares.slots
+  }
+
   get messagesAreFull(): boolean {
     return this.#messages >= this.policy.settings.handlerConcurrencyMax
   }

@@ -28,6 +28,12 @@ interface Waiter {
   reject(error: unknown): void
 }
 
+interface PoolRequest {
+  readonly sinceMs: number
+  /** The length of the pool's queue with this request in it. Zero if the pool was not full. */
+  readonly rank: number
+}
+
 const ignore = (): void => undefined
 
 /**
@@ -40,7 +46,9 @@ export class PoolAccess {
   /** Oldest first. Each gets the next connection from either source. */
   readonly #waiters = new Set<Waiter>()
   /** Calls of `pool.connect()` that have not returned. They outlive their waiters, and then serve later ones. */
-  #requests = 0
+  readonly #requests = new Set<PoolRequest>()
+  /** How fast the pool's queue moved for the last request that had to wait. */
+  #msPerWaiter = 0
   #spare: Pool | null = null
   #isSpareTaken = false
   #spareFailure: { readonly error: unknown; readonly retryAtMs: number } | null = null
@@ -64,6 +72,14 @@ export class PoolAccess {
     return `the pool has no free connection${reason && `, and a spare one was refused (${reason})`}`
   }
 
+  /** Estimates how long a new query of the application would wait for a connection. */
+  get waitMs(): number {
+    if (!this.isFull) return 0
+    let msPerWaiter = this.#msPerWaiter
+    for (const request of this.#requests) msPerWaiter = Math.max(msPerWaiter, paceOf(request))
+    return this.#pool.waitingCount * msPerWaiter
+  }
+
   /** @param timeoutError creates the error for a wait of more than `timeoutMs` */
   borrow(timeoutMs: number, timeoutError: () => Error): Promise<Borrowed> {
     const { promise, resolve, reject } = Promise.withResolvers<Borrowed>()
@@ -71,7 +87,8 @@ export class PoolAccess {
     this.#waiters.add(waiter)
     // While earlier attempts hang, more would only fill the application's pool. An open spare shows that they would not.
     const mayGrow = !this.isFull && this.#isSpareOpen
-    if (this.#requests < this.#waiters.size || this.#hasIdle || mayGrow) void this.#request(waiter)
+    if (this.#requests.size < this.#waiters.size || this.#hasIdle || mayGrow)
+      void this.#request(waiter)
     this.#considerSpare()
     return withDeadline(promise, timeoutMs, () => {
       const error = timeoutError()
@@ -117,16 +134,21 @@ export class PoolAccess {
   }
 
   async #request(waiter: Waiter): Promise<void> {
-    this.#requests += 1
+    const request = {
+      sinceMs: performance.now(),
+      rank: this.isFull ? this.#pool.waitingCount + 1 : 0,
+    }
+    this.#requests.add(request)
     try {
       this.#handOut(await this.#connect(this.#pool), ignore)
     } catch (error) {
       // The error of an attempt that has hung for minutes says nothing about later statements.
       if (this.#waiters.delete(waiter)) waiter.reject(error)
     }
-    this.#requests -= 1
+    this.#requests.delete(request)
+    if (request.rank > 0) this.#msPerWaiter = paceOf(request)
     const [next] = this.#waiters
-    if (next !== undefined && this.#requests < this.#waiters.size) void this.#request(next)
+    if (next !== undefined && this.#requests.size < this.#waiters.size) void this.#request(next)
   }
 
   /** Attempts that hang count as requests, so a waiter may have none that would get a released connection. */
@@ -199,6 +221,10 @@ export class PoolAccess {
     this.#waiters.delete(waiter)
     waiter.resolve({ client, release })
   }
+}
+
+function paceOf({ sinceMs, rank }: PoolRequest): number {
+  return rank === 0 ? 0 : (performance.now() - sinceMs) / rank
 }
 
 function spareOf(pool: Pool): Pool {

@@ -94,6 +94,11 @@ export class PostgresConnection {
     }
   }
 
+  /** Zero unless the client is a `pg.Pool`. */
+  get poolWaitMs(): number {
+    return this.#pool?.waitMs ?? 0
+  }
+
   /** Set while a statement is overdue because it is waiting for the pool, and shortly after a starved pool or a rejected write. */
   get problem(): NodosumError | null {
     const nowMs = performance.now()
