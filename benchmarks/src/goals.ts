@@ -254,6 +254,14 @@ export const goals: readonly Goal[] = [
     isDurable: true,
   },
   {
+    title: 'jobs on PostgreSQL after 250,000 retries ÷ without any',
+    of: 'postgres-retried-jobs',
+    to: 'postgres-jobs',
+    atLeast: 0.5,
+    aim: 1,
+    isDurable: true,
+  },
+  {
     title: 'jobs on PostgreSQL ÷ graphile-worker with bulk enqueue',
     of: 'postgres-jobs',
     to: 'graphile-worker-bulk-jobs',

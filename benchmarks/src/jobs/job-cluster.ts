@@ -52,10 +52,10 @@ export class JobCluster {
     isBuilt: boolean,
     postgres: SharedPostgres,
   ): Promise<JobCluster> {
-    const { server, snapshotJobs = 0 } = jobSubjectNamed(subject)
+    const { server, snapshotJobs = 0, retriedJobs = 0 } = jobSubjectNamed(subject)
     const cluster = new JobCluster(subject, isBuilt)
     try {
-      cluster.#warmUpJobs = snapshotJobs
+      cluster.#warmUpJobs = snapshotJobs + retriedJobs
       if (snapshotJobs > 0) cluster.#server = await startPostgresWithSnapshot()
       else if (server !== null)
         cluster.#server = await (server === 'redis' ? startRedis() : postgres.createDatabase())

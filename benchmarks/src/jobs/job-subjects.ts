@@ -10,6 +10,8 @@ interface JobSubject {
   readonly keepsResults?: boolean
   /** The rounds begin after this many jobs have run beside an open snapshot, which stays open. */
   readonly snapshotJobs?: number
+  /** The rounds begin after this many jobs have each been retried once. */
+  readonly retriedJobs?: number
   /** Omitted by `--brief`. */
   readonly isVariant?: boolean
   /** @param release the directory of another version of Nodosum */
@@ -20,6 +22,8 @@ interface JobSubject {
 async function loadPeer(name: string, queue = 'jobQueue'): Promise<JobQueue> {
   return (await import(new URL(`../../peers/${name}.ts`, import.meta.url).href))[queue]
 }
+
+const retriedJobs = 250_000
 
 export const jobSubjects: Readonly<Record<string, JobSubject>> = {
   sqlite: {
@@ -42,6 +46,15 @@ export const jobSubjects: Readonly<Record<string, JobSubject>> = {
     isPeer: false,
     snapshotJobs: 250_000,
     load: async () => (await import('./nodosum-queue.ts')).nodosumQueue('postgres', {}),
+  },
+  'postgres-retried': {
+    title: '**Nodosum, PostgreSQL**, after 250,000 retries',
+    server: 'postgres',
+    isPeer: false,
+    retriedJobs,
+    isVariant: true,
+    load: async () =>
+      (await import('./nodosum-queue.ts')).nodosumQueue('postgres', { retriedJobs }),
   },
   bullmq: {
     title: 'BullMQ on Redis',

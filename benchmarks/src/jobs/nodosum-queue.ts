@@ -56,9 +56,17 @@ export async function nodosumQueue(
   {
     release,
     keepsResults,
-  }: { readonly release?: string | undefined; readonly keepsResults?: boolean },
+    retriedJobs = 0,
+  }: {
+    readonly release?: string | undefined
+    readonly keepsResults?: boolean
+    readonly retriedJobs?: number
+  },
 ): Promise<JobQueue> {
-  const { contract, createNode, job } = await load<typeof import('nodosum')>('nodosum', release)
+  const { contract, createNode, job, RetryAfterError } = await load<typeof import('nodosum')>(
+    'nodosum',
+    release,
+  )
   if (release !== undefined && job === undefined) return messageQueue(store, release)
   const plain = contract('benchmark-jobs', { run: job({ payload }) })
   const kept = contract('benchmark-jobs', { run: job({ payload, result: z.number(), keepMs }) })
@@ -72,9 +80,11 @@ export async function nodosumQueue(
       }
     },
     async startWorker(settings, handle) {
+      const retrying = (one: Job, { attempt }: { attempt: number }): Promise<void> =>
+        one.id < retriedJobs && attempt === 1 ? Promise.reject(new RetryAfterError(1)) : handle(one)
       const worker = keepsResults
         ? kept.implement({ run: (one) => handle(one).then(() => one.id) })
-        : plain.implement({ run: handle })
+        : plain.implement({ run: retriedJobs > 0 ? retrying : handle })
       await createNode({ ...(await prepareNode(store, settings, release)), applications: [worker] })
     },
     async startNode(settings, handle) {

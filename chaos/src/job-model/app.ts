@@ -26,6 +26,11 @@ export const work = contract('work', {
 export const keyed = contract('keyed', { run: job({ payload: z.null(), result: z.number() }) })
 export const serial = contract('serial', { run: job({ payload: z.number() }) })
 
+export const crowded = contract('crowded', {
+  run: job({ payload: z.object({ entry: z.number(), how: z.enum(['postpones', 'fails']) }) }),
+})
+const runsInCrowd = 4
+
 /** One process of a worker. */
 export interface Host {
   readonly node: string
@@ -49,6 +54,7 @@ export function applicationsOf(host: Host): Implementation[] {
         { run: (entry) => host.record({ type: 'took its turn', entry }) },
         { handlerConcurrencyMax: 1 },
       ),
+      crowdOf(host),
     ]
   const polled = new Set<number>()
   return [
@@ -65,6 +71,23 @@ export function applicationsOf(host: Host): Implementation[] {
       },
     }),
   ]
+}
+
+function crowdOf(host: Host): Implementation {
+  const runs = new Map<number, number>()
+  return crowded.implement(
+    {
+      run: async ({ entry, how }, { postpone }) => {
+        host.record({ type: 'ran in a crowd', entry })
+        runs.set(entry, (runs.get(entry) ?? 0) + 1)
+        await host.sleep(30)
+        if (runs.get(entry) === runsInCrowd) return
+        if (how === 'postpones') postpone(1)
+        throw new RetryAfterError(1)
+      },
+    },
+    { handlerConcurrencyMax: 1 },
+  )
 }
 
 class Run {

@@ -66,6 +66,7 @@ export type Fact =
   | { type: 'deploy' | 'kill'; node: string }
   | { type: 'lined up'; entry: number; name: string; priority: number }
   | { type: 'took its turn'; entry: number }
+  | { type: 'ran in a crowd'; entry: number }
   | { type: 'key ran'; result: number }
   /** A row that a transactional step has committed. */
   | { type: 'row'; job: number }

@@ -82,6 +82,8 @@ export const plans = fc.record({
   /** Jobs that replace each other in a paused queue with one slot. */
   lineUp: upTo(6, fc.record({ id: oneOf('x', 'y', 'z'), priority: oneOf(0, 0, 0, 5) })),
   slots: oneOf(4, 1),
+  /** Jobs in a queue with one slot, each of which comes back several times. */
+  crowd: upTo(5, fc.record({ how: oneOf('postpones', 'fails'), hasOwnId: fc.boolean() })),
 })
 
 type ValueOf<Source> = Source extends fc.Arbitrary<infer Value> ? Value : never

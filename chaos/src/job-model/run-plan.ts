@@ -1,7 +1,7 @@
 /** Runs a plan on a test cluster of one sender and two workers, and judges its history. */
 import type { Node } from 'nodosum'
 import { createTestCluster, type TestCluster } from 'nodosum/testing'
-import { applicationsOf, serial } from './app.ts'
+import { applicationsOf, crowded, serial } from './app.ts'
 import { act, type Caller, intervene } from './callers.ts'
 import type { Database } from './databases.ts'
 import type { Answer, Call, Event, Fact, Request, Violation } from './history.ts'
@@ -96,8 +96,9 @@ class PlanRun implements Caller {
   }
 
   async #followPlan(): Promise<void> {
-    const { callers, interventions, restarts, lineUp } = this.#plan
+    const { callers, interventions, restarts, lineUp, crowd } = this.#plan
     if (lineUp.length > 2) await this.#cluster.run(this.#lineUp())
+    if (crowd.length > 2) await this.#cluster.run(this.#crowd())
     const traffic = Promise.all([
       ...callers.map((actions) => this.#inTurn(actions, act)),
       this.#inTurn(interventions, intervene),
@@ -116,7 +117,20 @@ class PlanRun implements Caller {
       this.#record({ type: 'lined up', entry, name: id, priority })
       await this.sleep(2)
     }
-    await node.jobs.resume(serial)
+    await this.#empty(serial)
+  }
+
+  async #crowd(): Promise<void> {
+    const node = this.#cluster.node('web')
+    await node.jobs.pause(crowded)
+    for (const [entry, { how, hasOwnId }] of this.#plan.crowd.entries())
+      await node.enqueue(crowded.run, { entry, how }, { id: hasOwnId ? `${entry}` : undefined })
+    await this.#empty(crowded)
+  }
+
+  async #empty(queue: typeof serial | typeof crowded): Promise<void> {
+    const node = this.#cluster.node('web')
+    await node.jobs.resume(queue)
     while ((await node.jobs.list()).jobs.length > 0) await this.sleep(20)
   }
 

@@ -4,6 +4,9 @@ import type { Event, RunEvent, Violation } from './history.ts'
 type OfRun = Event & RunEvent
 type OfStep = Extract<OfRun, { step: string }>
 
+/** Jobs that become due in the same poll have no order, so one can be last in a round and first in the next. */
+const overtakingsMax = 2
+
 export function runViolations(history: readonly Event[]): Violation[] {
   return history.flatMap((event, at) => {
     const rule = ruleBrokenBy(event, history.slice(0, at))
@@ -25,6 +28,10 @@ function ruleBrokenBy(event: Event, past: readonly Event[]): string | null {
     return event.entry === nextInQueue(past)
       ? null
       : 'a replacement keeps the place in its queue, with its own priority'
+  if (event.type === 'ran in a crowd')
+    return overtakingsOf(event.entry, past) > overtakingsMax
+      ? 'a ready job is overtaken at most twice by each other job'
+      : null
   const results = past.flatMap((one) => (one.type === 'key ran' ? one.result : []))
   if (event.type === 'key ran' && results.length > kills.length)
     return 'an idempotency key runs once'
@@ -33,6 +40,13 @@ function ruleBrokenBy(event: Event, past: readonly Event[]): string | null {
       ? null
       : "a repeated idempotency key leads to the first job's result"
   return null
+}
+
+/** The most runs that one job has had since this one's last. */
+function overtakingsOf(entry: number, past: readonly Event[]): number {
+  const runs = past.flatMap((one) => (one.type === 'ran in a crowd' ? one.entry : []))
+  const since = Map.groupBy(runs.slice(runs.lastIndexOf(entry) + 1), (other) => other)
+  return Math.max(0, ...[...since.values()].map(({ length }) => length))
 }
 
 function nextInQueue(past: readonly Event[]): number | undefined {

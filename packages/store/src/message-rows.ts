@@ -39,7 +39,13 @@ export function messageOf(
   message.payload = row.payload as Uint8Array
   message.dueMs = dueMs
   if (row.run_at_ms) message.runAtMs = Number(row.run_at_ms)
+  if (Number(row.turn) > 0) message.turn = Number(row.turn)
   return message
+}
+
+/** Returns a job's place in its queue. A `turn` of 0 marks a job that draws its turn when it becomes due. */
+export function placeOf({ position, turn }: SqlRow): number {
+  return Math.max(Number(position), Number(turn ?? 0))
 }
 
 /** Returns the new value of `run_at_ms`, or null if the job is not being delayed. */
@@ -76,7 +82,7 @@ export function recordOf({ id, name, value, expires_ms }: SqlRow): JobRecord {
 
 export function queueHeadOf(row: SqlRow): QueueName & { priority: number; position: number } {
   const [application, route] = [row.application as string, row.route as string]
-  return { application, route, priority: Number(row.priority), position: Number(row.position) }
+  return { application, route, priority: Number(row.priority), position: placeOf(row) }
 }
 
 /** Sums rows with the columns `application`, `state`, `count`, `oldest` and `route`. */

@@ -93,6 +93,21 @@ it.each(['serializable', 'repeatable\\ read'])(
   },
 )
 
+it('lets retries take turns as soon as another node has finished the migration', async () => {
+  const { pool } = await server()
+  const schema = 'late'
+  for (const file of files.slice(0, 8)) await pool.query(sqlOf(`migrations/${file}`, schema))
+  const deliver = () => Promise.reject(new Error('down'))
+  const { outbox } = await runningOutbox(postgresStore(pool, { schema, migrate: false }), {
+    deliver,
+  })
+  await outbox.enqueue({ ...job, call: { deliveriesMax: 100, redeliveryMaxMs: 200 } })
+  await createPostgresTables(pool, { schema })
+  const turns = async () =>
+    (await pool.query('SELECT FROM late.messages WHERE turn > position')).rowCount
+  await expect.poll(turns, { timeout: 25_000 }).toBe(1)
+}, 30_000)
+
 it('keeps jobs running while a migration waits for a long transaction', async () => {
   const { pool } = await server()
   const schema = 'live'

@@ -71,11 +71,15 @@ export interface ClaimerDependencies
   dispatch(message: StoredMessage, claim: Claim): Promise<void>
 }
 
-/** Sorts claimed jobs by priority, and then by age. Stores return the priority only in the envelope. */
+function placeOf({ position, turn }: StoredMessage): number {
+  return turn || position
+}
+
+/** Sorts claimed jobs by priority, and then by their place in the queue. Stores return the priority only in the envelope. */
 function inStartOrder(claimed: [Queue, StoredMessage, Claim][]): typeof claimed {
   return claimed
     .map((entry) => {
-      const { envelope, position } = entry[1]
+      const [{ envelope }, position] = [entry[1], placeOf(entry[1])]
       const priority = envelope.includes('"priority"') ? Number(parseRecord(envelope).priority) : 0
       return { entry, position, priority: priority || 0 }
     })
@@ -453,7 +457,7 @@ export class Claimer {
       this.pause(claimRetryMs)
     }
     for (const [index, message] of messages.entries()) {
-      queue.position = message.position
+      queue.position = placeOf(message)
       this.#claimed.push([
         queue,
         isAttempt ? message : { ...message, examinedIn: route.state },

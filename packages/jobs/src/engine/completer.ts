@@ -1,8 +1,15 @@
-import { isNodosumError, NodosumError, type Settlement, type StoredMessage } from '@nodosum/kernel'
+import {
+  isNodosumError,
+  NodosumError,
+  type Settlement,
+  type StoredJob,
+  type StoredMessage,
+} from '@nodosum/kernel'
 import { JobOffers, type RunEnd } from '@nodosum/kernel/internal'
 import type { DeliveryFailure, Envelope, OutboxDependencies } from '../ports.ts'
 import { uniqueKeyIn } from '../records/job-ids.ts'
 import type { EncodedStatus } from '../records/job-status.ts'
+import { reportReplaced } from '../records/replaced-job.ts'
 import { updatedEnvelope } from '../records/run-history.ts'
 import { runOf } from '../records/stored-schedule.ts'
 import type { Requeue } from './job-state.ts'
@@ -32,6 +39,7 @@ export interface CompleterDependencies<Call>
     | 'logger'
     | 'onDeadLetter'
     | 'parseEnvelope'
+    | 'self'
     | 'store'
     | 'onJobEvent'
   > {
@@ -51,7 +59,13 @@ export class Completer<Call extends Envelope> {
   constructor(dependencies: CompleterDependencies<Call>) {
     this.#dependencies = dependencies
     this.#startedMs = dependencies.nowMs()
+    dependencies.store.shared?.watchReplaced?.(this.#replaced)
   }
+
+  readonly #replaced = (job: StoredJob): Promise<void> =>
+    reportReplaced(job, this.callOf(job), this.#dependencies).catch(
+      this.#dependencies.state.reportError,
+    )
 
   /** Returns null if the envelope is malformed. End the claim with `deadLetterMalformed` then. */
   callOf({ envelope }: Pick<StoredMessage, 'envelope'>): Call | null {
@@ -134,21 +148,34 @@ export class Completer<Call extends Envelope> {
     if (failure.mayHaveRun) state.jobs.retried(message.application, next.attempts)
     else if (!isSetAside) poller.claimer(message.application).pause(pausePerFailureMs)
     const dueMs = isSetAside ? 0 : next.dueMs
-    // A job that a crash or a deploy has interrupted may be half done, so it finishes before its replacement.
-    const givesWay =
-      call.features?.id !== undefined && next.attempts === message.attempts && !failure.isCrash
-    if (
-      (await this.#requeue(message, call, { ...retry, dueMs, ...(givesWay && { givesWay }) })) &&
-      givesWay
-    )
+    // A job that a crash or a deploy has interrupted keeps its place. It may be half done, so it also
+    // finishes before its replacement.
+    const goesBehind = next.attempts === message.attempts && !failure.isCrash
+    const givesWay = goesBehind && call.features?.id !== undefined
+    const terms = { ...(goesBehind && { goesBehind }), ...(givesWay && { givesWay }) }
+    if ((await this.#requeue(message, call, { ...retry, dueMs, ...terms })) && givesWay)
       await this.#giveWay(message, call, next.attempts)
   }
 
-  /** Runs a job again later, without counting the attempt or recording a failure. */
-  async postpone(message: StoredMessage, call: Call, delayMs: number): Promise<void> {
+  /**
+   * Runs a job again later, without counting the attempt or recording a failure.
+   *
+   * @param goesBehind false if a deploy has interrupted the job, which then keeps its place
+   */
+  async postpone(
+    message: StoredMessage,
+    call: Call,
+    delayMs: number,
+    goesBehind: boolean,
+  ): Promise<void> {
     const { store, state, nowMs } = this.#dependencies
     const { queues, records } = store
-    const next = { to: 'queued', attempts: message.attempts - 1, dueMs: nowMs() + delayMs } as const
+    const next = {
+      to: 'queued',
+      attempts: message.attempts - 1,
+      dueMs: nowMs() + delayMs,
+      goesBehind,
+    } as const
     const deferredMs = Math.max(0, Math.ceil(delayMs) - shortPostponementMs)
     if (queues === undefined || records !== undefined || deferredMs === 0)
       return await this.requeue(message, call, { ...next, deferredMs })
@@ -168,11 +195,17 @@ export class Completer<Call extends Envelope> {
     delayMs: number,
   ): Promise<boolean> {
     if (await this.#mustGiveWay(message)) {
-      await this.ack(message, call)
+      const job = {
+        ...message,
+        attempts: message.attempts - 1,
+        payloadBytes: message.payload.length,
+      }
+      if (await this.ack(message, call))
+        await this.#replaced({ ...job, state: 'waiting', runAtMs: 0 })
       this.ended(message, call)
       return false
     }
-    await this.postpone(message, call, delayMs)
+    await this.postpone(message, call, delayMs, true)
     // A replacement that has arrived meanwhile would otherwise wait for the whole delay.
     if (!(await this.#mustGiveWay(message))) return true
     return !(await this.#giveWay(message, call, message.attempts - 1))

@@ -194,7 +194,9 @@ export class Executor<Call extends Envelope> {
     const { atMs, retryAfterMs = 0, postponedRun: run = {} } = failure
     const runHistory = call.runHistory && afterPostponement(call.runHistory, run, atMs)
     const next = { ...call, runHistory }
-    if (!run.isRequested) await completer.postpone(message, next, retryAfterMs)
+    // A run that has started and has not asked for the postponement is being moved by a drain.
+    if (!run.isRequested)
+      await completer.postpone(message, next, retryAfterMs, failure.postponedRun === undefined)
     else if (!(await completer.postponeUnlessReplaced(message, next, retryAfterMs))) return
     // A job that has made progress may sleep for as long as it likes.
     if (run.expectedDurationMs !== undefined && runHistory === call.runHistory)

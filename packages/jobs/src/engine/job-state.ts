@@ -45,7 +45,7 @@ export interface QueueRoute {
 
 /** The end of a claim, after which the job can be claimed again. */
 export interface Requeue
-  extends Pick<Settlement & { kind: 'postponed' }, 'deferredMs' | 'givesWay'> {
+  extends Pick<Settlement & { kind: 'postponed' }, 'deferredMs' | 'givesWay' | 'goesBehind'> {
   readonly to: ClaimableState
   /** The attempts that count. */
   readonly attempts: number

@@ -2,7 +2,7 @@
 
 import type { MessageStore } from '@nodosum/kernel'
 import type { JobSnapshot } from '@nodosum/kernel/internal'
-import { isGeneratedId, uniqueKeyOf } from '../records/job-ids.ts'
+import { isGeneratedId, replacedIdOf, uniqueKeyIn, uniqueKeyOf } from '../records/job-ids.ts'
 import type { EncodedStatus, Job, JobLabels, Progress } from '../records/job-status.ts'
 import type { FoundJob } from '../waiters/job-waiters.ts'
 import { authorizeJob } from './job-access.ts'
@@ -14,7 +14,7 @@ import { ReadQueue } from './read-queue.ts'
 const queues = new WeakMap<MessageStore, ReadQueue>()
 
 export async function findJob(
-  { id, of, withLabels = false }: JobAddress,
+  { id, of, withLabels = false, withReplaced = false }: JobAddress,
   context: QueryContext,
 ): Promise<FoundJob | null> {
   const { store, self } = context
@@ -22,6 +22,8 @@ export async function findJob(
   // The store would take an id that ends with `~` for a unique key.
   if (of === undefined ? !id.endsWith('~') : isGeneratedId(id))
     status = await statusOf(id, withLabels, context)
+  if (status === null && withReplaced && isGeneratedId(id) && uniqueKeyIn(id) !== null)
+    status = await statusOf(replacedIdOf(id), withLabels, context)
   if (status !== null && !isOf(status, of)) status = null
   if (status === null && of !== undefined && store.shared !== undefined)
     status = await statusOf(uniqueKeyOf(of.application, of.method, id), withLabels, context)

@@ -18,6 +18,8 @@ export interface JobAddress {
   readonly of?: { readonly application: string; readonly method: string } | undefined
   /** For `find`. On request only, because the admin API of earlier releases would not redact them. */
   readonly withLabels?: boolean | undefined
+  /** For `find`: also a failed job that has given way to its replacement, which a waiter must not find. */
+  readonly withReplaced?: boolean | undefined
 }
 
 export const applicationOption: CallOption = {

@@ -181,6 +181,7 @@ export class JobInspector {
       verb: 'find',
       ...address,
       withLabels: true,
+      withReplaced: true,
     })
     if (found === undefined) return null
     const { isShared: _, progressOrder: _order, progress, result, ...status } = found as FoundJob

@@ -2,7 +2,7 @@
 import { NodosumError } from '@nodosum/kernel'
 import type { JobRecord, KeptLists } from '@nodosum/kernel/internal'
 import { withoutStack } from '../engine/retry-policy.ts'
-import { isGeneratedId } from '../records/job-ids.ts'
+import { isGeneratedId, recordIdsOf } from '../records/job-ids.ts'
 import type { EncodedStatus, JobLabels, KeptState, ListedJob } from '../records/job-status.ts'
 import { bytesOf } from '../records/job-values.ts'
 import {
@@ -120,7 +120,7 @@ export async function purgeKept(
     const what = JSON.stringify({ application, method, state, count })
     authorizeChange(`purge ${what}`, context)
     await writeAudit('job.purge', what, context)
-    const ids = kept.map(({ outcome }) => outcome.id)
+    const ids = kept.flatMap(({ outcome }) => recordIdsOf(outcome.id))
     count = await lists.remove(entries.flatMap(siblingsOf), ids)
   }
   if (last === null) await assertNoneSkipped(lists, request, context.nowMs)

@@ -1,8 +1,9 @@
 import { AsyncResource } from 'node:async_hooks'
 import { NodosumError } from '@nodosum/kernel'
-import { keepMarks, markReceived, quoting, type TextRanges } from '@nodosum/kernel/internal'
+import { quoting } from '@nodosum/kernel/internal'
 import { isGeneratedId } from '../records/job-ids.ts'
 import type { EncodedStatus } from '../records/job-status.ts'
+import { lastErrorOf } from '../records/last-error.ts'
 import type { AwaitedJob, FoundJob, JobWaiters, Wait } from '../waiters/job-waiters.ts'
 import type { JobLookups, QueuedMethod } from './job-api.ts'
 import type { JobAddress } from './job-arguments.ts'
@@ -97,12 +98,6 @@ export class ResultWait implements Wait {
   }
 }
 
-/** A stored stack has no ranges of its own, so the whole texts of its causes are private. */
-function causeRanges(stack: string): TextRanges {
-  const texts = stack.matchAll(/(?<=\nCaused by: ).+?(?=\n +at |$)/gs)
-  return Array.from(texts, ({ 0: text, index }) => [index, index + text.length] as const)
-}
-
 /** The handler's text is only in the cause, because it may quote the payload. */
 function failureOf(
   describe: (predicate: string) => string,
@@ -111,20 +106,9 @@ function failureOf(
   const details = { messageId, attempts }
   if (state === 'cancelled')
     return new NodosumError('ERR_NODOSUM_JOB_CANCELLED', describe('was cancelled'), { details })
-  const {
-    code,
-    message = '',
-    name: type = 'Error',
-    stack = `${type}: ${message}`,
-    privateRanges,
-  } = failures.at(-1) ?? {}
-  markReceived(message, privateRanges)
-  markReceived(stack, privateRanges && causeRanges(stack))
-  const cause = Object.assign(new Error(message), { name: type, code, stack })
-  keepMarks(cause, message + stack)
   return new NodosumError(
     'ERR_NODOSUM_JOB_FAILED',
     `${describe('was dead-lettered')} after attempt ${attempts}`,
-    { cause, details },
+    { cause: lastErrorOf(failures), details },
   )
 }

@@ -27,6 +27,21 @@ export function uniqueKeyIn(messageId: string): string | null {
   return messageId[keyLength - 1] === '~' ? messageId.slice(0, keyLength) : null
 }
 
+const replacedMark = '!'
+
+/**
+ * Names the outcome of a job that has given way to its replacement. Under the message id, a waiter of any release would
+ * find it, and fail instead of following the replacement.
+ */
+export function replacedIdOf(messageId: string): string {
+  return messageId + replacedMark
+}
+
+/** Returns the ids of all records that belong to an outcome. */
+export function recordIdsOf(outcomeId: string): string[] {
+  return outcomeId.endsWith(replacedMark) ? [outcomeId, outcomeId.slice(0, -1)] : [outcomeId]
+}
+
 /** Whether the text has the form of the ids that `enqueue` generates. */
 export function isGeneratedId(id: string): boolean {
   return /^[0-9a-f]{32}(~[0-9a-f]+)?\.\d+$/.test(id)

@@ -33,25 +33,32 @@ export function siblingsOf(entry: JobRecord): JobRecord[] {
   return entry.value.split(' ').map((tag) => ({ ...entry, id: tag + queue }))
 }
 
-function entriesOf(status: EncodedStatus, labels: JobLabels, expiresMs: number): JobRecord[] {
+function entriesOf(
+  status: EncodedStatus,
+  labels: JobLabels,
+  expiresMs: number,
+  recordId: string = status.messageId,
+): JobRecord[] {
   const { id, messageId, state, application, method, finishedMs } = status
   return siblingsOf({
     id: `all ${state} ${application} ${method}`,
-    name: positionOf(finishedMs, messageId),
+    name: positionOf(finishedMs, recordId),
     value: tagsOf({ ...labels, id: id === messageId ? undefined : id }).join(' '),
     expiresMs,
   })
 }
 
+/** @param recordId the id of the outcome and the labels. Lists look for the payload under the message id */
 export function outcomeRecord(
   status: EncodedStatus,
   call: ShownEnvelope & { readonly cbor?: boolean },
   payload: Uint8Array | undefined,
+  recordId: string = status.messageId,
 ): JobRecord {
   const { keepMs = 0, keepsPayload } = call.features ?? {}
   const expiresMs = Math.ceil(Number(status.finishedMs) + keepMs)
   const record = (name: string, value: string): JobRecord => ({
-    id: status.messageId,
+    id: name === 'payload' ? status.messageId : recordId,
     name,
     value,
     expiresMs,
@@ -66,7 +73,7 @@ export function outcomeRecord(
     )
   return {
     ...record('outcome', asciiJson(JSON.stringify(status))),
-    attached: { details, entries: entriesOf(status, labels, expiresMs) },
+    attached: { details, entries: entriesOf(status, labels, expiresMs, recordId) },
   }
 }
 

@@ -147,6 +147,8 @@ export interface SharedJobs {
   ): Promise<readonly string[]>
   /** Deletes a job that has failed or postponed itself, if a later one has been stored with its key. */
   giveWay?(id: string, attempts: number): Promise<boolean>
+  /** Sets the listener for the jobs, with their payloads, that give way in that call or in a claim. Both await it. */
+  watchReplaced?: ((listener: (job: StoredJob) => Promise<void>) => void) | undefined
   /**
    * Locks a step's record until the transaction ends. Resolves with its value, which is empty if the step has not
    * finished, or with null if the job is not pending.

@@ -51,6 +51,8 @@ export type Settlement = {
       readonly deferredMs?: number | undefined
       /** The job has failed, so a replacement that commits later ends it. A custom store may ignore it. */
       readonly givesWay?: boolean | undefined
+      /** When it is due, the job goes behind those that are ready then. A custom store may ignore it. */
+      readonly goesBehind?: boolean | undefined
       /** Replaces the envelope. A custom store may ignore it. */
       readonly envelope?: string | undefined
       readonly attempts: number

@@ -58,6 +58,8 @@ export interface StoredMessage extends MessageToStore {
   readonly failures: readonly FailedDelivery[]
   /** In a store with `queues`: the due time of the latest delay, retry or reschedule. */
   readonly runAtMs?: number | undefined
+  /** In a store with `queues`: its place in its queue, if it has gone behind later messages. @internal */
+  readonly turn?: number | undefined
 }
 
 /** A pending message without its payload. */

@@ -122,6 +122,11 @@ const events = {
     meaning: 'The options contain a gossip key that the cluster has removed.',
   },
   'handler.failed': { levels: ['warn'], meaning: 'An application handler threw.' },
+  'job.replaced': {
+    levels: ['warn'],
+    meaning:
+      'A job that has failed is not retried, because its id has been enqueued again with `replace`.',
+  },
   'job.unusable': {
     levels: ['warn'],
     meaning:

@@ -1,6 +1,7 @@
 // @module-tag ci
 import { describe, expect, it } from 'vitest'
 import { onePostgres } from '../../../../tools/test-support/src/postgres-server.ts'
+import { collectingLogger } from '../../../store/test/postgres-set-up.ts'
 import { numbered } from './job-cluster.ts'
 import { hourMs, inTransaction, reportCluster, reports } from './report-cluster.ts'
 
@@ -46,6 +47,31 @@ describe.each([
     await run(web.jobs.runNow(reports.export, id))
     await reaches(id, 'completed')
     expect(names()).toEqual(['first', 'first', 'third'])
+  })
+
+  it('a failed job that gives way is logged and listed as cancelled, and its waiter follows the replacement', async () => {
+    const { logger, lines } = collectingLogger()
+    const { web, run, started } = await reportCluster({ store, options: { logger } })
+    const { messageId } = await run(web.enqueue(reports.export, 'held', { id, group: 'acme' }))
+    const { end } = await started(1)
+    const result = web.jobs.result(reports.export, id)
+    await run(web.jobs.get(reports.export, id))
+    await run(web.enqueue(reports.export, 'second', { id, replace: true }))
+    end.reject(new Error('the gateway is down'))
+    expect(await run(result)).toBe('SECOND')
+
+    const failures = [{ message: expect.stringContaining('the gateway is down') }]
+    const failed = { id, messageId, state: 'cancelled', attempts: 1, group: 'acme', failures }
+    const cancelled = async () =>
+      (await run(web.jobs.list({ state: 'cancelled', group: 'acme' }))).jobs
+    await expect.poll(cancelled).toMatchObject([failed])
+    expect(await run(web.jobs.get(reports.export, messageId))).toMatchObject(failed)
+    expect(await run(web.jobs.get(reports.export, id))).toMatchObject({ state: 'completed' })
+    expect(lines.filter((line) => /^(job.replaced|message.dead)/.test(line))).toEqual([
+      'job.replaced: a job of reports is not retried after attempt 1, because it has a replacement',
+    ])
+    expect(await run(web.jobs.purge(reports, { state: 'cancelled' }))).toBe(1)
+    expect(await run(web.jobs.get(reports.export, messageId))).toBeNull()
   })
 
   it('a job that postpones itself gives way to a replacement that is due', async () => {
@@ -171,7 +197,8 @@ it.each([
       await reaches(messageId, 'retrying')
     })
     if (delayMs > 0) await web.jobs.runNow(messageId)
-    await reaches(messageId, undefined)
+    await reaches(messageId, 'cancelled')
+    expect(await web.jobs.get(reports.export, messageId)).toMatchObject({ attempts: 1 })
     await web.jobs.runNow(reports.export, id)
     await reaches(id, 'completed')
     expect(names()).toEqual(['held', 'new'])

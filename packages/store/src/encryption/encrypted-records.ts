@@ -95,6 +95,8 @@ export function encryptedSharedJobs(shared: SharedJobs, cipher: Cipher): SharedJ
       return await shared.change(ids, dueMs, transaction, { ...terms, records: all })
     },
     giveWay: async (...job) => (await shared.giveWay?.(...job)) === true,
+    watchReplaced: (listener) =>
+      shared.watchReplaced?.(async (job) => await listener(await cipher.openJob(job))),
     beginStep: async (step, transaction) => {
       const value = await shared.beginStep(step, transaction)
       return value && (await cipher.open(value, bindingOf(step)))

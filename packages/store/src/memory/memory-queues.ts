@@ -35,7 +35,13 @@ export function readyRows(rows: ReadonlyMap<number, Row>): Row[] {
     busyKeys.add(keyOf(row))
     return isFirst && row.dueMs === 0
   })
-  return ready.sort((one, other) => other.queue.priority - one.queue.priority)
+  return ready.sort(
+    (one, other) => other.queue.priority - one.queue.priority || placeOf(one) - placeOf(other),
+  )
+}
+
+function placeOf({ position, turn }: Row): number {
+  return turn || position
 }
 
 export function rescheduled(row: Row, dueMs: number): Row {
@@ -64,7 +70,11 @@ export function deadLetterOf(row: Row): DeadLetter {
 }
 
 /** @param check throws if the store is closed */
-export function memoryQueues(rows: Map<number, Row>, check: () => void): JobQueues {
+export function memoryQueues(
+  rows: Map<number, Row>,
+  check: () => void,
+  drawTurn: () => number,
+): JobQueues {
   const pending = (): Row[] => {
     check()
     return [...rows.values()].filter(({ death }) => death === null)
@@ -88,13 +98,19 @@ export function memoryQueues(rows: Map<number, Row>, check: () => void): JobQueu
           ...row,
           dueMs: 0,
           isClaimed: false,
+          ...(row.turn === 0 && { turn: drawTurn() }),
           queue: { ...row.queue, route },
         })
       }
       const queues = Map.groupBy(readyRows(rows), (row) => `${row.application} ${row.queue.route}`)
       const ready = [...queues.values()].map((all) => {
-        const { application, position, queue } = all[0] as Row
-        return { application, position, route: queue.route, priority: queue.priority }
+        const { application, queue } = all[0] as Row
+        return {
+          application,
+          position: placeOf(all[0] as Row),
+          route: queue.route,
+          priority: queue.priority,
+        }
       })
       return { ready, nextDueMs }
     },

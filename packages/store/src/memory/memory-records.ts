@@ -1,6 +1,6 @@
 /** The job records of `memoryStore`, and what a shared one adds. */
 
-import type { JobQueues, MessageToStore } from '@nodosum/kernel'
+import type { JobQueues, MessageToStore, StoredJob } from '@nodosum/kernel'
 import type {
   JobRecord,
   JobRecords,
@@ -88,6 +88,7 @@ export function memorySharedJobs(
     const isFinal = run.end?.state === 'completed' || run.end?.state === 'cancelled'
     if (!isFinal || end.state === 'cancelled') run.end = end
   }
+  let onReplaced: ((job: StoredJob) => Promise<void>) | undefined
   return {
     appendUnique: async (message, { key, replaces, expiresMs }) => {
       const { messages, records } = tables()
@@ -104,7 +105,13 @@ export function memorySharedJobs(
     giveWay: async (id, attempts) => {
       const [row] = pending(id)
       const latest = tables().records.get(`${id.split('~')[0]}~ latest`)?.value ?? id
-      return row?.attempts === attempts && latest !== id && tables().messages.delete(row.position)
+      if (row?.attempts !== attempts || latest === id) return false
+      tables().messages.delete(row.position)
+      await onReplaced?.({ ...jobOf(row, 0), payload: row.payload })
+      return true
+    },
+    watchReplaced: (listener) => {
+      onReplaced = listener
     },
     latestOf: async (key) => tables().records.get(`${key} latest`)?.value ?? null,
     snapshot: async (wanted, nowMs) => {

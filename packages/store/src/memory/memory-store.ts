@@ -113,7 +113,7 @@ function memoryDatabase(
       check()
       return all
     }
-    const queues = memoryQueues(messages, check)
+    const queues = memoryQueues(messages, check, () => ++last)
     const transactions: Pick<MessageStore, 'firstTime' | 'undoRecord'> = {
       firstTime: async (_transaction, application, id) => {
         check()
@@ -209,6 +209,7 @@ function memoryDatabase(
             expiresMs,
             dueMs,
             attempts,
+            ...(settlement.goesBehind && { turn: 0 }),
             ...placed(row.queue, placement, dueMs),
           }
         }),

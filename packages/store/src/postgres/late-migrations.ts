@@ -5,6 +5,7 @@ import {
   deadLetterIndex,
   dropInvalidIndexSql,
   type OnlineIndex,
+  turnIndex,
   unlistedIndex,
 } from './online-indexes.ts'
 import { PostgresConnection } from './postgres-connection.ts'
@@ -29,7 +30,7 @@ const resignSql = `DELETE FROM nodosum.locks WHERE cluster = '' AND name = 'migr
  * Starts only when the transactions that are open now have ended. A concurrent build would otherwise hold one of
  * the app's connections for as long as a backup takes.
  *
- * @returns false if they are still open after 10 s
+ * @returns false if it must be called again, as when they are still open after 10 s
  */
 export async function finishMigrations(
   client: DatabaseClient,
@@ -66,7 +67,8 @@ export async function finishMigrations(
       pending.filter(({ isRequired }) => !isRequired),
     )
     if (failure !== null) throw failure
-    return true
+    // A migration that has only now added its column still needs its index.
+    return !(await lacksIndex(connection, schema))
   } finally {
     await run(resignSql).catch(() => undefined)
   }
@@ -80,7 +82,7 @@ async function missingIndexes(
   connection: PostgresConnection,
   schema: string,
 ): Promise<OnlineIndex[]> {
-  const all = [deadLetterIndex, unlistedIndex]
+  const all = [deadLetterIndex, unlistedIndex, turnIndex]
   const checks = all.map(
     ({ name, isMissingSql }) => `SELECT '${name}' AS name WHERE ${isMissingSql}`,
   )

@@ -35,6 +35,19 @@ export const unlistedIndex: OnlineIndex = {
     AND ${lacksSql('job_records', '(id) WHERE %infinity%')}`,
 }
 
+/** `placeOf` in SQL. */
+export const placeSql = 'greatest(position, turn)'
+
+export const hasTurnColumnSql: string = `EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass('nodosum.messages') AND attname = 'turn')`
+
+export const turnIndex: OnlineIndex = {
+  name: 'messages_turn_idx',
+  table: 'messages',
+  definition: `(cluster, application, route, priority DESC, ${placeSql}) WHERE due_ms = 0 AND attempts >= 0`,
+  isMissingSql: `${hasTurnColumnSql}
+    AND ${lacksSql('messages', '(%GREATEST(%turn)) WHERE %')}`,
+}
+
 export function dropInvalidIndexSql({ name, table }: OnlineIndex): string {
   return `  -- An interrupted concurrent build leaves an invalid index.
   IF EXISTS (SELECT FROM pg_index WHERE indexrelid = to_regclass('nodosum.${name}')

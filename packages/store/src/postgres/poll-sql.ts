@@ -1,5 +1,12 @@
 /** The two forms of a poll. `$1` is the cluster, and both look for due times between `$2` and `$3`. */
-import { expiring, inIndexOrder, ready, readyByPosition } from './postgres-sql.ts'
+import {
+  expiring,
+  inIndexOrder,
+  placeIn,
+  ready,
+  readyByPosition,
+  type SchemaFeatures,
+} from './postgres-sql.ts'
 import { planGenerationSql } from './prepared-statements.ts'
 
 /** A sweep reads this many priorities of each queue. */
@@ -7,7 +14,8 @@ export const prioritiesMax = 64
 
 export type PollSql = Readonly<Record<'sweep' | 'step', string>>
 
-export function pollSql(schema: string, hasRecords: boolean): PollSql {
+export function pollSql(schema: string, features: SchemaFeatures): PollSql {
+  const [{ hasRecords }, place] = [features, placeIn(features)]
   const messages = `${schema}.messages`
   const isLarge = `pg_relation_size('${messages}') > 2000000`
   const sequence = `pg_get_serial_sequence('${messages}', 'position')`
@@ -29,11 +37,11 @@ export function pollSql(schema: string, hasRecords: boolean): PollSql {
       (SELECT string_agg(position::text, ',') FROM soon) AS soon,
       ${planGenerationSql(messages)} AS plans ${hasRecords ? pausesAndTick : ''})`
   const head = (after: string, rank = '1'): string => `(
-    SELECT application, route, priority, position, id, ${rank} AS rank FROM ${messages}, ${inIndexOrder}
-    WHERE ${ready} ${after} ORDER BY application, route, priority DESC, position LIMIT 1)`
+    SELECT application, route, priority, ${place} AS position, id, ${rank} AS rank FROM ${messages}, ${inIndexOrder}
+    WHERE ${ready} ${after} ORDER BY application, route, priority DESC, ${place} LIMIT 1)`
   const sameApplication = 'AND application = heads.application'
   const nextPriority = `AND route = heads.route AND priority < heads.priority AND heads.rank < ${prioritiesMax}`
-  const recent = `SELECT cluster, application, route, priority, position, due_ms FROM ${messages}`
+  const recent = `SELECT cluster, application, route, priority, position, ${place} AS place, due_ms FROM ${messages}`
   return {
     // A loose index scan, which reads one job per queue and priority. Counting them makes the time cover all of it.
     sweep: `WITH RECURSIVE heads AS (${head('')} UNION ALL SELECT later.* FROM heads, LATERAL (
@@ -51,12 +59,12 @@ export function pollSql(schema: string, hasRecords: boolean): PollSql {
           UNION ALL ${recent} WHERE position = ANY ($6::text::bigint[])),
         ${state('recent', '(SELECT min(due_ms) FROM recent WHERE cluster = $1 AND due_ms > 0)')}
       SELECT * FROM state LEFT JOIN (
-        SELECT application, route, priority, min(position) AS position FROM recent
+        SELECT application, route, priority, min(place) AS position FROM recent
         WHERE cluster = $1 AND due_ms = 0 GROUP BY 1, 2, 3
-        UNION ALL SELECT application, route, priority, head.position
+        UNION ALL SELECT application, route, priority, head.place
         FROM jsonb_to_recordset($4::text::jsonb) AS hint (application text, route text, priority int, position bigint),
-          LATERAL (SELECT position FROM ${messages}, ${inIndexOrder} WHERE ${readyByPosition}
+          LATERAL (SELECT ${place} AS place FROM ${messages}, ${inIndexOrder} WHERE ${readyByPosition}
             AND (application, route, priority) = (hint.application, hint.route, hint.priority)
-            AND position >= hint.position ORDER BY cluster, position LIMIT 1) AS head) AS heads ON true`,
+            AND ${place} >= hint.position ORDER BY cluster, ${place} LIMIT 1) AS head) AS heads ON true`,
   }
 }

@@ -7,6 +7,7 @@ import {
   jobObjects,
   type ObjectName,
 } from './name-conflicts.ts'
+import { hasTurnColumnSql, turnIndex } from './online-indexes.ts'
 import { PostgresConnection } from './postgres-connection.ts'
 import { sqlStateOf } from './postgres-errors.ts'
 import {
@@ -142,6 +143,8 @@ export async function readStoreId(
 /** Whether the schema `$1` has the store's own tables of migration 3. */
 export const hasJobTablesSql: string = `${isOwnSql('job_records', namespace)} AND ${isOwnSql('schedules', namespace)}`
 
+const hasTurnsSql = `${hasTurnColumnSql} AND NOT (${turnIndex.isMissingSql})`
+
 /** Finds the optional parts of the schema that exist, and that this role may use. A role that only enqueues needs no grant for them. */
 export async function readFeatures(
   connection: PostgresConnection,
@@ -152,9 +155,15 @@ export async function readFeatures(
         OR NOT has_table_privilege(to_regclass($1::text || '.messages'), 'DELETE'))
       AND (attrelid, attname) IN ((to_regclass($1::text || '.job_records'), 'written'),
         (to_regclass($1::text || '.schedules'), 'tick_ms'), (to_regclass($1::text || '.messages'), 'claimed'))
-      AND (attname = 'claimed' OR ${hasJobTablesSql})`,
+      AND (attname = 'claimed' OR ${hasJobTablesSql})
+    UNION ALL SELECT 'turn' WHERE CASE WHEN ${hasTurnsSql.replaceAll('nodosum', schema)}
+      THEN has_sequence_privilege(pg_get_serial_sequence($1::text || '.messages', 'position'), 'USAGE') END`,
     [schema],
   )
   const has = (column: string): boolean => rows.some(({ name }) => name === column)
-  return { hasRecords: has('written') && has('tick_ms'), hasWorkers: has('claimed') }
+  return {
+    hasRecords: has('written') && has('tick_ms'),
+    hasWorkers: has('claimed'),
+    hasTurns: has('turn'),
+  }
 }

@@ -18,14 +18,21 @@ import type { KeySql } from './key-sql.ts'
 import { type LateClaim, LateClaims } from './late-claims.ts'
 import { LockAwareBatcher, retryWhileLocked } from './lock-aware-batcher.ts'
 import { OrderingKeys } from './ordering-keys.ts'
-import { pollSql } from './poll-sql.ts'
+import { type PollSql, pollSql } from './poll-sql.ts'
 import type { PostgresAcks } from './postgres-acks.ts'
 import {
   type PostgresConnection,
   patientWaitFactor,
   type RunOptions,
 } from './postgres-connection.ts'
-import { keyColumn, positionsOf, type QueueSql, withBriefLockWait } from './postgres-sql.ts'
+import {
+  keyColumn,
+  positionsOf,
+  type QueueSql,
+  queueSql,
+  type SchemaFeatures,
+  withBriefLockWait,
+} from './postgres-sql.ts'
 import type { PostgresVacuum } from './postgres-vacuum.ts'
 import { QueueCursor } from './queue-cursor.ts'
 import { SkippedJobs } from './skipped-jobs.ts'
@@ -46,14 +53,12 @@ export interface Retry {
 
 interface PostgresQueuesDependencies {
   readonly connection: PostgresConnection
-  readonly sql: QueueSql
   readonly cluster: string
   readonly sharedId: string
   readonly keySql: KeySql
   readonly schema: string
   readonly acks: PostgresAcks
-  readonly hasRecords: boolean
-  readonly hasWorkers: boolean
+  readonly features: SchemaFeatures
   readonly vacuum: PostgresVacuum
   counted(counts: readonly JobCounts[], bytes: number): void
 }
@@ -63,14 +68,15 @@ export class PostgresQueues implements JobQueues {
   readonly sharedId: string
   readonly supportsOrdering = true
   scannedBytes = 0
+  onReplaced: ((job: StoredJob) => Promise<void>) | undefined
   readonly keys: OrderingKeys
   readonly #store: PostgresQueuesDependencies
   readonly #cursor: QueueCursor
-  readonly #claimSql: string
+  #sql: QueueSql & PollSql & { readonly claim: string }
   /** It has no timeout of its own, because `LateClaims` retries. */
   readonly #unclaims = new LockAwareBatcher(
     (claims: readonly LateClaim[]) =>
-      this.requeue(this.#store.sql.unclaim, [positionsOf(claims), JSON.stringify(claims)]),
+      this.requeue(this.#sql.unclaim, [positionsOf(claims), JSON.stringify(claims)]),
     0,
   )
   readonly #lateClaims = new LateClaims((claims) =>
@@ -84,13 +90,21 @@ export class PostgresQueues implements JobQueues {
     this.#store = store
     this.sharedId = store.sharedId
     this.keys = new OrderingKeys(store.keySql, this)
-    this.#claimSql = claimSql(store.schema, store.hasWorkers)
-    const polls = pollSql(store.schema, store.hasRecords)
+    this.#sql = statementsOf(store.schema, store.features)
     this.#cursor = new QueueCursor(async (name, values) => {
-      const rows = await this.run(polls[name], values, { isPrepared: true })
+      const rows = await this.run(this.#sql[name], values, { isPrepared: true })
       store.connection.planGeneration = rows[0]?.plans as string
       return rows
     })
+  }
+
+  get poolWaitMs(): number {
+    return this.#store.connection.poolWaitMs
+  }
+
+  /** Call when migration 9 has finished after the store was opened. */
+  takeTurns(): void {
+    this.#sql = statementsOf(this.#store.schema, { ...this.#store.features, hasTurns: true })
   }
 
   watchKeys(onReady: OrderingKeys['onReady']): void {
@@ -99,10 +113,14 @@ export class PostgresQueues implements JobQueues {
 
   /** Inserts messages in one statement, and resolves with their positions. */
   async insert(messages: readonly MessageToStore[], options: RunOptions): Promise<number[]> {
-    const { connection, sql, cluster } = this.#store
+    const { connection, cluster } = this.#store
     const values = [cluster, ...insertValues(messages)]
     const onLate = ([late]: readonly SqlRow[]): void => this.#unclaimInserted(messages, late)
-    const [row] = await connection.run(sql.insert, values, { ...options, onLate, isPrepared: true })
+    const [row] = await connection.run(this.#sql.insert, values, {
+      ...options,
+      onLate,
+      isPrepared: true,
+    })
     const positions = String(row?.positions).split(',').map(Number)
     this.#cursor.saw(positions.at(-1) as number)
     return positions
@@ -128,16 +146,16 @@ export class PostgresQueues implements JobQueues {
     // Read first: most polls find nothing to update.
     let polled = await this.#cursor.poll(nowMs)
     if (polled.nextMs <= nowMs) {
-      const promoted = await this.requeue(this.#store.sql.promote, [
+      const promoted = await this.requeue(this.#sql.promote, [
         nowMs,
         updateRows,
         this.#cursor.fromMs,
       ])
       polled = await this.#cursor.poll(nowMs)
-      if (this.#store.hasRecords && polled.nextMs <= nowMs && promoted.length < updateRows)
+      if (this.#store.features.hasRecords && polled.nextMs <= nowMs && promoted.length < updateRows)
         void this.#skipped.leftDue(polled.nextMs, nowMs)
     }
-    if (this.#store.hasRecords) this.#skipped.polled(polled)
+    if (this.#store.features.hasRecords) this.#skipped.polled(polled)
     const { heads: ready, nextMs, rows } = polled
     const { pauses = null, tick = null } = rows[0] ?? {}
     return {
@@ -230,7 +248,8 @@ export class PostgresQueues implements JobQueues {
       priorityMin = lowestPriority,
     }: Wanted,
   ): Promise<{ jobs: StoredMessage[]; parked: number }> {
-    const { connection, acks, hasWorkers } = this.#store
+    const { connection, acks } = this.#store
+    const { hasWorkers } = this.#store.features
     const { application, route } = queue
     const claimant = ` ${nowMs} ${worker}`
     const unclaim = (rows: readonly SqlRow[]): void => {
@@ -245,7 +264,7 @@ export class PostgresQueues implements JobQueues {
     const scans = JSON.stringify(this.#cursor.scans(queue, priorityMin))
     const terms = [application, route, limit, bytesMax, untilMs, Number(isAttempt), scans]
     const rows = await acks.carryWith((acked) =>
-      this.run(this.#claimSql, [...terms, ...acked, ...(hasWorkers ? [claimant] : [])], {
+      this.run(this.#sql.claim, [...terms, ...acked, ...(hasWorkers ? [claimant] : [])], {
         onLate: unclaim,
         isPrepared: true,
       }),
@@ -277,6 +296,7 @@ export class PostgresQueues implements JobQueues {
         placement,
         deferredMs = 0,
         givesWay = false,
+        goesBehind = false,
       } = settlement
       const { route, priority, isRunning = false, orderingKey } = placement ?? {}
       const match = [position, claim?.id, claim?.attempts, claim && Math.round(claim.untilMs)]
@@ -291,13 +311,18 @@ export class PostgresQueues implements JobQueues {
         deferredMs,
         givesWay,
         settlement.envelope,
+        goesBehind,
       ]
       return [...match, Math.round(dueMs), attempts, asciiJson(JSON.stringify(failures)), ...placed]
     })
-    const { connection, sql } = this.#store
-    const changed = await this.requeue(sql.retry, [JSON.stringify(rows), positionsOf(retries)], {
-      waitMs: patientWaitFactor * connection.timeoutMs,
-    })
+    const { connection } = this.#store
+    const changed = await this.requeue(
+      this.#sql.retry,
+      [JSON.stringify(rows), positionsOf(retries)],
+      {
+        waitMs: patientWaitFactor * connection.timeoutMs,
+      },
+    )
     const positions = new Set(changed.map(({ position }) => Number(position)))
     return retries.map(({ position }) => positions.has(position))
   }
@@ -358,18 +383,23 @@ export class PostgresQueues implements JobQueues {
   }
 
   async cancel(id: string): Promise<boolean> {
-    return (await this.remove(this.#store.sql.cancel, [id])).length > 0
+    return (await this.remove(this.#sql.cancel, [id])).length > 0
   }
 
   /** Deletes the failed jobs that have a replacement, and resolves with their ids. */
   async giveWay(attemptsById: Readonly<Record<string, number | string>>): Promise<string[]> {
-    if (Object.keys(attemptsById).length === 0 || !this.#store.hasRecords) return []
-    const rows = await this.remove(this.#store.sql.giveWay, [JSON.stringify(attemptsById)])
-    return rows.map(({ id }) => id as string)
+    if (Object.keys(attemptsById).length === 0 || !this.#store.features.hasRecords) return []
+    const rows = await this.remove(this.#sql.giveWay, [JSON.stringify(attemptsById)])
+    // A job that gives way in a claim has not started the attempt that the claim has counted.
+    const jobs = rows
+      .map(jobOf)
+      .map((job) => ({ ...job, attempts: job.attempts - Number(job.state === 'running') }))
+    await Promise.all(jobs.map(async (job) => await this.onReplaced?.(job)))
+    return jobs.map(({ id }) => id)
   }
 
   async reschedule(id: string, dueMs: number): Promise<boolean> {
-    return (await this.move(this.#store.sql.reschedule, [id, dueMs])).length > 0
+    return (await this.move(this.#sql.reschedule, [id, dueMs])).length > 0
   }
 
   async abandoned(nowMs: number): ReturnType<NonNullable<JobQueues['abandoned']>> {
@@ -379,9 +409,17 @@ export class PostgresQueues implements JobQueues {
   }
 
   #run(name: keyof QueueSql, values: readonly unknown[]): Promise<readonly SqlRow[]> {
-    const { connection, sql } = this.#store
+    const { connection } = this.#store
     const waitMs = name === 'renew' ? patientWaitFactor * connection.timeoutMs : undefined
-    return this.run(sql[name], values, { waitMs })
+    return this.run(this.#sql[name], values, { waitMs })
+  }
+}
+
+function statementsOf(schema: string, features: SchemaFeatures) {
+  return {
+    ...queueSql(schema, features),
+    ...pollSql(schema, features),
+    claim: claimSql(schema, features),
   }
 }
 

@@ -15,7 +15,13 @@ import {
   type ObjectName,
   schemaComment,
 } from './name-conflicts.ts'
-import { createIndexSql, deadLetterIndex, unlistedIndex } from './online-indexes.ts'
+import {
+  createIndexSql,
+  deadLetterIndex,
+  hasTurnColumnSql,
+  turnIndex,
+  unlistedIndex,
+} from './online-indexes.ts'
 import { ownIdFunction } from './own-id-function.ts'
 
 /** The value in the table `version`. Released code refuses a higher one. */
@@ -292,6 +298,15 @@ ${createIndexSql(unlistedIndex, isOnline)}`
   return { ...recordedMigration(8, 'history', statements, jobObjects), isRequired: false }
 }
 
+const turnColumn = `  -- The place in its queue of a job that was retried or postponed, from the sequence of the positions.
+  ALTER TABLE nodosum.messages ADD IF NOT EXISTS turn bigint;
+  EXECUTE format('GRANT USAGE ON SEQUENCE %s TO PUBLIC', pg_get_serial_sequence('nodosum.messages', 'position'));`
+
+function turns(isOnline: boolean): Migration {
+  const statements = `${unless(hasTurnColumnSql, turnColumn)}\n${createIndexSql(turnIndex, isOnline)}`
+  return { ...recordedMigration(9, 'turns', statements), isRequired: false }
+}
+
 const isApplied = {
   migrations: isOwnSql('migrations', namespace),
   jobs: `${isOwnSql('job_records', namespace)} AND ${isOwnSql('schedules', namespace)}`,
@@ -320,6 +335,7 @@ export const migrations: readonly Migration[] = [
     isRequired: false,
   },
   { ...history(false), onlineSql: history(true).sql },
+  { ...turns(false), onlineSql: turns(true).sql },
 ]
 
 /** The tables of the first migration. */

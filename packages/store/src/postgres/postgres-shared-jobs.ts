@@ -140,6 +140,10 @@ export class PostgresSharedJobs implements SharedJobs {
     return (await this.#store.queues.giveWay({ [id]: attempts })).length > 0
   }
 
+  watchReplaced(listener: PostgresQueues['onReplaced']): void {
+    this.#store.queues.onReplaced = listener
+  }
+
   async beginStep(...step: Parameters<SharedJobs['beginStep']>): Promise<string | null> {
     return (await this.resumeStep(...step))?.value ?? null
   }

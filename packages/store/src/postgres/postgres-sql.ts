@@ -3,6 +3,7 @@
 import type { JobState } from '@nodosum/kernel'
 import { jobStateSql } from '../job-state.ts'
 import { postgresHint } from '../list-hint.ts'
+import { placeSql } from './online-indexes.ts'
 import { whileOpen } from './transaction-sql.ts'
 
 const columns = 'id, application, envelope, payload, accepted_ms, expires_ms'
@@ -219,6 +220,12 @@ const abandonedMs = 60_000
 export interface SchemaFeatures {
   readonly hasRecords: boolean
   readonly hasWorkers: boolean
+  readonly hasTurns: boolean
+}
+
+/** The order of the ready jobs within a queue and priority. */
+export function placeIn({ hasTurns }: SchemaFeatures): string {
+  return hasTurns ? placeSql : 'position'
 }
 
 /** Inserts the jobs of `insertValues`. A FROM clause must follow that yields each row as `r`. */
@@ -272,7 +279,9 @@ export const placeColumns = 'position, application, route, priority, due_ms'
 const wantedKeptMs = 60_000
 
 /** In each statement, `$1` is the cluster. A batch is a JSON array of rows, which every client can bind. */
-export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatures): QueueSql {
+export function queueSql(schema: string, features: SchemaFeatures): QueueSql {
+  const { hasRecords, hasWorkers, hasTurns } = features
+  const place = placeIn(features)
   const messages = `${schema}.messages`
   const own = "cluster IN ($1, '')"
   const heldAttempts = '((SELECT $3::text::jsonb) ->> id)::int'
@@ -311,6 +320,7 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
     WHERE cluster = ${cluster} AND renewed > clock_timestamp() - interval '${abandonedMs} ms')`
   const stopped = `UNION ALL SELECT id FROM ${schema}.job_records
     WHERE name = 'stopped' AND id = ANY (ARRAY(SELECT jsonb_object_keys($3::text::jsonb)))`
+  const sequence = `(SELECT pg_get_serial_sequence('${messages}', 'position')::regclass)`
   return {
     insert: `WITH added AS (
         ${insertRows(schema)}
@@ -320,11 +330,12 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
     promote: `UPDATE ${messages} SET cluster = $1, due_ms = 0, parked = false,
         route = CASE WHEN running THEN 'lost'
           WHEN due_ms = 0 OR expires_ms <= $2::bigint THEN 'unrouted' ELSE route END
+        ${hasTurns ? `, turn = CASE WHEN turn = 0 THEN nextval(${sequence}) ELSE turn END` : ''}
       WHERE position = ANY (${due('$1', '$4::bigint')} || ${due("''", '0')} || ARRAY(
         SELECT position FROM ${messages} WHERE ${expiring} AND expires_ms BETWEEN $4::bigint AND $2::bigint
-        ORDER BY expires_ms LIMIT $3 FOR UPDATE SKIP LOCKED)) RETURNING ${placeColumns}`,
+        ORDER BY expires_ms LIMIT $3 FOR UPDATE SKIP LOCKED)) RETURNING ${placeColumns}${hasTurns ? ', turn' : ''}`,
     wantReady: want(`${readyByPosition} AND application = $2 AND route = $3 AND priority = $4::int
-      AND position >= $5::bigint ORDER BY cluster, position`),
+      AND ${place} >= $5::bigint ORDER BY cluster, ${place}`),
     wantDue: want(
       'cluster = $1 AND due_ms > 0 AND due_ms BETWEEN $2::bigint AND $3::bigint ORDER BY due_ms',
     ),
@@ -342,6 +353,7 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
         envelope = CASE WHEN (r->13)::bigint > 0 THEN ${envelopeDueAt('(r->>4)', 'coalesce(r->>15, envelope)')}
           ELSE coalesce(r->>15, envelope) END
         ${hasWorkers ? ", claimed = CASE WHEN (r->14)::boolean THEN 'failed' ELSE claimed END" : ''}
+        ${hasTurns ? ', turn = CASE WHEN (r->16)::boolean THEN 0 ELSE turn END' : ''}
       FROM jsonb_array_elements($2::text::jsonb) AS r
       WHERE position = ANY ($3::text::bigint[]) AND position = (r->0)::bigint AND id = coalesce(r->>1, id)
         AND attempts = coalesce((r->>2)::int, attempts) AND due_ms <= coalesce((r->>3)::bigint, due_ms)
@@ -353,7 +365,7 @@ export function queueSql(schema: string, { hasRecords, hasWorkers }: SchemaFeatu
           (SELECT max(position + 0) FROM ${messages} WHERE cluster = $1 AND id BETWEEN ${ownId} AND ${ownId} || '~') > position
           OR (SELECT value FROM ${schema}.job_records WHERE id = ${ownId} AND name = 'latest ' || $1::text
             FOR SHARE SKIP LOCKED) <> id)
-      RETURNING id, application, ordering_key`,
+      RETURNING ${jobColumns('0', false)}, payload, ordering_key`,
     // Skips locked rows, because waiting for them could deadlock with a batch of acks.
     renew: `WITH renewed AS (UPDATE ${messages} SET due_ms = $4 WHERE position = ANY (ARRAY(
         SELECT position FROM ${messages} WHERE position = ANY ($2::text::bigint[])

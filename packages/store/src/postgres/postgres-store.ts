@@ -24,13 +24,7 @@ import { PostgresKeptLists } from './postgres-kept-lists.ts'
 import { PostgresQueues, type Retry } from './postgres-queues.ts'
 import { PostgresRecords } from './postgres-records.ts'
 import { PostgresSharedJobs } from './postgres-shared-jobs.ts'
-import {
-  keyColumn,
-  queueSql,
-  type SchemaFeatures,
-  type StoreSql,
-  storeSql,
-} from './postgres-sql.ts'
+import { keyColumn, type SchemaFeatures, type StoreSql, storeSql } from './postgres-sql.ts'
 import { PostgresVacuum } from './postgres-vacuum.ts'
 import type { SchemaWatch } from './schema-watch.ts'
 import { checkClient, isInTransaction, type SqlRow, withOptionalRows } from './sql-client.ts'
@@ -123,12 +117,10 @@ export class PostgresStore implements MessageStore {
     const queues = new PostgresQueues({
       connection,
       cluster,
-      sql: queueSql(schema, features),
       keySql: keySql(schema, features.hasWorkers),
       schema,
       acks: this.#acks,
-      hasRecords: features.hasRecords,
-      hasWorkers: features.hasWorkers,
+      features,
       sharedId,
       vacuum: new PostgresVacuum(connection, schema),
       counted: (counts, bytes) => {
@@ -140,6 +132,7 @@ export class PostgresStore implements MessageStore {
       },
     })
     this.queues = queues
+    if (watch !== null && !features.hasTurns) watch.onTurns = () => queues.takeTurns()
     this.#inserts = new WriteBatcher((inserts) => this.#insert(queues, inserts), isBadData)
     this.#retries = new LockAwareBatcher((retries) => queues.retry(retries), connection.timeoutMs)
     if (!features.hasRecords) return

@@ -1,7 +1,7 @@
 import { type DatabaseClient, type Logger, NodosumError } from '@nodosum/kernel'
 import { finishMigrations } from './late-migrations.ts'
 import type { PostgresConnection } from './postgres-connection.ts'
-import { migrationWarning, readStoreId, type StoreId } from './postgres-migrations.ts'
+import { migrationWarning, readFeatures, readStoreId, type StoreId } from './postgres-migrations.ts'
 
 const intervalMs = 10_000
 const retryMaxMs = 3_600_000
@@ -22,6 +22,8 @@ interface WatchedSchema {
 /** Repairs what administration has done to the tables of a running node, and reports what it cannot repair. */
 export class SchemaWatch {
   problem: NodosumError | null = null
+  /** Called once migration 9 is complete, whose index another node may still have been building. */
+  onTurns: (() => void) | null = null
   readonly #watched: WatchedSchema
   #checkAtMs = performance.now() + intervalMs
   #migrateAtMs: number
@@ -47,6 +49,10 @@ export class SchemaWatch {
       if (problem !== null && this.problem === null)
         logger?.warn({ event: 'store.tables_changed' }, problem.message)
       this.problem = problem
+      if (this.onTurns !== null && (await readFeatures(connection, schema)).hasTurns) {
+        this.onTurns()
+        this.onTurns = null
+      }
     } finally {
       this.#checkAtMs = performance.now() + intervalMs
     }

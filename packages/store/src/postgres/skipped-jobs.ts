@@ -1,4 +1,5 @@
 import type { QueueName } from '@nodosum/kernel'
+import { placeOf } from '../message-rows.ts'
 import { nameOf, type Polled } from './queue-cursor.ts'
 import type { SqlRow } from './sql-client.ts'
 
@@ -36,7 +37,7 @@ export class SkippedJobs {
     const { position, priority = 0 } = this.#heads.get(name) ?? {}
     if (position === undefined || priority < priorityMin) return
     this.#heads.delete(name)
-    if (rows.some((row) => Number(row.position) === position) || !this.#isRepeated(name)) return
+    if (rows.some((row) => placeOf(row) === position) || !this.#isRepeated(name)) return
     await this.#ask('wantReady', [queue.application, queue.route, priority, position])
   }
 

@@ -122,7 +122,11 @@ async function prepare(thread: SqliteThread, path: string): Promise<OpenedTable>
     for (const name of creation) await thread.run([name])
   }
   const [counts] = (await thread.run(['count'])) as unknown as readonly OpenedTable[]
-  return { ...(counts as OpenedTable), hasQueues: await addQueues(thread) }
+  const table = { ...(counts as OpenedTable), hasQueues: await addQueues(thread) }
+  // New jobs must go behind the turns that were drawn, also if the jobs with those positions are gone.
+  return table.hasQueues
+    ? { ...table, last: Math.max(table.last, Number(await query('lastTurn'))) }
+    : table
 }
 
 /** Adds the missing columns and indexes. Returns false on a full disk, where the store must still open. */
@@ -131,6 +135,7 @@ async function addQueues(thread: SqliteThread): Promise<boolean> {
   const missing = Object.keys(queueMigration).filter(
     (one) => !present.some(({ name }) => name === one),
   )
+  if (present.some(({ name }) => name === 'ready')) missing.unshift('dropReady')
   const results = await Promise.allSettled(missing.map((name) => thread.run([name])))
   const failure = results.find((result) => result.status === 'rejected')
   if (failure !== undefined && !isFull(failure.reason)) throw failure.reason

@@ -10,6 +10,8 @@ const claimed = Number.MAX_SAFE_INTEGER
 const maxDateMs = 8_640_000_000_000_000
 
 const ready = 'due_ms = 0 AND died_ms IS NULL'
+/** `placeOf` in SQL. */
+const place = 'max(position, coalesce(turn, 0))'
 const timed = `due_ms BETWEEN 1 AND ${claimed - 1} AND died_ms IS NULL`
 /** The state of a timed row until it is due: 0 for delayed, 1 for retrying, 2 for running. */
 const phase = 'CASE WHEN running THEN 2 ELSE attempts > 0 END'
@@ -28,8 +30,8 @@ export const queuedRowIf: string = `INSERT INTO messages (${newColumns}) SELECT 
 const jobColumns = `position, id, application, envelope, length(payload) AS payload_bytes, accepted_ms,
   expires_ms, attempts, failures, coalesce(run_at_ms, accepted_ms) AS run_at_ms, ${jobStateSql('?')} AS state`
 
-const head = `SELECT position FROM messages INDEXED BY ready WHERE ${ready}`
-const headOrder = 'ORDER BY application, route, priority DESC, position LIMIT 1'
+const head = `SELECT position FROM messages INDEXED BY turns WHERE ${ready}`
+const headOrder = `ORDER BY application, route, priority DESC, ${place} LIMIT 1`
 
 /** Selects a page of one application's jobs in one state from the rows that a query on indexes yields. */
 function listAmong(...sources: readonly string[]): string {
@@ -47,7 +49,7 @@ const now = '(SELECT now FROM given)'
 const inState = `${jobStateSql(now)} = (SELECT wanted FROM given)`
 /** These two have few rows, so each is read to find its state. */
 const claimedRows = `due WHERE died_ms IS NULL AND due_ms = ${claimed} AND ${inState}`
-const lostRows = `ready WHERE ${ready} AND route = 'lost' AND ${inState}`
+const lostRows = `turns WHERE ${ready} AND route = 'lost' AND ${inState}`
 const timedRows = `timed WHERE ${timed} AND ${phase}`
 
 export const queueMigration: Readonly<Record<string, string>> = {
@@ -55,7 +57,8 @@ export const queueMigration: Readonly<Record<string, string>> = {
   priority: 'ALTER TABLE messages ADD COLUMN priority INTEGER NOT NULL DEFAULT 0',
   running: 'ALTER TABLE messages ADD COLUMN running INTEGER NOT NULL DEFAULT 0',
   run_at_ms: 'ALTER TABLE messages ADD COLUMN run_at_ms INTEGER',
-  ready: `CREATE INDEX ready ON messages (application, route, priority DESC) WHERE ${ready}`,
+  turn: 'ALTER TABLE messages ADD COLUMN turn INTEGER',
+  turns: `CREATE INDEX turns ON messages (application, route, priority DESC, ${place}) WHERE ${ready}`,
   expiry: `CREATE INDEX expiry ON messages (expires_ms) WHERE ${ready}`,
   // Omits claimed rows, so that a job that starts at once is in no index but `due`.
   ids: `CREATE INDEX ids ON messages (id) WHERE due_ms < ${claimed}`,
@@ -67,6 +70,9 @@ export type QueueStatement = keyof typeof queueStatements | keyof typeof listSta
 export const queueStatements = {
   schemaNames:
     "SELECT name FROM pragma_table_info('messages') UNION SELECT name FROM sqlite_schema",
+  // Earlier releases create this index again when they open the file.
+  dropReady: 'DROP INDEX ready',
+  lastTurn: 'SELECT coalesce(max(turn), 0) FROM messages',
   // Like `release`, but a routed job keeps its backoff.
   releaseQueued: `UPDATE messages SET due_ms = max(1, ?) WHERE position IN (
     SELECT position FROM messages INDEXED BY due WHERE died_ms IS NULL AND due_ms > max(1, ?) AND position <= ?
@@ -75,20 +81,20 @@ export const queueStatements = {
   claim: `UPDATE messages SET due_ms = ?, attempts = attempts + ?, running = max(running, ?) WHERE position IN (
       SELECT position FROM (
         SELECT position, bytes, sum(bytes) OVER (ROWS UNBOUNDED PRECEDING) AS total
-        FROM (SELECT position, length(payload) AS bytes FROM messages INDEXED BY ready
+        FROM (SELECT position, length(payload) AS bytes FROM messages INDEXED BY turns
           WHERE ${ready} AND application = ? AND route = ? AND priority >= ?
-          ORDER BY priority DESC, position LIMIT ?))
+          ORDER BY priority DESC, ${place} LIMIT ?))
       WHERE total = bytes OR total <= ?)
-    RETURNING position, id, envelope, payload, accepted_ms, expires_ms, attempts, failures, checksum, run_at_ms`,
+    RETURNING position, id, envelope, payload, accepted_ms, expires_ms, attempts, failures, checksum, run_at_ms, turn`,
   place: `UPDATE messages SET due_ms = ?, attempts = ?, failures = ?, route = coalesce(?, route),
       priority = coalesce(?, priority), running = ?, run_at_ms = coalesce(?, run_at_ms), expires_ms = expires_ms + ?,
-      envelope = coalesce(?, envelope), checksum = coalesce(?, checksum)
+      envelope = coalesce(?, envelope), checksum = coalesce(?, checksum), turn = iif(?, 0, turn)
     WHERE position = ? AND died_ms IS NULL`,
   unroute: `UPDATE messages SET route = 'unrouted', running = 0, run_at_ms = ?
     WHERE position = ? AND died_ms IS NOT NULL`,
   rewrite: `UPDATE messages SET envelope = ?, checksum = ?, priority = ?
     WHERE position = ? AND iif(?, died_ms IS NOT NULL, ${pendingId})`,
-  promote: `UPDATE messages SET due_ms = 0, route = iif(running, 'lost', route) WHERE position IN (
+  promote: `UPDATE messages SET due_ms = 0, route = iif(running, 'lost', route), turn = iif(turn = 0, ?, turn) WHERE position IN (
     SELECT position FROM messages INDEXED BY due WHERE died_ms IS NULL AND due_ms BETWEEN 1 AND ? LIMIT ?)`,
   expire: `UPDATE messages SET route = 'unrouted' WHERE route NOT IN ('unrouted', 'lost') AND position IN (
     SELECT position FROM messages INDEXED BY expiry WHERE ${ready} AND expires_ms <= ? LIMIT ?)`,
@@ -99,7 +105,7 @@ export const queueStatements = {
         (${head} AND application = last.application AND route > last.route ${headOrder}),
         (${head} AND application > last.application ${headOrder}))
       FROM heads CROSS JOIN messages AS last USING (position))
-    SELECT application, route, priority, position FROM heads CROSS JOIN messages USING (position)`,
+    SELECT application, route, priority, position, turn FROM heads CROSS JOIN messages USING (position)`,
   nextDue: `SELECT min(due_ms) AS next FROM messages INDEXED BY due
     WHERE died_ms IS NULL AND due_ms BETWEEN 1 AND ${claimed - 1}`,
   pageEnd: `SELECT max(position) AS last, count(*) AS count FROM (
@@ -123,7 +129,7 @@ export const listStatements: Readonly<Record<`${Exclude<JobState, 'dead'>}Jobs`,
   waitingJobs: listAmong(
     claimedRows,
     lostRows,
-    `ready WHERE ${ready} AND route <> 'lost'`,
+    `turns WHERE ${ready} AND route <> 'lost'`,
     `${timedRows} IN (0, 1) AND ${runAt} <= ${now}`,
   ),
   delayedJobs: listAmong(claimedRows, `${timedRows} = 0 AND ${runAt} > ${now}`),

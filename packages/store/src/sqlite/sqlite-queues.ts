@@ -15,6 +15,8 @@ interface SqliteQueuesDependencies {
   /** Resolves when the previous process's claims have been released. */
   opened(): Promise<void>
   deleted(count: number): void
+  /** The last position or turn that was given out. */
+  readonly sequence: { last: number }
 }
 
 /** The job queues of a SQLite store. */
@@ -30,14 +32,17 @@ export class SqliteQueues implements JobQueues {
 
   async poll(nowMs: number): ReturnType<JobQueues['poll']> {
     await this.#store.opened()
-    const [[, expired, heads, [due]]] = await runWithinSpace(updateRows, (limit) =>
+    const { sequence } = this.#store
+    const turn = sequence.last + 1
+    const [[promoted, expired, heads, [due]]] = await runWithinSpace(updateRows, (limit) =>
       Promise.all([
-        this.#store.run('promote', [nowMs, limit]),
+        this.#store.run('promote', [turn, nowMs, limit]),
         this.#store.run('expire', [nowMs, limit]),
         this.#rows('heads', []),
         this.#rows('nextDue', []),
       ]),
     )
+    if (promoted !== 0) sequence.last = Math.max(sequence.last, turn)
     const nextDueMs = expired === 0 ? (due?.next as number | null) : nowMs
     return { ready: heads.map(queueHeadOf), nextDueMs }
   }

@@ -33,7 +33,7 @@ type Rows = readonly Readonly<Record<string, SqlValue>>[]
 export interface OpenedTable {
   readonly pending: number
   readonly dead: number
-  /** The highest message position in the file. */
+  /** The highest position or turn in the file. */
   readonly last: number
   /** False if a full disk prevented the migration of a file from an earlier release. */
   readonly hasQueues?: boolean
@@ -81,7 +81,7 @@ export class SqliteStore implements MessageStore {
   #restarts = 0
   readonly #path: string
   readonly #options: StoreOptions
-  #last: number
+  readonly #sequence: { last: number }
   #pending: number
   #dead: number
   /** Bytes of failure histories waiting to be written. */
@@ -103,7 +103,7 @@ export class SqliteStore implements MessageStore {
     this.#path = file.path
     this.#options = file.options
     this.problem = file.problem
-    this.#last = table.last
+    this.#sequence = { last: table.last }
     this.#pending = table.pending
     this.#dead = table.dead
     if (table.hasQueues !== true) return
@@ -111,6 +111,7 @@ export class SqliteStore implements MessageStore {
       run: (statement, values) => this.#run(statement, values),
       opened: () => this.#finishOpening(),
       deleted: this.#onDeleted,
+      sequence: this.#sequence,
     })
     this.records = new SqliteRecords({
       run: (statement, values) => this.#run(statement, values),
@@ -149,8 +150,7 @@ export class SqliteStore implements MessageStore {
       const details = { option: 'layers.store.waitingBytesMax', limit: waitingBytesMax }
       return Promise.reject(new NodosumError('ERR_NODOSUM_LIMIT_PENDING', text, { details }))
     }
-    this.#last += 1
-    const position = this.#last
+    const position = ++this.#sequence.last
     const bytes = message.payload.length + message.envelope.length
     let operation = appendOperation(position, message)
     if (message.isReplacement === true) operation = withoutLimits(operation)
@@ -240,6 +240,7 @@ export class SqliteStore implements MessageStore {
         runAtOf(settlement),
         settlement.deferredMs ?? 0,
         ...replaced,
+        Number(settlement.goesBehind === true),
       ]
       return (await this.#run('place', [...values, ...placed, position])) !== 0
     }
@@ -434,7 +435,7 @@ export class SqliteStore implements MessageStore {
         this.#restarts += 1
         this.#pending = table.pending
         this.#dead = table.dead
-        this.#last = Math.max(this.#last, table.last)
+        this.#sequence.last = Math.max(this.#sequence.last, table.last)
       },
       (error: unknown) => {
         setTimeout(() => {
