@@ -223,7 +223,7 @@ requirements:
     where: packages/jobs/src/engine/outbox.ts
     tests:
       - chaos/test/stored/stored.test.ts
-      - packages/messaging/test/durable/stored-messages.test.ts
+      - packages/messaging/test/jobs-bridge/stored-messages.test.ts
       - packages/store/test/sqlite-store.test.ts
       - packages/nodosum/test/synced-messages.test.ts
       - packages/nodosum/test/full-store.test.ts
@@ -269,15 +269,15 @@ requirements:
       - packages/nodosum/test/jobs/shared-keys.test.ts
       - packages/nodosum/test/transactions.test.ts
       - packages/nodosum/test/jobs/transactions.test.ts
-      - packages/messaging/test/durable/stored-messages.test.ts
+      - packages/messaging/test/jobs-bridge/stored-messages.test.ts
   - id: 2.1.6
     requirement: "dead-letter queue: durable; list, inspect, replay (dry run, rate limit), purge, export"
     status: done
-    where: packages/messaging/src/durable/dead-letters.ts
+    where: packages/messaging/src/jobs-bridge/dead-letters.ts
     note: Available in the API, and cluster-wide in the admin API, the dashboard and `nodosum dead-letters`.
     tests:
-      - packages/messaging/test/durable/stored-messages.test.ts
-      - packages/messaging/test/durable/dead-letters.test.ts
+      - packages/messaging/test/jobs-bridge/stored-messages.test.ts
+      - packages/messaging/test/jobs-bridge/dead-letters.test.ts
       - apps/cli/test/dead-letters.test.ts
       - apps/dashboard/test/page.test.ts
   - id: 2.2.1
@@ -967,7 +967,7 @@ requirements:
     note: Dead letters and the audit log have age and count limits. Log lines go to the user's logger, which handles their retention.
     tests:
       - packages/security/test/audit/audit-log.test.ts
-      - packages/messaging/test/durable/dead-letters.test.ts
+      - packages/messaging/test/jobs-bridge/dead-letters.test.ts
   - id: 6.4.1
     requirement: capacity calculator with constants from measurements
     status: done

@@ -40,9 +40,9 @@ export function openOutbox(given: OpenOutboxOptions): Outbox {
     audit: silentAudit,
     format: { describe: (summary) => summary, decode: (payload) => payload },
     deliver: async (message) => await deliver(message),
-    classifyError: (error) => {
+    endingOf: (error) => {
       const message = error instanceof Error ? error.message : String(error)
-      return { code: 'ERR_NODOSUM_REMOTE_ERROR', message, mayHaveRun: true, isExcused: false }
+      return { kind: 'failed', error: { code: 'ERR_NODOSUM_REMOTE_ERROR', message } }
     },
   })
 }

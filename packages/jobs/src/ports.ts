@@ -3,17 +3,18 @@ import type {
   DeadLetter,
   FailedDelivery,
   Logger,
-  MessageStore,
   Random,
   Scheduler,
   StoredMessage,
 } from '@nodosum/kernel'
+import type { Ending } from './engine/ending.ts'
 import type { Pauses } from './engine/pauses.ts'
 import type { Slot, Workers } from './engine/workers.ts'
 import type { OutboxOptions } from './options.ts'
 import type { EncodedStatus, JobFeatures, Progress } from './records/job-status.ts'
-import type { PostponedRun, RunHistory } from './records/run-history.ts'
+import type { RunHistory } from './records/run-history.ts'
 import type { CountingNode } from './stats/store-counter.ts'
+import type { JobStore } from './store/job-store.ts'
 
 /** The envelope fields that the outbox reads. The whole envelope is stored as JSON and passed to `deliver`. */
 export interface Envelope {
@@ -56,10 +57,6 @@ export interface DeliveryFailure extends FailedDelivery {
   readonly isPermanent?: boolean | undefined
   /** This node may not deliver the message, but another that shares the store may. */
   readonly needsOtherNode?: boolean | undefined
-  /** The attempt did not fail: its handler has asked for a later one, or `jobs.stop` has deleted the job. */
-  readonly interruption?: 'postponed' | 'stopped' | undefined
-  /** Set if the handler had started before the postponement. @internal */
-  readonly postponedRun?: PostponedRun | undefined
   /** Replaces the backoff. */
   readonly retryAfterMs?: number | undefined
 }
@@ -82,7 +79,7 @@ export interface OutboxDependencies<
   Call = never,
   Letter extends DeadLetterSummary = DeadLetterSummary,
 > {
-  readonly store: MessageStore
+  readonly store: JobStore
   /** The node id, which identifies this node's pinned messages and keys in a shared store. */
   readonly self: string
   /** Read on each use, so changes take effect immediately. */
@@ -111,7 +108,8 @@ export interface OutboxDependencies<
   /** Default: `deliver` handles the messages, up to `deliveringMax` per application at a time. */
   readonly workers?: Workers<Call> | undefined
   readonly onDeadLetter?: ((summary: DeadLetterSummary, envelope: string) => void) | undefined
-  classifyError(error: unknown): Omit<DeliveryFailure, 'atMs'>
+  /** Interprets an error of `deliver`. */
+  endingOf(error: unknown): Ending
 }
 
 /** Reaches the other nodes that have a store. `messaging.application(name)` implements it. */

@@ -10,8 +10,11 @@ import {
   silentLogger,
 } from '@nodosum/kernel'
 import { z } from 'zod'
+import { endingOfClassified } from '../src/engine/classified-errors.ts'
 import { type OutboxOptions, outboxFields } from '../src/options.ts'
 import type { DeliveryFailure, Envelope, OutboxDependencies } from '../src/ports.ts'
+import { completeStore } from '../src/store/complete-store.ts'
+import type { JobStore } from '../src/store/job-store.ts'
 
 export const defaults: OutboxOptions = z.object(outboxFields).parse({})
 export const noJitter: Random = { ...seededRandom('jobs'), float: () => 0 }
@@ -58,11 +61,11 @@ export function storeFailure(): NodosumError {
 
 /** `deliver` fails by rejecting with a `DeliveryFailure`. */
 export function outboxDependencies(
-  store: MessageStore,
+  store: MessageStore | JobStore,
   scheduler: Scheduler,
 ): Omit<OutboxDependencies<Envelope>, 'deliver'> {
   return {
-    store,
+    store: completeStore(store),
     scheduler,
     self: 'a',
     options: defaults,
@@ -70,6 +73,6 @@ export function outboxDependencies(
     logger: silentLogger,
     audit: silentAudit,
     format: { describe: (summary) => summary, decode: (payload) => payload },
-    classifyError: (error) => error as DeliveryFailure,
+    endingOf: (error) => endingOfClassified(error as DeliveryFailure),
   }
 }

@@ -4,6 +4,7 @@ import { message } from '../../store/src/conformance/messages.ts'
 import { createPostgresTables, postgresStore } from '../../store/src/index.ts'
 import { simulatedScheduler } from '../../testkit/src/index.ts'
 import { Lease } from '../src/engine/lease.ts'
+import { completeStore } from '../src/store/complete-store.ts'
 
 const server = onePostgres()
 const renewEveryMs = 10_000
@@ -24,7 +25,7 @@ async function delivering(jobLeaseMs?: number) {
   onTestFinished(() => store.close())
   const scheduler = simulatedScheduler()
   const lease = new Lease(
-    store,
+    completeStore(store),
     scheduler,
     () => scheduler.nowMs(),
     (error) => expect.unreachable(String(error)),

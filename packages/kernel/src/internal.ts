@@ -14,6 +14,7 @@ export type {
   StoredRun,
   UniqueKey,
 } from './contracts/job-records.ts'
+export type { JobTerms } from './contracts/job-terms.ts'
 export { revokedSuffix } from './contracts/lock-store.ts'
 export type { ListHint } from './contracts/message-store.ts'
 export type { ServerRules } from './contracts/server-rules.ts'
@@ -40,3 +41,4 @@ export { RollingCounts } from './core/rolling-counts.ts'
 export { slowHandshakeFactor } from './core/slow-handshake.ts'
 export { formatAge, stuckAfterMs, wallTimeOf } from './core/stuck-work.ts'
 export { type Group, hasTags, isInGroup, type TagFilter } from './core/tag-group.ts'
+export { isThenable } from './core/thenable.ts'

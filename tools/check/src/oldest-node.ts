@@ -32,7 +32,7 @@ const shortOldestNodeSubsets: typeof oldestNodeSubsets = {
   admin: ['adapters', 'http-api', 'open-admin'],
   jobs: ['open-outbox', 'schedules/plan'],
   membership: ['adapters'],
-  messaging: ['base', 'open-messaging', 'request/requests.', 'durable/stored-messages'],
+  messaging: ['base', 'open-messaging', 'request/requests.', 'jobs-bridge/stored-messages'],
   nodosum: ['callback-contexts', 'calls', 'corporate-pki', 'create-node', 'testing/test-cluster'],
   quorum: ['open-quorum'],
   store: ['conformance', 'damaged-files', 'encrypted-store', 'sqlite-thread', 'voter-disk'],

@@ -1,9 +1,9 @@
 import { isNodosumError, NodosumError } from '@nodosum/kernel'
 import { type PlantedBug, replaced } from '@nodosum/testkit'
+import { SucceededJobs } from '../../../../packages/jobs/src/attempts/succeeded-jobs.ts'
 import { Handoff } from '../../../../packages/jobs/src/engine/handoff.ts'
 import { Outbox } from '../../../../packages/jobs/src/engine/outbox.ts'
 import { Lane } from '../../../../packages/messaging/src/application/lane.ts'
-import { HandledMessages } from '../../../../packages/messaging/src/environment/handled-messages.ts'
 import type { BugSearch } from '../bug-search.ts'
 import { type ClusterResult, runCluster } from '../cluster/run-cluster.ts'
 import { scenarioOf } from '../cluster-scenarios.ts'
@@ -101,10 +101,7 @@ const bugs: readonly PlantedBug[] = [
   {
     name: 'runs-them-again',
     says: 'A message that is redelivered to the same process is handled again.',
-    plant: () =>
-      replaced(HandledMessages.prototype, 'once', () => {
-        return async (_id, run) => await run()
-      }),
+    plant: () => replaced(SucceededJobs.prototype, 'has', () => () => false),
   },
   {
     name: 'cannot-wait',

@@ -31,8 +31,7 @@ export class AttemptStarts {
       return { value: { atMs, starts: Object.fromEntries(starts) }, keepMs }
     }
     this.#dependencies = dependencies
-    this.#record =
-      store.leaseMs === null ? new ProcessRecord('starts', snapshot, dependencies) : null
+    this.#record = store.isShared ? null : new ProcessRecord('starts', snapshot, dependencies)
   }
 
   started(): void {
@@ -42,7 +41,7 @@ export class AttemptStarts {
   /** Falls back to the earliest time at which the attempt can have started. It never rejects. */
   async find({ id, acceptedMs, runAtMs = acceptedMs }: StoredMessage): Promise<number> {
     if (this.#record === null) {
-      const jobs = await this.#dependencies.store.shared?.find(id, 0).catch(() => null)
+      const jobs = await this.#dependencies.store.shared.find(id, 0).catch(() => null)
       return jobs?.[0]?.startedMs ?? runAtMs
     }
     this.#earlier ??= this.#record.readOthers().catch(() => null)

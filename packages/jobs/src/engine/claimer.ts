@@ -1,61 +1,23 @@
-import type { QueueName, StoredMessage, TimerHandle } from '@nodosum/kernel'
+import type { StoredMessage, TimerHandle } from '@nodosum/kernel'
 import { parseRecord } from '../json-checks.ts'
 import type { OutboxDependencies } from '../ports.ts'
-import { ExpectedCommits } from './expected-commits.ts'
-import { type ClaimedJob, parseQueueRoute, type QueueRoute } from './job-state.ts'
+import type { Queues } from '../store/queues.ts'
+import type { Rank } from './backlog.ts'
+import { type Claim, ClaimQueue, isAttempt, type PlannedClaim } from './claim-queue.ts'
+import { type ClaimedJob, parseQueueRoute } from './job-state.ts'
 import type { Lease } from './lease.ts'
 import type { OutboxState } from './outbox-state.ts'
-import { Prefetch } from './prefetch.ts'
-import type { Queues } from './queues.ts'
-import { fixedRoute, type NewJobs, type Route, type Slot, type Workers } from './workers.ts'
+import { fixedRoute, type NewJobs, type Workers } from './workers.ts'
 
 /** Limit for the payloads of one application's jobs in flight. A single claim may exceed it. */
 const inFlightBytesMax = 33_554_432
 /** A claim with more payload than this may have been cut short by the byte limit. */
 const largeClaimBytes = 1_048_576
-/** Jobs per claim that only gives them a new route, and how long such a claim lasts. */
-const reroutesMax = 256
+/** How long a claim lasts that only gives its jobs a new route. */
 const rerouteLeaseMs = 30_000
 const claimRetryMs = 500
 /** A claim that follows a wake-up finds its job within this time. */
 const promptMs = 50
-
-/** The terms on which a message was claimed. */
-export interface Claim {
-  readonly route: QueueRoute
-  /** False if the message is only being examined, so that the claim counted no attempt. */
-  readonly isAttempt: boolean
-  readonly slot: Slot | undefined
-  /** The job was prefetched and has no slot yet. If it is dispatched like this, it is put back. */
-  readonly lacksSlot?: boolean
-  /** The job is examined in a queue that has workers, and goes back if it belongs there. */
-  readonly isSweep?: boolean
-}
-
-/** This node's view of one queue. */
-interface Queue {
-  readonly name: QueueName
-  readonly route: QueueRoute
-  readonly workers: Route
-  readonly prefetch: Prefetch
-  readonly commits: ExpectedCommits
-  /** Ready jobs that no claim in flight covers. `Infinity` if their number is unknown. */
-  waiting: number
-  /** Totals from which a claim learns what has happened since it began. */
-  added: number
-  wakeUps: number
-  claims: number
-  inFlight: number
-  /** The queue has jobs that belong in another, so its next claim only gives jobs their routes. */
-  needsSweep: boolean
-  /** Prefetched or swept jobs that are being put back. Later jobs must not overtake them. */
-  returning: number
-  /** The rank of the first job: an upper bound of its priority, and its position as last seen. */
-  priority: number
-  position: number
-  /** The queue may have jobs below a priority that it had to leave to another queue. The next poll tells. */
-  isUnranked: boolean
-}
 
 export interface ClaimerDependencies
   extends Pick<
@@ -71,12 +33,16 @@ export interface ClaimerDependencies
   dispatch(message: StoredMessage, claim: Claim): Promise<void>
 }
 
+function startNow({ route }: ClaimQueue): Claim {
+  return { route, mode: 'start', slot: undefined }
+}
+
 function placeOf({ position, turn }: StoredMessage): number {
   return turn || position
 }
 
 /** Sorts claimed jobs by priority, and then by their place in the queue. Stores return the priority only in the envelope. */
-function inStartOrder(claimed: [Queue, StoredMessage, Claim][]): typeof claimed {
+function inStartOrder(claimed: [ClaimQueue, StoredMessage, Claim][]): typeof claimed {
   return claimed
     .map((entry) => {
       const [{ envelope }, position] = [entry[1], placeOf(entry[1])]
@@ -92,7 +58,7 @@ function inStartOrder(claimed: [Queue, StoredMessage, Claim][]): typeof claimed 
  * count of a later one. Without slots, the wake-ups may come from the user's code, so their counts are never trusted.
  */
 function mayHaveMore(
-  { workers }: Queue,
+  { workers }: ClaimQueue,
   claimed: readonly StoredMessage[],
   nowMs: number,
 ): boolean {
@@ -110,9 +76,9 @@ export class Claimer {
   readonly #dependencies: ClaimerDependencies
   readonly #onStaleRank: () => void
   /** By route. Only queues with ready or running jobs stay here. */
-  readonly #queues = new Map<string, Queue>()
+  readonly #queues = new Map<string, ClaimQueue>()
   /** Claimed messages that are dispatched at the end of this event loop turn. */
-  readonly #claimed: [Queue, ClaimedJob, Claim][] = []
+  readonly #claimed: [ClaimQueue, ClaimedJob, Claim][] = []
   /** Jobs in flight, plus those that the claims in flight may return. */
   #inFlight = 0
   #inFlightBytes = 0
@@ -129,32 +95,21 @@ export class Claimer {
 
   /** Whether jobs are being claimed, or are waiting for a slot of an existing worker. */
   get hasWork(): boolean {
-    for (const { claims, waiting, workers, isUnranked } of this.#queues.values()) {
-      if (claims > 0 || isUnranked || (waiting > 0 && workers.mode() !== 'none')) return true
-    }
+    for (const queue of this.#queues.values())
+      if (queue.isClaiming || queue.backlog.isUnranked || queue.hasDemand) return true
     return this.#claimed.length > 0
   }
 
   /** Whether further claims are likely. */
   get hasBacklog(): boolean {
-    for (const { waiting, prefetch } of this.#queues.values())
-      if (waiting > 0 || prefetch.isActive) return !this.#isStopped
+    for (const { backlog, prefetch } of this.#queues.values())
+      if (backlog.waiting > 0 || prefetch.isActive) return !this.#isStopped
     return false
   }
 
   /** Records that a queue has jobs ready. @param count default: an unknown number */
-  wake(
-    route: string,
-    count?: number,
-    head?: { readonly priority: number; readonly position?: number },
-  ): void {
-    const queue = this.#queue(route)
-    if (head !== undefined && (queue.waiting === 0 || head.priority > queue.priority))
-      queue.priority = head.priority
-    queue.position = head?.position ?? queue.position
-    queue.waiting += count ?? Number.POSITIVE_INFINITY
-    if (count === undefined) queue.wakeUps += 1
-    else queue.added += count
+  wake(route: string, count?: number, head?: Rank): void {
+    this.#queue(route).backlog.add(count, head)
     this.schedule()
   }
 
@@ -179,27 +134,26 @@ export class Claimer {
     const queue = this.#queue(route)
     if (this.#capacity <= 0 || this.#isStopped) return null
     if (!isUrgent && this.#dependencies.onlyEnqueues?.()) return null
-    let slot: Slot | undefined
-    let lacksSlot = false
-    if (!isUrgent && this.#dependencies.queues.only === null) {
-      const mode = queue.workers.mode()
-      if (mode === 'slots' && !this.#dependencies.lease.isShared) {
-        if (queue.waiting > 0) this.#claimMore(queue, mode)
-        if (
-          queue.waiting + queue.returning > 0 ||
-          queue.isUnranked ||
-          this.#capacity <= 0 ||
-          this.#rivals(queue).length > 0
-        )
-          return null
-        lacksSlot = queue.prefetch.capacity > 0
-        if (lacksSlot) queue.prefetch.ahead += 1
-        else if (queue.prefetch.ahead === 0) [slot] = queue.workers.acquire(1)
-        if (slot === undefined && !lacksSlot) return null
-      } else if (mode !== 'open' || queue.waiting > 0) return null
+    const isPushed = isUrgent || this.#dependencies.queues.only !== null
+    const claim = isPushed ? startNow(queue) : this.#claimInTurn(queue)
+    if (claim !== null) this.#count(queue, 1, bytes)
+    return claim
+  }
+
+  #claimInTurn(queue: ClaimQueue): Claim | null {
+    const { route, workers, backlog, prefetch } = queue
+    const mode = workers.mode()
+    if (mode === 'open') return backlog.waiting > 0 ? null : startNow(queue)
+    if (mode !== 'slots' || this.#dependencies.lease.isShared) return null
+    this.#claimMore(queue, mode)
+    if (backlog.mayHaveJobs || queue.isReturning) return null
+    if (this.#capacity <= 0 || this.#rivals(queue).length > 0) return null
+    if (prefetch.capacity > 0) {
+      prefetch.ahead += 1
+      return { route, mode: 'prefetch', slot: undefined }
     }
-    this.#count(queue, 1, bytes)
-    return { route: queue.route, isAttempt: true, slot, lacksSlot }
+    const [slot] = prefetch.ahead === 0 ? workers.acquire(1) : []
+    return slot === undefined ? null : { route, mode: 'start', slot }
   }
 
   /** @param isStored false if the write has failed */
@@ -208,7 +162,7 @@ export class Claimer {
     if (isStored) this.#claimed.push([queue, message, claim])
     else {
       claim.slot?.release()
-      if (claim.lacksSlot) queue.prefetch.ahead -= 1
+      if (claim.mode === 'prefetch') queue.prefetch.ahead -= 1
       this.#count(queue, -1, -message.payload.length)
     }
     this.schedule()
@@ -216,7 +170,7 @@ export class Claimer {
 
   /** Call when a claimed job belongs in another queue. Those behind it then move in bulk, without using slots. */
   sweep(route: string): void {
-    this.#queue(route).needsSweep = true
+    this.#queue(route).sweep()
   }
 
   /** Call for a job on its last attempt. A crash must not cost such jobs an attempt that has not started. */
@@ -253,24 +207,18 @@ export class Claimer {
    */
   beginPoll(): () => void {
     const before = [...this.#queues.values()].map(
-      (queue) => [queue, queue.added + queue.wakeUps, queue.isUnranked] as const,
+      ({ backlog }) => [backlog, backlog.mark()] as const,
     )
     return () => {
       this.shortClaims += 1
-      for (const [queue, , wasUnranked] of before) if (wasUnranked) queue.isUnranked = false
-      for (const [queue, changes] of before)
-        if (queue.added + queue.wakeUps === changes) queue.waiting = 0
+      for (const [backlog, mark] of before) backlog.polled(mark)
     }
   }
 
   /** Forgets idle queues. Those that still have jobs are found again by a poll. Returns true if none is left. */
   prune(): boolean {
     for (const [route, queue] of this.#queues) {
-      if (
-        queue.claims + queue.inFlight > 0 ||
-        queue.commits.isWaiting ||
-        (queue.waiting > 0 && queue.workers.mode() !== 'none')
-      )
+      if (queue.isClaiming || queue.inFlight > 0 || queue.commits.isWaiting || queue.hasDemand)
         continue
       queue.workers.demand(0)
       queue.prefetch.forbid()
@@ -300,17 +248,20 @@ export class Claimer {
   readonly #run = (): void => {
     this.#isScheduled = false
     for (const [queue, message, claim] of inStartOrder(this.#claimed.splice(0))) {
-      if (claim.lacksSlot) queue.prefetch.add(message)
+      if (claim.mode === 'prefetch') queue.prefetch.add(message)
       else this.#dispatch(queue, message, claim)
     }
     const queues = [...this.#queues.values()]
-    queues.sort((one, other) => other.priority - one.priority || one.position - other.position)
-    // A queue whose claim is in flight may want the next slots too, so lower priorities wait for its result.
-    const claiming = queues.find(
-      ({ claims, waiting, isUnranked }) => isUnranked || (claims > 0 && waiting > 0),
+    queues.sort(
+      ({ backlog: one }, { backlog: other }) =>
+        other.priority - one.priority || one.position - other.position,
     )
-    for (const queue of queues)
-      this.#serve(queue, claiming === undefined || queue.priority >= claiming.priority)
+    // A queue whose claim is in flight may want the next slots too, so lower priorities wait for its result.
+    const first = queues.find(
+      ({ backlog, isClaiming }) => backlog.isUnranked || (isClaiming && backlog.waiting > 0),
+    )
+    const priorityMin = first?.backlog.priority ?? Number.NEGATIVE_INFINITY
+    for (const queue of queues) this.#serve(queue, queue.backlog.priority >= priorityMin)
   }
 
   get #isStopped(): boolean {
@@ -325,148 +276,61 @@ export class Claimer {
   }
 
   /** Returns the other queues whose jobs may compete for the same slots. */
-  #rivals(queue: Queue): readonly Queue[] {
+  #rivals(queue: ClaimQueue): readonly ClaimQueue[] {
     if (this.#queues.size === 1) return []
     return [...this.#queues.values()].filter(
-      (other) =>
-        other !== queue &&
-        (other.waiting > 0 || other.isUnranked) &&
-        other.workers.mode() !== 'none',
+      (other) => other !== queue && other.backlog.mayHaveJobs && other.workers.mode() !== 'none',
     )
   }
 
   /** Returns the priority below which another queue of the application comes first. */
-  #nextPriority(queue: Queue): number | undefined {
+  #nextPriority(queue: ClaimQueue): number | undefined {
     const lower = this.#rivals(queue)
-      .map(({ priority }) => priority)
-      .filter((one) => one <= queue.priority)
+      .map(({ backlog }) => backlog.priority)
+      .filter((one) => one <= queue.backlog.priority)
     return lower.length === 0 ? undefined : Math.max(...lower)
   }
 
-  #dispatch(queue: Queue, message: StoredMessage, claim: Claim): void {
-    const isReturning = claim.lacksSlot || claim.isSweep
-    if (isReturning) queue.returning += 1
+  #dispatch(queue: ClaimQueue, message: StoredMessage, claim: Claim): void {
+    queue.dispatched(claim)
     void this.#dependencies.dispatch(message, claim).then(() => {
-      if (isReturning) queue.returning -= 1
-      if (claim.slot !== undefined) queue.prefetch.finished()
+      queue.settled(claim)
       this.#count(queue, -1, -message.payload.length)
       this.schedule()
     })
   }
 
-  #serve(queue: Queue, mayClaim = false): void {
-    const { workers, prefetch } = queue
-    if (this.#dependencies.onlyEnqueues?.()) queue.waiting = 0
-    const mode = queue.waiting + prefetch.ahead === 0 || this.#isStopped ? 'none' : workers.mode()
-    if (prefetch.buffer.length > 0) {
-      const mayStart = mode === 'slots' && queue.returning === 0 && !prefetch.isUnwinding
-      const slots = mayStart ? workers.acquire(prefetch.buffer.length) : []
-      const leaving = prefetch.buffer.splice(
-        0,
-        mayStart && prefetch.mayKeep(slots.length) ? slots.length : prefetch.ahead,
-      )
-      const { route } = queue
-      prefetch.ahead -= leaving.length
-      prefetch.isUnwinding = leaving.length > slots.length
-      for (const [index, { message }] of leaving.entries()) {
-        const slot = slots[index]
-        this.#dispatch(queue, message, {
-          route,
-          isAttempt: true,
-          slot,
-          lacksSlot: slot === undefined,
-        })
-      }
-    }
-    if (prefetch.ahead === 0) prefetch.isUnwinding = false
+  #serve(queue: ClaimQueue, mayClaim = false): void {
+    const { workers, backlog, prefetch } = queue
+    if (this.#dependencies.onlyEnqueues?.()) backlog.waiting = 0
+    const mode = backlog.waiting + prefetch.ahead === 0 || this.#isStopped ? 'none' : workers.mode()
+    for (const [message, claim] of queue.takePrefetched(mode === 'slots'))
+      this.#dispatch(queue, message, claim)
     if (mode !== 'none' && mayClaim) this.#claimMore(queue, mode)
-    workers.demand(mode === 'slots' ? prefetch.ahead + (this.#capacity > 0 ? queue.waiting : 0) : 0)
+    const wanted = prefetch.ahead + (this.#capacity > 0 ? backlog.waiting : 0)
+    workers.demand(mode === 'slots' ? wanted : 0)
   }
 
-  #claimMore(queue: Queue, mode: 'slots' | 'open' | 'stale'): void {
-    const { workers, prefetch } = queue
-    // Concurrent claims on a shared store could return out of order.
-    const claimsMax = this.#dependencies.lease.isShared || mode !== 'slots' ? 1 : 2
-    let limit = Math.min(this.#capacity, queue.waiting)
-    if (limit <= 0 || queue.claims >= claimsMax || queue.returning > 0) return
-    if (queue.needsSweep) {
-      if (queue.claims > 0) return
-      queue.needsSweep = false
-      return void this.#claim(queue, Math.min(limit, reroutesMax), [], {
-        isAttempt: false,
-        isSweep: true,
-      })
-    }
-    const lacksSlot = mode === 'slots' && (prefetch.isActive || prefetch.ahead > 0)
-    const slots = mode === 'slots' && !lacksSlot ? workers.acquire(limit) : []
-    if (mode === 'slots') limit = lacksSlot ? Math.min(limit, prefetch.capacity) : slots.length
-    else if (mode === 'stale') limit = Math.min(limit, reroutesMax)
-    if (limit > 0) void this.#claim(queue, limit, slots, { isAttempt: mode !== 'stale', lacksSlot })
+  #claimMore(queue: ClaimQueue, workers: 'slots' | 'open' | 'stale'): void {
+    const planned = queue.plan(workers, this.#capacity)
+    if (planned !== null) void this.#claim(queue, planned)
   }
 
-  async #claim(
-    queue: Queue,
-    limit: number,
-    slots: readonly Slot[],
-    terms: Pick<Claim, 'isAttempt' | 'lacksSlot' | 'isSweep'>,
-  ): Promise<void> {
-    const { queues, state, lease } = this.#dependencies
-    const { added, wakeUps, name, route } = queue
-    const { isAttempt, lacksSlot = false, isSweep = false } = terms
-    const nowMs = this.#dependencies.nowMs()
-    const untilMs =
-      isAttempt || route.state === 'lost' ? lease.untilMs(nowMs) : nowMs + rerouteLeaseMs
-    const priorityMin = isAttempt ? this.#nextPriority(queue) : undefined
-    const which = { queue: name, isAttempt, priorityMin, worker: queue.workers.onlyWorker }
-    queue.waiting -= limit
-    if (queue.waiting === 0 && slots.length > 0) queue.workers.cancelWakeUp?.()
-    queue.claims += 1
-    if (lacksSlot) queue.prefetch.ahead += limit
+  async #claim(queue: ClaimQueue, planned: PlannedClaim): Promise<void> {
+    const { state } = this.#dependencies
+    const [{ route, backlog }, { mode, limit, slots }] = [queue, planned]
+    const { promise, resolve } = Promise.withResolvers<void>()
+    queue.beginClaim(planned)
     this.#inFlight += limit
     state.claiming(1)
-    const { promise, resolve } = Promise.withResolvers<void>()
     this.#claims.add(promise)
-    let messages: readonly StoredMessage[] = []
-    try {
-      messages = await queues.rows.due({
-        nowMs,
-        untilMs,
-        limit,
-        bytesMax: inFlightBytesMax,
-        ...which,
-      })
-      state.readSucceeded()
-      queue.commits.claimed(messages.length)
-      const bytes = messages.reduce((sum, { payload }) => sum + payload.length, 0)
-      if (messages.length < limit) {
-        this.shortClaims += 1
-        if (priorityMin !== undefined) {
-          // What is left has a lower priority, unless it was added meanwhile.
-          if (queue.added === added && queue.wakeUps === wakeUps) queue.priority = priorityMin - 1
-          queue.isUnranked = true
-          this.#onStaleRank()
-        }
-        if (bytes > largeClaimBytes) queue.waiting += limit - messages.length
-        else if (queue.wakeUps === wakeUps)
-          queue.waiting = Math.min(queue.waiting, queue.added - added)
-      } else if (lease.isShared && mayHaveMore(queue, messages, nowMs)) this.wake(route.text)
-      this.#count(queue, messages.length, bytes)
-    } catch (error) {
-      state.reportError(error)
-      queue.waiting += limit
-      this.pause(claimRetryMs)
-    }
+    const messages = await this.#read(queue, planned)
     for (const [index, message] of messages.entries()) {
-      queue.position = placeOf(message)
-      this.#claimed.push([
-        queue,
-        isAttempt ? message : { ...message, examinedIn: route.state },
-        { route, isAttempt, slot: slots[index], lacksSlot, isSweep },
-      ])
+      const job = isAttempt(mode) ? message : { ...message, examinedIn: route.state }
+      backlog.position = placeOf(message)
+      this.#claimed.push([queue, job, { route, mode, slot: slots[index] }])
     }
-    for (const slot of slots.slice(messages.length)) slot.release()
-    queue.claims -= 1
-    if (lacksSlot) queue.prefetch.ahead -= limit - messages.length
+    queue.endClaim(planned, messages.length)
     this.#inFlight -= limit
     state.claiming(-1)
     this.#claims.delete(promise)
@@ -474,36 +338,58 @@ export class Claimer {
     this.schedule()
   }
 
-  #count(queue: Queue, jobs: number, bytes: number): void {
+  /** Claims jobs in the store, and corrects the backlog by what it finds. It never rejects. */
+  async #read(queue: ClaimQueue, { mode, limit }: PlannedClaim): Promise<readonly StoredMessage[]> {
+    const { queues, state, lease } = this.#dependencies
+    const { name, route, backlog } = queue
+    const [nowMs, mark] = [this.#dependencies.nowMs(), backlog.mark()]
+    const priorityMin = isAttempt(mode) ? this.#nextPriority(queue) : undefined
+    const hasLease = isAttempt(mode) || route.state === 'lost'
+    try {
+      const messages = await queues.rows.due({
+        ...{ nowMs, limit, bytesMax: inFlightBytesMax, queue: name, priorityMin },
+        untilMs: hasLease ? lease.untilMs(nowMs) : nowMs + rerouteLeaseMs,
+        isAttempt: isAttempt(mode),
+        worker: queue.workers.onlyWorker,
+      })
+      state.readSucceeded()
+      queue.commits.claimed(messages.length)
+      const bytes = messages.reduce((sum, { payload }) => sum + payload.length, 0)
+      if (messages.length < limit) {
+        this.shortClaims += 1
+        if (priorityMin !== undefined) {
+          backlog.exhaustedFrom(priorityMin, mark)
+          this.#onStaleRank()
+        }
+        if (bytes > largeClaimBytes) backlog.waiting += limit - messages.length
+        else backlog.exhausted(mark)
+      } else if (lease.isShared && mayHaveMore(queue, messages, nowMs)) backlog.add()
+      this.#count(queue, messages.length, bytes)
+      return messages
+    } catch (error) {
+      state.reportError(error)
+      backlog.waiting += limit
+      this.pause(claimRetryMs)
+      return []
+    }
+  }
+
+  #count(queue: ClaimQueue, jobs: number, bytes: number): void {
     queue.inFlight += jobs
     this.#inFlight += jobs
     this.#inFlightBytes += bytes
     this.#dependencies.state.delivering(jobs)
   }
 
-  #queue(route: string): Queue {
+  #queue(route: string): ClaimQueue {
     let queue = this.#queues.get(route)
     if (queue === undefined) {
-      const name = { application: this.#application, route }
-      const parsed = parseQueueRoute(route)
-      const counts = { waiting: 0, added: 0, wakeUps: 0, claims: 0, returning: 0, inFlight: 0 }
-      queue = {
-        name,
-        route: parsed,
-        workers:
-          parsed.state === 'queued'
-            ? this.#dependencies.workers.open(name, this.schedule)
-            : fixedRoute('stale'),
-        commits: new ExpectedCommits(this.#dependencies.scheduler, (count) =>
-          this.wake(route, count),
-        ),
-        prefetch: new Prefetch(this.#dependencies.scheduler, this.schedule),
-        ...counts,
-        priority: 0,
-        position: 0,
-        isUnranked: false,
-        needsSweep: false,
-      }
+      const { workers, scheduler, lease } = this.#dependencies
+      const [name, parsed] = [{ application: this.#application, route }, parseQueueRoute(route)]
+      const own =
+        parsed.state === 'queued' ? workers.open(name, this.schedule) : fixedRoute('stale')
+      const parts = { name, route: parsed, workers: own, isShared: lease.isShared }
+      queue = new ClaimQueue(parts, scheduler, this.schedule)
       this.#queues.set(route, queue)
     }
     return queue

@@ -2,7 +2,6 @@ import type { HealthProblem, TimerHandle } from '@nodosum/kernel'
 import type { OutboxDependencies } from '../ports.ts'
 import { enlistOutcomes } from '../records/kept-job.ts'
 import type { TaskFailures } from '../stats/task-failures.ts'
-import { removeDeadLetters } from './dead-letters.ts'
 
 const intervalMs = 60_000
 /** The interval while something is wrong, so that health follows it closely. */
@@ -22,20 +21,19 @@ export class Cleaner {
   readonly #tasks: Readonly<Record<string, () => Promise<unknown>>> = {
     'wake the jobs whose ordering key is free': async () => {
       const { store, scheduler } = this.#dependencies
-      await store.queues?.recoverKeys?.(Math.floor(scheduler.wallMs()))
+      await store.queues.recoverKeys(Math.floor(scheduler.wallMs()))
     },
     'delete old idempotency records': () => this.#pruneRecords(),
     'delete old dead letters': () => this.#pruneDeadLetters(),
     'delete old results': async () => {
       const { store, scheduler } = this.#dependencies
-      await store.records?.prune(Math.floor(scheduler.wallMs()))
+      await store.records.prune(Math.floor(scheduler.wallMs()))
     },
     'look for the jobs of other clusters': () => this.#findAbandoned(),
     // Once is enough, because each list adds the jobs that have finished since.
     'index the kept jobs of an earlier release': async () => {
-      const lists = this.#dependencies.store.records?.lists
-      if (lists !== undefined)
-        this.#hasEnlisted ||= await enlistOutcomes(lists, () => !this.#isClosed)
+      const { lists } = this.#dependencies.store.records
+      this.#hasEnlisted ||= await enlistOutcomes(lists, () => !this.#isClosed)
     },
   }
   #hasEnlisted = false
@@ -80,9 +78,9 @@ export class Cleaner {
     const { store, options, scheduler } = this.#dependencies
     // Expired keys are otherwise deleted only when new keys are recorded.
     if (store.figures.bytes > store.figures.bytesMax / 2) {
-      await store.forgetKeys?.(scheduler.wallMs() - options.idempotencyWindowMs)
+      await store.forgetKeys(scheduler.wallMs() - options.idempotencyWindowMs)
     }
-    await store.prune?.()
+    await store.prune()
   }
 
   async #pruneDeadLetters(): Promise<void> {
@@ -92,23 +90,16 @@ export class Cleaner {
     this.#logPruned(await store.purge({ beforeMs }), 'layers.messaging.deadLettersKeptMs')
     let removed = 0
     while (!this.#isClosed && store.figures.dead > options.deadLettersMax) {
-      const count = await this.#trim(options.deadLettersMax)
+      const count = await store.trimDeadLetters(options.deadLettersMax, batchSize)
       if (count === 0) break
       removed += count
     }
     this.#logPruned(removed, 'layers.messaging.deadLettersMax')
   }
 
-  async #trim(keep: number): Promise<number> {
-    const { store } = this.#dependencies
-    if (store.trimDeadLetters !== undefined) return await store.trimDeadLetters(keep, batchSize)
-    const limit = Math.min(batchSize, store.figures.dead - keep)
-    return await removeDeadLetters(store, await store.deadLetters({}, { after: 0, limit }))
-  }
-
   async #findAbandoned(): Promise<void> {
     const { store, scheduler, logger } = this.#dependencies
-    const found = (await store.queues?.abandoned?.(Math.floor(scheduler.wallMs()))) ?? []
+    const found = await store.queues.abandoned(Math.floor(scheduler.wallMs()))
     this.abandoned = found.map(({ cluster, count }) => {
       const title = `Jobs of the cluster ${cluster} are stranded`
       const detail = `the database has ${count} jobs of the cluster ${cluster}, which has no running node`

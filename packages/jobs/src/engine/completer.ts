@@ -59,7 +59,7 @@ export class Completer<Call extends Envelope> {
   constructor(dependencies: CompleterDependencies<Call>) {
     this.#dependencies = dependencies
     this.#startedMs = dependencies.nowMs()
-    dependencies.store.shared?.watchReplaced?.(this.#replaced)
+    dependencies.store.shared.watchReplaced(this.#replaced)
   }
 
   readonly #replaced = (job: StoredJob): Promise<void> =>
@@ -94,7 +94,7 @@ export class Completer<Call extends Envelope> {
       return this.#settle(message, isInBacklog ? ackedInBacklog : acked)
     }
     const settled = this.#settle(message, acked)
-    if (store.queues?.watchKeys !== undefined) return settled
+    if (store.has.keyWakeUps) return settled
     // The key's next job is ready now, most likely in the same queue.
     const queue = { application: message.application, route: this.routeOf(message, call, 0) }
     return settled.then((isSettled) => {
@@ -107,7 +107,7 @@ export class Completer<Call extends Envelope> {
   async fail(
     message: StoredMessage,
     call: Call,
-    { needsOtherNode, interruption: _, ...failure }: DeliveryFailure,
+    { needsOtherNode, ...failure }: DeliveryFailure,
     worker?: string,
   ): Promise<void> {
     const { state, poller, workers, options, random } = this.#dependencies
@@ -169,7 +169,7 @@ export class Completer<Call extends Envelope> {
     goesBehind: boolean,
   ): Promise<void> {
     const { store, state, nowMs } = this.#dependencies
-    const { queues, records } = store
+    const { queues, has } = store
     const next = {
       to: 'queued',
       attempts: message.attempts - 1,
@@ -177,7 +177,7 @@ export class Completer<Call extends Envelope> {
       goesBehind,
     } as const
     const deferredMs = Math.max(0, Math.ceil(delayMs) - shortPostponementMs)
-    if (queues === undefined || records !== undefined || deferredMs === 0)
+    if (!has.queues || has.records || deferredMs === 0)
       return await this.requeue(message, call, { ...next, deferredMs })
     // A custom store defers the expiry only in a reschedule.
     if (await this.#requeue(message, call, { ...next, dueMs: next.dueMs - deferredMs }))
@@ -215,7 +215,7 @@ export class Completer<Call extends Envelope> {
   async #mustGiveWay({ id, position }: StoredMessage): Promise<boolean> {
     const { store, state, nowMs } = this.#dependencies
     const [{ shared }, key] = [store, uniqueKeyIn(id)]
-    if (shared === undefined || key === null) return false
+    if (key === null) return false
     return await state.persist(async () => {
       const newest = (await shared.find(key, nowMs())).at(-1)
       const isDue = newest !== undefined && newest.position > position && newest.state !== 'delayed'
@@ -233,7 +233,7 @@ export class Completer<Call extends Envelope> {
     const run = runOf(message, call)
     if (run === null) return
     await state.persist(async () => {
-      await store.shared?.endRun?.({ ...run, ...end }).catch((error: unknown) => {
+      await store.shared.endRun({ ...run, ...end }).catch((error: unknown) => {
         // A full disk must not keep the job in its queue.
         if (!isNodosumError(error, 'ERR_NODOSUM_STORE_FULL')) throw error
       })
@@ -249,10 +249,7 @@ export class Completer<Call extends Envelope> {
   /** Deletes a requeued job if it was replaced while it ran. Its next runs would hold up the newer payload. */
   async #giveWay(message: StoredMessage, call: Call, attempts: number): Promise<boolean> {
     const { store, state, poller } = this.#dependencies
-    const isGone = await state.persist(
-      async () => await store.shared?.giveWay?.(message.id, attempts),
-    )
-    if (!isGone) return false
+    if (!(await state.persist(() => store.shared.giveWay(message.id, attempts)))) return false
     poller.pollWithin(0)
     this.ended(message, call)
     return true
@@ -282,9 +279,9 @@ export class Completer<Call extends Envelope> {
     return isSettled
   }
 
-  /** Only the built-in stores, which have records, can replace an envelope. */
+  /** Only a store with records can replace an envelope. */
   #newEnvelope(message: StoredMessage, call: Call): { readonly envelope?: string } {
-    const envelope = this.#dependencies.store.records && updatedEnvelope(message.envelope, call)
+    const envelope = this.#dependencies.store.has.records && updatedEnvelope(message.envelope, call)
     return envelope ? { envelope } : {}
   }
 

@@ -16,6 +16,9 @@ import {
 import { invalid } from '../job-errors.ts'
 import type { DeadLetterFormat, DeadLetterSummary, OutboxDependencies } from '../ports.ts'
 import { reopenRuns } from '../records/stored-schedule.ts'
+import { completeStore } from '../store/complete-store.ts'
+import { removeDeadLetters } from '../store/fallbacks.ts'
+import type { JobStore } from '../store/job-store.ts'
 import { withoutSuperseded } from './own-ids.ts'
 
 /** Selects the dead letters that match all given fields. */
@@ -78,7 +81,7 @@ const replayOptions: CallOptions = new Map([
 interface DeadLettersDependencies<Letter extends DeadLetterSummary = DeadLetterSummary>
   extends Omit<
     OutboxDependencies<never, Letter>,
-    'self' | 'random' | 'deliver' | 'classifyError' | 'workers'
+    'self' | 'random' | 'deliver' | 'endingOf' | 'workers'
   > {
   wake(): void
   /** Set if access rules may hide some of the dead letters. */
@@ -101,11 +104,16 @@ export class DeadLetters<Letter extends DeadLetterSummary> {
 
   /** @param authorize throws to reject a replay or a purge */
   constructor(
-    open: () => Promise<DeadLettersDependencies<Letter>>,
+    open: () => Promise<
+      Omit<DeadLettersDependencies<Letter>, 'store'> & { readonly store: MessageStore | JobStore }
+    >,
     authorize?: (what: string) => void,
   ) {
     this.#authorize = authorize
-    this.#open = open
+    this.#open = async () => {
+      const queue = await open()
+      return { ...queue, store: completeStore(queue.store) }
+    }
   }
 
   /** Returns a queue that opens its outbox on first use, after validating the call's arguments. */
@@ -117,7 +125,7 @@ export class DeadLetters<Letter extends DeadLetterSummary> {
     return new DeadLetters(async () => {
       const queue = await (await open()).deadLetters.#open()
       // A store that is not shared holds only what this node has sent or was allowed to take over.
-      return queue.store.leaseMs === null ? queue : { ...queue, access: access?.() }
+      return queue.store.isShared ? { ...queue, access: access?.() } : queue
     }, authorize)
   }
 
@@ -234,15 +242,6 @@ export class DeadLetters<Letter extends DeadLetterSummary> {
     if (count > 0) logger.warn({ event: 'message.purged', count }, `purged ${count} dead letters`)
     return count
   }
-}
-
-export function removeDeadLetters(
-  store: MessageStore,
-  letters: readonly DeadLetter[],
-): Promise<number> {
-  const positions = letters.map(({ position }) => position)
-  const ids = letters.map(({ id }) => id)
-  return store.remove(positions, ids)
 }
 
 /** The store can apply neither the filter by method nor the access rules. */

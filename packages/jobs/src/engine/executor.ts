@@ -3,10 +3,10 @@ import type { DeliveryFailure, Envelope, OutboxDependencies } from '../ports.ts'
 import { afterPostponement, withStart } from '../records/run-history.ts'
 import type { PostponedJobs } from '../stats/postponed-jobs.ts'
 import { AttemptStarts } from './attempt-starts.ts'
-import type { Claim } from './claimer.ts'
+import { type Claim, isAttempt } from './claim-queue.ts'
 import type { Completer, CompleterDependencies } from './completer.ts'
-import type { Queues } from './queues.ts'
-import type { Recorder } from './recorder.ts'
+import { done, type Ending } from './ending.ts'
+import type { KeptAttempt, Recorder } from './recorder.ts'
 import { Rescuer } from './rescuer.ts'
 import {
   affordsCrash,
@@ -15,23 +15,28 @@ import {
   markInDoubt,
   unknownOutcome,
 } from './retry-policy.ts'
-import { RunningAttempts } from './running-attempts.ts'
+import { type HeldAttempt, RunningAttempts } from './running-attempts.ts'
 
 interface ExecutorDependencies<Call extends Envelope>
-  extends Pick<OutboxDependencies<Call>, 'store' | 'scheduler' | 'deliver' | 'classifyError'>,
+  extends Pick<OutboxDependencies<Call>, 'store' | 'scheduler' | 'deliver' | 'endingOf'>,
     Pick<CompleterDependencies<Call>, 'state' | 'lease' | 'poller' | 'workers' | 'nowMs'> {
-  readonly queues: Queues
   readonly completer: Completer<Call>
   readonly recorder: Recorder
   readonly postponed: Pick<PostponedJobs, 'add'>
   readonly processId: string
 }
 
+/** Whether an attempt whose handler may have run is used up. */
+const counted = { mayHaveRun: true, isExcused: false } as const
+const excused = { mayHaveRun: true, isExcused: true } as const
+
+/** The endings that count toward the run time of an application's jobs. */
+const timedEndings: ReadonlySet<Ending['kind']> = new Set(['done', 'failed', 'returned', 'unknown'])
+
 const resultNotReceived: Omit<DeliveryFailure, 'atMs'> = {
   code: unknownOutcome,
   message: 'the node that had claimed the job closed before the result arrived',
-  mayHaveRun: true,
-  isExcused: true,
+  ...excused,
 }
 
 /** Runs the attempt of a claimed job, or puts the job back if it cannot start. */
@@ -81,11 +86,11 @@ export class Executor<Call extends Envelope> {
       work = Promise.reject(error as Error)
     }
     claim.slot?.release()
-    const done: Promise<void> = work
+    const settled: Promise<void> = work
       .catch(state.reportError)
-      .then(() => void this.returning.delete(done))
-    if (claim.route.state !== 'lost') this.returning.add(done)
-    return done
+      .then(() => void this.returning.delete(settled))
+    if (claim.route.state !== 'lost') this.returning.add(settled)
+    return settled
   }
 
   /** Gives up the claims on the running attempts. Their workers continue, and report to the next claimant. */
@@ -109,10 +114,10 @@ export class Executor<Call extends Envelope> {
     return withStart(call, Math.floor(scheduler.wallMs() - scheduler.nowMs() + startedMs))
   }
 
-  #mayStart(message: StoredMessage, call: Call, { route, isAttempt, lacksSlot }: Claim): boolean {
+  #mayStart(message: StoredMessage, call: Call, { route, mode }: Claim): boolean {
     const { nowMs, completer, workers } = this.#dependencies
     const atMs = nowMs()
-    if (!isAttempt || lacksSlot || atMs < earliestMs(message, call) || atMs >= message.expiresMs)
+    if (mode !== 'start' || atMs < earliestMs(message, call) || atMs >= message.expiresMs)
       return false
     // After its lease, another node may have rescued the job, and a caller may have cancelled it.
     if (atMs >= message.dueMs) return false
@@ -130,84 +135,148 @@ export class Executor<Call extends Envelope> {
     { slot }: Claim,
     start: () => Promise<unknown>,
   ): Promise<void> {
-    const { state, lease, completer, recorder, scheduler, nowMs, classifyError } =
-      this.#dependencies
+    const { state, lease, recorder, scheduler, endingOf } = this.#dependencies
     const totals = state.jobs.of(message.application)
     const startedMs = scheduler.nowMs()
-    let failure: DeliveryFailure | null = null
     const attempt = this.running.add(message, slot, startedMs)
     this.starts.started()
     const kept = call.features?.keepMs ? recorder.begin(message, call, slot?.worker) : null
+    let ending: Ending = done
     try {
       await lease.renewDuring(message, start())
     } catch (error) {
-      failure = { ...classifyError(error), atMs: nowMs() }
+      ending = endingOf(error)
     }
     this.running.remove(attempt)
     slot?.release()
-    if (attempt.isGivenUp && lease.isShared)
-      return kept === null ? undefined : recorder.failed(kept)
-    if (failure?.mayHaveRun !== false) totals.runMs.add(scheduler.nowMs() - startedMs)
-    if (failure === null) {
-      state.counters.delivered += 1
-      totals.completed += 1
-      totals.failedInARow = 0
-      state.activity.completed(message, call, startedMs)
-      if (call.features?.schedule) {
-        const firstMs = Number(this.startedCall(attempt, call).runHistory?.firstStartedMs)
-        const durationMs = Math.max(0, nowMs() - firstMs)
-        const end = { state: 'completed', finishedMs: nowMs(), durationMs } as const
-        await lease.renewDuring(message, completer.endRun(message, call, end))
-      }
-      if (kept === null) return void (await completer.ack(message, call))
-      const outcome = await lease.renewDuring(message, recorder.completed(kept))
-      if (outcome === null)
-        return await this.#rescuer.abandon(message, this.startedCall(attempt, call), {
-          ...resultNotReceived,
-          atMs: nowMs(),
-        })
-      // If the job was stopped meanwhile, the store has its true outcome.
-      return completer.ended(
-        message,
-        call,
-        (await completer.ack(message, call)) ? outcome : undefined,
-      )
-    }
-    if (kept !== null) recorder.failed(kept)
-    const next = failure.mayHaveRun || failure.postponedRun ? this.startedCall(attempt, call) : call
-    if (failure.interruption === 'postponed') return await this.#postpone(message, next, failure)
-    if (failure.interruption === 'stopped') {
-      await completer.ack(message, call)
-      return completer.ended(message, call)
-    }
-    state.counters.failed += 1
-    const isLost = failure.code === unknownOutcome && this.#dependencies.queues.only === null
-    // The node that has taken the claim has already recorded the crash.
-    if (isLost && attempt.isClaimLost) return
-    await (isLost
-      ? this.#rescuer.abandon(message, next, failure)
-      : completer.fail(message, next, failure, slot?.worker))
+    const isElsewhere = attempt.isGivenUp && lease.isShared
+    if (kept !== null && (isElsewhere || ending.kind !== 'done')) recorder.failed(kept)
+    if (isElsewhere) return
+    if (timedEndings.has(ending.kind)) totals.runMs.add(scheduler.nowMs() - startedMs)
+    await this.#settle(attempt, call, ending, kept)
   }
 
-  async #postpone(message: StoredMessage, call: Call, failure: DeliveryFailure): Promise<void> {
-    const { completer, postponed } = this.#dependencies
-    const { atMs, retryAfterMs = 0, postponedRun: run = {} } = failure
-    const runHistory = call.runHistory && afterPostponement(call.runHistory, run, atMs)
+  /** Turns the ending of an attempt into the job's next state. */
+  #settle(
+    attempt: HeldAttempt,
+    call: Call,
+    ending: Ending,
+    kept: KeptAttempt | null,
+  ): Promise<void> {
+    switch (ending.kind) {
+      case 'done':
+        return this.#complete(attempt, call, kept)
+      case 'postponed':
+        return this.#postpone(attempt, call, ending)
+      case 'stopped':
+        return this.#discardStopped(attempt.message, call)
+      case 'failed': {
+        const { error, isPermanent, retryAfterMs } = ending
+        return this.#fail(attempt, call, { ...error, ...counted, isPermanent, retryAfterMs })
+      }
+      case 'refused': {
+        const { error, isOrderly: isExcused, needsOtherNode, retryAfterMs } = ending
+        const terms = { mayHaveRun: false, isExcused, needsOtherNode, retryAfterMs }
+        return this.#fail(attempt, call, { ...error, ...terms })
+      }
+      case 'returned': {
+        const failure = { ...ending.error, ...excused, retryAfterMs: ending.retryAfterMs }
+        // The handler of a worker that shuts down may still be running.
+        return ending.why === 'shutdown'
+          ? this.#leaveInDoubt(attempt, call, failure)
+          : this.#fail(attempt, call, failure)
+      }
+      case 'unknown':
+        return this.#leaveInDoubt(attempt, call, {
+          ...ending.error,
+          ...(ending.isOrderly ? excused : counted),
+        })
+    }
+  }
+
+  async #complete(attempt: HeldAttempt, call: Call, kept: KeptAttempt | null): Promise<void> {
+    const { state, lease, completer, recorder, nowMs } = this.#dependencies
+    const { message, startedMs } = attempt
+    const totals = state.jobs.of(message.application)
+    state.counters.delivered += 1
+    totals.completed += 1
+    totals.failedInARow = 0
+    state.activity.completed(message, call, startedMs)
+    if (call.features?.schedule) {
+      const firstMs = Number(this.startedCall(attempt, call).runHistory?.firstStartedMs)
+      const durationMs = Math.max(0, nowMs() - firstMs)
+      const end = { state: 'completed', finishedMs: nowMs(), durationMs } as const
+      await lease.renewDuring(message, completer.endRun(message, call, end))
+    }
+    if (kept === null) return void (await completer.ack(message, call))
+    const outcome = await lease.renewDuring(message, recorder.completed(kept))
+    if (outcome === null)
+      return await this.#rescuer.abandon(message, this.startedCall(attempt, call), {
+        ...resultNotReceived,
+        atMs: nowMs(),
+      })
+    // If the job was stopped meanwhile, the store has its true outcome.
+    completer.ended(message, call, (await completer.ack(message, call)) ? outcome : undefined)
+  }
+
+  async #discardStopped(message: StoredMessage, call: Call): Promise<void> {
+    const { completer } = this.#dependencies
+    await completer.ack(message, call)
+    completer.ended(message, call)
+  }
+
+  /** Retries the job, or dead-letters it. */
+  #fail(attempt: HeldAttempt, call: Call, failure: Omit<DeliveryFailure, 'atMs'>): Promise<void> {
+    const { state, completer, nowMs } = this.#dependencies
+    const next = failure.mayHaveRun ? this.startedCall(attempt, call) : call
+    state.counters.failed += 1
+    return completer.fail(
+      attempt.message,
+      next,
+      { ...failure, atMs: nowMs() },
+      attempt.slot?.worker,
+    )
+  }
+
+  /** The job's next claimant looks for the attempt before it starts another. */
+  async #leaveInDoubt(
+    attempt: HeldAttempt,
+    call: Call,
+    failure: Omit<DeliveryFailure, 'atMs'>,
+  ): Promise<void> {
+    const { state, store, nowMs } = this.#dependencies
+    // A single queue cannot keep such jobs apart.
+    if (!store.has.queues) return await this.#fail(attempt, call, failure)
+    state.counters.failed += 1
+    // The node that has taken the claim has already recorded the crash.
+    if (attempt.isClaimLost) return
+    const started = this.startedCall(attempt, call)
+    await this.#rescuer.abandon(attempt.message, started, { ...failure, atMs: nowMs() })
+  }
+
+  async #postpone(
+    attempt: HeldAttempt,
+    given: Call,
+    { why, delayMs, run }: Ending & { readonly kind: 'postponed' },
+  ): Promise<void> {
+    const { completer, postponed, nowMs } = this.#dependencies
+    const [{ message }, atMs] = [attempt, nowMs()]
+    const call = run ? this.startedCall(attempt, given) : given
+    const runHistory = call.runHistory && afterPostponement(call.runHistory, run ?? {}, atMs)
     const next = { ...call, runHistory }
-    // A run that has started and has not asked for the postponement is being moved by a drain.
-    if (!run.isRequested)
-      await completer.postpone(message, next, retryAfterMs, failure.postponedRun === undefined)
-    else if (!(await completer.postponeUnlessReplaced(message, next, retryAfterMs))) return
+    // An attempt that continues on another worker keeps its place in the queue.
+    if (why !== 'requested') await completer.postpone(message, next, delayMs, why === 'key-busy')
+    else if (!(await completer.postponeUnlessReplaced(message, next, delayMs))) return
     // A job that has made progress may sleep for as long as it likes.
-    if (run.expectedDurationMs !== undefined && runHistory === call.runHistory)
-      postponed.add(message, call, run.expectedDurationMs, atMs + retryAfterMs)
+    if (run?.expectedDurationMs !== undefined && runHistory === call.runHistory)
+      postponed.add(message, call, run.expectedDurationMs, atMs + delayMs)
   }
 
   /** Handles a message that cannot start now. */
   async #putBack(message: StoredMessage, call: Call, claim: Claim): Promise<void> {
     const { workers, completer, poller, nowMs } = this.#dependencies
     const { application, failures, expiresMs } = message
-    const attempts = message.attempts - Number(claim.isAttempt)
+    const attempts = message.attempts - Number(isAttempt(claim.mode))
     const dueMs = earliestMs(message, call)
     if (nowMs() < dueMs) {
       // Attempts without a failure stem from a process that exited while it was handing the message off.
@@ -220,7 +289,7 @@ export class Executor<Call extends Envelope> {
     const mayBeRunning = claim.route.state === 'unrouted' && isInDoubt(failures)
     if (mayBeRunning && (await this.#rescuer.findHandedOff(message, call))) return
     const diedMs = nowMs()
-    if (claim.isAttempt && !claim.lacksSlot && workers.isSetAside?.(application, call))
+    if (claim.mode === 'start' && workers.isSetAside?.(application, call))
       poller.claimer(application).sweep(claim.route.text)
     if (diedMs < expiresMs && attemptsLeft(failures, attempts, call) > 0)
       return await completer.requeue(message, call, { to: 'queued', attempts })

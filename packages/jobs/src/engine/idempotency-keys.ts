@@ -69,12 +69,12 @@ export class IdempotencyKeys {
       value: JSON.stringify({ fingerprint: handled.fingerprint, result }),
       expiresMs: Math.ceil(nowMs() + options.idempotencyWindowMs + recordGraceMs),
     }
-    await this.#persist(() => store.records?.write(record, true)).catch(onError)
+    await this.#persist(() => store.records.write(record, true)).catch(onError)
   }
 
   async resultOf(handled: GivenKey): Promise<string | undefined> {
     const { store, nowMs } = this.#dependencies
-    const [record] = (await store.records?.read(this.#resultIdOf(handled))) ?? []
+    const [record] = await store.records.read(this.#resultIdOf(handled))
     if (record === undefined || record.expiresMs <= nowMs()) return undefined
     const { fingerprint, result } = JSON.parse(record.value) as Record<string, string>
     return fingerprint === handled.fingerprint ? result : undefined
@@ -95,7 +95,7 @@ export class IdempotencyKeys {
       try {
         return void (await write())
       } catch (error) {
-        const isOutage = store.leaseMs !== null && isNodosumError(error, 'ERR_NODOSUM_STORE_FAILED')
+        const isOutage = store.isShared && isNodosumError(error, 'ERR_NODOSUM_STORE_FAILED')
         if (!isOutage || attempt === recordAttemptsMax) throw error
         await sleep(scheduler, recordRetryMs)
       }
@@ -137,7 +137,7 @@ export class IdempotencyKeys {
 
   /** Appends the node id for a pinned key. Application names have no spaces, so scopes cannot collide. */
   #scopeOf(application: string, pinnedTo: string | undefined): string {
-    const isShared = this.#dependencies.store.leaseMs !== null
+    const isShared = this.#dependencies.store.isShared
     return isShared && pinnedTo !== undefined ? `${application} ${pinnedTo}` : application
   }
 

@@ -1,10 +1,5 @@
-import type {
-  MessageStore,
-  Scheduler,
-  Settlement,
-  StoredMessage,
-  TimerHandle,
-} from '@nodosum/kernel'
+import type { Scheduler, Settlement, StoredMessage, TimerHandle } from '@nodosum/kernel'
+import type { JobStore } from '../store/job-store.ts'
 import { type ClaimedJob, expectedRow } from './job-state.ts'
 
 /** A lease expiry that never arrives. It exceeds any Date, so it is never mistaken for a due time. */
@@ -21,8 +16,8 @@ export class Lease {
   /** Called when another node has taken over a message in flight. */
   onLost: ((message: StoredMessage) => void) | null = null
   readonly #durationMs: number
-  readonly #store: MessageStore
-  readonly #rows: Pick<MessageStore, 'settle'>
+  readonly #store: JobStore
+  readonly #rows: Pick<JobStore, 'settle'>
   readonly #scheduler: Scheduler
   readonly #nowMs: () => number
   readonly #onError: (error: unknown) => void
@@ -36,18 +31,18 @@ export class Lease {
 
   /** @param nowMs returns milliseconds since the Unix epoch */
   constructor(
-    store: MessageStore,
+    store: JobStore,
     scheduler: Scheduler,
     nowMs: () => number,
     onError: (error: unknown) => void,
-    rows: Pick<MessageStore, 'settle'> = store,
+    rows: Pick<JobStore, 'settle'> = store,
   ) {
     this.#rows = rows
     this.#store = store
     this.#scheduler = scheduler
     this.#nowMs = nowMs
     this.#onError = onError
-    this.isShared = store.leaseMs !== null
+    this.isShared = store.isShared
     this.#durationMs = store.leaseMs ?? neverMs
   }
 
@@ -68,7 +63,7 @@ export class Lease {
     const claim = expectedRow(
       message,
       untilMs,
-      settlement.kind !== 'delivered' && this.#store.queues?.renew !== undefined,
+      settlement.kind !== 'delivered' && this.#store.has.bulkRenewal,
     )
     return this.#rows.settle(
       position,
@@ -98,7 +93,7 @@ export class Lease {
     this.#timer = this.#scheduler.after(delayMs, () => {
       this.#timer = null
       const dueMs = this.untilMs(this.#nowMs())
-      if (this.#store.queues?.renew !== undefined) this.#renewAll(dueMs).catch(this.#onError)
+      if (this.#store.has.bulkRenewal) this.#renewAll(dueMs).catch(this.#onError)
       else for (const message of this.#held) this.#renew(message, dueMs).catch(this.#onError)
       this.#renewLater()
     })
@@ -112,7 +107,7 @@ export class Lease {
     if (this.#isRenewing || held.length === 0) return
     this.#isRenewing = true
     try {
-      const taken = new Set(await this.#store.queues?.renew?.(held, dueMs))
+      const taken = new Set(await this.#store.queues.renew(held, dueMs))
       this.#unconfirmed = 0
       for (const message of held) {
         if (taken.has(message.id) && this.#held.delete(message)) this.onLost?.(message)

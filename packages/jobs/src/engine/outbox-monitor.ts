@@ -49,7 +49,7 @@ export class OutboxMonitor {
     const { jobs, activity, problem } = this.#state
     if (wantsRecount) jobs.watched()
     return {
-      sharedId: this.#dependencies.store.queues?.sharedId ?? null,
+      sharedId: this.#dependencies.store.queues.sharedId,
       ...jobs.latest(),
       ...(problem?.code === 'ERR_NODOSUM_STORE_FAILED' && { problem: problem.message }),
       backlogToleratedMs: this.#dependencies.options.backlogToleratedMs,
@@ -75,7 +75,7 @@ export class OutboxMonitor {
     const queues = this.#queueProgress()
     const context = {
       options,
-      isShared: store.leaseMs !== null,
+      isShared: store.isShared,
       wallMs: this.#dependencies.nowMs(),
       failedMethods: (application: string) => this.#state.activity.failedMethods(application),
     }

@@ -2,7 +2,6 @@ import {
   errorFields,
   isNodosumError,
   type Logger,
-  type MessageStore,
   type NodosumError,
   type Scheduler,
 } from '@nodosum/kernel'
@@ -11,6 +10,7 @@ import { JobActivity } from '../stats/job-activity.ts'
 import { JobStats } from '../stats/job-stats.ts'
 import type { OutboxCounters, StoredSnapshot } from '../stats/snapshot.ts'
 import { TaskFailures } from '../stats/task-failures.ts'
+import type { JobStore } from '../store/job-store.ts'
 
 const writeRetryMs = 1_000
 
@@ -29,11 +29,11 @@ export class OutboxState {
   /** The size of the store when the problem occurred. */
   #problemBytes = 0
   #idle: PromiseWithResolvers<void> | null = null
-  readonly #store: MessageStore
+  readonly #store: JobStore
   readonly #logger: Logger
   readonly #scheduler: Scheduler
 
-  constructor(store: MessageStore, logger: Logger, scheduler: Scheduler) {
+  constructor(store: JobStore, logger: Logger, scheduler: Scheduler) {
     this.taskFailures = new TaskFailures(logger, scheduler)
     const hasStoreProblem = (): boolean => this.problem !== null
     this.jobs = new JobStats({ store, scheduler, failures: this.taskFailures, hasStoreProblem })
@@ -119,7 +119,7 @@ export class OutboxState {
       bytes,
       bytesMax,
       restarts,
-      isShared: this.#store.leaseMs !== null,
+      isShared: this.#store.isShared,
       ...this.counters,
       delivering,
       problem,

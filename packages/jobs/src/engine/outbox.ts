@@ -3,10 +3,8 @@ import {
   type HealthCheck,
   type HealthProblem,
   hashText,
-  type JobQueues,
   type JobReport,
   type MessageStore,
-  NodosumError,
   newBootId,
   type QueueName,
   type SqlClient,
@@ -18,10 +16,14 @@ import { within } from '@nodosum/kernel/internal'
 import type { DeadLetterSummary, Envelope, OutboxDependencies } from '../ports.ts'
 import { withBoundTransaction } from '../records/bind-transaction.ts'
 import { updatedEnvelope } from '../records/run-history.ts'
-import { checkTransaction, noTransactionsError } from '../records/store-support.ts'
 import type { StoredSnapshot } from '../stats/snapshot.ts'
 import { StoreCounter } from '../stats/store-counter.ts'
-import type { Claim } from './claimer.ts'
+import { completeStore } from '../store/complete-store.ts'
+import { checkPlacement, checkTransaction, noTransactionsError } from '../store/features.ts'
+import type { JobStore } from '../store/job-store.ts'
+import type { Queues } from '../store/queues.ts'
+import type { Claim } from './claim-queue.ts'
+import { type ClassifiedError, endingOfClassified } from './classified-errors.ts'
 import { Cleaner } from './cleaner.ts'
 import { Completer } from './completer.ts'
 import { DeadLetters } from './dead-letters.ts'
@@ -35,7 +37,7 @@ import { OutboxState } from './outbox-state.ts'
 import { appendWithOwnId, type OwnIdTerms, withOwnId } from './own-ids.ts'
 import { PoisonJobs } from './poison-jobs.ts'
 import { Poller } from './poller.ts'
-import { openQueues, type Queues } from './queues.ts'
+import { openQueues } from './queues.ts'
 import { Recorder } from './recorder.ts'
 import { markInDoubt } from './retry-policy.ts'
 import { Ticker } from './ticker.ts'
@@ -77,6 +79,14 @@ export interface NewMessage<Call> {
   readonly ownId?: OwnIdTerms | undefined
 }
 
+type OutboxParts<Call, Letter extends DeadLetterSummary> = Omit<
+  OutboxDependencies<Call, Letter>,
+  'store' | 'endingOf'
+> & { readonly store: MessageStore | JobStore } & (
+    | Pick<OutboxDependencies, 'endingOf'>
+    | { classifyError(error: unknown): ClassifiedError }
+  )
+
 type Give = (message: StoredMessage, nowMs: number) => Promise<void>
 
 /** A durable queue that retries each message until it is delivered or dead-lettered. */
@@ -113,7 +123,12 @@ export class Outbox<
   #sequence = 0
   #closing: Promise<void> | null = null
 
-  constructor(dependencies: OutboxDependencies<Call, Letter>) {
+  constructor(parts: OutboxParts<Call, Letter>) {
+    const endingOf =
+      'endingOf' in parts
+        ? parts.endingOf
+        : (error: unknown) => endingOfClassified(parts.classifyError(error))
+    const dependencies = { ...parts, endingOf, store: completeStore(parts.store) }
     const { store, self, scheduler, random, logger } = dependencies
     // Round down, so that nothing is due early.
     const nowMs = (): number => Math.floor(scheduler.wallMs())
@@ -143,14 +158,14 @@ export class Outbox<
     state.jobs.counter = this.counter
     this.#completer = new Completer<Call>({ ...shared, poller })
     this.recorder = new Recorder(shared)
-    const parts = { ...shared, poller, completer: this.#completer, recorder: this.recorder }
+    const engine = { ...shared, poller, completer: this.#completer, recorder: this.recorder }
     this.monitor = new OutboxMonitor(shared)
-    this.#executor = new Executor<Call>({ ...parts, postponed: this.monitor.postponed })
-    const ticker = new Ticker<Call>({ ...parts, newId: () => this.#newId() })
+    this.#executor = new Executor<Call>({ ...engine, postponed: this.monitor.postponed })
+    const ticker = new Ticker<Call>({ ...engine, newId: () => this.#newId() })
     poller.onPolled = (nextTickMs) => {
       ticker.polled(nextTickMs)
       this.monitor.polled()
-      dependencies.store.maintain?.()
+      dependencies.store.maintain()
     }
     lease.onLost = (message) => void this.#abortLost(message)
     this.deadLetters = new DeadLetters(async () => ({ ...dependencies, wake: () => this.wake() }))
@@ -184,7 +199,7 @@ export class Outbox<
       message.call?.deliveriesMax === undefined
         ? ({ ...message.call, deliveriesMax: options.deliveriesMax } as Call)
         : message.call
-    checkSupport(store.queues, given)
+    checkPlacement(store, given.priority ?? 0, given.orderingKey)
     const { isShared } = this.#lease
     const pin = message.isPinned === true && isShared ? this.#pinnedPrefix : ''
     const named = { id: message.id ?? pin + this.#newId(), call: given }
@@ -422,8 +437,8 @@ export class Outbox<
       ({ isGivenUp, isClaimLost }) => !isClaimLost && !(isGivenUp && this.#lease.isShared),
     )
     // A rescuer would count an attempt for these, although none has started.
-    const unclaiming = this.#dependencies.store.queues?.unclaimingIds ?? []
-    return new Set([...held.map(({ message }) => message.id), ...unclaiming])
+    const { unclaimingIds } = this.#dependencies.store.queues
+    return new Set([...held.map(({ message }) => message.id), ...unclaimingIds])
   }
 
   /** Returns the ids of the paused jobs that this node has passed to its own worker. @internal */
@@ -449,12 +464,11 @@ export class Outbox<
     id: string,
     onAutocommit?: OnAutocommit,
   ): Promise<boolean> {
-    const isFirst = await this.#dependencies.store.firstTime?.(
+    const isFirst = await this.#dependencies.store.firstTime(
       transaction as SqlClient,
       application,
       id,
     )
-    if (isFirst === undefined) throw noTransactionsError('context.firstTime(transaction)')
     if (isFirst) await this.#transactions.recorded(transaction, application, { id }, onAutocommit)
     return isFirst
   }
@@ -466,8 +480,7 @@ export class Outbox<
     onAutocommit?: OnAutocommit,
   ): Promise<boolean> {
     const { store } = this.#dependencies
-    if (store.firstTime !== undefined)
-      return await this.keys.firstTime(transaction, handled, onAutocommit)
+    if (store.has.transactions) return await this.keys.firstTime(transaction, handled, onAutocommit)
     throw noTransactionsError('context.firstTime(transaction)')
   }
 
@@ -537,8 +550,8 @@ export class Outbox<
     const attempt = running.find(message)
     if (attempt !== undefined) attempt.isClaimLost = true
     attempt?.slot?.abort?.()
-    const records = await this.#dependencies.store.records?.read(message.id).catch(() => [])
-    if (records?.some(({ name }) => name === 'stopped')) running.find(message)?.slot?.abort?.(true)
+    const records = await this.#dependencies.store.records.read(message.id).catch(() => [])
+    if (records.some(({ name }) => name === 'stopped')) running.find(message)?.slot?.abort?.(true)
   }
 
   /** Stops claiming messages, and resolves when those in flight have finished. Does not close the store. */
@@ -566,19 +579,4 @@ export class Outbox<
     this.#lease.close()
     await Promise.all([this.monitor.close(), this.#executor.starts.close()])
   }
-}
-
-function checkSupport(
-  queues: JobQueues | undefined,
-  { priority = 0, orderingKey }: Envelope,
-): void {
-  let message: string
-  if (queues === undefined && (priority !== 0 || orderingKey !== undefined)) {
-    message =
-      'priority and orderingKey require a store with queues; this one is a custom store, or was not migrated'
-  } else if (orderingKey !== undefined && queues?.supportsOrdering === false) {
-    message =
-      'orderingKey requires a shared store, because with dataDirectory each sender has its own queue: createNode({ store: postgresStore(pool) })'
-  } else return
-  throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
 }

@@ -1,8 +1,9 @@
-import type { DatabaseClient, MessageStore, MessageToStore } from '@nodosum/kernel'
+import type { DatabaseClient, MessageToStore } from '@nodosum/kernel'
 import type { Envelope } from '../ports.ts'
 import { messageIdWith, uniqueKeyIn, uniqueKeyOf } from '../records/job-ids.ts'
 import { recordGraceMs } from '../records/job-status.ts'
-import { requireShared } from '../records/store-support.ts'
+import { requireShared } from '../store/features.ts'
+import type { JobStore } from '../store/job-store.ts'
 
 /** The terms of one `enqueue` with the caller's own id. The store's answer is written to `status`. */
 export interface OwnIdTerms {
@@ -26,14 +27,14 @@ export function withOwnId<Call extends Envelope>(
 
 /** Stores a job that `withOwnId` has named. Resolves with the message id of the job that stays. */
 export async function appendWithOwnId(
-  store: MessageStore,
+  store: JobStore,
   job: MessageToStore,
   terms: OwnIdTerms,
   transaction: DatabaseClient | undefined,
 ): Promise<string> {
   const expiresMs = Math.ceil(Math.max(job.dueMs, job.acceptedMs)) + recordGraceMs
   const unique = { key: uniqueKeyIn(job.id) as string, replaces: terms.replaces, expiresMs }
-  const shared = requireShared(store, 'enqueue(…, { id })')
+  const { shared } = requireShared(store, 'enqueue(…, { id })')
   const { id, status } = await shared.appendUnique(job, unique, transaction)
   terms.status = status
   return id
@@ -41,13 +42,13 @@ export async function appendWithOwnId(
 
 /** Omits the dead letters whose own id has been enqueued again. A replay would run an old payload after a newer one. */
 export async function withoutSuperseded<Letter extends { readonly id: string }>(
-  { shared }: MessageStore,
+  { shared, has }: JobStore,
   letters: readonly Letter[],
 ): Promise<readonly Letter[]> {
   const latest = await Promise.all(
     letters.map(async ({ id }) => {
       const key = uniqueKeyIn(id)
-      return key === null || shared === undefined ? id : await shared.latestOf(key)
+      return key === null || !has.sharedJobs ? id : await shared.latestOf(key)
     }),
   )
   return letters.filter(({ id }, index) => id === latest[index])

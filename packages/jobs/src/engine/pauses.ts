@@ -25,7 +25,7 @@ export class Pauses {
     return this.#paused.has(application)
   }
 
-  async read(shared: SharedJobs): Promise<void> {
+  async read(shared: Pick<SharedJobs, 'pauses'>): Promise<void> {
     const set = this.beginRead()
     set(await shared.pauses())
   }

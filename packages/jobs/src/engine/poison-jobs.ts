@@ -114,19 +114,19 @@ export class PoisonJobs {
     this.#needsSearch = false
     this.#noticed.clear()
     const found = new Map<string, CrashedJob>()
-    const add = (rows: readonly Row[] = []): void => {
+    const add = (rows: readonly Row[]): void => {
       for (const job of rows.flatMap((row) => this.#crashed(row, nowMs) ?? []))
         found.set(job.id, job)
     }
     for (const id of ids) {
-      const pending = await store.jobs?.({ id, nowMs }, page)
-      add(pending?.length ? pending : await store.deadLetters({ id }, page))
+      const pending = await store.jobs({ id, nowMs }, page)
+      add(pending.length > 0 ? pending : await store.deadLetters({ id }, page))
     }
-    if (needsSearch) add(await store.jobs?.({ state: 'running', nowMs }, page))
+    if (needsSearch) add(await store.jobs({ state: 'running', nowMs }, page))
     // Crashed jobs take turns, so the one that this node has seen may only have run beside the cause.
     if (needsSearch && found.size > 0) {
       for (const state of ['retrying', 'waiting'] as const)
-        add(await store.jobs?.({ state, nowMs }, page))
+        add(await store.jobs({ state, nowMs }, page))
       add(await store.deadLetters({ reason: unknownOutcome }, page))
     }
     return [...found.values()]

@@ -20,7 +20,7 @@ export class Poller {
   constructor(dependencies: ClaimerDependencies) {
     this.#dependencies = dependencies
     this.hasPolled = dependencies.queues.only !== null
-    dependencies.store.queues?.watchKeys?.((job) => {
+    dependencies.store.queues.watchKeys((job) => {
       if (!dependencies.state.isClosed) this.placed(job, 0, job.priority)
     })
   }

@@ -1,72 +1,23 @@
-import type { JobQueues, MessageStore, QueueName } from '@nodosum/kernel'
-import type { Envelope } from '../ports.ts'
+import type { JobStore } from '../store/job-store.ts'
+import { type Queues, queuesOf } from '../store/queues.ts'
 import { fixedRoute, type Workers } from './workers.ts'
 
-/** The queues of a store, as the engine uses them. */
-export interface Queues {
-  readonly rows: Pick<MessageStore, 'append' | 'due' | 'settle'>
-  /** The longest time between polls while jobs may be pending. Wake-ups and due times cause earlier ones. */
-  readonly pollIntervalMs: number
-  /** Set if all jobs share this queue. Then none can be kept as `lost`, and a poll does not read the store. */
-  readonly only: QueueName | null
-  readonly poll: JobQueues['poll']
-}
-
-/** Returns the queues of a store, and the workers that serve them. */
+/** Returns the queues of a store, and the workers that serve them. The jobs of a single queue need no slots. */
 export function openQueues<Call>(
-  store: MessageStore,
+  store: JobStore,
   workers: Workers<Call>,
   pinnedPrefix: string,
   nowMs: () => number,
 ): { queues: Queues; workers: Workers<Call> } {
-  const { queues } = store
-  if (queues === undefined) {
-    return {
-      queues: singleQueue(store, pinnedPrefix, nowMs),
-      workers: {
-        routeOf: () => only.route,
-        open: () => fixedRoute('open'),
-        locate: (message) => workers.locate(message),
-      },
-    }
-  }
+  const queues = queuesOf(store, pinnedPrefix, nowMs)
+  const { only } = queues
+  if (only === null) return { queues, workers }
   return {
-    queues: { rows: store, pollIntervalMs: 500, only: null, poll: (ms) => queues.poll(ms) },
-    workers,
-  }
-}
-
-const only: QueueName = { application: '', route: '*' }
-
-/** Adapts a custom or unmigrated store, which knows only due times, so that it looks like one queue. */
-function singleQueue(store: MessageStore, pinnedPrefix: string, nowMs: () => number): Queues {
-  return {
-    only,
-    pollIntervalMs: 200,
-    poll: async () => ({ ready: [{ ...only, priority: 0, position: 0 }], nextDueMs: null }),
-    rows: {
-      append: ({ placement: _, failures = [], ...job }, transaction) => {
-        if (failures.length === 0)
-          return store.append({ ...job, dueMs: job.dueMs || job.acceptedMs }, transaction)
-        // The store cannot keep the history of a handoff, so an extra attempt marks the redelivery.
-        const call = JSON.parse(job.envelope) as Envelope
-        const envelope = JSON.stringify({ ...call, deliveriesMax: call.deliveriesMax + 1 })
-        const acceptedMs = nowMs()
-        return store.append({
-          ...job,
-          envelope,
-          acceptedMs,
-          attempts: job.attempts + 1,
-          dueMs: job.dueMs || acceptedMs,
-        })
-      },
-      due: ({ nowMs, untilMs, limit, bytesMax }) =>
-        store.due({ nowMs, untilMs, limit, bytesMax, pinnedPrefix }),
-      settle: (position, settlement) => {
-        if (settlement.kind !== 'postponed') return store.settle(position, settlement)
-        const { placement: _, dueMs, ...retry } = settlement
-        return store.settle(position, { ...retry, dueMs: dueMs || nowMs() })
-      },
+    queues,
+    workers: {
+      routeOf: () => only.route,
+      open: () => fixedRoute('open'),
+      locate: (message) => workers.locate(message),
     },
   }
 }

@@ -105,7 +105,7 @@ export class Recorder {
     }
     const outcome = outcomeRecord(status, call, message.payload)
     await state.persist(async () => {
-      await store.records?.write(outcome, false).catch((error: unknown) => {
+      await store.records.write(outcome, false).catch((error: unknown) => {
         // A full disk must not keep the job from being deleted.
         if (!isNodosumError(error, 'ERR_NODOSUM_STORE_FULL')) throw error
         state.reportError(error)
@@ -137,7 +137,7 @@ export class Recorder {
     const [{ id }, value] = [attempt.message, JSON.stringify(attempt.progress)]
     attempt.isWriting = true
     void store.records
-      ?.write({ id, name: 'progress', value, expiresMs: nowMs() + recordGraceMs }, true)
+      .write({ id, name: 'progress', value, expiresMs: nowMs() + recordGraceMs }, true)
       .catch(state.reportError)
       .then(() => {
         attempt.isWriting = false

@@ -1,7 +1,7 @@
 import type { StoredMessage } from '@nodosum/kernel'
 import type { Slot } from './workers.ts'
 
-interface Attempt {
+export interface HeldAttempt {
   readonly message: StoredMessage
   readonly slot: Slot | undefined
   /** On the monotonic clock. */
@@ -18,28 +18,28 @@ interface Attempt {
  * because each table that it outgrows keeps its entries and points to the next (6 % in benchmark `h2-stored-64`).
  */
 export class RunningAttempts {
-  readonly #attempts: Attempt[] = []
+  readonly #attempts: HeldAttempt[] = []
 
   /** In no particular order. */
-  get all(): readonly Attempt[] {
+  get all(): readonly HeldAttempt[] {
     return this.#attempts
   }
 
-  add(message: StoredMessage, slot: Slot | undefined, startedMs = 0): Attempt {
+  add(message: StoredMessage, slot: Slot | undefined, startedMs = 0): HeldAttempt {
     const attempt = { message, slot, startedMs, isGivenUp: false, index: this.#attempts.length }
     this.#attempts.push(attempt)
     return attempt
   }
 
   /** Call once for each attempt. */
-  remove(attempt: Attempt): void {
-    const last = this.#attempts.pop() as Attempt
+  remove(attempt: HeldAttempt): void {
+    const last = this.#attempts.pop() as HeldAttempt
     if (last === attempt) return
     last.index = attempt.index
     this.#attempts[last.index] = last
   }
 
-  find(message: StoredMessage): Attempt | undefined {
+  find(message: StoredMessage): HeldAttempt | undefined {
     return this.#attempts.find((attempt) => attempt.message === message)
   }
 }

@@ -1,5 +1,5 @@
 import { NodosumError } from '@nodosum/kernel'
-import type { ScheduleRow, ScheduleTick, SharedJobs } from '@nodosum/kernel/internal'
+import type { ScheduleRow, ScheduleTick } from '@nodosum/kernel/internal'
 import type { Envelope, OutboxDependencies } from '../ports.ts'
 import {
   type JobTemplate,
@@ -37,28 +37,29 @@ export class Ticker<Call extends Envelope> {
   }
 
   /** Call after each poll, with the time of the store's next tick. */
-  polled(nextMs: number = Number.POSITIVE_INFINITY): void {
-    const { store, state, poller, onlyEnqueues, nowMs } = this.#dependencies
-    if (store.shared === undefined || this.#isRunning || onlyEnqueues?.()) return
+  polled(nextMs: number | undefined): void {
+    const { state, poller, onlyEnqueues, nowMs } = this.#dependencies
+    if (this.#isRunning || onlyEnqueues?.()) return
     // A row that fails comes back with each claim, so a longer silence means that it was fixed or removed.
     if (nowMs() - this.#failedMs > missedAfterMs) state.taskFailures.succeeded(task)
+    if (nextMs === undefined) return
     if (nextMs > nowMs()) poller.pollWithin(nextMs - nowMs())
-    else void this.#run(store.shared)
+    else void this.#run()
   }
 
-  async #run(shared: SharedJobs): Promise<void> {
-    const { state, poller, nowMs } = this.#dependencies
+  async #run(): Promise<void> {
+    const { store, state, poller, nowMs } = this.#dependencies
     // Many schedules have the same timing, and finding a cron tick costs more than storing its job.
     const known = new Map<string, Times>()
     this.#isRunning = true
     state.claiming(1)
     try {
       while (!state.isClosed && !state.isPaused) {
-        const rows = await shared.claimSchedules(nowMs(), nowMs() + claimMs, batchSize)
+        const rows = await store.shared.claimSchedules(nowMs(), nowMs() + claimMs, batchSize)
         if (rows.length === 0) break
         if (known.size > batchSize) known.clear()
         const ticks = rows.flatMap((row) => this.#tickOf(row, known))
-        await shared.fire(ticks)
+        await store.shared.fire(ticks)
         state.writeSucceeded()
         for (const { application, placement } of ticks.map(({ job }) => job))
           poller.placed({ application, route: placement?.route ?? '' }, 0, placement?.priority)

@@ -30,7 +30,7 @@ export class TransactionCheck {
     const { store, scheduler } = this.#dependencies
     const mayAsk = scheduler.nowMs() - this.#askedMs >= askIntervalMs
     if (mayAsk) this.#askedMs = scheduler.nowMs()
-    if ((await store.isTransaction?.(client, mayAsk).catch(() => true)) !== false) return
+    if ((await store.isTransaction(client, mayAsk).catch(() => true)) !== false) return
     this.#warn('send(…, { transaction })', 'the job is stored even if your transaction rolls back')
   }
 
@@ -42,8 +42,8 @@ export class TransactionCheck {
     onAutocommit: OnAutocommit | undefined,
   ): Promise<void> {
     const { store, state, scheduler } = this.#dependencies
-    const isTransaction = await store.isTransaction?.(client, true)
-    if (isTransaction === true || store.undoRecord === undefined) return
+    const isTransaction = await store.isTransaction(client, true)
+    if (isTransaction === true || !store.has.undo) return
     // A test cluster's store cannot tell, and deletes the record in place of a rollback.
     if (isTransaction === false)
       this.#warn(
@@ -54,7 +54,7 @@ export class TransactionCheck {
       // The handler may have failed because the database is down, and a retry must not find the record.
       for (;;) {
         try {
-          return await store.undoRecord?.(application, record)
+          return await store.undoRecord(application, record)
         } catch (error) {
           state.reportError(error)
           if (state.isClosed) return

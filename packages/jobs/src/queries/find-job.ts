@@ -1,18 +1,49 @@
 /** Looks up a job's status in this node's store. */
 
-import type { MessageStore } from '@nodosum/kernel'
+import type { DeadLetter, StoredJob } from '@nodosum/kernel'
 import type { JobSnapshot } from '@nodosum/kernel/internal'
+import { withoutStack } from '../engine/retry-policy.ts'
 import { isGeneratedId, replacedIdOf, uniqueKeyIn, uniqueKeyOf } from '../records/job-ids.ts'
-import type { EncodedStatus, Job, JobLabels, Progress } from '../records/job-status.ts'
+import {
+  type EncodedStatus,
+  type Job,
+  type JobLabels,
+  labelsOf,
+  type Progress,
+} from '../records/job-status.ts'
+import { outcomeIn } from '../store/fallbacks.ts'
+import type { JobStore } from '../store/job-store.ts'
 import type { FoundJob } from '../waiters/job-waiters.ts'
 import { authorizeJob } from './job-access.ts'
 import type { JobAddress } from './job-arguments.ts'
-import { answerFor } from './job-queries.ts'
 import type { QueryContext } from './query-context.ts'
 import { ReadQueue } from './read-queue.ts'
+import { locateInDoubt, shownJob } from './shown-job.ts'
 
-const queues = new WeakMap<MessageStore, ReadQueue>()
+const queues = new WeakMap<JobStore, ReadQueue>()
 
+export interface MessageLookup extends Pick<JobAddress, 'id' | 'withLabels'> {
+  /** On request only, because the admin API of earlier releases would show stacks without the payloads scope. */
+  readonly withStacks?: true
+}
+
+/** Looks up an unfinished or dead job by its message id. */
+export async function getJob(lookup: MessageLookup, context: QueryContext): Promise<Job | null> {
+  const row = await rowOf(lookup.id, context)
+  if (row === undefined) return null
+  const failures = lookup.withStacks ? row.failures : row.failures.map(withoutStack)
+  return await describe({ ...row, failures }, lookup.withLabels === true, context)
+}
+
+export async function rowOf(
+  messageId: string,
+  { store, nowMs }: QueryContext,
+): Promise<StoredJob | DeadLetter | undefined> {
+  const [id, page] = [String(messageId), { after: 0, limit: 1 }]
+  return (await store.jobs({ id, nowMs }, page))[0] ?? (await store.deadLetters({ id }, page))[0]
+}
+
+/** Like `getJob`, but also by the caller's own id, and for a job that has finished. */
 export async function findJob(
   { id, of, withLabels = false, withReplaced = false }: JobAddress,
   context: QueryContext,
@@ -25,11 +56,11 @@ export async function findJob(
   if (status === null && withReplaced && isGeneratedId(id) && uniqueKeyIn(id) !== null)
     status = await statusOf(replacedIdOf(id), withLabels, context)
   if (status !== null && !isOf(status, of)) status = null
-  if (status === null && of !== undefined && store.shared !== undefined)
+  if (status === null && of !== undefined && store.has.sharedJobs)
     status = await statusOf(uniqueKeyOf(of.application, of.method, id), withLabels, context)
   if (status === null) return null
   authorizeJob(status, context)
-  return { ...status, node: self, isShared: store.leaseMs !== null }
+  return { ...status, node: self, isShared: store.isShared }
 }
 
 /** Without its encryption key, a job's method is unknown. */
@@ -40,32 +71,26 @@ export function isOf(job: Omit<Job, 'state'>, of: JobAddress['of']): boolean {
   )
 }
 
+async function describe(
+  row: StoredJob | DeadLetter,
+  withLabels: boolean,
+  context: QueryContext,
+): Promise<Job> {
+  const job = shownJob(row, context)
+  if (withLabels) Object.assign(job, labelsOf(context.parseEnvelope(row.envelope)))
+  authorizeJob(job, context)
+  if ((await locateInDoubt(row, 'get', context)) === 'gone') return job
+  return { ...job, state: 'running', runAtMs: null, attempts: job.attempts + 1 }
+}
+
 function read(id: string, context: QueryContext): Promise<JobSnapshot> {
   const { store, nowMs, transaction } = context
-  const start = (): Promise<JobSnapshot> =>
-    store.shared?.snapshot?.(id, nowMs, transaction) ?? readInOrder(id, context)
+  const start = (): Promise<JobSnapshot> => store.shared.snapshot(id, nowMs, transaction)
   // A transaction must not wait behind reads that may need its connection.
   if (transaction !== undefined) return start()
   const queue = queues.get(store) ?? new ReadQueue()
   queues.set(store, queue)
   return queue.run(start)
-}
-
-/** For a store without snapshots. It reads in the order in which a job moves, so that none slips between two reads. */
-async function readInOrder(wanted: string, { store, nowMs }: QueryContext): Promise<JobSnapshot> {
-  const id = (wanted.endsWith('~') && (await store.shared?.latestOf(wanted))) || wanted
-  const page = { after: 0, limit: 1 }
-  const pending = async (): Promise<JobSnapshot['job']> =>
-    (await store.jobs?.({ id, nowMs }, page))?.[0]
-  const job = await pending()
-  const records = (await store.records?.read(id)) ?? []
-  if (job !== undefined || outcomeOf(records, nowMs) !== undefined) return { job, records }
-  // A dead letter may have been retried since the first read.
-  return { job: (await store.deadLetters({ id }, page))[0] ?? (await pending()), records }
-}
-
-function outcomeOf(records: JobSnapshot['records'], nowMs: number): string | undefined {
-  return records.find(({ name, expiresMs }) => name === 'outcome' && expiresMs > nowMs)?.value
 }
 
 async function statusOf(
@@ -77,7 +102,7 @@ async function statusOf(
   const progress = JSON.parse(
     records.find(({ name }) => name === 'progress')?.value ?? '{}',
   ) as Progress
-  const outcome = outcomeOf(records, context.nowMs)
+  const outcome = outcomeIn(records, context.nowMs)
   if (outcome !== undefined && (job === undefined || 'diedMs' in job)) {
     const labels = records.find(({ name }) => withLabels && name === 'labels')?.value ?? '{}'
     return {
@@ -89,11 +114,7 @@ async function statusOf(
   if (job === undefined) return null
   return {
     id: context.parseEnvelope(job.envelope)?.features?.id ?? job.id,
-    ...((await answerFor(
-      job,
-      { kind: 'query', verb: 'get', id: job.id, withLabels },
-      context,
-    )) as Job),
+    ...(await describe(job, withLabels, context)),
     ...progress,
     finishedMs: 'diedMs' in job ? job.diedMs : null,
   }

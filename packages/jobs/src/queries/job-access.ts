@@ -17,6 +17,13 @@ export interface AccessContext {
   readonly caller: { readonly from: NodeId; readonly identity: string | null }
 }
 
+/** The two steps that come before a change of jobs. */
+export interface Approval {
+  /** @throws `ACL_DENIED` */
+  authorize(what: string): void
+  audit(what: string): Promise<void>
+}
+
 type Method = Pick<Job, 'application'> & Partial<Pick<Job, 'method'>>
 type Asker = Pick<AccessContext, 'access' | 'caller'>
 

@@ -1,22 +1,18 @@
-import {
-  isNodosumError,
-  type JobReport,
-  type JobState,
-  type MessageStore,
-  type NodeId,
-} from '@nodosum/kernel'
+import { isNodosumError, type JobReport, type JobState, type NodeId } from '@nodosum/kernel'
 import type { JobStatus, KeptState } from '../records/job-status.ts'
 import { decodeValue, unstorable } from '../records/job-values.ts'
 import { openedValue } from '../records/kept-job.ts'
+import type { JobStore } from '../store/job-store.ts'
 import type { FoundJob } from '../waiters/job-waiters.ts'
 import { isUnsupported, membersOf } from '../workers/job-channel.ts'
 import { type AccessContext, denialOf, isRestricted } from './job-access.ts'
 import type { JobList, JobListOptions } from './job-api.ts'
 import type { JobAddress } from './job-arguments.ts'
 import { checkMessageId } from './job-arguments.ts'
-import type { JobQuery } from './job-queries.ts'
 import { ClusterJobs, type ClusterJobsDependencies } from './jobs.ts'
 import type { ParseEnvelope } from './ports.ts'
+import { frameOf } from './query-frames.ts'
+import type { JobQuery } from './query-table.ts'
 import { StoreFinder } from './store-finder.ts'
 import { StoredSchedules, type StoredSchedulesDependencies } from './stored-schedules.ts'
 
@@ -52,9 +48,9 @@ interface JobData {
 
 interface JobInspectorDependencies extends ClusterJobsDependencies, StoredSchedulesDependencies {
   /** This node's store, which is null until it is open. */
-  readonly durable: {
-    readonly store: MessageStore | null
-    readonly deadLetters: { read(id: string): Promise<JobData | null> }
+  readonly stored: {
+    readonly store: JobStore | null
+    readonly deadLetters: { read(id: string): Promise<object | null> }
   }
   readonly parseEnvelope: ParseEnvelope
   ownAccess(): AccessContext
@@ -124,10 +120,12 @@ export class JobInspector {
     application: string | undefined,
   ): Promise<{ reports: (JobReport & { readonly node: string })[]; missing: Missing }> {
     const { channel } = this.#dependencies
-    const query: JobQuery = { kind: 'query', verb: 'report', application }
+    const query = { verb: 'report', application } as const
     const missing: Missing = []
     const request = async (node: NodeId, what: JobQuery) =>
-      (await channel().request(node, what, { timeoutMs: quickTimeoutMs })) as JobReport | null
+      (await channel().request(node, frameOf(what), {
+        timeoutMs: quickTimeoutMs,
+      })) as JobReport | null
     const readStores = new Set<string>()
     const ask = async (node: NodeId) => {
       try {
@@ -177,7 +175,6 @@ export class JobInspector {
     const { codec } = this.#dependencies
     if (address.of === undefined && !checkMessageId('get', address.id)) return null
     const [found] = await new ClusterJobs(this.#dependencies).ask({
-      kind: 'manage',
       verb: 'find',
       ...address,
       withLabels: true,
@@ -194,8 +191,8 @@ export class JobInspector {
 
   /** Reads the last finished steps of a job in this node's store, oldest first. */
   async steps(messageId: string): Promise<{ name: string; result: unknown }[]> {
-    const { durable, codec } = this.#dependencies
-    return ((await durable.store?.shared?.steps(messageId, stepsShown)) ?? []).map(
+    const { stored, codec } = this.#dependencies
+    return ((await stored.store?.shared.steps(messageId, stepsShown)) ?? []).map(
       ({ name, value }) => ({
         name: decodeURIComponent(name.replace('step ', '')),
         result: value.startsWith(unstorable)
@@ -207,13 +204,13 @@ export class JobInspector {
 
   /** Reads the application data of a job in this node's store. Resolves with null if it is not there. */
   async read(id: string): Promise<JobData | null> {
-    const { durable, codec, parseEnvelope } = this.#dependencies
-    if (durable.store === null) return null
+    const { stored, codec, parseEnvelope } = this.#dependencies
+    if (stored.store === null) return null
     const filter = { id, nowMs: 0, withPayload: true }
-    const [job] = (await durable.store.jobs?.(filter, { after: 0, limit: 1 })) ?? []
+    const [job] = await stored.store.jobs(filter, { after: 0, limit: 1 })
     if (job?.payload === undefined) {
-      const [kept] = (await durable.store.records?.lists?.read([id], ['payload'])) ?? []
-      if (kept === undefined) return await durable.deadLetters.read(id)
+      const [kept] = await stored.store.records.lists.read([id], ['payload'])
+      if (kept === undefined) return (await stored.deadLetters.read(id)) as JobData | null
       return { payload: decodeValue(codec, openedValue(kept)), headers: {}, to: null }
     }
     const { cbor = false, headers = {}, to = null } = parseEnvelope(job.envelope) ?? {}

@@ -12,8 +12,7 @@ import { loggedName } from './job-access.ts'
 import type { InTransaction, JobLookups, QueuedMethod } from './job-api.ts'
 import type { JobAddress } from './job-arguments.ts'
 import { addressOf, checkMessageId, dueMsOf, isMethod } from './job-arguments.ts'
-import type { JobQuery } from './job-queries.ts'
-import type { JobRequest } from './job-requests.ts'
+import type { JobQuery } from './query-table.ts'
 import { ResultWait } from './result-wait.ts'
 import { StoredSchedules, type StoredSchedulesDependencies } from './stored-schedules.ts'
 
@@ -32,7 +31,7 @@ export interface JobLookupsDependencies extends StoredSchedulesDependencies {
   readonly hasUnreachableStore?: () => boolean
   /** Returns the answers of the stores that have the job. @param node likely to have it */
   ask(
-    request: (JobQuery | JobRequest) & JobAddress,
+    request: JobQuery & JobAddress,
     where?: {
       readonly transaction?: DatabaseClient | undefined
       readonly node?: string | undefined
@@ -67,7 +66,7 @@ export function jobLookups(dependencies: JobLookupsDependencies): JobLookups {
     address: JobAddress,
     where?: Parameters<typeof ask>[1],
   ): Promise<FoundJob | null> {
-    const all = (await ask({ kind: 'manage', verb: 'find', ...address }, where)) as FoundJob[]
+    const all = (await ask({ verb: 'find', ...address }, where)) as FoundJob[]
     // After a handoff, two stores can have the job.
     return all.find(({ state }) => state === 'completed') ?? all[0] ?? null
   }
@@ -80,8 +79,7 @@ export function jobLookups(dependencies: JobLookupsDependencies): JobLookups {
     if (!isMethod(method)) {
       if (!checkMessageId('get', method)) return null
       const [found] = await ask({
-        kind: 'query',
-        verb: 'get',
+        verb: 'getMessage',
         id: method,
         withStacks: true,
         withLabels: true,
@@ -112,8 +110,8 @@ export function jobLookups(dependencies: JobLookupsDependencies): JobLookups {
     if (isMethod(method)) checkCallOptions(call, options, transactionOptions)
     else if (!checkMessageId(name, method)) return false
     const request = isMethod(method)
-      ? ({ kind: 'manage', ...terms, ...addressOf(call, method, id) } as const)
-      : ({ kind: 'query', ...terms, id: method } as const)
+      ? { ...terms, ...addressOf(call, method, id) }
+      : ({ ...terms, verb: `${terms.verb}Message`, id: method } as const)
     authorize(`${terms.verb} ${loggedName(request)}`)
     const answers = await withBoundTransaction(
       binder(),

@@ -14,7 +14,6 @@ export interface Scan {
   readonly method?: string | undefined
   /** Default: all but `dead`. */
   readonly state?: JobState | undefined
-  /** Only in a request of the kind `select`, which earlier releases reject. */
   readonly selection?: Selection | undefined
   readonly after: number
 }
@@ -31,7 +30,7 @@ export async function readRows(
   const hint = selection && hintOf(selection)
   const page = { after, limit }
   if (state === 'dead') return await store.deadLetters({ application, hint }, page)
-  return (await store.jobs?.({ application, state, nowMs, hint, payloadBytesMax }, page)) ?? []
+  return await store.jobs({ application, state, nowMs, hint, payloadBytesMax }, page)
 }
 
 /** @throws `PAYLOAD_KEY_MISSING` if the answer depends on a name that cannot be decrypted */

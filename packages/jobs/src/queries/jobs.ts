@@ -10,11 +10,11 @@ import { type AccessContext, isRestricted } from './job-access.ts'
 import type { JobList, JobListOptions, Jobs } from './job-api.ts'
 import { applicationOption, queueOptions } from './job-arguments.ts'
 import type { JobLookupsDependencies } from './job-lookups.ts'
-import type { JobQuery } from './job-queries.ts'
-import type { JobRequest } from './job-requests.ts'
 import { selectionOf, selectionOptions } from './job-selection.ts'
 import { type AskKept, mergeKept } from './kept-pages.ts'
 import { type ListRequest, receivedJob, type StoredJobPage } from './list-jobs.ts'
+import { frameOf, kindOf } from './query-frames.ts'
+import type { JobQuery } from './query-table.ts'
 import { type FoundStore, StoreFinder, type StoreFinderDependencies } from './store-finder.ts'
 
 const firstTimeoutMs = 2_000
@@ -57,7 +57,7 @@ export interface ClusterJobsDependencies extends StoreFinderDependencies {
   readonly codec: PayloadCodec
   readonly timeoutMs: number
   /** Answers from this node's store. */
-  answerHere(request: JobRequest, transaction: DatabaseClient | undefined): Promise<unknown>
+  answerHere(request: JobQuery, transaction: DatabaseClient | undefined): Promise<unknown>
   ownAccess?(): AccessContext
   readonly probeTimeoutMs?: number
   readonly withOwnIds?: boolean
@@ -87,7 +87,7 @@ export class ClusterJobs {
     }
     const stores = await this.#stores.all()
     const all = await Promise.all(
-      stores.map(async (store) => (await this.#ask(store, { kind: 'query', verb: 'count' })) ?? []),
+      stores.map(async (store) => (await this.#ask(store, { verb: 'count' })) ?? []),
     )
     const counts = mergeCounts((all as JobCounts[][]).flat())
     return counts.filter(({ application }) => application === (filter.application ?? application))
@@ -115,7 +115,9 @@ export class ClusterJobs {
     const own = ownAccess?.()
     let restriction: { isRestricted?: true } = {}
     const stores =
-      await this.#stores[request.kind === 'select' ? 'selecting' : 'all'](probeTimeoutMs)
+      await this.#stores[
+        kindOf({ ...request, after: 0, limit }) === 'select' ? 'selecting' : 'all'
+      ](probeTimeoutMs)
     for (const store of stores.filter(({ id }) => id >= first)) {
       for (let after: number | null = store.id === first ? Number(position) : 0; after !== null; ) {
         if (jobs.length === limit || scansLeft === 0 || bytesLeft <= 0)
@@ -144,8 +146,7 @@ export class ClusterJobs {
     const stores = (await this.#stores.selecting(probeTimeoutMs)).map((store): AskKept => {
       // A store that has been skipped is not asked again.
       let part: unknown = {}
-      return async (request) =>
-        (part &&= await this.#listPart(store, { kind: 'select', ...request }))
+      return async (request) => (part &&= await this.#listPart(store, request))
     })
     const scan = { application, method, state, before, selection: selectionOf(page) }
     const { jobs, last, isRestricted } = await mergeKept(
@@ -160,10 +161,7 @@ export class ClusterJobs {
     }
   }
 
-  async #listPart(
-    store: FoundStore,
-    request: JobQuery | JobRequest,
-  ): Promise<StoredJobPage | null> {
+  async #listPart(store: FoundStore, request: JobQuery): Promise<StoredJobPage | null> {
     const { skip } = this.#dependencies
     try {
       return (await this.#ask(store, request)) as StoredJobPage | null
@@ -176,7 +174,7 @@ export class ClusterJobs {
 
   async #counters(): Promise<AskStore[]> {
     const stores = await this.#stores.selecting()
-    return stores.map((store) => (request) => this.#ask(store, { kind: 'select', ...request }))
+    return stores.map((store) => (request) => this.#ask(store, request))
   }
 
   /** Returns the answers of the stores that have the job. After a handoff, there can be several. */
@@ -185,13 +183,13 @@ export class ClusterJobs {
     const { transaction, node = directory.self } = where
     // Most lookups end at the first store, and then no other node can delay them.
     if (
-      query.kind === 'manage' &&
+      kindOf(query) === 'manage' &&
       (query.verb === 'find' || sharedId() !== null || transaction !== undefined)
     ) {
       const answer = await (node === directory.self
         ? answerHere(query, transaction)
         : channel()
-            .request(node as NodeId, query, { timeoutMs: firstTimeoutMs })
+            .request(node as NodeId, frameOf(query), { timeoutMs: firstTimeoutMs })
             .catch(() => null))
       if (answer !== null) return [answer]
       const isOwnId = query.of !== undefined && !isGeneratedId(query.id)
@@ -202,7 +200,7 @@ export class ClusterJobs {
     return answers.length > 0 ? answers : await this.#askStores(query)
   }
 
-  async #askStores(query: JobQuery | JobRequest): Promise<unknown[]> {
+  async #askStores(query: JobQuery): Promise<unknown[]> {
     const results = await Promise.allSettled(
       this.#stores.each().map(async (finding) => {
         const store = await finding
@@ -217,7 +215,7 @@ export class ClusterJobs {
     return answers
   }
 
-  #ask(store: FoundStore, query: JobQuery | JobRequest): Promise<unknown> {
+  #ask(store: FoundStore, query: JobQuery): Promise<unknown> {
     return this.#stores.ask(store, query, this.#dependencies.timeoutMs)
   }
 }
@@ -225,12 +223,10 @@ export class ClusterJobs {
 function listRequest(
   page: JobListOptions<JobState>,
   payloadBytesMax: number | undefined,
-): Omit<ListRequest, 'after' | 'limit'> & { readonly kind: 'query' | 'select' } {
+): Omit<ListRequest, 'after' | 'limit'> {
   const { application, method, state, withPayloads } = page
   const given = selectionOf(page)
   const selection = Object.values(given).some((value) => value !== undefined) ? given : undefined
-  // An earlier release may leave out previews, but neither a filter nor the payloads that a program relies on.
-  const kind = selection || (withPayloads && payloadBytesMax === undefined) ? 'select' : 'query'
   const extras = { withOwnIds: true, withLabels: true, withPayloads, payloadBytesMax }
-  return { kind, verb: 'list', application, method, state, selection, ...extras }
+  return { verb: 'list', application, method, state, selection, ...extras }
 }

@@ -1,6 +1,6 @@
 /** Lists and purges the kept jobs of this node's store, one page per request. */
 import { NodosumError } from '@nodosum/kernel'
-import type { JobRecord, KeptLists } from '@nodosum/kernel/internal'
+import type { JobRecord } from '@nodosum/kernel/internal'
 import { withoutStack } from '../engine/retry-policy.ts'
 import { isGeneratedId, recordIdsOf } from '../records/job-ids.ts'
 import type { EncodedStatus, JobLabels, KeptState, ListedJob } from '../records/job-status.ts'
@@ -15,7 +15,8 @@ import {
   tagsOf,
   unlistedOutcomes,
 } from '../records/kept-job.ts'
-import { authorizeChange, authorizeJob, denialOf, writeAudit } from './job-access.ts'
+import type { CompleteLists } from '../store/job-store.ts'
+import { type Approval, authorizeJob, denialOf } from './job-access.ts'
 import { isSelected, type Selection } from './job-selection.ts'
 import { replyMax, type SentJob } from './list-jobs.ts'
 import type { QueryContext } from './query-context.ts'
@@ -66,12 +67,8 @@ interface Found extends Pick<KeptPage, 'last'> {
   readonly denied: readonly { readonly application: string; readonly method: string }[]
 }
 
-export async function listKept(
-  request: KeptListRequest,
-  context: QueryContext,
-): Promise<KeptPage | null> {
-  const lists = context.store.records?.lists
-  if (lists === undefined) return null
+export async function listKept(request: KeptListRequest, context: QueryContext): Promise<KeptPage> {
+  const { lists } = context.store.records
   const found = await readPage(
     lists,
     request,
@@ -108,9 +105,9 @@ export async function listKept(
 export async function purgeKept(
   request: PurgeRequest,
   context: QueryContext,
-): Promise<PurgeAnswer | null> {
-  const lists = context.store.records?.lists
-  if (lists === undefined) return null
+  approval: Approval,
+): Promise<PurgeAnswer> {
+  const { lists } = context.store.records
   const { entries, kept, denied, last } = await readPage(lists, request, purgePageSize, context)
   for (const queue of denied) authorizeJob(queue, context)
   let count = kept.length
@@ -118,8 +115,8 @@ export async function purgeKept(
   if (count > 0) {
     const { application, method, state } = request
     const what = JSON.stringify({ application, method, state, count })
-    authorizeChange(`purge ${what}`, context)
-    await writeAudit('job.purge', what, context)
+    approval.authorize(`purge ${what}`)
+    await approval.audit(what)
     const ids = kept.flatMap(({ outcome }) => recordIdsOf(outcome.id))
     count = await lists.remove(entries.flatMap(siblingsOf), ids)
   }
@@ -128,7 +125,11 @@ export async function purgeKept(
 }
 
 /** Fails if the scan may match a job that is in no list, because its key is missing or its cluster is unknown. */
-async function assertNoneSkipped(lists: KeptLists, scan: KeptScan, nowMs: number): Promise<void> {
+async function assertNoneSkipped(
+  lists: CompleteLists,
+  scan: KeptScan,
+  nowMs: number,
+): Promise<void> {
   const { selection } = scan
   // Those jobs have no labels.
   if ((selection.group ?? selection.scheduleId) !== undefined) return
@@ -146,7 +147,7 @@ async function assertNoneSkipped(lists: KeptLists, scan: KeptScan, nowMs: number
       const message = `${skipped} with the key ${keyId}; add it to payloadKeys, or wait until their keepMs has passed`
       throw new NodosumError('ERR_NODOSUM_PAYLOAD_KEY_MISSING', message)
     }
-    if ((count > enlistedMax || outcomes.some(matches)) && (await lists.hasOtherClusters?.())) {
+    if ((count > enlistedMax || outcomes.some(matches)) && (await lists.hasOtherClusters())) {
       const message = `${skipped}, which may belong to another cluster in these tables; purge again when their keepMs has passed, or an hour after that cluster has stopped`
       throw new NodosumError('ERR_NODOSUM_VERSION_INCOMPATIBLE', message)
     }
@@ -158,7 +159,7 @@ function isInQueue(job: Record<(typeof queueNames)[number], unknown>, scan: Kept
 }
 
 async function readPage(
-  lists: KeptLists,
+  lists: CompleteLists,
   scan: KeptScan,
   limit: number,
   context: QueryContext,
@@ -189,7 +190,7 @@ async function readPage(
 }
 
 async function rangeOf(
-  lists: KeptLists,
+  lists: CompleteLists,
   { selection, before = '~' }: KeptScan,
 ): Promise<{ tags: string[]; from: string; before: string }> {
   const { id = '', sinceMs = 0, untilMs = Number.POSITIVE_INFINITY } = selection
@@ -206,7 +207,7 @@ async function rangeOf(
 }
 
 async function readByKey(
-  lists: KeptLists,
+  lists: CompleteLists,
   ids: readonly string[],
   names: readonly string[],
 ): Promise<Map<string, JobRecord>> {

@@ -13,8 +13,8 @@ export async function lastRunsOf(
 ): Promise<LastRun[]> {
   if (rows.length === 0) return []
   const keys = rows.map(({ key }) => key)
-  const runs = await context.store.shared?.lastRuns?.(keys, context.nowMs)
-  return await Promise.all(rows.map((row) => lastRunOf(row, runs?.get(row.key), context)))
+  const runs = await context.store.shared.lastRuns(keys, context.nowMs)
+  return await Promise.all(rows.map((row) => lastRunOf(row, runs.get(row.key), context)))
 }
 
 async function lastRunOf(
@@ -29,9 +29,9 @@ async function lastRunOf(
   // Such a node records the end of a job only if its method keeps it. The store batches these reads.
   const records =
     state === 'unknown' || state === 'dead'
-      ? await store.records?.read(run.messageId).catch(() => [])
+      ? await store.records.read(run.messageId).catch(() => [])
       : []
-  const outcome = records?.find(({ name }) => name === 'outcome')
+  const outcome = records.find(({ name }) => name === 'outcome')
   if (outcome === undefined) return { ...run, state }
   const kept = JSON.parse(outcome.value) as EncodedStatus
   const [finishedMs, startedMs] = [Number(kept.finishedMs), kept.firstStartedMs ?? kept.startedMs]

@@ -86,7 +86,7 @@ async function payloadOf(
     const bytes =
       'diedMs' in row
         ? await store.payloadOf(row.position, row.id)
-        : (row.payload ?? (await store.jobs?.(filter, { after: 0, limit: 1 }))?.[0]?.payload)
+        : (row.payload ?? (await store.jobs(filter, { after: 0, limit: 1 }))[0]?.payload)
     return bytes ? { payload: { bytes, cbor: parseEnvelope(row.envelope)?.cbor ?? false } } : {}
   } catch (error) {
     if (payloadBytesMax === undefined) throw error

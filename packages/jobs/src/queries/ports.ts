@@ -12,7 +12,7 @@ export interface AccessRules {
   judge(call: {
     readonly application: string
     readonly method: string | null
-    readonly verb: 'send' | 'request'
+    readonly verb: 'send' | 'broadcast' | 'request'
     readonly from: NodeId
     readonly identity: string | null
   }): AccessDecision
@@ -21,7 +21,7 @@ export interface AccessRules {
 /** Reads the fields of an envelope that queries show. Returns null if it is malformed or encrypted. */
 export type ParseEnvelope = (envelope: string) => QueriedEnvelope | null
 
-interface QueriedEnvelope extends ShownEnvelope {
+export interface QueriedEnvelope extends ShownEnvelope {
   readonly cbor: boolean
   readonly headers?: object | undefined
   readonly to: unknown

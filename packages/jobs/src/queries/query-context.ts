@@ -1,18 +1,14 @@
-import type {
-  DatabaseClient,
-  DeadLetter,
-  JobReport,
-  MessageStore,
-  StoredJob,
-} from '@nodosum/kernel'
+import type { DatabaseClient, DeadLetter, JobReport, StoredJob } from '@nodosum/kernel'
 import type { Located } from '../engine/workers.ts'
 import type { Job } from '../records/job-status.ts'
+import type { StoreCount } from '../stats/store-counter.ts'
+import type { JobStore } from '../store/job-store.ts'
 import type { AccessContext } from './job-access.ts'
 import type { ParseEnvelope } from './ports.ts'
 
 /** What a node needs to answer one request from its store. */
 export interface QueryContext extends AccessContext {
-  readonly store: MessageStore
+  readonly store: JobStore
   readonly parseEnvelope: ParseEnvelope
   readonly nowMs: number
   /** The lifetime of a dead letter that is retried. */
@@ -29,5 +25,6 @@ export interface QueryContext extends AccessContext {
   settleClaim?(job: StoredJob): Promise<unknown>
   /** Absent in a process that runs no jobs. */
   report?(application: string | undefined): JobReport
+  ownCount?(ageMaxMs: number): Promise<StoreCount>
   savedActivity?(application: string | undefined): Promise<JobReport['saved']>
 }

@@ -13,13 +13,13 @@ import { callChoice, callFlag, checkCallOptions } from '@nodosum/kernel/options'
 import { invalid } from '../job-errors.ts'
 import { ownIdOption } from '../records/job-ids.ts'
 import type { Job } from '../records/job-status.ts'
-import { requireShared } from '../records/store-support.ts'
+import { requireShared } from '../store/features.ts'
 import { isUnsupported, membersOf } from '../workers/job-channel.ts'
+import type { BulkAnswer, BulkRequest } from './change-all.ts'
 import { authorizeJob, loggedName, writeAudit } from './job-access.ts'
 import type { BulkOptions, JobQueue, Jobs, QueuedMethod } from './job-api.ts'
 import { addressOf, checkMessageId, isMethod, type QueueNames, queueOf } from './job-arguments.ts'
 import type { JobLookupsDependencies } from './job-lookups.ts'
-import type { BulkAnswer, BulkRequest, JobRequest } from './job-requests.ts'
 import { selectionOf, selectionOptions } from './job-selection.ts'
 import { purgePages } from './kept-pages.ts'
 import type { QueryContext } from './query-context.ts'
@@ -82,7 +82,11 @@ export class QueueControl {
 
   async paused(): ReturnType<Jobs['paused']> {
     const context = await this.#dependencies.context()
-    const names = await requireShared(context?.store ?? null, 'jobs.paused()', false).pauses()
+    const names = await requireShared(
+      context?.store ?? null,
+      'jobs.paused()',
+      false,
+    ).shared.pauses()
     return names
       .map((name) => name.split(' '))
       .map(([application = '', method]) => ({ application, ...(method && { method }) }))
@@ -95,7 +99,7 @@ export class QueueControl {
       ? addressOf('jobs.stop(method, id)', method, id)
       : { id: method }
     authorize(`stop ${loggedName(address)}`)
-    const jobs = ((await ask({ kind: 'manage', verb: 'stop', ...address })) as Job[][]).flat()
+    const jobs = ((await ask({ verb: 'stop', ...address })) as Job[][]).flat()
     await Promise.all(jobs.map((job) => this.#abort(job)))
     return jobs.length > 0
   }
@@ -167,10 +171,11 @@ export class QueueControl {
       total = await this.#changePages({ verb: 'purgeDead', ...request }, [state], scheduler.nowMs())
     else
       for (const store of await this.#storesFor(true))
-        total += await purgePages(
-          (page) => this.#stores.ask(store, { kind: 'select', ...page }, timeoutMs),
-          { verb: 'purge', state, ...request },
-        )
+        total += await purgePages((page) => this.#stores.ask(store, page, timeoutMs), {
+          verb: 'purge',
+          state,
+          ...request,
+        })
     if (total === 0) await this.#checkName(call, names)
     return total
   }
@@ -181,19 +186,13 @@ export class QueueControl {
     startedMs: number,
   ): Promise<number> {
     const { scheduler, timeoutMs } = this.#dependencies
-    const plainKind = request.current ? 'refresh' : 'manage'
-    const kind = request.selection ? 'select' : plainKind
     let total = 0
     for (const store of await this.#storesFor(request.selection !== undefined)) {
       for (const state of states) {
         for (let after: number | null = 0; after !== null; ) {
           const elapsedMs = Math.floor(scheduler.nowMs() - startedMs)
           const page: BulkRequest = { ...request, state, after, elapsedMs }
-          const answer = (await this.#stores.ask(
-            store,
-            { kind, ...page } as JobRequest,
-            timeoutMs,
-          )) as BulkAnswer | null
+          const answer = (await this.#stores.ask(store, page, timeoutMs)) as BulkAnswer | null
           total += answer?.count ?? 0
           after = answer?.last ?? null
         }
@@ -211,8 +210,9 @@ export class QueueControl {
 
   /** Whether the application or one of its methods is paused. A node without the store must assume so. */
   async #isPaused({ application }: QueueNames): Promise<boolean> {
-    const paused = await (await this.#dependencies.context())?.store.shared?.pauses()
-    return paused?.some((name) => name.split(' ')[0] === application) ?? true
+    const store = (await this.#dependencies.context())?.store
+    if (!store?.has.sharedJobs) return true
+    return (await store.shared.pauses()).some((name) => name.split(' ')[0] === application)
   }
 
   /** Returns whether the queue was paused before. */
@@ -221,7 +221,7 @@ export class QueueControl {
     const names = queueOf(call, queue)
     const { application, method = null } = names
     const found = await this.#dependencies.context()
-    const shared = requireShared(found?.store ?? null, call)
+    const { shared } = requireShared(found?.store ?? null, call)
     const context = found as QueryContext
     const name = method === null ? application : `${application} ${method}`
     const what = name.replace(' ', '.')
@@ -256,7 +256,6 @@ export class QueueControl {
   ): Promise<void> {
     const { random, timeoutMs } = this.#dependencies
     const request = {
-      kind: 'refresh',
       verb: 'refreshSchedules',
       application,
       group,
@@ -280,7 +279,7 @@ export class QueueControl {
     if (workers.length === 0) {
       const { store, nowMs = 0 } = (await this.#dependencies.context()) ?? {}
       const first = { after: 0, limit: 1 }
-      if ((await store?.jobs?.({ application, nowMs }, first))?.length === 1) return true
+      if ((await store?.jobs({ application, nowMs }, first))?.length === 1) return true
       return (await store?.deadLetters({ application }, first))?.length === 1
     }
     if (method === undefined) return true

@@ -1,17 +1,16 @@
 /** Gives stored jobs and schedules the current options of their contract, for `retryAll` with `refreshOptions`. */
 import { type DeadLetter, NodosumError, type StoredJob } from '@nodosum/kernel'
-import { asciiJson, type ScheduleRow, type SharedJobs } from '@nodosum/kernel/internal'
+import { asciiJson, type ScheduleRow } from '@nodosum/kernel/internal'
 import { attemptsLeft } from '../engine/retry-policy.ts'
-import { invalid } from '../job-errors.ts'
 import { type JobOptions, jobOptions } from '../job-options.ts'
 import { isRecord, parseRecord } from '../json-checks.ts'
 import type { JobFeatures } from '../records/job-status.ts'
 import { type JobTemplate, scheduleKeyOf } from '../records/stored-schedule.ts'
-import { authorizeChange, authorizeJob, writeAudit } from './job-access.ts'
+import type { CompleteSharedJobs } from '../store/job-store.ts'
+import { type Approval, authorizeJob } from './job-access.ts'
 import type { QueryContext } from './query-context.ts'
 
 const schedulePageSize = 100
-const unsupported = 'jobs.retryAll: this custom store does not support refreshOptions'
 
 /** The options that a new job of a method would get. */
 export interface CurrentOptions {
@@ -37,7 +36,6 @@ export async function refreshJob(
   methods: readonly CurrentOptions[],
   { store, parseEnvelope, self }: QueryContext,
 ): Promise<JobOptions | null> {
-  if (store.rewrite === undefined) throw invalid(unsupported)
   if ('missingKey' in job && job.missingKey !== undefined) {
     const message = `cannot refresh the options of job ${job.id}: add the key ${job.missingKey} to the payloadKeys of ${self}`
     throw new NodosumError('ERR_NODOSUM_PAYLOAD_KEY_MISSING', message)
@@ -66,9 +64,9 @@ export async function refreshJob(
 export async function refreshSchedules(
   request: RefreshSchedulesRequest,
   context: QueryContext,
+  approval: Approval,
 ): Promise<string | null> {
   const { shared } = context.store
-  if (shared === undefined) return null
   const {
     application,
     current: { method },
@@ -78,8 +76,8 @@ export async function refreshSchedules(
   const rows = await shared.schedules(prefix + from, `${prefix}\x7f`, schedulePageSize + 1)
   if (rows.length === 0) return null
   authorizeJob({ application, method }, context)
-  authorizeChange(`refresh the schedules of ${application}.${method}`, context)
-  await writeAudit('schedule.set', `${prefix}*`, context)
+  approval.authorize(`refresh the schedules of ${application}.${method}`)
+  await approval.audit(`${prefix}*`)
   for (const row of rows.slice(0, schedulePageSize)) await refreshSchedule(row, request, shared)
   return rows[schedulePageSize]?.key.slice(prefix.length) ?? null
 }
@@ -87,9 +85,8 @@ export async function refreshSchedules(
 async function refreshSchedule(
   first: ScheduleRow,
   { current, group, revision }: RefreshSchedulesRequest,
-  shared: SharedJobs,
+  shared: CompleteSharedJobs,
 ): Promise<void> {
-  if (shared.rewriteSchedule === undefined) throw invalid(unsupported)
   const { key } = first
   // The row is read again only if another call has just changed it.
   for (let row: ScheduleRow | undefined = first; row; [row] = await shared.schedules(key, key, 1)) {

@@ -9,8 +9,8 @@ import {
   sharedStoreApplication,
 } from '../workers/job-channel.ts'
 import type { Directory } from '../workers/ports.ts'
-import type { JobQuery } from './job-queries.ts'
-import type { JobRequest } from './job-requests.ts'
+import { frameOf, kindOf } from './query-frames.ts'
+import { isChange, type JobQuery } from './query-table.ts'
 
 /** The applications that nodes with a store announce, for handoffs. */
 const memoryStoreApplication = 'nodosum.store.memory'
@@ -97,7 +97,7 @@ export class StoreFinder {
   /** Like `all`, but each store has only a node that takes requests of the kind `select`, or else an `error`. */
   async selecting(timeoutMs: number = probeTimeoutMs): Promise<FoundStore[]> {
     const { channel, directory } = this.#dependencies
-    const query: JobQuery = { kind: 'query', verb: 'store', canSelect: true }
+    const query = frameOf({ verb: 'canSelect' })
     const probe = async (node: NodeId): Promise<NodeId> => {
       if (isRecord(await channel().request(node, query, { timeoutMs }))) return node
       const message = `${node} has a store, but its release cannot select jobs by group, id or time, or list payloads or kept jobs; upgrade it`
@@ -116,7 +116,7 @@ export class StoreFinder {
   }
 
   /** Asks one node of the store after another, until one answers. @throws the first node's error */
-  async ask(store: FoundStore, query: JobQuery | JobRequest, timeoutMs: number): Promise<unknown> {
+  async ask(store: FoundStore, query: JobQuery, timeoutMs: number): Promise<unknown> {
     const { channel, directory, sharedId } = this.#dependencies
     if (store.error !== null) {
       // Earlier releases and fixed peers announce no store id. They are taken to share this node's database.
@@ -126,13 +126,13 @@ export class StoreFinder {
       const message = `${store.nodes[0]} has a store, but runs a release without node.jobs; upgrade it`
       throw new NodosumError('ERR_NODOSUM_VERSION_INCOMPATIBLE', message)
     }
-    const isChange = ['cancel', 'reschedule', 'stop'].includes(query.verb)
+    const changesOneJob = isChange(query) && 'id' in query
     const errors: unknown[] = []
     for (const node of store.nodes.slice(0, readersMax)) {
       try {
-        const answer = await channel().request(node, query, { timeoutMs })
+        const answer = await channel().request(node, frameOf(query), { timeoutMs })
         // A node that failed may still have made the change, so only a success counts after it.
-        if (errors.every(isUnsupported) || !isChange || answer) return answer
+        if (errors.every(isUnsupported) || !changesOneJob || answer) return answer
         break
       } catch (error) {
         if (isNodosumError(error, 'ERR_NODOSUM_ACL_DENIED')) throw error
@@ -141,7 +141,7 @@ export class StoreFinder {
         if ('dryRun' in query && !query.dryRun && !isUnsupported(error)) throw error
       }
     }
-    if (query.kind === 'query' || !isUnsupported(errors[0])) throw errors[0]
+    if (kindOf(query) === 'query' || !isUnsupported(errors[0])) throw errors[0]
     const message = `${store.nodes[0]} has a store, but its release does not support this call; upgrade it`
     throw new NodosumError('ERR_NODOSUM_VERSION_INCOMPATIBLE', message)
   }
@@ -169,7 +169,7 @@ export class StoreFinder {
       ...nodes.filter((node) => node !== first),
     ]
     const probe = async (node: NodeId): Promise<FoundStore | null> => {
-      const answer = await channel().request(node, { kind: 'query', verb: 'store' }, { timeoutMs })
+      const answer = await channel().request(node, frameOf({ verb: 'identify' }), { timeoutMs })
       return answer === null ? null : { id: String(answer), nodes: from(node), error: null }
     }
     try {

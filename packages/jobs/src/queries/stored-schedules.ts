@@ -1,6 +1,6 @@
 import { type Logger, newBootId, type Random } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
-import { asciiJson, type ScheduleRow, type SharedJobs } from '@nodosum/kernel/internal'
+import { asciiJson, type ScheduleRow } from '@nodosum/kernel/internal'
 import { type CallOptions, checkCallOptions } from '@nodosum/kernel/options'
 import { checkJobOptions } from '../bullmq-options.ts'
 import { invalid } from '../job-errors.ts'
@@ -8,7 +8,6 @@ import { integer, transactionOptions } from '../job-options.ts'
 import { ownIdOption } from '../records/job-ids.ts'
 import type { ShownEnvelope } from '../records/job-status.ts'
 import { decodeValue } from '../records/job-values.ts'
-import { checkTransaction, requireShared } from '../records/store-support.ts'
 import {
   type JobTemplate,
   jobFromTemplate,
@@ -20,6 +19,8 @@ import {
 import { parseTiming, timingOptions } from '../schedules/definition.ts'
 import { ticksFrom, ticksOf } from '../schedules/timing.ts'
 import { timingWarning } from '../schedules/timing-warning.ts'
+import { checkTransaction, requireShared } from '../store/features.ts'
+import type { CompleteSharedJobs } from '../store/job-store.ts'
 import { formatRoute } from '../workers/worker-route.ts'
 import { authorizeJob, authorizeSend, denialOf, writeAudit } from './job-access.ts'
 import type {
@@ -176,7 +177,6 @@ export class StoredSchedules {
   async runByName({ id, ...of }: ScheduleNames): Promise<string | null> {
     const { random, authorize, formatEnvelope } = this.#dependencies
     const { key, shared, context } = await this.#open(runCall, { id, of })
-    if (shared.startRun === undefined) throw invalid(`${runCall} is not supported by this store`)
     authorize(`run a schedule of ${of.application}.${of.method}`)
     await writeAudit('schedule.trigger', key, context)
     const [row] = await shared.schedules(key, key, 1)
@@ -216,7 +216,7 @@ export class StoredSchedules {
     const prefix = [application, method]
       .map((name) => (name === undefined ? '' : `${name}/`))
       .join('')
-    const shared = requireShared(context?.store ?? null, call, false)
+    const { shared } = requireShared(context?.store ?? null, call, false)
     const { whole, part } = search === undefined ? {} : keyPatternsOf(search)
     const from = after.startsWith(prefix) ? after.replace(afterMethod, `/${keyEnd}`) : prefix
     const to = prefix + keyEnd
@@ -244,10 +244,10 @@ export class StoredSchedules {
     call: string,
     { id, of }: ReturnType<typeof addressOf>,
     options?: InTransaction,
-  ): Promise<{ key: string; shared: SharedJobs; context: QueryContext }> {
+  ): Promise<{ key: string; shared: CompleteSharedJobs; context: QueryContext }> {
     checkCallOptions(call, options, transactionOptions)
     const found = await this.#dependencies.context(options?.transaction)
-    const shared = requireShared(found?.store ?? null, call)
+    const { shared } = requireShared(found?.store ?? null, call)
     const context = found as QueryContext
     checkTransaction(context.store, options?.transaction, `${call} with a transaction`)
     authorizeJob(of, context)

@@ -46,3 +46,13 @@ export function recordIdsOf(outcomeId: string): string[] {
 export function isGeneratedId(id: string): boolean {
   return /^[0-9a-f]{32}(~[0-9a-f]+)?\.\d+$/.test(id)
 }
+
+/** Whether the job is pinned to one of the nodes that share a store. See `MessageStore.due`. */
+export function isPinnedId(messageId: string | null): boolean {
+  return messageId?.startsWith('pin-') === true
+}
+
+/** The ordering key that keeps the duplicates of a job apart in a shared store. */
+export function orderingKeyOf(idempotencyKey: string): string {
+  return `nodosum.idempotency ${idempotencyKey}`
+}

@@ -2,7 +2,8 @@
 
 import { createHash } from 'node:crypto'
 import { NodosumError } from '@nodosum/kernel'
-import { asciiJson, type JobRecord, type KeptLists } from '@nodosum/kernel/internal'
+import { asciiJson, type JobRecord } from '@nodosum/kernel/internal'
+import type { CompleteLists } from '../store/job-store.ts'
 import { type EncodedStatus, type JobLabels, labelsOf, type ShownEnvelope } from './job-status.ts'
 
 const timeDigits = 14
@@ -91,7 +92,9 @@ export function missingKeyOf({ value }: JobRecord): string | undefined {
 }
 
 /** Reads the jobs that an earlier release has finished and that are in no list, in batches. */
-export async function* unlistedOutcomes(lists: KeptLists): AsyncGenerator<readonly JobRecord[]> {
+export async function* unlistedOutcomes(
+  lists: CompleteLists,
+): AsyncGenerator<readonly JobRecord[]> {
   for (let after: string | undefined = ''; after !== undefined; ) {
     const found: readonly JobRecord[] = await lists.unlisted(after, enlistBatchSize)
     if (found.length > 0) yield found
@@ -101,13 +104,13 @@ export async function* unlistedOutcomes(lists: KeptLists): AsyncGenerator<readon
 
 /** Adds those jobs to the lists, unless they may be another cluster's. Returns false if it has stopped early. */
 export async function enlistOutcomes(
-  lists: KeptLists,
+  lists: CompleteLists,
   mayGoOn: (count: number) => boolean,
 ): Promise<boolean> {
   let count = 0
   for await (const found of unlistedOutcomes(lists)) {
     if (!mayGoOn(count)) return false
-    if (await lists.hasOtherClusters?.()) break
+    if (await lists.hasOtherClusters()) break
     const outcomes = found.flatMap((one) => {
       if (missingKeyOf(one) !== undefined) return []
       const entries = entriesOf(JSON.parse(one.value) as EncodedStatus, {}, one.expiresMs)

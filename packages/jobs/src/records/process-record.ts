@@ -1,5 +1,6 @@
-import type { MessageStore, Scheduler, TimerHandle } from '@nodosum/kernel'
+import type { Scheduler, TimerHandle } from '@nodosum/kernel'
 import { asciiJson, within } from '@nodosum/kernel/internal'
+import type { JobStore } from '../store/job-store.ts'
 
 /** A process that is killed loses the changes of this interval. */
 export const saveIntervalMs = 2_000
@@ -9,7 +10,7 @@ const closeTimeoutMs = 1_000
 const namePrefix = 'latest:'
 
 export interface ProcessRecordDependencies {
-  readonly store: MessageStore
+  readonly store: JobStore
   readonly scheduler: Scheduler
   /** Differs after each restart. */
   readonly processId: string
@@ -28,11 +29,11 @@ export class ProcessRecord<Value> {
   #isClosed: boolean
 
   constructor(kind: string, snapshot: Snapshot<Value>, dependencies: ProcessRecordDependencies) {
-    const { records } = dependencies.store
+    const { records, has } = dependencies.store
     this.#dependencies = dependencies
-    this.#id = `${kind} ${records?.cluster ?? ''}`
+    this.#id = `${kind} ${records.cluster}`
     this.#snapshot = snapshot
-    this.#isClosed = records?.readAll === undefined
+    this.#isClosed = !has.processRecords
   }
 
   changed(): void {
@@ -49,7 +50,7 @@ export class ProcessRecord<Value> {
   /** Returns the values by process id. */
   async readOthers(): Promise<Map<string, Value>> {
     const { store, scheduler, processId } = this.#dependencies
-    const records = (await store.records?.readAll?.(this.#id, Math.floor(scheduler.wallMs()))) ?? []
+    const records = await store.records.readAll(this.#id, Math.floor(scheduler.wallMs()))
     const others = records.filter(({ name }) => name !== namePrefix + processId)
     return new Map(
       others.map(({ name, value }) => [name.slice(namePrefix.length), JSON.parse(value) as Value]),
@@ -75,7 +76,7 @@ export class ProcessRecord<Value> {
     const expiresMs = Math.ceil(scheduler.wallMs() + keepMs)
     const record = { id: this.#id, name, value: asciiJson(JSON.stringify(value)), expiresMs }
     // The writes of the jobs themselves report a store that fails.
-    await store.records?.write(record, true).catch(() => {
+    await store.records.write(record, true).catch(() => {
       this.#isChanged = true
     })
   }

@@ -35,5 +35,5 @@ export async function reportReplaced(
     'cancelled',
     Math.floor(scheduler.wallMs()),
   )
-  await store.records?.write(outcomeRecord(status, call, payload, replacedIdOf(id)), true)
+  await store.records.write(outcomeRecord(status, call, payload, replacedIdOf(id)), true)
 }

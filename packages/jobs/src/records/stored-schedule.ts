@@ -1,6 +1,7 @@
 /** The content of a stored schedule's row, and the jobs that it enqueues. */
-import type { MessageStore, MessageToStore } from '@nodosum/kernel'
+import type { MessageToStore } from '@nodosum/kernel'
 import type { RunEnd, ScheduleRow } from '@nodosum/kernel/internal'
+import type { JobStore } from '../store/job-store.ts'
 import type { JobFeatures, ShownEnvelope } from './job-status.ts'
 import { bytesOf } from './job-values.ts'
 
@@ -55,14 +56,12 @@ export async function reopenRuns(
     store,
     parseEnvelope,
   }: {
-    readonly store: MessageStore
+    readonly store: JobStore
     readonly parseEnvelope?: ((envelope: string) => ShownEnvelope | null) | undefined
   },
 ): Promise<void> {
   const runs = letters.flatMap((one) => runOf(one, parseEnvelope?.(one.envelope) ?? null) ?? [])
-  await Promise.all(
-    runs.map(async (run) => await store.shared?.endRun?.({ ...run, state: 'unknown' })),
-  )
+  await Promise.all(runs.map((run) => store.shared.endRun({ ...run, state: 'unknown' })))
 }
 
 /** The id is escaped, so that a database of any encoding can store it. */

@@ -170,8 +170,7 @@ export class JobStats {
   #schedule(): void {
     const { store, scheduler } = this.#dependencies
     this.#isStale = true
-    if (this.#timer !== null || this.#isCounting || this.#isClosed || store.queues === undefined)
-      return
+    if (this.#timer !== null || this.#isCounting || this.#isClosed || !store.has.queues) return
     this.#timer = scheduler.after(countIntervalMinMs, () => void this.#count())
   }
 
@@ -191,7 +190,7 @@ export class JobStats {
     // In a shared store, `pending` also has the jobs that other nodes have finished since the last count.
     const rows = Math.max(
       Math.min(this.#countedRows, pending + dead),
-      (store.queues?.scannedBytes ?? 0) / scannedBytesPerRow,
+      store.queues.scannedBytes / scannedBytesPerRow,
     )
     const intervalMs = rows * (this.#isWatched ? watchedIntervalPerRowMs : countIntervalPerRowMs)
     if (scheduler.nowMs() - this.#countedMs >= intervalMs) {

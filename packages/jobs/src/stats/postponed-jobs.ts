@@ -161,13 +161,13 @@ export class PostponedJobs {
   async #isStuck(watched: Watched): Promise<boolean> {
     const { store, scheduler } = this.#dependencies
     const [{ id, sinceMs }, nowMs] = [watched.job, Math.floor(scheduler.wallMs())]
-    const [job] = (await store.jobs?.({ id, nowMs }, { after: 0, limit: 1 })) ?? []
+    const [job] = await store.jobs({ id, nowMs }, { after: 0, limit: 1 })
     const history = job && (parseRecord(job.envelope).runHistory as RunHistory | undefined)
     if (progressedMs(history) !== sinceMs) return false
     if (watched.progress !== undefined && job?.state === 'delayed') return true
     // The envelope does not show the progress of a run that is still going on, or that has failed.
-    const record = (await store.records?.read(id))?.find(({ name }) => name === 'progress')
-    const [step] = (await store.shared?.steps(id, 1)) ?? []
+    const record = (await store.records.read(id)).find(({ name }) => name === 'progress')
+    const [step] = await store.shared.steps(id, 1)
     const progress = JSON.stringify([record && parseRecord(record.value).progress, step?.name])
     watched.progress ??= progress
     return watched.progress === progress

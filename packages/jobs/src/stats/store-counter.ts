@@ -1,4 +1,5 @@
-import type { JobCounts, MessageStore, NodeId, Scheduler } from '@nodosum/kernel'
+import type { JobCounts, NodeId, Scheduler } from '@nodosum/kernel'
+import type { JobStore } from '../store/job-store.ts'
 
 const timeoutMinMs = 500
 /** A node that has given no count is left alone for this long, so that it delays only one count. */
@@ -21,7 +22,7 @@ export interface CountingNode {
 }
 
 interface Dependencies {
-  readonly store: MessageStore
+  readonly store: JobStore
   readonly scheduler: Scheduler
   readonly workers: { isDormant?(route: string): boolean }
   readonly countingNode?: CountingNode | undefined
@@ -51,7 +52,7 @@ export class StoreCounter {
   /** Asks the counting node, and falls back to `own`. */
   async shared(ageMaxMs: number): Promise<StoreCount> {
     const { store, scheduler, countingNode } = this.#dependencies
-    if (store.queues?.adoptCount === undefined) return await this.own(0)
+    if (!store.has.sharedCounts) return await this.own(0)
     const node = countingNode?.find()
     if (!node || (node === this.#failed?.node && scheduler.nowMs() < this.#failed.untilMs))
       return await this.own(ageMaxMs)
@@ -66,8 +67,8 @@ export class StoreCounter {
   async #scan(): Promise<StoreCount> {
     const { store, scheduler, workers } = this.#dependencies
     const [startedMs, wallMs] = [scheduler.nowMs(), Math.floor(scheduler.wallMs())]
-    const counts = (await store.queues?.count(wallMs, workers.isDormant?.bind(workers))) ?? []
-    const [atMs, scannedBytes] = [scheduler.nowMs(), store.queues?.scannedBytes ?? 0]
+    const counts = await store.queues.count(wallMs, workers.isDormant?.bind(workers))
+    const [atMs, scannedBytes] = [scheduler.nowMs(), store.queues.scannedBytes]
     const count = { counts, bytes: store.figures.bytes, scannedBytes, tookMs: atMs - startedMs }
     this.#last = { count, atMs }
     return { ...count, ageMs: 0 }

@@ -90,20 +90,20 @@ export function sendWake(channel: JobChannel, wake: Wake): void {
 
 /** Passes a node's messages to itself directly, which saves a job from its own store two round trips. */
 export function withLoopback(
-  remote: JobChannel,
+  remote: () => JobChannel,
   self: NodeId,
   receive: (message: JobMessage) => unknown,
 ): JobChannel {
   return {
     trySend: (to, message) => {
-      if (to !== self) return remote.trySend(to, message)
+      if (to !== self) return remote().trySend(to, message)
       receive(message)
       return 'accepted'
     },
     send: async (to, message, options) =>
-      await (to === self ? receive(message) : remote.send(to, message, options)),
-    sendUntilHandled: (to, message) => remote.sendUntilHandled(to, message),
-    request: (to, payload, options) => remote.request(to, payload, options),
+      await (to === self ? receive(message) : remote().send(to, message, options)),
+    sendUntilHandled: (to, message) => remote().sendUntilHandled(to, message),
+    request: (to, payload, options) => remote().request(to, payload, options),
   }
 }
 

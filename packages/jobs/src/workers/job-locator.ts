@@ -36,10 +36,10 @@ interface LocatorDependencies extends Pick<Host, 'directory' | 'scheduler' | 'se
   storePeers(): readonly NodeId[]
 }
 
-export type Attempt = Pick<StoredMessage, 'id' | 'application' | 'attempts'> &
+export type SoughtJob = Pick<StoredMessage, 'id' | 'application' | 'attempts'> &
   Partial<Pick<StoredMessage, 'failures'>> & { readonly isLost?: boolean }
 
-type Lookup = readonly [Attempt, (located: Located) => void]
+type Lookup = readonly [SoughtJob, (located: Located) => void]
 
 /** Asks an application's workers whether they are still running the attempts whose claim has lapsed. */
 export class JobLocator {
@@ -54,7 +54,7 @@ export class JobLocator {
     this.#dependencies = dependencies
   }
 
-  locate(message: Attempt): Promise<Located> {
+  locate(message: SoughtJob): Promise<Located> {
     const { directory, scheduler } = this.#dependencies
     return new Promise((resolve) => {
       if (directory.isJoining === true) return resolve('unknown')

@@ -1,4 +1,5 @@
 import type { ApplicationId, Logger, NodeId, Random, Scheduler } from '@nodosum/kernel'
+import type { ServerRules } from '@nodosum/kernel/internal'
 
 /** The members of the cluster. The optional parts are absent without failure detection. */
 export interface Directory {
@@ -17,6 +18,12 @@ export interface Directory {
   }[]
   /** Members that run the application and count as failed, but whose processes may return. */
   unreachable?(application: ApplicationId): readonly NodeId[]
+  /** Who may run an application. Default: every member. */
+  readonly servers?: ServerRules | undefined
+  /** Whether at least half of the members are unresponsive, as they are for a node behind a partition. */
+  isCutOff?(): boolean
+  /** Whether the member keeps nothing on a disk, so that another process can replace it. */
+  isDisposable?(node: NodeId): boolean
   isPresent(node: NodeId): boolean
   bootId?(node: NodeId): string | undefined
   tags(node: NodeId): Readonly<Record<string, string>> | undefined

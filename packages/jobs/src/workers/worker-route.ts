@@ -110,3 +110,7 @@ function isGroup(group: unknown): group is Group {
     isRecord(group) && isTextMap(group.match) && (group.except === null || isTextMap(group.except))
   )
 }
+
+export function methodHash(method: string | null): number {
+  return hashText(method ?? '')
+}

@@ -1,4 +1,4 @@
-import type { MessageStore, StoredMessage } from '@nodosum/kernel'
+import type { StoredMessage } from '@nodosum/kernel'
 import { type Mock, vi } from 'vitest'
 import { memoryStore } from '../../../testkit/src/index.ts'
 import { Completer } from '../../src/engine/completer.ts'
@@ -10,6 +10,9 @@ import { openQueues } from '../../src/engine/queues.ts'
 import { Recorder } from '../../src/engine/recorder.ts'
 import { fixedRoute, type Workers } from '../../src/engine/workers.ts'
 import type { Envelope, OutboxDependencies } from '../../src/ports.ts'
+import { completeStore } from '../../src/store/complete-store.ts'
+import type { JobStore } from '../../src/store/job-store.ts'
+import type { Queues } from '../../src/store/queues.ts'
 import { firstPage, job, noJitter, outboxDependencies } from '../fixtures.ts'
 import { type RecordingLogger, recordingLogger } from '../recording-logger.ts'
 import { type VirtualTime, virtualTime } from '../virtual-time.ts'
@@ -17,7 +20,8 @@ import { type VirtualTime, virtualTime } from '../virtual-time.ts'
 type Parts = ConstructorParameters<typeof Executor<Envelope>>[0]
 
 export interface ClaimedJob extends VirtualTime, Omit<Parts, 'scheduler' | 'deliver'> {
-  readonly store: MessageStore
+  readonly store: { -readonly [Name in keyof JobStore]: JobStore[Name] }
+  readonly queues: Queues
   readonly message: StoredMessage
   readonly call: Envelope
   readonly logger: RecordingLogger
@@ -41,7 +45,7 @@ export async function claimedJob({
 }: JobSetup = {}): Promise<ClaimedJob> {
   const time = virtualTime(1_000)
   const { scheduler, nowMs } = time
-  const store = await memoryStore().open()
+  const store = completeStore(await memoryStore().open())
   const call = { deliveriesMax: 3, ...given }
   const message = {
     ...job,
@@ -77,7 +81,7 @@ export async function claimedJob({
     stored: async () => {
       const [letter] = await store.deadLetters({}, firstPage)
       if (letter !== undefined) return { ...letter, state: 'dead' }
-      return (await store.jobs?.({ nowMs: nowMs() }, firstPage))?.[0] ?? null
+      return (await store.jobs({ nowMs: nowMs() }, firstPage))[0] ?? null
     },
     routeAt: async (wallMs) => (await parts.queues.poll(wallMs)).ready[0]?.route,
   }

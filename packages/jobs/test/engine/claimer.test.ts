@@ -2,11 +2,13 @@ import { type MessageStore, type StoredMessage, silentLogger } from '@nodosum/ke
 import { sleep } from '@nodosum/kernel/internal'
 import { describe, expect, it, vi } from 'vitest'
 import { memoryStore } from '../../../testkit/src/index.ts'
-import { type Claim, Claimer } from '../../src/engine/claimer.ts'
+import type { Claim } from '../../src/engine/claim-queue.ts'
+import { Claimer } from '../../src/engine/claimer.ts'
 import { Lease } from '../../src/engine/lease.ts'
 import { OutboxState } from '../../src/engine/outbox-state.ts'
 import { openQueues } from '../../src/engine/queues.ts'
 import { localWorkers, type Route } from '../../src/engine/workers.ts'
+import { completeStore } from '../../src/store/complete-store.ts'
 import { defaults, job, storeFailure } from '../fixtures.ts'
 import { virtualTime } from '../virtual-time.ts'
 
@@ -41,7 +43,7 @@ async function claiming(given: Partial<World> = {}) {
     const [messages] = await Promise.all([inner.due({ ...wanted, limit }), take(world.claimMs)])
     return messages.map((one) => ({ ...one, payload: { length: world.bytes } as Uint8Array }))
   })
-  const store = { ...inner, due, leaseMs: world.leaseMs }
+  const store = completeStore({ ...inner, due, leaseMs: world.leaseMs })
   const state = new OutboxState(store, silentLogger, scheduler)
   const { queues } = openQueues(store, localWorkers(''), '', nowMs)
   const demands: Record<string, number> = {}
@@ -61,18 +63,15 @@ async function claiming(given: Partial<World> = {}) {
   })
   const started: number[] = []
   const examined: number[] = []
-  const dispatch = async (
-    { position }: StoredMessage,
-    { isAttempt, lacksSlot, isSweep, slot, route }: Claim,
-  ) => {
-    if (!isAttempt) examined.push(position)
-    if (lacksSlot || isSweep) {
+  const dispatch = async ({ position }: StoredMessage, { mode, slot, route }: Claim) => {
+    if (mode === 'reroute' || mode === 'sweep') examined.push(position)
+    if (mode === 'prefetch' || mode === 'sweep') {
       // The first job is the slowest to return, so that later ones could overtake it.
       if (position === started.length + 1) await take(world.returnMs)
       await store.settle(position, { kind: 'postponed', dueMs: 0, attempts: 0, failures: [] })
       return claimer.wake(route.text, 1)
     }
-    if (isAttempt) started.push(position)
+    if (mode === 'start') started.push(position)
     await take(world.runMs)
     slot?.release()
     await store.settle(position, { kind: 'delivered' })
@@ -110,7 +109,7 @@ async function claiming(given: Partial<World> = {}) {
     },
     startedAfter: (ms: number) => advance(ms).then(() => [...started]),
     limits: () => due.mock.calls.map(([{ limit }]) => limit),
-    counts: async () => (await store.queues?.count(nowMs()))?.[0],
+    counts: async () => (await store.queues.count(nowMs()))?.[0],
   }
 }
 
@@ -469,7 +468,7 @@ describe('Claimer, for a new job', () => {
       expect(claimer.tryClaimNew('any', 1, true)).toBeNull()
       claimer.stored({ ...job, payload }, claim, false)
       expect(await startedAfter(0)).toEqual([])
-      expect(claimer.tryClaimNew('any', 1, false)).toMatchObject({ lacksSlot: false })
+      expect(claimer.tryClaimNew('any', 1, false)).toMatchObject({ mode: 'start' })
     },
   )
 
@@ -485,9 +484,8 @@ describe('Claimer, for a new job', () => {
     add(1, waitingIn)
     expect(claimer.tryClaimNew('any', 1, false)).toBeNull()
     expect(claimer.tryClaimNew('any', 1, true)).toMatchObject({
-      isAttempt: true,
+      mode: 'start',
       slot: undefined,
-      lacksSlot: false,
     })
   })
 

@@ -4,6 +4,7 @@ import { memoryStore } from '../../../testkit/src/index.ts'
 import { Cleaner } from '../../src/engine/cleaner.ts'
 import type { OutboxOptions } from '../../src/options.ts'
 import { TaskFailures } from '../../src/stats/task-failures.ts'
+import { completeStore } from '../../src/store/complete-store.ts'
 import { defaults, firstPage, job, storeFailure } from '../fixtures.ts'
 import { recordingLogger } from '../recording-logger.ts'
 import { virtualTime } from '../virtual-time.ts'
@@ -30,7 +31,7 @@ function cleaning(
   const logger = recordingLogger()
   const failures = new TaskFailures(logger, scheduler)
   const cleaner = new Cleaner({
-    store,
+    store: completeStore(store),
     scheduler,
     logger,
     failures,

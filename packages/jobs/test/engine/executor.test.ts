@@ -1,14 +1,14 @@
 import { sleep } from '@nodosum/kernel/internal'
 import { describe, expect, it, vi } from 'vitest'
-import type { Claim } from '../../src/engine/claimer.ts'
+import type { Claim } from '../../src/engine/claim-queue.ts'
 import { Executor } from '../../src/engine/executor.ts'
 import { parseQueueRoute } from '../../src/engine/job-state.ts'
 import { crash, inDoubt, lostContact, noTarget, threw, thrown } from '../fixtures.ts'
 import { claimedJob, type JobSetup } from './claimed-job.ts'
 
-const examined = (route: string) => ({
+const examined = (route: string): Claim => ({
   route: parseQueueRoute(route),
-  isAttempt: false,
+  mode: 'reroute',
   slot: undefined,
 })
 const expired = 'ERR_NODOSUM_EXPIRED'
@@ -20,7 +20,7 @@ async function executing(setup?: JobSetup) {
   const slot = { release: vi.fn() }
   const executor = new Executor({ ...parts, deliver })
   const dispatch = (claim: Partial<Claim> = {}, message = parts.message) =>
-    executor.dispatch(message, { route: parseQueueRoute('any'), isAttempt: true, slot, ...claim })
+    executor.dispatch(message, { route: parseQueueRoute('any'), mode: 'start', slot, ...claim })
   return { ...parts, executor, deliver, slot, dispatch }
 }
 
@@ -73,11 +73,11 @@ describe('Executor', () => {
   })
 
   it.each<[string, JobSetup, Partial<Claim>, object]>([
-    ['has no slot', {}, { lacksSlot: true }, { state: 'waiting', attempts: 0 }],
+    ['has no slot', {}, { mode: 'prefetch' }, { state: 'waiting', attempts: 0 }],
     [
       'is only examined',
       { runAtMs: 1_000 },
-      { isAttempt: false },
+      { mode: 'reroute' },
       { state: 'waiting', attempts: 1 },
     ],
     [
@@ -185,10 +185,10 @@ describe('Executor', () => {
     expect(claimer.forbidPrefetch.mock.calls).toEqual(attempts === 3 ? [['any']] : [])
   })
 
-  it.each([
+  it.each<[Partial<Claim>, string[][]]>([
     [{}, [['old']]],
-    [{ lacksSlot: true }, []],
-    [{ isAttempt: false }, []],
+    [{ mode: 'prefetch' }, []],
+    [{ mode: 'reroute' }, []],
   ])(
     'asks for a sweep only if a job that is set aside has used a slot: %o',
     async (claim, sweeps) => {

@@ -2,6 +2,7 @@ import type { JobQueues, MessageStore } from '@nodosum/kernel'
 import { sleep } from '@nodosum/kernel/internal'
 import { describe, expect, it, vi } from 'vitest'
 import { Lease } from '../../src/engine/lease.ts'
+import { completeStore } from '../../src/store/complete-store.ts'
 import { job, storeFailure } from '../fixtures.ts'
 import { virtualTime } from '../virtual-time.ts'
 
@@ -15,7 +16,7 @@ function leasing(overrides: Partial<MessageStore> = {}) {
   const settle = vi.fn<MessageStore['settle']>(async () => true)
   const store = { leaseMs: 300, queues: { renew }, settle, ...overrides } as MessageStore
   const onError = vi.fn()
-  const lease = new Lease(store, scheduler, nowMs, onError)
+  const lease = new Lease(completeStore(store), scheduler, nowMs, onError)
   const runFor = (ms: number, held = message) => void lease.renewDuring(held, sleep(scheduler, ms))
   return { lease, scheduler, advance, renew, settle, onError, runFor }
 }

@@ -1,8 +1,8 @@
 import { NodosumError } from '@nodosum/kernel'
 import { expect, it } from 'vitest'
 import { JobInspector } from '../../src/queries/job-inspector.ts'
-import type { JobQuery } from '../../src/queries/job-queries.ts'
 import { ClusterJobs } from '../../src/queries/jobs.ts'
+import type { QueryFrame } from '../../src/queries/query-frames.ts'
 import type { JobChannel } from '../../src/workers/job-channel.ts'
 import type { Directory } from '../../src/workers/ports.ts'
 
@@ -33,7 +33,7 @@ function jobsWith(peers: Record<string, Peer>, { hasMembership = true } = {}) {
   const view = hasMembership
     ? { members, processes: () => processes }
     : { candidates: () => Object.keys(nodes) }
-  const request = async (node: string, { verb }: JobQuery) => {
+  const request = async (node: string, { verb }: QueryFrame) => {
     const { store, fault } = nodes[node] as Peer
     await fault?.()
     const counts = { waiting: 1, delayed: 0, running: 0, retrying: 0, dead: 0, oldestDueMs: 1 }

@@ -14,6 +14,7 @@ import {
   type Tracing,
 } from '@nodosum/kernel'
 import { type EncodedPayload, toOwnedPayload } from '@nodosum/kernel/codec'
+import type { JobTerms } from '@nodosum/kernel/internal'
 import { checkBroadcast, checkNode, checkSend } from '../base/call-checks.ts'
 import type { BroadcastOptions, Outcome, SendOptions } from '../base/call-options.ts'
 import { copiedOptions, copiedTarget, copyOf } from '../base/copied-options.ts'
@@ -26,10 +27,11 @@ import { isRule, keyOf, type MessageIds, type Target, targetWithKey } from '../b
 import { cancelled } from '../base/waits.ts'
 import { fanOut, queuedCopyMs } from '../broadcast/broadcast.ts'
 import { BroadcastQueue, outcomeOf } from '../broadcast/broadcast-queue.ts'
-import { DurableBroadcasts } from '../durable/durable-broadcast.ts'
-import { attemptEnvelope, enqueuer } from '../durable/job-envelope.ts'
-import { ownerGroupOf } from '../durable/job-route.ts'
 import type { Environment } from '../environment/environment.ts'
+import { DurableBroadcasts } from '../jobs-bridge/durable-broadcast.ts'
+import { attemptEnvelope, enqueuer } from '../jobs-bridge/job-envelope.ts'
+import { ownerGroupOf } from '../jobs-bridge/job-route.ts'
+import { sendJob } from '../jobs-bridge/send-job.ts'
 import type { PeerLinks } from '../links/peer-links.ts'
 import { type OutgoingChain, untypedCall } from '../middleware/outgoing-middleware.ts'
 import type { ApplicationPolicy } from '../policy/application-policy.ts'
@@ -41,7 +43,6 @@ import { type NodeLoad, noLoad } from '../routing/node-load.ts'
 import { MessageRouter } from '../send/message-router.ts'
 import { type LaneIdentity, PeerLane, type SendSettings } from '../send/peer-lane.ts'
 import { encodeHeaders, envelopeBit } from '../wire/envelope.ts'
-import type { JobTerms } from '../wire/job-terms.ts'
 import { type ApplicationHost, hostOf } from './deprecated.ts'
 
 /** Maximum number of peers for which one lane keeps state. */
@@ -227,7 +228,8 @@ export class Lane {
     const to = worker === undefined || keyOf(call.to) !== null ? call.to : worker
     const { directory, self } = this.environment
     const group = to === self ? ownerGroupOf(call, directory.tags(self)) : null
-    const delivery = this.#router.sendJob(
+    const delivery = sendJob(
+      this.#router,
       to,
       { bytes: message.payload, cbor: call.cbor },
       attemptEnvelope(message, call, job, group),

@@ -1,6 +1,6 @@
 import { checkBackoff, jobOptions, transactionOptions } from '@nodosum/jobs/internal'
 import { type NodosumError, parseNodeId } from '@nodosum/kernel'
-import { quoting } from '@nodosum/kernel/internal'
+import { isThenable, quoting } from '@nodosum/kernel/internal'
 import {
   type CallOption,
   type CallOptions,
@@ -23,7 +23,6 @@ import type { BroadcastOptions, LaneOptions, RequestOptions, SendOptions } from 
 import { copyOf } from './copied-options.ts'
 import { invalid } from './failure.ts'
 import { checkRule, isRuleLike } from './rule-checks.ts'
-import { isThenable } from './thenable.ts'
 
 const calls = {
   send: 'send(to, payload, options)',

@@ -1,7 +1,9 @@
 import {
   delivererDeniedCode,
   errorStack,
+  keyMovedCode,
   postponedCode,
+  RetryAfterError,
   retryAfterCode,
   stoppedCode,
 } from '@nodosum/jobs/internal'
@@ -129,6 +131,27 @@ export function refusal(
   const text = limit === undefined ? message : withLimit(message, limit)
   const limitData = limit && { bytes: utf8Encode(`${limit.option}\n${limit.value}`), cbor: false }
   return { ...failure, ...wireText(text), retryAfterMs: afterMs, data: limitData ?? data }
+}
+
+/** Rejects the node that makes a call, rather than the call. The remote code tells it from a missing handler. */
+export function unservedFailure(message: string): Failure {
+  return { ...refusal('ERR_NODOSUM_NO_HANDLER', message), remoteCode: delivererDeniedCode }
+}
+
+/** Fails a job without costing it an attempt. Unlike a rejection, it marks the next run as redelivered. */
+export function keyMovedFailure(message: string): Failure {
+  return handlerFailure({ code: keyMovedCode, message })
+}
+
+/** Returns the delay if the error only postpones its handler's work, and otherwise null. */
+export function postponementMsOf(error: unknown): number | null {
+  const isPostponed = error instanceof ReadyFailure && error.failure.remoteCode === postponedCode
+  return isPostponed ? error.failure.retryAfterMs : null
+}
+
+/** Whether a handler has failed on purpose, to choose the time of its retry. */
+export function asksForRetry(error: unknown): boolean {
+  return error instanceof RetryAfterError
 }
 
 function wireText(message: string): Pick<Failure, 'message' | 'privateRanges'> {

@@ -51,19 +51,12 @@ export interface JobTicket {
 
 export type DurableMessage = NewMessage<StoredCall> & { readonly call: StoredCall }
 
-/** Whether the message is pinned to one of the nodes that share a store. See `MessageStore.due`. */
-export function isPinnedId(storedId: string | null): boolean {
-  return storedId?.startsWith('pin-') === true
-}
-
 /** The outbox operations that senders and handlers use. */
 export interface OutboxPort {
   /** False on a node without `dataDirectory` or `store`. */
   readonly hasStore: boolean
   /** Null until the store is open. */
   readonly store: TransactionBinder | null
-  /** Whether other nodes may soon claim this node's running jobs. */
-  readonly isLosingLeases: boolean
   /** Opens the store. @throws `CONFIG_INVALID` if no store is configured */
   open(): Promise<unknown>
   /** Resolves with the id of the message when it is on disk. */

@@ -1,3 +1,4 @@
+import { isPinnedId } from '@nodosum/jobs/internal'
 import type {
   Clock,
   DatabaseClient,
@@ -10,7 +11,6 @@ import { inRootContext } from '@nodosum/kernel/node'
 import { messageIdPrefix } from '../base/message-id.ts'
 import { shareClass } from '../base/shared-class.ts'
 import type { OutboxPort } from '../base/stored-call.ts'
-import { isPinnedId } from '../base/stored-call.ts'
 import type { IncomingLane, Session } from '../ports.ts'
 import type { Envelope } from '../wire/envelope.ts'
 import type { EnqueueCalls } from './enqueue-call.ts'
@@ -128,8 +128,6 @@ export class HandlerContext implements MessageContext {
   declare readonly arrivedMs: number
   /** The handler's trace. Null if tracing is off. */
   trace: HandlerTrace | null = null
-  /** Called when `jobs.stop` ends the attempt. Only declared, because few contexts need the field. @internal */
-  declare onStop?: () => void
   readonly #origin: Origin
   #envelope: Envelope & {
     readonly fingerprint?: string
@@ -300,6 +298,11 @@ export class HandlerContext implements MessageContext {
   get aborted(): boolean {
     const controller = this.#controller
     return controller === 'aborted' || controller?.signal.aborted === true
+  }
+
+  /** @param isAborted false if the sender has exited in good order, which cancels no message @internal */
+  sessionEnded(isAborted: boolean): void {
+    if (isAborted) this.abort()
   }
 
   abort(): void {

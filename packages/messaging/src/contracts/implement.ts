@@ -1,6 +1,7 @@
 import { type ClusterLimits, checkJobOptions, workerOptions } from '@nodosum/jobs/internal'
 import { NodosumError } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
+import { isThenable } from '@nodosum/kernel/internal'
 import { type CallOptions, described } from '@nodosum/kernel/options'
 import { DeclaredFailure, inputRefused, invalid } from '../base/failure.ts'
 import {
@@ -11,7 +12,6 @@ import {
   validate,
 } from '../base/standard-schema.ts'
 import { isKeyedState } from '../base/state-brand.ts'
-import { isThenable } from '../base/thenable.ts'
 import { isContractError } from './contract-error.ts'
 import type {
   Definition,

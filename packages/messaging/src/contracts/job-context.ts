@@ -28,8 +28,7 @@ export interface JobContext<Progress = unknown> extends MessageContext {
   ) => Promise<Result>
 }
 
-/** One attempt on its worker. `JobRun` implements and describes it. */
+/** A contract calls the user's handler through `run`. It may come from another copy of this package. */
 export interface JobAttempt extends JobContext {
   run(method: JobMethod, handler: () => unknown): unknown
-  drain(): void
 }

@@ -18,9 +18,7 @@ import type { PeerTraffic } from '../stats/peer-traffic.ts'
 import { DrainState } from './drain-state.ts'
 import { FreshView } from './fresh-view.ts'
 import { GapListeners } from './gap-listeners.ts'
-import { HandledMessages } from './handled-messages.ts'
 import { IdempotentCalls } from './idempotent-calls.ts'
-import { RunningJobs } from './running-jobs.ts'
 
 /** The state that the applications of one node share. */
 export interface Environment extends NodeContext {
@@ -37,8 +35,6 @@ export interface Environment extends NodeContext {
   readonly drops: DropLog
   readonly missing: MissingApplications
   readonly canary: CanaryCounters
-  readonly handled: HandledMessages
-  readonly jobs: RunningJobs
   /** Returns the URI in a peer's certificate, or null without a session. */
   identityOf(peer: NodeId): string | null
   /** Deduplicates calls with idempotency keys. */
@@ -70,8 +66,6 @@ export function createEnvironment(
   const { directory, scheduler, logger } = given
   const { memoryBytesMax, handlerTurnMs } = given.options
   const waits = new Waits(scheduler)
-  const handled = new HandledMessages()
-  const isLosingLeases = (): boolean => given.outbox.isLosingLeases
   return {
     ...given,
     memory: new MemoryBudget(memoryBytesMax),
@@ -85,9 +79,7 @@ export function createEnvironment(
     view: new FreshView(given, waits),
     drops: new DropLog(logger, scheduler),
     missing: new MissingApplications(directory, scheduler),
-    handled,
     identityOf: (peer) => sessions.get(peer)?.uri || null,
-    jobs: new RunningJobs({ directory, scheduler, sessions, handled, isLosingLeases }),
     keyed: new IdempotentCalls(given),
     keyGates: new Map(),
     rerouting: { messages: 0 },

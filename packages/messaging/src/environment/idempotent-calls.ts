@@ -1,18 +1,11 @@
-import type { ScopedKey } from '@nodosum/jobs/internal'
-import {
-  BoundedMap,
-  type HandledKey,
-  isNodosumError,
-  type Scheduler,
-  type TableSizes,
-} from '@nodosum/kernel'
+import type { JobKey, ScopedKey } from '@nodosum/jobs/internal'
+import { BoundedMap, isNodosumError, type Scheduler, type TableSizes } from '@nodosum/kernel'
 import type { EncodedPayload, PayloadCodec } from '@nodosum/kernel/codec'
+import { isThenable } from '@nodosum/kernel/internal'
 import { declaredFailure, keyReused, ReadyFailure, refusal } from '../base/failure.ts'
 import { fingerprintOf } from '../base/fingerprint.ts'
 import { messagingLimit } from '../base/limit.ts'
 import type { OutboxPort } from '../base/stored-call.ts'
-import { isPinnedId } from '../base/stored-call.ts'
-import { isThenable } from '../base/thenable.ts'
 import type { RequestHandler } from '../contracts/handler.ts'
 import type { HandlerContext } from '../contracts/handler-context.ts'
 import type { MessagingOptions } from '../options.ts'
@@ -28,15 +21,8 @@ type CallResult = { readonly reply: EncodedPayload | undefined } | { readonly fa
 
 const done: CallResult = { reply: undefined }
 
-export interface JobKey extends HandledKey, Pick<Envelope, 'method'> {}
-
-export interface KeyedJob extends JobKey, Pick<Envelope, 'group'> {
-  readonly id: string
-  readonly isAtOwner: boolean
-}
-
 /** Whether a job may use a key. A failure is that of the key's first call, or reports its reuse. */
-export type KeyVerdict = 'granted' | 'busy' | 'done' | Failure
+type KeyVerdict = 'granted' | 'busy' | 'done' | Failure
 
 /** One call with an idempotency key. */
 interface IdempotentCall extends JobKey {
@@ -57,16 +43,6 @@ interface IdempotencyDependencies {
 
 /** Runs a handler once per idempotency key, and returns its result to every call with that key. */
 export class IdempotentCalls {
-  /** See `KeyReservations`. */
-  reservations: {
-    run(job: KeyedJob, handle: () => Promise<void>): Promise<void>
-    supersede(id: string): void
-  } | null = null
-  /** See `KeyResults`. */
-  results: Record<
-    'keep' | 'repeat',
-    (key: ScopedKey, context: HandlerContext) => Promise<void>
-  > | null = null
   readonly #calls = new IdempotencyCache<CallResult>()
   /** The store has the keys of finished jobs. The latest are also here, for calls that do not read the store. */
   readonly #recentJobs = new BoundedMap<
@@ -95,48 +71,35 @@ export class IdempotentCalls {
 
   /** Wraps a handler with deduplication by idempotency key. */
   once(kind: 'message' | 'request', envelope: Envelope, handler: RequestHandler): RequestHandler {
-    const { codec, outbox } = this.#deps
-    const { method, idempotencyKey, storedId, job, group } = envelope
-    const key = idempotencyKey as string
-    const isStored = storedId !== null
     return (payload, given) => {
       const context = given as HandlerContext
-      const { application } = context
-      const fingerprint = fingerprintOf(`${kind} ${method}`, payload, codec)
-      context.identify(fingerprint)
-      const run = (): unknown => handler(payload, context)
-      const named = { application, key, fingerprint, method }
-      const handled = { ...named, isPinned: isPinnedId(storedId) }
-      const call = { kind, ...named, isStored, context }
-      const { reservations } = this
-      if (!isStored) {
-        const mayBeStored = (): boolean =>
-          kind === 'message' &&
-          envelope.key !== null &&
-          this.#isRecent(this.#forgottenMs.get(methodOf(named)))
-        return this.#handle({
-          ...call,
-          run: () => (mayBeStored() ? this.#unlessStored(handled, run) : run()),
-        })
-      }
-      reservations?.supersede(storedId)
-      const isAtOwner = envelope.key !== null
-      const keyedJob = { ...named, id: storedId, group, isAtOwner }
-      const handle = (work: () => unknown): Promise<unknown> => {
-        const runStored = (): Promise<void> => outbox.onceForKey(handled, work)
-        // A job for a named node has no owner.
-        if (reservations === null || !(isAtOwner || job?.isKeyImplied))
-          return this.#handle({ ...call, run: runStored })
-        return this.#handle({ ...call, run: () => reservations.run(keyedJob, runStored) })
-      }
-      if (job?.features?.isKept !== true) return handle(run)
-      let hasRun = false
-      return handle(async () => {
-        hasRun = true
-        await run()
-        await this.results?.keep(handled, context)
-      }).then(() => (hasRun ? undefined : this.results?.repeat(handled, context)))
+      const key = this.identify(kind, envelope, payload, context)
+      const handle = (): unknown => handler(payload, context)
+      const mayBeStored = (): boolean =>
+        kind === 'message' &&
+        envelope.key !== null &&
+        this.#isRecent(this.#forgottenMs.get(methodOf(key)))
+      const run = (): unknown =>
+        mayBeStored() ? this.#unlessStored({ ...key, isPinned: false }, handle) : handle()
+      return this.#handle({ kind, ...key, isStored: false, context, run })
     }
+  }
+
+  /** Returns a call's key with the fingerprint of its payload, which its context then knows too. */
+  identify(
+    kind: 'message' | 'request',
+    { method, idempotencyKey }: Envelope,
+    payload: unknown,
+    context: HandlerContext,
+  ): JobKey {
+    const fingerprint = fingerprintOf(`${kind} ${method}`, payload, this.#deps.codec)
+    context.identify(fingerprint)
+    return { application: context.application, key: idempotencyKey as string, fingerprint, method }
+  }
+
+  /** Like `once`, for a job. A failure is not the outcome of its key, because the job is retried. */
+  onceForJob(key: JobKey, context: HandlerContext, run: () => unknown): Promise<unknown> {
+    return this.#handle({ kind: 'message', ...key, isStored: true, context, run })
   }
 
   /** Judges the key of a job that another worker is about to run. */

@@ -21,8 +21,12 @@ import type { PeerChannel } from '../session/peer-channel.ts'
 import type { ApplicationTraffic } from '../stats/application-traffic.ts'
 import { type Confirmation, LaneLedger } from '../stats/delivery-ledger.ts'
 import { envelopeBit, methodOf } from '../wire/envelope.ts'
-import { jobTermsBytesMax } from '../wire/job-terms.ts'
-import { decodeFailure, messageFrame, unawaitedName } from '../wire/message-frames.ts'
+import {
+  decodeFailure,
+  deliveryHeaderBytesMax,
+  messageFrame,
+  unawaitedName,
+} from '../wire/message-frames.ts'
 import { topicsApplication } from '../wire/topics-application.ts'
 import { SentMethods } from './sent-methods.ts'
 
@@ -127,7 +131,7 @@ export class OutboundMessages {
     const length = 1 + headerLength + bytes.length
     if (
       !fitsFrame(bytes.length, headers, this.#limit.bytesMax) &&
-      !this.#fitsAsJob(length, confirmation)
+      !this.#fitsInReserve(length, confirmation)
     ) {
       return 'ERR_NODOSUM_MESSAGE_TOO_LARGE'
     }
@@ -170,12 +174,12 @@ export class OutboundMessages {
     return this.#drain.stage === 'serving' && 2 * this.#ledger.held < this.#inFlightMax - 2
   }
 
-  /** A job's size was checked when it was stored. The header of an attempt may use the peer's reserve. */
-  #fitsAsJob(length: number, confirmation: Confirmation | null): boolean {
+  /** The size of a durable message was checked when it was stored. The header of a delivery may use the peer's reserve. */
+  #fitsInReserve(length: number, confirmation: Confirmation | null): boolean {
     const reserveBytes = this.#channel.session.peerMessageLimit?.reserveBytes ?? 0
     return (
       confirmation?.isDurable === true &&
-      length <= this.#limit.bytesMax + Math.min(jobTermsBytesMax, reserveBytes)
+      length <= this.#limit.bytesMax + Math.min(deliveryHeaderBytesMax, reserveBytes)
     )
   }
 

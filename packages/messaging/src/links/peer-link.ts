@@ -21,7 +21,7 @@ import { drainingFailure } from '../receive/admission.ts'
 import type { Handlers } from '../receive/handlers.ts'
 import { InboundMessages } from '../receive/inbound-messages.ts'
 import { InboundRequests } from '../receive/inbound-requests.ts'
-import type { IncomingJobs } from '../receive/incoming-jobs.ts'
+import type { JobBridge } from '../receive/job-bridge.ts'
 import { type NodeLoad, noLoad } from '../routing/node-load.ts'
 import { PeerChannel } from '../session/peer-channel.ts'
 import type { OldestRequests } from '../stats/oldest-requests.ts'
@@ -30,7 +30,7 @@ import { drainFrame, type LaneMark } from '../wire/drain-frames.ts'
 import { messageFrame } from '../wire/message-frames.ts'
 import { topicsApplication } from '../wire/topics-application.ts'
 import { DrainAgreement, type DrainedLanes } from './drain-agreement.ts'
-import { LocalJobs } from './local-jobs.ts'
+import type { LocalLane, LocalLaneClass } from './local-lane.ts'
 import { OutboundMessages, type ReportUndelivered } from './outbound-messages.ts'
 import { OutboundRequests } from './outbound-requests.ts'
 
@@ -43,7 +43,7 @@ export interface LinkEvents {
   handlersOf(application: ApplicationId): Handlers | null
   /** Returns the receiver for a lane of topic messages, or null if topics are not in use. */
   topicReceiver(channel: PeerChannel, lane: IncomingLane): Receiver | null
-  jobIntake(session: Session, handlers: Handlers): IncomingJobs
+  readonly bridge: JobBridge
   readonly undelivered: ReportUndelivered
   /** Called when a member announces on its session that it is draining, or no longer is. */
   peerDraining(peer: NodeId, isDraining: boolean): void
@@ -96,7 +96,7 @@ export class PeerLink {
   readonly #requests = new Map<string, OutboundRequests>()
   readonly #streams = new Map<string, StreamLane>()
   /** Empty unless the peer is this node. Bounded by the lanes of its applications. */
-  readonly #localJobs = new Map<string, LocalJobs>()
+  readonly #locals = new Map<string, LocalLane>()
   readonly #senders = new Map<number, Sender>()
   readonly #receivers = new Map<number, Receiver>()
   /** The open lanes of user applications, which a drain agrees on. */
@@ -156,9 +156,9 @@ export class PeerLink {
   }
 
   /** A shutdown does not wait for control messages to a failed member, which have no timeout and no caller. */
-  #awaitedSenders(): Iterable<Sender | LocalJobs> {
+  #awaitedSenders(): Iterable<Sender | LocalLane> {
     // Topics flush themselves, and a draining node may keep publishing until it closes.
-    const senders = [...this.#senders.values(), ...this.#localJobs.values()].filter(
+    const senders = [...this.#senders.values(), ...this.#locals.values()].filter(
       (one) => !(one instanceof OutboundMessages && one.application === topicsApplication),
     )
     if (this.#environment.directory.isPresent(this.session.peer)) return senders
@@ -205,19 +205,16 @@ export class PeerLink {
     return messages
   }
 
-  /** The jobs of a lane that this node runs itself. They end with its session, as those of a peer do. */
-  localJobs(application: ApplicationId, name: string): LocalJobs {
+  /** Finds or opens the lane on which this node calls itself without frames. */
+  localLane(application: ApplicationId, name: string, Local: LocalLaneClass<LocalLane>): LocalLane {
     const key = `${application} ${name}`
-    let jobs = this.#localJobs.get(key)
-    if (jobs === undefined) {
+    let lane = this.#locals.get(key)
+    if (lane === undefined) {
       const handlers = this.#handlers(application)
-      const intake = this.#events.jobIntake(this.session, handlers)
-      jobs = new LocalJobs(this.session, name, handlers, this.#environment, intake)
-      this.#localJobs.set(key, jobs)
-      // No lane of the session has a negative number.
-      this.#receivers.set(-this.#localJobs.size, jobs.receiver)
+      lane = new Local(this.session, name, handlers, this.#environment, this.#events.bridge)
+      this.#locals.set(key, lane)
     }
-    return jobs
+    return lane
   }
 
   /** Finds or opens a request lane. @throws `LIMIT_STREAMS`, or the error that ended the session */
@@ -249,11 +246,13 @@ export class PeerLink {
   }
 
   get hasBacklog(): boolean {
+    for (const local of this.#locals.values()) if (local.hasBacklog) return true
     return this.#messageLanes.some((one) => one.keepsBacklog && one.hasBacklog)
   }
 
   get hasReceivedWork(): boolean {
     for (const receiver of this.#receivers.values()) if (!receiver.isIdle) return true
+    for (const local of this.#locals.values()) if (!local.isIdle) return true
     this.#forgetEnded()
     return this.#ended.size > 0
   }
@@ -276,7 +275,7 @@ export class PeerLink {
 
   /** Aborts the one-way handlers of an ended session, and drops their backlog. */
   abortReceived(code: ErrorCode): void {
-    for (const lane of this.#messageLanes) lane.abort(code)
+    for (const lane of [...this.#messageLanes, ...this.#locals.values()]) lane.abort(code)
   }
 
   get #messageLanes(): readonly InboundMessages[] {
@@ -317,7 +316,7 @@ export class PeerLink {
 
   get #isIdle(): boolean {
     for (const sender of this.#senders.values()) if (!sender.isIdle) return false
-    for (const jobs of this.#localJobs.values()) if (jobs.inFlight > 0) return false
+    for (const local of this.#locals.values()) if (local.inFlight > 0) return false
     return !this.hasReceivedWork
   }
 
@@ -389,7 +388,7 @@ export class PeerLink {
         lane,
         handlers,
         this.#environment,
-        this.#events.jobIntake(this.session, handlers),
+        this.#events.bridge,
       )
     if (kind === 'requests')
       return new InboundRequests(this.#channel, lane, handlers, this.#environment)
@@ -422,7 +421,7 @@ export class PeerLink {
     this.#events.closed(this)
     this.#takeBackRefused()
     this.#outgoing.clear()
-    for (const sender of [...senders, ...this.#localJobs.values()]) sender.lost(reason)
+    for (const sender of [...senders, ...this.#locals.values()]) sender.lost(reason)
     this.agreement.ended()
     for (const receiver of [...this.#receivers.values(), ...this.#ended]) receiver.closed()
     // A sender that exits in good order has cancelled nothing, so its messages are still handled.

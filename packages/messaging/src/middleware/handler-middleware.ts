@@ -1,8 +1,8 @@
 import { errorFields, type Logger } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
+import { isThenable } from '@nodosum/kernel/internal'
 import { type AsyncScope, captureScope } from '../base/async-scope.ts'
 import { isLostHedge } from '../base/lost-hedge.ts'
-import { isThenable } from '../base/thenable.ts'
 import type {
   HandlerContext,
   HandlerInterceptor,

@@ -1,7 +1,6 @@
-import { delivererDeniedCode, jobsApplication } from '@nodosum/jobs/internal'
 import type { ApplicationId } from '@nodosum/kernel'
 import { type Group, isInGroup, quoting } from '@nodosum/kernel/internal'
-import { refusal } from '../base/failure.ts'
+import { refusal, unservedFailure } from '../base/failure.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { AccessDecision, AccessRules, CallVerb, Session } from '../ports.ts'
 import { rendezvousOwner } from '../routing/rendezvous.ts'
@@ -25,7 +24,7 @@ const handlerKinds = {
 
 export type AdmissionDependencies = Pick<
   Environment,
-  'access' | 'directory' | 'drain' | 'jobs' | 'memory' | 'self'
+  'access' | 'directory' | 'drain' | 'memory' | 'self'
 >
 
 /** The source of the calls that one `Admission` checks. */
@@ -59,26 +58,29 @@ export class Admission {
    * @param isOwed whether a drain has to finish this call
    */
   admit(call: Envelope, hasHandler: boolean, bytes = 0, nowMs = 0, isOwed = false): Failure | null {
+    const { access } = this.#deps
+    const denied = access === null ? null : this.authorize(access, call.method)
+    return denied ?? this.admitAuthorized(call, hasHandler, bytes, nowMs, isOwed)
+  }
+
+  /** Like `admit`, for a call that has passed the access rules in another sender's name. */
+  admitAuthorized(
+    call: Envelope,
+    hasHandler: boolean,
+    bytes: number,
+    nowMs: number,
+    isOwed: boolean,
+  ): Failure | null {
     const { verb, session, checkCapacity } = this.#source
     const handlers = this.#handlers
     const { access, directory, self } = this.#deps
     const { method, key } = call
-    // `JobIntake` authorizes a job that names its original sender.
-    const denied =
-      access === null || (call.job?.sender && handlerKinds[verb] === 'message')
-        ? null
-        : this.authorize(access, method)
-    if (denied !== null) return denied
     if (!hasHandler) {
       return refusal('ERR_NODOSUM_NO_HANDLER', handlers.noHandler(handlerKinds[verb], method))
     }
     const unserved = access && directory.servers?.denial(handlers.application, self)
-    // The caller has other rules. `ACL_DENIED` would make it dead-letter a job that another worker can run.
-    if (unserved)
-      return {
-        ...refusal('ERR_NODOSUM_NO_HANDLER', unserved.message),
-        remoteCode: delivererDeniedCode,
-      }
+    // The caller has other rules. `ACL_DENIED` would make it give up a call that another node can take.
+    if (unserved) return unservedFailure(unserved.message)
     if (
       verb === 'request' &&
       session.controlIsLate &&
@@ -86,12 +88,7 @@ export class Admission {
     )
       return slowReaderFailure(session.peer)
     // Check draining before capacity, because only a draining rejection makes the caller retry elsewhere.
-    if (
-      handlers.draining &&
-      !isOwed &&
-      !(call.job && this.#deps.jobs.lastResort(handlers.application))
-    )
-      return drainingFailure()
+    if (handlers.draining && !isOwed) return drainingFailure()
     const full = checkCapacity?.() ?? null
     if (full !== null) return full
     if (key !== null && !this.#owns(handlers.application, key, call.group)) {
@@ -103,8 +100,7 @@ export class Admission {
 
   /** Checks only the access rules. Decisions are cached until the rules change. */
   authorize(rules: AccessRules, method: string | null): Failure | null {
-    // Job control messages are authorized by the application that they concern.
-    if (this.#handlers.application === jobsApplication) return null
+    if (this.#handlers.authorizesCalls) return null
     if (rules !== this.#rules) {
       this.#rules = rules
       this.#decisions.clear()

@@ -1,8 +1,7 @@
-import { RetryAfterError } from '@nodosum/jobs/internal'
-import { type ApplicationId, errorFields, isNodosumError, type NodeId } from '@nodosum/kernel'
+import { type ApplicationId, errorFields, isNodosumError } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
 import { CallingHandler } from '../base/calling-handler.ts'
-import { DeclaredFailure, invalid, ReadyFailure, refusal } from '../base/failure.ts'
+import { asksForRetry, DeclaredFailure, invalid, ReadyFailure, refusal } from '../base/failure.ts'
 import { isLostHedge } from '../base/lost-hedge.ts'
 import type { EnqueueCalls } from '../contracts/enqueue-call.ts'
 import type {
@@ -46,15 +45,6 @@ type HandlersDependencies = Pick<
   | 'turn'
 >
 
-/** Reserves message handler slots for jobs. See `WorkerSlots`. */
-export interface JobSlots {
-  readonly permits: { readonly isAtConcurrencyLimit: boolean } | null
-  arrived(sender: NodeId, isolation: number, nowMs: number): boolean
-  started(isolation: number, hasSlot: boolean, isFragile?: boolean, crashes?: number): () => void
-  crowded(): void
-  schedule(): void
-}
-
 /** Holds one application's handlers on this node, and counts how many are running. */
 export class Handlers {
   readonly application: ApplicationId
@@ -73,14 +63,14 @@ export class Handlers {
   readonly importance: { readonly messages: Importance; readonly requests: Importance }
   onMessage: MessageHandler | null = null
   onRequest: RequestHandler | null = null
-  /** Null until the application gets jobs. */
-  slots: JobSlots | null = null
+  /** Is told when a message handler's slot becomes free, and when a message without a reservation has taken the last. */
+  slotWatcher: { schedule(): void; crowded(): void } | null = null
+  /** Whether the handlers apply the access rules themselves, to what each call concerns. */
+  authorizesCalls = false
   /** Whether the node is draining and rejects new work. */
   draining = false
   /** The number of running handlers whose calls `currentHandler` does not recognise. */
   untracked = 0
-  /** Whether the contract has a `job()`. */
-  hasJobs = false
   /** Calls denied by the access rules, or that would have been denied in a dry run. */
   readonly denied: { refused: number; dryRun: number } = { refused: 0, dryRun: 0 }
   #methods: ReadonlyMap<string, MethodHandler> = new Map()
@@ -154,7 +144,6 @@ export class Handlers {
     }
     this.#methods = methods
     this.#topics = topics
-    this.hasJobs = [...methods.values()].some((method) => 'isJob' in method)
   }
 
   /** @param method the contract method, or null for an untyped call */
@@ -250,7 +239,7 @@ export class Handlers {
 
   messageFinished(): void {
     this.#messages -= 1
-    this.slots?.schedule()
+    this.slotWatcher?.schedule()
     // Resume one lane at a time, because a resumed lane may take the free handler slot.
     for (const resume of this.#paused) {
       if (this.messagesAreFull) return
@@ -292,7 +281,7 @@ export class Handlers {
     context: MessageContext & { readonly method: string | null },
     error: unknown,
   ): void {
-    // A job has already waited for this. The sender of another call may repeat it with the same key.
+    // The sender may repeat the call with the same key.
     void (context as Partial<HandlerContext>).undoFirstTime?.()
     // Do not count these as handler failures: either no handler ran, or it threw a declared error.
     if (error instanceof ReadyFailure || error instanceof DeclaredFailure) return
@@ -302,8 +291,7 @@ export class Handlers {
     const { messages, requests } = this.traffic
     const counters = kind === 'message' ? messages : requests
     counters.handlerErrors += 1
-    if (!this.policy.isControl)
-      this.failures.failed(context.method, error instanceof RetryAfterError)
+    if (!this.policy.isControl) this.failures.failed(context.method, asksForRetry(error))
     this.#deps.logger.warn(
       {
         event: 'handler.failed',

@@ -1,6 +1,5 @@
-import { quoting } from '@nodosum/kernel/internal'
+import { isThenable, quoting } from '@nodosum/kernel/internal'
 import { refusal } from '../base/failure.ts'
-import { isThenable } from '../base/thenable.ts'
 import type { MessageHandler } from '../contracts/handler.ts'
 import type { KeyGate } from '../routing/key-gate.ts'
 import { envelopeBit } from '../wire/envelope.ts'

@@ -62,7 +62,7 @@ export class LanePauses {
   filled(): void {
     this.#pause(pauseReason.handlers)
     this.#handlers.whenMessageSlotFree(this.#onSlotFree)
-    this.#handlers.slots?.crowded()
+    this.#handlers.slotWatcher?.crowded()
   }
 
   /** Call after a handler returns, even if it returned a promise. */

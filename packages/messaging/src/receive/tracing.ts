@@ -1,4 +1,3 @@
-import { postponedCode } from '@nodosum/jobs/internal'
 import {
   errorFields,
   type TracedCall,
@@ -6,11 +5,10 @@ import {
   type TracedRefusal,
   type Tracing,
 } from '@nodosum/kernel'
-import { redactHandlerText } from '@nodosum/kernel/internal'
+import { isThenable, redactHandlerText } from '@nodosum/kernel/internal'
 import type { CallingHandler } from '../base/calling-handler.ts'
 import { runHandler } from '../base/current-handler.ts'
-import { DeclaredFailure, ReadyFailure } from '../base/failure.ts'
-import { isThenable } from '../base/thenable.ts'
+import { DeclaredFailure, postponementMsOf, ReadyFailure } from '../base/failure.ts'
 import type { HandlerContext } from '../contracts/handler-context.ts'
 import { headersMax } from '../wire/envelope.ts'
 import type { Handlers } from './handlers.ts'
@@ -36,8 +34,8 @@ export function runTraced<Payload, Result>(
   const trace = tracing.handling({ ...ids, ...arrival, payload })
   context.trace = trace
   const threw = (error: unknown): void => {
-    if (error instanceof ReadyFailure && error.failure.remoteCode === postponedCode)
-      trace.postponed?.(error.failure.retryAfterMs)
+    const postponementMs = postponementMsOf(error)
+    if (postponementMs !== null) trace.postponed?.(postponementMs)
     else trace.failed(tracedFailure(error))
     trace.ended()
   }

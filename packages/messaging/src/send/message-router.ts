@@ -1,9 +1,8 @@
 import type { NodosumError } from '@nodosum/kernel'
 import { type EncodedPayload, toOwnedPayload } from '@nodosum/kernel/codec'
 import { allOrThrow } from '../base/send-to-each.ts'
-import { isTooLarge } from '../base/size-limit.ts'
 import { isRule, keyOf, type Target, type TargetRule } from '../base/target.ts'
-import { asReceived, encodeHeaders } from '../wire/envelope.ts'
+import { encodeHeaders } from '../wire/envelope.ts'
 import { type Choice, canaryDraw, chooseByRule } from './choose-node.ts'
 import { type Fields, KeyedSends } from './keyed-sends.ts'
 import type { SendSettings } from './peer-lane.ts'
@@ -11,11 +10,11 @@ import { RoutedSend, type Routes } from './routed-send.ts'
 
 /** Takes the encoded messages of one lane to the nodes that their targets select. */
 export class MessageRouter {
-  readonly #routes: Routes
+  readonly routes: Routes
   readonly #keyed: KeyedSends
 
   constructor(routes: Routes) {
-    this.#routes = routes
+    this.routes = routes
     this.#keyed = new KeyedSends(routes)
   }
 
@@ -31,33 +30,8 @@ export class MessageRouter {
   ): Promise<string | readonly string[]> {
     if (isRule(to)) return this.#sendByRule(to, encoded, extra, settings)
     const headers = encodeHeaders(extra)
-    if (typeof to === 'string') return this.#routes.laneTo(to).send(encoded, headers, settings)
+    if (typeof to === 'string') return this.routes.laneTo(to).send(encoded, headers, settings)
     return this.#sendToEach(to, encoded, headers, settings)
-  }
-
-  /** Makes one attempt of a job, which is never rerouted. If this node is the worker, nothing is framed. */
-  sendJob(
-    to: Target,
-    encoded: EncodedPayload,
-    fields: Fields,
-    settings: SendSettings,
-  ): Promise<unknown> {
-    const { environment, handlers, loadOf } = this.#routes
-    const { self, directory, random, messageBytesMax } = environment
-    if (isRule(to)) {
-      const { application, policy } = handlers
-      const [view, draw] = [{ directory, random }, canaryDraw(to, environment)]
-      const { node, group } = chooseByRule(to, application, view, policy.avoided, draw, loadOf)
-      return this.sendJob(node, encoded, { key: keyOf(to), group, ...fields }, settings)
-    }
-    // The lane rejects an oversized job, which a node with a higher limit may have stored.
-    const isLocal =
-      to === self && fields.job && !isTooLarge(encoded.bytes.length, 0, messageBytesMax)
-    const local = isLocal ? this.#routes.laneTo(self).localJobs() : null
-    return (
-      local?.run(encoded, asReceived(fields), settings.marks) ??
-      this.send(to, encoded, fields, settings)
-    )
   }
 
   #sendByRule(
@@ -66,7 +40,7 @@ export class MessageRouter {
     extra: Fields,
     settings: SendSettings,
   ): Promise<string> {
-    const { environment, handlers, loadOf } = this.#routes
+    const { environment, handlers, loadOf } = this.routes
     const { application, policy } = handlers
     const draw = canaryDraw(rule, environment)
     // Messages also avoid nodes whose request circuit breaker is open.
@@ -100,7 +74,7 @@ export class MessageRouter {
       id: null,
       tried: null,
     }
-    return new RoutedSend(message, node, this.#routes).send()
+    return new RoutedSend(message, node, this.routes).send()
   }
 
   sendWhenFresh(
@@ -110,7 +84,7 @@ export class MessageRouter {
     settings: SendSettings,
   ): Promise<string | readonly string[]> {
     const fields = { ...extra, headers: extra.headers && { ...extra.headers } }
-    return this.#routes.environment.view.whenFresh(
+    return this.routes.environment.view.whenFresh(
       settings.timeoutMs,
       settings.signal,
       (timeoutMs) => this.send(to, payload, fields, { ...settings, timeoutMs }),
@@ -126,7 +100,7 @@ export class MessageRouter {
     // Copy the payload once for all nodes, in case some sends are queued.
     const payload = toOwnedPayload(encoded)
     const nodes = [...to]
-    const sends = nodes.map((node) => this.#routes.laneTo(node).send(payload, headers, settings))
+    const sends = nodes.map((node) => this.routes.laneTo(node).send(payload, headers, settings))
     return await allOrThrow(nodes, sends)
   }
 }

@@ -14,7 +14,7 @@ import { messagingLimit } from '../base/limit.ts'
 import { deliveryMsMax } from '../base/stored-call.ts'
 import { cancelled } from '../base/waits.ts'
 import type { Environment } from '../environment/environment.ts'
-import type { LocalJobs } from '../links/local-jobs.ts'
+import type { LocalLane, LocalLaneClass } from '../links/local-lane.ts'
 import type { OutboundMessages } from '../links/outbound-messages.ts'
 import { type LaneLinks, openingPatienceMs } from '../links/peer-links.ts'
 import { type TimedCall, TimedCalls } from '../links/timed-calls.ts'
@@ -31,7 +31,7 @@ export interface SendSettings {
   /** Extra envelope bits, such as `broadcast` and `nested`. */
   readonly marks: number
   /**
-   * True for a job or gap notice, which the caller resends until it is confirmed. Once the message
+   * True for a message that the caller resends until it is confirmed. Once the message
    * is accepted, its confirmation times out after `deliveryMsMax` instead of the rest of `timeoutMs`.
    */
   readonly isDurable: boolean
@@ -148,7 +148,7 @@ export class PeerLane {
   #out: OutboundMessages | null = null
   /** Outlives `#out` while the peer is unreachable, when messages may still be in flight. */
   #lastOut: OutboundMessages | null = null
-  #localJobs: LocalJobs | null = null
+  #local: LocalLane | null = null
   /** All pending sends, with their deadlines. */
   readonly #open: TimedCalls<Send>
   #sends = 0
@@ -182,7 +182,7 @@ export class PeerLane {
   /** Counts queued sends, messages that have not started, and handlers whose confirmation is awaited. */
   get load(): NodeLoad {
     const out = this.#out
-    const pending = this.waiting + (this.#localJobs?.inFlight ?? 0)
+    const pending = this.waiting + (this.#local?.inFlight ?? 0)
     if (out === null) return { pending, costMs: 0 }
     return { pending: pending + out.inFlight, costMs: out.cost.ms(this.#scheduler.nowMs()) }
   }
@@ -239,13 +239,13 @@ export class PeerLane {
       : null
   }
 
-  /** For the lane to this node. Returns null if a job cannot run here now, in which case `send` reports why. */
-  localJobs(): LocalJobs | null {
+  /** For the lane to this node. Returns null if no call can be made now, in which case `send` reports why. */
+  localLane<Lane extends LocalLane>(Local: LocalLaneClass<Lane>): Lane | null {
     if ((this.#links.problem(this.peer) ?? this.#denial()) !== null) return null
     const { application, name } = this.#lane
-    if (this.#localJobs?.session.closed !== false)
-      this.#localJobs = this.#links.get(this.peer)?.localJobs(application, name) ?? null
-    return this.#localJobs
+    if (this.#local?.session.closed !== false)
+      this.#local = this.#links.get(this.peer)?.localLane(application, name, Local) ?? null
+    return this.#local as Lane | null
   }
 
   /** The lane of the current session. */

@@ -49,6 +49,7 @@ export class ApplicationTable {
     this.#deps = deps
     this.#applications = new BoundedMap(deps.environment.options.applicationsMax)
     this.jobChannel = this.#create(jobsApplication as ApplicationId)
+    this.jobChannel.handlers.authorizesCalls = true
     this.topicChannel = this.#create(topicsApplication)
   }
 
@@ -108,7 +109,7 @@ export class ApplicationTable {
     this.#isDraining = isDraining
     for (const handlers of this.#ofUsers) {
       handlers.draining = isDraining
-      if (!isDraining) handlers.slots?.schedule()
+      if (!isDraining) handlers.slotWatcher?.schedule()
     }
   }
 

@@ -1,6 +1,7 @@
 import type { StoredSnapshot } from '@nodosum/jobs/internal'
 import {
   type JobInspector,
+  type JobShutdown,
   type Jobs,
   jobsApplication,
   sharedStoreApplication,
@@ -26,16 +27,12 @@ import type { Implementation } from '../contracts/implement.ts'
 import type { MessageMethod } from '../contracts/method.ts'
 import type { PublishCall } from '../contracts/publish-call.ts'
 import type { TypedCalls } from '../contracts/typed-calls.ts'
-import type { DeadLetter, DeadLetters } from '../durable/dead-letters.ts'
-import { type CallOutbox, DurableMessages } from '../durable/durable-messages.ts'
-import { JobIntake } from '../durable/job-intake.ts'
-import type { JobShutdown } from '../durable/job-shutdown.ts'
-import { type NamedJobs, namedJobs } from '../durable/named-jobs.ts'
-import { NodeJobs } from '../durable/node-jobs.ts'
-import { storedSizeError } from '../durable/stored-size.ts'
 import type { Environment } from '../environment/environment.ts'
 import { createEnvironment } from '../environment/environment.ts'
-import { handledMin } from '../environment/handled-messages.ts'
+import type { DeadLetter, DeadLetters } from '../jobs-bridge/dead-letters.ts'
+import { JobIntake } from '../jobs-bridge/job-intake.ts'
+import { type NamedJobs, namedJobs } from '../jobs-bridge/named-jobs.ts'
+import { type CallOutbox, type Jobs as NodeJobs, nodeJobs } from '../jobs-bridge/node-jobs.ts'
 import { PeerLinks } from '../links/peer-links.ts'
 import { HandlerMiddleware } from '../middleware/handler-middleware.ts'
 import { OutgoingChain } from '../middleware/outgoing-middleware.ts'
@@ -86,7 +83,6 @@ export class MessagingService {
   readonly #options: MessagingOptions
   readonly #links: PeerLinks
   readonly #applications: ApplicationTable
-  readonly #durable: DurableMessages
   readonly #shutdown: Shutdown
   #announced: string | null = ''
   #tracer: Tracing | null = null
@@ -109,21 +105,22 @@ export class MessagingService {
       ...{ self: self.nodeId, bootId: self.bootId, options: this.#options },
       ...{ directory, scheduler, random, logger, messageBytesMax, codec },
     }
-    const outbox = new DurableMessages({
-      ...context,
-      audit,
-      isControl,
-      channel: () => this.#jobs.channel,
-      identity: () => options.identity?.() ?? null,
-      hasFreeSlot: (id) => this.#applications.get(id)?.handlers.messagesAreFull === false,
-      opened: () => this.#announce(),
+    this.#jobs = nodeJobs({
+      ...{ ...context, audit, control, isControl },
       openStore: options.openStore ?? null,
+      openRegisters: options.storeRegisters,
       onlyEnqueues: options.onlyEnqueues,
+      storeOpened: () => this.#announce(),
+      identity: () => options.identity?.() ?? null,
+      sessionOf: (peer) => sessions.get(peer),
+      channel: () => this.#applications.jobChannel.application,
+      handlersOf: (id) => this.#applications.get(id)?.handlers,
+      hasRunningHandlers: () => this.#applications.busy > 0,
       application: (id) => this.application(id),
-      access: () => this.#environment.access,
-      sizeError: (message) => storedSizeError(message, this.#links, this.#environment),
+      environment: () => this.#environment,
+      links: () => this.#links,
     })
-    this.#durable = outbox
+    const outbox = this.#jobs.stored
     const { middleware = [], outgoingMiddleware = [], onError } = options
     const hasHooks = middleware.length > 0 || onError !== undefined
     // A client has a session, but is not a member.
@@ -140,8 +137,7 @@ export class MessagingService {
     this.#environment = createEnvironment({ ...context, ...parts }, sessions, isControl)
     this.#links = new PeerLinks(this.#environment, options.sessions, {
       handlersOf: (id) => this.#applications.handlersForPeer(id),
-      jobIntake: (session, handlers) =>
-        new JobIntake(session, handlers, this.#environment, this.#jobs),
+      bridge: (runner, outcomes) => new JobIntake(runner, outcomes, this.#environment, this.#jobs),
       topicReceiver: (peer, lane) => this.topics.service?.receiver(peer, lane) ?? null,
       undelivered: (message, lostBy) => {
         const { application, method = null, code, to: peer } = message
@@ -173,18 +169,8 @@ export class MessagingService {
       isControl,
       handlersChanged: () => this.#announce(),
     })
-    this.#jobs = new NodeJobs({
-      ...{ environment: this.#environment, durable: outbox, audit, control },
-      registers: async () => {
-        if (options.storeRegisters === undefined) return undefined
-        await outbox.open()
-        // Tables that were never migrated have neither an id nor registers.
-        return outbox.sharedId === null ? undefined : options.storeRegisters()
-      },
-      application: this.#applications.jobChannel.application,
-      handlersOf: (id) => this.#applications.get(id)?.handlers,
-      hasRunningHandlers: () => this.#applications.busy > 0,
-    })
+    this.#applications.jobChannel.application.onMessage(this.#jobs.control.onMessage)
+    this.#applications.jobChannel.application.onRequest(this.#jobs.control.onRequest)
     this.jobShutdown = this.#jobs.shutdown
     this.jobs = this.#jobs.queries
     this.jobInspector = this.#jobs.inspector
@@ -210,7 +196,7 @@ export class MessagingService {
     })
     this.#shutdown = new Shutdown({
       ...{ environment: this.#environment, links: this.#links, applications: this.#applications },
-      ...{ durable: outbox, jobs: this.#jobs, topics: this.topics, states: this.states },
+      ...{ jobs: this.#jobs, topics: this.topics, states: this.states },
       work: this.work,
     })
   }
@@ -233,10 +219,10 @@ export class MessagingService {
     if (state !== undefined) this.states.open(id, state)
     handlers.implement(implementation)
     if (handlerConcurrencyMax !== undefined) handlers.policy.configure({ handlerConcurrencyMax })
-    this.#jobs.control.limit(id, clusterLimits)
+    this.#jobs.workers.limit(id, clusterLimits)
     this.#announce()
     // Its stored jobs need not wait for the next poll.
-    this.#durable.outbox?.wake()
+    this.#jobs.stored.outbox?.wake()
   }
 
   /** Returns the methods of the contract that this node implements; none for any other application. */
@@ -287,8 +273,8 @@ export class MessagingService {
 
   /** Calls the listener for each job that this node dead-letters. @returns a function that removes it */
   onDeadLetter(listener: (letter: DeadLetter) => void): () => void {
-    this.#durable.deadLetterListeners.add(listener)
-    return () => void this.#durable.deadLetterListeners.delete(listener)
+    this.#jobs.stored.deadLetterListeners.add(listener)
+    return () => void this.#jobs.stored.deadLetterListeners.delete(listener)
   }
 
   /**
@@ -301,7 +287,7 @@ export class MessagingService {
       handlers.policy.forgetRoutes(peer)
     }
     this.#environment.missing.prune()
-    this.#durable.outbox?.workersChanged()
+    this.#jobs.stored.outbox?.workersChanged()
   }
 
   /** Call this when a member is draining, so that it is notified of missed broadcasts if it returns. */
@@ -311,7 +297,7 @@ export class MessagingService {
 
   /** Call this when a member has ended for good, so that its circuit breakers and error budgets end too. */
   memberGone(peer: NodeId): void {
-    this.#durable.outbox?.memberGone()
+    this.#jobs.stored.outbox?.memberGone()
     const isListed = this.#environment.directory.bootId?.(peer) !== undefined
     if (!isListed) this.#environment.drain.forget(peer)
     for (const { application, handlers } of this.#applications.all) {
@@ -377,12 +363,10 @@ export class MessagingService {
   /** Reports the sizes of messaging's bounded tables. */
   countTables(tables: TableSizes): void {
     this.#applications.countTables(tables)
-    tables.add('handled_messages', { size: this.#environment.handled.size, max: 2 * handledMin })
     const { bytes, maxBytes } = this.#environment.broadcasts
     tables.add('queued_broadcast_bytes', { size: bytes, max: maxBytes })
     this.#environment.keyed.countTables(tables)
     this.#environment.peers?.countTables(tables)
-    this.#durable.countTables(tables)
     this.#jobs.countTables(tables)
     this.#links.countTables(tables)
     this.topics.service?.countTables(tables)
@@ -391,17 +375,17 @@ export class MessagingService {
 
   /** Whether other nodes use the same store. */
   get isStoreShared(): boolean {
-    return (this.#durable.store?.leaseMs ?? null) !== null
+    return this.#jobs.stored.store?.isShared === true
   }
 
   /** A snapshot of the outbox; null until the store is open. */
   get stored(): StoredSnapshot | null {
-    return this.#durable.outbox?.snapshot() ?? null
+    return this.#jobs.stored.outbox?.snapshot() ?? null
   }
 
   /** Returns the health of the job store. Reports healthy if the node has no store. */
   storeHealth(): HealthCheck {
-    return this.#durable.health()
+    return this.#jobs.stored.health()
   }
 
   /** Returns the checks of the stored jobs; without an open store, only if this worker has got unusable ones. */
@@ -450,7 +434,7 @@ export class MessagingService {
 
   /** Whether this node is about to start or settle jobs. */
   get hasDueJobs(): boolean {
-    return this.#durable.outbox?.hasWork === true
+    return this.#jobs.stored.outbox?.hasWork === true
   }
 
   /**
@@ -486,12 +470,12 @@ export class MessagingService {
    * @throws `CONFIG_INVALID` for a node without a store, `SHUT_DOWN`, and the errors of `openStore`
    */
   openOutbox(): Promise<CallOutbox> {
-    return this.#durable.open()
+    return this.#jobs.stored.open()
   }
 
   /** Gives a node without a store one for `namedJobs`. Durable sends are still rejected. */
   useVolatileStore(open: () => Promise<MessageStore>): void {
-    this.#durable.openVolatileStore = open
+    this.#jobs.stored.openVolatileStore = open
   }
 
   /**
@@ -500,7 +484,7 @@ export class MessagingService {
    * @param application the internal application that all nodes with a store run
    */
   relayStored(application: string): void {
-    this.#durable.enableHandoff(this.application(application))
+    this.#jobs.stored.enableHandoff(this.application(application))
   }
 
   /**
@@ -516,24 +500,23 @@ export class MessagingService {
     leftMs?: () => number,
   ): Promise<void> {
     this.#shutdown.drainJobs()
-    return this.#durable.handOff(isOver, includesRunning, leftMs)
+    return this.#jobs.stored.handOff(isOver, includesRunning, leftMs)
   }
 
   /** Backs up the store to a new file. @throws the errors of `openOutbox` and `MessageStore.backUp` */
   async backUpStore(path: string): Promise<void> {
     await this.openOutbox()
-    await this.#durable.store?.backUp(path)
+    await this.#jobs.stored.store?.backUp(path)
   }
 
   /** Closes the store. Call this after `close`, once the sessions have ended. */
   closeStore(): Promise<void> {
-    this.#jobs.running.close()
     this.#environment.drops.close()
-    return this.#durable.closeStore()
+    return this.#jobs.close()
   }
 
   #announce(): void {
-    const { sharedId } = this.#durable
+    const { sharedId } = this.#jobs.stored
     const running = [...this.#applications.values()]
       .filter(({ handlers }) => handlers.isRunning)
       .map(({ handlers }) => handlers.application)
@@ -543,7 +526,7 @@ export class MessagingService {
     if (text === this.#announced) return
     this.#announced = text
     this.#environment.directory.announce(running)
-    this.#durable.outbox?.workersChanged()
+    this.#jobs.stored.outbox?.workersChanged()
   }
 
   /** Makes queued sends try another session. `PeerLink` settles the calls that were already sent. */
@@ -551,7 +534,7 @@ export class MessagingService {
     this.#environment.scheduler.immediate(() => {
       if (this.#shutdown.isClosing) return
       for (const { application } of this.#applications.all) application.sessionLost(peer)
-      this.#jobs.control.sessionLost(peer)
+      this.#jobs.sessionLost(peer)
       this.topics.service?.feeds.sessionLost(peer)
     })
   }

@@ -1,7 +1,6 @@
 import { NodosumError } from '@nodosum/kernel'
-import type { DurableMessages } from '../durable/durable-messages.ts'
-import type { NodeJobs } from '../durable/node-jobs.ts'
 import type { Environment } from '../environment/environment.ts'
+import type { Jobs } from '../jobs-bridge/node-jobs.ts'
 import type { PeerLinks } from '../links/peer-links.ts'
 import type { StateRegistry } from '../state/state-registry.ts'
 import type { LazyTopics } from '../topics/lazy-topics.ts'
@@ -13,8 +12,7 @@ interface Parts {
   readonly environment: Environment
   readonly links: PeerLinks
   readonly applications: ApplicationTable
-  readonly durable: DurableMessages
-  readonly jobs: NodeJobs
+  readonly jobs: Jobs
   readonly topics: LazyTopics
   readonly states: StateRegistry
   readonly work: WorkDrain
@@ -47,12 +45,12 @@ export class Shutdown {
   }
 
   undrain(): void {
-    const { environment, durable, jobs, work } = this.#parts
+    const { environment, jobs, work } = this.#parts
     if (this.#closing !== null)
       throw new NodosumError('ERR_NODOSUM_SHUT_DOWN', 'this node is closed')
     work.undo()
-    durable.undrain()
-    jobs.running.isDraining = false
+    jobs.stored.undrain()
+    jobs.drain.isDraining = false
     const { gaps, scheduler } = environment
     const sinceMs = this.#drainedMs
     this.#drainedMs = null
@@ -80,7 +78,7 @@ export class Shutdown {
   }
 
   close(): Promise<void> {
-    const { environment, links, applications, durable, jobs, topics, states } = this.#parts
+    const { environment, links, applications, jobs, topics, states } = this.#parts
     if (this.#closing === null) {
       const error = closedError()
       const hasFlushed = environment.view.closing !== null
@@ -89,7 +87,6 @@ export class Shutdown {
       this.#closing = flushed(environment, () => (hasFlushed ? 0 : links.notStarted)).then(() =>
         this.#refuseAll(error),
       )
-      durable.stop(error)
       jobs.stop(error)
       links.close(error)
       topics.close()

@@ -1,6 +1,6 @@
 import { type Clock, type ErrorCode, NodosumError } from '@nodosum/kernel'
+import { isThenable } from '@nodosum/kernel/internal'
 import { type AsyncScope, captureScope } from '../base/async-scope.ts'
-import { isThenable } from '../base/thenable.ts'
 import { ContractError } from '../contracts/contract-error.ts'
 import type { Entry, EntryTable } from './entry-table.ts'
 import type { StateCounters, StateEntry } from './types.ts'

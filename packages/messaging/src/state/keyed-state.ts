@@ -1,4 +1,4 @@
-import { keyMovedCode } from '@nodosum/jobs/internal'
+import { asInterruption } from '@nodosum/jobs/internal'
 import type { NodosumError } from '@nodosum/kernel'
 import { inRootContext } from '@nodosum/kernel/node'
 import {
@@ -7,7 +7,7 @@ import {
   checkCallOptions,
   checkFunction,
 } from '@nodosum/kernel/options'
-import { handlerFailure, invalid, ReadyFailure, refusal } from '../base/failure.ts'
+import { invalid, keyMovedFailure, ReadyFailure, refusal } from '../base/failure.ts'
 import { checkKey } from '../base/rule-checks.ts'
 import { isSchema } from '../base/standard-schema.ts'
 import { openState } from '../base/state-brand.ts'
@@ -115,9 +115,9 @@ export function keyedState<T>(options: KeyedStateOptions<T>): KeyedState<T> {
   return Object.freeze(definition)
 }
 
-/** Fails a job without costing it an attempt. Unlike a rejection, it marks the next run as redelivered. */
 function toKeyMoved({ code, message }: NodosumError): Error {
-  return Object.assign(new ReadyFailure(handlerFailure({ code: keyMovedCode, message })), { code })
+  const error = Object.assign(new ReadyFailure(keyMovedFailure(message)), { code })
+  return asInterruption(error, { kind: 'returned', why: 'key-moved' })
 }
 
 /** Makes the caller see the error as this node's rejection, which it may retry, not as a handler failure. */

@@ -1,7 +1,7 @@
 import { errorFields } from '@nodosum/kernel'
+import { isThenable } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node'
 import { topicHandler } from '../base/current-handler.ts'
-import { isThenable } from '../base/thenable.ts'
 import { callHandler, HandlerContext, type MessageContext } from '../contracts/handler-context.ts'
 import type { Gap, SubscribeOptions } from '../contracts/topic-calls.ts'
 import type { TopicDrain } from '../environment/topic-drain.ts'

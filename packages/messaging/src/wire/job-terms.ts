@@ -1,33 +1,7 @@
-import type { ByteReader, ByteWriter } from '@nodosum/kernel'
-
 /** The header of one attempt of a job. */
-export interface JobTerms {
-  /** Whether the worker has reserved a slot for the job, and for which isolation. */
-  readonly hasSlot: boolean
-  readonly isolation: number
-  /** The sender's monotonic clock, and how long the job may wait at the worker. */
-  readonly sentMs: number
-  readonly startWithinMs: number
-  /** The handler timeout; 0 for none. */
-  readonly timeoutMs: number
-  /** The node that enqueued the job, if another node delivers it. `from` is empty if it was not recorded. */
-  readonly sender: { readonly from: string; readonly identity: string | null } | null
-  /** Whether a failure dead-letters the job. Earlier releases neither send nor read this and `features`. */
-  readonly isLast?: boolean | undefined
-  /** Whether a crash dead-letters the job. Default: `isLast`. */
-  readonly isFragile?: boolean | undefined
-  /** How often in a row the job has crashed, up to 7. Earlier releases neither send nor read it. */
-  readonly crashes?: number | undefined
-  /** The handler sees the idempotency key as `context.key`, whether or not this worker owns it. */
-  readonly isKeyImplied?: boolean | undefined
-  /** `id` is the caller's own id or empty. If `plannedMs` is above 0, it is the id of the job's stored schedule. */
-  readonly features?:
-    | { readonly isKept: boolean; readonly id: string; readonly plannedMs: number }
-    | undefined
-}
 
-/** The bytes by which a job may exceed the message size limit, for this header. */
-export const jobTermsBytesMax = 768
+import type { ByteReader, ByteWriter } from '@nodosum/kernel'
+import type { JobTerms } from '@nodosum/kernel/internal'
 
 const senderBytesMax = 2_048
 const slotBit = 0x10

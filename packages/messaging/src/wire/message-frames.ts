@@ -37,6 +37,9 @@ export const messageFrame = {
 /** Bytes reserved for the envelope, so that messages, requests and replies have the same payload limit. */
 export const envelopeBytesMax = 64
 
+/** The bytes by which a durable message may exceed the size limit, for the header that each delivery adds. */
+export const deliveryHeaderBytesMax = 768
+
 /** The wire form of a handler error or a rejection. */
 export interface Failure {
   /** A Nodosum error code, or empty for a handler error. */

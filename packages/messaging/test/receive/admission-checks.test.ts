@@ -1,4 +1,3 @@
-import { jobsApplication } from '@nodosum/jobs/internal'
 import { describe, expect, it, vi } from 'vitest'
 import { refusal } from '../../src/base/failure.ts'
 import { MemoryBudget } from '../../src/overload/memory-budget.ts'
@@ -91,11 +90,10 @@ describe.each([
     expect(outcome()).toBe(verb === 'request' ? 'OVERLOAD' : 'admitted')
   })
 
-  it('is left to the job intake to authorize only if it is a message that names its sender', () => {
+  it('is authorized even if its header names another sender', () => {
     const { deps, outcome } = setup(verb)
     deps.access = allowing('nothing')
-    expect([outcome(), outcome({ job: {} })]).toEqual(['ACL_DENIED', 'ACL_DENIED'])
-    expect(outcome({ job: { sender: {} } })).toBe(unlessMessage('ACL_DENIED'))
+    expect([outcome(), outcome({ job: { sender: {} } })]).toEqual(['ACL_DENIED', 'ACL_DENIED'])
   })
 })
 
@@ -133,10 +131,10 @@ describe('Admission', () => {
     expect([admit({}, true, 100), admit()]).toEqual([null, null])
   })
 
-  it('exempts job control messages from access rules', () => {
+  it('leaves the access rules to handlers that apply them', () => {
     const { deps, handlers, admit } = setup('request')
     deps.access = allowing('nothing')
-    handlers.application = jobsApplication
+    Object.assign(handlers, { authorizesCalls: true })
     expect(admit()).toBeNull()
   })
 

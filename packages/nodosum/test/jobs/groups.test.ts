@@ -2,7 +2,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { z } from 'zod'
 import { onePostgres } from '../../../../tools/test-support/src/postgres-server.ts'
-import { StoreQueries } from '../../../messaging/src/durable/store-queries.ts'
+import { StoreQueries } from '../../../jobs/src/node/store-queries.ts'
 import {
   contract,
   createJobClient,
@@ -173,8 +173,8 @@ it('changes no store while another has only nodes that would ignore the group', 
   const spy = vi.spyOn(StoreQueries.prototype, 'answer')
   onTestFinished(() => spy.mockRestore())
   spy.mockImplementation(function (this: StoreQueries, request, caller) {
-    const isOutdated = 'canSelect' in request && this.accessOf(caller).self === 'worker'
-    return answer.call(this, isOutdated ? { kind: 'query', verb: 'store' } : request, caller)
+    const isOutdated = request.verb === 'canSelect' && this.accessOf(caller).self === 'worker'
+    return answer.call(this, isOutdated ? { verb: 'identify' } : request, caller)
   })
   await web.enqueue(work.run, '', { ...later, group: 'a' })
   for (const call of [jobs.list, jobs.count, jobs.cancelAll.bind(null, work)])

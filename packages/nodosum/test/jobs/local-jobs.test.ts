@@ -1,7 +1,7 @@
 // @module-tag ci
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { InboundMessages } from '../../../messaging/src/receive/inbound-messages.ts'
+import { LocalWorker } from '../../../messaging/src/jobs-bridge/local-worker.ts'
 import { ownerOf, PermanentError } from '../../src/index.ts'
 import { jobCluster, numbered, work } from './job-cluster.ts'
 
@@ -57,7 +57,7 @@ async function observe(from: string) {
 }
 
 it('a job looks the same whether its own node or another runs it', async () => {
-  const direct = vi.spyOn(InboundMessages.prototype, 'localJob')
+  const direct = vi.spyOn(LocalWorker.prototype, 'run')
   onTestFinished(() => direct.mockRestore())
   const remote = await observe('web')
   expect([remote.seen.length, remote.dead.length, remote.byPeer]).toEqual([8, 3, [9, 9]])

@@ -8,8 +8,6 @@ const ofMessaging = [
   'base/limit.ts',
   'base/retry-rule.ts',
   'base/target.ts',
-  'base/thenable.ts',
-  'environment/handled-messages.ts',
   'environment/idempotency-cache.ts',
   'overload/broadcast-budget.ts',
   'overload/memory-budget.ts',

@@ -2,7 +2,7 @@ import type { Areas } from '../area.ts'
 
 export const areas: Areas = {
   claims: {
-    sources: ['packages/jobs/src/engine/{claimer,prefetch,lease}.ts'],
+    sources: ['packages/jobs/src/engine/{claimer,claim-queue,backlog,prefetch,lease}.ts'],
     tests: ['packages/jobs/test/engine/*.test.ts'],
   },
   retries: {

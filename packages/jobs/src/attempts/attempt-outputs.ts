@@ -1,0 +1,90 @@
+import type { NodeId, Scheduler } from '@nodosum/kernel'
+import type { PayloadCodec } from '@nodosum/kernel/codec'
+import type { JobTerms } from '@nodosum/kernel/internal'
+import { PermanentError } from '../job-errors.ts'
+import { encodeValue, progressBytesMax } from '../records/job-values.ts'
+import { JobReporter, type RecentResults } from '../waiters/job-reporter.ts'
+import type { JobChannel } from '../workers/job-channel.ts'
+import type { CheckValue, JobMethod } from './ports.ts'
+
+export interface OutputDependencies {
+  readonly scheduler: Scheduler
+  readonly codec: PayloadCodec
+  readonly channel: JobChannel
+  readonly results: RecentResults
+  readonly checkValue: CheckValue
+}
+
+interface Reporting {
+  readonly id: string
+  readonly application: string
+  readonly method: string | null
+  readonly terms: JobTerms | null
+  readonly holder: { readonly peer: NodeId }
+  readonly isAborted: boolean
+}
+
+/** Validates the progress and the result of one attempt, and reports them to the holder of its claim. */
+export class AttemptOutputs {
+  /** Both are encoded. */
+  progress: string | undefined
+  result: string | undefined
+  readonly #attempt: Reporting
+  readonly #method: JobMethod
+  readonly #dependencies: OutputDependencies
+  /** Null if the job was enqueued without keeping anything, as by an earlier release. */
+  readonly #reporter: JobReporter | null
+  /** The reports that an asynchronous schema is validating. It rejects if one was invalid. */
+  #validating: Promise<void> | null = null
+
+  constructor(attempt: Reporting, method: JobMethod, dependencies: OutputDependencies) {
+    const { scheduler, channel } = dependencies
+    this.#attempt = attempt
+    this.#method = method
+    this.#dependencies = dependencies
+    this.#reporter = attempt.terms?.features?.isKept
+      ? new JobReporter(attempt.id, { scheduler, channel, holder: () => attempt.holder.peer })
+      : null
+  }
+
+  /** @throws `PAYLOAD_INVALID`, `MESSAGE_TOO_LARGE` */
+  reportProgress(value: unknown): void {
+    const { codec, checkValue } = this.#dependencies
+    const prepared = codec.prepare(value)
+    const text = encodeValue(codec, prepared, 'progress', progressBytesMax)
+    this.progress = text
+    const checked = checkValue(this.#method, 'progress', prepared)
+    const report = (error: Error | null): void => {
+      if (error !== null) throw error
+      if (!this.#attempt.isAborted) this.#reporter?.progress(text)
+    }
+    if (!(checked instanceof Promise) && this.#validating === null) return report(checked)
+    this.#validating = Promise.all([checked, this.#validating]).then(([error]) => report(error))
+    // The end of the attempt reports the error.
+    this.#validating.catch(() => undefined)
+  }
+
+  /** @throws `PermanentError` if the result, or a progress before it, is invalid */
+  async keepResult(value: unknown): Promise<void> {
+    const { codec, results, checkValue } = this.#dependencies
+    const { id, application, method } = this.#attempt
+    try {
+      await this.#validating
+      if (this.#method.result === undefined) return
+      const prepared = codec.prepare(value)
+      const data = codec.dataOf(prepared)
+      const error = await checkValue(this.#method, 'result', prepared)
+      if (error !== null) throw error
+      this.result = encodeValue(codec, data, 'result')
+      results.add(id, { application, method, result: this.result })
+    } catch (cause) {
+      // The work is done. A retry would repeat it, and fail again.
+      throw new PermanentError((cause as Error).message, { cause })
+    }
+  }
+
+  /** Resolves when the holder has the last progress and the result. */
+  async finish(): Promise<void> {
+    await this.#reporter?.finish(this.result)
+  }
+}

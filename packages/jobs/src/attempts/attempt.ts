@@ -1,0 +1,400 @@
+/**
+ * One attempt of a job on its worker. It owns the signal, the timeout, the steps, the idempotency key and the slot.
+ *
+ * | state      | meaning                                                         | next                |
+ * | ---------- | --------------------------------------------------------------- | ------------------- |
+ * | `admitted` | The job has passed this worker's checks                         | `running`, `ended`  |
+ * | `running`  | It has a slot, and its handler has started or waits for its key | `moving`, `ended`   |
+ * | `moving`   | It is postponed, whatever the handler does from here on         | `ended`             |
+ * | `ended`    | Its slot is free, and the holder learns the ending              |                     |
+ *
+ * The first call of `end` decides. JavaScript cannot stop a handler, so one may still be running in `ended`.
+ */
+import { once } from 'node:events'
+import { hashText, type TimerHandle } from '@nodosum/kernel'
+import type { JobTerms } from '@nodosum/kernel/internal'
+import { isThenable, within } from '@nodosum/kernel/internal'
+import { inRootContext } from '@nodosum/kernel/node'
+import { described } from '@nodosum/kernel/options'
+import {
+  done,
+  type Ending,
+  endingAfter,
+  type Interruption,
+  interruptionOf,
+  isMove,
+} from '../engine/ending.ts'
+import { invalid } from '../job-errors.ts'
+import type { JobStore } from '../store/job-store.ts'
+import { AttemptOutputs, type OutputDependencies } from './attempt-outputs.ts'
+import { DrainNotice } from './drain-notice.ts'
+import { JobSteps } from './job-steps.ts'
+import type { Holder, JobFrames, JobMethod } from './ports.ts'
+import type { WorkerDrain } from './worker-drain.ts'
+
+const yearMs = 31_536_000_000
+/** Gives the job's holder time to learn of the drain. */
+const drainDelayMs = 100
+/** How long a failed attempt waits for its running steps. */
+const stepsWaitMs = 30_000
+/** That wait ends at this share of the handler timeout, whose error would replace the handler's own. */
+const timeoutShare = 0.95
+
+export interface ArrivedJob {
+  /** The message id. */
+  readonly id: string
+  readonly application: string
+  readonly method: string | null
+  /** 1 for the job's first attempt. */
+  readonly number: number
+  /** Null if the job was pushed by a store without queues, or by the first releases. It then ends with its session. */
+  readonly terms: JobTerms | null
+  readonly holder: Holder
+}
+
+/** What the receiving layer does for an attempt. */
+export interface Work {
+  /** Validates the payload, and runs the handler inside the middleware. */
+  readonly handle: () => unknown
+  /** For a job with an idempotency key: calls `handle` while it holds the key, unless the key has been used. */
+  readonly withKey: ((handle: () => unknown) => unknown) | null
+  /** Does what must happen between a failure and the retry. */
+  afterFailure(error: unknown): Promise<void> | null
+}
+
+export interface AttemptDependencies extends OutputDependencies {
+  readonly drain: WorkerDrain
+  readonly frames: Pick<JobFrames, 'interruption'>
+  store(): JobStore | null
+  /** Whether the node has stopped waiting for its handlers. */
+  isCutOff(): boolean
+  /** Called once, as the attempt ends. */
+  onEnded(attempt: Attempt, ending: Ending<unknown>): void
+}
+
+export class Attempt implements ArrivedJob {
+  readonly id: string
+  readonly application: string
+  readonly method: string | null
+  readonly number: number
+  readonly terms: JobTerms | null
+  /** Changes when another node takes the claim over. */
+  holder: Holder
+  /** The last sign of life, on the monotonic clock. */
+  progressedMs = 0
+  /** Called if the attempt is stopped or given up. */
+  onStop: (() => void) | null = null
+  readonly #dependencies: AttemptDependencies
+  readonly #startedInDrain: boolean
+  #state: 'admitted' | 'running' | 'moving' | 'ended' = 'admitted'
+  /** The ending, or its promise while the handler is pending. */
+  #ending: Ending<unknown> | PromiseWithResolvers<Ending<unknown>> | null = null
+  #freeSlot: (() => void) | null = null
+  #freeKey: ((error: Error) => void) | null = null
+  #timeout: TimerHandle | null = null
+  /** These parts are created when the handler first uses them. */
+  #controller: AbortController | null = null
+  #steps: JobSteps | null = null
+  #notice: DrainNotice | null = null
+  #outputs: AttemptOutputs | null = null
+  #declared: JobMethod | null = null
+  #stepsWaitUntilMs = Number.POSITIVE_INFINITY
+  #areStepsOver = false
+  /** The error with which a postponed run ends. */
+  #postponement: Error | null = null
+
+  constructor(job: ArrivedJob, dependencies: AttemptDependencies) {
+    this.id = job.id
+    this.application = job.application
+    this.method = job.method
+    this.number = job.number
+    this.terms = job.terms
+    this.holder = job.holder
+    this.#dependencies = dependencies
+    this.#startedInDrain = dependencies.drain.isDraining
+  }
+
+  get state(): 'admitted' | 'running' | 'moving' | 'ended' {
+    return this.#state
+  }
+
+  /** It never rejects. */
+  get ending(): Ending<unknown> | Promise<Ending<unknown>> {
+    this.#ending ??= Promise.withResolvers()
+    return 'promise' in this.#ending ? this.#ending.promise : this.#ending
+  }
+
+  /** Starts the handler. @param freeSlot is called when the attempt ends */
+  start(work: Work, freeSlot: (() => void) | null): void {
+    this.#state = 'running'
+    this.#freeSlot = freeSlot
+    try {
+      const result = work.withKey ? work.withKey(() => this.#handle(work)) : this.#handle(work)
+      if (!isThenable(result)) return this.#end(done)
+      result.then(
+        () => this.#handlerReturned(),
+        (error: unknown) => this.#handlerThrew(work, error),
+      )
+    } catch (error) {
+      this.#handlerThrew(work, error)
+    }
+  }
+
+  /** Ends the attempt without waiting for its handler, and leaves the job to another worker. */
+  return(): void {
+    if (this.#state !== 'ended') this.#end(endingAfter(this.#returnedError()))
+  }
+
+  /** Ends the attempt of a job that has been deleted. */
+  stop(): void {
+    this.#end(endingAfter(this.#dependencies.frames.interruption({ kind: 'stopped' })))
+    this.abort()
+    this.onStop?.()
+  }
+
+  /** Ends an attempt that a later one has replaced. That one needs the slot and the idempotency key. */
+  giveUp(): void {
+    this.return()
+    this.#freeKey?.(this.#returnedError())
+    this.abort()
+    this.onStop?.()
+  }
+
+  /** Tells the handler that its node is draining. */
+  drain(): void {
+    // The drain's deadline may end the attempt in the middle of a step, when it is too late to write.
+    if (!this.#areStepsOver) void this.#steps?.failures.setMoving(true)
+    this.#giveNotice()
+  }
+
+  /** Aborts the signal. The attempt ends when the handler does. */
+  abort(): void {
+    const { drain } = this.#dependencies
+    const steps = drain.isOver && !this.#areStepsOver ? this.#steps : null
+    void steps?.failures.setMoving(true)
+    // A pending timer would keep the process of a closed node alive.
+    if (drain.isClosing) this.#timeout?.cancel()
+    const { signal } = this
+    inRootContext(() => this.#controller?.abort())
+    // The process is about to exit, so the handler's `catch` and `finally` cannot wait for the steps.
+    steps?.interrupt(signal.reason)
+  }
+
+  get signal(): AbortSignal {
+    this.#controller ??= new AbortController()
+    return this.#controller.signal
+  }
+
+  get isAborted(): boolean {
+    return this.#controller?.signal.aborted === true
+  }
+
+  /** The encoded result, once the handler has returned a valid one. */
+  get result(): string | undefined {
+    return this.#outputs?.result
+  }
+
+  #end(ending: Ending<unknown>): void {
+    if (this.#state === 'ended') return
+    this.#state = 'ended'
+    if (this.#ending === null) this.#ending = ending
+    else if ('resolve' in this.#ending) this.#ending.resolve(ending)
+    this.#freeSlot?.()
+    this.#dependencies.onEnded(this, ending)
+  }
+
+  /** A timeout and `giveUp` fail the returned promise, so that the key is free although the handler goes on. */
+  #handle(work: Work): unknown {
+    const result = work.handle()
+    const timeoutMs = this.terms?.timeoutMs ?? 0
+    if (!isThenable(result) || (timeoutMs === 0 && work.withKey === null)) return result
+    const { promise, resolve, reject } = Promise.withResolvers()
+    result.then(resolve, reject)
+    if (work.withKey !== null) this.#freeKey = reject
+    if (timeoutMs === 0) return promise
+    this.#timeout = this.#dependencies.scheduler.after(timeoutMs, () => {
+      const message = `the handler timed out after ${timeoutMs} ms (handlerTimeoutMs)`
+      reject(Object.assign(new Error(message), { name: 'TimeoutError' }))
+      this.abort()
+    })
+    return promise.finally(() => this.#timeout?.cancel())
+  }
+
+  #handlerReturned(): void {
+    // An aborted handler may return without having done its work.
+    if (this.terms !== null && this.#dependencies.drain.isReturning) this.return()
+    else this.#end(done)
+  }
+
+  #handlerThrew(work: Work, error: unknown): void {
+    const end = (): void => {
+      if (this.terms !== null && this.#dependencies.drain.hasCaused(error, this.application))
+        this.return()
+      else this.#end(endingAfter(error))
+    }
+    const cleaning = work.afterFailure(error)
+    if (cleaning === null) end()
+    else cleaning.then(end, end)
+  }
+
+  #returnedError(): Error {
+    return this.#dependencies.frames.interruption({ kind: 'returned', why: 'shutdown' })
+  }
+
+  // The rest serves the handler of a `job()`.
+
+  /** Runs the user's handler, inside the middleware. Its steps and its report end before the attempt does. */
+  runHandler(method: JobMethod, handler: () => unknown): unknown {
+    this.#declared = method
+    if (this.terms?.timeoutMs)
+      this.#stepsWaitUntilMs =
+        this.#dependencies.scheduler.nowMs() + timeoutShare * this.terms.timeoutMs
+    let value: unknown
+    try {
+      value = handler()
+    } catch (error) {
+      value = Promise.reject(error as Error)
+    }
+    const isDone = method.keepMs === 0 && this.#postponement === null && !isThenable(value)
+    return isDone ? undefined : this.#finish(method, value)
+  }
+
+  get isLast(): boolean {
+    const { isOver } = this.#dependencies.drain
+    if (this.terms?.isLast !== true || this.#postponement !== null || isOver) return false
+    if (this.#steps?.failures.admitsLastAttempt() === false) return false
+    return this.#drainNotice.confirmLastAttempt(this.#steps !== null)
+  }
+
+  get draining(): AbortSignal {
+    const { signal } = this.#drainNotice
+    this.#giveNotice()
+    return signal
+  }
+
+  postpone(delayMs: number): never {
+    if (typeof delayMs !== 'number' || !(delayMs <= yearMs))
+      throw invalid(
+        `context.postpone(delayMs) takes a number of milliseconds up to a year, not ${described(delayMs)}`,
+      )
+    const [expectedDurationMs, text] = [this.#declared?.expectedDurationMs, this.#outputs?.progress]
+    const progress = text === undefined ? undefined : hashText(text)
+    const marks = expectedDurationMs
+      ? { expectedDurationMs, progress, steps: this.#steps?.finishedHash }
+      : {}
+    throw this.#move(
+      this.#postponed('requested', Math.max(0, delayMs), { ...marks, isRequested: true }),
+    )
+  }
+
+  step(...step: Parameters<JobSteps['run']>): Promise<unknown> {
+    const { store, codec, scheduler } = this.#dependencies
+    this.#steps ??= new JobSteps(this.id, {
+      ...{ store: store(), codec, scheduler, signal: this.signal, attempt: this.number },
+      checkpoint: () => this.#beforeStep(),
+      isInterruption: (error) => this.#hasInterruptedStep(error),
+    })
+    return this.#steps.run(...step)
+  }
+
+  progress(value: unknown): void {
+    if (this.#declared?.progress === undefined)
+      throw invalid(
+        'context.progress(value) requires a schema: declare the method with job({ payload, progress })',
+      )
+    this.progressedMs = this.#dependencies.scheduler.nowMs()
+    this.#outputsOf(this.#declared).reportProgress(value)
+  }
+
+  async #finish(method: JobMethod, running: unknown): Promise<void> {
+    try {
+      const value = await running
+      // A handler that has caught the postponement has not done its work.
+      if (this.#postponement !== null) throw this.#postponement
+      if (method.keepMs > 0) await this.#outputsOf(method).keepResult(value)
+    } catch (error) {
+      let reason =
+        this.#postponement ?? (this.#notice?.requiresMove(error) ? this.#postponed('drain') : error)
+      if (reason === error && !this.isAborted && this.#steps?.failures.hasEscaped(error)) {
+        reason = this.#move(this.#postponed('replay'))
+        await this.#steps.forgetUnhandledFailures()
+      }
+      if (this.#steps !== null) await this.#endSteps(this.#steps, reason)
+      throw reason
+    } finally {
+      if (method.keepMs > 0) await this.#outputsOf(method).finish()
+    }
+  }
+
+  #beforeStep(): void {
+    const { scheduler, isCutOff } = this.#dependencies
+    this.progressedMs = scheduler.nowMs()
+    const runsOn = this.#notice?.expectsEnd && !isCutOff()
+    if (this.#postponement !== null) throw this.#postponement
+    if (this.#shouldMove && !runsOn) throw this.#move(this.#postponed('drain'))
+    this.signal.throwIfAborted()
+  }
+
+  /** Whether a step's error comes from the end of the attempt, rather than from the step's work. */
+  #hasInterruptedStep(error: unknown): boolean {
+    const byDrain =
+      this.#dependencies.drain.hasCaused(error, this.application) ||
+      this.#notice?.hasAborted(error) === true
+    if (byDrain) this.#drainNotice.isInterrupted = true
+    return byDrain || this.isAborted || interruptionOf(error)?.kind === 'postponed'
+  }
+
+  /** Lets the running steps finish, so that the next run of the handler does not repeat them. */
+  async #endSteps(steps: JobSteps, reason: unknown): Promise<void> {
+    const { scheduler, drain } = this.#dependencies
+    const bounded = (work: Promise<void>): Promise<unknown> => {
+      const waitMs = Math.max(0, Math.min(stepsWaitMs, this.#stepsWaitUntilMs - scheduler.nowMs()))
+      return this.isAborted
+        ? Promise.resolve()
+        : within(scheduler, waitMs, Promise.race([work, once(this.signal, 'abort')]))
+    }
+    const isPostponed = interruptionOf(reason)?.kind === 'postponed'
+    if (isPostponed) this.#move(reason as Error)
+    else steps.close()
+    // The drain's deadline bounds the wait of an attempt that moves.
+    const moves = (): boolean =>
+      isMove(reason) || drain.isOver || drain.hasCaused(reason, this.application)
+    await (isPostponed || moves() ? steps.idle() : bounded(steps.idle()))
+    this.#areStepsOver = true
+    await (moves() ? steps.failures.setMoving(true) : bounded(steps.failures.setMoving(false)))
+  }
+
+  #move(postponement: Error): Error {
+    if (this.#state !== 'ended') this.#state = 'moving'
+    this.#postponement = postponement
+    return postponement
+  }
+
+  #postponed(
+    why: (Interruption & { kind: 'postponed' })['why'],
+    delayMs = drainDelayMs,
+    run = {},
+  ): Error {
+    return this.#dependencies.frames.interruption({ kind: 'postponed', why, delayMs, run })
+  }
+
+  /** A job that this node has started as the last resort has no worker to move to. */
+  get #shouldMove(): boolean {
+    const { drain } = this.#dependencies
+    return drain.isDraining && !(this.#startedInDrain && drain.lastResort(this.application))
+  }
+
+  #giveNotice(): void {
+    if (this.#notice?.isAwaited && this.#shouldMove) this.#notice.give(this.#postponed('drain'))
+  }
+
+  get #drainNotice(): DrainNotice {
+    this.#notice ??= new DrainNotice()
+    return this.#notice
+  }
+
+  #outputsOf(method: JobMethod): AttemptOutputs {
+    this.#outputs ??= new AttemptOutputs(this, method, this.#dependencies)
+    return this.#outputs
+  }
+}

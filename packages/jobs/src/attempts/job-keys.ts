@@ -1,0 +1,87 @@
+import type { Group } from '@nodosum/kernel/internal'
+import type { IdempotencyKeys, ScopedKey } from '../engine/idempotency-keys.ts'
+import { isPinnedId } from '../records/job-ids.ts'
+import type { JobStore } from '../store/job-store.ts'
+import { JobReporter } from '../waiters/job-reporter.ts'
+import type { Attempt } from './attempt.ts'
+import type { OutputDependencies } from './attempt-outputs.ts'
+import type { KeyReservations } from './key-reservations.ts'
+import type { JobKey } from './ports.ts'
+
+/** The idempotency key of a job that has arrived. */
+export interface ArrivedKey {
+  readonly key: JobKey
+  /** The group within which the key has its owner. */
+  readonly group: Group | null
+  /** Whether the job was routed to that owner. */
+  readonly isAtOwner: boolean
+  /** Calls `run` unless this node's memory has a call with the key. */
+  deduplicate(run: () => Promise<void>): Promise<unknown>
+}
+
+interface JobKeysDependencies
+  extends Pick<OutputDependencies, 'scheduler' | 'channel' | 'results'> {
+  readonly reservations: KeyReservations
+  readonly stored: {
+    readonly store: JobStore | null
+    readonly outbox: { readonly keys: IdempotencyKeys } | null
+    onceForKey(key: ScopedKey, run: () => unknown): Promise<void>
+  }
+}
+
+/**
+ * Runs a job's handler once per idempotency key. The key passes this node's memory, its owner and the store, in that
+ * order. A job that repeats a key gets the result of the first.
+ */
+export class JobKeys {
+  readonly #dependencies: JobKeysDependencies
+
+  constructor(dependencies: JobKeysDependencies) {
+    this.#dependencies = dependencies
+  }
+
+  once(attempt: Attempt, arrived: ArrivedKey, handle: () => unknown): Promise<unknown> {
+    const { reservations, stored } = this.#dependencies
+    const { id, terms } = attempt
+    const { key, group, isAtOwner } = arrived
+    const scoped = { ...key, isPinned: isPinnedId(id) }
+    reservations.supersede(id)
+    const once = (work: () => unknown): Promise<unknown> => {
+      const run = (): Promise<void> => stored.onceForKey(scoped, work)
+      // A job for a named node has no owner.
+      if (!isAtOwner && !terms?.isKeyImplied) return arrived.deduplicate(run)
+      return arrived.deduplicate(() => reservations.run({ ...key, id, group, isAtOwner }, run))
+    }
+    if (terms?.features?.isKept !== true) return once(handle)
+    let hasRun = false
+    return once(async () => {
+      hasRun = true
+      await handle()
+      await this.#keepResult(scoped, attempt)
+    }).then(() => (hasRun ? undefined : this.#repeatResult(scoped, attempt)))
+  }
+
+  /** This comes before the key is recorded, so that a job which finds the key also finds the result. */
+  async #keepResult(key: ScopedKey, { application, method, result }: Attempt): Promise<void> {
+    const { stored, results } = this.#dependencies
+    if (result === undefined) return
+    if (stored.store?.has.records) await stored.outbox?.keys.keepResult(key, result)
+    else results.add(cacheIdOf(key), { application, method, result })
+  }
+
+  async #repeatResult(key: ScopedKey, attempt: Attempt): Promise<void> {
+    const { stored, results, scheduler, channel } = this.#dependencies
+    const { id, application, method } = attempt
+    const result = results.get(cacheIdOf(key))?.result ?? (await stored.outbox?.keys.resultOf(key))
+    if (result === undefined) return
+    results.add(id, { application, method, result })
+    if (attempt.state === 'ended') return
+    await new JobReporter(id, { scheduler, channel, holder: () => attempt.holder.peer }).finish(
+      result,
+    )
+  }
+}
+
+function cacheIdOf({ application, key, fingerprint }: ScopedKey): string {
+  return `${application} ${fingerprint} ${key}`
+}

@@ -1,0 +1,156 @@
+import type { NodeId, TableSizes } from '@nodosum/kernel'
+import { type Group, within } from '@nodosum/kernel/internal'
+import { isUnsupported, type JobChannel, membersOf } from '../workers/job-channel.ts'
+import type { Host } from '../workers/ports.ts'
+import type { JobFrames, JobKey, KeyCache, KeyVerdict } from './ports.ts'
+import { RunningKeys } from './running-keys.ts'
+
+/** How long a job waits in its slot for the owner of its key, and then in its queue. */
+const waitMs = 1_000
+const timeoutMs = 60_000
+const grantedMax = 100_000
+
+export interface ReserveRequest extends JobKey {
+  readonly kind: 'reserve'
+  readonly id: string
+  /** Tells the attempts of one job apart, because a release can arrive after the next reservation. */
+  readonly ticket: number
+}
+
+interface KeyedJob extends JobKey {
+  readonly id: string
+  readonly group: Group | null
+  readonly isAtOwner: boolean
+}
+
+interface KeyReservationsDependencies extends Pick<Host, 'self' | 'directory' | 'scheduler'> {
+  readonly keys: KeyCache
+  readonly frames: Pick<JobFrames, 'interruption'>
+  channel(): JobChannel
+}
+
+interface Granted {
+  readonly worker: NodeId
+  readonly ticket: number
+  end(isDone: boolean | null): void
+}
+
+/** Lets a job run on any worker, while the owner of its idempotency key stays the one place that reserves the key. */
+export class KeyReservations {
+  /** Owners whose release has no reservations. They have to run their keys' jobs themselves. */
+  readonly outdated: Set<NodeId> = new Set()
+  readonly running: RunningKeys
+  readonly #isShared: () => boolean
+  readonly #dependencies: KeyReservationsDependencies
+  /** The keys of this node that jobs on other workers hold, by job id. */
+  readonly #granted = new Map<string, Granted>()
+  /** Owners whose reply is overdue. Their jobs give up their slots at once. */
+  readonly #silent = new Set<NodeId>()
+  #tickets = 0
+
+  constructor(dependencies: KeyReservationsDependencies, isShared: () => boolean) {
+    this.running = new RunningKeys(dependencies.directory, dependencies.channel)
+    this.#isShared = isShared
+    this.#dependencies = dependencies
+  }
+
+  /** Runs a job unless its key has been used. Postpones it while the key is in use, or its owner does not respond. */
+  async run({ isAtOwner, ...job }: KeyedJob, handle: () => Promise<void>): Promise<void> {
+    if (!this.#isShared()) return await handle()
+    if (await this.running.mayRunElsewhere(job)) throw this.#busy()
+    this.running.own.add(job)
+    try {
+      await (isAtOwner ? handle() : this.#runReserved(job, handle))
+    } finally {
+      this.running.own.delete(job)
+    }
+  }
+
+  async #runReserved(
+    { id, group, ...key }: Omit<KeyedJob, 'isAtOwner'>,
+    handle: () => Promise<void>,
+  ): Promise<void> {
+    const { keys, scheduler, self } = this.#dependencies
+    const owner = keys.ownerOf(key, group)
+    if (owner === undefined || owner === self) return await handle()
+    if (this.#silent.has(owner)) throw this.#busy()
+    const ticket = ++this.#tickets
+    const release = (isDone: boolean): void =>
+      // If this fails, the end of the session releases the key.
+      void this.#dependencies
+        .channel()
+        .send(owner, { kind: 'release', id, ticket, isDone })
+        .catch(() => undefined)
+    const asking = this.#ask(owner, { kind: 'reserve', id, ticket, ...key })
+    const verdict = await within(scheduler, waitMs, asking)
+    if (verdict === null) {
+      this.#silent.add(owner)
+      void asking.then(() => {
+        this.#silent.delete(owner)
+        release(false)
+      })
+    }
+    if (verdict === null || verdict === 'busy') throw this.#busy()
+    if (verdict === 'done') return
+    if (verdict !== 'granted') throw keys.errorOf(verdict)
+    let isDone = false
+    try {
+      await handle()
+      isDone = true
+    } finally {
+      release(isDone)
+    }
+  }
+
+  reserve({ id, ticket, ...key }: ReserveRequest, worker: NodeId): KeyVerdict {
+    const { directory, keys } = this.#dependencies
+    // Only a worker may use up the keys of an application.
+    if (!membersOf(directory, key.application).includes(worker)) return 'busy'
+    this.supersede(id)
+    if (this.#granted.size >= grantedMax) return 'busy'
+    const verdict = keys.verdictOn(key)
+    if (verdict === 'granted') this.#granted.set(id, { worker, ticket, end: keys.hold(key) })
+    return verdict
+  }
+
+  release(message: { id: string; ticket: number; isDone: boolean }, worker: NodeId): void {
+    const granted = this.#granted.get(message.id)
+    if (granted?.worker === worker && granted.ticket === message.ticket)
+      this.#end(message.id, message.isDone)
+  }
+
+  /** Call before an attempt. The store starts one only when the earlier one is over. */
+  supersede(id: string): void {
+    this.#end(id, null)
+  }
+
+  sessionLost(peer: NodeId): void {
+    this.outdated.delete(peer)
+    for (const [id, { worker }] of this.#granted) if (worker === peer) this.#end(id, null)
+  }
+
+  countTables(tables: TableSizes): void {
+    tables.add('job_caches', { size: this.#granted.size, max: grantedMax })
+  }
+
+  #busy(): Error {
+    const { frames } = this.#dependencies
+    return frames.interruption({ kind: 'postponed', why: 'key-busy', delayMs: waitMs })
+  }
+
+  #end(id: string, isDone: boolean | null): void {
+    this.#granted.get(id)?.end(isDone)
+    this.#granted.delete(id)
+  }
+
+  async #ask(owner: NodeId, request: ReserveRequest): Promise<KeyVerdict | null> {
+    try {
+      return (await this.#dependencies
+        .channel()
+        .request(owner, request, { timeoutMs })) as KeyVerdict
+    } catch (error) {
+      if (isUnsupported(error)) this.outdated.add(owner)
+      return null
+    }
+  }
+}

@@ -1,0 +1,59 @@
+/** What attempts need from the layer that receives jobs and runs handlers. */
+import type { ErrorCode, HandledKey, NodeId } from '@nodosum/kernel'
+import type { Group } from '@nodosum/kernel/internal'
+import type { Ending, Interruption } from '../engine/ending.ts'
+
+/** The session with the node that holds a job's claim. It may be this node. */
+export interface Holder {
+  readonly peer: NodeId
+  readonly closed: boolean
+  readonly isUnreachable?: boolean | undefined
+  readonly isPeerAway?: boolean | undefined
+}
+
+/** Translates between endings and the errors that travel between nodes. */
+export interface JobFrames {
+  /** Returns an error that has passed through `asInterruption`. */
+  interruption(interruption: Interruption): Error
+  /** Returns an error that sends the same frame as a handler's, but is not logged and retains nothing of the run. */
+  copyOf(error: unknown): Error
+  /** Returns an error whose code the caller gets, in place of `REMOTE_ERROR`. */
+  refusal(code: ErrorCode, message: string): Error
+  /** Rejects the node that asks, rather than the job. */
+  unsupported(message: string): Error
+  /** Returns what a caller on another node would get for an error. */
+  asReceived(error: unknown): unknown
+  endingOf(error: unknown): Ending
+}
+
+/** A `job()` of a contract. Its schemas are opaque here. */
+export interface JobMethod {
+  readonly keepMs: number
+  readonly expectedDurationMs?: number | undefined
+  readonly progress?: object | undefined
+  readonly result?: object | undefined
+}
+
+/** Validates a value from `codec.prepare` against one of the method's schemas, and returns the error, if any. */
+export type CheckValue = (
+  method: JobMethod,
+  part: 'progress' | 'result',
+  prepared: unknown,
+) => Error | null | Promise<Error | null>
+
+export interface JobKey extends HandledKey {
+  readonly method: string | null
+}
+
+/** Whether a job may use a key. An object is the failure of the key's first call, or reports its reuse. */
+export type KeyVerdict = 'granted' | 'busy' | 'done' | object
+
+/** This node's memory of idempotency keys, which jobs share with other calls. */
+export interface KeyCache {
+  ownerOf(key: JobKey, group: Group | null): NodeId | undefined
+  verdictOn(key: JobKey): KeyVerdict
+  /** Treats a key as running until the returned function is called, with null if the job's outcome is unknown. */
+  hold(key: JobKey): (isDone: boolean | null) => void
+  errorOf(verdict: object): Error
+  reused(key: HandledKey): Error
+}

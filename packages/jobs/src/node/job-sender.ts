@@ -1,0 +1,252 @@
+import {
+  type ApplicationId,
+  type FailedDelivery,
+  isNodosumError,
+  type NodeId,
+  notNeeded,
+  type QueueName,
+  type StoredMessage,
+  type TableSizes,
+} from '@nodosum/kernel'
+import type { Pauses } from '../engine/pauses.ts'
+import { afterRejection } from '../engine/rejections.ts'
+import { affordsCrash, attemptsLeft, crashLevelOf } from '../engine/retry-policy.ts'
+import type { Located, Route, Slot, Workers } from '../engine/workers.ts'
+import { delivererDeniedCode } from '../job-errors.ts'
+import type { DeadLetterSummary } from '../ports.ts'
+import { isPinnedId, orderingKeyOf } from '../records/job-ids.ts'
+import type { JobStore } from '../store/job-store.ts'
+import { isolationMax, type JobMessage, membersOf, storeMembers } from '../workers/job-channel.ts'
+import { JobLocator, type SoughtJob } from '../workers/job-locator.ts'
+import { MissingMethods } from '../workers/missing-methods.ts'
+import { QueueWorkers, type QueueWorkersDependencies } from '../workers/queue-workers.ts'
+import { WorkerCredits, type WorkerSlot } from '../workers/worker-credits.ts'
+import { methodHash, parseRoute, processHash, untriedNodes } from '../workers/worker-route.ts'
+import type { JobCall, JobHost } from './ports.ts'
+
+/** A worker returns a job that it has not started within this time, if another worker could take it. */
+const takeBackMs = 1_000
+const startWithinMsMax = 86_400_000
+
+const resultTimeoutMs = 10_000
+
+const anonymous = { from: '', identity: null }
+
+export interface JobSenderDependencies<Call extends JobCall, Letter extends DeadLetterSummary>
+  extends JobHost<Call, Letter> {
+  readonly lastResort: (application?: string) => boolean
+  /** See `KeyReservations.outdated`. */
+  readonly outdatedOwners: ReadonlySet<NodeId>
+}
+
+/** Connects an outbox to the workers of the cluster. */
+export class JobSender<Call extends JobCall> implements Workers<Call> {
+  readonly pauses: Pauses
+  readonly #store: JobStore
+  readonly #dependencies: JobSenderDependencies<Call, DeadLetterSummary> &
+    QueueWorkersDependencies & { readonly outdated: Set<NodeId> }
+  readonly #locator: JobLocator
+  /** By application, worker and isolation. An idle entry removes itself. */
+  readonly #credits = new Map<string, WorkerCredits>()
+  /** An entry ends with the worker's session, because it may come back as another release. */
+  readonly #outdated = new Set<NodeId>()
+  #isClosed = false
+
+  constructor(
+    store: JobStore,
+    dependencies: JobSenderDependencies<Call, DeadLetterSummary>,
+    pauses: Pauses,
+  ) {
+    const { directory } = dependencies
+    const storeId = directory.members === undefined ? null : store.queues.sharedId
+    this.#store = store
+    this.pauses = pauses
+    this.#dependencies = {
+      ...dependencies,
+      pauses,
+      hasFreeSlot: (id) => dependencies.handlersOf(id)?.messagesAreFull === false,
+      outdated: this.#outdated,
+      isUpgraded: (worker) => store.has.records && !this.#outdated.has(worker),
+      missing: new MissingMethods(dependencies.scheduler),
+      storePeers: () => storeMembers(directory, storeId),
+      credits: (...target) => this.credits(...target),
+    }
+    this.#locator = new JobLocator(this.#dependencies)
+  }
+
+  routeOf(...[job, call, crashes]: Parameters<Workers<Call>['routeOf']>): string {
+    const { calls, isControl } = this.#dependencies
+    const isolation = Math.min(isolationMax, crashes)
+    const { isShared } = this.#store
+    const terms = {
+      isolation,
+      isShared,
+      isControl: isControl(job.application),
+      isSetAside: this.isSetAside(job.application, call),
+    }
+    const route = calls.routeOf(job, call, terms)
+    // Earlier releases move a keyed job to its owner. Moving it back could go on forever.
+    if (route === job.route) return route
+    const freed = this.#withoutOwner(job.application, call)
+    return freed === call ? route : calls.routeOf(job, freed, terms)
+  }
+
+  /** Any worker of this store may run a job with an idempotency key, because it reserves the key at its owner. */
+  #withoutOwner(application: string, call: Call): Call {
+    const { isOwnerImplied, idempotencyKey = '', orderingKey } = call
+    if (!isOwnerImplied || orderingKey !== orderingKeyOf(idempotencyKey)) return call
+    const { directory, calls, storePeers, outdatedOwners } = this.#dependencies
+    const peers = storePeers()
+    const workers = directory.candidates(application as ApplicationId)
+    return workers.every((node) => peers.includes(node) && !outdatedOwners.has(node))
+      ? calls.withoutOwner(application, call)
+      : call
+  }
+
+  afterRejection(
+    { id, application, attempts, failures }: StoredMessage,
+    call: Call,
+    failure: FailedDelivery,
+    worker: string,
+  ): ReturnType<typeof afterRejection> {
+    const { directory, isUpgraded } = this.#dependencies
+    return afterRejection(failures, failure, processHash(worker as NodeId, directory), (except) => {
+      const route = this.routeOf({ id, application, attempts: attempts - 1, except }, call, 0)
+      return untriedNodes(parseRoute(route), application, directory, isUpgraded).length > 0
+    })
+  }
+
+  isDormant(route: string): boolean {
+    const { directory } = this.#dependencies
+    const { node, disposable } = parseRoute(route)
+    if (!disposable || node === undefined || directory.isPresent(node)) return false
+    // A client marks every copy, because it does not know which members have disks.
+    return directory.isDisposable?.(node) === true
+  }
+
+  isSetAside(application: string, { method }: Call): boolean {
+    const { missing } = this.#dependencies
+    if (missing.isEmpty && this.pauses.isEmpty) return false
+    const hash = methodHash(method)
+    return missing.has(application, hash) || this.pauses.hasMethod(application, hash)
+  }
+
+  isPaused(application: string, { method }: Call): boolean {
+    return !this.pauses.isEmpty && this.pauses.stops(application, methodHash(method))
+  }
+
+  fetchResult({ id, application }: StoredMessage): Promise<string | undefined> {
+    const { channel, directory } = this.#dependencies
+    const ask = async (worker: NodeId): Promise<string> => {
+      const result = await channel().request(
+        worker,
+        { kind: 'result', id },
+        { timeoutMs: resultTimeoutMs },
+      )
+      if (typeof result !== 'string') throw notNeeded
+      return result
+    }
+    return Promise.any(membersOf(directory, application).map(ask)).catch(() => undefined)
+  }
+
+  open(queue: QueueName, onSlots: () => void): Route {
+    return new QueueWorkers(queue, onSlots, this.#dependencies)
+  }
+
+  locate(message: SoughtJob): Promise<Located> {
+    return this.#locator.locate(message)
+  }
+
+  /** Makes one attempt. Resolves when the handler has finished. */
+  deliver(message: StoredMessage, call: Call, given?: Slot): Promise<unknown> {
+    const { scheduler, self, calls, isControl } = this.#dependencies
+    if (!this.#store.has.queues || isControl(message.application))
+      return calls.deliver(message, call)
+    const slot = given as WorkerSlot | undefined
+    const isOwn = !this.#store.isShared || call.sender?.from === self || isPinnedId(message.id)
+    const leftMs = Math.max(0, Math.ceil(message.expiresMs - scheduler.wallMs()))
+    const nowMs = scheduler.nowMs()
+    const terms = {
+      hasSlot: slot?.credits.isUnmetered === false,
+      isolation: slot?.credits.isolation ?? 0,
+      sentMs: Math.floor(nowMs),
+      startWithinMs: Math.min(leftMs, slot?.hasAlternative ? takeBackMs : startWithinMsMax),
+      timeoutMs: Math.ceil(call.handlerTimeoutMs ?? 0),
+      sender: isOwn ? null : (call.sender ?? anonymous),
+      isKeyImplied: call.isOwnerImplied,
+      isLast: attemptsLeft(message.failures, message.attempts - 1, call) <= 1,
+      isFragile:
+        call.crashesMax === undefined
+          ? undefined
+          : !affordsCrash(message.failures, message.attempts - 1, call),
+      crashes: crashLevelOf(message.failures, message.attempts - 1) || undefined,
+      features: call.features && {
+        isKept: call.features.keepMs > 0,
+        id: call.features.schedule?.id ?? call.features.id ?? '',
+        plannedMs: call.features.schedule?.plannedMs ?? 0,
+      },
+    }
+    const delivery = calls.deliver(
+      message,
+      this.#withoutOwner(message.application, call),
+      terms,
+      slot?.credits.node,
+    )
+    if (slot === undefined) return delivery
+    slot.jobId = message.id
+    slot.credits.sent(nowMs)
+    delivery.catch((error: unknown) => {
+      if (!isNodosumError(error) || error.details.node === undefined) slot.credits.undelivered()
+      else if (
+        error.code === 'ERR_NODOSUM_NO_HANDLER' &&
+        error.details.remoteCode !== delivererDeniedCode
+      )
+        this.#dependencies.missing.add(
+          message.application,
+          methodHash(call.method),
+          slot.credits.node,
+        )
+    })
+    return delivery
+  }
+
+  credits(application: ApplicationId, node: NodeId, isolation: number): WorkerCredits {
+    const key = `${application} ${node} ${isolation}`
+    let credits = this.#credits.get(key)
+    if (credits === undefined) {
+      credits = new WorkerCredits({ application, node, isolation }, this.#dependencies, () => {
+        this.#credits.get(key)?.close()
+        this.#credits.delete(key)
+      })
+      if (this.#isClosed) credits.close()
+      else this.#credits.set(key, credits)
+    }
+    return credits
+  }
+
+  granted(
+    node: NodeId,
+    { application, isolation, count, isUpgraded }: JobMessage & { kind: 'grant' },
+  ): void {
+    this.#locator.heardFrom(node)
+    if (isUpgraded) this.#outdated.delete(node)
+    else this.#outdated.add(node)
+    this.#credits.get(`${application} ${node} ${isolation}`)?.granted(count)
+  }
+
+  sessionLost(peer: NodeId): void {
+    this.#dependencies.missing.forget(peer)
+    this.#outdated.delete(peer)
+    for (const credits of this.#credits.values()) if (credits.node === peer) credits.sessionLost()
+  }
+
+  countTables(tables: TableSizes): void {
+    this.#locator.countTables(tables)
+    this.#dependencies.missing.countTables(tables)
+  }
+
+  close(): void {
+    this.#isClosed = true
+    for (const credits of this.#credits.values()) credits.close()
+  }
+}

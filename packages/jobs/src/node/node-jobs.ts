@@ -1,0 +1,227 @@
+import {
+  type DatabaseClient,
+  type HealthCheck,
+  type HealthProblem,
+  healthCheck,
+  type NodeId,
+  type TableSizes,
+} from '@nodosum/kernel'
+import { schedulePrefix } from '@nodosum/kernel/internal'
+import type { Attempt, Work } from '../attempts/attempt.ts'
+import { JobKeys } from '../attempts/job-keys.ts'
+import { KeyReservations } from '../attempts/key-reservations.ts'
+import { RunningJobs } from '../attempts/running-jobs.ts'
+import { UnusableJobs } from '../attempts/unusable-jobs.ts'
+import { WorkerDrain } from '../attempts/worker-drain.ts'
+import { DeadLetters } from '../engine/dead-letters.ts'
+import type { DeadLetterSummary } from '../ports.ts'
+import { authorizeJob, denialOf } from '../queries/job-access.ts'
+import type { Jobs } from '../queries/job-api.ts'
+import { JobInspector } from '../queries/job-inspector.ts'
+import { nodeJobs } from '../queries/node-api.ts'
+import type { JobQuery } from '../queries/query-table.ts'
+import { stuckJobProblems } from '../stats/stuck-jobs.ts'
+import { HandlerWaits } from '../waiters/handler-waits.ts'
+import { type JobChannel, withLoopback } from '../workers/job-channel.ts'
+import { workerStatus } from '../workers/worker-status.ts'
+import { JobControl } from './job-control.ts'
+import { JobEvents } from './job-events.ts'
+import { JobShutdown } from './job-shutdown.ts'
+import { NodeStore } from './node-store.ts'
+import { NodeWorkers } from './node-workers.ts'
+import type { JobCall, JobHost } from './ports.ts'
+import { StoreQueries } from './store-queries.ts'
+
+/** The jobs of one node: its store, its worker, and the queries for the jobs of its cluster. */
+export class NodeJobs<Call extends JobCall, Letter extends DeadLetterSummary> {
+  readonly stored: NodeStore<Call, Letter>
+  readonly workers: NodeWorkers
+  readonly running: RunningJobs
+  readonly drain: WorkerDrain
+  readonly keys: JobKeys
+  readonly unusable: UnusableJobs
+  /** Handles the messages and requests of the host's `channel`. */
+  readonly control: JobControl
+  readonly shutdown: JobShutdown
+  readonly queries: Jobs
+  readonly inspector: JobInspector
+  /** Limited by the access rules to what this node may read and change. */
+  readonly guardedDeadLetters: DeadLetters<Letter>
+  /** The same, for a caller that has checked the right to change jobs itself. */
+  readonly visibleDeadLetters: DeadLetters<Letter>
+  readonly #host: JobHost<Call, Letter>
+  readonly #events: JobEvents
+  readonly #reservations: KeyReservations
+
+  constructor(given: JobHost<Call, Letter>) {
+    const { self, directory, scheduler, frames } = given
+    const own = { from: self, identity: null }
+    const loopback = withLoopback(given.channel, self, (message) => {
+      try {
+        return this.control.onMessage(message, own)
+      } catch (error) {
+        throw frames.asReceived(error)
+      }
+    })
+    const channel = (): JobChannel => loopback
+    const host = { ...given, channel }
+    const drain = new WorkerDrain((application) => this.#isAwaitedHere(application))
+    const { lastResort } = drain
+    const reservations = new KeyReservations(host, () => stored.sharedId !== null)
+    const store: StoreQueries = new StoreQueries(host, () => stored)
+    const stored: NodeStore<Call, Letter> = new NodeStore({
+      ...{ ...host, lastResort, outdatedOwners: reservations.outdated },
+      countingNode: store.countingNode,
+      onJobEvent: (event) => events.publish(event),
+      workerStatus: workerStatus(directory, channel, () =>
+        this.#stuckJobs().flatMap(({ subject }) => subject?.name ?? []),
+      ),
+    })
+    const events: JobEvents = new JobEvents(host, stored, lastResort)
+    const workers = new NodeWorkers({
+      ...{ ...host, lastResort },
+      registers: () => stored.registers(),
+      poolWaitMs: () => stored.store?.queues.poolWaitMs ?? 0,
+    })
+    const outputs = { channel: loopback, results: events.results }
+    const running = new RunningJobs({
+      ...{ ...host, ...outputs, drain },
+      store: () => stored.store,
+      isLosingLeases: () => stored.outbox?.isLosingLeases === true,
+      takeSlot: (attempt, payload) => workers.takeSlot(attempt, payload),
+    })
+    const authorize = (what: string): void => {
+      const denial = host.control?.authorizeControl('manageJobs', own, what)
+      if (denial) throw denial
+    }
+    const queries = {
+      ...{ ...host.schemas, directory, authorize, channel, logger: host.logger, codec: host.codec },
+      timeoutMs: host.options.jobQueryTimeoutMs,
+      random: host.random.stream('schedules'),
+      sharedId: () => stored.sharedId,
+      answerHere: (query: JobQuery, transaction?: DatabaseClient) =>
+        store.answer(query, own, transaction),
+      context: async () => store.contextOf(own),
+      binder: () => stored.store,
+      ownAccess: () => store.accessOf(own),
+    }
+    const access: Parameters<typeof DeadLetters.lazy>[2] = () =>
+      host.access() === null
+        ? undefined
+        : {
+            allows: (job) => denialOf(job, store.accessOf(own)) === null,
+            authorize: (job) => authorizeJob(job, store.accessOf(own)),
+          }
+    this.#host = host
+    this.#events = events
+    this.#reservations = reservations
+    this.stored = stored
+    this.workers = workers
+    this.running = running
+    this.drain = drain
+    this.keys = new JobKeys({ ...outputs, scheduler, reservations, stored })
+    this.queries = nodeJobs({ ...queries, scheduler, waiters: events.waiters })
+    this.unusable = new UnusableJobs({ ...host, jobs: this.queries })
+    this.inspector = new JobInspector({ ...queries, stored, parseEnvelope: host.calls.parse })
+    this.guardedDeadLetters = DeadLetters.lazy(async () => stored, authorize, access)
+    this.visibleDeadLetters = DeadLetters.lazy(async () => stored, undefined, access)
+    this.shutdown = new JobShutdown({ scheduler, stored, running, drain })
+    this.control = new JobControl({
+      ...{ ...host, stored, workers, running, drain, events, reservations },
+      queries: store,
+    })
+  }
+
+  /** Runs an attempt that `running.create` has made. */
+  run(attempt: Attempt, payload: unknown, work: Work): Attempt['ending'] {
+    if (attempt.terms === null || !this.#canBeAwaited(attempt.application))
+      return this.running.run(attempt, payload, work)
+    const handle = (): unknown => HandlerWaits.track(attempt, this.#host.scheduler, work.handle)
+    return this.running.run(attempt, payload, { ...work, handle })
+  }
+
+  health(): HealthCheck[] {
+    const problems = [
+      ...this.#blockedQueues(),
+      ...this.#stuckJobs(),
+      ...this.unusable.problems(),
+      ...this.workers.crashes.problems(),
+    ]
+    const { outbox } = this.stored
+    if (outbox !== null) return outbox.jobHealth(problems)
+    return problems.length === 0 ? [] : [healthCheck('jobs', '', problems)]
+  }
+
+  sessionLost(peer: NodeId): void {
+    this.workers.sessionLost(peer)
+    this.stored.sender?.sessionLost(peer)
+    this.#reservations.sessionLost(peer)
+  }
+
+  countTables(tables: TableSizes): void {
+    const { stored, running, unusable, workers } = this
+    for (const part of [stored, running, unusable, workers, this.#reservations, this.#events])
+      part.countTables(tables)
+  }
+
+  /** Claims no more jobs, grants no more slots, and rejects new calls. Running jobs end with their sessions. */
+  stop(error: Error): void {
+    this.stored.stop(error)
+    this.#events.waiters.close(error)
+    this.drain.isClosing = true
+    this.unusable.close()
+    this.workers.close()
+  }
+
+  /** Call this after `stop`, once the sessions have ended. */
+  close(): Promise<void> {
+    this.running.close()
+    return this.stored.close()
+  }
+
+  /** Other applications are spared the cost of an async context. */
+  #canBeAwaited(application: string): boolean {
+    for (const { keepMs } of this.#host.handlersOf(application)?.methods.values() ?? [])
+      if (keepMs) return true
+    return false
+  }
+
+  #isAwaitedHere(application: string | undefined): boolean {
+    const { directory, handlersOf, hasRunningHandlers } = this.#host
+    return (
+      hasRunningHandlers() &&
+      this.#events.waiters.awaitsAny((id) => {
+        const handlers = id === (application ?? id) ? handlersOf(id) : undefined
+        return (
+          handlers?.isRunning === true && directory.candidates(handlers.application).length === 0
+        )
+      })
+    )
+  }
+
+  #blockedQueues(): HealthProblem[] {
+    const { scheduler, handlersOf } = this.#host
+    const running = Map.groupBy(this.running.all, ({ application }) => application)
+    return [...running].flatMap(([application, attempts]) => {
+      const isFull =
+        handlersOf(application)?.messagesAreFull ||
+        this.workers.slotsOf(application)?.permits?.isAtConcurrencyLimit
+      return isFull ? HandlerWaits.problems(application, attempts, scheduler) : []
+    })
+  }
+
+  #stuckJobs(): HealthProblem[] {
+    const { scheduler, handlersOf } = this.#host
+    const running = this.running
+      .list()
+      // Declared schedules have a check of their own.
+      .filter(({ application }) => !application.startsWith(schedulePrefix))
+      .map((job) => {
+        const method = handlersOf(job.application)?.methods.get(job.method ?? '')
+        return { ...job, expectedDurationMs: method?.expectedDurationMs }
+      })
+    const hasWaitingJobs = (application: string): boolean =>
+      this.stored.outbox?.hasWaitingJobs(application) === true
+    return stuckJobProblems(running, hasWaitingJobs, scheduler)
+  }
+}

@@ -1,0 +1,101 @@
+import type { DatabaseClient, NodeId } from '@nodosum/kernel'
+import { type AccessContext, isRestricted } from '../queries/job-access.ts'
+import type { QueryContext } from '../queries/query-context.ts'
+import { frameOf } from '../queries/query-frames.ts'
+import { answerQuery, isChange, type JobQuery } from '../queries/query-table.ts'
+import type { CountingNode, StoreCount } from '../stats/store-counter.ts'
+import { checkTransaction } from '../store/features.ts'
+import { storeMembers } from '../workers/job-channel.ts'
+import type { OpenStore } from './node-store.ts'
+import type { JobHost } from './ports.ts'
+
+/** A holder that is slower than this counts as one that cannot be asked. */
+const holderTimeoutMs = 1_000
+
+type Caller = AccessContext['caller']
+
+type QueriesHost = Omit<JobHost, 'calls'> & { readonly calls: Pick<JobHost['calls'], 'parse'> }
+
+/** Answers the calls of `node.jobs`, of any node, from this node's store. */
+export class StoreQueries {
+  readonly #host: QueriesHost
+  readonly #stored: () => OpenStore
+
+  constructor(host: QueriesHost, stored: () => OpenStore) {
+    this.#host = host
+    this.#stored = stored
+  }
+
+  /** The first node of the store counts it. A node that the access rules restrict is not trusted with that. */
+  readonly countingNode: CountingNode = {
+    find: () => {
+      const node = this.peers().find((peer) => this.#mayCount(peer))
+      return node === this.#host.self ? undefined : node
+    },
+    ask: async (node, ageMaxMs, timeoutMs) => {
+      const countOf = this.#stored().sharedId
+      const query = frameOf({ verb: 'sharedCount', countOf, ageMaxMs })
+      const answer = (await this.#host.channel().request(node, query, {
+        timeoutMs,
+      })) as StoreCount | null
+      // The node's certificate may have been unknown before this request.
+      return Array.isArray(answer?.counts) && this.#mayCount(node) ? answer : null
+    },
+  }
+
+  async answer(query: JobQuery, caller: Caller, transaction?: DatabaseClient): Promise<unknown> {
+    const { store, outbox } = this.#stored()
+    checkTransaction(store, transaction, 'node.jobs with a transaction')
+    const context = this.contextOf(caller)
+    if (context === null) return null
+    const answer = await answerQuery(query, { ...context, transaction })
+    if (answer && isChange(query)) outbox?.wake()
+    return answer
+  }
+
+  accessOf(caller: Caller): AccessContext {
+    const { self, access, audit, control } = this.#host
+    return { self, access: access(), audit, control, caller }
+  }
+
+  /** Returns null while this node has no open store. */
+  contextOf(caller: Caller): QueryContext | null {
+    const { self, scheduler, options, calls } = this.#host
+    const { store, outbox, sender } = this.#stored()
+    if (store === null || outbox === null) return null
+    return {
+      ...this.accessOf(caller),
+      store,
+      parseEnvelope: calls.parse,
+      nowMs: Math.floor(scheduler.wallMs()),
+      expiresInMs: options.expiresInMs,
+      attemptOf: (id) => outbox.attemptOf(id),
+      // Of the nodes that share a store, only the first recounts it for dashboards.
+      report: (application) => outbox.jobReport(application, (this.peers()[0] ?? self) >= self),
+      ownCount: (ageMaxMs) => outbox.counter.own(ageMaxMs),
+      savedActivity: (application) => outbox.monitor.saved.report(application),
+      handoffInFlight: () => outbox.handoffInFlight,
+      settleClaim: ({ application, worker = self }) =>
+        this.#host
+          .channel()
+          .request(
+            worker as NodeId,
+            { kind: 'claims', application },
+            { timeoutMs: holderTimeoutMs },
+          )
+          .catch(() => undefined),
+      locate: async (job) =>
+        (await sender?.locate({ ...job, attempts: job.attempts + 1 })) ?? 'unknown',
+    }
+  }
+
+  #mayCount(from: NodeId): boolean {
+    const identity = this.#host.sessionOf(from)?.uri || null
+    return !isRestricted(this.accessOf({ from, identity }))
+  }
+
+  /** Returns the sorted ids of the members that share this node's store. */
+  peers(): readonly NodeId[] {
+    return storeMembers(this.#host.directory, this.#stored().sharedId).toSorted()
+  }
+}

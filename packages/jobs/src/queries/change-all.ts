@@ -1,0 +1,105 @@
+/** Retries, cancels or purges the matching jobs of this node's store, one page per request. */
+import type { DeadLetter, JobState, StoredJob } from '@nodosum/kernel'
+import { withoutSuperseded } from '../engine/own-ids.ts'
+import { reopenRuns } from '../records/stored-schedule.ts'
+import { removeDeadLetters } from '../store/fallbacks.ts'
+import { changeJobs } from './change-job.ts'
+import { type Approval, authorizeJob } from './job-access.ts'
+import { isMatch, readRows, type Scan, scanPageSize } from './job-scan.ts'
+import type { QueryContext } from './query-context.ts'
+import { type CurrentOptions, refreshJob } from './refresh-options.ts'
+import { locateInDoubt, shownJob } from './shown-job.ts'
+
+export interface BulkRequest extends Scan {
+  readonly verb: 'retryAll' | 'cancelAll' | 'purgeDead'
+  readonly application: string
+  readonly state: JobState
+  readonly dryRun: boolean
+  /** Jobs that were enqueued since the call began are left alone. A duration, because clocks differ. */
+  readonly elapsedMs: number
+  /** For `refreshOptions`. */
+  readonly current?: readonly CurrentOptions[] | undefined
+}
+
+/** `last` is the position to continue after, or null at the end. */
+export interface BulkAnswer {
+  readonly count: number
+  readonly last: number | null
+}
+
+export async function changeAll(
+  request: BulkRequest,
+  context: QueryContext,
+  approval: Approval,
+): Promise<BulkAnswer> {
+  const { store, nowMs } = context
+  const { verb, application, method, state, after, dryRun } = request
+  await context.handoffInFlight()
+  const all = await readRows(request, context)
+  const older =
+    after === 0 ? all : all.filter(({ acceptedMs }) => acceptedMs <= nowMs - request.elapsedMs)
+  const last = older.length === 0 ? null : (all[scanPageSize - 1]?.position ?? null)
+  const selected = older.filter((one) => isMatch(one, request, context))
+  const isReplay = state === 'dead' && verb !== 'purgeDead'
+  const matches = isReplay ? await withoutSuperseded(store, selected) : selected
+  for (const one of matches) authorizeJob(shownJob(one, context), context)
+  if (dryRun || matches.length === 0) return { count: matches.length, last }
+  // The group's name is left out, because a denial is logged.
+  const isOneGroup = request.selection?.group === undefined ? undefined : true
+  const what = JSON.stringify({ application, method, state, isOneGroup, count: matches.length })
+  approval.authorize(`${verb} ${what}`)
+  await approval.audit(what)
+  if (verb === 'purgeDead')
+    return { count: await removeDeadLetters(store, matches as DeadLetter[]), last }
+  if (request.current)
+    return { count: await retryRefreshed(matches, request.current, context), last }
+  const count = await (state === 'dead'
+    ? replay(isOneGroup ? byDeath(matches as DeadLetter[]) : matches, context)
+    : changePending(matches as StoredJob[], verb === 'retryAll' ? nowMs : null, context))
+  return { count, last }
+}
+
+/** A job that has died of another's death would die again if it were retried first. */
+function byDeath(letters: readonly DeadLetter[]): DeadLetter[] {
+  return letters.toSorted((one, other) => one.diedMs - other.diedMs)
+}
+
+async function retryRefreshed(
+  jobs: readonly (StoredJob | DeadLetter)[],
+  current: readonly CurrentOptions[],
+  context: QueryContext,
+): Promise<number> {
+  let count = 0
+  for (const job of jobs) {
+    const options = await refreshJob(job, current, context)
+    if (options === null) continue
+    const { expiresInMs = context.expiresInMs } = options
+    count += await ('diedMs' in job
+      ? replay([job], { ...context, expiresInMs })
+      : changePending([job], context.nowMs, context))
+  }
+  return count
+}
+
+/** One at a time, so that the statements do not take all connections of the user's pool. */
+async function replay(
+  letters: readonly (StoredJob | DeadLetter)[],
+  context: QueryContext,
+): Promise<number> {
+  const { store, nowMs, expiresInMs } = context
+  await reopenRuns(letters, context)
+  let count = 0
+  for (const { position, id } of letters)
+    if (await store.revive(position, nowMs, nowMs + expiresInMs, id)) count += 1
+  return count
+}
+
+async function changePending(
+  jobs: readonly StoredJob[],
+  dueMs: number | null,
+  context: QueryContext,
+): Promise<number> {
+  const located = await Promise.all(jobs.map((job) => locateInDoubt(job, 'change', context)))
+  const idle = jobs.filter((_, index) => located[index] === 'gone')
+  return (await changeJobs(idle, dueMs ?? 'cancel', context)).length
+}

@@ -1,0 +1,186 @@
+/** Cancels, reschedules or stops one job of this node's store. */
+import type { DeadLetter, StoredJob } from '@nodosum/kernel'
+import type { JobRecord } from '@nodosum/kernel/internal'
+import { isGeneratedId, uniqueKeyOf } from '../records/job-ids.ts'
+import { finishedStatus, type Job } from '../records/job-status.ts'
+import { outcomeRecord } from '../records/kept-job.ts'
+import { runOf } from '../records/stored-schedule.ts'
+import { isOf, rowOf } from './find-job.ts'
+import { type Approval, authorizeJob } from './job-access.ts'
+import type { JobAddress } from './job-arguments.ts'
+import type { QueryContext } from './query-context.ts'
+import { locateInDoubt, shownJob } from './shown-job.ts'
+
+export interface JobChange extends JobAddress {
+  /** The new due time, or null for now. Without it, the job is cancelled. */
+  readonly dueMs?: number | null
+}
+
+/** A job that is replaced while it is being changed has a new message id. */
+const changeRoundsMax = 10
+/** Bounds the payloads that one statement copies from cancelled jobs to their records. */
+const keptBytesMax = 4_194_304
+const stopMarkMs = 3_600_000
+
+type Find = () => Promise<readonly StoredJob[]>
+
+export async function changeByMessageId(
+  change: JobChange,
+  context: QueryContext,
+  approval: Approval,
+): Promise<boolean | null> {
+  const row = await rowOf(change.id, context)
+  return row === undefined ? null : await changeRow(row, change, context, approval)
+}
+
+export async function changeByAddress(
+  change: JobChange,
+  context: QueryContext,
+  approval: Approval,
+): Promise<boolean | null> {
+  const find: Find = () => pendingJobs(change, context)
+  for (let round = 0; round < changeRoundsMax; round++) {
+    const pending = await find()
+    if (pending.length === 0) return null
+    // An id's earlier job has started, so only its replacement is changed. To run that now, both must be due.
+    const answers: unknown[] = []
+    for (const job of change.dueMs === null ? pending : pending.slice(-1))
+      answers.push(
+        await changeRow(job, change, context, approval, job === pending.at(-1) ? find : undefined),
+      )
+    if (answers.at(-1) !== null) return answers.includes(true)
+  }
+  return false
+}
+
+/** Deletes the jobs, whatever their state, and returns them. The caller then aborts their handlers. */
+export async function stopJob(
+  address: JobAddress,
+  context: QueryContext,
+  approval: Approval,
+): Promise<Job[] | null> {
+  await context.handoffInFlight()
+  for (let round = 0; round < changeRoundsMax; round++) {
+    const pending = await pendingJobs(address, context)
+    if (pending.length === 0) break
+    for (const stored of pending) {
+      authorizeJob(shownJob(stored, context), context)
+      approval.authorize(`stop ${stored.id}`)
+      await approval.audit(stored.id)
+    }
+    const stopped = await changeJobs(pending, 'stop', context)
+    if (stopped.length > 0)
+      return stopped.map((one) => ({ ...shownJob(one, context), failures: [] }))
+  }
+  return null
+}
+
+async function pendingJobs(
+  { id, of }: JobAddress,
+  context: QueryContext,
+): Promise<readonly StoredJob[]> {
+  const { store, nowMs, transaction } = context
+  const byKey =
+    of && (await store.shared.find(uniqueKeyOf(of.application, of.method, id), nowMs, transaction))
+  if (byKey?.length) return byKey
+  if (of !== undefined && !isGeneratedId(id)) return []
+  return (await byMessageId(id, context)).filter((job) => isOf(shownJob(job, context), of))
+}
+
+async function changeRow(
+  row: StoredJob | DeadLetter,
+  { dueMs }: JobChange,
+  context: QueryContext,
+  approval: Approval,
+  find: Find = () => byMessageId(row.id, context),
+): Promise<boolean | null> {
+  const verb = dueMs === undefined ? 'cancel' : 'reschedule'
+  const job = shownJob(row, context)
+  authorizeJob(job, context)
+  approval.authorize(`${verb} ${row.id}`)
+  if ((await locateInDoubt(row, verb, context)) !== 'gone') return false
+  await approval.audit(row.id)
+  if (job.state === 'dead') return false
+  const atMs = dueMs === undefined ? null : Math.max(1, context.nowMs, Math.ceil(dueMs ?? 0))
+  return await changeJob(row as StoredJob, atMs, context, find)
+}
+
+/**
+ * Reschedules the jobs that are not running, or deletes them and stores that outcome. Returns those that it has changed.
+ *
+ * @param change a due time, or how to delete. `stop` deletes running jobs too
+ */
+export async function changeJobs(
+  jobs: readonly StoredJob[],
+  change: number | 'cancel' | 'stop',
+  context: QueryContext,
+): Promise<StoredJob[]> {
+  const { store, nowMs, transaction } = context
+  const keeping = jobs.filter(
+    (job) =>
+      typeof change !== 'number' && context.parseEnvelope(job.envelope)?.features?.keepsPayload,
+  )
+  if (
+    keeping.length > 1 &&
+    keeping.reduce((sum, job) => sum + job.payloadBytes, 0) > keptBytesMax
+  ) {
+    const first = await changeJobs(jobs.slice(0, jobs.length / 2), change, context)
+    return [...first, ...(await changeJobs(jobs.slice(jobs.length / 2), change, context))]
+  }
+  const keptIds = keeping.map(({ id }) => id)
+  const read = keptIds.length === 0 ? [] : await store.shared.withPayloads(keptIds, transaction)
+  const payloads = new Map(read.map(({ id, payload }) => [id, payload]))
+  const whole = jobs.map((job) => ({ ...job, payload: payloads.get(job.id) }))
+  const stops = change === 'stop'
+  const dueMs = typeof change === 'number' ? change : null
+  const records = dueMs === null ? whole.flatMap((job) => cancelledRecord(job, context) ?? []) : []
+  // A worker that the caller cannot reach finds this when it renews its lease.
+  for (const { id } of stops ? jobs : [])
+    records.push({ id, name: 'stopped', value: '', expiresMs: nowMs + stopMarkMs })
+  const runs = (dueMs === null ? jobs : [])
+    .flatMap((job) => runOf(job, context.parseEnvelope(job.envelope)) ?? [])
+    .map((run) => ({ ...run, state: 'cancelled' as const, finishedMs: nowMs }))
+  const changed = new Set(
+    await store.shared.change(jobs, dueMs, transaction, { records, runs, stops }),
+  )
+  return jobs.filter(({ id }) => changed.has(id))
+}
+
+function cancelledRecord(job: StoredJob, context: QueryContext): JobRecord | null {
+  const call = context.parseEnvelope(job.envelope)
+  if (!call?.features?.keepMs) return null
+  const status = finishedStatus(shownJob(job, context), call.features, 'cancelled', context.nowMs)
+  return outcomeRecord(status, call, job.payload)
+}
+
+/**
+ * Waits for a handoff, or for a claim that may only put the job back. A running job can get a replacement, so it is
+ * looked up again before any change. Returns null if it is no longer the newest job that `find` returns.
+ */
+async function changeJob(
+  stored: StoredJob,
+  dueMs: number | null,
+  context: QueryContext,
+  find: Find,
+): Promise<boolean | null> {
+  let job: StoredJob | undefined = stored
+  for (let round = 0; job?.id === stored.id; round++) {
+    if (job.state !== 'running' && (await changeJobs([job], dueMs ?? 'cancel', context)).length > 0)
+      return true
+    const handoff = context.handoffInFlight()
+    job = (await find()).at(-1)
+    if (job?.id !== stored.id) break
+    if (job.state !== 'running' && handoff !== null) await handoff
+    else if (round >= (job.state === 'running' ? 1 : 2)) return false
+    else await context.settleClaim?.(job)
+    job = (await find()).at(-1)
+  }
+  return null
+}
+
+function byMessageId(
+  id: string,
+  { store, nowMs, transaction }: QueryContext,
+): Promise<readonly StoredJob[]> {
+  return store.shared.find(id, nowMs, transaction)
+}

@@ -1,0 +1,60 @@
+/** Rejects the calls that need more than the store has. Each function throws or returns `CONFIG_INVALID`. */
+import { invalid } from '../job-errors.ts'
+import type { JobStore } from './job-store.ts'
+
+/**
+ * @param call names what the caller has asked for
+ * @param affectsHealth false for a listing, which the dashboard tries on any store
+ */
+export function requireShared(
+  store: JobStore | null,
+  call: string,
+  affectsHealth = true,
+): JobStore {
+  if (store?.has.sharedJobs) return store
+  throw store?.missing('sharedJobs', call, affectsHealth) ?? noSharedStoreError(call)
+}
+
+export function requireRecords(store: JobStore): void {
+  if (!store.has.records)
+    throw store.missing('records', 'a job with result, progress or keepMs', true)
+}
+
+export function requireQueues(store: JobStore, call: string): void {
+  if (!store.has.queues) throw noQueuesError(call)
+}
+
+/** A transaction, if one is given, needs a store in the caller's database. */
+export function checkTransaction(store: JobStore | null, transaction: unknown, call: string): void {
+  if (transaction !== undefined && !store?.has.transactions) throw noTransactionsError(call)
+}
+
+/** Checks the options of a job that decide its place in a queue. */
+export function checkPlacement(store: JobStore, priority: number, orderingKey?: string): void {
+  if (!store.has.queues && (priority !== 0 || orderingKey !== undefined))
+    throw invalid(
+      'priority and orderingKey require a store with queues; this one is a custom store, or was not migrated',
+    )
+  if (orderingKey !== undefined && !store.queues.supportsOrdering)
+    throw invalid(
+      'orderingKey requires a shared store, because with dataDirectory each sender has its own queue: createNode({ store: postgresStore(pool) })',
+    )
+}
+
+export function noQueuesError(call: string): Error {
+  return invalid(
+    `${call} requires a store with queues; this one is a custom store, or was not migrated`,
+  )
+}
+
+export function noSharedStoreError(call: string): Error {
+  return invalid(
+    `${call} requires a store that all nodes share: createNode({ store: postgresStore(pool) }), or in tests createTestCluster({ sharedStore: true })`,
+  )
+}
+
+export function noTransactionsError(call: string): Error {
+  return invalid(
+    `${call} requires a store in your database: createNode({ store: postgresStore(pool) })`,
+  )
+}

@@ -1,0 +1,59 @@
+import type { MessageStore } from '@nodosum/kernel'
+import { expect, it } from 'vitest'
+import type { QueryContext } from '../../src/queries/query-context.ts'
+import { frameOf, type QueryFrame, queryOf } from '../../src/queries/query-frames.ts'
+import { answerQuery, type JobQuery } from '../../src/queries/query-table.ts'
+import { completeStore } from '../../src/store/complete-store.ts'
+
+const selection = { group: 'a' }
+
+// The kinds and verbs are those that f2c4a8b8 sends and expects.
+it.each([
+  [{ verb: 'identify' }, 'query', 'store'],
+  [{ verb: 'canSelect', canSelect: true }, 'query', 'store'],
+  [{ verb: 'sharedCount', countOf: null }, 'query', 'store'],
+  [{ verb: 'count' }, 'query', 'count'],
+  [{ verb: 'report' }, 'query', 'report'],
+  [{ verb: 'getMessage' }, 'query', 'get'],
+  [{ verb: 'cancelMessage' }, 'query', 'cancel'],
+  [{ verb: 'rescheduleMessage' }, 'query', 'reschedule'],
+  [{ verb: 'list' }, 'query', 'list'],
+  [{ verb: 'list', withPayloads: true, payloadBytesMax: 9 }, 'query', 'list'],
+  [{ verb: 'list', withPayloads: true }, 'select', 'list'],
+  [{ verb: 'list', selection }, 'select', 'list'],
+  [{ verb: 'find' }, 'manage', 'find'],
+  [{ verb: 'cancel' }, 'manage', 'cancel'],
+  [{ verb: 'reschedule' }, 'manage', 'reschedule'],
+  [{ verb: 'stop' }, 'manage', 'stop'],
+  [{ verb: 'cancelAll' }, 'manage', 'cancelAll'],
+  [{ verb: 'retryAll', current: [] }, 'refresh', 'retryAll'],
+  [{ verb: 'retryAll', current: [], selection }, 'select', 'retryAll'],
+  [{ verb: 'refreshSchedules' }, 'refresh', 'refreshSchedules'],
+  [{ verb: 'purgeDead' }, 'select', 'purgeDead'],
+  [{ verb: 'purge' }, 'select', 'purge'],
+  [{ verb: 'listKept' }, 'select', 'listKept'],
+  [{ verb: 'countStates' }, 'select', 'countStates'],
+  [{ verb: 'countGroups' }, 'select', 'countGroups'],
+])('%j travels as %s %s', (query, kind, verb) => {
+  const frame = frameOf(query as JobQuery)
+  expect(frame).toEqual({ ...query, kind, verb })
+  expect(queryOf(frame)).toEqual(query)
+})
+
+it.each(['archive', 'constructor'])('does not take the unknown verb %s for another', (verb) => {
+  expect(queryOf({ kind: 'manage', verb })).toBeNull()
+})
+
+it('omits stacks from the answer to the query of an earlier release', async () => {
+  const failures = [{ atMs: 1, code: 'E', message: 'no', stack: 'secret' }]
+  const given = { queues: {}, deadLetters: async () => [{ id: '1', failures }] }
+  const store = completeStore(given as unknown as MessageStore)
+  const context = { store, access: null, parseEnvelope: () => null } as unknown as QueryContext
+  const answer = (fields: object) =>
+    answerQuery(
+      queryOf({ kind: 'query', verb: 'get', ...fields } as QueryFrame) as JobQuery,
+      context,
+    )
+  expect(JSON.stringify(await answer({ id: '1' }))).not.toContain('secret')
+  expect(await answer({ id: '1', withStacks: true })).toMatchObject({ failures })
+})

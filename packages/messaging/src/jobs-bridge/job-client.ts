@@ -1,0 +1,92 @@
+/** Enqueues and looks up the jobs of contracts through the database alone. */
+import {
+  clientJobs,
+  type JobLookups,
+  type TransactionBinder,
+  withBoundTransaction,
+} from '@nodosum/jobs/internal'
+import type { DatabaseClient, Logger, MessageStore, NodeId } from '@nodosum/kernel'
+import { PayloadCodec } from '@nodosum/kernel/codec'
+import { systemRandom, systemScheduler } from '@nodosum/kernel/node'
+import { invalid } from '../base/failure.ts'
+import { isTooLarge, tooLarge } from '../base/size-limit.ts'
+import {
+  type EnqueueCalls,
+  type Enqueued,
+  type EnqueueOptions,
+  enqueuedOf,
+} from '../contracts/enqueue-call.ts'
+import { enqueueMany, enqueueManyCall, type PreparedJob } from '../contracts/enqueue-many.ts'
+import type { MessageMethod } from '../contracts/method.ts'
+import { messagingOptions } from '../options.ts'
+import { type BuiltJob, buildJob, jobSchemas } from './job-schemas.ts'
+import { parseStoredCall } from './stored-json.ts'
+import { headerBytesOf } from './stored-size.ts'
+
+/** Access rules match a job client by this name or URI. */
+const sender = { from: 'database-client' as NodeId, identity: 'spiffe://nodosum/database-client' }
+
+/** The default of `layers.streams.messageBytesMax`. A client cannot ask the workers for theirs. */
+const bytesMax = 1_048_576
+
+/** A process that uses jobs through the database, without being a node. It needs no closing. */
+export interface JobClient extends EnqueueCalls {
+  readonly jobs: JobLookups
+}
+
+/** @param openStore gets the client's name. It is called on first use, and again after a failure */
+export function jobClient(
+  openStore: (name: string, transaction?: DatabaseClient) => Promise<MessageStore>,
+  logger: Logger,
+  binder: TransactionBinder | null = null,
+): JobClient {
+  const scheduler = systemScheduler()
+  const random = systemRandom()
+  const options = messagingOptions.defaults()
+  const codec = new PayloadCodec({
+    depthMax: options.payloadDepthMax,
+    itemsMax: options.payloadItemsMax,
+    bytesMax,
+  })
+  const parts = { codec, options, scheduler, sender: () => sender }
+  const { jobs, append } = clientJobs({
+    ...{ sender, scheduler, random, logger, codec, binder, expiresInMs: options.expiresInMs },
+    schemas: jobSchemas(parts),
+    parseEnvelope: parseStoredCall,
+    openStore: (transaction) => openStore(sender.from, transaction),
+  })
+
+  /** It awaits nothing that is ready, so that a job reaches a transaction before the caller's COMMIT. */
+  function prepare(
+    method: MessageMethod,
+    value: unknown,
+    given: EnqueueOptions | undefined,
+    name = enqueueManyCall,
+  ): PreparedJob | Promise<PreparedJob> {
+    if (given?.idempotencyKey !== undefined)
+      throw invalid(`${name} does not take idempotencyKey; use id`)
+    const checked = (job: BuiltJob): PreparedJob => {
+      const [bytes, headerBytes] = [job.payload.length, headerBytesOf(job.call)]
+      if (isTooLarge(bytes, headerBytes, bytesMax))
+        throw tooLarge('the job', bytes, headerBytes, bytesMax)
+      const store = async (): Promise<Enqueued> => {
+        const [{ features }, { ownId }] = [job.call, job]
+        const messageId = await append(name, job, given?.to !== undefined)
+        return enqueuedOf(messageId, features && { features, ownId })
+      }
+      return { bytes, store }
+    }
+    const built = buildJob(parts, name, method, value, given)
+    return built instanceof Promise ? built.then(checked) : checked(built)
+  }
+
+  return {
+    enqueue: (method, value, given) =>
+      withBoundTransaction(binder, given, async (bound) => {
+        const job = prepare(method, value, bound, 'client.enqueue(method, payload, options)')
+        return await (job instanceof Promise ? await job : job).store()
+      }),
+    enqueueMany: (...call) => enqueueMany({ scheduler, binder, prepare }, ...call),
+    jobs,
+  }
+}

@@ -1,0 +1,89 @@
+import type { Attempt } from '@nodosum/jobs/internal'
+import { HandlerContext, type Origin } from '../contracts/handler-context.ts'
+import type { JobAttempt, JobContext } from '../contracts/job-context.ts'
+import type { JobMethod } from '../contracts/method.ts'
+import type { Session } from '../ports.ts'
+import type { Envelope } from '../wire/envelope.ts'
+import type { Jobs } from './node-jobs.ts'
+
+/** The context of a job's handler. It is a view of the job's `Attempt`. */
+export class AttemptContext extends HandlerContext {
+  readonly #attempt: Attempt
+  readonly #running: Jobs['running']
+
+  constructor(
+    origin: Origin,
+    sequence: number,
+    envelope: Envelope,
+    holder: Session,
+    running: Jobs['running'],
+  ) {
+    super(origin, sequence, envelope, null)
+    const { method, attempt: number, job: terms } = envelope
+    const { application } = origin
+    this.#running = running
+    this.#attempt = running.create({
+      id: this.messageId,
+      application,
+      method,
+      number,
+      terms,
+      holder,
+    })
+  }
+
+  /** It is static, so that handlers do not see it on their context. */
+  static attemptOf(context: AttemptContext): Attempt {
+    return context.#attempt
+  }
+
+  override get signal(): AbortSignal {
+    return this.#attempt.signal
+  }
+
+  override get aborted(): boolean {
+    return this.#attempt.isAborted
+  }
+
+  override abort(): void {
+    this.#attempt.abort()
+  }
+
+  /** A job that does not outlive its session will be delivered again, however that has ended. */
+  override sessionEnded(isAborted: boolean): void {
+    if ((isAborted || this.isDurable) && !this.#running.outlivesSession(this.messageId))
+      this.abort()
+  }
+}
+
+/** The context of a method that is declared with `job()`. */
+export class JobRun extends AttemptContext implements JobAttempt {
+  readonly #attempt = AttemptContext.attemptOf(this)
+
+  readonly postpone: JobContext['postpone'] = (delayMs) => this.#attempt.postpone(delayMs)
+  readonly step = ((...step: Parameters<Attempt['step']>) =>
+    this.#attempt.step(...step)) as JobContext['step']
+  readonly progress: JobContext['progress'] = (value) => this.#attempt.progress(value)
+
+  get jobId(): string {
+    const { id, plannedMs } = this.#attempt.terms?.features ?? {}
+    return id && !plannedMs ? id : this.messageId
+  }
+
+  get schedule(): JobContext['schedule'] {
+    const { id = '', plannedMs } = this.#attempt.terms?.features ?? {}
+    return plannedMs ? { id, plannedAt: new Date(plannedMs) } : null
+  }
+
+  get isLastAttempt(): boolean {
+    return this.#attempt.isLast
+  }
+
+  get draining(): AbortSignal {
+    return this.#attempt.draining
+  }
+
+  run(method: JobMethod, handler: () => unknown): unknown {
+    return this.#attempt.runHandler(method, handler)
+  }
+}

@@ -1,0 +1,125 @@
+/** Converts a call into a stored job, and a stored job into the message of one attempt. */
+
+import type { NodeId, StoredMessage } from '@nodosum/kernel'
+import type { EncodedPayload } from '@nodosum/kernel/codec'
+import type { JobTerms } from '@nodosum/kernel/internal'
+import type { SendOptions } from '../base/call-options.ts'
+import { copiedTarget, copyOf } from '../base/copied-options.ts'
+import type { DurableMessage, JobTicket, StoredCall } from '../base/stored-call.ts'
+import { type Target, targetWithKey } from '../base/target.ts'
+import { ownOptionsOf } from '../contracts/declared-guarantee.ts'
+import type { Environment } from '../environment/environment.ts'
+import type { LaneClass } from '../ports.ts'
+import type { Handlers } from '../receive/handlers.ts'
+import type { Envelope, EnvelopeFields } from '../wire/envelope.ts'
+import { isRedelivered } from './job-frames.ts'
+
+/** The lane on which a job travels to its worker. */
+export interface JobLane {
+  readonly name: string
+  readonly class: LaneClass
+  deliver(
+    message: StoredMessage,
+    call: StoredCall,
+    job?: JobTerms,
+    worker?: string,
+  ): Promise<unknown>
+}
+
+/** Returns a function that stores the job for one target. */
+export function enqueuer(
+  { name, class: laneClass }: JobLane,
+  { application, traffic }: Handlers,
+  environment: Pick<Environment, 'options' | 'outbox' | 'directory'>,
+  payload: EncodedPayload,
+  options: SendOptions,
+  method: string | null,
+  isBroadcast?: true,
+): (to: Target) => Promise<string> {
+  const lane = { application, name, class: laneClass }
+  return (to) => {
+    const message = durableMessage(
+      lane,
+      environment.options,
+      payload,
+      options,
+      method,
+      to,
+      isBroadcast && { isDisposable: environment.directory.isDisposable?.(to as NodeId) },
+    )
+    return environment.outbox.enqueue(message).catch((error: unknown) => {
+      traffic.countNotStored()
+      throw error
+    })
+  }
+}
+
+export function durableMessage(
+  lane: Pick<JobLane, 'name' | 'class'> & { readonly application: string },
+  defaults: Environment['options'],
+  { bytes, cbor }: EncodedPayload,
+  options: SendOptions &
+    Pick<StoredCall, 'ownOptions'> & { readonly ticket?: JobTicket | undefined },
+  method: string | null,
+  given: Target,
+  copy?: { readonly isDisposable: boolean | undefined },
+): DurableMessage & { readonly expiresInMs: number } {
+  const { idempotencyKey } = options
+  const to = idempotencyKey === undefined ? given : targetWithKey(given, idempotencyKey)
+  const call: StoredCall = {
+    to: copiedTarget(to),
+    isOwnerImplied: to !== given || undefined,
+    lane: lane.name,
+    class: lane.class,
+    method,
+    cbor,
+    deliveriesMax: options.deliveriesMax ?? defaults.deliveriesMax,
+    notBeforeMs: options.notBefore?.getTime(),
+    headers: options.headers && copyOf(options.headers),
+    correlationId: options.correlationId,
+    idempotencyKey,
+    isBroadcast: copy && true,
+    isDisposable: copy?.isDisposable || undefined,
+    crashesMax: options.crashesMax,
+    redeliveryMinMs: options.redeliveryMinMs,
+    redeliveryMaxMs: options.redeliveryMaxMs,
+    handlerTimeoutMs: options.handlerTimeoutMs,
+    priority: options.priority,
+    orderingKey: options.orderingKey,
+    ownOptions: method === null ? undefined : (options.ownOptions ?? ownOptionsOf(options)),
+    group: options.ticket?.group,
+    features: options.ticket?.features,
+  }
+  return {
+    application: lane.application,
+    call,
+    payload: bytes,
+    expiresInMs: options.expiresInMs ?? defaults.expiresInMs,
+    transaction: options.transaction,
+    isAwaited: (options.confirm ?? 'accepted') !== 'accepted',
+    ownId: options.ticket?.ownId,
+  }
+}
+
+export function attemptEnvelope(
+  message: StoredMessage,
+  call: StoredCall,
+  job: JobTerms | undefined,
+  group: Envelope['group'],
+): EnvelopeFields {
+  const { method, headers, correlationId, idempotencyKey } = call
+  const redelivered = isRedelivered(message)
+  const attempt = redelivered ? Math.max(job ? 1 : 2, message.attempts) : 1
+  const storedId = message.id
+  return {
+    method,
+    headers,
+    attempt,
+    redelivered,
+    correlationId,
+    idempotencyKey,
+    storedId,
+    job,
+    ...(group && { group }),
+  }
+}

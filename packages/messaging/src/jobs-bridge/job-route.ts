@@ -1,0 +1,94 @@
+/** Turns the target of a job into the route of its queue. */
+
+import {
+  eligibleNodes,
+  formatRoute,
+  isPinnedId,
+  type JobRoute,
+  methodHash,
+  parseRoute,
+  type RouteTerms,
+  untriedNodes,
+  type Workers,
+} from '@nodosum/jobs/internal'
+import type { NodeId } from '@nodosum/kernel'
+import { type Group, isInGroup } from '@nodosum/kernel/internal'
+import type { StoredCall } from '../base/stored-call.ts'
+import { groupOf, isRule, otherGroup } from '../base/target.ts'
+import type { Directory } from '../ports.ts'
+import { findNearest } from '../routing/nearest.ts'
+import { rendezvousOwner, shareOf } from '../routing/rendezvous.ts'
+import { stateChannelOf } from '../routing/state-channel.ts'
+
+export function routeOf(
+  job: Parameters<Workers<StoredCall>['routeOf']>[0],
+  { to, sender, method, features, isDisposable }: StoredCall,
+  terms: RouteTerms,
+  directory: Directory,
+): string {
+  const route: JobRoute = {}
+  if (!isRule(to)) route.node = to as NodeId
+  else {
+    // Every node must draw the same for one attempt.
+    const group = groupOf(to, (key) => shareOf(key ?? `${job.id} ${job.attempts}`))
+    if (group !== null) route.groups = [group, otherGroup(to, group)].filter((one) => one !== null)
+    if (job.except !== undefined) route.except = job.except
+    if (to.kind !== 'any') {
+      const nodes = eligibleNodes(route, job.application, directory)
+      const untried = untriedNodes(route, job.application, directory).filter((node) =>
+        nodes.includes(node),
+      )
+      route.chosen = true
+      route.node =
+        typeof to.key !== 'string'
+          ? nearestOf(
+              untried.length > 0 ? untried : nodes,
+              parseRoute(job.route ?? '').node,
+              directory,
+            )
+          : rendezvousOwner(to.key, nodes)
+    }
+  }
+  if (isPinnedId(job.id)) route.pinned = true
+  else if (terms.isShared && sender === undefined) route.anonymous = true
+  if (terms.isControl) route.open = true
+  else if (terms.isolation > 0) route.isolation = terms.isolation
+  // A worker that has the method does not know why another has set the job aside, and must not move it back.
+  const wasSetAside = job.route?.includes('"method":') && parseRoute(job.route).method !== undefined
+  if (terms.isSetAside || wasSetAside) route.method = methodHash(method)
+  if (features) route.upgraded = true
+  const text = formatRoute(route)
+  // Earlier releases remove the mark. Restoring it could go on forever.
+  return isDisposable && text !== job.route ? formatRoute({ ...route, disposable: true }) : text
+}
+
+/** Returns the call for any worker, unless its handler may use the state of its key. */
+export function withoutOwner(
+  application: string,
+  call: StoredCall,
+  directory: Directory,
+): StoredCall {
+  const { to } = call
+  if (!isRule(to) || directory.candidates(stateChannelOf(application)).length > 0) return call
+  return { ...call, to: { ...to, kind: 'any' } }
+}
+
+/** Returns the group in which the worker of a job finds the owner of its idempotency key. */
+export function ownerGroupOf(
+  { to, isOwnerImplied }: StoredCall,
+  tags: Parameters<typeof isInGroup>[0],
+): Group | null {
+  if (!isOwnerImplied || !isRule(to)) return null
+  const group = groupOf(to, (key) => shareOf(key as string))
+  return group === null || isInGroup(tags, group) ? group : otherGroup(to, group)
+}
+
+/** Keeps an earlier choice, because the nodes of a shared store would each choose another. */
+function nearestOf(
+  nodes: readonly NodeId[],
+  before: NodeId | undefined,
+  directory: Directory,
+): NodeId | undefined {
+  if (before !== undefined && nodes.includes(before)) return before
+  return findNearest(nodes, (node) => directory.rttMs(node))
+}

@@ -1,0 +1,99 @@
+/** Applies a contract's schemas and options for `@nodosum/jobs`, which does not know contracts. */
+import { type CheckValue, encodeValue, type JobSchemas } from '@nodosum/jobs/internal'
+import type { EncodedPayload, PayloadCodec } from '@nodosum/kernel/codec'
+import { type Schema, type ValidationResult, validate } from '../base/standard-schema.ts'
+import type { DurableMessage, StoredCall } from '../base/stored-call.ts'
+import { ownOptionsOf, withGuarantee } from '../contracts/declared-guarantee.ts'
+import { type EnqueueOptions, parseEnqueue, ticketOf } from '../contracts/enqueue-call.ts'
+import { payloadInvalid, unwrap } from '../contracts/implement.ts'
+import type { JobMethod, MessageMethod } from '../contracts/method.ts'
+import type { Environment } from '../environment/environment.ts'
+import { durableMessage } from './job-envelope.ts'
+import { formatStoredCall } from './stored-json.ts'
+
+interface JobSchemasDependencies extends Pick<Environment, 'options' | 'scheduler'> {
+  readonly codec: PayloadCodec
+  sender(): StoredCall['sender']
+}
+
+export type BuiltJob = DurableMessage & { readonly expiresInMs: number }
+
+/** Builds a job that does not pass through a lane before it is stored. Returns a promise only if the schema does. */
+export function buildJob(
+  { codec, options: defaults, scheduler, sender }: JobSchemasDependencies,
+  call: string,
+  method: MessageMethod,
+  payload: unknown,
+  given: EnqueueOptions | undefined,
+): BuiltJob | Promise<BuiltJob> {
+  const parsed = parseEnqueue(method, given, scheduler.wallMs(), call)
+  const options = {
+    ...withGuarantee(method, parsed.options),
+    ticket: parsed.ticket,
+    ownOptions: ownOptionsOf(parsed.options),
+  }
+  const lane = {
+    application: method.application,
+    name: options.lane ?? 'default',
+    class: 'interactive',
+  } as const
+  const build = (encoded: EncodedPayload): BuiltJob => {
+    const to = options.to ?? { kind: 'any', key: null }
+    const job = durableMessage(lane, defaults, encoded, options, method.name, to)
+    return { ...job, call: { ...job.call, sender: sender() } }
+  }
+  const prepared = codec.prepare(payload)
+  const validation = validate(
+    method.payload,
+    codec.dataOf(prepared),
+    'payload',
+    codec.originalOf(prepared),
+  )
+  if (validation instanceof Promise) {
+    const validated = validation.then((result) => unwrap(method, 'payload', result))
+    return codec.capture(prepared, 'payload', validated).then(build)
+  }
+  unwrap(method, 'payload', validation)
+  return build(codec.take(prepared, 'payload'))
+}
+
+export function checkValue(
+  codec: PayloadCodec,
+  ...[declared, part, prepared]: Parameters<CheckValue>
+): ReturnType<CheckValue> {
+  const method = declared as JobMethod
+  const errorOf = ({ issues }: ValidationResult): Error | null =>
+    issues && payloadInvalid(method, part, issues)
+  const [data, original] = [codec.dataOf(prepared), codec.originalOf(prepared)]
+  const validation = validate(method[part] as Schema, data, part, original)
+  return validation instanceof Promise ? validation.then(errorOf) : errorOf(validation)
+}
+
+export function jobSchemas(dependencies: JobSchemasDependencies): JobSchemas {
+  return {
+    currentOptions: (method: MessageMethod) => {
+      const { deliveriesMax, expiresInMs } = dependencies.options
+      return {
+        method: method.name,
+        declared: method.job ?? {},
+        defaults: { deliveriesMax, expiresInMs },
+        features: ticketOf(method)?.features,
+      }
+    },
+    parse: async (method, part, value) => {
+      const schema = method[part] as Schema | undefined
+      return schema && unwrap(method, part, await validate(schema, value, part))
+    },
+    formatEnvelope: formatStoredCall,
+    template: async (name, method, payload, options) => {
+      const job = await buildJob(dependencies, name, method as MessageMethod, payload, options)
+      const { codec } = dependencies
+      const text = encodeValue(
+        codec,
+        codec.decode(job.payload, job.call.cbor),
+        "a schedule's payload",
+      )
+      return { envelope: formatStoredCall(job.call), payload: text, expiresInMs: job.expiresInMs }
+    },
+  }
+}

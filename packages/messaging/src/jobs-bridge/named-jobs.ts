@@ -1,0 +1,51 @@
+import { checkBackoff, type JobOptions, jobOptions } from '@nodosum/jobs/internal'
+import type { PayloadCodec } from '@nodosum/kernel/codec'
+import { type CallOptions, checkCallOptions } from '@nodosum/kernel/options'
+import type { OutboxPort } from '../base/stored-call.ts'
+import { callHandler, type MessageContext } from '../contracts/handler-context.ts'
+import { AttemptContext } from './job-contexts.ts'
+import type { JobLane } from './job-envelope.ts'
+
+/** Jobs whose ids a layer above chooses. The store does not deduplicate them. */
+export interface NamedJobs {
+  /** @throws `CONFIG_INVALID` unless each option is a valid retry option or is accepted by `others` */
+  checkOptions(call: string, options: unknown, others: CallOptions): void
+  /** Stores a job for any worker of the application. */
+  enqueue(
+    application: string,
+    id: string,
+    payload: unknown,
+    options: JobOptions & { readonly deliveriesMax: number },
+  ): Promise<string>
+  /** Runs a schedule's handler inside the middleware. */
+  runHandler(job: MessageContext, payload: unknown, handler: () => unknown): unknown
+  /** Calls the listener if `jobs.stop` ends this attempt. */
+  onStop?(job: MessageContext, listener: () => void): void
+}
+
+export function namedJobs(
+  outbox: OutboxPort,
+  codec: PayloadCodec,
+  laneOf: (application: string) => JobLane,
+): NamedJobs {
+  return {
+    checkOptions: (call, options, others) => {
+      const retryOptions = [...jobOptions].filter(
+        ([name]) => name !== 'priority' && name !== 'crashesMax',
+      )
+      checkCallOptions(call, options, new Map([...others, ...retryOptions]))
+      checkBackoff(call, options as JobOptions)
+    },
+    runHandler: (job, payload, handler) => callHandler('schedule', handler, payload, job),
+    onStop: (job, onStop) => {
+      AttemptContext.attemptOf(job as AttemptContext).onStop = onStop
+    },
+    enqueue: (application, id, payload, { expiresInMs, ...options }) => {
+      const lane = laneOf(application)
+      const { bytes, cbor } = codec.encode(payload)
+      const to = { kind: 'any', key: null } as const
+      const call = { ...options, to, lane: lane.name, class: lane.class, method: null, cbor }
+      return outbox.enqueue({ id, application, call, payload: bytes, expiresInMs })
+    },
+  }
+}

@@ -1,0 +1,77 @@
+import { type Interruption, PermanentError, RetryAfterError } from '@nodosum/jobs/internal'
+import { ByteReader, type NodeId, NodosumError, type StoredMessage } from '@nodosum/kernel'
+import { describe, expect, it } from 'vitest'
+import { message } from '../../../store/src/conformance/messages.ts'
+import { errorOf, jobFailure, unconfirmed } from '../../src/base/failure.ts'
+import { endingOf, isRedelivered, jobFrames } from '../../src/jobs-bridge/job-frames.ts'
+import { decodeFailure, type Failure, failureBody } from '../../src/wire/message-frames.ts'
+
+const stored: StoredMessage = { ...message('a'), position: 1, attempts: 1, failures: [] }
+const failedWith = (code: string): StoredMessage => ({
+  ...stored,
+  failures: [{ atMs: 1_000, code, message: '' }],
+})
+
+describe('isRedelivered', () => {
+  it('is true only if a handler may have received the message before', () => {
+    expect(isRedelivered(stored)).toBe(false)
+    expect(isRedelivered(failedWith('ERR_NODOSUM_NO_TARGET'))).toBe(false)
+    expect(isRedelivered(failedWith('ERR_NODOSUM_REMOTE_ERROR'))).toBe(true)
+    expect(isRedelivered({ ...stored, attempts: 2 })).toBe(true)
+  })
+})
+
+const frames = jobFrames('worker' as NodeId)
+const frameOf = (thrown: unknown) =>
+  decodeFailure(new ByteReader(failureBody(jobFailure(thrown)))) as Failure
+const received = (thrown: unknown) => endingOf(errorOf(frameOf(thrown), 'worker'))
+const postponed = {
+  code: 'ERR_NODOSUM_CANCELLED',
+  remoteCode: 'NODOSUM_POSTPONED',
+  retryAfterMs: 7,
+}
+const later = { kind: 'postponed', delayMs: 7 } as const
+
+describe('an ending', () => {
+  // The frames are those of f2c4a8b8.
+  it.each<[Interruption, object]>([
+    [{ ...later, why: 'requested', run: { isRequested: true, steps: 3 } }, postponed],
+    [{ ...later, why: 'drain', run: {} }, postponed],
+    [
+      { ...later, why: 'key-busy' },
+      { ...postponed, data: undefined },
+    ],
+    [{ kind: 'stopped' }, { code: 'ERR_NODOSUM_CANCELLED', remoteCode: 'NODOSUM_STOPPED' }],
+    [
+      { kind: 'returned', why: 'key-moved' },
+      { code: '', remoteCode: 'NODOSUM_KEY_MOVED', name: 'Error' },
+    ],
+    [
+      { kind: 'returned', why: 'shutdown' },
+      { code: '', remoteCode: 'NODOSUM_KEY_MOVED', name: 'JobReturned' },
+    ],
+  ])('%j reaches the holder unchanged', (interruption, frame) => {
+    expect(frameOf(frames.interruption(interruption))).toMatchObject(frame)
+    expect(received(frames.interruption(interruption))).toMatchObject(interruption)
+  })
+
+  it.each([
+    [new TypeError('no'), { kind: 'failed', isPermanent: false, error: { name: 'TypeError' } }],
+    [new PermanentError('no'), { kind: 'failed', isPermanent: true }],
+    [new RetryAfterError(7), { kind: 'failed', retryAfterMs: 7 }],
+    [frames.refusal('ERR_NODOSUM_PAYLOAD_INVALID', 'no fit'), { kind: 'failed' }],
+    [frames.refusal('ERR_NODOSUM_OVERLOAD', 'busy'), { kind: 'refused', retryAfterMs: 100 }],
+    [frames.refusal('ERR_NODOSUM_NO_HANDLER', 'none'), { kind: 'refused', needsOtherNode: false }],
+    [frames.unsupported('not from you'), { kind: 'refused', needsOtherNode: true }],
+  ])('follows from %s', (thrown, ending) => {
+    expect(received(thrown)).toMatchObject(ending)
+  })
+
+  it.each([
+    ['ERR_NODOSUM_CONNECTION_LOST', false],
+    ['ERR_NODOSUM_SHUT_DOWN', true],
+  ] as const)('is unknown after %s', (code, isOrderly) => {
+    const error = unconfirmed('worker', 'its session ended', new NodosumError(code, 'ended'))
+    expect(endingOf(error)).toMatchObject({ kind: 'unknown', isOrderly })
+  })
+})
