@@ -340,7 +340,7 @@ requirements:
   - id: 2.3.2
     requirement: "malformed input: after a bounded number of errors the stream closes with a code; no endless loop"
     status: done
-    where: packages/messaging/src/receive/inbound-messages.ts
+    where: packages/messaging/src/receive/plain-delivery.ts
     tests:
       [packages/messaging/test/send/outcomes.test.ts, packages/streams/test/wire/frames.test.ts]
   - id: 2.3.3

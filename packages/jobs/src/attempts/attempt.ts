@@ -5,7 +5,7 @@
  * | ---------- | --------------------------------------------------------------- | ------------------- |
  * | `admitted` | The job has passed this worker's checks                         | `running`, `ended`  |
  * | `running`  | It has a slot, and its handler has started or waits for its key | `moving`, `ended`   |
- * | `moving`   | It is postponed, whatever the handler does from here on         | `ended`             |
+ * | `moving`   | It is postponed, whatever the handler returns or throws         | `ended`             |
  * | `ended`    | Its slot is free, and the holder learns the ending              |                     |
  *
  * The first call of `end` decides. JavaScript cannot stop a handler, so one may still be running in `ended`.
@@ -132,7 +132,7 @@ export class Attempt implements ArrivedJob {
       const result = work.withKey ? work.withKey(() => this.#handle(work)) : this.#handle(work)
       if (!isThenable(result)) return this.#end(done)
       result.then(
-        () => this.#handlerReturned(),
+        () => (this.#isCutShort ? this.return() : this.#end(done)),
         (error: unknown) => this.#handlerThrew(work, error),
       )
     } catch (error) {
@@ -208,8 +208,9 @@ export class Attempt implements ArrivedJob {
     const result = work.handle()
     const timeoutMs = this.terms?.timeoutMs ?? 0
     if (!isThenable(result) || (timeoutMs === 0 && work.withKey === null)) return result
-    const { promise, resolve, reject } = Promise.withResolvers()
-    result.then(resolve, reject)
+    const { promise, resolve, reject } = Promise.withResolvers<void>()
+    // The job will run again, so it must not find its key used.
+    result.then(() => (this.#isCutShort ? reject(this.#returnedError()) : resolve()), reject)
     if (work.withKey !== null) this.#freeKey = reject
     if (timeoutMs === 0) return promise
     this.#timeout = this.#dependencies.scheduler.after(timeoutMs, () => {
@@ -220,10 +221,9 @@ export class Attempt implements ArrivedJob {
     return promise.finally(() => this.#timeout?.cancel())
   }
 
-  #handlerReturned(): void {
-    // An aborted handler may return without having done its work.
-    if (this.terms !== null && this.#dependencies.drain.isReturning) this.return()
-    else this.#end(done)
+  /** A handler that the drain's deadline has aborted may return without having done its work. */
+  get #isCutShort(): boolean {
+    return this.terms !== null && this.#dependencies.drain.isReturning
   }
 
   #handlerThrew(work: Work, error: unknown): void {

@@ -159,6 +159,19 @@ describe('Attempt', () => {
     expect(running.has(job.id, 1)).toBe(false)
   })
 
+  it("does not use up its key if its handler returns because of the drain's deadline", async () => {
+    const { start, running, advance } = await worker()
+    const recordKey = vi.fn()
+    const { ending } = start(
+      ({ signal }) => new Promise((end) => signal.addEventListener('abort', end)),
+      { withKey: (handle) => Promise.resolve(handle()).then(recordKey) },
+    )
+    void running.returnAll(20)
+    await advance(20)
+    expect(await ending).toMatchObject({ kind: 'returned', why: 'shutdown' })
+    expect(recordKey).not.toHaveBeenCalled()
+  })
+
   it('is no longer the last once the drain has interrupted its handler, and then moves', async () => {
     const { start, running } = await worker()
     const seen: boolean[] = []

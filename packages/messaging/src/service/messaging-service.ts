@@ -488,7 +488,7 @@ export class MessagingService {
   }
 
   /**
-   * Hands jobs off to other nodes during a drain, and stops accepting handoffs. Resolves when no
+   * Tells running jobs of the drain, hands stored ones off to other nodes, and stops accepting handoffs. Resolves when no
    * messages are left, no node accepts them, or `isOver` returns true.
    *
    * @param includesRunning also hands off the jobs that are running, without interrupting them
