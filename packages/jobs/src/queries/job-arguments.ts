@@ -18,7 +18,7 @@ export interface JobAddress {
   readonly of?: { readonly application: string; readonly method: string } | undefined
   /** For `find`. On request only, because the admin API of earlier releases would not redact them. */
   readonly withLabels?: boolean | undefined
-  /** For `find`: also a failed job that has given way to its replacement, which a waiter must not find. */
+  /** For `find`: also a failed job that has given way to its replacement. Only the admin API asks, because programs expect it to be gone. */
   readonly withReplaced?: boolean | undefined
 }
 

@@ -88,7 +88,7 @@ export function jobLookups(dependencies: JobLookupsDependencies): JobLookups {
     }
     const call = 'jobs.get(method, id, options)'
     checkCallOptions(call, options, transactionOptions)
-    const address = { ...addressOf(call, method, id), withLabels: true, withReplaced: true }
+    const address = { ...addressOf(call, method, id), withLabels: true }
     const found = await withBoundTransaction(binder(), options, (bound) => find(address, bound))
     if (found === null) return null
     const { isShared: _, progressOrder: _order, progress, result, ...status } = found

@@ -65,13 +65,13 @@ describe.each([
     const cancelled = async () =>
       (await run(web.jobs.list({ state: 'cancelled', group: 'acme' }))).jobs
     await expect.poll(cancelled).toMatchObject([failed])
-    expect(await run(web.jobs.get(reports.export, messageId))).toMatchObject(failed)
+    expect(await run(web.jobs.get(reports.export, messageId))).toBeNull()
     expect(await run(web.jobs.get(reports.export, id))).toMatchObject({ state: 'completed' })
     expect(lines.filter((line) => /^(job.replaced|message.dead)/.test(line))).toEqual([
       'job.replaced: a job of reports is not retried after attempt 1, because it has a replacement',
     ])
     expect(await run(web.jobs.purge(reports, { state: 'cancelled' }))).toBe(1)
-    expect(await run(web.jobs.get(reports.export, messageId))).toBeNull()
+    expect(await cancelled()).toEqual([])
   })
 
   it('a job that postpones itself gives way to a replacement that is due', async () => {
@@ -197,8 +197,9 @@ it.each([
       await reaches(messageId, 'retrying')
     })
     if (delayMs > 0) await web.jobs.runNow(messageId)
-    await reaches(messageId, 'cancelled')
-    expect(await web.jobs.get(reports.export, messageId)).toMatchObject({ attempts: 1 })
+    await reaches(messageId, undefined)
+    const cancelled = async () => (await web.jobs.list({ state: 'cancelled' })).jobs
+    await expect.poll(cancelled).toContainEqual(expect.objectContaining({ messageId, attempts: 1 }))
     await web.jobs.runNow(reports.export, id)
     await reaches(id, 'completed')
     expect(names()).toEqual(['held', 'new'])
