@@ -12,7 +12,8 @@ import type { QueryContext } from './query-context.ts'
 import { locateInDoubt, shownJob } from './shown-job.ts'
 
 export interface JobChange extends JobAddress {
-  /** The new due time, or null for now. Without it, the job is cancelled. */
+  readonly verb: 'cancel' | 'cancelMessage' | 'reschedule' | 'rescheduleMessage'
+  /** For a reschedule. Default: now. */
   readonly dueMs?: number | null
 }
 
@@ -39,12 +40,13 @@ export async function changeByAddress(
   approval: Approval,
 ): Promise<boolean | null> {
   const find: Find = () => pendingJobs(change, context)
+  const isRunNow = change.verb === 'reschedule' && (change.dueMs ?? null) === null
   for (let round = 0; round < changeRoundsMax; round++) {
     const pending = await find()
     if (pending.length === 0) return null
     // An id's earlier job has started, so only its replacement is changed. To run that now, both must be due.
     const answers: unknown[] = []
-    for (const job of change.dueMs === null ? pending : pending.slice(-1))
+    for (const job of isRunNow ? pending : pending.slice(-1))
       answers.push(
         await changeRow(job, change, context, approval, job === pending.at(-1) ? find : undefined),
       )
@@ -89,19 +91,19 @@ async function pendingJobs(
 
 async function changeRow(
   row: StoredJob | DeadLetter,
-  { dueMs }: JobChange,
+  change: JobChange,
   context: QueryContext,
   approval: Approval,
   find: Find = () => byMessageId(row.id, context),
 ): Promise<boolean | null> {
-  const verb = dueMs === undefined ? 'cancel' : 'reschedule'
+  const verb = change.verb.startsWith('cancel') ? 'cancel' : 'reschedule'
   const job = shownJob(row, context)
   authorizeJob(job, context)
   approval.authorize(`${verb} ${row.id}`)
   if ((await locateInDoubt(row, verb, context)) !== 'gone') return false
   await approval.audit(row.id)
   if (job.state === 'dead') return false
-  const atMs = dueMs === undefined ? null : Math.max(1, context.nowMs, Math.ceil(dueMs ?? 0))
+  const atMs = verb === 'cancel' ? null : Math.max(1, context.nowMs, Math.ceil(change.dueMs ?? 0))
   return await changeJob(row as StoredJob, atMs, context, find)
 }
 
