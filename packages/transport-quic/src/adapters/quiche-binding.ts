@@ -5,8 +5,10 @@
  * which batches them, carries over 20 times as much (benchmark `transport-quic-oneway`). The price is that we
  * work around the engine's bugs ourselves; DUTIES.md lists them.
  */
+
 import { isError, NodosumError } from '@nodosum/kernel'
 import { checkCredentials, leadsToAuthority, type TransportCredentials } from '@nodosum/transport'
+import { maxAckDelayMs } from '../core/delayed-ack.ts'
 import type {
   Engine,
   EngineAcceptOptions,
@@ -40,6 +42,7 @@ interface QuicheConfig {
   setMaxConnectionWindow(value: number): void
   setMaxStreamWindow(value: number): void
   setActiveConnectionIdLimit(value: number): void
+  setMaxAckDelay(ms: number): void
   setDisableActiveMigration(value: boolean): void
   setApplicationProtosWireFormat(value: Uint8Array): void
   setCcAlgorithmName(value: string): void
@@ -289,6 +292,7 @@ class QuicheEngine implements Engine {
     config.setInitialMaxStreamDataUni(0)
     config.setInitialMaxStreamsUni(0)
     config.setActiveConnectionIdLimit(connectionIdLimit)
+    config.setMaxAckDelay(maxAckDelayMs)
     config.setDisableActiveMigration(true)
     config.setCcAlgorithmName('cubic')
     config.enablePacing(false)

@@ -20,6 +20,9 @@ export class ConnectionTimers {
   readonly #timed = new Set<Timed>()
   #timer: TimerHandle | null = null
   #armedMs = Number.POSITIVE_INFINITY
+  /** The connection for which the timer is armed. */
+  #armedFor: Timed | null = null
+  #postponedMs = Number.NEGATIVE_INFINITY
   #deferral: TimerHandle | null = null
   /** Number of times a late timer was deferred to read packets. */
   deferrals = 0
@@ -48,10 +51,22 @@ export class ConnectionTimers {
     if (this.#timed.size === 0) this.#disarm()
   }
 
-  /** Sets a deadline. The timer is rearmed only if the deadline is earlier: an early wake-up is cheaper. */
+  /**
+   * Sets a deadline. A later one leaves the timer as it is, because a busy process wakes anyway. On a connection that
+   * comes to rest, the early wake-up would cost more than rearming (benchmark `cold-50-quic`).
+   */
   update(timed: Timed, deadlineMs: number): void {
     timed.deadlineMs = deadlineMs
-    if (deadlineMs < this.#armedMs) this.#arm(deadlineMs)
+    if (deadlineMs < this.#armedMs) this.#arm(deadlineMs, timed)
+    else if (timed === this.#armedFor && deadlineMs > this.#armedMs + restingMs) this.#postpone()
+  }
+
+  #postpone(): void {
+    if (this.#timer === null) return
+    const nowMs = this.#scheduler.nowMs()
+    if (nowMs - this.#postponedMs < betweenPostponementsMs) return
+    this.#postponedMs = nowMs
+    this.#armForNext()
   }
 
   close(): void {
@@ -59,7 +74,8 @@ export class ConnectionTimers {
     this.#disarm()
   }
 
-  #arm(deadlineMs: number): void {
+  #arm(deadlineMs: number, timed: Timed | null): void {
+    this.#armedFor = timed
     this.#timer?.cancel()
     this.#timer = null
     this.#armedMs = deadlineMs
@@ -110,12 +126,20 @@ export class ConnectionTimers {
         timed.failed(error)
       }
     }
-    let nextMs = Number.POSITIVE_INFINITY
-    for (const timed of this.#timed) nextMs = Math.min(nextMs, timed.deadlineMs)
-    this.#arm(nextMs)
+    this.#armForNext()
+  }
+
+  #armForNext(): void {
+    let next: Timed | null = null
+    for (const timed of this.#timed)
+      if (next === null || timed.deadlineMs < next.deadlineMs) next = timed
+    this.#arm(next?.deadlineMs ?? Number.POSITIVE_INFINITY, next)
   }
 }
 
+/** A deadline that moves this far is the idle timeout, so nothing is in flight. */
+const restingMs = 1_000
+const betweenPostponementsMs = 10
 /** Normal timer lateness in an idle process. */
 const punctualMs = 2
 /** Cap on one lateness sample, chosen so that `slackMs` stays below half a second. */

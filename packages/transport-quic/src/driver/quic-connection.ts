@@ -25,6 +25,7 @@ import type {
   VerifyPeer,
 } from '@nodosum/transport'
 import { alertFor } from '../core/close-codes.ts'
+import { DelayedAck } from '../core/delayed-ack.ts'
 import { KeepAlive } from '../core/keep-alive.ts'
 import { SendHold } from '../core/send-hold.ts'
 import { connectTimeoutMsDefault, type QuicSettings } from '../options.ts'
@@ -131,6 +132,7 @@ export class QuicConnection implements Connection, Timed {
   /** When stream data was last read. Unlike a datagram, it proves that the idle timeout has restarted. */
   #readMs = Number.NEGATIVE_INFINITY
   readonly #hold = new SendHold()
+  readonly #ack: DelayedAck
 
   constructor(shared: ConnectionShared, options: ConnectionOptions) {
     const { engine, outlet, role } = options
@@ -148,6 +150,7 @@ export class QuicConnection implements Connection, Timed {
     this.#onPeerHeard = options.onPeerHeard
     this.#peerLabel = formatHostPort(remote)
     this.#startedMs = scheduler.nowMs()
+    this.#ack = new DelayedAck(this.#startedMs)
     this.#negotiatedIdleMs = settings.idleTimeoutMs
     this.#isPeerBusy = options.isPeerBusy
     this.#meter = new ConnectionMeter(engine)
@@ -170,7 +173,7 @@ export class QuicConnection implements Connection, Timed {
       peer: this.#peerLabel,
       randomBytes: shared.randomBytes,
       nowMs: () => scheduler.nowMs(),
-      schedule: () => this.#schedule(),
+      schedule: () => this.#scheduleOutput(),
       onViolation: (what) => this.abort(pingsViolated(this.#peerLabel, what)),
     })
     this.#streams = new StreamTable({
@@ -181,7 +184,8 @@ export class QuicConnection implements Connection, Timed {
       gatherBuffer: shared.gatherBuffer,
       limits: settings,
       unread: this.#unread,
-      schedule: () => this.#schedule(),
+      schedule: () => this.#scheduleOutput(),
+      scheduleRead: () => this.#schedule(),
       onCallbackFailed: (error) => this.#callbackFailed(error),
     })
     shared.timers.add(this)
@@ -288,6 +292,7 @@ export class QuicConnection implements Connection, Timed {
     if (this.#state === 'closed') return this.#ending.answerLate()
     if (this.#state === 'handshaking') this.#onPeerHeard?.()
     this.#hasReceived = true
+    this.#ack.received()
     this.#meter.changed()
     this.#unread.received(bytes.length)
     try {
@@ -330,7 +335,7 @@ export class QuicConnection implements Connection, Timed {
         return this.#terminate(handshakeTimedOut(this.#peerLabel, timeouts * connectTimeoutMs))
       this.#handshakeTimeouts += 1
     }
-    this.#schedule()
+    this.#scheduleOutput()
   }
 
   get #handshakeDeadlineMs(): number {
@@ -359,6 +364,8 @@ export class QuicConnection implements Connection, Timed {
     // The first response completes a session's handshake, and CONFIRM and RESUME then share one packet.
     if (hasInput && readBefore === 0 && this.role === 'dialer') return this.#schedule()
     const { bufferedBytes } = this.#streams
+    const mayWait = this.#state === 'open' && isComplete && bufferedBytes === 0
+    if (mayWait && this.#ack.waits(hasInput, nowMs)) return this.#setDeadline()
     if (isHeld || this.#hold.starts(hasInput, bufferedBytes, connections)) return this.#schedule()
     if (this.#isUp()) {
       this.#flow.step(nowMs)
@@ -366,7 +373,9 @@ export class QuicConnection implements Connection, Timed {
       const isWritten = this.#flow.isEmpty && this.#streams.write(this.#flow.writeBudgetBytes)
       isComplete = isComplete && isWritten
     }
+    const { sentPackets } = this.#meter
     this.#flow.flush(nowMs)
+    this.#ack.flushed(this.#meter.sentPackets > sentPackets, nowMs)
     if (this.#state === 'closing') this.#closeStep(nowMs)
     if (this.#endedByEngine(isComplete)) return
     if (!isComplete || !this.#flow.isEmpty) this.#schedule()
@@ -395,12 +404,22 @@ export class QuicConnection implements Connection, Timed {
     // The engine rounds down, so add a millisecond to keep the timer from firing early.
     const timeoutMs = engineMs === null ? Number.POSITIVE_INFINITY : engineMs + 1
     const own = this.#keepAlive === null ? this.#handshakeDeadlineMs : Number.POSITIVE_INFINITY
-    const nextMs = Math.min(own, this.#flow.deadlineMs, this.#ending.deadlineMs)
+    const nextMs = Math.min(
+      own,
+      this.#ack.deadlineMs,
+      this.#flow.deadlineMs,
+      this.#ending.deadlineMs,
+    )
     timers.update(this, Math.min(scheduler.nowMs() + timeoutMs + timers.slackMs, nextMs))
   }
 
   #schedule(): void {
     if (!this.isScheduled && this.#state !== 'closed') this.#shared.schedule(this)
+  }
+
+  #scheduleOutput(): void {
+    this.#ack.hurry()
+    this.#schedule()
   }
 
   #authenticate(nowMs: number): void {
@@ -455,7 +474,7 @@ export class QuicConnection implements Connection, Timed {
   #sendKeepAlive(): void {
     try {
       this.#engine.sendAckEliciting()
-      this.#schedule()
+      this.#scheduleOutput()
     } catch (error) {
       this.failed(error)
     }

@@ -17,8 +17,10 @@ export interface StreamTableOptions {
   readonly limits: QuicSettings
   /** Tracks how much has been read. */
   readonly unread: UnreadBytes
-  /** Schedules a turn of the connection. */
+  /** Schedules a turn of the connection that sends. */
   readonly schedule: () => void
+  /** Schedules a turn that may only have to read. */
+  readonly scheduleRead: () => void
   readonly onCallbackFailed: (error: unknown) => void
 }
 
@@ -228,7 +230,7 @@ export class StreamTable extends BaseStreamTable<QuicStream> implements StreamOw
 
   wantsRead(stream: QuicStream): void {
     this.#resumed.push(stream)
-    this.#options.schedule()
+    this.#options.scheduleRead()
   }
 
   wantsFlush(): void {

@@ -120,6 +120,7 @@ describe('the engine', () => {
       setInitialMaxStreamsBidi: [2_000],
       setInitialMaxStreamsUni: [0],
       setInitialMaxStreamDataUni: [0],
+      setMaxAckDelay: [75],
       setDisableActiveMigration: [true],
       setActiveConnectionIdLimit: [2],
       enablePacing: [false],

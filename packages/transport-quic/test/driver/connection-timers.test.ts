@@ -27,6 +27,19 @@ function timed(
 }
 
 describe('the timers of connections', () => {
+  it('do not wake the process for a connection that has come to rest', () => {
+    const scheduler = simulatedScheduler()
+    const timers = new ConnectionTimers(scheduler, () => 0)
+    const [resting, other] = [timed(), timed()]
+    for (const each of [resting, other]) timers.add(each)
+    timers.update(other, 500)
+    timers.update(resting, 80)
+    timers.update(resting, 30_000)
+    expect(scheduler.runNext(499)).toBe(false)
+    scheduler.runFor(30_000)
+    expect([other.firedMs, resting.firedMs]).toEqual([[500], [30_000]])
+  })
+
   it('keep the deadlines of the others when one throws', () => {
     const scheduler = simulatedScheduler()
     const timers = new ConnectionTimers(scheduler, () => 0)
