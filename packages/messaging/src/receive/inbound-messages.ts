@@ -9,7 +9,7 @@ import { decodeGapNotice } from '../wire/gap-notice.ts'
 import { type Failure, messageFrame } from '../wire/message-frames.ts'
 import type { Handlers } from './handlers.ts'
 import type { JobBridge, JobReceiver } from './job-bridge.ts'
-import { MessageRunner, type MessageRunnerDependencies } from './message-runner.ts'
+import { type Arrival, MessageRunner, type MessageRunnerDependencies } from './message-runner.ts'
 import { PlainDelivery, type PlainDeliveryDependencies } from './plain-delivery.ts'
 
 /**
@@ -17,6 +17,14 @@ import { PlainDelivery, type PlainDeliveryDependencies } from './plain-delivery.
  * confirms them all. A write after each chunk costs both ends more than the chunk's messages.
  */
 const bulkMessages = 32
+
+type ReusableArrival = { -readonly [Field in keyof Arrival]: Arrival[Field] }
+
+const noBytes = new Uint8Array(0)
+
+function blankArrival(): ReusableArrival {
+  return { sequence: 0, bits: 0, envelope: plainEnvelope, body: noBytes, bytes: 0 }
+}
 
 type InboundMessagesDependencies = MessageRunnerDependencies &
   PlainDeliveryDependencies &
@@ -33,6 +41,8 @@ export class InboundMessages {
   readonly #plain: PlainDelivery
   readonly #bridge: JobReceiver
   readonly #headers = new HeaderDecoder()
+  /** Reused, because V8 does not always optimize a new one away. Null while a message uses it. */
+  #spare: ReusableArrival | null = null
   #startedSequence = 0
   #confirmedSequence = 0
   #hasBroadcasts = false
@@ -85,10 +95,22 @@ export class InboundMessages {
       at = reader.offset
     }
     if (isNotice) return this.#gapNotice(bytes.subarray(at, end))
-    const body = payloadView(bytes, at, end)
-    const arrival = { sequence, bits, envelope, body, bytes: end - start }
+    const arrival = this.#spare ?? blankArrival()
+    this.#spare = null
+    arrival.sequence = sequence
+    arrival.bits = bits
+    arrival.envelope = envelope
+    arrival.body = payloadView(bytes, at, end)
+    arrival.bytes = end - start
+    this.#deliver(arrival)
+    // The body would retain the whole chunk.
+    arrival.body = noBytes
+    this.#spare = arrival
+  }
+
+  #deliver(arrival: Arrival): void {
     if (this.#bridge.take(arrival)) return
-    if ((bits & envelopeBit.broadcast) !== 0) this.#hasBroadcasts = true
+    if ((arrival.bits & envelopeBit.broadcast) !== 0) this.#hasBroadcasts = true
     if (this.#aborted === null) this.#runner.invoke(arrival, this.#plain)
     else this.#plain.discard(arrival, this.#aborted)
   }

@@ -17,7 +17,7 @@ import type { Handlers } from './handlers.ts'
 import { LanePauses, type LanePausesDependencies } from './lane-pauses.ts'
 import { runTraced, traceRejection } from './tracing.ts'
 
-/** A message whose turn has come. */
+/** A message whose turn has come. The lane reuses the object, so it is valid only during `invoke`. */
 export interface Arrival {
   readonly sequence: number
   readonly bits: number
