@@ -25,7 +25,7 @@ function manifests() {
   const folders = parents.flatMap((parent) =>
     readdirSync(join(root, parent)).map((name) => join(parent, name)),
   )
-  return ['.', ...folders, 'benchmarks', 'chaos', 'docs']
+  return ['.', ...folders, 'benchmarks', 'chaos', 'docs', 'tests']
     .map((folder) => join(folder, 'package.json'))
     .concat('pnpm-lock.yaml', 'pnpm-workspace.yaml')
     .filter((file) => existsSync(join(root, file)))

@@ -5,6 +5,7 @@ packages:
   - benchmarks
   - chaos
   - docs
+  - tests
 allowBuilds:
   node: true
   esbuild: true

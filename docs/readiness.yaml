@@ -64,7 +64,7 @@ requirements:
     where: packages/transport/src/driver/shared-dials.ts
     tests:
       - packages/transport/test/driver/pool-dialing.test.ts
-      - packages/nodosum/test/connections.test.ts
+      - tests/network/connections.test.ts
       - packages/transport/test/driver/pool-random.test.ts
   - id: 1.1.3
     requirement: "cohort topology: connections grow as O(N log N) or better; counts for 100, 1,000 and 10,000 nodes"
@@ -81,7 +81,7 @@ requirements:
     status: done
     where: packages/streams/src/driver/session.ts
     tests:
-      - packages/nodosum/test/connections.test.ts
+      - tests/network/connections.test.ts
       - packages/streams/test/driver/resuming.test.ts
       - packages/transport/test/driver/pool-lifetime.test.ts
       - packages/messaging/test/session/idle.test.ts
@@ -104,8 +104,8 @@ requirements:
     status: done
     where: packages/streams/src/core/lane-lifecycle.ts
     tests:
-      - packages/nodosum/test/idle-lanes.test.ts
-      - packages/nodosum/test/broken-connections.test.ts
+      - tests/network/idle-lanes.test.ts
+      - tests/network/broken-connections.test.ts
       - packages/streams/test/driver/idle-lanes.test.ts
       - packages/messaging/test/session/closed-lanes.test.ts
       - chaos/test/simulate/sessions.test.ts
@@ -141,7 +141,7 @@ requirements:
       - packages/messaging/test/receive/isolation.test.ts
       - packages/messaging/test/overload/overload.test.ts
       - packages/messaging/test/overload/handler-pacing.test.ts
-      - packages/nodosum/test/state/entries.test.ts
+      - tests/state/entries.test.ts
       - packages/adapters/test/rate-limit.test.ts
   - id: 1.3.2
     requirement: memory budget per node; near it the node sheds bulk traffic first, rejects with MEMORY_PRESSURE, reports degraded, and recovers
@@ -150,7 +150,7 @@ requirements:
     note: "There are two budgets: one for in-flight work and one for connection buffers. The second signals BACKPRESSURE."
     tests:
       - packages/messaging/test/receive/isolation.test.ts
-      - packages/nodosum/test/send-buffers.test.ts
+      - tests/calls/send-buffers.test.ts
   - id: 1.3.3
     requirement: frame and packet buffers come from pools
     status: done
@@ -206,15 +206,15 @@ requirements:
     note: "Each drop is logged. A topic also reports lost messages to its subscribers as a gap."
     tests:
       - chaos/test/ordinary-day/virtual-day.test.ts
-      - packages/nodosum/test/deploys/senders.test.ts
+      - tests/deploys/senders.test.ts
       - packages/messaging/test/send/outcomes.test.ts
       - chaos/test/delivery/real-faults.test.ts
       - chaos/test/delivery/delivery-audit.test.ts
       - chaos/test/guarantees/setups.test.ts
       - packages/messaging/test/policy/quotas.test.ts
-      - packages/nodosum/test/process-crashes.test.ts
-      - packages/nodosum/test/topics/failures.test.ts
-      - packages/nodosum/test/topics/backpressure.test.ts
+      - tests/calls/process-crashes.test.ts
+      - tests/topics/failures.test.ts
+      - tests/topics/backpressure.test.ts
       - packages/adapters/test/socket-io.test.ts
       - packages/adapters/test/graphql.test.ts
   - id: 2.1.2
@@ -225,24 +225,24 @@ requirements:
       - chaos/test/stored/stored.test.ts
       - packages/messaging/test/jobs-bridge/stored-messages.test.ts
       - packages/store/test/sqlite-store.test.ts
-      - packages/nodosum/test/synced-messages.test.ts
-      - packages/nodosum/test/full-store.test.ts
-      - packages/nodosum/test/jobs/every-store.test.ts
-      - packages/nodosum/test/jobs/simulated-faults.test.ts
+      - tests/jobs/synced-messages.test.ts
+      - tests/jobs/full-store.test.ts
+      - tests/jobs/every-store.test.ts
+      - tests/jobs/simulated-faults.test.ts
       - chaos/test/stored/job-upgrade.test.ts
       - chaos/test/stored/job-feature-upgrade.test.ts
-      - packages/nodosum/test/jobs/results.test.ts
-      - packages/nodosum/test/jobs/kept-jobs.test.ts
-      - packages/nodosum/test/jobs/groups.test.ts
-      - packages/nodosum/test/jobs/across-runs.test.ts
-      - packages/nodosum/test/jobs/schedule-runs.test.ts
-      - packages/nodosum/test/jobs/own-ids-and-steps.test.ts
-      - packages/nodosum/test/jobs/step-outcomes.test.ts
-      - packages/nodosum/test/jobs/queue-control.test.ts
-      - packages/nodosum/test/jobs/job-client.test.ts
-      - packages/nodosum/test/schedules.test.ts
+      - tests/jobs/results.test.ts
+      - tests/jobs/kept-jobs.test.ts
+      - tests/jobs/groups.test.ts
+      - tests/jobs/across-runs.test.ts
+      - tests/jobs/schedule-runs.test.ts
+      - tests/jobs/own-ids-and-steps.test.ts
+      - tests/jobs/step-outcomes.test.ts
+      - tests/jobs/queue-control.test.ts
+      - tests/jobs/job-client.test.ts
+      - tests/jobs/schedules.test.ts
       - chaos/test/guarantees/schedules.test.ts
-      - packages/nodosum/test/state/jobs.test.ts
+      - tests/state/jobs.test.ts
   - id: 2.1.3
     requirement: FIFO per (sender incarnation, stream, receiver incarnation), preserved across reconnects
     status: done
@@ -251,24 +251,24 @@ requirements:
       - packages/streams/test/driver/resuming.test.ts
       - chaos/test/replaced-connections.test.ts
       - chaos/test/simulate/sessions.test.ts
-      - packages/nodosum/test/broken-connections.test.ts
-      - packages/nodosum/test/topics/fast-paths.test.ts
+      - tests/network/broken-connections.test.ts
+      - tests/topics/fast-paths.test.ts
   - id: 2.1.4
     requirement: "confirmations: accepted, received, handled"
     status: done
     where: packages/messaging/src/send/peer-lane.ts
-    tests: [packages/messaging/test/send/sending.test.ts, packages/nodosum/test/cluster.test.ts]
+    tests: [packages/messaging/test/send/sending.test.ts, tests/membership/cluster.test.ts]
   - id: 2.1.5
     requirement: idempotency keys and deduplication with a documented window
     status: done
     where: packages/messaging/src/environment/idempotent-calls.ts
     note: The owner of a key caches it for 10 minutes. For requests the cache is in memory, so after a crash the next owner can run the handler again. With PostgreSQL, effects are deduplicated for 30 days.
     tests:
-      - packages/nodosum/test/idempotency-keys.test.ts
+      - tests/calls/idempotency-keys.test.ts
       - packages/messaging/test/receive/idempotency-keys.test.ts
-      - packages/nodosum/test/jobs/shared-keys.test.ts
-      - packages/nodosum/test/transactions.test.ts
-      - packages/nodosum/test/jobs/transactions.test.ts
+      - tests/jobs/shared-keys.test.ts
+      - tests/jobs/transactional-messages.test.ts
+      - tests/jobs/transactions.test.ts
       - packages/messaging/test/jobs-bridge/stored-messages.test.ts
   - id: 2.1.6
     requirement: "dead-letter queue: durable; list, inspect, replay (dry run, rate limit), purge, export"
@@ -286,8 +286,8 @@ requirements:
     where: packages/quorum/src/atomic/atomic-coordinator.ts
     tests:
       - packages/quorum/test/atomic.test.ts
-      - packages/nodosum/test/atomic-broadcasts.test.ts
-      - packages/nodosum/test/atomic-postgres.test.ts
+      - tests/locks/atomic-broadcasts.test.ts
+      - tests/locks/atomic-postgres.test.ts
       - packages/quorum/test/decisions.test.ts
       - chaos/test/atomic.test.ts
   - id: 2.2.2
@@ -296,10 +296,10 @@ requirements:
     where: packages/messaging/src/request/request-call.ts
     tests:
       - packages/messaging/test/send/retry-policy.test.ts
-      - packages/nodosum/test/process-crashes.test.ts
+      - tests/calls/process-crashes.test.ts
       - packages/messaging/test/send/budgets.test.ts
-      - packages/nodosum/test/calls/hedging.test.ts
-      - packages/nodosum/test/calls/moving-on.test.ts
+      - tests/calls/hedging.test.ts
+      - tests/calls/moving-on.test.ts
   - id: 2.2.3
     requirement: circuit breaker per peer, visible in metrics and admin
     status: done
@@ -308,14 +308,14 @@ requirements:
       - packages/transport/test/driver/dial-breaker.test.ts
       - packages/transport/test/driver/pool-dialing.test.ts
       - packages/messaging/test/request/breakers.test.ts
-      - packages/nodosum/test/targets.test.ts
+      - tests/calls/targets.test.ts
   - id: 2.2.4
     requirement: backpressure reaches the sending application as a promise or an error code
     status: done
     where: packages/messaging/src/send/peer-lane.ts
     tests:
       - packages/messaging/test/send/sending.test.ts
-      - packages/nodosum/test/cluster.test.ts
+      - tests/membership/cluster.test.ts
       - packages/messaging/test/session/closed-lanes.test.ts
   - id: 2.2.5
     requirement: "degraded modes: a node keeps running without a store, without admin or with part of the cluster unreachable, and reports it in its health"
@@ -324,18 +324,18 @@ requirements:
     note: Health reports unresponsive members, missing QUIC, a missing, full or failing store, low memory and exhausted error budgets. An admin port that is in use fails the start, like any other port.
     tests:
       - packages/store/test/damaged-files.test.ts
-      - packages/nodosum/test/targets.test.ts
+      - tests/calls/targets.test.ts
       - packages/nodosum/test/degraded.test.ts
-      - packages/nodosum/test/data-directory.test.ts
+      - tests/membership/data-directory.test.ts
       - chaos/test/relays.test.ts
       - packages/adapters/test/rate-limit.test.ts
   - id: 2.3.1
     requirement: createNode rejects when a listener, store or certificate fails, and leaves nothing half-started
     status: done
-    where: packages/nodosum/src/api/create-node.ts
+    where: packages/nodosum/src/start/create-node.ts
     tests:
       - packages/nodosum/test/create-node.test.ts
-      - packages/nodosum/test/stored-messages.test.ts
+      - tests/jobs/stored-messages.test.ts
       - packages/nodosum/test/shutdown.test.ts
   - id: 2.3.2
     requirement: "malformed input: after a bounded number of errors the stream closes with a code; no endless loop"
@@ -352,14 +352,14 @@ requirements:
       - packages/nodosum/test/supervised-scheduler.test.ts
       - packages/transport-quic/test/conformance.test.ts
       - packages/nodosum/test/shutdown.test.ts
-      - packages/nodosum/test/topics/calls.test.ts
+      - tests/topics/calls.test.ts
   - id: 2.3.4
     requirement: errors carry stable code, class (temporary, permanent, overload, ambiguous, security), cause, and whether to retry
     status: done
     where: packages/kernel/src/core/error-catalog.ts
     tests:
       - packages/kernel/test/core/nodosum-error.test.ts
-      - packages/nodosum/test/member-churn.test.ts
+      - tests/membership/member-churn.test.ts
       - packages/nodosum/test/startup.test.ts
     checks: ["error codes, both ways"]
     docs: [docs/errors.md]
@@ -370,14 +370,14 @@ requirements:
     note: "A breaker opens on the burn rate of the last ten seconds: breakerErrorShare is 50 times the default errorBudgetShare. It ignores the long window, because a node that serves most requests is better than none."
     tests:
       - packages/messaging/test/request/breakers.test.ts
-      - packages/nodosum/test/targets.test.ts
+      - tests/calls/targets.test.ts
       - packages/messaging/test/send/budgets.test.ts
       - packages/observability/test/prometheus/alerts.test.ts
   - id: 2.4.1
     requirement: health endpoint for load balancers
     status: done
     where: packages/admin/src/adapters/routes/health-routes.ts
-    tests: [packages/admin/test/http-api.test.ts, packages/nodosum/test/admin.test.ts]
+    tests: [packages/admin/test/http-api.test.ts, tests/admin/admin.test.ts]
   - id: 2.4.2
     requirement: separate liveness and readiness; liveness never depends on peers
     status: done
@@ -388,8 +388,8 @@ requirements:
     status: done
     where: packages/nodosum/src/api/health.ts
     tests:
-      - packages/nodosum/test/stored-messages.test.ts
-      - packages/nodosum/test/cluster.test.ts
+      - tests/jobs/stored-messages.test.ts
+      - tests/membership/cluster.test.ts
       - packages/nodosum/test/probes.test.ts
   - id: 2.4.4
     requirement: "self-healing: rejoin, reconnect, replace stalled connections, restart failed workers, all counted"
@@ -399,20 +399,20 @@ requirements:
     tests:
       - packages/nodosum/test/shutdown.test.ts
       - packages/nodosum/test/startup.test.ts
-      - packages/nodosum/test/member-churn.test.ts
-      - packages/nodosum/test/broken-connections.test.ts
+      - tests/membership/member-churn.test.ts
+      - tests/network/broken-connections.test.ts
       - packages/streams/test/driver/resuming.test.ts
-      - packages/nodosum/test/stalls.test.ts
+      - tests/membership/stalls.test.ts
       - packages/transport/test/driver/pool-busy-peers.test.ts
       - packages/membership/test/driver/snapshot-writer.test.ts
-      - packages/nodosum/test/stored-messages.test.ts
+      - tests/jobs/stored-messages.test.ts
   - id: 2.5.1
     requirement: the cluster survives partitions and heals; the views of both sides converge
     status: done
     where: packages/membership
     tests:
       - chaos/test/guarantees/disposable.test.ts
-      - packages/nodosum/test/disposable/departures.test.ts
+      - tests/disposable/departures.test.ts
       - chaos/test/delivery/real-faults.test.ts
       - chaos/test/simulate/stack.test.ts
       - packages/membership/test/cluster.test.ts
@@ -421,7 +421,7 @@ requirements:
       - chaos/test/simulate/run-scenario.test.ts
       - chaos/test/cluster/real-clusters.test.ts
       - chaos/test/relays.test.ts
-      - packages/nodosum/test/topics/failures.test.ts
+      - tests/topics/failures.test.ts
       - chaos/test/simulate/churn.test.ts
   - id: 2.5.2
     requirement: failure detection with stated time bounds and false-positive rate
@@ -431,12 +431,12 @@ requirements:
       - packages/nodosum/test/shutdown.test.ts
       - packages/membership/test/port-checks.test.ts
       - packages/membership/test/failure-detector.test.ts
-      - packages/nodosum/test/member-churn.test.ts
+      - tests/membership/member-churn.test.ts
       - chaos/test/simulate/run-scenario.test.ts
       - packages/membership/test/cluster.test.ts
       - chaos/test/cluster/real-clusters.test.ts
-      - packages/nodosum/test/stalls.test.ts
-      - packages/nodosum/test/without-udp.test.ts
+      - tests/membership/stalls.test.ts
+      - tests/network/without-udp.test.ts
     docs: [docs/production/failure-modes.md, docs/contributing/layers.md]
   - id: 2.5.3
     requirement: quorum-gated operations over configured voters; a minority rejects within 2 s
@@ -446,12 +446,12 @@ requirements:
       - packages/quorum/test/registers.test.ts
       - packages/quorum/test/simulation.test.ts
       - packages/quorum/test/voters.test.ts
-      - packages/nodosum/test/locks.test.ts
+      - tests/locks/locks.test.ts
       - packages/quorum/test/empty-disks.test.ts
       - packages/quorum/test/same-version.test.ts
-      - packages/nodosum/test/lock-conformance.test.ts
+      - tests/locks/lock-conformance.test.ts
       - packages/quorum/test/dead-holder.test.ts
-      - packages/nodosum/test/synced-votes.test.ts
+      - tests/locks/synced-votes.test.ts
       - packages/quorum/test/locks.test.ts
       - chaos/test/locks.test.ts
       - chaos/test/diskless.test.ts
@@ -463,13 +463,13 @@ requirements:
     where: packages/streams/src/driver/session.ts
     tests:
       - packages/streams/test/driver/resuming.test.ts
-      - packages/nodosum/test/broken-connections.test.ts
-      - packages/nodosum/test/proxy-restarts.test.ts
+      - tests/network/broken-connections.test.ts
+      - tests/network/proxy-restarts.test.ts
       - chaos/test/replaced-connections.test.ts
       - chaos/test/simulate/sessions.test.ts
-      - packages/nodosum/test/forgotten-connection.test.ts
+      - tests/network/forgotten-connection.test.ts
       - packages/transport-quic/test/driver/lifecycle.test.ts
-      - packages/nodosum/test/topics/failures.test.ts
+      - tests/topics/failures.test.ts
   - id: 2.5.5
     requirement: active probes measure RTT, loss and stalls per connection
     status: done
@@ -478,7 +478,7 @@ requirements:
       - packages/transport/test/driver/pool-health.test.ts
       - packages/transport/test/core/connection-health.test.ts
       - packages/transport/test/driver/pool-moves.test.ts
-      - packages/nodosum/test/transport-moves.test.ts
+      - tests/network/transport-moves.test.ts
       - packages/transport-quic/test/conformance.test.ts
       - packages/transport-quic/test/driver/forged-packets.test.ts
 
@@ -487,34 +487,34 @@ requirements:
     requirement: "connections: transitions by state, active gauge, duration, errors by type"
     status: done
     where: packages/observability/src/core/connection-metrics.ts
-    tests: [packages/nodosum/test/metrics-text.test.ts]
+    tests: [tests/monitoring/metrics-text.test.ts]
   - id: 3.1.2
     requirement: "streams: transitions, active, lifetime, leaked"
     status: done
     where: packages/observability/src/core/connection-metrics.ts
-    tests: [packages/nodosum/test/metrics-text.test.ts]
+    tests: [tests/monitoring/metrics-text.test.ts]
   - id: 3.1.3
     requirement: message counters by peer and application
     status: partial
     note: "The option peerMetrics counts for up to 128 peers, but without an application label. Sizes, latencies and topic messages have no peer label."
     where: packages/messaging/src/stats/peer-traffic.ts
     tests:
-      - packages/nodosum/test/peer-metrics.test.ts
+      - tests/monitoring/peer-metrics.test.ts
       - packages/messaging/test/stats/peer-traffic.test.ts
-      - packages/nodosum/test/metrics-text.test.ts
+      - tests/monitoring/metrics-text.test.ts
     docs: [docs/production/monitoring.md]
   - id: 3.1.4
     requirement: "requests: count by status, duration, pending"
     status: done
     where: packages/observability/src/core/application-metrics.ts
-    tests: [packages/nodosum/test/metrics-text.test.ts]
+    tests: [tests/monitoring/metrics-text.test.ts]
   - id: 3.1.5
     requirement: "resources: event loop lag and utilisation, handles, memory by kind, size of every bounded map"
     status: done
     where: packages/observability/src/core/process-metrics.ts
     tests:
       - packages/observability/test/adapters/prometheus.test.ts
-      - packages/nodosum/test/tables.test.ts
+      - tests/monitoring/tables.test.ts
   - id: 3.1.6
     requirement: "membership: cluster size, health, gossip messages, suspicion and refutation counts"
     status: done
@@ -523,36 +523,36 @@ requirements:
       - packages/membership/test/driver/membership-service.test.ts
       - packages/membership/test/probes.test.ts
       - packages/membership/test/counters.test.ts
-      - packages/nodosum/test/metrics-text.test.ts
+      - tests/monitoring/metrics-text.test.ts
   - id: 3.2.1
     requirement: OpenTelemetry spans for send, receive, request, handle
     status: done
     where: packages/observability/src/adapters/open-telemetry.ts
     tests:
-      - packages/nodosum/test/tracing.test.ts
-      - packages/nodosum/test/postgres-traces.test.ts
-      - packages/nodosum/test/middleware/sentry-traces.test.ts
+      - tests/monitoring/tracing.test.ts
+      - tests/postgres/postgres-traces.test.ts
+      - tests/middleware/sentry-traces.test.ts
   - id: 3.2.2
     requirement: W3C trace context crosses nodes and relays
     status: done
     where: packages/messaging/src/receive/tracing.ts
-    tests: [chaos/test/relays.test.ts, packages/nodosum/test/tracing.test.ts]
+    tests: [chaos/test/relays.test.ts, tests/monitoring/tracing.test.ts]
   - id: 3.2.3
     requirement: "span attributes: node, application, size, stream"
     status: done
     where: packages/observability/src/core/trace-names.ts
-    tests: [packages/nodosum/test/tracing.test.ts]
+    tests: [tests/monitoring/tracing.test.ts]
   - id: 3.2.4
     requirement: sampling configurable; near-zero cost with no tracer registered
     status: done
     where: packages/observability/src/driver/tracer-watch.ts
-    tests: [packages/nodosum/test/tracing.test.ts]
+    tests: [tests/monitoring/tracing.test.ts]
     benchmarks: [h2-request-64]
   - id: 3.3.1
     requirement: structured logs everywhere, one vocabulary of event names
     status: done
     where: packages/kernel/src/core/log-events.ts
-    tests: [packages/nodosum/test/logs.test.ts]
+    tests: [tests/monitoring/logs.test.ts]
     checks: ["log events, both ways"]
   - id: 3.3.2
     requirement: consistent log levels; the level can be changed at run time
@@ -564,7 +564,7 @@ requirements:
     requirement: correlation ids across nodes
     status: done
     where: packages/messaging/src/contracts/handler-calls.ts
-    tests: [packages/nodosum/test/correlation.test.ts]
+    tests: [tests/calls/correlation.test.ts]
   - id: 3.3.4
     requirement: high-volume debug logs are sampled
     status: done
@@ -572,23 +572,23 @@ requirements:
     where: packages/kernel/src/core/repeated-lines.ts
     tests:
       - packages/kernel/test/core/repeated-lines.test.ts
-      - packages/nodosum/test/debug-sampling.test.ts
+      - tests/monitoring/debug-sampling.test.ts
     docs: [docs/production/monitoring.md]
   - id: 3.3.5
     requirement: JSON lines with standard field names
     status: done
     where: packages/kernel/src/adapters/json-logger.ts
-    tests: [packages/nodosum/test/logs.test.ts]
+    tests: [tests/monitoring/logs.test.ts]
   - id: 3.3.6
     requirement: payloads and secrets never logged by default
     status: done
     where: packages/kernel/src/core/error-fields.ts
-    tests: [packages/nodosum/test/secrets.test.ts, packages/nodosum/test/privacy/canary.test.ts]
+    tests: [tests/security/secrets.test.ts, tests/security/privacy/canary.test.ts]
   - id: 3.4.1
     requirement: GET /debug/connections, /debug/streams, /debug/applications, /debug/pending-requests, POST /debug/drain
     status: done
     where: packages/admin/src/adapters/routes
-    tests: [packages/nodosum/test/admin.test.ts, packages/admin/test/http-api.test.ts]
+    tests: [tests/admin/admin.test.ts, packages/admin/test/http-api.test.ts]
   - id: 3.4.2
     requirement: CPU profile, heap snapshot, event loop report on demand, also in pprof form
     status: done
@@ -598,19 +598,19 @@ requirements:
     requirement: connection dump
     status: done
     where: packages/admin/src/adapters/routes/debug-routes.ts
-    tests: [packages/nodosum/test/admin.test.ts]
+    tests: [tests/admin/admin.test.ts]
   - id: 3.4.4
     requirement: stream dump with keys and last activity
     status: done
     where: packages/admin/src/adapters/routes/debug-routes.ts
-    tests: [packages/nodosum/test/admin.test.ts]
+    tests: [tests/admin/admin.test.ts]
   - id: 3.5.1
     requirement: "critical alerts: connection failures > 5 %, drops > 0.1 %, request timeouts > 1 %, memory growth, cluster size divergence"
     status: done
     where: packages/observability/prometheus/nodosum.rules.yml
     tests:
       - packages/observability/test/prometheus/alerts.test.ts
-      - packages/nodosum/test/prometheus.test.ts
+      - tests/monitoring/prometheus.test.ts
   - id: 3.5.2
     requirement: "warning alerts: churn, stream growth, pending requests, slow processing; all tested with promtool"
     status: done
@@ -632,10 +632,10 @@ requirements:
     status: done
     where: packages/security/src/service/certificate-reloader.ts
     tests:
-      - packages/nodosum/test/certificate-files.test.ts
+      - tests/security/certificate-files.test.ts
       - packages/security/test/files/file-watch.test.ts
-      - packages/nodosum/test/connections.test.ts
-      - packages/nodosum/test/simultaneous-reload.test.ts
+      - tests/network/connections.test.ts
+      - tests/security/simultaneous-reload.test.ts
       - packages/transport/test/driver/pool-lifetime.test.ts
   - id: 4.1.3
     requirement: strict certificate validation that no option disables
@@ -655,19 +655,19 @@ requirements:
     where: packages/nodosum/src/api/health.ts
     tests:
       - packages/nodosum/test/probes.test.ts
-      - packages/nodosum/test/metrics-text.test.ts
+      - tests/monitoring/metrics-text.test.ts
       - packages/observability/test/prometheus/alerts.test.ts
   - id: 4.1.5
     requirement: "revocation: signed CRL or deny list; live connections of a revoked node close within 5 s"
     status: done
     where: packages/security/src/revocation/revocations.ts
     tests:
-      - packages/nodosum/test/revocation.test.ts
+      - tests/security/revocation.test.ts
       - packages/security/test/pki/revocation-list.test.ts
-      - packages/nodosum/test/revocation-bundles.test.ts
-      - packages/nodosum/test/withdrawn-trust.test.ts
+      - tests/security/revocation-bundles.test.ts
+      - tests/security/withdrawn-trust.test.ts
       - packages/security/test/revocation/revocations.test.ts
-      - packages/nodosum/test/admin-clients.test.ts
+      - tests/admin/admin-clients.test.ts
   - id: 4.2.1
     requirement: cluster key authenticates gossip, with replay protection
     status: done
@@ -676,34 +676,34 @@ requirements:
       - packages/security/test/gossip-keys/packet-seal.test.ts
       - packages/nodosum/test/create-node.test.ts
       - packages/transport-quic/test/driver/silent-port.test.ts
-      - packages/nodosum/test/refused-packets.test.ts
+      - tests/security/refused-packets.test.ts
   - id: 4.2.2
     requirement: "ACL per application: who may send or request what, enforced by the receiver"
     status: done
     where: packages/messaging/src/receive/admission.ts
     tests:
-      - packages/nodosum/test/access.test.ts
+      - tests/security/access.test.ts
       - packages/security/test/core/access-rules.test.ts
-      - packages/nodosum/test/control-access.test.ts
+      - tests/security/control-access.test.ts
       - packages/messaging/test/receive/access.test.ts
-      - packages/nodosum/test/topics/calls.test.ts
-      - packages/nodosum/test/state/access.test.ts
+      - tests/topics/calls.test.ts
+      - tests/state/access.test.ts
   - id: 4.2.3
     requirement: ACL for joining nodes
     status: done
     where: packages/security/src/access/access-control.ts
     tests:
-      - packages/nodosum/test/access.test.ts
+      - tests/security/access.test.ts
       - packages/membership/test/admission.test.ts
       - packages/membership/test/driver/membership-service.test.ts
       - chaos/test/simulate/run-scenario.test.ts
-      - packages/nodosum/test/admission.test.ts
+      - tests/security/admission.test.ts
   - id: 4.2.4
     requirement: audit log of every allow, deny, rotation, drain and ban; tamper-evident
     status: done
     where: packages/security/src/audit/audit-log.ts
     tests:
-      - packages/nodosum/test/audit.test.ts
+      - tests/security/audit.test.ts
       - packages/security/test/audit/verify-audit.test.ts
       - apps/cli/test/audit.test.ts
   - id: 4.2.5
@@ -712,9 +712,9 @@ requirements:
     where: apps/cli/src/commands/keys.ts
     tests:
       - apps/cli/test/keys.test.ts
-      - packages/nodosum/test/gossip-keys.test.ts
-      - packages/nodosum/test/shared-secret.test.ts
-      - packages/nodosum/test/without-udp.test.ts
+      - tests/security/gossip-keys.test.ts
+      - tests/security/shared-secret.test.ts
+      - tests/network/without-udp.test.ts
   - id: 4.3.1
     requirement: all traffic is encrypted, including gossip
     status: done
@@ -732,18 +732,18 @@ requirements:
     note: Relays forward TLS between the two endpoints. Payloads stored along the route are encrypted with payloadKeys.
     tests:
       - packages/store/test/encrypted-store.test.ts
-      - packages/nodosum/test/encrypted-messages.test.ts
+      - tests/jobs/encrypted-messages.test.ts
   - id: 4.3.3
     requirement: "secret providers: file, environment, exec, Vault; interface for KMS"
     status: done
     where: packages/security/src/secrets/secret-sources.ts
     note: The Vault tests use a mock of its documented API, not a real server. The interface for a KMS is payloadKeys.
-    tests: [packages/nodosum/test/secret-sources.test.ts]
+    tests: [tests/security/secret-sources.test.ts]
   - id: 4.3.4
     requirement: no secret in plain text in logs, errors, dumps, config output
     status: done
     where: packages/nodosum/src/config/redacted-config.ts
-    tests: [packages/nodosum/test/admin.test.ts, packages/nodosum/test/secrets.test.ts]
+    tests: [tests/admin/admin.test.ts, tests/security/secrets.test.ts]
   - id: 4.4.1
     requirement: rate limits per peer and application
     status: done
@@ -757,7 +757,7 @@ requirements:
     where: packages/streams/src/wire/frame-decoder.ts
     tests:
       - packages/streams/test/wire/frames.test.ts
-      - packages/nodosum/test/payloads.test.ts
+      - tests/calls/payloads.test.ts
       - packages/messaging/test/send/sending.test.ts
       - packages/kernel/test/adapters/codec/hostile-payloads.test.ts
   - id: 4.4.3
@@ -783,7 +783,7 @@ requirements:
     requirement: misbehaving nodes are scored and temporarily banned
     status: done
     where: packages/security/src/access/bans.ts
-    tests: [packages/nodosum/test/bans.test.ts, chaos/test/simulate/stack.test.ts]
+    tests: [tests/security/bans.test.ts, chaos/test/simulate/stack.test.ts]
 
   # 5 Performance
   - id: 5.1.1
@@ -887,10 +887,10 @@ requirements:
     where: chaos/src/delivery/upgrade.ts
     tests:
       - chaos/test/delivery/upgrade.test.ts
-      - packages/nodosum/test/state/ownership.test.ts
-      - packages/nodosum/test/state/messages.test.ts
-      - packages/nodosum/test/state/large-handover.test.ts
-      - packages/nodosum/test/state/drain-report.test.ts
+      - tests/state/ownership.test.ts
+      - tests/state/messages.test.ts
+      - tests/state/large-handover.test.ts
+      - tests/state/drain-report.test.ts
       - packages/adapters/test/rate-limit.test.ts
       - packages/adapters/test/rate-limit-processes.test.ts
       - apps/storefront/test/production.test.ts
@@ -914,8 +914,8 @@ requirements:
     status: done
     where: packages/nodosum/src/lifecycle/drain.ts
     tests:
-      - packages/nodosum/test/deploys/drain.test.ts
-      - packages/nodosum/test/jobs/shutdown.test.ts
+      - tests/deploys/drain.test.ts
+      - tests/jobs/shutdown.test.ts
       - chaos/test/ordinary-day/virtual-day.test.ts
       - chaos/test/ordinary-day/real-day.test.ts
       - packages/nodosum/test/testing/test-cluster.test.ts
@@ -928,7 +928,7 @@ requirements:
       - packages/nodosum/test/create-node.test.ts
       - packages/kernel/test/options/define-options.test.ts
       - packages/nodosum/test/environment.test.ts
-      - packages/nodosum/test/mistakes.test.ts
+      - tests/diagnosis/mistakes.test.ts
   - id: 6.2.2
     requirement: configuration has a version and a hash; drift between nodes is visible
     status: done
@@ -1031,8 +1031,8 @@ requirements:
     where: packages/transport/src/conformance
     note: "QUIC and HTTP/2 are tested on real sockets, also over faulty links. The simulator replaces them with a transport that passes the same conformance suite."
     tests:
-      - packages/nodosum/test/broken-connections.test.ts
-      - packages/nodosum/test/simultaneous-reload.test.ts
+      - tests/network/broken-connections.test.ts
+      - tests/security/simultaneous-reload.test.ts
       - packages/transport/test/conformance/simulated-transport.test.ts
       - packages/transport/test/conformance/planted-faults.test.ts
       - packages/transport-quic/test/conformance.test.ts
@@ -1046,7 +1046,7 @@ requirements:
     where: chaos/src/simulate/sessions
     tests:
       - chaos/test/simulate/sessions.test.ts
-      - packages/nodosum/test/broken-connections.test.ts
+      - tests/network/broken-connections.test.ts
       - packages/streams/test/core/stream-state.test.ts
   - id: 7.1.4
     requirement: tests of the message lifecycle
@@ -1061,7 +1061,7 @@ requirements:
       - packages/messaging/test/send/retry-policy.test.ts
       - packages/messaging/test/receive/isolation.test.ts
       - packages/messaging/test/send/outcomes.test.ts
-      - packages/nodosum/test/mistakes.test.ts
+      - tests/diagnosis/mistakes.test.ts
   - id: 7.1.6
     requirement: simulation explores interleavings with random schedules (the Node.js counterpart of a race detector)
     status: done
@@ -1118,7 +1118,7 @@ requirements:
       - chaos/test/simulate/run-scenario.test.ts
       - chaos/test/standstill.test.ts
       - chaos/test/cluster/real-clusters.test.ts
-      - packages/nodosum/test/stalls.test.ts
+      - tests/membership/stalls.test.ts
       - chaos/test/simulate/stack.test.ts
   - id: 7.3.3
     requirement: "chaos: crash"
@@ -1214,16 +1214,16 @@ requirements:
   - id: 7.5.1
     requirement: "failure injection: expired certificate"
     status: done
-    where: packages/nodosum/test/expired-certificate.test.ts
-    tests: [packages/nodosum/test/expired-certificate.test.ts]
+    where: tests/security/expired-certificate.test.ts
+    tests: [tests/security/expired-certificate.test.ts]
   - id: 7.5.2
     requirement: "failure injection: gossip fails"
     status: done
     where: packages/membership/src/driver
     tests:
-      - packages/nodosum/test/refused-packets.test.ts
-      - packages/nodosum/test/without-udp.test.ts
-      - packages/nodosum/test/data-directory.test.ts
+      - tests/security/refused-packets.test.ts
+      - tests/network/without-udp.test.ts
+      - tests/membership/data-directory.test.ts
       - chaos/test/lost-gossip.test.ts
   - id: 7.5.3
     requirement: "failure injection: transport fails"
@@ -1234,15 +1234,15 @@ requirements:
       - packages/transport-quic/test/driver/forgotten-connections.test.ts
       - packages/transport-quic/test/driver/forged-packets.test.ts
       - chaos/test/narrow-path.test.ts
-      - packages/nodosum/test/without-udp.test.ts
-      - packages/nodosum/test/forgotten-connection.test.ts
+      - tests/network/without-udp.test.ts
+      - tests/network/forgotten-connection.test.ts
   - id: 7.5.4
     requirement: "failure injection: full disk"
     status: done
     where: packages/store/test/full-disk.ts
     tests:
       - packages/store/test/sqlite-store.test.ts
-      - packages/nodosum/test/data-directory.test.ts
+      - tests/membership/data-directory.test.ts
       - chaos/test/simulate/stored.test.ts
   - id: 7.5.5
     requirement: "failure injection: out of memory"
@@ -1345,7 +1345,7 @@ requirements:
     status: done
     where: docs/start/installation.md
     note: Measured on Linux x64. Support for other platforms follows the native binding's packages.
-    tests: [packages/nodosum/test/connections.test.ts]
+    tests: [tests/network/connections.test.ts]
     docs: [docs/start/installation.md]
   - id: 8.3.2
     requirement: upgrade guide
@@ -1357,7 +1357,7 @@ requirements:
     requirement: troubleshooting guide
     status: done
     where: packages/nodosum/src/diagnosis/diagnose.ts
-    tests: [packages/nodosum/test/diagnosis/ten-mistakes.test.ts, apps/cli/test/doctor.test.ts]
+    tests: [tests/diagnosis/ten-mistakes.test.ts, apps/cli/test/doctor.test.ts]
     docs: [docs/troubleshooting.md]
   - id: 8.3.4
     requirement: tuning guide

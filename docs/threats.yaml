@@ -48,13 +48,13 @@
       mitigation: TLS 1.3 and encrypted, authenticated gossip. No option disables them.
       tests:
         - packages/security/test/gossip-keys/packet-seal.test.ts
-        - packages/nodosum/test/refused-packets.test.ts
+        - tests/security/refused-packets.test.ts
     - attack: replay recorded packets
       mitigation: Each packet is accepted once, and by one process only.
       tests:
         - packages/security/test/gossip-keys/packet-seal.test.ts
         - packages/transport-quic/test/driver/silent-port.test.ts
-        - packages/nodosum/test/refused-packets.test.ts
+        - tests/security/refused-packets.test.ts
     - attack: impersonate the node that was dialed
       mitigation: The certificate must name the dialed node.
       tests:
@@ -73,7 +73,7 @@
       mitigation: A node without a trusted certificate is rejected and removed from the view.
       residualRisk: Gossip does not prove its sender. With the key, an attacker can read it, invent members, spread false updates until the members refute them, and make a node close by claiming that a newer process has its id. Protect it like the certificates, and rotate it when a person who had it leaves.
       tests:
-        - packages/nodosum/test/foreign-nodes.test.ts
+        - tests/security/foreign-nodes.test.ts
     - attack: exhaust memory during a QUIC handshake
       mitigation: The concurrency, rate and duration of handshakes are limited.
       residualRisk: "The engine, quiche 0.18 as shipped by @matrixai/quic, dates from 2023 and lacks later fixes: one handshake can use unbounded memory, and a member can make it use a lot of time. Every node listens on QUIC where the engine is installed, regardless of `transport`. To avoid it, install with `--omit=optional`."
@@ -82,8 +82,8 @@
     - attack: keep using a key after rotation
       mitigation: Packets sealed with a removed key are rejected.
       tests:
-        - packages/nodosum/test/refused-packets.test.ts
-        - packages/nodosum/test/gossip-keys.test.ts
+        - tests/security/refused-packets.test.ts
+        - tests/security/gossip-keys.test.ts
 
 - attacker: An attacker who targets the cluster secret
   threats:
@@ -96,13 +96,13 @@
       mitigation: None. Access rules, revocations and admin client lists that rely on names are rejected, so that they do not suggest otherwise.
       residualRisk: Any holder can take any node's name, call and administer every node, read its stored jobs even with `payloadKeys`, intercept new connections, and read recorded gossip. Mitigations on this page that identify a member do not stop a holder, and `access.cli` stops only the CLI. Use your own certificates if nodes must not trust each other fully.
       tests:
-        - packages/nodosum/test/shared-secret.test.ts
+        - tests/security/shared-secret.test.ts
     - attack: keep access after the secret is rotated
       mitigation: A node trusts only the CAs and gossip keys of its configured secrets. It takes no key from a peer or from its disk, and sends none.
       residualRisk: The old secret works until the last process that lists it has stopped.
       tests:
         - packages/security/test/secrets/cluster-secret.test.ts
-        - packages/nodosum/test/shared-secret.test.ts
+        - tests/security/shared-secret.test.ts
 
 - attacker: A malicious or faulty member
   threats:
@@ -110,13 +110,13 @@
       mitigation: The receiver checks the [access rules](production/access.md) against the caller's certificate.
       residualRisk: Without rules, every member may call every application.
       tests:
-        - packages/nodosum/test/access.test.ts
+        - tests/security/access.test.ts
     - attack: implement an application to receive its calls, jobs or state
       mitigation: Callers give work only to the nodes that [`servedBy`](production/access.md#who-may-serve) names, and report the others.
       residualRisk: Without `servedBy`, every member may serve. A member that announces state per key can delay the moves of its keys, or have the entries discarded, but gets none.
       tests:
-        - packages/nodosum/test/served-by.test.ts
-        - packages/nodosum/test/access.test.ts
+        - tests/security/served-by.test.ts
+        - tests/security/access.test.ts
     - attack: read or change the jobs and dead letters of another application, through its own API, admin port or the CLI
       mitigation: It needs the right to send the job, or to use `nodosum.admin`.
       residualRisk: Database credentials are full authority. On PostgreSQL each process checks its own right, so one with other rules, a job client or plain SQL can read, claim and change every job. `nodosum.admin` is open unless a rule names it.
@@ -126,7 +126,7 @@
       mitigation: None for a job client, which knows no rules and writes to the database itself. A denied node is refused before it replaces anything.
       residualRisk: With `replace`, a denied job client deletes the waiting job of the same id, and its own job is then dead-lettered, so neither runs. It can also cancel jobs and overwrite stored schedules. Give database credentials only to processes that may change every job.
       tests:
-        - packages/nodosum/test/jobs/queue-control.test.ts
+        - tests/jobs/queue-control.test.ts
     - attack: impersonate another node
       mitigation: Identities come from certificates, never from a node's own claims.
       residualRisk: Replicas that share a certificate (`identity.match` is `cluster`) can impersonate each other.
@@ -137,16 +137,16 @@
       mitigation: The affected node checks the [access rules](production/access.md) against the certificate of the node that asks.
       residualRisk: A member has the gossip key, with the risks above. What is kept in PostgreSQL is open to every holder of the database password. Voters are trusted, and [further limits](reference/security.md#limits) apply.
       tests:
-        - packages/nodosum/test/member-removal.test.ts
-        - packages/nodosum/test/control-access.test.ts
+        - tests/membership/member-removal.test.ts
+        - tests/security/control-access.test.ts
     - attack: keep acting after it is revoked by id, URI, serial number or CRL, has expired, or its CA or its entry in `access.join` is dropped
       mitigation: It [loses](reference/security.md#when-a-node-loses-its-standing) open and new connections, relays, gossip, key updates, votes and the admin port.
       residualRisk: It keeps the gossip key, admin tokens and the database password [until you change them](production/recovery.md#stolen-keys). With that password it can use jobs and locks in PostgreSQL; on voters, its locks end with their leases. `access.join` does not govern the admin port. Without `crlRequired`, a node that starts with no saved CRL while its server is down accepts the certificates on it.
       tests:
-        - packages/nodosum/test/revocation-gaps.test.ts
-        - packages/nodosum/test/withdrawn-trust.test.ts
+        - tests/security/revocation-gaps.test.ts
+        - tests/security/withdrawn-trust.test.ts
         - docs/test/recovery.test.ts
-        - packages/nodosum/test/revocation.test.ts
+        - tests/security/revocation.test.ts
     - attack: exhaust memory or CPU, or pollute prototypes, with payloads
       mitigation: Limits are checked before memory is allocated. Keys such as `__proto__` are rejected.
       tests:
@@ -160,7 +160,7 @@
       mitigation: The member is temporarily [banned](reference/security.md#automatic-bans).
       residualRisk: Replicas that share a certificate are never banned.
       tests:
-        - packages/nodosum/test/bans.test.ts
+        - tests/security/bans.test.ts
     - attack: starve other callers by flooding or by never reading
       mitigation: Quotas per node and application. A stalled reader blocks only its own lane.
       tests:
@@ -173,7 +173,7 @@
       mitigation: TLS runs end to end through the relay.
       tests:
         - packages/transport-h2/test/conformance-over-streams.test.ts
-        - packages/nodosum/test/access.test.ts
+        - tests/security/access.test.ts
 
 - attacker: An attacker who can reach the admin port
   threats:
@@ -182,14 +182,14 @@
       residualRisk: The `operate` scope can take a heap snapshot, which contains payloads and keys. Readers see correlation ids. A token is valid until it is replaced and the node restarts. Until it expires, a copy of a signed-out cookie works on a node that has not joined, is cut off or runs an earlier release, and after a stop of all nodes.
       tests:
         - packages/admin/test/sign-out.test.ts
-        - packages/nodosum/test/jobs-scope.test.ts
+        - tests/jobs/jobs-scope.test.ts
         - packages/admin/test/http-api.test.ts
-        - packages/nodosum/test/admin.test.ts
+        - tests/admin/admin.test.ts
     - attack: send requests from another site through an operator's browser
       mitigation: The port accepts only its own host names and rejects other origins. Under an application's login, links and images of other sites cannot start an action either.
       residualRisk: Over plain HTTP, a sibling subdomain can forge a request if the application also allows it CORS with credentials. Scripts of the application share the origin of a mounted dashboard.
       tests:
-        - packages/nodosum/test/mount/browser.test.ts
+        - tests/admin/mount/browser.test.ts
         - packages/admin/test/application-login.test.ts
         - packages/admin/test/http-api.test.ts
     - attack: overload the port
@@ -203,11 +203,11 @@
       mitigation: They [do not appear](production/privacy.md) in logs, metrics, traces, health, support bundles, other callers' errors or responses to the `read` scope. Files are private to one user.
       residualRisk: "Your own error messages, lock names and heap snapshots are among [the exceptions](production/privacy.md#exceptions), each of which has a reason. The `development` profile is for one user on one machine: read access to its directory is enough to join."
       tests:
-        - packages/nodosum/test/privacy/canary.test.ts
-        - packages/nodosum/test/privacy/misplaced-secrets.test.ts
+        - tests/security/privacy/canary.test.ts
+        - tests/security/privacy/misplaced-secrets.test.ts
         - apps/cli/test/misplaced-secrets.test.ts
-        - packages/nodosum/test/secrets.test.ts
-        - packages/nodosum/test/admin.test.ts
+        - tests/security/secrets.test.ts
+        - tests/admin/admin.test.ts
         - packages/security/test/secrets/development-authority.test.ts
     - attack: tamper with the audit log
       mitigation: Each line of the [audit log](production/access.md#audit-log) is hash-chained to the lines before it.

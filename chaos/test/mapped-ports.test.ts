@@ -1,7 +1,7 @@
 /** Nodes in containers, whose published port differs from the bound port. */
 import { generateGossipKey } from 'nodosum'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { certificateFor, scratch, startNode } from '../../packages/nodosum/test/start-nodes.ts'
+import { certificateFor, scratch, startNode } from '../../tests/support/start-nodes.ts'
 import { freePorts } from '../../tools/test-support/src/free-ports.ts'
 import { statusIgnoringLoad } from '../../tools/test-support/src/machine-load.ts'
 import { patienceMs } from '../../tools/test-support/src/patience.ts'

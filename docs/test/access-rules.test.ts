@@ -17,7 +17,7 @@ import {
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { parse } from 'yaml'
 import { z } from 'zod'
-import { scratch } from '../../packages/nodosum/test/start-nodes.ts'
+import { scratch } from '../../tests/support/start-nodes.ts'
 import { patienceMs } from '../../tools/test-support/src/patience.ts'
 import { onePostgres } from '../../tools/test-support/src/postgres-server.ts'
 import { output } from './nodosum-command.ts'

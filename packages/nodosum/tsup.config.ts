@@ -6,7 +6,7 @@ export default packageBuild({
     internal: 'src/internal.ts',
     state: 'src/state/index.ts',
     postgres: 'src/postgres.ts',
-    diagnosis: 'src/diagnosis/index.ts',
+    diagnosis: 'src/diagnosis.ts',
     testing: 'src/testing/index.ts',
   },
   optional: ['@nodosum/transport-quic'],

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest'
 import type { Node } from '../../../packages/nodosum/src/index.ts'
-import { Fleet, problemsOf } from '../../../packages/nodosum/test/disposable/fleet.ts'
-import { chat, range, room } from '../../../packages/nodosum/test/topics/chat.ts'
+import { Fleet, problemsOf } from '../../../tests/disposable/fleet.ts'
+import { chat, range, room } from '../../../tests/topics/chat.ts'
 import { sized } from '../../../tools/test-support/src/test-mode.ts'
 
 vi.setConfig({ testTimeout: 900_000 })

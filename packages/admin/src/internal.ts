@@ -1,5 +1,12 @@
 /** What only Nodosum's own packages use. It is not public API. */
 export { listedVerdict } from './core/listed-verdict.ts'
+export { conclude } from './diagnosis/conclude.ts'
+export { evaluateDiscovery } from './diagnosis/evaluate-discovery.ts'
+export { clockRemedy } from './diagnosis/evaluate-peer.ts'
+export { checkSocketBuffers, evaluatePort } from './diagnosis/evaluate-port.ts'
+export { examineCluster } from './diagnosis/examine-cluster.ts'
+export { type Cause, type Conclusion, type Finding, passed, problem } from './diagnosis/finding.ts'
+export { type Dates, datesOf, type PeerFacts } from './diagnosis/peer-facts.ts'
 export { storeOnlyNode } from './driver/store-only-node.ts'
 export { TunnelClient } from './tunnel/tunnel-client.ts'
 export { TunnelServer } from './tunnel/tunnel-server.ts'

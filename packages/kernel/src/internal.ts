@@ -1,4 +1,11 @@
 /** For Nodosum's own packages. Nothing here is covered by the compatibility promises. */
+export {
+  cohortTag,
+  type MemberObserver,
+  type MemberRecord,
+  type MemberSource,
+  reservedPrefix,
+} from './contracts/cluster-members.ts'
 export { isTransient, schedulePrefix } from './contracts/coordination.ts'
 export { packFailure, unpackFailure } from './contracts/failure-text.ts'
 export { mergeCounts, noJobs } from './contracts/job-counts.ts'

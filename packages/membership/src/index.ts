@@ -40,6 +40,7 @@ export type { UserEvent } from './core/user-events.ts'
 export { MembershipService } from './driver/membership-service.ts'
 export type { MembershipServiceOptions } from './driver/service-options.ts'
 export { SessionFallback, type SessionFallbackDependencies } from './driver/session-fallback.ts'
+export { type OpenMembershipOptions, openMembership } from './open-membership.ts'
 export { type MembershipOptions, membershipOptions } from './options.ts'
 export type {
   CheckPort,

@@ -1,5 +1,7 @@
 /** For Nodosum's own packages. Nothing here is covered by the compatibility promises. */
 
+export { decodeAnswer, encodeQuestion, PeerQuestions } from './diagnosis/peer-question.ts'
+export { type PingDependencies, pingUdp, respondToPings } from './diagnosis/udp-ping.ts'
 export {
   type ClientGreeting,
   type ClientRefusal,

@@ -2,14 +2,18 @@ import { type BootId, type NodeId, silentLogger } from '@nodosum/kernel'
 import { systemRandom, systemScheduler } from '@nodosum/kernel/node'
 import { withGivenLimits } from './given-limits.ts'
 import { type MessagingOptions, messagingOptions } from './options.ts'
-import type { Directory, Session, Sessions } from './ports.ts'
+import type { Directory, Membership, Session, Sessions } from './ports.ts'
+import { ClusterDirectory } from './routing/cluster-directory.ts'
+import { followMembers } from './service/follow-members.ts'
 import { MessagingService } from './service/messaging-service.ts'
 
 type Dependencies = ConstructorParameters<typeof MessagingService>[0]
 
 /** Options of {@link openMessaging}. Other dependencies of `MessagingService` are passed through. */
 export interface OpenMessagingOptions
-  extends Partial<Omit<Dependencies, 'self' | 'sessions' | 'options' | 'messageBytesMax'>> {
+  extends Partial<
+    Omit<Dependencies, 'self' | 'sessions' | 'options' | 'messageBytesMax' | 'membership'>
+  > {
   /** The result of `openSessions` in `@nodosum/streams`. Messaging sets its `onSession`. */
   readonly sessions: Sessions & {
     readonly self: { readonly nodeId: NodeId; readonly bootId: BootId }
@@ -18,22 +22,29 @@ export interface OpenMessagingOptions
     onSession: ((session: never) => void) | null
     close(): Promise<void>
   }
+  /** The result of `openMembership` in `@nodosum/membership`, not started yet. Pass the same one to `openSessions`. */
+  readonly membership?: Membership & { leave(): void; close(): Promise<void> }
   readonly options?: Partial<MessagingOptions>
 }
 
 /**
- * Starts messaging among a fixed set of nodes. There is no failure detection: by default, every node
- * counts as alive and as running every application. `close` also closes the sessions and the store.
+ * Starts messaging among the members of a cluster, or without `membership` among a fixed set of nodes, which all count
+ * as alive and as running every application. `close` also leaves the cluster, and closes the sessions and the store.
  *
  * @throws `CONFIG_INVALID` for an invalid option
  */
 export function openMessaging(given: OpenMessagingOptions): MessagingService {
-  const { sessions } = given
+  const { sessions, membership } = given
+  const self = sessions.self.nodeId
   const messaging = new MessagingService({
     ...given,
     self: sessions.self,
     isControl: given.isControl ?? ((id) => id.startsWith('nodosum.')),
-    directory: given.directory ?? staticDirectory(sessions.self.nodeId, sessions.nodes),
+    directory:
+      given.directory ??
+      (membership
+        ? new ClusterDirectory({ self, membership })
+        : staticDirectory(self, sessions.nodes)),
     scheduler: given.scheduler ?? systemScheduler(),
     random: given.random ?? systemRandom(),
     logger: given.logger ?? silentLogger,
@@ -41,14 +52,37 @@ export function openMessaging(given: OpenMessagingOptions): MessagingService {
     messageBytesMax: sessions.options.messageBytesMax,
   })
   sessions.onSession = (session: Session) => messaging.attach(session)
+  if (membership !== undefined) {
+    followMembers(messaging, membership)
+    membership.watch({ joined: () => messaging.joined() })
+  }
   const flush = messaging.close.bind(messaging)
+  let leaving: Promise<void> | undefined
   messaging.close = async () => {
+    if (membership !== undefined) {
+      leaving ??= leaveCluster(messaging, membership)
+      await leaving
+    }
     await flush()
     await sessions.close()
     // Close the store last, because closing the sessions settles the messages in flight.
     await messaging.closeStore()
   }
   return messaging
+}
+
+async function leaveCluster(
+  messaging: MessagingService,
+  membership: NonNullable<OpenMessagingOptions['membership']>,
+): Promise<void> {
+  messaging.topics.drain.exemptCaller()
+  try {
+    await messaging.work.finishTopics()
+    await messaging.leave()
+  } finally {
+    membership.leave()
+    await membership.close()
+  }
 }
 
 function staticDirectory(self: NodeId, nodes: readonly NodeId[]): Directory {

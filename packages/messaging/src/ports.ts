@@ -9,7 +9,7 @@ import type {
   NodosumError,
   UnknownOutcome,
 } from '@nodosum/kernel'
-import type { ServerRules } from '@nodosum/kernel/internal'
+import type { MemberRecord, MemberSource, ServerRules } from '@nodosum/kernel/internal'
 
 export type { LaneClass, LaneRefusal, MessageStore } from '@nodosum/kernel'
 
@@ -226,6 +226,8 @@ export interface Directory {
     | undefined
   /** Whether this node has yet to learn who the members are. */
   readonly isJoining?: boolean
+  /** Ends `isJoining`. */
+  joined?(): void
   /** Whether at least half of the members are unresponsive, as they are for a node behind a partition. */
   isCutOff?(): boolean
   /** Whether the node is a known member that has neither failed nor left. */
@@ -250,4 +252,25 @@ export interface Directory {
   sharesCohort?(node: NodeId): boolean
   /** Advertises the applications that this node runs, replacing the previous list. */
   announce(applications: readonly ApplicationId[]): void
+}
+
+/** The member list and failure detector that messaging follows. A `MembershipService` satisfies it. */
+export interface Membership extends MemberSource {
+  /** All known members, with this node first. */
+  members(): readonly MemberRecord[]
+  /** Unresponsive members that are still expected to return. */
+  missing(): readonly MemberRecord[]
+  /** Gone members that may still return, also those that are no longer listed. */
+  silent(): readonly MemberRecord[]
+  lost: NonNullable<Directory['lost']>
+  hasDisk(node: NodeId): boolean
+  rttMs(node: NodeId): number | undefined
+  /** Explains why a member is quarantined, or returns null. */
+  heldBackError(node: NodeId): NodosumError | null
+  setApplications(applications: readonly string[]): void
+  drain(): void
+  onAway(listener: () => void): unknown
+  readonly counters: { readonly refutations: number }
+  /** The shortest pause after which other members may have declared this node failed. */
+  readonly pauseMs: number
 }

@@ -36,9 +36,11 @@ export {
   type StoreSource,
 } from '@nodosum/kernel'
 export type { Environment } from '@nodosum/kernel/node'
+export type { DrainReport } from '@nodosum/messaging'
 export {
   type ApplicationSnapshot as ApplicationMetrics,
   type AtomicBroadcastOptions,
+  anyNode,
   type BroadcastOptions,
   type Contract,
   ContractError,
@@ -73,10 +75,12 @@ export {
   type MessageMethod,
   type Middleware,
   message,
+  nearest,
   type OpenedLetter,
   type Outcome,
   type OutgoingCall,
   type OutgoingMiddleware,
+  ownerOf,
   PermanentError,
   type PublishCall,
   type PublishOptions,
@@ -100,6 +104,7 @@ export {
   streaming,
   type Target,
   type TargetRule,
+  type TargetRuleOptions as TargetOptions,
   type TopicCalls,
   type TopicContext,
   type TopicDefinition,
@@ -142,9 +147,15 @@ export {
   type IdentityOptions,
   type VaultOptions,
 } from '@nodosum/security'
-export { createJobClient, type JobClientOptions } from './api/create-job-client.ts'
-export { createNode } from './api/create-node.ts'
-export type { Member, MemberChange } from './api/member.ts'
+export {
+  adminHandler,
+  enableAdmin,
+  expressAdmin,
+  fastifyAdmin,
+  honoAdmin,
+  nextAdmin,
+} from './admin/admin-mounts.ts'
+export { closeOnSignals } from './api/close-on-signals.ts'
 export type {
   BudgetMetrics,
   GossipMetrics,
@@ -157,18 +168,15 @@ export type {
   Absence,
   Application,
   CloseReason,
-  DrainOptions,
-  DrainReport,
   Lane,
   Node,
   Payload,
 } from './api/node.ts'
 export type { StartingNode } from './api/starting-node.ts'
-export { anyNode, nearest, ownerOf, type TargetOptions } from './api/targets.ts'
+export type { Member, MemberChange } from './base/member.ts'
 export type { Admit, LogLevel, NodeOptions } from './config/node-options.ts'
 export { nodeOptions } from './config/node-schema.ts'
 export type { ConfigurationLabel, ConfigurationMetrics } from './config/shared-configuration.ts'
-export { closeOnSignals } from './lifecycle/close-on-signals.ts'
 export type {
   ClosableApplication,
   HttpServer,
@@ -176,11 +184,6 @@ export type {
   WebFramework,
   WebServer,
 } from './lifecycle/close-server.ts'
-export {
-  adminHandler,
-  enableAdmin,
-  expressAdmin,
-  fastifyAdmin,
-  honoAdmin,
-  nextAdmin,
-} from './wiring/admin-mounts.ts'
+export type { DrainOptions } from './lifecycle/drain.ts'
+export { createJobClient, type JobClientOptions } from './start/create-job-client.ts'
+export { createNode } from './start/create-node.ts'

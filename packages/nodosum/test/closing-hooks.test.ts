@@ -5,9 +5,9 @@ import { NestFactory } from '@nestjs/core'
 import fastify from 'fastify'
 import { expect, it } from 'vitest'
 import { z } from 'zod'
+import { scratch, startNode, until } from '../../../tests/support/start-nodes.ts'
 import { settled } from '../../../tools/test-support/src/settled.ts'
 import { type ClosableApplication, contract, type Node, request } from '../src/index.ts'
-import { scratch, startNode, until } from './start-nodes.ts'
 
 const shop = contract('shop', {
   order: request({ input: z.string(), output: z.string(), idempotent: true }),

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
+import { rejection } from '../../../tests/support/start-nodes.ts'
 import { statusIgnoringLoad } from '../../../tools/test-support/src/machine-load.ts'
 import type { Node } from '../src/index.ts'
 import { createTestCluster } from '../src/testing/index.ts'
-import { rejection } from './start-nodes.ts'
 
 function detailOf(node: Node): string {
   const check = node.health().checks.find(({ name }) => name === 'configuration')

@@ -4,10 +4,17 @@ import { once } from 'node:events'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import {
+  aliveOf,
+  certificateFor,
+  rejection,
+  scratch,
+  startNode,
+  until,
+} from '../../../tests/support/start-nodes.ts'
 import { freePorts } from '../../../tools/test-support/src/free-ports.ts'
 import { settled } from '../../../tools/test-support/src/settled.ts'
 import { generateGossipKey, type NodeOptions } from '../src/index.ts'
-import { aliveOf, certificateFor, rejection, scratch, startNode, until } from './start-nodes.ts'
 
 const dayMs = 86_400_000
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { startDevelopment } from './start-nodes.ts'
+import { startDevelopment } from '../../../tests/support/start-nodes.ts'
 
 it('a node without a store or admin port rejects only the calls that need them, and names what is missing', async () => {
   const [node, other] = await startDevelopment('a', 'b')

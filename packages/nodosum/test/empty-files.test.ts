@@ -3,11 +3,11 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { silentLogger } from '@nodosum/kernel'
 import { expect, it, onTestFinished, vi } from 'vitest'
+import { certificateFor, cluster, scratch } from '../../../tests/support/start-nodes.ts'
 import { nodeConfig } from '../src/config/node-config.ts'
 import { nodeOptions } from '../src/config/node-schema.ts'
-import { explainConfiguration, validateConfiguration } from '../src/diagnosis/index.ts'
+import { explainConfiguration, validateConfiguration } from '../src/diagnosis.ts'
 import { createNode, generateGossipKey, generateSecret, type NodeOptions } from '../src/index.ts'
-import { certificateFor, cluster, scratch } from './start-nodes.ts'
 
 const blanks = ['', ' \t\n', '\uFEFF', '\r\n', Buffer.from('\uFEFF\r\n', 'utf16le')]
 const rules = [{ application: 'pay', from: [] }]

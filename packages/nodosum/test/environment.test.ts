@@ -2,9 +2,9 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isNodosumError, type NodosumError } from '@nodosum/kernel'
 import { describe, expect, it } from 'vitest'
+import { certificateFor, scratch } from '../../../tests/support/start-nodes.ts'
 import { nodeConfig } from '../src/config/node-config.ts'
 import { createNode, generateGossipKey } from '../src/index.ts'
-import { certificateFor, scratch } from './start-nodes.ts'
 
 const base = { cluster: 'shop', profile: 'development' } as const
 

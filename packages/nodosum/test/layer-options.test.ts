@@ -3,10 +3,10 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { type AddressInfo, Socket } from 'node:net'
 import { afterEach, expect, it, vi } from 'vitest'
+import { rejection, scratch, startNode, until } from '../../../tests/support/start-nodes.ts'
 import { Application } from '../../messaging/src/application/application.ts'
 import type { NodeOptions } from '../src/index.ts'
 import { createTestCluster } from '../src/testing/index.ts'
-import { rejection, scratch, startNode, until } from './start-nodes.ts'
 
 afterEach(() => void vi.restoreAllMocks())
 

@@ -11,10 +11,10 @@ import { io } from 'socket.io-client'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { WebSocket, WebSocketServer } from 'ws'
 import { z } from 'zod'
+import { certificateFor, scratch, startNode, until } from '../../../tests/support/start-nodes.ts'
 import { settled } from '../../../tools/test-support/src/settled.ts'
 import { contract, message, type WebServer } from '../src/index.ts'
 import { closeServer } from '../src/lifecycle/close-server.ts'
-import { certificateFor, scratch, startNode, until } from './start-nodes.ts'
 
 /** Longer than a test may take, so a connection that holds the shutdown fails the test. */
 const timeoutMs = 3_600_000

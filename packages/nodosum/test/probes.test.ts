@@ -3,10 +3,10 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, it, onTestFinished, vi } from 'vitest'
+import { cluster, scratch, startNode } from '../../../tests/support/start-nodes.ts'
 import { issue } from '../../security/test/certificates.ts'
 import { createNode, generateGossipKey, type NodeOptions, type StartingNode } from '../src/index.ts'
 import { createTestCluster } from '../src/testing/index.ts'
-import { cluster, scratch, startNode } from './start-nodes.ts'
 
 const minute = 60_000
 const day = 86_400_000

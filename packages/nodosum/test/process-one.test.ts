@@ -3,12 +3,12 @@ import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { scratch, until } from '../../../tests/support/start-nodes.ts'
 import {
   requireNamespaces,
   requirePrograms,
 } from '../../../tools/test-support/src/system-programs.ts'
 import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
-import { scratch, until } from './start-nodes.ts'
 
 interface Container {
   readonly outer: ChildProcess
@@ -21,7 +21,7 @@ interface Container {
 async function startContainer(mode: string): Promise<Container> {
   requireNamespaces('processes')
   requirePrograms('pgrep')
-  const program = join(import.meta.dirname, 'programs', 'process-one.ts')
+  const program = join(import.meta.dirname, './programs/process-one.ts')
   const outer = spawn(
     'unshare',
     [

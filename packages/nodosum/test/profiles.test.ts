@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { certificateFor, scratch, startNode } from '../../../tests/support/start-nodes.ts'
 import { statusIgnoringLoad } from '../../../tools/test-support/src/machine-load.ts'
 import { nodeConfig } from '../src/config/node-config.ts'
 import { generateGossipKey, nodeOptions } from '../src/index.ts'
-import { certificateFor, scratch, startNode } from './start-nodes.ts'
 
 const page = readFileSync(join(import.meta.dirname, '../../../docs/profiles.md'), 'utf8')
 

@@ -2,9 +2,15 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isNodosumError, type NodosumError } from '@nodosum/kernel'
 import { describe, expect, it, vi } from 'vitest'
+import {
+  certificateFor,
+  cluster,
+  scratch,
+  startDevelopment,
+  startNode,
+} from '../../../tests/support/start-nodes.ts'
 import { createNode, generateGossipKey, type Node } from '../src/index.ts'
 import { createTestCluster } from '../src/testing/index.ts'
-import { certificateFor, cluster, scratch, startDevelopment, startNode } from './start-nodes.ts'
 
 async function errorOf(work: Promise<unknown>): Promise<NodosumError> {
   const error = await work.then(

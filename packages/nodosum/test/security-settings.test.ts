@@ -3,12 +3,19 @@ import { truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { silentLogger } from '@nodosum/kernel'
 import { expect, it, onTestFinished, vi } from 'vitest'
+import {
+  certificateFor,
+  cluster,
+  rejection,
+  scratch,
+  startNode,
+  until,
+} from '../../../tests/support/start-nodes.ts'
 import { patienceMs } from '../../../tools/test-support/src/patience.ts'
 import { settled } from '../../../tools/test-support/src/settled.ts'
+import { explainConfiguration } from '../src/config/explain-configuration.ts'
 import { nodeConfig } from '../src/config/node-config.ts'
-import { explainConfiguration } from '../src/diagnosis/explain-configuration.ts'
 import { createNode, generateGossipKey, type Node, ownerOf } from '../src/index.ts'
-import { certificateFor, cluster, rejection, scratch, startNode, until } from './start-nodes.ts'
 
 const development = { cluster, profile: 'development' } as const
 const tokens = { read: 'r'.repeat(32), operate: 'o'.repeat(32), payloads: 'p'.repeat(32) }

@@ -1,12 +1,7 @@
 // @module-tag ci
 import { readdirSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { statusIgnoringLoad } from '../../../tools/test-support/src/machine-load.ts'
-import { settled } from '../../../tools/test-support/src/settled.ts'
-import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
-import { generateGossipKey, type Node, ownerOf } from '../src/index.ts'
-import { createTestCluster } from '../src/testing/index.ts'
-import { type MemberProcess, ready, startMember } from './member-process.ts'
+import { type MemberProcess, ready, startMember } from '../../../tests/support/member-process.ts'
 import {
   certificateFor,
   cluster,
@@ -14,7 +9,12 @@ import {
   startDevelopment,
   startNode,
   until,
-} from './start-nodes.ts'
+} from '../../../tests/support/start-nodes.ts'
+import { statusIgnoringLoad } from '../../../tools/test-support/src/machine-load.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
+import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
+import { generateGossipKey, type Node, ownerOf } from '../src/index.ts'
+import { createTestCluster } from '../src/testing/index.ts'
 
 describe('a closed node', () => {
   it('reports no members or connections', async () => {

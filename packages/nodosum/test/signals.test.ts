@@ -2,15 +2,15 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
+import { scratch } from '../../../tests/support/start-nodes.ts'
 import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
 import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
-import { scratch } from './start-nodes.ts'
 
 const patiently = { timeout: 120_000 }
 
 async function start(mode: string) {
   requireAbilities('signals')
-  const program = join(import.meta.dirname, 'programs/signalled.ts')
+  const program = join(import.meta.dirname, './programs/signalled.ts')
   const child = spawn(process.execPath, [...packageFlags, program, scratch(), mode])
   const closed = once(child, 'close')
   onTestFinished(async () => {

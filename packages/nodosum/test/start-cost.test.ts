@@ -3,10 +3,10 @@ import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, it } from 'vitest'
+import { certificateFor, cluster, scratch } from '../../../tests/support/start-nodes.ts'
 import { requirePrograms } from '../../../tools/test-support/src/system-programs.ts'
 import { alternatives, type SchemaNode } from '../../kernel/src/options/schema-node.ts'
 import { generateGossipKey, type NodeOptions, nodeOptions } from '../src/index.ts'
-import { certificateFor, cluster, scratch } from './start-nodes.ts'
 
 const profiles: Readonly<Record<string, () => Promise<Partial<NodeOptions>>>> = {
   development: async () => ({ profile: 'development', developmentDirectory: scratch() }),
@@ -30,7 +30,7 @@ it.each(Object.entries(profiles))(
       '--nofile=256',
       process.execPath,
       '--conditions=nodosum-source',
-      join(import.meta.dirname, 'programs/loaded-libraries.ts'),
+      join(import.meta.dirname, './programs/loaded-libraries.ts'),
       JSON.stringify({ cluster, ...(await optionsOf()) }),
     ])
     const { libraries, modules, afterShortage } = JSON.parse(stdout)

@@ -3,11 +3,18 @@ import { join } from 'node:path'
 import { type LogFields, type Logger, silentLogger } from '@nodosum/kernel'
 import { openSqliteStore } from '@nodosum/store'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import {
+  certificateFor,
+  cluster,
+  rejection,
+  scratch,
+  startNode,
+  until,
+} from '../../../tests/support/start-nodes.ts'
 import { freePorts } from '../../../tools/test-support/src/free-ports.ts'
 import { statusIgnoringLoad } from '../../../tools/test-support/src/machine-load.ts'
 import { settled } from '../../../tools/test-support/src/settled.ts'
 import { createNode, generateGossipKey, type NodeOptions } from '../src/index.ts'
-import { certificateFor, cluster, rejection, scratch, startNode, until } from './start-nodes.ts'
 
 /** Founders that know each other's addresses. */
 async function founderOptions(count: number, expected: number): Promise<NodeOptions[]> {

@@ -1,8 +1,8 @@
 import { type LogFields, Supervisor, silentLogger } from '@nodosum/kernel'
 import { systemScheduler } from '@nodosum/kernel/node'
 import { describe, expect, it } from 'vitest'
+import { until } from '../../../tests/support/start-nodes.ts'
 import { supervisedScheduler } from '../src/wiring/supervised-scheduler.ts'
-import { until } from './start-nodes.ts'
 
 describe('a supervised scheduler', () => {
   it('logs and counts a timer or turn that throws, and runs the others', async () => {

@@ -6,10 +6,10 @@ import express from 'express'
 import fastify, { type FastifyInstance } from 'fastify'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { z } from 'zod'
+import { scratch, startNode } from '../../../tests/support/start-nodes.ts'
 import { patienceMs } from '../../../tools/test-support/src/patience.ts'
 import { settled } from '../../../tools/test-support/src/settled.ts'
 import { anyNode, contract, type Node, request } from '../src/index.ts'
-import { scratch, startNode } from './start-nodes.ts'
 
 const shop = contract('shop', {
   order: request({ input: z.string(), output: z.string(), idempotent: true }),

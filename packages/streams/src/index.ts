@@ -13,7 +13,12 @@ export type { ReaperCounters } from './driver/lane-reaper.ts'
 export type { Session } from './driver/session.ts'
 export type { SessionSnapshot } from './driver/session-snapshot.ts'
 export { SessionTable } from './driver/session-table.ts'
-export { type OpenSessionsOptions, openSessions, type StaticSessions } from './open-sessions.ts'
+export {
+  type MemberSessionsOptions,
+  type OpenSessionsOptions,
+  openSessions,
+  type StaticSessions,
+} from './open-sessions.ts'
 export { type StreamsOptions, streamsOptions } from './options.ts'
 export type { ByteStream, Connection, ConnectionCloseReason, Dial, Refuses } from './ports.ts'
 export { frameHeaderLength, frameType, writeFrameHeader } from './wire/frame.ts'

@@ -1,2 +1,2 @@
 /** For Nodosum's own packages. Nothing here is covered by the compatibility promises. */
-export { ConnectAhead } from './driver/connect-ahead.ts'
+export { FullMesh } from './full-mesh.ts'

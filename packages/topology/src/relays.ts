@@ -6,7 +6,7 @@ import type {
   TimerHandle,
   Transport,
 } from '@nodosum/kernel'
-import { busyMsOf } from '@nodosum/kernel/internal'
+import { busyMsOf, type MemberSource } from '@nodosum/kernel/internal'
 import { systemScheduler } from '@nodosum/kernel/node'
 import { cohortTag, toRelayMember } from './core/relay-tags.ts'
 import { GossipForwarding } from './driver/gossip-forwarding.ts'
@@ -152,6 +152,15 @@ export class Relays<Pool extends RelayPool = RelayPool> {
   dial(peer: NodeId, options: { readonly signal: AbortSignal }): Promise<Connection> {
     this.#applyChanges()
     return this.topology.dial(peer, options)
+  }
+
+  /** Subscribes to membership. @internal */
+  follow(membership: MemberSource): void {
+    membership.watch({
+      changed: (change) => this.memberChanged(change),
+      departed: () => this.topology.membersChanged(),
+      settled: () => this.topology.membersChanged(),
+    })
   }
 
   /** Call this for each membership event. */

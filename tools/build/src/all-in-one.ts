@@ -38,7 +38,7 @@ await build({
     index: 'packages/nodosum/src/index.ts',
     state: 'packages/nodosum/src/state/index.ts',
     postgres: 'packages/nodosum/src/postgres.ts',
-    diagnosis: 'packages/nodosum/src/diagnosis/index.ts',
+    diagnosis: 'packages/nodosum/src/diagnosis.ts',
     testing: 'packages/nodosum/src/testing/index.ts',
     internal: 'packages/nodosum/src/internal.ts',
     ...adapterEntries,

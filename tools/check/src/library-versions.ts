@@ -22,7 +22,10 @@ type Manifest = Partial<
 /** It is a workspace of its own, and has its libraries as `dependencies`. */
 const clients = 'packages/store/clients'
 /** The development dependencies of these packages stand for the libraries of an application. */
-const packages = ['adapters', 'nodosum', 'observability', 'store'].map((name) => `packages/${name}`)
+const packages = [
+  ...['adapters', 'nodosum', 'observability', 'store'].map((name) => `packages/${name}`),
+  'tests',
+]
 
 const env = {
   // By default, pnpm avoids a release during its first day.
@@ -39,11 +42,13 @@ export const newestLibraries: LibraryRun = {
     'packages/adapters/test/',
     'packages/observability/test/adapters/',
     ...['connections', 'errors', 'stalls'].map((name) => `packages/store/test/postgres-${name}`),
+    ...['closing-hooks', 'long-lived-connections', 'web-servers'].map(
+      (name) => `packages/nodosum/test/${name}`,
+    ),
     ...[
-      ...['postgres-clients', 'postgres-traces', 'tracing'],
-      ...['closing-hooks', 'long-lived-connections', 'web-servers', 'mount/frameworks'],
-      ...['middleware/sentry', 'middleware/winston'],
-    ].map((name) => `packages/nodosum/test/${name}`),
+      ...['postgres/postgres-clients', 'postgres/postgres-traces', 'monitoring/tracing'],
+      ...['admin/mount/frameworks', 'middleware/sentry', 'middleware/winston'],
+    ].map((name) => `tests/${name}`),
   ],
 }
 
@@ -61,7 +66,7 @@ export async function runWithLibraries(root: string, options: LibraryRun): Promi
   try {
     // Without lockfiles, the libraries' own dependencies are as new as in a user's install.
     const isCopied = (file: string): boolean =>
-      /^(packages\/|tools\/(?!floor)|[^/]+$)/.test(file) && !file.endsWith('pnpm-lock.yaml')
+      /^(packages\/|tests\/|tools\/(?!floor)|[^/]+$)/.test(file) && !file.endsWith('pnpm-lock.yaml')
     for (const file of new SourceTree(root).files.filter(isCopied))
       cpSync(join(root, file), join(copy, file))
     const versions = await Promise.all([

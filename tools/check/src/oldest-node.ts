@@ -9,15 +9,7 @@ import { join } from 'node:path'
 const oldestNodeSubsets: Readonly<Record<string, readonly string[]>> = {
   adapters: ['entries', 'graphql.', 'rate-limit.', 'rate-limit-libraries', 'socket-io.'],
   membership: ['adapters', 'driver'],
-  nodosum: [
-    'callback-contexts',
-    'calls',
-    'cluster',
-    'corporate-pki',
-    'create-node',
-    'shutdown',
-    'testing',
-  ],
+  nodosum: ['create-node', 'shutdown', 'testing'],
   observability: ['adapters', 'core'],
   testkit: [],
   transport: ['adapters'],
@@ -33,7 +25,7 @@ const shortOldestNodeSubsets: typeof oldestNodeSubsets = {
   jobs: ['open-outbox', 'schedules/plan'],
   membership: ['adapters'],
   messaging: ['base', 'open-messaging', 'request/requests.', 'jobs-bridge/stored-messages'],
-  nodosum: ['callback-contexts', 'calls', 'corporate-pki', 'create-node', 'testing/test-cluster'],
+  nodosum: ['create-node', 'testing/test-cluster'],
   quorum: ['open-quorum'],
   store: ['conformance', 'damaged-files', 'encrypted-store', 'sqlite-thread', 'voter-disk'],
   streams: ['wire'],
@@ -42,10 +34,21 @@ const shortOldestNodeSubsets: typeof oldestNodeSubsets = {
   'transport-quic': ['adapters', 'conformance.', 'driver/authentication'],
 }
 
+const wholeNodeTests = ['calls/callback-contexts', 'calls/calls.', 'security/corporate-pki']
+const longWholeNodeTests = [
+  'calls/ejection',
+  'calls/hanging-methods',
+  'calls/hedging',
+  'calls/moving-on',
+  'membership/cluster.',
+]
+
 /** Path prefixes of the tests that also run on the oldest supported Node. */
 export function oldestNodeFilters(root: string, isLong: boolean): string[] {
   const subsets = isLong ? oldestNodeSubsets : shortOldestNodeSubsets
-  return readdirSync(join(root, 'packages')).flatMap((name) =>
+  const ofPackages = readdirSync(join(root, 'packages')).flatMap((name) =>
     (subsets[name] ?? ['']).map((prefix) => `packages/${name}/test/${prefix}`),
   )
+  const ofNodes = [...wholeNodeTests, ...(isLong ? longWholeNodeTests : [])]
+  return [...ofPackages, ...ofNodes.map((prefix) => `tests/${prefix}`)]
 }

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { metricsText, type Node } from 'nodosum'
-import { scratch } from '../../../../packages/nodosum/test/start-nodes.ts'
+import { scratch } from '../../../../tests/support/start-nodes.ts'
 
 const rulesFile = join(
   import.meta.dirname,

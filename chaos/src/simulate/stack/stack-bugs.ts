@@ -1,5 +1,5 @@
 import { plantedBugs as ofMessaging } from '../../../../packages/messaging/test/planted-bugs.ts'
-import { plantedBugs as ofFacade } from '../../../../packages/nodosum/test/planted-bugs.ts'
+import { plantedBugs as ofFacade } from '../../../../tests/support/planted-bugs.ts'
 import type { BugSearch } from '../bug-search.ts'
 import { type ClusterResult, runCluster } from '../cluster/run-cluster.ts'
 import { scenarioOf } from '../cluster-scenarios.ts'

@@ -94,11 +94,10 @@ export class ClientMembership extends MembershipService {
   }
 
   /** Resolves once the members are known, or none can be reached. @throws `CANCELLED` */
-  override async start(options: {
-    timeoutMs: number
-    signal: AbortSignal | undefined
-  }): Promise<void> {
-    const { timeoutMs, signal } = options
+  override async start(
+    options: { timeoutMs?: number; signal?: AbortSignal | undefined } = {},
+  ): Promise<void> {
+    const { timeoutMs = startMsMax, signal } = options
     const stop = (): void => this.#started.resolve()
     const timer = this.#settings.scheduler.after(Math.min(timeoutMs, startMsMax), stop)
     signal?.addEventListener('abort', stop, { once: true })
@@ -330,7 +329,7 @@ export class ClientMembership extends MembershipService {
       if (this.#members.has(member.nodeId)) continue
       if (!isDown(member.state))
         this.notify({ kind: 'failed', member: { ...member, state: 'failed' } })
-      this.onDeparture?.(member)
+      this.notifyDeparture(member)
     }
     for (const member of this.#members.values()) {
       const known = before.get(member.nodeId)
@@ -342,7 +341,7 @@ export class ClientMembership extends MembershipService {
 
   /** Lets the calls to a killed member be rerouted at once. */
   async #confirmEnd({ nodeId, bootId }: Member): Promise<void> {
-    if ((await this.probePort(nodeId)) === 'refused') this.onEnded?.(nodeId, bootId)
+    if ((await this.probePort(nodeId)) === 'refused') this.notifyEnded({ nodeId, bootId })
   }
 }
 

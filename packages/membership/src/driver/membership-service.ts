@@ -8,6 +8,7 @@ import {
   type TableSizes,
   unreachable,
 } from '@nodosum/kernel'
+import type { MemberObserver } from '@nodosum/kernel/internal'
 import type { MembershipCounters } from '../core/counters.ts'
 import type { LostProcess } from '../core/departure.ts'
 import type { Effect, MembershipView, PacketAddress } from '../core/effects.ts'
@@ -26,6 +27,8 @@ import { ProtocolTimer } from './protocol-timer.ts'
 import type { MembershipServiceOptions } from './service-options.ts'
 import { SnapshotWriter } from './snapshot-writer.ts'
 import { Subscriptions } from './subscriptions.ts'
+
+const startTimeoutMsDefault = 30_000
 
 /** Runs the membership protocol with real packets and timers. */
 export class MembershipService {
@@ -126,18 +129,33 @@ export class MembershipService {
   /**
    * Starts listening and searching for peers. Resolves once this node has joined or formed a cluster.
    *
-   * @throws `JOIN_TIMEOUT` after `timeoutMs`, `NODE_ID_CONFLICT`, `JOIN_REFUSED` if a member rejects this
+   * @throws `JOIN_TIMEOUT` after `timeoutMs` (default: 30 s), `NODE_ID_CONFLICT`, `JOIN_REFUSED` if a member rejects this
    * node, `VERSION_INCOMPATIBLE`, `CANCELLED`. The caller must then call `close`.
    */
-  async start(options: { timeoutMs: number; signal: AbortSignal | undefined }): Promise<void> {
+  async start(
+    options: { timeoutMs?: number; signal?: AbortSignal | undefined } = {},
+  ): Promise<void> {
+    const { timeoutMs = startTimeoutMsDefault, signal } = options
     await this.#restore()
     this.#paths.start()
-    await this.#join.run(options, () => {
+    await this.#join.run({ timeoutMs, signal }, () => {
       this.#isStarted = true
       this.#core.start(this.#nowMs)
       this.#search.start()
       this.#perform()
     })
+    this.#subscriptions.emit('joined', undefined)
+  }
+
+  /** The names of this process. */
+  get self(): Pick<MembershipServiceOptions, 'cluster' | 'nodeId' | 'bootId'> {
+    const { cluster, nodeId, bootId } = this.#settings
+    return { cluster, nodeId, bootId }
+  }
+
+  /** The shortest pause after which other members may have declared this node failed. @internal */
+  get pauseMs(): number {
+    return this.#settings.options.suspicionMinMs
   }
 
   /** Forms a cluster with the nodes found so far, unless this node has already joined one. */
@@ -198,7 +216,9 @@ export class MembershipService {
   registryRead(reading: RegistryReading | null): void {
     this.#core.registryRead(this.#nowMs, reading)
     this.#perform()
-    if (!this.#closed && this.isInDoubt) this.onWitness?.()
+    if (this.#closed || !this.isInDoubt) return
+    this.#subscriptions.emit('witness', undefined)
+    this.onWitness?.()
   }
 
   /** Selects the nodes that are kept out on purpose, and so are no sign of a split. */
@@ -225,6 +245,11 @@ export class MembershipService {
 
   get failures(): number {
     return this.#supervisor.failures
+  }
+
+  /** Lets another layer follow the members until this service closes. */
+  watch(observer: MemberObserver): void {
+    this.#subscriptions.watch(observer)
   }
 
   /** Subscribes to member changes. A listener's error is logged and counted; other listeners still run. */
@@ -386,11 +411,13 @@ export class MembershipService {
   drain(): void {
     this.#core.drain(this.#nowMs)
     this.#perform()
+    this.#subscriptions.emit('stale', undefined)
   }
 
   undrain(): void {
     this.#core.undrain(this.#nowMs)
     this.#perform()
+    this.#subscriptions.emit('stale', undefined)
   }
 
   /**
@@ -493,21 +520,33 @@ export class MembershipService {
       case 'indirect':
         return this.#paths.ackedIndirectly(effect.bootId)
       case 'ended':
-        return this.onEnded?.(effect.nodeId, effect.bootId)
+        return this.notifyEnded(effect)
       default:
         unreachable(effect)
     }
   }
 
   protected notify(change: MemberChange): void {
+    this.#subscriptions.emit('stale', undefined)
     this.#subscriptions.emit('change', change)
+  }
+
+  protected notifyEnded({ nodeId, bootId }: Pick<Member, 'nodeId' | 'bootId'>): void {
+    this.#subscriptions.emit('ended', { nodeId, bootId })
+    this.onEnded?.(nodeId, bootId)
+  }
+
+  protected notifyDeparture(member: Member): void {
+    this.#subscriptions.emit('stale', undefined)
+    this.#subscriptions.emit('departure', member)
+    this.onDeparture?.(member)
   }
 
   #departed({ member, reason }: Effect & { kind: 'departure' }): void {
     this.#paths.memberChanged(member)
     if (this.get(member.nodeId) === undefined) this.#paths.forget(member)
     if (reason !== null && reason !== 'left') this.#diagnostics.memberGone(member, reason)
-    this.onDeparture?.(member)
+    this.notifyDeparture(member)
   }
 
   async #probeAddress(address: PacketAddress): Promise<PortAnswer> {

@@ -11,7 +11,7 @@ import type {
 import type { ErrorHook, Middleware } from '../middleware/handler-middleware.ts'
 import type { OutgoingMiddleware } from '../middleware/outgoing-middleware.ts'
 import type { MessagingOptions } from '../options.ts'
-import type { Directory, MessageStore, Sessions } from '../ports.ts'
+import type { Directory, Membership, MessageStore, Sessions } from '../ports.ts'
 import type { StateCluster } from '../state/state-registry.ts'
 
 /** The argument of `new MessagingService`. */
@@ -41,6 +41,8 @@ export interface MessagingDependencies {
   onlyEnqueues?: () => boolean
   /** Returns the URI in this node's certificate, by which access rules judge its jobs in a shared store. */
   identity?: () => string
+  /** Replaces `cluster`. @internal */
+  membership?: Membership | undefined
   /** The cluster in which state per key moves. If omitted, applications cannot have a state. */
   cluster?: StateCluster
   /** Counts messages and requests by peer. Default: false. */

@@ -17,6 +17,8 @@ import {
   type Tracing,
 } from '@nodosum/kernel'
 import { type EncodedPayload, PayloadCodec } from '@nodosum/kernel/codec'
+import { inRootContext } from '@nodosum/kernel/node'
+import { callDuration, checkCallOptions } from '@nodosum/kernel/options'
 import type { Application } from '../application/application.ts'
 import { type AtomicBroadcastOptions, captureMessage } from '../application/captured-message.ts'
 import { contractCalls } from '../application/contract-calls.ts'
@@ -26,6 +28,7 @@ import type { EnqueueCalls } from '../contracts/enqueue-call.ts'
 import type { Implementation } from '../contracts/implement.ts'
 import type { MessageMethod } from '../contracts/method.ts'
 import type { PublishCall } from '../contracts/publish-call.ts'
+import type { TopicCalls } from '../contracts/topic-calls.ts'
 import type { TypedCalls } from '../contracts/typed-calls.ts'
 import type { Environment } from '../environment/environment.ts'
 import { createEnvironment } from '../environment/environment.ts'
@@ -41,7 +44,7 @@ import type { MemorySnapshot } from '../overload/memory-budget.ts'
 import type { ApplicationSnapshot, Undelivered } from '../policy/application-snapshot.ts'
 import type { AccessRules, MessageStore, Session } from '../ports.ts'
 import { checkLeftMessage, type LeftMessage } from '../receive/handoff-check.ts'
-import { StateRegistry } from '../state/state-registry.ts'
+import { type StateCluster, StateRegistry } from '../state/state-registry.ts'
 import type { CanaryCounts, CanaryWatch } from '../stats/canary-counters.ts'
 import { joinedTracing } from '../stats/joined-tracing.ts'
 import type { PendingRequest } from '../stats/oldest-requests.ts'
@@ -50,8 +53,11 @@ import { LazyTopics, loadTopics } from '../topics/lazy-topics.ts'
 import { topicsApplication } from '../wire/topics-application.ts'
 import { ApplicationTable } from './application-table.ts'
 import type { MessagingDependencies } from './dependencies.ts'
+import { type DrainReport, DrainRun, type DrainTerms, drainDeadlineMsDefault } from './drain-run.ts'
 import { Shutdown } from './shutdown.ts'
 import { WorkDrain } from './work-drain.ts'
+
+const drainOptions = new Map([['deadlineMs', callDuration(0)]])
 
 /** The applications of one node and their in-flight calls. */
 export class MessagingService {
@@ -84,6 +90,7 @@ export class MessagingService {
   readonly #links: PeerLinks
   readonly #applications: ApplicationTable
   readonly #shutdown: Shutdown
+  readonly #cluster: StateCluster | undefined
   #announced: string | null = ''
   #tracer: Tracing | null = null
   #tap: Tracing | null = null
@@ -187,9 +194,18 @@ export class MessagingService {
       handlersOf: (id) => this.#applications.register(id).handlers,
     })
     this.work = new WorkDrain(this.#environment, this.#links, this.#applications, this.topics.drain)
+    const { membership } = options
+    this.#cluster = membership
+      ? {
+          membership,
+          pauseMs: membership.pauseMs,
+          identityOf: (peer) => sessions.get(peer)?.uri || null,
+          announceDrain: () => membership.drain(),
+        }
+      : options.cluster
     this.states = new StateRegistry({
       environment: this.#environment,
-      cluster: options.cluster,
+      cluster: this.#cluster,
       node: this.calls,
       channel: (id) => this.application(id),
       methodsOf: (id) => this.methodsOf(id),
@@ -275,6 +291,18 @@ export class MessagingService {
   onDeadLetter(listener: (letter: DeadLetter) => void): () => void {
     this.#jobs.stored.deadLetterListeners.add(listener)
     return () => void this.#jobs.stored.deadLetterListeners.delete(listener)
+  }
+
+  /** Subscribes to the messages that any node publishes to this key of a topic. It needs membership. */
+  readonly subscribe = ((...args: Parameters<TopicCalls['subscribe']>) =>
+    this.topics.subscribe(...args)) as TopicCalls['subscribe']
+
+  /** Call this once this node knows who the members are. @internal */
+  joined(): void {
+    const { directory, self } = this.#environment
+    directory.joined?.()
+    this.memberAppeared(self)
+    this.topics.membersChanged()
   }
 
   /**
@@ -435,6 +463,34 @@ export class MessagingService {
   /** Whether this node is about to start or settle jobs. */
   get hasDueJobs(): boolean {
     return this.#jobs.stored.outbox?.hasWork === true
+  }
+
+  /**
+   * Drains this node before `close`: the peers route their calls elsewhere, running handlers finish, and jobs and
+   * state per key move to other nodes. Resolves when that is done, or at the deadline (default: 30 s).
+   *
+   * @throws `CONFIG_INVALID` for an invalid option
+   */
+  async finishWork(
+    options: { readonly deadlineMs?: number | undefined } = {},
+  ): Promise<DrainReport> {
+    checkCallOptions('messaging.finishWork(options)', options, drainOptions)
+    const { deadlineMs = drainDeadlineMsDefault } = options
+    this.topics.drain.exemptCaller()
+    this.topics.drain.setDeadline(deadlineMs)
+    const run = this.beginDrain({
+      deadlineMs,
+      closed: this.#shutdown.closing,
+      isClosing: () => this.#shutdown.isClosing,
+      undone: new AbortController().signal,
+    })
+    const report = await inRootContext(() => run.finishWork({ isShutdown: () => true }))
+    return report()
+  }
+
+  /** Starts the clock of a drain in which other layers take part. @internal */
+  beginDrain(terms: DrainTerms): DrainRun {
+    return new DrainRun(this, this.#environment, () => this.#cluster?.announceDrain(), terms)
   }
 
   /**

@@ -23,6 +23,7 @@ export class Shutdown {
   readonly #parts: Parts
   #drainedMs: number | null = null
   #closing: Promise<void> | null = null
+  readonly #started = Promise.withResolvers<void>()
 
   constructor(parts: Parts) {
     this.#parts = parts
@@ -30,6 +31,11 @@ export class Shutdown {
 
   get isClosing(): boolean {
     return this.#closing !== null
+  }
+
+  /** Resolves when `close` is called. */
+  get closing(): Promise<void> {
+    return this.#started.promise
   }
 
   drainJobs(): void {
@@ -80,6 +86,7 @@ export class Shutdown {
   close(): Promise<void> {
     const { environment, links, applications, jobs, topics, states } = this.#parts
     if (this.#closing === null) {
+      this.#started.resolve()
       const error = closedError()
       const hasFlushed = environment.view.closing !== null
       states.close()

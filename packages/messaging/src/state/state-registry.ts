@@ -44,7 +44,7 @@ export class StateRegistry {
       throw invalid(`the state of ${id} must be created with keyedState()`)
     const { cluster, environment, channel, node, methodsOf } = this.#deps
     if (cluster === undefined)
-      throw invalid(`the state of ${id} needs membership; use createNode()`)
+      throw invalid(`the state of ${id} needs membership; pass \`membership\` to openMessaging()`)
     const state =
       this.#states.get(id) ??
       (definition as unknown as StateFactory)[openState](

@@ -36,7 +36,7 @@ export class TopicService {
   constructor(deps: TopicDependencies, drain: TopicDrain) {
     const { environment } = deps
     if (environment.directory.processes === undefined)
-      throw invalid('topics need membership: use createNode()')
+      throw invalid('topics need membership; pass `membership` to openMessaging()')
     this.#environment = environment
     this.topics = new TopicTable(deps)
     this.feeds = new Feeds(deps, this.topics)

@@ -1,5 +1,5 @@
 import { BoundedQueue, NodosumError, type TableSizes } from '@nodosum/kernel'
-import type { MemberChange } from './member.ts'
+import type { MemberChange } from '../base/member.ts'
 
 /** Maximum number of changes buffered for one consumer of `changes()`. */
 export const changesBehindMax = 1_024

@@ -2,9 +2,9 @@ import { type HealthCheck, healthCheck, listNames } from '@nodosum/kernel'
 import { messagingHealth } from '@nodosum/messaging'
 import type { Health, Probes } from '@nodosum/observability/health'
 import { transportHealth } from '@nodosum/transport'
+import type { Member } from '../base/member.ts'
 import type { ConfigurationMetrics } from '../config/shared-configuration.ts'
 import type { Layers } from '../wiring/wire-layers.ts'
-import type { Member } from './member.ts'
 import { applicationsOf } from './metrics.ts'
 
 /**

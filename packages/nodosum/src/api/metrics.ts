@@ -15,10 +15,10 @@ import type { AuditSnapshot } from '@nodosum/security/audit'
 import type { ReaperCounters, SessionSnapshot, SessionTable } from '@nodosum/streams'
 import type { TopologySnapshot } from '@nodosum/topology'
 import type { PoolSnapshot } from '@nodosum/transport'
+import { isInternal } from '../base/internal-applications.ts'
+import type { Member } from '../base/member.ts'
 import type { ConfigurationMetrics } from '../config/shared-configuration.ts'
-import { isInternal } from '../wiring/internal-applications.ts'
 import type { Layers } from '../wiring/wire-layers.ts'
-import type { Member } from './member.ts'
 
 /** Gossip packet counters since start. */
 export interface GossipMetrics {

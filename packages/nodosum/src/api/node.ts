@@ -6,6 +6,7 @@ import type {
   BroadcastOptions,
   DeadLetter,
   DeadLetters,
+  DrainReport,
   EnqueueCalls,
   Implementation,
   InputOf,
@@ -28,9 +29,9 @@ import type { KeyedState, LocalState } from '@nodosum/messaging/state'
 import type { Health, Probe } from '@nodosum/observability/health'
 import type { Committed, Lease, Register, SingletonContext, SingletonHandle } from '@nodosum/quorum'
 import type { Bans, GossipKeys, IdentityOptions } from '@nodosum/security'
+import type { Member, MemberChange } from '../base/member.ts'
 import type { NodeOptions } from '../config/node-options.ts'
-import type { ClosableApplication, WebServer } from '../lifecycle/close-server.ts'
-import type { Member, MemberChange } from './member.ts'
+import type { DrainOptions } from '../lifecycle/drain.ts'
 import type { Metrics, Streams } from './metrics.ts'
 
 /** Bytes are sent unchanged; any other value is encoded as CBOR. */
@@ -72,41 +73,6 @@ export interface Application extends Omit<Lane, 'name' | 'class'> {
    * options of `layers.messaging`; omitted ones keep their values.
    */
   configure(options: Partial<ApplicationOptions>): this
-}
-
-/** Options for a graceful shutdown. */
-export interface DrainOptions {
-  /** Deadline for the drain. Close hooks may run for 7 s beyond it. Default: 30,000 ms. */
-  readonly deadlineMs?: number | undefined
-  /**
-   * This process's HTTP server, such as the result of Express's `app.listen()`, or a Fastify or Nest
-   * application. It closes first, without losing a request, while the node is still usable. The framework's
-   * close hooks run last, after the node's handlers have finished and its unfinished jobs are back in their
-   * queues. An application without an HTTP server only needs a `close` method.
-   */
-  readonly server?: WebServer | ClosableApplication | undefined
-  /**
-   * How long the server keeps accepting requests after `readiness()` turns `draining`, so that load balancers
-   * can react. At most half of `deadlineMs`. WebSockets and event streams are closed afterwards. Default:
-   * 5,000 ms; 0 in profile development; less in a worker that is being replaced or has little time to stop.
-   */
-  readonly noticeMs?: number | undefined
-}
-
-/** The result of a drain. */
-export interface DrainReport {
-  /** True if all work in flight ended and all locks were released before the deadline, no message was dropped, and no handover of state failed. */
-  readonly complete: boolean
-  readonly durationMs: number
-  readonly inFlightAtStart: number
-  readonly inFlightAtEnd: number
-  /** Jobs that are left in the store. Other nodes run those in PostgreSQL, and those on disk wait for the next start. */
-  readonly stored: number
-  /**
-   * Entries of a `keyedState` with `handover` that no other node has confirmed. This includes those still on this
-   * node, which are lost when it closes. The last node has no handover to fail, so its drain can still be complete.
-   */
-  readonly stateLost: number
 }
 
 /** A period in which this node was considered failed or missed broadcasts. */

@@ -14,12 +14,13 @@ import type {
   AtomicBroadcastOptions,
   DeadLetter,
   DeadLetters,
+  DrainReport,
   Implementation,
   Jobs,
   MessageMethod,
   Undelivered,
 } from '@nodosum/messaging'
-import { checkImplementations } from '@nodosum/messaging/internal'
+import { checkImplementations, drainDeadlineMsDefault } from '@nodosum/messaging/internal'
 import type { KeyedState, LocalState } from '@nodosum/messaging/state'
 import type { Health, Probe, Probes } from '@nodosum/observability/health'
 import type {
@@ -31,6 +32,8 @@ import type {
   SingletonHandle,
 } from '@nodosum/quorum'
 import type { Bans, GossipKeys, IdentityOptions } from '@nodosum/security'
+import { isInternal } from '../base/internal-applications.ts'
+import { type Member, type MemberChange, shownMember } from '../base/member.ts'
 import type { NodeConfig, NodeOptions } from '../config/node-options.ts'
 import { nodeOptions } from '../config/node-schema.ts'
 import { hotChanges } from '../config/reconfigure.ts'
@@ -42,15 +45,13 @@ import {
   labelOf,
 } from '../config/shared-configuration.ts'
 import { isServer, serverForms } from '../lifecycle/close-server.ts'
-import { defaultDeadlineMs } from '../lifecycle/drain.ts'
+import type { DrainOptions } from '../lifecycle/drain.ts'
 import { DrainControl } from '../lifecycle/drain-control.ts'
-import { isInternal } from '../wiring/internal-applications.ts'
 import type { Layers } from '../wiring/wire-layers.ts'
 import { ChangeFeeds } from './change-feed.ts'
 import { healthOf } from './health.ts'
-import { type Member, type MemberChange, shownMember } from './member.ts'
 import { type Metrics, metricsOf, type Streams } from './metrics.ts'
-import type { Absence, Application, CloseReason, DrainOptions, DrainReport, Node } from './node.ts'
+import type { Absence, Application, CloseReason, Node } from './node.ts'
 
 const drainOptions: CallOptions = new Map([
   ['deadlineMs', callDuration(0)],
@@ -403,7 +404,7 @@ export class RunningNode implements Node {
     checkCallOptions('node.drain(options)', options, drainOptions)
     const { topics } = this.#layers.messaging
     topics.drain.exemptCaller()
-    topics.drain.setDeadline(options.deadlineMs ?? defaultDeadlineMs)
+    topics.drain.setDeadline(options.deadlineMs ?? drainDeadlineMsDefault)
     return await this.#drains.drain(options, 'program')
   }
 

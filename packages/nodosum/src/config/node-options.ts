@@ -24,7 +24,7 @@ import type { TopologyOptions } from '@nodosum/topology'
 import type { PoolOptions } from '@nodosum/transport'
 import type { H2Settings } from '@nodosum/transport-h2'
 import type { QuicSettings } from '@nodosum/transport-quic'
-import type { Member } from '../api/member.ts'
+import type { Member } from '../base/member.ts'
 import type { ProfileName } from './profile-defaults.ts'
 
 /**

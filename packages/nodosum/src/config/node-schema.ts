@@ -13,6 +13,7 @@ import {
   ownValue,
   type StoreSource,
 } from '@nodosum/kernel'
+import { reservedPrefix } from '@nodosum/kernel/internal'
 import {
   callSignal,
   choice,
@@ -41,8 +42,8 @@ import { topologyOptions } from '@nodosum/topology'
 import { poolOptions } from '@nodosum/transport'
 import { h2Options } from '@nodosum/transport-h2'
 import type { RefinementCtx, ZodType } from 'zod'
-import { reservedTags } from '../api/member.ts'
-import { isInternal, mayHaveRules } from '../wiring/internal-applications.ts'
+
+import { isInternal, mayHaveRules } from '../base/internal-applications.ts'
 import type { Admit, NodeConfig, NodeOptions } from './node-options.ts'
 import { withConditionalDefaults, withProfileDefaults } from './profile-defaults.ts'
 
@@ -464,8 +465,8 @@ function checkTags(tags: Readonly<Record<string, string>>, context: RefinementCt
   const { count, nameBytes, valueBytes } = tagLimits
   if (entries.length > count) reject(`at most ${count} tags, not ${entries.length}`, [])
   for (const [name, value] of entries.slice(0, count)) {
-    if (name.startsWith(reservedTags)) {
-      reject(`the prefix "${reservedTags}" is reserved`, [name])
+    if (name.startsWith(reservedPrefix)) {
+      reject(`the prefix "${reservedPrefix}" is reserved`, [name])
     }
     if (name === '' || Buffer.byteLength(name) > nameBytes) {
       reject(`the name of a tag must have 1 to ${nameBytes} bytes`, [name])

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
+import { reservedPrefix } from '@nodosum/kernel/internal'
 import { relayTags } from '@nodosum/topology'
-import { type Member, reservedTags } from '../api/member.ts'
+import type { Member } from '../base/member.ts'
 import type { NodeConfig } from './node-options.ts'
 
 /** Identifies a configuration, so that members can compare it. */
@@ -20,7 +21,7 @@ export interface ConfigurationMetrics extends ConfigurationLabel {
   readonly differing: readonly (ConfigurationLabel & { readonly nodeId: string })[]
 }
 
-const tag = `${reservedTags}config`
+const tag = `${reservedPrefix}config`
 
 const hashLength = 12
 

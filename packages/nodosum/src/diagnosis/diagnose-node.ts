@@ -1,11 +1,17 @@
+import {
+  type Conclusion,
+  checkSocketBuffers,
+  datesOf,
+  evaluateDiscovery,
+  examineCluster,
+  type Finding,
+  passed,
+} from '@nodosum/admin/internal'
 import { type ClusterName, formatHostPort, type HostPort } from '@nodosum/kernel'
-import { listenOf } from '../config/node-config.ts'
+import { socketBufferBytesDefault } from '@nodosum/transport'
+import { listenOf, usesStoreDiscovery } from '../config/node-config.ts'
 import type { Layers } from '../wiring/wire-layers.ts'
-import { evaluateDiscovery } from './evaluate-discovery.ts'
-import { examineCluster } from './examine-cluster.ts'
-import { datesOf } from './examine-peer.ts'
-import { type Conclusion, type Finding, passed } from './finding.ts'
-import { checkSocketBuffers } from './own-port.ts'
+import { examinePeer } from './examine-peer.ts'
 
 /** Like `diagnose`, but runs inside a started node and also probes the known members. */
 export async function diagnoseNode(layers: Layers): Promise<readonly (Finding | Conclusion)[]> {
@@ -15,7 +21,7 @@ export async function diagnoseNode(layers: Layers): Promise<readonly (Finding | 
   const node =
     waitsFor === null ? 'has joined a cluster' : `has not joined a cluster yet: ${waitsFor}`
   const findings: (Finding | Conclusion)[] = [passed(layers.nodeId, node)]
-  const buffers = await checkSocketBuffers()
+  const buffers = await checkSocketBuffers(socketBufferBytesDefault)
   if (buffers !== null) findings.push(buffers)
   const found = await discovery.find(AbortSignal.timeout(lookupTimeoutMs))
   const [self, ...others] = membership.members()
@@ -28,7 +34,7 @@ export async function diagnoseNode(layers: Layers): Promise<readonly (Finding | 
   findings.push(evaluateDiscovery(found, found.addresses.length))
   const { identity } = security
   const port = config.advertise?.port ?? network.tcpPort
-  const dependencies = {
+  const probe = {
     cluster: config.cluster as ClusterName,
     ring,
     random,
@@ -38,6 +44,9 @@ export async function diagnoseNode(layers: Layers): Promise<readonly (Finding | 
     match: credentials.match,
     join: security.accessJoin,
     port,
+  }
+  const dependencies = {
+    examine: (address: HostPort) => examinePeer(address, probe),
     nodeId: layers.nodeId,
     addresses: [...addresses.values()],
     own: {
@@ -46,6 +55,7 @@ export async function diagnoseNode(layers: Layers): Promise<readonly (Finding | 
       port,
     },
     config,
+    usesRegistry: usesStoreDiscovery(config),
     discovery: found.detail,
     isFormed: waitsFor === null,
   }

@@ -1,19 +1,28 @@
 import { networkInterfaces } from 'node:os'
+import {
+  type Conclusion,
+  checkSocketBuffers,
+  clockRemedy,
+  conclude,
+  evaluateDiscovery,
+  evaluatePort,
+  examineCluster,
+  type Finding,
+  passed,
+  problem,
+} from '@nodosum/admin/internal'
 import { openDiscovery } from '@nodosum/discovery'
 import { type ClusterName, type HostPort, isNodosumError } from '@nodosum/kernel'
 import type { Environment } from '@nodosum/kernel/node'
 import { systemRandom, systemScheduler } from '@nodosum/kernel/node'
-import { listenOf, nodeConfig } from '../config/node-config.ts'
+import { socketBufferBytesDefault } from '@nodosum/transport'
+import { listenOf, nodeConfig, usesStoreDiscovery } from '../config/node-config.ts'
 import type { NodeConfig, NodeOptions } from '../config/node-options.ts'
 import { openRegistry } from '../wiring/store.ts'
-import { conclude } from './conclude.ts'
-import { evaluateDiscovery } from './evaluate-discovery.ts'
-import { clockRemedy } from './evaluate-peer.ts'
-import { examineCluster } from './examine-cluster.ts'
+import { udpPings } from '../wiring/udp-pings.ts'
 import { examinePeer } from './examine-peer.ts'
-import { type Conclusion, type Finding, passed, problem } from './finding.ts'
 import { type OwnCredentials, ownCredentials } from './own-credentials.ts'
-import { checkSocketBuffers, evaluatePort, holdPort } from './own-port.ts'
+import { holdPort } from './own-port.ts'
 
 /**
  * Dry-runs the join of a node with these options: loads its credentials, binds its port, queries discovery
@@ -45,7 +54,7 @@ export async function* diagnose(
     return
   }
   yield record(evaluateCertificate(own))
-  const buffers = await checkSocketBuffers()
+  const buffers = await checkSocketBuffers(socketBufferBytesDefault)
   if (buffers !== null) yield record(buffers)
 
   const scheduler = systemScheduler()
@@ -55,7 +64,7 @@ export async function* diagnose(
   const cluster = config.cluster as ClusterName
   const join = config.access?.join
   const shared = { cluster, ring, random, host: listen.host, identity, match, join, scheduler }
-  const held = await holdPort(listen, shared)
+  const held = await holdPort(listen, udpPings(shared))
   try {
     const isTaken = held.error?.details.errno === 'EADDRINUSE'
     const holder = isTaken
@@ -85,12 +94,12 @@ export async function* diagnose(
     const port = config.advertise?.port ?? (isSelf ? listen.port : held.port)
     yield* examineCluster(
       {
-        ...shared,
-        port,
+        examine: (address) => examinePeer(address, { ...shared, port }),
         nodeId: credentials.nodeId,
         addresses: others,
         own: { dates, port, gossipKeys: ring.list().map(({ id }) => id) },
         config,
+        usesRegistry: usesStoreDiscovery(config),
         discovery: found.detail,
         isFormed: false,
       },
@@ -102,7 +111,7 @@ export async function* diagnose(
 }
 
 const noCluster = {
-  join: { timeoutMs: 0 },
+  join: {},
   alone: true,
   discovery: '',
   seen: [],

@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto'
+import { type Dates, datesOf, type PeerFacts } from '@nodosum/admin/internal'
 import {
   type HostPort,
   isNodosumError,
@@ -7,34 +8,14 @@ import {
   silentLogger,
   type VerifyPeer,
 } from '@nodosum/kernel'
-import { checkTcpPort, type PortAnswer } from '@nodosum/membership'
+import { checkTcpPort } from '@nodosum/membership'
+import { decodeAnswer, encodeQuestion, pingUdp } from '@nodosum/membership/internal'
 import { createNodeVerifier, type Identity } from '@nodosum/security'
 import { ask } from '@nodosum/streams'
 import { createH2Transport } from '@nodosum/transport-h2'
-import { decodeAnswer, encodeQuestion, type PeerAnswer } from './peer-question.ts'
-import { type Echo, type PingDependencies, pingUdp } from './udp-ping.ts'
+import { type PingOptions, udpPings } from '../wiring/udp-pings.ts'
 
-/** The validity of a certificate according to this machine's clock. */
-export type Dates = 'valid' | 'early' | 'expired'
-
-/** The results of probing one address. */
-export interface PeerFacts {
-  readonly address: HostPort
-  readonly port: PortAnswer
-  /** The result of the UDP pings, which need the right gossip key. */
-  readonly echo: Echo
-  /** The result of the TLS connection, and which side rejected it. Null if the TCP port is not open. */
-  readonly link: { readonly error: NodosumError | null; readonly isRefusedByPeer: boolean } | null
-  readonly nodeId: string | null
-  /** The validity of the peer's certificate; null if it presented no readable one. */
-  readonly dates: Dates | null
-  /** Null if the peer does not support diagnostic requests. */
-  readonly answer: PeerAnswer | null
-  /** How far the peer's clock is ahead of this machine's. */
-  readonly aheadMs: number | null
-}
-
-export interface ProbeDependencies extends PingDependencies {
+export interface ProbeDependencies extends PingOptions {
   readonly identity: Identity
   readonly match: 'node' | 'cluster'
   /** The `access.join` option. */
@@ -55,7 +36,7 @@ export async function examinePeer(
   const port = await checkTcpPort(address, AbortSignal.timeout(connectTimeoutMs))
   // Query first: our UDP pings could open the firewall for the peer's probe, hiding a blocked port.
   const talk = port === 'open' ? await connectAndQuery(address, dependencies) : null
-  const echo = await pingUdp(address, dependencies)
+  const echo = await pingUdp(address, udpPings(dependencies))
   const none = { link: null, nodeId: null, dates: null, answer: null, aheadMs: null }
   return { address, port, echo, ...(talk ?? none) }
 }
@@ -79,7 +60,7 @@ async function connectAndQuery(
     options: { connectTimeoutMs },
   })
   let nodeId: string | null = null
-  let answer: PeerAnswer | null = null
+  let answer: PeerFacts['answer'] = null
   let aheadMs: number | null = null
   let error: NodosumError | null = null
   try {
@@ -89,8 +70,9 @@ async function connectAndQuery(
     const timeoutMs = answerTimeoutMs
     const bytes = await ask(question, { connection, scheduler, timeoutMs })
     if (bytes !== null) {
-      answer = decodeAnswer(bytes)
-      aheadMs = answer.wallMs - scheduler.wallMs()
+      const decoded = decodeAnswer(bytes)
+      answer = decoded
+      aheadMs = decoded.wallMs - scheduler.wallMs()
     }
   } catch (cause) {
     if (!isNodosumError(cause)) throw cause
@@ -118,9 +100,4 @@ function verifierOf(
     return at(() => (fromMs + toMs) / 2)(chain)
   }
   return Object.assign(verify, { validatesPath: true })
-}
-
-export function datesOf(notBeforeMs: number, notAfterMs: number, wallMs: number): Dates {
-  if (wallMs < notBeforeMs) return 'early'
-  return wallMs > notAfterMs ? 'expired' : 'valid'
 }

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { type Dates, datesOf } from '@nodosum/admin/internal'
 import {
   isNodosumError,
   type NodeId,
@@ -15,7 +16,6 @@ import {
 } from '@nodosum/security'
 import type { NodeConfig } from '../config/node-options.ts'
 import { findCredentials } from '../wiring/node-ports.ts'
-import { type Dates, datesOf } from './examine-peer.ts'
 
 /** A node's credentials, loaded even if they are expired or not valid yet by this machine's clock. */
 export interface OwnCredentials {

@@ -1,10 +1,11 @@
 import { NodosumError } from '@nodosum/kernel'
 import { inRootContext } from '@nodosum/kernel/node'
+import type { DrainReport } from '@nodosum/messaging'
+import { drainDeadlineMsDefault } from '@nodosum/messaging/internal'
 import type { Probes } from '@nodosum/observability/health'
-import type { DrainOptions, DrainReport } from '../api/node.ts'
 import type { Layers } from '../wiring/wire-layers.ts'
 import { reportForCloseHook } from './close-hooks.ts'
-import { defaultDeadlineMs, drain, signalledNodes, undrain } from './drain.ts'
+import { type DrainOptions, drain, signalledNodes, undrain } from './drain.ts'
 
 /** The node's own program, or a client of the admin API. */
 type Requester = 'program' | 'operator'
@@ -92,7 +93,7 @@ export class DrainControl {
     const run = (): Promise<DrainReport> => {
       // The wait for an earlier drain counts, because the supervisor's grace period is already running.
       const waitedMs = Math.floor(scheduler.nowMs() - requestedMs)
-      const deadlineMs = Math.max(0, (options.deadlineMs ?? defaultDeadlineMs) - waitedMs)
+      const deadlineMs = Math.max(0, (options.deadlineMs ?? drainDeadlineMsDefault) - waitedMs)
       return inRootContext(() =>
         drain(this.#layers, this.#node, { ...options, deadlineMs }, undo.signal),
       )

@@ -1,23 +1,34 @@
 import { errorFields, type Logger, listNames } from '@nodosum/kernel'
-import type { DrainOptions, DrainReport } from '../api/node.ts'
+import type { DrainReport } from '@nodosum/messaging'
+import { drainDeadlineMsDefault } from '@nodosum/messaging/internal'
 import type { NodeConfig } from '../config/node-options.ts'
 import type { Layers } from '../wiring/wire-layers.ts'
 import { type CloseHookLayers, runCloseHooks } from './close-hooks.ts'
-import { closeServer } from './close-server.ts'
+import { type ClosableApplication, closeServer, type WebServer } from './close-server.ts'
 
-export const defaultDeadlineMs = 30_000
+/** Options for a graceful shutdown. */
+export interface DrainOptions {
+  /** Deadline for the drain. Close hooks may run for 7 s beyond it. Default: 30,000 ms. */
+  readonly deadlineMs?: number | undefined
+  /**
+   * This process's HTTP server, such as the result of Express's `app.listen()`, or a Fastify or Nest
+   * application. It closes first, without losing a request, while the node is still usable. The framework's
+   * close hooks run last, after the node's handlers have finished and its unfinished jobs are back in their
+   * queues. An application without an HTTP server only needs a `close` method.
+   */
+  readonly server?: WebServer | ClosableApplication | undefined
+  /**
+   * How long the server keeps accepting requests after `readiness()` turns `draining`, so that load balancers
+   * can react. At most half of `deadlineMs`. WebSockets and event streams are closed afterwards. Default:
+   * 5,000 ms; 0 in profile development; less in a worker that is being replaced or has little time to stop.
+   */
+  readonly noticeMs?: number | undefined
+}
 
-const pollIntervalMs = 20
 const defaultNoticeMs = 5_000
 
 /** How long a draining relay keeps forwarding while its peers move to another relay. */
 const relayHandoffMs = 5_000
-
-/** How long jobs that were sent just before the drain may still start on this node. */
-const lastStartsMs = 500
-
-/** The time before the deadline that is kept for handing off the remaining jobs. */
-const lastHandoffMs = 2_000
 
 /** How long lock holders get to react to a drain before it logs their locks. */
 const lockWarningMs = 1_000
@@ -25,32 +36,19 @@ const lockWarningMs = 1_000
 /** The nodes that `closeOnSignals` will close after their drain. */
 export const signalledNodes: WeakSet<object> = new WeakSet()
 
-type Drained = 'membership' | 'messaging' | 'directory' | 'relays' | 'quorum'
+type Drained = 'membership' | 'messaging' | 'relays' | 'quorum'
 
 /** Runs a graceful shutdown up to the point of closing. It ends early if the node closes or `undone` aborts. */
 export async function drain(
   layers: Pick<Layers, Drained | 'scheduler' | 'logger' | 'ports'> & CloseHookLayers,
   node: { readonly config: NodeConfig; readonly closed: Promise<unknown>; isClosing(): boolean },
-  { deadlineMs = defaultDeadlineMs, server, noticeMs }: DrainOptions,
+  { deadlineMs = drainDeadlineMsDefault, server, noticeMs }: DrainOptions,
   undone: AbortSignal,
 ): Promise<DrainReport> {
-  const { membership, messaging, directory, relays, quorum, scheduler, logger } = layers
-  const startedMs = scheduler.nowMs()
-  const leftMs = (): number => Math.ceil(deadlineMs - (scheduler.nowMs() - startedMs))
-  const isOver = (): boolean => leftMs() <= 0 || node.isClosing() || undone.aborted
-  const ended = Promise.race([
-    node.closed,
-    new Promise((resolve) => undone.addEventListener('abort', resolve)),
-  ])
-  const pause = async (ms: number): Promise<void> => {
-    const { promise, resolve } = Promise.withResolvers<void>()
-    const timer = scheduler.after(Math.max(0, ms), resolve)
-    await Promise.race([promise, ended])
-    timer.cancel()
-  }
-
-  const inFlightAtStart = messaging.busy
-  const droppedAtStart = messaging.work.dropped
+  const { messaging, relays, quorum, scheduler, logger } = layers
+  const isClosing = (): boolean => node.isClosing()
+  const run = messaging.beginDrain({ deadlineMs, closed: node.closed, isClosing, undone })
+  const { leftMs, ended } = run
   const { worker } = layers.ports
   const noticeMaxMs = worker === undefined ? defaultNoticeMs : await worker.beginDrain(deadlineMs)
   if (server !== undefined) {
@@ -61,80 +59,27 @@ export async function drain(
     const closing = closeServer(server, { noticeMs: notice, timeoutMs, scheduler, logger, ended })
     await logFailure(closing, logger)
   }
-  const startsEndMs = scheduler.nowMs() + Math.min(lastStartsMs, deadlineMs / 4)
-  while (messaging.hasDueJobs && scheduler.nowMs() < startsEndMs && !isOver())
-    await pause(pollIntervalMs)
-  const reportHandover = messaging.states.watchHandover()
-  membership.drain()
-  directory.changed()
-  if (!node.isClosing()) messaging.work.announce(leftMs())
-  relays?.topology.drain()
-  const relayDeadlineMs = Math.min(startedMs + deadlineMs, scheduler.nowMs() + relayHandoffMs)
-  // Stop singletons in parallel with the rest of the drain; other nodes cannot take over until then.
-  void quorum?.drain()
-  let lockWarningAtMs = scheduler.nowMs() + Math.min(lockWarningMs, leftMs() / 2)
-  const warnOfLocks = (): void => {
-    if (scheduler.nowMs() < lockWarningAtMs || quorum?.isBusy !== true) return
-    const names = quorum.snapshot().held.map(({ name }) => name)
-    const locks = listNames(names)
-    if (locks === '') return
-    lockWarningAtMs = Number.POSITIVE_INFINITY
-    const remedy = names.every((name) => name.includes('nodosum.schedule'))
-      ? "a schedule's run keeps its lock until its handler returns"
-      : 'release a lock when lease.stopSignal aborts'
-    const message = `the drain is waiting for the release of ${locks}; ${remedy}`
-    logger.warn({ event: 'lock.delays_drain', locks }, message)
-  }
-  const handOff = async (includesRunning: boolean): Promise<void> => {
-    const handoff = messaging
-      .handOverStored(isOver, includesRunning, leftMs)
-      .catch((error: unknown) => {
-        const fields = { event: 'store.failed', ...errorFields(error) }
-        logger.error(fields, 'could not hand off stored messages to another node')
-      })
-    await Promise.race([handoff, node.closed])
-  }
-  const isBusy = (): boolean =>
-    messaging.busy > 0 || messaging.states.isBusy || quorum?.isBusy === true
-  const endsSubscriptions = (): boolean =>
-    server === undefined ? signalledNodes.has(node) : !('keepPortOpen' in server)
-  const awaitsPeers = (): boolean =>
-    !undone.aborted && messaging.work.review(quorum?.isBusy === true, endsSubscriptions())
-  const finishWork = async (spareMs: number): Promise<void> => {
-    while ((awaitsPeers() || isBusy()) && leftMs() > spareMs && !isOver()) {
-      warnOfLocks()
-      await pause(Math.min(pollIntervalMs, leftMs()))
-    }
-  }
-  const backlogMoved = handOff(false)
-  await pause(Math.min(node.config.layers.messaging.drainNoticeMs, leftMs()))
-  if (!undone.aborted && !node.isClosing()) messaging.drain()
-  await backlogMoved
-  await finishWork(Math.min(lastHandoffMs, deadlineMs / 4))
-  // This moves the jobs that handlers have sent meanwhile, and those that will outlast the deadline.
-  if (!undone.aborted) await handOff(true)
-  await finishWork(0)
-  const inFlightAtEnd = messaging.busy
-  const hasFinished = !isBusy()
-  if (!undone.aborted) messaging.work.finish()
-  // Peers get their last replies, and those that are still finishing take over this node's keys.
-  while ((awaitsPeers() || messaging.states.isBusy) && !isOver())
-    await pause(Math.min(pollIntervalMs, leftMs()))
-  const { lost, remaining } = reportHandover()
-  const hasDropped = lost > 0 || messaging.work.dropped > droppedAtStart
-  const complete = hasFinished && !hasDropped && !undone.aborted
-  const isRelaying = (): boolean => relays !== null && relays.topology.forwarding > 0
-  while (isRelaying() && scheduler.nowMs() < relayDeadlineMs && !isOver()) {
-    await pause(pollIntervalMs)
-  }
-  const report = (): DrainReport => ({
-    complete,
-    durationMs: scheduler.nowMs() - startedMs,
-    inFlightAtStart,
-    inFlightAtEnd,
-    stored: messaging.stored?.pending ?? 0,
-    stateLost: lost + remaining,
+  let relayDeadlineMs = 0
+  let lockWarningAtMs = 0
+  const report = await run.finishWork({
+    isShutdown: () =>
+      server === undefined ? signalledNodes.has(node) : !('keepPortOpen' in server),
+    holdsLocks: () => quorum?.isBusy === true,
+    announced: () => {
+      relays?.topology.drain()
+      relayDeadlineMs = scheduler.nowMs() + relayHandoffMs
+      // Stop singletons in parallel with the rest of the drain; other nodes cannot take over until then.
+      void quorum?.drain()
+      lockWarningAtMs = scheduler.nowMs() + Math.min(lockWarningMs, leftMs() / 2)
+    },
+    waiting: () => {
+      if (scheduler.nowMs() >= lockWarningAtMs && warnOfLocks(layers))
+        lockWarningAtMs = Number.POSITIVE_INFINITY
+    },
   })
+  await run.waitWhile(
+    () => relays !== null && relays.topology.forwarding > 0 && scheduler.nowMs() < relayDeadlineMs,
+  )
   await runCloseHooks(server, layers, { node, leftMs, report })
   worker?.publish({ state: 'drained' })
   const { stored } = report()
@@ -145,10 +90,22 @@ export async function drain(
   return report()
 }
 
+/** Logs the locks for which the drain is waiting. Returns false if there are none. */
+function warnOfLocks({ quorum, logger }: Pick<Layers, 'quorum' | 'logger'>): boolean {
+  const names = quorum?.isBusy === true ? quorum.snapshot().held.map(({ name }) => name) : []
+  if (names.length === 0) return false
+  const locks = listNames(names)
+  const remedy = names.every((name) => name.includes('nodosum.schedule'))
+    ? "a schedule's run keeps its lock until its handler returns"
+    : 'release a lock when lease.stopSignal aborts'
+  const message = `the drain is waiting for the release of ${locks}; ${remedy}`
+  logger.warn({ event: 'lock.delays_drain', locks }, message)
+  return true
+}
+
 /** Reverses a drain that has ended. */
 export function undrain(layers: Pick<Layers, Drained | 'ports'>): void {
   layers.membership.undrain()
-  layers.directory.changed()
   layers.relays?.topology.undrain()
   layers.quorum?.undrain()
   layers.ports.worker?.publish({ state: 'ready' })

@@ -1,9 +1,13 @@
 import { type BootId, type NodeId, NodosumError } from '@nodosum/kernel'
 import type { MembershipService } from '@nodosum/membership'
-import { ClientMembership, serveMemberList } from '@nodosum/membership/internal'
-import { decodeAnswer, encodeQuestion } from '../diagnosis/peer-question.ts'
+import {
+  ClientMembership,
+  decodeAnswer,
+  encodeQuestion,
+  serveMemberList,
+} from '@nodosum/membership/internal'
+import { membersApplication } from '../base/internal-applications.ts'
 import type { Base } from './base.ts'
-import { membersApplication } from './internal-applications.ts'
 import type { Messaging } from './messaging.ts'
 import type { Network } from './system-network.ts'
 

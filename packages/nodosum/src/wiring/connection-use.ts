@@ -1,13 +1,13 @@
 import type { AttachedConnection, Session } from '@nodosum/streams'
 import type { ConnectionUse } from '@nodosum/transport'
-import { isInternal } from './internal-applications.ts'
+import { isInternal } from '../base/internal-applications.ts'
 import type { Sessions } from './sessions.ts'
 
 /** Adapts a session to the interface through which the pool monitors and replaces its connection. */
 export function useOf(
   session: Session,
   attached: AttachedConnection,
-  { sessions, open, watch }: Pick<Sessions, 'sessions' | 'open' | 'watch'>,
+  { sessions, open }: Pick<Sessions, 'sessions' | 'open'>,
 ): ConnectionUse {
   const isInUse = (): boolean => session.attached === attached
   return {
@@ -31,7 +31,7 @@ export function useOf(
       session.abandon(attached, error)
       void open(session.peer)
     },
-    moveTo: (connection) => sessions.moveTo(session, watch(connection, session.peer)),
+    moveTo: (connection) => sessions.moveTo(session, connection),
     path: session,
   }
 }

@@ -1,7 +1,7 @@
 import type { ControlChannel, NodeId } from '@nodosum/kernel'
 import { type MembershipService, SessionFallback } from '@nodosum/membership'
+import { forwardingApplication, gossipApplication } from '../base/internal-applications.ts'
 import type { Base } from './base.ts'
-import { forwardingApplication, gossipApplication } from './internal-applications.ts'
 import type { Messaging } from './messaging.ts'
 import type { NetworkHooks } from './network.ts'
 import type { Sessions } from './sessions.ts'

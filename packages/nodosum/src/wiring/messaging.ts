@@ -2,17 +2,16 @@ import type { ForeignMembers } from '@nodosum/discovery/internal'
 import type { LockStore } from '@nodosum/kernel'
 import type { MembershipService } from '@nodosum/membership'
 import { MessagingService } from '@nodosum/messaging'
+import { ClusterDirectory } from '@nodosum/messaging/internal'
 import type { NodeSecurity } from '@nodosum/security'
-import { shownMember } from '../api/member.ts'
-import { messagingOptionsOf, usesStoreDiscovery } from '../config/node-config.ts'
-import type { Base } from './base.ts'
-import { ClusterDirectory } from './cluster-directory.ts'
 import {
   encryptedStoreApplication,
   isInternal,
   isSharedStore,
   storeApplication,
-} from './internal-applications.ts'
+} from '../base/internal-applications.ts'
+import { messagingOptionsOf, usesStoreDiscovery } from '../config/node-config.ts'
+import type { Base } from './base.ts'
 import type { Sessions } from './sessions.ts'
 import { storeOf } from './store.ts'
 
@@ -42,25 +41,12 @@ export function createMessaging(
   const { audit, accessRules, servers, trust } = security
   const directory = new ClusterDirectory({
     self: nodeId,
-    members: () =>
-      membership.members().map((one) => ({
-        ...shownMember(one, scheduler),
-        applications: one.applications.filter((id) => servers.allows(id, one.nodeId)),
-      })),
+    membership,
     servers,
-    missing: () => membership.missing().map((one) => one.nodeId),
-    silent: () => membership.silent(),
-    isDisposable: (peer) => !membership.hasDisk(peer),
-    isGone: (peer) =>
-      membership.get(peer)?.state === 'failed' && membership.get(peer)?.isGone === true,
-    lost: () => membership.lost(),
+    trust,
     seesStrangers: usesStoreDiscovery(config),
-    isRefused: (peer) => trust.refuses(peer),
     // A client lists only its database, so that not even its own calls choose it.
-    announce: (ids) =>
-      membership.setApplications(config.client ? ids.filter(isSharedStore) : servers.offer(ids)),
-    rttMs: (peer) => membership.rttMs(peer),
-    absence: (peer) => membership.heldBackError(peer) ?? trust.errorOf(peer),
+    offer: (ids) => (config.client ? ids.filter(isSharedStore) : servers.offer(ids)),
   })
   const openStore = storeOf(config, nodeId, logger)
   let registers: LockStore | undefined
@@ -92,15 +78,7 @@ export function createMessaging(
     audit,
     control: security.access,
     identity: () => security.identity.uri,
-    cluster: {
-      membership,
-      pauseMs: config.layers.membership.suspicionMinMs,
-      identityOf: (peer) => sessions.get(peer)?.uri || null,
-      announceDrain: () => {
-        membership.drain()
-        directory.changed()
-      },
-    },
+    membership,
     ...(openStore === null ? {} : { openStore }),
     ...(config.store?.openLocks === undefined ? {} : { storeRegisters }),
   })

@@ -3,8 +3,12 @@ import type { ApplicationId, NodeId } from '@nodosum/kernel'
 import type { Quorum } from '@nodosum/quorum'
 import type { NodeSecurity } from '@nodosum/security'
 import { openVoterDisk } from '@nodosum/store/facade/internal'
+import {
+  isSharedStore,
+  lockStoreApplication,
+  quorumApplication,
+} from '../base/internal-applications.ts'
 import type { Base } from './base.ts'
-import { isSharedStore, lockStoreApplication, quorumApplication } from './internal-applications.ts'
 import type { Membership } from './membership.ts'
 import type { Messaging } from './messaging.ts'
 import type { Sessions } from './sessions.ts'

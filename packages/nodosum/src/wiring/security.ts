@@ -6,10 +6,14 @@ import {
   type PeerSecurity,
 } from '@nodosum/security'
 import type { ConnectionPool } from '@nodosum/transport'
+import {
+  bansApplication,
+  keysApplication,
+  removalApplication,
+} from '../base/internal-applications.ts'
 import { ineffectiveOptions } from '../config/ineffective-options.ts'
 import { lockAuditFile } from './audit-lock.ts'
 import type { Base } from './base.ts'
-import { bansApplication, keysApplication, removalApplication } from './internal-applications.ts'
 import type { Messaging } from './messaging.ts'
 import type { Sessions } from './sessions.ts'
 

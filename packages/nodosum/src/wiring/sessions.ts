@@ -1,15 +1,15 @@
 import { errorFields, isNodosumError, type NodeId } from '@nodosum/kernel'
-import { clientRefusal } from '@nodosum/membership/internal'
+import { clientRefusal, PeerQuestions } from '@nodosum/membership/internal'
 import type { NodeSecurity } from '@nodosum/security'
 import { SessionTable } from '@nodosum/streams'
 import { Relays } from '@nodosum/topology'
 import { type Connection, ConnectionPool, refusalCodes, watchTcpPort } from '@nodosum/transport'
-import { PeerQuestions } from '../diagnosis/peer-question.ts'
 import type { Base } from './base.ts'
 import type { Cleanup } from './cleanup.ts'
 import type { Membership } from './membership.ts'
 import type { NetworkHooks } from './network.ts'
 import type { Network } from './system-network.ts'
+import { udpPings } from './udp-pings.ts'
 
 export interface Sessions {
   readonly sessions: SessionTable
@@ -17,8 +17,6 @@ export interface Sessions {
   readonly relays: Relays<ConnectionPool> | null
   /** Opens a session, and logs a failure instead of rejecting. */
   readonly open: (peer: NodeId) => Promise<void>
-  /** Has membership probe the peer if the connection breaks. Returns the connection. */
-  readonly watch: (connection: Connection, peer: NodeId) => Connection
   readonly accept: (connection: Connection) => void
   /** Cleanup steps that run right after the sessions have closed. */
   readonly afterSessions: Cleanup
@@ -44,28 +42,16 @@ export async function openSessions(
 ): Promise<Sessions> {
   const self = { cluster, nodeId, bootId }
   const runtime = { scheduler, random, logger }
-  // A broken connection may mean that the peer has exited, so have membership probe it at once.
-  const watch = (connection: Connection, peer: NodeId | null): Connection => {
-    void connection.closed.then(({ error }) => {
-      if (error !== null && peer !== null) membership.linkLost(peer)
-      if (peer === null || membership.get(peer) !== undefined) return
-      // Membership never reports on a client, so it counts as failed until it reconnects.
-      const session = sessions.get(peer)
-      if (session === null || (session.attached?.connection ?? connection) !== connection) return
-      sessions.peerFailed(peer, true)
-    })
-    return connection
-  }
   const dial = async (peer: NodeId, { signal }: { signal: AbortSignal }): Promise<Connection> => {
     const ban = banOf(peer)
     if (ban !== null) throw ban
-    return watch(await (relays ?? network.pool).dial(peer, { signal }), peer)
+    return await (relays ?? network.pool).dial(peer, { signal })
   }
   const accept = (connection: Connection): void => {
     const { nodeId: peer } = connection.peer
     const ban = banOf(peer)
     if (ban !== null) void connection.close({ code: refusalCodes.banned, reason: ban.message })
-    else sessions.accept(watch(connection, peer))
+    else sessions.accept(connection)
   }
   const open = async (peer: NodeId): Promise<void> => {
     await sessions.ensure(peer).catch((error: unknown) => {
@@ -82,12 +68,11 @@ export async function openSessions(
     clientRefusal: (client, host) =>
       clientRefusal(client, host, { membership, admit, connectedAs }),
     ...self,
-    ring,
+    ...udpPings({ cluster, ring, random, host: listen.host }),
+    keyIds: () => ring.list().map(({ id }) => id),
     membership,
     checkPort: network.checkPort,
-    host: listen.host,
     scheduler,
-    random,
   })
   const sessions = new SessionTable({
     ...runtime,
@@ -134,5 +119,5 @@ export async function openSessions(
     tableOwners.add(relays.pool).add(relays.topology)
     await relays.pool.listen((connection) => hooks.accept(connection))
   }
-  return { sessions, relays, open, watch, accept, afterSessions }
+  return { sessions, relays, open, accept, afterSessions }
 }

@@ -21,7 +21,7 @@ import {
   messageLimitOf,
   type StreamsOptions,
 } from '../options.ts'
-import type { Connection, Dial, PortAnswer, Refuses } from '../ports.ts'
+import type { Connection, Dial, PortAnswer, Refuses, SessionMembership } from '../ports.ts'
 import { type Hello, sessionIdBytes, sessionIdFromBytes } from '../wire/hello.ts'
 import type { AttachedConnection, Tunnel } from './attached-connection.ts'
 import { FlushQueue } from './flush-queue.ts'
@@ -37,6 +37,7 @@ import {
 } from './handshake.ts'
 import { LaneReaper, type ReaperCounters } from './lane-reaper.ts'
 import { localSession } from './local-session.ts'
+import { MemberSessions } from './member-sessions.ts'
 import {
   attachedSession,
   awaitSession,
@@ -89,6 +90,7 @@ export class SessionTable {
   readonly #peers: PeerEntries
   readonly #reaper: LaneReaper
   #local: Session | null = null
+  #members: MemberSessions | null = null
   #closed = false
   #lanesOpened = 0
 
@@ -138,6 +140,11 @@ export class SessionTable {
       backoffMaxMs: options.options.redialMaxMs,
       ensure: (peer) => this.ensure(peer),
     })
+  }
+
+  /** Subscribes to membership, and reports the peers' signs of life to it. Sets `onHeard` and `probePort`. @internal */
+  follow(membership: SessionMembership): void {
+    this.#members = new MemberSessions(this, membership)
   }
 
   /** The session with a peer, connected or not; null when there is none. */
@@ -276,6 +283,7 @@ export class SessionTable {
   /** Performs the handshake on a connection that the transport has accepted. */
   accept(connection: Connection): void {
     if (this.#closed) return void connection.close({ reason: 'shutting down' })
+    this.#members?.watch(connection, connection.peer.nodeId)
     let accepted: { readonly peer: NodeId; readonly entry: PeerEntry } | null = null
     const decide = (hello: Hello) => {
       const refusal = this.#refusalOf(hello.nodeId, hello.bootId)
@@ -391,6 +399,7 @@ export class SessionTable {
   }
 
   async #sendHello(peer: NodeId, entry: PeerEntry, connection: Connection): Promise<Session> {
+    this.#members?.watch(connection, peer)
     const offer = createOffer(peer, entry, this.#newId)
     entry.offered = new Attachment(offer.attachment, this.#self.nodeId)
     const established = await dialHandshake({
@@ -457,6 +466,7 @@ export class SessionTable {
     session.attach(established)
     if (session.attached !== null) {
       this.onAttached?.(session, session.attached)
+      this.#members?.attached(session.peer)
       for (const found of [...entry.waiters]) found(session)
     }
     return session

@@ -1,9 +1,10 @@
+import { cohortTag as sharedCohortTag } from '@nodosum/kernel/internal'
 import type { ClusterMember, RelayMember } from '../ports.ts'
 
 const roleTag = 'nodosum.relay'
 
 /** The member tag that holds a node's cohort. */
-export const cohortTag = 'nodosum.cohort'
+export const cohortTag: 'nodosum.cohort' = sharedCohortTag
 
 /** Builds the member tags that announce a node's relay role and cohort. Older releases do not set them. */
 export function relayTags(node: {

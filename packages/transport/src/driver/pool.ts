@@ -23,6 +23,7 @@ import { type PoolOptions, type PoolSettings, parsePoolOptions } from '../option
 import type { ConnectionUse } from '../ports.ts'
 import { AcceptGate } from './accept-gate.ts'
 import { DialBreaker } from './dial-breaker.ts'
+import { followMembers, type PoolMembership } from './follow-members.ts'
 import { PathMonitor } from './path-monitor.ts'
 import { PeerDialer } from './peer-dialer.ts'
 import { cancelled, poolFull, shutDown } from './pool-errors.ts'
@@ -323,6 +324,11 @@ export class ConnectionPool {
     this.#breakers.delete(peer)
     this.#dialer.forget(peer)
     this.#mover.forget(peer)
+  }
+
+  /** Subscribes to membership, which then answers `isSuspected` and the other questions about a peer. @internal */
+  follow(membership: PoolMembership): void {
+    followMembers(this, membership, this.#dependencies.relayed === undefined)
   }
 
   /** Clears the peer's dial backoff, and briefly shortens the delay before a fallback transport is tried. */

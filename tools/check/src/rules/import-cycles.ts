@@ -18,7 +18,6 @@ const tangledFolders: Readonly<Record<string, readonly string[]>> = {
   admin: ['adapters', 'driver'],
   kernel: ['contracts', 'core'],
   membership: ['core', 'wire'],
-  nodosum: ['api', 'config', 'diagnosis', 'lifecycle', 'wiring'],
 }
 
 /** The folders of a package are floors: each imports only from those below it, and `service/` is the top. */
@@ -59,7 +58,7 @@ type Imports = ReadonlyMap<string, readonly string[]>
 
 function importsOf(tree: SourceTree): Imports {
   const files = tree.files.filter((file) =>
-    /^(packages|apps|chaos|benchmarks|tools)\/.*\.ts$/.test(file),
+    /^(packages|apps|chaos|benchmarks|tests|tools)\/.*\.ts$/.test(file),
   )
   const entries = entriesOf(tree)
   return new Map(

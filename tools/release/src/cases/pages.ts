@@ -7,6 +7,7 @@ import type { Case } from '../case.ts'
 import type { Example, Page } from '../examples.ts'
 import type { Manager, Project } from '../project.ts'
 import { startServer } from '../servers.ts'
+import { customStackPage, runCustomStack } from './custom-stack.ts'
 
 /** The first program of these pages must work without the facade. */
 const standalonePages = ['admin', 'jobs', 'messaging', 'quorum', 'store', 'topology'].map(
@@ -39,6 +40,7 @@ export function pageCases(
       )
       for (const { variables } of servers) project.setVariables(variables)
       for (const program of programs.slice(done)) await runExample(project, program)
+      if (page.file === customStackPage) await runCustomStack(page, project)
       for (const server of servers) await server.stop()
     }
     ran.set(page.file, programs.length)

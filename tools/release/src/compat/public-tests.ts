@@ -12,6 +12,7 @@ import type { PublicNames } from './replace-sources.ts'
  */
 const productTests = [
   /^(packages\/[^/]+|apps\/(cli|bazaar|storefront))\/test\/.*\.test\.ts$/,
+  /^tests\/.*\.test\.ts$/,
   /^docs\/test\/(?!(site|diagrams|api-links)\.).*\.test\.ts$/,
   /^chaos\/test\/guarantees\/fresh\.test\.ts$/,
 ]

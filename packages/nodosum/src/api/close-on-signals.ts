@@ -1,0 +1,77 @@
+import { constants } from 'node:os'
+import { types } from 'node:util'
+import { NodosumError } from '@nodosum/kernel'
+import { described } from '@nodosum/kernel/options'
+import { isServer, serverForms } from '../lifecycle/close-server.ts'
+import type { DrainOptions } from '../lifecycle/drain.ts'
+import { signalledNodes } from '../lifecycle/drain.ts'
+import { isNextServer, NextServer, warnOfUnknownNextServer } from '../lifecycle/next-server.ts'
+import { onRestartSignal } from '../lifecycle/restart-signal.ts'
+import type { Node } from './node.ts'
+
+const signals = ['SIGTERM', 'SIGINT'] as const
+
+/** The OS ignores unhandled signals for PID 1, such as a container's main process. */
+const isPid1 = process.pid === 1
+
+/**
+ * Drains and closes the node on SIGTERM or SIGINT, then re-raises the signal. As PID 1 it exits with 143 or
+ * 130 instead. A second signal exits immediately. If the process has other listeners for the signal, exiting
+ * is left to them. SIGUSR2, which nodemon sends, also drains the node unless it has another listener.
+ *
+ * In a Next.js server it finds the HTTP server itself, and defers the existing listeners until the node has
+ * closed.
+ *
+ * @param options passed to `node.drain`. With `server`, the HTTP server closes first, without losing a
+ * request, and the application's close hooks run last
+ * @returns a function that removes the signal handlers
+ * @throws `CONFIG_INVALID` if `node` is not a node, for example if `createNode` was not awaited
+ */
+export function closeOnSignals(node: Node, options: DrainOptions = {}): () => void {
+  if (typeof (node as Partial<Node> | undefined)?.drain !== 'function') {
+    const given = types.isPromise(node) ? 'a Promise: await createNode(…) first' : described(node)
+    const message = `closeOnSignals(node) takes a node, not ${given}`
+    throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
+  }
+  const { deadlineMs, server, noticeMs } = options
+  if (server !== undefined && !isServer(server)) {
+    const message = `closeOnSignals(node, { server }) takes ${serverForms}, not ${described(server)}`
+    throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
+  }
+  const next = isNextServer() ? new NextServer(signals) : null
+  if (next === null && server === undefined) warnOfUnknownNextServer()
+  let started = false
+  const handler = (signal: NodeJS.Signals): void => {
+    if (started) return finish(signal)
+    started = true
+    signalledNodes.add(node)
+    // PM2 also sends SIGINT, and its logs must stay JSON.
+    if (signal === 'SIGINT' && process.stderr.isTTY)
+      process.stderr.write(`\nDraining ${node.id}; press Ctrl-C again to stop waiting\n`)
+    node
+      .drain({ deadlineMs: deadlineMs ?? 30_000, server: server ?? next?.server, noticeMs })
+      .catch(() => undefined)
+      .then(() => node.close())
+      .catch(() => undefined)
+      .finally(() => finish(signal))
+  }
+  // A repeated SIGUSR2 does not cut the drain short, because nodemon may send two for one restart.
+  const releaseRestart = isPid1 ? null : onRestartSignal((signal) => started || handler(signal))
+  const release = (): void => {
+    releaseRestart?.()
+    for (const signal of signals) process.removeListener(signal, handler)
+    next?.release()
+  }
+  const finish = (signal: NodeJS.Signals): void => {
+    release()
+    // Other listeners also received the signal, and they decide when to exit.
+    if (process.listenerCount(signal) > 0) return next?.forward(signal)
+    if (isPid1) process.exit(128 + constants.signals[signal])
+    process.kill(process.pid, signal)
+  }
+  for (const signal of signals) process.on(signal, handler)
+  void node.closed.then(() => {
+    if (!started && !isPid1) release()
+  })
+  return release
+}

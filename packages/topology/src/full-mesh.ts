@@ -1,0 +1,66 @@
+import type { NodeId, Random, Scheduler } from '@nodosum/kernel'
+import type { MemberSource } from '@nodosum/kernel/internal'
+import { ConnectAhead } from './driver/connect-ahead.ts'
+import type { TopologyOptions } from './options.ts'
+
+interface FullMeshDependencies {
+  readonly self: NodeId
+  readonly membership: MemberSource & { readonly size: number }
+  readonly options: Pick<TopologyOptions, 'fullMeshMax' | 'directConnectionsMax'> & {
+    readonly connectAheadMax: number
+    readonly connectionsMax: number
+  }
+  /** Whether the member has no connection yet, and this node may dial it. */
+  readonly mayDial: (peer: NodeId) => boolean
+  /** Opens a session. Never rejects. */
+  readonly open: (peer: NodeId) => Promise<void>
+  readonly scheduler: Scheduler
+  readonly random: Random
+}
+
+/** Connects all members in the background, for as long as the cluster is small enough. */
+export class FullMesh {
+  readonly #ahead: ConnectAhead
+  readonly #membership: FullMeshDependencies['membership']
+  readonly #sizeMax: number
+
+  constructor({
+    self,
+    membership,
+    options,
+    mayDial,
+    open,
+    scheduler,
+    random,
+  }: FullMeshDependencies) {
+    const directMax = Math.max(options.fullMeshMax, options.directConnectionsMax ?? 0)
+    this.#sizeMax = Math.min(options.connectAheadMax, directMax, options.connectionsMax + 1)
+    this.#membership = membership
+    this.#ahead = new ConnectAhead({
+      // In each pair, the node with the lower id dials.
+      isWanted: (peer) =>
+        self < peer && this.isWanted && membership.get(peer)?.state === 'alive' && mayDial(peer),
+      open,
+      scheduler,
+    })
+    const dialOrder = random.stream('ahead')
+    membership.watch({
+      changed: ({ kind, member }) => {
+        if (kind === 'restarted' || kind === 'alive') this.#ahead.add(member.nodeId)
+      },
+      // Wait for a settled view: during a mass start, the first few members look like a small cluster.
+      settled: ({ members }) => {
+        // Shuffled, so that the members do not all dial the same one at once.
+        for (const member of dialOrder.shuffle([...members])) this.#ahead.add(member.nodeId)
+      },
+    })
+  }
+
+  get isWanted(): boolean {
+    return this.#membership.size <= this.#sizeMax
+  }
+
+  close(): void {
+    this.#ahead.close()
+  }
+}
