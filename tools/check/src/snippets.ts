@@ -188,7 +188,7 @@ export function compileErrors(root: string, snippets: readonly Snippet[]): Probl
           join(root, 'packages/admin/node_modules/@hono/node-server/dist/index.d.mts'),
         ],
         '@sentry/node': [
-          join(root, 'packages/nodosum/node_modules/@sentry/node/build/types/index.d.ts'),
+          join(root, 'tests/node_modules/@sentry/node/build/types/index.d.ts'),
         ],
         '@nestjs/*': [join(root, 'packages/nodosum/node_modules/@nestjs/*/index.d.ts')],
         '@keyv/postgres': [

@@ -31,6 +31,7 @@ exit 1\n`,
     'packages/nodosum/package.json': '{}',
     'packages/observability/package.json': '{}',
     'packages/store/package.json': '{}',
+    'tests/package.json': '{}',
     'packages/store/clients/package.json': '{ "dependencies": { "pg": "8.0.0" } }',
   })
   for (const name of ['npm', 'pnpm']) chmodSync(join(root, 'bin', name), 0o755)
