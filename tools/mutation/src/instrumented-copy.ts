@@ -1,6 +1,6 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
-import { root } from './area.ts'
+import { root } from './workspace.ts'
 import { workingFiles } from './git.ts'
 import type { Sandbox } from './sandbox.ts'
 import type { SourceFile } from './stryker.ts'

@@ -1,43 +1,23 @@
 /** `npm run mutate`: see docs/contributing/mutation.md. */
 import { parseArgs } from 'node:util'
-import { loadAreas } from './area.ts'
-import { mutateArea } from './mutate-area.ts'
 import { mutateChanges } from './mutate-changes.ts'
 import { UsageError } from './usage-error.ts'
 
 const defaultMinutes = 5
 const minutesMax = 1_440
-const areas = await loadAreas()
-const usage = `Usage: npm run mutate -- --since COMMIT [--minutes N]
-       npm run mutate -- AREA... [--survivors]
-Areas: ${Object.keys(areas).join(', ')}`
+const usage = 'Usage: npm run mutate -- --since COMMIT [--minutes N]'
 
 async function main(): Promise<void> {
-  const { values, positionals } = parseArgs({
-    allowPositionals: true,
-    options: {
-      since: { type: 'string' },
-      minutes: { type: 'string' },
-      survivors: { type: 'boolean', default: false },
-    },
+  const { values } = parseArgs({
+    options: { since: { type: 'string' }, minutes: { type: 'string' } },
   })
-  if (values.since !== undefined) {
-    if (positionals.length > 0 || values.survivors)
-      throw new UsageError('--since cannot be combined with an area or --survivors')
-    const minutes = Number(values.minutes ?? defaultMinutes)
-    if (!(minutes > 0 && minutes <= minutesMax))
-      throw new UsageError(
-        `--minutes takes a positive number up to ${minutesMax}, not "${values.minutes}"`,
-      )
-    return await mutateChanges(values.since, minutes)
-  }
-  if (values.minutes !== undefined) throw new UsageError('--minutes requires --since')
-  if (positionals.length === 0) throw new UsageError('Name an area, or a commit with --since')
-  const unknown = positionals.find((name) => !Object.hasOwn(areas, name))
-  if (unknown !== undefined) throw new UsageError(`There is no area "${unknown}"`)
-  for (const [name, area] of Object.entries(areas)) {
-    if (positionals.includes(name)) await mutateArea(name, area, values.survivors)
-  }
+  if (values.since === undefined) throw new UsageError('Name a commit with --since')
+  const minutes = Number(values.minutes ?? defaultMinutes)
+  if (!(minutes > 0 && minutes <= minutesMax))
+    throw new UsageError(
+      `--minutes takes a positive number up to ${minutesMax}, not "${values.minutes}"`,
+    )
+  await mutateChanges(values.since, minutes)
 }
 
 await main().catch((error: NodeJS.ErrnoException) => {

@@ -1,6 +1,6 @@
 import { constants } from 'node:os'
 import { join } from 'node:path'
-import { root } from './area.ts'
+import { root } from './workspace.ts'
 import { changedLines } from './git.ts'
 import { instrumentedCopy } from './instrumented-copy.ts'
 import { relatedTests } from './related-tests.ts'

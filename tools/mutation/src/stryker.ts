@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join, relative } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { root } from './area.ts'
+import { root } from './workspace.ts'
 
 export interface Mutant {
   readonly id: string
@@ -34,8 +34,8 @@ export type LineRange = readonly [first: number, last: number]
 interface Target {
   /** An absolute path. */
   readonly name: string
-  /** Only code that lies wholly within one of them is mutated. Default: the whole file. */
-  readonly lines?: readonly LineRange[]
+  /** Only code that lies wholly within one of them is mutated. */
+  readonly lines: readonly LineRange[]
 }
 
 /** Returns the instrumented sources, and changes no file. */
@@ -71,7 +71,7 @@ async function runStryker(
   const { Instrumenter } = await import(pathToFileURL(entry).href)
   const logger = { debug() {}, info() {}, warn: console.warn, isDebugEnabled: () => false }
   return new Instrumenter(logger).instrument(
-    sources.map(({ lines, ...source }) => ({ ...source, mutate: lines?.map(locationOf) ?? true })),
+    sources.map(({ lines, ...source }) => ({ ...source, mutate: lines.map(locationOf) })),
     { plugins: null, ignorers: [], excludedMutations: ['StringLiteral'] },
   )
 }
