@@ -125,10 +125,7 @@ function transportCases(kind: 'h2' | 'quic'): Case[] {
   ]
 }
 
-const peers = [
-  ...['nats-tls', 'nats', 'redis', 'moleculer'],
-  ...['grpc', 'zeromq-curve', 'ws', 'libp2p-tcp'],
-]
+const peers = ['nats-tls', 'nats', 'redis', 'moleculer', 'grpc']
 
 /** Total cluster throughput. `meta` has the time to connect and the resource usage per process. */
 const clusterSizes = {
@@ -389,7 +386,7 @@ export function casesWithBaseline(release: string): Case[] {
 
 /** The subjects that each subject is compared with, in every workload that both support. */
 const comparisons: Readonly<Record<string, readonly string[]>> = {
-  h2: ['baseline-h2', 'nats-tls', 'ws', 'limit-h2', 'jetstream', 'store', 'etcd'],
+  h2: ['baseline-h2', 'nats-tls', 'limit-h2', 'jetstream', 'store', 'etcd'],
   quic: ['baseline-quic', 'nats-tls', 'limit-quic', 'jetstream', 'store'],
   nodosum: ['redis-tls'],
   sqlite: ['baseline-sqlite', 'bullmq'],
@@ -410,7 +407,7 @@ const comparisons: Readonly<Record<string, readonly string[]>> = {
   'h2-scraped': ['h2'],
   'h2-watched': ['h2'],
   'h2-traced': ['h2'],
-  'limit-h2': ['nats-tls', 'ws'],
+  'limit-h2': ['nats-tls'],
   'limit-quic': ['nats-tls'],
   'streams-h2': ['limit-h2'],
   'streams-quic': ['limit-quic'],

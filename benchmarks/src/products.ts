@@ -4,9 +4,6 @@ import type { CaseResult } from './statistics.ts'
 const names: Readonly<Record<string, string>> = {
   h2: 'Nodosum, HTTP/2',
   quic: 'Nodosum, QUIC',
-  ws: 'ws, mTLS (frames only)',
-  'zeromq-curve': 'ZeroMQ, CURVE',
-  'libp2p-tcp': 'libp2p, TCP and Noise',
   grpc: 'gRPC, mTLS',
   'nats-tls': 'NATS, mTLS',
   nats: 'NATS, unencrypted',

@@ -71,9 +71,6 @@ const subjects: Readonly<Record<string, Load>> = {
   redis: async () => (await peer('redis')).redis,
   moleculer: async () => (await peer('moleculer')).moleculer,
   grpc: async () => (await peer('grpc')).grpc,
-  'zeromq-curve': async () => (await peer('zeromq')).zeromqCurve,
-  ws: async () => (await peer('ws')).ws,
-  'libp2p-tcp': async () => (await peer('libp2p')).libp2pTcp,
 }
 
 const sessions = () => import('./session-lanes.ts')
