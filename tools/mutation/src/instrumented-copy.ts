@@ -1,10 +1,10 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
-import { root } from './workspace.ts'
 import { workingFiles } from './git.ts'
 import type { Sandbox } from './sandbox.ts'
 import type { SourceFile } from './stryker.ts'
 import type { LoadTest } from './trials.ts'
+import { root } from './workspace.ts'
 
 const recorder = join(import.meta.dirname, 'record-reached.ts')
 

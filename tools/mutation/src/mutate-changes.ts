@@ -1,12 +1,12 @@
 import { constants } from 'node:os'
 import { join } from 'node:path'
-import { root } from './workspace.ts'
 import { changedLines } from './git.ts'
 import { instrumentedCopy } from './instrumented-copy.ts'
 import { relatedTests } from './related-tests.ts'
 import { Sandbox } from './sandbox.ts'
 import { placeMutants } from './stryker.ts'
 import { Trials } from './trials.ts'
+import { root } from './workspace.ts'
 
 /** Mutates the lines that have changed since a commit, and prints what their tests have missed. */
 export async function mutateChanges(since: string, minutes: number): Promise<void> {
