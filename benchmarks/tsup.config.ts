@@ -1,7 +1,7 @@
 import { defineConfig } from 'tsup'
 
 export default defineConfig({
-  entry: ['src/cluster-process.ts', 'src/start-process.ts', 'src/tls-cluster-process.ts'],
+  entry: ['src/cluster-process.ts', 'src/start-process.ts'],
   format: ['esm'],
   clean: true,
   target: 'node24',

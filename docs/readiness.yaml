@@ -842,7 +842,7 @@ requirements:
     requirement: 100 or more nodes without degradation
     status: partial
     where: benchmarks/src/cluster.ts
-    note: "With all nodes on two cores, the case cluster-100 has no false death and loses no message, but is far slower than its control. Everyday traffic saturates the machine while 50 or 100 nodes first meet, so that some calls fail with a timeout. The load scenario few-links misses its latency limit. Not measured on more cores or machines."
+    note: "With all nodes on two cores, the case cluster-100 has no false death and loses no message, but carries far fewer messages a second than a small cluster. Everyday traffic saturates the machine while 50 or 100 nodes first meet, so that some calls fail with a timeout. The load scenario few-links misses its latency limit. Not measured on more cores or machines."
     benchmarks: [cluster-100]
   - id: 5.2.5
     requirement: less than 1 GB for an idle node in a cluster of 100

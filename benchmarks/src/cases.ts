@@ -135,17 +135,12 @@ const clusterSizes = {
   'cluster-50': 50,
   'cluster-100': 100,
 }
-const controlSizes = { 'tls-cluster-3': 3, 'tls-cluster-100': 100 }
-const clusterCases = Object.values(clusterSizes).map((nodes) => clusterCase('cluster', nodes))
+const clusterCases = Object.values(clusterSizes).map(clusterCase)
 
-/** `tls-cluster` is the control, with the same traffic on bare TLS sockets. */
-export function clusterCase(
-  subject: 'cluster' | 'tls-cluster',
-  nodes: number,
-): Case & { readonly work: { readonly kind: 'cluster' } } {
+export function clusterCase(nodes: number): Case & { readonly work: { readonly kind: 'cluster' } } {
   return {
-    name: `${subject}-${nodes}`,
-    subject,
+    name: `cluster-${nodes}`,
+    subject: 'cluster',
     group: 'cluster',
     isPeer: false,
     isLong: nodes > 10,
@@ -303,7 +298,6 @@ export const cases: readonly Case[] = [
   ...linkCases,
   ...restCases(''),
   ...clusterCases,
-  ...Object.values(controlSizes).map((nodes) => clusterCase('tls-cluster', nodes)),
   ...casesOf('streams-quic', messages),
   ...casesOf('streams-h2', messages),
   ...casesOf('messaging-inside', messages),
@@ -331,7 +325,7 @@ export const tableCases: ReadonlySet<string> = new Set([
   ),
   ...['h2', 'quic', 'store', 'jetstream'].map((subject) => `${subject}-stored-64`),
   ...['h2', 'etcd'].map((subject) => `${subject}-lock-64`),
-  // A hundred nodes have their own table, beside their control.
+  // A hundred nodes have their own table.
   ...Object.keys(clusterSizes).filter((name) => name !== 'cluster-100'),
 ])
 

@@ -1,5 +1,5 @@
 /** Renders the results of `cluster-rounds.ts`. */
-import { type CaseResult, median, type Report } from './statistics.ts'
+import { median, type Report } from './statistics.ts'
 import { markdownTable, runText } from './table.ts'
 
 const rows: Readonly<Record<string, string>> = {
@@ -11,23 +11,15 @@ const rows: Readonly<Record<string, string>> = {
   laterPerSecond: 'messages/s, later bursts',
 }
 
-/** @param report the results of a cluster and of its control, with one series for each row */
-export function clusterPage({ machine, cases }: Report): string {
-  const [ours, control] = cases as readonly [CaseResult, CaseResult]
-  const cells = Object.entries(rows).map(([key, title]) => {
-    const own = ours.series?.[key] ?? []
-    const bare = control.series?.[key] ?? []
-    // Bare sockets use no CPU time at rest, so a ratio would show only noise.
-    const ratios =
-      key === 'restingCorePercent'
-        ? []
-        : bare.map((value, round) => (own[round] ?? Number.NaN) / value)
-    return [title, ...[own, bare, ratios].map(medianText)]
-  })
-  const deaths = ['false deaths in each round', ours.series?.falseDeaths?.join(', ') ?? '', '', '']
+/** @param report the result of one cluster, with one series for each row */
+export function clusterPage({ machine, cases: [result] }: Report): string {
+  if (result === undefined) throw new Error('The report has no cluster')
+  const { series = {} } = result
+  const cells = Object.entries(rows).map(([key, title]) => [title, medianText(series[key] ?? [])])
+  const deaths = ['false deaths in each round', series.falseDeaths?.join(', ') ?? '']
   return [
-    `Medians of ${ours.rounds.length} interleaved rounds, ${runText(machine)}.`,
-    markdownTable(['', `\`${ours.case}\``, `\`${control.case}\``, 'ratio'], [...cells, deaths]),
+    `Medians of ${result.rounds.length} rounds, ${runText(machine)}.`,
+    markdownTable(['', `\`${result.case}\``], [...cells, deaths]),
   ].join('\n\n')
 }
 

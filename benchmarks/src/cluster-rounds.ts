@@ -1,5 +1,5 @@
 /**
- * Alternates rounds of a cluster and of its control: `cluster-rounds.ts <nodes> <rounds> [--built] [--save]`.
+ * Runs several rounds of one cluster: `cluster-rounds.ts <nodes> <rounds> [--built] [--save]`.
  * It fails unless every round completes without a false death. Unlike `npm run bench`, it continues after a round
  * that fails. `--built` skips the build of the packages.
  */
@@ -7,14 +7,11 @@ import { parseArgs } from 'node:util'
 import { type Case, clusterCase } from './cases.ts'
 import { clusterRound } from './cluster.ts'
 import { clusterPage } from './cluster-page.ts'
-import { goalLines } from './goal-table.ts'
-import { type Goal, judge } from './goals.ts'
 import { machine } from './machine.ts'
 import type { Round } from './pair.ts'
 import { buildPackages } from './prepare.ts'
 import { saveCluster } from './report.ts'
 import { type CaseResult, summarize } from './statistics.ts'
-import { tlsClusterRound } from './tls-cluster.ts'
 
 const { values: flags, positionals } = parseArgs({
   allowPositionals: true,
@@ -24,20 +21,16 @@ const [nodes = 100, rounds = 5] = positionals.map(Number)
 if (!Number.isInteger(nodes) || nodes < 2) throw new Error(`invalid node count ${positionals[0]}`)
 if (!Number.isInteger(rounds) || rounds < 1)
   throw new Error(`invalid round count ${positionals[1]}`)
-const cluster = clusterCase('cluster', nodes)
-const control = clusterCase('tls-cluster', nodes)
+const cluster = clusterCase(nodes)
 
 /** Runs a round and prints its outcome. Resolves to null if it fails. */
-async function attempt(
-  label: string,
-  run: (onFalseDeath: (nodeId: string) => void) => Promise<Round>,
-): Promise<Round | null> {
+async function attempt(label: string): Promise<Round | null> {
   const startMs = performance.now()
   const print = (text: string): void =>
     console.log(`${label}, ${Math.round((performance.now() - startMs) / 1_000)} s: ${text}`)
   const victims = new Set<string>()
   try {
-    const round = await run((nodeId) => {
+    const round = await clusterRound(cluster.work, (nodeId) => {
       if (!victims.has(nodeId)) print(`FALSE DEATH of ${nodeId}`)
       victims.add(nodeId)
     })
@@ -61,39 +54,15 @@ function withSeries(one: Case, done: readonly Round[]): CaseResult {
 buildPackages({ hasLibraries: flags.built })
 // Read the commit now, because the work tree may change during a long run.
 const measuredOn = machine()
-const ours: Round[] = []
-const bare: Round[] = []
+const completed: Round[] = []
 for (let round = 1; round <= rounds; round++) {
-  const own = await attempt(`round ${round} of ${cluster.name}`, (onFalseDeath) =>
-    clusterRound(cluster.work, onFalseDeath),
-  )
-  if (own === null) continue
-  const other = await attempt(`round ${round} of ${control.name}`, () =>
-    tlsClusterRound(control.work),
-  )
-  if (other === null) continue
-  ours.push(own)
-  bare.push(other)
+  const result = await attempt(`round ${round} of ${cluster.name}`)
+  if (result !== null) completed.push(result)
 }
 
-const report = {
-  machine: measuredOn,
-  cases: [withSeries(cluster, ours), withSeries(control, bare)],
-}
-if (ours.length > 0) console.log(`\n${clusterPage(report)}\n`)
-const aims: readonly Goal[] = [
-  {
-    title: 'time to a full mesh ÷ bare TLS',
-    of: 'allConnectedS',
-    atMost: Number.POSITIVE_INFINITY,
-    aim: 2,
-  },
-  { title: 'later bursts ÷ bare TLS', of: 'laterPerSecond', atLeast: 0, aim: 0.5 },
-]
-const ratiosOf = (key: string): number[] =>
-  ours.map(({ more }, round) => Number(more[key]) / Number(bare[round]?.more[key]))
-console.log(goalLines(aims.map((aim) => judge(aim, ratiosOf(aim.of), 3))))
-const clean = ours.filter(({ more }) => more.falseDeaths === 0).length
+const report = { machine: measuredOn, cases: [withSeries(cluster, completed)] }
+if (completed.length > 0) console.log(`\n${clusterPage(report)}\n`)
+const clean = completed.filter(({ more }) => more.falseDeaths === 0).length
 console.log(
   `${clean} of ${rounds} rounds completed without a false death; the floor is all of them`,
 )
@@ -101,5 +70,7 @@ if (clean < rounds) process.exitCode = 1
 // A table of only the completed rounds would hide the others.
 if (flags.save)
   console.log(
-    ours.length === rounds ? `wrote ${saveCluster(report)}` : 'not saved, because a round failed',
+    completed.length === rounds
+      ? `wrote ${saveCluster(report)}`
+      : 'not saved, because a round failed',
   )

@@ -1,4 +1,4 @@
-/** The traffic of a measured cluster, which is the same for nodes and for their control of bare sockets. */
+/** The traffic of a measured cluster. */
 import { runWork } from './run-work.ts'
 
 export const payloadBytes = 128

@@ -1,20 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { TrafficCommand, TrafficReply } from './cluster-traffic.ts'
 import { loopbackBytes } from './loopback-bytes.ts'
 import type { Round } from './pair.ts'
 import { type ForAll, type Member, RunningCluster } from './running-cluster.ts'
 import { median } from './statistics.ts'
 import type { Work } from './subject.ts'
 
-export type ClusterWork = Extract<Work, { readonly kind: 'cluster' }>
-
-/** A node, or a process of the control. */
-interface Sender {
-  request<Kind extends TrafficReply['reply']>(
-    command: TrafficCommand,
-    kind: Kind,
-  ): Promise<Extract<TrafficReply, { reply: Kind }>>
-}
+type ClusterWork = Extract<Work, { readonly kind: 'cluster' }>
 
 /** The number of bursts after the first, which opens the lanes and runs code that is not compiled yet. */
 const laterBursts = 2
@@ -55,8 +46,8 @@ export async function clusterRound(
 }
 
 /** The median resource usage of an idle process. */
-export async function measureRest(
-  all: ForAll<Sender>,
+async function measureRest(
+  all: ForAll,
   ms: number,
 ): Promise<{ restingMiB: number; restingCorePercent: number; restingBytesPerS: number }> {
   const before = await all((member) => member.request({ command: 'resources' }, 'resources'))
@@ -87,7 +78,7 @@ async function costOfRequests(members: ReadonlyMap<string, Member>, ms: number):
 }
 
 /** All processes send to all others in bursts of `ms`. A burst lasts until its last message has arrived. */
-export async function measureTraffic(all: ForAll<Sender>, ms: number): Promise<Round> {
+async function measureTraffic(all: ForAll, ms: number): Promise<Round> {
   const totals = new Map<string, number>()
   const first = await sendToAll(all, ms, totals)
   const later = { count: 0, seconds: 0 }
@@ -106,7 +97,7 @@ export async function measureTraffic(all: ForAll<Sender>, ms: number): Promise<R
 
 /** @param totals the messages sent to each process so far, to which this burst is added */
 async function sendToAll(
-  all: ForAll<Sender>,
+  all: ForAll,
   ms: number,
   totals: Map<string, number>,
 ): Promise<{ seconds: number; count: number; cpuUs: number }> {

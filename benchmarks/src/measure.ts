@@ -14,7 +14,6 @@ import type { Schedule } from './schedule.ts'
 import { startRound } from './start.ts'
 import { type CaseResult, resultOf, valueOfRound } from './statistics.ts'
 import type { Work } from './subject.ts'
-import { tlsClusterRound } from './tls-cluster.ts'
 
 export interface MeasureOptions {
   readonly schedule: Schedule
@@ -182,8 +181,7 @@ function roundOf(
   work: Work,
   isBuilt: boolean,
 ): Promise<Round> {
-  if (work.kind === 'cluster')
-    return name.startsWith('tls-') ? tlsClusterRound(work) : clusterRound(work)
+  if (work.kind === 'cluster') return clusterRound(work)
   if (work.kind === 'start') return startRound(work)
   if (work.kind === 'subscriptions') return WebCluster.subscriptionsRound(work.count, isBuilt)
   if (processes === null) throw new Error(`${name} has no processes`)

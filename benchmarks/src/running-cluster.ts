@@ -9,8 +9,8 @@ import type { Command, Reply, Start, Variant } from './cluster-process.ts'
 import { identityOf } from './credentials.ts'
 
 export type Member = Child<Command, Reply>
-export type ForAll<Process = Member> = <Result>(
-  request: (member: Process, id: string) => Promise<Result>,
+export type ForAll = <Result>(
+  request: (member: Member, id: string) => Promise<Result>,
 ) => Promise<Result[]>
 
 interface ClusterOptions {
