@@ -1,7 +1,7 @@
 import { cp } from 'node:fs/promises'
-import { packageBuild } from '../../tools/build/src/package-build.ts'
+import { programBuild } from '../../tools/build/src/package-build.ts'
 
-const command = packageBuild({
+const command = programBuild({
   entry: {
     main: 'src/main.ts',
     preload: 'src/preload.ts',
@@ -11,7 +11,7 @@ const command = packageBuild({
 })
 
 const shop = '../bazaar'
-const demo = packageBuild({
+const demo = programBuild({
   entry: {
     shop: `${shop}/src/shop.ts`,
     process: `${shop}/src/process.ts`,
@@ -20,10 +20,9 @@ const demo = packageBuild({
 })
 
 export default [
-  { ...command, dts: false },
+  command,
   {
     ...demo,
-    dts: false,
     outDir: 'demo/program',
     onSuccess: () =>
       cp(`${shop}/data`, 'demo/data', { recursive: true, filter: (file) => !file.endsWith('.ts') }),

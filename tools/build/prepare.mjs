@@ -22,7 +22,8 @@ if (gitUrl !== undefined) {
     const { devDependencies } = JSON.parse(readFileSync('package.json', 'utf8'))
     rmSync('node_modules', { recursive: true, force: true })
     // The package also includes the apps: the CLI, its demo and the dashboard.
-    const needed = ['.', './packages/*', './apps/*'].flatMap((each) => ['--filter', each])
+    const folders = ['.', './packages/*', './apps/*', './tools/build']
+    const needed = folders.flatMap((each) => ['--filter', each])
     // The pinned Node.js gets its binary from an install script.
     const scripts = canBuild ? ['--ignore-scripts'] : []
     const install = ['pnpm', 'install', '--frozen-lockfile', ...scripts, ...needed]

@@ -6,6 +6,7 @@ import { cpSync, readdirSync, readFileSync } from 'node:fs'
 import { build, type Options } from 'tsup'
 import { buildPage } from '../../../apps/dashboard/src/build-page.ts'
 import { adapterEntries, adapterPeers } from './adapter-entries.ts'
+import { declarationEntries, declarationsOf, writeDeclarations } from './declarations.ts'
 import { embeddedPage } from './embedded-page.ts'
 import { ownCommonJs, requiredBuiltins, thirdParties } from './third-parties.ts'
 
@@ -31,20 +32,23 @@ const shared = {
   ],
 } satisfies Options
 
+const entry = {
+  index: 'packages/nodosum/src/index.ts',
+  state: 'packages/nodosum/src/state/index.ts',
+  postgres: 'packages/nodosum/src/postgres.ts',
+  diagnosis: 'packages/nodosum/src/diagnosis/index.ts',
+  testing: 'packages/nodosum/src/testing/index.ts',
+  internal: 'packages/nodosum/src/internal.ts',
+  ...adapterEntries,
+}
+
 await buildPage()
+for (const folder of readdirSync('packages')) writeDeclarations(`packages/${folder}`)
 await build({
   ...shared,
-  entry: {
-    index: 'packages/nodosum/src/index.ts',
-    state: 'packages/nodosum/src/state/index.ts',
-    postgres: 'packages/nodosum/src/postgres.ts',
-    diagnosis: 'packages/nodosum/src/diagnosis/index.ts',
-    testing: 'packages/nodosum/src/testing/index.ts',
-    internal: 'packages/nodosum/src/internal.ts',
-    ...adapterEntries,
-  },
+  entry,
   external: Object.keys(adapterPeers),
-  dts: { compilerOptions: { paths: sourcePaths() } },
+  dts: { entry: declarationEntries(entry), compilerOptions: { paths: declarationPaths() } },
   clean: true,
 })
 cpSync('packages/admin/page/licences.txt', 'dist/page/licences.txt')
@@ -70,15 +74,15 @@ await build({
 })
 cpSync(`${shop}/data`, 'dist/demo/data', { recursive: true })
 
-/** Compiler `paths` that map each package entry to its source. */
-function sourcePaths(): Record<string, string[]> {
+/** Compiler `paths` that map each package entry to its declarations. */
+function declarationPaths(): Record<string, string[]> {
   const paths: Record<string, string[]> = {}
   for (const folder of readdirSync('packages')) {
     const manifest = readFileSync(`packages/${folder}/package.json`, 'utf8')
     const { name, exports } = JSON.parse(manifest) as Manifest
     for (const [entry, targets] of Object.entries(exports)) {
       const source = targets['nodosum-source'].replace('.', `./packages/${folder}`)
-      paths[name + entry.slice(1)] = [source]
+      paths[name + entry.slice(1)] = [declarationsOf(source)]
     }
   }
   return paths

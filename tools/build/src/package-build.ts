@@ -1,5 +1,7 @@
 /** The tsup options shared by all published packages. */
+import { realpathSync } from 'node:fs'
 import type { Options } from 'tsup'
+import { declarationEntries, writeDeclarations } from './declarations.ts'
 import { embeddedPage } from './embedded-page.ts'
 import { ownCommonJs, requiredBuiltins, thirdParties } from './third-parties.ts'
 
@@ -11,15 +13,32 @@ interface PackageBuild {
    * reason in docs/decisions/0050.
    */
   readonly bundled?: readonly string[]
-  /** Optional dependencies. Their code stays external, and their types are copied in, since they may be missing. */
+  /** Optional dependencies from the workspace. Their code stays external, and their types are copied in, since they may be missing. */
   readonly optional?: string[]
 }
 
-export function packageBuild({ entry, bundled = [], optional = [] }: PackageBuild): Options {
+/** Builds a library. tsup calls the result with its command-line options, in the package's folder. */
+export function packageBuild(build: PackageBuild): (overrides: Options) => Options {
+  const { entry, optional = [] } = build
+  return ({ dts }) => {
+    if (dts === false) return programBuild(build)
+    writeDeclarations('.')
+    // tsup copies in the types that it finds outside node_modules.
+    const paths = Object.fromEntries(
+      optional.map((name) => [name, [realpathSync(`node_modules/${name}/dist/index.d.ts`)]]),
+    )
+    return {
+      ...programBuild(build),
+      dts: { entry: declarationEntries(entry), compilerOptions: { paths } },
+    }
+  }
+}
+
+/** Builds ES modules without type declarations. */
+export function programBuild({ entry, bundled = [], optional = [] }: PackageBuild): Options {
   return {
     entry,
     format: ['esm'],
-    dts: optional.length === 0 || { resolve: optional },
     clean: true,
     target: 'node22',
     platform: 'node',
