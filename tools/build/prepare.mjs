@@ -23,7 +23,9 @@ if (gitUrl !== undefined) {
     rmSync('node_modules', { recursive: true, force: true })
     // The package also includes the apps: the CLI, its demo and the dashboard.
     const folders = ['.', './packages/*', './apps/*', './tools/build']
-    const needed = folders.flatMap((each) => ['--filter', each])
+    // These bring hundreds of libraries that only their tests use. The build needs only their sources.
+    const omitted = ['!./packages/nodosum', '!./packages/adapters', '!./apps/storefront']
+    const needed = [...folders, ...omitted].flatMap((each) => ['--filter', each])
     // The pinned Node.js gets its binary from an install script.
     const scripts = canBuild ? ['--ignore-scripts'] : []
     const install = ['pnpm', 'install', '--frozen-lockfile', ...scripts, ...needed]

@@ -15,6 +15,11 @@ interface Manifest {
   readonly exports: Readonly<Record<string, { readonly 'nodosum-source': string }>>
 }
 
+const sources = entrySources()
+const paths = Object.fromEntries(
+  Object.entries(sources).map(([name, source]) => [name, [declarationsOf(source)]]),
+)
+
 const shared = {
   config: false,
   format: ['esm'],
@@ -22,7 +27,8 @@ const shared = {
   platform: 'node',
   removeNodeProtocol: false,
   esbuildOptions: (options) => {
-    options.conditions = ['nodosum-source']
+    // prepare.mjs does not link the dependencies of every package.
+    options.alias = sources
   },
   esbuildPlugins: [
     embeddedPage,
@@ -48,7 +54,7 @@ await build({
   ...shared,
   entry,
   external: Object.keys(adapterPeers),
-  dts: { entry: declarationEntries(entry), compilerOptions: { paths: declarationPaths() } },
+  dts: { entry: declarationEntries(entry), compilerOptions: { paths } },
   clean: true,
 })
 cpSync('packages/admin/page/licences.txt', 'dist/page/licences.txt')
@@ -74,16 +80,16 @@ await build({
 })
 cpSync(`${shop}/data`, 'dist/demo/data', { recursive: true })
 
-/** Compiler `paths` that map each package entry to its declarations. */
-function declarationPaths(): Record<string, string[]> {
-  const paths: Record<string, string[]> = {}
+/** Maps each entry of each package to its source. */
+function entrySources(): Record<string, string> {
+  const sources: Record<string, string> = {}
   for (const folder of readdirSync('packages')) {
     const manifest = readFileSync(`packages/${folder}/package.json`, 'utf8')
     const { name, exports } = JSON.parse(manifest) as Manifest
     for (const [entry, targets] of Object.entries(exports)) {
       const source = targets['nodosum-source'].replace('.', `./packages/${folder}`)
-      paths[name + entry.slice(1)] = [declarationsOf(source)]
+      sources[name + entry.slice(1)] = source
     }
   }
-  return paths
+  return sources
 }
