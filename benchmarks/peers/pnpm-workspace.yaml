@@ -5,4 +5,3 @@ allowBuilds:
   cbor-extract: false
   msgpackr-extract: false
   protobufjs: false
-  zeromq: false

@@ -125,10 +125,7 @@ function transportCases(kind: 'h2' | 'quic'): Case[] {
   ]
 }
 
-const peers = [
-  ...['nats-tls', 'nats', 'redis', 'moleculer'],
-  ...['grpc', 'zeromq-curve', 'ws', 'libp2p-tcp'],
-]
+const peers = ['nats-tls', 'nats', 'redis', 'moleculer', 'grpc']
 
 /** Total cluster throughput. `meta` has the time to connect and the resource usage per process. */
 const clusterSizes = {
@@ -138,17 +135,12 @@ const clusterSizes = {
   'cluster-50': 50,
   'cluster-100': 100,
 }
-const controlSizes = { 'tls-cluster-3': 3, 'tls-cluster-100': 100 }
-const clusterCases = Object.values(clusterSizes).map((nodes) => clusterCase('cluster', nodes))
+const clusterCases = Object.values(clusterSizes).map(clusterCase)
 
-/** `tls-cluster` is the control, with the same traffic on bare TLS sockets. */
-export function clusterCase(
-  subject: 'cluster' | 'tls-cluster',
-  nodes: number,
-): Case & { readonly work: { readonly kind: 'cluster' } } {
+export function clusterCase(nodes: number): Case & { readonly work: { readonly kind: 'cluster' } } {
   return {
-    name: `${subject}-${nodes}`,
-    subject,
+    name: `cluster-${nodes}`,
+    subject: 'cluster',
     group: 'cluster',
     isPeer: false,
     isLong: nodes > 10,
@@ -306,7 +298,6 @@ export const cases: readonly Case[] = [
   ...linkCases,
   ...restCases(''),
   ...clusterCases,
-  ...Object.values(controlSizes).map((nodes) => clusterCase('tls-cluster', nodes)),
   ...casesOf('streams-quic', messages),
   ...casesOf('streams-h2', messages),
   ...casesOf('messaging-inside', messages),
@@ -334,7 +325,7 @@ export const tableCases: ReadonlySet<string> = new Set([
   ),
   ...['h2', 'quic', 'store', 'jetstream'].map((subject) => `${subject}-stored-64`),
   ...['h2', 'etcd'].map((subject) => `${subject}-lock-64`),
-  // A hundred nodes have their own table, beside their control.
+  // A hundred nodes have their own table.
   ...Object.keys(clusterSizes).filter((name) => name !== 'cluster-100'),
 ])
 
@@ -389,7 +380,7 @@ export function casesWithBaseline(release: string): Case[] {
 
 /** The subjects that each subject is compared with, in every workload that both support. */
 const comparisons: Readonly<Record<string, readonly string[]>> = {
-  h2: ['baseline-h2', 'nats-tls', 'ws', 'limit-h2', 'jetstream', 'store', 'etcd'],
+  h2: ['baseline-h2', 'nats-tls', 'limit-h2', 'jetstream', 'store', 'etcd'],
   quic: ['baseline-quic', 'nats-tls', 'limit-quic', 'jetstream', 'store'],
   nodosum: ['redis-tls'],
   sqlite: ['baseline-sqlite', 'bullmq'],
@@ -410,7 +401,7 @@ const comparisons: Readonly<Record<string, readonly string[]>> = {
   'h2-scraped': ['h2'],
   'h2-watched': ['h2'],
   'h2-traced': ['h2'],
-  'limit-h2': ['nats-tls', 'ws'],
+  'limit-h2': ['nats-tls'],
   'limit-quic': ['nats-tls'],
   'streams-h2': ['limit-h2'],
   'streams-quic': ['limit-quic'],
