@@ -39,7 +39,7 @@ describe('durable messages between nodes', () => {
     await first.send(shop.placed, { id: 1 }, { guarantee: 'at-least-once' })
     // This method's contract sets the guarantee.
     await first.send(shop.paid, { id: 2 })
-    expect(store()).toMatchObject({ status: 'ok', detail: '2 messages pending, 0 dead letters' })
+    expect(store()).toMatchObject({ status: 'ok', detail: '2 jobs pending, 0 dead letters' })
     expect(await first.drain({ deadlineMs: 1_000 })).toMatchObject({ complete: true, stored: 2 })
     await first.close()
     await expect(first.send(shop.paid, { id: 3 })).rejects.toMatchObject({

@@ -1,9 +1,11 @@
 import { Writable } from 'node:stream'
 import type { Logger } from '@nodosum/kernel'
 import { jsonLogger } from '@nodosum/kernel/node'
+import { contract, job } from 'nodosum'
 import { createTestCluster } from 'nodosum/testing'
 import { pino, stdTimeFunctions } from 'pino'
 import { expect, it } from 'vitest'
+import { z } from 'zod'
 
 const loggers: Readonly<Record<string, (write: (line: string) => void) => Logger>> = {
   'the default logger': (write) => jsonLogger({ write }),
@@ -58,4 +60,33 @@ it.each(Object.entries(loggers))('%s writes lines with the standard fields', asy
     correlation_id: expect.any(String),
     sku: 'tea',
   })
+})
+
+it('calls a job a job in the text of a line, and keeps its event and kind', async () => {
+  const lines: unknown[] = []
+  const logger = jsonLogger({ write: (line) => void lines.push(JSON.parse(line)) })
+  const mail = contract('mail', { send: job({ payload: z.string(), attempts: 1 }) })
+  const applications = [mail.implement({ send: () => Promise.reject(new Error('bounced')) })]
+  await using nodes = await createTestCluster({
+    time: 'virtual',
+    nodes: ['a'],
+    logger,
+    applications,
+  })
+  await nodes.run(nodes.node('a').enqueue(mail.send, 'ada'))
+  await nodes.advance(1_000)
+
+  expect(lines).toEqual(
+    expect.arrayContaining([
+      expect.objectContaining({
+        event: 'handler.failed',
+        kind: 'message',
+        msg: 'a job handler of mail failed',
+      }),
+      expect.objectContaining({
+        event: 'message.dead',
+        msg: expect.stringMatching(/^dead-lettered a job of mail/),
+      }),
+    ]),
+  )
 })

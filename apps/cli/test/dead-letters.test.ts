@@ -85,14 +85,14 @@ test('replays and purges selected dead letters, and counts them in a dry run', a
   isBroken = false
   expect(await run('purge')).toMatchObject({ code: 64, stdout: '' })
   const old = await run('purge', '--older-than', '2h', '--dry-run')
-  expect(old.stdout).toBe('0 messages would be deleted\n')
+  expect(old.stdout).toBe('0 jobs would be deleted\n')
   const dry = await run('replay', '--dry-run')
-  expect(dry.stdout).toBe('2 messages would be replayed\n')
+  expect(dry.stdout).toBe('2 jobs would be replayed\n')
   expect(await run('replay', ids[0] ?? '')).toMatchObject({
     code: 0,
-    stdout: '1 message replayed\n',
+    stdout: '1 job replayed\n',
   })
   await expect.poll(() => handled).toEqual(['tea'])
-  expect((await run('purge', '--all', '--yes')).stdout).toBe('1 message deleted\n')
+  expect((await run('purge', '--all', '--yes')).stdout).toBe('1 job deleted\n')
   expect((await run('list')).stdout).toBe('No dead letters.\n')
 })

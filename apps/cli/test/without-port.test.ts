@@ -74,7 +74,7 @@ test('the database alone serves jobs, dead letters and schedules, and is never m
   expect(await alone('jobs run v2')).toMatchObject(says(1, /instead of v2: .*mail.send, dead/))
   expect(await alone('check')).toMatchObject({ code: 3 })
   expect(await alone('jobs pause mail')).toMatchObject(prints(/are paused/))
-  expect(await alone('dead-letters replay --all --rate 1')).toMatchObject(prints(/^2 messages/))
+  expect(await alone('dead-letters replay --all --rate 1')).toMatchObject(prints(/^2 jobs/))
   expect(await alone('schedules trigger report')).toMatchObject(says(0, /waits for a running node/))
   expect(await alone('members')).toMatchObject(says(69, /needs a connection to a node/))
   expect((await pool.query('SELECT FROM nodosum.migrations WHERE number = 4')).rowCount).toBe(0)

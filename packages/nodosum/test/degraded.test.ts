@@ -16,6 +16,6 @@ it('a node without a store or admin port rejects only the calls that need them, 
   const { status, checks } = node?.health() ?? {}
   expect(status).toBe('ok')
   expect(checks?.find(({ name }) => name === 'store')?.detail).toContain(
-    'not configured: durable messages require dataDirectory',
+    'not configured: jobs require dataDirectory',
   )
 })

@@ -29,7 +29,7 @@ export const storeOptions: OptionTable<StoreOptions> = defineOptions({
       min: 65_536,
       max: 68_719_476_736,
       description:
-        'Memory for messages waiting to be written to disk. At the limit, new messages are rejected with LIMIT_PENDING.',
+        'Memory for jobs waiting to be written to disk. At the limit, new jobs are rejected with LIMIT_PENDING.',
     }),
     keyProviderTimeoutMs: duration({
       default: 10_000,

@@ -99,7 +99,7 @@ describe('a damaged file', () => {
     expect(missing).toBeLessThan(30)
     const aside = `${path}.damaged-5`
     expect(details).toMatchObject({ aside, saved: 1_000 - missing })
-    expect(text).toContain(`recovered ${1_000 - missing} messages`)
+    expect(text).toContain(`recovered ${1_000 - missing} jobs`)
     expect(readFileSync(aside)).toEqual(damaged)
     expect(statSync(aside).mode & 0o777).toBe(0o600)
     expect(readdirSync(join(path, '..')).sort()).toEqual([

@@ -252,7 +252,7 @@ async function change(
   const counted = await client.post<LetterCount>(to, { body, timeoutMs })
   show(flags, counted, ({ count, nodes }) => {
     const where = Object.entries(nodes).map(([node, share]) => `${share} on ${node}`)
-    const words = `${count} ${count === 1 ? 'message' : 'messages'} ${dryRun ? 'would be ' : ''}${done}`
+    const words = `${count} ${count === 1 ? 'job' : 'jobs'} ${dryRun ? 'would be ' : ''}${done}`
     const text = where.length > 1 ? `${words}: ${where.join(', ')}` : words
     return text + incompleteNote(counted.silent)
   })

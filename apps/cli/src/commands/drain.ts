@@ -89,6 +89,6 @@ function textOf(node: string, { left, isOver, stranded, stateLost }: DrainProgre
   if (stateLost !== undefined)
     notes.push(`State entries that no other node took over: ${stateLost}`)
   if (left === 0 && notes.length === 0) return `${node} has drained and can be stopped`
-  const timedOut = `Drain of ${node} timed out with ${left} requests, messages or streams still in flight`
+  const timedOut = `Drain of ${node} timed out with ${left} requests, messages, jobs or streams still in flight`
   return [left === 0 ? `${node} has drained` : timedOut, ...notes].join('. ')
 }

@@ -103,7 +103,7 @@ function describeDrain({ sinceMs, running, drain }: NodeRow, atMs: number): Find
     return { happened: `has drained, but no other node took ${formatList(kept)}` }
   }
   const left =
-    running === null || running === 0 ? '' : `; ${pluralize(running, 'request')} still running`
+    running === null || running === 0 ? '' : `; ${pluralize(running, 'handler')} still running`
   return {
     happened: `is draining (requested ${formatAgo(atMs - sinceMs)})${left}`,
     isOver,

@@ -151,7 +151,7 @@ const cases: readonly (readonly [rule: string, given: Evidence, says: string])[]
   [
     'a node is draining',
     evidence({}, { state: 'draining', sinceMs: atMs - 21_000, running: 1 }),
-    'is draining (requested 21 s ago); 1 request still running.',
+    'is draining (requested 21 s ago); 1 handler still running.',
   ],
   [
     'a node is draining',

@@ -103,7 +103,7 @@ export class OutboxState {
     if (error === this.problem) return
     this.recordError(error)
     const fields = { event: 'store.failed', ...errorFields(error) }
-    this.#logger.error(fields, 'store operation failed; stored messages stay pending')
+    this.#logger.error(fields, 'store operation failed; jobs stay pending')
   }
 
   snapshot(): StoredSnapshot {

@@ -276,7 +276,7 @@ export class NodeStore<Call extends JobCall, Letter extends DeadLetterSummary> {
     }
     const summary =
       this.#dependencies.openStore === null
-        ? 'not configured: durable messages require dataDirectory or store'
+        ? 'not configured: jobs require dataDirectory or store'
         : 'not in use: no job has been enqueued'
     return healthCheck('store', summary, [])
   }

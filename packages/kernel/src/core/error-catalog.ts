@@ -142,7 +142,7 @@ const entries = {
   ERR_NODOSUM_LIMIT_REGISTERS: {
     class: 'permanent',
     meaning:
-      'The voters have reached their limit of locks and registers. Released locks count until they are deleted, which voters of earlier releases prevent.',
+      'The voters have reached their limit of locks and registers. Released locks count until they are deleted, which all voters must support.',
     remedy:
       'Unset registers that you no longer need, upgrade all voters, or raise `layers.quorum.registersMax` on the voters.',
   },
@@ -402,9 +402,9 @@ const entries = {
   },
   ERR_NODOSUM_STORE_CORRUPT: {
     class: 'permanent',
-    meaning: 'A file in the data directory, or one message in it, is corrupt.',
+    meaning: 'A file in the data directory, or one job in it, is corrupt.',
     remedy:
-      'Check the disk. A corrupt file was renamed and replaced with a new one, and the message says what it contained. A corrupt message was dead-lettered.',
+      'Check the disk. A corrupt file was renamed and replaced with a new one, and the message says what it contained. A corrupt job was dead-lettered.',
   },
   ERR_NODOSUM_PAYLOAD_KEY_MISSING: {
     class: 'temporary',

@@ -292,6 +292,8 @@ export class Handlers {
     const counters = kind === 'message' ? messages : requests
     counters.handlerErrors += 1
     if (!this.policy.isControl) this.failures.failed(context.method, asksForRetry(error))
+    const declared = this.#methods.get(context.method ?? '')
+    const isJob = declared?.kind === 'message' && declared.isJob === true
     this.#deps.logger.warn(
       {
         event: 'handler.failed',
@@ -300,7 +302,7 @@ export class Handlers {
         ...context.logFields,
         ...errorFields(error),
       },
-      `a ${kind} handler of ${this.application} failed`,
+      `a ${isJob ? 'job' : kind} handler of ${this.application} failed`,
     )
     this.middleware?.report(error, context)
   }

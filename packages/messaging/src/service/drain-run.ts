@@ -169,7 +169,7 @@ export class DrainRun {
       .handOverStored(this.#isOver, includesRunning, this.leftMs)
       .catch((error: unknown) => {
         const fields = { event: 'store.failed', ...errorFields(error) }
-        this.#environment.logger.error(fields, 'could not hand off stored messages to another node')
+        this.#environment.logger.error(fields, 'could not hand off jobs to another node')
       })
     await Promise.race([handoff, this.#terms.closed])
   }

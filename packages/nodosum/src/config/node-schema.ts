@@ -315,7 +315,7 @@ const table = defineOptions({
         .meta({ 'x-nodosum-type': 'KeyProvider' })
         .optional()
         .describe(
-          'Encrypts jobs and dead letters with AES-256-GCM. current() returns the active key as { id, secret }, and byId(id) returns the 32-byte secret of any key in use. Nodes that share a database need the same keys. Existing plaintext messages stay readable. Default: no encryption.',
+          'Encrypts jobs and dead letters with AES-256-GCM. current() returns the active key as { id, secret }, and byId(id) returns the 32-byte secret of any key in use. Nodes that share a database need the same keys. Existing plaintext jobs stay readable. Default: no encryption.',
         ),
       admit: z
         .custom<Admit>(

@@ -401,7 +401,7 @@ class EncryptedStore implements MessageStore {
       }
     } catch {
       const code = 'ERR_NODOSUM_STORE_CORRUPT'
-      const text = 'cannot decrypt the message: it was modified, or swapped with another message'
+      const text = 'cannot decrypt the job: it was modified, or swapped with another job'
       await this.#settleOrDefer(message, {
         kind: 'dead',
         diedMs: nowMs,

@@ -149,10 +149,10 @@ async function replaceDamaged(path: string, error: Error, nowMs: number): Promis
   let saved = 0
   try {
     saved = await salvage(path, aside, error instanceof DamagedLog ? error.log : null)
-    outcome = `recovered ${saved} messages; others may be lost`
+    outcome = `recovered ${saved} jobs; others may be lost`
   } catch (cause) {
     await renameDamaged(path, aside)
-    outcome = `recovery failed (${(cause as Error).message}), so its messages will not be delivered`
+    outcome = `recovery failed (${(cause as Error).message}), so its jobs will not run`
   }
   return new NodosumError(
     'ERR_NODOSUM_STORE_CORRUPT',

@@ -28,7 +28,7 @@ export function storeError(path: string, error: unknown): NodosumError {
 function describeError(error: unknown, message: string): [ErrorCode, string] {
   if (isFull(error)) return ['ERR_NODOSUM_STORE_FULL', 'cannot grow: the disk is full']
   if (isCorrupt(error)) {
-    const remedy = 'The next start renames it to .damaged and recovers the readable messages'
+    const remedy = 'The next start renames it to .damaged and recovers the readable jobs'
     return ['ERR_NODOSUM_STORE_CORRUPT', `is damaged: ${message}. ${remedy}`]
   }
   const isBusy = error instanceof SqliteError && error.number === busy

@@ -160,7 +160,7 @@ export class SqliteStore implements MessageStore {
     }
     return this.#execute(operation, bytes, (added, [statement]) => {
       if (added === 0 && statement.endsWith('IfFits'))
-        throw this.#fullError(`a message of ${bytes} bytes`)
+        throw this.#fullError(`a job of ${bytes} bytes`)
       // `added` is 0 if a crashed worker had written the row, which was then counted at the restart.
       this.#pending += added as number
       return position

@@ -20,12 +20,12 @@ const silent = z
   )
 
 const letter = z.object({
-  node: z.string().describe('The node that sent the message and stores it'),
+  node: z.string().describe('The node that enqueued the job and stores it'),
   messageId: z.string(),
   application: z.string(),
   method: z.string().nullable().describe('Null for an application without a contract'),
   to: z.unknown().describe('The target: a node id or a node selector'),
-  reason: z.string().describe('The error code that caused the message to be dead-lettered'),
+  reason: z.string().describe('The error code that caused the job to be dead-lettered'),
   attempts: z.number().int(),
   failures: z
     .array(failure)
@@ -64,7 +64,7 @@ const filter = {
   method: text,
   reason: text.describe('An error code'),
 }
-const before = 'Only messages dead-lettered before this Unix time in milliseconds'
+const before = 'Only jobs dead-lettered before this Unix time in milliseconds'
 const bodyFilter = { ...filter, beforeMs: z.number().min(0).optional().describe(before) }
 const filterFields = ['messageId', 'application', 'method', 'reason', 'beforeMs'] as const
 
@@ -129,7 +129,7 @@ export function deadLetterRoutes(service: AdminService): readonly ApiRoute[] {
       method: 'post',
       path: `${path}/replay`,
       scope: 'jobs',
-      summary: 'Requeue dead letters for delivery as new messages.',
+      summary: 'Requeue dead letters as new jobs.',
       body: z.strictObject({
         ...bodyFilter,
         perSecond: z
@@ -137,11 +137,11 @@ export function deadLetterRoutes(service: AdminService): readonly ApiRoute[] {
           .min(1)
           .max(100_000)
           .default(100)
-          .describe('Messages per second, per node'),
+          .describe('Jobs per second, per node'),
         dryRun: z
           .boolean()
           .default(false)
-          .describe('Count the matching messages without replaying them'),
+          .describe('Count the matching jobs without replaying them'),
       }),
       audited: ['dryRun', ...filterFields],
       answer: {

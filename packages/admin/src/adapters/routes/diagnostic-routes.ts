@@ -90,7 +90,7 @@ export function diagnosticRoutes(service: AdminService): readonly ApiRoute[] {
       method: 'get',
       path: '/debug/messages',
       scope: 'payloads',
-      summary: "Back up this node's at-least-once messages. The file can replace its messages.db.",
+      summary: "Back up this node's jobs. The file can replace its messages.db.",
       answer: binary,
       run: async () => {
         const path = await service.node.backUpMessages()

@@ -68,3 +68,11 @@ differences:
     what: Hedges add about a tenth to the load, so not every slow request gets one.
     failures:
       - packages/nodosum/test/calls/hedging.test.ts:23 > slow requests get their whole timeout, run on two nodes at most and open no breaker
+  - reason: wording
+    what: The health of the store and the CLI's counts of dead letters say "jobs" instead of "messages".
+    failures:
+      - apps/cli/test/dead-letters.test.ts:88 > replays and purges selected dead letters, and counts them in a dry run
+      - apps/cli/test/without-port.test.ts:77 > the database alone serves jobs, dead letters and schedules, and is never migrated
+      - packages/jobs/test/open-outbox.test.ts:47 > openOutbox > counts any error as an attempt, dead-letters the message and requeues it on replay
+      - packages/nodosum/test/degraded.test.ts:18 > a node without a store or admin port rejects only the calls that need them, and names what is missing
+      - packages/nodosum/test/stored-messages.test.ts:42 > durable messages between nodes > are delivered after both sender and receiver restart
