@@ -830,7 +830,7 @@ requirements:
   - id: 5.2.2
     requirement: p99 under 100 ms between nodes
     status: partial
-    note: "It holds between two nodes at 10,000 requests a second, open loop, through a proxy that adds a round trip of 50 ms and loses no packets. In everyday traffic on two cores, it fails with 100 processes, for publishes with 50, and from a cold start with 10."
+    note: "It holds between two nodes at 10,000 requests a second, open loop, through a proxy that adds a round trip of 50 ms and loses no packets. In everyday traffic on two cores, it holds with 10 and 50 processes once they are warm. It fails with 100 processes, and from a cold start for requests and one-way messages even with 10."
     where: benchmarks/src/latency-subjects.ts
     benchmarks: [rtt50-latency]
   - id: 5.2.3
