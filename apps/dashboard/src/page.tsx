@@ -7,7 +7,7 @@ import type { LiveCluster, LiveState } from './live/live-cluster.ts'
 import { useMedia, useStoredValue } from './parts/browser-state.ts'
 import { useOpenNode } from './parts/open-node.ts'
 import { usePageLocation } from './parts/page-location.ts'
-import { sectionsFor } from './parts/page-sections.ts'
+import { hasRecentRequests, sectionsFor } from './parts/page-sections.ts'
 import { useSectionInView } from './parts/section-in-view.ts'
 import { useSingleKeys } from './parts/single-keys.ts'
 import { Account } from './sections/account.tsx'
@@ -86,7 +86,11 @@ function Report({ live, state, report, theme }: ReportProps) {
     else scrollTo({ top: 0, behavior: 'instant' })
   }, [view])
   const size = Object.keys(report.nodes).length
-  const sections = sectionsFor(size)
+  const hasRequests = hasRecentRequests(report, history)
+  // The section stays once it has appeared, so that it can confirm that its last letter is gone.
+  const [hasFoundLetters, setHasFoundLetters] = useState(false)
+  const hasDeadLetters = hasFoundLetters || id === 'dead'
+  const sections = sectionsFor({ nodes: size, hasRequests, hasDeadLetters })
   useSingleKeys({ isOn: hasKeys, sections, views, onTheme: theme.change, onEscape: closeNode })
   const current = useSectionInView(sections.map(({ id }) => id))
   return (
@@ -119,7 +123,7 @@ function Report({ live, state, report, theme }: ReportProps) {
       </div>
       <main class={isStale ? 'is-old' : undefined}>
         {view === undefined ? (
-          <Verdict report={report} isStale={isStale} />
+          <Verdict {...{ report, isStale, hasRequests }} />
         ) : (
           <div id={view.id}>
             <view.Component {...{ report, query, ...permissions }} />
@@ -127,19 +131,25 @@ function Report({ live, state, report, theme }: ReportProps) {
         )}
         {view === undefined && size > 0 && (
           <>
-            <Signals report={report} history={history} failures={failures} />
+            <Signals {...{ report, history, failures, hasRequests }} />
             <Account account={report.account} />
             <Events
               {...{ report, timeline, failures }}
               loadOlder={olderEvents === null ? null : () => live.loadOlderEvents()}
             />
-            <Nodes report={report} isStale={isStale} />
+            <Nodes {...{ report, isStale, hasRequests }} />
             {size > 1 && <Links report={report} />}
-            <Applications report={report} />
+            <Applications report={report} hasRequests={hasRequests} />
             <Topics report={report} />
             <KeyedState report={report} />
-            <Requests report={report} />
-            <DeadLetters events={events} atMs={report.atMs} {...permissions} />
+            {hasRequests && <Requests report={report} />}
+            <DeadLetters
+              events={events}
+              atMs={report.atMs}
+              isShown={hasDeadLetters}
+              onFound={() => setHasFoundLetters(true)}
+              {...permissions}
+            />
           </>
         )}
         <Footer

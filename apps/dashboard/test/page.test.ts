@@ -197,6 +197,26 @@ describe('topics and state per key', () => {
   })
 })
 
+it('leaves out requests and dead letters if there are none, and says what each node runs', async () => {
+  const { report, history, ...rest } = recordCluster('well', 3)
+  const json = { letters: [], next: null, silent: {} }
+  await page.route(`${server.url}api/v1/dead-letters*`, (route) => route.fulfill({ json }))
+  const read = page.waitForResponse(/dead-letters/)
+  await open({
+    ...rest,
+    report: { ...report, slowest: [], signals: { ...report.signals, answeredPerS: 0 } },
+    history: { ...history, answeredPerS: history.answeredPerS.map(() => 0) },
+  })
+  await read
+  await page.locator('#nodes').getByText('runs catalog, notifications and storefront').waitFor()
+  await page.locator('.ring').getByText('3 applications').waitFor()
+  expect(await page.locator('#requests, #dead').count()).toBe(0)
+  expect(
+    await page.locator('header, .ring, #signals, #nodes, #applications').allTextContents(),
+  ).not.toContainEqual(expect.stringMatching(/request|p99|dead letters/i))
+  expect(await accessibilityViolations()).toEqual([])
+})
+
 describe('cluster states', () => {
   const titles: Readonly<Record<Scene, string>> = {
     well: 'All 6 nodes are healthy',
@@ -221,7 +241,7 @@ describe('cluster states', () => {
   it('lists the three unhealthy nodes of 100 first', async () => {
     await open(recordCluster('failed', 100))
     const rows = page.locator('#nodes table').first().locator('tbody tr')
-    expect(await rows.locator('td:first-child').allTextContents()).toEqual([
+    expect(await rows.locator('td:first-child a').allTextContents()).toEqual([
       'shop-042',
       'shop-017',
       'shop-088',
@@ -536,7 +556,7 @@ it('sorts nodes by a column, and keeps the focus on its button across updates', 
   const button = page.locator('#nodes').getByRole('button', { name: 'Busy' })
   await button.focus()
   await page.keyboard.press('Enter')
-  const first = page.locator('#nodes tbody tr td').first()
+  const first = page.locator('#nodes tbody tr td a').first()
   await expect.poll(() => first.textContent()).toBe(recording.report.signals.busiestNode)
   server.send('changes', { atMs: recording.report.atMs + 1_000 })
   await page.locator('header').getByText('03:12:42').waitFor()

@@ -1,21 +1,36 @@
+import type { ClusterReport, History } from '@nodosum/admin'
+
 export interface PageSection {
   readonly id: string
   readonly title: string
-  /** The minimum cluster size for which the section is shown. */
-  readonly nodesMin: number
 }
 
-const all: readonly PageSection[] = [
-  { id: 'now', title: 'Now', nodesMin: 0 },
-  { id: 'events', title: 'Events', nodesMin: 1 },
-  { id: 'nodes', title: 'Nodes', nodesMin: 1 },
-  { id: 'links', title: 'Links', nodesMin: 2 },
-  { id: 'applications', title: 'Applications', nodesMin: 1 },
-  { id: 'requests', title: 'Requests', nodesMin: 1 },
-  { id: 'dead', title: 'Dead letters', nodesMin: 1 },
-]
+/** What decides which sections the overview has. */
+export interface Usage {
+  readonly nodes: number
+  readonly hasRequests: boolean
+  readonly hasDeadLetters: boolean
+}
 
-/** The sections for a cluster of this size, in page order. A section's position is its keyboard shortcut. */
-export function sectionsFor(nodes: number): readonly PageSection[] {
-  return all.filter(({ nodesMin }) => nodes >= nodesMin)
+/** Whether a request has ended in the last 15 minutes. `report.running` cannot tell, because it counts jobs too. */
+export function hasRecentRequests(
+  { slowest }: Pick<ClusterReport, 'slowest'>,
+  { answeredPerS }: Pick<History, 'answeredPerS'>,
+): boolean {
+  return slowest.length > 0 || answeredPerS.some((answered) => answered > 0)
+}
+
+/** The sections that have something to show, in page order. A section's position is its keyboard shortcut. */
+export function sectionsFor({ nodes, hasRequests, hasDeadLetters }: Usage): readonly PageSection[] {
+  const now = { id: 'now', title: 'Now' }
+  if (nodes === 0) return [now]
+  return [
+    now,
+    { id: 'events', title: 'Events' },
+    { id: 'nodes', title: 'Nodes' },
+    ...(nodes > 1 ? [{ id: 'links', title: 'Links' }] : []),
+    { id: 'applications', title: 'Applications' },
+    ...(hasRequests ? [{ id: 'requests', title: 'Requests' }] : []),
+    ...(hasDeadLetters ? [{ id: 'dead', title: 'Dead letters' }] : []),
+  ]
 }

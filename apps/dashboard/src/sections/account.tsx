@@ -7,7 +7,7 @@ import { accountSummary } from '../summaries/account.ts'
 export function Account({ account }: { account: AccountTotals }) {
   const { accepted, delivered, rejected, expired, unknown, unknownNew, inFlight, ended } = account
   const terms = [
-    { sign: '', value: accepted, name: 'accepted', note: 'requests and messages' },
+    { sign: '', value: accepted, name: 'accepted', note: 'requests, messages and jobs' },
     { sign: '=', value: delivered, name: 'delivered', note: 'reached a handler' },
     { sign: '+', value: rejected, name: 'rejected', note: 'the sender got an error' },
     { sign: '+', value: expired, name: 'expired', note: 'past their deadline' },

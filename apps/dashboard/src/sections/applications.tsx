@@ -8,7 +8,13 @@ import { Section } from '../parts/section.tsx'
 import { applicationsSummary } from '../summaries/applications.ts'
 
 /** The applications, with their nodes, rates and queues. */
-export function Applications({ report }: { report: ClusterReport }) {
+export function Applications({
+  report,
+  hasRequests,
+}: {
+  report: ClusterReport
+  hasRequests: boolean
+}) {
   const rows = Object.entries(report.applications).sort(([a], [b]) => byName(a, b))
   const { shown, more } = useRowLimit(rows)
   return (
@@ -17,6 +23,7 @@ export function Applications({ report }: { report: ClusterReport }) {
       title="Applications"
       summary={applicationsSummary(report)}
       note={
+        hasRequests &&
         rows.some(([, { failed }]) => failed > 0) && (
           <p class="small soft">
             The error budget counts unanswered and rejected requests, not the errors that handlers
@@ -32,17 +39,17 @@ export function Applications({ report }: { report: ClusterReport }) {
               <tr>
                 <th>Application</th>
                 <th>Runs on</th>
-                <th class="number">Requests</th>
-                <th class="number wide-only">Messages</th>
-                <th class="number">p99</th>
-                <th class="number wide-only">Queued</th>
+                {hasRequests && <th class="number">Requests</th>}
+                <th class={hasRequests ? 'number wide-only' : 'number'}>Jobs and messages</th>
+                {hasRequests && <th class="number">p99</th>}
+                {hasRequests && <th class="number wide-only">Queued</th>}
                 <th class="number wide-only">Failed since start</th>
-                <th class="number wide-only">Error budget used</th>
+                {hasRequests && <th class="number wide-only">Error budget used</th>}
               </tr>
             </thead>
             <tbody>
               {shown.map(([name, row]) => (
-                <Row key={name} name={name} row={row} />
+                <Row key={name} {...{ name, row, hasRequests }} />
               ))}
             </tbody>
           </table>
@@ -53,7 +60,13 @@ export function Applications({ report }: { report: ClusterReport }) {
   )
 }
 
-function Row({ name, row }: { name: string; row: ApplicationRow }) {
+interface RowProps {
+  readonly name: string
+  readonly row: ApplicationRow
+  readonly hasRequests: boolean
+}
+
+function Row({ name, row, hasRequests }: RowProps) {
   const { nodes, requestsPerS, messagesPerS, p99Ms, waiting, failed, budgetUsed } = row
   return (
     <tr>
@@ -65,24 +78,36 @@ function Row({ name, row }: { name: string; row: ApplicationRow }) {
       <td title={list(nodes, 20)}>
         {nodes.length === 0 ? <span class="doubt">no node</span> : plural(nodes.length, 'node')}
       </td>
-      <td class="number">
-        <Rate of={requestsPerS} />
-      </td>
-      <td class="number wide-only">
+      {hasRequests && (
+        <td class="number">
+          <Rate of={requestsPerS} />
+        </td>
+      )}
+      <td class={hasRequests ? 'number wide-only' : 'number'}>
         <Rate of={messagesPerS} />
       </td>
-      <td class="number">
-        {p99Ms == null ? <span class="soft">no requests</span> : <Amount of={duration(p99Ms)} />}
-      </td>
-      <td class="number wide-only">
-        <Count of={waiting} />
-      </td>
+      {hasRequests && (
+        <>
+          <td class="number">
+            {p99Ms == null ? (
+              <span class="soft">no requests</span>
+            ) : (
+              <Amount of={duration(p99Ms)} />
+            )}
+          </td>
+          <td class="number wide-only">
+            <Count of={waiting} />
+          </td>
+        </>
+      )}
       <td class="number wide-only">
         <Count of={failed} />
       </td>
-      <td class="number wide-only">
-        <Amount of={share(budgetUsed)} />
-      </td>
+      {hasRequests && (
+        <td class="number wide-only">
+          <Amount of={share(budgetUsed)} />
+        </td>
+      )}
     </tr>
   )
 }

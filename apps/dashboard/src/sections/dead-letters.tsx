@@ -18,14 +18,22 @@ const retryMs = 60_000
 interface DeadLettersProps extends LetterPermissions {
   readonly events: readonly ClusterEvent[]
   readonly atMs: number
+  readonly isShown: boolean
+  /** Called when there are dead letters, or when that cannot be ruled out. */
+  readonly onFound: () => void
 }
 
 /** The dead letters, grouped by method and error. */
-export function DeadLetters({ events, ...shown }: DeadLettersProps) {
+export function DeadLetters({ events, isShown, onFound, ...shown }: DeadLettersProps) {
   const [pagesMax, setPagesMax] = useState(1)
   const { page, error, reload } = useDeadLetters(events, pagesMax)
   const groups = letterGroups(page?.letters ?? [])
   const { shown: rows, more } = useRowLimit(groups)
+  const isFound = error !== null || (page !== null && !isCertainlyEmpty(page))
+  useEffect(() => {
+    if (isFound) onFound()
+  }, [isFound])
+  if (!isShown) return null
   const hasMore = page !== null && page.next !== null
   const summary = page === null ? 'Loading…' : deadLettersSummary(page)
   const answer = error === null ? summary : `The dead letters cannot be read: ${error}`
@@ -62,7 +70,11 @@ export function DeadLetters({ events, ...shown }: DeadLettersProps) {
   )
 }
 
-interface RowProps extends Omit<DeadLettersProps, 'events'> {
+function isCertainlyEmpty({ letters, silent, isRestricted }: LetterPage): boolean {
+  return letters.length === 0 && Object.keys(silent).length === 0 && !isRestricted
+}
+
+interface RowProps extends Omit<DeadLettersProps, 'events' | 'isShown' | 'onFound'> {
   readonly group: LetterGroup
   /** Whether there are more dead letters than the dashboard has loaded. */
   readonly hasMore: boolean

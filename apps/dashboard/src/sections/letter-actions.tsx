@@ -67,7 +67,7 @@ function LetterRow({ letter, atMs, canViewPayloads }: LetterRowProps) {
   const open = async (isOpen: boolean): Promise<void> => {
     if (!isOpen || opened !== '') return
     const found = await openLetter(messageId, canViewPayloads).catch(errorText)
-    setOpened(found ?? 'This message is no longer a dead letter.')
+    setOpened(found ?? 'This job is no longer a dead letter.')
   }
   return (
     <details onToggle={({ currentTarget }) => void open(currentTarget.open)}>
@@ -140,8 +140,7 @@ function Export({ name, query, canViewPayloads }: ExportProps) {
         Export
       </button>{' '}
       <span role="status" class="soft">
-        {words ||
-          `One JSON line per message${canViewPayloads ? '' : ', without payloads'}; ${most}.`}
+        {words || `One JSON line per job${canViewPayloads ? '' : ', without payloads'}; ${most}.`}
       </span>
     </p>
   )
@@ -161,7 +160,7 @@ function Decision({ what, query, reload }: DecisionProps) {
   }, [])
   if (typeof counted === 'string') return <p class="soft">{counted}</p>
   const { nodes, silent } = counted
-  const messages = `${plural(counted.count, 'message')} for ${what}`
+  const jobs = `${plural(counted.count, 'job')} for ${what}`
   const where = `Stored on ${list(Object.keys(nodes))}.${unreadStores(silent)}`
   const application = query.application ?? ''
   const change = async (work: Promise<LetterCount>): Promise<void> => {
@@ -169,14 +168,14 @@ function Decision({ what, query, reload }: DecisionProps) {
     reload()
     const unread = unreadStores(done.silent)
     if (unread !== '')
-      throw new Error(`Incomplete: applied to ${plural(done.count, 'message')}.${unread}`)
+      throw new Error(`Incomplete: applied to ${plural(done.count, 'job')}.${unread}`)
   }
   return (
     <>
       <ConfirmedAction
         name={application}
         verb="Replay"
-        title={`Replay ${messages}`}
+        title={`Replay ${jobs}`}
         text={`${where} Each node replays 100 per second, even after you close this page.`}
         done="Replay started."
         act={() => change(replayDeadLetters(query))}
@@ -184,8 +183,8 @@ function Decision({ what, query, reload }: DecisionProps) {
       <ConfirmedAction
         name={application}
         verb="Delete"
-        title={`Delete ${messages}`}
-        text="This cannot be undone. Export the messages first to keep a copy."
+        title={`Delete ${jobs}`}
+        text="This cannot be undone. Export the jobs first to keep a copy."
         done="Deleted."
         act={() => change(purgeDeadLetters(query))}
       />

@@ -224,7 +224,7 @@ function Drain({ member, report }: { member: Member; report: ClusterReport }) {
   const now =
     running == null
       ? ''
-      : ` (${running === 1 ? 'one request' : `${numeral(running)} requests`} now)`
+      : ` (${running === 1 ? 'one handler' : `${numeral(running)} handlers`} now)`
   const rest =
     others.length === 0
       ? 'No other node is available.'

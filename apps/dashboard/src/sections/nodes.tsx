@@ -21,7 +21,7 @@ import { NodeName, Sentence } from '../parts/node-name.tsx'
 import { useRowLimit } from '../parts/row-limit.tsx'
 import { Section } from '../parts/section.tsx'
 import { StateMark } from '../parts/state-mark.tsx'
-import { nodesSummary } from '../summaries/nodes.ts'
+import { nodesSummary, workOf } from '../summaries/nodes.ts'
 
 type Sorting = 'state' | 'busy' | 'requests' | 'p99' | 'running' | 'memory'
 
@@ -33,8 +33,15 @@ const sortings: Readonly<Record<Exclude<Sorting, 'state'>, (member: Member) => n
   memory: ({ room }) => room?.heldBytes ?? null,
 }
 
+interface NodesProps {
+  readonly report: ClusterReport
+  readonly isStale: boolean
+  /** Without requests, their columns are left out. */
+  readonly hasRequests: boolean
+}
+
 /** The nodes, with their state and load. */
-export function Nodes({ report, isStale }: { report: ClusterReport; isStale: boolean }) {
+export function Nodes({ report, isStale, hasRequests }: NodesProps) {
   const members = membersOf(report)
   const isLarge = members.length > singleNodesMax
   const single = isLarge ? members.filter(({ state }) => state !== 'alive') : members
@@ -45,19 +52,17 @@ export function Nodes({ report, isStale }: { report: ClusterReport; isStale: boo
       summary={<Sentence text={nodesSummary(report)} names={members.map(({ name }) => name)} />}
       note={members.length > 12 && <FindNode report={report} id="find-in-nodes" />}
     >
-      {single.length > 0 && <NodeTable members={single} {...{ report, isStale }} />}
-      {isLarge && <Groups {...{ members, report, isStale }} />}
+      {single.length > 0 && <NodeTable members={single} {...{ report, isStale, hasRequests }} />}
+      {isLarge && <Groups {...{ members, report, isStale, hasRequests }} />}
     </Section>
   )
 }
 
-interface NodeTableProps {
+interface NodeTableProps extends NodesProps {
   readonly members: readonly Member[]
-  readonly report: ClusterReport
-  readonly isStale: boolean
 }
 
-function NodeTable({ members, report, isStale }: NodeTableProps) {
+function NodeTable({ members, report, isStale, hasRequests }: NodeTableProps) {
   const [sorting, setSorting] = useState<Sorting>('state')
   const { shown, more } = useRowLimit(sorted(members, sorting))
   const tags = tagsOf(members)
@@ -70,8 +75,8 @@ function NodeTable({ members, report, isStale }: NodeTableProps) {
             <th>Node</th>
             <th class="wide-only">State</th>
             <SortingHead by="busy" title="Busy" {...sort} />
-            <SortingHead by="requests" title="Requests" {...sort} />
-            <SortingHead by="p99" title="p99" {...sort} />
+            {hasRequests && <SortingHead by="requests" title="Requests" {...sort} />}
+            {hasRequests && <SortingHead by="p99" title="p99" {...sort} />}
             <SortingHead by="running" title="Running" isWideOnly {...sort} />
             <SortingHead by="memory" title="Message memory" isWideOnly {...sort} />
             {tags.map((tag) => (
@@ -83,7 +88,7 @@ function NodeTable({ members, report, isStale }: NodeTableProps) {
         </thead>
         <tbody>
           {shown.map((member) => (
-            <NodeRow key={member.name} nowMs={report.atMs} {...{ member, tags, isStale }} />
+            <NodeRow key={member.name} {...{ member, tags, report, isStale, hasRequests }} />
           ))}
         </tbody>
       </table>
@@ -115,20 +120,21 @@ function SortingHead({ by, title, isWideOnly, sorting, setSorting }: SortingHead
   )
 }
 
-interface NodeRowProps {
+interface NodeRowProps extends NodesProps {
   readonly member: Member
   readonly tags: readonly string[]
-  readonly nowMs: number
-  readonly isStale: boolean
 }
 
-function NodeRow({ member, tags, nowMs, isStale }: NodeRowProps) {
+function NodeRow({ member, tags, report, isStale, hasRequests }: NodeRowProps) {
+  const nowMs = report.atMs
   const { name, state, sinceMs, room, requestsPerS, p99Ms, running, isAnswering } = member
+  const work = workOf(member, report)
   return (
     // The name in the row is a link, for keyboard and screen reader users.
     <tr class="opens" onClick={() => openNode(name)}>
       <td>
         <NodeName name={name} state={state} />
+        {work !== '' && <small>{work}</small>}
         {member.process != null && <small>{processOf(member)}</small>}
       </td>
       {isAnswering && state !== 'failed' && state !== 'left' ? (
@@ -146,16 +152,20 @@ function NodeRow({ member, tags, nowMs, isStale }: NodeRowProps) {
               </>
             )}
           </td>
-          <td class="number">
-            {requestsPerS == null ? <NoData /> : <Amount of={rate(requestsPerS)} />}
-          </td>
-          <td class="number">
-            {p99Ms == null ? (
-              <span class="soft">no requests</span>
-            ) : (
-              <Amount of={duration(p99Ms)} />
-            )}
-          </td>
+          {hasRequests && (
+            <>
+              <td class="number">
+                {requestsPerS == null ? <NoData /> : <Amount of={rate(requestsPerS)} />}
+              </td>
+              <td class="number">
+                {p99Ms == null ? (
+                  <span class="soft">no requests</span>
+                ) : (
+                  <Amount of={duration(p99Ms)} />
+                )}
+              </td>
+            </>
+          )}
           <td class="number wide-only">{running == null ? <NoData /> : <Count of={running} />}</td>
           <td class="number wide-only">
             {room == null ? <NoData /> : <Amount of={bytesOf(room.heldBytes, room.heldBytesMax)} />}
@@ -163,7 +173,7 @@ function NodeRow({ member, tags, nowMs, isStale }: NodeRowProps) {
         </>
       ) : (
         <>
-          <td colSpan={4}>
+          <td colSpan={hasRequests ? 4 : 2}>
             <StateWord member={member} />{' '}
             <span class="soft">{absence(member, nowMs, isStale)}</span>
           </td>
@@ -201,7 +211,7 @@ function absence(
 }
 
 /** The nodes of a large cluster: one row per group, one bar per node. */
-function Groups({ members, report, isStale }: NodeTableProps) {
+function Groups({ members, report, isStale, hasRequests }: NodeTableProps) {
   const { by, groups } = groupMembers(members)
   return (
     <div class="scrolls groups">
@@ -212,13 +222,13 @@ function Groups({ members, report, isStale }: NodeTableProps) {
             <th class="wide-only">Nodes</th>
             <th>Busy, per node</th>
             <th class="number">Busiest</th>
-            <th class="number">Requests</th>
-            <th class="number wide-only">Highest p99</th>
+            {hasRequests && <th class="number">Requests</th>}
+            {hasRequests && <th class="number wide-only">Highest p99</th>}
           </tr>
         </thead>
         <tbody>
           {groups.map((group) => (
-            <GroupRows key={group.name} {...{ group, report, isStale }} />
+            <GroupRows key={group.name} {...{ group, report, isStale, hasRequests }} />
           ))}
         </tbody>
       </table>
@@ -230,11 +240,8 @@ function GroupRows({
   group,
   report,
   isStale,
-}: {
-  group: Group
-  report: ClusterReport
-  isStale: boolean
-}) {
+  hasRequests,
+}: NodesProps & { readonly group: Group }) {
   const [isOpen, setIsOpen] = useState(false)
   const present = presentOf(group.members)
   const busiest = busiestOf(present)
@@ -266,23 +273,27 @@ function GroupRows({
         <td class="number">
           {busiest === undefined ? <NoData /> : <Amount of={share(busyOf(busiest))} />}
         </td>
-        <td class="number">
-          <Amount
-            of={rate(present.reduce((sum, { requestsPerS }) => sum + (requestsPerS ?? 0), 0))}
-          />
-        </td>
-        <td class="number wide-only">
-          {times.length === 0 ? (
-            <span class="soft">no requests</span>
-          ) : (
-            <Amount of={duration(Math.max(...times))} />
-          )}
-        </td>
+        {hasRequests && (
+          <>
+            <td class="number">
+              <Amount
+                of={rate(present.reduce((sum, { requestsPerS }) => sum + (requestsPerS ?? 0), 0))}
+              />
+            </td>
+            <td class="number wide-only">
+              {times.length === 0 ? (
+                <span class="soft">no requests</span>
+              ) : (
+                <Amount of={duration(Math.max(...times))} />
+              )}
+            </td>
+          </>
+        )}
       </tr>
       {isOpen && (
         <tr class="unfolded">
-          <td colSpan={6}>
-            <NodeTable members={group.members} {...{ report, isStale }} />
+          <td colSpan={hasRequests ? 6 : 4}>
+            <NodeTable members={group.members} {...{ report, isStale, hasRequests }} />
           </td>
         </tr>
       )}

@@ -10,7 +10,7 @@ import { requestsSummary } from '../summaries/requests.ts'
 
 const slowestAtOnce = 8
 
-/** The slowest and the currently running requests. */
+/** The slowest requests, and the handlers that are running. */
 export function Requests({ report }: { report: ClusterReport }) {
   const { slowest, running } = report
   return (
@@ -86,8 +86,8 @@ function Running({ rows }: { rows: readonly RunningRow[] }) {
       <table>
         <thead>
           <tr>
-            <th>Running now</th>
-            <th class="number">Requests</th>
+            <th>Running now, with jobs and messages</th>
+            <th class="number">Handlers</th>
             {hasAges && <th class="number">Oldest</th>}
           </tr>
         </thead>

@@ -9,6 +9,7 @@ import { age, count, rate, share, text } from '../format/quantities.ts'
 import { useMedia } from '../parts/browser-state.ts'
 import { openNode } from '../parts/node-hash.ts'
 import { StateShape } from '../parts/state-mark.tsx'
+import { shortWorkOf } from '../summaries/nodes.ts'
 
 /** Up to this many nodes, every node has a label and line widths show traffic. */
 const labelledMax = 12
@@ -28,8 +29,15 @@ function widthOf(name: string): number {
   return ruler.measureText(name).width
 }
 
+interface NodeRingProps {
+  readonly report: ClusterReport
+  readonly isStale: boolean
+  /** Without requests, a node's label says what it runs instead of its request rate. */
+  readonly hasRequests: boolean
+}
+
 /** A diagram of the nodes and their sessions. The Nodes and Links sections show the same data as tables. */
-export function NodeRing({ report, isStale }: { report: ClusterReport; isStale: boolean }) {
+export function NodeRing({ report, isStale, hasRequests }: NodeRingProps) {
   // Use a smaller layout on narrow screens, so that the text does not shrink with the diagram.
   const isNarrow = useMedia('(max-width: 1180px)')
   const members = membersOf(report)
@@ -83,7 +91,9 @@ export function NodeRing({ report, isStale }: { report: ClusterReport; isStale: 
         {labels.map(({ name, x, y, anchor }) => {
           const member = memberOf.get(name) as Member
           const room = { start: width - x, middle: canWrap ? width / 2 : radius, end: x }[anchor]
-          const parts = fitName(name, (line) => widthOf(line) <= room, canWrap ? 2 : 1)
+          const fits = (line: string): boolean => widthOf(line) <= room
+          const parts = fitName(name, fits, canWrap ? 2 : 1)
+          const work = hasRequests ? null : shortWorkOf(name, report, fits)
           // A second line extends away from the ring.
           const top = y < ring.y ? y - (parts.length - 1) * lineHeight : y
           return (
@@ -95,7 +105,7 @@ export function NodeRing({ report, isStale }: { report: ClusterReport; isStale: 
                 </text>
               ))}
               <text x={x} y={top + parts.length * lineHeight}>
-                {labelOf(member, report.atMs, isNarrow || isStale)}
+                {labelOf(member, report.atMs, isNarrow || isStale, work)}
               </text>
             </Opens>
           )
@@ -231,12 +241,13 @@ function toneOf({ state }: Member): string {
   return state === 'failed' ? 'failed' : state === 'suspect' ? 'doubt' : ''
 }
 
-function labelOf(member: Member, nowMs: number, isShort: boolean): string {
+function labelOf(member: Member, nowMs: number, isShort: boolean, work: string | null): string {
   const { state, requestsPerS, isAnswering } = member
   if (state === 'failed')
     return isShort ? state : `failed, ${text(age(nowMs - member.sinceMs))} ago`
   if (state !== 'alive') return state
   if (!isAnswering) return member.isDenied ? 'access denied' : 'not responding'
+  if (work !== null) return work
   return requestsPerS == null
     ? 'no data'
     : `${rate(requestsPerS)[0]} ${isShort ? 'req' : 'requests'}/s`

@@ -20,10 +20,11 @@ interface SignalsProps {
   readonly report: ClusterReport
   readonly history: History
   readonly failures: readonly Failure[]
+  readonly hasRequests: boolean
 }
 
-/** Four trend charts and the node failures, on one time axis. */
-export function Signals({ report, history, failures }: SignalsProps) {
+/** The trend charts and the node failures, on one time axis. */
+export function Signals({ report, history, failures, hasRequests }: SignalsProps) {
   const [{ rangeS, stepS }, setRange] = useState<(typeof ranges)[number]>(ranges[0])
   const [hovered, setHovered] = useState<number | null>(null)
   const toMs = history.atMs.at(-1) ?? report.atMs
@@ -61,28 +62,32 @@ export function Signals({ report, history, failures }: SignalsProps) {
         </fieldset>
         <FailureNote failures={shownFailures} fromMs={fromMs} toMs={toMs} />
       </div>
-      <Signal row={rows.answered}>
-        <Chart
-          {...shared}
-          kind="line"
-          lines={[{ colour: '--accent', values: answeredPerS }]}
-          scale={answeredScale}
-          label={(value) => (value === answeredScale.top ? `${count(value)} /s` : short(value))}
-        />
-      </Signal>
-      <Signal row={rows.time}>
-        <Chart
-          {...shared}
-          kind="log"
-          lines={[
-            { colour: '--accent', values: p99Ms },
-            { colour: '--soft', values: p50Ms },
-          ]}
-          scale={timeScale(Math.min(1, ...inRange(p50Ms)), highest(p99Ms))}
-          label={timeLabel}
-          peak={peakOf(history, fromMs)}
-        />
-      </Signal>
+      {hasRequests && (
+        <>
+          <Signal row={rows.answered}>
+            <Chart
+              {...shared}
+              kind="line"
+              lines={[{ colour: '--accent', values: answeredPerS }]}
+              scale={answeredScale}
+              label={(value) => (value === answeredScale.top ? `${count(value)} /s` : short(value))}
+            />
+          </Signal>
+          <Signal row={rows.time}>
+            <Chart
+              {...shared}
+              kind="log"
+              lines={[
+                { colour: '--accent', values: p99Ms },
+                { colour: '--soft', values: p50Ms },
+              ]}
+              scale={timeScale(Math.min(1, ...inRange(p50Ms)), highest(p99Ms))}
+              label={timeLabel}
+              peak={peakOf(history, fromMs)}
+            />
+          </Signal>
+        </>
+      )}
       <Signal row={rows.failed}>
         <Chart
           {...shared}

@@ -10,7 +10,15 @@ import { Running } from './running.tsx'
 const besideRingMax = 2
 
 /** The top of the overview: the headline, the problems, what is over or harmless, and what is running. */
-export function Verdict({ report, isStale }: { report: ClusterReport; isStale: boolean }) {
+export function Verdict({
+  report,
+  isStale,
+  hasRequests,
+}: {
+  report: ClusterReport
+  isStale: boolean
+  hasRequests: boolean
+}) {
   const { verdict, nodes, atMs } = report
   const { title, headline = title, problems = [] } = verdict
   const names = Object.keys(nodes)
@@ -72,7 +80,7 @@ export function Verdict({ report, isStale }: { report: ClusterReport; isStale: b
           )}
         </dl>
       </div>
-      {names.length > 1 && <NodeRing report={report} isStale={isStale} />}
+      {names.length > 1 && <NodeRing {...{ report, isStale, hasRequests }} />}
     </div>
   )
 }

@@ -12,6 +12,11 @@ export interface RunningFact {
   readonly text: string
 }
 
+/** Whether an application is the one that a declared schedule runs as. */
+export function isSchedule(application: string): boolean {
+  return application.startsWith(schedulePrefix)
+}
+
 /** Says what the cluster runs. A feature that is not in use, or whose figures are unknown, is left out. */
 export function runningFacts(
   report: ClusterReport,
@@ -21,7 +26,6 @@ export function runningFacts(
   const served = Object.entries(report.applications).flatMap(([name, { nodes }]) =>
     nodes.length > 0 ? name : [],
   )
-  const isSchedule = (name: string): boolean => name.startsWith(schedulePrefix)
   const schedules = served.filter(isSchedule).map((name) => name.slice(schedulePrefix.length))
   const stored = jobs?.hasStoredSchedules ? 'stored schedules in the database' : ''
   const locks = sum(present.map(({ locksHeld }) => locksHeld))

@@ -1,7 +1,15 @@
 import type { ClusterReport, MemberState } from '@nodosum/admin'
-import { busiestOf, busyOf, membersOf, presentOf, statesByWeight } from '../cluster/members.ts'
-import { capital, numeral } from '../format/names.ts'
+import {
+  busiestOf,
+  busyOf,
+  type Member,
+  membersOf,
+  presentOf,
+  statesByWeight,
+} from '../cluster/members.ts'
+import { byName, capital, list, numeral, plural } from '../format/names.ts'
 import { share, text } from '../format/quantities.ts'
+import { isSchedule } from './cluster.ts'
 
 /** Summarizes the nodes: `Five alive, one failed. The busiest, shop-5, is 41 % busy.` */
 export function nodesSummary(report: Pick<ClusterReport, 'nodes'>): string {
@@ -24,4 +32,38 @@ export function nodesSummary(report: Pick<ClusterReport, 'nodes'>): string {
   return alive === 1
     ? `${states}; it is ${busy} busy.`
     : `${states}. The busiest, ${busiest.name}, is ${busy} busy.`
+}
+
+/** Says what a node runs, because a generated name does not: `runs mail and 2 schedules`. Empty once it has ended. */
+export function workOf(
+  { name, state }: Pick<Member, 'name' | 'state'>,
+  report: Pick<ClusterReport, 'applications'>,
+): string {
+  if (state === 'failed' || state === 'left') return ''
+  const served = applicationsOn(name, report)
+  const schedules = served.filter(isSchedule).length
+  const work = served.filter((application) => !isSchedule(application)).sort(byName)
+  if (schedules > 0) work.push(plural(schedules, 'schedule'))
+  return work.length === 0 ? 'runs no application' : `runs ${list(work)}`
+}
+
+/** The same for a label in the diagram: the name of the node's only application if it fits, or else a count. */
+export function shortWorkOf(
+  name: string,
+  report: Pick<ClusterReport, 'applications'>,
+  fits: (label: string) => boolean,
+): string {
+  const [first, ...others] = applicationsOn(name, report)
+  if (first === undefined) return 'no application'
+  const named = `runs ${first}`
+  return others.length === 0 && fits(named) ? named : plural(others.length + 1, 'application')
+}
+
+function applicationsOn(
+  name: string,
+  { applications }: Pick<ClusterReport, 'applications'>,
+): readonly string[] {
+  return Object.entries(applications).flatMap(([application, { nodes }]) =>
+    nodes.includes(name) ? application : [],
+  )
 }

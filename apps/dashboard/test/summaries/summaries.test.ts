@@ -1,4 +1,5 @@
 /** Each section starts with a summary that its data supports. */
+import type { ApplicationRow, MemberState } from '@nodosum/admin'
 import { describe, expect, it } from 'vitest'
 import { failuresIn, timelineOf } from '../../src/cluster/timeline.ts'
 import { accountSummary } from '../../src/summaries/account.ts'
@@ -7,7 +8,7 @@ import { runningFacts } from '../../src/summaries/cluster.ts'
 import { eventsSummary } from '../../src/summaries/events.ts'
 import { stuckRuns } from '../../src/summaries/jobs.ts'
 import { linksSummary } from '../../src/summaries/links.ts'
-import { nodesSummary } from '../../src/summaries/nodes.ts'
+import { nodesSummary, workOf } from '../../src/summaries/nodes.ts'
 import { requestsSummary } from '../../src/summaries/requests.ts'
 import { tabTitle } from '../../src/summaries/tab-title.ts'
 import { recordCluster, type Scene } from '../recorded-cluster.ts'
@@ -19,6 +20,16 @@ const failed = reportOf('failed')
 const well = reportOf('well')
 
 describe('the summary of', () => {
+  it('a node names what it runs, unless it has ended', () => {
+    const row = { ...(well.applications.payments as ApplicationRow), nodes: ['worker'] }
+    const applications = { reports: row, mail: row, 'schedule.nightly': row }
+    const work = (name: string, state: MemberState) =>
+      plain(workOf({ name, state }, { applications }))
+    expect(work('worker', 'alive')).toBe('runs mail, reports and 1 schedule')
+    expect(work('web', 'alive')).toBe('runs no application')
+    expect(work('web', 'failed')).toBe('')
+  })
+
   it('Nodes counts every state and names the busiest', () => {
     expect(plain(nodesSummary(failed))).toMatch(
       /^Five alive, one failed\. The busiest, shop-\d, is \d+ % busy\.$/,
@@ -56,11 +67,11 @@ describe('the summary of', () => {
   it('Requests shows how many are running, for how long, and the slowest', () => {
     const running = [{ what: 'payments', count: 3, oldestMs: 71 }]
     expect(plain(requestsSummary({ running, slowest: failed.slowest }))).toBe(
-      'Three running, the oldest for 71 ms. The slowest of the last 15 min took 5.0 s.',
+      'Three handlers running, the oldest for 71 ms. The slowest of the last 15 min took 5.0 s.',
     )
-    expect(requestsSummary({ running: [], slowest: [] })).toBe('None running.')
+    expect(requestsSummary({ running: [], slowest: [] })).toBe('No handler running.')
     const unknownAge = [{ what: 'payments', count: 1, oldestMs: null }]
-    expect(requestsSummary({ running: unknownAge, slowest: [] })).toBe('One running.')
+    expect(requestsSummary({ running: unknownAge, slowest: [] })).toBe('One handler running.')
   })
 
   it('Events says how long a failure took', () => {
