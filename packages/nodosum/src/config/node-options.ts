@@ -202,7 +202,7 @@ export interface NodeOptions {
   /**
    * Encrypts jobs and dead letters with AES-256-GCM. current() returns the active key as { id, secret }, and
    * byId(id) returns the 32-byte secret of any key in use. Nodes that share a database need the same keys.
-   * Existing plaintext messages stay readable. Default: no encryption.
+   * Existing plaintext jobs stay readable. Default: no encryption.
    */
   readonly payloadKeys?: KeyProvider | undefined
   /**
