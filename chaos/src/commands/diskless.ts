@@ -1,10 +1,10 @@
 import { Command, Option } from 'commander'
-import { faults } from '../diskless/diskless-faults.ts'
-import { type DisklessRun, runDiskless } from '../diskless/run-diskless.ts'
+import { disklessFaults } from '../ordinary-day/diskless-faults.ts'
+import { type DisklessDay, runDiskless } from '../ordinary-day/presets.ts'
 import { positive } from './options.ts'
-import { printProblems } from './print-results.ts'
+import { printDay } from './print-results.ts'
 
-const names = Object.keys(faults)
+const names = Object.keys(disklessFaults)
 
 export const diskless: Command = new Command('diskless')
   .description('Replace, kill and pause nodes that have only a PostgreSQL URL and a secret.')
@@ -17,11 +17,4 @@ export const diskless: Command = new Command('diskless')
       .choices(names)
       .default(names, 'all'),
   )
-  .action(async (run: DisklessRun) => {
-    const { counts, problems } = await runDiskless({
-      ...run,
-      onRecovered: (fault, recoveryMs) => console.log(`${fault}: recovered in ${recoveryMs} ms`),
-    })
-    console.log(JSON.stringify(counts))
-    printProblems(problems)
-  })
+  .action(async (day: DisklessDay) => printDay(await runDiskless(day)))

@@ -1,10 +1,10 @@
 import { Command, Option } from 'commander'
-import { type FaultName, faults } from '../failover/failover-faults.ts'
-import { defaultOutageMs, type FailoverRun, runFailover } from '../failover/run-failover.ts'
+import { failovers } from '../ordinary-day/outages.ts'
+import { defaultOutageMs, type FailoverDay, runFailover } from '../ordinary-day/presets.ts'
 import { positive } from './options.ts'
-import { printProblems } from './print-results.ts'
+import { printDay } from './print-results.ts'
 
-const names = Object.keys(faults)
+const names = Object.keys(failovers)
 
 export const failover: Command = new Command('failover')
   .description('Promote a standby after the PostgreSQL primary went silent, or make it read-only.')
@@ -16,11 +16,8 @@ export const failover: Command = new Command('failover')
       .choices(names)
       .default(names, 'both'),
   )
-  .action(async (options: Omit<FailoverRun, 'fault'> & { readonly faults: FaultName[] }) => {
-    for (const fault of options.faults) {
-      const { counts, resumedMs, problems } = await runFailover({ ...options, fault })
-      const times = Object.entries(resumedMs).map(([work, ms]) => `${work} after ${ms} ms`)
-      console.log(`${fault}: resumed ${times.join(', ')}; ${JSON.stringify(counts)}`)
-      printProblems(problems, fault)
-    }
-  })
+  .action(
+    async (flags: Omit<FailoverDay, 'fault'> & { readonly faults: FailoverDay['fault'][] }) => {
+      for (const fault of flags.faults) printDay(await runFailover({ ...flags, fault }))
+    },
+  )

@@ -1,11 +1,10 @@
 import { seededRandom } from '@nodosum/kernel'
 import { Command } from 'commander'
-import { formatFinding } from '../ordinary-day/judge.ts'
 import { planEventsFor, planKills, planRounds } from '../ordinary-day/plan.ts'
 import { runRealDay } from '../ordinary-day/real-day.ts'
 import { buildRelease } from '../releases.ts'
 import { positive } from './options.ts'
-import { printProblems } from './print-results.ts'
+import { printDay } from './print-results.ts'
 
 interface Flags {
   readonly seconds: number
@@ -25,14 +24,12 @@ export const ordinaryDay: Command = new Command('ordinary-day')
   .option('--kills', 'kill one replica at a time; no idempotent request may fail')
   .option('--control', 'run without events')
   .action(async ({ seconds, seed, release, kills, control }: Flags) => {
-    const { counts, findings, directory } = await runRealDay({
+    const result = await runRealDay({
       replicas,
       release: release === undefined ? null : buildRelease(release),
       events: control
         ? [{ kind: 'nothing', afterMs: seconds * 1_000 }]
         : planEventsFor(seconds, seededRandom(seed), replicas, kills ? planKills : planRounds),
     })
-    console.log(JSON.stringify(counts))
-    printProblems(findings.map(formatFinding))
-    if (findings.length > 0) console.log(`The journal is in ${directory}`)
+    printDay(result)
   })

@@ -1,5 +1,7 @@
 import type { Finding } from '../cluster/view-audit.ts'
 import type { DeliveryResult } from '../delivery/run-delivery.ts'
+import { formatFinding } from '../ordinary-day/judge.ts'
+import type { DayResult } from '../ordinary-day/real-day.ts'
 
 /** Prints one line per problem and sets exit code 1. */
 export function printProblems(problems: readonly string[], of?: string): void {
@@ -15,6 +17,17 @@ export function printFindings(findings: readonly Finding[]): void {
     console.log(`${isKept ? 'ok  ' : 'FAIL'} ${what}: ${measured} (expected: ${limit})`)
     if (!isKept) process.exitCode = 1
   }
+}
+
+/** Prints the recoveries, the counts and the findings of a day. */
+export function printDay({ recoveries, counts, findings, directory }: DayResult): void {
+  for (const { fault, resumedMs } of recoveries) {
+    const times = Object.entries(resumedMs).map(([work, ms]) => `${work} after ${ms} ms`)
+    console.log(`${fault}: resumed ${times.join(', ')}`)
+  }
+  console.log(JSON.stringify(counts))
+  printProblems(findings.map(formatFinding))
+  if (findings.length > 0) console.log(`The journal is in ${directory}`)
 }
 
 /** Prints the message counts and outcomes. */

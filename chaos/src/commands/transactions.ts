@@ -1,7 +1,8 @@
 import { Command } from 'commander'
-import { runTransactions, type TransactionsRun } from '../stored/run-transactions.ts'
+import { runTransactions, type TransactionsDay } from '../ordinary-day/presets.ts'
+import { percentile } from '../statistics.ts'
 import { positive } from './options.ts'
-import { printProblems } from './print-results.ts'
+import { printDay, printProblems } from './print-results.ts'
 
 /** Commit-to-handler latency. On two cores it holds only if process startups do not saturate the CPU. */
 const p50MsMax = 10
@@ -11,11 +12,10 @@ export const transactions: Command = new Command('transactions')
   .option('--orders <number>', 'number of orders to place', positive, 10_000)
   .option('--pause-ms <number>', 'longest time between two kills', positive, 6_000)
   .option('--seconds-max <number>', 'time limit for paying the last orders', positive, 120)
-  .action(async (run: TransactionsRun) => {
-    const { problems, ...figures } = await runTransactions(run)
-    console.log(JSON.stringify(figures))
-    printProblems(problems)
-    // A missing measurement is not a number and fails the comparison.
-    const isQuick = figures.p50Ms <= p50MsMax
-    if (!isQuick) printProblems([`p50 is not within ${p50MsMax} ms`])
+  .action(async (day: TransactionsDay) => {
+    const result = await runTransactions(day)
+    printDay(result)
+    const p50Ms = percentile(result.startDelaysMs, 0.5)
+    console.log(JSON.stringify({ p50Ms, p99Ms: percentile(result.startDelaysMs, 0.99) }))
+    if (p50Ms > p50MsMax) printProblems([`p50 is not within ${p50MsMax} ms`])
   })

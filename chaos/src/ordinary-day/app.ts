@@ -1,5 +1,13 @@
 /** The app of the ordinary day. It uses only the public API, never retries, and expects no error. */
-import { anyNode, type MessageContext, type Node, type NodeOptions, ownerOf } from 'nodosum'
+import {
+  anyNode,
+  isNodosumError,
+  type JobContext,
+  type MessageContext,
+  type Node,
+  type NodeOptions,
+  ownerOf,
+} from 'nodosum'
 import { keyedState } from 'nodosum/state'
 import { z } from 'zod'
 import {
@@ -8,10 +16,12 @@ import {
   type orders,
   ordersOf,
   prices,
+  reports,
   shipping,
   type Task,
   withAdded,
 } from './contracts.ts'
+import type { Profile } from './profile.ts'
 import {
   type CallKind,
   callKinds,
@@ -30,14 +40,20 @@ export interface Host {
   readonly name: string
   /** The number of deploys that have added methods. */
   readonly version: number
-  /** The mean time between two calls of the outside traffic to this replica. */
-  readonly callEveryMs: number
+  readonly profile: Profile
   random(): number
   sleep(ms: number, signal?: AbortSignal): Promise<void>
   record(fact: Fact): void
   /** These two are the app's database. */
   load(key: string): Promise<number>
   save(key: string, count: number): Promise<void>
+}
+
+/** A part of the app that only real processes have. */
+export interface Feature {
+  readonly applications?: NodeOptions['applications']
+  readonly calls?: Partial<Record<CallKind, (node: Node, task: Task) => Promise<unknown>>>
+  serve?(node: Node): void
 }
 
 export interface Burst {
@@ -55,8 +71,6 @@ interface CallSettings extends Partial<Pick<Burst, 'workMs' | 'to' | 'timeoutMs'
   readonly via?: MessageContext['node']
 }
 
-/** Covers a backlog, a nested call and a pause, and ends before the 30 s of a drain. */
-const timeoutMs = 25_000
 const keys = ['ada', 'bob', 'cy', 'dee', 'eve', 'flo', 'gus', 'hal']
 const nestingKinds: readonly CallKind[] = ['request', 'message', 'confirmed message', 'job']
 /** These run one at a time per key, so long work would be an overload. */
@@ -72,6 +86,7 @@ const rememberedMessagesMax = 5_000
 
 export class App {
   readonly #host: Host
+  readonly #features: readonly Feature[]
   readonly #orders: typeof orders
   readonly #joined = Promise.withResolvers<Node>()
   readonly #outsideCalls = new Set<Promise<void>>()
@@ -79,8 +94,9 @@ export class App {
   #calls = 0
   #hasTraffic = false
 
-  constructor(host: Host) {
+  constructor(host: Host, features: readonly Feature[] = []) {
     this.#host = host
+    this.#features = features
     this.#orders = ordersOf(host.version)
   }
 
@@ -129,11 +145,12 @@ export class App {
       ),
       shipping.implement({
         mail: handle,
-        fulfil: async (task, context) => {
-          for (const name of task.isDraft ? draftSteps : steps)
-            await context.step(name, () => this.#handle(task, context, name))
-        },
+        fulfil: async (task, context) => void (await this.#runSteps(task, context)),
       }),
+      ...(host.profile.kinds.includes('job with a result')
+        ? [reports.implement({ compile: (task, context) => this.#runSteps(task, context) })]
+        : []),
+      ...this.#features.flatMap(({ applications = [] }) => applications),
     ]
   }
 
@@ -153,13 +170,14 @@ export class App {
     await node.subscribe(chat.said, {}, (task, context) => this.#handle(task, context), {
       onGap: (gap) => host.record({ type: 'gap', text: JSON.stringify(gap) }),
     })
-    for (const policy of policies) {
+    for (const policy of host.profile.hasSchedules ? policies : []) {
       const options = { everyMs: tickIntervalsMs[policy], missed: policy, missedAfterMs }
       node.schedule(policy, options, async ({ plannedAt, signal }) => {
-        await host.sleep(host.random() * 500, signal)
+        await host.sleep(host.random() * (host.profile.workMsMax / 10), signal)
         host.record({ type: 'tick', policy, plannedMs: plannedAt.getTime() })
       })
     }
+    for (const feature of this.#features) feature.serve?.(node)
     host.record({ type: 'serving' })
     this.#hasTraffic = true
     void this.#takeTraffic()
@@ -171,11 +189,11 @@ export class App {
     await Promise.all(this.#outsideCalls)
   }
 
-  /** Resolves when the backlog exists: messages and jobs are accepted, and requests are in flight. */
+  /** Resolves when the backlog exists: messages and jobs are accepted, and replies and results are awaited. */
   async burst({ kind, count, ...settings }: Burst, origin: Origin = 'backlog'): Promise<void> {
     for (let made = 0; made < count; made += 1) {
       const call = this.#call(kind, origin, settings)
-      if (kind.endsWith('request')) this.#track(call)
+      if (kind.endsWith('request') || kind === 'job with a result') this.#track(call)
       else await call
     }
   }
@@ -190,10 +208,12 @@ export class App {
 
   async #takeTraffic(): Promise<void> {
     for (const kind of addedKinds) this.#callNewMethod(kind)
+    const { kinds, callEveryMs, callsAtOnceMax = Number.POSITIVE_INFINITY } = this.#host.profile
     while (this.#hasTraffic) {
       if (this.#host.random() < 0.3) this.#callNewMethod(this.#pick(addedKinds))
-      this.#track(this.#call(this.#pick(callKinds), 'outside'))
-      await this.#host.sleep(2 * this.#host.random() * this.#host.callEveryMs)
+      if (this.#outsideCalls.size < callsAtOnceMax)
+        this.#track(this.#call(this.#pick(kinds), 'outside'))
+      await this.#host.sleep(2 * this.#host.random() * callEveryMs)
     }
   }
 
@@ -207,13 +227,27 @@ export class App {
     void call.then(() => this.#outsideCalls.delete(call))
   }
 
+  async #runSteps(task: Task, context: JobContext<never>): Promise<string[]> {
+    const results: string[] = []
+    for (const step of task.isDraft ? draftSteps : steps) {
+      const run = () => this.#handle(task, context, step).then(() => `${task.id} ${step}`)
+      results.push(await context.step(step, run))
+      this.#host.record({ type: 'stored', id: task.id, step })
+    }
+    return results
+  }
+
   async #handle(
     { id, workMs, nested }: Task,
-    { signal, node }: Pick<MessageContext, 'signal' | 'node'>,
+    {
+      signal,
+      node,
+      redelivered,
+    }: Pick<MessageContext, 'signal' | 'node'> & { redelivered?: boolean },
     step?: string,
   ): Promise<void> {
     const host = this.#host
-    host.record({ type: 'started', id })
+    host.record({ type: 'started', id, step, redelivered })
     try {
       signal.throwIfAborted()
       if (workMs > 0) await host.sleep(workMs, signal)
@@ -229,12 +263,14 @@ export class App {
   async #call(kind: CallKind, origin: Origin, settings: CallSettings = {}): Promise<void> {
     const host = this.#host
     const id = `${host.name}/${++this.#calls}`
-    const mayNest = (origin === 'outside' || origin === 'script') && nestingKinds.includes(kind)
+    const { hasNestedCalls, workMsMax } = host.profile
+    const mayNest =
+      hasNestedCalls && (origin === 'outside' || origin === 'script') && nestingKinds.includes(kind)
     const longestMs = this.#pick(serialKinds.includes(kind) ? [0, 20, 300] : [0, 20, 300, 4_000])
     const task: Task = {
       id,
       key: this.#pick(keys),
-      workMs: settings.workMs ?? Math.round(host.random() * longestMs),
+      workMs: settings.workMs ?? Math.round(host.random() * Math.min(longestMs, workMsMax)),
       ...(mayNest && host.random() < 0.5 && { nested: this.#pick(callKinds) }),
     }
     const to = serialKinds.includes(kind) ? task.key : (settings.to ?? 'default')
@@ -242,7 +278,8 @@ export class App {
     try {
       host.record({ type: 'resolved', id, reply: await this.#perform(kind, task, settings) })
     } catch (error) {
-      host.record({ type: 'rejected', id, code: codeOf(error), text: String(error) })
+      const isPermanent = isNodosumError(error) ? error.class === 'permanent' : undefined
+      host.record({ type: 'rejected', id, code: codeOf(error), text: String(error), isPermanent })
     }
   }
 
@@ -251,6 +288,7 @@ export class App {
     const method = <Name extends 'place' | 'look' | 'note' | 'rows'>(name: Name) =>
       this.#orders[`${name}${addedIn}` as Name]
     const node = via ?? (await this.#joined.promise)
+    const { timeoutMs, workMsMax } = this.#host.profile
     const options = { to: to ?? anyNode(), timeoutMs: settings.timeoutMs ?? timeoutMs }
     const keyed = { to: ownerOf(task.key), timeoutMs }
     switch (kind) {
@@ -281,7 +319,7 @@ export class App {
       case 'publish':
         return await node.publish(chat.said, { room: task.key }, task)
       case 'job': {
-        const delay = this.#pick([{}, {}, { delayMs: 5_000 }])
+        const delay = this.#pick([{}, {}, { delayMs: workMsMax }])
         return (await node.enqueue(shipping.mail, task, delay)).id
       }
       case 'job with steps':
@@ -293,8 +331,18 @@ export class App {
         await this.#host.sleep(this.#host.random() * 300)
         return (await node.enqueue(shipping.fulfil, task, { id, replace: true })).status
       }
+      case 'job with a result': {
+        const { id } = await node.enqueue(reports.compile, task)
+        this.#host.record({ type: 'enqueued', id: task.id })
+        return await (await this.#joined.promise).jobs.result(reports.compile, id)
+      }
       case 'lock':
         return await this.#underLock(task)
+      default: {
+        const call = this.#features.find(({ calls = {} }) => kind in calls)?.calls?.[kind]
+        if (call === undefined) throw new Error(`no feature of this app makes the call "${kind}"`)
+        return await call(await this.#joined.promise, task)
+      }
     }
   }
 

@@ -1,7 +1,7 @@
 /** What each call must have led to. */
 import { isDeepStrictEqual } from 'node:util'
 import { pauseMsMax } from './plan.ts'
-import { type DayRecord, draftSteps, steps, streamItems } from './records.ts'
+import { type DayRecord, diskNodeIds, draftSteps, steps, streamItems } from './records.ts'
 
 /** A call, and all later records with its id. */
 export type CallHistory = [Extract<DayRecord, { type: 'call' }>, ...DayRecord[]]
@@ -15,6 +15,8 @@ export interface Lifetime {
 export interface CallFault {
   readonly what: string
   readonly remark?: string
+  /** Only a fault with a cause can be the result of a disruption. */
+  readonly cause?: 'failure' | 'loss' | 'draft'
 }
 
 /** A copy, or the gossip about a join, may be in flight for this long, because either end may be paused. */
@@ -34,22 +36,34 @@ export function faultOfCall(
   if (kind !== 'idempotent request' && new Set(effects).size < effects.length)
     return { what: 'took effect twice' }
   const rejected = history.find((one) => one.type === 'rejected')
-  if (rejected !== undefined) return { what: `failed with ${rejected.code}` }
+  if (kind === 'atomic broadcast' && effects.length > 0) {
+    if (rejected !== undefined) return { what: 'was aborted and handled' }
+    if (effects.length < diskNodeIds.length) return { what: 'was handled by only some nodes' }
+  }
+  if (rejected !== undefined) return { what: `failed with ${rejected.code}`, cause: 'failure' }
   const resolved = history.find((one) => one.type === 'resolved')
   if (resolved === undefined) return { what: 'never ended' }
-  if (
-    kind === 'stream'
-      ? !isDeepStrictEqual(resolved.reply, rows)
-      : kind.endsWith('request') && resolved.reply !== id
-  )
+  const reply = expectedReply(history)
+  if (reply !== undefined && !isDeepStrictEqual(resolved.reply, reply))
     return { what: 'got a wrong reply' }
-  const parts = kind.startsWith('job with') ? steps : [id]
+  const parts =
+    kind === 'atomic broadcast' ? diskNodeIds : kind.startsWith('job with') ? steps : [id]
   const owed = isForAll ? receiversOf(history, resolved.atMs, replicas) : parts
   const missing = owed.filter((one) => !effects.includes(one))
   if (missing.length === 0)
     return kind === 'job with a replacement' ? faultOfDraft(history, effects) : null
   const clues = isForAll ? history.filter(({ by }) => missing.includes(by)) : history
-  return { what: `was lost, ${causeOf(clues)}`, remark: `no effect for ${missing.join(', ')}` }
+  return {
+    what: `was lost, ${causeOf(clues)}`,
+    remark: `no effect for ${missing.join(', ')}`,
+    cause: 'loss',
+  }
+}
+
+function expectedReply([{ kind, id }]: CallHistory): unknown {
+  if (kind === 'stream') return rows
+  if (kind === 'job with a result') return steps.map((step) => `${id} ${step}`)
+  return kind.endsWith('request') ? id : undefined
 }
 
 /** A job that was replaced stops there. Any other finishes all its steps before its replacement starts. */
@@ -58,24 +72,11 @@ function faultOfDraft(history: CallHistory, effects: readonly string[]): CallFau
   if (replacedAt === -1)
     return isDeepStrictEqual(effects, [...draftSteps, ...steps])
       ? null
-      : { what: 'did not let the earlier job finish' }
+      : { what: 'did not let the earlier job finish', cause: 'draft' }
   const isOfDraft = (one: DayRecord) => one.type === 'effect' && draftSteps.includes(one.step ?? '')
-  return history.slice(replacedAt).some(isOfDraft) ? { what: 'ran the replaced job' } : null
-}
-
-/** A kill may fail or lose a call, and repeat a job. Returns the fault unless a kill can explain it. */
-export function despiteKills(
-  fault: CallFault | null,
-  history: CallHistory,
-  killedMs: ReadonlyMap<string, number>,
-): CallFault | null {
-  const [{ kind, by, atMs }] = history
-  if (fault?.what === 'never ended') return killedMs.has(by) ? null : fault
-  if (fault?.what === 'took effect twice') return kind.startsWith('job') ? null : fault
-  // A request that has met two deaths may have caused them, so it rightly gets no third attempt.
-  const rejectedMs = history.find(({ type }) => type === 'rejected')?.atMs ?? -1
-  if ([...killedMs.values()].filter((ms) => ms >= atMs && ms <= rejectedMs).length > 1) return null
-  return kind === 'idempotent request' || fault?.what === 'got a wrong reply' ? fault : null
+  return history.slice(replacedAt).some(isOfDraft)
+    ? { what: 'ran the replaced job', cause: 'draft' }
+    : null
 }
 
 /** The replicas that served throughout the call, and those that started its handler while they served. */

@@ -37,6 +37,11 @@ export const carts = contract('carts', {
   add: request({ input: task, output: z.string() }),
   touch: message({ payload: task }),
 })
+export const reports = contract('reports', {
+  compile: job({ payload: task, result: z.array(z.string()) }),
+})
+export const payments = contract('payments', { charge: job({ payload: task }) })
+export const news = contract('news', { said: message({ payload: task }) })
 export const shipping = contract('shipping', {
   mail: job({ payload: task }),
   fulfil: job({ payload: task }),

@@ -1,11 +1,10 @@
-import {
-  type CallFault,
-  type CallHistory,
-  despiteKills,
-  faultOfCall,
-  type Lifetime,
-} from './call-rules.ts'
+import type { CallHistory, Lifetime } from './call-rules.ts'
+import { DataRules } from './data-rules.ts'
+import { Disruptions } from './disruptions.ts'
+import { LockRules } from './lock-rules.ts'
+import { everyday, type Profile } from './profile.ts'
 import type { DayRecord, Report } from './records.ts'
+import { type Recovery, RecoveryRules } from './recovery-rules.ts'
 import { TickRules } from './tick-rules.ts'
 
 /** All faults of one kind. */
@@ -22,8 +21,10 @@ export interface Finding {
 const horizonMs = 180_000
 const eventsMax = 1_000
 const contextMs = 5_000
+/** These would drown the events around a finding. */
+const routineTypes: readonly DayRecord['type'][] = ['tick', 'register', 'row', 'booked', 'view']
 
-/** Judges a day by the records of its app, as they arrive. It excuses only what a kill explains. */
+/** Judges a day by the records of its app, as they arrive. It excuses only what a disruption explains. */
 export class Judge {
   /** How often each kind of call, origin and record has occurred. */
   readonly counts: Record<string, number> = {}
@@ -31,27 +32,52 @@ export class Judge {
   readonly #calls = new Map<string, CallHistory>()
   readonly #replicas = new Map<string, Lifetime>()
   readonly #counters = new Map<string, Extract<DayRecord, { type: 'counted' }>>()
-  readonly #locks = new Map<string, Extract<DayRecord, { token: number }>>()
   readonly #events: DayRecord[] = []
-  readonly #ticks = new TickRules((...fault) => this.#reportUnlessKilled(...fault))
-  readonly #killed = new Map<string, number>()
+  readonly #disruptions = new Disruptions()
+  readonly #data = new DataRules()
+  readonly #ticks: TickRules
+  readonly #locks: LockRules
+  readonly #recovery: RecoveryRules
+  readonly #profile: Profile
   #startMs: number | null = null
+
+  constructor(profile: Profile = everyday) {
+    this.#profile = profile
+    this.#ticks = new TickRules(this.#report, this.#disruptions, profile.hasSchedules)
+    this.#locks = new LockRules(this.#report, this.#disruptions, profile.leaseMs)
+    this.#recovery = new RecoveryRules(this.#report, profile)
+  }
+
+  get recoveries(): readonly Recovery[] {
+    return this.#recovery.recoveries
+  }
+
+  /** Whether all work has resumed since the last fault. */
+  get isRecovered(): boolean {
+    return this.#recovery.isRecovered
+  }
+
+  /** For each order, the time from just before its commit to the first start of its handler. */
+  get startDelaysMs(): readonly number[] {
+    return this.#data.startDelaysMs
+  }
 
   add(record: DayRecord): void {
     this.#startMs ??= record.atMs
     const name = record.type === 'call' ? record.kind : record.type
     this.counts[name] = (this.counts[name] ?? 0) + 1
     if (record.type === 'call') this.counts[record.origin] = (this.counts[record.origin] ?? 0) + 1
+    const history = 'id' in record ? this.#addToCall(record) : undefined
+    this.#disruptions.add(record)
     this.#ticks.add(record)
-    if (record.type === 'call') this.#calls.set(record.id, [record])
-    else if ('id' in record) {
-      const history = this.#calls.get(record.id)
-      if (history === undefined) this.#report('a call is unknown, or went on for minutes', [record])
-      else history.push(record)
-    } else if (record.type === 'counted') this.#counted(record)
-    else if ('token' in record) this.#lockChanged(record)
-    else if (record.type === 'tick') this.#forgetBefore(record.atMs - horizonMs)
-    else this.#happened(record)
+    this.#data.add(record, history)
+    this.#recovery.add(record, history)
+    if (record.type === 'counted') this.#counted(record)
+    else if ('token' in record) this.#locks.add(record)
+    else if (!('id' in record) && !routineTypes.includes(record.type)) this.#happened(record)
+    // Every day has one of these every few seconds.
+    if (record.type === 'tick' || record.type === 'killed')
+      this.#forgetBefore(record.atMs - horizonMs - this.#disruptions.longestOutageMs)
   }
 
   /** Whether nothing is outstanding that more time could bring. */
@@ -59,7 +85,7 @@ export class Judge {
     const isOver = (history: CallHistory): boolean =>
       history.some(
         ({ type }) => type === 'rejected' || (type === 'aborted' && history[0].kind === 'message'),
-      ) || this.#faultOf(history) === null
+      ) || this.#disruptions.faultOf(history, this.#replicas) === null
     return this.#ticks.overdue(nowMs).length === 0 && [...this.#calls.values()].every(isOver)
   }
 
@@ -69,14 +95,18 @@ export class Judge {
     const end: DayRecord = { type: 'event', text: 'the day ends', by: 'operator', atMs: nowMs }
     for (const policy of this.#ticks.overdue(nowMs))
       this.#report(`a schedule (${policy}) stopped`, [end])
+    this.#recovery.end()
+    this.#data.check(this.#report)
     if (this.counts.effect === undefined) this.#report('the app did nothing', [end])
     return [...this.#findings.values()].sort((a, b) => a.atMs - b.atMs)
   }
 
-  #faultOf(history: CallHistory): CallFault | null {
-    const fault = faultOfCall(history, this.#replicas)
-    if (this.#killed.size === 0) return fault
-    return despiteKills(fault, history, this.#killed)
+  #addToCall(record: Extract<DayRecord, { id: string }>): CallHistory | undefined {
+    if (record.type === 'call') this.#calls.set(record.id, [record])
+    const history = this.#calls.get(record.id)
+    if (history === undefined) this.#report('a call is unknown, or went on for minutes', [record])
+    else if (record.type !== 'call') history.push(record)
+    return history
   }
 
   #counted(record: Extract<DayRecord, { type: 'counted' }>): void {
@@ -86,21 +116,19 @@ export class Judge {
     this.#counters.set(record.key, record)
   }
 
-  #lockChanged(record: Extract<DayRecord, { token: number }>): void {
-    const last = this.#locks.get(record.name)
-    this.#locks.set(record.name, record)
-    if (last === undefined || record.type === 'unlocked') return
-    if (last.type === 'locked' && !this.#killed.has(last.by))
-      this.#report('a lock had two holders', [last, record])
-    else if (record.token <= last.token)
-      this.#report('a fencing token did not grow', [last, record])
-  }
-
   #happened(record: DayRecord): void {
     if (this.#events.push(record) > eventsMax) this.#events.shift()
     const { type, by, atMs } = record
     if (type === 'crashed') this.#report('a process failed', [record])
-    if (type === 'killed') this.#killed.set(by, atMs)
+    if (type === 'joined' && record.tookMs > this.#profile.joinMsMax)
+      this.#report('a node took too long to start', [record])
+    if (type === 'repaired') {
+      const serving = [...this.#replicas].filter(([, { terminatingMs }]) => terminatingMs > atMs)
+      this.#recovery.begin(
+        record,
+        serving.map(([name]) => name),
+      )
+    }
     if (type === 'serving')
       this.#replicas.set(by, {
         servingMs: atMs,
@@ -128,7 +156,9 @@ export class Judge {
     const namesKilled = (one: DayRecord): boolean =>
       one.type === 'resolved' &&
       one.atMs >= terminatingMs &&
-      [...this.#killed.keys()].some((name) => JSON.stringify(one.reply).includes(name))
+      [...this.#disruptions.killedMs.keys()].some((name) =>
+        JSON.stringify(one.reply).includes(name),
+      )
     return [...this.#calls.values()].some(
       (history) =>
         history[0].kind === 'broadcast' && history[0].by === by && history.some(namesKilled),
@@ -139,7 +169,7 @@ export class Judge {
     for (const [id, history] of this.#calls) {
       const [{ atMs, kind, origin }] = history
       if (atMs >= limitMs) break
-      const fault = this.#faultOf(history)
+      const fault = this.#disruptions.faultOf(history, this.#replicas)
       if (fault !== null) this.#report(`${kind} (${origin}) ${fault.what}`, history, fault.remark)
       this.#calls.delete(id)
     }
@@ -147,9 +177,9 @@ export class Judge {
       if (terminatingMs < limitMs) this.#replicas.delete(name)
   }
 
-  /** A killed process takes its ticks, its publications and its last records with it. */
+  /** A killed process takes its publications and its last records with it. */
   readonly #reportUnlessKilled: Report = (...fault) => {
-    if (this.#killed.size === 0) this.#report(...fault)
+    if (!this.#disruptions.hasLostProcess) this.#report(...fault)
   }
 
   readonly #report: Report = (kind, evidence, remark = '') => {
@@ -159,7 +189,7 @@ export class Judge {
       return
     }
     const startMs = this.#startMs ?? 0
-    const [firstMs, lastMs] = [evidence[0]?.atMs ?? 0, evidence.at(-1)?.atMs ?? 0]
+    const [firstMs, lastMs] = [evidence[0]?.atMs ?? startMs, evidence.at(-1)?.atMs ?? 0]
     const around = this.#events.filter(
       ({ atMs }) => atMs > firstMs - contextMs && atMs < lastMs + contextMs,
     )

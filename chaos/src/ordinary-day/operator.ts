@@ -1,10 +1,11 @@
 /** Carries out the events of a day, on simulated or real processes. */
 import type { Burst } from './app.ts'
 import type { Backlog, DayEvent, MainEvent, SideEvent } from './plan.ts'
+import type { Profile } from './profile.ts'
 import type { Fact } from './records.ts'
 
 export interface AppProcess {
-  /** The id of its node. */
+  /** Its name in the records. Without a preset, it is also the id of its node. */
   readonly name: string
   endTraffic(): Promise<unknown>
   burst(burst: Burst): Promise<unknown>
@@ -17,8 +18,9 @@ export interface AppProcess {
   resume(): void
 }
 
-export interface Platform {
-  start(role: 'replica' | 'script', release: string | null, version: number): Promise<AppProcess>
+export interface Platform<Process extends AppProcess = AppProcess> {
+  readonly profile: Profile
+  start(role: 'replica' | 'script', release: string | null, version: number): Promise<Process>
   sleep(ms: number): Promise<void>
   record(by: string, fact: Fact): void
   /** Whether every call so far has had its effects. */
@@ -37,41 +39,68 @@ const backlogPerReplica = 320
 /** The default of `request`. A handler of 2 s can run twice in this time. */
 const defaultTimeoutMs = 5_000
 const lastTrafficMs = 3_000
-/** How long the last jobs may take. */
-const settleMsMax = 30_000
 const pollMs = 250
 
-export class Operator {
-  readonly #platform: Platform
+export class Operator<Process extends AppProcess = AppProcess> {
+  readonly #platform: Platform<Process>
   /** The replicas that get outside traffic, the oldest first. */
-  readonly #serving = new Set<AppProcess>()
+  readonly #serving = new Set<Process>()
   /** Includes those that are shutting down. */
-  readonly #running = new Set<AppProcess>()
+  readonly #running = new Set<Process>()
   #release: string | null = null
   #version = 0
 
-  constructor(platform: Platform) {
+  constructor(platform: Platform<Process>) {
     this.#platform = platform
+  }
+
+  /** The replicas that serve, the oldest first. */
+  get replicas(): Process[] {
+    return [...this.#serving]
   }
 
   async run({ replicas, events, release = null }: Day): Promise<void> {
     const platform = this.#platform
     this.#release = release
-    await this.#start(replicas)
+    await this.start(replicas)
     for (const { afterMs, meanwhile = [], ...event } of events) {
       await platform.sleep(afterMs)
       const beside = meanwhile.map((one) =>
-        platform.sleep(one.afterMs).then(() => this.#carryOut(one, true)),
+        platform.sleep(one.afterMs).then(() => this.carryOut(one, true)),
       )
-      await Promise.all([this.#carryOut(event, false), ...beside])
+      await Promise.all([this.carryOut(event), ...beside])
     }
     await platform.sleep(lastTrafficMs)
+    await this.finish()
+  }
+
+  /** Ends the outside traffic, and waits for the effects of its last calls. */
+  async finish(): Promise<void> {
+    const platform = this.#platform
     await Promise.all([...this.#serving].map((one) => one.endTraffic()))
-    for (let ms = 0; ms < settleMsMax && !platform.isSettled(); ms += pollMs)
+    for (let ms = 0; ms < platform.profile.settleMsMax && !platform.isSettled(); ms += pollMs)
       await platform.sleep(pollMs)
   }
 
-  async #carryOut(event: MainEvent, isBeside: boolean): Promise<void> {
+  async start(count: number): Promise<void> {
+    const startOne = async (): Promise<void> => {
+      const replica = await this.#platform.start('replica', this.#release, this.#version)
+      this.#serving.add(replica)
+      this.#running.add(replica)
+    }
+    await Promise.all(Array.from({ length: count }, startOne))
+  }
+
+  async kill(replicas: readonly Process[]): Promise<void> {
+    for (const replica of replicas) {
+      this.#serving.delete(replica)
+      this.#running.delete(replica)
+      this.#platform.record(replica.name, { type: 'killed' })
+    }
+    await Promise.all(replicas.map((replica) => replica.kill()))
+  }
+
+  async carryOut(event: MainEvent, isBeside = false): Promise<void> {
     const { kind, ...settings } = event
     this.#note({ type: 'event', text: `${kind} ${JSON.stringify(settings)}` })
     switch (event.kind) {
@@ -79,7 +108,7 @@ export class Operator {
         return await this.#deploy(event)
       case 'scale': {
         const surplus = this.#serving.size - event.to
-        if (surplus <= 0) return await this.#start(-surplus)
+        if (surplus <= 0) return await this.start(-surplus)
         return await this.#stop([...this.#serving].slice(0, surplus), event.backlog)
       }
       case 'full stop':
@@ -91,7 +120,7 @@ export class Operator {
       case 'script':
         return await this.#script(event, isBeside)
       case 'kill':
-        return await this.#kill(event)
+        return await this.#killAmidRequests(event)
       case 'nothing':
     }
   }
@@ -107,12 +136,12 @@ export class Operator {
     // Stopping the only replica first would be an outage.
     const order = this.#serving.size === 1 ? 'before' : starts
     for (const [at, old] of [...this.#serving].entries()) {
-      if (order === 'before') await this.#start(1)
+      if (order === 'before') await this.start(1)
       await Promise.all([
         this.#stop([old], backlogs[at] ?? null),
-        this.#start(order === 'with' ? 1 : 0),
+        this.start(order === 'with' ? 1 : 0),
       ])
-      if (order === 'after') await this.#start(1)
+      if (order === 'after') await this.start(1)
     }
   }
 
@@ -123,13 +152,17 @@ export class Operator {
     this.#note({ type: 'stopped' })
     await this.#platform.sleep(downMs)
     this.#note({ type: 'restarting' })
-    await this.#start(all.length)
+    await this.start(all.length)
     this.#note({ type: 'restarted' })
   }
 
-  async #kill({ which, workMs, intoWorkMs }: Extract<MainEvent, { kind: 'kill' }>): Promise<void> {
+  async #killAmidRequests({
+    which,
+    workMs,
+    intoWorkMs,
+  }: Extract<MainEvent, { kind: 'kill' }>): Promise<void> {
     const platform = this.#platform
-    const victim = [...this.#serving][Math.floor(which * this.#serving.size)] as AppProcess
+    const victim = [...this.#serving][Math.floor(which * this.#serving.size)] as Process
     this.#serving.delete(victim)
     this.#running.delete(victim)
     const ask = (count: number) =>
@@ -141,11 +174,10 @@ export class Operator {
     // Calls that have started on the victim must fit the retry budget, but those after its death need not.
     await ask(9)
     await platform.sleep(intoWorkMs)
-    platform.record(victim.name, { type: 'killed' })
-    await victim.kill()
+    await this.kill([victim])
     await ask(90)
     // These calls end before the next event, so that none of them meets two kills.
-    await Promise.all([this.#start(1), platform.sleep(defaultTimeoutMs)])
+    await Promise.all([this.start(1), platform.sleep(defaultTimeoutMs)])
   }
 
   async #script(
@@ -171,16 +203,7 @@ export class Operator {
     process.resume()
   }
 
-  async #start(count: number): Promise<void> {
-    const startOne = async (): Promise<void> => {
-      const replica = await this.#platform.start('replica', this.#release, this.#version)
-      this.#serving.add(replica)
-      this.#running.add(replica)
-    }
-    await Promise.all(Array.from({ length: count }, startOne))
-  }
-
-  async #stop(replicas: readonly AppProcess[], backlog: Backlog | null): Promise<void> {
+  async #stop(replicas: readonly Process[], backlog: Backlog | null): Promise<void> {
     const endTraffic = () => Promise.all(replicas.map((one) => one.endTraffic()))
     for (const one of replicas) this.#serving.delete(one)
     await endTraffic()
@@ -192,7 +215,7 @@ export class Operator {
       // A burst of requests is outside traffic too.
       await endTraffic()
     }
-    const terminate = async (replica: AppProcess): Promise<void> => {
+    const terminate = async (replica: Process): Promise<void> => {
       this.#platform.record(replica.name, { type: 'terminating' })
       await replica.terminate()
       this.#running.delete(replica)

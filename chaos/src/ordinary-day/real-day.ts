@@ -1,139 +1,89 @@
-/** The ordinary day with real processes on PostgreSQL. */
-import { randomBytes } from 'node:crypto'
+/** The ordinary day with real processes. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
-import { fileURLToPath } from 'node:url'
-import { generateSecret } from 'nodosum'
-import { PostgresServer } from '../../../tools/test-support/src/postgres-server.ts'
-import { compileCache, ProcessHarness } from '../process-harness.ts'
-import { releaseOptions, workspace } from '../releases.ts'
-import type { DayOrder, DaySettings } from './day-process.ts'
-import { type Finding, Judge } from './judge.ts'
-import { type AppProcess, type Day, Operator, type Platform } from './operator.ts'
-import type { Fact } from './records.ts'
-import { SharedJournal } from './shared-journal.ts'
+import type { NodeOptions } from 'nodosum'
+import type { Finding, Judge } from './judge.ts'
+import { createLedger, readLedger } from './ledger.ts'
+import { type Day, Operator } from './operator.ts'
+import { everyday, type Profile } from './profile.ts'
+import { RealPlatform, type RealProcess } from './real-platform.ts'
+import type { LedgerRow } from './records.ts'
+import { onLoopback, type Site } from './sites.ts'
 
-export interface DayResult {
-  readonly counts: Readonly<Record<string, number>>
+export interface DayResult extends Pick<Judge, 'counts' | 'recoveries' | 'startDelaysMs'> {
   readonly findings: readonly Finding[]
   /** Has the journal. It is kept only if there are findings. */
   readonly directory: string
 }
 
-const program = join(import.meta.dirname, 'day-process.ts')
-const connectionsMax = 150
-/** A process that takes longer over a command or its shutdown is killed, which fails the day. */
-const patienceMs = 90_000
-
-export async function runRealDay(day: Day): Promise<DayResult> {
-  await using cleanup = new AsyncDisposableStack()
-  const server = cleanup.adopt(await PostgresServer.start(connectionsMax), (one) => one.stop())
-  await server.pool.query('CREATE TABLE carts (key text PRIMARY KEY, count integer)')
-  const directory = mkdtempSync(join(tmpdir(), 'nodosum-day-'))
-  const platform = cleanup.use(new RealPlatform(directory, server.url()))
-  await new Operator(platform)
-    .run(day)
-    .catch((error: unknown) =>
-      platform.record('operator', { type: 'crashed', text: String(error) }),
-    )
-  const judge = platform.updatedJudge()
-  const findings = judge.verdict(Date.now())
-  if (findings.length === 0) rmSync(directory, { recursive: true })
-  return { counts: judge.counts, findings, directory }
+interface Setup<Where extends Site> {
+  readonly profile: Profile
+  /** Options for all nodes, beside those of the site. */
+  readonly options: Partial<NodeOptions>
+  openSite(cleanup: AsyncDisposableStack, directory: string): Promise<Where>
 }
 
-class RealPlatform implements Platform {
-  readonly #harness: ProcessHarness<DayOrder>
-  readonly #journalFile: string
-  readonly #journal: SharedJournal
-  readonly #variables: Readonly<Record<string, string>>
-  readonly #judge = new Judge()
-  /** After a failure, the events that overlap it must not start another process. */
-  readonly #ended = new AbortController()
+/** A day with a site and traffic of its own, and with a script of faults in place of the seeded events. */
+export interface Preset<Where extends Site> extends Setup<Where> {
+  readonly replicas: number
+  injectFaults(stage: Stage<Where>): Promise<void>
+}
 
-  constructor(directory: string, databaseUrl: string) {
-    this.#harness = new ProcessHarness(program, directory)
-    this.#journalFile = join(directory, 'journal.jsonl')
-    this.#journal = new SharedJournal(this.#journalFile)
-    this.#variables = {
-      ...compileCache,
-      DATABASE_URL: databaseUrl,
-      NODOSUM_SECRET: generateSecret(),
-    }
-  }
+export interface Stage<Where extends Site = Site> {
+  readonly site: Where
+  readonly platform: RealPlatform
+  readonly operator: Operator<RealProcess>
+}
 
-  async start(
-    role: DaySettings['role'],
-    release: string | null,
-    version: number,
-  ): Promise<AppProcess> {
-    this.#ended.signal.throwIfAborted()
-    const name = `${role}-${randomBytes(4).toString('hex')}`
-    const settings: DaySettings = { name, role, version, journalFile: this.#journalFile }
-    const options = releaseOptions(release)
-    // Under its own name, the harness would remember every process of a long day.
-    const child = await this.#harness.start(role, [settings], {
-      ...options,
-      env: { ...options.env, ...this.#variables },
-    })
-    const loaded = fileURLToPath(String(await child.ready))
-    if (!loaded.startsWith(join(release ?? workspace, 'packages')))
-      throw new Error(`${name} loaded the wrong release: ${loaded}`)
-    let mayExit = role === 'script'
-    void child.ended.then(() => {
-      if (!mayExit) this.record(name, { type: 'crashed', text: 'it exited without SIGTERM' })
-    })
-    const orKill = async (work: Promise<unknown>): Promise<void> => {
-      const timer = setTimeout(() => {
-        this.record(name, { type: 'crashed', text: `it hung for ${patienceMs} ms` })
-        child.signal('SIGKILL')
-      }, patienceMs)
-      await work.finally(() => clearTimeout(timer))
-    }
-    return {
-      name,
-      endTraffic: () => orKill(child.ask({ order: 'end-traffic' })),
-      burst: (burst) => orKill(child.ask({ order: 'burst', burst })),
-      runScript: (last) => child.stop({ order: 'run-script', last }, patienceMs),
-      terminate: () => {
-        mayExit = true
-        child.signal('SIGTERM')
-        return orKill(child.ended)
-      },
-      kill: () => {
-        mayExit = true
-        child.signal('SIGKILL')
-        return child.ended
-      },
-      pause: () => child.signal('SIGSTOP'),
-      resume: () => child.signal('SIGCONT'),
-    }
-  }
+export function runRealDay(day: Day): Promise<DayResult> {
+  const setup = { profile: everyday, options: {}, openSite: onLoopback }
+  return runOnStage(setup, ({ operator }) => operator.run(day))
+}
 
-  sleep(ms: number): Promise<void> {
-    return sleep(ms, undefined, { signal: this.#ended.signal })
-  }
+export function runPreset<Where extends Site>(preset: Preset<Where>): Promise<DayResult> {
+  return runOnStage(preset, async (stage) => {
+    const { site, platform, operator } = stage
+    await operator.start(preset.replicas)
+    await platform.awaitRecovery('the start')
+    await preset.injectFaults(stage)
+    await operator.finish()
+    // A killed caller may have stored work whose outcome it never recorded.
+    if (platform.count('killed') > 0)
+      await platform.until('the store was empty', async () => (await countStored(stage)) === 0)
+    const rows = await site.database?.pool.query<LedgerRow>(readLedger)
+    for (const row of rows?.rows ?? []) platform.record('database', { type: 'row', ...row })
+  })
+}
 
-  record(by: string, fact: Fact): void {
-    if (this.#ended.signal.aborted) return
-    this.#journal.append(by, fact)
-    this.updatedJudge()
-  }
+async function countStored({ site, operator }: Stage): Promise<number> {
+  if (site.database !== undefined)
+    return (await site.database.pool.query('SELECT FROM nodosum.messages')).rows.length
+  const counts = await Promise.all(operator.replicas.map((one) => one.countStored()))
+  return counts.reduce((sum, count) => sum + count, 0)
+}
 
-  isSettled(): boolean {
-    return this.updatedJudge().isSettled(Date.now())
-  }
-
-  updatedJudge(): Judge {
-    for (const record of this.#journal.readNew()) this.#judge.add(record)
-    return this.#judge
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    this.#ended.abort()
-    await this.#harness.end()
-    this.#journal[Symbol.dispose]()
-  }
+async function runOnStage<Where extends Site>(
+  setup: Setup<Where>,
+  play: (stage: Stage<Where>) => Promise<void>,
+): Promise<DayResult> {
+  await using cleanup = new AsyncDisposableStack()
+  const directory = mkdtempSync(join(tmpdir(), 'nodosum-day-'))
+  let findings: readonly Finding[] = []
+  // This runs last, when no process writes to the directory any more.
+  cleanup.defer(() => {
+    if (findings.length === 0) rmSync(directory, { recursive: true })
+  })
+  const site = await setup.openSite(cleanup, directory)
+  await site.database?.pool.query(
+    `CREATE TABLE carts (key text PRIMARY KEY, count integer); ${createLedger}`,
+  )
+  const platform = cleanup.use(new RealPlatform(directory, site, setup.profile, setup.options))
+  await play({ site, platform, operator: new Operator(platform) }).catch((error: unknown) =>
+    platform.record('operator', { type: 'crashed', text: String(error) }),
+  )
+  const judge = platform.updatedJudge()
+  findings = judge.verdict(Date.now())
+  const { counts, recoveries, startDelaysMs } = judge
+  return { counts, recoveries, startDelaysMs, findings, directory }
 }

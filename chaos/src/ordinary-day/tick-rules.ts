@@ -1,3 +1,4 @@
+import type { Disruptions } from './disruptions.ts'
 import {
   type DayRecord,
   missedAfterMs,
@@ -22,13 +23,17 @@ const outagesMax = 10
 /** Checks that the ticks of each schedule run once and in order, except those that a full stop makes it drop. */
 export class TickRules {
   readonly #report: Report
+  readonly #disruptions: Disruptions
+  readonly #policies: readonly Policy[]
   readonly #outages: Outage[] = []
   /** The planned time up to which each schedule is accounted for. */
   readonly #lastMs = new Map<Policy, number>()
   #firstServingMs = Number.POSITIVE_INFINITY
 
-  constructor(report: Report) {
+  constructor(report: Report, disruptions: Disruptions, hasSchedules: boolean) {
+    this.#policies = hasSchedules ? policies : []
     this.#report = report
+    this.#disruptions = disruptions
   }
 
   add(record: DayRecord): void {
@@ -46,12 +51,16 @@ export class TickRules {
 
   /** The schedules that are behind. */
   overdue(nowMs: number): Policy[] {
-    return policies.filter((policy) => this.#owedBefore(policy, nowMs - electionMs) > 0)
+    return this.#policies.filter((policy) => this.#owedBefore(policy, nowMs - electionMs) > 0)
   }
 
   #ticked(tick: Extract<DayRecord, { type: 'tick' }>): void {
     const { policy, plannedMs } = tick
-    const report = (what: string): void => this.#report(`a tick (${policy}) ${what}`, [tick])
+    const report = (what: string): void => {
+      // A disruption may repeat any tick, and make it late enough for `skip` and `latest` to drop it.
+      if (this.#disruptions.hasAny && !(policy === 'all' && what === 'was lost')) return
+      this.#report(`a tick (${policy}) ${what}`, [tick])
+    }
     if (plannedMs <= (this.#lastMs.get(policy) ?? -1)) return report('ran twice or out of order')
     if (this.#owedBefore(policy, plannedMs) > 0) report('was lost')
     const droppedMs = plannedMs + droppedAfterMs[policy]

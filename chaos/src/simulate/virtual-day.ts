@@ -5,6 +5,7 @@ import { App, type Host } from '../ordinary-day/app.ts'
 import { Judge } from '../ordinary-day/judge.ts'
 import { type AppProcess, Operator, type Platform } from '../ordinary-day/operator.ts'
 import { type DayEvent, planKills, planRounds } from '../ordinary-day/plan.ts'
+import { everyday, type Profile } from '../ordinary-day/profile.ts'
 import type { Fact } from '../ordinary-day/records.ts'
 import type { ClusterScenario, ClusterWorkload } from './cluster/run-cluster.ts'
 import type { SimulatedCluster } from './cluster/simulated-cluster.ts'
@@ -45,6 +46,7 @@ function replicasOf({ ids }: SimulatedCluster): number {
 }
 
 class VirtualDay implements ClusterWorkload, Platform {
+  readonly profile: Profile = { ...everyday, callEveryMs: 300 }
   readonly #cluster: SimulatedCluster
   readonly #events: Iterable<DayEvent>
   readonly #judge = new Judge()
@@ -154,7 +156,7 @@ class VirtualDay implements ClusterWorkload, Platform {
     return {
       name: process.id,
       version: this.#versions.get(process.id) ?? 0,
-      callEveryMs: 300,
+      profile: this.profile,
       random: () => process.random.float(),
       sleep,
       record: (fact) => {

@@ -1,43 +1,18 @@
 // @module-tag ci
 import { expect, it } from 'vitest'
 import { Judge } from '../../src/ordinary-day/judge.ts'
-import type { CallKind, DayRecord, Fact, Policy } from '../../src/ordinary-day/records.ts'
+import { called, type Entry, effect, id, judge, killed, made, step, ticks } from './entries.ts'
 
-type Entry = Fact & Partial<Pick<DayRecord, 'by' | 'atMs'>>
-
-const id = 'a/1'
-const effect: Entry = { type: 'effect', id }
-const called = (kind: CallKind): Entry => ({ type: 'call', id, kind, origin: 'outside', to: 'b' })
-const made = (kind: CallKind, reply: unknown = id): Entry[] => [
-  called(kind),
-  { type: 'resolved', id, reply },
-]
-const step = (name: string): Entry => ({ type: 'effect', id, step: name })
 const lock = (type: 'locked' | 'unlocked', token: number): Entry => ({ type, name: 'x', token })
 const counted: Entry = { type: 'counted', key: 'x', count: 1 }
 const leaves: Entry = { type: 'terminating', by: 'b', atMs: 6_000 }
-const killed: Entry = { type: 'killed', by: 'b' }
 const rejected: Entry = { type: 'rejected', id, code: 'X', text: '' }
-const ticks = (policy: Policy, ...seconds: number[]): Entry[] =>
-  seconds.map((second) => ({ type: 'tick', policy, plannedMs: second * 1_000 }))
 const outage: Entry[] = [
   { type: 'stopping', atMs: 7_000 },
   { type: 'stopped', atMs: 8_000 },
   { type: 'restarting', atMs: 34_000 },
   { type: 'restarted', atMs: 35_000 },
 ]
-
-/** Judges the entries, after two replicas have started and handled a message. */
-function judge(entries: readonly Entry[], endMs = 10_000) {
-  const judge = new Judge()
-  const start: Entry[] = [
-    { type: 'serving', atMs: 0 },
-    { type: 'serving', by: 'b', atMs: 0 },
-    ...[...made('message'), effect].map((one) => ({ ...one, id: 'a/0' })),
-  ]
-  for (const entry of [...start, ...entries]) judge.add({ by: 'a', atMs: 5_000, ...entry })
-  return judge.verdict(endMs)
-}
 
 it.each<[string, Entry[]]>([
   [

@@ -1,24 +1,21 @@
 // @module-tag ci
 import { seededRandom } from '@nodosum/kernel'
-import { expect, it } from 'vitest'
+import { it } from 'vitest'
 import {
   requireAbilities,
   requirePrograms,
 } from '../../../tools/test-support/src/system-programs.ts'
 import { sized } from '../../../tools/test-support/src/test-mode.ts'
-import { formatFinding } from '../../src/ordinary-day/judge.ts'
 import type { Day } from '../../src/ordinary-day/operator.ts'
 import { type Backlog, planEventsFor, planKills } from '../../src/ordinary-day/plan.ts'
 import { runRealDay } from '../../src/ordinary-day/real-day.ts'
 import { callKinds } from '../../src/ordinary-day/records.ts'
+import { expectFaultless } from './expect-faultless.ts'
 
 async function expectNoLoss(day: Day, milestone = 'restarted'): Promise<void> {
   requirePrograms('pg_ctlcluster')
   requireAbilities('signals')
-  const { findings, counts, directory } = await runRealDay(day)
-  expect(findings.map(formatFinding), `the journal is in ${directory}`).toEqual([])
-  for (const kind of [...callKinds, 'tick', 'drained', 'new method', milestone])
-    expect(counts[kind], kind).toBeGreaterThan(0)
+  expectFaultless(await runRealDay(day), [...callKinds, 'tick', 'drained', 'new method', milestone])
 }
 
 it('real processes lose nothing in a deploy with backlogs, a pause, a script and a full stop', {

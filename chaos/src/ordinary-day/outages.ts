@@ -1,20 +1,15 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { PostgresServer } from '../../../tools/test-support/src/postgres-server.ts'
-import type { SwitchedNetwork } from '../switched-network.ts'
-
-export const primaryHost = 0
-const standbyHost = 1
-export const firstNodeHost = 2
+import type { PostgresServer } from '../../../tools/test-support/src/postgres-server.ts'
+import type { Platform } from './operator.ts'
+import {
+  type DatabaseSite,
+  type NetworkSite,
+  primaryHost,
+  standbyHost,
+  startDatabase,
+} from './sites.ts'
 
 const replayTimeoutMs = 60_000
-
-interface Target {
-  readonly network: SwitchedNetwork
-  readonly nodeHosts: readonly number[]
-  readonly primary: PostgresServer
-  /** Runs its callbacks when the run ends. */
-  readonly cleanup: AsyncDisposableStack
-}
 
 /** An outage of the database. */
 export interface Outage {
@@ -24,16 +19,39 @@ export interface Outage {
   end(): Promise<void>
 }
 
-/** The primary drops all packets of the nodes for good, and its standby takes over its address. */
-async function silent({ network, nodeHosts, primary, cleanup }: Target): Promise<Outage> {
-  const options = { enter: network.enter(standbyHost), standbyOf: primary }
-  const standby = await PostgresServer.start(connectionsFor(nodeHosts.length), options)
-  cleanup.defer(() => standby.stop())
-  // Connections are tracked only once there is a rule, and untracked ones would follow the next.
-  for (const host of nodeHosts) network.redirect(host, primaryHost, primaryHost)
+export async function suffer(platform: Platform, outage: Outage, forMs: number): Promise<void> {
+  platform.record('operator', { type: 'database failing' })
+  await outage.begin()
+  platform.record('operator', { type: 'database down' })
+  await platform.sleep(forMs)
+  await outage.prepareEnd?.()
+  platform.record('operator', { type: 'database back' })
+  await outage.end()
+}
+
+/** The server stops without a checkpoint, and recovers from its log. */
+export function crash({ database }: DatabaseSite): Outage {
+  let restart: () => Promise<void>
   return {
     begin: async () => {
-      for (const host of nodeHosts) {
+      restart = await database.crash()
+    },
+    end: () => restart(),
+  }
+}
+
+/** The primary drops all packets of the nodes for good, and its standby takes over its address. */
+async function silent(
+  { network, replicaHosts, database: primary }: NetworkSite,
+  cleanup: AsyncDisposableStack,
+): Promise<Outage> {
+  const options = { enter: network.enter(standbyHost), standbyOf: primary }
+  const standby = await startDatabase(cleanup, replicaHosts.length, options)
+  // Connections are tracked only once there is a rule, and untracked ones would follow the next.
+  for (const host of replicaHosts) network.redirect(host, primaryHost, primaryHost)
+  return {
+    begin: async () => {
+      for (const host of replicaHosts) {
         network.block(host, primaryHost)
         network.block(primaryHost, host)
       }
@@ -43,13 +61,13 @@ async function silent({ network, nodeHosts, primary, cleanup }: Target): Promise
       await standby.pool.query('SELECT pg_promote()')
     },
     end: async () => {
-      for (const host of nodeHosts) network.redirect(host, primaryHost, standbyHost)
+      for (const host of replicaHosts) network.redirect(host, primaryHost, standbyHost)
     },
   }
 }
 
 /** The primary rejects writes, on open connections too, as a managed database does when its disk is full. */
-async function readOnly({ primary }: Target): Promise<Outage> {
+async function readOnly({ database: primary }: DatabaseSite): Promise<Outage> {
   const set = async (value: 'on' | 'off'): Promise<void> => {
     await primary.pool.query(`ALTER SYSTEM SET default_transaction_read_only = ${value}`)
     await primary.pool.query('SELECT pg_reload_conf()')
@@ -58,15 +76,12 @@ async function readOnly({ primary }: Target): Promise<Outage> {
 }
 
 /** Each prepares an outage, before the nodes start. */
-export const faults = { silent, 'read-only': readOnly } as const
-
-export type FaultName = keyof typeof faults
-
-export function connectionsFor(nodes: number): number {
-  return 20 + 20 * nodes
+export const failovers: Readonly<Record<'silent' | 'read-only', typeof silent>> = {
+  silent,
+  'read-only': readOnly,
 }
 
-/** Replication uses a Unix socket, so the standby gets every commit, and the audit may demand them all. */
+/** Replication uses a Unix socket, so the standby gets every commit, and the judge may demand them all. */
 async function awaitReplay(primary: PostgresServer, standby: PostgresServer): Promise<void> {
   const { lsn } = (await primary.pool.query('SELECT pg_current_wal_flush_lsn() AS lsn')).rows[0]
   const deadlineMs = performance.now() + replayTimeoutMs

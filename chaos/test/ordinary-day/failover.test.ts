@@ -1,0 +1,21 @@
+// @module-tag ci
+import { it } from 'vitest'
+import {
+  requireNamespaces,
+  requirePrograms,
+} from '../../../tools/test-support/src/system-programs.ts'
+import { defaultOutageMs, runFailover } from '../../src/ordinary-day/presets.ts'
+import { expectFaultless } from './expect-faultless.ts'
+
+for (const fault of ['silent', 'read-only'] as const) {
+  it(`jobs, steps, results, locks and ticks stay correct, and resume within 30 s, after the primary was ${fault}`, {
+    concurrent: true,
+    timeout: 600_000,
+    tags: fault === 'silent' ? [] : ['release'],
+  }, async () => {
+    requirePrograms('pg_ctlcluster')
+    requireNamespaces('joined networks')
+    const day = { fault, nodes: 2, outageMs: defaultOutageMs, logLevel: 'silent' } as const
+    expectFaultless(await runFailover(day), ['stored', 'locked', 'holding', 'database back'])
+  })
+}
