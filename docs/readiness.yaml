@@ -222,7 +222,7 @@ requirements:
     status: done
     where: packages/jobs/src/engine/outbox.ts
     tests:
-      - chaos/test/stored/stored.test.ts
+      - chaos/test/ordinary-day/presets.test.ts
       - packages/messaging/test/jobs-bridge/stored-messages.test.ts
       - packages/store/test/sqlite-store.test.ts
       - packages/nodosum/test/synced-messages.test.ts
@@ -289,7 +289,7 @@ requirements:
       - packages/nodosum/test/atomic-broadcasts.test.ts
       - packages/nodosum/test/atomic-postgres.test.ts
       - packages/quorum/test/decisions.test.ts
-      - chaos/test/atomic.test.ts
+      - chaos/test/ordinary-day/presets.test.ts
   - id: 2.2.2
     requirement: "retry policy: exponential backoff, full jitter, budget, per call or application"
     status: done
@@ -454,9 +454,9 @@ requirements:
       - packages/nodosum/test/synced-votes.test.ts
       - packages/quorum/test/locks.test.ts
       - chaos/test/locks.test.ts
-      - chaos/test/diskless.test.ts
+      - chaos/test/ordinary-day/presets.test.ts
       - chaos/test/postgres-lock-upgrade.test.ts
-      - chaos/test/failover.test.ts
+      - chaos/test/ordinary-day/failover.test.ts
   - id: 2.5.4
     requirement: "reconnection with resume: no loss, no reordering"
     status: done

@@ -89,7 +89,7 @@ export class App {
   readonly #features: readonly Feature[]
   readonly #orders: typeof orders
   readonly #joined = Promise.withResolvers<Node>()
-  readonly #outsideCalls = new Set<Promise<void>>()
+  readonly #outsideCalls = new Map<Promise<void>, CallKind>()
   readonly #idsOfMessages = new Map<string, string>()
   #calls = 0
   #hasTraffic = false
@@ -186,14 +186,14 @@ export class App {
   /** Ends the outside traffic as a closing HTTP server does: the calls in flight finish. */
   async endTraffic(): Promise<void> {
     this.#hasTraffic = false
-    await Promise.all(this.#outsideCalls)
+    await Promise.all(this.#outsideCalls.keys())
   }
 
   /** Resolves when the backlog exists: messages and jobs are accepted, and replies and results are awaited. */
   async burst({ kind, count, ...settings }: Burst, origin: Origin = 'backlog'): Promise<void> {
     for (let made = 0; made < count; made += 1) {
       const call = this.#call(kind, origin, settings)
-      if (kind.endsWith('request') || kind === 'job with a result') this.#track(call)
+      if (kind.endsWith('request') || kind === 'job with a result') this.#track(kind, call)
       else await call
     }
   }
@@ -211,19 +211,20 @@ export class App {
     const { kinds, callEveryMs, callsAtOnceMax = Number.POSITIVE_INFINITY } = this.#host.profile
     while (this.#hasTraffic) {
       if (this.#host.random() < 0.3) this.#callNewMethod(this.#pick(addedKinds))
-      if (this.#outsideCalls.size < callsAtOnceMax)
-        this.#track(this.#call(this.#pick(kinds), 'outside'))
+      const kind = this.#pick(kinds)
+      const inFlight = [...this.#outsideCalls.values()].filter((one) => one === kind).length
+      if (inFlight < callsAtOnceMax) this.#track(kind, this.#call(kind, 'outside'))
       await this.#host.sleep(2 * this.#host.random() * callEveryMs)
     }
   }
 
   #callNewMethod(kind: CallKind): void {
     const addedIn = this.#host.version
-    if (addedIn > 0) this.#track(this.#call(kind, 'new method', { addedIn }))
+    if (addedIn > 0) this.#track(kind, this.#call(kind, 'new method', { addedIn }))
   }
 
-  #track(call: Promise<void>): void {
-    this.#outsideCalls.add(call)
+  #track(kind: CallKind, call: Promise<void>): void {
+    this.#outsideCalls.set(call, kind)
     void call.then(() => this.#outsideCalls.delete(call))
   }
 

@@ -25,6 +25,8 @@ export class DataRules {
   check(report: Report): void {
     for (const problem of problemsOf(this.#registerCalls))
       report('a register is not linearizable', [], problem)
+    const wasSet = this.#registerCalls.some(({ changedTo }) => changedTo != null)
+    if (this.#registerCalls.length > 0 && !wasSet) report('a register was never set', [])
     const rowsOf = (what: Row['what']): Row[] => this.#rows.filter((row) => row.what === what)
     for (const [a, b] of pairs(rowsOf('token')))
       if (Number(b.value) < Number(a.value)) report('a former holder of a lock wrote', [a, b])

@@ -21,6 +21,7 @@ export class Disruptions {
   /** The processes that were paused for longer than a lease. */
   readonly #frozen = new Set<string>()
   #hadOutage = false
+  #databaseBackMs = Number.NEGATIVE_INFINITY
 
   add({ type, by, atMs }: DayRecord): void {
     if (type === 'killed') this.killedMs.set(by, atMs)
@@ -28,6 +29,7 @@ export class Disruptions {
     if (type === 'database failing') this.#hadOutage = true
     if (type === 'database down') this.databaseDownSinceMs = atMs
     if (type === 'database back') {
+      this.#databaseBackMs = atMs
       this.longestOutageMs = Math.max(this.longestOutageMs, atMs - this.databaseDownSinceMs)
       this.databaseDownSinceMs = Number.POSITIVE_INFINITY
     }
@@ -40,6 +42,10 @@ export class Disruptions {
 
   get hasAny(): boolean {
     return this.hasLostProcess || this.#hadOutage
+  }
+
+  hadOutageSince(atMs: number): boolean {
+    return atMs < this.#databaseBackMs
   }
 
   /** Returns what is wrong with a call, unless a disruption can explain it. */

@@ -64,10 +64,9 @@ export class Judge {
 
   add(record: DayRecord): void {
     this.#startMs ??= record.atMs
-    const name = record.type === 'call' ? record.kind : record.type
-    this.counts[name] = (this.counts[name] ?? 0) + 1
-    if (record.type === 'call') this.counts[record.origin] = (this.counts[record.origin] ?? 0) + 1
     const history = 'id' in record ? this.#addToCall(record) : undefined
+    for (const name of this.#namesOf(record, history))
+      this.counts[name] = (this.counts[name] ?? 0) + 1
     this.#disruptions.add(record)
     this.#ticks.add(record)
     this.#data.add(record, history)
@@ -101,6 +100,21 @@ export class Judge {
     return [...this.#findings.values()].sort((a, b) => a.atMs - b.atMs)
   }
 
+  /** The names under which a record is counted. Presets and tests read the counts to see that a fault has met the work. */
+  #namesOf(record: DayRecord, history: CallHistory | undefined): string[] {
+    if (record.type === 'call') return [record.kind, record.origin]
+    if (history?.[0].kind !== 'job with a result') return [record.type]
+    const stored = history.find(({ type }) => type === 'stored')
+    if (record === stored && history[0].origin === 'backlog') return ['stored', 'stored backlog']
+    if (
+      record.type === 'resolved' &&
+      stored !== undefined &&
+      this.#disruptions.hadOutageSince(stored.atMs)
+    )
+      return ['resolved', 'result across an outage']
+    return [record.type]
+  }
+
   #addToCall(record: Extract<DayRecord, { id: string }>): CallHistory | undefined {
     if (record.type === 'call') this.#calls.set(record.id, [record])
     const history = this.#calls.get(record.id)
@@ -120,6 +134,7 @@ export class Judge {
     if (this.#events.push(record) > eventsMax) this.#events.shift()
     const { type, by, atMs } = record
     if (type === 'crashed') this.#report('a process failed', [record])
+    if (type === 'left' && record.count > 0) this.#report('work was left in a store', [record])
     if (type === 'joined' && record.tookMs > this.#profile.joinMsMax)
       this.#report('a node took too long to start', [record])
     if (type === 'repaired') {

@@ -50,6 +50,7 @@ export function runDiskless({
         'register update',
       ],
       callEveryMs: 40,
+      callsAtOnceMax: 8,
       leaseMs,
       joinMsMax: joinMs,
     },
@@ -95,10 +96,9 @@ export function runFailover({ fault, nodes, outageMs, logLevel }: FailoverDay): 
     },
     async injectFaults({ site, platform, operator }) {
       // These jobs are in the middle of their steps when the outage begins, and their callers await the results.
-      const burst = { kind: 'job with a result', count: 5, workMs: 500 } as const
-      const storedSteps = platform.count('stored') + burst.count
+      const burst = { kind: 'job with a result', count: 5, workMs: 1_500 } as const
       await Promise.all(operator.replicas.map((replica) => replica.burst(burst)))
-      await platform.until('steps were stored', () => platform.count('stored') >= storedSteps)
+      await platform.until('a long step was stored', () => platform.count('stored backlog') > 0)
       await suffer(platform, site.outage, outageMs)
       await platform.awaitRecovery(fault)
     },

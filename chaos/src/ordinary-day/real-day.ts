@@ -36,6 +36,8 @@ export interface Stage<Where extends Site = Site> {
   readonly operator: Operator<RealProcess>
 }
 
+const pollMs = 250
+
 export function runRealDay(day: Day): Promise<DayResult> {
   const setup = { profile: everyday, options: {}, openSite: onLoopback }
   return runOnStage(setup, ({ operator }) => operator.run(day))
@@ -50,10 +52,20 @@ export function runPreset<Where extends Site>(preset: Preset<Where>): Promise<Da
     await operator.finish()
     // A killed caller may have stored work whose outcome it never recorded.
     if (platform.count('killed') > 0)
-      await platform.until('the store was empty', async () => (await countStored(stage)) === 0)
+      platform.record('operator', { type: 'left', count: await awaitEmptyStore(stage) })
     const rows = await site.database?.pool.query<LedgerRow>(readLedger)
     for (const row of rows?.rows ?? []) platform.record('database', { type: 'row', ...row })
   })
+}
+
+/** Resolves with the number of jobs and broadcasts that are left. */
+async function awaitEmptyStore(stage: Stage): Promise<number> {
+  const endMs = performance.now() + stage.platform.profile.settleMsMax
+  for (;;) {
+    const count = await countStored(stage)
+    if (count === 0 || performance.now() > endMs) return count
+    await stage.platform.sleep(pollMs)
+  }
 }
 
 async function countStored({ site, operator }: Stage): Promise<number> {

@@ -141,10 +141,10 @@ export class RealPlatform implements Platform<RealProcess> {
   }
 
   /** It waits well beyond the profile's limit, so that a failed day tells a slow recovery from none. */
-  async until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
+  async until(what: string, condition: () => boolean): Promise<void> {
     const limitMs = this.profile.resumeMsMax + this.profile.settleMsMax
     const endMs = performance.now() + limitMs
-    while (!(await condition())) {
+    while (!condition()) {
       if (performance.now() > endMs) throw new Error(`${limitMs} ms passed before ${what}`)
       await this.sleep(pollMs)
     }

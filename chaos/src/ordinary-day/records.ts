@@ -80,6 +80,8 @@ export type Fact =
   | { type: 'holding'; name: string; token: number; sinceMs: number; seenMs: number }
   | { type: 'register'; seen: Seen }
   | ({ type: 'row' } & LedgerRow)
+  /** The jobs and atomic broadcasts that are still stored when the day ends. */
+  | { type: 'left'; count: number }
   /** A tick of the ledger's schedule has ended. */
   | { type: 'booked'; plannedMs: number }
   | { type: 'tick'; policy: Policy; plannedMs: number }

@@ -4,8 +4,11 @@ import {
   requireNamespaces,
   requirePrograms,
 } from '../../../tools/test-support/src/system-programs.ts'
-import { defaultOutageMs, runFailover } from '../../src/ordinary-day/presets.ts'
+import { runFailover } from '../../src/ordinary-day/presets.ts'
 import { expectFaultless } from './expect-faultless.ts'
+
+/** Just longer than the 30 s of a job's lease. */
+const outageMs = 31_000
 
 for (const fault of ['silent', 'read-only'] as const) {
   it(`jobs, steps, results, locks and ticks stay correct, and resume within 30 s, after the primary was ${fault}`, {
@@ -15,7 +18,7 @@ for (const fault of ['silent', 'read-only'] as const) {
   }, async () => {
     requirePrograms('pg_ctlcluster')
     requireNamespaces('joined networks')
-    const day = { fault, nodes: 2, outageMs: defaultOutageMs, logLevel: 'silent' } as const
-    expectFaultless(await runFailover(day), ['stored', 'locked', 'holding', 'database back'])
+    const day = { fault, nodes: 2, outageMs, logLevel: 'silent' } as const
+    expectFaultless(await runFailover(day), ['result across an outage'])
   })
 }

@@ -42,6 +42,10 @@ const read = (version: number, startMs: number): Entry => ({
   type: 'register',
   seen: { startMs, endMs: startMs + 1, wrote: null, outcome: 'done', version },
 })
+const written: Entry = {
+  type: 'register',
+  seen: { startMs: 0, endMs: 1, wrote: id, outcome: 'done', version: 1, changedTo: 1 },
+}
 
 it.each<[string, Entry[]]>([
   ['job (outside) was lost, never started', [...made('job'), killed]],
@@ -96,7 +100,9 @@ it.each<[string, Entry[]]>([
   ['the write of a tick was repeated or skipped', rows('tick', 1_000, 1_000, 2_000)],
   ['the write of a tick was repeated or skipped', rows('tick', 1_000, 3_000)],
   ['a tick (all) was lost', [...outage, killed, ...ticks('all', 6, 12)]],
-  ['a register is not linearizable', [read(2, 0), read(1, 2)]],
+  ['a register is not linearizable', [written, read(2, 2), read(1, 4)]],
+  ['a register was never set', [read(0, 0)]],
+  ['work was left in a store', [{ type: 'left', count: 2 }]],
   ['a committed order is missing', [...made('order'), effect]],
   ['an order was not paid', rows('order', id)],
   ['an order was paid twice', [...rows('order', id), ...rows('payment', id, id)]],

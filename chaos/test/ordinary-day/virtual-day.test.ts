@@ -24,7 +24,7 @@ it('without events, the app makes every kind of call and loses nothing', async (
   for (const kind of [...callKinds, 'tick']) expect(metrics[kind], kind).toBeGreaterThan(10)
 })
 
-it('an ordinary day loses nothing', () => expectSeedsPass(1, 8))
+it('an ordinary day loses nothing', () => expectSeedsPass(1, 7))
 
 it('single kills fail no idempotent request', () => expectSeedsPass(1, 3, kills))
 
@@ -40,5 +40,5 @@ it('the same seed gives the same day', { tags: ['release'] }, async () => {
 })
 
 it('many ordinary days lose nothing', { tags: ['release'], timeout: 3_600_000 }, () =>
-  expectSeedsPass(9, sized({ short: 100, long: 500 })),
+  expectSeedsPass(8, sized({ short: 100, long: 500 })),
 )
