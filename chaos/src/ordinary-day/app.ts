@@ -29,7 +29,6 @@ import {
   type Fact,
   missedAfterMs,
   type Origin,
-  policies,
   steps,
   streamItems,
   tickIntervalsMs,
@@ -170,7 +169,7 @@ export class App {
     await node.subscribe(chat.said, {}, (task, context) => this.#handle(task, context), {
       onGap: (gap) => host.record({ type: 'gap', text: JSON.stringify(gap) }),
     })
-    for (const policy of host.profile.hasSchedules ? policies : []) {
+    for (const policy of host.profile.policies) {
       const options = { everyMs: tickIntervalsMs[policy], missed: policy, missedAfterMs }
       node.schedule(policy, options, async ({ plannedAt, signal }) => {
         await host.sleep(host.random() * (host.profile.workMsMax / 10), signal)

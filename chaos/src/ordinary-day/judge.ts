@@ -43,7 +43,7 @@ export class Judge {
 
   constructor(profile: Profile = everyday) {
     this.#profile = profile
-    this.#ticks = new TickRules(this.#report, this.#disruptions, profile.hasSchedules)
+    this.#ticks = new TickRules(this.#report, this.#disruptions, profile.policies)
     this.#locks = new LockRules(this.#report, this.#disruptions, profile.leaseMs)
     this.#recovery = new RecoveryRules(this.#report, profile)
   }

@@ -44,7 +44,7 @@ export class Ledger implements Feature {
   }
 
   serve(node: Node): void {
-    if (!this.#host.profile.hasSchedules) return
+    if (this.#host.profile.policies.length === 0) return
     const options = { everyMs: ledgerTickMs, missed: 'all' } as const
     node.schedule('ledger', options, async ({ plannedAt, firstTime }) => {
       await this.#reach('before effect')

@@ -13,12 +13,14 @@ const brisk: Profile = {
   ...everyday,
   workMsMax: 20,
   hasNestedCalls: false,
+  // The other policies rightly drop the ticks that a fault delays.
+  policies: ['all'],
   hasSingleton: true,
   timeoutMs: 60_000,
 }
 
 /** For days whose kills follow each other faster than a leader is elected. */
-const leaderless: Profile = { ...brisk, hasSchedules: false, hasSingleton: false }
+const leaderless: Profile = { ...brisk, policies: [], hasSingleton: false }
 
 export interface DisklessDay {
   readonly nodes: number

@@ -1,4 +1,4 @@
-import { type CallKind, callKinds } from './records.ts'
+import { type CallKind, callKinds, type Policy, policies } from './records.ts'
 
 /** What the app does in a day, and the limits that the judge applies to it. */
 export interface Profile {
@@ -12,7 +12,8 @@ export interface Profile {
   readonly workMsMax: number
   /** Whether handlers make calls of their own. */
   readonly hasNestedCalls: boolean
-  readonly hasSchedules: boolean
+  /** The app runs a schedule with each of these policies for missed ticks. */
+  readonly policies: readonly Policy[]
   readonly hasSingleton: boolean
   readonly timeoutMs: number
   /** The lease of a lock. */
@@ -30,7 +31,7 @@ export const everyday: Profile = {
   callEveryMs: 200,
   workMsMax: 5_000,
   hasNestedCalls: true,
-  hasSchedules: true,
+  policies,
   hasSingleton: false,
   // It covers a backlog, a nested call and a pause, and ends before the 30 s of a drain.
   timeoutMs: 25_000,

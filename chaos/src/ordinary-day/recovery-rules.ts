@@ -33,7 +33,8 @@ export class RecoveryRules {
   /** @param replicas the names of those that serve */
   begin(repair: Extract<DayRecord, { type: 'repaired' }>, replicas: readonly string[]): void {
     this.end()
-    const { kinds, hasSchedules, hasSingleton } = this.#profile
+    const { kinds, policies, hasSingleton } = this.#profile
+    const hasSchedules = policies.length > 0
     this.#repair = repair
     this.recoveries.push({ fault: repair.text, resumedMs: {} })
     for (const name of this.#views.keys()) if (!replicas.includes(name)) this.#views.delete(name)

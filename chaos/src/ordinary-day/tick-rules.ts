@@ -3,7 +3,6 @@ import {
   type DayRecord,
   missedAfterMs,
   type Policy,
-  policies,
   type Report,
   tickIntervalsMs,
 } from './records.ts'
@@ -30,8 +29,8 @@ export class TickRules {
   readonly #lastMs = new Map<Policy, number>()
   #firstServingMs = Number.POSITIVE_INFINITY
 
-  constructor(report: Report, disruptions: Disruptions, hasSchedules: boolean) {
-    this.#policies = hasSchedules ? policies : []
+  constructor(report: Report, disruptions: Disruptions, policies: readonly Policy[]) {
+    this.#policies = policies
     this.#report = report
     this.#disruptions = disruptions
   }
