@@ -1,11 +1,11 @@
 // @module-tag ci
-import { it } from 'vitest'
+import { expect, it } from 'vitest'
 import {
   requireNamespaces,
   requirePrograms,
 } from '../../../tools/test-support/src/system-programs.ts'
 import { runFailover } from '../../src/ordinary-day/presets.ts'
-import { expectFaultless } from './expect-faultless.ts'
+import { problemsOf } from './day-problems.ts'
 
 /** Just longer than the 30 s of a job's lease. */
 const outageMs = 31_000
@@ -19,6 +19,7 @@ for (const fault of ['silent', 'read-only'] as const) {
     requirePrograms('pg_ctlcluster')
     requireNamespaces('joined networks')
     const day = { fault, nodes: 2, outageMs, logLevel: 'silent' } as const
-    expectFaultless(await runFailover(day), ['result across an outage'])
+    const result = await runFailover(day)
+    expect(problemsOf(result, ['result across an outage'])).toEqual([])
   })
 }

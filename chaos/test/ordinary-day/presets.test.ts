@@ -10,7 +10,7 @@ import {
   runStored,
   runTransactions,
 } from '../../src/ordinary-day/presets.ts'
-import { expectFaultless } from './expect-faultless.ts'
+import { problemsOf } from './day-problems.ts'
 
 it('requests, jobs, locks, registers and schedules stay correct on processes without names or disks', async () => {
   requirePrograms('pg_ctlcluster')
@@ -18,12 +18,14 @@ it('requests, jobs, locks, registers and schedules stay correct on processes wit
   requireNamespaces('joined networks')
   const faults = ['pause-after-check', 'database-restart', 'kill-holder', 'scale-to-zero'] as const
   const result = await runDiskless({ nodes: 2, leaseMs: 1_000, joinMs: 60_000, faults })
-  expectFaultless(result, ['register', 'row', 'frozen', 'database back', 'killed', 'restarted'])
+  expect(
+    problemsOf(result, ['register', 'row', 'frozen', 'database back', 'killed', 'restarted']),
+  ).toEqual([])
 }, 600_000)
 
 it('jobs in SQLite are all handled while their senders and workers are killed', async () => {
   const result = await runStored({ kills: 8, secondsMax: 60 })
-  expectFaultless(result, ['job'])
+  expect(problemsOf(result, ['job'])).toEqual([])
   expect(result.counts.killed).toBe(8)
   expect(result.counts.resolved).toBeGreaterThan(200)
 }, 300_000)
@@ -31,12 +33,12 @@ it('jobs in SQLite are all handled while their senders and workers are killed', 
 it('orders in PostgreSQL transactions are each paid once while nodes are killed', async () => {
   requirePrograms('pg_ctlcluster')
   const result = await runTransactions({ pauseMs: 1_500, orders: 200, secondsMax: 90 })
-  expectFaultless(result, ['killed', 'row'])
+  expect(problemsOf(result, ['killed', 'row'])).toEqual([])
   expect(result.startDelaysMs.length).toBeGreaterThanOrEqual(200)
 }, 300_000)
 
 it('atomic broadcasts reach all nodes or none while senders, members and voters are killed', async () => {
   const result = await runAtomic(2)
-  expectFaultless(result, ['atomic broadcast'])
+  expect(problemsOf(result, ['atomic broadcast'])).toEqual([])
   expect(result.counts.killed).toBe(2)
 }, 300_000)

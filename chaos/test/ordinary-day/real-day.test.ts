@@ -1,6 +1,6 @@
 // @module-tag ci
 import { seededRandom } from '@nodosum/kernel'
-import { it } from 'vitest'
+import { expect, it } from 'vitest'
 import {
   requireAbilities,
   requirePrograms,
@@ -10,12 +10,13 @@ import type { Day } from '../../src/ordinary-day/operator.ts'
 import { type Backlog, planEventsFor, planKills } from '../../src/ordinary-day/plan.ts'
 import { runRealDay } from '../../src/ordinary-day/real-day.ts'
 import { callKinds } from '../../src/ordinary-day/records.ts'
-import { expectFaultless } from './expect-faultless.ts'
+import { problemsOf } from './day-problems.ts'
 
 async function expectNoLoss(day: Day, milestone = 'restarted'): Promise<void> {
   requirePrograms('pg_ctlcluster')
   requireAbilities('signals')
-  expectFaultless(await runRealDay(day), [...callKinds, 'tick', 'drained', 'new method', milestone])
+  const result = await runRealDay(day)
+  expect(problemsOf(result, [...callKinds, 'tick', 'drained', 'new method', milestone])).toEqual([])
 }
 
 it('real processes lose nothing in a deploy with backlogs, a pause, a script and a full stop', {
