@@ -3,9 +3,6 @@ import type { Scheduler } from '@nodosum/kernel'
 /** Number of handlers per turn that each trigger a clock read. After that, only every eighth does. */
 const readAlways = 8
 
-/** A thread counts as starved if it has waited for a CPU this many times as long as it has had one. */
-const starvedRatio = 5
-
 /** Maximum number of deferred callbacks that run in one turn. */
 const resumesMax = 64
 
@@ -58,15 +55,15 @@ export class HandlerTimeSlice {
 
   /**
    * A starved thread loses its slice by waiting for a CPU, and would start one handler in each of its long turns.
-   * So it gets one more slice of CPU time, for a few handlers.
+   * So one that waits for longer than it runs gets one more slice, of CPU time (benchmark `cold-50-quic`).
    */
   #isExtended(): boolean {
-    if (this.isOver || this.#isStarved === false || this.#handlers >= readAlways) return false
+    if (this.isOver || this.#isStarved === false) return false
     const now = this.#scheduler.threadTimes?.()
     if (!now) return false
     const ranMs = now.ranMs - this.#times.ranMs
     if (this.#isStarved === true) return ranMs < this.#maxMs
-    this.#isStarved = now.starvedMs - this.#times.starvedMs > starvedRatio * ranMs
+    this.#isStarved = now.starvedMs - this.#times.starvedMs > ranMs
     this.#times = now
     return this.#isStarved
   }
