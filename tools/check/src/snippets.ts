@@ -187,9 +187,7 @@ export function compileErrors(root: string, snippets: readonly Snippet[]): Probl
         '@hono/node-server': [
           join(root, 'packages/admin/node_modules/@hono/node-server/dist/index.d.mts'),
         ],
-        '@sentry/node': [
-          join(root, 'tests/node_modules/@sentry/node/build/types/index.d.ts'),
-        ],
+        '@sentry/node': [join(root, 'tests/node_modules/@sentry/node/build/types/index.d.ts')],
         '@nestjs/*': [join(root, 'packages/nodosum/node_modules/@nestjs/*/index.d.ts')],
         '@keyv/postgres': [
           realpathSync(join(root, 'docs/node_modules/@keyv/postgres/dist/index.d.ts')),
