@@ -21,7 +21,7 @@ const timeoutMaxMs = 30_000
 
 const attemptsMax = 8
 
-const anyNode = { kind: 'any', key: null } as const
+const anyTarget = { kind: 'any', key: null } as const
 
 /** Keeps a handoff within the bytes that a frame allows beside the largest payload. */
 const failuresMax = 32
@@ -113,7 +113,7 @@ export class Handoff<Sender> {
       const minMs = nodes.length === 1 ? lastTimeoutMinMs : timeoutMinMs
       const timeoutMs = Math.min(timeoutMaxMs, Math.max(minMs, Math.ceil(leftMs() * timeoutShare)))
       try {
-        await this.#channel.request(node ?? anyNode, payload, { attemptsMax: 1, timeoutMs })
+        await this.#channel.request(node ?? anyTarget, payload, { attemptsMax: 1, timeoutMs })
         return
       } catch (error) {
         const receiver = node ?? (isNodosumError(error) ? error.details.node : undefined)

@@ -40,7 +40,7 @@ import type { Application } from './application.ts'
 import type { Lane } from './lane.ts'
 
 /** The default target: any ready member, chosen again for each attempt. */
-const anyNode: Target = { kind: 'any', key: null }
+const anyTarget: Target = { kind: 'any', key: null }
 
 /**
  * Creates the typed calls of one node.
@@ -127,7 +127,7 @@ export function contractCalls(
   ): Promise<unknown> {
     checkContractCall('request', method, options)
     const endpoint = application(method.application)
-    const to = options?.to ?? anyNode
+    const to = options?.to ?? anyTarget
     const contract = contracts.get(method) ?? newContract(method)
     const { name } = method
     const leftMs = options?.timeoutMs ?? endpoint.policy.settings.requestTimeoutMs
@@ -212,7 +212,7 @@ export function contractCalls(
   }
 
   const send = sender('send', (lane, payload, options, method) =>
-    lane.send(options?.to ?? anyNode, payload, options, method),
+    lane.send(options?.to ?? anyTarget, payload, options, method),
   )
 
   const enqueue: EnqueueCalls['enqueue'] = async (method, payload, given) =>
@@ -271,7 +271,7 @@ export function contractCalls(
     payload.catch(() => undefined)
     return endpoint.stream({
       method: method.name,
-      to: copied.to ?? anyNode,
+      to: copied.to ?? anyTarget,
       options: copied,
       payload,
       check: async (item) => check(method, method.item, item, 'item', waiting),
