@@ -208,7 +208,9 @@ describe('a connection whose peer stalls', () => {
       const developmentDirectory = scratch()
       const shared = { cluster, profile: 'development', developmentDirectory, transport } as const
       const pool = { pingMs: 100, sweepMs: 50, stallTimeoutMs: 1_000 }
-      const a = await startNode({ nodeId: 'a', ...shared, layers: { pool } })
+      // Otherwise membership could declare the peer failed first, as on a busy machine, where late timers count less.
+      const membership = { suspicionMinMs: 60_000 }
+      const a = await startNode({ nodeId: 'a', ...shared, layers: { pool, membership } })
       const other = startMember({ nodeId: 'b', ...shared })
       await ready(other)
       await until(() => a.application('work').nodes().length === 1)
