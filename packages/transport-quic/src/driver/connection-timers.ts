@@ -28,6 +28,7 @@ export class ConnectionTimers {
   deferrals = 0
   /** Moving average of timer lateness. */
   #lateMs = 0
+  #sampledMs = 0
 
   constructor(scheduler: Scheduler, packetsSeen: () => number) {
     this.#scheduler = scheduler
@@ -38,7 +39,9 @@ export class ConnectionTimers {
    * Extra delay before a retransmission. On an overloaded machine, acknowledgements are late rather than
    * lost, and each retransmission would delay them further.
    */
-  get slackMs(): number {
+  slackMs(nowMs: number): number {
+    // Few timers fire once the load has passed, so the average would outlast it.
+    if (nowMs - this.#sampledMs > lateKeptMs) this.#lateMs = 0
     return Math.max(0, this.#lateMs - punctualMs) * slackTimes
   }
 
@@ -96,7 +99,8 @@ export class ConnectionTimers {
   readonly #fired = (): void => {
     this.#timer = null
     if (this.#deferral !== null) return
-    const lateMs = this.#scheduler.nowMs() - this.#armedMs
+    this.#sampledMs = this.#scheduler.nowMs()
+    const lateMs = this.#sampledMs - this.#armedMs
     this.#lateMs += (Math.min(lateMs, countedLateMsMax) - this.#lateMs) * smoothing
     if (lateMs > lateMsMax) this.#defer(deferralsMax)
     else this.#run()
@@ -142,8 +146,9 @@ const restingMs = 1_000
 const betweenPostponementsMs = 10
 /** Normal timer lateness in an idle process. */
 const punctualMs = 2
-/** Cap on one lateness sample, chosen so that `slackMs` stays below half a second. */
-const countedLateMsMax = 60
+/** Cap on one lateness sample, chosen so that `slackMs` stays below two seconds (benchmark `cold-50-quic`). */
+const countedLateMsMax = 250
+const lateKeptMs = 5_000
 const slackTimes = 8
 const smoothing = 1 / 4
 /** A timer later than this means that the event loop was blocked. */

@@ -410,7 +410,8 @@ export class QuicConnection implements Connection, Timed {
       this.#flow.deadlineMs,
       this.#ending.deadlineMs,
     )
-    timers.update(this, Math.min(scheduler.nowMs() + timeoutMs + timers.slackMs, nextMs))
+    const nowMs = scheduler.nowMs()
+    timers.update(this, Math.min(nowMs + timeoutMs + timers.slackMs(nowMs), nextMs))
   }
 
   #schedule(): void {

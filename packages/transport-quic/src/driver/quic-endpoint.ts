@@ -17,7 +17,6 @@ import {
   type TransportSnapshot,
   type UdpPort,
 } from '@nodosum/transport'
-import { CatchUp } from '../core/catch-up.ts'
 import { layerCodes } from '../core/close-codes.ts'
 import type { Engine, EngineConnection, RetryTokens, SealedHandshakes } from '../ports.ts'
 import { connectionIdBytes } from '../wire/long-header.ts'
@@ -61,7 +60,6 @@ export class QuicEndpoint extends BaseEndpoint<QuicConnection> implements Transp
   readonly #acceptor: Acceptor
   readonly #router: PacketRouter
   protected readonly counters: EndpointCounters = new EndpointCounters()
-  readonly #catchUp = new CatchUp()
   #dirty: QuicConnection[] = []
   #immediate: TimerHandle | null = null
   #onConnection: ((connection: Connection) => void) | null = null
@@ -256,13 +254,8 @@ export class QuicEndpoint extends BaseEndpoint<QuicConnection> implements Transp
   }
 
   readonly #turn = (): void => {
-    const { scheduler } = this.#options
     const dirty = this.#dirty
-    const nowMs = scheduler.nowMs()
-    if (this.#catchUp.defers(nowMs, this.counters.packets, dirty.length)) {
-      this.#immediate = scheduler.immediate(this.#turn)
-      return
-    }
+    const nowMs = this.#options.scheduler.nowMs()
     this.#immediate = null
     this.#dirty = []
     for (const connection of dirty) {

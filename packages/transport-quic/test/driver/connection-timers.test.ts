@@ -142,7 +142,7 @@ describe('the timers of connections', () => {
   })
 })
 
-it('delay retransmissions while timers are late, by less than half a second', () => {
+it('delay retransmissions while timers are late, by less than two seconds', () => {
   const scheduler = simulatedScheduler()
   let lateMs = 0
   const late = {
@@ -157,7 +157,8 @@ it('delay retransmissions while timers are late, by less than half a second', ()
   const slackWith = (ms: number) => {
     lateMs = ms
     scheduler.runFor(60_000)
-    return Math.round(timers.slackMs)
+    return Math.round(timers.slackMs(scheduler.nowMs()))
   }
-  expect([1, 12, 1_000, 1].map(slackWith)).toEqual([0, 80, 464, 0])
+  expect([1, 12, 1_000, 1, 1_000].map(slackWith)).toEqual([0, 80, 1_984, 0, 1_984])
+  expect(timers.slackMs(scheduler.nowMs() + 6_000)).toBe(0)
 })
