@@ -2,7 +2,7 @@
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { connect, createServer, type Socket } from 'node:net'
-import { setTimeout as sleep } from 'node:timers/promises'
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
 import { anyNode, generateSecret, type Node } from 'nodosum'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { freePort } from '../../tools/test-support/src/free-ports.ts'
@@ -60,6 +60,37 @@ describe('a paused member', () => {
     member.kill('SIGCONT')
     await expect(patient).resolves.toEqual(expect.any(String))
   })
+})
+
+describe('a caller whose event loop is blocked past a timeout', () => {
+  it.each(['quic', 'h2'] as const)(
+    'gets the responses that have arrived on %s',
+    async (transport) => {
+      if (transport === 'quic') requireAbilities('binding of QUIC')
+      const shared = { secret: generateSecret(), transport, listen: { host, port: 0 } }
+      const a = await startNode({ nodeId: 'a', ...shared, join: { alone: true } })
+      const discovery = { seeds: [`${host}:${a.address.port}`] }
+      const member = startMember(
+        { cluster, nodeId: 'z', ...shared, discovery },
+        'stalling-member.ts',
+      )
+      await ready(member)
+      await until(() => a.application('look').nodes().includes('z'))
+      const calls = (timeoutMs: number) =>
+        Promise.all([
+          a.application('look').request('z', null, { timeoutMs }),
+          a.application('stall').send('z', 0, { confirm: 'handled', timeoutMs }),
+        ])
+      await calls(30_000)
+      // The member must not respond before this process blocks.
+      member.kill('SIGSTOP')
+      const responses = calls(1_500)
+      for (let turn = 0; turn < 4; turn++) await nextTurn()
+      member.kill('SIGCONT')
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2_000)
+      await expect(responses).resolves.toEqual([expect.any(Object), expect.any(String)])
+    },
+  )
 })
 
 describe('a connection that is silently dropped while its peer answers gossip', () => {

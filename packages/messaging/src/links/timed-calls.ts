@@ -4,6 +4,8 @@ import { type CallEntry, CallTable } from '../base/call-table.ts'
 /** A call that has a deadline. */
 export interface TimedCall extends CallEntry {
   readonly untilMs: number
+  /** True while the call has not been sent, so that no response can have arrived. */
+  readonly isQueued?: boolean
 }
 
 /** Tolerance for floating-point rounding in durations. */
@@ -14,6 +16,12 @@ const horizonMs = 100
 
 /** The resolution of the scheduler's shared timer. */
 const coarseMs = 1_000
+
+/**
+ * Turns of the event loop between a deadline and the expiry. Timers run before sockets are read, so the response may
+ * have arrived while this process was blocked. Each turn reads at most 32 datagrams.
+ */
+const readingTurns = 4
 
 /**
  * In-flight calls, with one shared timer for their deadlines.
@@ -83,7 +91,17 @@ export class TimedCalls<Call extends TimedCall> {
     this.#sortedUntilMs = Number.NEGATIVE_INFINITY
   }
 
-  readonly #wake = (): void => {
+  readonly #wake = (): void => this.#expireDue(false)
+
+  #expireAfter(turns: number): void {
+    if (turns === 0) return this.#expireDue(true)
+    this.#timer?.cancel()
+    this.#timer = this.#scheduler.immediate(() => this.#expireAfter(turns - 1))
+    // No call that is added meanwhile may replace the immediate.
+    this.#wakeMs = Number.NEGATIVE_INFINITY
+  }
+
+  #expireDue(hasRead: boolean): void {
     const dueMs = this.#scheduler.nowMs() + roundingMs
     // Reset first, so that a call added by `expire` can re-arm the timer.
     this.#wakeMs = Number.POSITIVE_INFINITY
@@ -92,6 +110,7 @@ export class TimedCalls<Call extends TimedCall> {
     for (let call = this.#soon.at(-1); call !== undefined; call = this.#soon.at(-1)) {
       const isOpen = this.#calls.get(call.sequence) === call
       if (isOpen && call.untilMs > dueMs) break
+      if (isOpen && !hasRead && call.isQueued !== true) return this.#expireAfter(readingTurns)
       this.#soon.pop()
       if (isOpen && this.take(call.sequence) !== null) this.#expire(call)
     }

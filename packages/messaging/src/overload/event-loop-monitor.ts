@@ -1,5 +1,6 @@
 import type { Scheduler } from '@nodosum/kernel'
 import { busyMsOf } from '@nodosum/kernel/internal'
+import { isSeverelyStarved, type ThreadTimes } from './starvation.ts'
 
 /** Interval between samples. It is also the shortest time for which a handler is held back. */
 const sampleIntervalMs = 10
@@ -62,7 +63,7 @@ export class EventLoopMonitor {
   readonly #users = new Set<LoopUser>()
   #sampledMs = 0
   #sampledBusyMs = 0
-  #sampledTimes: ReturnType<NonNullable<Scheduler['threadTimes']>> = null
+  #sampledTimes: ThreadTimes | null = null
   #timesBusyMs = Number.NEGATIVE_INFINITY
   #claimedMs = 0
   #disputedMs = 0
@@ -103,6 +104,7 @@ export class EventLoopMonitor {
     if (busyMs < blockedMinMs) return false
     const [before, now] = [this.#sampledTimes, this.#scheduler.threadTimes?.()]
     if (!before || !now) return true
+    if (isSeverelyStarved(before, now)) return false
     // The CPU time alone would miss a handler that blocks in a system call.
     const isStarved = now.starvedMs - before.starvedMs > busyMs / 2
     return !isStarved || now.ranMs - before.ranMs >= starvedWorkMaxMs

@@ -1,4 +1,5 @@
 import type { Scheduler } from '@nodosum/kernel'
+import { isSeverelyStarved } from './starvation.ts'
 
 /** Number of handlers per turn that each trigger a clock read. After that, only every eighth does. */
 const readAlways = 8
@@ -62,7 +63,7 @@ export class HandlerTimeSlice {
     const now = this.#scheduler.threadTimes?.()
     if (!now) return false
     const ranMs = now.ranMs - this.#times.ranMs
-    if (this.#isStarved === true) return ranMs < this.#maxMs
+    if (this.#isStarved === true) return ranMs < this.#maxMs || isSeverelyStarved(this.#times, now)
     this.#isStarved = now.starvedMs - this.#times.starvedMs > ranMs
     this.#times = now
     return this.#isStarved

@@ -59,8 +59,8 @@ const standingShare = 0.5
 const youthShare = 1 / 5
 const youthTolerance = 4
 
-/** Throughput is not extrapolated during slow start, unless that lasts longer than this. */
-const slowStartMaxMs = 2_000
+/** Throughput is not extrapolated during slow start, unless that lasts longer than both of these. */
+const slowStartMax = { ms: 2_000, handlers: 4 }
 
 /** The queued and running requests of one method, and the prediction of when each is answered. */
 export class MethodQueue implements Slots {
@@ -221,7 +221,8 @@ export class MethodQueue implements Slots {
     const { estimate } = this
     if (position === 0) return estimate.neededMs(timeoutMs, this.size === 0) <= untilMs - nowMs
     if (!estimate.isWarm(timeoutMs, nowMs)) return true
-    if (this.pacer.isInSlowStart && estimate.backlogAgeMs(nowMs) < slowStartMaxMs) return true
+    const slowStartMs = Math.max(slowStartMax.ms, slowStartMax.handlers * estimate.serviceMs)
+    if (this.pacer.isInSlowStart && estimate.backlogAgeMs(nowMs) < slowStartMs) return true
     const youth = Math.max(0, 1 - estimate.backlogAgeMs(nowMs) / (youthShare * timeoutMs))
     const waitMs = (position * this.#intervalMs()) / (1 + youthTolerance * youth)
     return waitMs === 0 || waitMs + estimate.neededMs(timeoutMs) + reserveMs <= untilMs - nowMs

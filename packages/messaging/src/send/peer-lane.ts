@@ -90,6 +90,10 @@ class Send implements TimedCall, Confirmation {
     this.caller = caller
   }
 
+  get isQueued(): boolean {
+    return this.messageId === ''
+  }
+
   confirmed(): void {
     this.#lane.settle(this, null)
   }

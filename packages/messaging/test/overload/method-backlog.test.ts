@@ -88,6 +88,15 @@ describe('a request behind ten others, of which one is answered every 10 ms', ()
     expect([neededMs(queue, 1_999), neededMs(queue, 2_000)]).toEqual([0, 160])
   })
 
+  it('is accepted for longer during the slow start of slow handlers', () => {
+    const { queue, pacer } = setup()
+    pacer.isInSlowStart = true
+    for (let rank = 0; rank < 10; rank++) queue.offer(request({ rank }), 0)
+    for (const nowMs of [900, 1_000]) queue.measure(request({ sinceMs: nowMs - 900 }), nowMs, false)
+    const isAccepted = (nowMs: number) => queue.accepts(request({ untilMs: nowMs + 500 }), nowMs)
+    expect([3_599, 3_600].map(isAccepted)).toEqual([true, false])
+  })
+
   it('needs less time if handlers overlap, unless they compete for the CPU', () => {
     const { queue, pacer } = backlog()
     pacer.running = 2
