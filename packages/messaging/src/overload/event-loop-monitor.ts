@@ -79,6 +79,15 @@ export class EventLoopMonitor {
     this.budgetMs = 2 * Math.max(handlerTurnMs, sampleIntervalMs)
   }
 
+  /** Returns a function that tells whether the thread has been severely starved since this call. */
+  watchStarvation(): () => boolean {
+    const before = this.#scheduler.threadTimes?.()
+    return () => {
+      const now = before && this.#scheduler.threadTimes?.()
+      return !!before && !!now && isSeverelyStarved(before, now)
+    }
+  }
+
   /** Samples for a user until its `sampled` returns false. */
   add(user: LoopUser): void {
     this.#users.add(user)

@@ -59,6 +59,8 @@ export class HandlerPacer implements LoopUser {
   /** Holds one callback per lane, limiter or stream. */
   readonly #waiting = new Set<() => void>()
   #window: number
+  /** Null once the first crowd has formed. */
+  #wasStarved: (() => boolean) | null
   #doublingMs = doublingMaxMs
   #creditMs: number
   #shareMaxMs = 0
@@ -88,6 +90,7 @@ export class HandlerPacer implements LoopUser {
     this.#isEnabled = monitor.isAvailable && !isExempt
     this.#window = this.#isEnabled ? crowd : Number.POSITIVE_INFINITY
     this.#creditMs = monitor.budgetMs
+    this.#wasStarved = this.#isEnabled ? monitor.watchStarvation() : null
   }
 
   get weight(): number {
@@ -246,6 +249,9 @@ export class HandlerPacer implements LoopUser {
     this.#sinceCrowdedMs = 0
     if (this.#isSampled || !this.#isEnabled) return
     this.#isSampled = true
+    // A starved thread reads its first calls in bulk, and each doubling would cost them a long turn.
+    if (this.#wasStarved?.()) this.#window = initialWindow
+    this.#wasStarved = null
     this.involved = this.running
     // Handlers that started earlier were not observed, so they prove nothing.
     this.#blockedAtMs = this.#clock.nowMs()

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import { EventLoopMonitor } from '../../src/overload/event-loop-monitor.ts'
+import { HandlerPacer } from '../../src/overload/handler-pacer.ts'
 import { HandlerTimeSlice } from '../../src/overload/handler-time-slice.ts'
 import { VirtualEventLoop } from './virtual-event-loop.ts'
 
@@ -31,4 +32,16 @@ it.each([
   loop.compute(110 * times)
   loop.starve(110 * times * waitRatio)
   expect(monitor.claim(0, loop.nowMs())).toBe(expected)
+})
+
+it.each([
+  ['has a CPU', 0, 4],
+  ['is severely starved', 500, 16],
+])('a thread that %s starts this many handlers of its first burst', (_, starvedMs, expected) => {
+  const loop = new VirtualEventLoop()
+  const pacer = new HandlerPacer(new EventLoopMonitor(loop, 20), loop, false)
+  loop.compute(10)
+  loop.starve(starvedMs)
+  while (pacer.isOpen()) pacer.started()
+  expect(pacer.running).toBe(expected)
 })
