@@ -27,6 +27,7 @@ async function startStack(
   nodeId: string,
   directory: string,
   seeds: { host: string; port: number }[],
+  joinsFirst = false,
 ) {
   const self = { cluster: 'shop', nodeId }
   const address = { host: '127.0.0.1', port: await freePort() }
@@ -42,6 +43,7 @@ async function startStack(
     ...(await developmentTls({ ...self, directory })),
   })
   const sessions = await openSessions({ membership, transport })
+  if (joinsFirst) await membership.start()
   const messaging = openMessaging({ sessions, membership })
   onTestFinished(() => messaging.close())
   const [held, release] = [Promise.withResolvers<void>(), Promise.withResolvers<string>()]
@@ -56,7 +58,7 @@ async function startStack(
       { state },
     ),
   )
-  await membership.start()
+  if (!joinsFirst) await membership.start()
   return { address, membership, messaging, held: held.promise, release: release.resolve }
 }
 
@@ -111,4 +113,18 @@ it('a topic reaches the other member, and its publisher leaves without a gap', a
   await expect.poll(() => a.membership.get('b')?.state).toBe('left')
   await a.messaging.calls.publish(till.rang, { till: '1' }, 'milk')
   await expect.poll(() => seen).toEqual(['tea', 'milk'])
+})
+
+it('a lone node owns its keys if messaging is opened after the join', async () => {
+  const { messaging } = await startStack('a', scratch(), [], true)
+  expect(await messaging.calls.request(till.add, 'key', { to: ownerOf('key') })).toBe(1)
+})
+
+it('a removed node closes its stack', async () => {
+  const { a, b } = await startPair()
+  b.membership.removedBy(a.membership.self.nodeId)
+  const call = () => b.messaging.calls.request(till.add, 'key', { to: ownerOf('key') })
+  await expect
+    .poll(() => call().catch((error: unknown) => error))
+    .toMatchObject({ code: 'ERR_NODOSUM_SHUT_DOWN' })
 })

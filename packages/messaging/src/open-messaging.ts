@@ -1,4 +1,10 @@
-import { type BootId, type NodeId, silentLogger } from '@nodosum/kernel'
+import {
+  type BootId,
+  errorFields,
+  type NodeId,
+  type NodosumError,
+  silentLogger,
+} from '@nodosum/kernel'
 import { systemRandom, systemScheduler } from '@nodosum/kernel/node'
 import { withGivenLimits } from './given-limits.ts'
 import { type MessagingOptions, messagingOptions } from './options.ts'
@@ -22,19 +28,26 @@ export interface OpenMessagingOptions
     onSession: ((session: never) => void) | null
     close(): Promise<void>
   }
-  /** The result of `openMembership` in `@nodosum/membership`, not started yet. Pass the same one to `openSessions`. */
-  readonly membership?: Membership & { leave(): void; close(): Promise<void> }
+  /** The result of `openMembership` in `@nodosum/membership`. Pass the same one to `openSessions`. */
+  readonly membership?: Membership & {
+    /** Null once this node has joined. */
+    readonly waitsFor?: string | null
+    onConflict?: ((error: NodosumError) => void) | null
+    leave(): void
+    close(): Promise<void>
+  }
   readonly options?: Partial<MessagingOptions>
 }
 
 /**
  * Starts messaging among the members of a cluster, or without `membership` among a fixed set of nodes, which all count
  * as alive and as running every application. `close` also leaves the cluster, and closes the sessions and the store.
+ * It is called if this node is removed or loses its id, unless `membership.onConflict` is set.
  *
  * @throws `CONFIG_INVALID` for an invalid option
  */
 export function openMessaging(given: OpenMessagingOptions): MessagingService {
-  const { sessions, membership } = given
+  const { sessions, membership, logger = silentLogger } = given
   const self = sessions.self.nodeId
   const messaging = new MessagingService({
     ...given,
@@ -47,14 +60,19 @@ export function openMessaging(given: OpenMessagingOptions): MessagingService {
         : staticDirectory(self, sessions.nodes)),
     scheduler: given.scheduler ?? systemScheduler(),
     random: given.random ?? systemRandom(),
-    logger: given.logger ?? silentLogger,
+    logger,
     options: withGivenLimits(messagingOptions.parse(given.options ?? {}), given.options),
     messageBytesMax: sessions.options.messageBytesMax,
   })
   sessions.onSession = (session: Session) => messaging.attach(session)
   if (membership !== undefined) {
     followMembers(messaging, membership)
-    membership.watch({ joined: () => messaging.joined() })
+    if (membership.waitsFor === null) messaging.joined()
+    else membership.watch({ joined: () => messaging.joined() })
+    membership.onConflict ??= (error) => {
+      logger.error({ event: 'node.failed', ...errorFields(error) }, error.message)
+      void messaging.close()
+    }
   }
   const flush = messaging.close.bind(messaging)
   let leaving: Promise<void> | undefined
