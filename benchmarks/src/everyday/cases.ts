@@ -46,6 +46,11 @@ function amongHundred(title: string, options: NonNullable<EverydayCase['options'
 }
 
 const tenCallers = traffic('request', 10, 400)
+const relayed = amongHundred('requests with `directConnectionsMax: 14`', {
+  layers: { topology: { directConnectionsMax: 14 } },
+})
+/** Leaves two cores the spare time that relays need. */
+const lightPerSecond = 30
 
 export const everydayCases: ReadonlyMap<string, EverydayCase> = new Map([
   ['request-3', traffic('request', 3, 400)],
@@ -67,12 +72,9 @@ export const everydayCases: ReadonlyMap<string, EverydayCase> = new Map([
   ['cold-50-quic', coldStart('quic')],
   ['cold-50-h2', coldStart('h2')],
   ['ahead-100', amongHundred('requests with `connectAheadMax: 128`', { connectAheadMax: 128 })],
-  [
-    'relayed-100',
-    amongHundred('requests with `directConnectionsMax: 14`', {
-      layers: { topology: { directConnectionsMax: 14 } },
-    }),
-  ],
+  ['relayed-100', relayed],
+  ['light-100', traffic('request', 100, lightPerSecond)],
+  ['light-relayed-100', { ...relayed, perSecond: lightPerSecond }],
 ])
 
 export const everydaySubjects: readonly string[] = ['nodosum', 'baseline', 'nats', 'tls']
