@@ -9,6 +9,7 @@ const modules = [
   'cluster/view-journal',
   'child',
   'member-options',
+  '../../tools/test-support/src/test-mode',
 ]
 
 /**
@@ -16,7 +17,8 @@ const modules = [
  * takes 30 MiB, which would count as memory of the node.
  */
 export function plainProgram(): string {
-  const directory = join(import.meta.dirname, '../../dist')
+  // The copy is as deep as the sources, so that imports from other packages stay inside it.
+  const directory = join(import.meta.dirname, '../../dist/chaos/src')
   const written = modules.map((name) => {
     const source = readFileSync(join(import.meta.dirname, '..', `${name}.ts`), 'utf8')
     const file = join(directory, `${name}.js`)
