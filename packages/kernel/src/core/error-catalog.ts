@@ -341,7 +341,8 @@ const entries = {
   ERR_NODOSUM_IDENTITY_MISMATCH: {
     class: 'security',
     meaning: 'A certificate is valid but names another node.',
-    remedy: 'Give each node its own certificate, or use `identity.match: cluster`.',
+    remedy:
+      'Give each node its own certificate, or use `identity.match: cluster`. No action is needed if a new node has just taken the address of a killed one.',
   },
   ERR_NODOSUM_GOSSIP_KEY_UNKNOWN: {
     class: 'permanent',
