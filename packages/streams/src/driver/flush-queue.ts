@@ -2,15 +2,19 @@ import type { Scheduler } from '@nodosum/kernel'
 
 /**
  * Coalesces the writes of sessions and flushes them at the end of the event loop turn. Two kinds of write are
- * flushed earlier, as soon as the current callback returns: the first of a turn, so that a lone request is
+ * flushed earlier, as soon as the current callback returns: a session's first of a turn, so that a lone call is
  * not delayed, and the first after incoming data, because a connection is fastest while being read.
  */
 export class FlushQueue {
   readonly #scheduler: Scheduler
   /** Sessions to flush. May contain duplicates, because flushing a session twice is cheap. */
   #sessions: { flush(): void }[] = []
-  /** Whether the next write is the first of its turn. */
-  #isFirst = true
+  /**
+   * The sessions that have written in this turn. A write at the end of the turn misses QUIC's sending, and waits
+   * for the next turn, which in a busy process is long (benchmark `cold-50-quic`).
+   */
+  readonly #written = new Set<object>()
+  #flushesSoon = false
   /** Whether the next write follows incoming data. */
   #followsData = false
   #endsTurn = false
@@ -25,12 +29,11 @@ export class FlushQueue {
     if (this.#followsData && !isBulk && this.#scheduler.soon !== undefined) {
       // Nothing is left for the end of the turn, which saves an immediate for each batch of replies.
       this.#followsData = false
-      this.#scheduler.soon(this.#flush)
-      return
+      return this.#flushSoon()
     }
-    if (this.#isFirst && !isBulk) {
-      this.#isFirst = false
-      this.#scheduler.soon?.(this.#flush)
+    if (!isBulk && !this.#written.has(session)) {
+      this.#written.add(session)
+      this.#flushSoon()
     }
     if (this.#endsTurn) return
     this.#endsTurn = true
@@ -42,14 +45,21 @@ export class FlushQueue {
     this.#followsData = true
   }
 
+  #flushSoon(): void {
+    if (this.#flushesSoon) return
+    this.#flushesSoon = true
+    this.#scheduler.soon?.(this.#flush)
+  }
+
   readonly #endTurn = (): void => {
     this.#endsTurn = false
-    this.#isFirst = true
+    this.#written.clear()
     this.#followsData = false
     this.#flush()
   }
 
   readonly #flush = (): void => {
+    this.#flushesSoon = false
     const sessions = this.#sessions
     if (sessions.length === 0) return
     this.#sessions = []

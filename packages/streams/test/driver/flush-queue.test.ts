@@ -49,6 +49,16 @@ describe('FlushQueue', () => {
     expect(sent).toEqual(['one two', 'three four', 'five'])
   })
 
+  it("flushes each session's first write of a turn after its callback", () => {
+    const { sent, queue, callback } = turn()
+    callback('one')
+    for (const name of ['second peer', 'third peer']) {
+      queue.add({ flush: () => sent.push(name) })
+      callback()
+    }
+    expect(sent).toEqual(['one', 'second peer', 'third peer'])
+  })
+
   it('flushes a reply to incoming data before the end of the turn', () => {
     const { sent, queue, callback } = turn()
     callback('question')
