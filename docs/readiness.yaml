@@ -830,7 +830,7 @@ requirements:
   - id: 5.2.2
     requirement: p99 under 100 ms between nodes
     status: partial
-    note: "It holds between two nodes at 10,000 requests a second, open loop, through a proxy that adds a round trip of 50 ms and loses no packets. In everyday traffic on two cores, it holds with 10 and 50 processes once they are warm. It fails with 100 processes, and from a cold start for requests and one-way messages even with 10."
+    note: "It holds between two nodes at 10,000 requests a second, open loop, through a proxy that adds a round trip of 50 ms and loses no packets. In everyday traffic on two cores, it holds with 10 and 50 processes once they are warm. With 100 processes it holds only if connectAheadMax is raised. From a cold start, it fails for requests even with 10."
     where: benchmarks/src/latency-subjects.ts
     benchmarks: [rtt50-latency]
   - id: 5.2.3
@@ -842,7 +842,7 @@ requirements:
     requirement: 100 or more nodes without degradation
     status: partial
     where: benchmarks/src/cluster.ts
-    note: "With all nodes on two cores, the case cluster-100 has no false death and loses no message, but carries far fewer messages a second than a small cluster. Everyday traffic saturates the machine while 50 or 100 nodes first meet, so that some calls fail with a timeout. The load scenario few-links misses its latency limit. Not measured on more cores or machines."
+    note: "With all nodes on two cores, the case cluster-100 has no false death and loses no message, but carries far fewer messages a second than a small cluster. Everyday traffic saturates the machine while 50 or 100 nodes first meet, so calls take seconds at first. With 100 nodes, a few fail unless connectAheadMax is raised. The load scenario few-links misses its latency limit. Not measured on more cores or machines."
     benchmarks: [cluster-100]
   - id: 5.2.5
     requirement: less than 1 GB for an idle node in a cluster of 100

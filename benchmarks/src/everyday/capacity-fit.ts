@@ -28,7 +28,8 @@ export function samplesOf(runs: readonly Run[]): Sample[] {
       messagesPerS: { request: 0, message: 1, publish: nodes - 1 }[call] * perSecond,
       bytes: kilobytes * 1_000,
       handlerMs: 0,
-      transport: 'quic',
+      // The cases use `auto`, whose links start on HTTP/2.
+      transport: 'h2',
     }
     const cpuUs = figuresOf(ours, 'cpuUs')
     const busy = cpuUs.length === 0 ? Number.NaN : (median(cpuUs) * perSecond) / 1e6 / nodes
