@@ -4,7 +4,7 @@ import { createHash, X509Certificate } from 'node:crypto'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { isNodosumError, type NodeId, silentLogger } from '@nodosum/kernel'
+import { isNodosumError, type Logger, type NodeId, silentLogger } from '@nodosum/kernel'
 import { systemScheduler } from '@nodosum/kernel/node'
 import type {
   ByteStream,
@@ -45,6 +45,7 @@ export interface StartOptions {
   readonly options?: H2Options
   readonly host?: string
   readonly port?: number
+  readonly logger?: Logger
 }
 
 /** The node id is the last part of the URI. */
@@ -67,7 +68,7 @@ export function start({ credentials = first, ...rest }: StartOptions = {}): Tran
     credentials,
     verifyPeer: rest.verifyPeer ?? readIdentity,
     scheduler: systemScheduler(),
-    logger: silentLogger,
+    logger: rest.logger ?? silentLogger,
     options: rest.options ?? {},
   })
   closers.push(() => transport.close())

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto'
 import { connect as connectTls } from 'node:tls'
-import { isNodosumError, type NodeId } from '@nodosum/kernel'
+import { isNodosumError, type NodeId, NodosumError, silentLogger } from '@nodosum/kernel'
 import { describe, expect, it } from 'vitest'
 import { allKeyTypes, makeCertificates } from '../../../transport/test/certificates.ts'
 import {
@@ -24,6 +24,32 @@ describe('a node', () => {
     const dialer = start({ credentials: own.issue('spiffe://test/nodosum/shop/first') })
     const connection = await dialer.connect(node.address)
     expect(connection.peer.nodeId).toBe('second')
+  })
+})
+
+describe('a rejected identity', () => {
+  const reject = () => {
+    throw new NodosumError('ERR_NODOSUM_IDENTITY_MISMATCH', 'not listed')
+  }
+  it.each([
+    ['is no warning if a new node has taken the address', {}, {}, 'third', []],
+    ['is a warning of the dialer that rejects', { verifyPeer: reject }, {}, 'second', ['dialer']],
+    [
+      'is a warning at both ends if the acceptor rejects',
+      {},
+      { verifyPeer: reject },
+      'second',
+      ['acceptor', 'dialer'],
+    ],
+  ])('%s', async (_, dialing, accepting, dialed, warners) => {
+    const warned: unknown[] = []
+    const logger = { ...silentLogger, child: () => logger }
+    logger.warn = (fields) => void warned.push(fields.role)
+    const node = await listen({ ...accepting, logger })
+    const dial = start({ ...dialing, logger }).connect(node.address, { expect: dialed as NodeId })
+    expect(await codeOf(dial)).toBe('ERR_NODOSUM_IDENTITY_MISMATCH')
+    await until('it is counted', () => node.counters().refusedIdentity === 1)
+    expect(warned.sort()).toEqual(warners)
   })
 })
 

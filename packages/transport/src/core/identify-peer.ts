@@ -1,4 +1,5 @@
 import {
+  type Connection,
   isError,
   isNodosumError,
   type NodeId,
@@ -39,6 +40,19 @@ export function identifyPeer(
     )
   }
   return identity
+}
+
+/**
+ * Whether a rejection may only mean that a new node has the address of a dead one, which is ordinary after a crash.
+ * The acceptor is not told the details. If there is another cause, the dialer knows it and reports it.
+ */
+export function isAddressReused(
+  { code, details }: NodosumError,
+  role: Connection['role'],
+  isRemote: boolean,
+): boolean {
+  if (code !== 'ERR_NODOSUM_IDENTITY_MISMATCH') return false
+  return role === 'acceptor' ? isRemote : details.got !== undefined
 }
 
 /** The error for a resumed TLS session, which carries no fresh proof of the peer's identity. */

@@ -9,6 +9,7 @@ import {
   NodosumError,
   type TableSizes,
 } from '@nodosum/kernel'
+import { isAddressReused } from '../core/identify-peer.ts'
 import { cancelled } from './pool-errors.ts'
 
 interface EndpointConnection extends Connection {
@@ -113,10 +114,13 @@ export abstract class BaseEndpoint<C extends EndpointConnection> {
     const remote = formatHostPort(connection.remote)
     const fields = { remote, role: connection.role, code, remote_closed: reason.remote }
     const logger = this.#logger
+    if (error?.class === 'security') this.counters.refusedIdentity += 1
     if (error === null) {
       logger.debug({ event: 'connection.closed', ...fields }, `${this.#protocol} connection closed`)
-    } else if (error.class === 'security') {
-      this.counters.refusedIdentity += 1
+    } else if (
+      error.class === 'security' &&
+      !isAddressReused(error, connection.role, reason.remote)
+    ) {
       logger.warn({ event: 'connection.refused', ...fields, error_code: error.code }, error.message)
     } else {
       logger.debug({ event: 'connection.lost', ...fields, error_code: error.code }, error.message)
