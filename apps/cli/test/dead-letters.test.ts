@@ -49,7 +49,7 @@ test('lists dead letters and shows one with its payload', async () => {
 
 test('failed jobs count as sent and as failures, not as delivered, and are one event', async () => {
   const output = async (command: string) => (await nodosum([command, '--url', cluster.url])).stdout
-  expect(await output('applications')).toMatch(/shop +2 +2 +2 handler errors/)
+  expect(await output('applications')).toMatch(/JOBS\/MESSAGES.*\n.*shop +2 +2 +2 handler errors/)
   expect(cluster.nodes[0]?.metrics().applications.shop).toMatchObject({ delivered: 0, inFlight: 0 })
   await expect
     .poll(async () => (await output('events')).match(/shop\/placed.*/g))

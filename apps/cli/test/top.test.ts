@@ -45,6 +45,8 @@ function inTerminal(argv: readonly string[]): ChildProcess & { readonly screen: 
 test('prints the report once without a terminal', async () => {
   const seen = async () => (await nodosum(['top', '--url', cluster.url])).stdout
   await expect.poll(seen).toMatch(/^shop: All 2 nodes are healthy\n(.*\n)+shop-2 +alive +\d+ %/m)
+  // This application makes no requests.
+  expect((await seen()).split('\n')[1]).toMatch(/^0 failed\/s, reported by/)
 })
 
 test('fits the terminal, handles keys, fails over to another node and quits on q', async () => {

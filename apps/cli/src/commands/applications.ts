@@ -13,7 +13,7 @@ export function applications(program: Command): void {
     description: 'Show call and failure counts per application and node, since the node started.',
     example: 'applications --node shop-1',
     part: 'applications',
-    head: ['APPLICATION', 'MESSAGES', 'REQUESTS', 'FAILED', 'SLOWEST', 'PROBLEM'],
+    head: ['APPLICATION', 'JOBS/MESSAGES', 'REQUESTS', 'FAILED', 'SLOWEST', 'PROBLEM'],
     rows: (part) => Object.entries(part).map(([name, application]) => rowOf(name, application)),
     none: 'No node runs or calls an application.',
   })

@@ -16,8 +16,9 @@ export function summaryOf(report: ClusterReport, dashboard: URL | null): Summary
   const { level, title, headline = title, problems = [], notes = [], next } = listedVerdict(report)
   const isQuiet = problems.length === 0
   const colour = level === 'trouble' ? 'red' : level === 'well' && isQuiet ? 'green' : 'yellow'
+  const hasRequests = signals.answeredPerS > 0 || report.slowest.length > 0
   const rates = [
-    `${Math.round(signals.answeredPerS)} requests/s`,
+    ...(hasRequests ? [`${Math.round(signals.answeredPerS)} requests/s`] : []),
     `${Math.round(signals.failedPerS)} failed/s`,
     ...(signals.p99Ms == null ? [] : [`p99 ${milliseconds(signals.p99Ms)}`]),
     `reported by ${report.by}`,
