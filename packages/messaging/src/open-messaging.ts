@@ -71,7 +71,9 @@ export function openMessaging(given: OpenMessagingOptions): MessagingService {
     else membership.watch({ joined: () => messaging.joined() })
     membership.onConflict ??= (error) => {
       logger.error({ event: 'node.failed', ...errorFields(error) }, error.message)
-      void messaging.close()
+      messaging.close().catch((cause: unknown) => {
+        logger.error({ event: 'node.failed', ...errorFields(cause) }, 'messaging failed to close')
+      })
     }
   }
   const flush = messaging.close.bind(messaging)

@@ -1,6 +1,7 @@
 import type { Scheduler } from '@nodosum/kernel'
+import type { ThreadTimes } from '@nodosum/kernel/internal'
 import { busyMsOf } from '@nodosum/kernel/internal'
-import { isSeverelyStarved, type ThreadTimes } from './starvation.ts'
+import { isSeverelyStarved } from './starvation.ts'
 
 /** Interval between samples. It is also the shortest time for which a handler is held back. */
 const sampleIntervalMs = 10

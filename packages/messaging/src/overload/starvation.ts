@@ -1,6 +1,4 @@
-import type { Scheduler } from '@nodosum/kernel'
-
-export type ThreadTimes = NonNullable<ReturnType<NonNullable<Scheduler['threadTimes']>>>
+import type { ThreadTimes } from '@nodosum/kernel/internal'
 
 /** No usual CPU quota makes a thread wait this many times as long as it runs. */
 const waitRatio = 12
