@@ -145,8 +145,8 @@ CPU times are for both ends together, in microseconds.
 
 ${constantsTable()}
 
-Sparse calls cost more, because they find caches and code cold. At r calls per second and process, w counts at least
-${sparseCostsText()}, divided by r to the power of ${sparseCosts.exponent}. These coefficients are fitted to
+Sparse calls cost more, because they find caches and code cold. So w counts at least
+${sparseCostsText()}. These coefficients are fitted to
 [everyday traffic](../benchmarks/README.md#everyday-traffic) with objects of 1 KB, including the runs in which calls failed.
 A test keeps the CPU estimate for HTTP/2 within 30 % of those results.
 
@@ -170,8 +170,12 @@ in total on more processes, because each has its idle cost and batches less.
 
 /** A coefficient is zero if the cost of an isolated call already explains the results. */
 function sparseCostsText(): string {
-  return Object.entries({ request: sparseCosts.requestUs, message: sparseCosts.messageUs })
+  const { exponent } = sparseCosts
+  const costs = Object.entries({ request: sparseCosts.requestUs, message: sparseCosts.messageUs })
     .filter(([, us]) => us > 0)
     .map(([call, us]) => `${short(us)} µs per ${call}`)
     .join(' and ')
+  return exponent === 0
+    ? costs
+    : `${costs}, divided by the calls per second and process to the power of ${exponent}`
 }
