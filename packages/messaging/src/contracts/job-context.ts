@@ -13,7 +13,7 @@ export interface JobContext<Progress = unknown> extends MessageContext {
   /** Aborts when this node drains. `draining.throwIfAborted()` moves the job on, without using an attempt. */
   readonly draining: AbortSignal
   /** Reports progress to all who await the job. @throws `PAYLOAD_INVALID`, `MESSAGE_TOO_LARGE` */
-  readonly progress: (progress: Progress) => void
+  progress(this: void, progress: Progress): void
   /** Ends this run by throwing, and runs the job again after the delay, without using an attempt. */
   readonly postpone: (delayMs: number) => never
   /**

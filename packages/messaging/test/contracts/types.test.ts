@@ -3,6 +3,8 @@ import { z } from 'zod'
 import {
   type ContractError,
   contract,
+  type JobContext,
+  job,
   type MessageContext,
   type Outcome,
   request,
@@ -16,6 +18,18 @@ declare const calls: TypedCalls
 type Handlers = Parameters<typeof shop.implement>[0]
 
 describe('contract types', () => {
+  it('accept a plain JobContext in the handler of any job, but not a wrong progress type', () => {
+    const mail = contract('mail', {
+      send: job({ payload: z.string() }),
+      resend: job({ payload: z.string(), progress: z.number() }),
+    })
+    type Mail = Parameters<typeof mail.implement>[0]
+    type Taking<Context> = (to: string, context: Context) => void
+    expectTypeOf<Taking<JobContext>>().toExtend<Mail['send']>()
+    expectTypeOf<Taking<JobContext>>().toExtend<Mail['resend']>()
+    expectTypeOf<Taking<JobContext<string>>>().not.toExtend<Mail['resend']>()
+  })
+
   it("accept the schema's input type and return its output type", () => {
     const ask = () => calls.request(shop.reserve, { sku: 'tea' }, { to: 'b', timeoutMs: 5 })
     expectTypeOf(ask).returns.resolves.toEqualTypeOf<{ id: string; at: number }>()
