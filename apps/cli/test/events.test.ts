@@ -16,5 +16,5 @@ test('lists past events and follows new ones', async () => {
     follower.kill('SIGINT')
   }
   const { stdout } = await nodosum(['events', '--limit', '1', '--url', cluster.url])
-  expect(stdout).toMatch(/^\d\d:\d\d:\d\d {2}member\.left +.*shop-2.*\n$/)
+  expect(stdout).toMatch(/^\d\d:\d\d:\d\d {2}member\.left +shop-2 left \(seen by shop-1\)\n$/)
 })

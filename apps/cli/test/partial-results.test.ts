@@ -100,6 +100,27 @@ describe('with a node that cannot be read', () => {
     },
   )
 
+  test.each([
+    ['alive', false],
+    ['failed', true],
+    ['forgotten', true],
+  ])('jobs list says whether a worker that is %s has failed', async (state, isLost) => {
+    const worker = 'node-0123456789ab'
+    const job = { messageId: 'x.1', application: 'mail', method: 'receipt', node: 'a', worker }
+    const running = { ...job, state: 'running', attempts: 1, runAtMs: null, failures: [] }
+    const { code, stderr } = await runAgainst(
+      {
+        '/api/v1/members': {
+          a: { state: 'alive' },
+          ...(state !== 'forgotten' && { [worker]: { state } }),
+        },
+        '/api/v1/jobs?limit=20': { jobs: [running], next: null },
+      },
+      'jobs list',
+    )
+    expect([code, stderr.includes('restart when their lease expires')]).toEqual([0, isLost])
+  })
+
   test('jobs groups leads with a missing scope', async () => {
     const refusal = {
       groups: [],

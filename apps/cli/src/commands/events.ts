@@ -50,7 +50,8 @@ const colours = { debug: 'dim', info: 'green', warn: 'yellow', error: 'red' } as
 function print(event: ClusterEvent, flags: AdminFlags): void {
   if (flags.json === true) return write(JSON.stringify(event))
   const time = new Date(event.atMs).toLocaleTimeString('en-GB')
-  write(
-    `${paint('dim', time)}  ${paint(colours[event.level], event.event.padEnd(20))}  ${event.text}`,
-  )
+  const name = paint(colours[event.level], event.event.padEnd(20))
+  // Every node reports a member's change, so the lines would otherwise look like repeats.
+  const observer = event.event.startsWith('member.') ? paint('dim', ` (seen by ${event.by})`) : ''
+  write(`${paint('dim', time)}  ${name}  ${event.text}${observer}`)
 }

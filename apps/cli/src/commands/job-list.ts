@@ -1,4 +1,4 @@
-import type { JobPage, KeptJob } from '@nodosum/admin'
+import type { ClusterReport, JobPage, KeptJob } from '@nodosum/admin'
 import { type Command, Option } from 'commander'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
 import { integerIn } from '../format.ts'
@@ -63,6 +63,8 @@ async function list(flags: ListFlags): Promise<void> {
     await suggestApplication(flags)
     if (!flags.json) explainEmpty(flags)
   }
+  if (!flags.json && jobs.some((job) => hasLostWorker(job, nodes)))
+    printNotice('The worker of some running jobs has failed. They restart when their lease expires')
   if (flags.payloads && jobs.some(({ preview }) => preview === undefined))
     printNotice(
       "Some payloads are not shown. That needs the payloads scope, upgraded nodes, a size of at most 32 KiB, and for a finished job its method's keepPayload",
@@ -72,6 +74,12 @@ async function list(flags: ListFlags): Promise<void> {
     printNotice(`There may be more; raise --limit, or pass --state ${unread.join(' or ')}`)
   else if (page.next !== null) printNotice('There may be more; raise --limit to see them')
   reportSkipped(skipped)
+}
+
+/** Failed members that need no action are not listed. `nodes` is empty if the members were not fetched. */
+function hasLostWorker({ state, worker }: KeptJob, nodes: ClusterReport['nodes']): boolean {
+  if (state !== 'running' || worker === undefined || Object.keys(nodes).length === 0) return false
+  return (nodes[worker]?.state ?? 'failed') === 'failed'
 }
 
 /** `unread` has the states of which a merged list omits jobs. */

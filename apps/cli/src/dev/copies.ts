@@ -138,6 +138,7 @@ export class Copies {
         if (this.#isClosing) return
         copy.start()
         if (!this.#hasCalled || (await copy.joins(joinWithinMs))) continue
+        if (this.#isClosing) return
         if (this.#changed === null && this.#copies.some(({ isRunning }) => isRunning)) {
           this.#log.info(`${copy.name} did not join, so the other instances were not restarted`)
         }
