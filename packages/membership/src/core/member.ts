@@ -47,7 +47,10 @@ export interface QuarantineStatus {
 /** @deprecated Use {@link QuarantineStatus}. */
 export type HeldBack = QuarantineStatus
 
-/** `updated`: tags, applications or addresses changed. `restarted`: a new process has the same id. */
+/**
+ * `joined`: the member is new, or returns after it failed or left. `updated`: tags, applications or addresses changed.
+ * `restarted`: a new process has the id of one that had not yet failed or left.
+ */
 export type MemberChangeKind =
   | 'joined'
   | 'suspect'

@@ -1,7 +1,7 @@
 /** Approximate memory used by a broadcast copy (the message queued for one receiver), excluding its payload. */
 export const copyOverheadBytes = 512
 
-/** The largest burst that a topic's publisher keeps. By default, 50,000 messages of 1 KB fit. */
+/** The largest burst that a topic's publisher keeps. By default, about 65,000 messages of 1 KB fit. */
 export function burstBytesMax(memoryBytesMax: number): number {
   return 1.5 * memoryBytesMax
 }

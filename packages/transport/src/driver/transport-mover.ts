@@ -113,7 +113,7 @@ export class TransportMover {
     const next = await this.#dependencies.open(() => transport.connect(address, options))
     next.isChosen = true
     if (kind === 'h2') {
-      // If HTTP/2 breaks, the session resumes on QUIC and must not return at once to a faulty TCP path.
+      // A session that falls back to QUIC after HTTP/2 breaks must not return at once to the faulty TCP path.
       void next.connection.closed.then(() => {
         if (next.replacement === null) backoff.leftH2(scheduler.nowMs())
       })
