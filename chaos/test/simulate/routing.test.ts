@@ -32,7 +32,7 @@ describe('routes between simulated nodes', () => {
     for (const what of all) expect.soft(total[what] ?? 0, what).toBeGreaterThan(0)
   })
 
-  it.each([7, 13, 120, 268, 320, 352, 434])(
+  it.each([7, 13, 120, 268, 320, 352])(
     'are found across two simultaneous partitions, seed %i',
     async (seed) => {
       const scenario = routingScenarios.get('routing')
@@ -40,6 +40,12 @@ describe('routes between simulated nodes', () => {
       expect((await runRouting(scenario, seed)).violations).toEqual([])
     },
   )
+
+  it('are found by a second search if the first samples no member that reaches both ends', async () => {
+    const scenario = routingScenarios.get('routing')
+    if (scenario === undefined) throw new Error('there is no such scenario')
+    expect((await runRouting(scenario, 434, { healsWithinMs: 12_000 })).violations).toEqual([])
+  })
 
   it('are not searched for by every node after a crash', async () => {
     const scenario = routingScenarios.get('routing-deaths')

@@ -12,6 +12,6 @@ export const routingBugs: BugSearch<RoutingResult> = {
     'goes-in-circles': ['routing-cuts', 3],
     'goes-on-for-ever': ['routing-zones', 1],
     'asks-no-second-relay': ['routing-zones', 1],
-    'trusts-dead-links': ['routing-cuts', 7],
+    'trusts-dead-links': ['routing', 320],
   },
 }

@@ -45,6 +45,8 @@ const redialMaxMs = 5_000
 const directPauseMaxMs = 10_000
 const relayPauseMaxMs = 1_000
 const probeMs = 1_000
+/** The real pools check their connections this often, and probe one that has been silent since the last check. */
+const sweepMs = 1_000
 
 /** The real `Topology` of one node, with one connection per peer in place of sessions. */
 export class RoutingNode {
@@ -90,11 +92,7 @@ export class RoutingNode {
           this.topology.transport.connect({ host: peer, port: 1 }, { peer, expect: peer, signal }),
         ),
       knock: (peer, signal) => network.knock(id, peer, signal),
-      probe: (peer) => {
-        const attached = this.#sessions.get(peer)
-        if (attached instanceof DirectEnd) attached.ping(probeMs)
-        else attached?.probe()
-      },
+      probe: (peer) => this.#probe(peer),
       carriers: () => this.#carriers(),
       move: async (peer, connection) => this.#attach(peer, connection as unknown as Attached),
       replace: (connection) => void this.#replace(connection),
@@ -111,6 +109,7 @@ export class RoutingNode {
     })
     void this.topology.transport.listen(() => undefined)
     this.topology.membersChanged()
+    scheduler.after(sweepMs, () => this.#sweep())
   }
 
   /** Creates an already established connection. */
@@ -189,6 +188,19 @@ export class RoutingNode {
   #linkOf(end: DirectEnd): Link {
     const { peer } = end
     return { peer, connection: end, openTunnel: (head) => end.openTunnel(head) }
+  }
+
+  #sweep(): void {
+    if (this.#ended.signal.aborted) return
+    for (const { peer, isUnanswered } of this.#carriers())
+      if (isUnanswered(sweepMs)) this.#probe(peer)
+    this.#parts.world.scheduler.after(sweepMs, () => this.#sweep())
+  }
+
+  #probe(peer: NodeId): void {
+    const attached = this.#sessions.get(peer)
+    if (attached instanceof DirectEnd) attached.ping(probeMs)
+    else attached?.probe()
   }
 
   *#carriers() {

@@ -31,7 +31,7 @@ export interface RoutingResult {
 /** Maximum relays per connection. */
 const relaysMax = 3
 /** After the last fault, every pair with a path over one or two relays must connect within this time. */
-const healsWithinMs = 10_000
+const healsWithinMsDefault = 10_000
 const usualRelaysMax = 2
 /** Longer limit for pairs whose only route has three relays, which takes a wider search. */
 const threeRelaysWithinMs = 30_000
@@ -55,7 +55,10 @@ const detectionMs = [4_000, 7_000] as const
 export async function runRouting(
   scenario: RoutingScenario,
   seed: number,
-  { nodes = scenario.nodes }: { readonly nodes?: number } = {},
+  {
+    nodes = scenario.nodes,
+    healsWithinMs = healsWithinMsDefault,
+  }: { readonly nodes?: number; readonly healsWithinMs?: number } = {},
 ): Promise<RoutingResult> {
   const startedMs = performance.now()
   const run = new RoutingRun(scenario, seed, nodes)
@@ -63,7 +66,7 @@ export async function runRouting(
   const rejected = (error: unknown): void => run.violated('nothing throws', describeError(error))
   process.on('unhandledRejection', rejected)
   try {
-    await run.go()
+    await run.go(healsWithinMs)
   } catch (error) {
     isCrash = true
     rejected(error)
@@ -158,7 +161,7 @@ class RoutingRun {
     })
   }
 
-  async go(): Promise<void> {
+  async go(healsWithinMs: number): Promise<void> {
     for (const name of this.#names) this.#start(name)
     this.#connect()
     for (let at = 0; at < Math.min(pairsMax, this.#names.length * 2); at++) {
