@@ -204,6 +204,17 @@ export class StackChecker {
     }
   }
 
+  /** Whether a message of the last `withinMs` named this node, and has not started there. */
+  hasUnstartedFor(id: string, withinMs: number): boolean {
+    return [...this.#calls.values()].some(
+      ({ way, to, askedMs, copies }) =>
+        (way === 'fire' || way === 'try') &&
+        to?.includes(id) === true &&
+        askedMs >= this.log.nowMs() - withinMs &&
+        (copies.get(id)?.starts.length ?? 0) === 0,
+    )
+  }
+
   hasStarted(messageId: string): boolean {
     return this.#messageIds.has(messageId)
   }

@@ -42,9 +42,10 @@ export function checkCounters(checker: StackChecker, process: StackProcess): voi
       )
       continue
     }
-    // Each call has at most one attempt in flight.
+    // Each call has at most one attempt in flight, and a hedged request has two.
     const pending = process.pending.get(application) ?? 0
-    if (inFlight > pending) violated(application, `${pending} calls wait`, counters)
+    if (inFlight > pending + Math.min(pending, counters.hedges ?? 0))
+      violated(application, `${pending} calls wait`, counters)
     if (application !== requestApplication) continue
     const replied = calls.filter(({ answer }) => answer === 'replied' || answer === remoteError)
     if (delivered !== replied.length) {

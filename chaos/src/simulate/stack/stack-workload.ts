@@ -177,7 +177,12 @@ export class StackWorkload implements ClusterWorkload {
       const words = `${process.name} reports a complete drain, but ${handlers} handlers are running; ${calls.join(', ')}`
       this.#checker.violated('a drained node has finished', words)
     }
-    if (!report.complete && this.#faults.drainsInTurn) {
+    // A late message that names this node has nowhere else to go, and the report must admit its loss.
+    const isExcused =
+      report.inFlightAtEnd === 0 &&
+      report.durationMs < drainWithinMs &&
+      this.#checker.hasUnstartedFor(process.id, report.durationMs)
+    if (!report.complete && !isExcused && this.#faults.drainsInTurn) {
       this.#checker.violated('a drain ends', `${process.name}: ${JSON.stringify(report)}`)
     }
   }
