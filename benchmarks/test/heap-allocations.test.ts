@@ -1,3 +1,5 @@
+// @module-tag alone
+// A starved process reads its scheduler statistics, which allocates.
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'

@@ -90,7 +90,8 @@ export const deliveryFaults: Readonly<Record<DeliveryFaultName, DeliveryFault>> 
   rough: {
     summary: 'links lose 5 %, duplicate 1 %, reorder 5 % and delay by 30 to 70 ms',
     links: { loss: 0.05, delayMs: 50, jitterMs: 20, duplication: 0.01, reordering: 0.05 },
-    everyone: { burst: 2 },
+    // Only datagrams can be duplicated, and `auto` starts on TCP.
+    everyone: { burst: 2, transport: 'quic' },
   },
   slow: {
     summary: 'the handlers of one node take a second',
