@@ -104,7 +104,7 @@ describe('with a node that cannot be read', () => {
     ['alive', false],
     ['failed', true],
     ['forgotten', true],
-  ])('jobs list says whether a worker that is %s has failed', async (state, isLost) => {
+  ])('jobs list has a notice only for a missing worker: %s', async (state, isLost) => {
     const worker = 'node-0123456789ab'
     const job = { messageId: 'x.1', application: 'mail', method: 'receipt', node: 'a', worker }
     const running = { ...job, state: 'running', attempts: 1, runAtMs: null, failures: [] }
@@ -118,7 +118,7 @@ describe('with a node that cannot be read', () => {
       },
       'jobs list',
     )
-    expect([code, stderr.includes('restart when their lease expires')]).toEqual([0, isLost])
+    expect([code, stderr.includes('has failed or is not a member')]).toEqual([0, isLost])
   })
 
   test('jobs groups leads with a missing scope', async () => {

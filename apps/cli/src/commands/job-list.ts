@@ -64,7 +64,9 @@ async function list(flags: ListFlags): Promise<void> {
     if (!flags.json) explainEmpty(flags)
   }
   if (!flags.json && jobs.some((job) => hasLostWorker(job, nodes)))
-    printNotice('The worker of some running jobs has failed. They restart when their lease expires')
+    printNotice(
+      'The worker of some running jobs has failed or is not a member. If it has crashed, they restart by themselves',
+    )
   if (flags.payloads && jobs.some(({ preview }) => preview === undefined))
     printNotice(
       "Some payloads are not shown. That needs the payloads scope, upgraded nodes, a size of at most 32 KiB, and for a finished job its method's keepPayload",

@@ -32,10 +32,16 @@ describe('a rejected identity', () => {
     throw new NodosumError('ERR_NODOSUM_IDENTITY_MISMATCH', 'not listed')
   }
   it.each([
-    ['is no warning if a new node has taken the address', {}, {}, 'third', []],
-    ['is a warning of the dialer that rejects', { verifyPeer: reject }, {}, 'second', ['dialer']],
+    ['logs no warning if the address belongs to a new node', {}, {}, 'third', []],
     [
-      'is a warning at both ends if the acceptor rejects',
+      'logs a warning only on the dialer if the dialer rejects',
+      { verifyPeer: reject },
+      {},
+      'second',
+      ['dialer'],
+    ],
+    [
+      'logs a warning at both ends if the acceptor rejects',
       {},
       { verifyPeer: reject },
       'second',
