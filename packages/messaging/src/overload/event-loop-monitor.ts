@@ -1,6 +1,5 @@
 import type { Scheduler } from '@nodosum/kernel'
-import type { ThreadTimes } from '@nodosum/kernel/internal'
-import { busyMsOf } from '@nodosum/kernel/internal'
+import { busyMsOf, type ThreadTimes } from '@nodosum/kernel/internal'
 import { isSeverelyStarved } from './starvation.ts'
 
 /** Interval between samples. It is also the shortest time for which a handler is held back. */
