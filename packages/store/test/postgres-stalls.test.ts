@@ -45,12 +45,12 @@ async function setUp(options: pg.PoolConfig = {}, wrap = (pool: pg.Pool): Databa
   onTestFinished(() => store.close())
   const rowsOf = async (text: string) => (await postgres.pool.query(text)).rows
   return {
-    ...{ pool, store },
+    ...{ pool, store, schema },
     jobs: () => rowsOf(`SELECT attempts, running, route, due_ms FROM ${schema}.messages`),
     waiting: () =>
       rowsOf(`SELECT FROM pg_stat_activity
         WHERE application_name = '${schema}' AND wait_event IN ('relation', 'SyncRep')`),
-    claim: () => store.due({ queue, nowMs: 1, untilMs: 2, limit: 9, bytesMax: 99 }),
+    claim: (untilMs = 2) => store.due({ queue, nowMs: 1, untilMs, limit: 9, bytesMax: 99 }),
     stall: async (by: 'lock' | 'standby') => {
       const end = await (by === 'lock'
         ? postgres.lockTables(`${schema}.messages`)
@@ -150,6 +150,42 @@ it('holds a late claim whose lease has lapsed, until it has undone it', async ()
   await expect.poll(jobs).toEqual(unclaimed)
   await expect.poll(() => outbox.runningIds().size).toBe(0)
 })
+
+it.each([
+  ['dead-letter', 1, 'dead_letters (position'],
+  ['retry', 5, 'failures = r->>6'],
+])(
+  'a rescuer does not %s a job whose late claim was undone, and that runs under a new one',
+  async (_, deliveriesMax, write) => {
+    const [isLost, mayWrite] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+    const { store, pool, schema, stall, claim, jobs } = await setUp({}, (own) =>
+      opaque(own, (text) => text.includes('attempts - 1') && isLost.promise),
+    )
+    await store.append({ ...message(), envelope: JSON.stringify({ deliveriesMax }) })
+    const end = await stall('lock')
+    await expect(claim()).rejects.toMatchObject(ambiguous)
+    await end()
+    await expect.poll(jobs).toMatchObject([{ attempts: 1 }])
+    // The new claim has waited for a connection, so its lease ends before the rescuer's.
+    const untilMs = Date.now() + 20_000
+    const written = Promise.withResolvers<void>()
+    const query = async (text: string, values?: unknown[]) => {
+      if (!text.includes(write)) return await pool.query(text, values)
+      await outbox.leaveStore(Promise.resolve())
+      isLost.resolve()
+      await mayWrite.promise
+      return await pool.query(text, values).finally(written.resolve)
+    }
+    const { outbox } = await runningOutbox(postgresStore({ query }, { schema, jobLeaseMs: 60_000 }))
+    await expect.poll(jobs, { timeout: 10_000 }).toEqual(unclaimed)
+    await expect.poll(() => claim(untilMs)).toHaveLength(1)
+    mayWrite.resolve()
+    await written.promise
+    expect(await jobs()).toEqual([
+      { attempts: 1, running: true, route: 'any', due_ms: String(untilMs) },
+    ])
+  },
+)
 
 it('undoes a claim if the check of its ordering key fails', async () => {
   const { store, claim, jobs } = await setUp({}, (pool) =>

@@ -33,7 +33,8 @@ export function expectedRow(
   checksState: boolean,
 ): NonNullable<Settlement['claim']> {
   if (!checksState) return { id, attempts, untilMs }
-  return { id, attempts, untilMs, isRunning: examinedIn === undefined || examinedIn === 'lost' }
+  if (examinedIn === 'lost') return { id, attempts, untilMs, isRunning: true, isLost: true }
+  return { id, attempts, untilMs, isRunning: examinedIn === undefined }
 }
 
 /** A queue's route. Only the `Workers` that made the text of a `queued` route can interpret it. */

@@ -26,6 +26,11 @@ interface Claim {
   readonly untilMs: number
   /** Whether the job is stored as running. If set, a shared store should check it together with `attempts`. */
   readonly isRunning?: boolean | undefined
+  /**
+   * Set if the job was claimed from the route `lost`. A shared store should check that it is still there, because an
+   * attempt that was taken back leaves its number to the next one.
+   */
+  readonly isLost?: true | undefined
 }
 
 /**

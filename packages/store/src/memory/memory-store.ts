@@ -272,6 +272,7 @@ function isStale(row: Row | undefined, { kind, claim }: Settlement): boolean {
   if (row.id !== claim.id || kind === 'delivered') return row.id !== claim.id
   return (
     claim.isRunning === !row.queue.isRunning ||
+    (claim.isLost === true && row.queue.route !== 'lost') ||
     row.attempts !== claim.attempts ||
     row.dueMs > claim.untilMs
   )

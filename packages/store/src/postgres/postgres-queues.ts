@@ -312,6 +312,7 @@ export class PostgresQueues implements JobQueues {
         givesWay,
         settlement.envelope,
         goesBehind,
+        claim?.isLost && 'lost',
       ]
       return [...match, Math.round(dueMs), attempts, asciiJson(JSON.stringify(failures)), ...placed]
     })

@@ -122,7 +122,8 @@ export function storeSql(schema: string, cluster: string | null): StoreSql {
     WHERE ${matchClaim(4)} RETURNING position`,
     // If a restore rewinds the sequence, a dead letter may already have this position. Then pick a new one.
     dead: `WITH gone AS (DELETE FROM ${schema}.messages WHERE ${matchClaim(1)}
-      AND coalesce($8::int = ${cluster === null ? 'NULL' : 'running::int'}, true) AND ${briefLockWait} RETURNING *),
+      AND coalesce($8::int = ${cluster === null ? 'NULL' : 'running::int'}, true)
+      AND coalesce($10::text = ${cluster === null ? 'NULL' : 'route'}, true) AND ${briefLockWait} RETURNING *),
     letter AS (INSERT INTO ${schema}.dead_letters (position, ${columns}${scope}, attempts, died_ms, reason, failures)
     SELECT CASE WHEN EXISTS (SELECT FROM ${schema}.dead_letters WHERE position = gone.position)
         THEN (SELECT max(position) + 1 FROM ${schema}.dead_letters) ELSE position END,
@@ -357,7 +358,8 @@ export function queueSql(schema: string, features: SchemaFeatures): QueueSql {
       FROM jsonb_array_elements($2::text::jsonb) AS r
       WHERE position = ANY ($3::text::bigint[]) AND position = (r->0)::bigint AND id = coalesce(r->>1, id)
         AND attempts = coalesce((r->>2)::int, attempts) AND due_ms <= coalesce((r->>3)::bigint, due_ms)
-        AND running = coalesce((r->>12)::boolean, running) AND ${briefLockWait} RETURNING ${placeColumns}`,
+        AND running = coalesce((r->>12)::boolean, running) AND route = coalesce(r->>17, route)
+        AND ${briefLockWait} RETURNING ${placeColumns}`,
     // The record stands for a replacement that was cancelled. It is skipped while an enqueue may be keeping the job.
     giveWay: `DELETE FROM ${messages} AS job
       WHERE cluster = $1 AND id = ANY (ARRAY(SELECT jsonb_object_keys($2::text::jsonb)))

@@ -262,6 +262,7 @@ export class PostgresStore implements MessageStore {
       failures,
       running,
       settlement.envelope ?? null,
+      claim?.isLost ? 'lost' : null,
     ]
     const gone = await retryWhileLocked(this.#connection.timeoutMs, () => this.#run('dead', values))
     this.#stats.dead += gone.length
