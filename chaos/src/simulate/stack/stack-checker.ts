@@ -194,7 +194,7 @@ export class StackChecker {
     const { messageId, application, to, code } = told
     const words = `${process.name} to ${to}: ${messageId} ${code}`
     if (process.undelivered.has(messageId)) this.violated('every message has one outcome', words)
-    process.undelivered.set(messageId, { application, to, code })
+    process.undelivered.set(messageId, { application, to, code, atMs: this.log.nowMs() })
     this.log.trace.text(words)
     if (neverRan.has(code) && this.hasStarted(messageId)) {
       this.violated('a message reported as rejected never ran', words)
@@ -204,9 +204,9 @@ export class StackChecker {
     }
   }
 
-  /** Whether a message of the last `withinMs` named this node, and has not started there. */
-  hasUnstartedFor(id: string, withinMs: number): boolean {
-    return [...this.#calls.values()].some(
+  /** Returns the messages of the last `withinMs` that named this node, and have not started there. */
+  unstartedFor(id: string, withinMs: number): Call[] {
+    return [...this.#calls.values()].filter(
       ({ way, to, askedMs, copies }) =>
         (way === 'fire' || way === 'try') &&
         to?.includes(id) === true &&

@@ -42,9 +42,10 @@ export function checkCounters(checker: StackChecker, process: StackProcess): voi
       )
       continue
     }
-    // Each call has at most one attempt in flight, and a hedged request has two.
+    // Each call has at most one attempt in flight, and a hedged request, which is idempotent, has two.
     const pending = process.pending.get(application) ?? 0
-    if (inFlight > pending + Math.min(pending, counters.hedges ?? 0))
+    const mayHedge = calls.filter(({ answer, isIdempotent }) => answer === null && isIdempotent)
+    if (inFlight > pending + Math.min(mayHedge.length, counters.hedges ?? 0))
       violated(application, `${pending} calls wait`, counters)
     if (application !== requestApplication) continue
     const replied = calls.filter(({ answer }) => answer === 'replied' || answer === remoteError)

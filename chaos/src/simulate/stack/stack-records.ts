@@ -73,6 +73,7 @@ export interface UndeliveredReport {
   readonly application: string
   readonly to: string
   readonly code: string
+  readonly atMs: number
 }
 
 /** A process with the records that the checker keeps of it. */
@@ -118,6 +119,17 @@ export const byRule = ''
 
 export function startsOf(call: Call): Start[] {
   return [...call.copies.values()].flatMap(({ starts }) => starts)
+}
+
+/** Whether the sender of a message has since been told that this node refused one like it, because it was draining. */
+export function wasRefusedBy(node: string, { process, application, askedMs }: Call): boolean {
+  return [...process.undelivered.values()].some(
+    (told) =>
+      told.code === 'ERR_NODOSUM_PEER_DRAINING' &&
+      told.to === node &&
+      told.application === application &&
+      told.atMs >= askedMs,
+  )
 }
 
 /** Formats a call for a violation message. */

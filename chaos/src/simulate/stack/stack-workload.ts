@@ -14,7 +14,7 @@ import { drawFaults, faultsOf, isCalm, type StackFault } from './stack-faults.ts
 import { registerHandlers, requestApplication, typedApplications } from './stack-handlers.ts'
 import { breakerPauseMs, drawLimits, qualityOf, type StackLimits } from './stack-limits.ts'
 import { askAll, askOwners } from './stack-probes.ts'
-import type { StackProcess } from './stack-records.ts'
+import { type StackProcess, wasRefusedBy } from './stack-records.ts'
 import type { StackFaults, StackScenario } from './stack-scenarios.ts'
 import { Traffic } from './stack-traffic.ts'
 
@@ -155,15 +155,19 @@ export class StackWorkload implements ClusterWorkload {
   }
 
   async #drainAndRestart(process: StackProcess): Promise<void> {
+    let checkCause = (): void => undefined
     const hasClosed = await this.#cluster.drain(process, {
       deadlineMs: drainWithinMs,
       beforeClose: async (report) => {
         this.#checkDrain(process, report)
+        if (!report.complete && this.#faults.drainsInTurn)
+          checkCause = this.#expectCause(process, report)
         // A supervisor takes time to stop a process; calls that arrive meanwhile are rejected.
         await process.wait(this.#cluster.random.integer(0, 300))
         this.#checker.touched.add(process.id)
       },
     })
+    checkCause()
     if (!hasClosed) return
     checkCounters(this.#checker, process)
     checkIdle(this.#checker, process)
@@ -177,12 +181,17 @@ export class StackWorkload implements ClusterWorkload {
       const words = `${process.name} reports a complete drain, but ${handlers} handlers are running; ${calls.join(', ')}`
       this.#checker.violated('a drained node has finished', words)
     }
-    // A late message that names this node has nowhere else to go, and the report must admit its loss.
-    const isExcused =
-      report.inFlightAtEnd === 0 &&
-      report.durationMs < drainWithinMs &&
-      this.#checker.hasUnstartedFor(process.id, report.durationMs)
-    if (!report.complete && !isExcused && this.#faults.drainsInTurn) {
+  }
+
+  /**
+   * A late message that names a draining node has nowhere else to go, and the report must admit its loss. Nothing else
+   * excuses an incomplete drain. Returns the check, to be run once the refusal has reached the sender.
+   */
+  #expectCause(process: StackProcess, report: DrainReport): () => void {
+    const hasFinished = report.inFlightAtEnd === 0 && report.durationMs < drainWithinMs
+    const late = hasFinished ? this.#checker.unstartedFor(process.id, report.durationMs) : []
+    return () => {
+      if (late.some((call) => wasRefusedBy(process.id, call))) return
       this.#checker.violated('a drain ends', `${process.name}: ${JSON.stringify(report)}`)
     }
   }
