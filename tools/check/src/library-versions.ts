@@ -52,10 +52,16 @@ export const newestLibraries: LibraryRun = {
   ],
 }
 
+/** These modules had version numbers of their own before NestJS 12. */
+const nestModules: Readonly<Record<number, Dependencies>> = {
+  10: { '@nestjs/config': '^3', '@nestjs/schedule': '^4' },
+  11: { '@nestjs/config': '^4', '@nestjs/schedule': '^6' },
+}
+
 export function nestRelease(major: number): LibraryRun {
-  const framework = /^@nestjs\/(common|core|testing|platform-\w+)$/
+  const framework = /^@nestjs\/(common|core|testing|terminus|websockets|platform-[\w.]+)$/
   return {
-    wanted: (name) => (framework.test(name) ? `^${major}` : undefined),
+    wanted: (name) => (framework.test(name) ? `^${major}` : nestModules[major]?.[name]),
     tests: ['packages/adapters/test/nestjs'],
   }
 }

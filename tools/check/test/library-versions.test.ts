@@ -61,6 +61,16 @@ it.each([
 })
 
 it.each([
+  [10, ['^10', '^10', '^10', '^4', '^3', undefined]],
+  [11, ['^11', '^11', '^11', '^6', '^4', undefined]],
+])('takes the modules that go with NestJS %i', (major, ranges) => {
+  const names = ['platform-socket.io', 'websockets', 'terminus', 'schedule', 'config', 'throttler']
+  expect(names.map((name) => nestRelease(major).wanted(`@nestjs/${name}`, undefined))).toEqual(
+    ranges,
+  )
+})
+
+it.each([
   ['echo "no network" >&2; exit 1', 'no network'],
   ['true', 'npm finds no version of @nestjs/core@^10'],
 ])('fails if npm runs `%s`', async (npm, problem) => {
