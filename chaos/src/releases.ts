@@ -5,6 +5,7 @@ import { packageFlags } from '../../tools/test-support/src/test-mode.ts'
 import type { ChildOptions } from './child.ts'
 
 export {
+  fifthRelease,
   firstRelease,
   fourthRelease,
   lastRelease,

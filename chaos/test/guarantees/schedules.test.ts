@@ -1,6 +1,12 @@
 /** Schedules last as long as their nodes, so their guarantees need clusters of their own. */
 import { expect, it } from 'vitest'
-import { fourthRelease, lastRelease, secondRelease, thirdRelease } from '../../src/releases.ts'
+import {
+  fifthRelease,
+  fourthRelease,
+  lastRelease,
+  secondRelease,
+  thirdRelease,
+} from '../../src/releases.ts'
 import { fastForward, until, useVirtualClock } from './clock.ts'
 import { Cluster, newNameOf, type Process } from './cluster.ts'
 import { emptyDatabases } from './databases.ts'
@@ -135,7 +141,7 @@ it.for(['SQLite', 'PostgreSQL'] as const)(
     }),
 )
 
-it.for([secondRelease, thirdRelease, fourthRelease, lastRelease])(
+it.for([secondRelease, thirdRelease, fourthRelease, fifthRelease, lastRelease])(
   'each tick runs once beside a node of %s',
   { timeout },
   (release) =>

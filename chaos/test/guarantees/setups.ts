@@ -1,5 +1,11 @@
 /** The set-ups in which every guarantee runs. `setups.test.ts` proves that they cover every pair. */
-import { fourthRelease, lastRelease, secondRelease, thirdRelease } from '../../src/releases.ts'
+import {
+  fifthRelease,
+  fourthRelease,
+  lastRelease,
+  secondRelease,
+  thirdRelease,
+} from '../../src/releases.ts'
 
 export const dimensions = {
   history: ['fresh', 'idle', 'backlog', 'rolling restart', 'new names', 'mixed releases'],
@@ -68,6 +74,9 @@ const releaseRows: readonly Row[] = [
 
   ['mixed releases', 'QUIC', 'above connectAheadMax', 'SQLite', 'rules', 'plain', lastRelease],
   ['mixed releases', 'relayed', '3 nodes', 'no store', 'rules', 'plain', lastRelease],
+  ['mixed releases', 'QUIC', 'above connectAheadMax', 'SQLite', 'rules', 'plain', fifthRelease],
+  ['mixed releases', 'HTTP/2', '3 nodes', 'PostgreSQL', 'no rules', 'encrypted', fifthRelease],
+  ['mixed releases', 'relayed', '3 nodes', 'no store', 'rules', 'plain', fifthRelease],
   ['mixed releases', 'QUIC', 'above connectAheadMax', 'SQLite', 'rules', 'plain', fourthRelease],
   ['mixed releases', 'HTTP/2', '3 nodes', 'PostgreSQL', 'no rules', 'encrypted', fourthRelease],
   ['mixed releases', 'relayed', '3 nodes', 'no store', 'rules', 'plain', fourthRelease],

@@ -6,6 +6,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { loopbackEndpoints, ProcessHarness } from '../../src/process-harness.ts'
 import {
   buildRelease,
+  fifthRelease,
   fourthRelease,
   lastRelease,
   releaseOptions,
@@ -128,7 +129,7 @@ async function setUp(commit: string) {
   return { database, harness, journal, ask, start, stop, deploy, finishAndRollBack }
 }
 
-it.for([fourthRelease, lastRelease])(
+it.for([fourthRelease, fifthRelease, lastRelease])(
   'shares jobs, own ids, pauses and stored schedules with %s',
   {
     timeout,

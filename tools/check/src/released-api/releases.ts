@@ -13,6 +13,8 @@ export const secondRelease = '6894512'
 export const thirdRelease = 'b3def7df'
 /** The last release without job groups and lists of kept jobs. */
 export const fourthRelease = '3039cf92'
+/** The last release in which retries stay at the front of their queue, and links of `auto` start on QUIC. */
+export const fifthRelease = 'f2c4a8b8'
 
 const changedType = 'The release 6894512 declares an object here, and the member cannot be both.'
 const ownCall = 'Required since 6894512. Only Nodosum makes this call.'
@@ -43,7 +45,8 @@ export const releases: readonly Release[] = [
   },
   { commit: thirdRelease, exceptions: {} },
   { commit: fourthRelease, exceptions: {} },
-  { commit: 'f2c4a8b8', exceptions: {} },
+  { commit: fifthRelease, exceptions: {} },
+  { commit: '0cb15abb', exceptions: {} },
 ]
 
 export const releasedCommits: readonly string[] = releases.map(({ commit }) => commit)

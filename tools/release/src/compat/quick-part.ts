@@ -3,9 +3,9 @@
  * time or wait only for conditions, and need no system program but PostgreSQL.
  */
 export const quickPart: readonly RegExp[] = [
-  /^packages\/nodosum\/test\/compatibility\/(options|security)\./,
-  /^packages\/nodosum\/test\/(admin-jobs|calls|transactions)\./,
-  /^packages\/nodosum\/test\/(middleware\/middleware|state\/jobs|topics\/calls)\./,
+  /^tests\/compatibility\/(options|security)\./,
+  /^tests\/(admin\/admin-jobs|calls\/calls|jobs\/transactional-messages)\./,
+  /^tests\/(middleware\/middleware|state\/jobs|topics\/calls)\./,
   /^packages\/messaging\/test\/(broadcast|contracts|request|send|service|streaming)\//,
   /^packages\/(jobs\/test\/engine|kernel\/test\/(contracts|options))\//,
   // A test in that file waits for its timeout.

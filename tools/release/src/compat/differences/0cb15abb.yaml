@@ -1,0 +1,12 @@
+# The tests of 0cb15abb that fail on the current build. docs/contributing/compatibility.md has the rules.
+
+private:
+  packages/adapters/test/entries.test.ts: It checks the paths of the source files that an entry loads.
+  packages/observability/test/core/series.test.ts: It searches the sources for the names of tables.
+  packages/security/test/pki/development-start.test.ts: One of its programs imports the private withFileLock.
+  tests/monitoring/tables.test.ts: It searches the sources for the names of tables.
+  tests/calls/second-copy.test.ts: It makes Vitest evaluate the sources twice.
+  packages/adapters/test/graphql-older-majors.test.ts: It mocks imports of the sources, and Vitest cannot mock those of a build.
+  docs/test/remedies.test.ts: It searches the sources for remedies.
+
+differences: []
