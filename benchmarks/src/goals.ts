@@ -2,7 +2,7 @@
 import { type CaseResult, median, quantile } from './statistics.ts'
 
 /** The release that the goals compare with. */
-export const goalBaseline = 'f2c4a8b8'
+export const goalBaseline = '0cb15abb'
 
 /** A floor must hold. An aim is what the project works toward; missing it fails nothing. */
 export type Goal = {
@@ -134,8 +134,8 @@ export const goals: readonly Goal[] = [
     title: 'idle CPU time with 50 peers ÷ baseline',
     of: 'idle-50',
     to: 'baseline-idle-50',
-    atMost: 0.6,
-    aim: 0.2,
+    atMost: 1.2,
+    aim: 0.4,
   },
   {
     title: 'memory of an idle node ÷ Node.js with pg',
@@ -266,7 +266,16 @@ export const goals: readonly Goal[] = [
     of: 'postgres-jobs',
     to: 'graphile-worker-bulk-jobs',
     atLeast: 0,
-    aim: 1.7,
+    aim: 2.5,
+    isDurable: true,
+  },
+  {
+    title: 'CPU time per single job on PostgreSQL ÷ BullMQ on Redis',
+    of: 'postgres-sparse-jobs',
+    to: 'bullmq-sparse-jobs',
+    metric: 'cpuUsPerMessage',
+    atMost: Number.POSITIVE_INFINITY,
+    aim: 1,
     isDurable: true,
   },
   {
@@ -280,7 +289,7 @@ export const goals: readonly Goal[] = [
     title: 'net statements per single job on three nodes, with an own id',
     of: 'postgres-sparse-id-jobs',
     atMost: Number.POSITIVE_INFINITY,
-    aim: 4,
+    aim: 3,
     isDurable: true,
   },
   {
@@ -299,7 +308,7 @@ export const goals: readonly Goal[] = [
     title: 'statements per second of an idle node with 30 declared schedules',
     of: 'declared-schedules-idle',
     atMost: Number.POSITIVE_INFINITY,
-    aim: 2,
+    aim: 1,
     isDurable: true,
   },
   {

@@ -6,6 +6,7 @@ import { type EverydayCase, everydayCases } from '../src/everyday/cases.ts'
 import { checkEverydayGoals } from '../src/everyday/goals.ts'
 import { everydayPage, everydaySummary } from '../src/everyday/pages.ts'
 import { type Run, savedRuns } from '../src/everyday/runs.ts'
+import { goalBaseline } from '../src/goals.ts'
 import { savedSpeedCases, speedTable } from '../src/report.ts'
 
 const machine = {
@@ -76,17 +77,26 @@ it('the README shows the saved results, as `npm run bench -- --render` writes th
   expect(readme).toContain(speedTable(savedRuns(), savedSpeedCases()))
 })
 
+function rounds(cpuUs: number, baseline: string = goalBaseline): Run[] {
+  return ['1', '2', '3', '4', '5'].flatMap((round) => [
+    run('nodosum', cpuUs, { round }),
+    run('baseline', 100, { round, version: baseline }),
+  ])
+}
+
+it('runs against an earlier baseline keep its name, and decide a floor only if it was asked for', () => {
+  const runs = rounds(100, 'f2c4a8b8')
+  expect(everydayPage(runs)).toContain('| commit f2c4a8b8 | 5 |')
+  expect(checkEverydayGoals(runs)[0]?.status).toBe('not measured')
+  expect(checkEverydayGoals(runs, 'f2c4a8b8')[0]?.status).toBe('met')
+})
+
 it('a floor needs five complete rounds with the full warm-up', () => {
-  const rounds = (cpuUs: number): Run[] =>
-    ['1', '2', '3', '4', '5'].flatMap((round) => [
-      run('nodosum', cpuUs, { round }),
-      run('baseline', 100, { round }),
-    ])
   const statusOf = (runs: readonly Run[]) => checkEverydayGoals(runs)[0]?.status
-  expect(statusOf(rounds(85))).toBe('met')
-  expect(statusOf(rounds(86))).toBe('missed')
-  const hurried = rounds(85).map((one) => ({ ...one, traffic: { ...one.traffic, warmUpS: 5 } }))
-  for (const runs of [rounds(85).slice(1), [...rounds(85), failed], hurried])
+  expect(statusOf(rounds(115))).toBe('met')
+  expect(statusOf(rounds(116))).toBe('missed')
+  const hurried = rounds(115).map((one) => ({ ...one, traffic: { ...one.traffic, warmUpS: 5 } }))
+  for (const runs of [rounds(115).slice(1), [...rounds(115), failed], hurried])
     expect(statusOf(runs)).toBe('not measured')
 })
 

@@ -134,7 +134,7 @@ it('schedules are judged too, and a cost that has only an aim is never missed', 
   expect(jobsPage({ machine, cases })).toMatch(/have started \| 16\.00 /)
   const lines = goalLines(checkGoals(cases))
   expect(lines).toMatch(/^MISSED .*have started = 16\.00 .*at most 15/m)
-  expect(lines).toMatch(/^met .*declared schedules = 20\.00 .*floor none; aim 2: needs 90 % less/m)
+  expect(lines).toMatch(/^met .*declared schedules = 20\.00 .*floor none; aim 1: needs 95 % less/m)
 })
 
 it('a doubled job fails, also in a later round, and does not hide a lost one', () => {

@@ -54,7 +54,7 @@ export async function measureEveryday(flags: Flags): Promise<boolean> {
   print(`\n${everydayPage(runs.filter((run) => names.has(run.case)))}\n`)
   if (flags.json && flags.everyday) console.log(JSON.stringify(runs.slice(earlier), null, 2))
   const results = flags.judge
-    ? checkEverydayGoals(runs).filter(({ goal }) => names.has(goal.of))
+    ? checkEverydayGoals(runs, flags.baseline).filter(({ goal }) => names.has(goal.of))
     : []
   print(goalLines(results))
   const selected = new Set([...names, ...chosen])

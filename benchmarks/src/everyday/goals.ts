@@ -1,5 +1,5 @@
 /** The goals for everyday traffic. `of` is a case, and `to` the subject to divide by. */
-import { type Goal, type GoalResult, judge } from '../goals.ts'
+import { type Goal, type GoalResult, goalBaseline, judge } from '../goals.ts'
 import { everydayCases } from './cases.ts'
 import { type Figure, figuresOf, type Run, ratiosOf, runsOf } from './runs.ts'
 
@@ -22,17 +22,16 @@ function goalFor(
 }
 
 export const everydayGoals: readonly ReturnType<typeof goalFor>[] = [
-  goalFor('request-10', 'cpuUs', { to: 'baseline', atMost: 0.85 }),
-  goalFor('request-50', 'cpuUs', { to: 'baseline', atMost: 0.78 }),
+  goalFor('request-10', 'cpuUs', { to: 'baseline', atMost: 1.15 }),
+  goalFor('request-50', 'cpuUs', { to: 'baseline', atMost: 1.15 }),
   goalFor('request-10', 'cpuUs', { to: 'nats', aim: 0.8 }),
   goalFor('request-50', 'cpuUs', { to: 'nats', aim: 0.8 }),
   goalFor('request-100', 'cpuUs', { to: 'nats', aim: 0.8 }),
-  goalFor('publish-10', 'cpuUs', { to: 'baseline', atMost: 0.85 }),
+  goalFor('publish-10', 'cpuUs', { to: 'baseline', atMost: 1.15 }),
   goalFor('publish-10', 'cpuUs', { to: 'nats', aim: 1 }),
   goalFor('request-10', 'packets', { atMost: 4, aim: 3 }),
-  goalFor('request-50', 'coldP99Ms', { to: 'baseline', atMost: 0.3 }),
   goalFor('request-50', 'coldP99Ms', { to: 'nats', aim: 1 }),
-  goalFor('request-50', 'startS', { to: 'baseline', atMost: 1.4, aim: 0.7 }),
+  goalFor('request-50', 'startS', { to: 'baseline', atMost: 1.4 }),
   goalFor('request-50', 'p99Ms', { to: 'nats', aim: 0.8 }),
   ...['cold-50', 'cold-50-quic', 'cold-50-h2', 'ahead-100'].map((name) =>
     goalFor(name, 'failedCalls', { atMost: 0 }),
@@ -43,15 +42,22 @@ export function roundsNeeded(processes: number): number {
   return processes < 50 ? 5 : 3
 }
 
-/** Too few rounds, another warm-up than the case's, or a failed run of Nodosum leave a goal undecided. */
-export function checkEverydayGoals(runs: readonly Run[]): GoalResult[] {
+/**
+ * Too few rounds, another warm-up than the case's, or a failed run of Nodosum leave a goal undecided.
+ * So do saved runs of another commit than `baseline`, if the goal compares with the baseline.
+ */
+export function checkEverydayGoals(
+  runs: readonly Run[],
+  baseline: string = goalBaseline,
+): GoalResult[] {
   return everydayGoals.map((goal) => {
     const { of, to, figure } = goal
     const { processes = 0, warmUpS } = everydayCases.get(of) ?? {}
     const ours = runsOf(runs, of, 'nodosum')
-    const isValid = ours.every(
-      (run) => run.failure === undefined && run.traffic.warmUpS === warmUpS,
-    )
+    const isOtherBaseline = to === 'baseline' && runsOf(runs, of, to)[0]?.version !== baseline
+    const isValid =
+      !isOtherBaseline &&
+      ours.every((run) => run.failure === undefined && run.traffic.warmUpS === warmUpS)
     const values = to === undefined ? figuresOf(ours, figure) : ratiosOf(runs, of, figure, to)
     return judge(goal, isValid ? values : [], roundsNeeded(processes))
   })
