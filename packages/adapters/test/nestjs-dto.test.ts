@@ -73,6 +73,7 @@ describe("an instance from a controller's pipe", () => {
       { value: 2 },
     ],
     ['another name', classWith(Expose({ name: 'user_id' })), { user_id: 7 }],
+    ['another name', classWith(Expose({ name: 'user_id' })), { user_id: null }],
     ['a nested conversion', classWith(Type(() => Cents)), { value: [{ value: '1' }] }],
   ])('with %s is rejected with the remedy', async (_, type, body) => {
     const options = { excludeExtraneousValues: _ === 'another name' }
@@ -140,6 +141,84 @@ describe("an instance from a controller's pipe", () => {
     const { id } = await node.enqueue(shop.run, { value: '1' })
     await expect(node.jobs.result(shop.run, id)).rejects.toThrow('dead-lettered')
     expect((await node.jobs.get(shop.run, id))?.failures[0]?.message).toContain('@Transform')
+  })
+})
+
+describe('an instance that no pipe has seen', () => {
+  const rule = (change: (value: never) => unknown) =>
+    classWith(Transform(({ value }) => change(value as never)))
+  const made = (type: new () => { value: unknown }, value: unknown) =>
+    Object.assign(new type(), { value })
+  const Email = rule((text: string) => text.trim().toLowerCase())
+  const Language = rule((text?: string) => text || 'en')
+  const [Day, Count] = [classWith(Type(() => Date)), classWith(Type(() => Number))]
+
+  it.each([
+    ['a trim and lower case', Email, ' Ada@Example.com ', 'ada@example.com'],
+    ['upper case', rule((text: string) => text.toUpperCase()), 'straße', 'STRASSE'],
+    ['a default', Language, undefined, 'en'],
+    ['a default for null', Language, null, 'en'],
+    ['a default for empty text', Language, '', 'en'],
+    ['a list as its default', rule((tags?: string[]) => tags ?? ['new']), undefined, ['new']],
+    ['a random default', rule((id?: number) => id ?? Math.random()), undefined, expect.any(Number)],
+    ['a date', Day, '2027-01-01', new Date('2027-01-01')],
+    ['a number', Count, '19.90', 19.9],
+    ['a big integer', rule(BigInt), '9007199254740993', 9007199254740993n],
+    ['a list of numbers', Count, ['1', 2], [1, 2]],
+    [
+      'nested classes',
+      classWith(Type(() => Email)),
+      [made(Email, 'A'), { value: ' b' }],
+      [{ value: 'a' }, { value: 'b' }],
+    ],
+  ])('with %s arrives transformed', async (_, type, value, expected) => {
+    expect(await received(type, made(type, value))).toEqual(expected)
+  })
+
+  it.each([
+    ['a conversion', Cents, '19.99'],
+    ['a rounded number', rule(Number.parseInt), '19.99'],
+    ['a number that loses digits', Count, '9007199254740993'],
+    ['a number for empty text', Count, ''],
+    ['a number for null', rule(Number), null],
+    ['a default that replaces zero', rule((count: number) => count || 10), 0],
+    ['a date for a number', Day, 1_800_000_000],
+    [
+      'another date',
+      rule((text: string) => new Date(new Date(text).setUTCHours(0))),
+      '2027-01-01T10:00Z',
+    ],
+    ['padding', rule((text: string) => text.padStart(4)), 'a'],
+    ['shortened text', rule((text: string) => text.slice(0, 2)), 'tea'],
+    ['a shortened list', rule((tags: string[]) => [...new Set(tags)]), ['a', 'a']],
+    ['a case that changes back', rule((text: string) => (text === 'a' ? 'A' : 'a')), 'a'],
+    ['a default that changes again', rule((count?: number) => (count ?? 0) + 1), undefined],
+    ['a rule that takes only text', rule((text: string) => Number(text.trim())), '1'],
+  ])('with %s is rejected', async (_, type, value) => {
+    await expect(received(type, made(type, value))).rejects.toThrow('payload.value: @Transform')
+  })
+
+  it("gets the default of a nested class's field", async () => {
+    class Address {
+      country = 'DE'
+    }
+    const Order = classWith(Type(() => Address))
+    expect(await received(Order, made(Order, {}))).toEqual({ country: 'DE' })
+  })
+
+  it('names the harmful change beside a harmless one', async () => {
+    class Order extends Email {
+      isGift = true
+    }
+    Transform(({ value }) => value === 'true')(Order.prototype, 'isGift')
+    await expect(received(Order, made(Order, 'A'))).rejects.toThrow('payload.isGift: @Transform')
+  })
+
+  it('is accepted by a subclass, and inside a plain object whose own fields are converted', async () => {
+    expect(await received(class extends Email {}, made(Email, 'A'))).toBe('a')
+    class Order extends Cents {}
+    Type(() => Email)(Order.prototype, 'buyer')
+    expect(await received(Order, { value: '1', buyer: made(Email, 'A') })).toBe(100)
   })
 })
 

@@ -2,33 +2,61 @@ import { isDeepStrictEqual } from 'node:util'
 
 type Fields = Readonly<Record<string, unknown>>
 
+/** A field of a DTO instance that would reach the handler with another value. */
+export interface ChangedField {
+  readonly path: readonly string[]
+  readonly before: unknown
+  readonly after: unknown
+}
+
 /**
- * Finds a field of a DTO instance that would reach the handler with another value. Plain objects and instances of
- * other classes are untransformed input, so they may change.
+ * Finds the fields of DTO instances that a pipe has changed. Plain objects and instances of other classes are
+ * untransformed input, so they may change.
  *
  * @param original what the sender passed
  * @param data the same as plain data, which is what the receiver gets
  * @param result what the pipe has made of that
- * @returns the path of the field, or null
  */
-export function changedField(
+export function changedFields(
   original: unknown,
   data: unknown,
   result: unknown,
   isInDto = false,
-): string[] | null {
+): ChangedField[] {
+  const whole = [{ path: [], before: original, after: result }]
   if (!hasFields(original) || !hasFields(data) || !hasFields(result)) {
     const isKept = !isInDto || [original, data].some((one) => isDeepStrictEqual(one, result))
-    return isKept ? null : []
+    return isKept ? [] : whole
   }
-  if (Array.isArray(result) && isInDto && result.length !== data.length) return []
+  if (Array.isArray(result) && isInDto && result.length !== data.length) return whole
   const isDto = isInstance(result) && original instanceof result.constructor
   // A field that `whitelist` has removed is not among the keys.
-  for (const key of Object.keys(result)) {
-    const path = changedField(original[key], data[key], result[key], isInDto || isDto)
-    if (path !== null) return [key, ...path]
+  return Object.keys(result).flatMap((key) =>
+    changedFields(original[key], data[key], result[key], isInDto || isDto).map((field) => ({
+      ...field,
+      path: [key, ...field.path],
+    })),
+  )
+}
+
+/** Returns a copy of the data in which the fields have their values `after`. */
+export function withChanges(data: object, fields: readonly ChangedField[]): object {
+  const copies = new Set<unknown>()
+  const own = (value: unknown): Record<string, unknown> => {
+    if (copies.has(value)) return value as Fields
+    const copy = Array.isArray(value) ? [...value] : { ...(value as Fields) }
+    copies.add(copy)
+    return copy as Fields
   }
-  return null
+  const root = own(data)
+  for (const { path, after } of fields) {
+    let parent = root
+    for (const [depth, key] of path.entries()) {
+      parent[key] = depth === path.length - 1 ? after : own(parent[key])
+      parent = parent[key] as Fields
+    }
+  }
+  return root
 }
 
 /** Compares no constructors, because Jest runs the application in another realm. */

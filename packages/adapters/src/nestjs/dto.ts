@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import {
   type Type,
   type ValidationError,
@@ -5,8 +6,9 @@ import {
   type ValidationPipeOptions,
 } from '@nestjs/common'
 import type { Schema } from 'nodosum'
-import { changedField, isInstance } from './changed-field.ts'
+import { type ChangedField, changedFields, isInstance, withChanges } from './changed-field.ts'
 import { invalid } from './decorators.ts'
+import { keepsMeaning, wasFilled } from './harmless-change.ts'
 
 type Fields<T> = { [K in keyof T as T[K] extends (...args: never) => unknown ? never : K]: T[K] }
 
@@ -18,7 +20,9 @@ const mayBeTransformedTwice = `if @Transform or @Expose has changed this instanc
  * Turns a DTO class into a schema. Nest's `ValidationPipe` checks the value, and the handler receives an
  * instance of the class. It needs class-validator and class-transformer.
  *
- * An instance has usually been through a pipe already. The sender rejects one that the class would transform again.
+ * An instance may have been through a pipe already, so the sender rejects one that the class would change. It accepts
+ * trimming, a change of case, a default, and text that becomes the date or number that it spells, if a second transform
+ * changes nothing.
  */
 export function dto<T extends object>(
   type: Type<T>,
@@ -41,22 +45,40 @@ export function dto<T extends object>(
     pipeOf({ whitelist: false, forbidUnknownValues: false }),
   ]
 
-  /** Returns the path of a field that was transformed before it was sent, and has now changed again. */
-  async function changedAgain(
+  /** Whether an instance of another class, as from `PickType`, has the same decorators. A row of an ORM has none. */
+  async function isRelative(original: unknown, value: object, result: T): Promise<boolean> {
+    if (original instanceof type || !isInstance(original)) return false
+    if (changedFields(original, value, result, true).length === 0) return false
+    return await transformAny(value, original.constructor as Type).then(
+      (own) => changedFields(original, value, own).length > 0,
+      Array.isArray,
+    )
+  }
+
+  /** Returns a field whose change would be wrong if a pipe has already transformed the instance. */
+  async function harmfulChange(
     original: unknown,
     value: object,
     result: T,
-  ): Promise<string[] | null> {
-    if (original instanceof type || !isInstance(original))
-      return changedField(original, value, result)
-    // A relative, as from `PickType`, has the same decorators. A row of an ORM has none, and is untransformed input.
-    const path = changedField(original, value, result, true)
-    if (path === null) return null
-    const isRelative = await transformAny(value, original.constructor as Type).then(
-      (own) => changedField(original, value, own) !== null,
-      Array.isArray,
-    )
-    return isRelative ? path : changedField(original, value, result)
+  ): Promise<ChangedField | undefined> {
+    const isDto = await isRelative(original, value, result)
+    const changes = changedFields(original, value, result, isDto)
+    if (changes.length === 0) return undefined
+    const endsAlike = (given: readonly ChangedField[]): Promise<boolean> =>
+      transform(withChanges(value, given), type).then(
+        (again) => isDeepStrictEqual(changedFields(original, value, again, isDto), changes),
+        () => false,
+      )
+    // Stability alone proves nothing: `value === 'true'` turns true into false, and then keeps it.
+    const others = changes.filter((field) => !keepsMeaning(field))
+    const converted = others.find((field) => !wasFilled(field))
+    if (converted !== undefined) return converted
+    // A default is what a missing field gets too, unlike the zero that `Number` makes of null.
+    const emptied = others
+      .filter(({ before }) => before !== undefined)
+      .map((field) => ({ ...field, after: undefined }))
+    if (emptied.length > 0 && !(await endsAlike([...changes, ...emptied]))) return emptied[0]
+    return (await endsAlike(changes)) ? undefined : changes[0]
   }
 
   return {
@@ -69,10 +91,11 @@ export function dto<T extends object>(
         const original = context?.libraryOptions?.nodosumOriginal
         try {
           const result = (await transform(value, type)) as T
-          const path = original === undefined ? null : await changedAgain(original, value, result)
-          return path === null
+          if (original === undefined) return { value: result }
+          const field = await harmfulChange(original, value, result)
+          return field === undefined
             ? { value: result }
-            : { issues: [{ message: transformedTwice, path }] }
+            : { issues: [{ message: transformedTwice, path: field.path }] }
         } catch (thrown) {
           const hint = original instanceof type ? [{ message: mayBeTransformedTwice }] : []
           if (Array.isArray(thrown)) return { issues: [...issuesOf(thrown, []), ...hint] }
