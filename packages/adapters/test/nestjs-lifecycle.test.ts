@@ -198,9 +198,9 @@ describe('an application with beforeApplicationShutdown', () => {
   })
 
   it.each([
-    ['during', {}],
-    ['before', { onModuleDestroy() {} }],
-  ])('gives load balancers their notice %s its hooks', async (when, hooks) => {
+    ['without', {}],
+    ['with', { onModuleDestroy() {} }],
+  ])('gives load balancers their notice before that hook, %s onModuleDestroy', async (_, hooks) => {
     let hookMs = 0
     const beforeApplicationShutdown = () => {
       hookMs = performance.now()
@@ -211,9 +211,9 @@ describe('an application with beforeApplicationShutdown', () => {
     const startedMs = performance.now()
     const closed = app.close()
     await expect.poll(() => app.get(NodosumNode).readiness().status).toBe('draining')
-    if (when === 'before') expect((await fetch(url)).headers.get('connection')).toBe('close')
+    expect((await fetch(url)).headers.get('connection')).toBe('close')
     await expect.poll(() => close.mock.calls.length).toBeGreaterThan(0)
-    expect((when === 'before' ? hookMs : performance.now()) - startedMs).toBeGreaterThan(1_990)
+    expect(hookMs - startedMs).toBeGreaterThan(1_990)
     await closed
   })
 

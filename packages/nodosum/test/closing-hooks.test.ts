@@ -40,6 +40,23 @@ const frameworks: Readonly<Record<string, Start>> = {
   },
 }
 
+it('a drain awaits keepPortOpen, and leaves the port to the application', async () => {
+  const node = await startNode({ profile: 'development', developmentDirectory: scratch() })
+  const app = fastify()
+  await app.listen({ port: 0, host: '127.0.0.1' })
+  const seen: unknown[] = []
+  const server = {
+    server: app.server,
+    keepPortOpen: async (noticeMs: number) => seen.push(await setImmediate(noticeMs)),
+    close: () => {
+      seen.push(app.server.listening)
+      return app.close()
+    },
+  }
+  await node.drain({ server, noticeMs: 1_000 })
+  expect(seen).toEqual([1_000, true])
+})
+
 it.each(Object.entries(frameworks))(
   'a %s hook can drain and close the node, and go on',
   async (_, start) => {

@@ -1,4 +1,4 @@
-import { Logger, type Type } from '@nestjs/common'
+import { type BeforeApplicationShutdown, Logger, type Type } from '@nestjs/common'
 import type { HttpAdapterHost, ModulesContainer } from '@nestjs/core'
 import type { DrainOptions, Node } from 'nodosum'
 import { attachHandlers } from './attach-handlers.ts'
@@ -74,19 +74,17 @@ export class Lifecycle {
     this.#shutdown ??= new Shutdown(this.#node, {
       ...this.#options.drain,
       http: this.#http.httpAdapter?.getHttpServer(),
-      hasHook: (name) =>
-        this.#others
-          .flatMap(({ providers, controllers }) => [...providers.values(), ...controllers.values()])
-          .some(
-            ({ instance }) => typeof (instance as Record<string, unknown>)?.[name] === 'function',
-          ),
+      mayDelay: this.#others
+        .flatMap(({ providers, controllers }) => [...providers.values(), ...controllers.values()])
+        .map(({ instance }) => instance as Partial<BeforeApplicationShutdown> | undefined)
+        .some((instance) => typeof instance?.beforeApplicationShutdown === 'function'),
     })
     return this.#shutdown.handlersEnded
   }
 
-  /** Only the last call waits, so that the application's own hooks use the same time. */
-  async beforePortCloses(): Promise<void> {
-    if (--this.#hooksLeft === 0) await this.#shutdown?.releasePort()
+  /** Only the last call follows all of the application's own hooks. */
+  beforePortCloses(): void {
+    if (--this.#hooksLeft === 0) this.#shutdown?.releasePort()
   }
 
   async close(): Promise<void> {

@@ -1,12 +1,11 @@
 import type { Server } from 'node:http'
-import { setTimeout as sleep } from 'node:timers/promises'
 import type { DrainOptions, Node } from 'nodosum'
 
 export interface ShutdownOptions extends Omit<DrainOptions, 'server'> {
   /** The application's HTTP server, if it has one. */
   readonly http: Server | undefined
-  /** Whether one of the application's own providers has this hook. */
-  hasHook(name: 'onModuleDestroy' | 'beforeApplicationShutdown'): boolean
+  /** Whether one of the application's own providers has `beforeApplicationShutdown`. */
+  readonly mayDelay: boolean
 }
 
 /** Drains a node before Nest's shutdown hooks, and closes it during the last of them. */
@@ -14,26 +13,17 @@ export class Shutdown {
   /** Resolves when `onModuleDestroy` may run. */
   readonly handlersEnded: Promise<void>
   readonly #hooksEnded = Promise.withResolvers<void>()
+  readonly #portClosing = Promise.withResolvers<void>()
   readonly #closed: Promise<void>
-  /** Set if Nest closes the port, instead of the drain. */
-  #open:
-    | { readonly port: Server; readonly notice: Promise<void>; readonly timeoutMs: number }
-    | undefined
 
-  constructor(node: Node, { http, hasHook, ...options }: ShutdownOptions) {
+  constructor(node: Node, { http, mayDelay, ...options }: ShutdownOptions) {
     // A drain cannot close an HTTP/2 server, so that is left to Nest.
     const port = http?.listening && 'closeAllConnections' in http ? http : undefined
-    const keepPortOpen = async (noticeMs: number, timeoutMs: number): Promise<void> => {
-      if (port === undefined) return
-      port.prependListener('request', (_, response) => response.setHeader('Connection', 'close'))
-      this.#open = { port, notice: sleep(noticeMs), timeoutMs }
-      // Routes need their providers for as long as a load balancer may send requests.
-      if (hasHook('onModuleDestroy')) await this.#open.notice
-    }
+    const closing = this.#portClosing.promise
     const drained = Promise.withResolvers<void>()
     const server = {
-      // Such a hook, as Terminus has, expects the port to be open.
-      ...(port && (hasHook('beforeApplicationShutdown') ? { keepPortOpen } : { server: port })),
+      // The hook may be a delay that expects the port to be open, as in Terminus. Nest then closes the port.
+      ...(port && (mayDelay ? { openPort: { server: port, closing } } : { server: port })),
       // Nest's remaining hooks run as the drain's close hooks, so they can still use the node.
       close: (): Promise<void> => {
         drained.resolve()
@@ -44,12 +34,9 @@ export class Shutdown {
     this.handlersEnded = Promise.race([drained.promise, this.#closed])
   }
 
-  /** Resolves when Nest may close the port. Nest then waits for open requests, but an event stream would never end. */
-  async releasePort(): Promise<void> {
-    if (this.#open === undefined) return
-    const { port, notice, timeoutMs } = this.#open
-    await notice
-    setTimeout(() => port.closeAllConnections(), timeoutMs).unref()
+  /** Call it when Nest is about to close the port. Nest waits for all connections, but a WebSocket would never end. */
+  releasePort(): void {
+    this.#portClosing.resolve()
   }
 
   async finish(): Promise<void> {

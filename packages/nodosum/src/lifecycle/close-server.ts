@@ -1,7 +1,7 @@
 import { Server } from 'node:net'
 import type { Logger, Scheduler } from '@nodosum/kernel'
 import { within } from '@nodosum/kernel/internal'
-import { LongLivedConnections } from './long-lived-connections.ts'
+import { LongLivedConnections, watchOpenRequests } from './long-lived-connections.ts'
 
 /** An HTTP server, from `createServer()` of node:http or node:https, or from Express's `app.listen()`. */
 export interface HttpServer {
@@ -42,7 +42,28 @@ export interface ClosableApplication {
    * @param timeoutMs how long requests may take after that
    */
   keepPortOpen?(noticeMs: number, timeoutMs: number): unknown
+  /** The HTTP server of an application whose `close` closes the port. The drain looks after its connections. @internal */
+  readonly openPort?: OpenPort
   close(): unknown
+}
+
+/** A port that stays open during the close hooks. @internal */
+interface OpenPort {
+  readonly server: HttpServer & {
+    readonly listening: boolean
+    once(event: 'close', listener: () => void): unknown
+  }
+  /** Resolves when the application is about to close the port. */
+  readonly closing: Promise<void>
+}
+
+interface CloseOptions {
+  readonly noticeMs: number
+  readonly timeoutMs: number
+  readonly scheduler: Pick<Scheduler, 'after' | 'immediate' | 'nowMs'>
+  readonly logger: Pick<Logger, 'warn'>
+  /** Ends all waiting. */
+  readonly ended: Promise<unknown>
 }
 
 /** Describes the accepted values in error messages. */
@@ -71,6 +92,11 @@ export function hasCloseHooks(given: ClosableApplication): boolean {
   return serverOf(given) !== given || !isHttpServer(given)
 }
 
+/** Whether the application serves clients until its close hooks have run. */
+export function keepsPortOpen(given: ClosableApplication): boolean {
+  return 'keepPortOpen' in given || 'openPort' in given
+}
+
 function serverOf(given: WebServer | ClosableApplication): unknown {
   if ('getHttpServer' in given) return given.getHttpServer()
   return 'server' in given ? given.server : given
@@ -85,35 +111,69 @@ function isHttpServer(value: unknown): value is HttpServer {
  * balancers can react, and closes each connection after its next response, so that clients reconnect
  * elsewhere. It then stops listening, ends WebSockets and event streams, and gives in-flight requests
  * `timeoutMs` to finish. It does nothing for an application without an HTTP server.
+ *
+ * With `openPort`, it resolves when the requests that were open at the end of the notice have finished, and ends
+ * the connections when the application closes the port.
  */
 export async function closeServer(
   given: ClosableApplication,
-  options: {
-    readonly noticeMs: number
-    readonly timeoutMs: number
-    readonly scheduler: Pick<Scheduler, 'after' | 'immediate' | 'nowMs'>
-    readonly logger: Pick<Logger, 'warn'>
-    /** Ends all waiting. */
-    readonly ended: Promise<unknown>
-  },
+  options: CloseOptions,
 ): Promise<void> {
-  const { noticeMs, timeoutMs, scheduler, logger, ended } = options
+  const { noticeMs, timeoutMs, scheduler, ended } = options
   if (given.keepPortOpen) {
     const announced = Promise.race([given.keepPortOpen(noticeMs, timeoutMs), ended])
     return void (await within(scheduler, noticeMs + timeoutMs, announced))
   }
-  const server = serverOf(given)
+  const server = given.openPort?.server ?? serverOf(given)
   if (!isHttpServer(server)) return
   server.prependListener('request', (request, response) => {
     // HTTP/2 has no `Connection` header.
     if (request.httpVersionMajor < 2) response.setHeader('Connection', 'close')
   })
   server.keepAliveTimeout = idleMs
+  if (given.openPort) void endConnectionsLater(given.openPort, options)
   const untilMs = scheduler.nowMs() + noticeMs + timeoutMs
   await within(scheduler, Math.max(0, noticeMs), ended)
-  const closedMs = scheduler.nowMs()
+  if (given.openPort) return finishOpenRequests(server, untilMs, options)
   const closed = new Promise((resolve) => void server.close(resolve))
-  const done = Promise.race([closed, ended]).then(() => true)
+  await endConnections(server, Promise.race([closed, ended]), untilMs, options)
+}
+
+/** Waits only for the requests that are open now, since a port that stays open may never be without one. */
+async function finishOpenRequests(
+  server: HttpServer,
+  untilMs: number,
+  { scheduler, ended }: CloseOptions,
+): Promise<void> {
+  const hasOpenRequests = watchOpenRequests(server)
+  const hasEnded = ended.then(() => true)
+  while (hasOpenRequests() && scheduler.nowMs() < untilMs)
+    if (await within(scheduler, Math.min(sweepMs, untilMs - scheduler.nowMs()), hasEnded)) return
+}
+
+/** The application waits for every connection when it closes the port, even if the node has closed by then. */
+async function endConnectionsLater(port: OpenPort, options: CloseOptions): Promise<void> {
+  const { server, closing } = port
+  const { scheduler, timeoutMs } = options
+  const closed = new Promise((resolve) => void server.once('close', () => resolve(true)))
+  await closing
+  // The application may have to close other things first, and clients can reconnect until it stops listening.
+  const longLived = new LongLivedConnections(server)
+  do {
+    if (await within(scheduler, sweepMs, closed)) return
+    longLived.end(scheduler.nowMs())
+  } while (server.listening)
+  await endConnections(server, closed, scheduler.nowMs() + timeoutMs, options)
+}
+
+/** Ends the long-lived connections of a server that has stopped listening, and cuts off the others at `untilMs`. */
+async function endConnections(
+  server: HttpServer,
+  closed: Promise<unknown>,
+  untilMs: number,
+  { timeoutMs, scheduler, logger }: CloseOptions,
+): Promise<void> {
+  const done = closed.then(() => true)
   const wait = (ms: number): Promise<boolean | null> =>
     within(scheduler, Math.max(0, Math.min(sweepMs, ms)), done)
   const longLived = new LongLivedConnections(server)
@@ -121,7 +181,7 @@ export async function closeServer(
   await wait(timeoutMs / 2)
   let isDone: boolean | null
   do {
-    longLived.end(scheduler.nowMs() - closedMs)
+    longLived.end(scheduler.nowMs())
     isDone = await wait(untilMs - scheduler.nowMs())
   } while (!isDone && scheduler.nowMs() < untilMs)
   // This also shows if a version of Node.js lacks the fields by which long-lived connections are found.

@@ -4,7 +4,12 @@ import { drainDeadlineMsDefault } from '@nodosum/messaging/internal'
 import type { NodeConfig } from '../config/node-options.ts'
 import type { Layers } from '../wiring/wire-layers.ts'
 import { type CloseHookLayers, runCloseHooks } from './close-hooks.ts'
-import { type ClosableApplication, closeServer, type WebServer } from './close-server.ts'
+import {
+  type ClosableApplication,
+  closeServer,
+  keepsPortOpen,
+  type WebServer,
+} from './close-server.ts'
 
 /** Options for a graceful shutdown. */
 export interface DrainOptions {
@@ -62,8 +67,7 @@ export async function drain(
   let relayDeadlineMs = 0
   let lockWarningAtMs = 0
   const report = await run.finishWork({
-    isShutdown: () =>
-      server === undefined ? signalledNodes.has(node) : !('keepPortOpen' in server),
+    isShutdown: () => (server === undefined ? signalledNodes.has(node) : !keepsPortOpen(server)),
     holdsLocks: () => quorum?.isBusy === true,
     announced: () => {
       relays?.topology.drain()

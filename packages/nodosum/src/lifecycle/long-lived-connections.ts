@@ -40,24 +40,44 @@ export class LongLivedConnections {
   }
 }
 
-function endIfLongLived(socket: HttpSocket): boolean {
-  if (socket.parser === null) {
-    endUpgraded(socket)
-    return true
-  }
+/** Returns a function that tells whether any of the requests that are open now is still unanswered. */
+export function watchOpenRequests(server: object): () => boolean {
+  const sockets: HttpSocket[] = socketsOf(server)
+  const requests = sockets
+    .map((socket) => ({ socket, response: socket._httpMessage }))
+    .filter(({ response }) => response)
+  // A request in flight can still become an event stream.
+  return () =>
+    requests.some(
+      ({ socket, response }) =>
+        !socket.destroyed && socket._httpMessage === response && kindOf(socket) === null,
+    )
+}
+
+/** Returns null for a connection that is idle, or whose request ends by itself. */
+function kindOf(socket: HttpSocket): 'upgraded' | 'event stream' | 'poll' | null {
+  if (socket.parser === null) return 'upgraded'
   const response = socket._httpMessage
   // A client repeats only a GET. An event stream that answers a POST is a request in flight.
-  if (response?.req.method !== 'GET' || response.writableEnded) return false
-  if (isEventStream(response)) {
-    // The application writes until it sees `close`, and an unhandled write after the end would crash it.
-    response.on('error', () => undefined)
-    response.once('finish', () => socket.end())
-    response.end()
-    return true
-  }
-  if (response.headersSent || !isSocketIoPoll(response.req.url ?? '')) return false
-  socket.destroy()
-  return true
+  if (response?.req.method !== 'GET' || response.writableEnded) return null
+  if (isEventStream(response)) return 'event stream'
+  return !response.headersSent && isSocketIoPoll(response.req.url ?? '') ? 'poll' : null
+}
+
+function endIfLongLived(socket: HttpSocket): boolean {
+  const kind = kindOf(socket)
+  if (kind === 'upgraded') endUpgraded(socket)
+  else if (kind === 'event stream') endEventStream(socket)
+  else if (kind === 'poll') socket.destroy()
+  return kind !== null
+}
+
+function endEventStream(socket: HttpSocket): void {
+  // The application writes until it sees `close`, and an unhandled write after the end would crash it.
+  socket._httpMessage
+    ?.on('error', () => undefined)
+    .once('finish', () => socket.end())
+    .end()
 }
 
 /** Leaves the close frame to `ws`, which may have messages queued. Other protocols get a TCP FIN. */
