@@ -38,8 +38,13 @@ export interface RequestedStream extends EngineStream {
 /** RST_STREAM code for a stream that is no longer needed (RFC 9113, section 7). */
 export const cancelCode = 8
 
+/** The largest frame that fits in one TLS record. */
+export const frameBytesMax = 16_384
+
 /** An HTTP/2 session. */
 export interface EngineSession {
+  /** True once the session has ended, which closes all its streams. */
+  readonly isDestroyed: boolean
   /** Opens a stream; dialer only. Returns null when the session cannot open any more. */
   request(path: string): OpenedStream | null
   /** Returns false, and never calls back, when too many pings are outstanding or the session is closed. */
@@ -82,6 +87,8 @@ export interface Link {
   readonly sentBytes: number
   /** Starts the HTTP/2 session. Call it once, after the `secured` event. */
   startSession(events: SessionEvents): EngineSession
+  /** If a write to the socket is unfinished, reads from it until that write ends, and returns true. */
+  keepReading(): boolean
   /** Rejects the peer without starting a session: sends these bytes, then half-closes the socket. */
   refuse(bytes: Uint8Array): void
   /** Closes the socket immediately. */

@@ -14,7 +14,8 @@ import {
 } from 'node:tls'
 import type { HostPort, TransportCredentials } from '@nodosum/transport'
 
-export interface RawDialOptions extends Pick<SecureContextOptions, 'minVersion' | 'maxVersion'> {
+export interface RawDialOptions
+  extends Pick<SecureContextOptions, 'minVersion' | 'maxVersion' | 'ecdhCurve'> {
   readonly credentials: Partial<TransportCredentials>
   readonly protocols?: string[]
   readonly session?: Buffer

@@ -29,6 +29,7 @@ const packageOf = {
   script: 'bsdutils',
   strace: 'strace',
   'systemd-analyze': 'systemd',
+  tc: 'iproute2',
   tcpdump: 'tcpdump',
   unshare: 'util-linux',
 } as const

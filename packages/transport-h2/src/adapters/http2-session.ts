@@ -9,7 +9,7 @@ import http2, {
 } from 'node:http2'
 import type { TLSSocket } from 'node:tls'
 import { outstandingPingsMax } from '@nodosum/transport'
-import type { EngineSession, SessionEvents } from '../ports.ts'
+import { type EngineSession, frameBytesMax, type SessionEvents } from '../ports.ts'
 
 /** The options that become HTTP/2 settings. */
 export interface SessionSettings {
@@ -24,34 +24,28 @@ export interface SessionSettings {
 
 /** A placeholder: `connect` requires an origin, but the peer ignores it. */
 const origin = 'https://nodosum'
-/** Maximum header count. A request has only four pseudo-headers, and a response has one. */
-const headerPairsMax = 8
-const headerListBytesMax = 512
 /** Pings allowed in addition to `outstandingPingsMax`: one for keep-alive and one for closing. */
 const ownPings = 2
-/** Memory limit for Node's per-stream bookkeeping in one session, excluding stream data. */
+/** Node refuses new streams when a session holds more. It counts unsent data, so each stream adds one frame. */
 const sessionMemoryMegabytes = 64
 
+/** Headers keep Node's default limits, because a tracing agent on the peer may add its own to every request. */
 function sessionOptions(settings: SessionSettings): SecureClientSessionOptions {
   return {
     maxOutstandingPings: outstandingPingsMax + ownPings,
-    maxSessionMemory: sessionMemoryMegabytes,
-    maxHeaderListPairs: headerPairsMax,
+    maxSessionMemory:
+      sessionMemoryMegabytes + Math.ceil((settings.streamsMax * frameBytesMax) / 1e6),
     settings: {
       enablePush: false,
       initialWindowSize: settings.streamWindowBytes,
       maxFrameSize: frameBytesMax,
       // Set above `streamsMax`, which the driver enforces, because HTTP/2 may still count ended streams.
       maxConcurrentStreams: settings.streamsMax * 2 + 1,
-      maxHeaderListSize: headerListBytesMax,
       // Headers do not repeat, so a compression table would waste memory.
       headerTableSize: 0,
     },
   }
 }
-
-/** The largest frame that fits in one TLS record. */
-const frameBytesMax = 16_384
 
 /** Starts HTTP/2 on a connection whose peer has been verified. */
 export function startSession(
@@ -95,9 +89,17 @@ class NodeSession implements EngineSession {
     session.setLocalWindowSize(settings.connectionWindowBytes)
   }
 
+  get isDestroyed(): boolean {
+    return this.#session.destroyed
+  }
+
   request(path: string): ClientHttp2Stream | null {
     if (this.#client === null || this.#client.closed || this.#client.destroyed) return null
-    const stream = this.#client.request({ ':method': 'POST', ':path': path }, { endStream: false })
+    // Tracing agents wrap the method on each session. Their headers would make nodes of earlier releases reset the
+    // stream, and their spans would last as long as the connection, so this calls the method of the class.
+    const methods: ClientHttp2Session = Object.getPrototypeOf(this.#client)
+    const headers = { ':method': 'POST', ':path': path }
+    const stream = methods.request.call(this.#client, headers, { endStream: false })
     stream.on('error', ignored)
     return stream
   }

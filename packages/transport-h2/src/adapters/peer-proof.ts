@@ -12,9 +12,14 @@ const capturedChains = new WeakMap<TLSSocket, Uint8Array[]>()
 /**
  * Reads a client's chain as soon as its handshake ends. In some Node versions, the server's own listener
  * removes the intermediates from the socket before `secureConnection` (nodejs/node#65579).
+ *
+ * It is called for each ClientHello, and a client whose key share does not fit sends two. Only the first
+ * listener reads the chain, since a second read would find no intermediates.
  */
 export function captureChain(socket: TLSSocket): void {
-  socket.prependOnceListener('secure', () => capturedChains.set(socket, readChain(socket)))
+  socket.prependOnceListener('secure', () => {
+    if (!capturedChains.has(socket)) capturedChains.set(socket, readChain(socket))
+  })
 }
 
 export function proofOf(socket: TLSSocket, caPem: string | null): PeerProof {

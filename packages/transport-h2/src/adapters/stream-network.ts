@@ -32,14 +32,14 @@ export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwor
   let spare: Server | null = null
   return {
     dial: (bytes, remote, events) => {
-      const raw = new StreamSocket(bytes, resetError, settings.relayedSocketBufferBytes)
+      const raw = new StreamSocket(bytes, resetError, settings)
       const link = new TlsLink('dialer', raw, remote, current.setup, events)
       secureAsDialer(raw, link, current.secureContext)
     },
     accept: ({ bytes, early }, remote) => {
       const events = onIncoming?.(remote) ?? null
       if (events === null) return false
-      const raw = new StreamSocket(bytes, resetError, settings.relayedSocketBufferBytes)
+      const raw = new StreamSocket(bytes, resetError, settings)
       const link = new TlsLink('acceptor', raw, remote, current.setup, events)
       // Use a TLS server, because a bare TLSSocket never authorizes its peer and HTTP/2 would not start. Each
       // concurrent handshake needs its own server: byte streams have no address to tell events apart.

@@ -1,3 +1,4 @@
+import { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import type { TLSSocket } from 'node:tls'
 import { invariant } from '@nodosum/kernel'
@@ -5,6 +6,7 @@ import type { HostPort } from '@nodosum/transport'
 import type { EngineSession, Link, LinkEvents, SessionEvents } from '../ports.ts'
 import { type SessionSettings, startSession } from './http2-session.ts'
 import { proofOf } from './peer-proof.ts'
+import { ReadAhead } from './read-ahead.ts'
 
 const mappedPrefix = '::ffff:'
 
@@ -30,6 +32,8 @@ export class TlsLink implements Link {
   readonly #raw: RawSocket
   readonly #setup: LinkSetup
   readonly #events: LinkEvents
+  /** Null over a byte stream, whose `StreamSocket` keeps reading by itself. */
+  readonly #readAhead: ReadAhead | null
   #local: HostPort
   #tls: TLSSocket | null = null
   #error: Error | null = null
@@ -47,6 +51,8 @@ export class TlsLink implements Link {
     this.#local = { host: hostOf(raw.localAddress), port: raw.localPort ?? 0 }
     this.#setup = setup
     this.#events = events
+    this.#readAhead =
+      raw instanceof Socket ? new ReadAhead(raw, setup.settings.connectionWindowBytes) : null
     events.linked(this)
     raw.on('error', this.failed)
     raw.once('close', () => {
@@ -87,6 +93,10 @@ export class TlsLink implements Link {
   startSession(events: SessionEvents): EngineSession {
     invariant(this.#tls !== null, 'a session must start after the TLS handshake')
     return startSession(this.#tls, this.#role, this.#setup.settings, events)
+  }
+
+  keepReading(): boolean {
+    return this.#readAhead?.keepReading() ?? false
   }
 
   refuse(bytes: Uint8Array): void {

@@ -37,6 +37,39 @@ export function handshakeTimedOut(peer: string, connectTimeoutMs: number): Local
   return { closeMessage: null, error }
 }
 
+/** The names of HTTP/2's error codes, in the order of their numbers (RFC 9113, section 7). */
+const resetNames: readonly string[] = [
+  'NO_ERROR',
+  'PROTOCOL_ERROR',
+  'INTERNAL_ERROR',
+  'FLOW_CONTROL_ERROR',
+  'SETTINGS_TIMEOUT',
+  'STREAM_CLOSED',
+  'FRAME_SIZE_ERROR',
+  'REFUSED_STREAM',
+  'CANCEL',
+  'COMPRESSION_ERROR',
+  'CONNECT_ERROR',
+  'ENHANCE_YOUR_CALM',
+  'INADEQUATE_SECURITY',
+  'HTTP_1_1_REQUIRED',
+]
+
+/** The first request of a connection was reset instead of answered. */
+export function handshakeReset(peer: string, resetCode: number): LocalClose {
+  const name = resetNames[resetCode] ?? `code ${resetCode}`
+  const hint =
+    name === 'ENHANCE_YOUR_CALM'
+      ? 'if a tracing agent adds headers to the HTTP/2 requests of this process, upgrade the peer or turn that off'
+      : 'is it a Nodosum node?'
+  const error = new NodosumError(
+    'ERR_NODOSUM_CONNECTION_LOST',
+    `${peer} completed TLS, but reset the first HTTP/2 request with ${name}: ${hint}`,
+    { details: { peer, resetCode } },
+  )
+  return { closeMessage: null, error }
+}
+
 /** The dial was cancelled. */
 export function abandoned(error: NodosumError): LocalClose {
   return { closeMessage: null, error }

@@ -36,10 +36,12 @@ import type {
   SessionEvents,
 } from '../ports.ts'
 import { decodeCloseMessage, encodeCloseMessage, encodeRefusal } from '../wire/close-message.ts'
+import { controlFrameBytes } from '../wire/control-frame.ts'
 import { controlPath } from '../wire/request-path.ts'
 import {
   callbackFailed,
   closedByCaller,
+  handshakeReset,
   handshakeTimedOut,
   idleTimedOut,
   type LocalClose,
@@ -55,6 +57,7 @@ import { KeepAlive } from './keep-alive.ts'
 import { checkPeer } from './peer-check.ts'
 import { Pinger } from './pinger.ts'
 import { StreamTable } from './stream-table.ts'
+import { WriteWatch } from './write-watch.ts'
 
 export interface ConnectionDependencies {
   readonly scheduler: Scheduler
@@ -122,6 +125,7 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
   #session: EngineSession | null = null
   #control: ControlStream | null = null
   #keepAlive: KeepAlive | null = null
+  #writeWatch: WriteWatch | null = null
   /** The deadline of the current state: handshake, close or linger. */
   #timer: TimerHandle | null = null
   #peer: PeerIdentity | null = null
@@ -145,7 +149,11 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
     this.#streams = new StreamTable({
       isDialer: options.role === 'dialer',
       limits: settings,
-      sendControl: (frame) => this.#control?.send(frame),
+      sendControl: (frame) => {
+        this.#control?.send(frame)
+        this.#writeWatch?.wrote(controlFrameBytes)
+      },
+      onWrite: (bytes) => this.#writeWatch?.wrote(bytes),
       onProgress: () => this.#closeStep(),
       onCallbackFailed: (error) => this.#callbackFailed(error),
       onViolation: (what) => this.#violated(what),
@@ -202,6 +210,7 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
   }
 
   ping(options: { readonly signal?: AbortSignal } = {}): Promise<number> {
+    this.#writeWatch?.check()
     return this.#pings.ping(options.signal)
   }
 
@@ -297,6 +306,8 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
     }
     const session = link.startSession(this)
     this.#session = session
+    const { scheduler } = this.#shared
+    this.#writeWatch = new WriteWatch(scheduler, link, () => this.#streams.hasUnsentBytes)
     if (this.role === 'acceptor') return
     const control = session.request(controlPath)
     if (control === null) return
@@ -304,6 +315,11 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
     control.on('response', ({ ':status': status }) => {
       if (status === okStatus) this.#open(session)
       else this.abort(versionRefused(this.#peerLabel, `it responded with status ${status}`))
+    })
+    control.on('close', () => {
+      // The stream also closes with its session, whose own reason then takes precedence.
+      if (this.#state !== 'handshaking' || this.#peerClose !== null || session.isDestroyed) return
+      this.abort(handshakeReset(this.#peerLabel, control.rstCode ?? 0))
     })
   }
 
@@ -386,7 +402,10 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
       keepAliveMs: settings.keepAliveMs,
       idleTimeoutMs: settings.idleTimeoutMs,
       receivedBytes: () => this.#link?.receivedBytes ?? 0,
-      onQuiet: () => this.#pings.sendKeepAlive(),
+      onQuiet: () => {
+        this.#writeWatch?.check()
+        this.#pings.sendKeepAlive()
+      },
       onSilent: () => this.abort(idleTimedOut(this.#peerLabel, settings.idleTimeoutMs)),
     })
     this.#streams.deliver(this.#shared.opened, this as H2Connection)
@@ -456,6 +475,8 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
     this.#reason = reason
     this.#clearTimer()
     this.#keepAlive?.stop()
+    this.#writeWatch?.stop()
+    this.#writeWatch = null
     this.#linger()
     this.#pings.close()
     this.#streams.destroyAll(reason.code)

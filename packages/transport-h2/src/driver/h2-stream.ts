@@ -1,12 +1,16 @@
 import { BaseByteStream, type ByteStreamOwner, paceCollections } from '@nodosum/kernel'
 import { ChunkQueue } from '@nodosum/transport'
 import { layerCodes } from '../core/close-codes.ts'
-import { cancelCode, type EngineStream } from '../ports.ts'
+import { cancelCode, type EngineStream, frameBytesMax } from '../ports.ts'
 
 /** The interface through which an HTTP/2 byte stream uses its connection. */
 export interface StreamOwner extends ByteStreamOwner {
   readonly writeBufferBytes: number
   readonly coalesceBytes: number
+  /** True while HTTP/2 holds as many unsent bytes as the connection may pass to it. */
+  readonly isCongested: boolean
+  /** Reports a change in the bytes that HTTP/2 holds for a stream. */
+  countUnsent(change: number): void
   /** Requests an HTTP/2 stream, which is passed to `attach` immediately or once the peer opens it. */
   start(stream: H2Stream): void
   /** Sends a reset to the peer. */
@@ -34,6 +38,8 @@ export class H2Stream extends BaseByteStream {
   readonly #queue = new ChunkQueue()
   #engine: EngineStream | null = null
   #writtenMs = Number.NEGATIVE_INFINITY
+  /** This stream's share of the owner's count of unsent bytes. */
+  #unsentBytes = 0
   #isStarted = false
   #isEndHanded = false
   #isEngineClosed = false
@@ -81,14 +87,14 @@ export class H2Stream extends BaseByteStream {
 
   protected enqueue(chunk: Uint8Array): void {
     const engine = this.#engine
-    const isNext = this.#queue.bytes === 0 && chunk.length <= this.#partBytesMax
-    if (isNext && engine !== null && engine.writableLength < this.#owner.writeBufferBytes) {
+    const isNext = this.#queue.bytes === 0 && engine !== null
+    if (isNext && chunk.length <= this.#nextBytesMax(engine)) {
       // Node holds a second write back until the first is sent, so a reply and its ACK would take two packets.
       if (engine.writableLength === 0 && this.#followsPause()) {
         engine.cork?.()
         process.nextTick(this.#uncork)
       }
-      engine.write(chunk, this.#written)
+      this.#write(engine, chunk)
       return
     }
     this.#queue.push(chunk)
@@ -116,6 +122,7 @@ export class H2Stream extends BaseByteStream {
   protected release(): void {
     this.#queue.clear()
     this.#held = []
+    this.#setUnsent(0)
     // Data still in flight must be consumed, or it would occupy the flow-control windows.
     this.#engine?.resume()
     if (this.#engine !== null && !this.#isEngineClosed) this.#owner.orphaned(1)
@@ -131,8 +138,10 @@ export class H2Stream extends BaseByteStream {
   #pump(): void {
     const engine = this.#engine
     if (engine === null || this.isClosed) return
-    while (this.#queue.bytes > 0 && engine.writableLength < this.#owner.writeBufferBytes) {
-      engine.write(this.#nextChunk(), this.#written)
+    while (this.#queue.bytes > 0) {
+      const bytesMax = this.#nextBytesMax(engine)
+      if (bytesMax === 0) break
+      this.#write(engine, this.#nextChunk(bytesMax))
     }
     if (this.sending === 'ending' && this.#queue.bytes === 0 && !this.#isEndHanded) {
       this.#isEndHanded = true
@@ -140,13 +149,32 @@ export class H2Stream extends BaseByteStream {
     }
   }
 
-  #nextChunk(): Uint8Array {
+  /** Returns the largest chunk that HTTP/2 may take now; 0 until an earlier write has finished. */
+  #nextBytesMax({ writableLength }: EngineStream): number {
+    if (!this.#owner.isCongested) {
+      return writableLength < this.#owner.writeBufferBytes ? this.#partBytesMax : 0
+    }
+    return writableLength === 0 ? Math.min(frameBytesMax, this.#partBytesMax) : 0
+  }
+
+  #write(engine: EngineStream, chunk: Uint8Array): void {
+    engine.write(chunk, this.#written)
+    this.#setUnsent(this.#unsentBytes + chunk.length)
+  }
+
+  #setUnsent(bytes: number): void {
+    this.#owner.countUnsent(bytes - this.#unsentBytes)
+    this.#unsentBytes = bytes
+  }
+
+  #nextChunk(bytesMax: number): Uint8Array {
     const front = this.#queue.front() as Uint8Array
     let chunk = front
-    if (front.length > this.#partBytesMax) {
-      chunk = front.subarray(0, this.#partBytesMax)
+    if (front.length > bytesMax) {
+      chunk = front.subarray(0, bytesMax)
     } else if (front.length < gatherBelowBytes && this.#queue.hasSecond()) {
-      const gathered = new Uint8Array(Math.min(this.#owner.coalesceBytes, this.#queue.bytes))
+      const gatheredMax = this.#owner.isCongested ? bytesMax : this.#owner.coalesceBytes
+      const gathered = new Uint8Array(Math.min(gatheredMax, this.#queue.bytes))
       chunk = gathered.subarray(0, this.#queue.gather(gathered))
     }
     this.#queue.take(chunk.length)
@@ -165,6 +193,7 @@ export class H2Stream extends BaseByteStream {
   /** All writes share this callback, to avoid allocating a closure per chunk. */
   readonly #written = (): void => {
     if (this.isClosed) return
+    this.#setUnsent(this.#engine?.writableLength ?? 0)
     this.#pump()
     this.notifyWritable()
     this.#owner.progressed()

@@ -10,6 +10,8 @@ export interface StreamTableOptions {
   readonly isDialer: boolean
   readonly limits: H2Settings
   readonly sendControl: (frame: ControlFrame) => void
+  /** Called when a stream has passed bytes to HTTP/2. */
+  readonly onWrite: (bytes: number) => void
   /** Called when data has been written to the socket. */
   readonly onProgress: () => void
   readonly onCallbackFailed: (error: unknown) => void
@@ -27,6 +29,13 @@ export interface StreamTableOptions {
 const orphansFactor = 2
 
 /**
+ * Limit on the unsent bytes that HTTP/2 holds for all streams, which it joins into one write. It is twice Linux's
+ * largest send buffer, so it does not slow a link. Beyond it, each stream passes one frame at a time: streams that
+ * flow control has blocked may fill the limit, and must not stop the others.
+ */
+const unsentBytesMax = 8 * 1024 * 1024
+
+/**
  * The streams of one connection. Only the dialer can open an HTTP/2 stream, so the acceptor asks for one over
  * the control stream. Streams therefore have their own ids: even for the dialer's, odd for the acceptor's.
  *
@@ -39,6 +48,7 @@ export class StreamTable extends BaseStreamTable<H2Stream> implements StreamOwne
   readonly #options: StreamTableOptions
   #session: EngineSession | null = null
   #orphans = 0
+  #unsentBytes = 0
   #nextLocalId: number
 
   constructor(options: StreamTableOptions) {
@@ -53,6 +63,15 @@ export class StreamTable extends BaseStreamTable<H2Stream> implements StreamOwne
     let sum = 0
     for (const stream of this.streams.values()) sum += stream.bufferedBytes
     return sum
+  }
+
+  /** True while HTTP/2 holds bytes that have not reached the socket. */
+  get hasUnsentBytes(): boolean {
+    return this.#unsentBytes > 0
+  }
+
+  get isCongested(): boolean {
+    return this.#unsentBytes >= unsentBytesMax
   }
 
   /** Attaches the session once the connection is open. */
@@ -146,6 +165,11 @@ export class StreamTable extends BaseStreamTable<H2Stream> implements StreamOwne
     if (this.#session === null) return
     this.#options.sendControl({ kind: 'reset', stream: stream.id, code })
     if (!this.#options.isDialer) stream.cancel()
+  }
+
+  countUnsent(change: number): void {
+    this.#unsentBytes += change
+    if (change > 0) this.#options.onWrite(change)
   }
 
   progressed(): void {

@@ -17,13 +17,13 @@ export interface ControlFrame {
   readonly code: number
 }
 
-const frameBytes = 13
+export const controlFrameBytes = 13
 const openType = 1
 const resetType = 2
 const idHighMax = 2 ** 21
 
 export function encodeControlFrame({ kind, stream, code }: ControlFrame): Uint8Array {
-  const bytes = new Uint8Array(frameBytes)
+  const bytes = new Uint8Array(controlFrameBytes)
   bytes[0] = kind === 'open' ? openType : resetType
   writeUint32(bytes, 1, Math.floor(stream / 2 ** 32))
   writeUint32(bytes, 5, stream >>> 0)
@@ -34,7 +34,7 @@ export function encodeControlFrame({ kind, stream, code }: ControlFrame): Uint8A
 /** Splits chunks of the control stream into frames. */
 export class ControlFrameDecoder {
   /** The bytes of an incomplete frame. */
-  readonly #partial: Uint8Array = new Uint8Array(frameBytes)
+  readonly #partial: Uint8Array = new Uint8Array(controlFrameBytes)
   #partialBytes = 0
 
   /**
@@ -45,11 +45,11 @@ export class ControlFrameDecoder {
     const frames: ControlFrame[] = []
     let at = 0
     while (at < chunk.length) {
-      const part = chunk.subarray(at, at + frameBytes - this.#partialBytes)
+      const part = chunk.subarray(at, at + controlFrameBytes - this.#partialBytes)
       this.#partial.set(part, this.#partialBytes)
       this.#partialBytes += part.length
       at += part.length
-      if (this.#partialBytes < frameBytes) break
+      if (this.#partialBytes < controlFrameBytes) break
       this.#partialBytes = 0
       const frame = decodeFrame(this.#partial)
       if (frame === undefined) return undefined

@@ -138,6 +138,22 @@ describe('certificates', () => {
     }
   })
 
+  it('keep their intermediates when the dialer must send a second ClientHello', async () => {
+    const credentials = certificates.issueByIntermediate('spiffe://test/nodosum/shop/third')
+    const chainLengths: number[] = []
+    const node = await listen({
+      verifyPeer: (chain) => {
+        chainLengths.push(chain.length)
+        return readIdentity(chain)
+      },
+    })
+    // Like Node 24 towards Node 22.18, this client sends only a key share that the server does not take.
+    const socket = await dialTls(node.address, { credentials, ecdhCurve: 'ffdhe2048:X25519' })
+    closers.push(() => socket.destroy())
+    await until('the chain is verified', () => chainLengths.length === 1)
+    expect(chainLengths).toEqual([2])
+  })
+
   it('are verified even when the environment disables verification in Node', async () => {
     const before = process.env.NODE_TLS_REJECT_UNAUTHORIZED
     closers.push(() => {

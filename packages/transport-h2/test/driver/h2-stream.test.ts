@@ -10,6 +10,8 @@ const owner: StreamOwner = {
   coalesceBytes: 16_384,
   acceptsWrites: true,
   deliver: (callback, value) => callback(value),
+  isCongested: false,
+  countUnsent: () => {},
   start: () => {},
   sendReset: () => {},
   progressed: () => {},

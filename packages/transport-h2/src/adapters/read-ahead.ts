@@ -1,0 +1,45 @@
+/**
+ * Node's HTTP/2 stops reading a socket while a write to it is unfinished. If both ends write more than the
+ * kernel's buffers have room for, neither reads again. No write size is safe, since the buffers may be full
+ * already. It is enough that one end keeps reading: the other's write then finishes, and it reads too.
+ */
+import type { Socket } from 'node:net'
+
+/** Allows for the framing of a full flow-control window, and for frames that flow control does not count. */
+export function readAheadBytesMax(connectionWindowBytes: number): number {
+  return connectionWindowBytes * 1.125 + 8 * 1024 * 1024
+}
+
+/** The part of a socket's private `_handle` that is used here; see docs/contributing/library-internals.md. */
+interface TcpHandle {
+  readonly writeQueueSize?: number
+  readStart?(): unknown
+}
+
+/**
+ * Keeps a TCP socket reading during an unfinished write. Node has no public method for that, and a stream of our
+ * own between the socket and HTTP/2 costs 13 % of CPU time with small requests, and over 100 % with large ones.
+ */
+export class ReadAhead {
+  readonly #socket: Socket & { readonly _handle?: TcpHandle | null }
+  readonly #bytesMax: number
+  /** The socket's counters when the current write was first seen unfinished. */
+  #start = { bytesWritten: -1, bytesRead: 0 }
+
+  constructor(socket: Socket, connectionWindowBytes: number) {
+    this.#socket = socket
+    this.#bytesMax = readAheadBytesMax(connectionWindowBytes)
+  }
+
+  /** See `Link.keepReading`. */
+  keepReading(): boolean {
+    const handle = this.#socket._handle
+    if (!handle?.writeQueueSize) return false
+    const { bytesWritten, bytesRead } = this.#socket
+    if (bytesWritten !== this.#start.bytesWritten) this.#start = { bytesWritten, bytesRead }
+    // No window update can leave during the write, so only a peer that ignores flow control sends this much.
+    if (bytesRead - this.#start.bytesRead > this.#bytesMax) this.#socket.destroy()
+    else handle.readStart?.()
+    return true
+  }
+}

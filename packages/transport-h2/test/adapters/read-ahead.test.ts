@@ -1,0 +1,38 @@
+import { once } from 'node:events'
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
+import { expect, it, onTestFinished } from 'vitest'
+import { ReadAhead, readAheadBytesMax } from '../../src/adapters/read-ahead.ts'
+
+const windowBytes = 65_536
+
+/** Connects a socket to a peer that reads nothing. */
+async function connected(): Promise<{ socket: Socket; peer: Socket }> {
+  const server = createServer({ pauseOnConnect: true }).listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  const socket = connect((server.address() as AddressInfo).port, '127.0.0.1')
+  const [[peer]] = await Promise.all([once(server, 'connection'), once(socket, 'connect')])
+  server.close()
+  for (const end of [socket, peer as Socket]) {
+    end.on('error', () => {})
+    onTestFinished(() => void end.destroy())
+  }
+  return { socket: socket.resume(), peer }
+}
+
+it('detects an unfinished write, and disconnects a peer that exceeds the limit during it', async () => {
+  const { socket, peer } = await connected()
+  const readAhead = new ReadAhead(socket, windowBytes)
+  expect(readAhead.keepReading()).toBe(false)
+  socket.write(Buffer.alloc(64 * 2 ** 20))
+  expect(readAhead.keepReading()).toBe(true)
+  const bytesMax = readAheadBytesMax(windowBytes)
+  for (const [bytes, total, isDestroyed] of [
+    [bytesMax, bytesMax, false],
+    [1, bytesMax + 1, true],
+  ] as const) {
+    peer.write(Buffer.alloc(bytes))
+    await expect.poll(() => socket.bytesRead).toBe(total)
+    readAhead.keepReading()
+    expect(socket.destroyed).toBe(isDestroyed)
+  }
+})
