@@ -36,8 +36,12 @@ export function installBuild(build: SourceTree, checkout: string): void {
       const installed = join(source, 'node_modules', name)
       if (isOwnPackage(name) || !existsSync(installed)) continue
       const ours = realpathSync(installed)
-      // The same version is shared with the tests, which matters for a library with global state.
-      const theirs = join(checkout, relative(realpathSync(build.root), ours))
+      // A library with global state must be shared with the tests. They supply the peers, as an app does,
+      // because pnpm installs even the same version under another path once its own peers have changed.
+      const theirs =
+        peerDependencies?.[name] === undefined
+          ? join(checkout, relative(realpathSync(build.root), ours))
+          : join(checkout, folder, 'node_modules', name)
       const link = join(target, 'node_modules', name)
       mkdirSync(dirname(link), { recursive: true })
       symlinkSync(existsSync(theirs) ? theirs : ours, link)

@@ -1,8 +1,11 @@
 import { execFileSync } from 'node:child_process'
+import { mkdirSync, symlinkSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { fixtureTree } from '../../../check/test/fixture-tree.ts'
 import { requireAbilities } from '../../../test-support/src/system-programs.ts'
-import { installBuild } from '../../src/compat/install-build.ts'
+import { buildFolder, installBuild } from '../../src/compat/install-build.ts'
 import { selectPublicTests } from '../../src/compat/public-tests.ts'
 import { replaceSources } from '../../src/compat/replace-sources.ts'
 
@@ -78,6 +81,26 @@ it('a released test that runs the CLI in-process is not left out', () => {
     '../../../apps/cli/test/call.test.ts': "import { nodosum } from './in-process.ts'",
   })
   expect(publicFiles).toEqual(['apps/cli/test/call.test.ts'])
+})
+
+it("the build gets a peer library from the release, even if the build's copy is installed elsewhere", () => {
+  const release = fixtureTree({
+    'packages/shop/node_modules/framework/index.js': "module.exports = 'released'",
+  })
+  const build = fixtureTree({
+    'packages/shop/package.json': JSON.stringify({
+      ...JSON.parse(manifest),
+      peerDependencies: { framework: '*' },
+    }),
+    'packages/shop/dist/index.js': '',
+    'store/framework-with-more-peers/index.js': "module.exports = 'built'",
+  })
+  const modules = join(build.root, 'packages/shop/node_modules')
+  mkdirSync(modules)
+  symlinkSync(join(build.root, 'store/framework-with-more-peers'), join(modules, 'framework'))
+  installBuild(build, release.root)
+  const entry = join(release.root, buildFolder, 'node_modules/@nodosum/shop/dist/index.js')
+  expect(createRequire(entry)('framework')).toBe('released')
 })
 
 it('a checkout without a build is named', () => {
