@@ -8,6 +8,7 @@ import { ConfigModule } from '@nestjs/config'
 import { NestFactory } from '@nestjs/core'
 import { ExpressAdapter } from '@nestjs/platform-express'
 import { FastifyAdapter } from '@nestjs/platform-fastify'
+import { IoAdapter } from '@nestjs/platform-socket.io'
 import { ScheduleModule } from '@nestjs/schedule'
 import { TerminusModule } from '@nestjs/terminus'
 import { WebSocketGateway } from '@nestjs/websockets'
@@ -77,7 +78,7 @@ async function serve(setup: Setup, drain: NodosumModuleOptions['drain']) {
   }
   const platform = setup.isFastify ? new FastifyAdapter() : new ExpressAdapter()
   const app = await NestFactory.create(root, platform, { logger: false, abortOnError: false })
-  await app.listen(0, '127.0.0.1')
+  await app.useWebSocketAdapter(new IoAdapter(app)).listen(0, '127.0.0.1')
   const server: Server = app.getHttpServer()
   const url = await app.getUrl()
   const node = app.get(NodosumNode)
