@@ -60,7 +60,7 @@ const handlerFields = {
     min: 1,
     max: 65_536,
     description:
-      'Maximum concurrent async handlers per application, counted separately for messages and requests. Unless it is set, each request method has this many to itself. Fewer run while they block the event loop. Fewer requests run while they queue for a connection pool, and unless it is set, fewer jobs while they queue for the pg.Pool of the store. At the limit, message lanes apply backpressure and requests are queued. A request handler that is awaiting another call lends its slot to nested requests, up to 16 times the limit.',
+      'Maximum concurrent async handlers per application, counted separately for messages and requests. Unless it is set, each request method has this many to itself. Fewer run while they block the event loop. Fewer requests run while they queue for a connection pool, and unless it is set, fewer jobs while their own queries queue for the pg.Pool of the store. At the limit, message lanes apply backpressure and requests are queued. A request handler that is awaiting another call lends its slot to nested requests, up to 16 times the limit.',
   }),
   requestQueueMax: integer({
     default: 4_096,

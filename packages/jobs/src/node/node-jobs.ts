@@ -81,7 +81,8 @@ export class NodeJobs<Call extends JobCall, Letter extends DeadLetterSummary> {
     const workers = new NodeWorkers({
       ...{ ...host, lastResort },
       registers: () => stored.registers(),
-      poolWaitMs: () => stored.store?.queues.poolWaitMs ?? 0,
+      poolWaitMs: (application) =>
+        stored.store?.queues.poolWaitMsBehind(application, HandlerWaits.applicationOfCaller) ?? 0,
     })
     const outputs = { channel: loopback, results: events.results }
     const running = new RunningJobs({
@@ -134,7 +135,7 @@ export class NodeJobs<Call extends JobCall, Letter extends DeadLetterSummary> {
 
   /** Runs an attempt that `running.create` has made. */
   run(attempt: Attempt, payload: unknown, work: Work): Attempt['ending'] {
-    if (attempt.terms === null || !this.#canBeAwaited(attempt.application))
+    if (attempt.terms === null || !this.#needsContext(attempt.application))
       return this.running.run(attempt, payload, work)
     const handle = (): unknown => HandlerWaits.track(attempt, this.#host.scheduler, work.handle)
     return this.running.run(attempt, payload, { ...work, handle })
@@ -179,10 +180,11 @@ export class NodeJobs<Call extends JobCall, Letter extends DeadLetterSummary> {
     return this.stored.close()
   }
 
-  /** Other applications are spared the cost of an async context. */
-  #canBeAwaited(application: string): boolean {
-    for (const { keepMs } of this.#host.handlersOf(application)?.methods.values() ?? [])
-      if (keepMs) return true
+  /** Only jobs that can be awaited, or held back for a connection pool, pay for an async context. */
+  #needsContext(application: string): boolean {
+    const handlers = this.#host.handlersOf(application)
+    if (this.stored.sharedId !== null && handlers?.hasOwnLimit !== true) return true
+    for (const { keepMs } of handlers?.methods.values() ?? []) if (keepMs) return true
     return false
   }
 

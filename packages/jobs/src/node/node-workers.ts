@@ -18,7 +18,7 @@ interface NodeWorkersDependencies
   extends PermitDependencies,
     Pick<JobHost, 'frames' | 'handlersOf'> {
   readonly lastResort: (application: string) => boolean
-  poolWaitMs(): number
+  poolWaitMs(application: string): number
 }
 
 /** The slots and cluster-wide limits of the applications that this node runs. */

@@ -78,15 +78,13 @@ function completeQueues(queues: JobQueues | undefined): JobStore['queues'] {
     get unclaimingIds() {
       return queues?.unclaimingIds ?? []
     },
-    get poolWaitMs() {
-      return queues?.poolWaitMs ?? 0
-    },
     ...methodsOf<JobStore['queues'], JobQueues>(queues)({
       poll: unavailable,
       cancel: unavailable,
       reschedule: unavailable,
       count: none,
       adoptCount: nothing,
+      poolWaitMsBehind: () => 0,
       renew: none,
       abandoned: none,
       checkVacuum: async () => null,

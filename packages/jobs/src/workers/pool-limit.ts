@@ -7,8 +7,8 @@ const doublingMs = 1_000
 const trickleMs = 2_000
 
 /**
- * Holds an application's jobs back while queries wait long for the store's connection pool, which their handlers
- * probably share. Afterwards their number grows gradually, because a handler may query only late in its run.
+ * Holds an application's jobs back while their own queries make others wait long for the store's connection pool.
+ * Afterwards their number grows gradually, because a handler may query only late in its run.
  */
 export class PoolLimit {
   #limit = Number.POSITIVE_INFINITY

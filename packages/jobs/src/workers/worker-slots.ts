@@ -43,8 +43,8 @@ interface WorkerSlotsDependencies {
   /** Whether this node runs the application's jobs although it is draining. */
   readonly lastResort?: (application: string) => boolean
   readonly heap?: HeapBudget
-  /** See `JobQueues.poolWaitMs`. */
-  poolWaitMs?(): number
+  /** See `JobQueues.poolWaitMsBehind`. */
+  poolWaitMs?(application: string): number
   channel(): JobChannel
 }
 
@@ -212,7 +212,7 @@ export class WorkerSlots {
   #room(nowMs: number): number {
     const { heap, poolWaitMs } = this.#dependencies
     const { application, hasOwnLimit } = this.#handlers
-    const waitMs = hasOwnLimit ? 0 : (poolWaitMs?.() ?? 0)
+    const waitMs = hasOwnLimit ? 0 : (poolWaitMs?.(application) ?? 0)
     return Math.min(
       (heap?.room(application) ?? Number.POSITIVE_INFINITY) - this.#reserved,
       this.#pool.room(this.#running + this.#reserved, waitMs, nowMs),

@@ -42,8 +42,14 @@ export interface JobQueues {
   adoptCount?(counts: readonly JobCounts[], bytes: number, scannedBytes: number): void
   /** The jobs whose claim committed after its deadline, and is being undone. @internal */
   readonly unclaimingIds?: readonly string[]
-  /** How long a query would wait now for the connection pool that the store shares with the app. @internal */
-  readonly poolWaitMs?: number
+  /**
+   * How long the waiting queries of an application's jobs delay a new query, in the connection pool that the store
+   * shares with the app.
+   *
+   * @param applicationOfCaller names the application whose job is making the current call, or returns null
+   * @internal
+   */
+  poolWaitMsBehind?(application: string, applicationOfCaller: () => string | null): number
   /**
    * Makes due jobs ready, moves lapsed claims to `lost` and expired jobs to `unrouted`.
    *

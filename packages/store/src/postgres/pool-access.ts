@@ -3,6 +3,7 @@ import { withoutTracing } from '@nodosum/kernel/node/internal'
 import { withDeadline } from './deadline.ts'
 import { cancelAndWait, type OverdueStatement, unlessSilent } from './overdue-statements.ts'
 import { copyOf, type Pool, type PoolClient } from './pg-pool.ts'
+import { connectUncounted, waitersOf } from './pool-waiters.ts'
 import { postgresError, sqlStateOf, storeFailed } from './postgres-errors.ts'
 import { runSql } from './sql-client.ts'
 
@@ -72,12 +73,13 @@ export class PoolAccess {
     return `the pool has no free connection${reason && `, and a spare one was refused (${reason})`}`
   }
 
-  /** Estimates how long a new query of the application would wait for a connection. */
-  get waitMs(): number {
+  /** Estimates how long one owner's waiting queries make a new query wait for a connection. */
+  waitMsBehind(owner: string, ownerOfCaller: () => string | null): number {
+    const waiters = waitersOf(this.#pool, owner, ownerOfCaller)
     if (!this.isFull) return 0
     let msPerWaiter = this.#msPerWaiter
     for (const request of this.#requests) msPerWaiter = Math.max(msPerWaiter, paceOf(request))
-    return this.#pool.waitingCount * msPerWaiter
+    return Math.min(waiters, this.#pool.waitingCount) * msPerWaiter
   }
 
   /** @param timeoutError creates the error for a wait of more than `timeoutMs` */
@@ -192,7 +194,7 @@ export class PoolAccess {
 
   async #connect(pool: Pool): Promise<PoolClient> {
     for (;;) {
-      const client = await withoutTracing(() => pool.connect())
+      const client = await withoutTracing(() => connectUncounted(pool))
       client.on('error', ignore)
       if (this.#responsive?.has(client) !== false || this.#closed.signal.aborted) return client
       try {

@@ -95,8 +95,8 @@ export class PostgresConnection {
   }
 
   /** Zero unless the client is a `pg.Pool`. */
-  get poolWaitMs(): number {
-    return this.#pool?.waitMs ?? 0
+  poolWaitMsBehind(owner: string, ownerOfCaller: () => string | null): number {
+    return this.#pool?.waitMsBehind(owner, ownerOfCaller) ?? 0
   }
 
   /** Set while a statement is overdue because it is waiting for the pool, and shortly after a starved pool or a rejected write. */

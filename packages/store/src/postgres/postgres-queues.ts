@@ -98,8 +98,8 @@ export class PostgresQueues implements JobQueues {
     })
   }
 
-  get poolWaitMs(): number {
-    return this.#store.connection.poolWaitMs
+  poolWaitMsBehind(application: string, applicationOfCaller: () => string | null): number {
+    return this.#store.connection.poolWaitMsBehind(application, applicationOfCaller)
   }
 
   /** Call when migration 9 has finished after the store was opened. */
