@@ -137,6 +137,29 @@ describe.each([
     expect(web.metrics().applications.shop?.breakers).toEqual([])
   })
 
+  it.each([
+    ['replies', 3_000, null, 'a reply'],
+    ['fails too', 3_000, new Error('the card was declined'), 'the card was declined'],
+    ['does not end in time', 60_000, null, 'SOLD'],
+  ])(
+    'outlives the declared error of its repeat if the first attempt %s',
+    async (_, ms, error, outcome) => {
+      const { web, runs, cluster } = await servers(nodes, async ({ context, sleep }) => {
+        if (context.attempt > 1) throw shop.read.error('SOLD', null)
+        await sleep(ms)
+        if (error !== null) throw error
+      })
+      const startMs = cluster.scheduler.nowMs()
+      const reply = web.request(shop.read, null, call).then(
+        () => 'a reply',
+        ({ code, message }) => `${code} ${message}`,
+      )
+      expect(await cluster.run(reply)).toContain(outcome)
+      expect(cluster.scheduler.nowMs() - startMs).toBeGreaterThanOrEqual(Math.min(ms, 5_000))
+      expect(runs).toHaveLength(2)
+    },
+  )
+
   it('keeps its first attempt if it is only slow, and adds about a tenth to the load', async () => {
     const { web, runs, failures } = await servers(nodes, ({ sleep }) => sleep(4_000))
     expect(await failures(200, () => web.request(shop.read, null, call), 200)).toEqual([])
@@ -165,6 +188,19 @@ it('a request that was repeated leaves an owner that is declared failed', async 
   expect(await cluster.run(web.request(shop.read, null, options))).not.toBe(owner)
   expect(web.metrics().applications.shop?.retries).toBe(2)
   cluster.resume(owner)
+})
+
+it('a request whose repeat has failed still moves when its owner dies', async () => {
+  const { web, cluster, runs } = await servers(ids, async ({ context, sleep }) => {
+    if (context.attempt === 1) await sleep(60_000)
+    if (context.attempt === 2) throw shop.read.error('SOLD', null)
+  })
+  const reply = web.request(shop.read, null, { to: ownerOf('tea'), timeoutMs: 45_000 })
+  await cluster.until('it is repeated', () => runs.length === 2)
+  await cluster.advance(100)
+  const owner = runs[0]?.node as string
+  await cluster.kill(owner)
+  expect(ids.filter((id) => id !== owner)).toContain(await cluster.run(reply))
 })
 
 it('a request with an idempotency key leaves an owner that is declared failed', async () => {

@@ -183,21 +183,34 @@ describe('a node at its connection limit', () => {
       release()
       await busy
       expect(work.nodes()).toEqual(['a'])
-      // The next rejection closes an idle connection, which frees a slot.
-      for (let isIn = false; !isIn; ) {
-        isIn = await c
-          .application('work')
-          .request('a', 3, { timeoutMs: 10_000 })
-          .then(
-            () => true,
-            (error: { code: string }) => {
-              expect(error.code).toBe('ERR_NODOSUM_LIMIT_CONNECTIONS')
-              return false
-            },
-          )
-      }
+      await c.application('work').request('a', 3, { timeoutMs: 10_000 })
       expect(connections(a).map(({ peer }) => peer)).toEqual(['c'])
       expect(a.metrics().connections.counters.closedForRoom).toBeGreaterThan(0)
+    })
+
+    it(`fails no call, alone or with more peers at once than it may connect to: ${transport}`, async () => {
+      const shared = { profile: 'development', developmentDirectory: scratch(), transport } as const
+      const ids = ['a', 'b', 'c', 'd', 'e', 'f']
+      const nodes: Node[] = []
+      for (const nodeId of ids) {
+        const node = await startNode({ ...shared, nodeId, layers: { pool: { connectionsMax: 3 } } })
+        node
+          .application('work')
+          .onRequest(() => nodeId)
+          .onMessage(() => undefined)
+        nodes.push(node)
+      }
+      const works = nodes.map((node) => node.application('work'))
+      await until(() => works.every((work) => work.nodes().length === ids.length))
+      const options = { timeoutMs: 20_000 }
+      for (const work of works)
+        for (const id of ids) expect(await work.request(id, null, options)).toBe(id)
+      for (const work of works.slice(0, 2)) {
+        expect(await Promise.all(ids.map((id) => work.request(id, null, options)))).toEqual(ids)
+        await Promise.all(ids.map((id) => work.send(id, null, { ...options, confirm: 'handled' })))
+      }
+      await Promise.all(works.map((work) => work.request('f', null, options)))
+      for (const node of nodes) expect(connections(node).length).toBeLessThanOrEqual(3)
     })
   }
 })

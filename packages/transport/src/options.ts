@@ -58,7 +58,7 @@ export const poolOptions: OptionTable<PoolSettings> = defineOptions({
       min: 1,
       max: 65_536,
       description:
-        'Maximum connections of this node over all transports, dialed and accepted, including those being established. At the limit the least recently used idle connection is closed. If none is idle, dials fail with LIMIT_CONNECTIONS and incoming connections are closed with that code.',
+        'Maximum connections of this node over all transports, dialed and accepted, including those being established. At the limit the least recently used idle connection is closed. If none is idle, dials fail with LIMIT_CONNECTIONS and incoming connections are closed with that code. Calls then retry until their timeout.',
     }),
     connectionsPerSourceMax: integer({
       default: 256,

@@ -11,6 +11,7 @@ const policies: ReadonlyMap<string, RetryPolicy> = new Map([
   ['ERR_NODOSUM_NOT_CONNECTED', 'retry'],
   ['ERR_NODOSUM_CONNECT_TIMEOUT', 'retry'],
   ['ERR_NODOSUM_CONNECTION_LOST', 'retry'],
+  ['ERR_NODOSUM_LIMIT_CONNECTIONS', 'retry'],
   ['ERR_NODOSUM_LIMIT_FILES', 'retry'],
   ['ERR_NODOSUM_PEER_DRAINING', 'retry'],
   ['ERR_NODOSUM_NO_TARGET', 'retry'],

@@ -222,8 +222,10 @@ class Request implements AttemptOwner, Waiting {
     this.#attemptEnded(attempt, error, scheduler.nowMs())
     const sentMs = lane === null ? null : attempt.sentMs
     const hedge = this.#hedge
-    if (hedge !== null && !endsOverlap(error, attempt === hedge)) {
-      attempts.failBeside(error, node, sentMs, lane?.session)
+    const isRepeat = attempt === hedge && node === this.#current.node
+    if (hedge !== null && !endsOverlap(error, attempt === hedge, isRepeat)) {
+      if (isRepeat) attempts.failRepeat(error, node, sentMs, lane?.session)
+      else attempts.failBeside(error, node, sentMs, lane?.session)
       attempt.count?.(movingOn(failureCode(error)))
       if (attempt !== hedge) this.#current = hedge
       this.#hedge = null
@@ -469,9 +471,13 @@ class Request implements AttemptOwner, Waiting {
   }
 }
 
-/** Whether an error ends a request whose other attempt is still running. A hedge's undeclared error may be its node's fault. */
-function endsOverlap(error: unknown, isHedge: boolean): boolean {
-  if (isNodosumError(error, 'ERR_NODOSUM_CANCELLED') || declaredCause(error) !== null) return true
+/**
+ * Whether an error ends a request whose other attempt is still running. A hedge's undeclared error may be its
+ * node's fault, and any error of a repeat may only mean that the first attempt is in its way.
+ */
+function endsOverlap(error: unknown, isHedge: boolean, isRepeat: boolean): boolean {
+  if (isNodosumError(error, 'ERR_NODOSUM_CANCELLED')) return true
+  if (declaredCause(error) !== null) return !isRepeat
   return (
     !isHedge && isNodosumError(error, 'ERR_NODOSUM_REMOTE_ERROR') && !error.details.remoteRetryable
   )

@@ -1,5 +1,11 @@
 import { fullJitter, isNodosumError, type NodeId, NodosumError } from '@nodosum/kernel'
-import { isServerDenial, notConnected, reasonOf, withoutStack } from '../base/failure.ts'
+import {
+  declaredCause,
+  isServerDenial,
+  notConnected,
+  reasonOf,
+  withoutStack,
+} from '../base/failure.ts'
 import { messagingLimit } from '../base/limit.ts'
 import { classifyFailure, type RetryPolicy } from '../base/retry-rule.ts'
 import { type Avoided, hasChoice, type Target } from '../base/target.ts'
@@ -58,6 +64,8 @@ export class Attempts implements Avoided {
   #lacked: NodosumError | null = null
   /** The handler's error of a hedge. It is final unless the older attempt succeeds. */
   #thrown: NodosumError | null = null
+  /** The handler's error of a repeat. It is final only if the first attempt does not end in time. */
+  #repeatError: NodosumError | null = null
   /** The node that a hedge must avoid, because it is running the call. */
   #running: NodeId | null = null
   /** The latest error of `open`. */
@@ -222,6 +230,13 @@ export class Attempts implements Avoided {
     if (retry === 'never' && isNodosumError(error, 'ERR_NODOSUM_REMOTE_ERROR')) this.#thrown = error
   }
 
+  /** Records the failure of a repeat. The first attempt continues, and may be retried as if there had been none. */
+  failRepeat(error: unknown, node: NodeId | null, sentMs: number | null, session?: Session): void {
+    const retry = this.#record(error, node, sentMs, session)
+    if (!isNodosumError(error, 'ERR_NODOSUM_REMOTE_ERROR')) return
+    if (retry === 'never' || declaredCause(error) !== null) this.#repeatError = error
+  }
+
   /**
    * Records a failed attempt.
    *
@@ -240,6 +255,7 @@ export class Attempts implements Avoided {
     const { scheduler, directory } = this.#deps
     const retry = this.#record(error, node, sentMs, session)
     const code = isNodosumError(error) ? error.code : ''
+    if (code !== 'ERR_NODOSUM_REQUEST_TIMEOUT') this.#repeatError = null
     // A shared certificate can turn out to lack the right only when the session has opened.
     if (isServerDenial(error) || (retry === 'never' && error === this.#unopened))
       return node !== null && this.#hasOtherNode(node) ? 0 : null
@@ -331,6 +347,8 @@ export class Attempts implements Avoided {
 
   /** Returns the error to report to the caller. */
   finalError(error: unknown): unknown {
+    if (this.#repeatError !== null && isNodosumError(error, 'ERR_NODOSUM_REQUEST_TIMEOUT'))
+      return this.#repeatError
     if (
       this.#thrown !== null &&
       (this.ambiguous === error || !isNodosumError(error) || !mayHaveRun.has(error.code))
@@ -399,9 +417,11 @@ export class Attempts implements Avoided {
       const details = { ...ambiguous.details, attempts: this.asked.length }
       return new NodosumError('ERR_NODOSUM_DELIVERY_UNKNOWN', message, { cause: error, details })
     }
+    if (reason === null || !isNodosumError(error, 'ERR_NODOSUM_NOT_CONNECTED')) return error
+    // The last attempt may only have met the dial backoff that a connection limit caused.
+    if (reason.code === 'ERR_NODOSUM_LIMIT_CONNECTIONS') return reason
     // If a `NOT_CONNECTED` error has no cause, attach the last known reason.
-    const isBare = isNodosumError(error, 'ERR_NODOSUM_NOT_CONNECTED') && error.cause === undefined
-    return isBare && reason !== null ? notConnected(error.message, reason) : error
+    return error.cause === undefined ? notConnected(error.message, reason) : error
   }
 
   /** Builds a timeout error that reports the time spent on all attempts, not only the last. */

@@ -25,8 +25,8 @@ export interface AcceptGateDependencies {
   readonly size: () => number
   /** Adds a connection to the pool, where it waits to be admitted. */
   readonly add: (connection: Connection) => PooledConnection
-  /** Closes an idle connection to make room. */
-  readonly evict: (pooled: PooledConnection) => void
+  /** Closes an idle connection and reserves its slot. Resolves with the function that releases the slot. */
+  readonly reserve: () => Promise<() => void>
   /** Called when a connection is admitted. */
   readonly take: (pooled: PooledConnection) => void
 }
@@ -56,11 +56,15 @@ export class AcceptGate {
 
   /** Admits, queues or rejects a connection that a transport has accepted. */
   accept(connection: Connection): void {
-    const { scheduler, counters, add, take } = this.#dependencies
+    const { scheduler, counters, connections, add, take } = this.#dependencies
     if (this.#isClosed) return void connection.close({ reason: 'shutting down' })
     const occupancy = this.#occupancy(sourceOf(connection.remote.host))
     const decision = this.#admission.decide(scheduler.nowMs(), occupancy)
-    if (decision.kind === 'refuse') return this.#reject(connection, decision.by)
+    if (decision.kind === 'refuse') {
+      const canEvict =
+        decision.by === 'connectionsMax' && leastRecentlyUsed(connections()) !== undefined
+      return canEvict ? this.#makeRoom(connection) : this.#reject(connection, decision.by)
+    }
     counters.accepted += 1
     const pooled = add(connection)
     if (pooled.state === 'closing') return
@@ -88,14 +92,21 @@ export class AcceptGate {
     return { total: size(), fromSource, halfOpen, queued: this.waiting }
   }
 
+  /** A rejection would make the peer back off, and another peer would take the freed slot meanwhile. */
+  #makeRoom(connection: Connection): void {
+    this.#dependencies.reserve().then(
+      (release) => {
+        release()
+        this.accept(connection)
+      },
+      () => this.#reject(connection, 'connectionsMax'),
+    )
+  }
+
   #reject(connection: Connection, by: RefusedBy): void {
-    const { settings, logger, counters, connections, evict } = this.#dependencies
-    if (by === 'connectionsMax') {
-      counters.refusedConnectionLimit += 1
-      // Free a slot for the peer's next attempt.
-      const victim = leastRecentlyUsed(connections())
-      if (victim !== undefined) evict(victim)
-    } else if (by === 'connectionsPerSourceMax') counters.refusedSourceLimit += 1
+    const { settings, logger, counters } = this.#dependencies
+    if (by === 'connectionsMax') counters.refusedConnectionLimit += 1
+    else if (by === 'connectionsPerSourceMax') counters.refusedSourceLimit += 1
     else if (by === 'halfOpenMax') counters.refusedHalfOpenLimit += 1
     else counters.refusedRate += 1
     const { limitConnections, rateLimited } = refusalCodes

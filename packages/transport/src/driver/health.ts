@@ -1,4 +1,10 @@
-import { type HealthCheck, type HealthProblem, healthCheck, listNames } from '@nodosum/kernel'
+import {
+  type HealthCheck,
+  type HealthProblem,
+  healthCheck,
+  listNames,
+  type NodeId,
+} from '@nodosum/kernel'
 import type { PoolSnapshot } from './pool-snapshot.ts'
 
 /** The second transport also wins a dial to a peer that is restarting, so an older fallback is no sign of a firewall. */
@@ -21,6 +27,8 @@ export interface TransportState extends Pick<PoolSnapshot, 'connections' | 'brea
   readonly relaySummary: string
   /** The peers whose gossip does not get through over UDP. Default: none. */
   readonly withoutUdp?: readonly string[]
+  /** Why the handshake over the first transport failed, for a peer that responded to it. */
+  readonly fallbackReasonOf?: (peer: NodeId) => string | undefined
   /** The configured transport. */
   readonly transport: 'auto' | 'quic' | 'h2'
   /** The transport that a dial tries first. */
@@ -55,8 +63,12 @@ export function transportHealth(state: TransportState): HealthCheck {
     }
   }
   const explained = new Set([...distrusted, ...relayed].map(({ peer }) => peer))
+  // A full peer completes each handshake before it rejects the connection, which closes the breaker for a moment.
   const unreachable = state.breakers.filter(
-    (one) => one.state !== 'closed' && present.has(one.peer) && !explained.has(one.peer),
+    (one) =>
+      (one.state !== 'closed' || one.lastError === 'ERR_NODOSUM_LIMIT_CONNECTIONS') &&
+      present.has(one.peer) &&
+      !explained.has(one.peer),
   )
   if (unreachable.length > 0) {
     const names = unreachable.map(({ peer, lastError }) => `${peer} (${lastError})`)
@@ -75,15 +87,23 @@ export function transportHealth(state: TransportState): HealthCheck {
       state.dialsFirst === 'h2'
         ? ['HTTP/2', 'QUIC', 'TCP', 'quic']
         : ['QUIC', 'HTTP/2', 'UDP', 'h2']
-    const fact = `${first} did not answer, so ${second} is used: ${fellBack.map(({ peer }) => peer ?? 'a peer').join(', ')}`
-    const mayBeBlocked = fellBack.some(
+    const reasons = fellBack.map(({ peer }) =>
+      peer === null ? undefined : state.fallbackReasonOf?.(peer),
+    )
+    const isExplained = reasons.every((reason) => reason !== undefined)
+    const names = fellBack.map(
+      ({ peer }, at) =>
+        `${peer ?? 'a peer'}${reasons[at] === undefined ? '' : ` (${reasons[at]})`}`,
+    )
+    const fact = `${first} ${isExplained ? 'failed' : 'did not answer'}, so ${second} is used: ${names.join(', ')}`
+    const mayPersist = fellBack.some(
       ({ peer, ageMs }) => ageMs < fallbackReportedMs || state.withoutUdp?.includes(peer ?? ''),
     )
-    if (mayBeBlocked) {
+    if (mayPersist) {
       problems.push({
         title: `Connections fell back to ${second}`,
-        detail: `${fact}; is ${protocol} blocked?`,
-        remedy: `If this persists, allow ${protocol} between the nodes, or set transport: '${option}'.`,
+        detail: isExplained ? fact : `${fact}; is ${protocol} blocked?`,
+        remedy: `If this persists, ${isExplained ? 'remove that cause' : `allow ${protocol} between the nodes`}, or set transport: '${option}'.`,
         severity: 'minor',
       })
     } else facts.push(fact)

@@ -66,7 +66,7 @@ export interface PoolDependencies {
 /** @deprecated Use {@link PoolDependencies}. */
 export type PoolParts = PoolDependencies
 
-/** Maximum eviction attempts for one dial, since peers may decline to close an idle connection. */
+/** Maximum eviction attempts for one slot, since peers may decline to close an idle connection. */
 const evictionAttemptsMax = 8
 
 /**
@@ -145,7 +145,7 @@ export class ConnectionPool {
       scheduler,
       logger,
       breakers: this.#breakers,
-      reserve: (peer, signal) => this.#reserve(peer, signal),
+      reserve: (peer, signal) => this.#reserve({ peer, signal }),
       connect: (peer, routes, signal) => this.#connect(peer, routes, signal),
       connected: (peer, connection) => this.#add(connection, 'open', peer),
     })
@@ -179,7 +179,7 @@ export class ConnectionPool {
       connections: () => this.#connections.values(),
       size: () => this.size,
       add: (connection) => this.#add(connection, 'waiting', null),
-      evict: (pooled) => void this.#retire(pooled, 'closedForRoom'),
+      reserve: () => this.#reserve(),
       take: (pooled) => this.#admit(pooled),
     })
     this.#watchdog = new Watchdog({
@@ -352,6 +352,14 @@ export class ConnectionPool {
     this.#counters.credentialsReloaded += 1
   }
 
+  /**
+   * Why the handshake over the preferred transport failed, if the peer responded and a fallback connected.
+   * @internal
+   */
+  fallbackReasonOf(peer: NodeId): string | undefined {
+    return this.#dialer.fallbackReasonOf(peer)
+  }
+
   /** Returns only the connections and breakers: cheaper than `snapshot`, for frequent callers. */
   links(): Pick<PoolSnapshot, 'connections' | 'breakers'> {
     const nowMs = this.#dependencies.scheduler.nowMs()
@@ -466,13 +474,13 @@ export class ConnectionPool {
   }
 
   /** Reserves a slot for one connection, evicting the least recently used idle connection if necessary. */
-  async #reserve(peer: NodeId, signal: AbortSignal): Promise<() => void> {
+  async #reserve(dial?: { peer: NodeId; signal: AbortSignal }): Promise<() => void> {
     const { connectionsMax } = this.#settings
     for (let tries = 0; this.size >= connectionsMax; tries++) {
       const victim = leastRecentlyUsed(this.#connections.values())
       if (victim === undefined || tries === evictionAttemptsMax) throw poolFull(connectionsMax)
       if (await this.#retire(victim, 'closedForRoom')) await victim.connection.closed
-      if (signal.aborted) throw cancelled(peer)
+      if (dial?.signal.aborted) throw cancelled(dial.peer)
     }
     this.#reserved += 1
     return () => {

@@ -80,8 +80,10 @@ describe('a pool that accepts', () => {
     expect(transport.accept('10.0.0.3').closedWith).toBeNull()
   })
 
-  it('rejects connections at its cap, and frees a slot for the next one', async () => {
-    const { pool, transport, warnings } = await listening(poolWorld({ connectionsMax: 2 }))
+  it('makes room at its cap by closing an idle connection, and rejects if there is none', async () => {
+    const { pool, transport, admitted, warnings } = await listening(
+      poolWorld({ connectionsMax: 2 }),
+    )
     const [old, recent] = ['a', 'b'].map((peer) => {
       const connection = transport.accept('10.0.0.1', peer)
       const use = new FakeUse(peer, connection)
@@ -90,11 +92,12 @@ describe('a pool that accepts', () => {
     })
     if (old !== undefined) old.use.isBusy = true
     const third = transport.accept('10.0.0.1')
-    expect(third.closedWith?.code).toBe(limitConnections)
-    expect(warnings).toEqual(['connection.refused'])
+    expect(pool.size).toBe(2)
     await settle()
     expect([old?.connection.isGone, recent?.connection.isGone]).toEqual([false, true])
-    expect(transport.accept('10.0.0.1').closedWith).toBeNull()
+    expect([admitted.at(-1), third.closedWith, pool.size, warnings]).toEqual([third, null, 2, []])
+    expect(transport.accept('10.0.0.1').closedWith?.code).toBe(limitConnections)
+    expect(warnings).toEqual(['connection.refused'])
     expect(pool.snapshot().counters).toMatchObject({ refusedConnectionLimit: 1, closedForRoom: 1 })
   })
 

@@ -64,6 +64,7 @@ class Chaos {
       () => this.#dial(random.pick(peers) as NodeId),
       () => this.#dial(random.pick(peers) as NodeId),
       () => this.#arrive(transport.accept(`10.0.0.${random.integer(1, 3)}`)),
+      () => this.#arrive(transport.accept('10.0.0.1')),
       () => void random.pick(transport.dialing)?.succeed(),
       () => random.pick(transport.dialing)?.fail(),
       () => random.pick(transport.dialing)?.fail('ERR_NODOSUM_CERT_UNTRUSTED'),
@@ -111,6 +112,7 @@ class Chaos {
 
   #take(connection: Connection, peer: NodeId): void {
     const use = new FakeUse(peer, connection as FakeConnection)
+    use.isBusy = this.#random.float() < 0.5
     this.uses.push(use)
     if (this.uses.length > 20) this.uses.shift()
     this.world.pool.takeIntoUse(connection, use)
