@@ -1037,6 +1037,8 @@ requirements:
       - packages/transport/test/conformance/planted-faults.test.ts
       - packages/transport-quic/test/conformance.test.ts
       - packages/transport-h2/test/conformance.test.ts
+      - packages/transport-quic/test/ethernet-conformance.test.ts
+      - packages/transport-h2/test/ethernet-conformance.test.ts
       - packages/transport-h2/test/driver/lifecycle.test.ts
       - packages/transport-quic/test/driver/lifecycle.test.ts
       - chaos/test/transports-over-faulty-links.test.ts

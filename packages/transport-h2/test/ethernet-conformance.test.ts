@@ -13,11 +13,14 @@ describe('HTTP/2 on a link with an MTU of 1,500', { timeout: 300_000 }, () => {
     },
   )
 
-  it.for(['two-way', 'suite'] as const)(
+  it.for([
+    ['two-way', 'TCP'],
+    ['suite', 'TCP with a proxy'],
+  ] as const)(
     'passes the %s tests with the socket buffers of the system',
     { tags: ['release'] },
-    async (tests, { signal }) => {
-      expect(await failuresOnEthernet({ program, harness: 'TCP', tests, signal })).toEqual([])
+    async ([tests, harness], { signal }) => {
+      expect(await failuresOnEthernet({ program, harness, tests, signal })).toEqual([])
     },
   )
 })

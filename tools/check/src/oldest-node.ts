@@ -30,7 +30,7 @@ const shortOldestNodeSubsets: typeof oldestNodeSubsets = {
   store: ['conformance', 'damaged-files', 'encrypted-store', 'sqlite-thread', 'voter-disk'],
   streams: ['wire'],
   topology: ['open-relays'],
-  'transport-h2': ['adapters', 'conformance.', 'driver'],
+  'transport-h2': ['adapters', 'conformance.', 'driver', 'ethernet-conformance'],
   'transport-quic': ['adapters', 'conformance.', 'driver/authentication'],
 }
 

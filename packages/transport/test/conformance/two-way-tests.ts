@@ -1,12 +1,13 @@
-import type { ByteStream, Connection } from '@nodosum/kernel'
+import type { ByteStream } from '@nodosum/kernel'
 import {
   type ConformanceTest,
   conformanceTest,
   expectEqual,
   type TestRun,
 } from '../../src/conformance/conformance-test.ts'
-import { recordStreams, type StreamLog } from '../../src/conformance/streams.ts'
+import { record, recordStreams, type StreamLog } from '../../src/conformance/streams.ts'
 
+const greeting = Uint8Array.of(1)
 const chunk = Uint8Array.from({ length: 65_536 }, (_, index) => index % 251)
 
 /** Writes as fast as backpressure allows, and then ends the stream. */
@@ -26,24 +27,31 @@ const total = (logs: readonly StreamLog[]): number => logs.reduce((sum, log) => 
 
 async function sendBothWays(run: TestRun, streams: number, chunks: number): Promise<void> {
   const { dialer, acceptor } = await run.connect()
-  const ends: readonly Connection[] = [dialer, acceptor]
-  const received = ends.map((end) => recordStreams(end, { keep: false }))
-  for (const end of ends) {
-    for (let index = 0; index < streams; index += 1) send(end.openStream(), chunks)
-  }
-  const isOver = (): boolean =>
-    received.flat().filter((log) => log.ends === 1).length === 2 * streams
+  const accepted = recordStreams(acceptor)
+  const opened = Array.from({ length: streams }, () => record(dialer.openStream()))
+  for (const { stream } of opened) stream.write(greeting)
+  await run.until('the streams are open at both ends', () => total(accepted) === streams)
+  for (const { stream } of accepted) stream.write(greeting)
+  // Both ends begin in the same turn of the event loop, so that their writes meet.
+  const received = [...opened, ...accepted]
+  for (const { stream } of received) send(stream, chunks)
+  const isOver = (): boolean => received.filter((log) => log.ends === 1).length === 2 * streams
   while (!isOver()) {
-    const seen = total(received.flat())
+    const seen = total(received)
     // The limit is below the transports' keep-alive interval, so that a ping cannot end a stall unnoticed.
     await run.until(
       `more than ${seen} bytes arrive`,
-      () => isOver() || total(received.flat()) > seen,
+      () => isOver() || total(received) > seen,
       5_000,
     )
   }
-  for (const log of received.flat()) {
-    expectEqual(`bytes of stream ${log.stream.id}`, log.bytes, chunks * chunk.length)
+  const sent = Buffer.concat([greeting, Buffer.alloc(chunks * chunk.length, chunk)])
+  for (const log of received) {
+    expectEqual(
+      `stream ${log.stream.id} is intact`,
+      sent.equals(Buffer.concat(log.chunks ?? [])),
+      true,
+    )
     expectEqual(`faults of stream ${log.stream.id}`, [...log.violations, ...log.resets], [])
   }
 }
