@@ -55,6 +55,7 @@ function transportCheck(layers: Layers, present: readonly Member[]): HealthCheck
     relayed: relays?.topology.relayed() ?? [],
     relaySummary: relays?.topology.health().detail ?? '',
     withoutUdp: layers.membership.detoured,
+    fallbackReasonOf: (peer) => network.pool.fallbackReasonOf(peer),
     transport: config.transport,
     dialsFirst: network.dialsFirst,
     quicProblem: network.quicProblem,

@@ -14,6 +14,12 @@ export function isLocalFailure(error: unknown): boolean {
   )
 }
 
+/** Returns why a peer that had responded ended the handshake; undefined for a timeout or a local reason. */
+export function handshakeFailureOf(error: unknown): string | undefined {
+  if (!isNodosumError(error) || isLocalFailure(error)) return undefined
+  return error.code === 'ERR_NODOSUM_CONNECT_TIMEOUT' ? undefined : error.message
+}
+
 /** Marks the timeout of a dial to which the peer had responded. Other errors are returned unchanged. */
 export function markPeerSlow(error: unknown): unknown {
   if (!isNodosumError(error, 'ERR_NODOSUM_CONNECT_TIMEOUT')) return error

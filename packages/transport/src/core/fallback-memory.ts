@@ -5,6 +5,7 @@ import type { DialRoute, TransportKind } from './dial-plan.ts'
 interface Fallback {
   readonly kind: TransportKind
   readonly untilMs: number
+  readonly failure: string | undefined
 }
 
 /**
@@ -36,6 +37,7 @@ export class FallbackMemory {
   /**
    * Records a successful dial. An existing entry keeps its expiry time, so that the preferred transport is
    * eventually tried again.
+   * @param failure why the handshake over the preferred transport failed, if the peer responded to it
    * @returns true when the peer was not yet known to need this fallback
    */
   recordSuccess(
@@ -43,14 +45,19 @@ export class FallbackMemory {
     over: TransportKind,
     preferred: TransportKind,
     nowMs: number,
+    failure?: string,
   ): boolean {
     if (over === preferred) {
       this.#fallbacks.delete(peer)
       return false
     }
     if (this.#fallbacks.get(peer)?.kind === over) return false
-    this.#fallbacks.setNewest(peer, { kind: over, untilMs: nowMs + this.#memoryMs })
+    this.#fallbacks.setNewest(peer, { kind: over, untilMs: nowMs + this.#memoryMs, failure })
     return true
+  }
+
+  failureOf(peer: NodeId): string | undefined {
+    return this.#fallbacks.get(peer)?.failure
   }
 
   countTables(tables: TableSizes): void {

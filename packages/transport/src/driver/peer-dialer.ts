@@ -9,7 +9,7 @@ import type {
   TableSizes,
   Transport,
 } from '@nodosum/kernel'
-import { markPeerSlow } from '../core/dial-errors.ts'
+import { handshakeFailureOf, markPeerSlow } from '../core/dial-errors.ts'
 import { type DialRoute, type PeerAddress, planDial } from '../core/dial-plan.ts'
 import { FallbackMemory } from '../core/fallback-memory.ts'
 import type { PoolSettings } from '../options.ts'
@@ -82,6 +82,11 @@ export class PeerDialer {
     return routes.length > 0 ? routes : unreachable(peer, kinds, addresses.length)
   }
 
+  /** Why the handshake over the preferred transport failed, if the peer responded and a fallback connected. */
+  fallbackReasonOf(peer: NodeId): string | undefined {
+    return this.#memory.failureOf(peer)
+  }
+
   /** Forgets the peer's fallback transport, since a restarted peer may not need it. */
   forget(peer: NodeId): void {
     this.#memory.forget(peer)
@@ -119,6 +124,7 @@ export class PeerDialer {
     const patienceMs = answeredDelays * fallbackAfterMs
     const dialing: Dialing = { heardMs: null, patienceMs, wasHeld: false }
     this.#dialing.set(peer, dialing)
+    let failure: string | undefined
     try {
       const connection = await raceDial({
         routes: this.#memory.order(peer, routes, scheduler.nowMs()),
@@ -136,14 +142,21 @@ export class PeerDialer {
           const isPeerBusy = (): boolean => this.#waitsLonger(peer, dialing, isHeard)
           const transport = transports.find((one) => one.kind === kind) as Transport
           const options: ConnectOptions = { signal: until, onPeerHeard, isPeerBusy, peer }
-          return transport.connect(address, expectIdentity ? { ...options, expect: peer } : options)
+          const dialed = transport.connect(
+            address,
+            expectIdentity ? { ...options, expect: peer } : options,
+          )
+          dialed.catch((error: unknown) => {
+            if (isHeard && kind === routes[0]?.kind) failure ??= handshakeFailureOf(error)
+          })
+          return dialed
         },
       })
       const preferred = routes[0]?.kind ?? connection.kind
       if (connection.kind === preferred) {
         this.#averageDialMs += (scheduler.nowMs() - startedMs - this.#averageDialMs) / 4
       }
-      this.#recordSuccess(peer, connection.kind, preferred)
+      this.#recordSuccess(peer, connection.kind, preferred, failure)
       return connection
     } catch (error) {
       if (!isCounted) throw error
@@ -165,15 +178,23 @@ export class PeerDialer {
     return true
   }
 
-  #recordSuccess(peer: NodeId, over: Transport['kind'], preferred: Transport['kind']): void {
+  #recordSuccess(
+    peer: NodeId,
+    over: Transport['kind'],
+    preferred: Transport['kind'],
+    failure: string | undefined,
+  ): void {
     const { counters, logger, scheduler, settings } = this.#dependencies
     if (over !== preferred) counters.fellBack += 1
-    if (!this.#memory.recordSuccess(peer, over, preferred, scheduler.nowMs())) return
+    if (!this.#memory.recordSuccess(peer, over, preferred, scheduler.nowMs(), failure)) return
     const { fallbackAfterMs, fallbackMemoryMs } = settings
+    const why =
+      failure === undefined
+        ? `failed or took longer than ${fallbackAfterMs} ms (is ${preferred === 'h2' ? 'TCP' : 'UDP'} blocked?)`
+        : `failed (${failure})`
     logger.warn(
       { event: 'transport.fallback', peer_id: peer, transport: over, preferred },
-      `connected to ${peer} over ${over}, because ${preferred} failed or took longer than ` +
-        `${fallbackAfterMs} ms (is ${preferred === 'h2' ? 'TCP' : 'UDP'} blocked?); ${over} is tried first for ${fallbackMemoryMs} ms`,
+      `connected to ${peer} over ${over}, because ${preferred} ${why}; ${over} is tried first for ${fallbackMemoryMs} ms`,
     )
   }
 }

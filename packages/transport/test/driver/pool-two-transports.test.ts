@@ -1,6 +1,6 @@
 import { parseNodeId } from '@nodosum/kernel'
 import { describe, expect, it } from 'vitest'
-import type { Connection } from '../../src/index.ts'
+import { type Connection, transportHealth } from '../../src/index.ts'
 import { codeOf, type FakeTransport, poolWorld, settle, twoAddresses } from '../pool-world.ts'
 
 const a = parseNodeId('a')
@@ -39,6 +39,37 @@ describe('a pool with two transports', () => {
     expect(warnings).toEqual(['transport.fallback'])
     expect(pool.snapshot().counters).toMatchObject({ dialed: 1, fellBack: 1 })
   })
+
+  it.each([
+    [true, 'QUIC failed, so HTTP/2 is used: a (10.0.0.1 failed over quic)'],
+    [false, 'QUIC did not answer, so HTTP/2 is used: a; is UDP blocked?'],
+  ])(
+    'blames a firewall only for a peer that did not respond (responded: %s)',
+    async (responds, detail) => {
+      const { pool, transports } = poolWorld({}, { kinds, addresses })
+      const dialed = pool.dial(a)
+      await settle()
+      if (responds) transports[0]?.dials[0]?.options.onPeerHeard?.()
+      transports[0]?.dials[0]?.fail('ERR_NODOSUM_CONNECTION_LOST')
+      await settle()
+      transports[1]?.dials[0]?.succeed()
+      await dialed
+      const check = transportHealth({
+        ...pool.links(),
+        fallbackReasonOf: (peer) => pool.fallbackReasonOf(peer),
+        present: ['a'],
+        sessionsOpen: 1,
+        distrusted: [],
+        relayed: [],
+        relaySummary: '',
+        transport: 'auto',
+        dialsFirst: 'quic',
+        quicProblem: null,
+      })
+      expect(check.detail).toContain(detail)
+      expect(check.detail.includes('blocked')).toBe(!responds)
+    },
+  )
 
   it('starts the fallback sooner just after a connection has stalled', async () => {
     const world = poolWorld({}, { kinds, addresses })
