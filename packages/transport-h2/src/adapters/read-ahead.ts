@@ -18,7 +18,7 @@ interface TcpHandle {
 
 /**
  * Keeps a TCP socket reading during an unfinished write. Node has no public method for that, and a stream of our
- * own between the socket and HTTP/2 costs 13 % of CPU time with small requests, and over 100 % with large ones.
+ * own between the socket and HTTP/2 adds about 15 % of CPU time to requests of 16 KiB, and more to larger ones.
  */
 export class ReadAhead {
   readonly #socket: Socket & { readonly _handle?: TcpHandle | null }
