@@ -90,9 +90,9 @@ export interface PeerPorts {
     /** Set by this layer. The pool closes each new connection that it rejects. */
     refusalOf?: (peer: PeerIdentity) => NodosumError | null
     /** Uses the identity for new connections, and replaces the existing ones. */
-    reloadCredentials(identity: Identity): void
+    reloadCredentials?(identity: Identity): void
     /** Clears the peer's dial backoff. */
-    forget(peer: NodeId): void
+    forget?(peer: NodeId): void
   }[]
   readonly sessions: {
     /** `attached` is null while the session has no connection. */

@@ -1,4 +1,5 @@
 export { Circles, HashRings } from './core/hash-rings.ts'
+export { hubTags } from './core/hub-choice.ts'
 export { Overlay } from './core/overlay.ts'
 export {
   RelayChoice,
@@ -7,6 +8,9 @@ export {
 } from './core/relay-choice.ts'
 export { cohortTag, relayTags } from './core/relay-tags.ts'
 export type { RelayCounters } from './driver/relay.ts'
+export type { HubCounters } from './hubs/hub-forwarder.ts'
+export { Hubs, type HubsDependencies, type HubsSnapshot } from './hubs/hubs.ts'
+export { type OpenHubsOptions, openHubs } from './open-hubs.ts'
 export { type OpenRelaysOptions, openRelays } from './open-relays.ts'
 export { type TopologyOptions, topologyOptions } from './options.ts'
 export type { Dial, Link, Links, OverStreams, RelayMember, Tunnel } from './ports.ts'

@@ -10,6 +10,7 @@ import { busyMsOf, type MemberSource } from '@nodosum/kernel/internal'
 import { systemScheduler } from '@nodosum/kernel/node'
 import { cohortTag, toRelayMember } from './core/relay-tags.ts'
 import { GossipForwarding } from './driver/gossip-forwarding.ts'
+import type { Hubs } from './hubs/hubs.ts'
 import type {
   ClusterMember,
   ClusterMembers,
@@ -57,6 +58,8 @@ export interface RelaysDependencies<Pool extends RelayPool>
   readonly direct: RelayPool
   /** Creates the pool of relayed connections. The caller must start the pool's listener. */
   readonly createPool: (settings: RelayedPoolSettings) => Pool
+  /** The node's hubs, if it uses them. A relay needs connections of its own, which a session through a hub lacks. */
+  readonly hubs?: () => Pick<Hubs, 'carries' | 'link'> | null
   /** Probes a TCP port, like `checkTcpPort` of `@nodosum/membership`. */
   readonly checkPort: (at: HostPort, signal: AbortSignal) => Promise<'open' | 'refused' | 'silent'>
 }
@@ -80,7 +83,10 @@ export class Relays<Pool extends RelayPool = RelayPool> {
       over,
       links: {
         get: (peer) => this.#linkOf(sessions.get(peer)),
-        open: async (peer) => this.#linkOf(await sessions.ensure(peer)),
+        open: async (peer) => {
+          await deps.hubs?.()?.link(peer)
+          return this.#linkOf(await sessions.ensure(peer))
+        },
       },
       members: () => members.members().flatMap((member) => toRelayMember(member) ?? []),
       rttMs: (peer) => members.rttMs(peer),
@@ -234,6 +240,7 @@ export class Relays<Pool extends RelayPool = RelayPool> {
     const connection = session?.attached?.connection
     if (connection === undefined || session?.takesTunnels !== true) return null
     if (this.topology.routeOf(connection) !== null) return null
+    if (this.#deps.hubs?.()?.carries(connection) === true) return null
     return { peer: session.peer, connection, openTunnel: (head) => session.openTunnel(head) }
   }
 }

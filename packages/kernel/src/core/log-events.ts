@@ -122,6 +122,23 @@ const events = {
     meaning: 'The options contain a gossip key that the cluster has removed.',
   },
   'handler.failed': { levels: ['warn'], meaning: 'An application handler threw.' },
+  'hub.circuit_failed': {
+    levels: ['error'],
+    meaning: 'A connection through a hub was closed after an internal error. Its session resumes.',
+  },
+  'hub.link_failed': {
+    levels: ['debug'],
+    meaning: 'A hub and a member could not connect. Other hubs or a direct connection are used.',
+  },
+  'hub.record_invalid': {
+    levels: ['warn'],
+    meaning: 'A member sent an invalid record on its link to a hub, which counts toward its ban.',
+  },
+  'hub.route_stalled': {
+    levels: ['info'],
+    meaning:
+      'A node was silent through one hub but answered through another, so its session moved.',
+  },
   'job.replaced': {
     levels: ['warn'],
     meaning:

@@ -13,7 +13,7 @@ import type { QuorumSnapshot } from '@nodosum/quorum'
 import type { PacketSealCounters } from '@nodosum/security'
 import type { AuditSnapshot } from '@nodosum/security/audit'
 import type { ReaperCounters, SessionSnapshot, SessionTable } from '@nodosum/streams'
-import type { TopologySnapshot } from '@nodosum/topology'
+import type { HubsSnapshot, TopologySnapshot } from '@nodosum/topology'
 import type { PoolSnapshot } from '@nodosum/transport'
 import { isInternal } from '../base/internal-applications.ts'
 import type { Member } from '../base/member.ts'
@@ -86,6 +86,8 @@ export interface Metrics {
   readonly connections: PoolSnapshot
   /** Members reached through relays, and traffic that this node relays for others. */
   readonly relays: TopologySnapshot
+  /** The hubs, the sessions that run through them, and what this node has forwarded as one. Absent without the option `hubs`. */
+  readonly hubs?: HubsSnapshot
   /** Locks and votes; null without the `voters` option. */
   readonly quorum: QuorumSnapshot | null
   /** Null without the `audit` option. */
@@ -147,6 +149,7 @@ export function metricsOf(
     membership: { ...membership.counters, localHealth: membership.localHealth },
     connections: network.pool.snapshot(),
     relays: relays?.topology.snapshot() ?? noRelays,
+    ...(layers.hubs && { hubs: layers.hubs.snapshot() }),
     quorum: layers.quorum?.isUsed === true ? layers.quorum.snapshot() : null,
     audit: security.audit.snapshot,
     configuration,

@@ -24,6 +24,7 @@ export function clientConfig(config: NodeConfig, random: Random): NodeConfig {
     applications: [],
     transport: 'h2',
     relay: false,
+    hubs: false,
     cohort: undefined,
     gateway: false,
   }

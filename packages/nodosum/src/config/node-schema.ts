@@ -196,11 +196,11 @@ const table = defineOptions({
           'Protocol for outgoing connections. auto tries HTTP/2, which needs less CPU time, and adds QUIC after one second without a response. If both ends use auto, a link in regular use moves to QUIC when packet loss stalls it, and back when the loss has ended. Nodes listen on both where possible.',
         ),
       connectAheadMax: integer({
-        default: 64,
+        default: 128,
         min: 0,
         max: 10_000,
         description:
-          'Clusters up to this size connect all nodes in the background, before the first call. Larger ones connect on first use, because 100 nodes would need 4,950 connections. Raise it if every node calls every other. Lower limits on connections take precedence.',
+          'Clusters up to this size connect all nodes in the background, before the first call. Larger ones connect on first use, which can fail calls while the cluster is cold. Raise it if every node calls every other and a deploy exceeds it, or use hubs. Lower limits on connections take precedence.',
       }),
       client: z
         .boolean()
@@ -213,6 +213,12 @@ const table = defineOptions({
         .default(true)
         .describe(
           'Whether this node relays connections between members that cannot reach each other. A relay sees only ciphertext. If false, the node can still be reached through other relays.',
+        ),
+      hubs: z
+        .boolean()
+        .optional()
+        .describe(
+          'Routes quiet pairs of nodes through about log2 N of the members, so that the cluster needs O(N log N) connections. A hub reads what it forwards and vouches for the sender, so the option conflicts with identity and cohort. A node with relay: false never becomes a hub. Default: false.',
         ),
       cohort: z
         .union([
@@ -513,6 +519,7 @@ function checkCombination(
     )
   }
   checkCohort(options, reject)
+  if (options.hubs === true && options.client !== true) checkHubs(options, reject)
   security.checkSecret(options, reject)
   if (identity?.match === 'cluster' && options.access !== undefined) {
     security.checkCallers(options.access, (message, ...path) => reject(message, 'access', ...path))
@@ -525,6 +532,23 @@ function checkCombination(
   const beyond = 'profile development uses only loopback; for other hosts, set profile small'
   if (!loopback.has(listen?.host ?? '127.0.0.1')) reject(beyond, 'listen', 'host')
   if (!loopback.has(advertise?.host ?? '127.0.0.1')) reject(beyond, 'advertise', 'host')
+}
+
+/** A hub vouches for the sender of what it forwards, which only the holders of one secret can do anyway. */
+function checkHubs(
+  { identity, cohort }: Pick<NodeOptions, 'identity' | 'cohort'>,
+  reject: (message: string, ...path: string[]) => void,
+): void {
+  if (identity !== undefined)
+    reject(
+      'conflicts with identity, because a hub could speak as any node; turn hubs off on all nodes before you add certificates',
+      'hubs',
+    )
+  if (cohort !== undefined)
+    reject(
+      'conflicts with cohort, because every member must reach every hub; remove one of them',
+      'hubs',
+    )
 }
 
 /** Rejects an unresolved cohort. A node without its cohort would dial peers that a firewall blocks. */

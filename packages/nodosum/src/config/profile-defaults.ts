@@ -53,6 +53,11 @@ export const profileDefaults: Readonly<Record<ProfileName, readonly ProfileDefau
       reason: 'the first of 1,000 processes must wait for the seeds and founding members to start',
     },
     {
+      path: 'connectAheadMax',
+      value: 64,
+      reason: 'a cluster on its way to 1,000 nodes should not connect its first 128 to each other',
+    },
+    {
       path: 'layers.pool.pingMs',
       value: 10_000,
       reason: 'halves the ping rate of connections with work in progress',

@@ -23,6 +23,7 @@ export function redactedConfig(config: NodeConfig): Readonly<Record<string, unkn
     gossipKeys: Array.isArray(gossipKeys) ? gossipKeys.length : gossipKeys && 'a source',
     transport: config.transport,
     connectAheadMax: config.connectAheadMax,
+    hubs: config.hubs,
     applications: applications.map(({ application }) => application),
     tags: config.tags,
     access: config.access,

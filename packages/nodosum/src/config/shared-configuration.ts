@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { reservedPrefix } from '@nodosum/kernel/internal'
-import { relayTags } from '@nodosum/topology'
+import { hubTags, relayTags } from '@nodosum/topology'
 import type { Member } from '../base/member.ts'
 import type { NodeConfig } from './node-options.ts'
 
@@ -43,7 +43,12 @@ export function announcedTags(config: NodeConfig): Readonly<Record<string, strin
   const { hash, version } = labelOf(config)
   // Put the label first: only the first tags fit in the member record, and the rest are fetched later.
   const label = version === null ? hash : `${hash} ${version}`
-  const tags = Object.entries({ [tag]: label, ...relayTags(config), ...config.tags })
+  const tags = Object.entries({
+    [tag]: label,
+    ...relayTags(config),
+    ...(config.hubs && hubTags(config)),
+    ...config.tags,
+  })
   // Other members decode a lone surrogate as U+FFFD, and this node must see the same tags.
   return Object.fromEntries(
     tags.map(([name, value]) => [name.toWellFormed(), value.toWellFormed()]),

@@ -90,17 +90,19 @@ const triedMax = 3
 async function openFirstSession(
   layers: Pick<
     Layers,
-    'membership' | 'relays' | 'security' | 'sessions' | 'nodeId' | 'scheduler' | 'random'
+    'membership' | 'relays' | 'hubs' | 'security' | 'sessions' | 'nodeId' | 'scheduler' | 'random'
   >,
   options: { readonly timeoutMs: number; readonly signal: AbortSignal | undefined },
 ): Promise<void> {
-  const { membership, relays, security, sessions, nodeId, scheduler, random } = layers
+  const { membership, relays, hubs, security, sessions, nodeId, scheduler, random } = layers
   const { signal, timeoutMs } = options
   const alive = membership.members().filter(({ state }) => state === 'alive')
   relays?.topology.membersChanged()
   const others = alive
     .map((member) => member.nodeId as NodeId)
     .filter((id) => id !== nodeId && relays?.topology.mayConnect(id) !== false)
+    // Only a connection of its own shows whether this node's certificate is accepted.
+    .filter((id) => hubs?.isBehindHub(id) !== true)
   const tried = random.shuffle(others).slice(0, triedMax)
   if (tried.length === 0) return
   const { promise, resolve, reject } = Promise.withResolvers<void>()

@@ -2,6 +2,7 @@ import type { PeerIdentity } from '@nodosum/kernel'
 import type { MembershipService } from '@nodosum/membership'
 import { followMembers } from '@nodosum/messaging/internal'
 import type { NodeSecurity, PeerSecurity } from '@nodosum/security'
+import type { AttachedConnection, Session } from '@nodosum/streams'
 import { FullMesh } from '@nodosum/topology/internal'
 import type { ConnectionPool } from '@nodosum/transport'
 import type { Base } from './base.ts'
@@ -15,7 +16,7 @@ export function connectEvents(
   { trust }: NodeSecurity,
   pool: ConnectionPool,
   membership: MembershipService,
-  { sessions, relays, open }: Sessions,
+  { sessions, relays, hubs, open }: Sessions,
   { messaging }: Messaging,
   peerSecurity: PeerSecurity,
 ): void {
@@ -31,6 +32,7 @@ export function connectEvents(
     mayDial: (peer) =>
       sessions.get(peer)?.attached == null &&
       !trust.refuses(peer) &&
+      hubs?.manages(peer) !== true &&
       relays?.topology.mayConnect(peer) !== false,
   })
   cleanup.add(() => mesh.close())
@@ -42,19 +44,27 @@ export function connectEvents(
   }
   sessions.onAttached = (session, attached) => {
     const { connection } = attached
+    if (hubs?.attached(session, connection) === false) return
+    if (hubs?.carries(connection) === true) peerSecurity.attached(session.peer)
+    else takeIntoUse(session, attached)
+    // Only one side needs to compare gossip keys.
+    if (attached.attachment.dialer === nodeId && !config.client)
+      scheduler.immediate(() => peerSecurity.compareKeysSoon(session.peer, attached.peerKeysDigest))
+  }
+  const takeIntoUse = (session: Session, attached: AttachedConnection): void => {
+    const { connection } = attached
     relays?.topology.attached({ peer: session.peer, connection })
     const from = relays?.topology.routeOf(connection) == null ? pool : relays.pool
     session.onRenewal = () => from.replacementAsked(connection)
     session.onPathReport = (report) => from.pathReported(connection, report)
     const use = useOf(session, attached, { sessions, open })
-    const isNeeded = (): boolean => mesh.isWanted || hasUserTraffic(session)
-    const shared = relays?.shareConnection(use, session, connection, isNeeded)
-    from.takeIntoUse(connection, shared ?? use)
+    // A cluster that outgrows the full mesh would otherwise close these connections, and dial them again under traffic.
+    const isOfMesh = mesh.isWanted
+    const isNeeded = (): boolean => isOfMesh || mesh.isWanted || hasUserTraffic(session)
+    const shared = relays?.shareConnection(use, session, connection, isNeeded) ?? use
+    from.takeIntoUse(connection, hubs?.shareConnection(shared, session.peer, connection) ?? shared)
     // Sessions pass on the transport's identity, but declare only the fields that they read.
     peerSecurity.attached(session.peer, connection.peer as PeerIdentity)
-    // Only one side needs to compare gossip keys.
-    if (attached.attachment.dialer === nodeId && !config.client)
-      scheduler.immediate(() => peerSecurity.compareKeysSoon(session.peer, attached.peerKeysDigest))
   }
   sessions.onRedial = (peer) => {
     pool.resetBackoff(peer)

@@ -13,7 +13,7 @@ export function connectMembership(
   network: Network,
   hooks: NetworkHooks,
   membership: MembershipService,
-  { sessions, relays }: Sessions,
+  { sessions, relays, hubs }: Sessions,
   { messaging, directory }: Messaging,
 ): void {
   /** Gossip must also reach peers that membership considers failed or does not know yet. */
@@ -36,7 +36,8 @@ export function connectMembership(
     channel: channelOf(gossipApplication),
     membership,
     identify: (address, signal) => network.identify(address, signal),
-    isRelayed: (connection) => relays?.topology.routeOf(connection) != null,
+    isRelayed: (connection) =>
+      hubs?.carries(connection) === true || relays?.topology.routeOf(connection) != null,
     probe: (peer) => network.pool.probe(peer),
     scheduler,
     logger,

@@ -44,14 +44,14 @@ export function connectSecurity(
   security: NodeSecurity,
   pool: ConnectionPool,
   membership: MembershipService,
-  { sessions, relays, open }: Sessions,
+  { sessions, relays, hubs, open }: Sessions,
   { messaging, directory }: Messaging,
 ): PeerSecurity {
   const peerSecurity = security.connect({
     keysChannel: messaging.application(keysApplication),
     bansChannel: messaging.application(bansApplication),
     removalChannel: messaging.application(removalApplication),
-    pools: relays === null ? [pool] : [pool, relays.pool],
+    pools: [pool, relays?.pool, hubs].filter((one) => one != null),
     sessions,
     membership,
     open: (peer) => void open(peer),

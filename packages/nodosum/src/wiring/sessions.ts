@@ -1,9 +1,10 @@
 import { errorFields, isNodosumError, type NodeId } from '@nodosum/kernel'
+import { workMsOf } from '@nodosum/kernel/internal'
 import { clientRefusal, PeerQuestions } from '@nodosum/membership/internal'
 import type { NodeSecurity } from '@nodosum/security'
-import { SessionTable } from '@nodosum/streams'
-import { Relays } from '@nodosum/topology'
-import { type Connection, ConnectionPool, refusalCodes, watchTcpPort } from '@nodosum/transport'
+import { type Connection, SessionTable } from '@nodosum/streams'
+import { Hubs, Relays } from '@nodosum/topology'
+import { ConnectionPool, refusalCodes, watchTcpPort } from '@nodosum/transport'
 import type { Base } from './base.ts'
 import type { Cleanup } from './cleanup.ts'
 import type { Membership } from './membership.ts'
@@ -15,6 +16,8 @@ export interface Sessions {
   readonly sessions: SessionTable
   /** Null in a simulated network, and for a client. */
   readonly relays: Relays<ConnectionPool> | null
+  /** Null without the option `hubs`. */
+  readonly hubs: Hubs | null
   /** Opens a session, and logs a failure instead of rejecting. */
   readonly open: (peer: NodeId) => Promise<void>
   readonly accept: (connection: Connection) => void
@@ -35,7 +38,7 @@ export async function openSessions(
     cleanup,
     tableOwners,
   }: Base,
-  { banOf, refusalOfNode, ring, trust }: NodeSecurity,
+  { banOf, protocolViolated, refusalOfNode, ring, trust }: NodeSecurity,
   network: Network,
   hooks: NetworkHooks,
   { membership, admit }: Membership,
@@ -45,7 +48,7 @@ export async function openSessions(
   const dial = async (peer: NodeId, { signal }: { signal: AbortSignal }): Promise<Connection> => {
     const ban = banOf(peer)
     if (ban !== null) throw ban
-    return await (relays ?? network.pool).dial(peer, { signal })
+    return hubs?.dial(peer) ?? (await (relays ?? network.pool).dial(peer, { signal }))
   }
   const accept = (connection: Connection): void => {
     const { nodeId: peer } = connection.peer
@@ -112,12 +115,37 @@ export async function openSessions(
             const own = { self: nodeId, expectIdentity, options, watchPort: watchTcpPort }
             return new ConnectionPool({ ...runtime, ...relayed, ...own })
           },
-          options: config.layers.topology,
+          hubs: () => hubs,
+          // Hubs take the place of the neighbours that a node keeps in a large cluster.
+          options: {
+            ...config.layers.topology,
+            ...(config.hubs && { fullMeshMax: Number.POSITIVE_INFINITY }),
+          },
         })
+  const hubs: Hubs | null = config.hubs
+    ? new Hubs({
+        ...runtime,
+        self: nodeId,
+        sessions,
+        members: membership,
+        direct: (peer, options) => network.pool.dial(peer, options),
+        accept,
+        isDistrusted: (peer) => trust.refuses(peer),
+        isNeeded: (connection) => relays?.topology.isUsed(connection) === true,
+        onViolation: protocolViolated,
+        workMs: () => workMsOf(scheduler),
+        idleTimeoutMs: config.layers.pool.idleTimeoutMs,
+        options: config.layers.topology,
+      })
+    : null
+  if (hubs !== null) {
+    beneathSessions.add(() => hubs.close())
+    tableOwners.add(hubs)
+  }
   if (relays !== null) {
     beneathSessions.add(() => relays.close())
     tableOwners.add(relays.pool).add(relays.topology)
     await relays.pool.listen((connection) => hooks.accept(connection))
   }
-  return { sessions, relays, open, accept, afterSessions }
+  return { sessions, relays, hubs, open, accept, afterSessions }
 }

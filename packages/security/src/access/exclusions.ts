@@ -257,7 +257,7 @@ export class Exclusions {
   #dial(peer: NodeId): void {
     const { pools, standing, open } = this.#dependencies
     if (standing.refusalOfNode(peer) !== null) return
-    for (const pool of pools) pool.forget(peer)
+    for (const pool of pools) pool.forget?.(peer)
     open(peer)
   }
 }

@@ -234,7 +234,7 @@ async function assemble(
         retryMs: refusedRetryMs,
         identity: () => identity,
         useIdentity: (fresh) => {
-          for (const pool of ports.pools) pool.reloadCredentials(fresh)
+          for (const pool of ports.pools) pool.reloadCredentials?.(fresh)
           identity = fresh
           standing.reset()
           access.servers.changed()

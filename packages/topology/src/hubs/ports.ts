@@ -1,0 +1,50 @@
+/** What hubs need from the sessions and the member list. */
+import type { ByteStream, CloseReason, Connection, HostPort, NodeId } from '@nodosum/kernel'
+import type { MemberSource } from '@nodosum/kernel/internal'
+import type { ClusterMember } from '../ports.ts'
+
+/** A connection as a session uses it: a transport's, or a circuit through a hub. */
+export interface SessionConnection {
+  readonly kind: string
+  readonly remote: HostPort
+  readonly peer: { readonly nodeId: NodeId | null; readonly uri: string }
+  onStream: ((stream: ByteStream) => void) | null
+  onClosed: ((reason: CloseReason) => void) | null
+  openStream(): ByteStream
+  close(reason?: { readonly code?: number; readonly reason?: string }): Promise<void>
+  stats?: Connection['stats']
+}
+
+/** A session's active connection. */
+export interface HubAttachment {
+  readonly connection: SessionConnection
+  readonly attachment: { readonly dialer: NodeId }
+}
+
+/** A `Session` of `@nodosum/streams`. */
+export interface HubSession {
+  readonly peer: NodeId
+  readonly attached: HubAttachment | null
+  /** The number of messages in both directions. */
+  readonly activity: number
+  readonly isIdle: boolean
+  readonly awaitsResponse: boolean
+  openTunnel(head: Uint8Array): ByteStream
+  retire(attached: HubAttachment): boolean
+}
+
+/** A `SessionTable` of `@nodosum/streams`. */
+export interface HubSessions {
+  onTunnel: ((session: never, tunnel: never) => void) | null
+  isTunnelled: ((session: never) => boolean) | null
+  ensure(peer: NodeId): Promise<HubSession>
+  sessions(): Iterable<HubSession>
+  moveTo(session: HubSession, connection: SessionConnection): Promise<boolean>
+}
+
+/** A `MembershipService` of `@nodosum/membership`. */
+export interface HubMembers extends MemberSource {
+  members(): readonly ClusterMember[]
+  /** How late a member's responses are expected to be, judging by recent delays. */
+  expectedDelayMs(peer: NodeId): number
+}
