@@ -69,9 +69,11 @@ requirements:
   - id: 1.1.3
     requirement: "cohort topology: connections grow as O(N log N) or better; counts for 100, 1,000 and 10,000 nodes"
     status: partial
-    note: "Only the connections to neighbours grow as O(N log N). By default, a node also connects to up to 256 peers that it calls, and to every busy one. The load scenario few-links misses its latency limit with 100 nodes on two cores."
-    where: packages/topology/src/core/overlay.ts
+    note: "With hubs: true, the connections of quiet pairs grow as O(N log N), also when every node calls every other. Busy pairs and busy topics still connect directly, sessions remain O(N²), and hubs conflict with your own certificates and with cohorts. Without hubs, only the connections to neighbours grow as O(N log N). The counts for 1,000 and 10,000 nodes are computed, not measured."
+    where: packages/topology/src/hubs/hubs.ts
     tests:
+      - tests/hubs/routing.test.ts
+      - tests/hubs/faults.test.ts
       - packages/topology/test/core/overlay.test.ts
       - packages/topology/test/topology.test.ts
       - chaos/test/cohorts.test.ts
@@ -729,7 +731,7 @@ requirements:
     requirement: optional end-to-end payload encryption that relays cannot read
     status: done
     where: packages/store/src/encryption/encrypted-store.ts
-    note: Relays forward TLS between the two endpoints. Payloads stored along the route are encrypted with payloadKeys.
+    note: Relays forward TLS between the two endpoints. Hubs, which are off by default, see what they forward. Payloads stored along the route are encrypted with payloadKeys.
     tests:
       - packages/store/test/encrypted-store.test.ts
       - tests/jobs/encrypted-messages.test.ts
@@ -830,7 +832,7 @@ requirements:
   - id: 5.2.2
     requirement: p99 under 100 ms between nodes
     status: partial
-    note: "It holds between two nodes at 10,000 requests a second, open loop, through a proxy that adds a round trip of 50 ms and loses no packets. In everyday traffic on two cores, it holds with 10 and 50 processes once they are warm. With 100 processes it holds only if connectAheadMax is raised. From a cold start, it fails for requests even with 10."
+    note: "It holds between two nodes at 10,000 requests a second, open loop, through a proxy that adds a round trip of 50 ms and loses no packets. In everyday traffic on two cores, it holds with 10 and 50 processes once they are warm. With 100 processes it holds only if they have connected ahead, which is the default. From a cold start, it fails for requests even with 10."
     where: benchmarks/src/latency-subjects.ts
     benchmarks: [rtt50-latency]
   - id: 5.2.3
@@ -842,7 +844,8 @@ requirements:
     requirement: 100 or more nodes without degradation
     status: partial
     where: benchmarks/src/cluster.ts
-    note: "With all nodes on two cores, the case cluster-100 has no false death and loses no message, but carries far fewer messages a second than a small cluster. Everyday traffic saturates the machine while 50 or 100 nodes first meet, so calls take seconds at first. With 100 nodes, a few fail unless connectAheadMax is raised. The load scenario few-links misses its latency limit. Not measured on more cores or machines."
+    note: "With all nodes on two cores, the case cluster-100 has no false death and loses no message, but carries far fewer messages a second than a small cluster. Up to 128 nodes connect ahead by default, so that no first call waits for a handshake, and hubs keep fewer connections. Everyday traffic can still saturate the machine while 50 or 100 nodes are cold, and calls then take seconds. The load scenario few-links, which relays instead of using hubs, misses its latency limit. Not measured on more cores or machines."
+    tests: [tests/hubs/routing.test.ts, tests/hubs/faults.test.ts]
     benchmarks: [cluster-100]
   - id: 5.2.5
     requirement: less than 1 GB for an idle node in a cluster of 100

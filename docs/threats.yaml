@@ -111,6 +111,10 @@
       residualRisk: Without rules, every member may call every application.
       tests:
         - tests/security/access.test.ts
+    - attack: evade the access rules by calling through a hub
+      mitigation: The receiver checks the sender that the hub names, and not the hub.
+      tests:
+        - tests/hubs/routing.test.ts
     - attack: implement an application to receive its calls, jobs or state
       mitigation: Callers give work only to the nodes that [`servedBy`](production/access.md#who-may-serve) names, and report the others.
       residualRisk: Without `servedBy`, every member may serve. A member that announces state per key can delay the moves of its keys, or have the entries discarded, but gets none.
@@ -129,7 +133,7 @@
         - tests/jobs/queue-control.test.ts
     - attack: impersonate another node
       mitigation: Identities come from certificates, never from a node's own claims.
-      residualRisk: Replicas that share a certificate (`identity.match` is `cluster`) can impersonate each other.
+      residualRisk: Replicas that share a certificate (`identity.match` is `cluster`) can impersonate each other. A [hub](#a-member-that-acts-as-a-hub) can impersonate any node.
       tests:
         - packages/security/test/pki/peer-verifier.test.ts
         - packages/transport-h2/test/driver/authentication.test.ts
@@ -170,10 +174,18 @@
 - attacker: A member that acts as a relay
   threats:
     - attack: read or modify relayed traffic, or impersonate an endpoint
-      mitigation: TLS runs end to end through the relay.
+      mitigation: TLS runs end to end through the relay, also in a cluster with hubs.
       tests:
         - packages/transport-h2/test/conformance-over-streams.test.ts
         - tests/security/access.test.ts
+
+- attacker: A member that acts as a hub
+  threats:
+    - attack: read or modify forwarded traffic, or impersonate a sender
+      mitigation: None. Hubs are off by default, and `hubs` is rejected together with `identity`, so they run only among members that can already take each other's names.
+      residualRisk: A hub [sees the payloads that it forwards, and vouches for their sender](reference/security.md#hubs). The hub checks the sender's certificate, and the receiver does not. In a custom stack, `openHubs` does not reject certificates from your own CA.
+      tests:
+        - tests/hubs/routing.test.ts
 
 - attacker: An attacker who can reach the admin port
   threats:

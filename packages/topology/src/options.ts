@@ -8,7 +8,7 @@ import {
   lazyZod as z,
 } from '@nodosum/kernel/options'
 
-/** Limits and timeouts of relayed connections. See `topologyOptions` for meanings, ranges and defaults. */
+/** Limits and timeouts of relayed connections and hubs. See `topologyOptions` for meanings, ranges and defaults. */
 export interface TopologyOptions {
   readonly fullMeshMax: number
   readonly directConnectionsMax?: number | undefined
@@ -35,20 +35,20 @@ export const topologyOptions: OptionTable<TopologyOptions> = defineOptions({
       min: 1,
       max: 10_000,
       description:
-        'Largest cluster in which all nodes always connect directly. In a larger cluster, each node keeps connections to a few neighbours, which relay beyond `directConnectionsMax`.',
+        'Largest cluster in which all nodes always connect directly. In a larger cluster, each node keeps connections to a few neighbours, which relay beyond `directConnectionsMax`. A node with `hubs` keeps no such neighbours.',
     }),
     directConnectionsMax: integer({
       min: 1,
       max: 10_000,
       description:
-        'In a cluster of more than `fullMeshMax` nodes, a node with this many direct connections uses relays for further members, unless their message rate exceeds `directMessagesPerSecond`. Default: 256 in `createNode`, but `fullMeshMax` if you set that option, `directMessagesPerSecond` or a limit on connections.',
+        'In a cluster of more than `fullMeshMax` nodes, a node with this many direct connections uses relays for further members, unless their message rate exceeds `directMessagesPerSecond`. A node with `hubs` does not. To save connections, use `hubs` instead of lowering this. Default: 256 in `createNode`, but `fullMeshMax` if you set that option, `directMessagesPerSecond` or a limit on connections.',
     }).optional(),
     directMessagesPerSecond: decimal({
       default: 5,
       min: 0,
       max: 1_000_000,
       description:
-        'In a cluster of more than `fullMeshMax` nodes, the message rate above which a relayed member gets a direct connection.',
+        'The message rate above which a member gets a direct connection, if it is reached through a hub, or through relays in a cluster of more than `fullMeshMax` nodes.',
     }),
     gateways: integer({
       default: 2,
@@ -115,14 +115,14 @@ export const topologyOptions: OptionTable<TopologyOptions> = defineOptions({
       min: 1_048_576,
       max: 68_719_476_736,
       description:
-        'Maximum forwarded bytes buffered for slow receivers, across all connections. At the limit this node stops reading until the buffers drain.',
+        'Maximum forwarded bytes buffered for slow receivers, across all connections. At the limit a relay stops reading until the buffers drain. A hub has a separate buffer of this size; at its limit it drops the records for slow receivers, whose peers then connect directly and send them again.',
     }),
     relayLoadMax: decimal({
       default: 0.8,
       min: 0.05,
       max: 1,
       description:
-        'Event loop utilization above which a relay rejects new relayed connections with OVERLOAD. An overloaded node also opens direct connections beyond `directConnectionsMax`. After 10 s of overload, it replaces its active relayed connections with direct ones.',
+        'Event loop utilization above which a relay rejects new relayed connections with OVERLOAD. An overloaded node also opens direct connections beyond `directConnectionsMax`. After 10 s of overload, it replaces its active relayed connections with direct ones. A hub whose own work exceeds this share of 10 s tells pairs to connect directly.',
     }),
   }),
 })

@@ -135,7 +135,7 @@ For a cluster of N processes with R requests and M messages per second:
 
 | per process | formula |
 | --- | --- |
-| connections | N − 1, up to 256. In larger clusters, the others are reached through [relays](production/topology.md#large-clusters), unless each pair exchanges more than five messages per second. A CPU-starved process goes up to N − 1 |
+| connections | N − 1, up to 256. In larger clusters, the others are reached through [relays](production/topology.md#large-clusters), unless each pair exchanges more than five messages per second. A CPU-starved process goes up to N − 1. With [hubs](production/topology.md#hubs), a hub has N − 1, and any other node has log₂ N and one for each busy peer |
 | memory | ${Math.round(memoryMiB)} MiB + (N − 1) × memory of a connection |
 | CPU time | b = s + w (1 − b), in seconds per second. s is the cost of membership, calls under load, payloads and handlers; w is the extra cost of isolated calls. A call that finds the process busy needs no wake-up and no separate packet |
 | network, each way | ${short(bytesPerS)} bytes/s + ${short(pingBytesPerS)} for each connection beyond nine + (R × a request + M × a message) / N, times the number of hops |
