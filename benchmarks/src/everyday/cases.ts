@@ -12,11 +12,13 @@ export interface EverydayCase {
   /** How long the handler of a request waits, as for a query. */
   readonly handlerMs?: number
   /** Options of Nodosum. Other subjects do not run such a case. */
-  readonly options?: Pick<NodeOptions, 'transport' | 'connectAheadMax' | 'layers'>
+  readonly options?: Pick<NodeOptions, 'transport' | 'hubs'>
   /** Leaves the timeout to the product. */
   readonly hasDefaultTimeout?: boolean
   /** Leaves the target and the timeout to the product. */
   readonly hasDefaults?: boolean
+  /** Ends with these faults. Only calls between the nodes that stay are counted. */
+  readonly faults?: readonly ('kill' | 'deploy')[]
   /** Ends with a phase in which one more process joins. */
   readonly hasJoiner?: boolean
 }
@@ -41,22 +43,24 @@ function coldStart(transport: 'auto' | 'quic' | 'h2'): EverydayCase {
   return { ...traffic('request', 50, 250), title, hasDefaultTimeout: true, options: { transport } }
 }
 
-function amongHundred(title: string, options: NonNullable<EverydayCase['options']>): EverydayCase {
-  return { ...traffic('request', 100, 150), title, options }
+function withDefaultTimeout(processes: number, perSecond: number): EverydayCase {
+  const title = 'requests with the default timeout'
+  return { ...traffic('request', processes, perSecond), title, hasDefaultTimeout: true }
+}
+
+function withHubs(base: EverydayCase, faults?: EverydayCase['faults']): EverydayCase {
+  const events = faults?.map((fault) => (fault === 'kill' ? 'the kill of a hub' : 'a deploy'))
+  const title = `${base.title}, with hubs${events === undefined ? '' : `, then ${events.join(' and ')}`}`
+  return { ...base, title, options: { hubs: true }, ...(faults && { faults }) }
 }
 
 const tenCallers = traffic('request', 10, 400)
-const relayed = amongHundred('requests with `directConnectionsMax: 14`', {
-  layers: { topology: { directConnectionsMax: 14 } },
-})
-/** Leaves two cores the spare time that relays need. */
-const lightPerSecond = 30
 
 export const everydayCases: ReadonlyMap<string, EverydayCase> = new Map([
   ['request-3', traffic('request', 3, 400)],
   ['request-10', tenCallers],
   ['request-50', { ...traffic('request', 50, 250), hasJoiner: true }],
-  ['request-100', traffic('request', 100, 150)],
+  ['request-100', withDefaultTimeout(100, 150)],
   ['message-3', traffic('message', 3, 400)],
   ['message-10', traffic('message', 10, 400)],
   ['message-50', traffic('message', 50, 250)],
@@ -71,10 +75,16 @@ export const everydayCases: ReadonlyMap<string, EverydayCase> = new Map([
   ['cold-50', coldStart('auto')],
   ['cold-50-quic', coldStart('quic')],
   ['cold-50-h2', coldStart('h2')],
-  ['ahead-100', amongHundred('requests with `connectAheadMax: 128`', { connectAheadMax: 128 })],
-  ['relayed-100', relayed],
-  ['light-100', traffic('request', 100, lightPerSecond)],
-  ['light-relayed-100', { ...relayed, perSecond: lightPerSecond }],
+  ['cold-100', withDefaultTimeout(100, 75)],
+  // The same rate per process as `cold-100`.
+  ['sparse-10', withDefaultTimeout(10, 7.5)],
+  ['hubs-10', withHubs(withDefaultTimeout(10, 5))],
+  ['hubs-50-faults', withHubs(withDefaultTimeout(50, 75), ['kill', 'deploy'])],
+  ['hubs-100', withHubs(withDefaultTimeout(100, 50))],
+  ['hubs-100-kill', withHubs(withDefaultTimeout(100, 75), ['kill'])],
+  ['hubs-100-busy', withHubs(withDefaultTimeout(100, 150))],
+  ['hubs-publish-50', withHubs(traffic('publish', 50, 6))],
+  ['hubs-publish-100', withHubs(traffic('publish', 100, 2))],
 ])
 
 export const everydaySubjects: readonly string[] = ['nodosum', 'baseline', 'nats', 'tls']

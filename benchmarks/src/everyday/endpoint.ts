@@ -14,6 +14,8 @@ export interface Setup {
   readonly secret: string
   readonly tls: { readonly cert: string; readonly key: string; readonly ca: string }
   readonly broker?: Endpoint['broker']
+  /** The members to contact first. Default: the first process. */
+  readonly seeds?: readonly number[] | undefined
 }
 
 /** One process's end of a subject. */
@@ -24,6 +26,10 @@ export interface Endpoint {
   isReady?(): boolean
   /** The number of direct connections, if the subject reports it. */
   connections?(): number
+  /** The members that this process knows to be alive. */
+  members?(): readonly number[]
+  hubs?(): readonly number[] | undefined
+  drain?(): Promise<unknown>
   request(invoice: Invoice, peer: number): Promise<unknown>
   message(invoice: Invoice, peer: number): Promise<unknown>
   publish(invoice: Invoice): Promise<unknown>

@@ -10,6 +10,7 @@ const titles = {
   coldP99Ms: 'p99 during the warm-up',
   startS: 'time until all have started',
   failedCalls: 'failed calls',
+  connections: 'connections',
 }
 
 function goalFor(
@@ -33,9 +34,10 @@ export const everydayGoals: readonly ReturnType<typeof goalFor>[] = [
   goalFor('request-50', 'coldP99Ms', { to: 'nats', aim: 1 }),
   goalFor('request-50', 'startS', { to: 'baseline', atMost: 1.4 }),
   goalFor('request-50', 'p99Ms', { to: 'nats', aim: 0.8 }),
-  ...['cold-50', 'cold-50-quic', 'cold-50-h2', 'ahead-100'].map((name) =>
+  ...['cold-50', 'cold-50-quic', 'cold-50-h2', 'cold-100', 'hubs-100'].map((name) =>
     goalFor(name, 'failedCalls', { atMost: 0 }),
   ),
+  goalFor('hubs-100', 'connections', { atMost: 700 }),
 ]
 
 export function roundsNeeded(processes: number): number {

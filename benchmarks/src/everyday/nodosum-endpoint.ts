@@ -1,7 +1,12 @@
 import { firstPort, type Open, review, timeoutMs } from './endpoint.ts'
 import { Invoice } from './invoice.ts'
 
-export const open: Open = async ({ entry, index, host, secret, traffic }, onArrival) => {
+const indexOf = (nodeId: string): number => Number(nodeId.slice('node-'.length))
+
+export const open: Open = async (
+  { entry, index, host, secret, traffic, seeds = [0] },
+  onArrival,
+) => {
   const { contract, createNode, message, request, topic }: typeof import('nodosum') = await import(
     entry
   )
@@ -16,7 +21,7 @@ export const open: Open = async ({ entry, index, host, secret, traffic }, onArri
     nodeId: `node-${index}`,
     secret,
     listen: { host, port: firstPort + index },
-    discovery: { seeds: [`${host}:${firstPort}`] },
+    discovery: { seeds: seeds.map((seed) => `${host}:${firstPort + seed}`) },
     join: { alone: index === 0, timeoutMs: 2 * timeoutMs },
     logLevel: 'error',
     applications: [
@@ -29,6 +34,10 @@ export const open: Open = async ({ entry, index, host, secret, traffic }, onArri
     isReady: () =>
       node.members().filter(({ state }) => state === 'alive').length >= traffic.processes,
     connections: () => node.metrics().connections.connections.length,
+    members: () =>
+      node.members().flatMap(({ nodeId, state }) => (state === 'alive' ? indexOf(nodeId) : [])),
+    hubs: () => node.metrics().hubs?.hubs.map(indexOf),
+    drain: () => node.drain().then(() => node.close()),
     request: (invoice, peer) =>
       node.request(
         billing.review,

@@ -15,7 +15,7 @@ const names: Readonly<Record<string, string>> = {
 export function everydaySummary(
   runs: readonly Run[],
 ): { title: string; ours: string; theirs: string; failedCalls: string }[] {
-  const typical = ['request-10', 'request-50', 'request-100', 'publish-10']
+  const typical = ['request-10', 'request-50', 'request-100', 'publish-10', 'cold-100', 'hubs-100']
   return [...everydayCases.keys()].flatMap((name) => {
     const ours = runsOf(runs, name, 'nodosum')
     const failed = ours.filter(({ failure }) => failure !== undefined)

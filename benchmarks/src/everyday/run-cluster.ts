@@ -12,10 +12,8 @@ import { connectInTurns } from '../running-cluster.ts'
 import { quantile } from '../statistics.ts'
 import type { EverydayCase } from './cases.ts'
 import { type Setup, timeoutMs } from './endpoint.ts'
+import { Disturbed, type Member } from './faults.ts'
 import type { Figures, Run } from './runs.ts'
-import type { Command, Reply } from './traffic-process.ts'
-
-type Member = Child<Command, Reply>
 
 interface Plan extends Pick<Setup, 'subject' | 'traffic' | 'entry'> {
   readonly seconds: number
@@ -51,15 +49,17 @@ export async function runCluster({
     tls: { cert, key, ca },
   }
   const members: Member[] = []
+  const byIndex: Member[] = []
   cleanUp.defer(async () => {
     await Promise.all(members.map((member) => member.close({ command: 'close' })))
   })
   let broker: Setup['broker']
-  const start = async (index: number): Promise<Member> => {
+  const start = async (index: number, seeds?: readonly number[]): Promise<Member> => {
     const options = { isBuilt, prefix: network.enter(0), env: compileCache }
     const member: Member = new Child(`node-${index}`, 'everyday/traffic-process.ts', [], options)
     members.push(member)
-    const setup = { ...shared, index, broker }
+    byIndex[index] = member
+    const setup = { ...shared, index, broker, seeds }
     broker = (await member.request({ command: 'start', setup }, 'started')).broker
     return member
   }
@@ -67,7 +67,7 @@ export async function runCluster({
   await start(0)
   await connectInTurns(
     Array.from({ length: traffic.processes - 1 }, (_, at) => at + 1),
-    start,
+    (index) => start(index),
   )
   await Promise.all(members.map((member) => member.request({ command: 'see' }, 'seen')))
   const startS = (performance.now() - beganMs) / 1_000
@@ -97,6 +97,16 @@ export async function runCluster({
     coldCpuUs: cold.cpuUs,
     coldPackets: cold.packets,
     coldP99Ms: cold.p99Ms,
+  }
+  if (traffic.faults !== undefined) {
+    const cluster = new Disturbed(byIndex)
+    const failed: Partial<Record<'killFailedCalls' | 'deployFailedCalls', number>> = {}
+    for (const fault of traffic.faults) {
+      const during = await (fault === 'kill' ? cluster.kill() : cluster.deploy(start))
+      failed[`${fault}FailedCalls`] = during.length
+      errors.push(...during)
+    }
+    return outcomeOf({ ...figures, ...failed })
   }
   if (!traffic.hasJoiner) return outcomeOf(figures)
 

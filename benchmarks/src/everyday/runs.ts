@@ -14,6 +14,8 @@ export type Figure =
   | 'coldP99Ms'
   | 'startS'
   | 'failedCalls'
+  | 'killFailedCalls'
+  | 'deployFailedCalls'
   | 'connections'
   | 'joinMs'
   | 'joinerP99Ms'

@@ -7,23 +7,39 @@ import { type Invoice, invoiceOf } from './invoice.ts'
 export type Command =
   | { readonly command: 'start'; readonly setup: Setup }
   | { readonly command: 'load'; readonly ms: number }
-  | { readonly command: 'see' | 'count' | 'collect' | 'close' }
+  /** Sets the members to call. A call to any other no longer counts as failed. */
+  | { readonly command: 'aim'; readonly peers: readonly number[] }
+  | { readonly command: 'see' | 'list' | 'count' | 'stop' | 'collect' | 'drain' | 'close' }
 
 export type Reply =
   | { readonly reply: 'started'; readonly broker: Endpoint['broker'] }
   | { readonly reply: 'seen' }
-  | { readonly reply: 'counted'; readonly connections: number | undefined }
+  | { readonly reply: 'aimed' }
+  | { readonly reply: 'stopped' }
+  | { readonly reply: 'drained' }
+  | { readonly reply: 'listed'; readonly known: readonly number[] }
+  | {
+      readonly reply: 'counted'
+      readonly connections: number | undefined
+      readonly hubs: readonly number[] | undefined
+    }
   | { readonly reply: 'loaded'; readonly calls: number; readonly errors: readonly string[] }
   /** One latency for each reply or message that has arrived since the last collection. */
   | { readonly reply: 'collected'; readonly latenciesMs: readonly number[] }
 
 let setup: Setup
 let endpoint: Endpoint
+let peers: readonly number[] = []
+let loading = new AbortController()
 const latenciesMs: number[] = []
 
 /** Unlike `performance.now()`, this clock is the same in all processes. */
 const nowMs = (): number => Number(process.hrtime.bigint()) / 1e6
 const onArrival = ({ dueMs }: Invoice): void => void latenciesMs.push(nowMs() - dueMs)
+
+function aimAt(members: readonly number[]): void {
+  peers = members.filter((member) => member !== setup.index)
+}
 
 function moduleOf(subject: string): Promise<{ open: Open }> {
   if (subject === 'nats')
@@ -40,25 +56,29 @@ async function load(ms: number): Promise<Reply> {
   const { call, processes, perSecond, kilobytes } = traffic
   const share = (perSecond * ms) / 1_000 / processes
   const calls = Math.round(share * (index + 1)) - Math.round(share * index)
-  const peers = Array.from({ length: processes }, (_, at) => at).filter((at) => at !== index)
+  loading = new AbortController()
+  const { signal } = loading
+  const pause = (forMs: number) => sleep(forMs, undefined, { signal }).catch(() => undefined)
   const template = invoiceOf(kilobytes)
   const errors: string[] = []
   const callOnce = async (invoice: Invoice): Promise<void> => {
+    const peer = peers[Math.floor(Math.random() * peers.length)] as number
     try {
-      await endpoint[call](invoice, peers[Math.floor(Math.random() * peers.length)] as number)
+      await endpoint[call](invoice, peer)
       if (call === 'request') onArrival(invoice)
     } catch (error) {
-      errors.push(String(error))
+      if (peers.includes(peer)) errors.push(String(error))
     }
   }
   const startMs = nowMs()
-  const pending = [sleep(ms)]
+  const pending: Promise<unknown>[] = [pause(ms)]
   for (const dueMs of Float64Array.from(
     { length: calls },
     () => startMs + Math.random() * ms,
   ).sort()) {
     const waitMs = dueMs - nowMs()
-    if (waitMs > 0) await sleep(waitMs)
+    if (waitMs > 0) await pause(waitMs)
+    if (signal.aborted) break
     // A timer may fire up to a millisecond early.
     pending.push(callOnce({ ...template, dueMs: Math.min(dueMs, nowMs()) }))
   }
@@ -70,13 +90,25 @@ handleCommands<Command, Reply>(async (command) => {
   switch (command.command) {
     case 'start':
       setup = command.setup
+      aimAt(Array.from({ length: setup.traffic.processes }, (_, at) => at))
       endpoint = await (await moduleOf(setup.subject)).open(setup, onArrival)
       return { reply: 'started', broker: endpoint.broker }
     case 'see':
       while (endpoint.isReady?.() === false) await sleep(100)
       return { reply: 'seen' }
     case 'count':
-      return { reply: 'counted', connections: endpoint.connections?.() }
+      return { reply: 'counted', connections: endpoint.connections?.(), hubs: endpoint.hubs?.() }
+    case 'list':
+      return { reply: 'listed', known: endpoint.members?.() ?? [] }
+    case 'aim':
+      aimAt(command.peers)
+      return { reply: 'aimed' }
+    case 'stop':
+      loading.abort()
+      return { reply: 'stopped' }
+    case 'drain':
+      await endpoint.drain?.()
+      return { reply: 'drained' }
     case 'load':
       return load(command.ms)
     case 'collect':
