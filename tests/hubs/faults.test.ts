@@ -1,3 +1,4 @@
+// @module-tag ci
 import type { Node } from 'nodosum'
 import { expect, it } from 'vitest'
 import { hubCluster, hubsOf, peersOf, shop, viaOf } from './hub-cluster.ts'
