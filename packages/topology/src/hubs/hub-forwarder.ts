@@ -8,6 +8,9 @@ import type { Trunks } from './trunks.ts'
 /** The backlog for one member above which its frames are dropped. */
 const memberBacklogBytesMax = 8_388_608
 
+/** The room for notices in a backlog that takes no more frames. */
+const noticeBytesMax = 131_072
+
 /** A shorter burst of work is over before handshakes would relieve it. */
 const loadWindowMs = 10_000
 
@@ -102,12 +105,16 @@ export class HubForwarder {
   #drop(from: Trunk, name: NodeId, { type }: Frame): void {
     this.counters.droppedRecords += 1
     // The sender answers `gone` with `close`, and a lost probe needs no notice.
-    if (type !== frameType.close && type < frameType.probe)
-      from.send({ kind: recordKind.gone, name, frame: null })
+    if (type !== frameType.close && type < frameType.probe) notify(from, recordKind.gone, name)
   }
 
   #sendDirect(from: Trunk, name: NodeId): void {
     this.counters.sentDirect += 1
-    from.send({ kind: recordKind.busy, name, frame: null })
+    notify(from, recordKind.busy, name)
   }
+}
+
+/** A member that sends without reading must not fill the hub with notices. It learns of the loss from its next ping. */
+function notify(to: Trunk, kind: number, name: NodeId): void {
+  if (to.backlogBytes < memberBacklogBytesMax + noticeBytesMax) to.send({ kind, name, frame: null })
 }

@@ -12,7 +12,6 @@ import {
   type HubRecord,
   joinBytes,
   RecordDecoder,
-  trunkHead,
 } from '../wire/hub-records.ts'
 import type { HubSession, SessionConnection } from './ports.ts'
 
@@ -84,9 +83,9 @@ export class Trunk {
   }
 
   /** @throws if the session has no connection, or its certificate is shared by several nodes */
-  open(session: HubSession): void {
+  open(session: HubSession, head: Uint8Array): void {
     if (this.state !== 'opening') return
-    const out = session.openTunnel(trunkHead)
+    const out = session.openTunnel(head)
     this.#out = out
     this.connection = session.attached?.connection as SessionConnection
     const { nodeId, uri } = this.connection.peer

@@ -6,6 +6,7 @@ import {
   newAbortController,
 } from '@nodosum/kernel'
 import type { Dial, Tunnel } from '../ports.ts'
+import { answerHead, isAnswerHead, trunkHead } from '../wire/hub-records.ts'
 import { Circuit } from './circuit.ts'
 import type { HubSession, HubSessions } from './ports.ts'
 import { Trunk, type TrunkDependencies } from './trunk.ts'
@@ -41,7 +42,7 @@ export class Trunks {
     if (known !== undefined) return known
     const trunk = this.#create(peer)
     this.link(peer).then(
-      (session) => this.#open(trunk, session),
+      (session) => this.#open(trunk, session, trunkHead),
       (error: unknown) => {
         // The member's own dial may have opened the trunk meanwhile.
         if (trunk.state === 'opening') this.#failed(trunk, error)
@@ -53,10 +54,14 @@ export class Trunks {
   /** Takes the tunnel of a trunk that a member has opened. */
   arrived(session: HubSession, tunnel: Tunnel): void {
     if (!isLinked(session) || this.#closed.signal.aborted) return tunnel.bytes.reset(0)
+    const known = this.#trunks.get(session.peer)
+    // If a late answer began a new trunk, the two ends would answer and reset each other's tunnels for ever.
+    const awaitsAnswer = known?.state === 'open' && !known.isAnswered
+    if (isAnswerHead(tunnel.head) && !awaitsAnswer) return tunnel.bytes.reset(0)
     // The member has given its earlier trunk up, although the reset may still be on its way.
-    if (this.#trunks.get(session.peer)?.isAnswered === true) this.#trunks.get(session.peer)?.lose()
+    if (known?.isAnswered === true) known.lose()
     const trunk = this.#trunks.get(session.peer) ?? this.#create(session.peer)
-    this.#open(trunk, session)
+    this.#open(trunk, session, answerHead)
     if (trunk.state === 'open') trunk.read(tunnel)
     else tunnel.bytes.reset(0)
   }
@@ -110,9 +115,9 @@ export class Trunks {
     return trunk
   }
 
-  #open(trunk: Trunk, session: HubSession): void {
+  #open(trunk: Trunk, session: HubSession, head: Uint8Array): void {
     try {
-      if (isLinked(session)) trunk.open(session)
+      if (isLinked(session)) trunk.open(session, head)
       else trunk.lose()
     } catch (error) {
       this.#failed(trunk, error)

@@ -11,6 +11,9 @@ import { closeReasonBytesMax, isNodeId, type NodeId, utf8Decode } from '@nodosum
 /** Starts the tunnel of a trunk. No route of a relayed connection begins with this byte. */
 export const trunkHead: Uint8Array = Uint8Array.of(0x7f, 0x68, 0x75, 0x62, 1)
 
+/** Starts the tunnel with which a member answers one that began with `trunkHead`. */
+export const answerHead: Uint8Array = Uint8Array.of(...trunkHead, 1)
+
 export const recordKind = {
   /** To a hub: pass the frame on to the named member. */
   forward: 0,
@@ -65,7 +68,11 @@ export interface HubRecord {
 }
 
 export function isTrunkHead(head: Uint8Array): boolean {
-  return head.length === trunkHead.length && trunkHead.every((byte, at) => head[at] === byte)
+  return trunkHead.every((byte, at) => head[at] === byte)
+}
+
+export function isAnswerHead(head: Uint8Array): boolean {
+  return answerHead.every((byte, at) => head[at] === byte)
 }
 
 export function encodeRecord({ kind, name, frame }: HubRecord): Uint8Array {
