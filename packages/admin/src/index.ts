@@ -22,6 +22,7 @@ export type {
   LetterQuery,
   OpenedLetter,
 } from './core/dead-letter.ts'
+export type { HubReport, HubRow, HubStats } from './core/hub-report.ts'
 export type { JobGroups, JobMatches, JobMethods, JobPage, JobResult, KeptJob } from './core/job.ts'
 export type { JobOverview } from './core/job-overview.ts'
 export type { LinkStats } from './core/link-history.ts'

@@ -372,7 +372,7 @@ export interface NodeStats
       NodeReport,
       'status' | 'checks' | 'version' | 'configurationHash' | 'certificateEndsAtMs'
     >,
-    Pick<NodeReport, 'latencyBoundsMs' | 'applications' | 'slowest' | 'topics' | 'state'>,
+    Pick<NodeReport, 'latencyBoundsMs' | 'applications' | 'slowest' | 'topics' | 'state' | 'hubs'>,
     Omit<ResourceUsage, keyof ProcessStats> {
   readonly drain: DrainProgress | null
   readonly links: Readonly<Record<string, LinkStats>>

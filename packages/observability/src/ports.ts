@@ -100,6 +100,16 @@ export interface MetricsSnapshot {
         readonly refused: Readonly<Record<string, number>>
       }
     | undefined
+  /** The hubs and what this node has forwarded as one, from the `snapshot()` of `Hubs`. */
+  readonly hubs?:
+    | (Counts<'forwardedRecords' | 'forwardedBytes' | 'droppedRecords' | 'sentDirect'> & {
+        readonly hubs: readonly unknown[]
+        readonly isHub: boolean
+        readonly routes: readonly unknown[]
+        readonly rerouted: number
+        readonly waitingBytes: number
+      })
+    | undefined
   /** Lock stats, as in `node.metrics()`. Null without voters, until the node first uses a lock or register. */
   readonly quorum?:
     | {

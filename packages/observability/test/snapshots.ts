@@ -132,6 +132,17 @@ export function snapshotOf(options: {
       lifetimeMs: histogram(lifetimeBoundsMs, 500, 700),
     },
     quorum: { held: [{}], vote: { isReady: true } },
+    hubs: {
+      hubs: [],
+      isHub: false,
+      routes: [],
+      rerouted: 0,
+      waitingBytes: 0,
+      forwardedRecords: 0,
+      forwardedBytes: 0,
+      droppedRecords: 0,
+      sentDirect: 0,
+    },
     relays: {
       relayed: [],
       forwarding: 0,

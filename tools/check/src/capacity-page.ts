@@ -112,6 +112,7 @@ npx nodosum capacity --requests 2000 --messages 10000 --bytes 512 --handler-ms 0
 
 Add the cost of your own code: \`--handler-ms\` is the CPU time of your handlers, which usually exceeds everything else.
 Include the time to encode and validate objects of more than a few kilobytes. Count a publish as one message for each other process that subscribes.
+The estimate describes a cluster without [hubs](production/topology.md#hubs).
 
 ## Resources per process
 

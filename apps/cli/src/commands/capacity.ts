@@ -43,7 +43,8 @@ export function capacity(program: Command): void {
 }
 
 const help = `
-The estimates are based on measurements on two server cores. They exclude your own application.
+The estimates are based on measurements on two server cores. They exclude your own application,
+and describe a cluster without the option hubs.
 
 Example:
   nodosum capacity --nodes 50 --requests 2000 --messages 10000 --bytes 512 --handler-ms 0.5`

@@ -4,7 +4,7 @@ import { bytes, duration, milliseconds, percent } from '../format.ts'
 import { type DetailRow, detailCommand } from '../node-details.ts'
 import { paint } from '../output.ts'
 
-type Connections = Metrics['connections']
+type Connections = Metrics['connections'] & Pick<Metrics, 'hubs'>
 
 export function connections(program: Command): void {
   detailCommand<Connections>(program, {
@@ -13,21 +13,30 @@ export function connections(program: Command): void {
     example: 'connections --node shop-2',
     part: 'connections',
     head: ['PEER', 'TRANSPORT', 'STATE', 'AGE', 'IDLE', 'RTT', 'LOST', 'UNSENT', 'PROBLEM'],
-    rows: (part) => [...unreachable(part), ...connected(part)],
+    rows: (part) => [...unreachable(part), ...connected(part), ...throughHubs(part)],
     none: 'No open connections. Idle connections close and reopen on demand.',
   })
 }
 
-/** Rows for peers whose circuit breaker is not closed. */
-function unreachable({ breakers }: Connections): readonly DetailRow[] {
+/** Rows for peers whose circuit breaker is not closed, unless a hub reaches them. */
+function unreachable({ breakers, hubs }: Connections): readonly DetailRow[] {
+  const routed = new Set(hubs?.routes.map(({ peer }) => peer))
   return breakers
-    .filter(({ state }) => state !== 'closed')
+    .filter(({ peer, state }) => state !== 'closed' && !routed.has(peer))
     .map(({ peer, failures, lastError, retryInMs }) => {
       const next = retryInMs === 0 ? 'with the next message' : `in ${duration(retryInMs)}`
       const problem = `${lastError ?? 'no response'}; ${failures} dials failed, next attempt ${next}`
       const cells = [peer, '', paint('red', 'broken'), '', '', '', '', '', problem]
       return { weight: Number.POSITIVE_INFINITY, cells }
     })
+}
+
+/** A session through a hub has no connection of its own to measure. */
+function throughHubs({ hubs }: Connections): readonly DetailRow[] {
+  return (hubs?.routes ?? []).map(({ peer, via }) => ({
+    weight: 0,
+    cells: [peer, `hub:${via}`, paint('green', 'active')],
+  }))
 }
 
 function connected({ connections: all }: Connections): readonly DetailRow[] {

@@ -1,7 +1,7 @@
 import type { NodeRow } from '@nodosum/admin'
 import type { Command } from 'commander'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
-import { ago, milliseconds, percent } from '../format.ts'
+import { ago, bytes, milliseconds, percent } from '../format.ts'
 import { processCells } from '../node-names.ts'
 import { paintState, show, table } from '../output.ts'
 
@@ -20,8 +20,9 @@ export function members(program: Command): void {
 
 function render(rows: Rows): string {
   const head = ['NODE', 'STATE', 'SINCE', 'ADDRESS', 'BUSY', 'P99', 'REQUESTS/S', 'VERSION']
+  const hasHubs = Object.values(rows).some(({ isHub }) => isHub)
   return table(
-    [...head, 'HOST', 'PID'],
+    [...head, 'HOST', 'PID', ...(hasHubs ? ['HUB', 'FORWARDS'] : [])],
     Object.entries(rows)
       .sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }))
       .map(([name, row]) => [
@@ -34,6 +35,14 @@ function render(rows: Rows): string {
         row.requestsPerS === null ? '' : String(Math.round(row.requestsPerS)),
         row.version ?? '',
         ...processCells(row),
+        ...hubCells(row),
       ]),
   )
+}
+
+function hubCells({ isHub, hubs }: NodeRow): readonly string[] {
+  if (isHub !== true) return []
+  if (hubs === undefined) return ['hub']
+  const records = Math.round(hubs.forwardedRecordsPerS)
+  return ['hub', `${records} records/s, ${bytes(Math.round(hubs.forwardedBytesPerS))}/s`]
 }

@@ -7,6 +7,8 @@ export interface Cell {
   /** Null if not measured. */
   readonly rttMs: number | null
   readonly isPoor: boolean
+  /** Set if the nodes reach each other only through hubs. */
+  readonly isThroughHub?: true
   /** The full description of the link. */
   readonly text: string
 }
@@ -43,6 +45,7 @@ function matrixOfNodes(
     if (link === undefined || isLost) {
       return { rttMs: null, isPoor: false, text: `${from} to ${to}: none (not connected)` }
     }
+    if (link.hub !== undefined) return throughHub(`${from} to ${to}: through the hub ${link.hub}`)
     const { rttMs, usualRttMs, lost, problem, kind } = link
     const facts = [
       rttMs == null ? 'not measured yet' : `${rttMs.toFixed(1)}\u00a0ms`,
@@ -60,6 +63,10 @@ function matrixOfNodes(
   return { by: 'node', names, cells: names.map((from) => names.map((to) => cell(from, to))) }
 }
 
+function throughHub(text: string): Cell {
+  return { rttMs: null, isPoor: false, isThroughHub: true, text }
+}
+
 function matrixOfGroups(report: Pick<ClusterReport, 'links' | 'nodes'>): Matrix {
   const { by, groups } = groupMembers(membersOf(report))
   const poor = new Set(
@@ -74,8 +81,13 @@ function matrixOfGroups(report: Pick<ClusterReport, 'links' | 'nodes'>): Matrix 
         }),
       )
       const what = `${row.name} to ${column.name}`
-      if (links.length === 0)
+      if (links.length === 0) {
+        const hasRoute = row.members.some(({ name: from }) =>
+          column.members.some(({ name: to }) => report.links[from]?.[to]?.hub !== undefined),
+        )
+        if (hasRoute) return throughHub(`${what}: through hubs`)
         return { rttMs: null, isPoor: false, text: `${what}: none (not connected)` }
+      }
       const meanMs = links.reduce((sum, { rttMs }) => sum + rttMs, 0) / links.length
       const poorOnes = links.filter((link) => link.isPoor).length
       const quality = poorOnes === 0 ? '' : `, ${poorOnes} of ${links.length} links degraded`

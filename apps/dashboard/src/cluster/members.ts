@@ -26,6 +26,10 @@ export function presentOf(members: readonly Member[]): readonly Member[] {
   return members.filter(({ state }) => state !== 'failed' && state !== 'left')
 }
 
+export function hubsOf(report: Pick<ClusterReport, 'nodes'>): readonly Member[] {
+  return membersOf(report).filter(({ isHub }) => isHub)
+}
+
 export function busiestOf(members: readonly Member[]): Member | undefined {
   const withStats = members.filter(({ isAnswering, room }) => isAnswering && room != null)
   return withStats.toSorted((a, b) => busyOf(b) - busyOf(a))[0]

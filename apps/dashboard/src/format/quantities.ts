@@ -49,6 +49,14 @@ export function bytesOf(used: number, max: number): Quantity {
   return [count(used / scale, digits), `of ${count(max / scale)} ${units[power - 1]}`]
 }
 
+/** Formats a size: `812 B`, `14 kB`, `2.5 MB`. */
+export function size(bytes: number): Quantity {
+  const units = ['B', 'kB', 'MB', 'GB', 'TB'] as const
+  const power = Math.min(units.length - 1, Math.floor(Math.log10(Math.max(1, bytes)) / 3))
+  const value = bytes / kilo ** power
+  return [count(value, power > 0 && value < 9.95 ? 1 : 0), units[power] as string]
+}
+
 /** Joins value and unit with a non-breaking space. */
 export function text([value, unit]: Quantity): string {
   return `${value}\u00a0${unit}`

@@ -9,6 +9,7 @@ import { Name, NodeName, Sentence } from '../parts/node-name.tsx'
 import { useRowLimit } from '../parts/row-limit.tsx'
 import { Section } from '../parts/section.tsx'
 import { linksSummary } from '../summaries/links.ts'
+import { Hubs } from './hubs.tsx'
 
 /** Maximum number of nodes for which the matrix cells show their values. */
 const numbersMax = 12
@@ -19,6 +20,9 @@ const columnNameMax = 9
 /** Thresholds between the cell shades, as multiples of the median round-trip time. */
 const tones = [0.5, 0.8, 1.1, 1.5, 2.5]
 
+/** Stands in for the round-trip time, which a route through a hub does not measure. */
+const hubMark = 'H'
+
 /** The link matrix, which helps to tell network problems from node problems. */
 export function Links({ report }: { report: ClusterReport }) {
   const matrix = linkMatrix(report)
@@ -28,6 +32,7 @@ export function Links({ report }: { report: ClusterReport }) {
         <LinkTable matrix={matrix} nodes={report.nodes} />
         <ProblemLinks report={report} />
       </div>
+      <Hubs report={report} />
     </Section>
   )
 }
@@ -98,6 +103,8 @@ function LinkTable({ matrix, nodes }: { matrix: Matrix; nodes: ClusterReport['no
       <p class="small soft">
         Round-trip time in milliseconds, from row to column{by === 'node' ? '' : ', on average'}. A
         stronger shade means slower.
+        {cells.flat().some((cell) => cell?.isThroughHub) &&
+          ` ${hubMark} marks a route through a hub.`}
       </p>
       <p class="small" role="status">
         {chosen?.text ?? ''}
@@ -120,7 +127,6 @@ function MatrixCell(props: MatrixCellProps) {
   const { cell, place, isChosen, isSmall, toneOf, onChoose, onKeyDown } = props
   const rttMs = cell?.rttMs ?? null
   const tone = rttMs === null ? 'none' : `tone-${toneOf(rttMs)}`
-  const hasNumber = isSmall || cell?.isPoor === true
   return (
     <td
       class={cell?.isPoor === true ? `${tone} poor` : tone}
@@ -131,17 +137,15 @@ function MatrixCell(props: MatrixCellProps) {
       onFocus={onChoose}
       onKeyDown={onKeyDown}
     >
-      {cell === null
-        ? ''
-        : rttMs === null
-          ? isSmall
-            ? '–'
-            : ''
-          : hasNumber
-            ? rttMs.toFixed(1)
-            : ''}
+      {cell === null ? '' : labelOf(cell, isSmall)}
     </td>
   )
+}
+
+function labelOf({ rttMs, isPoor, isThroughHub }: Cell, isSmall: boolean): string {
+  if (isThroughHub === true) return hubMark
+  if (rttMs === null) return isSmall ? '–' : ''
+  return isSmall || isPoor ? rttMs.toFixed(1) : ''
 }
 
 function ProblemLinks({ report }: { report: ClusterReport }) {

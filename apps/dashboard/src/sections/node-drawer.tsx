@@ -10,6 +10,7 @@ import { Amount } from '../parts/amount.tsx'
 import { Bar } from '../parts/bar.tsx'
 import { ConfirmedAction } from '../parts/confirmed-action.tsx'
 import { NodeName, Sentence } from '../parts/node-name.tsx'
+import { NodeHubs } from './hubs.tsx'
 
 const eventsMax = 8
 
@@ -86,6 +87,7 @@ function Details({ member, report, timeline, session, isStale }: DetailsProps) {
           </dl>
         </>
       )}
+      <NodeHubs {...{ member, report }} />
       <Past {...{ name, report, timeline }} />
       {state === 'failed' && <Outlook member={member} />}
       {mayOperate && state === 'failed' && (

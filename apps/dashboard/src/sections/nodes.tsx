@@ -134,6 +134,7 @@ function NodeRow({ member, tags, report, isStale, hasRequests }: NodeRowProps) {
     <tr class="opens" onClick={() => openNode(name)}>
       <td>
         <NodeName name={name} state={state} />
+        {member.isHub === true && <span class="soft">{'\u00a0\u00a0hub'}</span>}
         {work !== '' && <small>{work}</small>}
         {member.process != null && <small>{processOf(member)}</small>}
       </td>

@@ -1,7 +1,7 @@
 import type { ClusterReport } from '@nodosum/admin'
 import { linksOf, poorLinksOf } from '../cluster/links.ts'
-import { membersOf, presentOf } from '../cluster/members.ts'
-import { capital, numeral } from '../format/names.ts'
+import { hubsOf, membersOf, presentOf } from '../cluster/members.ts'
+import { capital, list, numeral } from '../format/names.ts'
 
 /** Summarizes the links: `All live nodes are connected. One link is degraded.` */
 export function linksSummary(report: Pick<ClusterReport, 'links' | 'nodes'>): string {
@@ -18,5 +18,10 @@ export function linksSummary(report: Pick<ClusterReport, 'links' | 'nodes'>): st
       ? 'There are no other nodes.'
       : 'No connections between nodes yet.'
   }
-  return `All live nodes are connected.${quality}`
+  const hubs = hubsOf(report).map(({ name }) => name)
+  const how =
+    hubs.length === 0
+      ? ''
+      : `, directly or through ${hubs.length === 1 ? 'the hub' : 'the hubs'} ${list(hubs)}`
+  return `All live nodes are connected${how}.${quality}`
 }

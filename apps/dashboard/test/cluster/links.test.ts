@@ -35,3 +35,33 @@ describe('the matrix', () => {
     expect(cells[1]?.[2]?.text).toMatch(/^1 to 2: \d\.\d\u00a0ms on average$/)
   })
 })
+
+describe('a route through a hub', () => {
+  const route = {
+    kind: 'through the hub shop-3',
+    hub: 'shop-3',
+    rttMs: null,
+    usualRttMs: null,
+    lost: null,
+    problem: null,
+    messagesPerS: 1,
+    isPoor: false,
+  }
+
+  it('names its hub, and is not shown as missing or unmeasured', () => {
+    const { nodes } = recordCluster('well', 6).report
+    const { cells } = linkMatrix({ nodes, links: { 'shop-1': { 'shop-2': route } } })
+    expect(cells[0]?.[1]).toMatchObject({
+      isThroughHub: true,
+      text: 'shop-1 to shop-2: through the hub shop-3',
+    })
+  })
+
+  it('connects two groups of a large cluster', () => {
+    const { nodes } = recordCluster('well', 100).report
+    const [from = '', to = ''] = Object.keys(nodes)
+    const { cells } = linkMatrix({ nodes, links: { [from]: { [to]: route } } })
+    const routed = cells.flat().filter((cell) => cell?.isThroughHub)
+    expect(routed.map((cell) => cell?.text)).toEqual([expect.stringMatching(/: through hubs$/)])
+  })
+})

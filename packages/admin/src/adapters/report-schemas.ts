@@ -22,6 +22,18 @@ const room = z.object({
   bufferedBytesMax: count,
 })
 
+const hubRow = z.object({
+  sessions: count.describe("The node's own sessions that run through a hub"),
+  rerouted: count.describe('Sessions that left a stalled route for another hub'),
+  forwardedRecords: count,
+  forwardedRecordsPerS: z.number(),
+  forwardedBytes: count,
+  forwardedBytesPerS: z.number(),
+  droppedRecords: count.describe('Records that it could not forward, whose data is sent again'),
+  sentDirect: count.describe('How often it asked a pair to connect directly'),
+  waitingBytes: count.describe('Bytes that wait for slow receivers'),
+})
+
 export const nodeRow: z.ZodType<NodeRow> = z.object({
   state,
   sinceMs: at,
@@ -74,6 +86,8 @@ export const nodeRow: z.ZodType<NodeRow> = z.object({
   p99Ms: z.number().nullable(),
   running: count.nullable(),
   locksHeld: count.optional(),
+  isHub: z.boolean().optional().describe('Set on a current hub'),
+  hubs: hubRow.optional().describe('Absent unless the node responds and has the option hubs'),
   startedAtMs: at.nullable(),
   certificateEndsAtMs: at.nullable(),
   page: z.string().nullable().describe("URL of the node's admin port"),
@@ -226,6 +240,7 @@ export const clusterReport: z.ZodType<ClusterReport> = z.object({
       z.string(),
       z.object({
         kind: z.string(),
+        hub: z.string().optional().describe('The hub through which the session runs'),
         rttMs: z.number().nullable(),
         usualRttMs: z.number().nullable(),
         lost: share.nullable(),

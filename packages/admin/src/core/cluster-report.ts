@@ -1,3 +1,4 @@
+import type { HubRow } from './hub-report.ts'
 import type {
   CheckReport,
   DrainProgress,
@@ -110,6 +111,10 @@ export interface NodeRow extends ProcessFacts {
   readonly running: number | null
   /** The locks and singletons that it holds. Older versions do not report it. */
   readonly locksHeld?: number | undefined
+  /** Set on a current hub. */
+  readonly isHub?: boolean | undefined
+  /** Its sessions through hubs, and what it forwards. Absent unless it responds and has the option `hubs`. */
+  readonly hubs?: HubRow | undefined
   readonly startedAtMs: number | null
   readonly certificateEndsAtMs: number | null
   /** URL of the node's admin port, if it has one. */

@@ -1,5 +1,6 @@
 import { ownValue } from '@nodosum/kernel'
 import type { LinkRow } from './cluster-report.ts'
+import type { HubRow } from './hub-report.ts'
 import { quantileMs, sumBuckets } from './latency.ts'
 import { isPoorLink } from './link-history.ts'
 import type { LinkReport, NodeReport } from './node-report.ts'
@@ -64,6 +65,17 @@ export class KnownNode {
     return quantileMs(counts, this.report?.latencyBoundsMs ?? [], 0.99)
   }
 
+  /** Undefined for a node without the option `hubs`. */
+  get hubs(): HubRow | undefined {
+    if (this.report?.hubs === undefined) return undefined
+    const { isHub: _isHub, ...counts } = this.report.hubs
+    return {
+      ...counts,
+      forwardedRecordsPerS: this.rateOf(({ hubs }) => hubs?.forwardedRecords),
+      forwardedBytesPerS: this.rateOf(({ hubs }) => hubs?.forwardedBytes),
+    }
+  }
+
   ratesOf(application: string): ApplicationRates | null {
     const first = this.#reports[0]
     const last = this.report
@@ -94,13 +106,14 @@ export class KnownNode {
     const before = this.#sentMessages
     this.#sentMessages = new Map()
     const rows = Object.entries(links).map(([peer, link]) => {
-      const { kind, rttMs, usualRttMs, lost, problem, sentMessages } = link
+      const { kind, hub, rttMs, usualRttMs, lost, problem, sentMessages } = link
       const sent = sentMessages - (before.get(peer) ?? sentMessages)
       this.#sentMessages.set(peer, sentMessages)
       // Counters restart at 0 on a new connection.
       const messagesPerS = seconds > 0 && sent > 0 ? sent / seconds : 0
       const isPoor = isPoorLink(link)
-      return [peer, { kind, rttMs, usualRttMs, lost, problem, messagesPerS, isPoor }] as const
+      const row = { kind, rttMs, usualRttMs, lost, problem, messagesPerS, isPoor }
+      return [peer, hub === undefined ? row : { ...row, hub }] as const
     })
     this.links = Object.fromEntries(rows)
     this.#linksAtMs = atMs

@@ -1,4 +1,5 @@
 import type { ApplicationSnapshot, Links, Sessions } from '../layer-ports.ts'
+import type { HubStats } from './hub-report.ts'
 import type { LinkStats } from './link-history.ts'
 import { type ApplicationReport, type SlowRequest, slowestMax } from './node-report.ts'
 
@@ -70,10 +71,11 @@ export function slowestRequests(
     .slice(0, slowestMax)
 }
 
-/** The active connection to each peer, and the dial error of each unreachable peer. */
+/** The active connection or hub of each peer, and the dial error of each unreachable peer. */
 export function linkStats(
   { connections, breakers, relayed }: Links,
   sessions: ReturnType<Sessions['snapshots']>,
+  routes: HubStats['routes'] = [],
 ): Readonly<Record<string, LinkStats>> {
   const relays = new Map(relayed.map(({ peer, via }) => [peer, via.join()]))
   const sent = new Map(sessions.map(({ peer, traffic }) => [peer, traffic.sentMessages]))
@@ -91,6 +93,11 @@ export function linkStats(
     })
   }
   const none = { kind: 'none', rttMs: null, sentPackets: null, lostPackets: null, sentMessages: 0 }
+  for (const { peer, via: hub } of routes) {
+    // A node of an earlier release shows only the kind, so the kind names the hub too.
+    const kind = `through the hub ${hub}`
+    links.set(peer, { ...none, kind, hub, sentMessages: sent.get(peer) ?? 0, problem: null })
+  }
   for (const { peer, state, lastError } of breakers) {
     if (state === 'closed' || links.has(peer)) continue
     links.set(peer, { ...none, problem: lastError ?? 'no connection' })

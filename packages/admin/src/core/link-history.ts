@@ -17,6 +17,8 @@ interface LinkBaseline {
 /** Stats of the connection to one peer. Counters start when the connection opens. */
 export interface LinkStats {
   readonly kind: string
+  /** The hub through which the session runs, if any. */
+  readonly hub?: string | undefined
   /** Null until the first measurement. */
   readonly rttMs: number | null
   /** Null if the transport does not expose packet counts. */
@@ -71,9 +73,11 @@ export class LinkHistory {
   }
 
   reportOf(peer: string, figures: LinkStats): LinkReport {
-    const { kind, rttMs, sentMessages, problem } = figures
+    const { kind, hub, rttMs, sentMessages, problem } = figures
     const seen = this.#links.get(peer)
     const usualRttMs = seen === undefined ? null : medianOf(seen.rttMs)
+    if (hub !== undefined)
+      return { kind, hub, rttMs, usualRttMs: null, lost: null, sentMessages, problem }
     return { kind, rttMs, usualRttMs, lost: seen?.lost ?? null, sentMessages, problem }
   }
 }

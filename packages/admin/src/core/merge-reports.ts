@@ -29,6 +29,7 @@ export interface SeenMember extends ProcessFacts {
   readonly addresses: readonly { readonly host: string; readonly udpPort: number }[]
   readonly tags: Readonly<Record<string, string>>
   readonly applications: readonly string[]
+  readonly isHub?: boolean | undefined
 }
 
 /** The input for a cluster report, available once the nodes have responded. */
@@ -97,6 +98,9 @@ function nodeRow(input: MergeInput, member: SeenMember): NodeRow {
   const isResponding = known !== undefined && isAnswering(input, member)
   const report = input.last.get(nodeId)
   const [address] = addresses
+  const hubs = isResponding ? known.hubs : undefined
+  // The queried node knows the hubs only if it uses them itself, and a hub without admin sends no report.
+  const isHub = member.isHub === true || (isResponding && report?.hubs?.isHub === true)
   const applications = Object.values(report?.applications ?? {})
   return {
     state,
@@ -117,6 +121,8 @@ function nodeRow(input: MergeInput, member: SeenMember): NodeRow {
     p99Ms: isResponding ? known.p99Ms : null,
     running: isResponding ? sumOf(applications, 'running') : null,
     ...(isResponding && report?.locksHeld !== undefined && { locksHeld: report.locksHeld }),
+    ...(isHub && { isHub }),
+    ...(hubs && { hubs }),
     startedAtMs: report?.startedAtMs ?? null,
     certificateEndsAtMs: report?.certificateEndsAtMs ?? null,
     page: report?.page ?? null,

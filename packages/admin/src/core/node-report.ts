@@ -1,4 +1,5 @@
 import type { HealthProblem } from '@nodosum/kernel'
+import type { HubReport } from './hub-report.ts'
 import type { StateReport } from './state-report.ts'
 import type { TopicReport } from './topic-report.ts'
 
@@ -34,6 +35,8 @@ export interface NodeReport {
   readonly topics?: Readonly<Record<string, TopicReport>> | undefined
   /** State per key, by application. Older versions do not report it. */
   readonly state?: Readonly<Record<string, StateReport>> | undefined
+  /** Absent without the option `hubs`. */
+  readonly hubs?: HubReport | undefined
   /** The slowest requests that this node sent in the last 15 minutes, slowest first. */
   readonly slowest: readonly SlowRequest[]
 }
@@ -143,6 +146,8 @@ export interface ApplicationReport {
 /** A node's measurements of its connection to one peer. */
 export interface LinkReport {
   readonly kind: string
+  /** The hub through which the session runs. Such a link has no measurements of its own. */
+  readonly hub?: string | undefined
   readonly rttMs: number | null
   /** The median round-trip time over the last hour. */
   readonly usualRttMs: number | null

@@ -5,6 +5,7 @@ import {
   latencyBoundsMs,
 } from '@nodosum/kernel'
 import { backUpToFile } from '../adapters/store-backup.ts'
+import { type HubStats, hubReport } from '../core/hub-report.ts'
 import {
   applicationReport,
   countUnfinished,
@@ -58,6 +59,8 @@ export interface AdminNodeDependencies
   topics?(): TopicSnapshots
   /** The stats of state per key. Default: none. */
   state?(): NodeStats['state']
+  /** The snapshot of the hubs, if the node uses them. */
+  hubs?(): HubStats | undefined
   /** The response of `/debug/connections`. */
   connections(): unknown
   /** The response of `/debug/configuration`. It must contain no secrets. */
@@ -159,6 +162,7 @@ function countLocalJobs(messaging: Messaging): number {
 function readStats(node: AdminNodeDependencies): NodeStats {
   const { nodeId, clock, messaging, sessions } = node
   const { drainState, drainReport, links, ...status } = node.status()
+  const hubs = node.hubs?.()
   const { heldBytes, maxBytes } = messaging.memory
   const { buffered } = sessions.budgets
   const applications = userApplications(messaging)
@@ -182,7 +186,8 @@ function readStats(node: AdminNodeDependencies): NodeStats {
     applications: applicationReports(applications),
     topics: topicReports(node.topics?.() ?? {}),
     state: node.state?.(),
-    links: linkStats(links, sessions.snapshots(0)),
+    ...(hubs && { hubs: hubReport(hubs) }),
+    links: linkStats(links, sessions.snapshots(0), hubs?.routes),
     slowest: slowestRequests(nodeId, applications, clock.wallMs() - clock.nowMs()),
   }
 }

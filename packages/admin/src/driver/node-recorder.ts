@@ -203,6 +203,7 @@ export class NodeRecorder {
       slowest: stats.slowest,
       ...(stats.topics && { topics: stats.topics }),
       ...(stats.state && { state: stats.state }),
+      ...(stats.hubs && { hubs: stats.hubs }),
     }
   }
 

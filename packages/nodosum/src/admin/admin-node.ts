@@ -8,7 +8,7 @@ import type { Layers } from '../wiring/wire-layers.ts'
 
 /** Gives the admin service access to a node that has joined. */
 export function connectAdmin(node: RunningNode, layers: Layers): AdminNode {
-  const { config, messaging, sessions, network, relays, quorum } = layers
+  const { config, messaging, sessions, network, relays, hubs, quorum } = layers
   return createAdminNode({
     nodeId: node.id,
     clock: layers.scheduler,
@@ -48,7 +48,8 @@ export function connectAdmin(node: RunningNode, layers: Layers): AdminNode {
     recoverVoters: (nodeIds) => node.recoverVoters(nodeIds),
     topics: () => messaging.topics.snapshot(),
     state: () => layers.messaging.states.stats(),
-    connections: () => network.pool.snapshot(),
+    hubs: () => hubs?.snapshot(),
+    connections: () => ({ ...network.pool.snapshot(), ...(hubs && { hubs: hubs.snapshot() }) }),
     configuration: () => ({ ...node.configuration, options: redactedConfig(node.config) }),
     quorum: quorum ?? undefined,
     locks: () => quorum?.snapshot(),

@@ -1,6 +1,7 @@
 import { type HealthCheck, healthCheck, listNames } from '@nodosum/kernel'
 import { messagingHealth } from '@nodosum/messaging'
 import type { Health, Probes } from '@nodosum/observability/health'
+import type { HubsSnapshot } from '@nodosum/topology'
 import { transportHealth } from '@nodosum/transport'
 import type { Member } from '../base/member.ts'
 import type { ConfigurationMetrics } from '../config/shared-configuration.ts'
@@ -47,19 +48,26 @@ export function healthOf(
 
 function transportCheck(layers: Layers, present: readonly Member[]): HealthCheck {
   const { network, config, relays, security, sessions } = layers
+  const hubs = layers.hubs?.snapshot()
+  const summaries = [relays?.topology.health().detail, hubs && hubsSummary(hubs)]
   return transportHealth({
     ...network.pool.links(),
     present: present.map(({ nodeId }) => nodeId),
     sessionsOpen: [...sessions.sessions()].length,
     distrusted: security.trust.distrusted,
-    relayed: relays?.topology.relayed() ?? [],
-    relaySummary: relays?.topology.health().detail ?? '',
+    relayed: [...(relays?.topology.relayed() ?? []), ...(hubs?.routes ?? [])],
+    relaySummary: summaries.filter(Boolean).join('; '),
     withoutUdp: layers.membership.detoured,
     fallbackReasonOf: (peer) => network.pool.fallbackReasonOf(peer),
     transport: config.transport,
     dialsFirst: network.dialsFirst,
     quicProblem: network.quicProblem,
   })
+}
+
+function hubsSummary({ hubs, routes }: HubsSnapshot): string {
+  if (hubs.length === 0) return 'no member can be a hub, so all sessions are direct'
+  return `${routes.length} sessions run through the hubs ${listNames(hubs)}`
 }
 
 /** Always `ok`, because configurations differ during every rolling upgrade. */

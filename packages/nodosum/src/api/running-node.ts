@@ -127,11 +127,14 @@ export class RunningNode implements Node {
   }
 
   members(): readonly Member[] {
-    const { membership, scheduler } = this.#layers
-    return membership
+    const { membership, hubs, scheduler } = this.#layers
+    const members = membership
       .members()
       .slice(this.#config.client ? 1 : 0)
       .map((member) => shownMember(member, scheduler))
+    if (hubs === null) return members
+    const current = hubs.snapshot().hubs
+    return members.map((one) => (current.includes(one.nodeId) ? { ...one, isHub: true } : one))
   }
 
   removeMember(id: string): void {

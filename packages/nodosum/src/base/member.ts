@@ -26,6 +26,11 @@ export interface Member {
   readonly isGone?: true
   /** Set on a failed member with a `dataDirectory`. It stays listed when it is gone, because of its jobs. */
   readonly hasDataDirectory?: true
+  /**
+   * Set on the current hubs in `members()` of a node with the option `hubs`. The role follows from the whole
+   * member list, so the record in a membership event lacks it.
+   */
+  readonly isHub?: true
 }
 
 /** A membership event, with the member's current record. */

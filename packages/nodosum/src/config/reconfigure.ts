@@ -28,7 +28,13 @@ export function hotChanges(config: NodeConfig, given: unknown): { next: NodeConf
   const { signal: _signal, ...current } = config
   const merged = merge(current, given, 0)
   const next = nodeOptions.parse(merged)
-  const paths = differences(current, next, '', 0)
+  // The schema leaves `hubs` unset, which means the same as false.
+  const paths = differences(
+    { ...current, hubs: current.hubs === true },
+    { ...next, hubs: next.hubs === true },
+    '',
+    0,
+  )
   const restart = paths.filter((path) => !isHot(path))
   if (restart.length > 0) throw restartRequired(restart)
   const has = (path: string): boolean =>

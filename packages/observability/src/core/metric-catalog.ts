@@ -12,6 +12,7 @@ import { applicationMetrics } from './application-metrics.ts'
 import { auditMetrics } from './audit-metrics.ts'
 import { connectionMetrics } from './connection-metrics.ts'
 import { healthMetrics } from './health-metrics.ts'
+import { hubMetrics } from './hub-metrics.ts'
 import { jobMetrics } from './job-metrics.ts'
 import { LabelLimits } from './label-limits.ts'
 import { membershipMetrics } from './membership-metrics.ts'
@@ -30,6 +31,7 @@ export const metricCatalog: readonly Metric[] = [
   ...peerMetrics,
   ...connectionMetrics,
   ...relayMetrics,
+  ...hubMetrics,
   ...quorumMetrics,
   ...membershipMetrics,
   ...storeMetrics,

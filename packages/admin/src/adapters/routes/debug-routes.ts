@@ -12,7 +12,7 @@ const query = z.object({
 })
 
 const summaries: Readonly<Record<DetailPart, string>> = {
-  connections: 'Connections, dials and circuit breakers of one node.',
+  connections: 'Connections, dials, circuit breakers and routes through hubs of one node.',
   streams: 'Sessions of one node, with their lanes and backlogs.',
   applications: 'Counters, error budgets and circuit breakers of each application on one node.',
   'pending-requests': 'Running and queued requests of one node, by application.',
