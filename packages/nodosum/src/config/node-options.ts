@@ -128,15 +128,14 @@ export interface NodeOptions {
   readonly transport?: 'auto' | 'quic' | 'h2' | undefined
   /**
    * Clusters up to this size connect all nodes in the background, before the first call. Larger ones connect
-   * on first use, which can fail calls while the cluster is cold. Raise it if every node calls every other and
-   * a deploy exceeds it, or use `hubs`. Lower limits on connections take precedence. Default: 128, and 64 in
-   * the profile `large`.
+   * on first use, which can fail calls while the cluster is cold. Raise it if every node calls every other
+   * and a deploy exceeds it, or use hubs. Lower limits on connections take precedence. Default: 128.
    */
   readonly connectAheadMax?: number | undefined
   /**
    * Routes quiet pairs of nodes through about log2 N of the members, so that the cluster needs O(N log N)
    * connections. A hub reads what it forwards and vouches for the sender, so the option conflicts with
-   * `identity` and `cohort`. A node with `relay: false` never becomes a hub. Default: false.
+   * identity and cohort. A node with relay: false never becomes a hub. Default: false.
    */
   readonly hubs?: boolean | undefined
   /**
