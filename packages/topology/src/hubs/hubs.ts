@@ -234,6 +234,10 @@ export class Hubs {
       if (refusal === null) continue
       expelled.set(circuit.peerId, refusal)
       this.#reject(circuit)
+      // As after the loss of a direct connection, the failure of this dial gives later calls their error.
+      this.#deps.scheduler.immediate(
+        () => void this.#deps.sessions.ensure(circuit.peerId).catch(() => undefined),
+      )
     }
     return expelled
   }
