@@ -1,7 +1,16 @@
+import { nodeOptions } from 'nodosum'
 import { createTestCluster } from 'nodosum/testing'
 import { describe, expect, it } from 'vitest'
 
 describe('connections opened ahead of traffic', () => {
+  it.each([
+    [undefined, 128],
+    ['medium', 128],
+    ['large', 64],
+  ] as const)('are limited in the profile %s to clusters of %i nodes', (profile, limit) => {
+    expect(nodeOptions.parse({ cluster: 'shop', profile }).connectAheadMax).toBe(limit)
+  })
+
   it.each([
     { connectAheadMax: 8, all: true },
     { connectAheadMax: 7, all: false },
