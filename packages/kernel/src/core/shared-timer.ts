@@ -46,6 +46,8 @@ class SharedTimer {
   #timer: TimerHandle | null = null
   /** The times of the last two calls of `align`. */
   #offeredMs: readonly number[] = []
+  /** When one of those calls last caused a tick. */
+  #alignedMs = Number.NEGATIVE_INFINITY
 
   constructor(scheduler: Scheduler) {
     this.#scheduler = scheduler
@@ -69,6 +71,10 @@ class SharedTimer {
     const isPeriodic = this.#offeredMs.some((atMs) => Math.abs(nowMs - atMs - tickMs) < driftMsMax)
     this.#offeredMs = [nowMs, ...this.#offeredMs.slice(0, 1)]
     if (!isPeriodic || this.#timer === null) return
+    // Following a second periodic wake-up too would run the callbacks twice a second.
+    const sinceMs = nowMs - this.#alignedMs
+    if (sinceMs >= driftMsMax && sinceMs <= tickMs - driftMsMax) return
+    this.#alignedMs = nowMs
     this.#timer.cancel()
     this.#run(tickMs + alignSlackMs)
   }

@@ -86,3 +86,18 @@ it('follows another timer that fires once a second, and continues alone when tha
   expect(runs).toEqual([1_002, 1_402, 2_404, 3_406, 4_410, 5_412])
   expect(wakeUps).toEqual(runs)
 })
+
+it('follows only one of two timers that fire once a second, and the other when that one stops', () => {
+  const { plain, scheduler, runUntil, repeat } = createWorld()
+  const runs = repeat(scheduler, 1_000)
+  const lead = (left: number): void => {
+    if (left > 0) plain.after(1_000, () => lead(left - 1))
+    scheduler.alignCoarse?.()
+  }
+  runUntil(200)
+  lead(3)
+  runUntil(600)
+  lead(6)
+  runUntil(6_700)
+  expect(runs).toEqual([1_002, 1_202, 2_204, 3_206, 4_210, 4_608, 5_610, 6_612])
+})
