@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { PeersWithPorts } from './peers-with-ports.ts'
 import { bootOf, recordOf, stateOf } from './scripted-peers.ts'
 
@@ -55,5 +55,36 @@ describe.each(Object.entries(endings))('a failed member %s', (_, end) => {
   it('may still be running while it renews its row in the table of nodes', () => {
     const { lost, nowMs } = observe({ isRenewing: true })
     expect(lost).toMatchObject({ isGone: false, mayHaveRunApart: true, mayRunUntilMs: nowMs })
+  })
+})
+
+describe('a failed member whose host is silent', () => {
+  function createPeers(): PeersWithPorts {
+    const peers = new PeersWithPorts({}, { handles: ['checkPort', 'departure'] })
+    peers.join('a', 'b')
+    peers.run(10_000, { answering: ['a', 'b'] })
+    peers.answers.set('a', 'silent')
+    fail(peers)
+    peers.run(30_000, { answering })
+    return peers
+  }
+
+  it('costs no wake-ups beside those of the probes and the attempts to reconnect', () => {
+    const peers = createPeers()
+    const ticks = vi.spyOn(peers.core, 'tick')
+    peers.run(60_000, { answering })
+    expect(ticks.mock.calls.length).toBeLessThan(75)
+  })
+
+  it('is gone after three minutes, and its port is probed every ten seconds until then', () => {
+    const peers = createPeers()
+    const isGone = (): boolean => peers.core.get('a')?.isGone === true
+    const from = peers.checked.length
+    peers.run(140_000, { answering })
+    expect(peers.checked.slice(from)).toEqual(Array.from({ length: 14 }, () => 'a'))
+    peers.run(8_000, { answering })
+    expect(isGone()).toBe(false)
+    peers.run(1_500, { answering })
+    expect(isGone()).toBe(true)
   })
 })

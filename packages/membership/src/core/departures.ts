@@ -1,6 +1,7 @@
 import { declaredDisk } from '../wire/features.ts'
 import { type Departure, type GoneReason, type LostProcess, mayReturn } from './departure.ts'
 import type { Entry } from './entry.ts'
+import type { FailureDetector } from './failure-detector.ts'
 import type { NodeState } from './node-state.ts'
 import type { PortChecks } from './port-checks.ts'
 import type { RegistryWitness } from './registry-witness.ts'
@@ -30,14 +31,21 @@ export class Departures {
   readonly #state: NodeState
   readonly #ports: PortChecks
   readonly #registry: RegistryWitness
+  readonly #detector: FailureDetector
   readonly #timer: Timer
   /** The latest failed processes whose nodes have restarted. */
   readonly #restarted: LostProcess[] = []
 
-  constructor(state: NodeState, ports: PortChecks, registry: RegistryWitness) {
+  constructor(
+    state: NodeState,
+    ports: PortChecks,
+    registry: RegistryWitness,
+    detector: FailureDetector,
+  ) {
     this.#state = state
     this.#ports = ports
     this.#registry = registry
+    this.#detector = detector
     this.#timer = state.timers.create((nowMs) => this.review(nowMs))
   }
 
@@ -53,11 +61,25 @@ export class Departures {
       const unlistMs = departure.sinceMs + listedMs
       if (departure.gone === null) {
         this.#probe(nowMs, entry, departure)
-        nextMs = Math.min(nextMs, nowMs + (nowMs < unlistMs ? reviewMs : reprobeMs))
+        const dueMs = nowMs < unlistMs ? this.#nextReviewMs(nowMs, departure) : nowMs + reprobeMs
+        nextMs = Math.min(nextMs, dueMs)
       } else if (nowMs < unlistMs) nextMs = Math.min(nextMs, unlistMs)
     }
     this.#evict()
     if (Number.isFinite(nextMs)) this.#timer.set(nextMs)
+  }
+
+  /** Moves a review forward to the next probe of a member, so that both share a wake-up from then on. */
+  #nextReviewMs(nowMs: number, { probedMs, sinceMs }: Departure): number {
+    const silentAtMs = sinceMs + silentMs
+    const dueMs = Math.min(
+      nowMs + reviewMs,
+      silentAtMs > nowMs ? silentAtMs : Number.POSITIVE_INFINITY,
+    )
+    // A port that may have begun to refuse keeps its rhythm, or the verdict would come later.
+    if (nowMs - probedMs < reviewMs || this.#state.options.probePeriodMs < reviewMs) return dueMs
+    const { nextProbeMs } = this.#detector
+    return nextProbeMs > nowMs ? Math.min(dueMs, nextProbeMs) : dueMs
   }
 
   /** Returns the failed processes, and those that only the table of nodes shows. */

@@ -106,6 +106,11 @@ export class FailureDetector {
     this.#watchTimer = state.timers.create((nowMs) => this.#probeNext(nowMs))
   }
 
+  /** When the next round-robin probe is due. It is in the past while none is scheduled. */
+  get nextProbeMs(): number {
+    return this.#cycleTimer.isSet ? this.#cycleTimer.dueMs : Number.NEGATIVE_INFINITY
+  }
+
   countTables(tables: TableSizes): void {
     tables.add('probes', this.#probes)
     this.#indirect.countTables(tables)

@@ -142,7 +142,7 @@ export class MembershipCore {
     this.#usesRegistry = options.usesRegistry === true
     this.#registry = new RegistryWitness(state)
     this.#departures = options.handles?.includes('departure')
-      ? new Departures(state, this.#ports, this.#registry)
+      ? new Departures(state, this.#ports, this.#registry, this.#detector)
       : null
     this.#receiver = new Receiver({
       usesRegistry: this.#usesRegistry,
