@@ -82,7 +82,7 @@ export interface TestClusterConfig
   readonly logger: Logger
 }
 
-/** Maximum test cluster size, limited because each node needs its own address. */
+/** Maximum test cluster size, limited because all nodes start at once and share one thread. */
 const nodesMax = 200
 
 const share = z.number().min(0).max(1).optional()

@@ -109,9 +109,10 @@ export class TestCluster implements AsyncDisposable {
     const stores = new TestStores(config)
     const locks = new MemoryLocks(scheduler)
     const createMember = (id: string): TestMember => {
+      const host = this.#members.size + 1
       const member = new TestMember({
         id: parseNodeId(id),
-        address: `10.0.0.${this.#members.size + 1}`,
+        address: `10.0.${Math.floor(host / 256)}.${host % 256}`,
         scheduler,
         random: random.stream(`node ${id}`),
         network: this.#network,
