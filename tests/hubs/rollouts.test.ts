@@ -29,10 +29,8 @@ async function busyCluster(first: Options) {
   const runs: number[] = []
   const errors: string[] = []
   let starts = 0
-  const application = shop.implement({
-    pay: (id) => ++runs[id],
-    note: (id) => void ++runs[id],
-  })
+  const count = (id: number): number => (runs[id] = (runs[id] ?? 0) + 1)
+  const application = shop.implement({ pay: count, note: (id) => void count(id) })
   const callOften = async (from: Node, to: Node): Promise<void> => {
     const options = { to: to.id, timeoutMs: 20_000 }
     while (serving.includes(from) && serving.includes(to)) {

@@ -186,6 +186,8 @@ export class App {
   async endTraffic(): Promise<void> {
     this.#hasTraffic = false
     await Promise.all(this.#outsideCalls.keys())
+    const { hubs } = (await this.#joined.promise).metrics()
+    if (hubs !== undefined && hubs.routes.length > 0) this.#host.record({ type: 'behind a hub' })
   }
 
   /** Resolves when the backlog exists: messages and jobs are accepted, and replies and results are awaited. */

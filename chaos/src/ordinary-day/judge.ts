@@ -22,7 +22,14 @@ const horizonMs = 180_000
 const eventsMax = 1_000
 const contextMs = 5_000
 /** These would drown the events around a finding. */
-const routineTypes: readonly DayRecord['type'][] = ['tick', 'register', 'row', 'booked', 'view']
+const routineTypes: readonly DayRecord['type'][] = [
+  'tick',
+  'register',
+  'row',
+  'booked',
+  'view',
+  'behind a hub',
+]
 
 /** Judges a day by the records of its app, as they arrive. It excuses only what a disruption explains. */
 export class Judge {

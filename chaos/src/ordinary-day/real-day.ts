@@ -38,8 +38,8 @@ export interface Stage<Where extends Site = Site> {
 
 const pollMs = 250
 
-export function runRealDay(day: Day): Promise<DayResult> {
-  const setup = { profile: everyday, options: {}, openSite: onLoopback }
+export function runRealDay(day: Day, options: Partial<NodeOptions> = {}): Promise<DayResult> {
+  const setup = { profile: everyday, options, openSite: onLoopback }
   return runOnStage(setup, ({ operator }) => operator.run(day))
 }
 

@@ -85,6 +85,8 @@ export type Fact =
   /** A tick of the ledger's schedule has ended. */
   | { type: 'booked'; plannedMs: number }
   | { type: 'tick'; policy: Policy; plannedMs: number }
+  /** When its outside traffic ended, a process had a session that ran through a hub. */
+  | { type: 'behind a hub' }
   | { type: 'gap'; text: string }
   | { type: 'drained'; complete: boolean; text: string }
   /** The life of a replica. */

@@ -1,6 +1,7 @@
 /** The ordinary day on virtual time. */
 import { debuglog } from 'node:util'
 import { jsonLogger } from '@nodosum/kernel/node'
+import type { TestNodeOptions } from 'nodosum/testing'
 import { App, type Host } from '../ordinary-day/app.ts'
 import { Judge } from '../ordinary-day/judge.ts'
 import { type AppProcess, Operator, type Platform } from '../ordinary-day/operator.ts'
@@ -29,6 +30,25 @@ export const virtualDays: readonly ClusterScenario[] = [
       new VirtualDay(cluster, planKills(cluster.random.stream('plan')).next().value),
   },
   {
+    name: 'ordinary-day-hubs',
+    summary: 'the ordinary day with hubs, and with more replicas',
+    workload: (cluster) => {
+      const hubs = withHubs(cluster)
+      const events = planRounds(cluster.random.stream('plan'), hubs.replicas).next().value
+      return new VirtualDay(cluster, events, hubs)
+    },
+  },
+  {
+    name: 'ordinary-day-hubs-kills',
+    summary: 'the day of single kills with hubs, and with more replicas',
+    workload: (cluster) =>
+      new VirtualDay(
+        cluster,
+        planKills(cluster.random.stream('plan')).next().value,
+        withHubs(cluster),
+      ),
+  },
+  {
     name: 'ordinary-day-quiet',
     summary: 'the same app without any event, as a control',
     workload: (cluster) => new VirtualDay(cluster, [{ kind: 'nothing', afterMs: 30_000 }]),
@@ -45,17 +65,38 @@ function replicasOf({ ids }: SimulatedCluster): number {
   return ids.length - 1
 }
 
+interface Deployment {
+  readonly replicas: number
+  readonly options: TestNodeOptions
+}
+
+/** Two replicas are hubs, so only a larger day has pairs behind them. On half of the days, busy pairs stay there too. */
+function withHubs(cluster: SimulatedCluster): Deployment {
+  const layers = { topology: { directMessagesPerSecond: 1_000_000 } }
+  const keepsBusyPairs = cluster.random.stream('hubs').float() < 0.5
+  return {
+    replicas: replicasOf(cluster) + 3,
+    options: { hubs: true, ...(keepsBusyPairs && { layers }) },
+  }
+}
+
 class VirtualDay implements ClusterWorkload, Platform {
   readonly profile: Profile = { ...everyday, callEveryMs: 300 }
   readonly #cluster: SimulatedCluster
   readonly #events: Iterable<DayEvent>
+  readonly #deployment: Deployment
   readonly #judge = new Judge()
   readonly #apps = new Map<SimulatedProcess, App>()
   readonly #database = new Map<string, number>()
   readonly #versions = new Map<string, number>()
   #starts = 0
 
-  constructor(cluster: SimulatedCluster, events: Iterable<DayEvent>) {
+  constructor(
+    cluster: SimulatedCluster,
+    events: Iterable<DayEvent>,
+    deployment: Deployment = { replicas: replicasOf(cluster), options: {} },
+  ) {
+    this.#deployment = deployment
     this.#cluster = cluster
     this.#events = events
   }
@@ -73,6 +114,7 @@ class VirtualDay implements ClusterWorkload, Platform {
         const write = (line: string): void =>
           debug(`${Math.round(cluster.nowMs())} log: ${process.id} ${line.trim()}`)
         return {
+          ...this.#deployment.options,
           applications: app.applications(),
           ...(debug.enabled && { logger: jsonLogger({ level: () => 'info', write }) }),
         }
@@ -82,7 +124,7 @@ class VirtualDay implements ClusterWorkload, Platform {
     await cluster.testCluster.run(cluster.latest(placeholder).node.close())
     try {
       await cluster.testCluster.run(
-        new Operator(this).run({ replicas: replicasOf(cluster), events: this.#events }),
+        new Operator(this).run({ replicas: this.#deployment.replicas, events: this.#events }),
       )
     } finally {
       for (const { kind, count, atMs, example } of this.#judge.verdict(cluster.wallMs()))

@@ -4,12 +4,13 @@ import { expect } from 'vitest'
 import { until } from './clock.ts'
 import { each } from './each.ts'
 import type { Guarantee } from './guarantee.ts'
+import { hasSecret } from './setups.ts'
 import { treasury } from './treasury.ts'
 
 export const accessGuarantees = [
   {
     name: 'only the nodes that a rule names get requests, keys and jobs',
-    appliesTo: ({ access }) => access === 'rules',
+    appliesTo: (setup) => setup.access === 'rules' && !hasSecret(setup),
     needsSameNodes: true,
     async check(scene) {
       const { node, to, cluster } = scene

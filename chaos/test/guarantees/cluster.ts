@@ -14,7 +14,7 @@ import { freePort } from '../../../tools/test-support/src/free-ports.ts'
 import { issueCredentials } from '../../src/issue-credentials.ts'
 import { memberOptions } from '../../src/member-options.ts'
 import { Journal } from './application.ts'
-import { timeoutSignal, until } from './clock.ts'
+import { fastForward, timeoutSignal, until } from './clock.ts'
 import { GuestProcess } from './guest-process.ts'
 import { Tasks } from './job-application.ts'
 import { isSecondRelease, type Library, releasedLibrary, workspaceLibrary } from './libraries.ts'
@@ -23,6 +23,7 @@ import { NetworkSwitch } from './network-switch.ts'
 import { RateLimits } from './rate-limits.ts'
 import { requestIdMiddleware } from './request-ids.ts'
 import { hasMiddleware, hasSecret, hasVoters, type Setup } from './setups.ts'
+import { shop } from './shop.ts'
 import { Lists } from './state-application.ts'
 import { implementTreasury, treasuryRule } from './treasury.ts'
 
@@ -63,6 +64,12 @@ const layers: NodeOptions['layers'] = {
 
 /** A released node bypasses the gateway after this delay, if a peer's session arrived before its cohort was known. */
 const releasedLayers: NodeOptions['layers'] = { ...layers, topology: { directRetryMs: 3_600_000 } }
+
+/** Neither a pair's rate nor the load of the shared event loop takes the pair off its hub. Megabytes still do. */
+const hubLayers: NodeOptions['layers'] = {
+  ...layers,
+  topology: { directMessagesPerSecond: 1e6, relayLoadMax: 1 },
+}
 
 /** One start of a node, and the events that it has emitted. */
 export interface Process {
@@ -150,16 +157,37 @@ export class Cluster {
   /**
    * A node that hears of the other cohort before it hears of the gateway connects directly, and no firewall
    * stops it here. Once all nodes know each other, this breaks such a connection, so that its session is relayed.
+   * Likewise, a node connects directly before it has heard of a hub, and closes that connection once it is quiet.
    */
   async closeBypass(): Promise<void> {
     const { node, network } = this.sender
     const isDirect = (): boolean =>
       node.metrics().connections.connections.some(({ peer }) => peer === this.receiver.node.id)
+    if (this.setup.path === 'through a hub')
+      for (let seconds = 0; isDirect() && seconds < 60; seconds++) await fastForward(1_000, 50)
     if (this.setup.path !== 'relayed' || !isDirect()) return
     network.disconnect()
     network.reconnect()
     await until('the direct connection has ended', () => !isDirect())
     await this.settle()
+  }
+
+  /** The hub through which the sender reaches the receiver, if any. */
+  get hub(): string | undefined {
+    const routes = this.sender.node.metrics().hubs?.routes
+    return routes?.find(({ peer }) => peer === this.receiver.node.id)?.via
+  }
+
+  /** Waits for a pair that has connected directly, after megabytes or while it had no hub, to return to a hub. */
+  async returnToHub(): Promise<void> {
+    if (this.setup.path !== 'through a hub') return
+    for (let seconds = 0; ; seconds++) {
+      if (seconds % 10 === 0)
+        await this.sender.node.request(shop.echo, null, { to: this.receiver.node.id })
+      if (this.hub !== undefined) return
+      if (seconds === 60) throw new Error('the sender has not returned to a hub')
+      await fastForward(1_000, 50)
+    }
   }
 
   /** Starts a node in a position, in place of the process that was there. */
@@ -171,16 +199,24 @@ export class Cluster {
     const discovery = () => this.#seeds((other) => position === 1 || other.startsWith('node-2'))
     const isReleased = library !== workspaceLibrary
     const relayed = { ...cohorts, discovery, layers: isReleased ? releasedLayers : layers }
-    const more = this.setup.path === 'relayed' ? relayed : {}
+    // The nodes between the sender and the receiver are the hubs.
+    const hubs = { hubs: true, relay: position > 0 && position < this.#size - 1, layers: hubLayers }
+    const hasHubs = this.setup.path === 'through a hub' && !isReleased
+    const more = this.setup.path === 'relayed' ? relayed : hasHubs ? hubs : {}
     const process = await this.#start(name, library, more)
     this.limits.open(library, process.node)
     this.processes[position] = process
   }
 
-  /** Starts a further node that is not a voter and runs no application. Access rules deny its calls. */
+  /** Starts a further node that is not a voter and runs no application. Rules that name nodes deny its calls. */
   async startGuest(): Promise<Process> {
     const name = `guest-${++this.#guests}`
-    return await this.#start(name, workspaceLibrary, { applications: [] })
+    const hubs = this.setup.path === 'through a hub' && {
+      hubs: true,
+      relay: false,
+      layers: hubLayers,
+    }
+    return await this.#start(name, workspaceLibrary, { applications: [], ...hubs })
   }
 
   /** Starts a guest in a process of its own, which can be paused. Its clock is the real one. */
@@ -264,9 +300,10 @@ export class Cluster {
     return Array.from({ length: this.#size }, (_, position) => `node-${position + 1}`)
   }
 
-  /** In a mixed cluster, the sender and the second node run the workspace. */
+  /** In a mixed cluster, the sender and the second node run the workspace, and so does a receiver behind a hub. */
   #libraryAt(position: number): Library {
-    const { release } = this.setup
+    const { release, path } = this.setup
+    if (path === 'through a hub' && position === this.#size - 1) return workspaceLibrary
     return release !== undefined && position >= 2 ? releasedLibrary(release) : workspaceLibrary
   }
 
@@ -277,7 +314,8 @@ export class Cluster {
     let process: Process | undefined
     const applications = this.journal.implement(library.nodosum, name, () => !!process?.isDead)
     // Earlier releases reject `servedBy`.
-    const hasTreasury = this.setup.access === 'rules' && library === workspaceLibrary
+    const hasTreasury =
+      this.setup.access === 'rules' && library === workspaceLibrary && !hasSecret(this.setup)
     const options = {
       ...this.#optionsOf(name, port, hasTreasury ? [...commonRules, treasuryRule] : commonRules),
       ...this.#storeOption(library, network),
@@ -315,6 +353,9 @@ export class Cluster {
 
   #optionsOf(nodeId: string, port: number, rules: typeof commonRules): NodeOptions {
     const { size, store, access } = this.setup
+    const rulesOption = hasSecret(this.setup)
+      ? { rules: namelessRules }
+      : { join: ['node-*', 'guest-*'], rules }
     return {
       ...memberOptions({ nodeId, host, port }, this.directory, this.#secret),
       discovery: () => this.#seeds(() => true),
@@ -324,7 +365,7 @@ export class Cluster {
       layers,
       ...(size === 'above connectAheadMax' && { connectAheadMax }),
       ...(store !== 'no store' && { dataDirectory: this.dataDirectoryOf(nodeId) }),
-      ...(access === 'rules' && { access: { join: ['node-*', 'guest-*'], rules } }),
+      ...(access === 'rules' && { access: rulesOption }),
       ...this.payloadKeysOption,
     }
   }
@@ -341,6 +382,13 @@ const commonRules = [
   { application: 'vault', from: ['auditor-*'] },
   { application: 'secrets', from: ['auditor-*'] },
 ]
+
+/** With a secret, rules cannot name nodes. These deny the same applications, by allowing only a method that none has. */
+const namelessRules = commonRules.map(({ application, from }) => ({
+  application,
+  from: ['*'],
+  ...(!from.includes('node-*') && { methods: ['absent'] }),
+}))
 
 /** The name of the node that replaces this one. */
 export function newNameOf(name: string): string {

@@ -46,7 +46,7 @@ export const departureGuarantees = [
         await cluster.stop(guest)
       }
       await node.send(shop.enqueue, { id: laterId }, options)
-      const isDenied = cluster.setup.access === 'rules'
+      const isDenied = cluster.setup.access === 'rules' && !hasSecret(cluster.setup)
       await until('a message is handled', () =>
         journal.finishedOn(isDenied ? laterId : id).includes(to),
       )

@@ -11,6 +11,6 @@ describeHistory('mixed releases', async (cluster, checks) => {
     ),
   )
   expect(cluster.sender.library).toBe(workspaceLibrary)
-  expect((errors.at(-1) as Error).stack).toContain(`/releases/${cluster.setup.release}`)
+  expect((errors[2] as Error).stack).toContain(`/releases/${cluster.setup.release}`)
   await checks.once()
 })

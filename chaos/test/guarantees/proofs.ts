@@ -24,21 +24,30 @@ function proveSize({ sender, setup }: Cluster): void {
   else expect(length).toBe(Number.parseInt(setup.size, 10))
 }
 
-export async function provePath({
-  sender: { node },
-  receiver,
-  setup,
-  journal,
-}: Cluster): Promise<void> {
+export async function provePath(cluster: Cluster): Promise<void> {
+  const {
+    sender: { node },
+    receiver,
+    setup,
+    journal,
+  } = cluster
+  await cluster.returnToHub()
   const to = receiver.node.id
   await node.request(shop.ask, { id: 'path' }, { to })
   expect(journal.finishedOn('path')[0] === node.id).toBe(setup.path === 'same node')
-  const expected = { QUIC: 'quic', 'HTTP/2': 'h2', relayed: 'relayed', 'same node': '' }[setup.path]
+  const expected = {
+    QUIC: 'quic',
+    'HTTP/2': 'h2',
+    relayed: 'relayed',
+    'through a hub': 'hub',
+    'same node': '',
+  }[setup.path]
   await until(`the only connection to ${to} is "${expected}"`, () => {
     const { connections, relays } = node.metrics()
     const direct = connections.connections.filter(({ peer }) => peer === to).map(({ kind }) => kind)
     const relayed = relays.relayed.filter(({ peer }) => peer === to).map(() => 'relayed')
-    return [...new Set([...direct, ...relayed])].join() === expected
+    const forwarded = cluster.hub === undefined ? [] : ['hub']
+    return [...new Set([...direct, ...relayed, ...forwarded])].join() === expected
   })
 }
 

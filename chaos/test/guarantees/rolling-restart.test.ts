@@ -15,5 +15,6 @@ describeHistory('rolling restart', async (cluster, checks) => {
   }
   await checks.during(restartAll())
   for (const { node } of cluster.processes) expect(before).not.toContain(node.bootId)
+  await cluster.returnToHub()
   await checks.once()
 })

@@ -40,18 +40,27 @@ export class SetupRun {
     const shared = all.filter(({ isDisruptive }) => !isDisruptive)
     await cluster.start()
     await history(cluster, {
-      once: async () => void (await Promise.all(shared.map((one) => this.#check(one, false)))),
+      once: () => this.#checkOnce(shared),
       during: (restarts) => this.#checkDuring(shared, restarts),
     })
     await proveSetup(cluster)
     for (const guarantee of all.filter(({ isDisruptive }) => isDisruptive)) {
       await cluster.settle()
+      await cluster.returnToHub()
       await this.#check(guarantee, false)
     }
     for (const [guarantee, { audits }] of this.#scenes) {
       for (const audit of audits) await this.#record(guarantee, async () => audit())
     }
     return this.#failures
+  }
+
+  async #checkOnce(shared: readonly Guarantee[]): Promise<void> {
+    const cluster = this.#cluster
+    await Promise.all(shared.map((one) => this.#check(one, false)))
+    // A pair that had left its hub would not have returned yet.
+    if (cluster.setup.path === 'through a hub')
+      expect(cluster.hub, 'the hub of the checks').toBeDefined()
   }
 
   async #checkDuring(shared: readonly Guarantee[], restarts: Promise<void>): Promise<void> {

@@ -9,7 +9,7 @@ import {
 
 export const dimensions = {
   history: ['fresh', 'idle', 'backlog', 'rolling restart', 'new names', 'mixed releases'],
-  path: ['QUIC', 'HTTP/2', 'relayed', 'same node'],
+  path: ['QUIC', 'HTTP/2', 'relayed', 'through a hub', 'same node'],
   size: ['1 node', '3 nodes', 'above connectAheadMax'],
   store: ['no store', 'SQLite', 'PostgreSQL'],
   access: ['no rules', 'rules'],
@@ -27,6 +27,7 @@ export const impossiblePairs: readonly (readonly [Value, Value, reason: string])
   ['QUIC', '1 node', 'a single node has no connection'],
   ['HTTP/2', '1 node', 'a single node has no connection'],
   ['relayed', '1 node', 'a relayed path needs three nodes'],
+  ['through a hub', '1 node', 'a path through a hub needs three nodes'],
   ['mixed releases', '1 node', 'a single node runs one release'],
 ]
 
@@ -44,6 +45,7 @@ type Row = readonly [
 const ciRows: readonly Row[] = [
   ['fresh', 'QUIC', 'above connectAheadMax', 'PostgreSQL', 'no rules', 'plain'],
   ['fresh', 'same node', '1 node', 'SQLite', 'no rules', 'plain'],
+  ['fresh', 'through a hub', '3 nodes', 'no store', 'no rules', 'plain'],
   ['backlog', 'relayed', 'above connectAheadMax', 'SQLite', 'rules', 'encrypted'],
   ['rolling restart', 'relayed', '3 nodes', 'no store', 'no rules', 'plain'],
   ['new names', 'HTTP/2', '3 nodes', 'PostgreSQL', 'no rules', 'plain'],
@@ -57,23 +59,36 @@ const releaseRows: readonly Row[] = [
   ['idle', 'QUIC', '3 nodes', 'SQLite', 'rules', 'plain'],
   ['idle', 'HTTP/2', 'above connectAheadMax', 'no store', 'no rules', 'plain'],
   ['idle', 'relayed', '3 nodes', 'PostgreSQL', 'no rules', 'encrypted'],
+  ['idle', 'through a hub', '3 nodes', 'no store', 'no rules', 'plain'],
   ['idle', 'same node', '1 node', 'SQLite', 'rules', 'encrypted'],
 
   ['backlog', 'QUIC', '3 nodes', 'no store', 'no rules', 'encrypted'],
   ['backlog', 'HTTP/2', '3 nodes', 'PostgreSQL', 'rules', 'plain'],
+  ['backlog', 'through a hub', '3 nodes', 'SQLite', 'rules', 'encrypted'],
   ['backlog', 'same node', '1 node', 'PostgreSQL', 'no rules', 'encrypted'],
 
   ['rolling restart', 'QUIC', '3 nodes', 'PostgreSQL', 'rules', 'encrypted'],
   ['rolling restart', 'HTTP/2', 'above connectAheadMax', 'SQLite', 'no rules', 'plain'],
+  ['rolling restart', 'through a hub', 'above connectAheadMax', 'PostgreSQL', 'rules', 'plain'],
   ['rolling restart', 'same node', '1 node', 'SQLite', 'rules', 'plain'],
 
   ['new names', 'QUIC', '3 nodes', 'SQLite', 'no rules', 'encrypted'],
   ['new names', 'relayed', '3 nodes', 'SQLite', 'rules', 'plain'],
+  ['new names', 'through a hub', '3 nodes', 'no store', 'no rules', 'plain'],
   ['new names', 'same node', '1 node', 'no store', 'rules', 'plain'],
   ['new names', 'same node', 'above connectAheadMax', 'no store', 'no rules', 'plain'],
 
   ['mixed releases', 'QUIC', 'above connectAheadMax', 'SQLite', 'rules', 'plain', lastRelease],
   ['mixed releases', 'relayed', '3 nodes', 'no store', 'rules', 'plain', lastRelease],
+  [
+    'mixed releases',
+    'through a hub',
+    'above connectAheadMax',
+    'PostgreSQL',
+    'no rules',
+    'plain',
+    lastRelease,
+  ],
   ['mixed releases', 'QUIC', 'above connectAheadMax', 'SQLite', 'rules', 'plain', fifthRelease],
   ['mixed releases', 'HTTP/2', '3 nodes', 'PostgreSQL', 'no rules', 'encrypted', fifthRelease],
   ['mixed releases', 'relayed', '3 nodes', 'no store', 'rules', 'plain', fifthRelease],
@@ -120,7 +135,7 @@ export function hasMiddleware({ history }: Setup): boolean {
   return history === 'mixed releases'
 }
 
-/** Whether the nodes derive their certificates from a secret, which rules and revocations cannot use. */
-export function hasSecret({ history, access }: Setup): boolean {
-  return history === 'new names' && access === 'no rules'
+/** Whether the nodes derive their certificates from a secret, so that no rule or revocation can name a node. */
+export function hasSecret({ history, path, access }: Setup): boolean {
+  return path === 'through a hub' || (history === 'new names' && access === 'no rules')
 }

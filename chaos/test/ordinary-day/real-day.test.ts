@@ -1,22 +1,28 @@
 // @module-tag ci
 import { seededRandom } from '@nodosum/kernel'
-import { expect, it } from 'vitest'
+import type { NodeOptions } from 'nodosum'
+import { describe, expect, it } from 'vitest'
 import {
   requireAbilities,
   requirePrograms,
 } from '../../../tools/test-support/src/system-programs.ts'
 import { sized } from '../../../tools/test-support/src/test-mode.ts'
 import type { Day } from '../../src/ordinary-day/operator.ts'
-import { type Backlog, planEventsFor, planKills } from '../../src/ordinary-day/plan.ts'
+import { type Backlog, planEventsFor, planKills, planRounds } from '../../src/ordinary-day/plan.ts'
 import { runRealDay } from '../../src/ordinary-day/real-day.ts'
 import { callKinds } from '../../src/ordinary-day/records.ts'
 import { problemsOf } from './day-problems.ts'
 
-async function expectNoLoss(day: Day, milestone = 'restarted'): Promise<void> {
+async function expectNoLoss(
+  day: Day,
+  milestone = 'restarted',
+  options: Partial<NodeOptions> = {},
+): Promise<void> {
   requirePrograms('pg_ctlcluster')
   requireAbilities('signals')
-  const result = await runRealDay(day)
-  expect(problemsOf(result, [...callKinds, 'tick', 'drained', 'new method', milestone])).toEqual([])
+  const result = await runRealDay(day, options)
+  const needed = [...callKinds, 'tick', 'drained', 'new method', milestone]
+  expect(problemsOf(result, options.hubs ? [...needed, 'behind a hub'] : needed)).toEqual([])
 }
 
 it('real processes lose nothing in a deploy with backlogs, a pause, a script and a full stop', {
@@ -54,6 +60,20 @@ it(
   { tags: ['release'], timeout: 300_000 },
   () => expectNoLoss({ replicas: 3, events: planKills(seededRandom(1)).next().value }, 'killed'),
 )
+
+describe('with hubs', { tags: ['release'], timeout: 600_000 }, () => {
+  // Three of the five replicas are behind the hubs, and stay there however many calls they make.
+  const replicas = 5
+  const options = { hubs: true, layers: { topology: { directMessagesPerSecond: 1_000_000 } } }
+
+  it('real processes lose nothing in one event of each kind', () => {
+    const events = planRounds(seededRandom(1), replicas).next().value
+    return expectNoLoss({ replicas, events }, 'restarted', options)
+  })
+
+  it('single kills fail no idempotent request', () =>
+    expectNoLoss({ replicas, events: planKills(seededRandom(1)).next().value }, 'killed', options))
+})
 
 it('real processes lose nothing in a long day', {
   tags: ['release'],

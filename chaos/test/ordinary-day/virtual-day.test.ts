@@ -34,6 +34,22 @@ it(
   () => expectSeedsPass(4, sized({ short: 40, long: 200 }), kills),
 )
 
+it.each(['ordinary-day-hubs', 'ordinary-day-hubs-kills'])(
+  'the days of %s pass, with sessions that run through hubs',
+  { tags: ['release'], timeout: 3_600_000 },
+  async (name) => {
+    const days = sized({ short: 6, long: 100 })
+    let replicasBehindHubs = 0
+    for (let seed = 1; seed <= days; seed++) {
+      const { violations, metrics } = await runCluster(scenarioOf(name), seed)
+      expect(violations, `seed ${seed}`).toEqual([])
+      replicasBehindHubs += metrics['behind a hub'] ?? 0
+    }
+    // On some days, every pair may be busy enough to connect directly.
+    expect(replicasBehindHubs).toBeGreaterThanOrEqual(days)
+  },
+)
+
 it('the same seed gives the same day', { tags: ['release'] }, async () => {
   const { traceHash } = await runCluster(scenario, 1)
   expect(await runCluster(scenario, 1)).toMatchObject({ traceHash })
