@@ -1,5 +1,4 @@
 import { type NodeId, NodosumError, silentLogger } from '@nodosum/kernel'
-import { workMsOf } from '@nodosum/kernel/internal'
 import { systemRandom, systemScheduler } from '@nodosum/kernel/node'
 import { usesHubs } from './core/hub-choice.ts'
 import { Hubs, type HubsDependencies } from './hubs/hubs.ts'
@@ -42,7 +41,6 @@ export function openHubs(given: OpenHubsOptions): Hubs {
     members: membership,
     direct: dial,
     accept: (connection) => sessions.accept(connection),
-    workMs: () => workMsOf(scheduler),
     options: topologyOptions.parse(given.options ?? {}),
     scheduler,
     random,

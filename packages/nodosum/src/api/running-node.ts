@@ -133,7 +133,7 @@ export class RunningNode implements Node {
       .slice(this.#config.client ? 1 : 0)
       .map((member) => shownMember(member, scheduler))
     if (hubs === null) return members
-    const current = hubs.snapshot().hubs
+    const current: readonly string[] = hubs.current
     return members.map((one) => (current.includes(one.nodeId) ? { ...one, isHub: true } : one))
   }
 

@@ -1,5 +1,4 @@
 import { errorFields, isNodosumError, type NodeId } from '@nodosum/kernel'
-import { workMsOf } from '@nodosum/kernel/internal'
 import { clientRefusal, PeerQuestions } from '@nodosum/membership/internal'
 import type { NodeSecurity } from '@nodosum/security'
 import { type Connection, SessionTable } from '@nodosum/streams'
@@ -133,7 +132,6 @@ export async function openSessions(
         isDistrusted: (peer) => trust.refuses(peer),
         isNeeded: (connection) => relays?.topology.isUsed(connection) === true,
         onViolation: protocolViolated,
-        workMs: () => workMsOf(scheduler),
         idleTimeoutMs: config.layers.pool.idleTimeoutMs,
         options: config.layers.topology,
       })

@@ -1,4 +1,5 @@
 import type { NodeId, Scheduler } from '@nodosum/kernel'
+import { busyMsOf } from '@nodosum/kernel/internal'
 import { LoadMonitor } from '../core/load-monitor.ts'
 import type { TopologyOptions } from '../options.ts'
 import { type Frame, frameType, recordKind } from '../wire/hub-records.ts'
@@ -21,8 +22,6 @@ interface ForwarderDependencies {
   readonly trunks: Trunks
   /** Whether this node forwards to the member, and dials it if it must. */
   mayForwardTo(member: NodeId): boolean
-  /** The time that this process has worked, in milliseconds. Waiting for a CPU does not count. */
-  workMs(): number
   readonly options: Pick<TopologyOptions, 'relayLoadMax' | 'relayedBufferBytesMax'>
   readonly scheduler: Scheduler
 }
@@ -50,11 +49,14 @@ export class HubForwarder {
   readonly #load: LoadMonitor
   /** For each member, those that have exchanged frames with it. They are told when it is gone. */
   readonly #partners = new Map<Trunk, Set<Trunk>>()
-  readonly #busyNoticeMs = new WeakMap<Trunk, number>()
+  /** The pair that each member was last told to connect directly. */
+  readonly #lastSentAway = new WeakMap<Trunk, { readonly name: NodeId; readonly atMs: number }>()
 
   constructor(deps: ForwarderDependencies) {
     this.#deps = deps
-    const { workMs, options, scheduler } = deps
+    const { options, scheduler } = deps
+    // Waiting for a CPU must not count, or a saturated machine would get more handshakes to do.
+    const workMs = (): number => scheduler.threadTimes?.()?.ranMs ?? busyMsOf(scheduler)
     this.#load = new LoadMonitor(workMs, options.relayLoadMax, loadWindowMs, scheduler.nowMs())
   }
 
@@ -65,7 +67,7 @@ export class HubForwarder {
     const to = mayDial ? trunks.ensure(name) : trunks.get(name)
     if (to === undefined || to === from || !mayForwardTo(name)) return this.#drop(from, name, frame)
     if (this.#isFull(to)) {
-      this.#sendDirect(from, name)
+      if (this.#justSentAway(from) !== name) this.#sendDirect(from, name)
       return this.#drop(from, name, frame)
     }
     this.#addPartner(to, from)
@@ -73,11 +75,8 @@ export class HubForwarder {
     this.counters.forwardedRecords += 1
     this.counters.forwardedBytes += frame.payload.length
     to.send({ kind: recordKind.deliver, name: from.peer, frame })
-    const nowMs = scheduler.nowMs()
-    if (frame.type !== frameType.data || !this.#load.isHigh(nowMs)) return
-    if (nowMs - (this.#busyNoticeMs.get(from) ?? Number.NEGATIVE_INFINITY) < busyNoticeMs) return
-    this.#busyNoticeMs.set(from, nowMs)
-    this.#sendDirect(from, name)
+    const isBusy = frame.type === frameType.data && this.#load.isHigh(scheduler.nowMs())
+    if (isBusy && this.#justSentAway(from) === null) this.#sendDirect(from, name)
   }
 
   lost(trunk: Trunk): void {
@@ -108,7 +107,13 @@ export class HubForwarder {
     if (type !== frameType.close && type < frameType.probe) notify(from, recordKind.gone, name)
   }
 
+  #justSentAway(from: Trunk): NodeId | null {
+    const last = this.#lastSentAway.get(from)
+    return last && this.#deps.scheduler.nowMs() - last.atMs < busyNoticeMs ? last.name : null
+  }
+
   #sendDirect(from: Trunk, name: NodeId): void {
+    this.#lastSentAway.set(from, { name, atMs: this.#deps.scheduler.nowMs() })
     this.counters.sentDirect += 1
     notify(from, recordKind.busy, name)
   }

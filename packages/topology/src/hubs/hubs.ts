@@ -57,8 +57,6 @@ export interface HubsDependencies {
   readonly isNeeded?: (connection: SessionConnection) => boolean
   /** Called for a member that has sent an invalid record. */
   readonly onViolation?: (peer: NodeId) => void
-  /** The time that this process has worked, in milliseconds. Waiting for a CPU does not count. */
-  readonly workMs: () => number
   /** A circuit without messages for this long is closed. Default: never. */
   readonly idleTimeoutMs?: number
   readonly options: TopologyOptions
@@ -180,6 +178,11 @@ export class Hubs {
     })
     this.#links.membersChanged()
     this.#sweeps = afterCoarse(scheduler, windowMs, this.#sweep)
+  }
+
+  /** The current hubs, which may include this node. */
+  get current(): readonly NodeId[] {
+    return this.#links.hubs
   }
 
   /** Whether the hubs decide how this node is connected to the member. Otherwise it is dialed as without them. */

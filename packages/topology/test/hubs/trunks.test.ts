@@ -1,5 +1,4 @@
 import { type ByteStream, parseNodeId, silentLogger } from '@nodosum/kernel'
-import { workMsOf } from '@nodosum/kernel/internal'
 import { simulatedScheduler } from '@nodosum/testkit'
 import { describe, expect, it } from 'vitest'
 import { HubForwarder } from '../../src/hubs/hub-forwarder.ts'
@@ -57,7 +56,6 @@ async function newHub(relayedBufferBytesMax = 64 * mebibyte) {
   const forwarder = new HubForwarder({
     trunks,
     mayForwardTo: () => true,
-    workMs: () => workMsOf(scheduler),
     options: topologyOptions.parse({ relayedBufferBytesMax }),
     scheduler,
   })
@@ -158,7 +156,10 @@ describe('a hub', () => {
     async (_, starvedShare, notices) => {
       const { scheduler, tunnels, forwarder, ofA } = await newHub()
       scheduler.idleMs = () => 0
-      scheduler.threadTimes = () => ({ ranMs: 0, starvedMs: starvedShare * scheduler.nowMs() })
+      scheduler.threadTimes = () => ({
+        ranMs: (1 - starvedShare) * scheduler.nowMs(),
+        starvedMs: starvedShare * scheduler.nowMs(),
+      })
       for (let frames = 0; frames < 125; frames++) {
         scheduler.runFor(100)
         forwarder.forward(ofA, b, frameOf(1))
