@@ -128,7 +128,7 @@ export class Circuit implements SessionConnection, StreamOwner {
   }
 
   /** Resolves when the peer has received everything, so that the link to the hub may close next. */
-  async close({ code = 0, reason = '' } = {}): Promise<void> {
+  async close({ code = 0, reason = '' }: { code?: number; reason?: string } = {}): Promise<void> {
     if (this.isOpen) {
       const own = { code, reason: cutCloseReason(reason), remote: false, error: null }
       const timer = this.#deps.scheduler.after(closeTimeoutMs, () => this.end(own))
