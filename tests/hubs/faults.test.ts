@@ -72,7 +72,7 @@ it('the members connect to the successor of a hub gradually', async () => {
   })
   const successor = cluster.node(successorOf() as string)
   const counts = [peersOf(successor).length]
-  for (let steps = 0; steps < 24; steps++) {
+  for (let steps = 0; steps < 40; steps++) {
     await cluster.advance(250)
     counts.push(peersOf(successor).length)
   }
@@ -97,7 +97,7 @@ it('a slow cluster, a slow handler and a paused peer move no session', async () 
 })
 
 it('a pair that no hub can connect is dialed directly', async () => {
-  const { cluster, hubs, spokes, pay } = await hubCluster(8)
+  const { cluster, hubs, spokes, pay } = await hubCluster(6, (id) => ({ relay: id < 'shop-2' }))
   const [a, b] = spokes
   for (const hub of hubs) await cluster.kill(hub)
   await cluster.run(pay(a, b))

@@ -10,8 +10,14 @@ import type { HubMembers } from './ports.ts'
 import type { Trunk } from './trunk.ts'
 import type { Trunks } from './trunks.ts'
 
-/** The members connect to a new hub at this average interval, so that their handshakes do not hold it up. */
-const linkIntervalMs = 100
+/**
+ * The members connect to a new hub at this average interval, by the number of hubs that still work. In a deploy, the
+ * new hub is a process that has just started, and a burst of handshakes would hold up its own calls for seconds.
+ */
+const linkIntervalsMs: readonly number[] = [0, 50, 250]
+
+/** For this long after joining, a node may still learn of further members, and connects to each hub at once. */
+const joiningMs = 5_000
 
 /** Changes of the member list come in bursts. */
 const refreshMs = 1_000
@@ -29,7 +35,7 @@ interface HubLinksDependencies {
 
 interface Hub {
   /** By this time, the other members have connected to the hub too. */
-  readonly readyMs: number
+  readyMs: number
   /** Whether the last trunk was lost. */
   isDown: boolean
   dial: TimerHandle | null
@@ -39,6 +45,7 @@ interface Hub {
 export class HubLinks {
   readonly #deps: HubLinksDependencies
   readonly #hubs = new Map<NodeId, Hub>()
+  #joinedMs = Number.POSITIVE_INFINITY
   #isStale = true
   #timer: TimerHandle | null = null
   #isClosed = false
@@ -75,16 +82,18 @@ export class HubLinks {
     })
   }
 
-  /** Returns the trunk for a new circuit, or null if no hub can be reached. */
-  pick(preferred: NodeId | undefined): Trunk | null {
+  /** Returns the trunk for a new circuit to a member, or null if the member is better dialed directly. */
+  pick(member: NodeId, preferred: NodeId | undefined): Trunk | null {
     const { self, trunks, scheduler, random } = this.#deps
     const nowMs = scheduler.nowMs()
-    const working = this.working()
+    const working = this.working().filter(({ peer }) => peer !== member)
+    if (this.#hubs.get(member)?.isDown === true) return null
     const ready = working.filter(({ peer }) => (this.#hubs.get(peer) as Hub).readyMs <= nowMs)
     const best =
       working.find(({ peer }) => peer === preferred) ??
       random.pick(ready.length > 0 ? ready : working)
     if (best !== undefined) return best
+    if (this.#hubs.has(member) || this.#hubs.has(self)) return null
     const untried = [...this.#hubs].filter(
       ([hub, { isDown }]) => hub !== self && !isDown && trunks.get(hub)?.isStalled !== true,
     )
@@ -117,12 +126,21 @@ export class HubLinks {
       dial?.cancel()
       this.#hubs.delete(former)
     }
-    // A node without a working hub cannot wait.
-    const spreadMs = this.working().length === 0 ? 0 : linkIntervalMs * all.filter(usesHubs).length
+    const nowMs = scheduler.nowMs()
+    if (all.length > 1) this.#joinedMs = Math.min(this.#joinedMs, nowMs)
+    const working = nowMs - this.#joinedMs < joiningMs ? 0 : this.working().length
+    const intervalMs = linkIntervalsMs[Math.min(working, linkIntervalsMs.length - 1)] as number
+    const spreadMs = intervalMs * all.filter(usesHubs).length
     for (const peer of chosen) {
-      if (this.#hubs.has(peer)) continue
-      const hub = { readyMs: scheduler.nowMs() + spreadMs, isDown: false, dial: null }
+      const hub = this.#hubs.get(peer) ?? {
+        readyMs: Number.POSITIVE_INFINITY,
+        isDown: false,
+        dial: null,
+      }
       this.#hubs.set(peer, hub)
+      // The loss of further hubs makes a successor more urgent.
+      if (hub.readyMs <= nowMs + spreadMs) continue
+      hub.readyMs = nowMs + spreadMs
       if (peer !== self) this.#dialAfter(peer, hub, spreadMs * random.float())
     }
   }

@@ -200,12 +200,14 @@ export class Hubs {
     return connection instanceof Circuit
   }
 
-  /** Opens a connection through a hub. Returns null if the member is to be dialed directly. */
+  /**
+   * Opens a connection through a hub. Returns null if the member is to be dialed directly. A new hub
+   * is reached through the others too, so that calls do not force its handshakes.
+   */
   dial(peer: NodeId): SessionConnection | null {
-    if (!this.isBehindHub(peer) || this.#trunks.isLinking(peer) || this.#pairs.has(peer))
-      return null
+    if (!this.manages(peer) || this.#trunks.isLinking(peer) || this.#pairs.has(peer)) return null
     if (this.#deps.isDistrusted?.(peer) === true) return null
-    const trunk = this.#links.pick(this.#preferred.get(peer))
+    const trunk = this.#links.pick(peer, this.#preferred.get(peer))
     return trunk && this.#circuits.dial(trunk, peer)
   }
 
