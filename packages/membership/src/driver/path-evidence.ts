@@ -21,6 +21,12 @@ const reportValidMs = 30_000
 /** After a pause, a node reads at once the reports of peers that it has left unanswered. Those prove nothing. */
 const reportsLastMs = 1_000
 
+/**
+ * Once UDP has worked with this many peers and failed with none, it is expected to work with the next one too. A copy
+ * over a connection costs several times as much as the packet, and a large cluster has thousands of first contacts.
+ */
+const provenPeers = 16
+
 /** Maximum number of peers that are tracked. The least recently active one is evicted. */
 const peersMax = 4_096
 
@@ -50,6 +56,9 @@ interface Evidence {
  */
 export class PathEvidence {
   readonly #peers = new BoundedMap<string, Evidence>(peersMax)
+  /** The number of peers that have been heard over UDP. */
+  #heardPeers = 0
+  #hasSeenBlock = false
 
   countTables(tables: TableSizes): void {
     tables.add('gossip_paths', this.#peers)
@@ -57,6 +66,7 @@ export class PathEvidence {
 
   cameByUdp(bootId: string, nowMs: number): void {
     const peer = this.#of(bootId)
+    if (peer.udpMs === null) this.#heardPeers += 1
     peer.udpMs = nowMs
     peer.missed = 0
     peer.wasSuspect = false
@@ -73,6 +83,7 @@ export class PathEvidence {
   cameByConnection(bootId: string, nowMs: number, isUnheard: boolean): void {
     const peer = this.#of(bootId)
     if (peer.udpMs === null || nowMs - peer.udpMs > twinWithinMs) peer.missed += 1
+    this.#hasSeenBlock ||= peer.missed >= missedNeeded
     if (nowMs - peer.unheardMs >= reportValidMs) peer.unheardSinceMs = nowMs
     peer.unheardMs = isUnheard ? nowMs : Number.NEGATIVE_INFINITY
   }
@@ -90,7 +101,9 @@ export class PathEvidence {
   /** Whether packets should also go over a connection, if there is one. */
   needsConnection(bootId: string, nowMs: number): boolean {
     const peer = this.#peers.get(bootId)
-    if (peer === undefined || peer.udpMs === null) return true
+    const isProven = this.#heardPeers >= provenPeers && !this.#hasSeenBlock
+    if (peer === undefined) return !isProven
+    if (peer.udpMs === null && (!isProven || peer.missed > 0 || peer.wasSuspect)) return true
     // Keep using the connection until the peer has been told that its UDP packets are arriving again.
     return peer.toldUnheard || this.isWorthDialing(bootId, nowMs)
   }
