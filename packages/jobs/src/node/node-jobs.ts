@@ -82,7 +82,7 @@ export class NodeJobs<Call extends JobCall, Letter extends DeadLetterSummary> {
       ...{ ...host, lastResort },
       registers: () => stored.registers(),
       poolWaitMs: (application) =>
-        stored.store?.queues.poolWaitMsBehind(application, HandlerWaits.applicationOfCaller) ?? 0,
+        stored.store?.queues.poolWaitMsBehind?.(application, HandlerWaits.applicationOfCaller) ?? 0,
     })
     const outputs = { channel: loopback, results: events.results }
     const running = new RunningJobs({

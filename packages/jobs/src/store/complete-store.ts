@@ -78,13 +78,13 @@ function completeQueues(queues: JobQueues | undefined): JobStore['queues'] {
     get unclaimingIds() {
       return queues?.unclaimingIds ?? []
     },
-    ...methodsOf<JobStore['queues'], JobQueues>(queues)({
+    poolWaitMsBehind: (...given) => queues?.poolWaitMsBehind?.(...given) ?? 0,
+    ...methodsOf<Omit<JobStore['queues'], 'poolWaitMsBehind'>, JobQueues>(queues)({
       poll: unavailable,
       cancel: unavailable,
       reschedule: unavailable,
       count: none,
       adoptCount: nothing,
-      poolWaitMsBehind: () => 0,
       renew: none,
       abandoned: none,
       checkVacuum: async () => null,

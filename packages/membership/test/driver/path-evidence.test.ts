@@ -15,6 +15,36 @@ describe('PathEvidence', () => {
     ])
   })
 
+  describe('after UDP has worked with many peers', () => {
+    const afterHearing = (peers: number) => {
+      const evidence = new PathEvidence()
+      for (let peer = 0; peer < peers; peer++) evidence.cameByUdp(`peer-${peer}`, 0)
+      evidence.sentByUdp('new')
+      return evidence
+    }
+
+    it('sends a new peer no copy over the connection, unlike in a small cluster', () => {
+      const needs = [15, 16].map((peers) => afterHearing(peers).needsConnection('new', 0))
+      expect(needs).toEqual([true, false])
+    })
+
+    it('still sends one to a suspect, and to a peer that was heard only over its connection', () => {
+      const evidence = afterHearing(16)
+      evidence.suspected('new')
+      evidence.cameByConnection('walled', 0, false)
+      expect(['new', 'walled'].map((peer) => evidence.needsConnection(peer, 0))).toEqual([
+        true,
+        true,
+      ])
+    })
+
+    it('sends one to every new peer once UDP has been blocked for any', () => {
+      const evidence = afterHearing(16)
+      for (const nowMs of [0, 1_000, 2_000]) evidence.cameByConnection('walled', nowMs, false)
+      expect(evidence.needsConnection('new', 2_000)).toBe(true)
+    })
+  })
+
   it('ignores a packet that also arrived over UDP', () => {
     const evidence = new PathEvidence()
     for (let nowMs = 0; nowMs < 60_000; nowMs += 1_000) {
