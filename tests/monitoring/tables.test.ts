@@ -32,6 +32,7 @@ it('the metrics include the size of every table, including per-lane queues', asy
       layers,
       // These are optional, and have tables too.
       discovery: () => seeds,
+      hubs: true,
       peerMetrics: true,
       admin: { port: 0 },
       dataDirectory: join(developmentDirectory, nodeId),
