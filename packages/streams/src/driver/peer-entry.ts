@@ -71,6 +71,8 @@ export class PeerEntries {
 
   /** Drops the entry of a peer that has never been connected. */
   forgetWhenIdle(peer: NodeId, entry: PeerEntry): void {
+    // A handshake can outlive its entry, and must then not drop the one that holds its session.
+    if (this.#peers.get(peer) !== entry) return
     if (isUnused(entry) && entry.bootId === null) this.#peers.delete(peer)
   }
 

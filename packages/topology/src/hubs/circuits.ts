@@ -54,6 +54,15 @@ export class Circuits {
     return this.#add(trunk, peer, this.#lastId + Number(this.#deps.self < peer), 'dialer')
   }
 
+  /** Ends the circuits that this node has dialed to a member and that have no session yet. Returns whether there were any. */
+  abortDial(peer: NodeId): boolean {
+    const dials = this.all().filter(
+      ({ peerId, role, session }) => peerId === peer && role === 'dialer' && session === null,
+    )
+    for (const circuit of dials) circuit.abort()
+    return dials.length > 0
+  }
+
   /** Takes a frame that a hub has delivered. */
   receive(trunk: Trunk, peer: NodeId, frame: Frame): void {
     const circuit = this.#byTrunk.get(trunk)?.get(keyOf(peer, frame.circuit))

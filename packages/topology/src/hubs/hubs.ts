@@ -116,6 +116,7 @@ export class Hubs {
     const trunks = new Trunks({
       ...deps,
       backlogBytesMax: options.relayedBufferBytesMax + ownBacklogBytes,
+      abortDial: (peer) => this.#circuits.abortDial(peer),
       onRecord: (trunk, record) => this.#received(trunk, record),
       onInvalid: (trunk, problem) => this.#invalid(trunk, problem),
       onAwaited: ({ connection }) => connection && this.#wakes.get(connection)?.(),
@@ -140,6 +141,7 @@ export class Hubs {
       otherThan: (trunk) => random.pick(this.#links.working().filter((one) => one !== trunk)),
       expectedDelayMs: (member) => members.expectedDelayMs(member),
       reroute: (circuit, via) => this.#reroute(circuit, via),
+      giveUp: (circuit) => this.#reject(circuit),
       scheduler,
     })
     this.#circuits = new Circuits({
@@ -333,7 +335,7 @@ export class Hubs {
     if (remote && code !== 0) this.#pairs.hold(peerId, unreachedMs)
   }
 
-  /** The next dial is direct, so that the member's own certificate decides, and both ends learn the reason. */
+  /** Closes a circuit that is refused or unanswered. The next dial is direct, and so learns the reason. */
   #reject(circuit: Circuit): void {
     this.#pairs.hold(circuit.peerId, unreachedMs)
     circuit.abort()

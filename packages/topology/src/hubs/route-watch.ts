@@ -19,12 +19,17 @@ const patiencePerProbe = 8
 /** A probe that is unanswered for this long is repeated through any hub. */
 const probeTimeoutMs = 3_000
 
+/** A dial that no hub has got through in this time is made directly. It has outlasted a call's default timeout. */
+const dialTimeoutMs = 6_000
+
 interface RouteWatchDependencies {
   /** Picks the trunk of a working hub other than this one. */
   otherThan(trunk: Trunk): Trunk | undefined
   expectedDelayMs(member: NodeId): number
   /** Makes the circuit's session resume through another hub. */
   reroute(circuit: Circuit, via: Trunk): void
+  /** Ends a circuit that has never been answered, and has its member dialed directly. */
+  giveUp(circuit: Circuit): void
   readonly scheduler: Scheduler
 }
 
@@ -78,6 +83,8 @@ export class RouteWatch {
     const { scheduler } = this.#deps
     const nowMs = scheduler.nowMs()
     for (const [circuit, watched] of this.#watched) {
+      const isUnanswered = circuit.isOpen && circuit.heardMs === null
+      if (isUnanswered && nowMs - watched.sinceMs >= dialTimeoutMs) this.#deps.giveUp(circuit)
       if (watched.pingedMs !== null) continue
       const { session, heardMs } = circuit
       const silentMs = nowMs - Math.max(watched.sinceMs, heardMs ?? 0)

@@ -14,6 +14,8 @@ import { Trunk, type TrunkDependencies } from './trunk.ts'
 interface TrunksDependencies extends Omit<TrunkDependencies, 'backlog'> {
   readonly sessions: HubSessions
   readonly direct: Dial
+  /** Ends this node's dial of a member through a hub. Returns whether there was one. */
+  abortDial(peer: NodeId): boolean
   readonly logger: Logger
 }
 
@@ -90,7 +92,9 @@ export class Trunks {
   }
 
   async #connect(peer: NodeId): Promise<HubSession> {
-    const { sessions, direct } = this.#deps
+    const { sessions, direct, abortDial } = this.#deps
+    // A link must not wait for a circuit: two hubs that dial a new member through each other would wait for ever.
+    if (abortDial(peer)) await sessions.ensure(peer).catch(() => undefined)
     for (let moves = 0; ; moves++) {
       const session = await sessions.ensure(peer)
       if (isLinked(session)) return session

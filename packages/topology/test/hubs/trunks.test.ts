@@ -40,6 +40,7 @@ function sessionWith(peer: string, openTunnel: (head: Uint8Array) => object): Hu
 function newTrunks(sessionOf: (peer: string) => HubSession, scheduler = simulatedScheduler()) {
   const ignore = () => undefined
   return new Trunks({
+    abortDial: () => false,
     sessions: { ensure: async (peer: string) => sessionOf(peer) } as unknown as HubSessions,
     direct: () => Promise.reject(new Error('all members are connected')),
     backlogBytesMax: 32 * mebibyte,
