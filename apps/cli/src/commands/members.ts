@@ -22,7 +22,7 @@ function render(rows: Rows): string {
   const head = ['NODE', 'STATE', 'SINCE', 'ADDRESS', 'BUSY', 'P99', 'REQUESTS/S', 'VERSION']
   const hasHubs = Object.values(rows).some(({ isHub }) => isHub)
   return table(
-    [...head, 'HOST', 'PID', ...(hasHubs ? ['HUB', 'FORWARDS'] : [])],
+    [...head, 'HOST', 'PID', ...(hasHubs ? ['HUB', 'FORWARDED'] : [])],
     Object.entries(rows)
       .sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }))
       .map(([name, row]) => [
@@ -43,6 +43,6 @@ function render(rows: Rows): string {
 function hubCells({ isHub, hubs }: NodeRow): readonly string[] {
   if (isHub !== true) return []
   if (hubs === undefined) return ['hub']
-  const records = Math.round(hubs.forwardedRecordsPerS)
-  return ['hub', `${records} records/s, ${bytes(Math.round(hubs.forwardedBytesPerS))}/s`]
+  // Totals, because a rate needs two reports, and a single command usually gets one.
+  return ['hub', `${hubs.forwardedRecords} records, ${bytes(hubs.forwardedBytes)}`]
 }

@@ -26,7 +26,7 @@ const hubRow = z.object({
   sessions: count.describe("The node's own sessions that run through a hub"),
   rerouted: count.describe('Sessions that left a stalled route for another hub'),
   forwardedRecords: count,
-  forwardedRecordsPerS: z.number(),
+  forwardedRecordsPerS: z.number().describe('Zero until the node has been polled twice'),
   forwardedBytes: count,
   forwardedBytesPerS: z.number(),
   droppedRecords: count.describe('Records that it could not forward, whose data is sent again'),
