@@ -20,6 +20,15 @@ it('sixteen nodes call each other over their connections to four hubs, and are h
   expect(warnings).toEqual([])
 })
 
+it('sessions open through the hubs before any call, up to connectAheadMax', async () => {
+  const routesWith = async (connectAheadMax: number) => {
+    const { spokes } = await hubCluster(8, () => ({ connectAheadMax }))
+    return spokes.reduce((sum, node) => sum + hubsOf(node).routes.length, 0)
+  }
+  expect(await routesWith(128)).toBeGreaterThan(10)
+  expect(await routesWith(0)).toBeLessThan(5)
+})
+
 it('a hub forwards nothing for pairs that are idle', async () => {
   const { cluster, hubs, spokes, everyPair } = await hubCluster(8)
   const forwarded = () => hubs.map((hub) => hubsOf(cluster.node(hub)).forwardedRecords)

@@ -32,7 +32,7 @@ export function connectEvents(
     mayDial: (peer) =>
       sessions.get(peer)?.attached == null &&
       !trust.refuses(peer) &&
-      hubs?.manages(peer) !== true &&
+      hubs?.mayOpenAhead(peer) !== false &&
       relays?.topology.mayConnect(peer) !== false,
   })
   cleanup.add(() => mesh.close())

@@ -187,14 +187,19 @@ export class Hubs {
     return this.#links.hubs
   }
 
-  /** Whether the hubs decide how this node is connected to the member. Otherwise it is dialed as without them. */
-  manages(peer: NodeId): boolean {
-    return usesHubs(this.#deps.members.get(peer)) && this.#links.hubs.length > 0
+  /**
+   * Whether a session with this member may be opened before its first call. Links to hubs have their own pace, and the
+   * idle sessions of a lost hub wait for their next call.
+   */
+  mayOpenAhead(peer: NodeId): boolean {
+    return (
+      !this.#manages(peer) || (this.isBehindHub(peer) && this.#deps.sessions.get(peer) === null)
+    )
   }
 
   /** Whether a quiet session with this member runs through a hub. */
   isBehindHub(peer: NodeId): boolean {
-    return this.manages(peer) && !this.#links.isHub(peer) && !this.#links.isHub(this.#deps.self)
+    return this.#manages(peer) && !this.#links.isHub(peer) && !this.#links.isHub(this.#deps.self)
   }
 
   /** Whether a connection runs through a hub. */
@@ -207,7 +212,7 @@ export class Hubs {
    * is reached through the others too, so that calls do not force its handshakes.
    */
   dial(peer: NodeId): SessionConnection | null {
-    if (!this.manages(peer) || this.#trunks.isLinking(peer) || this.#pairs.has(peer)) return null
+    if (!this.#manages(peer) || this.#trunks.isLinking(peer) || this.#pairs.has(peer)) return null
     if (this.#deps.isDistrusted?.(peer) === true) return null
     const trunk = this.#links.pick(peer, this.#preferred.get(peer))
     return trunk && this.#circuits.dial(trunk, peer)
@@ -297,6 +302,11 @@ export class Hubs {
     this.#links.close()
     this.#watch.close()
     this.#trunks.close()
+  }
+
+  /** Whether the hubs decide how this node is connected to the member. Otherwise it is dialed as without them. */
+  #manages(peer: NodeId): boolean {
+    return usesHubs(this.#deps.members.get(peer)) && this.#links.hubs.length > 0
   }
 
   #received(trunk: Trunk, { kind, name, frame }: HubRecord): void {

@@ -37,6 +37,7 @@ export interface HubSession {
 export interface HubSessions {
   onTunnel: ((session: never, tunnel: never) => void) | null
   isTunnelled: ((session: never) => boolean) | null
+  get(peer: NodeId): HubSession | null
   ensure(peer: NodeId): Promise<HubSession>
   sessions(): Iterable<HubSession>
   moveTo(session: HubSession, connection: SessionConnection): Promise<boolean>

@@ -22,6 +22,12 @@ const probeTimeoutMs = 3_000
 /** A dial that no hub has got through in this time is made directly. It has outlasted a call's default timeout. */
 const dialTimeoutMs = 6_000
 
+/**
+ * Where answers are late, each of these limits grows by this multiple of the delay. A test takes as many packets as
+ * the call that it is for, so testing every late call would double the load of a cluster that is already behind.
+ */
+const limitPerDelay = 3
+
 interface RouteWatchDependencies {
   /** Picks the trunk of a working hub other than this one. */
   otherThan(trunk: Trunk): Trunk | undefined
@@ -84,15 +90,22 @@ export class RouteWatch {
     const nowMs = scheduler.nowMs()
     for (const [circuit, watched] of this.#watched) {
       const isUnanswered = circuit.isOpen && circuit.heardMs === null
-      if (isUnanswered && nowMs - watched.sinceMs >= dialTimeoutMs) this.#deps.giveUp(circuit)
+      const slackMs = this.#slackMs(circuit)
+      if (isUnanswered && nowMs - watched.sinceMs >= dialTimeoutMs + slackMs)
+        this.#deps.giveUp(circuit)
       if (watched.pingedMs !== null) continue
       const { session, heardMs } = circuit
       const silentMs = nowMs - Math.max(watched.sinceMs, heardMs ?? 0)
       const limitMs = session?.awaitsResponse === false ? workSilenceMs : owedSilenceMs
       if (!circuit.isOpen || session?.isIdle === true) this.#watched.delete(circuit)
-      else if (silentMs >= limitMs) this.#test(circuit, watched, nowMs)
+      else if (silentMs >= limitMs + slackMs) this.#test(circuit, watched, nowMs)
     }
     this.#timer = this.#watched.size === 0 ? null : afterCoarse(scheduler, checkMs, this.#check)
+  }
+
+  /** The peer's delay includes that of this node and of the cluster. A hub that is known to have stalled gets no slack. */
+  #slackMs({ trunk, peerId }: Circuit): number {
+    return trunk.isStalled ? 0 : limitPerDelay * this.#deps.expectedDelayMs(peerId)
   }
 
   #test(circuit: Circuit, watched: Watched, nowMs: number): void {
@@ -106,7 +119,9 @@ export class RouteWatch {
   #probe(circuit: Circuit, watched: Watched): void {
     const { otherThan, expectedDelayMs, reroute, scheduler } = this.#deps
     const { trunk } = circuit
-    const via = otherThan(trunk)
+    // The answer to the ping may only be late, if the cluster has turned out to be slow meanwhile.
+    const isSlow = scheduler.nowMs() - Number(watched.pingedMs) < this.#slackMs(circuit)
+    const via = isSlow ? undefined : otherThan(trunk)
     const probe = (this.#lastProbe + 1) >>> 0
     const sentMs = scheduler.nowMs()
     this.#lastProbe = probe
