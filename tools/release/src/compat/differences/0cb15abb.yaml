@@ -9,4 +9,8 @@ private:
   packages/adapters/test/graphql-older-majors.test.ts: It mocks imports of the sources, and Vitest cannot mock those of a build.
   docs/test/remedies.test.ts: It searches the sources for remedies.
 
-differences: []
+differences:
+  - reason: requested change
+    what: A node at connectionsMax closes an idle connection and accepts the new peer. It used to reject that peer first, which failed its call.
+    failures:
+      - packages/transport/test/driver/pool-accepting.test.ts:93 > a pool that accepts > rejects connections at its cap, and frees a slot for the next one
