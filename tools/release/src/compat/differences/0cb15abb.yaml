@@ -14,3 +14,4 @@ differences:
     what: A node at connectionsMax closes an idle connection and accepts the new peer. It used to reject that peer first, which failed its call.
     failures:
       - packages/transport/test/driver/pool-accepting.test.ts:93 > a pool that accepts > rejects connections at its cap, and frees a slot for the next one
+      - packages/transport/test/driver/pool-random.test.ts:180 > under random events in random order, the pool > keeps every cap, dials no peer twice at once, and answers every caller once
