@@ -1,5 +1,6 @@
 # The tests of 0cb15abb that fail on the current build. docs/contributing/compatibility.md has the rules.
 
+# These files depend on the sources of the release, which the check replaces with the current build.
 private:
   packages/adapters/test/entries.test.ts: It checks the paths of the source files that an entry loads.
   packages/observability/test/core/series.test.ts: It searches the sources for the names of tables.
@@ -11,7 +12,10 @@ private:
 
 differences:
   - reason: requested change
-    what: A node at connectionsMax closes an idle connection and accepts the new peer. It used to reject that peer first, which failed its call.
+    what: >-
+      A node that has reached connectionsMax now closes an idle connection and accepts the new peer. The release rejected
+      that peer and freed a slot for its next attempt, so a call could fail with LIMIT_CONNECTIONS in an idle cluster.
+      Both tests expect that rejection while a connection is idle. A node that cannot free a slot still rejects the peer.
     failures:
       - packages/transport/test/driver/pool-accepting.test.ts:93 > a pool that accepts > rejects connections at its cap, and frees a slot for the next one
       - packages/transport/test/driver/pool-random.test.ts:180 > under random events in random order, the pool > keeps every cap, dials no peer twice at once, and answers every caller once
