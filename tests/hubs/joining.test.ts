@@ -21,7 +21,7 @@ it.each([1, 2, 11])(
           // Any answer shows that the session has opened.
           if (code !== 'ERR_NODOSUM_NO_HANDLER') errors.push(`${from.id}: ${message}`)
         })
-    // Topics and state per key contact a member as soon as they hear of it, before it has connected to its hubs.
+    // Topics and state per key contact a member as soon as they learn that it has joined, before it has connected to its hubs.
     const greet = async (from: Node, id: string) => {
       while (!from.members().some(({ nodeId }) => nodeId === id)) await sleep(5)
       await ping(from, id)

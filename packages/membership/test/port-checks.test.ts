@@ -158,3 +158,27 @@ it('a lost connection triggers a probe immediately', () => {
   peers.collect()
   expect(peers.sentTo('a', 'ping')).toHaveLength(1)
 })
+
+describe('the first check of each port', () => {
+  function checkedAfter(members: number, forMs: number): number {
+    const peers = new PeersWithPorts()
+    const answering = Array.from({ length: members }, (_, at) => `m${at}`)
+    peers.join(...answering)
+    // Each join keeps the round-robin probes at their full rate, as while a cluster grows.
+    for (let second = 0; second < forMs / 1_000; second++) {
+      if (members > 16) peers.join(`m${answering.push(`m${answering.length}`) - 1}`)
+      peers.run(1_000, { answering })
+    }
+    return new Set(peers.checked).size
+  }
+
+  it('follows the first ack in a small cluster', () => {
+    expect(checkedAfter(15, 16_000)).toBe(15)
+  })
+
+  it('is spread out in a large cluster, but does not stop', () => {
+    const checked = checkedAfter(60, 60_000)
+    expect(checked).toBeGreaterThanOrEqual(19)
+    expect(checked).toBeLessThanOrEqual(28)
+  })
+})

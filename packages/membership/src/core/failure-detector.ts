@@ -178,10 +178,7 @@ export class FailureDetector {
       if (!isSane) this.#state.counters.poison += 1
     }
     this.#succeed(probe)
-    // A slow cluster is spared the connections, except those that detecting a kill needs.
-    const isClusterSlow = this.#state.delays.backoff(nowMs) > 1
-    if (isClusterSlow && !this.#state.watches(probe.target)) return
-    this.#ports.learn(probe.target, (atMs, answer) => {
+    this.#ports.learn(nowMs, probe.target, (atMs, answer) => {
       // Another ping tells a blocked port from a process that has ended since its ack.
       if (answer !== 'open') this.probe(atMs, probe.target)
     })

@@ -8,9 +8,14 @@ type Answered = (nowMs: number, answer: PortAnswer) => void
 /** Maximum concurrent TCP probes. Further ones are skipped. */
 const checksMax = 256
 
+/** A node that knows this many reachable ports checks those that it does not watch only once in `learnPeriods`. */
+const promptChecks = 16
+const learnPeriods = 10
+
 /** Probes the TCP ports of members through the driver. */
 export class PortChecks {
   #number = 0
+  #learnedMs = Number.NEGATIVE_INFINITY
   readonly #state: NodeState
   readonly #isHandled: boolean
   readonly #waiting = new BoundedMap<number, Answered>(checksMax)
@@ -75,9 +80,14 @@ export class PortChecks {
   /**
    * Checks once that a live member's port is reachable. Without this check, a refused connection could be
    * caused by a firewall or a missing port mapping rather than by a dead process.
+   *
+   * Detecting a kill needs only the ports of watched members, so a node that is spared the others skips them for now.
+   * One check in every probe period would cost a new cluster a tenth of its CPU time (benchmark `cold-100`).
    */
-  learn(entry: Entry, answered: Answered): void {
+  learn(nowMs: number, entry: Entry, answered: Answered): void {
     if (entry.portAccess !== 'unknown') return
+    if (this.#isSpared(nowMs) && !this.#state.watches(entry)) return
+    this.#learnedMs = nowMs
     entry.portAccess = 'tried'
     this.check(entry, answered)
   }
@@ -115,6 +125,14 @@ export class PortChecks {
     const waiting = this.#waiting.get(check)
     this.#waiting.delete(check)
     waiting?.(nowMs, answer)
+  }
+
+  /** A slow cluster is spared all checks that can wait, and a large one most of them. */
+  #isSpared(nowMs: number): boolean {
+    const { counters, delays, options, table } = this.#state
+    if (delays.backoff(nowMs) > 1) return true
+    const isLarge = table.size > promptChecks && counters.checkedPorts >= promptChecks
+    return isLarge && nowMs - this.#learnedMs < learnPeriods * options.probePeriodMs
   }
 
   /** The refusals of an unchecked port may not have shortened the suspicion, so those during it count now. */

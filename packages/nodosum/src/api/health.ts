@@ -1,7 +1,6 @@
 import { type HealthCheck, healthCheck, listNames } from '@nodosum/kernel'
 import { messagingHealth } from '@nodosum/messaging'
 import type { Health, Probes } from '@nodosum/observability/health'
-import type { HubsSnapshot } from '@nodosum/topology'
 import { transportHealth } from '@nodosum/transport'
 import type { Member } from '../base/member.ts'
 import type { ConfigurationMetrics } from '../config/shared-configuration.ts'
@@ -49,7 +48,7 @@ export function healthOf(
 function transportCheck(layers: Layers, present: readonly Member[]): HealthCheck {
   const { network, config, relays, security, sessions } = layers
   const hubs = layers.hubs?.snapshot()
-  const summaries = [relays?.topology.health().detail, hubs && hubsSummary(hubs)]
+  const summaries = [relays?.topology.health().detail, layers.hubs?.summary()]
   return transportHealth({
     ...network.pool.links(),
     present: present.map(({ nodeId }) => nodeId),
@@ -63,11 +62,6 @@ function transportCheck(layers: Layers, present: readonly Member[]): HealthCheck
     dialsFirst: network.dialsFirst,
     quicProblem: network.quicProblem,
   })
-}
-
-function hubsSummary({ hubs, routes }: HubsSnapshot): string {
-  if (hubs.length === 0) return 'no member can be a hub, so all sessions are direct'
-  return `${routes.length} sessions run through the hubs ${listNames(hubs)}`
 }
 
 /** Always `ok`, because configurations differ during every rolling upgrade. */

@@ -3,6 +3,7 @@ import {
   type CloseReason,
   errorFields,
   type Logger,
+  listNames,
   type NodeId,
   type NodosumError,
   type PeerIdentity,
@@ -290,6 +291,13 @@ export class Hubs {
       waitingBytes: this.#trunks.backlog.bytes,
       ...this.#forwarder.counters,
     }
+  }
+
+  /** One sentence for a health check. */
+  summary(): string {
+    const { hubs, routes } = this.snapshot()
+    if (hubs.length === 0) return 'no member can be a hub, so all sessions are direct'
+    return `${routes.length} sessions run through the hubs ${listNames(hubs)}`
   }
 
   countTables(tables: TableSizes): void {
