@@ -26,6 +26,8 @@ export interface Endpoint {
   isReady?(): boolean
   /** The number of direct connections, if the subject reports it. */
   connections?(): number
+  /** How often this process has seen a member become suspect. */
+  suspicions?(): number
   /** The members that this process knows to be alive. */
   members?(): readonly number[]
   hubs?(): readonly number[] | undefined

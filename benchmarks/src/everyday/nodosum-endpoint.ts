@@ -34,6 +34,7 @@ export const open: Open = async (
     isReady: () =>
       node.members().filter(({ state }) => state === 'alive').length >= traffic.processes,
     connections: () => node.metrics().connections.connections.length,
+    suspicions: () => node.metrics().membership.suspicions,
     members: () =>
       node.members().flatMap(({ nodeId, state }) => (state === 'alive' ? indexOf(nodeId) : [])),
     hubs: () => node.metrics().hubs?.hubs.map(indexOf),

@@ -74,6 +74,7 @@ export async function runCluster({
   // The goals are defined for traffic that begins after this pause, in which gossip also spreads the subscriptions.
   await sleep(2_000 + 50 * traffic.processes)
 
+  const atStart = await (members[0] as Member).request({ command: 'count' }, 'counted')
   const errors: string[] = []
   const phase = async (among: readonly Member[], lengthS: number) => {
     const { failed, ...figures } = await runPhase(among, traffic, lengthS, broker?.pid)
@@ -90,10 +91,11 @@ export async function runCluster({
     members.map((member) => member.request({ command: 'count' }, 'counted')),
   )
   const ends = counts.reduce((sum, { connections = 0 }) => sum + connections, 0)
+  const suspicions = (counts[0]?.suspicions ?? 0) - (atStart.suspicions ?? 0)
   const figures = {
     ...warm,
     startS,
-    ...(ends > 0 && { connections: ends / 2 }),
+    ...(ends > 0 && { connections: ends / 2, suspicions }),
     coldCpuUs: cold.cpuUs,
     coldPackets: cold.packets,
     coldP99Ms: cold.p99Ms,

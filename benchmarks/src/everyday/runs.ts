@@ -17,6 +17,7 @@ export type Figure =
   | 'killFailedCalls'
   | 'deployFailedCalls'
   | 'connections'
+  | 'suspicions'
   | 'joinMs'
   | 'joinerP99Ms'
   | 'othersP99Ms'

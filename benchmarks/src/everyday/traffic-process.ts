@@ -21,6 +21,7 @@ export type Reply =
   | {
       readonly reply: 'counted'
       readonly connections: number | undefined
+      readonly suspicions: number | undefined
       readonly hubs: readonly number[] | undefined
     }
   | { readonly reply: 'loaded'; readonly calls: number; readonly errors: readonly string[] }
@@ -97,7 +98,12 @@ handleCommands<Command, Reply>(async (command) => {
       while (endpoint.isReady?.() === false) await sleep(100)
       return { reply: 'seen' }
     case 'count':
-      return { reply: 'counted', connections: endpoint.connections?.(), hubs: endpoint.hubs?.() }
+      return {
+        reply: 'counted',
+        connections: endpoint.connections?.(),
+        suspicions: endpoint.suspicions?.(),
+        hubs: endpoint.hubs?.(),
+      }
     case 'list':
       return { reply: 'listed', known: endpoint.members?.() ?? [] }
     case 'aim':

@@ -186,3 +186,28 @@ it('an ack carries the refutation of an accusation in the ping, without a second
   expect(peers.sentTo('a', 'ack')[0]?.updates[0]).toMatchObject({ nodeId: 'self', counter: 1 })
   expect(peers.sentTo('a', 'repair')).toEqual([])
 })
+
+describe('a member that stops answering', () => {
+  /** Returns how long after its first unanswered ping the member is suspected. */
+  function suspectedAfterMs(members: number, port: 'open' | 'silent'): number {
+    const peers = new PeersWithPorts()
+    const others = Array.from({ length: members - 2 }, (_, at) => `m${at}`)
+    peers.join(...others, 'f')
+    peers.answers.set('f', port)
+    peers.core.linkLost(peers.nowMs, 'f')
+    peers.collect()
+    const { state, afterMs } = peers.untilChanged('f', others)
+    expect(state).toBe('suspect')
+    return afterMs
+  }
+
+  it.each([
+    [10, 'open', 1_000],
+    [32, 'open', 1_000],
+    [96, 'open', 3_000],
+    [300, 'open', 4_000],
+    [300, 'silent', 1_000],
+  ] as const)('among %i, with a port that is %s, is suspected after %i ms', (members, port, ms) => {
+    expect(suspectedAfterMs(members, port)).toBe(ms)
+  })
+})

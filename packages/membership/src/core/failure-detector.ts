@@ -58,6 +58,9 @@ const stableProbes = 20
 const restingProbes = 10
 /** This many watchers keep probing a slow suspect, so that they notice if it is killed. */
 const slowWatchers = 2
+/** Beyond this many members, each further such number adds a probe period to the wait for a busy member's ack. */
+const patienceMembers = 32
+const patiencePeriodsMax = 3
 
 /**
  * Detects unresponsive members. Each period, this node probes one member in round-robin order, or mostly its
@@ -310,6 +313,8 @@ export class FailureDetector {
     const isOver = nowMs >= failMs && probe.refused.size > 0
     if (this.#checkGone(nowMs, probe, isOver ? probe.nacks : probe.helpers)) return
     if (nowMs >= failMs) {
+      const lateMs = failMs + this.#patienceMs(probe)
+      if (nowMs < lateMs) return probe.timer.set(lateMs)
       this.#end(probe)
       return this.#fail(nowMs, probe)
     }
@@ -319,6 +324,17 @@ export class FailureDetector {
     this.#ping(nowMs, probe.target, this.#pings.add(nowMs, sequence))
     if (probe.helpers === null && nowMs >= probe.sentMs + timeoutMs) this.#probeIndirectly(probe)
     probe.timer.set(Math.min(failMs, nowMs + this.#pingEveryMs()))
+  }
+
+  /**
+   * How much longer to wait for a member whose port is open. A suspicion and its refutation reach every member, so in
+   * a large cluster they cost enough CPU time to make further members late (benchmark `cold-100`).
+   */
+  #patienceMs({ isOpen, target }: Probe): number {
+    const { options, table } = this.#state
+    if (!isOpen || !isTrusted(target)) return 0
+    const periods = Math.max(0, Math.min(patiencePeriodsMax, table.size / patienceMembers - 1))
+    return Math.floor(periods * options.probePeriodMs)
   }
 
   /** Probes the TCP port after the first unanswered ping. An open port means that the process is only slow. */
