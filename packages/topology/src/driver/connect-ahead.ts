@@ -14,11 +14,16 @@ const concurrentDials = 2
 /** A dial that takes this long lets the next one start, because its peer may be paused. */
 const overdueMs = 1_000
 
+/** The pause before a failed dial is repeated. One repeat passes a peer's brief refusal, and costs a blocked pair little. */
+const repeatAfterMs = 2_000
+
 /** Opens sessions in the background, so that the first call to a member does not wait for a handshake. */
 export class ConnectAhead {
   readonly #deps: ConnectAheadDependencies
-  readonly #waiting = new Set<NodeId>()
+  /** The members to dial, and whether that dial is a repeat. */
+  readonly #waiting = new Map<NodeId, boolean>()
   readonly #running = new Set<TimerHandle>()
+  readonly #repeats = new Map<NodeId, TimerHandle>()
   #isClosed = false
 
   constructor(deps: ConnectAheadDependencies) {
@@ -26,20 +31,34 @@ export class ConnectAhead {
   }
 
   add(peer: NodeId): void {
-    if (this.#isClosed || !this.#deps.isWanted(peer)) return
-    this.#waiting.add(peer)
-    this.#startDials()
+    this.#enqueue(peer, false)
   }
 
   close(): void {
     this.#isClosed = true
     this.#waiting.clear()
-    for (const timer of this.#running) timer.cancel()
+    for (const timer of [...this.#running, ...this.#repeats.values()]) timer.cancel()
+  }
+
+  #enqueue(peer: NodeId, isRepeat: boolean): void {
+    if (this.#isClosed || !this.#deps.isWanted(peer)) return
+    this.#waiting.set(peer, isRepeat)
+    this.#startDials()
+  }
+
+  /** Each change of the view adds all members again, but no change may follow the dials of the last one to join. */
+  #repeatIfFailed(peer: NodeId): void {
+    if (this.#isClosed || this.#repeats.has(peer) || !this.#deps.isWanted(peer)) return
+    const timer = this.#deps.scheduler.after(repeatAfterMs, () => {
+      this.#repeats.delete(peer)
+      this.#enqueue(peer, true)
+    })
+    this.#repeats.set(peer, timer)
   }
 
   #startDials(): void {
     const { isWanted, open, scheduler } = this.#deps
-    for (const peer of this.#waiting) {
+    for (const [peer, isRepeat] of this.#waiting) {
       if (this.#running.size === concurrentDials) return
       this.#waiting.delete(peer)
       if (!isWanted(peer)) continue
@@ -49,7 +68,10 @@ export class ConnectAhead {
       }
       const timer = scheduler.after(overdueMs, release)
       this.#running.add(timer)
-      void open(peer).then(release)
+      void open(peer).then(() => {
+        release()
+        if (!isRepeat) this.#repeatIfFailed(peer)
+      })
     }
   }
 }

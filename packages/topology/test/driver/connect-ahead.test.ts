@@ -25,3 +25,19 @@ it('dials two members at a time, passes paused ones after a second, and skips th
   scheduler.runFor(10_000)
   expect(dialed()).toBe('abdef')
 })
+
+it('repeats a failed dial once, and a successful one never', async () => {
+  const scheduler = simulatedScheduler()
+  const dialed: string[] = []
+  const ahead = new ConnectAhead({
+    isWanted: (peer) => peer === 'blocked' || !dialed.includes(peer),
+    open: async (peer) => void dialed.push(peer),
+    scheduler,
+  })
+  for (const peer of ['blocked', 'open']) ahead.add(parseNodeId(peer))
+  for (let second = 0; second < 10; second++) {
+    await Promise.resolve()
+    scheduler.runFor(1_000)
+  }
+  expect(dialed).toEqual(['blocked', 'open', 'blocked'])
+})
