@@ -1,6 +1,7 @@
 import type { NodeId, Random, Scheduler } from '@nodosum/kernel'
 import type { MemberSource } from '@nodosum/kernel/internal'
 import { ConnectAhead } from './driver/connect-ahead.ts'
+import { DialDirection } from './driver/dial-direction.ts'
 import type { TopologyOptions } from './options.ts'
 
 interface FullMeshDependencies {
@@ -21,6 +22,7 @@ interface FullMeshDependencies {
 /** Connects all members in the background, for as long as the cluster is small enough. */
 export class FullMesh {
   readonly #ahead: ConnectAhead
+  readonly #direction: DialDirection
   readonly #membership: FullMeshDependencies['membership']
   readonly #sizeMax: number
 
@@ -36,18 +38,28 @@ export class FullMesh {
     const directMax = Math.max(options.fullMeshMax, options.directConnectionsMax ?? 0)
     this.#sizeMax = Math.min(options.connectAheadMax, directMax, options.connectionsMax + 1)
     this.#membership = membership
+    this.#direction = new DialDirection({
+      self,
+      size: () => membership.size,
+      onWaited: (peer) => this.#ahead.add(peer),
+      scheduler,
+    })
     this.#ahead = new ConnectAhead({
-      // In each pair, the node with the lower id dials.
       isWanted: (peer) =>
-        self < peer && this.isWanted && membership.get(peer)?.state === 'alive' && mayDial(peer),
+        this.#direction.dials(peer) &&
+        this.isWanted &&
+        membership.get(peer)?.state === 'alive' &&
+        mayDial(peer),
       open,
       scheduler,
     })
     const dialOrder = random.stream('ahead')
     membership.watch({
       changed: ({ kind, member }) => {
+        if (kind === 'joined' || kind === 'restarted') this.#direction.appeared(member.nodeId)
         if (kind === 'restarted' || kind === 'alive') this.#ahead.add(member.nodeId)
       },
+      departed: ({ nodeId }) => this.#direction.forget(nodeId),
       // Wait for a settled view: during a mass start, the first few members look like a small cluster.
       settled: ({ members }) => {
         // Shuffled, so that the members do not all dial the same one at once.
@@ -62,5 +74,6 @@ export class FullMesh {
 
   close(): void {
     this.#ahead.close()
+    this.#direction.close()
   }
 }
