@@ -32,6 +32,13 @@ export function topicReports(snapshots: TopicSnapshots): Readonly<Record<string,
   return Object.fromEntries([...groups].map(([name, group]) => [name, sumTopics(group)]))
 }
 
+/** The contract of each topic that a report names. */
+export function topicContracts(topics: Readonly<Record<string, TopicReport>>): readonly string[] {
+  return Object.keys(topics)
+    .filter((name) => name.includes('/'))
+    .map((name) => name.slice(0, name.lastIndexOf('/')))
+}
+
 export function sumTopics(reports: readonly TopicReport[]): TopicReport {
   const sum = { published: 0, received: 0, dropped: 0, handlerErrors: 0, subscriptions: 0 }
   const gaps = new Map<string, number>()

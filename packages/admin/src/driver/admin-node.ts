@@ -3,6 +3,7 @@ import {
   type ControlAccess,
   type ControlChannel,
   latencyBoundsMs,
+  ownValue,
 } from '@nodosum/kernel'
 import { backUpToFile } from '../adapters/store-backup.ts'
 import { type HubStats, hubReport } from '../core/hub-report.ts'
@@ -205,7 +206,7 @@ function readDetails(node: AdminNodeDependencies, part: DetailPart): unknown {
     case 'streams':
       return { sessions: node.sessions.snapshots(), reaped: node.sessions.reaped }
     case 'applications':
-      return Object.fromEntries(userApplications(node.messaging))
+      return applicationDetails(node)
     case 'configuration':
       return node.configuration()
     case 'pending-requests':
@@ -213,6 +214,16 @@ function readDetails(node: AdminNodeDependencies, part: DetailPart): unknown {
     case 'locks':
       return nodeLocks(node.locks() ?? { voters: [], held: [], vote: null })
   }
+}
+
+/** A contract whose topics this node uses also gets their stats, by `contract/topic`. */
+function applicationDetails(node: AdminNodeDependencies): unknown {
+  const snapshots = node.topics?.() ?? {}
+  const rows = userApplications(node.messaging).map(([name, one]) => {
+    const topics = ownValue(snapshots, name)
+    return [name, { ...one, ...(topics && { topics: topicReports({ [name]: topics }) }) }] as const
+  })
+  return Object.fromEntries(rows)
 }
 
 function nodeLocks({ voters, held, vote }: QuorumSnapshot): NodeLocks {

@@ -8,6 +8,7 @@ import {
   type PeerRequest,
 } from '../core/peer-protocol.ts'
 import { StrandedJobs } from '../core/stranded-jobs.ts'
+import { topicContracts } from '../core/topic-report.ts'
 import type { AdminAction } from '../options.ts'
 import type {
   AdminNode,
@@ -168,12 +169,19 @@ export class AdminService {
     return this.#diagnosis
   }
 
-  /** Taps an application's calls, on all nodes or on one. */
-  follow(
+  /** Taps the calls and topic messages of a contract, on all nodes or on one. */
+  async follow(
     application: string,
     { only, payloads }: { readonly only: string | null; readonly payloads: boolean },
-  ): ClusterTap {
-    const node = this.#requireApplication(application, only)
+  ): Promise<ClusterTap> {
+    const node = only === null ? this.node : this.#requireMember(only)
+    const running = runningApplications(node)
+    if (!running.includes(application)) {
+      // Gossip does not list the contracts that are used only for topics.
+      const withTopics = topicContracts((await this.watch.report()).topics ?? {})
+      if (!withTopics.includes(application))
+        throw noTarget(`${application} or reports its topics`, [...running, ...withTopics])
+    }
     const handleLocally = (request: CallsRequest): unknown => this.calls.answer(request)
     const scheduler = this.#scheduler
     return new ClusterTap({ node, only, application, payloads, handleLocally, scheduler })
@@ -279,12 +287,9 @@ export class AdminService {
   /** @throws `NO_TARGET` if no member runs the application, `PEER_UNKNOWN` for an unknown node */
   #requireApplication(application: string, nodeId: string | null): AdminNode {
     const node = nodeId === null ? this.node : this.#requireMember(nodeId)
-    const present = node.members().filter(isPresent)
-    const running = new Set(present.flatMap(({ applications }) => applications))
-    if (running.has(application)) return node
-    const names =
-      running.size === 0 ? 'no applications are running' : `available: ${[...running].join(', ')}`
-    throw new NodosumError('ERR_NODOSUM_NO_TARGET', `no member runs ${application}; ${names}`)
+    const running = runningApplications(node)
+    if (running.includes(application)) return node
+    throw noTarget(application, running)
   }
 
   #requireMember(nodeId: string): AdminNode {
@@ -292,6 +297,21 @@ export class AdminService {
     if (node.members().some((member) => member.nodeId === nodeId)) return node
     throw new NodosumError('ERR_NODOSUM_PEER_UNKNOWN', `unknown member "${nodeId}"`)
   }
+}
+
+function runningApplications(node: AdminNode): readonly string[] {
+  return node
+    .members()
+    .filter(isPresent)
+    .flatMap(({ applications }) => applications)
+}
+
+function noTarget(what: string, available: readonly string[]): NodosumError {
+  const names =
+    available.length === 0
+      ? 'no applications are running'
+      : `available: ${[...new Set(available)].join(', ')}`
+  return new NodosumError('ERR_NODOSUM_NO_TARGET', `no member runs ${what}; ${names}`)
 }
 
 function unknownAction(name: string): NodosumError {

@@ -19,9 +19,9 @@ export function tapRoutes(service: AdminService): readonly ApiRoute[] {
       summary: `${summary} Server-sent events: \`nodes\` lists the tapped nodes, and \`calls\` has the calls and the number dropped.`,
       query,
       answer: eventStreamAnswer,
-      run: ({ query: { node = null }, path: { application = '' } }) => {
+      run: async ({ query: { node = null }, path: { application = '' } }) => {
         const payloads = scope === 'payloads'
-        const tap = service.follow(application, { only: node, payloads })
+        const tap = await service.follow(application, { only: node, payloads })
         return eventStreamResponse(tapStream(tap))
       },
     })
@@ -29,7 +29,7 @@ export function tapRoutes(service: AdminService): readonly ApiRoute[] {
     route(
       'calls',
       'read',
-      'Stream the calls that an application sends and handles, without payloads.',
+      'Stream the calls and topic messages that an application sends and handles, without payloads.',
     ),
     route('payloads', 'payloads', "Stream an application's calls with a preview of each payload."),
   ]
