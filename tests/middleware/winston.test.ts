@@ -1,5 +1,5 @@
 import { PassThrough } from 'node:stream'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished } from 'vitest'
 import winston from 'winston'
 import { shop, shopCluster } from './shop.ts'
 
@@ -31,5 +31,20 @@ it('a winston logger gets the message, the fields and the error of each line at 
         cause: expect.objectContaining({ message: 'expired' }),
       },
     }),
+  ])
+})
+
+it('the winston module logs through its default logger, even if that is configured later', async () => {
+  const lines: unknown[] = []
+  const stream = new PassThrough().on('data', (line) => lines.push(JSON.parse(String(line))))
+  winston.configure({ level: 'error', transports: [new winston.transports.Console()] })
+  onTestFinished(() => void winston.configure({}))
+  const tell = (): Promise<void> => Promise.reject(new Error('declined'))
+  const cluster = await shopCluster({ tell }, { logger: winston })
+  winston.configure({ level: 'warn', transports: [new winston.transports.Stream({ stream })] })
+  await cluster.run(cluster.node('web').send(shop.tell, 'tea'))
+  await cluster.until('a line is written', () => lines.length > 0)
+  expect(lines).toMatchObject([
+    { event: 'handler.failed', node_id: 'worker', message: 'a message handler of shop failed' },
   ])
 })

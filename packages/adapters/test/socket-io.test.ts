@@ -310,6 +310,13 @@ describe('requests', () => {
     expect(b.errors).toEqual(['Error: broken listener'])
   })
 
+  it('report an acknowledgement callback that fails', async () => {
+    const { a, b, c } = await startChat()
+    for (const { io } of [b, c]) io.on('count', (reply: (count: number) => void) => reply(1))
+    a.io.serverSideEmit('count', () => Promise.reject(new Error('broken callback')))
+    await expect.poll(() => a.errors).toEqual(['Error: broken callback'])
+  })
+
   it('name the node whose socket.data cannot be encoded', async () => {
     const { a, b } = await startChat()
     for (const { data } of b.io.sockets.sockets.values()) data.self = data

@@ -85,9 +85,11 @@ export class NamespaceAdapter extends Adapter implements CommandHandler {
   ): void {
     if (options.flags?.local) {
       // Socket.IO waits for a count from every server, even for a local broadcast.
-      void this.serverCount().then((count) => {
-        for (let other = 1; other < count; other += 1) onClientCount(0)
-      })
+      this.serverCount()
+        .then((count) => {
+          for (let other = 1; other < count; other += 1) onClientCount(0)
+        })
+        .catch((error: unknown) => this.#server.reporter.error(error))
       super.broadcastWithAck(packet, options, onClientCount, onAck)
       return
     }
@@ -163,10 +165,12 @@ export class NamespaceAdapter extends Adapter implements CommandHandler {
     const command: Command = { kind: 'server-event', nsp: this.nsp.name, args: args.slice(0, -1) }
     this.#request(command, {}, (reply) => {
       if (reply.kind === 'result') values.push(reply.value)
-    }).then(
-      () => callback(null, values),
-      (error: unknown) => callback(error, values),
-    )
+    })
+      .then(
+        () => callback(null, values),
+        (error: unknown) => callback(error, values),
+      )
+      .catch((error: unknown) => this.#server.reporter.error(error))
   }
 
   handle(command: Command, reply: (reply: Reply) => void): void {

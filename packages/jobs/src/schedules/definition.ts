@@ -85,7 +85,8 @@ export function parseDefinition(
 ): Definition {
   // The name and the planned time must fit in a job id of 64 characters.
   if (typeof name !== 'string' || !/^[\w.-]{1,40}$/.test(name)) {
-    throw invalid(`takes a name of 1 to 40 characters of A-Z a-z 0-9 . _ -, not ${described(name)}`)
+    const rule = 'takes a name of 1 to 40 characters of A-Z a-z 0-9 . _ -'
+    throw invalid(`${rule}, not ${described(name)}${nameHint(name)}`)
   }
   jobs.checkOptions(scheduleCall, options ?? null, scheduleOptions)
   const { cron, everyMs, timeZone, expectedDurationMs, attempts, ...policy } = options
@@ -101,6 +102,13 @@ export function parseDefinition(
     timing: parseTiming({ cron, everyMs, timeZone }, nowMs),
     retry: { ...retry, deliveriesMax: attempts ?? retry.deliveriesMax ?? deliveriesMaxDefault },
   }
+}
+
+/** Suggests a valid name that resembles an invalid one, if there is any. */
+function nameHint(name: unknown): string {
+  if (typeof name !== 'string') return ''
+  const words = name.split(/[^\w.-]+/).filter((word) => word !== '')
+  return words.length === 0 ? '' : `; use "${words.join('.').slice(0, 40)}"`
 }
 
 export function parseTiming(

@@ -81,7 +81,9 @@ export class ScheduleService implements Schedules {
     const definition = parseDefinition(name, options, jobs, scheduler.wallMs())
     checkFunction(scheduleCall, handler, 'which runs for each tick')
     if (this.#schedules.has(name)) {
-      throw invalid(`${scheduleCall}: this node already has a schedule "${name}"`)
+      const remedy =
+        'to change or remove a schedule at run time, use a stored schedule: node.jobs.setSchedule'
+      throw invalid(`${scheduleCall}: this node already has a schedule "${name}"; ${remedy}`)
     }
     const warning = timingWarning(definition.timing, scheduler.wallMs())
     if (warning !== null)

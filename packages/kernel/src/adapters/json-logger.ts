@@ -33,7 +33,8 @@ function loggerWith(
     (level: Exclude<LogLevel, 'silent'>) =>
     (fields: LogFields, message: string): void => {
       if (rank[level] < rank[minimum()]) return
-      write(`${escapeControls(lineOf(level, { ...bindings, ...fields }, message))}\n`)
+      // The node handles the rejection if `write` is async.
+      return write(`${escapeControls(lineOf(level, { ...bindings, ...fields }, message))}\n`)
     }
   return {
     debug: at('debug'),

@@ -6,12 +6,16 @@ interface WinstonLogger {
   isLevelEnabled(level: string): boolean
 }
 
-/** Adapts a winston logger, whose methods have the same names but take the message first. Returns any other as is. */
+/** Adapts winston or one of its loggers, whose methods have the same names but take the message first. Returns any other as is. */
 export function adaptWinston(logger: Logger): Logger {
-  const { log, isLevelEnabled, transports } = logger as unknown as Record<string, unknown>
+  const { createLogger, exceptions } = logger as unknown as Record<string, unknown>
+  // The module forwards only some methods to its default logger, but a child of it has them all.
+  const isModule = typeof createLogger === 'function' && exceptions !== undefined
+  const candidate = isModule ? logger.child({}) : logger
+  const { log, isLevelEnabled, transports } = candidate as unknown as Record<string, unknown>
   const isWinston =
     typeof log === 'function' && typeof isLevelEnabled === 'function' && Array.isArray(transports)
-  return isWinston ? loggerWith(logger as unknown as WinstonLogger, {}) : logger
+  return isWinston ? loggerWith(candidate as unknown as WinstonLogger, {}) : logger
 }
 
 function loggerWith(winston: WinstonLogger, bindings: LogFields): Logger {

@@ -86,10 +86,15 @@ const events = {
   'detour.failed': { levels: ['debug'], meaning: 'The TCP fallback for gossip could not connect.' },
   'detour.introduced': { levels: ['info'], meaning: 'A node responds over TCP but not over UDP.' },
   'dial.failed': { levels: ['debug'], meaning: 'A connection attempt failed.' },
+  'discovery.empty': {
+    levels: ['debug', 'warn'],
+    meaning: 'Discovery returned no address. It is a warning if the lookup failed.',
+  },
   'discovery.failed': {
     levels: ['warn'],
     meaning: 'This node could not deregister from discovery, or delete the records of dead nodes.',
   },
+  'discovery.found': { levels: ['debug'], meaning: 'The result of discovery has changed.' },
   'discovery.mistakes': {
     levels: ['warn'],
     meaning: 'Discovery skipped entries that are not valid addresses.',
@@ -198,7 +203,7 @@ const events = {
   'member.restarted': { levels: ['info'], meaning: 'A member restarted as a new process.' },
   'member.suspect': { levels: ['warn'], meaning: 'A member is not responding.' },
   'member.updated': {
-    levels: ['info'],
+    levels: ['debug'],
     meaning: "A member's tags, applications or addresses changed.",
   },
   'message.discarded': {

@@ -4,6 +4,7 @@ import { errorFields } from './error-fields.ts'
 import { invariant } from './invariant.ts'
 import type { Logger } from './logger.ts'
 import { isNodosumError, NodosumError } from './nodosum-error.ts'
+import { callListener, catchRejection } from './thenable.ts'
 
 /**
  * Isolates failures of callbacks and background tasks: an exception is logged as `task.failed` and counted,
@@ -50,13 +51,14 @@ export class Supervisor {
   }
 
   /**
-   * Wraps a timer, socket or event callback so that it never throws. The wrapper keeps working after `close`,
-   * because event sources close later.
+   * Wraps a timer, socket or event callback so that it neither throws nor leaves a rejection unhandled. The
+   * wrapper keeps working after `close`, because event sources close later.
    */
   guard<A extends unknown[]>(task: string, run: (...given: A) => void): (...given: A) => void {
     return (...given: A): void => {
       try {
-        run(...given)
+        const result: unknown = run(...given)
+        if (result !== undefined) catchRejection(result, (error) => this.#failed(task, error))
       } catch (error) {
         this.#failed(task, error)
       }
@@ -124,20 +126,18 @@ export class Supervisor {
   #failed(task: string, error: unknown): void {
     this.#failures += 1
     this.#log(task, error, `${this.#name}: ${task} failed`)
-    if (this.#onFailure === undefined) return
-    try {
-      this.#onFailure({ task, error })
-    } catch (second) {
-      this.#log(task, second, `${this.#name}: the failure handler threw for ${task}`)
-    }
+    callListener(
+      () => this.#onFailure?.({ task, error }),
+      (second) => this.#log(task, second, `${this.#name}: the failure handler threw for ${task}`),
+    )
   }
 
   #log(task: string, error: unknown, message: string): void {
-    try {
-      const fields = { event: 'task.failed', component: this.#name, task, ...errorFields(error) }
-      this.#logger.error(fields, message)
-    } catch {
-      // A throwing logger must not break the caller.
-    }
+    const fields = { event: 'task.failed', component: this.#name, task }
+    callListener(
+      () => this.#logger.error({ ...fields, ...errorFields(error) }, message),
+      // A failing logger must not break the caller.
+      () => undefined,
+    )
   }
 }

@@ -1,6 +1,6 @@
 import { type TransactionBinder, withBoundTransaction } from '@nodosum/jobs/internal'
 import { isNodosumError, type Scheduler } from '@nodosum/kernel'
-import { sleep } from '@nodosum/kernel/internal'
+import { catchRejection, sleep } from '@nodosum/kernel/internal'
 import { copiedOptions } from '../base/copied-options.ts'
 import { invalid } from '../base/failure.ts'
 import {
@@ -64,6 +64,8 @@ export async function enqueueMany(
       try {
         const own: EnqueueOptions =
           each === undefined ? {} : (owns[index] ?? each(all[index] as never, index))
+        // A promise is refused below, whatever its outcome.
+        catchRejection(own, () => undefined)
         if (!isObject(own) || 'transaction' in own || 'then' in own)
           throw invalid(`${enqueueManyCall}: each must return options, without transaction`)
         if (each !== undefined) owns[index] = copiedOptions(own)

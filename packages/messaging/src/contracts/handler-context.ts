@@ -126,6 +126,8 @@ export class HandlerContext implements MessageContext {
   readonly allowedMs: number | null
   /** Only declared, because a message has no deadline. @internal */
   declare readonly arrivedMs: number
+  /** Whether the caller's cancellation has aborted the call. Only declared, because few calls have it. @internal */
+  declare isCancelled?: boolean
   /** The handler's trace. Null if tracing is off. */
   trace: HandlerTrace | null = null
   readonly #origin: Origin
@@ -303,6 +305,12 @@ export class HandlerContext implements MessageContext {
   /** @param isAborted false if the sender has exited in good order, which cancels no message @internal */
   sessionEnded(isAborted: boolean): void {
     if (isAborted) this.abort()
+  }
+
+  /** Aborts a call whose outcome the caller no longer wants. @internal */
+  cancel(): void {
+    if (!this.aborted) this.isCancelled = true
+    this.abort()
   }
 
   abort(): void {

@@ -1,4 +1,5 @@
 import { type Clock, errorFields, type Logger, type NodeId } from '@nodosum/kernel'
+import { callListener } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node'
 
 /** The listeners to call when this node has missed broadcasts. */
@@ -35,12 +36,13 @@ export class GapListeners {
 
   notify(durationMs: number): void {
     for (const listener of [...this.#listeners]) {
-      try {
-        inRootContext(listener, durationMs)
-      } catch (error) {
-        const fields = { event: 'task.failed', task: 'away', ...errorFields(error) }
-        this.#logger.error(fields, 'a listener for missed broadcasts failed')
-      }
+      callListener(
+        () => inRootContext(listener, durationMs),
+        (error) => {
+          const fields = { event: 'task.failed', task: 'away', ...errorFields(error) }
+          this.#logger.error(fields, 'a listener for missed broadcasts failed')
+        },
+      )
     }
   }
 }

@@ -370,7 +370,7 @@ export class OutboundRequests {
 
   #cancelAtPeer(attempt: Attempt, error: NodosumError): void {
     this.#counters.unknown += 1
-    this.#channel.mark(messageFrame.cancel, this.lane.stream, attempt.sequence)
+    this.#channel.cancel(this.lane.stream, attempt.sequence, error.code === 'ERR_NODOSUM_CANCELLED')
     attempt.failed(error)
   }
 }

@@ -79,7 +79,7 @@ interface Receiver {
   readonly isIdle: boolean
   frame(type: number, sequence: number, bytes: Uint8Array, start: number, end: number): void
   /** Called when the caller cancels a request or times out. */
-  cancel?(sequence: number): void
+  cancel?(sequence: number, isUnwanted: boolean): void
   countTables?(tables: TableSizes): void
   /** Called when the session has ended, and again when the lane has delivered its backlog. */
   closed(): void
@@ -404,7 +404,10 @@ export class PeerLink {
     const stream = reader.varint()
     const sequence = reader.varint()
     if (reader.failed) return this.#channel.broken(`malformed control frame of type ${type}`)
-    if (type === messageFrame.cancel) return this.#receivers.get(stream)?.cancel?.(sequence)
+    if (type === messageFrame.cancel) {
+      const isUnwanted = reader.remaining > 0 && reader.u8() === 1
+      return this.#receivers.get(stream)?.cancel?.(sequence, isUnwanted)
+    }
     const sender = this.#senders.get(stream)
     if (sender === undefined) {
       // A late reply to a cancelled request may arrive after its lane has closed.

@@ -2,7 +2,7 @@ import { errorFields, type Logger } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
 import { isThenable } from '@nodosum/kernel/internal'
 import { type AsyncScope, captureScope } from '../base/async-scope.ts'
-import { isLostHedge } from '../base/lost-hedge.ts'
+import { isCancellation } from '../base/cancellation.ts'
 import type {
   HandlerContext,
   HandlerInterceptor,
@@ -32,8 +32,8 @@ export interface IncomingCall {
 export type Middleware = (call: IncomingCall, next: Next) => unknown
 
 /**
- * Receives each failure of a handler, except for errors that its contract declares. It also receives the first stored
- * job of a method that is invalid or has no worker; `payload` is then unvalidated or undefined.
+ * Receives each failure of a handler, except for errors that its contract declares and the abort of a cancelled call.
+ * It also receives the first stored job of a method that is invalid or has no worker; `payload` is then unvalidated or undefined.
  */
 export type ErrorHook = (error: unknown, call: IncomingCall) => unknown
 
@@ -97,7 +97,7 @@ export class HandlerMiddleware implements HandlerInterceptor {
 
   /** Calls the error hook, unless the call failed before it reached user code. */
   report(error: unknown, context: MessageContext): void {
-    if (isLostHedge(context, error)) return
+    if (isCancellation(context, error)) return
     const reached = this.#scopes.get(context)
     const { onError, logger } = this.#deps
     reached?.scope

@@ -1,8 +1,8 @@
 import { type ApplicationId, errorFields, isNodosumError } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
 import { CallingHandler } from '../base/calling-handler.ts'
+import { isCancellation } from '../base/cancellation.ts'
 import { asksForRetry, DeclaredFailure, invalid, ReadyFailure, refusal } from '../base/failure.ts'
-import { isLostHedge } from '../base/lost-hedge.ts'
 import type { EnqueueCalls } from '../contracts/enqueue-call.ts'
 import type {
   MessageHandler,
@@ -285,7 +285,7 @@ export class Handlers {
     void (context as Partial<HandlerContext>).undoFirstTime?.()
     // Do not count these as handler failures: either no handler ran, or it threw a declared error.
     if (error instanceof ReadyFailure || error instanceof DeclaredFailure) return
-    if (isLostHedge(context, error)) return
+    if (isCancellation(context, error)) return
     // The node's own services close before its sessions do, and peers may still call them.
     if (this.policy.isControl && isNodosumError(error, 'ERR_NODOSUM_SHUT_DOWN')) return
     const { messages, requests } = this.traffic

@@ -331,8 +331,10 @@ export class InboundRequests {
   }
 
   /** Handles a CANCEL frame. The request itself may not have arrived yet. */
-  cancel(sequence: number): void {
-    this.#admitted.get(sequence)?.context.abort()
+  cancel(sequence: number, isUnwanted: boolean): void {
+    const context = this.#admitted.get(sequence)?.context
+    if (isUnwanted) context?.cancel()
+    else context?.abort()
     const isAhead = sequence > this.#arrived && this.#cancelledAhead.size < admittedMax
     if (isAhead) this.#cancelledAhead.add(sequence)
   }

@@ -7,6 +7,7 @@ import {
 } from '@nodosum/kernel'
 import { isThenable, redactHandlerText } from '@nodosum/kernel/internal'
 import type { CallingHandler } from '../base/calling-handler.ts'
+import { isCancellation } from '../base/cancellation.ts'
 import { runHandler } from '../base/current-handler.ts'
 import { DeclaredFailure, postponementMsOf, ReadyFailure } from '../base/failure.ts'
 import type { HandlerContext } from '../contracts/handler-context.ts'
@@ -36,7 +37,7 @@ export function runTraced<Payload, Result>(
   const threw = (error: unknown): void => {
     const postponementMs = postponementMsOf(error)
     if (postponementMs !== null) trace.postponed?.(postponementMs)
-    else trace.failed(tracedFailure(error))
+    else if (!isCancellation(context, error)) trace.failed(tracedFailure(error))
     trace.ended()
   }
   try {

@@ -7,6 +7,7 @@ import {
   sharedStoreApplication,
 } from '@nodosum/jobs/internal'
 import {
+  errorFields,
   type HealthCheck,
   type HealthProblem,
   type NodeId,
@@ -17,6 +18,7 @@ import {
   type Tracing,
 } from '@nodosum/kernel'
 import { type EncodedPayload, PayloadCodec } from '@nodosum/kernel/codec'
+import { callListener } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node'
 import { callDuration, checkCallOptions } from '@nodosum/kernel/options'
 import type { Application } from '../application/application.ts'
@@ -150,7 +152,14 @@ export class MessagingService {
         const { application, method = null, code, to: peer } = message
         if (lostBy !== null && !isControl(lostBy))
           this.#environment.drops.report({ application: lostBy, method, code, peer })
-        if (application !== jobsApplication) this.onUndelivered?.(message)
+        if (application === jobsApplication) return
+        callListener(
+          () => this.onUndelivered?.(message),
+          (error) => {
+            const fields = { event: 'task.failed', task: 'undelivered', ...errorFields(error) }
+            logger.error(fields, 'a listener for undelivered messages failed')
+          },
+        )
       },
       peerDraining: (peer, isDraining) => {
         if (this.#shutdown.isClosing) return

@@ -40,7 +40,18 @@ export class PeerChannel {
     buffer.set(bytes, at + 1)
   }
 
-  /** Sends STARTED, CANCEL, or HANDLED without a failure. */
+  /** Sends CANCEL. @param isUnwanted false if the caller still wanted the reply, as after a timeout */
+  cancel(stream: number, sequence: number, isUnwanted: boolean): void {
+    if (!isUnwanted) return this.mark(messageFrame.cancel, stream, sequence)
+    const { session } = this
+    if (session.closed) return
+    const length = varintLength(stream) + varintLength(sequence) + 1
+    const at = session.controlFrame(messageFrame.cancel, length)
+    const { buffer } = session.control
+    buffer[writeVarint(buffer, writeVarint(buffer, at, stream), sequence)] = 1
+  }
+
+  /** Sends a frame that has only a subject: STARTED, CANCEL, or HANDLED without a failure. */
   mark(type: number, stream: number, sequence: number): void {
     const { session } = this
     if (session.closed) return

@@ -1,4 +1,5 @@
 import type { Clock } from '@nodosum/kernel'
+import { catchRejection } from '@nodosum/kernel/internal'
 import { invalid } from '../base/failure.ts'
 import type { KeyedStateOptions } from './types.ts'
 
@@ -34,8 +35,11 @@ export class Expiry<Item extends Expiring> {
   timeOf(value: unknown, leftMs: number = Infinity): number {
     const { expiresAt } = this.#options
     const atMs: unknown = expiresAt === undefined ? Infinity : expiresAt(value)
-    if (typeof atMs !== 'number' || Number.isNaN(atMs))
+    if (typeof atMs !== 'number' || Number.isNaN(atMs)) {
+      // A promise is refused, whatever its outcome.
+      catchRejection(atMs, () => undefined)
       throw invalid('keyedState({ expiresAt }) must return milliseconds since 1970, or Infinity')
+    }
     return (
       this.#clock.nowMs() +
       Math.min(atMs - this.#clock.wallMs(), leftMs, this.#options.ttlMs ?? Infinity)

@@ -1,6 +1,7 @@
-import { isError, isNodosumError, type TimerHandle } from '@nodosum/kernel'
+import type { TimerHandle } from '@nodosum/kernel'
 import { type EncodedPayload, toOwnedPayload } from '@nodosum/kernel/codec'
 import { inRootContext } from '@nodosum/kernel/node'
+import { isAbort, isCancellation } from '../base/cancellation.ts'
 import { declaredFailure, refusal, withinLimit } from '../base/failure.ts'
 import { isTooLarge, type SizeLimit, tooLarge } from '../base/size-limit.ts'
 import type { StreamHandler } from '../contracts/handler.ts'
@@ -14,6 +15,9 @@ import type { StreamWindow } from './stream-consumer.ts'
 
 /** A stream that is stopped after this part of its deadline is taken to have timed out. */
 const lateShare = 0.9
+
+/** After each batch of this many items, a producer may give way to other handlers. */
+const batchItems = 64
 
 /** The producer's interface to the lane that carries its items. */
 export interface ProducerHost {
@@ -45,6 +49,8 @@ export class StreamProducer {
   readonly #pacing: StreamPacing
   /** When the running step began, or null between steps. */
   #stepStartedMs: number | null = null
+  /** When the producer last got its turn among the node's handlers. */
+  #resumedMs: number
   #limits: StreamWindow
   #sentItems = 0
   #sentBytes = 0
@@ -67,6 +73,7 @@ export class StreamProducer {
     this.#pacing = host.handlers.streamPacing(context.method)
     this.#limits = window
     this.beganMs = deps.scheduler.nowMs()
+    this.#resumedMs = this.beganMs
     this.untilMs = this.beganMs + (context.allowedMs ?? Infinity)
   }
 
@@ -77,7 +84,6 @@ export class StreamProducer {
   /** Runs the stream to completion. Never rejects. */
   async run(body: Uint8Array, cbor: boolean): Promise<void> {
     const deadlineMs = this.#context.allowedMs
-    const startedMs = this.#deps.scheduler.nowMs()
     if (deadlineMs !== null) {
       this.#deadline = this.#deps.scheduler.after(deadlineMs, () => {
         this.stop(refusal('ERR_NODOSUM_REQUEST_TIMEOUT', "the stream's deadline has passed"))
@@ -90,11 +96,7 @@ export class StreamProducer {
       await this.#threw(error)
     }
     this.#endStep()
-    // The consumer's timer usually fires first, so a timeout arrives as a cancellation.
-    const isLate =
-      this.#deps.scheduler.nowMs() - startedMs >
-      lateShare * (deadlineMs ?? Number.POSITIVE_INFINITY)
-    this.#pacing.ended(this.#sentItems + 1, isLate && this.#context.aborted)
+    this.#pacing.ended(this.#sentItems + 1, this.#isLate() && this.#context.aborted)
     this.#deadline?.cancel()
     this.#host.finished()
   }
@@ -114,7 +116,19 @@ export class StreamProducer {
     this.#wake = null
   }
 
-  /** Stops the handler. @param failure the error sent to the consumer, or null if the consumer cancelled */
+  /** Handles a STOP frame. */
+  consumerStopped(): void {
+    if (!this.#isOver && !this.#isLate()) this.#context.cancel()
+    this.stop(null)
+  }
+
+  /** The consumer's timer usually fires first, so a timeout arrives as a late STOP frame. */
+  #isLate(): boolean {
+    const elapsedMs = this.#deps.scheduler.nowMs() - this.beganMs
+    return elapsedMs > lateShare * (this.#context.allowedMs ?? Infinity)
+  }
+
+  /** Stops the handler. @param failure the error sent to the consumer, or null if the consumer is gone */
   stop(failure: Failure | null): void {
     if (this.#isOver) return
     this.#isOver = true
@@ -152,8 +166,25 @@ export class StreamProducer {
       if (this.#isOver) return
       if (step.done === true) return this.#end(null)
       await this.#send(step.value)
+      if (this.#sentItems % batchItems === 0) await this.#endBatch()
       if (this.#isOver) return
     }
+  }
+
+  /** Gives way, or a waiting handler would wait one whole time slice for each fast stream ahead of it. */
+  async #endBatch(): Promise<void> {
+    const { turn, scheduler } = this.#deps
+    this.#pacing.batchEnded()
+    if (this.#isOver || !turn.isShareUsed(this.#resumedMs)) return
+    let isNext = false
+    const next = (): void => {
+      isNext = true
+      this.resume()
+    }
+    turn.whenNext(next)
+    while (!this.#isOver && !isNext) await this.#waitForCapacity()
+    turn.forget(next)
+    this.#resumedMs = scheduler.nowMs()
   }
 
   /** Begins a step, unless handlers have used up this turn of the event loop or the method's share of it. */
@@ -191,7 +222,8 @@ export class StreamProducer {
     this.#pacing.waitBegan(scheduler.nowMs())
     wait()
     while (!this.#isOver && this.#stepStartedMs === null) await this.#waitForCapacity()
-    this.#pacing.waitEnded(this.#stepStartedMs !== null, scheduler.nowMs())
+    this.#resumedMs = scheduler.nowMs()
+    this.#pacing.waitEnded(this.#stepStartedMs !== null, this.#resumedMs)
     turn.forget(retry)
     pacer.forget(retry)
   }
@@ -250,14 +282,8 @@ export class StreamProducer {
 
   #log(error: unknown): void {
     // Do not report an abort error if the handler was in fact aborted.
-    if (this.#context.aborted && isAbort(error)) return
+    if ((this.#context.aborted && isAbort(error)) || isCancellation(this.#context, error)) return
     this.#context.trace?.failed(tracedFailure(error))
     this.#host.handlers.failed('streaming', this.#context, error)
   }
-}
-
-/** Whether an error only reports an aborted signal. */
-function isAbort(error: unknown): boolean {
-  if (isNodosumError(error)) return error.code === 'ERR_NODOSUM_CANCELLED'
-  return isError(error) && error.name === 'AbortError'
 }

@@ -20,7 +20,7 @@ export const messageFrame = {
   handled: 0x95,
   /** Control frame; body: `Subject`, failure. One message was rejected before its handler started. */
   refused: 0x96,
-  /** Control frame; body: `Subject`. The caller cancelled a request or timed out. */
+  /** Control frame; body: `Subject`, optional u8 1 if the reply is no longer wanted. The caller gave up on a request. */
   cancel: 0x17,
   /** On a lane of kind `streams`; body: varint milliseconds left, two varint windows, envelope. */
   stream: 0x98,

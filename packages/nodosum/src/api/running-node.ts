@@ -1,5 +1,6 @@
 import type { ScheduleService, Schedules } from '@nodosum/jobs/schedules'
 import { errorFields, NodosumError, parseNodeId } from '@nodosum/kernel'
+import { callListener } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node'
 import {
   type CallOptions,
@@ -466,12 +467,13 @@ export class RunningNode implements Node {
   }
 
   #notify(listener: (message: Undelivered) => void, message: Undelivered): void {
-    try {
-      inRootContext(listener, message)
-    } catch (error) {
-      const fields = { event: 'task.failed', task: 'undelivered', ...errorFields(error) }
-      this.#layers.logger.error(fields, 'a listener for undelivered messages failed')
-    }
+    callListener(
+      () => inRootContext(listener, message),
+      (error) => {
+        const fields = { event: 'task.failed', task: 'undelivered', ...errorFields(error) }
+        this.#layers.logger.error(fields, 'a listener for undelivered messages failed')
+      },
+    )
   }
 }
 

@@ -288,7 +288,7 @@ const table = defineOptions({
         .meta({ 'x-nodosum-type': 'ErrorHook' })
         .optional()
         .describe(
-          'Error hook (error, call): receives each failure of a handler or its middleware, in the async context of that handler. Errors that a contract declares are not reported.',
+          'Error hook (error, call): receives each failure of a handler or its middleware, in the async context of that handler. Errors that a contract declares, and aborts of cancelled calls, are not reported.',
         ),
       tags: z
         .record(z.string(), z.string())
@@ -376,7 +376,7 @@ const table = defineOptions({
         .meta({ 'x-nodosum-type': 'Logger' })
         .optional()
         .describe(
-          'A winston logger, or a pino-compatible one: debug, info, warn and error take (fields, message), and child takes (fields). Default: warnings and errors as JSON lines on stderr.',
+          'The winston module, a winston logger, or a pino-compatible one: debug, info, warn and error take (fields, message), and child takes (fields). Default: warnings and errors as JSON lines on stderr.',
         ),
       logLevel: choice({
         values: ['debug', 'info', 'warn', 'error', 'silent'],

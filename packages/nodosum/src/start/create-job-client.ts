@@ -6,6 +6,8 @@ import {
   type StoreSource,
   silentLogger,
 } from '@nodosum/kernel'
+import { adaptWinston } from '@nodosum/kernel/node'
+import { guardedLogger } from '@nodosum/kernel/node/internal'
 import { type CallOption, type CallOptions, checkCallOptions } from '@nodosum/kernel/options'
 import { type JobClient, jobClient } from '@nodosum/messaging/internal'
 import { encryptedStore } from '@nodosum/store/facade/internal'
@@ -16,7 +18,7 @@ export interface JobClientOptions {
   /** The cluster's database: `postgresStore(pool)`. */
   readonly store: StoreSource
   readonly payloadKeys?: KeyProvider | undefined
-  /** A pino-compatible logger for warnings. Default: none. */
+  /** A winston or pino-compatible logger for warnings. Default: none. */
   readonly logger?: Logger | undefined
 }
 
@@ -41,7 +43,8 @@ const clientOptions: CallOptions = new Map([
 export function createJobClient(options: JobClientOptions): JobClient {
   const call = 'createJobClient(options)'
   checkCallOptions(call, options ?? null, clientOptions)
-  const { store, payloadKeys = null, logger = silentLogger } = options
+  const { store, payloadKeys = null } = options
+  const logger = guardedLogger(adaptWinston(options.logger ?? silentLogger))
   if (store === undefined)
     throw new NodosumError(
       'ERR_NODOSUM_CONFIG_INVALID',

@@ -13,6 +13,7 @@ import {
 } from '@nodosum/kernel'
 import { redactingLogger } from '@nodosum/kernel/internal'
 import { adaptWinston } from '@nodosum/kernel/node'
+import { guardedLogger } from '@nodosum/kernel/node/internal'
 import { EventTap } from '@nodosum/observability/health'
 import { listenOf } from '../config/node-config.ts'
 import type { NodeConfig } from '../config/node-options.ts'
@@ -55,7 +56,7 @@ export function createBase(
   lines.samplesDebug = config.debugLogSampling === true
   cleanup.add(() => lines.close())
   const events = new EventTap(
-    lines.of(adaptWinston(rootLogger).child({ cluster, node_id: nodeId })),
+    lines.of(guardedLogger(adaptWinston(rootLogger).child({ cluster, node_id: nodeId }))),
   )
   const logger = redactingLogger(events.logger)
   const scheduler = supervisedScheduler(ports.scheduler, new Supervisor({ logger, name: 'node' }))

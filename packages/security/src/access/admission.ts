@@ -1,4 +1,5 @@
 import { type Audit, BoundedMap, errorFields, type Logger, type TableSizes } from '@nodosum/kernel'
+import { catchRejection } from '@nodosum/kernel/internal'
 import type { JoiningMember } from '../ports.ts'
 
 /** Maximum length of the reason that is sent to a rejected node. */
@@ -17,6 +18,8 @@ export function callAdmit<Member extends JoiningMember>(
     const reason = admit(member)
     if (reason === null || reason === undefined) return null
     if (typeof reason === 'string') return reason.slice(0, reasonMax)
+    // A promise is refused below, whatever its outcome.
+    catchRejection(reason, () => undefined)
     throw new TypeError(`admit returned ${typeof reason}: return a reason, or null to admit`)
   } catch (error) {
     const fields = { event: 'admission.failed', peer_id: member.nodeId, ...errorFields(error) }

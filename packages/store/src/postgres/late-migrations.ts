@@ -15,15 +15,20 @@ import { withoutBlocking } from './postgres-schema.ts'
 const pollMs = 250
 const pollsMax = 40
 
+const isOnOurTablesSql = `relation IN (to_regclass('nodosum.messages'), to_regclass('nodosum.dead_letters'),
+  to_regclass('nodosum.job_records'))`
+
 /** The transactions that a migration or a concurrent build would wait for. */
 const transactionsSql = `SELECT DISTINCT virtualtransaction AS id FROM pg_locks JOIN pg_stat_activity USING (pid)
   WHERE datname = current_database() AND pid <> pg_backend_pid() AND pid NOT IN (SELECT pid FROM pg_stat_progress_vacuum)
-    AND (backend_xmin IS NOT NULL OR relation IN (to_regclass('nodosum.messages'), to_regclass('nodosum.dead_letters'),
-      to_regclass('nodosum.job_records')))`
+    AND (backend_xmin IS NOT NULL OR ${isOnOurTablesSql})`
 
-/** Two builds that start together deadlock. The lease can be short, because a running build is a long transaction. */
+/** Two builds that start together deadlock. A build outlasts the lease, but holds its lock on the table throughout. */
 const electSql = `INSERT INTO nodosum.locks AS held VALUES ('', 'migration', '', '', clock_timestamp() + interval '5 s')
-  ON CONFLICT (cluster, name) DO UPDATE SET expires = excluded.expires WHERE held.expires < clock_timestamp() RETURNING name`
+  ON CONFLICT (cluster, name) DO UPDATE SET expires = excluded.expires WHERE held.expires < clock_timestamp()
+    AND NOT EXISTS (SELECT FROM pg_locks JOIN pg_stat_activity USING (pid) WHERE datname = current_database()
+      AND mode = 'ShareUpdateExclusiveLock' AND pid NOT IN (SELECT pid FROM pg_stat_progress_vacuum) AND ${isOnOurTablesSql})
+  RETURNING name`
 const resignSql = `DELETE FROM nodosum.locks WHERE cluster = '' AND name = 'migration'`
 
 /**
