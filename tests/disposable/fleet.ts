@@ -104,6 +104,13 @@ export class Fleet {
     await this.kill(node)
   }
 
+  /** Freezes a process, and returns the function that resumes it. */
+  pause({ id }: Node): () => void {
+    const member = this.#members.get(id) as TestMember
+    member.pause()
+    return () => member.resume()
+  }
+
   partition(...sides: readonly (readonly (Node | string)[])[]): void {
     this.network.partition(
       sides.map((side) => side.map((one) => (typeof one === 'string' ? one : one.address.host))),

@@ -29,7 +29,7 @@ const sameFailureMs = 10
 const reportedMax = 128
 
 export interface PeerEvents {
-  /** Messages of this process may have been missed. */
+  /** Messages of this process may have been missed. Its `reportedMs` does not include this gap yet. */
   gap(reason: 'failed' | 'back', peer: Peer): void
   /** The process has ceased to be present, or is present again. */
   presenceChanged(peer: Peer): void
@@ -112,7 +112,9 @@ export class PeerTable {
   /** Records that these processes have published, although their announcements may never have arrived here. */
   addWitnessed(bootIds: readonly string[]): void {
     for (const peer of this.#peers.values()) {
-      if (peer.isPublisher || !bootIds.includes(peer.bootId)) continue
+      if (!bootIds.includes(peer.bootId)) continue
+      peer.isWitnessed = true
+      if (peer.isPublisher) continue
       peer.isPublisher = true
       if (peer.state !== 'present' && peer.mayPublish && peer.reportedMs === null)
         this.#report(peer, 'failed')
@@ -252,6 +254,7 @@ export class PeerTable {
       if (!peer.mayPublish) return
       // It may have forgotten this node's topics.
       peer.confirmedVersion = -1
+      peer.returns += 1
       peer.isRefusing = false
       peer.reportedMs = null
       return this.#events.gap('back', peer)

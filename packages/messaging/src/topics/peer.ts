@@ -23,7 +23,9 @@ export class Peer {
   denied: readonly string[] = []
   /** Whether membership has reported its orderly exit. */
   hasLeft = false
-  /** The latest version of this node's topics that it has confirmed. */
+  /** How often it has become present again. */
+  returns = 0
+  /** The latest version of this node's topics that it has confirmed since it last returned. */
   confirmedVersion = -1
   /** The latest `PeerTable.revision` that it has confirmed. */
   confirmedRevision = 0
@@ -36,6 +38,8 @@ export class Peer {
   isSyncing = false
   /** False while its latest status says that it has never published. */
   isPublisher = true
+  /** Whether a witness has reported that it publishes. */
+  isWitnessed = false
   /** Whether its release sends and reads `Status.witnessed`. */
   isWitness = false
   /** The time of the last gap since it was cut off. Null if there was none. */
@@ -56,6 +60,11 @@ export class Peer {
 
   get mayPublish(): boolean {
     return !this.isLegacy && this.endedMs === null
+  }
+
+  /** Whether its status or a witness says that it publishes. Until its first status, `isPublisher` only assumes so. */
+  get isKnownPublisher(): boolean {
+    return this.isWitnessed || (this.version >= 0 && this.isPublisher)
   }
 
   /** Whether this node exchanges statuses with it. */

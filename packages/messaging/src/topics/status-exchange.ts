@@ -31,6 +31,8 @@ export interface ExchangeEvents {
   skipped(topic: string, atMs: number, peer: Peer): void
   /** A process that this node never knew was a member until `atMs`. */
   overlooked(nodeId: NodeId, atMs: number): void
+  /** A status or membership may have changed what is known of the peers. */
+  peersChanged(): void
   /** Whether this node publishes no more and owes the peer nothing. */
   hasEnded(peer: Peer): boolean
 }
@@ -155,6 +157,7 @@ export class StatusExchange {
     for (const peer of this.#peers.all) {
       if (!peer.isSyncing && this.#isDue(peer)) void inRootContext(() => this.#syncWith(peer))
     }
+    this.#events.peersChanged()
     this.#wake()
   }
 
@@ -193,6 +196,7 @@ export class StatusExchange {
     while (this.#isDue(peer)) {
       // Every failure has the same remedy. Health reports a peer that stays unconfirmed.
       const isDone = await this.#exchange(peer).catch(() => false)
+      this.#events.peersChanged()
       this.#wake()
       if (isDone) continue
       await this.#deps.environment.waits
@@ -211,10 +215,12 @@ export class StatusExchange {
     if (peer.isLegacy) return true
     const status = this.#statusFor(peer)
     const { revision } = this.#peers
+    const { returns } = peer
     const reply = await channel.application.request(peer.nodeId, status, { attemptsMax: 1 })
     if (!isStatus(reply) || reply.bootId !== peer.bootId) return false
     this.#accept(reply, peer.nodeId, session.uri)
-    peer.confirmedVersion = status.version
+    // A reply that a partition has delayed says nothing about the time since.
+    if (peer.returns === returns) peer.confirmedVersion = status.version
     peer.confirmedRevision = revision
     peer.hasConfirmedEnd = status.hasEnded
     if (status.version === this.self.version) peer.isLate = false

@@ -102,6 +102,13 @@ export class Subscriber {
     return this.#announced.get(topicId)?.subscriptions
   }
 
+  /** Returns the topics whose first `subscribe` has resolved, which are those that a gap would concern now. */
+  ready(): TopicSubscriptions[] {
+    return [...this.#announced.values()]
+      .map(({ subscriptions }) => subscriptions)
+      .filter(({ readyMs }) => readyMs !== null)
+  }
+
   /** Reports a gap to all subscriptions, or to those of one contract. */
   reportToAll(reason: Gap['reason'], node: string, contract?: string): void {
     for (const { subscriptions } of this.#announced.values()) {

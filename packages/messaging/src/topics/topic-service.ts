@@ -8,6 +8,7 @@ import type { IncomingLane } from '../ports.ts'
 import type { PeerChannel } from '../session/peer-channel.ts'
 import type { TopicDependencies } from './dependencies.ts'
 import { Feeds } from './feeds.ts'
+import { HeldGaps } from './held-gaps.ts'
 import { InboundFeed } from './inbound-feed.ts'
 import { PeerTable } from './peer-table.ts'
 import { Publisher } from './publisher.ts'
@@ -31,6 +32,7 @@ export class TopicService {
   readonly publisher: Publisher
   readonly subscriber: Subscriber
   readonly #environment: Environment
+  readonly #gaps: HeldGaps
   #isClosed = false
 
   constructor(deps: TopicDependencies, drain: TopicDrain) {
@@ -40,8 +42,9 @@ export class TopicService {
     this.#environment = environment
     this.topics = new TopicTable(deps)
     this.feeds = new Feeds(deps, this.topics)
+    this.#gaps = new HeldGaps(environment.scheduler)
     this.peers = new PeerTable(environment, {
-      gap: (reason, peer) => this.subscriber.reportToAll(reason, peer.nodeId),
+      gap: (reason, peer) => this.#gaps.add(reason, peer, this.subscriber.ready()),
       presenceChanged: (peer) => this.feeds.presenceChanged(peer),
       refreshed: () => this.exchange.sync(),
     })
@@ -51,6 +54,7 @@ export class TopicService {
       discovered: (peer) => this.publisher.sendKept(peer),
       skipped: (topic, atMs, peer) => this.subscriber.skipped(topic, atMs, peer),
       overlooked: (nodeId, atMs) => this.subscriber.overlooked(nodeId, atMs),
+      peersChanged: () => this.#gaps.review(),
       // Closing discards the feeds, and with them the record of what is owed.
       hasEnded: (peer) =>
         !this.#isClosed &&
@@ -128,6 +132,7 @@ export class TopicService {
     }
     this.publisher.stop(closed())
     await until(() => this.publisher.hasEnded && this.feeds.isSettled(this.exchange.self))
+    this.#gaps.flush()
     this.subscriber.close(closed())
     await until(() => this.exchange.isSignedOff)
     if (this.#environment.directory.client === undefined) return
@@ -139,6 +144,7 @@ export class TopicService {
     this.#isClosed = true
     this.publisher.close(closed())
     this.peers.close()
+    this.#gaps.flush()
     this.subscriber.close(closed())
     this.feeds.close(closed())
   }

@@ -1,8 +1,10 @@
+import { parseNodeId } from '@nodosum/kernel'
 import { simulatedScheduler } from '@nodosum/testkit'
 import { describe, expect, it, vi } from 'vitest'
 import { Waits } from '../../src/base/waits.ts'
 import type { MessageContext } from '../../src/contracts/handler-context.ts'
 import type { TopicDependencies } from '../../src/topics/dependencies.ts'
+import { HeldGaps } from '../../src/topics/held-gaps.ts'
 import { PeerTable } from '../../src/topics/peer-table.ts'
 import { StatusExchange } from '../../src/topics/status-exchange.ts'
 import type { TopicTable } from '../../src/topics/topic-table.ts'
@@ -46,14 +48,18 @@ function setup() {
     channel: { application: { request: (node: string, sent: Status) => request(node, sent) } },
   } as unknown as TopicDependencies
   const topic = { id, lastPublishMs: null as number | null }
+  const held = new HeldGaps(scheduler)
+  const gaps: string[] = []
+  const audience = [{ report: (reason: string) => gaps.push(reason) }]
   const events = {
     topicsChanged: vi.fn(),
     skipped: vi.fn(),
     overlooked: vi.fn(),
+    peersChanged: () => held.review(),
     hasEnded: vi.fn(() => false),
   }
   const peers: PeerTable = new PeerTable(deps.environment, {
-    gap: vi.fn(),
+    gap: (reason, peer) => held.add(reason, peer, audience),
     presenceChanged: vi.fn(),
     refreshed: () => exchange.sync(),
   })
@@ -80,6 +86,7 @@ function setup() {
     request,
     topic,
     events,
+    gaps,
     peers,
     exchange,
     receive,
@@ -241,5 +248,77 @@ describe('a received status', () => {
 
   it('is rejected if it is malformed', () => {
     expect(() => setup().receive({ topics: [1] })).toThrow('malformed topic status')
+  })
+})
+
+describe('the gap for a failed member that is not known to publish', () => {
+  const silent = { isPublisher: false }
+
+  async function subscribed() {
+    const node = setup()
+    node.request.mockResolvedValue(status(silent))
+    await node.exchange.add(id, 1_000)
+    const change = async (state: string, bootId = 'a1'): Promise<void> => {
+      node.members[0] = { nodeId: 'a', bootId, state }
+      node.peers.refresh()
+      await nextTurn()
+    }
+    return { ...node, change }
+  }
+
+  it.each([
+    ['has published nothing', silent, []],
+    ['has published meanwhile', { version: 1, isPublisher: true }, ['failed', 'back']],
+  ])('is decided by its reply when it returns and %s', async (_, reply, expected) => {
+    const { scheduler, request, gaps, change } = await subscribed()
+    await change('failed')
+    request.mockResolvedValue(status(reply))
+    await change('alive')
+    expect(gaps).toEqual(expected)
+    await advance(scheduler, 20_000)
+    expect(gaps).toEqual(expected)
+  })
+
+  it('is reported if the first status of the member does not say whether it publishes', async () => {
+    const { members, peers, exchange, gaps } = setup()
+    for (const state of ['failed', 'alive']) {
+      members[0] = { nodeId: 'a', bootId: 'a1', state }
+      peers.refresh()
+    }
+    await exchange.add(id, 1_000)
+    expect(gaps).toEqual(['failed', 'back'])
+  })
+
+  it('is not omitted for a status from before its return', async () => {
+    const { scheduler, exchange, request, receive, gaps, change } = await subscribed()
+    const delayed = Promise.withResolvers<Status>()
+    request.mockReturnValueOnce(delayed.promise).mockRejectedValue(new Error('no route'))
+    exchange.remove([id])
+    await nextTurn()
+    await change('failed')
+    await change('alive')
+    receive(silent)
+    delayed.resolve(status(silent))
+    await advance(scheduler, 15_000)
+    expect(gaps).toEqual(['failed', 'back'])
+  })
+
+  it('is followed by `back` if the member returns after 15 s', async () => {
+    const { scheduler, gaps, change } = await subscribed()
+    await change('failed')
+    await advance(scheduler, 14_999)
+    expect(gaps).toEqual([])
+    await advance(scheduler, 1)
+    await change('alive')
+    expect([gaps[0], gaps.at(-1)]).toEqual(['failed', 'back'])
+  })
+
+  it.each(['exit', 'restart', 'witness'])('waits no longer after its %s', async (evidence) => {
+    const { peers, receive, gaps, change } = await subscribed()
+    await change('failed')
+    if (evidence === 'exit') peers.exited(parseNodeId('a'), 'a1')
+    else if (evidence === 'restart') await change('alive', 'a2')
+    else receive({ bootId: 'c1', witnessed: ['a1'] }, 'c')
+    expect(gaps).toEqual(['failed'])
   })
 })
