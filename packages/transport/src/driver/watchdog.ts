@@ -48,6 +48,9 @@ const pollsPerProbe = 4
 /** A peer that was busy is expected to be slow for this multiple of `stallTimeoutMs`. */
 const recoveryFactor = 6
 
+/** A peer that was late, but now answers its probe at once, gets this multiple of `probeTimeoutMs`. */
+const recoveredFactor = 2
+
 /**
  * Decides whether a connection in doubt is broken. It pings the peer, and if no reply comes, asks whether its
  * process runs. The silence of a busy process closes nothing: a new connection would not be answered sooner,
@@ -124,7 +127,8 @@ export class Watchdog {
     const isStrict = doubt !== 'failed' && settings.stallTimeoutMs < stallTimeoutMsDefault
     if (isStrict) probe.silentMs += listenedMs(intervalMs, tookMs)
     else if (probe.watch?.explainsSilence === true) this.#recordBusy(probe, intervalMs)
-    else if (probe.graceMs > 0 && probe.watch?.isAnswered === true) probe.graceMs -= intervalMs
+    else if (probe.graceMs > 0 && probe.watch?.isAnswered === true && !this.#hasRecovered(probe))
+      probe.graceMs -= intervalMs
     // Do not count an interval in which the event loop was blocked: a reply may still be unread.
     else if (tookMs <= 2 * intervalMs) probe.silentMs += intervalMs
     const limitMs = this.#limitMs(probe)
@@ -134,7 +138,8 @@ export class Watchdog {
   }
 
   /** A silent connection gets `stallTimeoutMs`, unless something else shows that the peer could have answered. */
-  #limitMs({ doubt, watch, pooled }: Probe): number {
+  #limitMs(probe: Probe): number {
+    const { doubt, watch, pooled, graceMs } = probe
     const { settings, isLate } = this.#dependencies
     const { probeTimeoutMs, stallTimeoutMs } = settings
     if (doubt === 'failed') return probeTimeoutMs
@@ -142,7 +147,16 @@ export class Watchdog {
     if (doubt === 'stuck') return watch === null ? 0 : shortMs
     if (watch === null || watch === undefined) return stallTimeoutMs
     const isPunctual = stallTimeoutMs === stallTimeoutMsDefault && !isLate(pooled.peer as NodeId)
+    // Calls time out after 5 s, so an earlier pause must not cost a running peer's connection that long.
+    if (this.#hasRecovered(probe) && (graceMs > 0 || !isPunctual))
+      return Math.min(recoveredFactor * probeTimeoutMs, stallTimeoutMs)
     return isPunctual || watch.isHostSilent ? shortMs : stallTimeoutMs
+  }
+
+  /** Whether the peer's process has answered the probe without delay, whatever it did before. */
+  #hasRecovered({ watch, wasBusy, doubt }: Probe): boolean {
+    const isDefault = this.#dependencies.settings.stallTimeoutMs === stallTimeoutMsDefault
+    return isDefault && doubt === 'silent' && !wasBusy && watch?.isAnswered === true
   }
 
   #recordBusy(probe: Probe, intervalMs: number): void {

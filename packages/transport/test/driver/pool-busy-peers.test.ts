@@ -182,10 +182,26 @@ describe('a connection on which a call waits', () => {
     expect(use.abandonedWith).toHaveLength(1)
   })
 
+  it('is replaced before the call times out if its peer has paused earlier', async () => {
+    const { world, peer, resume, connectSilently } = worldWith('paused')
+    const { connection, use } = await connectSilently()
+    world.pool.expectedDelayMs = () => 2_000
+    world.pool.probe(a)
+    await pass(world, 2_000)
+    resume()
+    Object.assign(peer, { behaviour: 'running', isSuspected: false })
+    connection.receivedBytes += 1
+    await pass(world, 500)
+    use.isUnacknowledged = true
+    expect(use.abandonedWith).toEqual([])
+    await pass(world, 4_500)
+    expect(use.abandonedWith).toHaveLength(1)
+  })
+
   it.each([
-    ['the peer has been late', {}, 600, 6_000],
-    ['the operator has raised it', { stallTimeoutMs: 20_000 }, 0, 21_000],
-  ])('gets all of stallTimeoutMs if %s', async (_, options, delayMs, keptMs) => {
+    ['a second more if the peer has been late', {}, 600, 3_000],
+    ['all of stallTimeoutMs if the operator has raised it', { stallTimeoutMs: 20_000 }, 0, 21_000],
+  ])('gets %s', async (_, options, delayMs, keptMs) => {
     const { world, use } = await calling('running', options)
     world.pool.expectedDelayMs = () => delayMs
     await pass(world, keptMs)

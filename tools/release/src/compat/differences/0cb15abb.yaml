@@ -19,3 +19,9 @@ differences:
     failures:
       - packages/transport/test/driver/pool-accepting.test.ts:93 > a pool that accepts > rejects connections at its cap, and frees a slot for the next one
       - packages/transport/test/driver/pool-random.test.ts:180 > under random events in random order, the pool > keeps every cap, dials no peer twice at once, and answers every caller once
+  - reason: requested change
+    what: >-
+      A silent connection to a peer that was late recently, but answers its probe at once, is now replaced 2 s after the
+      ping. The release waited 5 s, so that every call on the connection timed out.
+    failures:
+      - packages/transport/test/driver/pool-busy-peers.test.ts:192 > a connection on which a call waits > gets all of stallTimeoutMs if the peer has been late
