@@ -1,4 +1,4 @@
-import { slowHandshakeFactor } from '@nodosum/kernel/internal'
+import { slowHandshakeMs } from '@nodosum/kernel/internal'
 import {
   bytes,
   defineOptions,
@@ -139,7 +139,7 @@ export const streamsOptions: OptionTable<StreamsOptions> = defineOptions({
       min: 10,
       max: 86_400_000,
       description:
-        'An idle lane closes after this time, and the next message opens another one. Lanes are checked four times in that period. With the default, a session with at most 16 outgoing lanes keeps them, unless their windows have grown.',
+        'An idle lane closes after this time, and the next message opens another one. Lanes are checked four times in that period. Unless this is below its default, a session with at most 16 outgoing lanes keeps them, unless their windows have grown.',
     }),
     leakAfterMs: duration({
       default: 30_000,
@@ -160,7 +160,7 @@ export const streamsOptions: OptionTable<StreamsOptions> = defineOptions({
       min: 100,
       max: 60_000,
       description:
-        'How long the handshake of a session may take on a new connection. With the default, a slow peer gets six times as long, because it has already authenticated.',
+        'How long the handshake of a session may take on a new connection. Unless this is below its default, a slow peer gets at least 30 s, because it has already authenticated.',
     }),
     acknowledgeWithinMs: duration({
       default: 20,
@@ -237,9 +237,7 @@ export function messageLimitOf({ messageBytesMax }: StreamsOptions): MessageLimi
 
 /** A peer that has authenticated is slow rather than unreachable, and a new handshake would not be faster. */
 export function handshakeTimeoutMs({ helloTimeoutMs }: StreamsOptions): number {
-  return helloTimeoutMs === helloTimeoutMsDefault
-    ? slowHandshakeFactor * helloTimeoutMs
-    : helloTimeoutMs
+  return slowHandshakeMs(helloTimeoutMs, helloTimeoutMsDefault)
 }
 
 /** Idle lanes may keep this share of a lane limit. */
@@ -250,7 +248,7 @@ export function sessionLimits(options: StreamsOptions): SessionLimits {
   const lanesMax = Math.min(options.lanesPerSessionMax, options.lanesPerApplicationMax)
   return {
     ...options,
-    keptLanesMax: options.laneIdleMs === laneIdleMsDefault ? keptLanesShare * lanesMax : 0,
+    keptLanesMax: options.laneIdleMs >= laneIdleMsDefault ? keptLanesShare * lanesMax : 0,
     messageBytesMax: options.messageBytesMax + reserveBytes,
     laneWindowBytesMin: firstWindowBytes(options),
     acknowledgeBytes: Math.min(acknowledgeBytes, options.laneWindowBytes / 2),

@@ -80,7 +80,7 @@ export const h2Options: OptionTable<H2Settings> = defineOptions({
       min: 100,
       max: 120_000,
       description:
-        'Total timeout for the TCP and TLS handshakes and the first HTTP/2 exchange, for both outgoing and incoming connections. With the default, a peer that has answered gets up to six times as long.',
+        'Total timeout for the TCP and TLS handshakes and the first HTTP/2 exchange, for both outgoing and incoming connections. Unless this is below its default, a peer that has answered gets at least 30 s.',
     }),
     lingerMaxMs: duration({
       default: 1_000,

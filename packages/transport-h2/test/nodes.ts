@@ -4,7 +4,13 @@ import { createHash, X509Certificate } from 'node:crypto'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { isNodosumError, type Logger, type NodeId, silentLogger } from '@nodosum/kernel'
+import {
+  isNodosumError,
+  type Logger,
+  type NodeId,
+  type Scheduler,
+  silentLogger,
+} from '@nodosum/kernel'
 import { systemScheduler } from '@nodosum/kernel/node'
 import type {
   ByteStream,
@@ -46,6 +52,7 @@ export interface StartOptions {
   readonly host?: string
   readonly port?: number
   readonly logger?: Logger
+  readonly scheduler?: Scheduler
 }
 
 /** The node id is the last part of the URI. */
@@ -67,7 +74,7 @@ export function start({ credentials = first, ...rest }: StartOptions = {}): Tran
     port: rest.port ?? 0,
     credentials,
     verifyPeer: rest.verifyPeer ?? readIdentity,
-    scheduler: systemScheduler(),
+    scheduler: rest.scheduler ?? systemScheduler(),
     logger: rest.logger ?? silentLogger,
     options: rest.options ?? {},
   })

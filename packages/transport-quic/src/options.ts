@@ -117,7 +117,7 @@ export const quicOptions: OptionTable<QuicSettings> = defineOptions({
       min: 100,
       max: 120_000,
       description:
-        'Timeout for an outgoing or incoming handshake. With the default, a peer that has answered gets up to six times as long.',
+        'Timeout for an outgoing or incoming handshake. Unless this is below its default, a peer that has answered gets at least 30 s.',
     }),
     lingerMaxMs: duration({
       default: 1_000,

@@ -58,11 +58,6 @@ export const profileDefaults: Readonly<Record<ProfileName, readonly ProfileDefau
       reason: 'a cluster on its way to 1,000 nodes should not connect its first 128 to each other',
     },
     {
-      path: 'layers.pool.pingMs',
-      value: 10_000,
-      reason: 'halves the ping rate of connections with work in progress',
-    },
-    {
       path: 'layers.pool.idleTimeoutMs',
       value: 600_000,
       reason: 'most of 1,000 nodes talk to few peers, and each connection costs pings and memory',

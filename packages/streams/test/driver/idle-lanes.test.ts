@@ -224,6 +224,16 @@ describe('a snapshot', () => {
 })
 
 describe('with the default laneIdleMs', () => {
+  it('keeps the same lanes if the option is raised', async () => {
+    const { world, a } = await connected({ streams: { laneIdleMs: 120_000 } })
+    const { lane } = openOwned(a.session, 'lane')
+    write(a.session, lane, 'one')
+    await pass(world, 100)
+    world.scheduler.runFor(600_000)
+    await pass(world, 100)
+    expect(lane.closed).toBe(false)
+  })
+
   it.each([
     [16, 0],
     [20, 20],

@@ -11,7 +11,7 @@ import {
   type TableSizes,
   type TimerHandle,
 } from '@nodosum/kernel'
-import { slowHandshakeFactor } from '@nodosum/kernel/internal'
+import { slowHandshakeMs } from '@nodosum/kernel/internal'
 import {
   type ByteStream,
   type CloseReason,
@@ -161,7 +161,7 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
       onExhausted: () => this.abort(sessionEnded(this.#peerLabel)),
       onRefused: () => void counters.refusedStreams++,
     })
-    this.#limitHandshake(options.isPeerBusy, 1)
+    this.#limitHandshake(options.isPeerBusy, 0)
   }
 
   get local(): HostPort {
@@ -378,15 +378,16 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
     this.#shared.gone(this)
   }
 
-  #limitHandshake(isPeerBusy: (() => boolean) | undefined, timeouts: number): void {
+  #limitHandshake(isPeerBusy: (() => boolean) | undefined, waitedMs: number): void {
     const { settings, counters } = this.#shared
     const { connectTimeoutMs } = settings
-    this.#setTimer(connectTimeoutMs, () => {
-      const mayWait =
-        connectTimeoutMs === defaultTimes.connectTimeoutMs && timeouts < slowHandshakeFactor
-      if (mayWait && isPeerBusy?.() === true) return this.#limitHandshake(isPeerBusy, timeouts + 1)
+    const longestMs = slowHandshakeMs(connectTimeoutMs, defaultTimes.connectTimeoutMs)
+    const limitMs = Math.min(waitedMs + connectTimeoutMs, longestMs)
+    this.#setTimer(limitMs - waitedMs, () => {
+      if (limitMs < longestMs && isPeerBusy?.() === true)
+        return this.#limitHandshake(isPeerBusy, limitMs)
       counters.handshakeTimeouts += 1
-      this.abort(handshakeTimedOut(this.#peerLabel, timeouts * connectTimeoutMs))
+      this.abort(handshakeTimedOut(this.#peerLabel, limitMs))
     })
   }
 

@@ -13,7 +13,7 @@ import {
   type TableSizes,
   type TimerHandle,
 } from '@nodosum/kernel'
-import { slowHandshakeFactor } from '@nodosum/kernel/internal'
+import { slowHandshakeMs } from '@nodosum/kernel/internal'
 import type {
   ByteStream,
   CloseReason,
@@ -120,7 +120,8 @@ export class QuicConnection implements Connection, Timed {
   readonly #startedMs: number
   readonly #isPeerBusy: (() => boolean) | undefined
   /** How many times `connectTimeoutMs` the handshake has been given. */
-  #handshakeTimeouts = 1
+  /** How much longer than `connectTimeoutMs` the handshake may take, because the peer is busy. */
+  #extendedMs = 0
   #state: 'handshaking' | 'open' | 'closing' | 'closed' = 'handshaking'
   #peer: PeerIdentity | null = null
   /** Null during the handshake. */
@@ -329,17 +330,17 @@ export class QuicConnection implements Connection, Timed {
     this.#meter.changed()
     if (this.#state === 'handshaking' && nowMs >= this.#handshakeDeadlineMs) {
       const { connectTimeoutMs } = this.#shared.settings
-      const timeouts = this.#handshakeTimeouts
-      const mayWait = connectTimeoutMs === connectTimeoutMsDefault && timeouts < slowHandshakeFactor
-      if (!mayWait || this.#isPeerBusy?.() !== true)
-        return this.#terminate(handshakeTimedOut(this.#peerLabel, timeouts * connectTimeoutMs))
-      this.#handshakeTimeouts += 1
+      const waitedMs = connectTimeoutMs + this.#extendedMs
+      const leftMs = slowHandshakeMs(connectTimeoutMs, connectTimeoutMsDefault) - waitedMs
+      if (leftMs <= 0 || this.#isPeerBusy?.() !== true)
+        return this.#terminate(handshakeTimedOut(this.#peerLabel, waitedMs))
+      this.#extendedMs += Math.min(connectTimeoutMs, leftMs)
     }
     this.#scheduleOutput()
   }
 
   get #handshakeDeadlineMs(): number {
-    return this.#startedMs + this.#handshakeTimeouts * this.#shared.settings.connectTimeoutMs
+    return this.#startedMs + this.#shared.settings.connectTimeoutMs + this.#extendedMs
   }
 
   #turn(nowMs: number, connections: number): void {
