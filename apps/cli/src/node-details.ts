@@ -3,7 +3,7 @@ import type { AdminClient } from './admin-client.ts'
 import { type AdminFlags, adminCommand, createClient } from './admin-command.ts'
 import { Failure } from './failure.ts'
 import { fetchProcesses, nodeTable } from './node-names.ts'
-import { show } from './output.ts'
+import { joinLines, show } from './output.ts'
 import { emptyText, reportSkipped, type Skipped } from './skipped-nodes.ts'
 
 /** The number of nodes queried concurrently. */
@@ -25,20 +25,23 @@ export interface DetailRow {
   readonly cells: readonly string[]
 }
 
-/**
- * Adds a command that shows `/debug/<part>` of one node or all nodes, problems first.
- *
- * @param spec.rows builds the rows of one node, without the node column
- */
+interface DetailTable<Part> {
+  readonly head: readonly string[]
+  /** Builds the rows of one node, without the node column. */
+  readonly rows: (part: Part) => readonly DetailRow[]
+}
+
+/** Adds a command that shows `/debug/<part>` of one node or all nodes, problems first. */
 export function detailCommand<Part>(
   program: Parameters<typeof adminCommand>[0],
-  spec: Parameters<typeof adminCommand>[1] & {
-    readonly part: string
-    readonly head: readonly string[]
-    readonly rows: (part: Part) => readonly DetailRow[]
-    /** Printed instead of an empty table. */
-    readonly none: string
-  },
+  spec: Parameters<typeof adminCommand>[1] &
+    DetailTable<Part> & {
+      readonly part: string
+      /** A second table, which is printed only if it has rows. */
+      readonly below?: DetailTable<Part>
+      /** Printed instead of an empty table. */
+      readonly none: string
+    },
 ): void {
   adminCommand(program, spec)
     .option('--node <name>', 'only this node (default: all)')
@@ -46,17 +49,22 @@ export function detailCommand<Part>(
       const client = await createClient(flags)
       const { details, skipped } = await fetchDetails<Part>(client, spec.part, flags.node)
       const nodes = await fetchProcesses(client, Object.keys(details))
-      show(flags, details, () => {
+      const format = (table: DetailTable<Part>): string | null => {
         const rows = Object.entries(details).flatMap(([node, part]) =>
-          spec.rows(part).map(({ weight, cells }) => ({ weight, cells: [node, ...cells] })),
+          table.rows(part).map(({ weight, cells }) => ({ weight, cells: [node, ...cells] })),
         )
-        if (rows.length === 0) return emptyText(spec.none, skipped)
+        if (rows.length === 0) return null
         const sorted = rows.toSorted((a, b) => b.weight - a.weight)
         return nodeTable(
-          ['NODE', ...spec.head],
+          ['NODE', ...table.head],
           sorted.map(({ cells }) => cells),
           nodes,
         )
+      }
+      show(flags, details, () => {
+        const first = format(spec) ?? emptyText(spec.none, skipped)
+        const second = spec.below && format(spec.below)
+        return second ? joinLines([first, '', second]) : first
       })
     })
 }

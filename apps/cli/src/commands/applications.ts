@@ -1,20 +1,32 @@
+import type { TopicReport } from '@nodosum/admin/internal'
 import type { Command } from 'commander'
 import type { Metrics } from 'nodosum'
 import { milliseconds } from '../format.ts'
 import { type DetailRow, detailCommand } from '../node-details.ts'
 import { paint } from '../output.ts'
 
-type Applications = Metrics['applications']
-type Application = Applications[string]
+type Application = Metrics['applications'][string] & {
+  /** Absent if the node uses no topic of this contract, or runs an older version. */
+  readonly topics?: Readonly<Record<string, TopicReport>>
+}
+type Applications = Readonly<Record<string, Application>>
 
 export function applications(program: Command): void {
   detailCommand<Applications>(program, {
     usage: 'applications',
-    description: 'Show call and failure counts per application and node, since the node started.',
+    description:
+      'Show call, topic and failure counts per application and node, since the node started.',
     example: 'applications --node shop-1',
     part: 'applications',
     head: ['APPLICATION', 'JOBS/MESSAGES', 'REQUESTS', 'FAILED', 'SLOWEST', 'PROBLEM'],
     rows: (part) => Object.entries(part).map(([name, application]) => rowOf(name, application)),
+    below: {
+      head: ['TOPIC', 'PUBLISHED', 'RECEIVED', 'SUBSCRIPTIONS', 'PROBLEM'],
+      rows: (part) =>
+        Object.values(part)
+          .flatMap(({ topics = {} }) => Object.entries(topics))
+          .map(([name, topic]) => topicRowOf(name, topic)),
+    },
     none: 'No node runs or calls an application.',
   })
 }
@@ -38,6 +50,24 @@ function rowOf(name: string, application: Application): DetailRow {
     paint('yellow', problem.join('; ')),
   ]
   return { weight: failed, cells }
+}
+
+function topicRowOf(name: string, topic: TopicReport): DetailRow {
+  const { published, received, subscriptions, dropped, handlerErrors, gaps } = topic
+  const problems = Object.entries({
+    dropped,
+    [handlerErrors === 1 ? 'handler error' : 'handler errors']: handlerErrors,
+    ...Object.fromEntries(
+      Object.entries(gaps).map(([reason, n]) => [`${n === 1 ? 'gap' : 'gaps'} (${reason})`, n]),
+    ),
+  }).filter(([, count]) => count > 0)
+  const cells = [
+    name,
+    // Unlike a blank, a zero says that nothing flows.
+    ...[published, received, subscriptions].map(String),
+    paint('yellow', problems.map(([what, count]) => `${count} ${what}`).join('; ')),
+  ]
+  return { weight: problems.reduce((sum, [, count]) => sum + count, 0), cells }
 }
 
 function slowOf({ method, to, tookMs }: Application['slowest'][number]): string {

@@ -1,5 +1,6 @@
-import type { TappedCall, TappedNodes, TapUpdate } from '@nodosum/admin'
+import type { ClusterReport, TappedCall, TappedNodes, TapUpdate } from '@nodosum/admin'
 import type { Command } from 'commander'
+import type { AdminClient } from '../admin-client.ts'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
 import { milliseconds, bytes as sizeOf } from '../format.ts'
 import { paint, printNotice, write } from '../output.ts'
@@ -12,7 +13,7 @@ interface Flags extends AdminFlags {
 export function tap(program: Command): void {
   adminCommand(program, {
     usage: 'tap <application>',
-    description: "Stream an application's calls live, until Ctrl-C.",
+    description: "Stream an application's calls and topic messages live, until Ctrl-C.",
     example: 'tap orders --json | grep refused',
   })
     .option('--node <node>', 'only calls observed on this node')
@@ -21,11 +22,24 @@ export function tap(program: Command): void {
       const client = await createClient(flags)
       const what = flags.payloads === true ? 'payloads' : 'calls'
       const path = `/api/v1/applications/${encodeURIComponent(application)}/${what}`
+      let isExplained = false
       for await (const { event, data } of client.follow(path, { query: { node: flags.node } })) {
         if (event === 'nodes') printNodes(data as TappedNodes)
+        if (!isExplained) await explainTopics(client, application)
+        isExplained = true
         if (event === 'calls') print(data as TapUpdate, flags)
       }
     })
+}
+
+/** Without this notice, a loop that receives every message would seem to receive none. */
+async function explainTopics(client: AdminClient, application: string): Promise<void> {
+  // The tap works without the notice, so a failure must not end it.
+  const report = await client.get<ClusterReport>('/api/v1/cluster').catch(() => null)
+  if (!Object.keys(report?.topics ?? {}).some((name) => name.startsWith(`${application}/`))) return
+  printNotice(
+    'topic messages appear as "send" when published and as "handled" after a handler, but not when a "for await" loop reads them',
+  )
 }
 
 function printNodes({ followed, silent }: TappedNodes): void {

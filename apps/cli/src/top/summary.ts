@@ -24,7 +24,11 @@ export function summaryOf(report: ClusterReport, dashboard: URL | null): Summary
     `reported by ${report.by}`,
   ]
   return {
-    head: [`${paint('bold', cluster)}: ${paint(colour, headline)}`, paint('dim', rates.join(', '))],
+    head: [
+      `${paint('bold', cluster)}: ${paint(colour, headline)}`,
+      paint('dim', rates.join(', ')),
+      ...describeTopics(report),
+    ],
     problems: problems.map((problem) => problemLines(problem, report, dashboard)),
     notes: [
       ...(isQuiet ? [...describeRunning(report), ...next.map(({ text }) => text)] : []),
@@ -34,6 +38,18 @@ export function summaryOf(report: ClusterReport, dashboard: URL | null): Summary
       }),
     ],
   }
+}
+
+function describeTopics({ topics = {} }: ClusterReport): readonly string[] {
+  const rows = Object.values(topics)
+  if (rows.length === 0) return []
+  const flows = (['published', 'received'] as const).map((verb) => {
+    const total = rows.reduce((sum, row) => sum + row[verb], 0)
+    const perS = rows.reduce((sum, row) => sum + row[`${verb}PerS`], 0)
+    // The first report has no rates yet, so 0 does not mean that nothing flows.
+    return `${total} ${verb}${perS > 0 ? ` (${perS.toFixed(perS < 10 ? 1 : 0)}/s)` : ''}`
+  })
+  return [paint('dim', `topic messages: ${flows.join(', ')}`)]
 }
 
 function describeRunning({ applications, topics = {}, nodes }: ClusterReport): readonly string[] {
