@@ -292,7 +292,7 @@ it('shows a node failure live', async () => {
   expect(await page.locator('.happened').textContent()).toContain('shop-2 stopped answering 12')
   expect(await page.title()).toBe('1\u00a0node failed, shop')
   expect(await page.locator('#events .answer').textContent()).toContain(
-    'from the last recorded contact with shop-2',
+    'from the moment shop-2 was suspected',
   )
   expect(await page.locator('#links').textContent()).toContain('Unreachable.')
 })

@@ -5,7 +5,7 @@ import { Amount, Count, Rate } from '../parts/amount.tsx'
 import { Name } from '../parts/node-name.tsx'
 import { useRowLimit } from '../parts/row-limit.tsx'
 import { Section } from '../parts/section.tsx'
-import { applicationsSummary } from '../summaries/applications.ts'
+import { applicationsSummary, userApplications } from '../summaries/applications.ts'
 
 /** The applications, with their nodes, rates and queues. */
 export function Applications({
@@ -15,7 +15,7 @@ export function Applications({
   report: ClusterReport
   hasRequests: boolean
 }) {
-  const rows = Object.entries(report.applications).sort(([a], [b]) => byName(a, b))
+  const rows = userApplications(report).sort(([a], [b]) => byName(a, b))
   const { shown, more } = useRowLimit(rows)
   return (
     <Section

@@ -102,9 +102,9 @@ function EventRow({ entry, names, nowMs, afterMs, silenceMs }: EventRowProps) {
 /** Draws the phases of a node failure, with widths proportional to their durations. */
 function Steps({ failure }: { failure: Failure }) {
   const { node, stoppedAtMs, suspectedAtMs, failedAtMs, movedAtMs } = failure
-  const suspected = suspectedAtMs ?? stoppedAtMs
+  const suspected = suspectedAtMs ?? failedAtMs
   const steps = [
-    { tookMs: suspected - stoppedAtMs, name: 'until suspected', tone: '' },
+    { tookMs: suspected - stoppedAtMs, name: 'without a report', tone: '' },
     { tookMs: failedAtMs - suspected, name: 'until declared failed', tone: 'doubt' },
     ...(movedAtMs === null
       ? []

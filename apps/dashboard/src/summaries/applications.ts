@@ -1,11 +1,28 @@
-import type { ClusterReport } from '@nodosum/admin'
-import { list, numeral } from '../format/names.ts'
+import type { ApplicationRow, ClusterReport } from '@nodosum/admin'
+import { list, numeral, plural } from '../format/names.ts'
 import { share, text } from '../format/quantities.ts'
+import { isSchedule } from './cluster.ts'
+
+type Report = Pick<ClusterReport, 'applications' | 'topics'>
+
+/** Leaves out the applications that schedules run as, because schedules have their own view. */
+export function userApplications({ applications }: Report): [string, ApplicationRow][] {
+  return Object.entries(applications).filter(([name]) => !isSchedule(name))
+}
 
 /** Summarizes the applications: `All six are running.` */
-export function applicationsSummary({ applications }: Pick<ClusterReport, 'applications'>): string {
-  const all = Object.entries(applications)
-  if (all.length === 0) return 'No applications are running yet.'
+export function applicationsSummary(report: Report): string {
+  const all = userApplications(report)
+  if (all.length === 0) {
+    const counts = {
+      schedule: Object.keys(report.applications).length,
+      topic: Object.keys(report.topics ?? {}).length,
+    }
+    const used = Object.entries(counts).flatMap(([noun, n]) => (n === 0 ? [] : plural(n, noun)))
+    return used.length === 0
+      ? 'No applications are running yet.'
+      : `The cluster has ${list(used)}, and no applications.`
+  }
   const unserved = all.filter(([, { nodes }]) => nodes.length === 0).map(([name]) => name)
   const [worst] = all.toSorted(([, a], [, b]) => b.budgetUsed - a.budgetUsed)
   const budget =

@@ -28,15 +28,12 @@ export function runningFacts(
   )
   const schedules = served.filter(isSchedule).map((name) => name.slice(schedulePrefix.length))
   const stored = jobs?.hasStoredSchedules ? 'stored schedules in the database' : ''
-  const locks = sum(present.map(({ locksHeld }) => locksHeld))
+  const locks = sum(
+    present.map(({ locksHeld = 0, scheduleLocksHeld = 0 }) => locksHeld - scheduleLocksHeld),
+  )
   const atLeast = present.some(({ locksHeld }) => locksHeld === undefined) ? 'at least ' : ''
   const keys = sum(Object.values(report.state ?? {}).map(({ entries }) => entries))
-  return [
-    {
-      term: 'Applications',
-      href: '#applications',
-      text: named(served.filter((name) => !isSchedule(name))) || 'none yet',
-    },
+  const features = [
     { term: 'Jobs', href: '#jobs', text: jobs === null ? '' : describeJobs(jobs) },
     {
       term: 'Schedules',
@@ -46,6 +43,17 @@ export function runningFacts(
     { term: 'Locks', href: '#locks', text: locks === 0 ? '' : `${atLeast}${count(locks)} held` },
     { term: 'Topics', href: '#topics', text: named(Object.keys(report.topics ?? {})) },
     { term: 'State', href: '#state', text: keys === 0 ? '' : `${plural(keys, 'key')} in memory` },
+  ].filter(({ text }) => text !== '')
+  return [
+    {
+      term: 'Applications',
+      href: '#applications',
+      // An app that uses only topics, schedules or locks lacks nothing.
+      text:
+        named(served.filter((name) => !isSchedule(name))) ||
+        (features.length === 0 ? 'none yet' : ''),
+    },
+    ...features,
     {
       term: 'Version',
       href: '#nodes',

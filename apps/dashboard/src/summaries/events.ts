@@ -4,14 +4,7 @@ import { duration, text } from '../format/quantities.ts'
 /** The window of the summary, matching the history that nodes retain. */
 const recentMs = 900_000
 
-/** Names the start of a failure's timing. No node knows when another one stopped. */
-function firstEvidence({ node, stoppedAtMs, suspectedAtMs, failedAtMs }: Failure): string {
-  if (stoppedAtMs === failedAtMs) return `the moment ${node} was declared failed`
-  if (stoppedAtMs === suspectedAtMs) return `the moment ${node} was suspected`
-  return `the last recorded contact with ${node}`
-}
-
-/** Summarizes the events: `It took 5.0 s from the last recorded contact with shop-2 until it was declared failed.` */
+/** Summarizes the events: `It took 0.9 s from the moment shop-2 was suspected until it was declared failed.` */
 export function eventsSummary(
   timeline: readonly TimelineEvent[],
   failures: readonly Failure[],
@@ -19,14 +12,16 @@ export function eventsSummary(
 ): string {
   const failure = failures.at(-1)
   if (failure !== undefined && nowMs - failure.failedAtMs <= recentMs) {
-    const { node, stoppedAtMs, failedAtMs, movedAtMs } = failure
-    const since = firstEvidence(failure)
+    const { node, suspectedAtMs, failedAtMs, movedAtMs } = failure
+    // No node knows when another one stopped. An idle node reports rarely, so its last report can be much older.
+    const startMs = suspectedAtMs ?? failedAtMs
+    const since = `the moment ${node} was ${suspectedAtMs === null ? 'declared failed' : 'suspected'}`
     if (movedAtMs != null) {
-      const took = text(duration(movedAtMs - stoppedAtMs))
+      const took = text(duration(movedAtMs - startMs))
       return `It took ${took} from ${since} until its last request was rerouted.`
     }
-    if (failedAtMs === stoppedAtMs) return `${node} was declared failed.`
-    const took = text(duration(failedAtMs - stoppedAtMs))
+    if (failedAtMs === startMs) return `${node} was declared failed.`
+    const took = text(duration(failedAtMs - startMs))
     return `It took ${took} from ${since} until it was declared failed.`
   }
   const recent = timeline.filter(({ atMs }) => nowMs - atMs <= recentMs).length

@@ -58,8 +58,18 @@ export function locksLead(report: LockReport, search: string): { title: string; 
   }
 }
 
+/** Whether the locks are in the development profile's file, which the user does not know as a database. */
+export function isLockFile(store: string | null): boolean {
+  return store !== null && /[\\/]locks\.db$/.test(store)
+}
+
 export function backendSummary(backend: NonNullable<LockReport['backend']>): string {
   const { store, voters, problem } = backend
+  if (isLockFile(store)) {
+    return problem === null
+      ? 'The development profile keeps locks in a file on this machine.'
+      : 'Restore access to the file. Locks resume by themselves.'
+  }
   if (store !== null) {
     return problem === null
       ? 'The database is responding.'

@@ -47,14 +47,19 @@ export function workOf(
   return work.length === 0 ? 'runs no application' : `runs ${list(work)}`
 }
 
-/** The same for a label in the diagram: the name of the node's only application if it fits, or else a count. */
+/**
+ * The same for a label in the diagram: the name of the node's only application if it fits, or else a count.
+ * Schedules are counted only on a node without applications.
+ */
 export function shortWorkOf(
   name: string,
   report: Pick<ClusterReport, 'applications'>,
   fits: (label: string) => boolean,
 ): string {
-  const [first, ...others] = applicationsOn(name, report)
-  if (first === undefined) return 'no application'
+  const served = applicationsOn(name, report)
+  const [first, ...others] = served.filter((application) => !isSchedule(application))
+  if (first === undefined)
+    return served.length === 0 ? 'no application' : plural(served.length, 'schedule')
   const named = `runs ${first}`
   return others.length === 0 && fits(named) ? named : plural(others.length + 1, 'application')
 }

@@ -1,6 +1,6 @@
 import type { LockReport } from '@nodosum/admin'
 import { expect, it } from 'vitest'
-import { locksLead } from '../../src/summaries/locks.ts'
+import { backendSummary, locksLead } from '../../src/summaries/locks.ts'
 import { recordLocks } from '../recorded-locks.ts'
 
 const healthy = recordLocks(['shop-1', 'shop-2', 'shop-3'])
@@ -23,4 +23,12 @@ it.each<[string, Partial<LockReport>]>([
   ],
 ])('leads with "%s"', (title, changes) => {
   expect(locksLead({ ...healthy, ...changes }, '').title.replaceAll('\u00a0', ' ')).toBe(title)
+})
+
+it('does not call the lock file of the development profile a database', () => {
+  const summary = (store: string): string => backendSummary({ ...backend, store, problem: null })
+  expect(summary('/app/.nodosum/locks.db')).toMatch(
+    /^The development profile keeps locks in a file/,
+  )
+  expect(summary('PostgreSQL')).toBe('The database is responding.')
 })

@@ -8,7 +8,7 @@ import { runningFacts } from '../../src/summaries/cluster.ts'
 import { eventsSummary } from '../../src/summaries/events.ts'
 import { stuckRuns } from '../../src/summaries/jobs.ts'
 import { linksSummary } from '../../src/summaries/links.ts'
-import { nodesSummary, workOf } from '../../src/summaries/nodes.ts'
+import { nodesSummary, shortWorkOf, workOf } from '../../src/summaries/nodes.ts'
 import { requestsSummary } from '../../src/summaries/requests.ts'
 import { tabTitle } from '../../src/summaries/tab-title.ts'
 import { recordCluster, type Scene } from '../recorded-cluster.ts'
@@ -79,11 +79,27 @@ describe('the summary of', () => {
     const answer = (nowMs: number, failures = failuresIn(timeline)): string =>
       plain(eventsSummary(timeline, failures, nowMs))
     expect(answer(failed.atMs)).toBe(
-      'It took 5.0 s from the last recorded contact with shop-2 until its last request was rerouted.',
+      'It took 3.9 s from the moment shop-2 was suspected until its last request was rerouted.',
     )
     const early = failuresIn(timeline).map((failure) => ({ ...failure, movedAtMs: null }))
     expect(answer(failed.atMs, early)).toMatch(/until it was declared failed\.$/)
     expect(answer(failed.atMs + 3_600_000)).toBe('No events in the last 15 min.')
+  })
+
+  it('Events does not count the time in which an idle node had nothing to report', () => {
+    const kill = {
+      node: 'b',
+      stoppedAtMs: 0,
+      suspectedAtMs: 5_200,
+      failedAtMs: 6_100,
+      movedAtMs: null,
+    }
+    expect(plain(eventsSummary([], [kill], 7_000))).toMatch(
+      /^It took (900 ms|0\.9 s) from the moment b was suspected until it was declared failed\.$/,
+    )
+    expect(eventsSummary([], [{ ...kill, suspectedAtMs: null }], 7_000)).toBe(
+      'b was declared failed.',
+    )
   })
 
   it('the delivery totals reports unknown outcomes and missing nodes', () => {
@@ -107,6 +123,35 @@ describe('the summary of', () => {
       'Locks: at least 2 held',
       'Version: 2.14.0',
     ])
+  })
+
+  it('a cluster counts schedules apart from applications and locks', () => {
+    const row = { ...(well.applications.payments as ApplicationRow), nodes: ['shop-1'] }
+    const overview = (applications: typeof well.applications, locksHeld: number): string[] => {
+      const nodes = { 'shop-1': { ...well.nodes['shop-1'], locksHeld, scheduleLocksHeld: 2 } }
+      const report = { ...well, applications, nodes } as typeof well
+      return [
+        ...runningFacts(report, null).map(({ term, text }) => `${term}: ${text}`),
+        shortWorkOf('shop-1', report, () => true),
+        applicationsSummary(report),
+      ].map(plain)
+    }
+    const schedules = { 'schedule.digest': row, 'schedule.prune': row }
+    expect(overview(schedules, 2)).toEqual([
+      'Schedules: digest and prune',
+      'Version: 2.14.0',
+      '2 schedules',
+      'The cluster has 2 schedules, and no applications.',
+    ])
+    expect(overview({ ...schedules, mail: row }, 3)).toEqual([
+      'Applications: mail',
+      'Schedules: digest and prune',
+      'Locks: 1 held',
+      'Version: 2.14.0',
+      'runs mail',
+      'mail is running.',
+    ])
+    expect(overview({}, 2)[0]).toBe('Applications: none yet')
   })
 
   it('the tab begins with the state', () => {

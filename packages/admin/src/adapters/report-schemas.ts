@@ -86,6 +86,7 @@ export const nodeRow: z.ZodType<NodeRow> = z.object({
   p99Ms: z.number().nullable(),
   running: count.nullable(),
   locksHeld: count.optional(),
+  scheduleLocksHeld: count.optional().describe('The part of locksHeld that belongs to schedules'),
   isHub: z.boolean().optional().describe('Set on a current hub'),
   hubs: hubRow.optional().describe('Absent unless the node responds and has the option hubs'),
   startedAtMs: at.nullable(),

@@ -111,6 +111,8 @@ export interface NodeRow extends ProcessFacts {
   readonly running: number | null
   /** The locks and singletons that it holds. Older versions do not report it. */
   readonly locksHeld?: number | undefined
+  /** The part of `locksHeld` that plans and runs schedules. Absent if it is 0, or if an older version reports. */
+  readonly scheduleLocksHeld?: number | undefined
   /** Set on a current hub. */
   readonly isHub?: boolean | undefined
   /** Its sessions through hubs, and what it forwards. Absent unless it responds and has the option `hubs`. */

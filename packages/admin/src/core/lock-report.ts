@@ -77,6 +77,18 @@ interface NodeReason {
 /** Keeps a node's response within earlier releases' default limit of 10,000 values per message. */
 export const locksMax = 200
 
+/** The lock of a schedule's planner, or of one of its runs. */
+const scheduleLock = /^(singleton\/nodosum\.schedule|nodosum\.schedule\.run)\//
+
+export function countHeldLocks(locks: readonly LockActivity[]): {
+  readonly locksHeld: number
+  readonly scheduleLocksHeld: number
+} {
+  const held = locks.filter(({ lease }) => lease !== null)
+  const ofSchedules = held.filter(({ name }) => scheduleLock.test(name))
+  return { locksHeld: held.length, scheduleLocksHeld: ofSchedules.length }
+}
+
 /** Selects the most relevant of a node's locks whose names contain `search`. */
 export function toLockPage({ locks, problem }: NodeLockActivity, search: string): LockPage {
   const matching = locks.filter(({ name }) => name.includes(search))

@@ -121,6 +121,8 @@ function nodeRow(input: MergeInput, member: SeenMember): NodeRow {
     p99Ms: isResponding ? known.p99Ms : null,
     running: isResponding ? sumOf(applications, 'running') : null,
     ...(isResponding && report?.locksHeld !== undefined && { locksHeld: report.locksHeld }),
+    ...(isResponding &&
+      report?.scheduleLocksHeld && { scheduleLocksHeld: report.scheduleLocksHeld }),
     ...(isHub && { isHub }),
     ...(hubs && { hubs }),
     startedAtMs: report?.startedAtMs ?? null,

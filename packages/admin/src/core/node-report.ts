@@ -25,6 +25,8 @@ export interface NodeReport {
   readonly localJobs?: number
   /** The locks and singletons that it holds. Older versions do not report it. */
   readonly locksHeld?: number
+  /** The part of `locksHeld` that plans and runs schedules. Older versions do not report it. */
+  readonly scheduleLocksHeld?: number
   /** The state of each member as this node sees it. */
   readonly sees: Readonly<Record<string, MemberState>>
   readonly room: ResourceUsage

@@ -2,6 +2,7 @@ import type { Scheduler, TimerHandle } from '@nodosum/kernel'
 import { EventRing } from '../core/event-ring.ts'
 import { eventText, handlerFailureText } from '../core/event-text.ts'
 import { LinkHistory } from '../core/link-history.ts'
+import { countHeldLocks } from '../core/lock-report.ts'
 import type { LinkReport, NodeReport, OfferedAction } from '../core/node-report.ts'
 import type {
   HistoryPush,
@@ -99,9 +100,8 @@ export class NodeRecorder {
     const samplesAfter = isSameBoot ? Number(request.samplesAfter) || 0 : 0
     const eventsAfter = isSameBoot ? Number(request.eventsAfter) || 0 : 0
     const lastOf = Array.isArray(request.lastOf) ? (request.lastOf as readonly string[]) : []
-    const locksHeld = node.quorum?.activity().locks.filter(({ lease }) => lease !== null).length
     return {
-      report: { ...this.#report(node), locksHeld: locksHeld ?? 0 },
+      report: { ...this.#report(node), ...countHeldLocks(node.quorum?.activity().locks ?? []) },
       links: request.links ? this.#linkReports(node) : null,
       samples: this.#samples && packSamples(this.#samples, samplesAfter, this.#lastSecond),
       events: this.events.after(eventsAfter),

@@ -2,7 +2,7 @@ import type { LockReport } from '@nodosum/admin'
 import { clock } from '../../format/times.ts'
 import { NodeName } from '../../parts/node-name.tsx'
 import { Section } from '../../parts/section.tsx'
-import { backendSummary, byReason } from '../../summaries/locks.ts'
+import { backendSummary, byReason, isLockFile } from '../../summaries/locks.ts'
 
 const voterStates = {
   voting: { mark: 'alive', text: 'voting' },
@@ -17,7 +17,7 @@ export function LockBackend({ report: { backend, failing, atMs } }: { report: Lo
   return (
     <Section
       id="backend"
-      title={store === null ? 'Voters' : 'Database'}
+      title={store === null ? 'Voters' : isLockFile(store) ? 'Lock file' : 'Database'}
       summary={backendSummary(backend)}
       note={
         <p class="small soft">
