@@ -9,6 +9,8 @@ import {
   postgresStore,
   type StoreSource,
 } from '../../packages/store/src/index.ts'
+import { finishMigrations } from '../../packages/store/src/postgres/late-migrations.ts'
+import { PostgresConnection } from '../../packages/store/src/postgres/postgres-connection.ts'
 import {
   migrations,
   postgresSchema,
@@ -170,6 +172,25 @@ it('replaces an interrupted index in the background, holding no connection besid
       `SELECT indisvalid FROM pg_index WHERE indrelid = 'nodosum.dead_letters'::regclass AND NOT indisprimary`,
     ),
   ).toEqual([{ indisvalid: true }])
+})
+
+it('leaves the migration to a node whose index build has outlasted its lease', async () => {
+  const { pool, schema, sql, begin } = await database()
+  await sql(`INSERT INTO nodosum.locks VALUES ('', 'migration', '', '', now() - interval '1 s')`)
+  const connection = new PostgresConnection(pool, 10_000)
+  const run = connection.run.bind(connection)
+  const wasElected: boolean[] = []
+  let build: Awaited<ReturnType<typeof begin>> | undefined
+  vi.spyOn(connection, 'run').mockImplementation(async (text, ...rest) => {
+    const rows = await run(text, ...rest)
+    // A concurrent build holds this lock through several transactions, so the first poll need not see its last one.
+    build ??= await begin('LOCK nodosum.messages IN SHARE UPDATE EXCLUSIVE MODE')
+    if (text.startsWith('INSERT') && wasElected.push(rows.length > 0) === 1)
+      await build.query('COMMIT')
+    return rows
+  })
+  expect(await finishMigrations(pool, connection, `"${schema}"`)).toBe(true)
+  expect(wasElected).toEqual([false, true])
 })
 
 it('reads only the wanted dead letters, also with generic plans', async () => {
