@@ -332,11 +332,11 @@ export const messagingOptions: OptionTable<MessagingOptions> = defineOptions({
         'Maximum concurrent streaming replies between this node and one peer, per application and direction. Unless it is set, it equals `streamsMax`. Further streams are rejected with LIMIT_STREAMS.',
     }),
     streamWindowItems: integer({
-      default: 64,
+      default: 4_096,
       min: 1,
       max: 65_536,
       description:
-        'Maximum items of one streaming reply that are in transit to this node or buffered on it. At the limit, the producer pauses until the consumer reads more.',
+        'Maximum items of one streaming reply that are in transit to this node or buffered on it. A stream starts with a window of at most 64 items, which grows up to this limit while the consumer empties it. When the window is full, the producer pauses until the consumer reads more.',
     }),
     streamWindowBytes: bytes({
       default: 262_144,

@@ -69,6 +69,12 @@ export class HandlerTimeSlice {
     return this.#isStarved
   }
 
+  /** Whether work that has run since `startedMs` has had an equal share of a slice with those who wait. */
+  isShareUsed(startedMs: number): boolean {
+    const others = this.#waiting.size
+    return others > 0 && this.#scheduler.nowMs() - startedMs >= this.#maxMs / (others + 1)
+  }
+
   /** Calls `resume` once, in the next turn or a later one. */
   whenNext(resume: () => void): void {
     this.begin()

@@ -44,6 +44,11 @@ export class StreamPacing {
     if (--this.#waiting === 0) this.#estimate.queueEmptied(nowMs)
   }
 
+  /** Cheap steps seldom wait, so each batch of them counts as one. Otherwise a fast stream would seem slow. */
+  batchEnded(): void {
+    this.#estimate.started()
+  }
+
   /** @param hasTimedOut whether the stream was cut short, so that it needed more steps than it took */
   ended(steps: number, hasTimedOut: boolean): void {
     const needed = Math.min(stepsMax, hasTimedOut ? 2 * Math.max(steps, this.#steps) : steps)

@@ -1,5 +1,9 @@
-import type { NodosumError, TableSizes } from '@nodosum/kernel'
+import type { NodosumError, Scheduler, TableSizes } from '@nodosum/kernel'
 import type { EncodedPayload, PayloadCodec } from '@nodosum/kernel/codec'
+import { ItemWindow, initialWindowItems } from './item-window.ts'
+
+/** A reader that has not waited for this long lets the event loop turn before it gets more items. */
+const readingTurnMaxMs = 100
 
 /** The flow-control window: the most data that may be in transit to a consumer or buffered in it. */
 export interface StreamWindow {
@@ -26,7 +30,11 @@ export class StreamConsumer {
   beganMs: number = -Infinity
   readonly #host: ConsumerHost
   readonly #codec: PayloadCodec
-  readonly #window: StreamWindow
+  readonly #scheduler: Scheduler
+  readonly #limits: StreamWindow
+  readonly #itemWindow: ItemWindow
+  /** When the reader last resumed after a wait. */
+  #resumedMs: number
   #items: EncodedPayload[] = []
   #receivedItems = 0
   #receivedBytes = 0
@@ -38,12 +46,15 @@ export class StreamConsumer {
   #error: NodosumError | null = null
   #wake: (() => void) | null = null
 
-  constructor(host: ConsumerHost, codec: PayloadCodec, window: StreamWindow) {
+  constructor(host: ConsumerHost, codec: PayloadCodec, scheduler: Scheduler, limits: StreamWindow) {
     this.#host = host
     this.#codec = codec
-    this.#window = window
-    this.#grantedItems = window.items
-    this.#grantedBytes = window.bytes
+    this.#scheduler = scheduler
+    this.#limits = limits
+    this.#resumedMs = scheduler.nowMs()
+    this.#itemWindow = new ItemWindow(limits.items, this.#resumedMs)
+    this.#grantedItems = this.#itemWindow.size
+    this.#grantedBytes = limits.bytes
   }
 
   /** Whether an item has arrived, which proves that the handler has started. */
@@ -54,9 +65,14 @@ export class StreamConsumer {
   /** Resolves once an item or the end of the stream is available. Not safe to call concurrently. */
   async answered(): Promise<void> {
     while (this.#items.length === 0 && !this.#isOver) {
+      const emptiedMs = this.#scheduler.nowMs()
+      this.#itemWindow.emptied(this.#takenItems, emptiedMs)
       await new Promise<void>((resolve) => {
         this.#wake = resolve
+        this.#grant()
       })
+      this.#resumedMs = this.#scheduler.nowMs()
+      this.#itemWindow.waited(this.#resumedMs - emptiedMs)
     }
   }
 
@@ -66,7 +82,7 @@ export class StreamConsumer {
   }
 
   countTables(tables: TableSizes): void {
-    tables.add('stream_items', { size: this.#items.length, max: this.#window.items })
+    tables.add('stream_items', { size: this.#items.length, max: this.#limits.items })
   }
 
   /**
@@ -76,6 +92,10 @@ export class StreamConsumer {
    * @throws the error that ended the stream, on every call; `PAYLOAD_INVALID` for an undecodable item
    */
   async take(): Promise<unknown> {
+    if (this.#isTurnDue()) {
+      await new Promise<void>((resolve) => this.#scheduler.immediate(resolve))
+      this.#resumedMs = this.#scheduler.nowMs()
+    }
     await this.answered()
     const item = this.#items.shift()
     if (item === undefined) {
@@ -120,14 +140,24 @@ export class StreamConsumer {
     this.#awake()
   }
 
+  /** A reader that only computes would otherwise block its node until it has read all of a grown window. */
+  #isTurnDue(): boolean {
+    return (
+      this.#takenItems % initialWindowItems === 0 &&
+      this.#itemWindow.size > initialWindowItems &&
+      this.#items.length > 0 &&
+      this.#scheduler.nowMs() - this.#resumedMs >= readingTurnMaxMs
+    )
+  }
+
   /** Grants more credit once half of the window has been consumed, rather than per item. */
   #grant(): void {
     if (this.#isOver) return
-    const items = this.#takenItems + this.#window.items
-    const bytes = this.#takenBytes + this.#window.bytes
+    const items = this.#takenItems + this.#itemWindow.size
+    const bytes = this.#takenBytes + this.#limits.bytes
     const isDue =
-      (items - this.#grantedItems) * 2 >= this.#window.items ||
-      (bytes - this.#grantedBytes) * 2 >= this.#window.bytes
+      (items - this.#grantedItems) * 2 >= this.#itemWindow.size ||
+      (bytes - this.#grantedBytes) * 2 >= this.#limits.bytes
     if (!isDue) return
     this.#grantedItems = items
     this.#grantedBytes = bytes

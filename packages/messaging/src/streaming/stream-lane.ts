@@ -32,6 +32,7 @@ import { CallCost } from '../routing/node-load.ts'
 import type { PeerChannel } from '../session/peer-channel.ts'
 import { decodeHeaders, envelopeBit, plainEnvelope, withTimestamp } from '../wire/envelope.ts'
 import { decodeFailure, type Failure, messageFrame, writeFailure } from '../wire/message-frames.ts'
+import { firstGrant } from './item-window.ts'
 import type { ConsumerHost } from './stream-consumer.ts'
 import { StreamConsumer } from './stream-consumer.ts'
 import type { ProducerHost } from './stream-producer.ts'
@@ -150,7 +151,8 @@ export class StreamLane {
       throw limitReached('ERR_NODOSUM_LIMIT_STREAMS', message, limit)
     }
     const lane = this.#outgoing()
-    const window = { items: options.streamWindowItems, bytes: options.streamWindowBytes }
+    const limits = { items: options.streamWindowItems, bytes: options.streamWindowBytes }
+    const window = { items: firstGrant(limits.items), bytes: limits.bytes }
     const deadline = deadlineMs === null ? 0 : Math.max(1, Math.ceil(deadlineMs))
     const fixed = varintLength(deadline) + varintLength(window.items) + varintLength(window.bytes)
     const length = fixed + 1 + headerLength + payload.bytes.length
@@ -180,7 +182,7 @@ export class StreamLane {
         this.#sendVarints(messageFrame.stop, sequence)
       },
     }
-    const consumer = new StreamConsumer(host, codec, window)
+    const consumer = new StreamConsumer(host, codec, scheduler, limits)
     // A drain waits for a later stream only through the handler that reads it.
     if (!this.#handlers.draining) {
       consumer.beganMs = scheduler.nowMs()
@@ -212,7 +214,7 @@ export class StreamLane {
     else if (type === messageFrame.more) {
       const [call, items, most] = [reader.varint(), reader.varint(), reader.varint()]
       if (!reader.failed) this.#producers.get(call)?.granted(items, most)
-    } else if (type === messageFrame.stop) this.#producers.get(reader.varint())?.stop(null)
+    } else if (type === messageFrame.stop) this.#producers.get(reader.varint())?.consumerStopped()
     else return this.#channel.broken(`unexpected frame type ${type} on a streaming lane`)
     if (reader.failed) this.#channel.broken(`malformed stream frame of type ${type}`)
   }

@@ -159,32 +159,24 @@ export class StreamProducer {
     if (this.#isOver) return void (await iterator.return?.())
     for (;;) {
       await this.#waitForCredit()
-      if (this.#stepStartedMs === null && !this.#beginStep()) await this.#waitForStep()
+      if (this.#stepStartedMs === null) {
+        const givesWay = this.#mustGiveWay()
+        if (givesWay || !this.#beginStep()) await this.#waitForStep(givesWay)
+      }
       if (this.#isOver) return
       const step = await iterator.next()
       this.#endStep()
       if (this.#isOver) return
       if (step.done === true) return this.#end(null)
       await this.#send(step.value)
-      if (this.#sentItems % batchItems === 0) await this.#endBatch()
+      if (this.#sentItems % batchItems === 0) this.#pacing.batchEnded()
       if (this.#isOver) return
     }
   }
 
-  /** Gives way, or a waiting handler would wait one whole time slice for each fast stream ahead of it. */
-  async #endBatch(): Promise<void> {
-    const { turn, scheduler } = this.#deps
-    this.#pacing.batchEnded()
-    if (this.#isOver || !turn.isShareUsed(this.#resumedMs)) return
-    let isNext = false
-    const next = (): void => {
-      isNext = true
-      this.resume()
-    }
-    turn.whenNext(next)
-    while (!this.#isOver && !isNext) await this.#waitForCapacity()
-    turn.forget(next)
-    this.#resumedMs = scheduler.nowMs()
+  /** Without giving way, each fast stream would delay a waiting handler by a whole time slice. */
+  #mustGiveWay(): boolean {
+    return this.#sentItems % batchItems === 0 && this.#deps.turn.isShareUsed(this.#resumedMs)
   }
 
   /** Begins a step, unless handlers have used up this turn of the event loop or the method's share of it. */
@@ -209,8 +201,12 @@ export class StreamProducer {
     this.#pacing.pacer.finished(startedMs)
   }
 
-  /** Waits until a step has begun, or the stream is over. */
-  async #waitForStep(): Promise<void> {
+  /**
+   * Waits until a step has begun, or the stream is over.
+   *
+   * @param givesWay queues behind the handlers that wait for a later turn, even if this one has time left
+   */
+  async #waitForStep(givesWay = false): Promise<void> {
     const { turn, scheduler } = this.#deps
     const { pacer } = this.#pacing
     const wait = (): void => {
@@ -220,7 +216,8 @@ export class StreamProducer {
     const retry = (): void => (this.#beginStep() ? this.resume() : wait())
     if (this.#isOver) return
     this.#pacing.waitBegan(scheduler.nowMs())
-    wait()
+    if (givesWay) turn.whenNext(retry)
+    else wait()
     while (!this.#isOver && this.#stepStartedMs === null) await this.#waitForCapacity()
     this.#resumedMs = scheduler.nowMs()
     this.#pacing.waitEnded(this.#stepStartedMs !== null, this.#resumedMs)

@@ -110,9 +110,14 @@ describe('a streaming reply', () => {
     // Numbers from 65,536 on are five bytes each.
     const { calls } = pair(count, { streamWindowBytes: 1_024, streamWindowItems: 65_536 })
     const stream = calls.stream(shop.count, { from: 65_536, to: 1_000_000 }, toB)
-    await stream.next()
-    await settle()
-    expect(given.length).toBe(Math.ceil(1_024 / 5))
+    let aheadMax = 0
+    for (let taken = 1; taken <= 250; taken++) {
+      await stream.next()
+      // The first items are read at once, so that the item window outgrows the byte window.
+      if (taken > 100) await settle()
+      aheadMax = Math.max(aheadMax, given.length - taken)
+    }
+    expect(aheadMax).toBe(Math.ceil(1_024 / 5))
     await stream.return?.()
   })
 
