@@ -18,6 +18,7 @@ import {
   readAtomic,
 } from './atomic-messages.ts'
 import { AtomicParticipant, type HeldMessage } from './atomic-participant.ts'
+import { DecisionQueue } from './decision-queue.ts'
 import { Decisions } from './decisions.ts'
 
 interface LocalNode {
@@ -27,7 +28,7 @@ interface LocalNode {
   /** The internal application that carries two-phase commit and stores undecided messages. */
   readonly application: string
   readonly registers: Pick<Registers, 'change'>
-  readonly options: Pick<QuorumOptions, 'valueBytesMax'>
+  readonly options: Pick<QuorumOptions, 'valueBytesMax' | 'pendingMax' | 'attemptMs'>
   readonly messageBytesMax: number
   readonly scheduler: Scheduler
   readonly logger: Logger
@@ -66,7 +67,8 @@ export class AtomicBroadcasts {
     const { messaging, options } = dependencies
     const { process, registers, scheduler, logger } = node
     this.#codec = new PayloadCodec({ ...decodeLimits, bytesMax: node.messageBytesMax })
-    const decisions = new Decisions(registers, scheduler, node.options.valueBytesMax)
+    const queue = new DecisionQueue(registers, scheduler, node.options)
+    const decisions = new Decisions(queue, scheduler, node.options.valueBytesMax)
     this.#decisions = decisions
     const application = messaging.application(this.#node.application)
     const ask = (node: string, request: AtomicRequest, leftMs: number): Promise<unknown> =>

@@ -51,6 +51,12 @@ export const decisionsKeptMs = 691_200_000
 const concludeMs = 1_000
 const retryDelayMs = 100
 
+/**
+ * The share of its deadline that a broadcast must have left when its turn comes. Under overload, each would otherwise
+ * begin just before its deadline, and none would commit.
+ */
+const leftShareMin = 0.25
+
 /** Errors that guarantee that the register is unchanged. */
 const nothingChanged: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   'ERR_NODOSUM_NO_QUORUM',
@@ -117,23 +123,22 @@ export class AtomicCoordinator<Message> {
     for (let probes = 1; ; probes += 1) {
       this.#moves += 1
       this.#placement = nextPlacement(this.#dependencies.process, this.#moves, probes)
-      // Pass an expired deadline to the last probe, so that it throws if its register is full.
-      const id = await this.#tryOpen(deadlineMs, probes < probesMax ? endMs : 0)
+      const id = await this.#tryOpen(deadlineMs, endMs, probes >= probesMax)
       if (id !== null) return id
     }
   }
 
   /** Returns null if the current register is full and there is time until `endMs` to try another. */
-  async #tryOpen(deadlineMs: number, endMs: number): Promise<string | null> {
+  async #tryOpen(deadlineMs: number, endMs: number, isLast = false): Promise<string | null> {
     const { decisions, scheduler } = this.#dependencies
     this.#count += 1
     const id = transactionId(this.#placement, this.#count, scheduler.wallMs() + decisionsKeptMs)
     try {
-      await decisions.open(id, deadlineMs)
+      await decisions.open(id, deadlineMs, endMs - deadlineMs * leftShareMin)
       return id
     } catch (error) {
       if (!isRegisterFull(error)) this.#abort(id, [])
-      else if (scheduler.nowMs() < endMs) return null
+      else if (!isLast && scheduler.nowMs() < endMs) return null
       throw aborted(error, null)
     }
   }

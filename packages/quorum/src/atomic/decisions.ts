@@ -1,7 +1,8 @@
 import { type Clock, NodosumError } from '@nodosum/kernel'
+import type { Change } from '../core/attempt.ts'
 import { DecisionLog, type TransactionState } from '../core/decision-log.ts'
 import { readTransactionId } from '../core/transaction-id.ts'
-import type { Registers } from '../voters/registers.ts'
+import type { DecisionRegisters } from './decision-queue.ts'
 
 /** How long a transaction may stay open past its deadline. Must exceed the clock skew between nodes. */
 const openMarginMs = 60_000
@@ -11,24 +12,28 @@ const openMarginMs = 60_000
  * or abort wins. Every method rejects with the errors of `Registers.change`.
  */
 export class Decisions {
-  readonly #registers: Pick<Registers, 'change'>
+  readonly #registers: DecisionRegisters
   readonly #clock: Clock
   readonly #bytesMax: number
 
   /** @param bytesMax maximum size of a register value */
-  constructor(registers: Pick<Registers, 'change'>, clock: Clock, bytesMax: number) {
+  constructor(registers: DecisionRegisters, clock: Clock, bytesMax: number) {
     this.#registers = registers
     this.#clock = clock
     this.#bytesMax = bytesMax
   }
 
-  /** @throws `LIMIT_PENDING` with `details.register` if the register is full */
-  async open(id: string, deadlineMs: number): Promise<void> {
+  /**
+   * @param startByMs the monotonic time until which it may wait for its turn
+   * @throws `LIMIT_PENDING` after that time, and with `details.register` if the register is full
+   */
+  async open(id: string, deadlineMs: number, startByMs: number = Infinity): Promise<void> {
     const untilMs = this.#clock.wallMs() + deadlineMs + openMarginMs
-    await this.#change(id, (log) => {
+    const edit = (log: DecisionLog): boolean => {
       log.set(id, 'open', untilMs)
       return true
-    })
+    }
+    await this.#change(id, edit, startByMs)
   }
 
   /** Returns false if the transaction was already aborted. */
@@ -67,16 +72,21 @@ export class Decisions {
   }
 
   /** @param edit returns whether it changed the log; may run several times */
-  async #change(id: string, edit: (log: DecisionLog) => boolean): Promise<TransactionState> {
+  async #change(
+    id: string,
+    edit: (log: DecisionLog) => boolean,
+    startByMs?: number,
+  ): Promise<TransactionState> {
     const { register } = parseId(id)
-    const { now } = await this.#registers.change(register, ({ value }) => {
+    const change: Change = ({ value }) => {
       const log = new DecisionLog(value)
       if (!edit(log)) return undefined
       const bytes = log.encode(this.#clock.wallMs())
       if (bytes.length <= this.#bytesMax || log.stateOf(id) !== 'open') return bytes
       const message = `too many atomic broadcasts are undecided or await a member (layers.quorum.valueBytesMax is ${this.#bytesMax})`
       throw new NodosumError('ERR_NODOSUM_LIMIT_PENDING', message, { details: { register } })
-    })
+    }
+    const { now } = await this.#registers.change(register, change, startByMs)
     // Return the stored state: an earlier attempt may have taken effect instead of the last `edit` call.
     return new DecisionLog(now.value).stateOf(id)
   }
