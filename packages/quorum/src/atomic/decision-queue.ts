@@ -1,5 +1,5 @@
 import { type Clock, isNodosumError, NodosumError } from '@nodosum/kernel'
-import type { Changed } from '../backends/backend.ts'
+import type { Backend, Changed } from '../backends/backend.ts'
 import type { Change } from '../core/attempt.ts'
 import type { QuorumOptions } from '../options.ts'
 
@@ -30,7 +30,7 @@ type Limits = Pick<QuorumOptions, 'pendingMax' | 'attemptMs'>
  * Opening more would pass a burst on to the members, which hold a limited number of messages.
  */
 export class DecisionQueue implements DecisionRegisters {
-  readonly #registers: DecisionRegisters
+  readonly #registers: Pick<Backend, 'change'>
   readonly #clock: Clock
   readonly #limits: Limits
   /** By register, while a change of it is in flight. */
@@ -38,7 +38,7 @@ export class DecisionQueue implements DecisionRegisters {
   /** The unfinished edits of all registers. Opens have a limit of their own, so that they crowd out no commit. */
   readonly #pending = { opens: 0, others: 0 }
 
-  constructor(registers: DecisionRegisters, clock: Clock, limits: Limits) {
+  constructor(registers: Pick<Backend, 'change'>, clock: Clock, limits: Limits) {
     this.#registers = registers
     this.#clock = clock
     this.#limits = limits
