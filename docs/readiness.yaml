@@ -288,6 +288,7 @@ requirements:
     where: packages/quorum/src/atomic/atomic-coordinator.ts
     tests:
       - packages/quorum/test/atomic.test.ts
+      - packages/quorum/test/decision-queue.test.ts
       - tests/locks/atomic-broadcasts.test.ts
       - tests/locks/atomic-postgres.test.ts
       - packages/quorum/test/decisions.test.ts
@@ -919,6 +920,7 @@ requirements:
     tests:
       - tests/deploys/drain.test.ts
       - tests/jobs/shutdown.test.ts
+      - tests/jobs/leaving-workers.test.ts
       - chaos/test/ordinary-day/virtual-day.test.ts
       - chaos/test/ordinary-day/real-day.test.ts
       - packages/nodosum/test/testing/test-cluster.test.ts

@@ -25,6 +25,8 @@ export interface HandlesRequest {
   readonly method: string | null
   /** Asks for all such methods instead, each with whether it is a `job()`. Earlier releases ignore it. */
   readonly listsAll?: true
+  /** Asks for a `WorkerReport` instead. Earlier releases ignore it. */
+  readonly withState?: true
 }
 
 /** A job that was rejected before its handler. */

@@ -10,6 +10,8 @@ const shutdownCodes: ReadonlySet<string> = new Set<ErrorCode>([
 
 /** How far this worker's shutdown has come. A node can close without the earlier steps. */
 export class WorkerDrain {
+  /** The node will close, but may still be closing its server. It takes only jobs that no other worker can run. */
+  isLeaving = false
   /** Attempts move to other workers at their next step. */
   isDraining = false
   /** The drain's deadline has passed. No job starts or succeeds any more. */

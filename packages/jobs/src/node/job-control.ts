@@ -17,6 +17,7 @@ import type { ResultRequest } from '../waiters/job-reporter.ts'
 import type { WatchRequest } from '../waiters/job-watches.ts'
 import { isolationMax, type JobMessage, sendWake, type Want } from '../workers/job-channel.ts'
 import type { LocateReply, LocateRequest } from '../workers/job-locator.ts'
+import type { WorkerReport } from '../workers/leaving-workers.ts'
 import type { PermitRequest } from '../workers/permit-ledger.ts'
 import type { RateLimitedRequest } from '../workers/worker-status.ts'
 import type { JobEvents } from './job-events.ts'
@@ -48,7 +49,14 @@ type Sender = { readonly from: string; readonly identity: string | null }
 interface JobControlDependencies
   extends Pick<
     JobHost,
-    'self' | 'directory' | 'scheduler' | 'frames' | 'channel' | 'access' | 'handlersOf'
+    | 'self'
+    | 'directory'
+    | 'scheduler'
+    | 'frames'
+    | 'channel'
+    | 'access'
+    | 'handlersOf'
+    | 'onlyEnqueues'
   > {
   readonly stored: OpenStore
   readonly workers: NodeWorkers
@@ -113,7 +121,7 @@ export class JobControl {
       case 'watch':
         return events.watch(request, caller)
       case 'handles':
-        return this.#handles(request)
+        return request.withState ? this.#report(request) : this.#handles(request)
       case 'rate-limited':
         return this.#isRateLimited(request)
       case 'permits':
@@ -138,11 +146,11 @@ export class JobControl {
   }
 
   #wake(message: JobMessage & { readonly kind: 'wake' }): void {
-    const { stored, handlersOf, channel } = this.#dependencies
+    const { stored, drain, handlersOf, channel } = this.#dependencies
     const { application, route, priority } = this.#checked({ ...message, isolation: 0 })
     const handlers = handlersOf(application)
-    if (handlers?.isRunning !== true || handlers.draining || handlers.messagesAreFull)
-      sendWake(channel(), message)
+    const takesJobs = handlers?.isRunning === true && !handlers.draining && !drain.isLeaving
+    if (!takesJobs || handlers.messagesAreFull) sendWake(channel(), message)
     if (handlers?.isRunning)
       stored.outbox?.wake({ ...message, route: String(route), priority: priority | 0 })
   }
@@ -164,6 +172,16 @@ export class JobControl {
     return [...(handlers?.methods ?? [])]
       .filter(([, { kind }]) => kind === 'message')
       .map(([name, handler]) => [name, 'isJob' in handler])
+  }
+
+  #report({ application }: HandlesRequest): WorkerReport {
+    const { drain, workers, handlersOf, onlyEnqueues } = this.#dependencies
+    const handlers = handlersOf(application)
+    if (drain.isLeaving) return { state: 'leaving', methods: [] }
+    if (handlers?.isRunning !== true || drain.isDraining || drain.isOver || onlyEnqueues?.())
+      return { state: 'absent', methods: [] }
+    const isFull = handlers.messagesAreFull || workers.slotsOf(application)?.isHoldingBack
+    return { state: isFull ? 'full' : 'free', methods: handlers.messageMethods }
   }
 
   /** A node without rights must not hold slots. Rejected here, it pushes its jobs, which are then denied. */

@@ -18,6 +18,7 @@ import { isPinnedId, orderingKeyOf } from '../records/job-ids.ts'
 import type { JobStore } from '../store/job-store.ts'
 import { isolationMax, type JobMessage, membersOf, storeMembers } from '../workers/job-channel.ts'
 import { JobLocator, type SoughtJob } from '../workers/job-locator.ts'
+import type { LeavingWorkers } from '../workers/leaving-workers.ts'
 import { MissingMethods } from '../workers/missing-methods.ts'
 import { QueueWorkers, type QueueWorkersDependencies } from '../workers/queue-workers.ts'
 import { WorkerCredits, type WorkerSlot } from '../workers/worker-credits.ts'
@@ -35,6 +36,7 @@ const anonymous = { from: '', identity: null }
 export interface JobSenderDependencies<Call extends JobCall, Letter extends DeadLetterSummary>
   extends JobHost<Call, Letter> {
   readonly lastResort: (application?: string) => boolean
+  readonly leaving: LeavingWorkers
   /** See `KeyReservations.outdated`. */
   readonly outdatedOwners: ReadonlySet<NodeId>
 }
@@ -226,9 +228,10 @@ export class JobSender<Call extends JobCall> implements Workers<Call> {
 
   granted(
     node: NodeId,
-    { application, isolation, count, isUpgraded }: JobMessage & { kind: 'grant' },
+    { application, isolation, count, isUpgraded, isLeaving }: JobMessage & { kind: 'grant' },
   ): void {
     this.#locator.heardFrom(node)
+    if (isLeaving) this.#dependencies.leaving.add(node)
     if (isUpgraded) this.#outdated.delete(node)
     else this.#outdated.add(node)
     this.#credits.get(`${application} ${node} ${isolation}`)?.granted(count)

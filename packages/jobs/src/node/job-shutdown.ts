@@ -13,12 +13,19 @@ interface JobShutdownDependencies {
   readonly drain: WorkerDrain
 }
 
-/** Gives up the jobs of a draining node before the application's close hooks. */
+/** Gives up the jobs of a node that is shutting down. */
 export class JobShutdown {
   readonly #dependencies: JobShutdownDependencies
 
   constructor(dependencies: JobShutdownDependencies) {
     this.#dependencies = dependencies
+  }
+
+  /** Leaves new jobs to the workers that are staying, for each queue that has one. It cannot be undone. */
+  leaveNewJobs(): void {
+    const { stored, drain } = this.#dependencies
+    drain.isLeaving = true
+    stored.outbox?.workersChanged()
   }
 
   /**

@@ -23,6 +23,7 @@ import type { JobQuery } from '../queries/query-table.ts'
 import { stuckJobProblems } from '../stats/stuck-jobs.ts'
 import { HandlerWaits } from '../waiters/handler-waits.ts'
 import { type JobChannel, withLoopback } from '../workers/job-channel.ts'
+import { LeavingWorkers } from '../workers/leaving-workers.ts'
 import { workerStatus } from '../workers/worker-status.ts'
 import { JobControl } from './job-control.ts'
 import { JobEvents } from './job-events.ts'
@@ -51,6 +52,7 @@ export class NodeJobs<Call extends JobCall, Letter extends DeadLetterSummary> {
   readonly visibleDeadLetters: DeadLetters<Letter>
   readonly #host: JobHost<Call, Letter>
   readonly #events: JobEvents
+  readonly #leaving: LeavingWorkers
   readonly #reservations: KeyReservations
 
   constructor(given: JobHost<Call, Letter>) {
@@ -67,10 +69,21 @@ export class NodeJobs<Call extends JobCall, Letter extends DeadLetterSummary> {
     const host = { ...given, channel }
     const drain = new WorkerDrain((application) => this.#isAwaitedHere(application))
     const { lastResort } = drain
+    const isLeaving = (): boolean => drain.isLeaving
+    const leaving: LeavingWorkers = new LeavingWorkers({
+      ...host,
+      isLeaving,
+      isAwaited: (application) => events.waiters.awaitsAny((id) => id === application),
+      reconsider: (hasChanged) => {
+        stored.outbox?.workersChanged()
+        // A queue without workers is forgotten until a poll finds it again.
+        if (hasChanged) stored.outbox?.wake()
+      },
+    })
     const reservations = new KeyReservations(host, () => stored.sharedId !== null)
     const store: StoreQueries = new StoreQueries(host, () => stored)
     const stored: NodeStore<Call, Letter> = new NodeStore({
-      ...{ ...host, lastResort, outdatedOwners: reservations.outdated },
+      ...{ ...host, lastResort, leaving, outdatedOwners: reservations.outdated },
       countingNode: store.countingNode,
       onJobEvent: (event) => events.publish(event),
       workerStatus: workerStatus(directory, channel, () =>
@@ -79,7 +92,7 @@ export class NodeJobs<Call extends JobCall, Letter extends DeadLetterSummary> {
     })
     const events: JobEvents = new JobEvents(host, stored, lastResort)
     const workers = new NodeWorkers({
-      ...{ ...host, lastResort },
+      ...{ ...host, lastResort, isLeaving },
       registers: () => stored.registers(),
       poolWaitMs: (application) =>
         stored.store?.queues.poolWaitMsBehind?.(application, HandlerWaits.applicationOfCaller) ?? 0,
@@ -115,6 +128,7 @@ export class NodeJobs<Call extends JobCall, Letter extends DeadLetterSummary> {
           }
     this.#host = host
     this.#events = events
+    this.#leaving = leaving
     this.#reservations = reservations
     this.stored = stored
     this.workers = workers
@@ -131,6 +145,11 @@ export class NodeJobs<Call extends JobCall, Letter extends DeadLetterSummary> {
       ...{ ...host, stored, workers, running, drain, events, reservations },
       queries: store,
     })
+  }
+
+  /** Whether this node is about to start or settle jobs. */
+  get hasDueJobs(): boolean {
+    return this.stored.outbox?.hasWork === true || this.#leaving.isDeciding
   }
 
   /** Runs an attempt that `running.create` has made. */
@@ -157,12 +176,14 @@ export class NodeJobs<Call extends JobCall, Letter extends DeadLetterSummary> {
     this.workers.sessionLost(peer)
     this.stored.sender?.sessionLost(peer)
     this.#reservations.sessionLost(peer)
+    this.#leaving.forget(peer)
   }
 
   countTables(tables: TableSizes): void {
     const { stored, running, unusable, workers } = this
     for (const part of [stored, running, unusable, workers, this.#reservations, this.#events])
       part.countTables(tables)
+    this.#leaving.countTables(tables)
   }
 
   /** Claims no more jobs, grants no more slots, and rejects new calls. Running jobs end with their sessions. */
@@ -171,6 +192,7 @@ export class NodeJobs<Call extends JobCall, Letter extends DeadLetterSummary> {
     this.#events.waiters.close(error)
     this.drain.isClosing = true
     this.unusable.close()
+    this.#leaving.close()
     this.workers.close()
   }
 

@@ -18,6 +18,7 @@ interface NodeWorkersDependencies
   extends PermitDependencies,
     Pick<JobHost, 'frames' | 'handlersOf'> {
   readonly lastResort: (application: string) => boolean
+  readonly isLeaving: () => boolean
   poolWaitMs(application: string): number
 }
 

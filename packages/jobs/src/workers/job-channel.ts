@@ -44,6 +44,8 @@ export type JobMessage =
       readonly count: number
       /** Absent if the worker's release cannot run `upgraded` jobs. */
       readonly isUpgraded?: true
+      /** The worker is shutting down, so the slots are only for jobs that no other worker can run. */
+      readonly isLeaving?: true
     }
   /** From a worker to the node that has claimed the job. The values come from `encodeValue`. */
   | {

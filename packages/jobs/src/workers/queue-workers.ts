@@ -2,6 +2,7 @@ import type { ApplicationId, NodeId, QueueName, TimerHandle } from '@nodosum/ker
 import type { Pauses } from '../engine/pauses.ts'
 import type { Route, Slot } from '../engine/workers.ts'
 import { type JobChannel, sendWake, type Wake } from './job-channel.ts'
+import type { LeavingWorkers } from './leaving-workers.ts'
 import type { MissingMethods } from './missing-methods.ts'
 import type { Host } from './ports.ts'
 import type { CreditUser, WorkerCredits } from './worker-credits.ts'
@@ -24,6 +25,7 @@ const ownClaimMs = 5
 export interface QueueWorkersDependencies
   extends Pick<Host, 'self' | 'directory' | 'scheduler' | 'random'> {
   readonly missing: MissingMethods
+  readonly leaving?: LeavingWorkers
   readonly pauses?: Pauses
   /** Whether this node's store and the worker's release can both handle `upgraded` jobs. */
   readonly isUpgraded?: (worker: NodeId) => boolean
@@ -71,7 +73,7 @@ export class QueueWorkers implements Route, CreditUser {
   }
 
   mode(): ReturnType<Route['mode']> {
-    const { self, directory, storePeers, missing, pauses, isUpgraded } = this.#dependencies
+    const { self, directory, storePeers, missing, leaving, pauses, isUpgraded } = this.#dependencies
     const { node, chosen, pinned, open, anonymous, method, upgraded } = this.#route
     if (directory.isJoining === true || (pinned && node !== self)) return 'none'
     if (pauses?.stops(this.#name.application, method)) return 'none'
@@ -89,6 +91,8 @@ export class QueueWorkers implements Route, CreditUser {
     else if (method !== undefined)
       this.#all = missing.without(this.#name.application, method, this.#all)
     if (upgraded && isUpgraded !== undefined) this.#all = this.#all.filter(isUpgraded)
+    if (leaving !== undefined)
+      this.#all = leaving.without(this.#name.application, method, this.#all)
     const peers = anonymous ? [] : storePeers()
     this.#served =
       peers.length === 0

@@ -42,6 +42,8 @@ interface WorkerSlotsDependencies {
   readonly crashes?: CrashIsolation
   /** Whether this node runs the application's jobs although it is draining. */
   readonly lastResort?: (application: string) => boolean
+  /** Whether this node is shutting down. */
+  readonly isLeaving?: () => boolean
   readonly heap?: HeapBudget
   /** See `JobQueues.poolWaitMsBehind`. */
   poolWaitMs?(application: string): number
@@ -73,6 +75,11 @@ export class WorkerSlots {
     this.#guardedUntilMs = dependencies.scheduler.nowMs() + unknownMs
     this.#crashes =
       dependencies.crashes ?? new CrashIsolation(dependencies.scheduler, this.schedule)
+  }
+
+  /** Whether the heap, the connection pool or crash isolation keeps jobs from slots that are free. */
+  get isHoldingBack(): boolean {
+    return this.#recheck !== null
   }
 
   want(sender: NodeId, { isolation, isWanted, count }: Want): void {
@@ -229,7 +236,7 @@ export class WorkerSlots {
   }
 
   #grant(demand: Demand, count: number): void {
-    const { channel } = this.#dependencies
+    const { channel, isLeaving } = this.#dependencies
     const { sender, isolation } = demand
     const grant = {
       kind: 'grant',
@@ -237,6 +244,7 @@ export class WorkerSlots {
       isolation,
       count,
       isUpgraded: true,
+      ...(isLeaving?.() && { isLeaving: true as const }),
     } as const
     demand.isAnswered = true
     // After a failure, the sender's next heartbeat renews its demand.

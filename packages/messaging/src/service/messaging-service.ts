@@ -471,7 +471,7 @@ export class MessagingService {
 
   /** Whether this node is about to start or settle jobs. */
   get hasDueJobs(): boolean {
-    return this.#jobs.stored.outbox?.hasWork === true
+    return this.#jobs.hasDueJobs
   }
 
   /**

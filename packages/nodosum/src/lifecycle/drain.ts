@@ -54,6 +54,8 @@ export async function drain(
   const isClosing = (): boolean => node.isClosing()
   const run = messaging.beginDrain({ deadlineMs, closed: node.closed, isClosing, undone })
   const { leftMs, ended } = run
+  // Other drains can be undone, and have no server to wait for.
+  if (server !== undefined || signalledNodes.has(node)) messaging.jobShutdown.leaveNewJobs()
   const { worker } = layers.ports
   const noticeMaxMs = worker === undefined ? defaultNoticeMs : await worker.beginDrain(deadlineMs)
   if (server !== undefined) {
