@@ -176,7 +176,7 @@ export interface NodeOptions {
   readonly outgoingMiddleware?: readonly OutgoingMiddleware[] | undefined
   /**
    * Error hook (error, call): receives each failure of a handler or its middleware, in the async context of
-   * that handler. Errors that a contract declares are not reported.
+   * that handler. Errors that a contract declares, and aborts of cancelled calls, are not reported.
    */
   readonly onError?: ErrorHook | undefined
   /**
@@ -235,8 +235,8 @@ export interface NodeOptions {
   /** Directory shared by nodes in profile development. Default: one per user and cluster. */
   readonly developmentDirectory?: string | undefined
   /**
-   * A winston logger, or a pino-compatible one: debug, info, warn and error take (fields, message), and child
-   * takes (fields). Default: warnings and errors as JSON lines on stderr.
+   * The winston module, a winston logger, or a pino-compatible one: debug, info, warn and error take (fields,
+   * message), and child takes (fields). Default: warnings and errors as JSON lines on stderr.
    */
   readonly logger?: Logger | undefined
   /** Level of the default logger. Conflicts with logger. Default: warn. */
