@@ -6,7 +6,6 @@ import { isNodosumError, NodosumError, silentLogger } from '@nodosum/kernel'
 import { type SimulatedScheduler, settle, simulatedScheduler } from '@nodosum/testkit'
 import { AtomicCoordinator, type Committed } from '../src/atomic/atomic-coordinator.ts'
 import { AtomicParticipant, type HeldMessage } from '../src/atomic/atomic-participant.ts'
-import { DecisionQueue } from '../src/atomic/decision-queue.ts'
 import { Decisions } from '../src/atomic/decisions.ts'
 import type { Change } from '../src/core/attempt.ts'
 import { DecisionLog } from '../src/core/decision-log.ts'
@@ -225,8 +224,7 @@ export class AtomicWorld {
       await this.#step(process, () => undefined)
       return await result
     }
-    const queue = new DecisionQueue({ change }, this.scheduler, { pendingMax: 16, attemptMs: 400 })
-    return new Decisions(queue, this.scheduler, 4_096)
+    return new Decisions({ change }, this.scheduler, 4_096, { pendingMax: 16, attemptMs: 400 })
   }
 
   async #change(

@@ -3,7 +3,6 @@ import { sleep } from '@nodosum/kernel/internal'
 import { settle, simulatedScheduler } from '@nodosum/testkit'
 import { expect, it } from 'vitest'
 import { AtomicCoordinator } from '../src/atomic/atomic-coordinator.ts'
-import { DecisionQueue } from '../src/atomic/decision-queue.ts'
 import { Decisions } from '../src/atomic/decisions.ts'
 import { StoreBackend } from '../src/backends/store-backend.ts'
 import { quorumOptions } from '../src/options.ts'
@@ -31,8 +30,7 @@ function setUp(tripMs: number) {
   const store = { description: 'the database', read, write } as unknown as LockStore
   const random = seededRandom(1)
   const backend = new StoreBackend({ store, guard: undefined, options, scheduler, random })
-  const queue = new DecisionQueue(backend, scheduler, options)
-  const decisions = new Decisions(queue, scheduler, options.valueBytesMax)
+  const decisions = new Decisions(backend, scheduler, options.valueBytesMax, options)
   const coordinator = new AtomicCoordinator<null>({
     decisions,
     process: bootId,

@@ -203,8 +203,9 @@ const events = {
   'member.restarted': { levels: ['info'], meaning: 'A member restarted as a new process.' },
   'member.suspect': { levels: ['warn'], meaning: 'A member is not responding.' },
   'member.updated': {
-    levels: ['debug'],
-    meaning: "A member's tags, applications or addresses changed.",
+    levels: ['info', 'debug'],
+    meaning:
+      "A member's tags, applications or addresses changed. Only earlier releases log it at `info`.",
   },
   'message.discarded': {
     levels: ['info'],
@@ -334,7 +335,8 @@ const events = {
   'session.redial_failed': { levels: ['debug'], meaning: 'A session could not reconnect.' },
   'session.refused': {
     levels: ['info', 'warn'],
-    meaning: 'A handshake failed; `info` if the peer was only probing.',
+    meaning:
+      'A handshake failed; `info` if the peer disconnected first, as it does after a probe or when both ends have dialed.',
   },
   'singleton.failed': { levels: ['error'], meaning: "A singleton's function threw." },
   'singleton.failing': {

@@ -44,7 +44,9 @@ export class MembershipDiagnostics {
     const { kind, member } = change
     const event = changeEvents[kind]
     const fields = { event, peer_id: member.nodeId }
-    this.#logger[logEvents[event].levels[0]](fields, `member ${describeMember(member)}: ${kind}`)
+    // A member's details change with each schedule and application that it starts.
+    const level = kind === 'updated' ? 'debug' : logEvents[event].levels[0]
+    this.#logger[level](fields, `member ${describeMember(member)}: ${kind}`)
     this.#crashes.memberChanged(this.#clock.nowMs(), change)
   }
 

@@ -18,7 +18,6 @@ import {
   readAtomic,
 } from './atomic-messages.ts'
 import { AtomicParticipant, type HeldMessage } from './atomic-participant.ts'
-import { DecisionQueue } from './decision-queue.ts'
 import { Decisions } from './decisions.ts'
 
 interface LocalNode {
@@ -67,8 +66,7 @@ export class AtomicBroadcasts {
     const { messaging, options } = dependencies
     const { process, registers, scheduler, logger } = node
     this.#codec = new PayloadCodec({ ...decodeLimits, bytesMax: node.messageBytesMax })
-    const queue = new DecisionQueue(registers, scheduler, node.options)
-    const decisions = new Decisions(queue, scheduler, node.options.valueBytesMax)
+    const decisions = new Decisions(registers, scheduler, node.options.valueBytesMax, node.options)
     this.#decisions = decisions
     const application = messaging.application(this.#node.application)
     const ask = (node: string, request: AtomicRequest, leftMs: number): Promise<unknown> =>

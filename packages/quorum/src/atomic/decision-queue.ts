@@ -22,7 +22,7 @@ interface Waiting {
   readonly others: Set<Edit>
 }
 
-type Limits = Pick<QuorumOptions, 'pendingMax' | 'attemptMs'>
+export type QueueLimits = Pick<QuorumOptions, 'pendingMax' | 'attemptMs'>
 
 /**
  * Orders this node's changes of decisions, so that an overload delays only the transactions that have not begun.
@@ -32,13 +32,13 @@ type Limits = Pick<QuorumOptions, 'pendingMax' | 'attemptMs'>
 export class DecisionQueue implements DecisionRegisters {
   readonly #registers: Pick<Backend, 'change'>
   readonly #clock: Clock
-  readonly #limits: Limits
+  readonly #limits: QueueLimits
   /** By register, while a change of it is in flight. */
   readonly #waiting = new Map<string, Waiting>()
   /** The unfinished edits of all registers. Opens have a limit of their own, so that they crowd out no commit. */
   readonly #pending = { opens: 0, others: 0 }
 
-  constructor(registers: Pick<Backend, 'change'>, clock: Clock, limits: Limits) {
+  constructor(registers: Pick<Backend, 'change'>, clock: Clock, limits: QueueLimits) {
     this.#registers = registers
     this.#clock = clock
     this.#limits = limits

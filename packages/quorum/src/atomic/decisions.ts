@@ -2,7 +2,8 @@ import { type Clock, NodosumError } from '@nodosum/kernel'
 import type { Change } from '../core/attempt.ts'
 import { DecisionLog, type TransactionState } from '../core/decision-log.ts'
 import { readTransactionId } from '../core/transaction-id.ts'
-import type { DecisionRegisters } from './decision-queue.ts'
+import type { Registers } from '../voters/registers.ts'
+import { DecisionQueue, type DecisionRegisters, type QueueLimits } from './decision-queue.ts'
 
 /** How long a transaction may stay open past its deadline. Must exceed the clock skew between nodes. */
 const openMarginMs = 60_000
@@ -16,9 +17,18 @@ export class Decisions {
   readonly #clock: Clock
   readonly #bytesMax: number
 
-  /** @param bytesMax maximum size of a register value */
-  constructor(registers: DecisionRegisters, clock: Clock, bytesMax: number) {
-    this.#registers = registers
+  /**
+   * @param bytesMax maximum size of a register value
+   * @param limits lets commits pass the transactions that wait to begin. Without it, changes run in their order.
+   */
+  constructor(
+    registers: Pick<Registers, 'change'>,
+    clock: Clock,
+    bytesMax: number,
+    limits?: QueueLimits,
+  ) {
+    const direct: DecisionRegisters = { change: (key, change) => registers.change(key, change) }
+    this.#registers = limits === undefined ? direct : new DecisionQueue(registers, clock, limits)
     this.#clock = clock
     this.#bytesMax = bytesMax
   }
