@@ -25,3 +25,9 @@ differences:
       ping. The release waited 5 s, so that every call on the connection timed out.
     failures:
       - packages/transport/test/driver/pool-busy-peers.test.ts:192 > a connection on which a call waits > gets all of stallTimeoutMs if the peer has been late
+  - reason: requested change
+    what: >-
+      A stream now starts with a window of at most 64 items, which grows up to streamWindowItems while its reader keeps up.
+      The test raises that option, reads one item, and expects the producer to fill the whole byte window.
+    failures:
+      - packages/messaging/test/streaming/streams.test.ts:115 > a streaming reply > applies backpressure by bytes
