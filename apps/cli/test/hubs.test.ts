@@ -38,6 +38,10 @@ describe('a cluster with hubs', { timeout: 60_000 }, () => {
     from = await cluster.add('shop-4', { relay: false })
     to = await cluster.add('shop-5', { relay: false })
     plain = await cluster.add('shop-6', { hubs: undefined })
+    // The news of the last member may still be on its way to the others.
+    await vi.waitFor(() => {
+      for (const node of [from, to, plain]) expect(node.members()).toHaveLength(6)
+    }, patience)
     via = await vi.waitFor(async () => {
       await from.request(shop.pay, 1, { to: to.id })
       const route = from.metrics().hubs?.routes.find(({ peer }) => peer === to.id)
