@@ -61,7 +61,7 @@ describe('a cluster with hubs', { timeout: 60_000 }, () => {
     expect(rows[plain.id]).not.toHaveProperty('hubs')
     const { stdout } = await run(from, 'members')
     expect(stdout).toMatch(/^NODE .* VERSION +HOST +PID +HUB +FORWARDED$/m)
-    expect(stdout).toMatch(/^shop-1 .* hub +[1-9]\d* records, [\d.]+ k?B$/m)
+    expect(stdout).toMatch(new RegExp(`^${via} .* hub +[1-9]\\d* records, [\\d.]+ k?B$`, 'm'))
     expect(stdout).toMatch(/^shop-4 .* \d+$/m)
   })
 
