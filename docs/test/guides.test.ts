@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { generateSecret } from 'nodosum'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { afterEach, assert, beforeEach, describe, expect, it, vi } from 'vitest'
 import { compiled } from '../../tools/test-support/src/compiled.ts'
 import { freePorts } from '../../tools/test-support/src/free-ports.ts'
 import { onePostgres } from '../../tools/test-support/src/postgres-server.ts'
@@ -71,6 +71,50 @@ async function endOf(child: ChildProcess): Promise<string> {
   if ((child.exitCode ?? child.signalCode) === null) await once(child, 'exit')
   return child.signalCode ?? `exit ${child.exitCode}`
 }
+
+describe("the README's", () => {
+  const [example = '', production = ''] = programsOf('../README.md')
+
+  it('example gets its answers from another process after a kill, and no call fails', async () => {
+    const copies = [start(example), start(example), start(example)]
+    /** Waits until the latest answer of each copy comes from the same one of them. */
+    const ownerAmong = (running: typeof copies) =>
+      vi.waitFor(() => {
+        const pids = running.map(({ printed }) =>
+          printed()
+            .match(/(?<=by process )\d+/g)
+            ?.at(-1),
+        )
+        const owner = running.find(({ child }) => pids.every((pid) => Number(pid) === child.pid))
+        assert(owner, running.map(({ printed }) => printed()).join('\n'))
+        return owner
+      }, startUp)
+
+    const owner = await ownerAmong(copies)
+    owner.child.kill('SIGKILL')
+    const survivors = copies.filter((copy) => copy !== owner)
+    await ownerAmong(survivors)
+    for (const { printed } of survivors) expect(printed()).not.toContain('NodosumError')
+  })
+
+  it('production program forms a cluster with only a secret and an empty database', async () => {
+    const { pool, url } = await postgres()
+    await pool.query('CREATE DATABASE readme TEMPLATE template0')
+    const variables = {
+      DATABASE_URL: url({ database: 'readme' }),
+      NODOSUM_SECRET: generateSecret(),
+      NODOSUM_LISTEN__HOST: '127.0.0.1',
+      NODOSUM_LISTEN__PORT: '0',
+    }
+    const program = `${production}setInterval(() => console.log('members:', node.members().length), 200)`
+    const copies = [start(program, variables), start(program, variables)]
+    for (const { printed } of copies) await expect.poll(printed, startUp).toContain('members: 2')
+    for (const { child, printed } of copies) {
+      child.kill('SIGTERM')
+      expect(await endOf(child), printed()).toBe('SIGTERM')
+    }
+  })
+})
 
 describe('the program in the guide for', () => {
   it('Fastify serves probes and orders, reports errors, and shuts down gracefully', async () => {
@@ -162,19 +206,6 @@ describe('on PostgreSQL', () => {
     const configured = program.replace('new pg.Pool()', `new pg.Pool(${JSON.stringify(config)})`)
     return start(configured, { DATABASE_URL: url() })
   }
-
-  it("the README's production program needs only a secret and a database", async () => {
-    const [, program = ''] = programsOf('../README.md')
-    const { child, printed } = start(`${program}console.log('node started')`, {
-      DATABASE_URL: (await postgres()).url(),
-      NODOSUM_SECRET: generateSecret(),
-      NODOSUM_LISTEN__HOST: '127.0.0.1',
-      NODOSUM_LISTEN__PORT: '0',
-    })
-    await expect.poll(printed, startUp).toContain('node started')
-    child.kill('SIGTERM')
-    expect(await endOf(child), printed()).toBe('SIGTERM')
-  })
 
   it("the outbox guide's program records the payment of its order", async () => {
     const { pool } = await postgres()

@@ -1,4 +1,5 @@
 /** Follows the README and the tutorial in a project that has the all-in-one package. */
+import { doesNotMatch } from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
@@ -13,7 +14,30 @@ export async function followReadme(workspace: string, project: Project): Promise
   const page = readFileSync(join(workspace, 'README.md'), 'utf8')
   await installLibraries(page, project)
   project.write('app.mts', find(page, snippets)[0])
-  await withDev(page, project, (dev) => dev.prints('tea: checked by process'))
+  await withDev(page, project, killOwner)
+}
+
+/** Kills the copy that answers, and follows the answers to a survivor and on to the restarted copy. */
+async function killOwner(dev: Program): Promise<void> {
+  await dev.prints('formed a cluster')
+  const owner = await nextOwner(dev, [])
+  process.kill(owner, 'SIGKILL')
+  const survivor = await nextOwner(dev, [owner])
+  await nextOwner(dev, [owner, survivor])
+  doesNotMatch(dev.output, /NodosumError/)
+}
+
+/** Waits for three new answers in a row from a process that is not among `earlier`, and returns its id. */
+async function nextOwner(dev: Program, earlier: readonly number[]): Promise<number> {
+  const from = dev.output.length
+  const signal = AbortSignal.timeout(50_000)
+  while (!signal.aborted) {
+    const answers = dev.output.slice(from).match(/(?<=checked by process )\d+(?=\n)/g) ?? []
+    const [pid, second, third] = answers.slice(-3).map(Number)
+    if (pid !== undefined && pid === second && pid === third && !earlier.includes(pid)) return pid
+    await setTimeout(100)
+  }
+  throw new Error(`the answers did not move to a new process:\n${dev.output}`)
 }
 
 /** docs/test/tutorial.test.ts covers the browser, the kill and production. */
