@@ -1,23 +1,13 @@
 /** The docs site: the Markdown of docs/, built by VitePress with `npm run docs`. */
-import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { defineConfig } from 'vitepress'
-import { apiPages } from '../../tools/check/src/api/api-pages.ts'
-import { isSiteOnly } from '../../tools/check/src/api/site-pages.ts'
 import { anchorsOf } from '../../tools/check/src/rules/markdown-links.ts'
-import { SourceTree } from '../../tools/check/src/source-tree.ts'
 import { readContents, sidebarOf } from './contents.ts'
 import { renderDiagrams, repository, rewriteLinks, sitePathOf } from './markdown.ts'
 import { searchOptions } from './search.ts'
 
 const docs = join(import.meta.dirname, '..')
 const contents = readContents(docs)
-
-// The layers' API pages must exist before the sidebar and VitePress list the pages.
-const tree = new SourceTree(join(docs, '..'))
-for (const [file, text] of apiPages(tree).pages) {
-  if (isSiteOnly(file)) writeFileSync(join(tree.root, file), text)
-}
 
 export default defineConfig({
   title: 'Nodosum',
@@ -26,10 +16,6 @@ export default defineConfig({
   base: '/nodosum/',
   cacheDir: 'node_modules/.cache/vitepress',
   rewrites: sitePathOf,
-  // GitHub has no copy of an uncommitted page.
-  transformPageData: ({ filePath, frontmatter }) => {
-    if (isSiteOnly(`docs/${filePath}`)) frontmatter.editLink = false
-  },
   // The search index is one chunk, which loads when the search box opens.
   vite: { build: { chunkSizeWarningLimit: 2_000 } },
   markdown: {

@@ -2,7 +2,6 @@
 import { statSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import type { MarkdownEnv, MarkdownRenderer } from 'vitepress'
-import { apiPageAt } from '../../tools/check/src/api/site-pages.ts'
 
 export const repository = 'https://github.com/nodosum/nodosum'
 
@@ -24,18 +23,15 @@ export function siteLinkOf(docs: string, path: string): string {
   return `${repository}/${kind}/main/${file}`
 }
 
-/** Applies `siteLinkOf` to every relative link, and to the URLs of API pages, so that a local site links to its own. */
+/** Applies `siteLinkOf` to every relative link. */
 export function rewriteLinks(md: MarkdownRenderer, docs: string): void {
   md.core.ruler.push('site-links', ({ tokens, env }) => {
     const folder = posix.dirname((env as Partial<MarkdownEnv>).relativePath ?? '')
     for (const token of tokens.flatMap(({ children }) => children ?? [])) {
       const href = token.type === 'link_open' ? token.attrGet('href') : null
-      const [, path, anchor = ''] = /^([^#]+)(#.*)?$/.exec(href ?? '') ?? []
+      const [, path, anchor = ''] = /^([^:#]+)(#.*)?$/.exec(href ?? '') ?? []
       if (path === undefined) continue
-      const page = path.includes(':')
-        ? apiPageAt(path)?.slice('docs/'.length)
-        : posix.join(folder, path)
-      if (page !== undefined) token.attrSet('href', siteLinkOf(docs, page) + anchor)
+      token.attrSet('href', siteLinkOf(docs, posix.join(folder, path)) + anchor)
     }
   })
 }

@@ -67,10 +67,10 @@ it('links to the repository for files that are not pages', () => {
   expect(content).toContain('href="/nodosum/decisions/"')
 })
 
-it('generates the API pages of the layers, and links to its own copies', () => {
+it('has an API page for each package, and links between them', () => {
   const read = (name: string): string => readFileSync(join(built, `api/${name}.html`), 'utf8')
   for (const name of new SourceTree(join(docs, '..')).packages) {
-    expect(read(name).includes(`${repository}/blob/main/docs/api/`), name).toBe(name === 'nodosum')
+    expect(read(name), name).toContain(`${repository}/blob/main/docs/api/${name}.md`)
   }
   expect(read('nodosum')).toContain('href="/nodosum/api/kernel.html#')
 })

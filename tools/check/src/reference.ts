@@ -1,6 +1,6 @@
 /**
- * `npm run reference`: writes the pages that are generated from the code. `--check` only verifies that the
- * committed ones are up to date.
+ * `npm run reference`: writes the pages that are generated from the code. `--check` only verifies that they
+ * are up to date.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -20,8 +20,6 @@ import { poolOptions } from '../../../packages/transport/src/options.ts'
 import { h2Options } from '../../../packages/transport-h2/src/options.ts'
 import { quicOptions } from '../../../packages/transport-quic/src/options.ts'
 import { apiPages } from './api/api-pages.ts'
-import { checkSitePages } from './api/check-site-pages.ts'
-import { isSiteOnly } from './api/site-pages.ts'
 import { capacityPage } from './capacity-page.ts'
 import { metricsPage } from './metrics-page.ts'
 import { withOptionComments } from './option-comments.ts'
@@ -240,7 +238,7 @@ const pages = new Map<string, string>([
 const optionTypes = 'packages/nodosum/src/config/node-options.ts'
 pages.set(optionTypes, withOptionComments(tree.read(optionTypes), nodeOptions.reference()))
 
-report([...api.problems, ...checkSitePages(tree, pages)])
+report(api.problems)
 
 const isCheck = process.argv.includes('--check')
 for (const [file, text] of pages) {
@@ -249,7 +247,6 @@ for (const [file, text] of pages) {
     process.stdout.write(`wrote ${file}\n`)
     continue
   }
-  if (isSiteOnly(file)) continue
   let current = ''
   try {
     current = readFileSync(join(root, file), 'utf8')

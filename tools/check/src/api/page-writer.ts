@@ -3,7 +3,6 @@ import ts from 'typescript'
 import { anchorsOf } from '../rules/markdown-links.ts'
 import { commentOf } from './comment.ts'
 import { DeclarationPrinter } from './declaration.ts'
-import { isSiteOnly, siteUrlOf } from './site-pages.ts'
 
 /** The content of one heading. */
 export interface Item {
@@ -47,7 +46,7 @@ export class PageWriter {
   }
 
   write(): Map<string, string> {
-    return new Map([...this.#pages.keys()].map((page) => [fileOf(page), this.#page(page)]))
+    return new Map([...this.#pages.keys()].map((page) => [`docs/api/${page}.md`, this.#page(page)]))
   }
 
   #page(page: string): string {
@@ -57,7 +56,7 @@ export class PageWriter {
       return `| ${title} | ${links.join(', ')} |`
     })
     const others = [...this.#pages.keys()].flatMap((name) =>
-      name === page ? [] : [`[${name}](${linkTo(name, page)})`],
+      name === page ? [] : [`[${name}](${name}.md)`],
     )
     return `# ${titleOf(page)}
 
@@ -114,18 +113,8 @@ ${sections.map((section) => this.#section(section, page)).join('')}`
 
   #link(item: Item, from: string): string {
     const [page, anchor] = this.#anchors.get(item) ?? ['', '']
-    return `[${item.title}](${linkTo(page, from)}#${anchor})`
+    return `[${item.title}](${page === from ? '' : `${page}.md`}#${anchor})`
   }
-}
-
-function fileOf(page: string): string {
-  return `docs/api/${page}.md`
-}
-
-/** The committed page is also read on GitHub, where the others do not exist. */
-function linkTo(page: string, from: string): string {
-  if (page === from) return ''
-  return isSiteOnly(fileOf(from)) ? `${page}.md` : siteUrlOf(fileOf(page))
 }
 
 function titleOf(page: string): string {

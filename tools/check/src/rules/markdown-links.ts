@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs'
 import { join, posix } from 'node:path'
-import { apiPageAt, isSiteOnly, siteUrlOf } from '../api/site-pages.ts'
 import type { Problem, Rule } from '../rule.ts'
 import type { SourceTree } from '../source-tree.ts'
 
@@ -15,27 +14,13 @@ interface Link {
 }
 
 /** Relative Markdown links point to existing files, and their anchors to existing headings. */
-export const markdownLinks: Rule = {
-  name: 'links between pages',
-  check: (tree) => checkLinks(tree, (link) => !needsSitePages(link)),
-}
+export const markdownLinks: Rule = { name: 'links between pages', check }
 
-/** The same for links to and from uncommitted API pages. `npm run reference` runs it on a tree that has them. */
-export const siteOnlyLinks: Rule = {
-  name: 'links of API pages',
-  check: (tree) => checkLinks(tree, needsSitePages),
-}
-
-function needsSitePages({ file, page }: Link): boolean {
-  return isSiteOnly(file) || isSiteOnly(page)
-}
-
-function checkLinks(tree: SourceTree, isSelected: (link: Link) => boolean): Problem[] {
+function check(tree: SourceTree): Problem[] {
   const anchors = new Map<string, readonly string[]>()
   return tree.files
     .filter((file) => file.endsWith('.md'))
     .flatMap((file) => linksOf(tree, file))
-    .filter(isSelected)
     .flatMap((link) => {
       const message = brokenLink(tree, link, anchors)
       return message === undefined ? [] : [{ file: link.file, line: link.line, message }]
@@ -61,21 +46,17 @@ function linksOf(tree: SourceTree, file: string): Link[] {
 }
 
 function pageAt(path: string, from: string): string | undefined {
-  if (/^[a-z]+:/.test(path)) return apiPageAt(path)
+  if (/^[a-z]+:/.test(path)) return undefined
   return path === '' ? from : posix.join(posix.dirname(from), path)
 }
 
 /** @param anchors a cache by page, because thousands of links point to a few long pages */
 function brokenLink(
   tree: SourceTree,
-  { file, target, page, anchor }: Link,
+  { target, page, anchor }: Link,
   anchors: Map<string, readonly string[]>,
 ): string | undefined {
-  const exists = isSiteOnly(page) ? tree.files.includes(page) : existsSync(join(tree.root, page))
-  if (!exists) return `${target} does not exist`
-  if (isSiteOnly(page) && !isSiteOnly(file) && !target.startsWith(siteUrlOf(page))) {
-    return `${page} is not committed; link to ${siteUrlOf(page)}`
-  }
+  if (!existsSync(join(tree.root, page))) return `${target} does not exist`
   if (anchor === undefined || !page.endsWith('.md')) return undefined
   if (!anchors.has(page)) {
     const titles = [...tree.read(page).matchAll(/^#+ (.*)$/gm)].map(([, title = '']) => title)
