@@ -57,6 +57,8 @@
   commands: [npm run storefront]
 - test: apps/bazaar/test/story.test.ts
   commands: [npm start, npm start -- --once]
+- test: tools/release/src/cases/single-layers.ts
+  commands: [node /path/to/clone/bootstrap.mjs pnpm --filter-prod=…]
 
 # `npm run test:release` runs these against the published packages.
 - test: tools/release/src/cases/command.ts
@@ -92,11 +94,8 @@
 - reason: docs/test/guides.test.ts starts the same program and sends the same requests, without these tools.
   commands:
     - curl -X POST http://127.0.0.1:3000/orders/tea
-- reason: tools/release/src/packed-install.ts packs and installs the same packages after the build of the CI tier.
-  commands:
-    - npm run build
-    - node bootstrap.mjs pnpm --filter './packages/*' pack …
-    - npm install ./vendor/*.tgz zod
+- reason: The CI tier builds the same packages before tools/release/src/packed-install.ts packs them.
+  commands: [npm run build]
 - reason: They run the tests.
   commands: [npm test, npm test -- chaos/test]
 - reason: They take minutes. Tests run short versions, and docs/test/commands.test.ts checks their arguments.

@@ -8,11 +8,10 @@ import { join } from 'node:path'
 import { runSync } from '../../check/src/released-api/check-out.ts'
 import { SourceTree } from '../../check/src/source-tree.ts'
 import { runDevCommand } from './cases/command.ts'
-import { customStackPage, runCustomStack } from './cases/custom-stack.ts'
 import { runQuickStart } from './cases/facade.ts'
 import { loadEntries, loadedPeers } from './cases/imports.ts'
+import { installSingleLayers } from './cases/single-layers.ts'
 import { outputOf } from './child-process.ts'
-import { pagesOf } from './examples.ts'
 import { Project } from './project.ts'
 import type { Manifest } from './workspace-copy.ts'
 
@@ -38,8 +37,5 @@ await loadEntries(manifests, project)
 await project.bin('nodosum', '--version')
 await runDevCommand(project)
 await runQuickStart(tree, project, true)
-await runCustomStack(
-  pagesOf(tree).find(({ file }) => file === customStackPage),
-  project,
-)
+await installSingleLayers(tree, (name) => new Project(join(scratch, name), 'npm', registry))
 process.stdout.write(`${tarballs.length} packed packages install and run\n`)
