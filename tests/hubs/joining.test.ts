@@ -5,10 +5,14 @@ import { type AddNode, addNodeKey } from '../../packages/nodosum/src/testing/add
 import { hubCluster } from './hub-cluster.ts'
 
 // With seed 11, a dial fails while two handshakes of the same peer overlap.
-it.each([1, 2, 11])(
-  'no call fails in a deploy in which every node calls each new one at once, seed %i',
-  async (seed) => {
-    const { cluster, sleep } = await hubCluster(7, () => ({}), seed)
+// In waves of four, both ends of a pair abandon a circuit and yield to the other's.
+it.each([
+  ...[1, 2, 11].map((seed) => ({ size: 7, atOnce: 1, waves: 6, seed })),
+  ...[1, 2, 3, 4].map((seed) => ({ size: 12, atOnce: 4, waves: 3, seed })),
+])(
+  'no call fails in a deploy of $atOnce at a time in which every node calls each new one at once, seed $seed',
+  async ({ size, atOnce, waves, seed }) => {
+    const { cluster, sleep } = await hubCluster(size, () => ({}), seed)
     cluster.setNetwork({ delayMs: 5, jitterMs: 40 })
     const add = (cluster as unknown as Record<symbol, AddNode>)[addNodeKey] as AddNode
     const running = [...cluster.nodes]
@@ -26,18 +30,21 @@ it.each([1, 2, 11])(
       while (!from.members().some(({ nodeId }) => nodeId === id)) await sleep(5)
       await ping(from, id)
     }
-    for (let step = 0; step < 6; step++) {
-      // Of two simultaneous dials, that of the lower id wins.
-      const id = `web-${seed}-${step}`
-      const leaving = running.shift() as Node
+    const replace = async (leaving: Node, id: string) => {
       const calls = running.map((from) => greet(from, id))
-      const added = await cluster.run(add.call(cluster, id, { client: false }), {
-        withinMs: 60_000,
-      })
+      const added = await add.call(cluster, id, { client: false })
       const answers = running.map((to) => greet(added, to.id))
-      const all = Promise.all([...calls, ...answers, leaving.drain().then(() => leaving.close())])
-      await cluster.run(all, { withinMs: 60_000 })
       running.push(added)
+      await Promise.all([...calls, ...answers, leaving.drain().then(() => leaving.close())])
+    }
+    for (let wave = 0; wave < waves; wave++) {
+      // Of two simultaneous dials, that of the lower id wins.
+      const replaced = running
+        .splice(0, atOnce)
+        .map((leaving, at) =>
+          replace(leaving, `${at % 2 === 0 ? 'web' : 'api'}-${seed}-${wave * atOnce + at}`),
+        )
+      await cluster.run(Promise.all(replaced), { withinMs: 60_000 })
       await cluster.advance(6_000)
     }
     expect(errors).toEqual([])

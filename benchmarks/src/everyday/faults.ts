@@ -1,6 +1,7 @@
 /** Disturbs a cluster under everyday traffic, and counts the calls that fail between the nodes that stay. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Child } from '../child.ts'
+import { connectInTurns } from '../running-cluster.ts'
 import type { Command, Reply } from './traffic-process.ts'
 
 export type Member = Child<Command, Reply>
@@ -35,14 +36,14 @@ export class Disturbed {
     return await this.#stopLoads()
   }
 
-  /** Replaces one member after another with one of a new name, which starts first. Resolves with the errors of the calls. */
+  /** Replaces every member with one of a new name, which starts first. Resolves with the errors of the calls. */
   async deploy(
     start: (index: number, seeds: readonly number[]) => Promise<Member>,
   ): Promise<string[]> {
     const old = [...this.#members.keys()]
     let next = Math.max(...old) + 2
     this.#startLoads()
-    for (const index of old) {
+    await connectInTurns(old, async (index) => {
       const added = next++
       const member = await start(added, [...this.#members.keys()])
       // A load balancer would wait for the same before it sends traffic.
@@ -57,7 +58,7 @@ export class Disturbed {
       await this.#stopLoad(index, leaving)
       await leaving.request({ command: 'drain' }, 'drained')
       await leaving.close({ command: 'close' })
-    }
+    })
     return await this.#stopLoads()
   }
 

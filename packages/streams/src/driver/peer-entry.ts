@@ -28,7 +28,10 @@ export class PeerEntry {
   offered: Attachment | null = null
   /** This end has accepted a HELLO of the peer and waits for CONFIRM. */
   isAccepting = false
-  readonly waiters: Set<(session: Session) => void> = new Set()
+  /** This end has rejected a HELLO in favour of its own, for which the peer now waits. */
+  isAwaited = false
+  /** Those who wait for the peer's handshake. They get null if it fails. */
+  readonly waiters: Set<(session: Session | null) => void> = new Set()
   redial: TimerHandle | null = null
   /** Reconnect attempts since the last stable connection. */
   redials = 0
@@ -106,13 +109,13 @@ export function attachedSession(entry: PeerEntry): Session | null {
   return session === null || session.attached === null ? null : session
 }
 
-/** Waits until the peer has connected. @throws `CONNECT_TIMEOUT` */
+/** Waits until the peer has connected. Resolves with null if its handshake fails. @throws `CONNECT_TIMEOUT` */
 export function awaitSession(
   peer: NodeId,
   entry: PeerEntry,
   scheduler: Scheduler,
   timeoutMs: number,
-): Promise<Session> {
+): Promise<Session | null> {
   const present = attachedSession(entry)
   if (present !== null) return Promise.resolve(present)
   return new Promise((resolve, reject) => {
@@ -120,7 +123,7 @@ export function awaitSession(
       entry.waiters.delete(found)
       reject(new NodosumError('ERR_NODOSUM_CONNECT_TIMEOUT', `${peer} did not connect in time`))
     })
-    const found = (session: Session): void => {
+    const found = (session: Session | null): void => {
       timer.cancel()
       entry.waiters.delete(found)
       resolve(session)

@@ -254,7 +254,8 @@ export class SessionTable {
     if (entry === null) return Promise.reject(tooManySessions(this.#shared.options.sessionsMax))
     const present = attachedSession(entry)
     if (present !== null) return Promise.resolve(present)
-    if (entry.isAccepting) return this.#awaitInbound(peer, entry)
+    if (entry.isAccepting)
+      return this.#awaitInbound(peer, entry).then((session) => session ?? this.ensure(peer))
     return entry.dial ?? this.#trackDial(peer, entry, this.#connect(peer, entry))
   }
 
@@ -297,7 +298,7 @@ export class SessionTable {
         entry.isAccepting = true
         // Cancel this end's own dial, which is now redundant.
         entry.dialAbort?.abort(notNeeded)
-      }
+      } else if (reply.code === duplicateCode && entry.offered !== null) entry.isAwaited = true
       return reply
     }
     acceptHandshake({ ...this.#handshake(connection), decide, answer: this.#answer })
@@ -317,7 +318,9 @@ export class SessionTable {
         )
       })
       .finally(() => {
-        if (accepted !== null) this.#attemptEnded(accepted.peer, accepted.entry)
+        if (accepted === null) return
+        for (const dialInstead of [...accepted.entry.waiters]) dialInstead(null)
+        this.#attemptEnded(accepted.peer, accepted.entry)
       })
   }
 
@@ -365,13 +368,17 @@ export class SessionTable {
       entry.dial = null
       entry.dialAbort = null
       entry.offered = null
+      const { isAwaited } = entry
+      entry.isAwaited = false
       this.#attemptEnded(peer, entry)
+      // The peer cannot know that the dial has failed, and its calls would wait for `helloTimeoutMs`.
+      if (isAwaited) this.ensure(peer).catch(() => undefined)
     })
     return entry.dial
   }
 
   async #connect(peer: NodeId, entry: PeerEntry): Promise<Session> {
-    const refusal = this.#refusalOf(peer, null)
+    const refusal = this.#closed ? shutDown() : this.#refusalOf(peer, null)
     if (refusal !== null) throw refusal
     const abort = new AbortController()
     entry.dialAbort = abort
@@ -381,7 +388,8 @@ export class SessionTable {
     } catch (error) {
       if (this.#closed) throw shutDown()
       if (!entry.isAccepting && attachedSession(entry) === null) {
-        if (abort.signal.reason === dialAgain) return await this.#connect(peer, entry)
+        // The dial was restarted, or cancelled for a handshake of the peer that has failed since.
+        if (abort.signal.aborted) return await this.#connect(peer, entry)
         throw error
       }
     }
@@ -395,7 +403,7 @@ export class SessionTable {
       return await this.#sendHello(peer, entry, connection)
     }
     void connection?.close({ reason: duplicateCode })
-    return present ?? (await this.#awaitInbound(peer, entry))
+    return present ?? (await this.#yieldToPeer(peer, entry))
   }
 
   async #sendHello(peer: NodeId, entry: PeerEntry, connection: Connection): Promise<Session> {
@@ -410,11 +418,16 @@ export class SessionTable {
       },
     })
     entry.offered = null
-    if (established === null) return await this.#awaitInbound(peer, entry)
-    return this.#adopt(established) ?? (await this.#awaitInbound(peer, entry))
+    if (established === null) return await this.#yieldToPeer(peer, entry)
+    return this.#adopt(established) ?? (await this.#yieldToPeer(peer, entry))
   }
 
-  #awaitInbound(peer: NodeId, entry: PeerEntry): Promise<Session> {
+  /** Dials again if the peer's handshake fails, because the peer may have yielded to this end too. */
+  async #yieldToPeer(peer: NodeId, entry: PeerEntry): Promise<Session> {
+    return (await this.#awaitInbound(peer, entry)) ?? (await this.#connect(peer, entry))
+  }
+
+  #awaitInbound(peer: NodeId, entry: PeerEntry): Promise<Session | null> {
     return awaitSession(peer, entry, this.#shared.scheduler, this.#shared.options.helloTimeoutMs)
   }
 
