@@ -8,6 +8,7 @@ private:
   tests/monitoring/tables.test.ts: It searches the sources for the names of tables.
   tests/calls/second-copy.test.ts: It makes Vitest evaluate the sources twice.
   packages/adapters/test/graphql-older-majors.test.ts: It mocks imports of the sources, and Vitest cannot mock those of a build.
+  packages/kernel/test/adapters/circuit-breaker.test.ts: It spies on the sources' copy of opossum, and a build bundles its own.
   docs/test/remedies.test.ts: It searches the sources for remedies.
 
 differences:
