@@ -2,6 +2,7 @@ import { parse } from 'yaml'
 import { z } from 'zod'
 import { testFileProblem } from './cited-tests.ts'
 import type { Problem } from './rule.ts'
+import { type SignOff, signOffProblems, unfinished, verdictsOf } from './sign-off.ts'
 import type { SourceTree } from './source-tree.ts'
 
 const ledgerFile = 'docs/readiness.yaml'
@@ -19,17 +20,7 @@ interface Row {
   readonly docs: readonly string[]
 }
 
-/** A condition for calling the system production ready. */
-interface Condition {
-  readonly condition: string
-  readonly status: 'met' | 'not met'
-  readonly note: string
-  /** The ids of the requirements on which it rests. */
-  readonly rows: readonly string[]
-}
-
-interface Ledger {
-  readonly signOff: readonly Condition[]
+interface Ledger extends SignOff {
   readonly requirements: readonly Row[]
 }
 
@@ -46,15 +37,18 @@ const rowSchema: z.ZodType<Row> = z.strictObject({
   docs: names,
 })
 
-const conditionSchema: z.ZodType<Condition> = z.strictObject({
-  condition: z.string().min(1),
-  status: z.enum(['met', 'not met']),
-  note: z.string().min(1),
-  rows: names,
-})
+const rank = z.enum(['P0', 'P1', 'P2', 'P3'])
+const ids = z.array(z.string()).min(1)
+const described = { condition: z.string().min(1), note: z.string().optional() }
 
 const ledgerSchema: z.ZodType<Ledger> = z.strictObject({
-  signOff: z.array(conditionSchema),
+  priorities: z.array(z.strictObject({ rank, item: z.string().min(1), rows: ids })).default([]),
+  signOff: z.array(
+    z.union([
+      z.strictObject({ ...described, rank, share: z.number().positive().max(1).default(1) }),
+      z.strictObject({ ...described, rows: ids, needs: z.string().optional() }),
+    ]),
+  ),
   requirements: z.array(rowSchema),
 })
 
@@ -98,17 +92,6 @@ export function readinessProblems(tree: SourceTree): Problem[] {
   return problems
 }
 
-function signOffProblems({ signOff, requirements }: Ledger): string[] {
-  return signOff.flatMap(({ condition, status, rows }) =>
-    rows.flatMap((id) => {
-      const row = requirements.find((one) => one.id === id)
-      if (row === undefined) return `"${condition}" cites ${id}, which does not exist`
-      const isTooEarly = status === 'met' && row.status !== 'done'
-      return isTooEarly ? `"${condition}" is met, but ${id} is ${row.status}` : []
-    }),
-  )
-}
-
 function exists(tree: SourceTree, path: string): boolean {
   return tree.files.some((file) => file === path || file.startsWith(`${path}/`))
 }
@@ -138,10 +121,12 @@ function isQuotedIn(tree: SourceTree, folder: string, name: string): boolean {
 }
 
 /** Renders docs/readiness.md. */
-export function renderLedger({ signOff, requirements: rows }: Ledger): string {
+export function renderLedger(ledger: Ledger): string {
+  const rows = ledger.requirements
   const count = (status: Row['status']): number =>
     rows.filter((row) => row.status === status).length
-  const met = signOff.filter(({ status }) => status === 'met').length
+  const verdicts = verdictsOf(ledger)
+  const met = verdicts.filter(({ isMet }) => isMet).length
   const lines = [
     '# Readiness',
     '',
@@ -149,14 +134,24 @@ export function renderLedger({ signOff, requirements: rows }: Ledger): string {
     '',
     '## Sign-off',
     '',
-    `Of the ${signOff.length} conditions for calling Nodosum production ready, ${met} are met.`,
+    `Of the ${verdicts.length} conditions for calling Nodosum production ready, ${met} are met.`,
     '',
-    '| condition | status | notes | requirements |',
+    '| condition | status | notes | rests on |',
     '| --- | --- | --- | --- |',
-    ...signOff.map(
-      (one) =>
-        `| ${cell(one.condition)} | ${one.status} | ${cell(one.note)} | ${one.rows.join(', ')} |`,
+    ...verdicts.map(
+      ({ condition, isMet, note, basis }) =>
+        `| ${cell(condition)} | ${isMet ? 'met' : 'not met'} | ${cell(note)} | ${basis} |`,
     ),
+    '',
+    '## Priorities',
+    '',
+    '| rank | item | requirements | status |',
+    '| --- | --- | --- | --- |',
+    ...ledger.priorities.map((one) => {
+      const lacking = unfinished(ledger, one.rows)
+      const status = lacking.length === 0 ? 'complete' : `lacks ${lacking.join(', ')}`
+      return `| ${one.rank} | ${cell(one.item)} | ${one.rows.join(', ')} | ${status} |`
+    }),
     '',
     '## Requirements',
     '',

@@ -55,15 +55,30 @@ describe('the readiness ledger', () => {
     expect(problems(row(`  status: done\n  ${evidence}\n`))).toHaveLength(1)
   })
 
-  it('rejects a sign-off that rests on an unfinished or unknown row', () => {
-    const signOff = (status: string, id: string): string[] =>
-      problems(
-        row('  status: open\n'),
-        `[{ condition: audited, status: ${status}, note: why, rows: [${id}] }]`,
-      )
-    expect(signOff('not met', '1.1.1')).toEqual([])
-    expect(signOff('met', '1.1.1')).toEqual(['"audited" is met, but 1.1.1 is open'])
-    expect(signOff('not met', '1.1.2')).toEqual(['"audited" cites 1.1.2, which does not exist'])
+  it('rejects a sign-off that rests on an unknown row', () => {
+    const signOff = (id: string): string[] =>
+      problems(row('  status: open\n'), `[{ condition: audited, rows: [${id}] }]`)
+    expect(signOff('1.1.1')).toEqual([])
+    expect(signOff('1.1.2')).toEqual(['"audited" cites 1.1.2, which does not exist'])
+  })
+
+  it.each([
+    ['rows: [1.1.1]', 'met'],
+    ['rows: [1.1.1, 1.1.2]', 'not met'],
+    ['rows: ["1.1"]', 'not met'],
+    ['rows: [1.1.1], needs: staging', 'not met'],
+    ['rank: P2, share: 0.5', 'met'],
+    ['rank: P2', 'not met'],
+    ['rank: P0', 'not met'],
+  ])('derives a condition with %s as %s', (basis, status) => {
+    const yaml = `
+      priorities: [{ rank: P2, item: a, rows: [1.1.1] }, { rank: P2, item: b, rows: [1.1.2] }]
+      signOff: [{ condition: ready, ${basis} }]
+      requirements:
+        - { id: 1.1.1, requirement: a, status: done }
+        - { id: 1.1.2, requirement: b, status: partial }`
+    const page = renderLedger(readLedger(fixtureTree({ 'docs/readiness.yaml': yaml })))
+    expect(page).toContain(`| ready | ${status} |`)
   })
 
   it('rejects a duplicate id and an outdated page', () => {
