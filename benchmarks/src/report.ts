@@ -121,7 +121,8 @@ export function saveMeasurements({ machine, cases }: Report): string {
 
 /** Replaces the tables of everyday traffic, and the coefficients of `nodosum capacity` that were fitted to it. */
 export function saveEveryday(runs: readonly Run[], costs: SparseCosts): void {
-  replaceSection('README.md', '--render', everydayPage(runs))
+  const comparable = runs.filter(({ machine }) => machine.cpu === runs.at(-1)?.machine.cpu)
+  replaceSection('README.md', '--render', everydayPage(comparable))
   saveSpeedTable(runs)
   writeFileSync(join(measurements, '../sparse-costs.json'), `${JSON.stringify(costs, null, 2)}\n`)
 }
@@ -131,17 +132,17 @@ export function speedTable(runs: readonly Run[], cases: readonly CaseResult[]): 
   const pair = (ours: string, theirs: string, figure: (of: CaseResult) => number | undefined) =>
     [ours, theirs].map((name) => {
       const result = cases.find((one) => one.case === name)
-      return (result && figure(result))?.toLocaleString('en', { maximumFractionDigits: 0 }) ?? ''
+      return (result && figure(result))?.toLocaleString('en', { maximumSignificantDigits: 2 }) ?? ''
     })
   const rate = ({ median }: CaseResult) => median
-  const cpuUs = ({ meta }: CaseResult) => meta.cpuUsPerMessage
-  const requests = pair('auto-mtu1500-request-64', 'nats-tls-mtu1500-request-64', rate)
+  const cpuMs = ({ meta }: CaseResult) => meta.cpuUsPerMessage && meta.cpuUsPerMessage / 1_000
+  const requests = pair('auto-mtu1500-contract-64', 'nats-tls-mtu1500-request-64', rate)
   const jobs = pair('postgres-jobs', 'bullmq-jobs', rate)
-  const singleJobs = pair('postgres-sparse-jobs', 'bullmq-sparse-jobs', cpuUs)
+  const singleJobs = pair('postgres-sparse-jobs', 'bullmq-sparse-jobs', cpuMs)
   const rows = [
-    comparedRow('peak requests/s, 2 processes', requests, 'NATS', Math.max),
+    comparedRow('peak typed requests/s, 2 processes', requests, 'NATS, untyped:', Math.max),
     comparedRow('peak jobs/s, on PostgreSQL', jobs, 'BullMQ/Redis', Math.max),
-    comparedRow('jobs, 20/s: CPU µs each', singleJobs, 'BullMQ/Redis', Math.min),
+    comparedRow('jobs, 20/s: CPU ms per job', singleJobs, 'BullMQ/Redis', Math.min),
     ...everydaySummary(runs).map(({ title, ours, theirs, failedCalls }) =>
       comparedRow(title, [ours, theirs], 'NATS', Math.min, failedCalls),
     ),

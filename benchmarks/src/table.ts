@@ -16,9 +16,9 @@ Medians of ${rounds} interleaved rounds, ${runText(machine)}.`,
     .join('\n\n')
 }
 
-/** The date, the commit and the machine of a run. */
-export function runText({ date, commit, node, cpu, cores, memoryGiB }: Machine): string {
-  return `on ${date.slice(0, 10)}, commit ${commit.slice(0, 7)}, Node ${node.slice(1)}, \
+/** The date and the machine of a run. The saved results also have its commit. */
+export function runText({ date, node, cpu, cores, memoryGiB }: Machine): string {
+  return `on ${date.slice(0, 10)}, Node ${node.slice(1)}, \
 ${cores} cores of ${cpu}, ${memoryGiB} GiB`
 }
 

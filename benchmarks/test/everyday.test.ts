@@ -1,7 +1,12 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { capacityOf } from '../../apps/cli/src/capacity/capacity.ts'
-import { errorOf, fitSparseCosts, samplesOf } from '../src/everyday/capacity-fit.ts'
+import {
+  calibrationSamples,
+  errorOf,
+  fitSparseCosts,
+  samplesOf,
+} from '../src/everyday/capacity-fit.ts'
 import { type EverydayCase, everydayCases } from '../src/everyday/cases.ts'
 import { checkEverydayGoals } from '../src/everyday/goals.ts'
 import { everydayPage, everydaySummary } from '../src/everyday/pages.ts'
@@ -41,7 +46,7 @@ const failed = run('nodosum', 0, { figures: {}, failure: 'a message was lost' })
 it('the tables show losses, failures and the real rounds, and nothing that was not measured', () => {
   const runs = [run('nodosum', 300), run('nats', 200), run('nodosum', 100, { round: '1' }), failed]
   expect(everydaySummary(runs)).toMatchObject([
-    { ours: '200', theirs: '200', failedCalls: '0, and 1 of 3 runs broke off' },
+    { ours: '0.2', theirs: '0.2', failedCalls: '0, and 1 of 3 runs broke off' },
   ])
   expect(everydayPage(runs)).toContain('| **Nodosum** | 3 (1 failed) |')
   expect(everydayPage(runs)).toContain('| NATS | 1 | 25 / 10 | 200 |  |  |  |  |  | 1.5 |')
@@ -54,7 +59,7 @@ it('runs of older code do not count, and runs of different rounds give no ratio'
     run('nats', 200),
     run('nodosum', 300, { round: '1', version: 'b' }),
   ]
-  expect(everydaySummary(runs)).toMatchObject([{ ours: '300', theirs: '200' }])
+  expect(everydaySummary(runs)).toMatchObject([{ ours: '0.3', theirs: '0.2' }])
   expect(everydayPage(runs)).toMatch(/\| NATS \| 1 \| 25 \/ 10 \| 200 \|( {2}\|)+$/m)
 })
 
@@ -68,7 +73,7 @@ it('the README counts the failed calls of every case, also of one that it otherw
     run('nodosum', 900, { ...messages, failure, figures: { failedCalls: 1_000 } }),
   )
   expect(speedTable(runs, []).split('\n').slice(2)).toEqual([
-    '| one-way messages, 50 processes, 250/s: CPU µs each | **900** | NATS 1,100 | 1,363 |',
+    '| one-way messages, 50 processes, 250/s: CPU ms per call | **0.9** | NATS 1.1 | 1,363 |',
   ])
 })
 
@@ -125,7 +130,7 @@ it('the fit counts a run with failed calls, and keeps a case that broke off as u
   expect(samples.map((sample) => errorOf(sample, costs) < 0.3)).toEqual([false, true])
 })
 
-it.each(samplesOf(savedRuns()))(
+it.each(calibrationSamples(savedRuns()))(
   'nodosum capacity is within 30 percent of the saved $name',
   ({ load, nodes, busy }) => {
     expect(Math.abs(capacityOf(load, nodes).eachNode.busy / busy - 1)).toBeLessThanOrEqual(0.3)

@@ -1,6 +1,7 @@
 /** Fits the cost of sparse calls in `nodosum capacity` to the runs of everyday traffic. */
 import { busyOf, type Load } from '../../../apps/cli/src/capacity/capacity.ts'
 import type { SparseCosts } from '../../../apps/cli/src/capacity/constants.ts'
+import measurements from '../../../apps/cli/src/capacity/measurements.json' with { type: 'json' }
 import { median } from '../statistics.ts'
 import { everydayCases } from './cases.ts'
 import { figuresOf, type Run, runsOf } from './runs.ts'
@@ -35,6 +36,14 @@ export function samplesOf(runs: readonly Run[]): Sample[] {
     const busy = cpuUs.length === 0 ? Number.NaN : (median(cpuUs) * perSecond) / 1e6 / nodes
     return [{ name, nodes, load, busy }]
   })
+}
+
+/** The fit adds to the calculator's other constants, so it takes only runs on the processor that those were measured on. */
+export function calibrationSamples(runs: readonly Run[]): Sample[] {
+  const { cpu } = measurements.machine
+  const samples = samplesOf(runs.filter(({ machine }) => machine.cpu === cpu))
+  if (samples.length === 0) throw new Error(`nodosum capacity needs saved everyday runs on ${cpu}`)
+  return samples
 }
 
 /** The relative error of the calculator. */

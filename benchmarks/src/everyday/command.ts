@@ -9,7 +9,7 @@ import { goalBaseline, isFailure } from '../goals.ts'
 import { machine } from '../machine.ts'
 import { buildPackages, installPeers } from '../prepare.ts'
 import { saveEveryday } from '../report.ts'
-import { errorOf, fitSparseCosts, samplesOf } from './capacity-fit.ts'
+import { calibrationSamples, errorOf, fitSparseCosts } from './capacity-fit.ts'
 import { type EverydayCase, everydayCases, everydaySubjects } from './cases.ts'
 import { checkEverydayGoals, everydayGoals, roundsNeeded } from './goals.ts'
 import { everydayPage } from './pages.ts'
@@ -108,7 +108,7 @@ function lineOf({ case: name, subject, figures, failure }: Run): string {
 /** Writes the tables and the calculator's coefficients from the saved runs. */
 export function renderEveryday(): void {
   const runs = savedRuns()
-  const samples = samplesOf(runs)
+  const samples = calibrationSamples(runs)
   const costs = fitSparseCosts(samples)
   saveEveryday(runs, costs)
   console.log(goalLines(checkEverydayGoals(runs)))

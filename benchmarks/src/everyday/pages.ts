@@ -11,11 +11,17 @@ const names: Readonly<Record<string, string>> = {
   tls: 'bare TLS',
 }
 
+const summaryFigures = {
+  cpuUs: { title: 'CPU ms per call', divisor: 1_000 },
+  p99Ms: { title: 'p99 in ms', divisor: 1 },
+  coldP99Ms: { title: 'p99 in ms after a cold start', divisor: 1 },
+}
+
 /** Rows for the project's README: a few typical cases, and every other one in which Nodosum has failed. */
 export function everydaySummary(
   runs: readonly Run[],
 ): { title: string; ours: string; theirs: string; failedCalls: string }[] {
-  const typical = ['request-10', 'request-50', 'request-100', 'publish-10', 'cold-100', 'hubs-100']
+  const typical = ['request-10', 'request-100', 'publish-10']
   return [...everydayCases.keys()].flatMap((name) => {
     const ours = runsOf(runs, name, 'nodosum')
     const failed = ours.filter(({ failure }) => failure !== undefined)
@@ -27,15 +33,24 @@ export function everydaySummary(
     )
     const total = counts.reduce((sum, count) => sum + count, 0).toLocaleString('en')
     const uncounted = counts.filter((count) => count === 0).length
-    const isCold = name === 'request-50'
-    const figure = isCold ? 'coldP99Ms' : 'cpuUs'
-    return {
-      title: `${titleOf(ours[0].traffic)}: ${isCold ? 'p99 ms after a cold start' : 'CPU µs each'}`,
-      ours: cellOf(ours, figure),
-      theirs: cellOf(runsOf(runs, name, 'nats'), figure),
-      failedCalls:
-        uncounted === 0 ? total : `${total}, and ${uncounted} of ${ours.length} runs broke off`,
-    }
+    const failedCalls =
+      uncounted === 0 ? total : `${total}, and ${uncounted} of ${ours.length} runs broke off`
+    const workload = titleOf(ours[0].traffic)
+    const figures = ['cpuUs', 'p99Ms', 'coldP99Ms'] as const
+    return figures.slice(0, name === 'request-100' ? undefined : 1).map((figure, at) => {
+      const { title, divisor } = summaryFigures[figure]
+      const textOf = (own: readonly Run[]): string =>
+        medianText(
+          figuresOf(own, figure).map((value) => value / divisor),
+          2,
+        )
+      return {
+        title: `${at === 0 ? workload : 'the same'}: ${title}`,
+        ours: textOf(ours),
+        theirs: textOf(runsOf(runs, name, 'nats')),
+        failedCalls: at === 0 ? failedCalls : '',
+      }
+    })
   })
 }
 
