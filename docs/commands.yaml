@@ -21,6 +21,9 @@
     - npx nodosum audit show …
     - npx nodosum audit verify …
 
+- test: apps/cli/test/load-test.test.ts
+  commands: [npx nodosum load-test …]
+
 - test: docs/test/recovery.test.ts
   commands:
     - npx nodosum backup …

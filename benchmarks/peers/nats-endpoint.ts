@@ -1,5 +1,6 @@
 /** NATS under everyday traffic. */
 import { connect, type Msg } from '@nats-io/transport-node'
+import { fromJson, toJson } from '../../apps/cli/src/load-test/invoice.ts'
 import {
   type Endpoint,
   type Open,
@@ -7,7 +8,6 @@ import {
   type Setup,
   timeoutMs,
 } from '../src/everyday/endpoint.ts'
-import { fromJson, toJson } from '../src/everyday/invoice.ts'
 import { startBroker } from './broker.ts'
 
 async function startServer({ directory, host }: Setup): Promise<Endpoint['broker']> {

@@ -20,6 +20,7 @@ import { drain, undrain } from './commands/drain.ts'
 import { events } from './commands/events.ts'
 import { jobs } from './commands/jobs.ts'
 import { keys } from './commands/keys.ts'
+import { loadTest } from './commands/load-test.ts'
 import { locks } from './commands/locks.ts'
 import { members } from './commands/members.ts'
 import { pending } from './commands/pending.ts'
@@ -41,7 +42,7 @@ export type AddCommand = (program: Command) => void
 
 /** Commands in help order. Each imports its heavy dependencies only when it runs. */
 const commands: Readonly<Record<string, readonly AddCommand[]>> = {
-  'Start:': [demo, dev, capacity],
+  'Start:': [demo, dev, capacity, loadTest],
   'Inspect:': [
     top,
     members,

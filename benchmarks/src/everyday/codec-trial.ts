@@ -1,8 +1,8 @@
 /** Compares the time to encode and decode an object with that of JSON, to and from bytes. */
 import { PayloadCodec } from '@nodosum/kernel/codec'
+import { invoiceOf } from '../../../apps/cli/src/load-test/invoice.ts'
 import { goalLines } from '../goal-table.ts'
 import { judge } from '../goals.ts'
-import { invoiceOf } from './invoice.ts'
 
 const codec = new PayloadCodec({ depthMax: 32, itemsMax: 100_000, bytesMax: 2 ** 20 })
 const rounds = 9

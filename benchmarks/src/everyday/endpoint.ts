@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { Invoice } from '../../../apps/cli/src/load-test/invoice.ts'
 import type { EverydayCase } from './cases.ts'
-import type { Invoice } from './invoice.ts'
 
 /** What a process needs to take part in a cluster. */
 export interface Setup {

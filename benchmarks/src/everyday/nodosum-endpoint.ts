@@ -1,5 +1,5 @@
+import { Invoice } from '../../../apps/cli/src/load-test/invoice.ts'
 import { firstPort, type Open, review, timeoutMs } from './endpoint.ts'
-import { Invoice } from './invoice.ts'
 
 const indexOf = (nodeId: string): number => Number(nodeId.slice('node-'.length))
 

@@ -2,8 +2,8 @@
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { connect, createSecureContext, createServer, type TLSSocket } from 'node:tls'
+import { fromJson, type Invoice, toJson } from '../../../apps/cli/src/load-test/invoice.ts'
 import { firstPort, type Open, review } from './endpoint.ts'
-import { fromJson, type Invoice, toJson } from './invoice.ts'
 
 interface Connection {
   readonly socket: TLSSocket

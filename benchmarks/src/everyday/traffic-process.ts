@@ -1,8 +1,9 @@
 /** One process of a cluster under everyday traffic. */
 import { setTimeout as sleep } from 'node:timers/promises'
+import { type Invoice, invoiceOf } from '../../../apps/cli/src/load-test/invoice.ts'
+import { callsOf, nowMs, runOpenLoop } from '../../../apps/cli/src/load-test/open-loop.ts'
 import { handleCommands } from '../child.ts'
 import type { Endpoint, Open, Setup } from './endpoint.ts'
-import { type Invoice, invoiceOf } from './invoice.ts'
 
 export type Command =
   | { readonly command: 'start'; readonly setup: Setup }
@@ -34,8 +35,6 @@ let peers: readonly number[] = []
 let loading = new AbortController()
 const latenciesMs: number[] = []
 
-/** Unlike `performance.now()`, this clock is the same in all processes. */
-const nowMs = (): number => Number(process.hrtime.bigint()) / 1e6
 const onArrival = ({ dueMs }: Invoice): void => void latenciesMs.push(nowMs() - dueMs)
 
 function aimAt(members: readonly number[]): void {
@@ -48,18 +47,10 @@ function moduleOf(subject: string): Promise<{ open: Open }> {
   return subject === 'tls' ? import('./tls-endpoint.ts') : import('./nodosum-endpoint.ts')
 }
 
-/**
- * The load is an open loop. A fixed number of calls at uniformly random times is as bursty as a Poisson process,
- * but spreads the idle cost over equally many calls in every run.
- */
 async function load(ms: number): Promise<Reply> {
-  const { index, traffic } = setup
-  const { call, processes, perSecond, kilobytes } = traffic
-  const share = (perSecond * ms) / 1_000 / processes
-  const calls = Math.round(share * (index + 1)) - Math.round(share * index)
+  const { call, processes, perSecond, kilobytes } = setup.traffic
+  const share = { index: setup.index, processes, perSecond, ms }
   loading = new AbortController()
-  const { signal } = loading
-  const pause = (forMs: number) => sleep(forMs, undefined, { signal }).catch(() => undefined)
   const template = invoiceOf(kilobytes)
   const errors: string[] = []
   const callOnce = async (invoice: Invoice): Promise<void> => {
@@ -71,20 +62,8 @@ async function load(ms: number): Promise<Reply> {
       if (peers.includes(peer)) errors.push(String(error))
     }
   }
-  const startMs = nowMs()
-  const pending: Promise<unknown>[] = [pause(ms)]
-  for (const dueMs of Float64Array.from(
-    { length: calls },
-    () => startMs + Math.random() * ms,
-  ).sort()) {
-    const waitMs = dueMs - nowMs()
-    if (waitMs > 0) await pause(waitMs)
-    if (signal.aborted) break
-    // A timer may fire up to a millisecond early.
-    pending.push(callOnce({ ...template, dueMs: Math.min(dueMs, nowMs()) }))
-  }
-  await Promise.all(pending)
-  return { reply: 'loaded', calls, errors }
+  await runOpenLoop(share, loading.signal, (dueMs) => callOnce({ ...template, dueMs }))
+  return { reply: 'loaded', calls: callsOf(share), errors }
 }
 
 handleCommands<Command, Reply>(async (command) => {

@@ -1,0 +1,92 @@
+/** One machine's part of a load test. The command's own process is its first node. */
+import { fork } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
+import { networkInterfaces } from 'node:os'
+import { fileURLToPath } from 'node:url'
+import { clusterSettings } from '../connection/settings.ts'
+import { Failure, failureOf } from '../failure.ts'
+import { printNotice, show } from '../output.ts'
+import { direct, type Goal, gatherMs } from './director.ts'
+import { directorId } from './protocol.ts'
+import { renderResult } from './result.ts'
+import { type NodeSettings, startTrafficNode } from './traffic-node.ts'
+
+export interface LoadTestFlags extends Goal {
+  readonly seed: string
+  readonly port: number
+  readonly processes: number
+  readonly hubs?: boolean
+  readonly json?: boolean
+}
+
+/** The largest cluster for the default profile. */
+const smallClusterMax = 20
+
+/** Resolves to whether the test has passed. The nodes end with this process. */
+export async function runMachine(flags: LoadTestFlags): Promise<boolean> {
+  const { seed, port, processes } = flags
+  const isSeed = Object.values(networkInterfaces()).some((addresses) =>
+    addresses?.some(({ address }) => address === seed),
+  )
+  const settingsOf = nodeSettings(flags, isSeed)
+  printNotice(
+    isSeed
+      ? `This machine is the seed. Starting ${processes} processes.`
+      : `Joining the seed ${seed}, which needs the same command and secret, and port ${port} open for UDP and TCP.`,
+  )
+  const verdict = Promise.withResolvers<boolean | null>()
+  const node = await startTrafficNode(settingsOf(0), verdict.resolve).catch((error: unknown) => {
+    throw failureOf(error)
+  })
+  node.on('member', ({ member: { nodeId, state } }) => {
+    if (nodeId === directorId && (state === 'failed' || state === 'left')) verdict.resolve(null)
+  })
+  for (let index = 1; index < processes; index++) await startWorker(settingsOf(index))
+  if (isSeed) {
+    const result = await direct(node, flags)
+    show(flags, result, renderResult)
+    return result.passed
+  }
+  printNotice('Joined. The seed prints the progress and the result.')
+  const passed = await verdict.promise
+  if (passed === null) printNotice(`FAILED: the seed ${seed} went missing.`)
+  else printNotice(passed ? 'PASSED' : 'FAILED: the seed has printed the reason.')
+  return passed === true
+}
+
+function nodeSettings(flags: LoadTestFlags, isSeed: boolean): (index: number) => NodeSettings {
+  const { seed, port, processes, machines, hubs = false } = flags
+  const isIPv6 = seed.includes(':')
+  const seeds = `${isIPv6 ? `[${seed}]` : seed}:${port}`
+  const { hasSecret, variables: env } = clusterSettings({ seeds }, process.env)
+  if (!hasSecret) {
+    const remedy = 'Run `nodosum secret generate` once, and set the result on every machine'
+    throw new Failure('config', `NODOSUM_SECRET is not set. ${remedy}`)
+  }
+  const machine = randomBytes(4).toString('hex')
+  return (index) => ({
+    env,
+    options: {
+      cluster: 'nodosum-load-test',
+      nodeId: isSeed && index === 0 ? directorId : `load-${machine}-${index}`,
+      profile: machines * processes > smallClusterMax ? 'medium' : 'small',
+      listen: { port: port + index, ...(isSeed ? { host: seed } : isIPv6 && { host: '::' }) },
+      join: { alone: isSeed && index === 0, timeoutMs: gatherMs },
+      tags: { machine, processes: String(processes) },
+      hubs,
+      logLevel: 'error',
+    },
+  })
+}
+
+function startWorker(settings: NodeSettings): Promise<void> {
+  const worker = fork(fileURLToPath(import.meta.resolve('#load-test-worker')))
+  return new Promise((resolve, reject) => {
+    const fail = (why: unknown): void =>
+      reject(new Failure('failed', `A process of the load test could not start: ${why}`))
+    worker.on('error', fail)
+    worker.once('exit', (code, signal) => fail(`it exited with ${code ?? signal}`))
+    worker.once('message', (problem) => (problem === '' ? resolve() : fail(problem)))
+    worker.send(settings)
+  })
+}

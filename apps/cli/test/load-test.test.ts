@@ -1,0 +1,119 @@
+// @module-tag ci
+import { execFileSync, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { generateSecret } from 'nodosum'
+import { expect, it, onTestFinished } from 'vitest'
+import { requireNamespaces } from '../../../tools/test-support/src/system-programs.ts'
+import { latencyBoundsMs } from '../src/load-test/protocol.ts'
+import { totalsOf, trendOf } from '../src/load-test/result.ts'
+import { commandLine, runExecutable } from './executable.ts'
+
+/** Runs the command in three network namespaces, which a bridge in the first one joins. */
+function onThreeMachines(flags: string) {
+  requireNamespaces('joined networks')
+  const ip = (words: string) => execFileSync('ip', words.split(' '))
+  const nameOf = (at: number) => `load${process.pid}-${at}`
+  const env = { PATH: process.env.PATH, NODOSUM_SECRET: generateSecret() }
+  const start = (at: number) => {
+    const name = nameOf(at)
+    ip(`netns add ${name}`)
+    onTestFinished(() => void ip(`netns del ${name}`))
+    if (at === 1) ip(`-n ${name} link add lan type bridge`)
+    else {
+      ip(`-n ${name} link add lan type veth peer name port${at} netns ${nameOf(1)}`)
+      ip(`-n ${nameOf(1)} link set port${at} master lan up`)
+    }
+    for (const words of [`addr add 10.0.0.${at}/24 dev lan`, 'link set lan up', 'link set lo up'])
+      ip(`-n ${name} ${words}`)
+    return name
+  }
+  const run = (name: string) => {
+    const words = `load-test --seed 10.0.0.1 --machines 3 ${flags}`.split(' ')
+    const child = spawn('ip', ['netns', 'exec', name, ...commandLine, ...words], { env })
+    onTestFinished(() => void child.kill('SIGKILL'))
+    // The workers share the pipes, so `close` also shows that they have exited.
+    const machine = {
+      child,
+      stdout: '',
+      stderr: '',
+      code: once(child, 'close').then(([code]) => code),
+    }
+    for (const stream of ['stdout', 'stderr'] as const)
+      child[stream].on('data', (chunk) => {
+        machine[stream] += chunk
+      })
+    return machine
+  }
+  const names = [start(1), start(2), start(3)] as const
+  // Node.js lists an interface only once it has a carrier.
+  const isUp = () => ip(`-n ${names[0]} link show lan`).includes('state UP')
+  return expect
+    .poll(isUp)
+    .toBe(true)
+    .then(() => [run(names[0]), run(names[1]), run(names[2])] as const)
+}
+
+it('reports the traffic of three machines on the seed, and passes on all of them', async () => {
+  const machines = await onThreeMachines('--processes 2 --rate 40 --duration 3s --json')
+  const [seed, other] = machines
+  expect(await Promise.all(machines.map(({ code }) => code)), seed.stdout).toEqual([0, 0, 0])
+  const result = JSON.parse(seed.stdout)
+  expect(result).toMatchObject({ machines: 3, processes: 6, answered: 120, failed: 0 })
+  expect(result.connections).toBeGreaterThanOrEqual(15)
+  expect(result.latencyMs.p50).toBeGreaterThanOrEqual(30)
+  expect(result.cpuMs).toBeGreaterThan(0)
+  expect(other.stdout).toBe('')
+})
+
+it('fails on all machines when one goes missing, and names it', async () => {
+  const [seed, other, victim] = await onThreeMachines('--processes 1 --rate 20 --duration 24h')
+  await expect.poll(() => seed.stderr).toContain('Sending')
+  victim.child.kill('SIGKILL')
+  expect([await seed.code, await other.code]).toEqual([1, 1])
+  expect(seed.stdout).toMatch(
+    /FAILED: 1 of the processes on 10\.0\.0\.3 went missing; \d+ calls failed/,
+  )
+})
+
+it('fails on the other machines when the seed goes missing', async () => {
+  const [seed, second, third] = await onThreeMachines('--processes 1 --rate 20 --duration 24h')
+  await expect.poll(() => seed.stderr).toContain('Sending')
+  seed.child.kill('SIGKILL')
+  expect([await second.code, await third.code]).toEqual([1, 1])
+  expect(second.stderr).toContain('the seed 10.0.0.1 went missing')
+})
+
+it.each([
+  ['--processes 2', 78, 'NODOSUM_SECRET is not set'],
+  ['--processes 1', 64, 'at least two processes'],
+  ['--duration 2d', 64, 'from 1s to 24h'],
+  ['--seed 127.0.0.1:7100', 64, 'Set the port with --port'],
+])('names the mistake with %s and no secret', async (flags, code, text) => {
+  const ran = await runExecutable(`load-test --seed 127.0.0.1 --machines 1 ${flags}`.split(' '))
+  expect(ran).toMatchObject({ code, stderr: expect.stringContaining(text) })
+})
+
+it('takes percentiles over the calls of all processes', () => {
+  const report = (bucket: number, calls: number) => ({
+    isDone: true,
+    latencies: latencyBoundsMs.map((_, at) => (at === bucket ? calls : 0)),
+    failed: { timeout: 1 },
+    cpuMs: 1,
+    connections: 2,
+    memoryMiB: 90,
+  })
+  expect(totalsOf([report(0, 980), report(100, 19), report(150, 1)])).toMatchObject({
+    latencyMs: { p50: 30, p99: 577, max: 2_528 },
+    failed: 3,
+    connections: 3,
+    memoryMiB: 90,
+  })
+})
+
+it('finds a leak in the trend of memory, but not in the growth at the start', () => {
+  const run = (minutes: number, mibAt: (minute: number) => number) =>
+    trendOf(Array.from({ length: minutes + 1 }, (_, at) => ({ atMs: at * 60_000, mib: mibAt(at) })))
+  expect(run(60, (minute) => 100 + minute / 2)).toBeCloseTo(30)
+  expect(run(60, (minute) => 100 + Math.min(minute, 20))).toBeCloseTo(0)
+  expect(run(9, (minute) => minute)).toBeNull()
+})
