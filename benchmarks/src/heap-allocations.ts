@@ -1,16 +1,29 @@
 /**
- * `heap-allocations.ts <messaging|sessions|frames>`: prints the V8 heap bytes allocated per 128-byte message,
+ * `heap-allocations.ts SUBJECT`: prints the V8 heap bytes allocated per 128-byte message,
  * at both ends together. The sampled total includes collected objects.
  */
 import { Session } from 'node:inspector/promises'
 import { Arrivals } from './arrivals.ts'
 import { framesInside, messagingInside, sessionInside } from './in-process.ts'
 import type { Subject } from './subject.ts'
+import { typedCalls } from './typed-calls.ts'
 
-const subjects: Readonly<Record<string, Subject>> = {
-  messaging: messagingInside,
-  sessions: sessionInside,
-  frames: framesInside,
+/** Resolves with a function that sends one message, and may return a promise to wait for. */
+type Open = (onArrival: () => void) => Promise<() => Promise<unknown> | undefined>
+
+function bytesThrough(subject: Subject): Open {
+  return async (onArrival) => {
+    const client = await subject.connect('', null, onArrival)
+    return () => client.send?.(payload)
+  }
+}
+
+const subjects: Readonly<Record<string, Open>> = {
+  messaging: bytesThrough(messagingInside),
+  sessions: bytesThrough(sessionInside),
+  frames: bytesThrough(framesInside),
+  'typed-send': (onArrival) => typedCalls('send', onArrival),
+  'typed-request': (onArrival) => typedCalls('request', onArrival),
 }
 
 /**
@@ -29,13 +42,13 @@ interface Profile {
 const subject = subjects[process.argv[2] ?? '']
 if (subject === undefined) throw new Error(`Name one of: ${Object.keys(subjects).join(', ')}`)
 const arrivals = new Arrivals()
-const client = await subject.connect('', null, arrivals.one)
+const send = await subject(arrivals.one)
 let sentInAll = 0
 
 /** Resolves once all messages have arrived. */
 async function round(): Promise<void> {
   for (let sent = 0; sent < messagesPerRound; sent++) {
-    const wait = client.send?.(payload)
+    const wait = send()
     if (wait !== undefined) await wait
   }
   sentInAll += messagesPerRound

@@ -7,7 +7,7 @@ import { beforeAll, describe, expect, it } from 'vitest'
 
 const program = join(import.meta.dirname, '../src/heap-allocations.ts')
 
-async function bytesPerMessage(of: 'messaging' | 'sessions' | 'frames'): Promise<number> {
+async function bytesPerMessage(of: string): Promise<number> {
   // On a busy machine, a background thread would deliver the optimized code at any time.
   const args = ['--single-threaded', '-C', 'nodosum-source', program, of]
   const { stdout } = await promisify(execFile)(process.execPath, args)
@@ -32,5 +32,15 @@ describe('heap allocations per message', () => {
     // About 122 bytes for the handler context and for running it in a clean async context. The smallest
     // string would add 24, and the sampling error is about one byte.
     expect(await bytesPerMessage('messaging')).toBeLessThanOrEqual(frames + 138)
+  })
+
+  // The budgets are a tenth above the measured bytes, which include the decoded and validated objects.
+  it.each([
+    ['typed-send', 2_800],
+    ['typed-request', 5_700],
+  ])('of a %s between whole nodes are at most %i bytes', async (subject, budget) => {
+    const bytes = await bytesPerMessage(subject)
+    expect(bytes).toBeGreaterThan(frames)
+    expect(bytes).toBeLessThanOrEqual(budget)
   })
 })
