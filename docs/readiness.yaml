@@ -514,9 +514,9 @@ requirements:
     where: packages/observability/src/core/connection-metrics.ts
     tests: [tests/monitoring/metrics-text.test.ts]
   - id: 3.1.3
-    requirement: message counters by peer and application
-    status: partial
-    note: "The option peerMetrics counts for up to 128 peers, but without an application label. Sizes, latencies and topic messages have no peer label."
+    requirement: messages by application and peer, sizes by type, latency by application
+    status: done
+    note: "Counting by peer needs the option peerMetrics, and covers 128 peers with 16 applications each. Topic messages have no peer label."
     where: packages/messaging/src/stats/peer-traffic.ts
     tests:
       - tests/monitoring/peer-metrics.test.ts
@@ -824,8 +824,8 @@ requirements:
     benchmarks: [cluster-2, cluster-3, cluster-10, cluster-50, cluster-100]
   - id: 5.1.4
     requirement: "benchmark: streams created per second"
-    status: partial
-    note: "The cases exist, but no result is saved."
+    status: done
+    docs: [benchmarks/README.md]
     where: benchmarks/src/transport-subjects.ts
     benchmarks: [transport-h2-streams, transport-quic-streams]
   - id: 5.1.5

@@ -54,6 +54,37 @@ it('peerMetrics counts the calls to and from each peer, without internal ones', 
   ])
 })
 
+it('breaks messages down by application and peer, and lanes and sizes by type', async () => {
+  await using cluster = await clusterAfterTraffic({ peerMetrics: true })
+  const [a, b] = [cluster.node('a'), cluster.node('b')]
+  expect(await seriesOf(b, /^nodosum_application_peer/)).toEqual([
+    'nodosum_application_peer_messages_sent_total{peer="a",application="shop"} 0',
+    'nodosum_application_peer_messages_received_total{peer="a",application="shop"} 2',
+  ])
+  expect(
+    await seriesOf(a, /^nodosum_(streams_opened|request_size_bytes_(sum|count)).*"shop"/),
+  ).toEqual([
+    'nodosum_request_size_bytes_sum{application="shop"} 8',
+    'nodosum_request_size_bytes_count{application="shop"} 2',
+    'nodosum_streams_opened_total{application="shop",kind="messages"} 2',
+    'nodosum_streams_opened_total{application="shop",kind="requests"} 1',
+    'nodosum_streams_opened_total{application="shop",kind="streams"} 1',
+  ])
+})
+
+it('sums the applications beyond the limits of those breakdowns', async () => {
+  await using cluster = await clusterAfterTraffic({ peerMetrics: true })
+  const [a, b] = [cluster.node('a'), cluster.node('b')]
+  for (let each = 0; each < 70; each++) {
+    b.application(`m${each}`).onMessage(() => undefined)
+    await cluster.run(a.application(`m${each}`).send('b', each, { confirm: 'handled' }))
+  }
+  const sent = await seriesOf(a, /^nodosum_application_peer_messages_sent_total\{peer="b"/)
+  expect(sent).toHaveLength(17)
+  expect(sent.at(-1)).toContain('application="(other)"} 55')
+  expect(await seriesOf(a, /^nodosum_streams_opened_total.*kind="messages"/)).toHaveLength(65)
+})
+
 it('is off by default, and does not change the counters by application', async () => {
   await using off = await clusterAfterTraffic({})
   await using on = await clusterAfterTraffic({ peerMetrics: true })

@@ -13,6 +13,7 @@ export interface ApplicationStats {
     readonly failed: Counts<string>
     readonly durationMs: HistogramSnapshot
   }
+  readonly requestBytes?: HistogramSnapshot | undefined
   readonly retries: number
   readonly hedges?: number | undefined
   readonly handlerErrors: number
@@ -29,6 +30,8 @@ export interface ApplicationStats {
 
 /** Lane stats over all sessions, from a session table's `laneCounts`. */
 export interface LaneStats extends Counts<'opened' | 'closed' | 'refused' | 'leaked'> {
+  /** By application, then by kind of lane. */
+  readonly openedBy?: Readonly<Record<string, Counts<string>>> | undefined
   readonly lifetimeMs: HistogramSnapshot
 }
 
@@ -67,6 +70,9 @@ type PeerStats = Counts<
   'messagesSent' | 'messagesReceived' | 'requestsSent' | 'requestsReceived'
 > & {
   readonly messagesDropped: Counts<string>
+  readonly applications?:
+    | Readonly<Record<string, Counts<'messagesSent' | 'messagesReceived'>>>
+    | undefined
 }
 
 type Budget = Counts<'bytes' | 'bytesMax' | 'refused'>

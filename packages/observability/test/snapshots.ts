@@ -36,6 +36,7 @@ export function application(changes: Partial<ApplicationStats> = {}): Applicatio
       failed: { ERR_NODOSUM_REQUEST_TIMEOUT: 1, ERR_NODOSUM_CANCELLED: 0 },
       durationMs: histogram(latencyBoundsMs, 3, 40_000),
     },
+    requestBytes: histogram(sizeBoundsBytes, 60),
     retries: 1,
     handlerErrors: 0,
     messagesRunning: 0,
@@ -126,6 +127,10 @@ export function snapshotOf(options: {
     sessions: peers.length,
     lanes: {
       opened: 12,
+      // The streams layer bounds this table itself.
+      openedBy: Object.fromEntries(
+        applications.slice(0, 64).map(([name]) => [name, { messages: 1, requests: 1, streams: 0 }]),
+      ),
       closed: 2,
       refused: 0,
       leaked: 0,

@@ -31,6 +31,16 @@ ${labelValuesMax.application}, ${labelValuesMax.peer} and ${labelValuesMax.topic
 | metric | type | labels | meaning |
 | --- | --- | --- | --- |
 ${rows.join('\n')}
+
+## Breakdowns
+
+| to see | query |
+| --- | --- |
+| active, failed and closed connections | \`nodosum_connections_active\`, and \`nodosum_connections_total\` with the \`state\` \`failed\` or \`closed\`; \`open\` counts those that became active |
+| streams by application and type | \`nodosum_streams_opened_total\`, whose label \`kind\` is the type |
+| messages by application and peer | \`nodosum_application_peer_messages_sent_total\` and \`nodosum_application_peer_messages_received_total\` |
+| sizes by type | \`nodosum_message_size_bytes\` and \`nodosum_request_size_bytes\` |
+| latency by application | \`nodosum_message_latency_seconds\` and \`nodosum_request_duration_seconds\` |
 `
 }
 

@@ -90,7 +90,7 @@ export class LocalWorker implements LocalLane, Outcomes {
       this.#waiting.offer(job)
       this.#jobs.add(job, deliveryMsMax)
       traffic.payloadBytes.add(payload.length)
-      traffic.peers?.count(this.session.peer, 'messagesSent')
+      traffic.peers?.countMessage(this.session.peer, traffic.application, 'messagesSent')
     })
   }
 

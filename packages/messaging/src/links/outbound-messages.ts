@@ -160,7 +160,11 @@ export class OutboundMessages {
     }
     this.#traffic.payloadBytes.add(bytes.length)
     if ((marks & envelopeBit.gap) === 0)
-      this.#traffic.peers?.count(this.#channel.session.peer, 'messagesSent')
+      this.#traffic.peers?.countMessage(
+        this.#channel.session.peer,
+        this.#traffic.application,
+        'messagesSent',
+      )
     // Sample one message at a time, so the clock is read once per batch of confirmations.
     if (this.#timed === 0 && !isUnhurried) {
       this.#timed = lane.sequence

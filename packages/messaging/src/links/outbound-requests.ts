@@ -22,7 +22,6 @@ import type { PeerChannel } from '../session/peer-channel.ts'
 import { timestampIntervalMs } from '../session/session-clock.ts'
 import type { DeliveryCounters } from '../stats/delivery-ledger.ts'
 import type { OldestRequests } from '../stats/oldest-requests.ts'
-import type { PeerTraffic } from '../stats/peer-traffic.ts'
 import { envelopeBit, withTimestamp } from '../wire/envelope.ts'
 import { decodeFailure, type Failure, messageFrame } from '../wire/message-frames.ts'
 import { type TimedCall, TimedCalls } from './timed-calls.ts'
@@ -64,7 +63,7 @@ export class OutboundRequests {
   readonly #clock: Clock
   readonly #idPrefix: string
   readonly #counters: DeliveryCounters
-  readonly #peers: PeerTraffic | null
+  readonly #traffic: Handlers['traffic']
   readonly #codec: PayloadCodec
   readonly #limit: SizeLimit
   readonly #pending: TimedCalls<Attempt>
@@ -88,7 +87,7 @@ export class OutboundRequests {
     this.lane = lane
     this.#channel = channel
     this.#counters = traffic.requests
-    this.#peers = traffic.peers
+    this.#traffic = traffic
     this.#codec = codec
     this.#isControl = policy.isControl
     this.#limit = channel.sizeLimit(policy)
@@ -177,7 +176,8 @@ export class OutboundRequests {
     }
     buffer.set(bytes, at)
     this.#counters.accepted += 1
-    this.#peers?.count(this.session.peer, 'requestsSent')
+    this.#traffic.requestBytes.add(bytes.length)
+    this.#traffic.peers?.count(this.session.peer, 'requestsSent')
     attempt.sequence = lane.sequence
     attempt.sentMs = nowMs
     this.#watch(attempt, overdueMs, nowMs)

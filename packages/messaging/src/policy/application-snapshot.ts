@@ -1,3 +1,4 @@
+import type { HistogramSnapshot } from '@nodosum/kernel'
 import type { MessageSnapshot } from '../stats/application-traffic.ts'
 import type { DeliveryCounters } from '../stats/delivery-ledger.ts'
 import type { PolicySnapshot } from './application-policy.ts'
@@ -27,6 +28,8 @@ export interface ApplicationSnapshot extends PolicySnapshot, Readonly<DeliveryCo
   /** Requests and streams that this node rejected because it would have answered them too late. */
   readonly requestsShed?: number
   readonly messages: MessageSnapshot
+  /** The payload size of each sent attempt of a request or streaming call. */
+  readonly requestBytes?: HistogramSnapshot
   /** Incoming calls that `access.rules` denied, or would have denied without `dryRun`. */
   readonly denied: { readonly refused: number; readonly dryRun: number }
 }

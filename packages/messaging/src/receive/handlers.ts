@@ -93,7 +93,7 @@ export class Handlers {
     this.policy = policy
     this.codec = policy.isControl ? deps.controlCodec : deps.codec
     this.node = node
-    this.traffic = new ApplicationTraffic(policy.isControl ? null : deps.peers)
+    this.traffic = new ApplicationTraffic(policy.application, policy.isControl ? null : deps.peers)
     this.failures = new HandlerFailures(deps.scheduler, () => this.busy)
     this.middleware = policy.isControl ? null : deps.middleware
     this.outgoing = policy.isControl ? null : deps.outgoing

@@ -91,7 +91,7 @@ export class MessageRunner {
   countReceived(): void {
     const { messages, peers } = this.handlers.traffic
     messages.received += 1
-    peers?.count(this.session.peer, 'messagesReceived')
+    peers?.countMessage(this.session.peer, this.handlers.application, 'messagesReceived')
   }
 
   /** Checks a message, decodes it and starts its handler. The delivery learns the outcome. */

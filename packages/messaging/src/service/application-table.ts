@@ -137,6 +137,7 @@ export class ApplicationTable {
         requestsWaiting: requests.waiting,
         requestsShed: handlers.shedding.count,
         messages: traffic.messageSnapshot(),
+        requestBytes: traffic.requestBytes.snapshot(),
         denied: { ...handlers.denied },
         ...policy.snapshot(),
       })

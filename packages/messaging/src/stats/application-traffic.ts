@@ -36,9 +36,11 @@ export interface MessageSnapshot {
 
 /** The traffic counters of one application. Streaming calls count as requests. */
 export class ApplicationTraffic {
+  readonly application: string
   readonly messages: DeliveryCounters = newDeliveryCounters()
   readonly requests: DeliveryCounters = newDeliveryCounters()
   readonly payloadBytes: Histogram = new Histogram(sizeBoundsBytes)
+  readonly requestBytes: Histogram = new Histogram(sizeBoundsBytes)
   readonly latencyMs: Histogram = new Histogram(latencyBoundsMs)
   /** Null unless the node counts by peer, and for internal applications. */
   readonly peers: PeerTraffic | null
@@ -47,7 +49,8 @@ export class ApplicationTraffic {
   /** Corrects `messages.accepted`, which includes a job only once its handler has succeeded. */
   #failedJobs = 0
 
-  constructor(peers: PeerTraffic | null) {
+  constructor(application: string, peers: PeerTraffic | null) {
+    this.application = application
     this.peers = peers
   }
 

@@ -8,8 +8,9 @@ import {
 } from '@nodosum/kernel'
 
 const peersMax = 128
-/** The name under which further peers are summed. Node ids have no parentheses. */
-const otherPeers = '(other)'
+const applicationsPerPeerMax = 16
+/** The name under which further peers or applications are summed. Their names have no parentheses. */
+const others = '(other)'
 const checkIntervalMs = 60_000
 /** The counters outlive their peer by at least five minutes, so that a scrape sees its last drops. */
 const absentChecksMax = 6
@@ -23,12 +24,18 @@ export interface PeerTrafficSnapshot {
   /** Includes streaming calls, as does `requestsReceived`. */
   readonly requestsSent: number
   readonly requestsReceived: number
+  /** The messages by application. After the first 16, further applications are summed as `(other)`. */
+  readonly applications?: Readonly<
+    Record<string, { readonly messagesSent: number; readonly messagesReceived: number }>
+  >
 }
 
-type Counter = Exclude<keyof PeerTrafficSnapshot, 'messagesDropped'>
+type MessageCounter = 'messagesSent' | 'messagesReceived'
+type Counter = MessageCounter | 'requestsSent' | 'requestsReceived'
 
 interface Entry {
   readonly counts: Record<Counter, number>
+  readonly applications: Map<string, Record<MessageCounter, number>>
   readonly dropped: ErrorCounts
   absentChecks: number
 }
@@ -51,17 +58,33 @@ export class PeerTraffic {
     this.#entryOf(peer).counts[counter] += 1
   }
 
+  countMessage(peer: NodeId, application: string, counter: MessageCounter): void {
+    const { counts, applications } = this.#entryOf(peer)
+    counts[counter] += 1
+    const isNamed = applications.size < applicationsPerPeerMax || applications.has(application)
+    const name = isNamed ? application : others
+    const own = applications.get(name) ?? { messagesSent: 0, messagesReceived: 0 }
+    own[counter] += 1
+    applications.set(name, own)
+  }
+
   countDropped(peer: NodeId, error: unknown): void {
     this.#entryOf(peer).dropped.add(error)
   }
 
   snapshot(): Record<string, PeerTrafficSnapshot> {
     const entries: [string, Entry][] = [...this.#entries.entries()]
-    if (this.#others !== null) entries.push([otherPeers, this.#others])
+    if (this.#others !== null) entries.push([others, this.#others])
     return Object.fromEntries(
-      entries.map(([peer, { counts, dropped }]) => [
+      entries.map(([peer, { counts, applications, dropped }]) => [
         peer,
-        { ...counts, messagesDropped: dropped.snapshot() },
+        {
+          ...counts,
+          messagesDropped: dropped.snapshot(),
+          applications: Object.fromEntries(
+            [...applications].map(([name, own]) => [name, { ...own }]),
+          ),
+        },
       ]),
     )
   }
@@ -102,6 +125,7 @@ export class PeerTraffic {
 function newEntry(): Entry {
   return {
     counts: { messagesSent: 0, messagesReceived: 0, requestsSent: 0, requestsReceived: 0 },
+    applications: new Map(),
     dropped: new ErrorCounts(),
     absentChecks: 0,
   }

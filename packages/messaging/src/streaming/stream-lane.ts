@@ -172,6 +172,7 @@ export class StreamLane {
     if (headers !== null) buffer.set(headers, at)
     buffer.set(payload.bytes, at + headerLength)
     this.#handlers.traffic.requests.accepted += 1
+    this.#handlers.traffic.requestBytes.add(payload.bytes.length)
     this.#handlers.traffic.peers?.count(this.#channel.session.peer, 'requestsSent')
     this.#unanswered += 1
     const host: ConsumerHost = {

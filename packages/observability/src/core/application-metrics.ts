@@ -111,6 +111,13 @@ export const applicationMetrics: readonly Metric[] = [
     samples: each(({ requests }) => single(inSeconds(requests.durationMs))),
   },
   {
+    name: 'nodosum_request_size_bytes',
+    type: 'histogram',
+    help: 'Payload size of each sent attempt of a request or streaming call.',
+    labels: ['application'],
+    samples: each(({ requestBytes }) => single(requestBytes)),
+  },
+  {
     name: 'nodosum_request_retries_total',
     type: 'counter',
     help: 'Request retries.',

@@ -86,6 +86,17 @@ export const connectionMetrics: readonly Metric[] = [
     },
   },
   {
+    name: 'nodosum_streams_opened_total',
+    type: 'counter',
+    help: 'Opened lanes, by what they carry: messages, requests or streams. Counts both directions, and internal applications.',
+    labels: ['application', 'kind'],
+    isBounded: true,
+    samples: ({ snapshot }) =>
+      Object.entries(snapshot.lanes?.openedBy ?? {}).flatMap(([application, kinds]) =>
+        Object.entries(kinds).map(([kind, value]) => ({ labels: { application, kind }, value })),
+      ),
+  },
+  {
     name: 'nodosum_streams_active',
     type: 'gauge',
     aggregator: 'sum',

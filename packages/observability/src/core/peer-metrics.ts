@@ -23,6 +23,16 @@ function peerCounter(
   }
 }
 
+function byApplication(
+  counter: 'messagesSent' | 'messagesReceived',
+): (peer: PeerStats) => Sample[] {
+  return ({ applications = {} }) =>
+    Object.entries(applications).map(([application, counts]) => ({
+      labels: { application },
+      value: counts[counter],
+    }))
+}
+
 export const peerMetrics: readonly Metric[] = [
   peerCounter(
     'nodosum_peer_messages_sent_total',
@@ -49,5 +59,17 @@ export const peerMetrics: readonly Metric[] = [
     'nodosum_peer_requests_received_total',
     'Requests and streaming calls received from one peer.',
     ({ requestsReceived }) => single(requestsReceived),
+  ),
+  peerCounter(
+    'nodosum_application_peer_messages_sent_total',
+    'Messages and job attempts sent to one peer, for up to 16 applications. Excludes topics.',
+    byApplication('messagesSent'),
+    ['application'],
+  ),
+  peerCounter(
+    'nodosum_application_peer_messages_received_total',
+    'Messages and job attempts received from one peer, for up to 16 applications. Excludes topics.',
+    byApplication('messagesReceived'),
+    ['application'],
   ),
 ]

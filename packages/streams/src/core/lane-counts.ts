@@ -1,8 +1,12 @@
-import { Histogram, type HistogramSnapshot, lifetimeBoundsMs } from '@nodosum/kernel'
+import { Histogram, type HistogramSnapshot, type LaneKind, lifetimeBoundsMs } from '@nodosum/kernel'
+
+const applicationsMax = 64
 
 /** Cumulative lane counters of a node, for all sessions and both directions. */
 export interface LaneCountsSnapshot {
   readonly opened: number
+  /** Opened lanes by application and kind. After the first 64, further applications are summed as `(other)`. */
+  readonly openedBy?: Readonly<Record<string, Readonly<Record<LaneKind, number>>>>
   readonly closed: number
   /** Incoming lanes that this node refused. */
   readonly refused: number
@@ -12,10 +16,20 @@ export interface LaneCountsSnapshot {
 
 /** Counts lanes across all sessions, including closed ones. */
 export class LaneCounts {
-  opened = 0
   refused = 0
+  #opened = 0
+  readonly #openedBy = new Map<string, Record<LaneKind, number>>()
   #closed = 0
   readonly #lifetimeMs = new Histogram(lifetimeBoundsMs)
+
+  opened(application: string, kind: LaneKind): void {
+    this.#opened += 1
+    const isNamed = this.#openedBy.size < applicationsMax || this.#openedBy.has(application)
+    const name = isNamed ? application : '(other)'
+    const counts = this.#openedBy.get(name) ?? { messages: 0, requests: 0, streams: 0 }
+    counts[kind] += 1
+    this.#openedBy.set(name, counts)
+  }
 
   closed(openForMs: number): void {
     this.#closed += 1
@@ -23,7 +37,14 @@ export class LaneCounts {
   }
 
   snapshot(): LaneCountsSnapshot {
-    const { opened, refused } = this
-    return { opened, refused, closed: this.#closed, lifetimeMs: this.#lifetimeMs.snapshot() }
+    return {
+      opened: this.#opened,
+      openedBy: Object.fromEntries(
+        [...this.#openedBy].map(([name, counts]) => [name, { ...counts }]),
+      ),
+      refused: this.refused,
+      closed: this.#closed,
+      lifetimeMs: this.#lifetimeMs.snapshot(),
+    }
   }
 }

@@ -103,7 +103,7 @@ export class LaneLifecycle {
   turn(nowMs: number): void {
     if (this.#changed.length === 0) return
     for (const record of this.#changed) {
-      if (record.times === null) this.#counts.opened += 1
+      if (record.times === null) this.#counts.opened(record.open.application, record.open.kind)
       record.times ??= new StreamTimes(nowMs)
       if (!record.isOver) continue
       record.times.enter(nowMs, 'closed')
