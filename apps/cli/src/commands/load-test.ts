@@ -21,7 +21,12 @@ export function loadTest(program: Command): void {
       integerIn(1, 1_000),
     )
     .option('-n, --processes <count>', 'number of processes on this machine', integerIn(1, 500), 2)
-    .option('--rate <number>', 'requests per second, cluster-wide', numberIn(1, 100_000), 100)
+    .option(
+      '--rate <number>',
+      'requests per second, cluster-wide, up to 100000',
+      numberIn(1, 100_000),
+      100,
+    )
     .addOption(
       new Option('--duration <time>', 'length of the test, such as 90s, 10min or 24h')
         .argParser(parseLength)

@@ -103,8 +103,12 @@ class Run {
       const reports = [...this.reports.values()]
       const totals = totalsOf(reports)
       this.memory.push({ atMs, mib: totals.memoryMiB })
-      printNotice(progressLine(atMs, totals))
-      if (reports.every(({ isDone }) => isDone)) return
+      const isOver = reports.every(({ isDone }) => isDone)
+      const due = Math.round((rate * Math.min(atMs, ms)) / 1_000)
+      printNotice(
+        progressLine(atMs, due, totals) + (atMs > ms && !isOver ? '; waiting for late calls' : ''),
+      )
+      if (isOver) return
     }
   }
 

@@ -74,10 +74,10 @@ export function trendOf(samples: readonly MemorySample[]): number | null {
   return (3_600_000 * sum(late, ({ atMs, mib }) => (atMs - meanMs) * mib)) / spread
 }
 
-export function progressLine(atMs: number, totals: Totals): string {
+export function progressLine(atMs: number, due: number, totals: Totals): string {
   const { answered, failed, latencyMs, connections, memoryMiB } = totals
   const p99 = milliseconds(latencyMs.p99) || 'unknown'
-  return `${Math.floor(atMs / 1_000)} s: ${answered} answered, ${failed} failed, p99 ${p99}, ${connections} connections, ${Math.round(memoryMiB)} MiB per process`
+  return `${Math.floor(atMs / 1_000)} s: about ${due} calls due, ${answered} answered, ${failed} failed, p99 ${p99}, ${connections} connections, ${Math.round(memoryMiB)} MiB per process`
 }
 
 export function renderResult(result: Result): string {
@@ -90,14 +90,14 @@ export function renderResult(result: Result): string {
     ['machines', String(result.machines)],
     ['processes', String(result.processes)],
     ['duration', duration(durationMs)],
-    ['answered calls', String(answered)],
+    ['answered calls', `${answered}, or ${Math.round((1_000 * answered) / durationMs)} a second`],
     ['failed calls', String(failed)],
     ...Object.entries(result.failedByCode).map(([code, count]) => [`  ${code}`, String(count)]),
     ...Object.entries(result.latencyMs).map(([name, ms]) => [`latency, ${name}`, milliseconds(ms)]),
     ['connections', String(result.connections)],
     [
       'CPU time',
-      `${milliseconds(cpuMs / (answered + failed))} per call, ${(cpuMs / durationMs).toFixed(2)} cores in all`,
+      `${milliseconds(cpuMs / Math.max(1, answered))} per answered call, ${(cpuMs / durationMs).toFixed(2)} cores in all`,
     ],
     ['memory', `${Math.round(result.memoryMiB)} MiB per process`],
     [
