@@ -375,7 +375,7 @@ class Recorder {
     const isLost = this.#scene === 'lost messages'
     const outcome = isLost
       ? '3 messages have an unknown outcome'
-      : 'its callers report no unknown outcomes so far'
+      : 'no call to it is known to be lost'
     const others = Object.entries(this.#others).map(([node, state]) => ({
       node,
       text:

@@ -33,6 +33,18 @@ describe('the cluster report', () => {
     expect(atMs.at(-1)).toBeLessThanOrEqual(scheduler.wallMs())
   })
 
+  it('does not call a node busy because of its first few milliseconds', async () => {
+    const { scheduler } = three()
+    scheduler.runFor(1_990 - (scheduler.wallMs() % 1_000))
+    const late = cluster.add('d')
+    late.process = { ...late.process, busy: 1 }
+    const busy = async () => (await late.service.watch.report()).nodes.d?.room?.busy
+    scheduler.runFor(20)
+    expect(await busy()).toBe(0)
+    await cluster.pass(2)
+    expect(await busy()).toBe(1)
+  })
+
   it('includes the last report of a node that crashed while no client was watching', async () => {
     three()
     cluster.node('b').process = { ...cluster.node('b').process, heapBytes: 980e6 }
@@ -46,7 +58,7 @@ describe('the cluster report', () => {
     expect(verdict.happened).toEqual([
       {
         node: 'b',
-        text: 'failed 12 s ago; 3 requests rerouted to other nodes; its callers report no unknown outcomes so far.',
+        text: 'failed 12 s ago; 3 requests rerouted to other nodes; no call to it is known to be lost.',
       },
     ])
     expect(verdict.why).toBe(

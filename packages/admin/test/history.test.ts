@@ -153,7 +153,7 @@ describe('after a crash', () => {
     cluster.kill('b')
     const { account, verdict } = await watchOf('a').report()
     expect(account.missing).toEqual(['d'])
-    expect(verdict.happened[0]?.text).toContain('its callers report no unknown outcomes')
+    expect(verdict.happened[0]?.text).toContain('no call to it is known to be lost')
   })
 })
 

@@ -84,7 +84,7 @@ function describeLostWork(
   }
   if (account.forgotten) gaps.add(pluralize(account.forgotten, 'former member'))
   return gaps.size === 0
-    ? `${moved}; its callers report no unknown outcomes so far`
+    ? `${moved}; no call to it is known to be lost`
     : `${moved}; the outcomes of calls from ${formatList([...gaps])} are unavailable`
 }
 

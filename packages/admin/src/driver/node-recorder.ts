@@ -30,6 +30,9 @@ const detectionMs = 10_000
 
 const lateStartMs = 5_000
 
+/** An earlier reading covers little but the recorder's own start, and would show an idle process as fully busy. */
+const firstBusyReadingMs = 500
+
 export interface NodeRecorderDependencies {
   readonly source: AdminSource
   readonly scheduler: Scheduler
@@ -49,6 +52,7 @@ export class NodeRecorder {
   readonly #links = new LinkHistory()
   readonly #pushes = new PushSchedule()
   readonly #startedAtMs: number
+  readonly #busyFromMs: number
   #samples: SampleRing | null = null
   #sampledSecond = 0
   #revision = 0
@@ -63,8 +67,8 @@ export class NodeRecorder {
   constructor(dependencies: NodeRecorderDependencies) {
     const { source, scheduler } = dependencies
     this.#deps = dependencies
-    // Report 0 at first: the first reading covers no time and would show 100 % utilization.
-    this.#processStats = { ...dependencies.readProcess(), busy: 0 }
+    this.#busyFromMs = scheduler.nowMs() + firstBusyReadingMs
+    this.#processStats = this.#readProcess()
     this.#startedAtMs = source.joinedAtMs ?? scheduler.wallMs()
     this.events = new EventRing(source.bootId)
     this.replicator = new HistoryReplicator(source, scheduler)
@@ -213,6 +217,11 @@ export class NodeRecorder {
     return Object.fromEntries(links.map(([peer, link]) => [peer, this.#links.reportOf(peer, link)]))
   }
 
+  #readProcess(): ProcessStats {
+    const stats = this.#deps.readProcess()
+    return this.#deps.scheduler.nowMs() < this.#busyFromMs ? { ...stats, busy: 0 } : stats
+  }
+
   /** Caches the stats briefly, so that samples, reports and responses share one snapshot. */
   #readStats(node: AdminNode): NodeStats {
     const nowMs = this.#deps.scheduler.nowMs()
@@ -236,7 +245,7 @@ export class NodeRecorder {
 
   /** Records one second of history. Builds a full report only if the peers' copy needs an update. */
   #sample(): void {
-    this.#processStats = this.#deps.readProcess()
+    this.#processStats = this.#readProcess()
     if (this.#processStats.busy > busyRatio) this.#busySinceMs ??= this.#lastSecond * 1_000
     else this.#busySinceMs = null
     const { node } = this.#deps.source

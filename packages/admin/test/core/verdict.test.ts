@@ -108,7 +108,7 @@ const cases: readonly (readonly [rule: string, given: Evidence, says: string])[]
   [
     'a node failed',
     evidence({}, { state: 'failed', sinceMs: atMs - 12_000 }),
-    'failed 12 s ago; its callers report no unknown outcomes so far.',
+    'failed 12 s ago; no call to it is known to be lost.',
   ],
   [
     'outcomes are unknown',
@@ -172,7 +172,7 @@ const cases: readonly (readonly [rule: string, given: Evidence, says: string])[]
       failures: [{ node: 'b', failedAtMs: atMs - 40_000, backAtMs: atMs - 34_000 }],
       incidents: [{ atMs: atMs - 39_000, resent: 46, unknown: 0 }],
     }),
-    'has recovered: it failed 40 s ago and was down for 6 s; 46 requests rerouted to other nodes; its callers report no unknown outcomes so far.',
+    'has recovered: it failed 40 s ago and was down for 6 s; 46 requests rerouted to other nodes; no call to it is known to be lost.',
   ],
   [
     'a node reports no stats',
