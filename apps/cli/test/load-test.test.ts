@@ -5,11 +5,11 @@ import { generateSecret } from 'nodosum'
 import { expect, it, onTestFinished } from 'vitest'
 import { requireNamespaces } from '../../../tools/test-support/src/system-programs.ts'
 import { latencyBoundsMs } from '../src/load-test/protocol.ts'
-import { totalsOf, trendOf } from '../src/load-test/result.ts'
+import { renderResult, totalsOf, trendOf } from '../src/load-test/result.ts'
 import { commandLine, runExecutable } from './executable.ts'
 
 /** Runs the command in three network namespaces, which a bridge in the first one joins. */
-function onThreeMachines(flags: string) {
+function onThreeMachines(flags: string, envOfThird = {}) {
   requireNamespaces('joined networks')
   const ip = (words: string) => execFileSync('ip', words.split(' '))
   const nameOf = (at: number) => `load${process.pid}-${at}`
@@ -25,11 +25,14 @@ function onThreeMachines(flags: string) {
     }
     for (const words of [`addr add 10.0.0.${at}/24 dev lan`, 'link set lan up', 'link set lo up'])
       ip(`-n ${name} ${words}`)
+    ip(`-n ${name} addr add fd00::${at}/64 dev lan nodad`)
     return name
   }
-  const run = (name: string) => {
+  const run = (name: string, own = {}) => {
     const words = `load-test --seed 10.0.0.1 --machines 3 ${flags}`.split(' ')
-    const child = spawn('ip', ['netns', 'exec', name, ...commandLine, ...words], { env })
+    const child = spawn('ip', ['netns', 'exec', name, ...commandLine, ...words], {
+      env: { ...env, ...own },
+    })
     onTestFinished(() => void child.kill('SIGKILL'))
     // The workers share the pipes, so `close` also shows that they have exited.
     const machine = {
@@ -50,7 +53,7 @@ function onThreeMachines(flags: string) {
   return expect
     .poll(isUp)
     .toBe(true)
-    .then(() => [run(names[0]), run(names[1]), run(names[2])] as const)
+    .then(() => [run(names[0]), run(names[1]), run(names[2], envOfThird)] as const)
 }
 
 it('reports the traffic of three machines on the seed, and passes on all of them', async () => {
@@ -62,7 +65,28 @@ it('reports the traffic of three machines on the seed, and passes on all of them
   expect(result.connections).toBeGreaterThanOrEqual(15)
   expect(result.latencyMs.p50).toBeGreaterThanOrEqual(30)
   expect(result.cpuMs).toBeGreaterThan(0)
+  expect(result.pairsThroughHubs).toBe(0)
   expect(other.stdout).toBe('')
+})
+
+it('counts the pairs that use hubs, with an IPv6 seed', async () => {
+  const [seed] = await onThreeMachines(
+    '--seed FD00:0::1 --hubs --processes 3 --rate 10 --duration 4s --json',
+  )
+  expect(await seed.code, seed.stdout).toBe(0)
+  expect(JSON.parse(seed.stdout).pairsThroughHubs).toBeGreaterThan(0)
+})
+
+it('names a machine with another secret while it waits, and fails when interrupted', async () => {
+  const [seed, other, stranger] = await onThreeMachines('--processes 1', {
+    NODOSUM_SECRET: generateSecret(),
+  })
+  await expect.poll(() => seed.stderr).toMatch(/Warning: .*10\.0\.0\.3.*secret/)
+  await expect.poll(() => stranger.stderr, { timeout: 30_000 }).toContain('NODOSUM_SECRET')
+  await expect.poll(() => seed.stderr).toContain('2 of 3 machines')
+  seed.child.kill('SIGINT')
+  expect([await seed.code, await other.code]).toEqual([1, 1])
+  expect(other.stderr).toContain('FAILED: only 2 of 3 machines joined; the test was interrupted.')
 })
 
 it('fails on all machines when one goes missing, and names it', async () => {
@@ -100,6 +124,7 @@ it('takes percentiles over the calls of all processes', () => {
     failed: { timeout: 1 },
     cpuMs: 1,
     connections: 2,
+    peersThroughHubs: 0,
     memoryMiB: 90,
   })
   expect(totalsOf([report(0, 980), report(100, 19), report(150, 1)])).toMatchObject({
@@ -108,6 +133,23 @@ it('takes percentiles over the calls of all processes', () => {
     connections: 3,
     memoryMiB: 90,
   })
+})
+
+it('counts only answered calls in the rate and the cost of an overloaded cluster', () => {
+  const text = renderResult({
+    ...totalsOf([]),
+    passed: false,
+    problems: ['9000 calls failed'],
+    machines: 1,
+    processes: 2,
+    durationMs: 10_000,
+    answered: 1_000,
+    failed: 9_000,
+    cpuMs: 20_000,
+    memoryMiBPerHour: null,
+  })
+  expect(text).toContain('1000, or 100 a second')
+  expect(text).toContain('20 ms per answered call, 2.00 cores in all')
 })
 
 it('finds a leak in the trend of memory, but not in the growth at the start', () => {

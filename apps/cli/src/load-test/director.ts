@@ -39,12 +39,11 @@ export async function direct(node: Node, goal: Goal): Promise<Result> {
     problems.push(`${gone.length} of the processes on ${host} went missing`)
   if (stop.signal.aborted) problems.push('the test was interrupted')
   if (totals.failed > 0) problems.push(`${totals.failed} calls failed`)
-  const passed = problems.length === 0
   await Promise.allSettled(
-    members.map(({ nodeId }) => node.request(control.finish, { passed }, { to: nodeId })),
+    members.map(({ nodeId }) => node.request(control.finish, problems, { to: nodeId })),
   )
   return {
-    passed,
+    passed: problems.length === 0,
     problems,
     machines: machines.length,
     processes: members.length,

@@ -3,12 +3,14 @@ import { fork } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { networkInterfaces } from 'node:os'
 import { fileURLToPath } from 'node:url'
+import { isNodosumError } from '@nodosum/kernel'
 import { clusterSettings } from '../connection/settings.ts'
 import { Failure, failureOf } from '../failure.ts'
+import { duration } from '../format.ts'
 import { printNotice, show } from '../output.ts'
 import { direct, type Goal, gatherMs } from './director.ts'
 import { directorId } from './protocol.ts'
-import { renderResult } from './result.ts'
+import { renderResult, verdictOf } from './result.ts'
 import { type NodeSettings, startTrafficNode } from './traffic-node.ts'
 
 export interface LoadTestFlags extends Goal {
@@ -22,6 +24,8 @@ export interface LoadTestFlags extends Goal {
 /** The largest cluster for the default profile. */
 const smallClusterMax = 20
 
+const reminderMs = 10_000
+
 /** Resolves to whether the test has passed. The nodes end with this process. */
 export async function runMachine(flags: LoadTestFlags): Promise<boolean> {
   const { seed, port, processes } = flags
@@ -32,14 +36,24 @@ export async function runMachine(flags: LoadTestFlags): Promise<boolean> {
   printNotice(
     isSeed
       ? `This machine is the seed. Starting ${processes} processes.`
-      : `Joining the seed ${seed}, which needs the same command and secret, and port ${port} open for UDP and TCP.`,
+      : `Joining the seed ${seed}.`,
   )
-  const verdict = Promise.withResolvers<boolean | null>()
-  const node = await startTrafficNode(settingsOf(0), verdict.resolve).catch((error: unknown) => {
-    throw failureOf(error)
-  })
+  const silence = `The seed ${seed} has not answered. It needs the same command and NODOSUM_SECRET, and port ${port} open for UDP and TCP.`
+  const reminder = isSeed ? undefined : setTimeout(printNotice, reminderMs, silence)
+  const verdict = Promise.withResolvers<readonly string[]>()
+  const node = await startTrafficNode(settingsOf(0), verdict.resolve)
+    .catch((error: unknown) => {
+      if (!isNodosumError(error, 'ERR_NODOSUM_JOIN_TIMEOUT')) throw failureOf(error)
+      // The library's remedies are options that this command does not have.
+      throw new Failure('failed', `Could not join within ${duration(gatherMs)}. ${silence}`, {
+        code: error.code,
+        cause: error,
+      })
+    })
+    .finally(() => clearTimeout(reminder))
   node.on('member', ({ member: { nodeId, state } }) => {
-    if (nodeId === directorId && (state === 'failed' || state === 'left')) verdict.resolve(null)
+    if (nodeId === directorId && (state === 'failed' || state === 'left'))
+      verdict.resolve([`the seed ${seed} went missing`])
   })
   for (let index = 1; index < processes; index++) await startWorker(settingsOf(index))
   if (isSeed) {
@@ -48,10 +62,9 @@ export async function runMachine(flags: LoadTestFlags): Promise<boolean> {
     return result.passed
   }
   printNotice('Joined. The seed prints the progress and the result.')
-  const passed = await verdict.promise
-  if (passed === null) printNotice(`FAILED: the seed ${seed} went missing.`)
-  else printNotice(passed ? 'PASSED' : 'FAILED: the seed has printed the reason.')
-  return passed === true
+  const problems = await verdict.promise
+  printNotice(verdictOf(problems))
+  return problems.length === 0
 }
 
 function nodeSettings(flags: LoadTestFlags, isSeed: boolean): (index: number) => NodeSettings {
@@ -74,7 +87,6 @@ function nodeSettings(flags: LoadTestFlags, isSeed: boolean): (index: number) =>
       join: { alone: isSeed && index === 0, timeoutMs: gatherMs },
       tags: { machine, processes: String(processes) },
       hubs,
-      logLevel: 'error',
     },
   })
 }

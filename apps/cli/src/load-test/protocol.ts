@@ -21,12 +21,16 @@ const Report = z.object({
   failed: z.record(z.string(), z.number()),
   cpuMs: z.number(),
   connections: z.number(),
+  peersThroughHubs: z.number(),
   memoryMiB: z.number(),
 })
 export type Report = z.infer<typeof Report>
 
+/** Why the test has failed; empty if it has passed. */
+const Problems = z.array(z.string())
+
 export const control = contract('load-test', {
   start: request({ input: Plan, output: z.null(), idempotent: true }),
   report: request({ input: z.null(), output: Report, idempotent: true }),
-  finish: request({ input: z.object({ passed: z.boolean() }), output: z.null(), idempotent: true }),
+  finish: request({ input: Problems, output: z.null(), idempotent: true }),
 })

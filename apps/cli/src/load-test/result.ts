@@ -10,6 +10,7 @@ interface Totals {
   /** Of the answered calls; null if there are none. */
   readonly latencyMs: Readonly<Record<'p50' | 'p99' | 'max', number | null>>
   readonly connections: number
+  readonly pairsThroughHubs: number
   readonly cpuMs: number
   /** The mean resident memory of a process. */
   readonly memoryMiB: number
@@ -59,6 +60,7 @@ export function totalsOf(reports: readonly Report[]): Totals {
     failedByCode,
     latencyMs: { p50: quantile(0.5), p99: quantile(0.99), max: quantile(1) },
     connections: Math.round(sum(reports, ({ connections }) => connections) / 2),
+    pairsThroughHubs: Math.round(sum(reports, ({ peersThroughHubs }) => peersThroughHubs) / 2),
     cpuMs: Math.round(sum(reports, ({ cpuMs }) => cpuMs)),
     memoryMiB: sum(reports, ({ memoryMiB }) => memoryMiB / reports.length),
   }
@@ -80,11 +82,13 @@ export function progressLine(atMs: number, due: number, totals: Totals): string 
   return `${Math.floor(atMs / 1_000)} s: about ${due} calls due, ${answered} answered, ${failed} failed, p99 ${p99}, ${connections} connections, ${Math.round(memoryMiB)} MiB per process`
 }
 
+export function verdictOf(problems: readonly string[]): string {
+  return problems.length === 0 ? 'PASSED' : `FAILED: ${problems.join('; ')}.`
+}
+
 export function renderResult(result: Result): string {
   const { answered, failed, cpuMs, durationMs, memoryMiBPerHour: trend } = result
-  const verdict = result.passed
-    ? paint('green', 'PASSED')
-    : paint('red', `FAILED: ${result.problems.join('; ')}.`)
+  const verdict = paint(result.passed ? 'green' : 'red', verdictOf(result.problems))
   if (answered + failed === 0) return verdict
   const rows = [
     ['machines', String(result.machines)],
@@ -95,6 +99,7 @@ export function renderResult(result: Result): string {
     ...Object.entries(result.failedByCode).map(([code, count]) => [`  ${code}`, String(count)]),
     ...Object.entries(result.latencyMs).map(([name, ms]) => [`latency, ${name}`, milliseconds(ms)]),
     ['connections', String(result.connections)],
+    ['pairs through hubs', String(result.pairsThroughHubs)],
     [
       'CPU time',
       `${milliseconds(cpuMs / Math.max(1, answered))} per answered call, ${(cpuMs / durationMs).toFixed(2)} cores in all`,

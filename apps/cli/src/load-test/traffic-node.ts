@@ -1,7 +1,8 @@
 /** One node of a load test, which calls random peers and answers their calls. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { Histogram, isNodosumError } from '@nodosum/kernel'
+import { Histogram, isNodosumError, type Logger, silentLogger } from '@nodosum/kernel'
 import { contract, createNode, type Node, type NodeOptions, request } from 'nodosum'
+import { printNotice } from '../output.ts'
 import { Invoice, invoiceOf } from './invoice.ts'
 import { callsOf, nowMs, runOpenLoop } from './open-loop.ts'
 import { control, latencyBoundsMs, type Plan, type Report } from './protocol.ts'
@@ -18,6 +19,16 @@ const handlerMs = 30
 
 /** Calls that an overloaded process has not made this long after the end count as failed. */
 const overtimeMs = 5_000
+
+/** Other warnings would bury the progress of an overloaded cluster, but this one names a machine with another secret. */
+const logger: Logger = {
+  ...silentLogger,
+  warn: ({ event }, message) => {
+    if (event === 'packet.refused') printNotice(`Warning: ${message}`)
+  },
+  error: (_, message) => printNotice(`Error: ${message}`),
+  child: () => logger,
+}
 
 class Traffic {
   readonly #latencies = new Histogram(latencyBoundsMs)
@@ -48,12 +59,14 @@ class Traffic {
 
   report(node: Node): Report {
     const { user, system } = process.cpuUsage(this.#cpuAtStart)
+    const { connections, hubs } = node.metrics()
     return {
       isDone: this.#isDone,
       latencies: [...this.#latencies.snapshot().counts],
       failed: this.#failed,
       cpuMs: (user + system) / 1_000,
-      connections: node.metrics().connections.connections.length,
+      connections: connections.connections.length,
+      peersThroughHubs: hubs?.routes.length ?? 0,
       memoryMiB: process.memoryUsage.rss() / 2 ** 20,
     }
   }
@@ -61,7 +74,7 @@ class Traffic {
 
 export function startTrafficNode(
   { options, env }: NodeSettings,
-  onFinish?: (passed: boolean) => void,
+  onFinish?: (problems: readonly string[]) => void,
 ): Promise<Node> {
   const traffic = new Traffic()
   const planned = Promise.withResolvers<Plan>()
@@ -73,13 +86,14 @@ export function startTrafficNode(
         return null
       },
       report: async () => traffic.report(await starting),
-      finish: ({ passed }) => {
-        onFinish?.(passed)
+      finish: (problems) => {
+        onFinish?.(problems)
         return null
       },
     }),
   ]
-  const starting: Promise<Node> = createNode({ ...options, applications }, { env }).then((node) => {
+  const all = { ...options, applications, logger }
+  const starting: Promise<Node> = createNode(all, { env }).then((node) => {
     // Calls from within the handler would count as nested calls of its request.
     void planned.promise.then((plan) => traffic.run(node, plan))
     return node
