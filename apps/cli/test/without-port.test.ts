@@ -90,6 +90,20 @@ test('the database alone serves jobs, dead letters and schedules, and is never m
   expect(await alone('jobs')).toMatchObject(says(64, /several clusters.*blog, shop/))
 })
 
+test('the first command shows the load of a node that has recorded none so far', async () => {
+  const { start, client } = await deployment('first_load')
+  const node = await start('a')
+  let answered = 0
+  const calls = setInterval(() => node.request(mail.echo, 'hi').then(() => answered++, String), 10)
+  onTestFinished(() => clearInterval(calls))
+  // The calls of a node's first five seconds would still count toward its first sample.
+  await expect.poll(() => answered, patiently).toBeGreaterThan(600)
+  const [head = '', row = ''] = (await client('members')).stdout.split('\n')
+  const rate = Number(row.slice(head.indexOf('REQUESTS/S'), head.indexOf('VERSION')))
+  expect(rate).toBeGreaterThan(0)
+  expect(rate).toBeLessThan(600)
+})
+
 test.each(['alone', 'client'] as const)(
   "answers what happened to a tenant's jobs (%s)",
   async (way) => {

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { NodeRow } from '@nodosum/admin'
 import type { Command } from 'commander'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
@@ -7,6 +8,13 @@ import { paintState, show, table } from '../output.ts'
 
 type Rows = Readonly<Record<string, NodeRow>>
 
+/** A node without `admin` starts to measure at the first command, and has its first sample within two seconds. */
+const firstSampleMs = 3_000
+
+function lacksSample({ isAnswering, requestsPerS }: NodeRow): boolean {
+  return isAnswering && requestsPerS === null
+}
+
 export function members(program: Command): void {
   adminCommand(program, {
     usage: 'members',
@@ -14,7 +22,16 @@ export function members(program: Command): void {
     example: 'members --url http://10.0.0.1:6970',
   }).action(async (flags: AdminFlags) => {
     const client = await createClient(flags)
-    show(flags, await client.get<Rows>('/api/v1/members'), render)
+    const read = (): Promise<Rows> => client.get('/api/v1/members')
+    let rows = await read()
+    // Scripts get the state at once, and can tell from the null that the load is unknown.
+    const deadlineMs = flags.json ? 0 : performance.now() + firstSampleMs
+    while (Object.values(rows).some(lacksSample) && performance.now() < deadlineMs) {
+      await sleep(500)
+      // The queried node may stop meanwhile, and the first answer has all but the load.
+      rows = await read().catch(() => rows)
+    }
+    show(flags, rows, render)
   })
 }
 

@@ -269,17 +269,17 @@ export class NodeRecorder {
     this.#cachedStats = null
     const applications = node.applicationStats?.() ?? this.#readStats(node).applications
     const totals = totalsOf(applications)
-    // A service that starts late must not count all of the node's past as one second.
+    // A service that starts late cannot tell its first second from the node's past, and records no sample for it.
     const isLate =
       this.#deps.scheduler.wallMs() - (this.#deps.source.joinedAtMs ?? Infinity) > lateStartMs
-    if (this.#samples === null && isLate) this.#totals = totals
+    const isMeasured = this.#samples !== null || !isLate
     this.#samples ??= new SampleRing(
       sampleColumns.length + this.#readStats(node).latencyBoundsMs.length + 1,
     )
     const { busy, heapBytes, heapBytesMax } = this.#processStats
     const gauges = { busy, blockedMs: this.#blockedMs, heapBytes, heapBytesMax }
     const row = sampleOf(this.#totals, totals, gauges)
-    this.#samples.set(second, row.slice(0, this.#samples.columns))
+    if (isMeasured) this.#samples.set(second, row.slice(0, this.#samples.columns))
     this.#sampledSecond = second
     this.#totals = totals
     return { ...gauges, applications, lastEvent: this.events.last, localJobs: node.localJobs?.() }
